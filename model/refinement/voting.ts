@@ -1,7 +1,7 @@
 /**
  * Voting (Voting.tla), the middle refinement level. There are no messages or leaders: every
  * acceptor sees all votes and every maxBal. The guard of VoteFor is the reason Paxos is safe, and
- * the messages of Paxos exist to establish it. `voting.test.ts` compares the number of reachable
+ * the messages of Paxos exist to establish it. `voting.slow.test.ts` compares the number of reachable
  * states with TLC's.
  */
 import type { Guard } from '../guard.js';

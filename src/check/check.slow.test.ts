@@ -378,7 +378,7 @@ describe('incomplete traces', () => {
 
   it('is inconclusive if lost lines may hold a missing prerequisite', () => {
     const lostEvent = { at: 'p1', kind: 'lost', count: 1 } as const;
-    const eventList = (earlierEvents: TraceEvent[]) =>
+    const checkVotesAfter = (earlierEvents: TraceEvent[]) =>
       check(
         toTrace([
           header(ALL_KINDS),
@@ -386,8 +386,8 @@ describe('incomplete traces', () => {
           ...['a1 accepted 1 x', 'a2 accepted 1 x', 'l1 decided x'].map(eventOf),
         ]),
       );
-    expect(eventList([]).verdict).not.toBe('inconclusive');
-    expect(eventList([lostEvent]).verdict).toBe('inconclusive');
+    expect(checkVotesAfter([]).verdict).not.toBe('inconclusive');
+    expect(checkVotesAfter([lostEvent]).verdict).toBe('inconclusive');
   });
 
   it('finds an unsafe violation after an earlier harmless one', () => {

@@ -5,7 +5,7 @@
  * A recursive descent over the pattern's source computes, for each subexpression, a set of strings
  * of which every match contains at least one. A sequence keeps the set whose shortest string is
  * longest, and an alternation takes the union. Any construct that is not understood contributes
- * nothing, so a matching line is never rejected. stored-logs.test.ts compares filtered reading with
+ * nothing, so a matching line is never rejected. stored-logs.slow.test.ts compares filtered reading with
  * reading every line.
  */
 

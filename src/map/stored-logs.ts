@@ -1,7 +1,7 @@
 /**
  * Maps log files of any length to traces. Events are spooled as they are found (event-store.ts) and
  * converted to trace lines when a trace is read. Lines that cannot match any rule are filtered out
- * before decoding. map.ts does the same in memory without shortcuts, and stored-logs.test.ts
+ * before decoding. map.ts does the same in memory without shortcuts, and stored-logs.slow.test.ts
  * compares the two.
  */
 import { Spool } from '../trace/files/spool.js';

@@ -1,7 +1,7 @@
 /**
  * Adapts `LineCache` to per-node traces, in which otherwise identical lines differ in their event
  * index `i`. The index is parsed separately, and the cache sees a copy of the line with index 0.
- * line-cache.test.ts compares the results with those of the full parser.
+ * line-cache.slow.test.ts compares the results with those of the full parser.
  */
 import { LineCache, copyBytes, remainingLineLength } from './line-cache.js';
 import { COMMA, CLOSE_BRACE, NEWLINE } from './fast-path-cursor.js';

@@ -5,7 +5,7 @@
  * slots, and a suffix (slot and value), which recurs at other nodes. Each half is looked up in a
  * fixed-size hash table. A hit is confirmed by comparing every byte, so a hash collision can only
  * cause a miss. A line costs a few passes over its bytes, four at a time, and a hit allocates
- * nothing. line-cache.test.ts compares the results with those of the full parser.
+ * nothing. line-cache.slow.test.ts compares the results with those of the full parser.
  */
 import { NEWLINE, FAST_PATH_BAILOUT, FastPathCursor, CARRIAGE_RETURN } from './fast-path-cursor.js';
 import { PrefixCache } from './prefix-cache.js';

@@ -1,7 +1,7 @@
 /**
  * Removes old ballots from a cluster's state, so that the length of a trace does not limit the
  * search for a counterexample. The caller passes the values that are already chosen to the search
- * separately, so the votes that chose them are not needed. relevant-ballots.test.ts compares the
+ * separately, so the votes that chose them are not needed. relevant-ballots.slow.test.ts compares the
  * outcome with the search from the full state.
  */
 import type { AcceptorState } from '../../../model/acceptor.js';

@@ -1,8 +1,8 @@
 /** `paxcheck live`: checks the model's liveness with unbounded ballots. */
 import { Command, Option } from '@commander-js/extra-typings';
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
-import type { Duel } from '../../../model/dueling-leaders.js';
-import { RETRY_POLICIES } from '../../../model/dueling-leaders.js';
+import type { Duel } from '../../../model/liveness/dueling-leaders.js';
+import { RETRY_POLICIES } from '../../../model/liveness/dueling-leaders.js';
 import { buildProtocol } from '../../engine/model-config.js';
 import { whyUnsupportedForLiveness } from '../../engine/liveness/duel-rules.js';
 import { checkLiveness } from '../../engine/liveness/liveness.js';

@@ -9,8 +9,8 @@ import type {
   DuelAction,
   DuelState,
   DuelEnvironment,
-} from '../../../model/dueling-leaders.js';
-import { duelSteps, initialDuel, dropDeadAttempts } from '../../../model/dueling-leaders.js';
+} from '../../../model/liveness/dueling-leaders.js';
+import { duelSteps, initialDuel, dropDeadAttempts } from '../../../model/liveness/dueling-leaders.js';
 import { LimitError } from '../../base/base.js';
 
 export interface DuelEdge {

@@ -2,8 +2,8 @@
  * Replays a lasso in the concrete model, with ever higher ballot numbers, to confirm that it
  * represents a real infinite run.
  */
-import type { Duel, DuelState } from '../../../model/dueling-leaders.js';
-import { initialDuel, mapBallots } from '../../../model/dueling-leaders.js';
+import type { Duel, DuelState } from '../../../model/liveness/dueling-leaders.js';
+import { initialDuel, mapBallots } from '../../../model/liveness/dueling-leaders.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import { initialCluster, isEnabled, synod, take } from '../../../model/synod.js';
 import type { Ballot } from '../../../model/types.js';

@@ -2,14 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import { referenceAcceptor } from '../../../model/acceptor.js';
-import type { Duel, DuelState, DuelEnvironment } from '../../../model/dueling-leaders.js';
+import type { Duel, DuelState, DuelEnvironment } from '../../../model/liveness/dueling-leaders.js';
 import {
   duelSteps,
   initialDuel,
   mapBallots,
   renumberBallots,
   dropDeadAttempts,
-} from '../../../model/dueling-leaders.js';
+} from '../../../model/liveness/dueling-leaders.js';
 import { referenceLeader } from '../../../model/leader.js';
 import { chosenValues } from '../../../model/learner.js';
 import { synodWith } from '../../../model/mutants/mutant.js';

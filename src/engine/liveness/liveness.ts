@@ -2,14 +2,14 @@
  * Checks the liveness of the model with unbounded ballots.
  *
  * The rules only compare ballots, so ballots are renumbered after every step and the state graph is
- * finite (see model/dueling-leaders.ts). Three questions are answered on it: whether a decision
+ * finite (see model/liveness/dueling-leaders.ts). Three questions are answered on it: whether a decision
  * stays reachable from every state (backward reachability); whether a leader left alone with a live
  * quorum always decides (solo-leader.ts); and whether competing leaders can run forever without
  * deciding (a lasso, found through strongly connected components). Each analysis is linear in the
  * size of its graph. liveness.slow.test.ts replays lassos in the concrete model, and checks that
  * renumbering changes no step.
  */
-import type { Duel, DuelState } from '../../../model/dueling-leaders.js';
+import type { Duel, DuelState } from '../../../model/liveness/dueling-leaders.js';
 import { liveSets } from '../../../model/properties/possibility.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
 import { setsOfSize } from '../../../model/quorum.js';

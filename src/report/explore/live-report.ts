@@ -1,5 +1,5 @@
 /** Formats the result of `paxcheck live`, as text and as JSON. */
-import type { Duel, DuelAction } from '../../../model/dueling-leaders.js';
+import type { Duel, DuelAction } from '../../../model/liveness/dueling-leaders.js';
 import { membersOf } from '../../../model/quorum.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
 import type { DuelEdge } from '../../engine/liveness/duel-graph.js';

@@ -3,8 +3,8 @@
  * safety invariant catches. The results are recorded because the checks are slow.
  */
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
-import type { Duel } from '../../../model/dueling-leaders.js';
-import { RETRY_POLICIES } from '../../../model/dueling-leaders.js';
+import type { Duel } from '../../../model/liveness/dueling-leaders.js';
+import { RETRY_POLICIES } from '../../../model/liveness/dueling-leaders.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { synod } from '../../../model/synod.js';

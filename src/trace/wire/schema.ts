@@ -1,7 +1,7 @@
 /**
  * Validates data against the subset of JSON Schema that the trace schema uses, and reports the same
  * error as ajv. Loading ajv and compiling a schema takes longer than reading a short trace, and the
- * teaching page forbids code generation. schema.test.ts compares this validator with ajv.
+ * teaching page forbids code generation. schema.slow.test.ts compares this validator with ajv.
  */
 
 /** The JSON Schema keywords that the trace schema uses. */

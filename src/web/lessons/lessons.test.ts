@@ -23,7 +23,7 @@ import { explore } from '../../engine/engine.js';
 import { buildDuelGraph } from '../../engine/liveness/duel-graph.js';
 import { findLasso } from '../../engine/liveness/lasso.js';
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
-import type { Duel } from '../../../model/dueling-leaders.js';
+import type { Duel } from '../../../model/liveness/dueling-leaders.js';
 import { serializeRunAction } from '../run/run-action.js';
 import { hasDisagreement, buildBallotTable } from '../playback/ballot-table.js';
 import { propertyVerdicts } from '../run/verdicts.js';

@@ -12,7 +12,7 @@ import { rulesLackingEvents } from '../../rules/unlogged.js';
 import type { Detector } from '../multi/single-decree-monitor.js';
 import { createSingleDecreeMonitor } from '../multi/single-decree-monitor.js';
 import { createFastDetector } from './detector.js';
-import { findSingleDecreeViolations } from '../synod/findings.js';
+import { findSingleDecreeViolations } from '../../single-decree/findings.js';
 
 /**
  * The event kinds that the header must declare complete for a full check. If one is incomplete, the

@@ -8,7 +8,7 @@ import {
 } from '../multi/single-decree-monitor.js';
 import { restoreRegisterTrace, IncrementalRelabeller } from './labels.js';
 import { analyzeRegister } from './register.js';
-import { findSingleDecreeViolations } from '../synod/findings.js';
+import { findSingleDecreeViolations } from '../../single-decree/findings.js';
 
 export const registerProfile: CheckProfile = {
   unit: 'ballot',

@@ -13,7 +13,7 @@ import {
   createSingleDecreeMonitor,
 } from '../multi/single-decree-monitor.js';
 import { analyzeRegister, looksLikeRegister } from '../register/register.js';
-import { findSingleDecreeViolations } from './findings.js';
+import { findSingleDecreeViolations } from '../../single-decree/findings.js';
 
 export const synodProfile: CheckProfile = {
   unit: 'none',

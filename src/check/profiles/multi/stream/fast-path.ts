@@ -3,7 +3,7 @@
  * for another slot and value, and only move that slot along a cached transition (state-cache.ts).
  * Such lines are matched as bytes and applied without building an event; their trace-wide effects
  * already happened with the earlier event. Every other line goes to `StreamingChecker.feed`.
- * fast-path.test.ts compares both paths.
+ * fast-path.slow.test.ts compares both paths.
  */
 import type { Ballot } from '../../../../../model/types.js';
 import { LineCache } from '../../../../trace/line-cache.js';
