@@ -22,7 +22,17 @@ const mayImport = {
  * the files directly in the folder. A new subfolder must be added here, unless it is `testing`.
  */
 const subfolderOrder = {
-  model: ['whole-log', 'replica', 'mutants', 'refinement', 'properties', 'rules', 'lease', 'liveness', '.'],
+  model: [
+    'whole-log',
+    'replica',
+    'mutants',
+    'refinement',
+    'properties',
+    'rules',
+    'lease',
+    'liveness',
+    '.',
+  ],
   'src/engine': [
     'threads',
     '.',

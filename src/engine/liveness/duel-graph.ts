@@ -10,7 +10,11 @@ import type {
   DuelState,
   DuelEnvironment,
 } from '../../../model/liveness/dueling-leaders.js';
-import { duelSteps, initialDuel, dropDeadAttempts } from '../../../model/liveness/dueling-leaders.js';
+import {
+  duelSteps,
+  initialDuel,
+  dropDeadAttempts,
+} from '../../../model/liveness/dueling-leaders.js';
 import { LimitError } from '../../base/base.js';
 
 export interface DuelEdge {
