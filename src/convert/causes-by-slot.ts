@@ -1,6 +1,6 @@
 /**
- * Computes the causes of events in any trace. A Multi-Paxos trace is projected onto each slot, and
- * the single-decree causes are combined.
+ * Computes, for a trace of any protocol, which earlier events caused each event. A Multi-Paxos
+ * trace is split into one single-decree trace per slot, and the results for all slots are merged.
  */
 import { compileTrace } from '../check/rules/compile.js';
 import { Configurations } from '../check/profiles/multi/configurations/configurations.js';
@@ -59,7 +59,10 @@ export function findCauses(trace: Trace, maxWork = MAX_EVENT_SLOT_PRODUCT): numb
   return causes.map((eventCauses) => [...eventCauses].sort((a, b) => a - b));
 }
 
-/** Adds the causes that events name in their `cause` field, which may belong to any slot. */
+/**
+ * Adds the causal edges that events declare explicitly in their `cause` field. The causing event
+ * may belong to any slot.
+ */
 function addExplicitCauses({ events }: Trace, causes: readonly Set<number>[]): void {
   const key = (at: string, i: number | string): string => `${i} ${at}`;
   const indexByKey = new Map<string, number>();

@@ -25,7 +25,10 @@ class SentMessages {
   readonly acceptsByBallot = new Map<string, number>();
   readonly promises = new Map<string, AcceptorReply[]>();
   readonly votes = new Map<string, AcceptorReply[]>();
-  /** For each value, the keys of the votes cast for it, one per ballot. */
+  /**
+   * For each value, the ballots in which acceptors voted for it. Each entry is a lookup key made of
+   * the ballot and the value.
+   */
   readonly voteKeysByValue = new Map<number, Set<string>>();
   /**
    * The position in the trace of each event that a `cause` field can refer to, keyed by the event's
@@ -123,9 +126,9 @@ const voteKey = (event: ConvertedEventFields, compiledTrace: CompiledTrace): str
   `${ballotKey(event, compiledTrace)} ${compiledTrace.valueOf(event.value)}`;
 
 /**
- * Returns the acceptor replies that a leader or learner acted on. These are the replies of
- * `namedAcceptors` if given, and otherwise the earliest replies that form a quorum, or all replies
- * if they form no quorum.
+ * Returns the acceptor replies that a leader or learner acted on. If `namedAcceptors` is given,
+ * returns the replies of those acceptors. Otherwise returns the earliest replies that form a
+ * quorum, or all replies if they form no quorum.
  */
 function repliesUsed(
   replies: readonly AcceptorReply[],

@@ -21,7 +21,7 @@ import type {
   TraceHeader,
 } from '../trace/wire/wire.js';
 
-/** The event fields that the converters use, for events of any kind. */
+/** The fields of a trace event that the format converters read, whatever the event's kind. */
 export interface ConvertedEventFields {
   readonly ballot?: BallotToken;
   readonly value?: unknown;
@@ -64,7 +64,10 @@ export const formatValues = (values: readonly unknown[]): string[] =>
 export const exportHeaderOf = ({ header, events }: Trace): TraceHeader =>
   header.events === undefined ? header : { ...header, events: events.length };
 
-/** Maps each ID to itself if `isSafe` accepts it, and otherwise to a unique numbered name. */
+/**
+ * Maps each node ID to a name that is valid in the export format. An ID that `isSafe` accepts is
+ * kept, and any other ID gets a unique numbered name.
+ */
 export function assignSafeNames(
   ids: readonly string[],
   isSafe: (id: string) => boolean,
@@ -80,7 +83,7 @@ export function assignSafeNames(
   return new Map(ids.map((id) => [id, isSafe(id) ? id : nextUnusedName()]));
 }
 
-/** The maximum number of a promise's reported votes that an event label lists individually. */
+/** The label of a promise event lists at most this many of the votes that the promise reports. */
 const MAX_LISTED_VOTES = 5;
 
 /** Describes an event in one short line that is safe to print on a terminal. */

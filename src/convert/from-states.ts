@@ -20,8 +20,8 @@ import {
 } from './tla-value.js';
 
 /**
- * The acceptors and quorums that the user specifies for an import, because the imported states may
- * not reveal them.
+ * The acceptors and quorums that the user specifies when importing a TLA+ run, because the run's
+ * states may not contain them.
  */
 export interface ImportOptions {
   readonly acceptors?: readonly string[] | undefined;

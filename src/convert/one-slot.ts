@@ -28,8 +28,8 @@ export function projectSlot(
 /**
  * Projects a trace onto one slot like `projectSlot`, but also drops the events that a single-decree
  * trace cannot contain, so that the exported trace can be parsed again. Throws TraceSchemaError
- * NOT_IN_PROFILE if an acceptor has trimmed the slot, because a single-decree trace cannot express
- * a promise that leaves out a trimmed slot.
+ * NOT_IN_PROFILE if an acceptor has discarded the slot by log compaction. That acceptor's later
+ * promises omit the slot, which a single-decree trace cannot express.
  */
 export function projectSlotForExport(trace: Trace, slot: number): Trace {
   const { header, events, ...otherTraceFields } = projectSlot(trace, slot);

@@ -20,7 +20,8 @@ async function* stream(text: string): AsyncGenerator<Uint8Array> {
 const corpusOf = (folder: string): Trace[] => {
   const url = new URL(`../../traces/${folder}/`, import.meta.url);
   // Skip traces without logged values, because the ITF exporter needs values. `paxcheck convert`
-  // infers omitted values before exporting, and whole-log traces have no values at all.
+  // infers omitted values before exporting, and traces of Raft-style protocols have no values at
+  // all.
   return readdirSync(url)
     .filter((file) => !/no-values|^whole-log-/.test(file))
     .map((file) => traceIn(readFileSync(new URL(file, url), 'utf8')));

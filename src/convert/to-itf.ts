@@ -1,7 +1,8 @@
 /**
- * Exports a trace in the Informal Trace Format of Apalache and Quint, with one state per event and
- * the variables of the model's cluster. Ballots become ranks and values become strings. `#meta`
- * holds the original ballots and values, the header and the events.
+ * Exports a trace in the Informal Trace Format (ITF) of Apalache and Quint. Each event becomes one
+ * state, whose variables describe the cluster after that event. Ballots are replaced by their
+ * position in ballot order, and values by strings. The `#meta` fields keep the original ballots,
+ * values, header and events.
  */
 import type { AcceptorState } from '../../model/acceptor.js';
 import type { Acceptor } from '../../model/synod.js';

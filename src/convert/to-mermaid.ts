@@ -26,7 +26,10 @@ function requestKindOf(event: TraceEvent): 'prepare' | 'accept' | undefined {
   return event.kind === 'nack' ? event.of : undefined;
 }
 
-/** Yields the diagram in pieces: the participants in header order, then the events. */
+/**
+ * Yields the Mermaid diagram as chunks of text: first the participants, in the order of the trace
+ * header's nodes, then the events.
+ */
 export function* formatMermaid(trace: Trace): Generator<string> {
   const compiledTrace = compileTrace(trace);
   const names = assignSafeNames(

@@ -38,7 +38,10 @@ export function vectorClocksOf(
   return clocks;
 }
 
-/** Adds a space so that ShiViz's parser does not read `propose {"a":1}` as a host and its clock. */
+/**
+ * Adds a space to an event label such as `propose {"a":1}`, which ShiViz would otherwise mistake
+ * for a host name followed by a vector clock.
+ */
 const escapeClockLookalike = (text: string): string => text.replace(/^(\S*) \{/, '$1  {');
 
 /** Yields the ShiViz log in pieces, with two lines for each event. */

@@ -1,7 +1,7 @@
 /**
  * Exports a trace as records for `ndJsonDeserialize` in TLA+'s Json module. All records have the
- * same fields. Ballots are ranks from 1 and values are numbers from 1; 0 means none and -1 means
- * not logged.
+ * same fields. Ballots are numbered from 1 in ascending order, and values are numbered from 1 too.
+ * For both, 0 means none and -1 means not logged.
  */
 import type { Vote } from '../../model/types.js';
 import { NO_BALLOT } from '../../model/types.js';

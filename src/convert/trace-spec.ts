@@ -1,6 +1,7 @@
 /**
- * Generates a TLA+ module that validates the records of to-tla.ts against Paxos as spec/synod.md
- * defines it. Each record must be one step, so TLC reports a deadlock at the first invalid record.
+ * Generates a TLA+ module for trace validation. The module checks the event records that to-tla.ts
+ * exports against Paxos as spec/synod.md defines it. Each record must be a valid step of the
+ * specification, so TLC reports a deadlock at the first invalid record.
  */
 import type { AcceptorSet } from '../../model/quorum.js';
 import { membersOf, sizeOf } from '../../model/quorum.js';
@@ -12,8 +13,8 @@ import { tlaValueNumber, tlaNodeNames } from './to-tla.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
 
 /**
- * The kinds of event that each role logs. If a node has a `lost` event, the trace is treated as
- * incomplete for all kinds that the node's roles log.
+ * The event kinds that each role logs. A `lost` event marks missing log lines. If a node has one,
+ * events of any kind that its roles log may be missing from the trace.
  */
 const KINDS_BY_ROLE: Readonly<Record<string, readonly string[]>> = {
   acceptor: ['promise', 'accepted', 'nack', 'crash', 'restart', 'configure'],
@@ -52,8 +53,9 @@ function formatQuorums(
 }
 
 /**
- * Returns the event kinds that the header declares to be completely logged, except the kinds that a
- * node with a `lost` event may have dropped.
+ * Returns the event kinds of which no event is missing from the trace. These are the kinds that the
+ * header declares complete, except those logged by a node that has a `lost` event (a marker for
+ * missing lines).
  */
 function completeKinds({ header, events }: Trace): string[] {
   const lossyKinds = new Set(

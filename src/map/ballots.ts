@@ -2,8 +2,8 @@
 import type { MapFile } from '../trace/wire/wire.js';
 
 /**
- * How to sort names: one of the ballot orders that a map can declare, or `moments` for timestamps
- * in any format, including version 1 UUIDs.
+ * The sort order for ballots written as text. It is either an order that a log map can declare, or
+ * `moments`, which sorts timestamps in any format, including version 1 UUIDs.
  */
 type NameOrder = NonNullable<MapFile['ballots']> | 'moments';
 
@@ -40,14 +40,15 @@ export function sortBallotNames(ballots: Iterable<string>, order: NameOrder): st
     [...ballots].map((ballot) => [ballot, SORT_KEY_BY_ORDER[order](ballot)]),
   );
   return [...sortKeys.keys()].sort(
-    (left, right) =>
-      compareSortKeys(sortKeys.get(left)!, sortKeys.get(right)!) || (left < right ? -1 : 1),
+    (ballotA, ballotB) =>
+      compareSortKeys(sortKeys.get(ballotA)!, sortKeys.get(ballotB)!) ||
+      (ballotA < ballotB ? -1 : 1),
   );
 }
 
-function compareSortKeys(left: readonly bigint[], right: readonly bigint[]): number {
-  for (let index = 0; index < Math.max(left.length, right.length); index++) {
-    const [a = -1n, b = -1n] = [left[index], right[index]];
+function compareSortKeys(keyA: readonly bigint[], keyB: readonly bigint[]): number {
+  for (let index = 0; index < Math.max(keyA.length, keyB.length); index++) {
+    const [a = -1n, b = -1n] = [keyA[index], keyB[index]];
     if (a !== b) return a < b ? -1 : 1;
   }
   return 0;

@@ -32,9 +32,9 @@ export const builtInMap = (name: string): LogMap | undefined => {
 };
 
 /**
- * Returns the built-in map that finds the most events at the start of a log file. If no map finds
- * any event, returns the map whose signature pattern matches. Returns undefined if no map fits, or
- * if two fit equally well.
+ * Detects which built-in log map fits a log file. Returns the map that extracts the most events
+ * from the start of the file. If no map extracts any, returns the map whose `signature` regular
+ * expression matches the text. Returns undefined if no map fits, or if two fit equally well.
  */
 export async function detectMap(file: string, firstBytes: Uint8Array): Promise<LogMap | undefined> {
   const maps = (allMaps ??= builtInMapNames().map((name) => builtInMap(name)!));
@@ -55,9 +55,9 @@ export async function detectMap(file: string, firstBytes: Uint8Array): Promise<L
 }
 
 /**
- * Counts the events that a map finds at the start of a log file. Returns 0 if mapping fails.
- * Returns 1 if the map explicitly refuses a line, because recognizing that line still identifies
- * the system.
+ * Counts the events that a log map extracts from the start of a log file. Returns 0 if mapping
+ * fails. Returns 1 if a line matches a `refuse` rule, which marks input that the map does not
+ * support, because that match still identifies the system.
  */
 export async function countMappedEvents(
   map: LogMap,
@@ -70,8 +70,8 @@ export async function countMappedEvents(
       map,
       yieldOne({ file, input: yieldOne(firstBytes) }),
       (_file, _record, result) => {
-        // Ignore the gap events created for damaged JSON lines. They match no rule and could come
-        // from any system.
+        // Do not count the `lost` events that stand in for damaged JSON lines. Such lines match no
+        // map rule and could come from any system.
         if (result.rules.length > 0) count += result.events.length;
       },
     );

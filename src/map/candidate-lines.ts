@@ -1,6 +1,6 @@
 /**
- * Finds the log lines that may match a map by searching the raw bytes for required literals, so
- * that most lines are never decoded. Requires Node.
+ * Prefilters a log file. It searches the raw bytes for literal strings that a log map's patterns
+ * require, so that most lines are discarded without being decoded. Requires Node.
  */
 import { Buffer } from 'node:buffer';
 import { MarkerFinder, countNewlines } from '../trace/files/markers.js';

@@ -100,7 +100,10 @@ async function traceOf(...monitors: readonly Monitor[]): Promise<Trace> {
 const verdictOf = async (...monitors: readonly Monitor[]): Promise<string> =>
   (await checkAll([await traceOf(...monitors)]))[0]!.verdict;
 
-/** Returns the monitor's commits as `ballot/slot`, and its gaps as `lost`. */
+/**
+ * Returns the Ceph monitor's commits as `ballot/slot` strings, with `lost` wherever log lines are
+ * missing.
+ */
 const commitsOf = async (monitor: Monitor): Promise<string[]> =>
   (await traceOf(monitor)).events.flatMap(({ event }) => {
     if (event.kind === 'chosen') return `${String(event.ballot)}/${event.slot}`;

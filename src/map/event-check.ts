@@ -1,10 +1,16 @@
-/** Validates mapped events early, while an error can still cite the line of the log file. */
+/**
+ * Validates events as soon as they are extracted from a log file, so that an error can cite the
+ * original log line.
+ */
 import type { SourcePosition } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import { showJson } from '../trace/parse/show.js';
 import type { MapFile } from '../trace/wire/wire.js';
 
-/** The ballot and length with which a replicated log ends, in a whole-log trace. */
+/**
+ * The ballot at the end of a replicated log, and the log's length. Used for protocols in which
+ * nodes adopt the leader's entire log, such as Raft.
+ */
 type LogEnd = readonly [ballot: string, length: string];
 
 /** The fields of a mapped event that must hold integers. */

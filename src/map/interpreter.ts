@@ -30,7 +30,7 @@ export interface MappedEvent {
   readonly loc: string;
   /** The text of the source line. It is omitted if it can be read from the file again. */
   readonly 'x-line'?: string | undefined;
-  /** The event's sort key, if the map has `sort`. */
+  /** The key by which this event is sorted. Present only if the log map has a `sort` setting. */
   readonly order?: string;
   readonly ballot?: string;
   readonly slot?: string;
@@ -38,7 +38,8 @@ export interface MappedEvent {
   readonly upto?: string;
   readonly value?: unknown;
   /**
-   * The ballot whose value this event repeats, for log lines that do not contain the value itself.
+   * Names another ballot that proposed the same value as this event. Used when the log line does
+   * not contain the value itself.
    */
   readonly sameAs?: string;
   readonly votes?: readonly {
@@ -51,29 +52,32 @@ export interface MappedEvent {
 /** The result of interpreting one record. */
 export interface RecordResult {
   /**
-   * The map rules that applied to the record. More than one rule can apply only if a rule has
-   * `continue`.
+   * The map rules that applied to the log record. Matching normally stops at the first rule that
+   * applies, unless that rule sets `continue`.
    */
   readonly rules: readonly LineRule[];
   readonly events: readonly MappedEvent[];
   /**
-   * The key of the trace that the record belongs to, or undefined if the captured values do not
-   * determine a key.
+   * Identifies the trace that the log record belongs to, since one log file can hold several
+   * traces. Undefined if the values captured so far do not identify a trace.
    */
   readonly trace: string | undefined;
   readonly members?: MemberList;
-  /** The reason why the record cannot be read, if it is unreadable and might be an event. */
+  /**
+   * Explains why the log record cannot be read. Set only for an unreadable record that might have
+   * been a protocol event.
+   */
   readonly unreadable?: string;
   /**
-   * If the record is unreadable because a template needs a value that was never captured, the name
-   * of that capture.
+   * The name of the capture group whose value an event template needed but no log line had
+   * supplied. Set only if that is why the record is unreadable.
    */
   readonly missingCapture?: string;
 }
 
 /**
  * The map rules whose patterns match a log record. The list ends at the first matching rule that
- * has neither a condition nor `continue`.
+ * always applies (it has no `when` or `known` condition) and does not set `continue`.
  */
 export interface RecordMatches {
   readonly rules: readonly {
@@ -82,14 +86,20 @@ export interface RecordMatches {
     readonly lists: ListCaptures;
   }[];
   readonly prefix: Captures;
-  /** True if the record is damaged and might have matched a rule. */
+  /**
+   * True if the log record is malformed JSON, for example truncated, and might have matched a map
+   * rule.
+   */
   readonly isDamaged?: boolean;
 }
 
 const NO_MATCHES: RecordMatches = { rules: [], prefix: {} };
 const NO_LISTS: ListCaptures = {};
 const EMPTY_RESULT: RecordResult = { rules: [], events: [], trace: undefined };
-/** The number of characters of a source line to keep, enough to recognize it. */
+/**
+ * The maximum number of characters of the original log line that an event keeps for display in
+ * reports.
+ */
 const MAX_SOURCE_TEXT_LENGTH = 300;
 
 type RetainedCaptures = Record<string, string | undefined>;
@@ -105,9 +115,9 @@ export class MapInterpreter {
   private readonly fileNameCaptures: Captures;
 
   /**
-   * `name` is a short name that distinguishes this log file from other files, and the map's `file`
-   * pattern is matched against it. If `keepsLines` is set, events include the text of their source
-   * line.
+   * `name` is a short name that distinguishes this log file from the other input files. The map's
+   * `file` pattern is matched against that name. If `keepsLines` is set, events include the text of
+   * their source line.
    */
   constructor(
     private readonly map: LogMap,
@@ -126,8 +136,8 @@ export class MapInterpreter {
   }
 
   /**
-   * Matches the record against the map's patterns. It has no side effects, so it can be interrupted
-   * and repeated.
+   * Matches a log record against the map's patterns. This method has no side effects, so it can be
+   * interrupted by a timeout and called again.
    */
   matchRecord({ text, fields, damage }: LogRecord): RecordMatches {
     const rules: RecordMatches['rules'][number][] = [];
@@ -243,8 +253,8 @@ export class MapInterpreter {
   }
 
   /**
-   * Returns the result for an unreadable log record. If the record's node is known, the result has
-   * a gap event for that node.
+   * Returns the result for an unreadable log record. If the node that wrote the record is known,
+   * the result includes a `lost` event, which marks that one of that node's events may be missing.
    */
   private unreadableResult(
     record: LogRecord,
@@ -367,8 +377,9 @@ const mergeResults = (firstResult: RecordResult, secondResult: RecordResult): Re
 });
 
 /**
- * Applies a rule's `set` and `forget` actions to the retained captures. If a `set` template cannot
- * be filled in, that capture becomes unknown.
+ * Updates the captured values that are kept for later log lines: a rule's `set` action assigns
+ * values and its `forget` action removes them. If a `set` template cannot be filled in, its target
+ * becomes unknown.
  */
 function updateCaptures(
   retainedCaptures: RetainedCaptures,

@@ -23,8 +23,8 @@ const ESCAPE = /\\(?:k<[^>]*>|x[0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|c[A-Za-z]|[0-9]+|[
 const CHARACTER_CLASS = /\[(?:\\[^]|[^\]\\])*\]/y;
 const GROUP_OPENING = /\((?:\?(?:<(?![=!])[^>]*>|[^<]|<[=!]))?/y;
 /**
- * The maximum number of literals for the byte-search prefilter. With more, searching for each
- * literal is no longer fast.
+ * The maximum number of literal strings used to prefilter log lines. Each literal needs its own
+ * search through the bytes, so a larger set would be too slow.
  */
 const MAX_LITERALS = 16;
 

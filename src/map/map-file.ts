@@ -14,7 +14,10 @@ import { KINDS_WITH_LOG_LENGTH } from '../trace/wire/whole-log-fields.js';
 import type { MapFile, MapLine } from '../trace/wire/wire.js';
 import { compilePattern } from './patterns.js';
 
-/** One entry of a map's `lines`, with its patterns compiled. */
+/**
+ * A rule that converts matching log lines to events: one entry of a log map's `lines` list, with
+ * its patterns compiled.
+ */
 export interface LineRule extends Pick<
   MapLine,
   'when' | 'known' | 'once' | 'events' | 'refuse' | 'members' | 'set' | 'forget' | 'continue'
@@ -41,13 +44,13 @@ export interface LogMap {
   readonly prefix: RegExp | undefined;
   readonly signature: RegExp | undefined;
   readonly lines: readonly LineRule[];
-  /** The captures, fields and columns that the map's templates and lists refer to. */
+  /** The names of all capture groups, JSON fields and CSV columns that the log map's rules use. */
   readonly referencedNames: ReadonlySet<string>;
 }
 
 /**
- * Returns true if a map must supply this required event field. The other required fields can be
- * inferred from the rest of the log file.
+ * Returns true if a log map must supply this field of an event. Some fields that the trace format
+ * requires may be left out of a map, because they can be inferred from other log lines.
  */
 const isRequiredInMap = (kind: string, field: string): boolean =>
   field !== 'kind' &&

@@ -1,9 +1,11 @@
 /**
- * Turns existing log files into traces with a map (map-file.ts; spec/maps.md describes the format).
- * records.ts splits a log file into records, interpreter.ts turns them into events, mapping-pass.ts
- * tracks state across files, and trace-lines.ts writes the trace. The built-in maps are in maps/,
- * with synthetic logs in samples/. built-in-maps.ts detects their log files, and propose/ drafts a
- * new map.
+ * Converts an implementation's existing log files to traces, using a log map: a set of rules that
+ * turn log lines into events (parsed by map-file.ts; see spec/maps.md).
+ *
+ * records.ts splits a log file into records, interpreter.ts turns the records into events,
+ * mapping-pass.ts tracks state across files, and trace-lines.ts writes the trace. The built-in maps
+ * are in maps/, with synthetic log files in samples/. built-in-maps.ts detects which built-in map
+ * fits a log file, and propose/ drafts a new map.
  */
 import { traceError } from '../trace/parse/errors.js';
 import { showJson, showText } from '../trace/parse/show.js';
@@ -28,8 +30,8 @@ export interface MappingResult {
   /** The number of log records that each rule of the map matched. */
   readonly matchCounts: ReadonlyMap<LineRule, number>;
   /**
-   * For each capture name, the number of log records that needed its value before any line had
-   * supplied one.
+   * For each capture group name, the number of log records that could not be converted to events
+   * because no line had yet supplied a value for that name.
    */
   readonly missingCaptureCounts: ReadonlyMap<string, number>;
   /** The number of log records that might be events but cannot be read, grouped by the reason. */
@@ -45,8 +47,8 @@ const MATCH_TIMEOUT_MS = 1000;
 const MAX_EVENTS = 2_000_000;
 
 /**
- * Maps log files to events in memory. `onRecord` receives the result of each record. Throws a
- * TraceError with the position if a log file or the map is invalid.
+ * Converts log files to events in memory. `onRecord` is called with the result of each log record.
+ * Throws a TraceError with the file and line if a log file or the log map is invalid.
  */
 export async function mapLogs(
   map: LogMap,

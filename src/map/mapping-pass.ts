@@ -1,6 +1,6 @@
 /**
- * The state of one pass over all log files: the captures that carry across rotated files, and the
- * facts that trace headers report.
+ * Holds the state needed while converting a set of log files to traces: the captured values that
+ * carry over from one rotated file to the next, and the summary data for the trace headers.
  */
 import type { MapProvenance } from '../trace/provenance.js';
 import type { MappedEvent, RecordResult } from './interpreter.js';
@@ -20,13 +20,16 @@ export interface LogFile {
   /** True if the file cannot be read a second time. */
   readonly isPipe?: boolean;
   /**
-   * Set if this file continues the rotated log of the previous file: either directly, or after a
-   * rotated file that is missing.
+   * Set if this file and the previous file belong to the same rotated log. `previous-file` means
+   * that they are consecutive, and `missing-file` that a file between them is missing.
    */
   readonly follows?: 'previous-file' | 'missing-file';
 }
 
-/** The facts about one trace that are known once all log files have been read. */
+/**
+ * Summary data about one trace, such as its nodes, that is available only after all log files have
+ * been read.
+ */
 export interface TraceFacts {
   readonly key: string;
   /** The nodes that have events. */
@@ -39,8 +42,9 @@ export interface TraceFacts {
 export type EventSink = (key: string, events: readonly MappedEvent[]) => void;
 
 /**
- * The event kinds that a meaningful check needs. A trace cannot pass if its map declares that one
- * of these kinds is always logged, but no such event occurs.
+ * The event kinds without which a safety check is meaningless. If a log map declares that one of
+ * these kinds is always logged, but no event of that kind occurs, the trace cannot get a passing
+ * verdict.
  */
 const ESSENTIAL_KINDS = ['accept', 'accepted', 'chosen', 'decided'];
 
@@ -54,8 +58,8 @@ interface TraceState {
 export class MappingPass {
   events = 0;
   /**
-   * For each capture name, the number of log records that needed its value when none had been
-   * captured.
+   * For each capture group name, the number of log records that could not be converted to events
+   * because no line had yet supplied a value for that name.
    */
   readonly missingCaptureCounts = new Map<string, number>();
   /** The number of unreadable records for each reason, across all traces. */
@@ -68,8 +72,8 @@ export class MappingPass {
    */
   private readonly unattributedCounts = new Map<string, number>();
   /**
-   * For each node, the first gap event caused by an unreadable log record that cannot be assigned
-   * to a particular trace.
+   * For each node, the first `lost` event (a marker for missing lines) that stands in for an
+   * unreadable log record whose trace is unknown.
    */
   private readonly unattributedGaps = new Map<string, MappedEvent>();
   private readonly loggedKinds = new Set<string>();
@@ -121,8 +125,9 @@ export class MappingPass {
   }
 
   /**
-   * Ends the pass. If no record could be assigned to a trace, creates a trace from the gap events
-   * alone, so that the check still produces a verdict.
+   * Finishes the conversion after the last log file. If no log record could be assigned to a trace,
+   * creates a trace that holds only the `lost` events for unreadable records, so that the check
+   * still produces a verdict.
    */
   finish(): void {
     if (this.events === 0 && this.unattributedGaps.size > 0)

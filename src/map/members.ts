@@ -30,8 +30,8 @@ export interface Membership {
 
 interface PlacedList extends MemberList {
   /**
-   * The first slot in which this member list applies. It is `from` if the log line states that, and
-   * otherwise the next slot that the same log file mentions.
+   * The first slot in which this member list applies. It equals `from` if the log line states a
+   * starting slot. Otherwise it is the slot of the next event in the same log file.
    */
   slot: number;
 }
@@ -79,8 +79,8 @@ export class MembershipTracker {
     const earlierLists = listsWithoutEpoch.filter(({ slot }) => slot < firstEpoch.slot);
     if (earlierLists.length > 0)
       return this.buildMembership(namesIn(earlierLists), laterLists, false);
-    // The earliest member list has no starting slot, so nothing suggests that it was a membership
-    // change. Treat it as the initial membership.
+    // The log line with the earliest member list states no starting slot, so nothing suggests that
+    // it records a membership change. Treat that list as the initial membership.
     if (firstEpoch.from === undefined)
       return this.buildMembership(firstEpoch.names, laterLists, false);
     const voters = [...this.firstVotes].filter(([, slot]) => slot < firstEpoch.slot);

@@ -16,16 +16,19 @@ export interface LogRecord {
   readonly raw?: string;
   /** The JSON fields or CSV columns, by name. */
   readonly fields: Readonly<Record<string, string>>;
-  /** Describes the damage, if the record is JSON whose message cannot be read. */
+  /**
+   * Set if the log record looks like JSON but its message cannot be read, for example because the
+   * line is truncated.
+   */
   readonly damage?: Damage;
 }
 
 export interface Damage {
-  /** A sentence that describes the damage. */
+  /** A sentence that explains why the log record cannot be read. */
   readonly reason: string;
   /**
-   * The log messages that are still recognizable in the damaged record. If there are none, the
-   * record may have been any event.
+   * The message texts that can still be recognized in the malformed log record. If the list is
+   * empty, the record could have described any event.
    */
   readonly messages: readonly string[];
 }
@@ -158,8 +161,9 @@ const quoteLongIntegers = (json: string): string =>
     : json;
 
 /**
- * Flattens JSON: `{"event":{"ballot":3}}` yields the field `event.ballot`. It also yields `event`,
- * as JSON text, if the map refers to that name.
+ * Flattens nested JSON into dotted field names: `{"event":{"ballot":3}}` yields the field
+ * `event.ballot`. If the log map refers to `event` itself, that field is included too, as JSON
+ * text.
  */
 function flattenFields(
   value: unknown,

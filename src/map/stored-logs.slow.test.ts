@@ -38,8 +38,8 @@ async function collectAll<T>(items: AsyncIterable<T>): Promise<T[]> {
 }
 
 /**
- * Returns each node's events in order, by trace, without the source text that the streaming mapper
- * omits.
+ * Returns the events of each trace, grouped by node and in order. The text of the source log line
+ * is removed, because the streaming implementation omits it.
  */
 function eventsByNode(traces: readonly Trace[]): object {
   const nodes: Record<string, object[]> = {};

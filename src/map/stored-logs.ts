@@ -1,8 +1,8 @@
 /**
- * Maps log files of any length to traces. Events are spooled as they are found (event-store.ts) and
- * converted to trace lines when a trace is read. Lines that cannot match any rule are filtered out
- * before decoding. map.ts does the same in memory without shortcuts, and stored-logs.slow.test.ts
- * compares the two.
+ * Converts log files of any length to traces. Events are buffered on disk as they are found
+ * (event-store.ts) and are serialized when a trace is read. Lines that cannot match any map rule
+ * are discarded before decoding. map.ts is the simple in-memory implementation, and
+ * stored-logs.slow.test.ts compares the two.
  */
 import { Spool } from '../trace/files/spool.js';
 import { traceError } from '../trace/parse/errors.js';
@@ -27,7 +27,10 @@ import { traceProfileOf } from '../trace/wire/profiles.js';
 /** A part of one trace: the events that come from the log files of one group of nodes. */
 export interface StoredPart {
   readonly files: readonly string[];
-  /** Returns the part as the bytes of a trace file. It can be called repeatedly. */
+  /**
+   * Returns this group of nodes' events as the bytes of a trace file. The function can be called
+   * repeatedly.
+   */
   readonly open: () => AsyncIterable<Uint8Array>;
 }
 
@@ -117,7 +120,10 @@ export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Prom
   return { parts: buildParts(contributions, store, map, pass), records, events, unreadable };
 }
 
-/** The event limit for maps with `sort`, whose events are sorted in memory. */
+/**
+ * The maximum number of events for a log map with a `sort` setting, because sorting holds all
+ * events in memory.
+ */
 const MAX_SORTED_EVENTS = 2_000_000;
 
 function buildParts(
@@ -292,15 +298,15 @@ function filterLiteralsOf({
   if (literalsByRule.some((literals) => literals === null)) return null;
   const literals = [...new Set(literalsByRule.flatMap((ruleLiterals) => ruleLiterals!))];
   if (input === 'lines') return literals;
-  // A literal may not appear verbatim in a JSON line. So also keep lines with escapes or a null
-  // message, and do not filter at all if a literal could be part of a number, which JSON can write
-  // in several ways.
+  // JSON encoding can hide a literal from the byte search. The prefilter therefore also keeps lines
+  // that have escapes or a null message. It is disabled if a literal could be part of a number,
+  // because JSON can write the same number in several ways.
   return literals.every((text) => /[^-+.0-9a-z]/i.test(text)) ? [...literals, '\\', 'null'] : null;
 }
 
 /**
- * Returns whether a map rule produces events or changes any state. A rule without an effect only
- * hides lines from later rules, so the prefilter need not find its lines.
+ * Returns true if a map rule produces events or changes any state. Any other rule merely stops
+ * later rules from matching a line, so lines that match only such a rule can be discarded unread.
  */
 const hasEffect = ({ pattern, events, members, set, forget, refuse }: LineRule): boolean =>
   (events ?? members ?? set ?? forget ?? refuse) !== undefined || /\(\?<[^=!]/.test(pattern.source);

@@ -1,18 +1,22 @@
 /**
- * Captured strings by name. Templates refer to them: `{pn}` is a capture, `{last+1}` adds one to
- * it, and `{before+count}` adds two captures.
+ * The strings that a log map's patterns have captured, by capture group name. Event templates refer
+ * to them by placeholders: `{pn}` inserts the capture `pn`, `{last+1}` adds one to `last`, and
+ * `{before+count}` adds two captures.
  */
 
 export type Captures = Readonly<Record<string, string | undefined>>;
 
 /**
- * The captured values available to a log line, as a list of dictionaries. A name in an earlier
- * dictionary hides the same name in a later one. Merging the dictionaries for every line would cost
+ * The captured values available to a log line, as a list of dictionaries that are searched in
+ * order, like nested scopes. They are kept separate because merging them for every line would cost
  * more than the pattern matching.
  */
 export type CaptureLayers = readonly Captures[];
 
-/** The values captured from each item of each list in a log line, by list name. */
+/**
+ * The values captured from lists within a log line, such as a list of votes. Each list's name maps
+ * to one set of captures per list item.
+ */
 export type ListCaptures = Readonly<Record<string, readonly Captures[]>>;
 const NO_LISTS: ListCaptures = {};
 
@@ -116,8 +120,8 @@ export function fillNestedTemplates(
 }
 
 /**
- * Returns the captured values for each instance of a template. A template with an `each` field has
- * one instance per list item; any other template has a single instance.
+ * Returns one set of captured values for each time that a template is to be filled in. A template
+ * with an `each` field is filled in once per item of the named list, and any other template once.
  */
 export function capturesPerInstance(
   template: unknown,

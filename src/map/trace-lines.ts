@@ -25,8 +25,8 @@ export const mappedTraceLines = (
 ): Generator<string> => new MappedTraceWriter(events, source, facts).linesOf(events);
 
 /**
- * Writes the lines of a trace that may be split into parts, one per group of nodes. An event in one
- * part may take its value from an event in another part.
+ * Serializes the events extracted from log files as trace lines. The trace may be split into parts,
+ * one per group of nodes. An omitted value may be inferred from an event in another part.
  */
 export class MappedTraceWriter {
   readonly header: string;
@@ -38,8 +38,8 @@ export class MappedTraceWriter {
   private readonly configurations: readonly object[];
 
   /**
-   * `events` are the events of the whole trace, across all its parts. They are iterated at most
-   * once and are not retained.
+   * `events` must contain the events of all nodes in the trace. The iterable is read at most once
+   * and is not retained.
    */
   constructor(
     events: Iterable<MappedEvent>,
@@ -109,8 +109,8 @@ export class MappedTraceWriter {
 }
 
 /**
- * Returns true if the trace's profile is checked using ballots alone, so that omitted values need
- * not be inferred.
+ * Returns true if the trace's protocol is checked by comparing ballots and never values, so that
+ * omitted values need not be inferred.
  */
 const ignoresValues = ({ header }: MapFile): boolean => !traceProfileOf(header).comparesValues;
 
@@ -124,7 +124,10 @@ const omitsReports = ({ lines }: MapFile): boolean =>
     events.some(({ kind, votes }) => kind === 'promise' && votes === undefined),
   );
 
-/** True if the map's events can be written as trace lines without knowing any other event. */
+/**
+ * Returns true if every event that this log map produces can be serialized on its own, without
+ * information from other events.
+ */
 export const hasSelfContainedEvents = (source: MapFile): boolean =>
   isMultiPaxos(source.header) &&
   source.header.order !== 'total' &&
@@ -159,8 +162,8 @@ export function serializeSelfContainedEvent(event: MappedEvent, i: number): stri
 }
 
 /**
- * Returns true for an event with a ballot, a slot, at most a value, and no other optional field.
- * Most events are like this, and a fast path serializes them in a third of the time.
+ * Returns true if an event has a ballot and a slot, and no optional field except possibly a value.
+ * Most events have this shape, and a fast path serializes them in a third of the time.
  */
 const isPlainSlotEvent = (
   event: MappedEvent,
@@ -194,8 +197,8 @@ function sortByOrderKey(events: readonly MappedEvent[]): readonly MappedEvent[] 
 }
 
 /**
- * Returns the event as it was logged. A value is inferred only if the event has `sameAs`, which
- * refers to another ballot's value.
+ * Converts an event to a trace line with only the values that its log line gave. The exception is
+ * an event with `sameAs`, which takes its value from the ballot that `sameAs` names.
  */
 const toLineAsLogged = (
   { sameAs, order: _, ballot, ...event }: MappedEvent,
@@ -217,7 +220,10 @@ const capturesAllValues = ({ lines }: MapFile): boolean =>
     ),
   );
 
-/** Returns the event with every value that the logs determine. Unknown values are omitted. */
+/**
+ * Converts an event to a trace line, filling in the values that can be inferred from other log
+ * lines. Values that remain unknown are omitted.
+ */
 function toLineWithValues(
   { sameAs: _, order: __, ...event }: MappedEvent,
   values: ValueResolver,
@@ -243,8 +249,8 @@ function toLineWithValues(
 }
 
 /**
- * Converts a short decimal string to a number. The format treats both alike, but numbers are read
- * much faster.
+ * Converts a short decimal string to a number. The trace format treats "7" and 7 as equal, but
+ * numbers are parsed much faster.
  */
 const toNumberIfShort = (text: string): string | number =>
   /^(?:0|[1-9][0-9]{0,8})$/.test(text) ? Number(text) : text;

@@ -8,7 +8,7 @@ interface Line {
   readonly sameAs?: string;
 }
 
-/** Returns the resolved value of each line, with all lines in one slot. */
+/** Returns the value inferred for each log line. All lines refer to the same slot. */
 function valuesOf(
   lines: readonly Line[],
   profile: MapFile['header']['profile'] = 'multi',
@@ -25,7 +25,8 @@ function valuesOf(
 }
 
 /**
- * Returns one letter for each distinct value, in order of appearance, and "?" for an unknown value.
+ * Summarizes the inferred values as a string with one character per log line. Equal values get the
+ * same letter, and an unknown value gets "?".
  */
 function patternOf(...args: Parameters<typeof valuesOf>): string {
   const values = valuesOf(...args);

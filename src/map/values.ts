@@ -1,7 +1,8 @@
 /**
- * Infers the proposal values that log lines omit. It uses other lines about the same ballot, and
- * `sameAs` references from one ballot to another. A value that the logs do not determine stays
- * unknown, and the checker reports it as unknown.
+ * Infers the proposed values that log lines omit. A value is taken from other lines about the same
+ * ballot, or from a `sameAs` field, which states that one ballot proposed the same value as
+ * another. A value that the log files do not determine stays unknown, and the checker reports it as
+ * unknown.
  */
 import type { MapFile } from '../trace/wire/wire.js';
 import { sortBallotNames } from './ballots.js';
@@ -10,15 +11,15 @@ import { isRegister } from '../trace/wire/profiles.js';
 
 type Slot = string | undefined;
 
-/** The logged facts about the value of one ballot in one slot. */
+/** What the log files say about the value proposed in one ballot of one slot. */
 interface Proposal {
   /** The ballot, or `NO_BALLOT` for a line that has a value but no ballot. */
   readonly ballot: string;
   /** The first value that any log line gave for this ballot and slot. */
   loggedValue: unknown;
   /**
-   * The ballot whose value this ballot proposes again. It equals `ballot` if the value is new, and
-   * is undefined if the logs do not say.
+   * The ballot whose value this proposal reuses. It is the proposal's own ballot if the leader
+   * proposed a new value, and undefined if the log files do not say.
    */
   sameAs: string | undefined;
 }
@@ -123,13 +124,13 @@ class SlotValues {
   /** The value of each ballot, lowest ballot first. Ballots whose value is unknown are absent. */
   private readonly names = new Map<string, unknown>();
   /**
-   * For values that are logged only as a size, maps each size to the value of the highest ballot so
-   * far that has this size.
+   * Some systems log only a value's size, such as `412 bytes`. This maps each size to the value of
+   * that size in the highest ballot processed so far.
    */
   private readonly bySize = new Map<string, unknown>();
   /**
-   * The groups of ballots that share a value according to `sameAs`, keyed by the lowest ballot's
-   * proposal.
+   * Groups of proposals that have the same value according to their `sameAs` fields. Each group is
+   * keyed by its proposal with the lowest ballot.
    */
   private readonly groups = new Map<Proposal, Proposal[]>();
 
@@ -141,9 +142,10 @@ class SlotValues {
     this.groupBySameAs(
       sortBallotNames(ballotNames, ballots).map((ballot) => proposals.get(ballot)!),
     );
-    for (const [origin, group] of this.groups) this.assignName(group, this.nameOf(origin, group));
-    // A register's value may change in any ballot, so an unknown value cannot be inferred from
-    // other ballots.
+    for (const [firstProposal, group] of this.groups)
+      this.assignName(group, this.nameOf(firstProposal, group));
+    // In a CASPaxos register, any ballot may change the value, so an unknown value cannot be
+    // inferred from other ballots.
     if (!isRegister(header)) this.nameUnknownValues();
   }
 
@@ -171,14 +173,15 @@ class SlotValues {
     }
   }
 
-  private nameOf(origin: Proposal, group: readonly Proposal[]): unknown {
+  private nameOf(firstProposal: Proposal, group: readonly Proposal[]): unknown {
     const loggedValue = firstLoggedValue(group);
-    if (loggedValue === undefined) return isNewValue(origin) ? nameForNewValue(origin) : undefined;
+    if (loggedValue === undefined)
+      return isNewValue(firstProposal) ? nameForNewValue(firstProposal) : undefined;
     if (!isBareSize(loggedValue)) return loggedValue;
     const earlierValue = this.bySize.get(loggedValue as string);
     if (earlierValue === undefined) return loggedValue;
-    return isNewValue(origin)
-      ? `${loggedValue as string}, ${nameForNewValue(origin)}`
+    return isNewValue(firstProposal)
+      ? `${loggedValue as string}, ${nameForNewValue(firstProposal)}`
       : earlierValue;
   }
 
@@ -190,23 +193,24 @@ class SlotValues {
   }
 
   /**
-   * Assigns names to unknown values where the logs relate them to other values, because a trace can
-   * express that two values are equal or different only by naming both. An unknown value needs a
-   * name if a later ballot repeats it or declares a new value. If exactly one known value could
-   * equal it, it takes that value's name, which avoids claiming a false difference. If several
-   * could, it stays unnamed.
+   * Fills in unlogged values that the log files relate to other values. A trace can show that two
+   * values are equal or different only if it contains both. So an unlogged value is filled in if a
+   * later ballot reuses it or proposes a new value.
+   *
+   * If exactly one known value could equal it, that value is used, which avoids reporting a false
+   * disagreement. If none could, a placeholder is used. If several could, the value stays unknown.
    */
   private nameUnknownValues(): void {
-    const origins = [...this.groups.keys()];
-    const lastNewIndex = origins.map(isNewValue).lastIndexOf(true);
-    const knownValues = origins.map(({ ballot }) => this.names.get(ballot));
+    const firstProposals = [...this.groups.keys()];
+    const lastNewIndex = firstProposals.map(isNewValue).lastIndexOf(true);
+    const knownValues = firstProposals.map(({ ballot }) => this.names.get(ballot));
     const decidedValue = this.proposals.get(NO_BALLOT)?.loggedValue;
-    for (const [index, origin] of origins.entries()) {
-      const group = this.groups.get(origin)!;
+    for (const [index, firstProposal] of firstProposals.entries()) {
+      const group = this.groups.get(firstProposal)!;
       if (knownValues[index] !== undefined || (index > lastNewIndex && group.length === 1))
         continue;
       const possibleValues = knownValues.filter(
-        (_, otherIndex) => otherIndex < index || !isNewValue(origins[otherIndex]!),
+        (_, otherIndex) => otherIndex < index || !isNewValue(firstProposals[otherIndex]!),
       );
       const candidates = distinctValues([
         ...possibleValues,
@@ -221,8 +225,8 @@ const firstLoggedValue = (group: readonly Proposal[]): unknown =>
   group.find(({ loggedValue }) => loggedValue !== undefined)?.loggedValue;
 
 /**
- * Returns true if two logged values are known to differ. Such a difference overrides a `sameAs`
- * claim that the values are equal.
+ * Returns true if two logged values are known to differ. Such a difference takes precedence over a
+ * `sameAs` field that claims that two ballots proposed the same value.
  */
 function contradicts(a: unknown, b: unknown): boolean {
   if (a === undefined || b === undefined) return false;

@@ -1,6 +1,7 @@
 /**
- * A byte-level JSON tokenizer for the fast path. It accepts only simple lines: ASCII without
- * escapes, non-negative 31-bit integers, and spaces as the only white space.
+ * A byte-level JSON tokenizer for the fast trace parser (fast-path-reader.ts). It accepts only
+ * simple lines: ASCII without escapes, non-negative 31-bit integers, and spaces as the only white
+ * space.
  */
 import { StringCache } from './string-cache.js';
 
@@ -20,8 +21,8 @@ const MAX_INTEGER = 0x7fffffff;
 const MAX_DEPTH = 8;
 
 /**
- * Thrown to abandon the fast path for one line. It is allocated once, because creating an Error
- * costs more than reading a line.
+ * Thrown to hand a line over from the fast parser to the full JSON parser. It is allocated once,
+ * because creating an Error costs more than reading a line.
  */
 export const FAST_PATH_BAILOUT = new Error('not a plain line');
 

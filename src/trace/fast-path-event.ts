@@ -1,7 +1,10 @@
 /** Builds an event object from the fields that the fast path has read from a line. */
 import type { BallotToken, ReportedVote } from './wire/wire.js';
 
-/** The bit that stands for each field that the fast path supports. */
+/**
+ * Assigns one bit to each event field that the fast parser supports, so that a line's set of fields
+ * can be stored as a bitmask.
+ */
 export const FIELD_BITS = {
   at: 1,
   kind: 2,
@@ -44,8 +47,8 @@ const SLOT_VALUE_BITS = AT_AND_KIND_BITS | FIELD_BITS.value | FIELD_BITS.slot;
 const SLOT_VOTE_BITS = SLOT_VALUE_BITS | FIELD_BITS.ballot;
 
 /**
- * Builds an event from the fields in `seenBits`. Common combinations use a single object literal
- * for speed.
+ * Builds an event from parsed fields. `seenBits` is the bitmask of the fields present in the line.
+ * Common combinations of fields use a single object literal for speed.
  */
 export function buildEvent(fields: LineFields, seenBits: number): EventFields {
   const { at, kind, ballot, slot, value, i } = fields;

@@ -125,11 +125,16 @@ describe('fast-path reader', () => {
           const expected = parseWithReferenceParser(line, context);
           const otherLine = utf8(`${lines[(lineIndex + 1) % Math.max(1, lines.length)]}\n`);
           // Read the line again once its prefix is cached, with another line in between.
-          const read = (): TraceEvent | null => (
+          const readEvent = (): TraceEvent | null => (
             reader.read(otherLine, 0),
             reader.read(utf8(`${line}\n`), 0)
           );
-          for (const event of [reader.read(utf8(`${line}\n`), 0), read(), read(), read()]) {
+          for (const event of [
+            reader.read(utf8(`${line}\n`), 0),
+            readEvent(),
+            readEvent(),
+            readEvent(),
+          ]) {
             if (event === null) rejectedLines++;
             else {
               acceptedLines++;

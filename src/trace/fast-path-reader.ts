@@ -37,7 +37,10 @@ import { isMultiPaxos, traceProfileOf } from './wire/profiles.js';
 import type { BallotToken, Index, ReportedVote, TraceEvent } from './wire/wire.js';
 
 const PREFIX_FIELD_BITS = AT_AND_KIND_BITS | FIELD_BITS.ballot;
-/** The fields whose contents must be validated on every line, even if the prefix is cached. */
+/**
+ * The bitmask of the event fields that must be validated on every line, even if an earlier line
+ * with the same prefix was valid.
+ */
 const ALWAYS_VALIDATED_BITS = FIELD_BITS.votes | FIELD_BITS.of | FIELD_BITS.op;
 
 /**
@@ -67,14 +70,14 @@ const KINDS_WITH_VALUE: ReadonlySet<string> = new Set(['accept', 'accepted', 'ch
  */
 interface EventPrefix extends CachedPrefix, Pick<LineFields, 'at' | 'kind' | 'ballot'> {
   /**
-   * The bitset of the fields in the prefix. `next` is the bit of the field whose value directly
-   * follows the prefix.
+   * The bitmask of the event fields that the cached line prefix contains. `next` is the bit of the
+   * field whose value directly follows the prefix.
    */
   readonly seenBits: number;
   readonly next: number;
   /**
-   * The bitset of the fields in the last valid line with this prefix. A later line with the same
-   * prefix and the same fields needs no validation.
+   * The bitmask of the event fields in the last valid line that started with this prefix. A later
+   * line with the same prefix and the same fields needs no validation.
    */
   validatedBits: number;
 }
@@ -93,10 +96,10 @@ const bitsOf = (names: readonly string[]): number =>
   );
 
 export class FastPathReader extends FastPathCursor {
-  /** The offset at which the line after the last one read starts. */
+  /** The byte offset of the next line to read. */
   nextLineStart = 0;
   private readonly prefixes = new PrefixCache<EventPrefix>();
-  /** The last valid [counter, owner] ballot. */
+  /** The most recent valid ballot that was written as a [counter, proposer ID] pair. */
   private lastPairBallot: [Index, string] = [-1, ''];
   private readonly rulesByKind = new Map<
     string,
@@ -310,7 +313,10 @@ export class FastPathReader extends FastPathCursor {
     return fieldKey.bit;
   }
 
-  /** Reads a ballot. Consecutive equal pairs share one array, so that they compare by identity. */
+  /**
+   * Reads a ballot. If a [counter, proposer ID] ballot equals the previous one, the same array is
+   * returned, so that the two can be compared by reference.
+   */
   private readBallot(): BallotToken {
     const nextByte = this.peek();
     let token: BallotToken;
@@ -407,7 +413,7 @@ const KEYS_BY_FIRST_CHARACTER: readonly (readonly FieldKey[])[] = Array.from(
       })),
 );
 
-/** Returns the field whose name, followed by a quote, is at `start`. */
+/** Returns the event field whose name and closing quote appear at byte offset `start`. */
 function keyAt(bytes: Uint8Array, start: number): FieldKey | undefined {
   const firstCode = bytes[start] ?? 0;
   if (firstCode > 127) return undefined;

@@ -24,9 +24,14 @@ export interface RunTraceOptions {
 
 const acceptorId = PLAIN_NAMES.acceptor;
 const valueName = PLAIN_NAMES.value;
-/** Returns the leader of a ballot. Two leaders own alternate ballots. */
+/**
+ * Returns the node ID of a ballot's leader. Leader p1 owns the odd ballots and p2 the even ones.
+ */
 const leaderId = (ballot: Ballot): string => `p${((ballot - 1) % 2) + 1}`;
-/** Each value gets its own learner, so that an agreement violation appears between two nodes. */
+/**
+ * Returns the ID of the learner that decides this value. Each value gets its own learner, so that
+ * an agreement violation appears as two nodes deciding differently.
+ */
 const learnerId = (value: Value): string => `l${value + 1}`;
 
 /** Converts a vote of the model to its fields in a trace event. */
@@ -35,10 +40,16 @@ const encodeVoteWithValue: VoteEncoder = ({ ballot, value }) => ({
   ballot,
   value: valueName(value),
 });
-/** Names the value of a register's ballot. Every ballot writes a different value. */
+/**
+ * Returns the value that a ballot writes to a CASPaxos register. Every ballot writes a different
+ * value.
+ */
 const valueOfBallot = (ballot: Ballot): string => `v${ballot}`;
 const encodeRegisterVote: VoteEncoder = ({ ballot }) => ({ ballot, value: valueOfBallot(ballot) });
-/** Writes `any: true` instead of a value when the leader lets clients propose. */
+/**
+ * Encodes a Fast Paxos vote or proposal. An "any" proposal, which lets clients propose values
+ * directly, is written as `any: true` instead of a value.
+ */
 const fastVoteEncoder =
   (protocol: Synod): VoteEncoder =>
   (vote) =>
@@ -83,8 +94,8 @@ function toQuorumRule(quorums: Quorums): QuorumRule {
 }
 
 /**
- * Returns the promise and votes recovered after a restart, or nothing if the state lacks the
- * reference acceptor's fields.
+ * Returns the promise and votes that an acceptor recovered after a restart. Returns an empty object
+ * if the state lacks the standard fields `promised` and `vote` or `votes`.
  */
 function recoveredState(
   state: unknown,
@@ -197,7 +208,10 @@ const decidedEventInSlot = (slotConfig: Slots, value: Value): TraceEvent => {
   return { at: learnerId(value % valuesInSlot(slotConfig)), kind: 'decided', ...slotAndValue };
 };
 
-/** Returns the `decided` events of a register, whose learner reports ballots instead of values. */
+/**
+ * Returns the new `decided` events for a CASPaxos register. In the register model, the learner
+ * reports ballots instead of values.
+ */
 function newRegisterDecidedEvents(
   protocol: Synod,
   clusterBefore: Cluster,
@@ -216,8 +230,8 @@ function newRegisterDecidedEvents(
 }
 
 /**
- * Returns the header and events of the run's trace. Every event kind that the model has is logged
- * completely.
+ * Converts a run of the model to a trace header and events. The trace is complete: no event of any
+ * kind that the model supports is omitted.
  */
 export function traceOfRun(
   protocol: Synod,

@@ -50,8 +50,9 @@ describe('traces of whole-log model runs', () => {
     60_000,
   );
 
-  // Only the full test run covers every mutant, because the slowest takes a minute.
-  // model/whole-log/cluster.slow.test.ts shows that every mutant violates agreement.
+  // Only the full test suite runs this for every mutant (deliberately buggy protocol variant),
+  // because the slowest takes a minute. model/whole-log/cluster.slow.test.ts shows that every
+  // mutant violates agreement.
   it.each(
     WHOLE_LOG_MUTANTS.filter(
       ({ id }) =>

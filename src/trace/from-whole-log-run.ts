@@ -1,4 +1,7 @@
-/** Converts a run of the whole-log model to a trace. */
+/**
+ * Converts a run of the whole-log model, in which nodes adopt the leader's entire log as in Raft,
+ * to a trace.
+ */
 import type { Quorums } from '../../model/quorum.js';
 import type { WholeAction, WholeState } from '../../model/whole-log/cluster.js';
 import { chosenLogIn, logEndOf as endFor } from '../../model/whole-log/cluster.js';
@@ -13,12 +16,15 @@ interface Run {
 
 type Line = Readonly<Record<string, unknown>>;
 
-/** Names the leader of a ballot. Each ballot has its own leader, which also counts its votes. */
+/**
+ * Returns the node ID of a ballot's leader. Each ballot has its own leader, which also acts as the
+ * learner for that ballot.
+ */
 const leaderOf = (ballot: Ballot): string => `p${ballot}`;
 
 /**
- * Returns the lines of a whole-log trace (spec/whole-logs.md). The format cannot express acceptors
- * that start with a non-initial state.
+ * Returns the trace lines for a run of the Raft-style model (spec/whole-logs.md). The trace format
+ * cannot express a run in which acceptors start with existing state.
  */
 export function traceOfWholeLogRun(
   { start, transitions }: Run,

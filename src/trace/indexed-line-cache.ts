@@ -1,7 +1,8 @@
 /**
- * Adapts `LineCache` to per-node traces, in which otherwise identical lines differ in their event
- * index `i`. The index is parsed separately, and the cache sees a copy of the line with index 0.
- * line-cache.slow.test.ts compares the results with those of the full parser.
+ * Adapts `LineCache` to traces in which each node numbers its events in the field `i`. That index
+ * makes otherwise identical lines differ. It is therefore parsed separately, and the cache is given
+ * a copy of the line with index 0. line-cache.slow.test.ts compares the results with those of the
+ * full parser.
  */
 import { LineCache, copyBytes, remainingLineLength } from './line-cache.js';
 import { COMMA, CLOSE_BRACE, NEWLINE } from './fast-path-cursor.js';
@@ -52,8 +53,8 @@ export class IndexedLineCache<PrefixData> {
   read(bytes: Uint8Array, start: number): PrefixData | undefined {
     if (!this.copyWithZeroIndex(bytes, start)) return undefined;
     const prefixData = this.cache.read(this.lineCopy, 0);
-    // An `"i":` found in the line's slot-and-value part may be a key inside the value rather than
-    // the event's index, so such a line bypasses the cache.
+    // If `"i":` occurs in the part of the line that holds the slot and value, it may be a key
+    // inside the value rather than the event's index. Such a line bypasses the cache.
     return this.leadingIndexOffset >= this.cache.suffixStart ? undefined : prefixData;
   }
 
@@ -72,8 +73,8 @@ export class IndexedLineCache<PrefixData> {
   }
 
   /**
-   * Copies the line with its index replaced by 0. Returns false if it has no valid index or is too
-   * long.
+   * Copies the line with its event index `i` replaced by 0. Returns false if the line has no valid
+   * index or is too long.
    */
   private copyWithZeroIndex(bytes: Uint8Array, start: number): boolean {
     if (start >= bytes.length) return false;

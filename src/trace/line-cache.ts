@@ -19,21 +19,20 @@ const PREFIX_FIELDS: ReadonlySet<string> = new Set(['at', 'kind', 'ballot', 'loc
 interface CachedLinePrefix<PrefixData> extends CachedPrefix {
   readonly data: PrefixData;
   readonly hasIndex: boolean;
-  /**
-   * Becomes false once a line with this prefix has a suffix that is not just a slot and a value.
-   */
+  /** True as long as every line seen with this prefix has ended with only a slot and a value. */
   hasSimpleSuffix: boolean;
 }
 
 /**
- * The bucket counts of the suffix cache, both powers of two. Per-node traces need the larger cache,
- * because their files are read in turn and so a suffix recurs much later.
+ * The number of hash buckets for caching line suffixes (slot and value), both powers of two. A
+ * trace with one file per node needs the larger cache, because the files are read in turn and so
+ * the same suffix recurs much later.
  */
 const [TOTAL_ORDER_BUCKETS, PER_NODE_BUCKETS] = [1024, 8192];
 const MAX_CACHED_BYTES = 256;
 const HASH_MULTIPLIER = 0x9e3779b1;
 
-/** The cache stops learning prefixes after this many consecutive failed attempts. */
+/** After this many consecutive failures to cache a line prefix, no further prefixes are added. */
 const MAX_LEARNING_FAILURES = 1000;
 
 export class LineCache<PrefixData> extends FastPathCursor {
@@ -43,19 +42,22 @@ export class LineCache<PrefixData> extends FastPathCursor {
   slot = 0;
   value: unknown;
   nextLineStart = 0;
-  /** True if the last line's suffix was found in the cache. */
+  /** True if the suffix (slot and value) of the last line read was found in the cache. */
   isCacheHit = false;
   private readonly prefixes = new PrefixCache<CachedLinePrefix<PrefixData>>();
-  /** The bytes of the cached suffixes, including their newlines. */
+  /**
+   * The bytes of the cached line suffixes. A suffix runs from the slot or value field up to and
+   * including the newline.
+   */
   private readonly suffixBytes: DataView;
   private readonly suffixLengths: Int32Array;
   private readonly slots: Int32Array;
   private readonly values: unknown[];
   private readonly hasIndexByBucket: Uint8Array;
   private view = new DataView(this.bytes.buffer);
-  /** The offset at which the current line's suffix starts. */
+  /** The byte offset at which the current line's suffix (its slot and value) starts. */
   suffixStart = 0;
-  /** The cache bucket of the current line's suffix. */
+  /** The hash bucket for the current line's suffix (its slot and value). */
   private bucket = 0;
   /** True if the current line's suffix contains the event index `i`. */
   private hasIndex = false;
@@ -76,8 +78,9 @@ export class LineCache<PrefixData> extends FastPathCursor {
   }
 
   /**
-   * Returns the data stored for the prefix of the line at `start`, or undefined if the prefix is
-   * not cached or the suffix is not a slot and a value.
+   * Looks up the line at `start` by its prefix (node, kind and ballot), and returns the data cached
+   * for that prefix. Returns undefined if the prefix is not cached, or if the rest of the line is
+   * not just a slot and a value.
    */
   read(bytes: Uint8Array, start: number): PrefixData | undefined {
     const prefix = this.prefixes.find(bytes, start);
@@ -95,7 +98,7 @@ export class LineCache<PrefixData> extends FastPathCursor {
       : undefined;
   }
 
-  /** Looks up the current suffix in the cache and loads its fields on a hit. */
+  /** Looks up the current line's suffix in the cache. On a hit, loads the cached slot and value. */
   private findSuffix(): boolean {
     const { view, suffixBytes, suffixStart } = this;
     const length = remainingLineLength(view, suffixStart);
@@ -125,8 +128,8 @@ export class LineCache<PrefixData> extends FastPathCursor {
   }
 
   /**
-   * Parses the current suffix. Returns false unless it holds just a slot, a value and perhaps an
-   * index.
+   * Parses the end of the current line, after the cached prefix. Returns false unless it holds just
+   * a slot, a value and optionally an event index.
    */
   private parseSuffix(): boolean {
     // Parse the suffix as if the byte before it were an opening brace.
@@ -164,8 +167,9 @@ export class LineCache<PrefixData> extends FastPathCursor {
   }
 
   /**
-   * Caches the prefix of a line that another parser has read, if the rest is only a slot and a
-   * value. `createData` returns the data to store with the prefix.
+   * Caches the prefix (node, kind and ballot) of a line that another parser has read, provided that
+   * the rest of the line is only a slot and a value. `createData` returns the data to store with
+   * the prefix.
    */
   learnPrefix(
     bytes: Uint8Array,

@@ -1,6 +1,6 @@
 /**
- * Buffers the events of one file (a "part") of a run that is logged per node, with one queue for
- * each node. The events are either all in memory or read on demand.
+ * Buffers the events of one trace file (a "part") from a run whose nodes write separate files. Each
+ * node in the file has its own queue. The events are either all in memory or read on demand.
  */
 import type { LineSkipper } from './parse/lines.js';
 import type { Trace, TracedEvent, TraceConsumer } from './trace.js';
@@ -25,11 +25,14 @@ interface NodeQueue {
 
 const MIN_EVENTS_TO_COMPACT = 256;
 /**
- * The most events that one `read` call buffers. It stays small because buffered lines can no longer
- * be skipped in bulk.
+ * The maximum number of events that one `read` call buffers. It is small because irrelevant lines
+ * can be skipped cheaply only before they are parsed and buffered.
  */
 const MAX_BATCH_EVENTS = 8;
-/** The number of bytes that `pull` reads when no buffered event can be consumed. */
+/**
+ * The number of further bytes to read from the file when the checker cannot yet process any of the
+ * buffered events.
+ */
 const PULL_BYTES = 32 * 1024;
 
 /** One file of a per-node trace, with all its events in memory. */
@@ -124,14 +127,14 @@ export class PartReader extends BufferedPart {
   private batchSize = 1;
 
   /**
-   * `headerLine` selects one of the file's traces. `skip` may consume lines so that they need not
-   * be buffered.
+   * `headerLine` is the line number of the header of the trace to read, since a file may hold
+   * several traces. `skipLines` may discard irrelevant lines before they are buffered.
    */
   constructor(
     file: string,
     headerLine: number,
     input: AsyncIterable<Uint8Array>,
-    skip?: LineSkipper,
+    skipLines?: LineSkipper,
   ) {
     super(file, { events: [] });
     this.isEnded = false;
@@ -142,9 +145,9 @@ export class PartReader extends BufferedPart {
       end: () => undefined,
       ignored: (at, i, line) => this.enqueue(ignoredLine(at, i, line)),
       shouldPause: () => this.size >= this.targetSize,
-      ...(skip !== undefined && {
+      ...(skipLines !== undefined && {
         skip: (...skipArguments) => {
-          const skipResult = skip(...skipArguments);
+          const skipResult = skipLines(...skipArguments);
           if (skipResult !== null) this.batchSize = 1;
           return skipResult;
         },

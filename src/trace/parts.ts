@@ -1,5 +1,6 @@
 /**
- * Groups per-node traces (parts) by the run they belong to, and sorts each node's events by index.
+ * Joins the separate trace files ("parts") that the nodes of one run have written. It groups the
+ * files by run, and sorts each node's events by their sequence number `i`.
  */
 import type { SourcePosition } from './parse/errors.js';
 import { traceError } from './parse/errors.js';
@@ -41,7 +42,7 @@ export const groupParts = (traces: readonly Trace[]): [Trace, ...Trace[]][] => {
   return [...groups.values()];
 };
 
-/** The header fields that may differ between the parts of one run. */
+/** The header fields that may differ between the trace files of one run. */
 export const PER_PART_HEADER_FIELDS: ReadonlySet<string> = new Set([
   'events',
   'title',
@@ -50,8 +51,9 @@ export const PER_PART_HEADER_FIELDS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Joins the parts of one run. Throws TraceSchemaError HEADERS_DIFFER, INDEX_TWICE or INDEX_GAP, and
- * TraceVersionError UNSUPPORTED if the profile cannot be joined in memory.
+ * Joins the per-node trace files of one run. Throws TraceSchemaError HEADERS_DIFFER, INDEX_TWICE or
+ * INDEX_GAP. Throws TraceVersionError UNSUPPORTED if joining in memory is not supported for the
+ * trace's protocol.
  */
 export function joinParts(traces: readonly Trace[]): JoinedParts {
   const [firstTrace] = traces as [Trace, ...Trace[]];
@@ -66,27 +68,27 @@ export function joinParts(traces: readonly Trace[]): JoinedParts {
     );
   }
   for (const otherTrace of traces) assertSameRun(firstTrace, otherTrace);
-  const byNode = new Map<string, IndexedLine[]>();
+  const linesByNode = new Map<string, IndexedLine[]>();
   const add = (at: string, indexedLine: IndexedLine): void => {
-    const nodeLines = byNode.get(at);
-    if (nodeLines === undefined) byNode.set(at, [indexedLine]);
+    const nodeLines = linesByNode.get(at);
+    if (nodeLines === undefined) linesByNode.set(at, [indexedLine]);
     else nodeLines.push(indexedLine);
   };
   for (const { file, events, ignored = [] } of traces) {
     for (const { event, line } of events) add(event.at, { index: event.i!, file, line, event });
     for (const { at, i, line } of ignored) add(at, { index: i, file, line });
   }
-  for (const [node, indexedLines] of byNode) sortAndCheckIndices(node, indexedLines);
+  for (const [node, indexedLines] of linesByNode) sortAndCheckIndices(node, indexedLines);
   const toPartEvents = ({ event, file, line }: IndexedLine): PartEvent[] =>
     event === undefined ? [] : [{ event, file, line }];
   return {
     header: firstTrace.header,
     first: { file: firstTrace.file, line: firstTrace.headerLine },
     byNode: new Map(
-      [...byNode].map(([node, indexedLines]) => [node, indexedLines.flatMap(toPartEvents)]),
+      [...linesByNode].map(([node, indexedLines]) => [node, indexedLines.flatMap(toPartEvents)]),
     ),
     lastIndexByNode: new Map(
-      [...byNode].map(([node, indexedLines]) => [node, String(indexedLines.length - 1)]),
+      [...linesByNode].map(([node, indexedLines]) => [node, String(indexedLines.length - 1)]),
     ),
     warnings: traces.flatMap(({ file, warnings }) =>
       warnings.map((warning) => ({ ...warning, file })),
@@ -94,7 +96,10 @@ export function joinParts(traces: readonly Trace[]): JoinedParts {
   };
 }
 
-/** A line with its per-node index. `event` is absent if the line's kind is ignored. */
+/**
+ * A trace line with its sequence number within its node. `event` is absent if the checker ignores
+ * the line's event kind.
+ */
 interface IndexedLine extends Required<SourcePosition> {
   readonly index: number | string;
   readonly event?: TracedEvent['event'];

@@ -20,7 +20,10 @@ const HASH_MULTIPLIER = 0x9e3779b1;
 
 export class PrefixCache<Entry extends CachedPrefix> {
   private readonly entries = new Array<Entry | undefined>(BUCKET_COUNT).fill(undefined);
-  /** For each bucket, the hash of the last prefix that was seen once and not yet cached. */
+  /**
+   * For each hash bucket, the hash of the latest line prefix that has been seen only once. A prefix
+   * is cached only when it occurs a second time.
+   */
   private readonly candidateHashes = new Int32Array(BUCKET_COUNT);
   private hash = 0;
   private bytes: Uint8Array = new Uint8Array(0);

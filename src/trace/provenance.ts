@@ -1,6 +1,6 @@
 /**
- * Facts that a reader knows about its input and passes to the checker. They travel in `x-` fields
- * of the trace, which the format allows anywhere, so that they also reach worker threads.
+ * Metadata about where a trace came from, which the input readers pass to the checker. It is stored
+ * in the trace's `x-` extension fields, so that it also reaches worker threads.
  */
 import type { TraceEvent, TraceHeader } from './wire/wire.js';
 
@@ -11,7 +11,7 @@ import type { TraceEvent, TraceHeader } from './wire/wire.js';
 export interface MapProvenance {
   /** The name of the log map that converted the log files to a trace. */
   readonly map: string;
-  /** The log files that were read for this run, in all its parts. */
+  /** The log files that were read for this run, across all nodes. */
   readonly files: readonly string[];
   /**
    * True if the cluster's members were inferred from the events, because neither the log map nor
@@ -23,14 +23,20 @@ export interface MapProvenance {
    * log files.
    */
   readonly isLossy: boolean;
-  /** The limitations that the log map declares in its `blind` field. */
+  /**
+   * The log map's own description of what cannot be checked from these log files, taken from its
+   * `blind` field.
+   */
   readonly limits: readonly string[];
   /**
-   * The kinds of event that the log map declares fully logged but that occur in none of the input's
-   * traces.
+   * The event kinds that the log map declares to be always logged, but that never occur in the
+   * input.
    */
   readonly neverLogged: readonly string[];
-  /** Records that matched the map but could not be read, grouped by a sentence that says why. */
+  /**
+   * The log records that matched a map rule but could not be converted to events, grouped by the
+   * reason.
+   */
   readonly unreadable: readonly { readonly reason: string; readonly count: number }[];
 }
 
@@ -38,8 +44,9 @@ export const provenanceOf = (header: TraceHeader): MapProvenance | undefined =>
   (header as { readonly 'x-log'?: MapProvenance })['x-log'];
 
 /**
- * Why a `lost` event is in a trace. A reader inserts one with `"x-gap": "unreadable"` for a record
- * that it cannot read, and one with `"x-gap": "join"` and `"count": 0` between two rotated files.
+ * Returns the reason for a `lost` event, which marks possibly missing lines. paxcheck itself
+ * inserts such events: with `"x-gap": "unreadable"` for a log record that it cannot read, and with
+ * `"x-gap": "join"` and `"count": 0` between two rotated files.
  */
 export function gapCauseOf(event: TraceEvent): 'lost' | 'unreadable' | 'join' {
   const cause = (event as { readonly 'x-gap'?: unknown })['x-gap'];

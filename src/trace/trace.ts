@@ -58,8 +58,8 @@ export interface Trace {
     readonly line: number;
   }[];
   /**
-   * In a joined trace, the source locations of the header and events. Line numbers are then indices
-   * into this list.
+   * The original file and line of the header and of each event, if the trace was joined from
+   * several files. The trace's line numbers are then indices into this list.
    */
   readonly places?: readonly Required<SourcePosition>[];
   /**
@@ -75,13 +75,17 @@ export interface Trace {
 
 /** The assumptions that were made to complete partially logged events. */
 export interface TraceAssumptions {
-  /** True if no line gives the value proposed in some ballot. */
+  /** True if the trace has a ballot whose proposed value no line states. */
   readonly values: boolean;
   /**
-   * True if some promises were dropped because they may have reported votes that the trace lacks.
+   * True if the checker dropped some promise events, because they may have reported votes that are
+   * missing from the trace.
    */
   readonly promises: boolean;
-  /** True if a different guess at the omitted fields might explain more of the trace. */
+  /**
+   * True if the result is not final: inferring the omitted event fields differently might make more
+   * of the trace valid.
+   */
   readonly isOpen: boolean;
 }
 
@@ -92,8 +96,8 @@ export interface TraceAssumptions {
 export interface Segment extends Required<SourcePosition> {
   readonly start: number;
   /**
-   * Set if the reader inserted this segment's lines to mark a gap. Reports cite all of those lines
-   * at position `line`.
+   * Set if paxcheck inserted this segment's lines to mark possibly missing events. The lines do not
+   * exist in the file, so reports cite all of them at `line`.
    */
   readonly isInserted?: true;
 }
@@ -120,8 +124,8 @@ export interface ReadLimits {
   /** The maximum number of events in a trace that is held in memory. Defaults to 2,000,000. */
   readonly events?: number;
   /**
-   * True if the input is still being written. An unterminated last line and missing announced
-   * events are then not errors.
+   * True if the input is still being written. It is then not an error if the last line is
+   * unterminated, or if there are fewer events than the header declares.
    */
   readonly live?: boolean;
 }
@@ -129,7 +133,9 @@ export interface ReadLimits {
 /** The default limit on the events of a trace that is held in memory. */
 export const MAX_EVENTS = 2_000_000;
 
-/** The information, apart from events, that is available once a trace has ended. */
+/**
+ * The warnings and ignored lines of a trace, which are known once the whole trace has been read.
+ */
 export type TraceEnd = Pick<Trace, 'warnings' | 'ignored'>;
 
 /** Receives the events of one trace as they are read. */
@@ -416,7 +422,7 @@ function addEventLine(
   trace.unknownKinds.set(kind, { line: position.line, count: 1 });
 }
 
-/** Records only the node and index of a line whose kind is ignored. */
+/** Records only the node and sequence number of a line whose event kind the checker ignores. */
 function recordIgnoredLine(
   { ignored, context, consumer }: OpenTrace,
   { at, i }: JsonObject,

@@ -37,12 +37,12 @@ const acceptor = fc.constantFrom('a1', 'a2', 'a3');
 const votes = fc.array(fc.record({ ballot, value }), { maxLength: 3 });
 const commonFields = { i: fc.nat(), incarnation: fc.nat(), loc: fc.string(), 'x-note': value };
 const eventArbitrary = <T extends object>(
-  required: { [K in keyof T]: fc.Arbitrary<T[K]> },
+  requiredFields: { [K in keyof T]: fc.Arbitrary<T[K]> },
   optionalFields: object = {},
 ) =>
   fc.record(
-    { ...required, ...commonFields, ...optionalFields },
-    { requiredKeys: Object.keys(required) as never },
+    { ...requiredFields, ...commonFields, ...optionalFields },
+    { requiredKeys: Object.keys(requiredFields) as never },
   );
 const event = fc.oneof(
   eventArbitrary({ kind: fc.constant('prepare'), at: fc.constant('p1'), ballot }),
@@ -106,7 +106,7 @@ describe('writeTrace', () => {
         expect(trace.header).toEqual(
           JSON.parse(JSON.stringify({ ...generatedHeader, events: events.length })),
         );
-        expect(trace.events.map((traced) => traced.event)).toEqual(
+        expect(trace.events.map((tracedEvent) => tracedEvent.event)).toEqual(
           JSON.parse(JSON.stringify(events)),
         );
         expect(trace.warnings).toEqual([]);

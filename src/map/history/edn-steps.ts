@@ -68,8 +68,8 @@ export class EdnStepReader {
   }
 
   /**
-   * Adds the final text and returns the remaining steps. Throws TRACE_CUT if the history is
-   * truncated.
+   * Appends the last piece of input and returns the remaining history entries. Throws TRACE_CUT if
+   * the Jepsen history is truncated.
    */
   end(text: string): readonly HistoryStep[] {
     const steps = this.push(`${text}\n`);
@@ -88,8 +88,8 @@ export class EdnStepReader {
   }
 
   /**
-   * Converts an EDN map to a history step. Returns no step for a process that has a name instead of
-   * a number, such as the fault injector `:nemesis`.
+   * Converts an EDN map to a Jepsen history entry. Returns an empty list if the process has a name
+   * instead of a number, such as the fault injector `:nemesis`.
    */
   private toSteps(value: unknown): readonly HistoryStep[] {
     if (!isStep(value)) throw this.invalidStepError(showJson(value));

@@ -63,7 +63,10 @@ export async function readJepsenHistory(
   }));
 }
 
-/** Groups the steps into events by register key. */
+/**
+ * Converts Jepsen history entries to client events, grouped by the key of the register that they
+ * access.
+ */
 function groupByRegister(
   steps: readonly HistoryStep[],
   file: string,
@@ -116,7 +119,10 @@ function completionFields(operation: Operation, step: HistoryStep): object {
   };
 }
 
-/** Builds a register's trace header. The register itself is a node that logs nothing. */
+/**
+ * Builds the trace header for one register. The system under test is declared as a single node that
+ * logs no events.
+ */
 const headerOf = (
   key: string,
   { clients, wasSeenEmpty }: RegisterHistory,

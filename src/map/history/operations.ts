@@ -13,7 +13,10 @@ export interface Operation {
     readonly value: unknown;
     readonly expected?: unknown;
   };
-  /** The layout of the step's `:value`, which determines where the register's value is. */
+  /**
+   * The layout of the Jepsen entry's `:value`: a plain value, a `[key value]` pair, or a
+   * transaction.
+   */
   readonly form: 'plain' | 'keyed' | 'transaction';
 }
 

@@ -1,6 +1,6 @@
 /**
- * Guesses the structure of a JSON or CSV log file: which field holds the message, which names the
- * node, and which others accompany each message.
+ * Guesses the structure of a JSON or CSV log file: which field holds the message, which field names
+ * the node, and which other fields occur with each message.
  */
 import type { LogRecord } from '../records.js';
 
@@ -21,11 +21,11 @@ export interface LogFieldRoles {
 
 interface ColumnStatistics {
   count: number;
-  /** The distinct values, collected only up to MAX_DISTINCT_VALUES. */
+  /** The distinct values seen in this column. At most MAX_DISTINCT_VALUES are collected. */
   readonly values: Set<string>;
   /**
-   * For each value of this column, the distinct sets of field names in the records that have the
-   * value.
+   * For each value of this column, the different combinations of fields that occur in log records
+   * with that value.
    */
   readonly fieldSetsByValue: Map<string, Set<string>>;
   isNumber: boolean;

@@ -14,7 +14,10 @@ export interface MessagePattern {
   readonly kind: string | undefined;
 }
 
-/** Patterns for the variable parts of a message, most specific first, each with its name. */
+/**
+ * Patterns for the parts of a log message that vary between lines, such as numbers, most specific
+ * first. Each is paired with the name by which a log map refers to it.
+ */
 const VARIABLE_PARTS: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/^[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}/, 'uuid'],
   [/^[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9:]{8}(?:[.,][0-9]+)?(?:Z|[+-][0-9]{2}:?[0-9]{2})?/, 'time'],
@@ -193,8 +196,8 @@ function toPattern(
 const MAX_LISTED_PATTERNS = 12;
 
 /**
- * Matches common names for a ballot in the last segment of a field's name. The next constants do
- * the same for slots, keys, values and proposers.
+ * Matches field names that commonly denote a ballot. It is tested against the last segment of a
+ * dotted field name.
  */
 const BALLOT_NAME = /^(?:ballot|bal|bid|pn|proposal|term|view|epoch|round|number|n|uuid)[0-9]*$/i;
 const SLOT_NAME =
@@ -206,11 +209,12 @@ const VALUE_NAME =
 const OWNER_NAME = /^(?:by|node|owner|leader|proposer|id|host|who)$/i;
 
 const lastSegment = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
-const inBraces = (name: string): string => `{${name}}`;
+const toPlaceholder = (name: string): string => `{${name}}`;
 
 /**
- * Returns the template for an event's ballot. It is the field with the ballot number, followed by
- * the field with the proposer's id if both fields are in the same JSON object.
+ * Returns the template that builds an event's ballot from a log record's fields. The template has
+ * the field with the ballot number, followed by the field with the proposer's ID if both are in the
+ * same JSON object.
  */
 function guessBallotTemplate(
   names: readonly string[],
@@ -220,7 +224,7 @@ function guessBallotTemplate(
     names.find((name) => BALLOT_NAME.test(lastSegment(name))) ??
     names.find((name) => BALLOT_NAME.test(name.split('.')[0]!));
   if (ballotField === undefined)
-    return inBraces(
+    return toPlaceholder(
       names.find(
         (name) =>
           isNumber(name) &&
@@ -247,21 +251,21 @@ function draftEvent(
   const isNumber = (name: string): boolean => fieldRoles?.isNumber(name) === true;
   const findName = (namePattern: RegExp): string | undefined =>
     names.find((name) => namePattern.test(lastSegment(name)));
-  const nodeField = at === undefined ? {} : { at: inBraces(at) };
+  const nodeField = at === undefined ? {} : { at: toPlaceholder(at) };
   const ballot = guessBallotTemplate(names, isNumber);
   const slot =
     findName(SLOT_NAME) ??
     names.find(
       (name) =>
         isNumber(name) &&
-        !ballot.includes(inBraces(name)) &&
+        !ballot.includes(toPlaceholder(name)) &&
         !FIRST_SLOT_NAME.test(lastSegment(name)),
     );
   const from = findName(FIRST_SLOT_NAME);
   const value =
     findName(VALUE_NAME) ??
     names.find((name) => VALUE_NAME.test(name.split('.')[0]!))?.split('.')[0];
-  const slotField = { slot: inBraces(slot ?? 'slot') };
+  const slotField = { slot: toPlaceholder(slot ?? 'slot') };
   switch (kind) {
     case 'restart':
       return { ...nodeField, kind };
@@ -273,7 +277,7 @@ function draftEvent(
         ...nodeField,
         kind,
         ballot,
-        ...(slot !== undefined ? slotField : from !== undefined && { from: inBraces(from) }),
+        ...(slot !== undefined ? slotField : from !== undefined && { from: toPlaceholder(from) }),
       };
     default:
       // A `decided` event need not have a ballot, so omit the field if no ballot was recognized.
@@ -282,7 +286,7 @@ function draftEvent(
         kind,
         ...((kind !== 'decided' || ballot !== '{ballot}') && { ballot }),
         ...slotField,
-        ...(value !== undefined && { value: inBraces(value) }),
+        ...(value !== undefined && { value: toPlaceholder(value) }),
       };
   }
 }
@@ -300,10 +304,13 @@ function guessBallotWithProposer(
     .find((name) => !/^(?:at|by)[0-9]*$/.test(name));
   return ballotCapture === undefined || names.some((name) => BALLOT_NAME.test(lastSegment(name)))
     ? {}
-    : { ballot: inBraces(ballotCapture) };
+    : { ballot: toPlaceholder(ballotCapture) };
 }
 
-/** Drafts the rule for a message: one event, or one event for each item of a list of slots. */
+/**
+ * Drafts the map rule for one kind of log message. The rule emits one event, or one event per slot
+ * if the message lists several slots.
+ */
 function draftRule(
   { pattern, sample, kind }: MessagePattern,
   names: readonly string[],
@@ -314,8 +321,9 @@ function draftRule(
   readonly lists?: object;
   readonly events: readonly object[];
 } {
-  // A line about a received message describes another node's step, so it gets no event. The rule is
-  // still useful, because its captures may supply the ballot for later events.
+  // A log line about receiving a message describes an action of the sender, so it produces no
+  // event. The rule is still drafted, because the ballot that it captures may be needed for later
+  // events.
   if (/\breceived?\b/i.test(sample)) return { match: pattern, sample, events: [] };
   const event = {
     ...draftEvent(kind!, names, fieldRoles),
@@ -341,7 +349,7 @@ const capturesIn = (pattern: string): string[] =>
  * Removes the slot fields from a draft event. They do not apply to a system that runs one consensus
  * instance per key.
  */
-const withoutSlot = (event: object): object =>
+const removeSlotFields = (event: object): object =>
   Object.fromEntries(
     Object.entries(event).filter(([field]) => field !== 'slot' && field !== 'from'),
   );
@@ -368,13 +376,15 @@ export function draftMap(
   const key = guessTraceKey(protocolPatterns.map(namesOf));
   const lines = protocolPatterns
     .map((messagePattern) => draftRule(messagePattern, namesOf(messagePattern), fieldRoles))
-    .map((line) => (key === undefined ? line : { ...line, events: line.events.map(withoutSlot) }));
+    .map((line) =>
+      key === undefined ? line : { ...line, events: line.events.map(removeSlotFields) },
+    );
   const map = {
     format: 'paxcheck-map',
     version: 1,
     name: 'mine',
     header: { profile: key === undefined ? 'multi' : 'synod', complete: [] },
-    ...(key !== undefined && { trace: inBraces(key) }),
+    ...(key !== undefined && { trace: toPlaceholder(key) }),
     ...(fieldRoles !== null && { input, text: fieldRoles.text }),
     ...(begin !== undefined && { begin }),
     ...(fieldRoles?.at === undefined &&

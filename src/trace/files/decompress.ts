@@ -37,8 +37,8 @@ export async function* decompressInput(
 }
 
 /**
- * Yields the input but holds back trailing zeros until more data or the end arrives. Before each
- * chunk, it reports the offset after the last non-zero byte.
+ * Yields the input, delaying each run of zero bytes until non-zero data follows or the input ends.
+ * Before yielding new data, it calls `onNonZeroEnd` with the offset after the last non-zero byte.
  */
 async function* trackNonZeroEnd(
   input: AsyncIterable<Uint8Array>,

@@ -46,7 +46,8 @@ const ANY_DROPPED_RECORD = new RegExp(
 
 /**
  * Replaces each log line with the trace line it contains, or with a blank line. Throws
- * TraceSyntaxError for lines that are too long, are not UTF-8, or stand for dropped records.
+ * TraceSyntaxError if a line is too long, is not UTF-8, or is a logging system's notice that it
+ * dropped records.
  */
 export class EmbeddedTraceFilter {
   skippedLines = 0;
@@ -58,9 +59,9 @@ export class EmbeddedTraceFilter {
   private lastLineNumber: number;
 
   /**
-   * `line` is the number of the first input line, and later that of the next output line. `header`
-   * is a header that was read earlier. `isPlain` is false if events are expected inside a logger's
-   * lines.
+   * `line` starts as the number of the first input line and then tracks the next output line.
+   * `header` is a trace header that was read earlier. `isPlain` is true if events are expected on
+   * lines of their own, and false if a logger wraps them.
    */
   constructor(
     private readonly file: string,
@@ -112,8 +113,8 @@ export class EmbeddedTraceFilter {
   }
 
   /**
-   * Counts a line that is not valid UTF-8 as skipped and returns true, unless it contains a trace
-   * line.
+   * Decides whether a line that is not valid UTF-8 can be skipped. If the line contains no trace
+   * event or header, counts it as skipped and returns true.
    */
   private skipIfForeign(bytes: Uint8Array): boolean {
     if (this.extractor.extract(Buffer.from(bytes).toString('latin1')) !== null) return false;

@@ -145,8 +145,9 @@ function firstLines(leadingBytes: Buffer): string[] {
 }
 
 /**
- * Classifies an input by its first two lines. A plain trace has no logger fields in either. Other
- * paxcheck documents and events without a header count as `other` and are left to their readers.
+ * Classifies an input by its first two lines. It is a plain trace if it starts with a trace header
+ * and neither line has a logging library's fields. Other paxcheck documents, and events without a
+ * header, are classified as `other`. Anything else is a log file.
  */
 function classifyInput(lines: readonly string[]): 'trace' | 'log' | 'other' {
   const [members = [], secondLineMembers = []] = lines.map((line): readonly RawMember[] =>
@@ -183,14 +184,16 @@ async function readUntilHeader(
       }
       chunks.push(nextChunk.value);
       bytesRead += nextChunk.value.length;
-      // Most log files have no trace, so lines are parsed only once the format name has appeared.
+      // Most log files contain no trace, so lines are parsed only after the trace format's name has
+      // appeared in the input.
       hasFormatName ||= Buffer.concat([previousTail, nextChunk.value]).includes(TRACE_FORMAT);
       previousTail = Buffer.from(nextChunk.value.subarray(-TRACE_FORMAT.length));
       while (hasFormatName && parsedChunkCount < chunks.length)
         filter.push(chunks[parsedChunkCount++]!);
     }
   } catch (error) {
-    // Unreadable lines are no reason to reject a log file that has no trace.
+    // Ignore unreadable lines here, because they must not cause an error in a log file that
+    // contains no trace.
     if (!(error instanceof TraceError)) throw error;
   }
   return { chunks, hasHeader: filter.hasHeader };

@@ -27,8 +27,8 @@ export interface TraceSourceFile {
   /** Set if the source cannot be reopened by its file name, for example by a worker thread. */
   readonly isPipe?: true;
   /**
-   * Set if `reopen` returns the whole input at any time although `isPipe` is set, even after other
-   * inputs have been read.
+   * Set for a piped input whose `reopen` nevertheless returns the whole input at any time, even
+   * after other inputs have been read.
    */
   readonly canAlwaysReopen?: true;
 }

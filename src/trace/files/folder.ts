@@ -8,7 +8,10 @@ import { detectEncoding } from './encoding.js';
 export interface InputFileKind {
   readonly description: string;
   readonly matchesStart: (text: string) => boolean;
-  /** Set if the content may be embedded among the lines of an ordinary log file. */
+  /**
+   * Set if files of this kind may also be ordinary log files, with the relevant lines mixed in
+   * among other output.
+   */
   readonly canBeEmbedded?: true;
 }
 
@@ -41,7 +44,7 @@ interface FolderListing {
   readonly skippedFiles: SkippedFile[];
 }
 
-const byPath = (a: SkippedFile, b: SkippedFile): number => (a.file < b.file ? -1 : 1);
+const compareByPath = (a: SkippedFile, b: SkippedFile): number => (a.file < b.file ? -1 : 1);
 
 /**
  * Lists the regular files below a folder. Symbolic links are not followed: a target within the
@@ -66,7 +69,7 @@ export async function listFolder(folder: string): Promise<FolderListing> {
     }
   };
   await walk(folder);
-  return { files: files.sort(), skippedFiles: skippedFiles.sort(byPath) };
+  return { files: files.sort(), skippedFiles: skippedFiles.sort(compareByPath) };
 }
 
 /** Returns the files of the given kind below a folder. `openText` opens and decompresses a file. */
@@ -89,7 +92,7 @@ export async function findFilesOfKind(
       skippedFiles.push({ file, reason: (error as Error).message });
     }
   }
-  return { files, skippedFiles: skippedFiles.sort(byPath) };
+  return { files, skippedFiles: skippedFiles.sort(compareByPath) };
 }
 
 const peekBuffer = Buffer.alloc(2 ** 16);
@@ -180,8 +183,8 @@ function startsWithDocument(
 }
 
 /**
- * Matches a trace, and also events without a header, so that a continuation file is not silently
- * skipped.
+ * Recognizes trace files. It also accepts a file of events without a header, so that a rotated file
+ * that continues a trace is not silently skipped.
  */
 export const TRACE_FILES: InputFileKind = {
   description: 'a trace',
@@ -206,7 +209,10 @@ export const VERDICT_FILES: InputFileKind = {
     ),
 };
 
-/** The output of another model checker. It may quote a trace, which must not be extracted. */
+/**
+ * Recognizes the output files of other model checkers. Such a file may quote a trace, but it must
+ * not be treated as a log file with an embedded trace.
+ */
 export const MODEL_CHECKER_RUN_FILES: InputFileKind = {
   description: 'a run of a model checker',
   matchesStart: () => false,

@@ -23,14 +23,14 @@ export interface TraceFingerprint {
   /** The `id` field of the header. */
   readonly id: string | undefined;
   /**
-   * Set if this trace's header repeats the preceding header in the input, and then holds that
-   * header's line number. Two headers are repeats if they have the same `id`, or no `id` and the
-   * same text. Never set for per-node traces.
+   * The line number of the previous header in the input, set only if this trace's header duplicates
+   * it. Two headers are duplicates if they have the same `id`, or no `id` and the same text. Never
+   * set for per-node traces.
    */
   readonly repeats?: number;
   /**
-   * The number of input bytes that a reader must consume to know that this trace has ended. The
-   * count includes the next trace's header.
+   * The number of input bytes up to and including the next trace's header. A reader must consume
+   * that many bytes to know that this trace has ended.
    */
   readonly bytesUntilEndKnown: number;
 }
@@ -38,7 +38,8 @@ export interface TraceFingerprint {
 const NEWLINE = 0x0a;
 
 /**
- * Every header contains one of these strings, because its `format` key may be written with escapes.
+ * Strings used to find candidate header lines. Every header contains either the key `"format"` or,
+ * if that key is written with escapes, `\u`.
  */
 const HEADER_MARKERS = ['"format"', '\\u'];
 
@@ -95,7 +96,7 @@ export class TraceHasher {
     if (end < chunk.length) this.partialLine.push(Uint8Array.from(chunk.subarray(end)));
   }
 
-  /** Hashes complete lines that may include a header. */
+  /** Hashes a chunk of complete lines, any of which may be the header of a new trace. */
   private addLines(chunk: Buffer): void {
     let start = 0;
     let hashedUpTo = 0;
@@ -171,8 +172,8 @@ function parseHeaderSummary(line: string): HeaderSummary | null {
 }
 
 /**
- * Returns one hash for a run that is split across several traces: the hash of their sorted hashes,
- * one per line. A run with a single trace keeps that trace's hash.
+ * Returns a single hash for a run whose nodes wrote separate traces. The traces' hashes are sorted,
+ * joined with newlines and hashed again. A run with a single trace keeps that trace's hash.
  */
 export function hashOfParts(parts: readonly Pick<TraceFingerprint, 'sha256'>[]): string {
   const hashes = parts.map(({ sha256 }) => sha256).sort();
@@ -184,7 +185,8 @@ export function hashOfParts(parts: readonly Pick<TraceFingerprint, 'sha256'>[]):
 }
 
 /**
- * Adds a hash to a sum modulo 2^256, which identifies a set of traces regardless of their order.
+ * Adds a trace's hash to a running sum modulo 2^256. The sum identifies a set of traces regardless
+ * of their order.
  */
 export const addHash = (sum: bigint, sha256: string): bigint =>
   BigInt.asUintN(256, sum + BigInt(`0x${sha256}`));

@@ -1,6 +1,6 @@
 /**
- * Reads the files of a rotated trace as one stream. The header carries across each join, and `lost`
- * events mark the joins at which lines may be missing. Requires Node.
+ * Reads the files of a rotated trace as one stream. A header stays in force across file boundaries.
+ * A `lost` event is inserted at each boundary where lines may be missing. Requires Node.
  */
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
@@ -35,14 +35,14 @@ interface Header {
 }
 
 /**
- * A stretch of events within one file: either those that follow one header, or those that precede
- * the file's first header.
+ * A sequence of consecutive events within one file: either those that follow one header, or those
+ * that precede the file's first header.
  */
 interface Section {
   readonly header: Header | undefined;
   /**
-   * The number of events in the section. The count is exact only if the header declares an event
-   * count, because lines may otherwise be skipped uncounted.
+   * The number of events in this section of the file. It is exact only if the header declares an
+   * event count. Otherwise the scan may skip lines without counting them.
    */
   events: number;
   /** The lowest and highest event index (`i`) of each node. Empty if the events have no index. */
@@ -103,10 +103,12 @@ export async function joinRotated(
 }
 
 /**
- * Classifies how a file relates to the trace that is still open, which has `eventCount` events so
- * far. `nextHeader` is the header at the start of the file, if any. `repeats` means that the file
- * starts a new trace that claims to be the same run. Such a file stays in the stream, so that its
- * header is treated like a repeated header within one file.
+ * Classifies how a rotated file relates to the last trace of the previous file, which has
+ * `eventCount` events so far. `nextHeader` is the header at the start of the new file, if any.
+ *
+ * The result `repeats` means that the file starts a new trace whose header identifies the same run.
+ * Such a file stays in the joined stream, so that it is handled like a duplicate header within one
+ * file.
  */
 function relationOf(
   openHeader: Header | undefined,
@@ -212,8 +214,8 @@ function parseFields(text: string): Fields {
 }
 
 /**
- * A `lost` event to insert between two files. It is followed by `fillers` placeholder lines, which
- * the checker ignores and which keep the node's event indices consecutive.
+ * A `lost` event that marks missing lines between two rotated files. It is followed by `fillers`
+ * placeholder lines, which the checker ignores and which keep the node's event indices consecutive.
  */
 interface Gap {
   readonly event: { readonly at: string; readonly i?: number } & Fields;
@@ -272,8 +274,8 @@ function gapsBefore(
   // unnoticed.
   if (events !== undefined) return [];
   if (order === 'per-node') {
-    // If a node first appears in this file, its earlier events are in the missing file. If no file
-    // is missing, they are in a different log.
+    // A node that first appears in this file may have had earlier events in a missing rotated file.
+    // If no file is missing, any earlier events of that node belong to a different log.
     const affectedNodes = followsMissingFile
       ? [...expectedIndexByNode.keys(), ...nextIndexByNode.keys()]
       : expectedIndexByNode.keys();

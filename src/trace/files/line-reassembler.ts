@@ -43,7 +43,10 @@ function endsWithCompleteObject(text: string): boolean {
 }
 
 export class LineReassembler {
-  /** The start of the unfinished line of each stream. */
+  /**
+   * The fragments received so far of the unfinished line of each output stream, such as stdout or
+   * stderr.
+   */
   private readonly pendingByStream = new Map<string, string>();
 
   constructor(private readonly maxLength: number) {}

@@ -33,8 +33,9 @@ interface SuffixedFile<File> {
 }
 
 /**
- * Returns one list for each log, with its files oldest first. A file that was never rotated is a
- * list of one. The logs are in the order in which `files` first mentions them.
+ * Groups the files that log rotation produced from the same log file, and sorts each group oldest
+ * first. A file that was never rotated forms its own group. Groups are in order of their first
+ * appearance in `files`.
  */
 export function groupRotatedLogs<File extends LogFile>(
   files: readonly File[],
@@ -76,9 +77,9 @@ function groupByName<File extends LogFile>(files: readonly File[]): SuffixedFile
 }
 
 /**
- * Splits a file name into its base name and rotation suffix. A number may also identify a node, as
- * in `node.1` and `node.2`, so it is a suffix only if it follows a log file's extension or if the
- * unsuffixed file is given too.
+ * Splits a file name into its base name and rotation suffix. A trailing number may instead identify
+ * a node, as in `node.1` and `node.2`. So it counts as a rotation suffix only if it follows a log
+ * file extension, or if the file without the number is also among the inputs.
  */
 function splitName(
   name: string,
@@ -133,8 +134,8 @@ function sortByTimestamp<File extends LogFile>(
     (maxTimeMs, { milliseconds }) => Math.max(maxTimeMs, milliseconds),
     -Infinity,
   );
-  // If timestamps have no year, one that lies more than half a year before the latest is moved to
-  // the next year. January then sorts after December.
+  // Some timestamp formats omit the year. If such a timestamp is more than half a year before the
+  // latest one, assume that it belongs to the next year, so that January sorts after December.
   const timeOf = ({ milliseconds, hasYear }: Timestamp): number =>
     !hasYear && latestTimeMs - milliseconds > YEAR_MS / 2 ? milliseconds + YEAR_MS : milliseconds;
   timestampedFiles.sort((a, b) => timeOf(a) - timeOf(b));
@@ -150,8 +151,9 @@ function markMissingFiles<File extends LogFile>(
   const numbers = groupFiles.flatMap(({ suffix }) =>
     suffix.kind === 'number' ? suffix.number : [],
   );
-  // If higher suffix numbers are older, the file without a suffix counts as number 0. If higher
-  // numbers are newer, that file has no number.
+  // Rotation suffixes can run in either direction. If higher numbers mean older files, the current
+  // file, which has no suffix, counts as number 0. If higher numbers mean newer files, the current
+  // file gets no number.
   const countsUp = numbers.length > 1 && numbers[0]! < numbers.at(-1)!;
   const numberOf = (suffix: Suffix | undefined): number | undefined => {
     if (suffix?.kind === 'number') return suffix.number;
@@ -182,8 +184,9 @@ const DEFAULT_YEAR = 2000;
 const TIME_FIELDS = ['__REALTIME_TIMESTAMP', '@timestamp', 'timestamp', 'time', 'ts', 'x-time'];
 const TIME_OF_DAY = String.raw`(?<hour>\d\d):(?<minute>\d\d):(?<second>\d\d)(?:[.,](?<fraction>\d+))?`;
 /**
- * Matches the text that may precede a timestamp. A timestamp is accepted only near the start of a
- * line and before any quoted text, which may be data, or directly after a key such as `time=`.
+ * Matches the text that may precede a log line's timestamp. The timestamp must either follow a key
+ * such as `time=`, or be near the start of the line and before any quoted text, since quoted text
+ * may be application data.
  */
 const PREFIX = String.raw`^(?:[^"'{]{0,60}?|.*?\b(?:time|ts|timestamp)="?)`;
 const TIMESTAMP_FORMATS = [

@@ -15,7 +15,7 @@ describe('line skipper', () => {
         (words, endsWithNewline) => {
           const lines = words.map((lineWords) => lineWords.join(' '));
           const bytes = utf8(lines.join('\n') + (endsWithNewline ? '\n' : ''));
-          const skip = createLineSkipper(['lost']);
+          const skipLines = createLineSkipper(['lost']);
           for (let firstLine = 0; firstLine < lines.length; firstLine++) {
             const terminatedLines = endsWithNewline ? lines.length : lines.length - 1;
             const firstMarkedLine = lines.findIndex(
@@ -31,7 +31,7 @@ describe('line skipper', () => {
                 .map((line) => `${line}\n`)
                 .join(''),
             ).length;
-            const skipResult = skip(bytes, start, firstLine + 1);
+            const skipResult = skipLines(bytes, start, firstLine + 1);
             expect(skipResult?.lines ?? 0).toBe(Math.max(0, expectedStopLine - firstLine));
             if (skipResult !== null)
               expect(skipResult.next).toBe(

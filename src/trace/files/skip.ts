@@ -5,14 +5,15 @@ import { MarkerFinder, countNewlines } from './markers.js';
 const NEWLINE = 0x0a;
 
 /**
- * Lines with these strings are never skipped: `format` marks a header, and an escape could hide any
- * marker.
+ * Lines that contain these strings are never skipped. `format` indicates a trace header, and a
+ * Unicode escape could disguise any of the strings being searched for.
  */
 const BUILT_IN_MARKERS = ['format', '\\u'];
 
 /**
- * Returns a function that skips all consecutive lines that contain none of `markers`. That function
- * returns null if the first line contains one or is unterminated.
+ * Returns a function that skips consecutive lines up to the first line that contains one of
+ * `markers`. That function returns null if it can skip nothing, because the first line contains a
+ * marker or is unterminated.
  */
 export function createLineSkipper(markers: readonly string[]): LineSkipper {
   const finder = new MarkerFinder([...BUILT_IN_MARKERS, ...markers]);

@@ -4,8 +4,8 @@ import { Buffer } from 'node:buffer';
 const [NEWLINE, BRACE, QUOTE] = [0x0a, 0x7b, 0x22];
 const BLANK_BYTES = new Set(Buffer.from(' \t\r'));
 /**
- * The usual first keys of a trace line. A line with another first key may still be one; the
- * embedded-trace filter decides that.
+ * The JSON keys with which trace lines usually start. A line that starts with another key may still
+ * be a trace line, which embedded-trace-filter.ts decides.
  */
 const FIRST_KEYS = new Set(['at', 'kind', 'ballot', 'slot', 'i', 'format']);
 /**
@@ -24,7 +24,10 @@ export class StrayLineDetector {
   /** The number of the last line inspected. */
   lineNumber = 1;
   private isInsideLine = true;
-  /** The start of a line that was too short to classify. */
+  /**
+   * The last bytes of the previous chunk, kept because they start a line but were too few to tell
+   * whether it is a trace line.
+   */
   private heldBackBytes: Uint8Array = NO_BYTES;
   /** The start of the last recognized trace line. Most lines start with the same bytes. */
   private typicalPrefix: Uint8Array = NO_BYTES;
@@ -67,7 +70,10 @@ export class StrayLineDetector {
     return -1;
   }
 
-  /** Returns the chunk without the bytes that are held back for the next one. */
+  /**
+   * Returns the chunk without its final bytes if they start a line that cannot be classified until
+   * the next chunk arrives.
+   */
   withoutHeldBack(chunk: Buffer): Buffer {
     return this.isInsideLine ? chunk : chunk.subarray(0, chunk.length - this.heldBackBytes.length);
   }

@@ -1,6 +1,7 @@
 /**
- * Extracts a trace line from a log line. The trace line may follow a prefix, be merged with the
- * logger's fields, be nested in one of them, or be escaped inside a string.
+ * Extracts a trace event or header from a line of an ordinary log file. The trace's JSON may follow
+ * a text prefix, share an object with the logger's fields, be nested in a logger field, or be
+ * escaped inside a string.
  */
 import { TRACE_FORMAT } from '../wire/validate.js';
 import { EVENT_FIELDS, HEADER_FIELDS, REQUIRED_FIELDS } from '../wire/fields.js';
@@ -64,8 +65,8 @@ const ALL_EVENT_FIELDS = new Set([...EVENT_FIELDS.values()].flat());
 const AMBIGUOUS_FIELDS = new Set(['op', 'count', 'from', 'of']);
 const PAXOS_FIELDS = ['ballot', 'votes', 'promised', 'slot', 'upto', 'quorum', 'value'];
 /**
- * The trace fields that affect no verdict. A field with a similar name is assumed to be unrelated
- * rather than a misspelling.
+ * The trace fields that cannot affect a verdict. An unknown field with a name similar to one of
+ * these is assumed to be unrelated, and is not reported as a misspelling.
  */
 const ANNOTATION_FIELDS = ['id', 'title', 'note', 'loc', 'i', 'op'];
 
@@ -106,8 +107,9 @@ export class TraceLineExtractor {
   private isPlain = false;
 
   /**
-   * Registers a header that was read elsewhere. `isPlain` is true if events are expected on lines
-   * of their own.
+   * Registers a trace header that was read earlier, for example from a previous rotated file.
+   * `isPlain` is true if events are expected on lines of their own, without a logger's prefix or
+   * fields.
    */
   continueAfter(header: string, isPlain: boolean): void {
     this.extract(header);
@@ -130,9 +132,9 @@ export class TraceLineExtractor {
       this.isNonstandardEvent(line)
     )
       return line;
-    // Several events on one line are joined so that the trace reader rejects the line. If the line
-    // has a lone carriage return, it is used as the separator, so that the error's hint can mention
-    // it.
+    // If one log line holds several events, join them so that the trace reader rejects the line. If
+    // the line contains a lone carriage return, join with that character, so that the error's hint
+    // can point it out.
     return traceLines.length === 0
       ? null
       : [...new Set(traceLines)].join(/\r[^\r]/.test(line) ? '\r' : ' ').replace(/\n/g, ' ');
@@ -173,7 +175,7 @@ export class TraceLineExtractor {
       this.nodes = parseNodeIds(fields.get('nodes'));
       return [members.some(isLoggerField) ? serializeMembers(headerMembers(members)) : text];
     }
-    // Other paxcheck documents may quote traces and are ignored.
+    // Ignore paxcheck's other JSON documents, because any trace inside them is only quoted.
     if (format?.startsWith('paxcheck-') === true) return [];
     if (this.isEvent(fields, members))
       return [
@@ -216,8 +218,9 @@ export class TraceLineExtractor {
   }
 
   /**
-   * Returns true for an object without logger fields that names a node of the trace. Skipping it
-   * could leave that node's action unchecked.
+   * Returns true if the line is a JSON object that names a node of the trace and has no logger
+   * fields. Such a line is probably a malformed event, and skipping it could leave that node's
+   * action unchecked.
    */
   private isNonstandardEvent(line: string): boolean {
     const members = splitObjectAt(line, 0)?.members ?? [];

@@ -184,8 +184,8 @@ function lineTooLongError(
   maxBytes: number,
   position: Required<SourcePosition>,
 ): TraceError {
-  // A compressed file often has no newline near its start either, so check for that cause before
-  // reporting a long line.
+  // An overlong first line often means that the file is compressed. Check for that first, because
+  // it gives a more helpful error.
   if (position.line === 1)
     rejectUnsupportedFormat(
       Uint8Array.from([...bytesOf(partialLine).subarray(0, 4), ...bytes.subarray(0, 4)]),

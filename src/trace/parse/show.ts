@@ -33,8 +33,8 @@ export const shortenWithDigest = (text: string, maxLength = 40): string =>
   text.length <= maxLength ? text : `${text.slice(0, maxLength - 8)}…#${digest(text)}`;
 
 /**
- * Returns six hexadecimal digits of the FNV-1a hash, enough to distinguish the values in one
- * finding.
+ * Returns six hexadecimal digits of the text's FNV-1a hash, enough to tell apart the values shown
+ * in one violation report.
  */
 function digest(text: string): string {
   let hash = 0x811c9dc5;

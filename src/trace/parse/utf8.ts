@@ -52,7 +52,7 @@ const hex = (byte: number): string => byte.toString(16).padStart(2, '0');
 
 /**
  * Returns the length of the longest prefix that is valid UTF-8, allowing a truncated last
- * character. Binary search works because every prefix of such a prefix is valid too.
+ * character. Binary search works because shortening a valid prefix always leaves it valid.
  */
 function validPrefixLength(bytes: Uint8Array): number {
   let validLength = 0;

@@ -1,27 +1,33 @@
 /**
- * Orders ballots as a trace header declares. The rules use only a ballot's position in that order;
- * this module handles how ballots are written in a trace.
+ * Parses and compares ballots in the notation that a trace header declares. The safety rules depend
+ * only on the order of ballots, not on how they are written.
  */
 import type { BallotToken, Index, TraceHeader } from './wire.js';
 import { memoizeByKey } from '../../base/memoize.js';
 import { showChoice } from '../parse/show.js';
 
 /**
- * The ballot order that a header declares. `key` and `compare` accept only tokens for which
- * `rejection` returns null.
+ * The ballot order that a trace header declares. Call `key` and `compare` only with valid ballots,
+ * for which `rejection` returns null.
  */
 export interface BallotOrder {
-  /** Returns null if the header allows the token, and otherwise the expected form and a hint. */
+  /**
+   * Returns null if the ballot is written in the form that the header declares. Otherwise returns
+   * the expected form and a hint for the error message.
+   */
   readonly rejection: (
     token: BallotToken,
   ) => { readonly expected: string; readonly hint: string } | null;
-  /** Returns a string that is equal exactly for tokens of the same ballot, such as 7 and "7". */
+  /**
+   * Returns a canonical string for a ballot, so that different spellings of the same ballot, such
+   * as 7 and "7", get the same key.
+   */
   readonly key: (token: BallotToken) => string;
   /** Compares two ballots, as a comparator for Array.sort. */
   readonly compare: (a: BallotToken, b: BallotToken) => number;
   /**
-   * Returns an order-preserving number from 1 to `maxOrdinal` that does not depend on which other
-   * ballots occur, or null if the ballot is too large.
+   * Maps a ballot to a number from 1 to `maxOrdinal`, preserving ballot order. The number does not
+   * depend on which other ballots occur in the trace. Returns null if the ballot is too large.
    */
   readonly ordinal: (token: BallotToken) => number | null;
   readonly maxOrdinal: number;

@@ -5,8 +5,8 @@ import { showJson } from '../parse/show.js';
 import type { TraceEvent, TraceHeader } from './wire.js';
 
 /**
- * Checks that the header has `fastQuorums` exactly if they are required. Throws TraceSchemaError
- * MISSING_FIELD or NOT_IN_PROFILE.
+ * Checks that the header has `fastQuorums` if `isRequired` is true, and lacks that field otherwise.
+ * Throws TraceSchemaError MISSING_FIELD or NOT_IN_PROFILE.
  */
 export function checkFastQuorums(
   { profile, fastQuorums }: TraceHeader,

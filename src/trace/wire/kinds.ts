@@ -28,8 +28,9 @@ const lettersOf = (kind: string): string =>
     .replace(/[^\p{L}]/gu, '');
 
 /**
- * Returns the known event kind that `kind` probably misspells. A later format version may add kinds
- * with similar names, so in such a trace a kind matches only if it has exactly the same letters.
+ * Returns the known event kind that `kind` probably misspells. If the trace uses a newer format
+ * version, a similar name may be a new kind. In that case only differences in case, punctuation and
+ * other non-letters count as misspellings.
  */
 function findIntendedKind(kind: string, isKnownVersion: boolean): EventKind | undefined {
   const letters = lettersOf(kind);

@@ -1,6 +1,7 @@
 /**
- * The trace layer's table of protocol families: how the traces of each family are validated, and
- * the capabilities that other layers test instead of comparing profile names.
+ * Describes each protocol family ("profile") that a trace can declare: how its traces are
+ * validated, and which features it has. Other modules test these feature flags instead of comparing
+ * profile names.
  */
 import type { SourcePosition } from '../parse/errors.js';
 import type { JsonObject } from '../parse/parse.js';
@@ -12,7 +13,10 @@ import type { TraceEvent, TraceHeader } from './wire.js';
 
 export type ProfileId = TraceHeader['profile'];
 
-/** Throws a TraceSchemaError if an event that matches the schema is invalid in the profile. */
+/**
+ * A validator that throws a TraceSchemaError if an event matches the JSON Schema but is invalid for
+ * the trace's protocol family.
+ */
 type EventCheck = (event: TraceEvent, position: SourcePosition, profile: ProfileId) => void;
 
 export interface TraceProfile {
@@ -30,11 +34,14 @@ export interface TraceProfile {
   readonly hasMutableValue: boolean;
   /** True if nodes adopt a leader's entire log, as in Raft, and events carry log lengths. */
   readonly adoptsWholeLogs: boolean;
-  /** True if the checker compares values; if false, it identifies a proposal by its ballot. */
+  /**
+   * True if the checker compares proposed values. If false, the checker identifies each proposal by
+   * its ballot alone.
+   */
   readonly comparesValues: boolean;
-  /** True if the fast-path line reader can read the profile's events. */
+  /** True if the fast parser in fast-path-reader.ts supports the events of this protocol family. */
   readonly hasFastPathReader: boolean;
-  /** True if `joinParts` can join the profile's per-node traces in memory. */
+  /** True if `joinParts` can join the per-node trace files of this protocol family in memory. */
   readonly canJoinInMemory: boolean;
   /**
    * True if converting log files through a map may produce one trace for each group of nodes,
@@ -104,7 +111,10 @@ type WithProfile = Pick<TraceHeader, 'profile'>;
 
 export const traceProfileOf = ({ profile }: WithProfile): TraceProfile => TRACE_PROFILES[profile];
 
-/** Fills in the profile's defaults. The header is not validated yet, so its profile may be unknown. */
+/**
+ * Fills in omitted header fields with the defaults of the header's protocol family (`profile`). The
+ * header is not validated yet, so its `profile` may be unknown.
+ */
 export function withHeaderDefaults(header: JsonObject): JsonObject {
   const { profile } = header;
   if (typeof profile !== 'string' || !Object.hasOwn(TRACE_PROFILES, profile)) return header;

@@ -1,4 +1,4 @@
-/** Validates the event fields that are specific to registers (spec/registers.md). */
+/** Validates the event fields that are specific to CASPaxos-style registers (spec/registers.md). */
 import type { SourcePosition } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
 import { showJson } from '../parse/show.js';

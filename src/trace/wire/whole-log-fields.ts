@@ -1,5 +1,6 @@
 /**
- * Validates the header and event fields that are specific to whole-log traces (spec/whole-logs.md).
+ * Validates the header and event fields that are specific to whole-log traces, in which nodes adopt
+ * the leader's entire log as in Raft (spec/whole-logs.md).
  */
 import type { SourcePosition } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
@@ -17,7 +18,8 @@ export const KINDS_WITH_LOG_LENGTH: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Throws TraceSchemaError NOT_IN_PROFILE if the event has a field that only whole-log traces allow.
+ * Throws TraceSchemaError NOT_IN_PROFILE if the event has a field that is allowed only in traces of
+ * Raft-style (whole-log) protocols.
  */
 export function rejectWholeLogFields(
   event: TraceEvent,
@@ -43,8 +45,9 @@ export function rejectWholeLogFields(
 }
 
 /**
- * Checks that the header has the whole-log profile's `stamp` field if and only if the profile
- * requires it. Throws TraceSchemaError MISSING_FIELD or NOT_IN_PROFILE.
+ * Checks that the header has a `stamp` field if `isRequired` is true, and lacks it otherwise. In
+ * Raft-style protocols, `stamp` says how the ballot of a replicated log is determined. Throws
+ * TraceSchemaError MISSING_FIELD or NOT_IN_PROFILE.
  */
 export function checkStamp(
   { profile, stamp }: TraceHeader,
@@ -90,7 +93,8 @@ const WHOLE_LOG_KINDS: ReadonlySet<string> = new Set([
 const FORBIDDEN_FIELDS = ['slot', 'from', 'floor', 'votes'] as const;
 
 /**
- * Validates an event of a whole-log trace. Throws TraceSchemaError NOT_IN_PROFILE or MISSING_FIELD.
+ * Validates an event in a trace of a Raft-style (whole-log) protocol. Throws TraceSchemaError
+ * NOT_IN_PROFILE or MISSING_FIELD.
  */
 export function checkWholeLogEvent(event: TraceEvent, position: SourcePosition): void {
   if (!WHOLE_LOG_KINDS.has(event.kind))
