@@ -25,8 +25,8 @@ const generousOptions: DriveOptions = {
   walks: { count: 5, length: 24 },
 };
 /**
- * Two ballots are enough to show that an adapter works. Three ballots are covered by the faster
- * in-process tests.
+ * Test options with two ballots, which are enough to show that an adapter works. The faster
+ * in-process tests cover three ballots.
  */
 const twoBallotOptions: DriveOptions = { ...generousOptions, length: 2, ballots: 2 };
 

@@ -13,7 +13,10 @@ const buildDir = join(tmpdir(), `paxcheck-languages-${process.pid}`);
 
 interface Language {
   readonly name: string;
-  /** The command and option that test for the toolchain, and the command that installs it. */
+  /**
+   * The command and option that check whether the language's toolchain is installed, and the
+   * command that installs the toolchain.
+   */
   readonly toolchain: readonly [command: string, option: string, install: string];
   /** Returns the command that compiles the file into the build folder. */
   readonly build?: (file: string) => readonly string[];
@@ -114,8 +117,8 @@ function commandOf(language: Language, file: string): readonly string[] {
 }
 
 /**
- * Sends the commands one at a time and returns the answers. Then kills the process, so that only
- * its folder survives.
+ * Starts an adapter, sends the commands one at a time and returns the answers. It then kills the
+ * adapter process, so that only the state on disk survives.
  */
 async function exchangeAndKill(
   [command, ...args]: readonly string[],
@@ -284,7 +287,7 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
           const dir = mkdtempSync(join(buildDir, 'log-'));
           const votes = VALUES.map((value, index) => ({ slot: index + 1, ballot: 12, value }));
           const deliver = (message: object) => ({ id: 2, command: 'deliver', message });
-          const decided = (slot: number) => ({
+          const decidedCommand = (slot: number) => ({
             id: 3,
             command: 'decided',
             slot,
@@ -293,8 +296,8 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
           const answersBeforeKill = await exchangeAndKill(command, [
             initCommand(dir),
             ...votes.map((vote) => deliver({ later: [{ slot: 1 }], kind: 'accept', ...vote })),
-            decided(2),
-            decided(1),
+            decidedCommand(2),
+            decidedCommand(1),
           ]);
           expect(answersBeforeKill).toEqual([
             { id: 1, ok: true },

@@ -16,7 +16,10 @@ import { bundled } from '../.ci/bundled.mjs';
 import { initProject as startIn } from '../src/cli/init/init.js';
 import { paxosTrace } from './starters/typescript/paxos-trace.js';
 
-/** Without PAXCHECK_SLOW only the JavaScript starter runs, because it is the fastest. */
+/**
+ * True if the slow tests are enabled. Otherwise only the JavaScript starter project is tested,
+ * because it is the fastest.
+ */
 const SLOW = process.env.PAXCHECK_SLOW !== undefined;
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -28,12 +31,14 @@ interface Project {
   readonly files: Readonly<Record<string, string>>;
   /** A command that fails if the toolchain is missing, and the command that installs it. */
   readonly toolchain: readonly [command: string, install: string];
-  /** Replaces the last of the commands that `paxcheck init` suggests. */
+  /**
+   * A shell command that the test runs instead of the last command that `paxcheck init` suggests.
+   */
   readonly run?: string;
 }
 
-// JUnit may be missing and tests download nothing, so these stubs provide the parts that the
-// starter uses.
+// Minimal stubs of the JUnit API that the Java starter project uses. They are needed because JUnit
+// may not be installed and tests download nothing.
 const JUNIT_STUBS = {
   'lib/Test.java':
     'package org.junit.jupiter.api; import java.lang.annotation.*; ' +
@@ -111,7 +116,10 @@ async function initProject({
   return { test: outcome.written[1]!, command: nextCommands.join(' && ') };
 }
 
-/** Matches the expression with which each starter's acceptor selects the votes to report. */
+/**
+ * Matches the source expression that selects which votes a promise reports, in the acceptor of each
+ * starter project.
+ */
 const VOTE_FILTER_PATTERN = /(slot(?:\(\))? >= first|range\(first)/;
 
 describe('the starter that paxcheck init writes, run with the suggested commands', () => {
@@ -125,8 +133,8 @@ describe('the starter that paxcheck init writes, run with the suggested commands
       async () => {
         const { test: file, command } = await initProject(project);
         expect(existsSync(file)).toBe(true);
-        // The fast suite skips this check, because the TypeScript starter already runs as one of
-        // our tests.
+        // This check runs only with the slow tests, because another test already runs the
+        // TypeScript starter project.
         if (SLOW) expect(runShell(command)).toMatchObject({ status: 0 });
         const text = readFileSync(file, 'utf8');
         expect(text).toMatch(VOTE_FILTER_PATTERN);

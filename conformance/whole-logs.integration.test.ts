@@ -1,6 +1,6 @@
 /**
- * Checks real implementations of whole-log protocols. Each seed gives a three-node run with message
- * loss, crashes and elections.
+ * Checks traces of real implementations of protocols such as Raft, in which a new leader adopts an
+ * entire log. Each seed gives a three-node run with message loss, crashes and elections.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -75,8 +75,9 @@ async function checkLines(
 }
 
 /**
- * One injected fault: the event at index `at` is replaced by `changed` or deleted, and `rule` is
- * then violated at `violationIndex`.
+ * One fault injected into a trace. The event at index `at` is replaced by `changed`, or deleted if
+ * `changed` is undefined. The checker must then report a violation of `rule` at index
+ * `violationIndex`.
  */
 interface Injection {
   readonly at: number;
@@ -192,8 +193,9 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
 };
 
 /**
- * Faults that cannot be injected because the events are not logged. etcd logs no leader commits,
- * and only tikv-raft logs the state recovered after a restart.
+ * Faults that cannot be injected into an implementation's trace, because it does not log the
+ * affected events. For example, etcd does not log a leader's commits, and only tikv-raft logs the
+ * state recovered after a restart.
  */
 const UNINJECTABLE_FAULTS: readonly string[] = [
   'etcd-raft: an acknowledgement that a leader counted was never given',

@@ -53,7 +53,7 @@ describe('the mutation score of the acceptor suite', () => {
 
   /** The ids of the acceptors whose bugs only long input sequences detect. */
   const LONG_SEQUENCE_IDS = ['after-duplicate', 'after-restart', 'map-order', 'same-value'];
-  // suite.test.ts covers the mutants and variants of the catalogue.
+  // The mutants of the bug catalogue and the standard variants are already tested in suite.test.ts.
   test.each(
     RARE_BUG_ACCEPTORS.filter(
       ({ id, expected }) =>
@@ -205,8 +205,9 @@ describe('one wrong answer in 10,000 calls', () => {
 
 describe('a single refusal that mentions an impossible vote', () => {
   /**
-   * Returns an acceptor that replaces one nack with an `accepted` of a higher ballot, which is
-   * otherwise a valid way to refuse.
+   * Returns an acceptor that sends an `accepted` message for ballot 3 in place of its refusal
+   * number `call`. Such a message would be a valid way to refuse if the acceptor used it
+   * consistently.
    */
   const acceptorLyingAt = (call: number): AcceptorModule => {
     let refusalCount = 0;
@@ -217,8 +218,9 @@ describe('a single refusal that mentions an impossible vote', () => {
     );
   };
 
-  // The suite causes 1,111 refusals. The last 800 occur in random walks, which compare answers with
-  // a learned state machine that does not distinguish between kinds of refusal.
+  // The test suite makes the acceptor refuse 1,111 requests. The last 800 refusals occur in random
+  // walks. Those walks compare each answer with the acceptor's inferred state machine, which treats
+  // all kinds of refusal as equal.
   test.each([1, 30, 700])('is detected as nondeterminism (refusal %i) [TypeOK]', async (call) => {
     const report = await driveModule(acceptorLyingAt(call), 'liar', { length: 2, ballots: 2 });
     expect(report.verdict).toBe('inconclusive');

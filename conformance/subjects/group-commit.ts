@@ -1,6 +1,6 @@
 /**
- * An acceptor with group commit: it takes messages during a pending write and answers them all when
- * the write completes.
+ * An acceptor with group commit. It keeps receiving requests while a disk write is pending, and
+ * answers all of them when the write completes.
  */
 import type { DriveReply, DriveVote } from '../../src/trace/wire/wire.js';
 import type { AcceptorModule } from '../../src/drive/module/module.js';

@@ -114,8 +114,8 @@ class BaseLeader implements LocalLeader {
 }
 
 /**
- * A faulty leader that adopts the most frequently reported value. A tie goes to the higher ballot,
- * so the bug cannot show when a majority is only two acceptors.
+ * A faulty leader that adopts the most frequently reported value instead of the highest-ballot
+ * vote. Ties go to the higher ballot, so the bug has no effect in quorums of two acceptors.
  */
 class PluralityLeader extends BaseLeader {
   protected override chooseValue(votes: readonly Vote[]): unknown {
@@ -258,8 +258,8 @@ class EmptyValueLeader extends BaseLeader {
 }
 
 /**
- * A faulty leader that ignores older votes once a value is chosen. Ignoring them would be correct
- * only if each decision had its own slot.
+ * A faulty leader that, after it gets a value chosen, ignores all votes up to that ballot and so
+ * can propose a different value. This would be correct only if each decision had its own slot.
  */
 class VoteDiscardingLeader extends BaseLeader {
   private lastChosenBallot = 0;

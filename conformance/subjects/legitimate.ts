@@ -38,7 +38,11 @@ const nack = ({ kind, ballot }: Prepare | Accept): DriveReply => ({
   of: kind,
 });
 const lastVoteOnly = (votes: readonly DriveVote[]): DriveVote[] => votes.slice(-1);
-const accepted = ({ ballot, value }: Accept): DriveReply => ({ kind: 'accepted', ballot, value });
+const acceptedReply = ({ ballot, value }: Accept): DriveReply => ({
+  kind: 'accepted',
+  ballot,
+  value,
+});
 const defaultBehaviour: AcceptorBehaviour = {
   refuse: nack,
   equalPrepare: nack,
@@ -74,7 +78,7 @@ function textbookAcceptor(overrides: Partial<AcceptorBehaviour>): AcceptorModule
           ...memory.votes.filter((vote) => vote.ballot !== ballot),
           { ballot, value: message.value },
         ];
-        return accepted(message);
+        return acceptedReply(message);
       };
       return {
         deliver: (message) => (message.kind === 'prepare' ? onPrepare(message) : onAccept(message)),
@@ -101,7 +105,7 @@ function writeThenReplyAcceptor(): AcceptorModule {
     return {
       promised: ballot,
       votes: [{ ballot, value: message.value }],
-      answer: accepted(message),
+      answer: acceptedReply(message),
     };
   };
   return {
@@ -149,8 +153,8 @@ const casPaxosAcceptor: AcceptorMachine<AcceptorState> = {
 };
 
 /**
- * Creates an acceptor that persists its promise rounded up to a block of ballots. After a restart,
- * the whole block counts as promised.
+ * Creates an acceptor that rounds its promised ballot up to a multiple of `blockSize` before
+ * persisting it. After a restart, the acceptor treats the rounded ballot as promised.
  */
 function blockReservingAcceptor(blockSize: number): AcceptorModule {
   const disks = new Map<string, AcceptorMemory>();
@@ -167,7 +171,9 @@ function blockReservingAcceptor(blockSize: number): AcceptorModule {
           promised = ballot;
           if (message.kind === 'accept') votes = [{ ballot, value: message.value }];
           disks.set(dir, { promised: Math.ceil(ballot / blockSize) * blockSize, votes });
-          return message.kind === 'accept' ? accepted(message) : { kind: 'promise', ballot, votes };
+          return message.kind === 'accept'
+            ? acceptedReply(message)
+            : { kind: 'promise', ballot, votes };
         },
       };
     },
@@ -197,8 +203,8 @@ function leaseAcceptor(refusalCount: number): AcceptorModule {
 }
 
 /**
- * Creates an acceptor that caches its positive replies and repeats them for duplicate requests,
- * even after later promises.
+ * Creates an acceptor that caches its promise and accepted replies. It resends the cached reply to
+ * a duplicate request, even if it has since promised a higher ballot.
  */
 function replyCachingAcceptor(): AcceptorModule {
   return {
@@ -290,7 +296,7 @@ export const ACCEPTOR_VARIANTS: readonly AcceptorVariant[] = [
     unprepared: () => ({ skip: { reason: 'no promise was asked for' } }),
   }),
   textbookVariant(4, 'duplicate-again', 'acknowledges a vote again, even below a later promise', {
-    duplicate: (message) => accepted(message),
+    duplicate: (message) => acceptedReply(message),
   }),
   textbookVariant(4, 'duplicate-nack', 'refuses an accept that it has voted for', {
     duplicate: (message) => nack(message),

@@ -107,8 +107,8 @@ class LogNode extends BaseNode<Message, Disk> {
   }
 
   /**
-   * Handles the retry timer: retries the undecided requests in a new ballot. They may have stalled
-   * because another node took over or messages were lost.
+   * Handles the retry timer by proposing the undecided client requests again in a new ballot. The
+   * requests may have stalled because another leader took over or messages were lost.
    */
   fire(): Effects {
     return this.runStep(() => {
@@ -193,8 +193,9 @@ class LogNode extends BaseNode<Message, Disk> {
   }
 
   /**
-   * Records a promise. Once a quorum has promised, proposes the highest-ballot reported value (or a
-   * no-op) in every slot up to the last reported slot, and then the waiting client requests.
+   * Records a promise. Once a quorum has promised, the leader fills every slot up to the last
+   * reported one with the highest-ballot reported value or a no-op. It then proposes the waiting
+   * client requests.
    */
   private onPromise(ballot: number, votes: readonly SlotVote[], from: string): void {
     const { leaderState } = this;

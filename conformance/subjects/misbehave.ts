@@ -16,7 +16,10 @@ const { values } = parseArgs({
 });
 let deliveryCount = 0;
 
-/** The faulty behaviours by name. Each runs instead of answering a `deliver` command. */
+/**
+ * The ways in which the adapter can violate the driver protocol, by name. The selected function
+ * runs in place of the normal answer to a `deliver` command.
+ */
 const MISBEHAVIOURS: Readonly<Record<string, (answer: DriveAnswer) => unknown>> = {
   slow: async (answer) => {
     await new Promise((resolve) => setTimeout(resolve, 60_000));
@@ -56,7 +59,7 @@ const MISBEHAVIOURS: Readonly<Record<string, (answer: DriveAnswer) => unknown>> 
     write(toJsonLine('out' in answer && deliveryCount % 7 === 0 ? { ...answer, out: [] } : answer)),
 };
 
-let promised = 0;
+let promisedBallot = 0;
 let votes: { ballot: number; value: unknown }[] = [];
 
 /**
@@ -67,16 +70,16 @@ function answerTo(command: DriveCommand): DriveAnswer {
   const { id } = command;
   if (command.command === 'hello')
     return { id, version: 1, implementation: { name: 'misbehave' }, roles: ['acceptor'] };
-  if (command.command === 'init') [promised, votes] = [0, []];
+  if (command.command === 'init') [promisedBallot, votes] = [0, []];
   if (command.command !== 'deliver') return { id, ok: true };
   const { kind, ballot, value } = command.message as {
     kind: 'prepare' | 'accept';
     ballot: number;
     value?: unknown;
   };
-  if (kind === 'prepare' ? ballot <= promised : ballot < promised)
+  if (kind === 'prepare' ? ballot <= promisedBallot : ballot < promisedBallot)
     return { id, out: [{ kind: 'nack', ballot, of: kind }] };
-  promised = ballot;
+  promisedBallot = ballot;
   if (kind === 'prepare') return { id, out: [{ kind: 'promise', ballot, votes }] };
   votes = [{ ballot, value }];
   return { id, out: [{ kind: 'accepted', ballot, value }] };

@@ -1,6 +1,6 @@
 /**
- * Wraps a leader of the model, including mutants, as a module under test. This verifies that the
- * leader suite detects the known bugs.
+ * Exposes a leader from the Paxos model, correct or mutant, as an implementation under test. Tests
+ * use it to verify that the leader test suite detects the known bugs.
  */
 import type { History } from '../../model/history.js';
 import type { Leader } from '../../model/leader.js';
@@ -125,8 +125,8 @@ class ModelLeader implements LocalLeader {
   }
 
   /**
-   * Proposes at most once per ballot. The value is the client's if the model's proposal rule allows
-   * it, and otherwise the first value that the rule allows.
+   * Sends a proposal if the model's leader rule allows one and this ballot has none yet. It
+   * proposes the client's value if that is allowed, and otherwise the first allowed value.
    */
   private proposeIfAllowed(): DriveAnnouncement[] {
     const { clientValue } = this;

@@ -1,6 +1,6 @@
 /**
- * Wraps a learner of the model, including mutants, as a module under test. It receives votes and
- * infers the proposals from them.
+ * Exposes a learner from the Paxos model, correct or mutant, as an implementation under test. The
+ * learner receives only votes, and infers from them which values were proposed.
  */
 import type { History } from '../../model/history.js';
 import type { Learner, MessageHistory } from '../../model/learner.js';

@@ -38,7 +38,10 @@ type Message =
       readonly of: 'prepare' | 'accept';
       readonly seen: Ballot;
     }
-  /** A message to the node itself, which triggers the acceptor's internal step. */
+  /**
+   * A message that a node sends to itself so that its acceptor performs pending work, such as a
+   * delayed disk write.
+   */
   | { readonly kind: 'act' };
 
 /** The state that survives a crash. `opened` is the highest ballot that the node has led. */
@@ -224,8 +227,9 @@ class ModelNode extends BaseNode<Message, Disk> {
   }
 
   /**
-   * Proposes at most once per ballot. The value is the client's if the model's proposal rule allows
-   * it, and otherwise the reported value that the leader must adopt.
+   * Sends a proposal if the model's leader rule allows one and this ballot has none yet. It
+   * proposes the client's value if that is allowed, and otherwise the reported value that the
+   * leader must adopt.
    */
   private proposeIfAllowed(): void {
     const {

@@ -1,8 +1,8 @@
 /**
- * Runs any acceptor mutant of the bug catalogue as an adapter, for example `mutant.ts --id A7`.
- * `--own-step at-once|persist|never` sets when the acceptor takes its internal step, which only
- * mutants such as A21 and D4 have. `--ballots pair` selects ballots that are (counter, leader)
- * pairs.
+ * Runs any faulty acceptor from the bug catalogue as an adapter, for example `mutant.ts --id A7`.
+ * Some mutants, such as A21 and D4, defer part of their work to a separate step, and `--own-step
+ * at-once|persist|never` sets when that step runs. `--ballots pair` selects ballots that are
+ * (counter, leader) pairs.
  */
 import { parseArgs } from 'node:util';
 import { mutantNamed } from '../../model/mutants/mutants.js';
@@ -16,15 +16,15 @@ import type {
 import { isEntryScript, serve } from '../../src/drive/module/serve.js';
 
 /**
- * Overrides, by mutant id, when an acceptor takes its internal step. Mutant D4 replies before it
- * writes to disk, so the write must still be pending at the crash. Mutant A21, which has a race
- * condition, keeps the default timing, which hides the race.
+ * Overrides, by mutant ID, when an acceptor performs its deferred work. Mutant D4 replies before it
+ * writes to disk, so its write must still be pending at the crash. Mutant A21 is not listed, so it
+ * keeps the default timing, which hides its race condition.
  */
 const OWN_STEP_BY_MUTANT: Readonly<Record<string, InternalStepTiming>> = { D4: 'never' };
 
 /**
- * Returns the mutant as a module, acting as the first of three acceptors. Throws if the id names no
- * acceptor.
+ * Returns a mutant acceptor as an implementation under test, acting as the first of three
+ * acceptors. Throws if `id` is not the ID of an acceptor.
  */
 export function mutantModule(id: string, options: ModelAcceptorOptions = {}): AcceptorModule {
   const mutant = mutantNamed(id);

@@ -17,8 +17,8 @@ interface StepEffects {
 const NO_EFFECTS: StepEffects = { out: [], events: [], timers: [] };
 
 /**
- * Awaits a step's effects and fills in missing lists. Throws on `skip`, which these nodes never
- * return.
+ * Awaits the messages, events and timers that a node's step produces, and replaces missing lists
+ * with empty ones. Throws if the node answers `skip`, which the nodes in this file never do.
  */
 async function resolveEffects(effects: Effects | Promise<Effects>): Promise<StepEffects> {
   const resolvedEffects = await effects;
@@ -34,8 +34,8 @@ const mergeEffects = (steps: readonly StepEffects[]): StepEffects => ({
 });
 
 /**
- * Wraps a module's nodes so that `transform` rewrites the effects of each step. `deliver` overrides
- * how they receive a message.
+ * Wraps a module's nodes so that `transform` rewrites the output of each step, such as the messages
+ * sent. The `deliver` function overrides how a node receives a message.
  */
 function wrapNodes(
   module: NodeModule,
@@ -81,7 +81,9 @@ async function deliverLocally(
   return mergeEffects(steps);
 }
 
-/** Combines all messages of a step to the same node into one message. */
+/**
+ * Combines the messages that one step sends to the same destination into a single batch message.
+ */
 function batchMessages(step: StepEffects): StepEffects {
   const receivers = [...new Set(step.out.map(({ to }) => to))];
   return {
@@ -172,8 +174,9 @@ function independentSlotsModule(): NodeModule {
 const DECISION_NOTICE = 'known';
 
 /**
- * Creates nodes that persist their decision, and after a restart neither propose nor log it again.
- * With `notifiesOthers`, a client request makes a decided node notify the other nodes.
+ * Creates nodes that persist the decided value, so that after a restart they neither propose nor
+ * log the decision again. With `notifiesOthers`, a node that has decided responds to a client
+ * request by notifying its peers of the decision.
  */
 function durableDecisionModule(notifiesOthers = false): NodeModule {
   const module = nodeModule('right');

@@ -1,5 +1,6 @@
 /**
- * Acceptors that are wrong in only one rare situation, which a superficial test suite would miss.
+ * Faulty acceptors whose bugs appear only after specific, rare input sequences, which a superficial
+ * test suite would miss.
  */
 import type { AcceptorMachine, AcceptorState } from '../../model/acceptor.js';
 import type { Vote } from '../../model/types.js';
@@ -96,8 +97,8 @@ export const shortJournal = (recordCount: number): AcceptorModule => ({
     return {
       deliver(message) {
         const { kind, ballot } = message;
-        const promised = Number(journal.at(-1)?.ballot ?? 0);
-        if (kind === 'prepare' ? Number(ballot) <= promised : Number(ballot) < promised)
+        const promisedBallot = Number(journal.at(-1)?.ballot ?? 0);
+        if (kind === 'prepare' ? Number(ballot) <= promisedBallot : Number(ballot) < promisedBallot)
           return { kind: 'nack', ballot, of: kind };
         const votes = journal.flatMap((entry) =>
           entry.kind === 'accept' ? [{ ballot: entry.ballot, value: entry.value }] : [],
@@ -201,9 +202,9 @@ const reportsByMapOrder: Machine<VoteListState> = {
 };
 
 /**
- * Creates an acceptor that compares only the counter of a (counter, leader) ballot, so the model's
- * ballots 1 and 2 tie, as do 3 and 4. With `promisesEqual`, it promises an already promised counter
- * again.
+ * Creates an acceptor that compares only the counter of a (counter, leader) ballot. It therefore
+ * treats the model's ballots 1 and 2 as equal, and likewise 3 and 4. With `promisesEqual`, it also
+ * grants a prepare whose counter equals the promised one.
  */
 const counterOnlyAcceptor = (promisesEqual: boolean): Machine<AcceptorState> => {
   const counter = (ballot: number): number => Math.ceil(ballot / 2);
@@ -251,8 +252,9 @@ export function withRewrittenReplies(
 }
 
 /**
- * Creates an acceptor that answers every `period`-th call wrongly: it refuses needlessly, or stays
- * silent instead of refusing. `callCount` is the initial call count.
+ * Creates an acceptor that answers one call in every `period` incorrectly: it refuses a valid
+ * request, or stays silent instead of refusing. `callCount` is the initial value of its call
+ * counter.
  */
 export const periodicallyWrongAcceptor = (period: number, callCount = 0): AcceptorModule =>
   withRewrittenReplies((replies, { ballot, kind }) => {
@@ -333,8 +335,8 @@ export const RARE_BUG_ACCEPTORS: readonly RareBugAcceptor[] = [
 ];
 
 /**
- * Creates an acceptor that compares only counters but promises each once, so two tied leaders
- * cannot both get a quorum.
+ * Creates an acceptor that compares only the counter of a (counter, leader) ballot, but promises
+ * each counter only once. Two leaders with the same counter therefore cannot both get a quorum.
  */
 export const strictCounterAcceptor = (): AcceptorModule =>
   modelAcceptor(counterOnlyAcceptor(false), { name: 'compares counters only', ballotKind: 'pair' });

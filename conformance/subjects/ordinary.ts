@@ -1,6 +1,6 @@
 /**
- * Acceptors that differ only in how they store or compare ballots and values. Ballots 1 to 3 and
- * short values do not reveal their bugs.
+ * Acceptors that differ only in how they store or compare ballots and values. Tests that use only
+ * ballots 1 to 3 and short values do not reveal their bugs.
  */
 import type { DriveRequest } from '../../src/trace/wire/wire.js';
 import type { AcceptorModule } from '../../src/drive/drive.js';
@@ -27,15 +27,15 @@ function acceptorWithEncoding<StoredBallot>(
   return {
     ...moduleFields,
     createAcceptor() {
-      let promised: StoredBallot | undefined;
+      let promisedBallot: StoredBallot | undefined;
       let vote: { readonly ballot: Token; readonly value: unknown } | undefined;
       return {
         deliver(message) {
           const { kind, ballot } = message;
-          const order = promised === undefined ? 1 : compare(ballot, promised);
+          const order = promisedBallot === undefined ? 1 : compare(ballot, promisedBallot);
           if (order < 0 || (order === 0 && kind === 'prepare'))
             return { kind: 'nack', ballot, of: kind };
-          promised = encodeBallot(ballot);
+          promisedBallot = encodeBallot(ballot);
           if (kind === 'prepare')
             return { kind: 'promise', ballot, votes: vote?.value === undefined ? [] : [vote] };
           vote = { ballot, value: encodeValue(message.value) };

@@ -29,7 +29,7 @@ interface LeaderBehaviour {
     highestSeenBallot: number,
     ownsBallot: (ballot: number) => boolean,
   ) => number;
-  /** Converts a nack into the reply that the leader mistakes it for. */
+  /** Converts a nack into another kind of reply, to simulate a leader that misinterprets nacks. */
   readonly interpretNack?: (refusal: DriveReply, ballot: number) => DriveReply;
 }
 
@@ -128,9 +128,9 @@ const ignoresVotesFromThirdBallot = (): LeaderBehaviour => {
 };
 
 /**
- * Creates a faulty leader behaviour: a nack that names the leader's own ballot as promised counts
- * as a promise without a vote. The acceptor's real promise, which may have reported a vote, was
- * lost.
+ * Creates a faulty leader behaviour. If a nack says that the leader's own ballot is already
+ * promised, the leader counts it as a promise that reports no vote. This is unsafe because the
+ * acceptor's original promise, which was lost, may have reported a vote.
  */
 const treatsNackAsPromise = (): LeaderBehaviour => ({
   interpretNack: (refusal, ballot) =>
@@ -163,8 +163,8 @@ const remembersHighestVote = (): LeaderBehaviour => {
 };
 
 /**
- * Counts its own last proposal as a reported vote, which is safe because that proposal was itself
- * safe.
+ * Creates a correct leader behaviour: the leader treats its own last proposal as a reported vote.
+ * This is safe because the proposed value was safe in its ballot.
  */
 const countsOwnProposal = (): LeaderBehaviour => {
   let lastProposal: Candidate | undefined;
@@ -183,7 +183,7 @@ export interface NamedNodeModule {
   readonly module: () => NodeModule;
 }
 
-/** Leaders with state across ballots that are all unsafe. */
+/** Unsafe leader variants that carry state from one ballot to the next. */
 export const UNSAFE_STATEFUL_LEADERS: readonly NamedNodeModule[] = [
   {
     id: 'stubborn',
@@ -208,7 +208,7 @@ export const UNSAFE_STATEFUL_LEADERS: readonly NamedNodeModule[] = [
   },
 ];
 
-/** Leaders with state across ballots that are all correct. */
+/** Correct leader variants that carry state from one ballot to the next. */
 export const CORRECT_STATEFUL_LEADERS: readonly NamedNodeModule[] = [
   { id: 'plain', title: 'takes nothing along', module: moduleWith(() => ({})) },
   {

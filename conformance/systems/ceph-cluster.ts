@@ -95,7 +95,10 @@ export class CephCluster {
       : requireSuccess('ceph config-key get', output).trim();
   }
 
-  /** Ceph's disaster recovery: gives a stopped monitor a monitor map in which it is the only member. */
+  /**
+   * Performs Ceph's disaster recovery procedure: it rewrites a stopped monitor's membership list
+   * (monmap) so that the monitor is the only member.
+   */
   async makeSoleMember(name: Monitor): Promise<void> {
     const removalArgs = MONITORS.filter((otherMonitor) => otherMonitor !== name).flatMap(
       (otherMonitor) => ['--rm', otherMonitor],
@@ -165,7 +168,7 @@ debug_paxos = 10
     try {
       const chunks: Buffer[] = [];
       for await (const chunk of socket) chunks.push(chunk as Buffer);
-      // The answer starts with its length, in four bytes.
+      // The admin socket's response starts with a four-byte length prefix, which is skipped here.
       return JSON.parse(Buffer.concat(chunks).toString('utf8', 4)) as MonitorStatus;
     } catch {
       return undefined;
@@ -194,7 +197,8 @@ async function freePorts(count: number): Promise<number[]> {
     const port = randomInt(20_000, 30_000);
     if (await isPortFree(port)) ports.add(port);
   }
-  // Ceph may rank monitors by address, and the lowest rank leads.
+  // Sort the ports, because Ceph may rank monitors by address and elects the lowest-ranked monitor
+  // as leader.
   return [...ports].sort((a, b) => a - b);
 }
 

@@ -44,8 +44,8 @@ function saveLogs(folder: string, target: string): void {
 
 async function runAll(): Promise<void> {
   const root = mkdtempSync(join(tmpdir(), 'paxcheck-ceph-'));
-  // This exit handler runs after the one in processes.ts, so the monitors are killed before their
-  // folder is removed.
+  // This exit handler runs after the one in processes.ts, so the Ceph monitors are killed before
+  // their folder is removed.
   process.on('exit', () => rmSync(root, { recursive: true, force: true, maxRetries: 10 }));
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.on(

@@ -146,15 +146,18 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
   );
 }
 
-/** Opens the Lab drawer and scrolls to the keyboard help at its end. */
+/**
+ * Opens the side panel of advanced tools (the Lab drawer) and scrolls to its list of keyboard
+ * shortcuts.
+ */
 function showHelp(setLabOpen: (isLabOpen: boolean) => void): void {
   setLabOpen(true);
   void afterNextPaint().then(() => document.querySelector('.help')?.scrollIntoView());
 }
 
 /**
- * Dispatches the lesson's next command, so that one key or a presenter's remote control steps
- * through all lessons. Auto-repeat from a held key does not advance past a question or an answer.
+ * Performs the next action of the current lesson, so that one key or a presenter's remote control
+ * can step through all lessons. Holding the key down does not skip past a question or an answer.
  */
 function advance(
   { next }: LessonFlow,

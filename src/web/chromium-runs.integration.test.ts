@@ -178,7 +178,8 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
           step,
           step === lessonRun.questionStep ? 1 : 0,
         ]);
-        // Neither future steps nor the violated invariant may be shown before the answer.
+        // Until the lesson's answer is revealed, the page must show neither future steps nor the
+        // violated invariant.
         expect(await page.locator('.step.future, .rule').count()).toBe(0);
         if (step === lessonRun.questionStep)
           expect(
@@ -224,8 +225,8 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
     for (let pressCount = 0; pressCount < 8; pressCount++) await page.keyboard.press('ArrowRight');
     await page.getByRole('heading', { name: LESSONS[1]!.title }).waitFor();
     await page.getByRole('button', { name: 'Your turn' }).click();
-    // Press key 2, because key 1 would take the lesson's own next step instead of leaving the
-    // lesson.
+    // Press key 2 to take a step that leaves the lesson's scripted run. Key 1 would take the next
+    // scripted step.
     await page.keyboard.press('2');
     await page.getByText('This run is your own now').waitFor();
     await page.getByRole('button', { name: 'Back to the lesson' }).first().click();

@@ -42,8 +42,9 @@ interface LayoutReport {
 }
 
 /**
- * Steps through every lesson run to its end, tries each answer option on the way, and then steps
- * back. At each step it checks that the page's main elements are fully visible and have not moved.
+ * Checks the page layout throughout all lessons. It steps through each run forwards and backwards
+ * and tries each answer option. At every step, the page's main elements must be fully visible and
+ * must not have moved.
  */
 const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> =>
   page.evaluate(

@@ -165,8 +165,8 @@ describe('ballot table', () => {
       tableAt(BLOG_POST_RUN, steps).rows.map(({ outlooks }) =>
         outlooks.flatMap(({ kind, value }) => (kind === 'out' ? [] : [value])),
       );
-    // After y is chosen, no other value can be chosen, until the faulty acceptor a2 reports only x
-    // to the leader of ballot 3.
+    // Once y is chosen, no other value can be chosen. That changes when the faulty acceptor a2
+    // reports only its vote for x to the leader of ballot 3.
     expect(choosableValuesAt(10)).toEqual([[], [1], [1]]);
     expect(choosableValuesAt(13)).toEqual([[], [1], [0, 1]]);
   });
@@ -248,8 +248,8 @@ describe('registers', () => {
       ['possible', 'possible'],
       ['possible', 'possible', 'possible'],
     ]);
-    // Leader p2 has returned v1 to its client, although only a1 voted for v1, so a quorum without
-    // a1 can still lose that update.
+    // Leader p2 has returned v1 to its client although only a1 voted for v1. A quorum that excludes
+    // a1 can therefore still lose that update.
     expect(lostUpdatesAt(8)).toEqual([['possible'], [1, 'possible'], [1, 'possible', 1]]);
     expect(lostUpdatesAt(12)).toEqual([['out'], ['out', 'out'], [1, 'out', 'out']]);
   });
@@ -519,7 +519,8 @@ describe('page state', () => {
       branch: 1,
       cursor: 1,
     });
-    // Repeating an existing step does not create a branch.
+    // Taking the same step that the current run already contains must not create an alternative run
+    // (branch).
     expect(
       reducePageState(
         reducePageState(branchedState, { kind: 'go', to: 1 }),

@@ -50,13 +50,13 @@ export interface FastLeaderOptions {
    */
   readonly remembers?: boolean;
   /**
-   * If true, the leader has bug F2: it adopts an arbitrary value among those reported for a fast
-   * ballot.
+   * If true, the leader has bug F2: after a collision in a fast ballot, it adopts an arbitrary
+   * reported value instead of the one that may have been chosen.
    */
   readonly takesAny?: boolean;
   /**
-   * If true, the leader has a variant of bug F2: among the votes of the highest ballot, it adopts
-   * the one reported last.
+   * If true, the leader has a bug: among the votes reported for the highest ballot, it adopts the
+   * last one received instead of the value that may have been chosen. This is a variant of bug F2.
    */
   readonly takesLast?: boolean;
   /**

@@ -1,6 +1,6 @@
 /**
- * Multi-Paxos acceptors that trim, install snapshots and report decisions. Some variants are
- * correct; the others have bugs that two slots do not reveal.
+ * Multi-Paxos acceptors that compact their log, install snapshots and report decisions. Some
+ * variants are correct, and the others have bugs that a test with only two slots does not reveal.
  */
 import type { AcceptorModule, LocalAcceptor } from '../../../src/drive/module/module.js';
 import type {

@@ -23,20 +23,27 @@ export type PromiseInterpreter = (
   slot: number,
 ) => ProposalContext['heard'];
 
-/** Configures how the leader interprets promises and handles trimmed slots. */
+/**
+ * Configures how the leader interprets promises, and how it handles slots that acceptors have
+ * removed by log compaction.
+ */
 export interface LogLeaderOptions {
   readonly interpretPromises?: PromiseInterpreter;
   /**
-   * The policy for a slot that too few acceptors report because they trimmed it. By default the
-   * leader skips it. `waits` waits for more promises, `resigns` proposes nothing at all, `repeats`
-   * proposes the value that it knows is chosen, and `insists` repeats its own earlier proposal.
+   * What the leader does with a slot for which it has no quorum of reports, because acceptors have
+   * compacted that slot away. By default it skips the slot.
+   * - `waits`: it waits for more promises.
+   * - `resigns`: it proposes nothing at all.
+   * - `repeats`: it proposes the value that it knows is chosen.
+   * - `insists`: it repeats its own earlier proposal.
    */
   readonly trimmedSlotPolicy?: 'waits' | 'resigns' | 'repeats' | 'insists';
 }
 
 /**
- * Creates a Multi-Paxos leader. With `fillsGaps`, it proposes a no-op in an empty slot below a
- * reported vote; otherwise it uses a waiting client request, if any.
+ * Creates a Multi-Paxos leader. A gap is a slot without reported votes below a slot that has one.
+ * With `fillsGaps`, the leader proposes a no-op in each gap; otherwise it proposes a waiting client
+ * request there, if it has one.
  */
 export const logLeader = (
   mutant?: LogMutant,
@@ -62,7 +69,10 @@ class LogLeader implements LocalLeader {
   private readonly leader: Leader;
   private readonly quorums: Quorums;
   private histories: readonly History[];
-  /** The client requests, encoded as values of the first slot. */
+  /**
+   * The values that clients have requested. The model encodes a slot into each value, and these are
+   * all stored with slot 0.
+   */
   private readonly clientValues: Value[] = [];
   private ballot: Ballot = 0;
   private highestSeenBallot: Ballot;
@@ -158,8 +168,9 @@ class LogLeader implements LocalLeader {
   }
 
   /**
-   * Returns the first of these values that the model's proposal rule allows in the slot: the
-   * waiting client request, a no-op, or the reported value that must be adopted.
+   * Selects the value to propose in a slot. It tries the waiting client request, a no-op and the
+   * reported value that must be adopted, in that order, and returns the first that the model's
+   * leader rule allows.
    */
   private chooseValue(
     slot: number,

@@ -25,7 +25,7 @@ const mutantLeaderSubject = (id: string): LogSubject => {
   return { id, title: mutant.title, expected: 'unsafe', module: () => logLeader(mutant) };
 };
 
-const withFloor = (
+const replaceCompactionFloors = (
   receivedPromises: PromisesByAcceptor,
   floorOf: (promise: PromiseMessage) => number,
 ): PromisesByAcceptor =>
@@ -38,20 +38,20 @@ const floorsIn = (receivedPromises: PromisesByAcceptor): number[] =>
 type MisreadingLeader = readonly [id: string, title: string, takes: PromiseInterpreter];
 
 /**
- * Faulty leaders that misinterpret a promise from an acceptor that has trimmed some slots and no
- * longer reports votes for them.
+ * Faulty leaders that misinterpret a promise from an acceptor that has compacted its log and no
+ * longer reports votes for the removed slots.
  */
 const TRIM_MISREADING_LEADERS: readonly MisreadingLeader[] = [
   [
     'log-no-floor',
     'takes silence about a trimmed slot for "no vote"',
-    (receivedPromises) => withFloor(receivedPromises, () => 0),
+    (receivedPromises) => replaceCompactionFloors(receivedPromises, () => 0),
   ],
   [
     'log-lowest-floor',
     'goes by the lowest floor of all promises',
     (receivedPromises) =>
-      withFloor(receivedPromises, () => Math.min(...floorsIn(receivedPromises))),
+      replaceCompactionFloors(receivedPromises, () => Math.min(...floorsIn(receivedPromises))),
   ],
   [
     'log-old-votes',
@@ -60,13 +60,14 @@ const TRIM_MISREADING_LEADERS: readonly MisreadingLeader[] = [
       receivedPromises
         .flat()
         .some(({ vote }) => vote !== null && slotOf(SLOT_LAYOUT, vote.value) === slot)
-        ? withFloor(receivedPromises, () => 0)
+        ? replaceCompactionFloors(receivedPromises, () => 0)
         : receivedPromises,
   ],
   [
     'log-floor-too-low',
     'takes the last trimmed slot for the first that is not',
-    (receivedPromises) => withFloor(receivedPromises, ({ floor = 0 }) => Math.max(0, floor - 1)),
+    (receivedPromises) =>
+      replaceCompactionFloors(receivedPromises, ({ floor = 0 }) => Math.max(0, floor - 1)),
   ],
 ];
 

@@ -11,7 +11,10 @@ export const NOOP = 'noop';
 /** The values that can be proposed in each slot. The last value is the no-op. */
 const VALUE_TOKENS = ['x', 'y', 'z', NOOP];
 
-/** The model's slot layout, with more slots than any test uses. */
+/**
+ * The number of slots and encoded values in the model's replicated log. It has more slots than any
+ * test uses.
+ */
 export const SLOT_LAYOUT: Slots = { slots: 6, values: 6 * VALUE_TOKENS.length };
 
 /** Returns the model's integer encoding of the value `token` in the given zero-based slot. */

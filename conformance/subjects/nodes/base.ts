@@ -1,6 +1,6 @@
 /**
- * The base class of complete nodes. It runs one step at a time and saves the state before releasing
- * the step's messages and events.
+ * The base class of test nodes that combine leader, acceptor and learner. A node handles one input
+ * at a time, and saves its state before it emits the resulting messages and trace events.
  */
 import type {
   InitCommand,

@@ -1,4 +1,7 @@
-/** Base classes for complete nodes whose acceptor holds one vote: single-decree nodes and registers. */
+/**
+ * Base classes for test nodes whose acceptor stores a single vote, as in single-decree Paxos and
+ * replicated registers.
+ */
 import type { InitCommand } from '../../../src/trace/wire/wire.js';
 import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
 import { BaseNode } from './base.js';
@@ -26,7 +29,7 @@ export type CommonMessage<Vote extends NodeVote> = Phase1Message<Vote> | DecideM
 export interface SingleDecreeDisk<Vote extends NodeVote> {
   promised: number;
   vote: Vote | null;
-  /** The highest ballot that this node opened. */
+  /** The highest ballot that this node has started as leader. */
   opened: number;
 }
 
@@ -84,7 +87,7 @@ export abstract class OneVoteNode<ExtraMessage, Vote extends NodeVote = NodeVote
   }
 }
 
-/** A node that learns one decision. */
+/** A single-decree Paxos node, which learns at most one decided value. */
 export abstract class SingleDecreeNode<
   ExtraMessage,
   Vote extends NodeVote = NodeVote,

@@ -14,7 +14,7 @@ interface Vote {
 
 /**
  * The selectable leader bugs. `right` selects the correct leader. `plain` selects a leader that
- * does not declare the register profile, and so handles only writes.
+ * does not declare support for register operations, and so handles only writes.
  */
 export const LEADER_BUGS = [
   'right',

@@ -32,8 +32,9 @@ export const REGISTER_BUGS = [
 export type RegisterBug = (typeof REGISTER_BUGS)[number];
 
 /**
- * The correct variants. `reads-agreed` skips phase 2 for a read if the majority agrees, `busy`
- * takes one request at a time, and `silent` sends no nacks.
+ * The IDs of the correct register variants. `reads-agreed` skips phase 2 for a read if all promises
+ * in the quorum report the same vote. `busy` takes one request at a time, and `silent` sends no
+ * nacks.
  */
 export const REGISTER_VARIANT_IDS = ['reads-agreed', 'busy', 'silent'] as const;
 export type RegisterVariantId = (typeof REGISTER_VARIANT_IDS)[number];
@@ -62,7 +63,10 @@ interface LeaderState {
   ballot: number;
   promises: Map<string, NodeVote | null>;
   votes: Set<string>;
-  /** The proposal for this request, possibly from an earlier ballot. */
+  /**
+   * The proposal that the leader sent for the current client request, possibly in an earlier
+   * ballot, or null if it has sent none.
+   */
   proposal: (NodeVote & Outcome) | null;
 }
 

@@ -22,7 +22,10 @@ import { describeEvidence } from './evidence-text.js';
 import { formatLineReference, formatPlace, describeWaitChain } from './places.js';
 import { escapeWorkflowCommands, wrapLine } from '../text/terminal.js';
 
-/** Returns the title of a trace's report: its location, the number of further files, and its ID. */
+/**
+ * Returns the title of a trace's report: the trace's file location, the number of additional input
+ * files, and the trace ID.
+ */
 export function formatTraceTitle({ trace, evidence }: CheckResult): string {
   const otherFileCount = Math.max(countFiles(trace), evidence?.files.length ?? 0) - 1;
   const files = otherFileCount > 0 ? ` and ${plural(otherFileCount, 'more file')}` : '';
@@ -37,11 +40,11 @@ const countFiles = ({ places = [] }: CheckResult['trace']): number =>
 export function describeVerdict(result: CheckResult): string {
   const { verdict, first, log } = result;
   if (verdict === 'conforms') {
-    const unsearched = log?.unsearched ?? 0;
+    const unsearchedSlotCount = log?.unsearched ?? 0;
     const caveat =
-      `; in ${plural(unsearched, 'slot')}, unlogged events were inferred ` +
+      `; in ${plural(unsearchedSlotCount, 'slot')}, unlogged events were inferred ` +
       'line by line, without a search for a complete run';
-    return `no violations; ${describeCoverage(result)}${unsearched === 0 ? '' : caveat}`;
+    return `no violations; ${describeCoverage(result)}${unsearchedSlotCount === 0 ? '' : caveat}`;
   }
   if (first === undefined) {
     const gap = result.evidence?.gaps[0];
@@ -94,8 +97,9 @@ function describeViolation(result: CheckResult, finding: Finding): string {
 }
 
 /**
- * Describes a consensus violation in the trace, preferring a violation of agreement. If the trace's
- * first rule violation is on a different line, the description mentions that violation too.
+ * Describes the safety failure that occurs in the trace, choosing an agreement violation if there
+ * are several failures. If an earlier rule violation is on a different line, the description
+ * mentions that line too.
  */
 function describeConsensusViolation(result: CheckResult): string {
   const { findings, first } = result;
@@ -175,8 +179,8 @@ export const describeFindingDetails = (result: CheckResult, finding: Finding): s
     .join('\n');
 
 /**
- * The maximum number of related trace lines, such as earlier events that the violating event
- * contradicts, that the report lists for one finding.
+ * The maximum number of related trace lines that the report lists for one finding. A related line
+ * is, for example, an earlier event that the violating event contradicts.
  */
 const MAX_RELATED_LINES = 12;
 /**
@@ -201,7 +205,10 @@ function describeTraceLine(trace: CheckResult['trace'], line: number): string {
 }
 
 export interface CheckTextOptions {
-  /** Lists the rules that were not exercised, even if the verdict is `conforms`. */
+  /**
+   * If true, the report lists the rules that the trace did not exercise, even if the verdict is
+   * `conforms`.
+   */
   readonly verbose?: boolean;
   readonly paint?: (verdict: CheckResult['verdict']) => string;
   /**
@@ -273,9 +280,7 @@ function findingJson(result: CheckResult, finding: Finding): object {
   };
 }
 
-/**
- * Identifies a checked trace by content hash, together with the checker that produced the verdict.
- */
+/** Records which trace was checked (by content hash) and which checker produced the verdict. */
 export interface TraceIdentity {
   readonly checker: string;
   readonly sha256: string;

@@ -7,8 +7,8 @@ import type { Finding } from '../../check/rules/finding.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 
 /**
- * Returns the trace in which a finding's lines can be looked up: the per-slot trace if the finding
- * has one, and otherwise the full trace.
+ * Returns the trace that holds the events to which a finding refers. This is the trace of the
+ * finding's slot if there is one, and otherwise the full trace.
  */
 export const traceOfFinding = (
   { trace, slots }: Pick<CheckResult, 'trace' | 'slots'>,
@@ -68,8 +68,8 @@ export function latestEventsOfNode(
 }
 
 /**
- * Returns the latest events that the violating node logged before the finding's line. Events that
- * the finding already cites in `because` are left out.
+ * Returns the latest events that the violating node logged before the violation. It omits the
+ * events that the finding already lists as related lines in its `because` field.
  */
 export const contextEvents = (
   trace: Pick<Trace, 'events'>,

@@ -1,6 +1,7 @@
 /**
- * Converts the evidence behind a verdict (files read, rule coverage, assumptions and missing data)
- * to labelled report rows, which the text, XML, Markdown and HTML formats share.
+ * Builds the labelled report rows that explain what a verdict is based on: the files read, the rule
+ * coverage, the assumptions and any missing data. The text, XML, Markdown and HTML formats share
+ * these rows.
  */
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -49,9 +50,9 @@ export const formatFileList = (files: readonly string[]): string =>
   `${plural(files.length, 'file')}${files.length === 0 ? '' : `: ${formatList(files, MAX_EVIDENCE_ROWS)}`}`;
 
 /**
- * Returns the report rows that list the limitations of the evidence: gaps, assumptions and
- * unobserved parts of the run. If several rows have the same suggested fix, only the first of those
- * rows shows it.
+ * Returns the report rows that list what limits a verdict: missing evidence, assumptions and parts
+ * of the run that the logs do not show. If several rows suggest the same fix, only the first one
+ * shows it.
  */
 export function limitationRows(result: CheckResult): EvidenceRow[] {
   const { gaps = [], assumptions = [], blindSpots = [] } = result.evidence ?? {};

@@ -1,4 +1,7 @@
-/** Lays out the evidence behind a verdict for a terminal. */
+/**
+ * Formats the terminal report section that explains what a verdict is based on: the files read, the
+ * rule coverage and any missing data.
+ */
 import type { CheckResult } from '../../check/pipeline.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { describeUntestedRule } from './evidence.js';
@@ -28,8 +31,8 @@ function visibleScopeRows(result: CheckResult, verbose: boolean): EvidenceRow[] 
 }
 
 /**
- * Returns the report rows about limitations of the evidence. A test harness observes the whole run,
- * so for its traces only the limitations that affect the verdict are shown.
+ * Returns the report rows about missing data and assumptions. If a test harness recorded the trace,
+ * it observed the whole run, so only the rows that affect the verdict are returned.
  */
 function visibleLimitationRows(result: CheckResult): EvidenceRow[] {
   const rows = limitationRows(result);
@@ -39,9 +42,9 @@ function visibleLimitationRows(result: CheckResult): EvidenceRow[] {
 }
 
 /**
- * Lists the rules that the trace did not exercise. With `verbose`, it lists all such rules.
- * Otherwise it lists, for a conforming trace only, the rules that more logging would have
- * exercised.
+ * Lists the rules that the trace did not exercise. With `verbose`, it lists all of them. Otherwise
+ * it lists only the rules that additional logging would have exercised, and only if the trace
+ * conforms.
  */
 function untestedLines(result: CheckResult, verbose: boolean): string[] {
   const { verdict, notTested, lacking } = result;

@@ -28,7 +28,7 @@ function checkExample(id: string): CheckResult {
 const passingResult: CheckResult = { ...checkExample('rule-promise-kept-kept'), lacking: [] };
 const unsafeResult = checkExample('rule-promise-reports-highest-vote-broken');
 
-const withEvidence = (result: CheckResult, evidence: Partial<Evidence>): CheckResult => ({
+const overrideEvidence = (result: CheckResult, evidence: Partial<Evidence>): CheckResult => ({
   ...result,
   evidence: {
     trust: 'log',
@@ -41,7 +41,7 @@ const withEvidence = (result: CheckResult, evidence: Partial<Evidence>): CheckRe
 });
 
 const inconclusiveResult = (evidence: Partial<Evidence>): CheckResult =>
-  withEvidence({ ...passingResult, verdict: 'inconclusive' }, evidence);
+  overrideEvidence({ ...passingResult, verdict: 'inconclusive' }, evidence);
 
 const unresolvedGap = (...blindSpots: BlindSpot[]): EvidenceGap => ({
   kind: 'unresolved',
@@ -159,10 +159,10 @@ describe('evidence wording', () => {
 
 describe('the text report', () => {
   it('has one line for a pass with nothing assumed, and names the files if there are several', () => {
-    expect(describeCheck(withEvidence(passingResult, {}))).toEqual([
+    expect(describeCheck(overrideEvidence(passingResult, {}))).toEqual([
       'run.ndjson:1 (rule-promise-kept-kept): conforms: no violations; 7 of 25 rules exercised (9 events)',
     ]);
-    expect(describeCheck(withEvidence(passingResult, { files: ['a', 'b'] })).slice(1)).toEqual([
+    expect(describeCheck(overrideEvidence(passingResult, { files: ['a', 'b'] })).slice(1)).toEqual([
       '    read      2 files: a and b',
     ]);
   });
@@ -172,7 +172,7 @@ describe('the text report', () => {
       kind: 'open-end',
       node: `n${index}`,
     }));
-    expect(describeCheck(withEvidence(passingResult, { blindSpots })).slice(1)).toEqual([
+    expect(describeCheck(overrideEvidence(passingResult, { blindSpots })).slice(1)).toEqual([
       '    unseen    the logs of n0, n1, n2, n3, n4, n5, n6, n7 and 2 more may end early',
       expect.stringMatching(/^ {4}fix {7}copy the logs after the cluster is quiet/),
     ]);
@@ -195,10 +195,10 @@ describe('the text report', () => {
 
   it('prints no evidence section for a violation that a test harness recorded', () => {
     const evidence = { blindSpots: BLIND_SPOTS, assumptions: ASSUMPTIONS };
-    expect(describeCheck(withEvidence(unsafeResult, { ...evidence, trust: 'harness' }))).toEqual(
-      describeCheck(withEvidence(unsafeResult, { trust: 'harness' })),
-    );
-    expect(describeCheck(withEvidence(unsafeResult, evidence))).toContain('evidence:');
+    expect(
+      describeCheck(overrideEvidence(unsafeResult, { ...evidence, trust: 'harness' })),
+    ).toEqual(describeCheck(overrideEvidence(unsafeResult, { trust: 'harness' })));
+    expect(describeCheck(overrideEvidence(unsafeResult, evidence))).toContain('evidence:');
   });
 });
 
@@ -225,7 +225,7 @@ describe('evidence in every report format', () => {
   );
 
   it('shows the assumptions of a pass', () => {
-    const result = withEvidence(passingResult, { assumptions: [{ kind: 'equal-sizes' }] });
+    const result = overrideEvidence(passingResult, { assumptions: [{ kind: 'equal-sizes' }] });
     for (const report of Object.values(renderAllFormats(result)))
       expect(report).toContain('values of equal size are equal');
   });
@@ -285,8 +285,8 @@ describe('evidence in every report format', () => {
       skipped: [{ file: 'n4.log', reason: hostileText, hasEvents: true }],
       notes: [{ file: hostileText, message: hostileText, hint: hostileText }],
     };
-    // The narrow width wraps the text so that each word starts a line, where GitHub would execute
-    // `::` as a workflow command.
+    // Use a narrow width so that each word starts a new line. GitHub Actions would execute an
+    // unescaped `::` at the start of a line as a workflow command.
     const reports = renderAllFormats(result, inputs, 20);
     for (const report of Object.values(reports)) expect(report).not.toContain('\u001b');
     expect(reports.text).not.toMatch(/^\s*::|##\[/m);

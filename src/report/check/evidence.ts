@@ -1,6 +1,7 @@
 /**
- * Builds the sentences that describe the evidence behind a verdict, for all output formats. The
- * sentences contain the user's node IDs and file names verbatim, so each format must escape them.
+ * Builds the sentences that explain what a verdict is based on and what data is missing, for all
+ * output formats. The sentences contain the user's node IDs and file names verbatim, so each format
+ * must escape them.
  */
 import { count, plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -17,8 +18,8 @@ import { traceOfFinding } from './event-lookup.js';
 import { formatLineReference, describeWaitChain } from './places.js';
 
 /**
- * Describes one limitation of the evidence. Both fields are lower-case clauses without a final
- * period.
+ * A report note about missing data or an assumption that limits a verdict. Both fields are
+ * lower-case clauses without a final period.
  */
 export interface EvidenceNote {
   readonly text: string;
@@ -64,7 +65,10 @@ const formatNodeLogs = (nodes: readonly string[]): string =>
 const slotSuffix = (slot: number | undefined): string =>
   slot === undefined ? '' : ` in slot ${slot}`;
 
-/** Returns the unit in which the start of a trace is measured: slot, ballot or log position. */
+/**
+ * Returns the word (slot, ballot or log position) that the report uses when it says at which point
+ * a trace starts.
+ */
 function positionUnit({ register, trace }: CheckResult): string {
   if (isWholeLog(trace.header)) return 'log position';
   return register === true ? 'ballot' : 'slot';
@@ -76,8 +80,9 @@ const absentMembers = ({ evidence }: CheckResult): string[] =>
   );
 
 /**
- * Returns advice on how to supply missing events. If a node's log is absent, the advice is to
- * supply that log, because that is a likelier cause than a wrong `complete` field in the header.
+ * Returns advice on how to supply the events that a trace lacks. If a node's log file is absent,
+ * the advice is to add that file, because a missing file is a likelier cause than a header that
+ * wrongly declares the trace complete.
  */
 function missingEventsRemedy(kinds: readonly string[], result: CheckResult): string {
   const absentNodes = absentMembers(result);
@@ -292,8 +297,8 @@ function searchLimitNote(result: CheckResult): EvidenceNote {
         ? 'the trace is too long to search for the events that it omits'
         : `the search for unlogged events${slotSuffix(slot)} reached its ` +
           `limit after ${plural(steps, 'step')}${progress}`,
-    // If all event kinds are logged, the search looked only for votes that a crash left unlogged,
-    // so more logging would not help.
+    // If no event kind is hidden, the search only had to infer votes that were lost from the log in
+    // a crash. More logging would not help, so suggest a shorter trace.
     remedy: hidden.length === 0 ? REMEDY_SHORTEN_TRACE : missingEventsRemedy(hidden, result),
   };
 }

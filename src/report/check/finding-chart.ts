@@ -26,8 +26,8 @@ export interface FindingChart {
   readonly lanes: readonly string[];
   readonly rows: readonly ChartRow[];
   /**
-   * The number of trace lines that the violating event contradicts but that the chart does not
-   * show.
+   * The number of related trace lines (those that the violating event contradicts) that are left
+   * out of the chart.
    */
   readonly omittedRelatedLines: number;
 }

@@ -1,4 +1,7 @@
-/** Formats the safety impact of a rule violation, as text and as JSON. */
+/**
+ * Formats the safety impact of a rule violation (whether it can lead to a failure such as two
+ * chosen values), as text and as JSON.
+ */
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Consequence } from '../../check/diagnosis/impact-search.js';
 import type { Finding } from '../../check/rules/finding.js';
@@ -22,8 +25,8 @@ export const findingWithImpact = ({ consequence, whole }: CheckResult): Finding 
   (consequence ?? whole)?.finding;
 
 /**
- * Returns the safety impact lines to print below a finding, or none if the impact belongs to
- * another finding.
+ * Returns the report lines that say whether a finding can lead to a safety failure. Returns no
+ * lines if that analysis was done for a different finding.
  */
 export function describeImpact({ consequence, whole }: CheckResult, finding: Finding): string[] {
   if (finding === consequence?.finding) return describeSingleDecreeImpact(consequence.consequence);

@@ -1,6 +1,7 @@
 /**
- * Lists the problems that annotation formats attach to source lines: findings, reasons for an
- * inconclusive verdict, and warnings that `--strict` turns into errors.
+ * Lists the problems that formats such as SARIF and GitHub annotations attach to lines of the
+ * input. A problem is a rule violation, a reason for an inconclusive verdict, or a warning that
+ * `--strict` turns into an error.
  */
 import type { SeverityRank } from '../../../model/rules/rules.js';
 import { severityRankOf } from '../../../model/rules/rules.js';
@@ -65,8 +66,9 @@ const headerProblem = ({ trace }: CheckResult, text: string): Problem => ({
 });
 
 /**
- * Converts a gap in the evidence to a reportable problem. The problem is located at the affected
- * event if there is one, and otherwise at the trace header.
+ * Converts a case of missing evidence, which makes the verdict inconclusive, to a reportable
+ * problem. The problem points to the affected event if there is one, and otherwise to the trace
+ * header.
  */
 function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
   const { explanation, unexplained, clocks } = result;

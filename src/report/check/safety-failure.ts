@@ -4,7 +4,10 @@
  */
 import type { CheckResult } from '../../check/pipeline.js';
 
-/** The hint for a single-decree trace that would be valid as a register trace. */
+/**
+ * The hint shown when a trace fails as single-decree Paxos but would be valid for a replicated
+ * register, whose value may change.
+ */
 export const LOOKS_LIKE_REGISTER = 'this looks like a register: its value changed after a decision';
 
 /** Describes the safety failure that a rule violation can lead to. */

@@ -31,7 +31,8 @@ export function stateChangesAt(
 ): ReadonlyMap<number, StateChange> {
   const eventLines = new Set(lines.filter((line) => eventAt(trace, line) !== undefined));
   const changes = new Map<number, StateChange>();
-  // The single-decree checker cannot replay whole-log traces.
+  // Skip traces of Raft-style (whole-log) protocols, because the single-decree checker cannot
+  // replay them.
   if (eventLines.size === 0 || isWholeLog(trace.header)) return changes;
   const context = createCheckerContext(compileTrace(trace));
   for (const { event, line } of trace.events) {

@@ -1,4 +1,7 @@
-/** Formats the safety impact of a violation in a whole-log trace. */
+/**
+ * Formats the safety consequences of a rule violation in a trace of a Raft-style protocol, in which
+ * a new leader adopts an entire log.
+ */
 import type { WholeLogImpact } from '../../check/types/result.js';
 import { plural } from '../../base/base.js';
 import { formatNumberedSteps } from '../text/run.js';

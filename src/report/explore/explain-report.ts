@@ -32,11 +32,16 @@ export interface TopicExplanation extends PropertyDescription {
   readonly kind: 'step' | 'property' | 'level';
   readonly implies?: string;
   readonly rules: readonly SupportingRule[];
-  /** The IDs of the supporting proof obligations of `paxcheck prove`. */
+  /** The IDs of the proof obligations in `paxcheck prove` that support the explained topic. */
   readonly obligations: readonly string[];
-  /** The names of the supporting properties that `paxcheck explore` checks. */
+  /**
+   * The names of the properties, checked by `paxcheck explore`, that support the explained topic.
+   */
   readonly checkedProperties: readonly string[];
-  /** The invariants of a refinement level; empty for steps and properties. */
+  /**
+   * The invariants of the explained topic if it is a level of the refinement hierarchy, such as
+   * Consensus or Voting. The list is empty for other topics.
+   */
   readonly invariants: readonly PropertyDescription[];
 }
 
@@ -63,8 +68,8 @@ function supportingRule(id: string): SupportingRule {
 
 /**
  * Returns the IDs of the proof obligations that establish any of the given properties. For
- * Lamport's invariant P2c, it returns the obligations that the leader's accept action preserves the
- * `SafeAt` clause.
+ * invariant P2c of "Paxos Made Simple", these are the obligations showing that a leader only
+ * proposes values that are safe at its ballot (`SafeAt`).
  */
 function obligationsFor(properties: readonly string[], name: string): string[] {
   return obligationsOf(systemNamed(undefined, 'majority'))
@@ -100,9 +105,9 @@ const explainProperty = (property: PropertyDescription): TopicExplanation => ({
 });
 
 /**
- * Returns the IDs of the proof obligations which show that a specification level refines the next
- * more abstract level. The most abstract level refines nothing, so its inductive-step obligations
- * are returned instead.
+ * Returns the IDs of the proof obligations for one level of the refinement hierarchy. They show
+ * that the level refines the next more abstract specification. For the most abstract level, they
+ * show that its invariant is inductive.
  */
 const obligationsOfLevel = (level: string): string[] =>
   obligationsOf(systemNamed(undefined, 'majority'))

@@ -64,8 +64,8 @@ export function describeSetup({
 }
 
 /**
- * Returns the `bounds` field of a JSON report. A register has no `values` bound, because each
- * ballot has its own value.
+ * Returns the `bounds` field of a JSON report. The `values` bound is omitted for a replicated
+ * register, because its model has one distinct value per ballot.
  */
 export const boundsJson = (protocol: Synod): object => ({
   acceptors: protocol.machines.length,
@@ -116,8 +116,8 @@ const LIMIT_DESCRIPTIONS: Readonly<Record<StopReason, string>> = {
 };
 
 /**
- * Returns statistics on the number of transitions that leave a state. `least` and `most` are the
- * minimum and maximum.
+ * Returns statistics on the number of outgoing transitions per state. The `least` and `most` fields
+ * hold the minimum and maximum.
  */
 export function outDegreeStatistics({ degrees, transitions }: Exploration): {
   least: number;
@@ -175,9 +175,9 @@ export const mainViolationOf = (
 ): PropertyResult | undefined => selectViolation(properties, selectedInvariants);
 
 /**
- * Returns the kinds of action that no explored run took, so that the report can warn that they were
- * not tested. Optional actions (crash, act, learn) and prepares that a state-space reduction
- * removed are left out.
+ * Returns the kinds of action that never occurred during model checking, so that the report can
+ * warn that they were not tested. The result excludes optional actions (`crash`, `act` and
+ * `learn`), and excludes prepares if a state-space reduction removed them.
  */
 export const untakenActionKinds = ({ actions, reduced }: Exploration): string[] =>
   Object.entries(actions).flatMap(([kind, actionCount]) =>

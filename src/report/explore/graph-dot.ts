@@ -23,8 +23,8 @@ const formatVote = ({ ballot, value }: Vote, names: Names): string =>
   `${ballot} ${names.value(value)}`;
 
 /**
- * Returns a short label for an action, such as `prepare 2` or `vote 2 x at a1`. `promise 2 at a1`
- * means that the prepare was delivered, even if it was refused.
+ * Returns a short edge label for an action, such as `prepare 2` or `vote 2 x at a1`. The label
+ * `promise 2 at a1` means that a1 received the prepare for ballot 2, even if a1 refused it.
  */
 export function formatActionLabel(action: Action, names: Names = PLAIN_NAMES): string {
   switch (action.kind) {

@@ -79,8 +79,9 @@ const CLUSTER_RELATIONS = new Set([
 ]);
 
 /**
- * Lists the facts that hold in the counterexample's pre-state but that the cluster description
- * cannot show, because their relations exist only in a protocol variant.
+ * Lists additional facts about the state before a counterexample's transition. These facts belong
+ * to logical relations that only a protocol variant defines, so the standard cluster description
+ * does not show them.
  */
 function extraRelations(system: System, { scope, before }: Counterexample): string[] {
   const trueAtoms = [...atomsOf(system, scope)].filter(

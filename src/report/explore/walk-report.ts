@@ -25,7 +25,10 @@ import { wordingOf } from '../text/profiles.js';
 import { describeRun } from '../text/run.js';
 
 export interface WalkReport {
-  /** The `--window` option of a reconfiguration protocol. */
+  /**
+   * The value of the `--window` command-line option, which applies only to protocols with
+   * reconfiguration.
+   */
   readonly window?: number | undefined;
   readonly protocol: Synod;
   readonly mutant: Mutant | undefined;

@@ -68,8 +68,8 @@ export function wholeLogCounterexampleTrace(report: WholeLogReport): readonly ob
 }
 
 /**
- * Returns the JSON fields for state counts and invariant results, which the reports of the
- * whole-log model and the replica model share.
+ * Returns the JSON fields that hold the state counts and invariant results. The reports for the
+ * Raft-style (whole-log) model and for the state machine replica model both use these fields.
  */
 export const explorationCountsJson = (
   { distinct, depth, transitions, complete, properties }: ProtocolExploration<unknown, unknown>,

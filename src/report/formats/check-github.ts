@@ -41,8 +41,8 @@ const summaryRow = (
 });
 
 /**
- * The maximum number of traces whose evidence appears in the final notice annotation. The evidence
- * of further traces appears only in the GitHub step summary.
+ * The maximum number of traces that the final GitHub Actions notice describes in detail. Further
+ * traces are described only in the step summary.
  */
 const MAX_TRACES_IN_NOTICE = 5;
 

@@ -19,8 +19,8 @@ import { html, EMPTY_HTML } from '../html/html.js';
 
 const MAX_DETAILED_TRACES = 40;
 /**
- * The row limit of the summary table. Conforming traces and non-conforming traces each get this
- * many rows.
+ * The row limit of the summary table. It applies separately to conforming and to non-conforming
+ * traces.
  */
 const MAX_ROWS = 1000;
 
@@ -38,7 +38,10 @@ interface Row {
   readonly status: TraceStatus;
   readonly title: string;
   readonly statement: string;
-  /** The trace's evidence, which the summary table shows if the trace has no detailed section. */
+  /**
+   * The HTML that explains what the trace's verdict is based on. The summary table shows it if the
+   * trace has no detailed section.
+   */
   readonly evidence: Html;
 }
 
@@ -101,8 +104,9 @@ export function htmlReporter(version: string): CheckReporter {
 }
 
 /**
- * Renders a trace's evidence collapsed. The visible summary counts the gaps, assumptions and blind
- * spots, so readers need not open every row.
+ * Renders the basis of a trace's verdict as a collapsed HTML element. Its visible heading counts
+ * the missing evidence, the assumptions and the unobserved parts of the run, so readers need not
+ * expand it.
  */
 function collapsedEvidence(result: CheckResult): Html {
   const rows = evidenceRows(result);
@@ -118,8 +122,9 @@ function collapsedEvidence(result: CheckResult): Html {
 }
 
 /**
- * Returns true if there is room for a detailed section about a trace with this status. If the page
- * is full, it makes room by removing the section of a trace with a less severe status.
+ * Returns true if the page has room for another detailed section, for a trace with the given
+ * verdict. If the page is full, it makes room by removing the section of a trace with a less severe
+ * verdict.
  */
 function reserveSection(
   details: Map<string, { readonly status: TraceStatus }>,

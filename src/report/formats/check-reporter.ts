@@ -25,8 +25,9 @@ export interface FragmentReporter<Fragment = unknown> {
 export interface CheckReporter {
   readonly result: (result: CheckResult, identity?: TraceIdentity) => void;
   /**
-   * An alternative to `result` that lets worker threads render each trace's output. It is null if a
-   * trace's output depends on earlier traces, which forces single-threaded checking.
+   * Lets worker threads render each trace's output in parallel, as an alternative to calling the
+   * `result` method. It is null if a trace's output depends on earlier traces, which forces
+   * single-threaded checking.
    */
   readonly fragments: FragmentReporter | null;
   /** Reports a file that could not be parsed. */

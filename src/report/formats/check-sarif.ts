@@ -75,8 +75,8 @@ const evidenceNotification = (result: CheckResult): SarifNotification => ({
 });
 
 /**
- * The maximum number of traces whose evidence the SARIF report includes. Conforming traces and
- * non-conforming traces each get this many notifications.
+ * The maximum number of SARIF notifications that explain the basis of a trace's verdict. The limit
+ * applies separately to conforming and to non-conforming traces.
  */
 const MAX_NOTIFICATIONS = 1000;
 

@@ -15,7 +15,7 @@ import { reportInFragments } from './check-reporter.js';
 export type Print = (text: string) => void;
 
 export interface TextReporterOptions extends CheckTextOptions {
-  /** Omits the reports of conforming traces. */
+  /** If true, nothing is printed for conforming traces. */
   readonly quiet: boolean;
 }
 

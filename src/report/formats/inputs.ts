@@ -3,10 +3,13 @@
  * JSON output they are the `inputs` field of the summary line.
  */
 
-/** How a file was interpreted. */
+/** How an input file was interpreted, for example as a trace or as a Jepsen history. */
 export type ReadMode =
   | { readonly as: 'trace' }
-  /** A trace within a program's log. `passedOver` counts the lines that hold no event. */
+  /**
+   * A program's log file in which trace events are mixed with other output. `passedOver` counts the
+   * lines that hold no event.
+   */
   | { readonly as: 'wrapped-trace'; readonly passedOver: number }
   | { readonly as: 'mapped'; readonly map: string }
   /** A history of client operations, as Jepsen writes it. */
@@ -29,7 +32,10 @@ export interface SkippedFile {
   readonly hasEvents: boolean;
 }
 
-/** Something about the input that affects how a verdict should be read, such as a repeated header. */
+/**
+ * A note about an irregularity in the input, such as a repeated header, that the user should know
+ * when reading the verdict.
+ */
 export interface InputNote {
   readonly file: string;
   readonly line?: number;

@@ -12,8 +12,8 @@ import { pathToUri } from './uri.js';
 export const SARIF_LEVELS: Readonly<Record<SeverityRank, string>> = ['error', 'warning', 'note'];
 
 /**
- * Returns a SARIF location. GitHub code scanning requires a region, so a whole file is located at
- * line 1.
+ * Returns a SARIF location. GitHub code scanning requires a line number, so a location that refers
+ * to a whole file uses line 1.
  */
 export const sarifLocation = ({ file, line = 1 }: SourcePosition): object => ({
   physicalLocation: { artifactLocation: { uri: pathToUri(file) }, region: { startLine: line } },

@@ -24,7 +24,7 @@ export interface SubjectReport {
   readonly name: string;
   readonly role: string;
   readonly verdict: Verdict;
-  /** True if the run exercised the implementation at all. */
+  /** True if the test run exercised the implementation under test at all. */
   readonly tested: boolean;
   /**
    * The test bounds within which the verdict holds, as short text such as `3 ballots, 2 values`.
@@ -38,7 +38,10 @@ export interface SubjectReport {
   readonly textLines: readonly string[];
 }
 
-/** An adapter failure, which allows no conclusion about the implementation behind the adapter. */
+/**
+ * A failure of the adapter that connects paxcheck to the implementation under test. It says nothing
+ * about whether the implementation is correct.
+ */
 export interface SubjectFailure {
   readonly name: string;
   readonly role: string;

@@ -1,4 +1,7 @@
-/** Lays out the evidence behind a verdict for the HTML report. */
+/**
+ * Renders the part of the HTML report that explains what a verdict is based on, such as the files
+ * read and any missing data.
+ */
 import type { EvidenceRow } from '../check/evidence-rows.js';
 import type { Html } from './html.js';
 import { html, EMPTY_HTML } from './html.js';

@@ -1,6 +1,6 @@
 /**
- * Renders a finding in the HTML report: the rule, the false conjuncts, a sequence chart, the node
- * states and the safety impact.
+ * Renders a finding in the HTML report: the violated rule and its failed conditions, a sequence
+ * chart, the node states and the consequences for safety.
  */
 import { severityRankOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -113,7 +113,10 @@ function renderEventText(trace: Trace, line: number): HtmlContent {
     : html`: <span class="said">${describeEventWithSource(event)}</span>`;
 }
 
-/** Explains why a finding has no chart. A finding about the header needs no explanation. */
+/**
+ * Returns a note that explains why a finding has no sequence chart. No note is needed if the
+ * finding concerns the trace header rather than an event.
+ */
 const missingChartNote = ({ trace }: CheckResult, { line }: Finding): Html =>
   line === trace.headerLine
     ? EMPTY_HTML
@@ -171,7 +174,10 @@ function stepList(steps: readonly StepDescription[]): Html {
   )}</ol>${omittedCount > 0 ? html`<p class="left-out">${plural(omittedCount, 'more action')} are left out.</p>` : EMPTY_HTML}`;
 }
 
-/** Renders the safety impact of a violation in a whole-log trace. */
+/**
+ * Renders the safety consequences of a rule violation in a trace of a Raft-style (whole-log)
+ * protocol.
+ */
 function renderWholeLogImpact(impact: WholeLogImpact): Html {
   if (impact.kind === 'none') return html`<h4>Cost: none</h4><p>${NO_WHOLE_LOG_IMPACT}</p>`;
   if (impact.kind === 'unknown') return html`<h4>Cost: not known</h4><p>${impact.reason}</p>`;

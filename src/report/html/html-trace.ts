@@ -41,7 +41,8 @@ const omissionNote = (omittedCount: number, noun: string): Html =>
 export function traceSection(result: CheckResult, id: string): Html {
   const { trace, verdict, findings } = result;
   const impactFinding = findingWithImpact(result);
-  // The findings that determine the verdict are always shown.
+  // The findings that determine the verdict are selected first, so that the limit on displayed
+  // findings never hides them.
   const isDecisive = (finding: Finding): boolean =>
     finding === result.first || finding === impactFinding;
   const selectedFindings = [

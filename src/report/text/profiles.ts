@@ -18,8 +18,8 @@ export interface ProfileWording {
    */
   readonly protocolOption?: string;
   /**
-   * The suffix of a counterexample's trace ID. If undefined, the ID ends with the slot and value
-   * bounds instead.
+   * The suffix of the ID given to a counterexample trace. If it is undefined, the ID ends with the
+   * numbers of slots and values instead.
    */
   readonly idSuffix?: string;
   /**
@@ -30,15 +30,18 @@ export interface ProfileWording {
   /** The phrase which reports that the protocol family's safety guarantee holds. */
   readonly safe: string;
   /**
-   * The phrase which reports that random walks violated some properties but not the protocol's
-   * safety guarantee.
+   * The report phrase for random walks that violated some invariants but not the protocol's main
+   * safety property.
    */
   readonly safeDespiteViolations: string;
   /** The legend text for the red (unsafe) states in an exported state graph. */
   readonly unsafeStateLegend: string;
   /** Describes the safety failure of a counterexample that violates the named property. */
   readonly describeFailure: (violatedProperty?: string) => string;
-  /** Describes a learner's decision. For a register, `decision` is a ballot instead of a value. */
+  /**
+   * Describes a learner's decision. For a replicated register, the `decision` parameter is a ballot
+   * number instead of a value.
+   */
   readonly describeDecision: (decision: number, names: Names) => string;
 }
 

@@ -1,4 +1,4 @@
-/** Describes a run of the whole-log model, with one line per step. */
+/** Describes a run of the Raft-style (whole-log) model as text, with one line per step. */
 import type { WholeAction, WholeLogRules, WholeState } from '../../../model/whole-log/cluster.js';
 import { chosenLogIn, chosenLogs } from '../../../model/whole-log/cluster.js';
 import type { WholeLog } from '../../../model/whole-log/whole-log.js';
@@ -22,7 +22,10 @@ interface WholeLogRun {
 export const formatEntryCount = (length: number): string =>
   length === 1 ? '1 entry' : `${count(length)} entries`;
 
-/** Describes each step of a whole-log run, with the entries that become chosen as a result. */
+/**
+ * Describes each step of a run of the Raft-style (whole-log) model, together with the log entries
+ * that the step causes to be chosen.
+ */
 export function describeWholeLogSteps({
   run: { start, transitions },
   rules,

@@ -24,8 +24,8 @@ const SHAPE_STYLE_PROPERTIES = ['fill', 'stroke', 'stroke-width', 'stroke-dashar
 const TEXT_STYLE_PROPERTIES = ['fill', 'font-size', 'font-weight', 'text-anchor'];
 
 /**
- * Returns the steps up to the cursor as SVG text. It always uses the light theme, with all colours
- * inlined.
+ * Renders the first `cursor` steps of a run as SVG text. The figure always uses the light theme,
+ * with all colours inlined.
  */
 export function renderFigureSvg(playback: Playback, cursor: number): string {
   const offscreenContainer = document.createElement('div');

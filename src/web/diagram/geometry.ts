@@ -27,8 +27,8 @@ export const createDiagramLayout = (laneWidth: number): DiagramLayout => ({
 
 export interface Arrow {
   /**
-   * The index of the playback step at which the arrow starts. `to` is the index of the step at
-   * which the arrow ends.
+   * The index of the step at which the message arrow starts. `to` is the index of the step at which
+   * it ends.
    */
   readonly from: number;
   readonly to: number;
@@ -68,11 +68,11 @@ export function visibleArrows(
 }
 
 export interface PromiseBar {
-  /** The index of the playback step in which the acceptor made the promise. */
+  /** The index of the step in which the acceptor made the promise. */
   readonly promiseRow: number;
   /**
-   * The index of the playback step whose vote violates the promise, or null if no vote does. Each
-   * violating vote gets its own bar in the diagram.
+   * The index of the step whose vote violates the promise, or null if no vote does. The diagram
+   * draws a separate promise marker for each violating vote.
    */
   readonly violatingRow: number | null;
   readonly path: string;

@@ -11,9 +11,9 @@ import type { PlaybackRow } from '../playback/playback.js';
 const VALUE_SYMBOLS = ['◆', '★', '▲', '✚'];
 
 /**
- * Returns the index of the colour and symbol in which a value is drawn. In a register, each
- * ballot's value has its own style. In a replicated log, commands share one style and no-ops share
- * another.
+ * Returns the index of the colour and symbol used to draw a value. For a replicated register, the
+ * style depends on the ballot that wrote the value. For a replicated log, all commands share one
+ * style and all no-ops share another.
  */
 const valueStyleIndex = (value: Value, ballot: Ballot | null, names: Names): number =>
   (names === REGISTER_NAMES && ballot !== null ? ballot - 1 : value) %

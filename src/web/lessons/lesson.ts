@@ -23,9 +23,9 @@ export interface AnswerOption {
   /** The label of the answer's button. */
   readonly label: string;
   /**
-   * The steps that are played after the question if the user picks this answer, with all protocol
-   * rules in force. The field is omitted for the answer that the lesson's scripted run already
-   * demonstrates.
+   * The steps that run after the question if the user picks this answer, with all protocol rules
+   * enabled. The field is omitted if the lesson's scripted run already shows the result of this
+   * answer.
    */
   readonly actions?: string;
   /** The explanation shown when the user has stepped to the end of this answer's run. */
@@ -52,15 +52,15 @@ export interface LessonRun {
   readonly answerOptions: readonly AnswerOption[];
   readonly answerCell: AnswerCell;
   /**
-   * Replaces the lesson's introduction for this run. `question` and `answer` likewise replace the
-   * lesson's question and answer.
+   * An introduction that replaces the lesson's default introduction for this run. The `question`
+   * and `answer` fields override the lesson's defaults in the same way.
    */
   readonly introduction?: string;
   readonly question?: string;
   readonly answer?: string;
   /**
-   * Two steps whose states are equal up to ballot renaming, so that the steps between them can
-   * repeat forever.
+   * The step numbers at which a livelock cycle starts and ends. The two states differ only in their
+   * ballot numbers, so the cycle can repeat forever.
    */
   readonly cycle?: readonly [from: number, to: number];
 }

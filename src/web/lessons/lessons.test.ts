@@ -37,8 +37,8 @@ const lessonRunAt = (lesson: number, run: number) => LESSONS[lesson - 1]!.runs[r
 const mainSafetyProperty = (protocol: Synod): string => safetyPropertyNames(protocol).at(-1)!;
 
 /**
- * Restricts the register protocol as lesson 13 does: ballot 2 only reads and never proposes, and it
- * is the only ballot that returns a reported value to a client.
+ * Restricts the register protocol to the scenario of lesson 13. The leader of ballot 2 only reads
+ * and never proposes. No other leader returns a value from phase 1 directly to a client.
  */
 const restrictBallot2ToReads = (protocol: Synod): Synod => ({
   ...protocol,

@@ -1,6 +1,7 @@
 /**
- * Lessons 15 and 16: gaps and trimmed slots in a replicated log (Multi-Paxos). In the step
- * notation, x, z and u are the commands for slots 1 to 3, and y, w and v are the no-ops.
+ * Lessons 15 and 16: gaps and compaction in a replicated log (Multi-Paxos). In the scripted steps
+ * below, the letters x, z and u stand for the commands of slots 1 to 3, and y, w and v for their
+ * no-ops.
  */
 import type { Lesson } from './lesson.js';
 

@@ -45,8 +45,8 @@ export interface BallotRow {
   readonly chosen: readonly Value[];
   /**
    * For each value, whether it can still be chosen in this ballot if all nodes obey the protocol
-   * from now on. The list is empty if the acceptors' highest ballots differ too much for a quick
-   * computation.
+   * from now on. The list is empty if the computation was skipped as too expensive (see
+   * `MAX_BALLOT_SPREAD`).
    */
   readonly outlooks: readonly ValueOutlook[];
 }
@@ -54,12 +54,15 @@ export interface BallotRow {
 export interface ValueOutlook {
   readonly value: Value;
   /**
-   * Whether the value is `chosen`, can still be chosen (`possible`), can still be chosen although
-   * that would violate safety (`second`), or can no longer be chosen (`out`).
+   * The status of a value in a ballot.
+   * - `chosen`: the value is chosen.
+   * - `possible`: it can still be chosen.
+   * - `second`: it can still be chosen, but that would violate safety.
+   * - `out`: it can no longer be chosen.
    */
   readonly kind: 'chosen' | 'possible' | 'second' | 'out';
   readonly obstacle: Obstacle | null;
-  /** In a register, the ballot whose update would be lost if this value were chosen. */
+  /** For a replicated register, the ballot whose update would be lost if this value were chosen. */
   readonly losesUpdateOf?: Ballot | undefined;
 }
 
@@ -74,7 +77,10 @@ export interface BallotTable {
    * All values chosen so far. For a register, the list holds the ballots whose values were chosen.
    */
   readonly chosen: readonly Value[];
-  /** In a register, the ballot whose update is lost. */
+  /**
+   * For a replicated register, the ballot whose update has been lost, or undefined if no update is
+   * lost.
+   */
   readonly lostUpdateBallot: Ballot | undefined;
   /**
    * True if the rows of the ballot table stand for the slots of a replicated log instead of
@@ -108,8 +114,8 @@ export function buildBallotTable(protocol: Synod, states: readonly Cluster[]): B
   const chosenVoteList = chosenVotes(messageHistory);
   const isRegister = modelProfileOf(protocol).allowsUpdates;
   const acknowledgedBallots = isRegister ? observedBallots(protocol, cluster) : [];
-  // A register value is identified by the lower ballot from whose value it was derived, so ballot b
-  // has b possible values.
+  // Returns the values that a ballot could propose. The register model identifies a value by the
+  // earlier ballot from whose value it was computed, so ballot b has b possible values.
   const candidateValues = (ballot: Ballot): Value[] =>
     Array.from(
       { length: Math.min(isRegister ? ballot : protocol.values, MAX_VALUES) },
@@ -128,8 +134,8 @@ export function buildBallotTable(protocol: Synod, states: readonly Cluster[]): B
       : chosenVoteList.some((vote) => vote.value !== value);
     return { value, kind: isConflicting ? 'second' : 'possible', obstacle, losesUpdateOf };
   };
-  // Whether a value can still be chosen depends on every ballot above the slowest acceptor's, so
-  // the computation is expensive when the acceptors' ballots are far apart.
+  // To decide whether a value can still be chosen, the table must examine every ballot above the
+  // least advanced acceptor's. This is too expensive if the acceptors' ballots are far apart.
   const isSpreadTooLarge =
     Math.max(...messageHistory.histories.map(maxBal)) -
       Math.min(...messageHistory.histories.map(maxBal)) >

@@ -37,7 +37,7 @@ export interface TableFocus {
 
 export const NO_FOCUS: TableFocus = { cells: new Map(), unsafeBallots: new Set(), note: '' };
 
-/** The details of a step that determine the highlighted cells. */
+/** The details of a step that determine which cells of the ballot table are highlighted. */
 export interface StepDetails {
   readonly kind: 'promise' | 'accept' | 'vote' | 'other';
   readonly acceptor: number | null;
@@ -48,8 +48,7 @@ export interface StepDetails {
 }
 
 /**
- * Returns the details of the most recent step at playback position `cursor`, or null if no step has
- * been taken.
+ * Returns the details of the last of the first `cursor` steps, or null if no step has been taken.
  */
 export function stepDetailsAt(
   { rows, lanes, clusterAt }: Playback,
@@ -146,7 +145,8 @@ function focusOnAccept(
   for (const { acceptor, promise } of receivedPromises)
     if (promise.vote !== null && promise.vote.ballot === highestBallot)
       cells.set(cellKey(acceptor, highestBallot), 'deciding');
-  // In a register, a new value is unsafe if it skips a ballot whose update can still take effect.
+  // Find the lower ballots that make this proposal unsafe. In a replicated register, these are the
+  // ballots whose updates the proposal ignores although they can still take effect.
   const unsafeBallots = new Set(
     modelProfileOf(protocol).allowsUpdates
       ? ballotsBetween(vote).filter((ballot) => !isPassedOver(messageHistory, ballot))

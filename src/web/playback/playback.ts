@@ -60,7 +60,7 @@ export interface Playback {
   readonly clusterAt: (cursor: number) => Cluster;
 }
 
-/** Returns, for each step of a playback, the indexes of the later steps that it caused. */
+/** Returns, for each step of a run or trace, the indexes of the later steps that it caused. */
 export function followersOf(rows: readonly PlaybackRow[]): number[][] {
   const followers: number[][] = rows.map(() => []);
   rows.forEach(({ causes }, rowIndex) =>
@@ -86,9 +86,9 @@ export const violationsUpTo = (
 ];
 
 /**
- * Returns a copy of the playback that does not give away a lesson's answer. The copy omits the
- * steps that the user has not reached, wrong decisions by learners, and all violations except a
- * second chosen value or a lost update.
+ * Returns a copy of a displayed run that does not give away a lesson's answer. The copy omits the
+ * steps that the user has not reached and any wrong decisions by learners. The only violations it
+ * keeps are a second chosen value and a lost update.
  */
 export function withoutSpoilers(playback: Playback, seenStepCount: number): Playback {
   const isChosenOutcome = (outcome: string): boolean => outcome.includes(' is chosen');

@@ -21,8 +21,8 @@ export interface LoadedTrace {
   /** The slot that the page currently displays, if the trace is of a replicated log. */
   readonly slot: number | undefined;
   /**
-   * The trace prepared for step-by-step display. It is null for a replicated log if the checker
-   * kept the events of no slot.
+   * The trace prepared for step-by-step display. It is null if the trace is of a replicated log and
+   * the checker retained no events to display.
    */
   readonly playback: TracePlayback | null;
   /** The step number of the first violation, or null if there is none. */
@@ -92,7 +92,8 @@ function rejectRepeatedHeader(traces: readonly Trace[]): void {
   for (const trace of traces) {
     const { file, headerLine: line, events } = trace;
     const previousTrace = traceByHeader.get(headerKey(trace));
-    // Files that end with the same event are treated as copies of each other, which is allowed.
+    // Two files with the same header are allowed if they also end with the same event, because they
+    // are then assumed to be copies.
     if (
       previousTrace !== undefined &&
       previousTrace.file !== file &&
@@ -176,8 +177,8 @@ function prepareForDisplay(
   result: CheckResult,
   slot: number | undefined,
 ): Omit<LoadedTrace, 'slot' | 'choices' | 'selectedIndex'> {
-  // A register trace is drawn from `result.trace`, which is the form in which the checker analysed
-  // it.
+  // A Multi-Paxos trace is displayed one slot at a time. Other traces are displayed whole, in the
+  // form that the checker analysed.
   const trace = isMultiPaxos(result.trace.header) ? result.slots?.get(slot ?? -1) : result.trace;
   if (trace === undefined)
     return { result, playback: null, firstViolationStep: null, stepOfLine: () => null };

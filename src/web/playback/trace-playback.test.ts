@@ -396,8 +396,8 @@ describe('verdicts shown for a trace', () => {
       buildBallotTable(playback!.protocol, [playback!.clusterAt(playback!.rows.length)]).chosen
         .length,
     ]).toEqual(['conforms', 1]);
-    // This trace has the same events as the register trace above, plus two decisions, and is
-    // declared as single-decree.
+    // This trace is declared as single-decree Paxos. It has the same events as the preceding
+    // register trace, plus two decisions.
     const decidedEvent = (value: string): object => ({ at: 'p1', kind: 'decided', value });
     const changingDecisions = [
       ...events.slice(0, 6),
@@ -446,7 +446,8 @@ describe('continuing from a trace', () => {
     async (file) => {
       const trace = await loadCorpusTrace(`rejected/${file}.ndjson`);
       const { first, consequence } = trace.result;
-      // For these traces, the checker reports a disagreement as the impact of the first violation.
+      // For these traces, the checker reports that the first rule violation leads to an agreement
+      // violation.
       expect([consequence!.finding.line, consequence!.consequence.kind]).toEqual([
         first!.line,
         'disagreement',
@@ -538,8 +539,8 @@ describe('continuing from a trace', () => {
         .replace(/\n(?=\{"at")/, `\n${extraEvents.join('\n')}\n`);
     };
     expect(await originOf(after('accept'))).toContain('Too much is under way');
-    // Ballots that no acceptor answered are left out of the starting state, so they do not count
-    // towards the limit on ballots.
+    // When a model run continues from a trace, ballots that no acceptor answered are dropped, so
+    // they do not count towards the model's ballot limit.
     expect(await originOf(after('prepare'))).toMatchObject({ bounds: { acceptors: 3 } });
   });
 });

@@ -1,6 +1,6 @@
 /**
- * The panel that searches for the shortest run to a goal. The search runs in a worker, so the page
- * stays responsive.
+ * The panel that searches for the shortest run that reaches a selected goal, such as two chosen
+ * values. The search runs in a web worker, so the page stays responsive.
  */
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { propertiesOf } from '../../../model/properties/invariants.js';

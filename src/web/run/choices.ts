@@ -39,8 +39,8 @@ const ACTION_ORDER: Readonly<Record<Action['kind'], number>> = {
   crash: 4,
 };
 /**
- * Compares two actions for display order: prepares, then accepts (each by ballot), then message
- * deliveries, then an acceptor's local steps, and finally crashes.
+ * Compares two actions for display order. Prepares come first and accepts second, each sorted by
+ * ballot. Message deliveries, acceptors' internal steps and crashes follow in that order.
  */
 const compareChoices = (
   { action: a }: Omit<ActionChoice, 'key'>,

@@ -26,8 +26,8 @@ export interface ClusterConfig {
   readonly leaders: number;
   readonly ballots: number;
   /**
-   * The number of distinct values. For a register it equals the number of ballots, because each
-   * value is identified by the earlier value from which it was derived.
+   * The number of distinct values. For a replicated register it equals the number of ballots,
+   * because the model identifies each value by the earlier ballot from whose value it was computed.
    */
   readonly values: number;
   readonly quorums: QuorumChoice;
@@ -38,8 +38,8 @@ export interface ClusterConfig {
   /** Selects a replicated log with this many slots, each holding a command or a no-op. */
   readonly slots?: number | undefined;
   /**
-   * The trace state from which the run continues, if any. The run then uses the trace's cluster,
-   * and all nodes behave correctly.
+   * The cluster state, taken from a user's trace, at which the run starts. If it is set, the run
+   * uses that trace's nodes, and all of them behave correctly.
    */
   readonly origin?: TraceOrigin;
 }
@@ -127,8 +127,8 @@ export function protocolOf(config: ClusterConfig): Synod {
   const { acceptors, ballots, values, origin, slots } = config;
   const mutants = enabledMutants(config);
   const overrides = { quorums: quorumsFor(config) };
-  // A register mutant may derive a new value from any ballot, so the model needs one more value
-  // than the correct register does.
+  // The register model identifies a value by the ballot from whose value it was computed. A mutant
+  // may use any ballot for this, not only a lower one, so it needs one extra value.
   const correctProtocol =
     origin !== undefined
       ? protocolFromOrigin(origin)

@@ -1,4 +1,6 @@
-/** The goals that the search for a shortest run can target. */
+/**
+ * Defines the goals, such as two chosen values, for which the page can search for a shortest run.
+ */
 import {
   safetyPropertyNames,
   propertiesOf as protocolProperties,

@@ -31,15 +31,15 @@ export function describeMutantChange({ machine, leader, rule, breaks }: Mutant):
 const PROBE_BALLOTS = [0, 1, 2];
 
 /**
- * Returns the guard conditions that a mutant acceptor omits. It sends requests with small ballots
- * to the mutant and collects the conditions on which the reference acceptor refuses a request that
- * the mutant grants.
+ * Returns the guard conditions that a mutant acceptor omits. To find them, it sends sample requests
+ * to both the mutant and the reference acceptor. Whenever only the reference acceptor refuses, it
+ * records the conditions that failed.
  */
 function findDroppedConjuncts(machine: AcceptorMachine): string[] {
   const droppedConjuncts = new Set<string>();
-  for (const promised of PROBE_BALLOTS) {
+  for (const promisedBallot of PROBE_BALLOTS) {
     for (const ballot of PROBE_BALLOTS.slice(1)) {
-      const state = { ...(machine.initial as object), promised, vote: null };
+      const state = { ...(machine.initial as object), promised: promisedBallot, vote: null };
       const requests: Request[] = [
         { kind: 'prepare', ballot },
         { kind: 'accept', ballot, value: 0 },
@@ -50,7 +50,10 @@ function findDroppedConjuncts(machine: AcceptorMachine): string[] {
             ? machine.prepare(state, ballot)
             : machine.accept(state, ballot, request.value);
         if (replies.some(({ kind }) => kind !== 'nack'))
-          for (const { conjunct } of referenceAcceptor.refusal!({ promised, vote: null }, request))
+          for (const { conjunct } of referenceAcceptor.refusal!(
+            { promised: promisedBallot, vote: null },
+            request,
+          ))
             droppedConjuncts.add(conjunct);
       }
     }

@@ -126,9 +126,9 @@ function leadersOf(
 }
 
 /**
- * Returns the counterexample that shows how a rule violation can break safety, as a run that starts
- * after the violating trace line. Returns null if there is no counterexample or the trace itself
- * already contains the disagreement.
+ * Returns a counterexample that shows how a rule violation in a trace can lead to a safety failure.
+ * The counterexample is a model run that starts after the violating line. Returns null if there is
+ * none, or if the trace already contains the failure.
  */
 export function impactRunOf(
   { finding, consequence }: NonNullable<CheckResult['consequence']>,
@@ -151,8 +151,8 @@ export function impactRunOf(
 }
 
 /**
- * Lists the display names of all acceptors, ballots and values. Unlike the naming functions, these
- * lists can be sent to the search worker.
+ * Lists the display names of all acceptors, ballots and values. Lists are needed because the
+ * functions that generate the names cannot be sent to a web worker.
  */
 function listDisplayNames(bounds: SearchBounds, names: Names): TraceOrigin['displayNames'] {
   const list = (length: number, name: (index: number) => string): string[] =>

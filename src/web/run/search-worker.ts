@@ -11,8 +11,7 @@ export type WorkerMessage =
   | { readonly kind: 'failed'; readonly message: string };
 
 /**
- * The worker posts one progress message to the page for every this many progress callbacks from the
- * search.
+ * The number of search progress callbacks per progress message that the worker posts to the page.
  */
 const ROUNDS_PER_PROGRESS_MESSAGE = 16;
 

@@ -6,9 +6,9 @@ import type { Execution, ExecutedStep } from './run.js';
 export interface PropertyVerdict {
   readonly property: Property;
   /**
-   * The number of steps after which the property was first violated. For a reachability property
-   * (kind `possibility`), it is the number of steps after which the property was first satisfied.
-   * It is null if the run has no such step.
+   * The number of the step at which the property was first violated, or null if it never was. For a
+   * reachability property (kind `possibility`), it is instead the step at which the property was
+   * first satisfied.
    */
   readonly firstStep: number | null;
   readonly because: string;

@@ -61,7 +61,8 @@ export const externalRequests = (requests: readonly string[]): string[] =>
   requests.filter((url) => url.split('#')[0] !== pageUrl() && !url.startsWith('blob:'));
 
 /**
- * Uploads a trace file through the file input, first opening the Lab or Report drawer if necessary.
+ * Uploads a trace file through the page's file input. If necessary, it first opens the side panel
+ * (Lab or Report) that contains the input.
  */
 export async function openTrace(
   page: Page,

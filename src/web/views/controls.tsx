@@ -44,7 +44,8 @@ export function Controls({
         ? 'Pick what happens first.'
         : 'Press Step, or the → key.'
       : `${row.sentence}.`;
-  // The sentence of a trace's decision event already states its outcome, so do not repeat it.
+  // The description of a decision event in a trace already names the decided value, so do not show
+  // the outcome a second time.
   const outcomes =
     next?.hint === undefined ? row?.outcomes.filter((outcome) => !sentence.includes(outcome)) : [];
   const lastClickTime = useRef(-Infinity);

@@ -1,6 +1,6 @@
 /**
- * The panel above a user's own run, with the challenge text, the mutant selector and the branch
- * navigation.
+ * The panel shown above a run that the user builds outside a lesson. It holds the challenge text,
+ * the mutant selector and the buttons that switch between alternative runs.
  */
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import {

@@ -66,8 +66,9 @@ export function lessonFlowOf(state: PageState): LessonFlow {
       ? NO_LESSON
       : findLessonPosition(lesson, run.actions.map(serializeRunAction).join(' '));
   const { lessonRun } = position;
-  // After the answer is revealed, a run with the steps of an alternative answer is treated as the
-  // lesson's own run with the disabled rule re-enabled.
+  // Once the lesson's answer is revealed, the user no longer tries answer options. A run that
+  // matches an option then counts as the lesson's scripted run with the disabled protocol rule
+  // restored.
   const triedAnswer = answerCell === null ? position.triedAnswer : null;
   const isUnanswered = lessonRun !== null && answerCell === null;
   const isAtQuestion = isUnanswered && cursor === lessonRun.questionStep;
@@ -90,9 +91,9 @@ type LessonPosition = Pick<LessonFlow, 'lessonRun' | 'triedAnswer'>;
 const NO_LESSON: LessonPosition = { lessonRun: null, triedAnswer: null };
 
 /**
- * Finds the lesson run and the answer option that match the given steps. Runs are matched by prefix
- * and without acceptor-local steps, because re-enabling a rule can shorten a run and remove such
- * steps.
+ * Finds the scripted lesson run and the answer option that match the given steps. Matching compares
+ * prefixes and ignores acceptors' internal steps, because restoring a disabled protocol rule can
+ * shorten a run and remove those steps.
  */
 function findLessonPosition(lesson: number, actionsText: string): LessonPosition {
   const { runs } = LESSONS[lesson - 1]!;

@@ -1,6 +1,6 @@
 /**
- * The page header, with the lesson navigation and the buttons for free play, presentation mode and
- * the Lab drawer.
+ * The page header. It holds the lesson navigation and the buttons for choosing steps freely, for
+ * presentation mode and for the panel of advanced tools (the Lab drawer).
  */
 import { LESSONS } from '../lessons/lessons.js';
 import { openLesson, openRun } from './flow.js';

@@ -54,8 +54,9 @@ export const KEY_BINDINGS: readonly {
 ];
 
 /**
- * The tags of the form fields that handle key presses themselves. Arrow keys in a `<select>` still
- * act as page shortcuts, because they would otherwise change the lesson that the user just picked.
+ * The tag names of the form fields in which key presses are not page shortcuts. As an exception,
+ * arrow keys in a `<select>` remain shortcuts, because they would otherwise change the lesson that
+ * the user just picked.
  */
 const FORM_FIELD_TAGS = ['INPUT', 'TEXTAREA', 'SELECT'];
 const isHandledByField = (key: string, focusedTag: string): boolean =>

@@ -39,8 +39,8 @@ export interface PageState {
    */
   readonly trace: LoadedTrace | null;
   /**
-   * The trace and step from which the current run continues. They are kept so that the user can
-   * return to the trace.
+   * If the current model run continues from a loaded trace, this holds that trace and the step at
+   * which the run starts, so that the user can return there.
    */
   readonly sourceTrace: { readonly trace: LoadedTrace; readonly cursor: number } | null;
   /** A message for the user, such as a problem with a link or file. */
@@ -263,8 +263,8 @@ function takeStep(state: PageState, runAction: RunAction): PageState {
 }
 
 /**
- * Switches to another of the alternative runs. The current position is kept if both runs are
- * identical up to that position; otherwise it moves to the first step at which the runs differ.
+ * Switches to another of the stored alternative runs. The current step is kept if both runs are
+ * identical up to that step. Otherwise the page moves to the first step at which the runs differ.
  */
 function switchBranch(state: PageState, offset: number): PageState {
   const { branches, branch, cursor } = state;

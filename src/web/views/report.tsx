@@ -7,7 +7,7 @@ import type { LoadedTrace } from '../playback/trace-file.js';
 
 interface ReportProps {
   readonly trace: LoadedTrace;
-  /** Moves the playback to the step that shows the given trace line. */
+  /** Moves the timeline to the step that shows the given trace line. */
   readonly goToLine: (line: number) => void;
 }
 

@@ -91,8 +91,9 @@ const REGISTER_NOTE =
   'v0 is the initial value, and f(v0) what a leader makes of it: each ballot changes the value in its own way.';
 
 /**
- * Looks up a model property or trace rule by name. A harmless deviation is deliberately not found,
- * because its name carries a suffix, so the page mentions it only beside its step.
+ * Looks up a model property or trace rule by name. Harmless deviations are named with the suffix
+ * "(a deviation)", so the lookup deliberately misses them and the page mentions them only beside
+ * their step.
  */
 const findRule = (name: string) => propertyNamed(name) ?? RULES.find(({ id }) => id === name);
 

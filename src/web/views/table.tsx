@@ -171,8 +171,8 @@ function describeOutlook(
   if (kind === 'chosen') return 'is chosen';
   if (kind === 'second')
     return losesUpdateOf === undefined ? 'can be, too!' : `loses v${losesUpdateOf}!`;
-  // In a replicated log, the reason why a value cannot be chosen differs between ballots, so a
-  // slot's row gives no reason.
+  // For a replicated log, a table row covers all ballots of a slot. The reason why a value cannot
+  // be chosen differs between ballots, so the row gives no reason.
   if (isLog && obstacle !== null) return 'no';
   const otherChosenValue =
     names === REGISTER_NAMES ? undefined : chosen.find((candidate) => candidate !== value);

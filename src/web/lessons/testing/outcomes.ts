@@ -1,6 +1,7 @@
 /**
- * The expected outcome of each lesson run: its number of steps, the first violated property and the
- * step of that violation, and the step at which safety fails. The step counts match spec/bugs.md.
+ * The expected outcome of each lesson run. An entry gives the number of steps, the first violated
+ * property, the step that violates it, and the step at which safety fails. The step counts match
+ * spec/bugs.md.
  */
 export const LESSON_OUTCOMES: readonly (readonly [
   lesson: number,
