@@ -1,6 +1,6 @@
 /**
- * Parses `--acceptors` and `--quorums`, which describe the cluster of an imported TLC or ITF run
- * that does not record it.
+ * Parses `--acceptors` and `--quorums`. They describe the cluster when a run imported from TLC or
+ * from an ITF (Informal Trace Format) file does not record its acceptors and quorums.
  */
 import type { ImportOptions } from '../convert/from-states.js';
 import type { QuorumRule } from '../trace/wire/wire.js';

@@ -14,9 +14,9 @@ const isBuilt = import.meta.url.endsWith('.js');
  */
 const cacheFolder = new URL('../../.cache/', import.meta.url);
 
-// Compiling `explore` or `check` often takes longer than running it, so both run from bundles with
-// cached bytecode. This is safe because neither command loads user modules, which would import a
-// second copy of paxcheck.
+// Compiling `explore` or `check` often takes longer than running it, so both commands run from
+// bundles with cached bytecode. A user module would import a second, unbundled copy of paxcheck,
+// but neither command loads user modules.
 if (isBuilt && (commandName === 'explore' || commandName === 'check')) {
   const scripts = new CachedScriptLoader(new URL('../../scripts/', import.meta.url), cacheFolder);
   await (scripts.load(`${commandName}.cjs`) as typeof Start).start(commandName);

@@ -50,8 +50,9 @@ describe('the npm package contains every file that it mentions', () => {
   it.each(Object.keys(COMMANDS))('paxcheck %s --help', async (name) => {
     const mentionedPaths =
       helpOf((await COMMANDS[name]!.load()) as Command).match(PROJECT_PATH_PATTERN) ?? [];
-    // If the package ships only the compiled form of a source file, the installed help names the
-    // compiled file (see terminal/shipped.ts), so build entry points are allowed here.
+    // The help text may name a source file that the package ships only in compiled form. That is
+    // allowed for build entry points, because the installed help names the compiled file instead
+    // (see terminal/shipped.ts).
     expect(
       mentionedPaths.filter((path) => !containsPath(files, path) && !buildEntries.includes(path)),
     ).toEqual([]);

@@ -73,7 +73,9 @@ function exploreBlogPostMutant(): Exploration {
   return threeBallotResult;
 }
 
-/** Explains the counterexample by pointing to the steps in which the vote is lost. */
+/**
+ * Explains the counterexample by pointing to the steps in which an acceptor's earlier vote is lost.
+ */
 function explainLostVote({ transitions }: Run): string {
   const steps = transitions.map(({ action }) => action);
   const votes = steps.flatMap((action, index) =>
@@ -109,7 +111,10 @@ interface TourAcceptor {
   readonly name: string;
   readonly command: readonly string[];
   readonly expected: AcceptorReport['verdict'];
-  /** The command that installs a missing dependency. If set, this acceptor is skipped. */
+  /**
+   * The command that installs a dependency which this sample acceptor needs. It is set only if the
+   * dependency is missing, and the tour then skips the acceptor.
+   */
   readonly installCommand?: string;
 }
 

@@ -53,7 +53,8 @@ describe('paxcheck web', () => {
     const { status, body, headers } = await sendRequest('/');
     expect([status, body]).toEqual([200, PAGE]);
     expect(headers['content-security-policy']).toContain("connect-src 'none'");
-    // The SHA-256 digest of the script "1".
+    // The policy must allow the test page's inline script, whose text is "1", by its SHA-256
+    // digest.
     expect(headers['content-security-policy']).toContain(
       "script-src 'sha256-a4ayc/80/OGda4BO/1o/V0etpOqiLx1JwB5S3beHW0s='",
     );

@@ -59,8 +59,8 @@ export interface InputFailure {
 }
 
 /**
- * Summarizes all traces of a file, whichever shard they belong to. Totally ordered traces are
- * counted in `traceCount`, and per-node logs are listed in `runIds`.
+ * Summarizes all traces of a file, including those that other `--shard` jobs check. `traceCount`
+ * counts the totally ordered traces. `runIds` lists the run ID of each per-node log.
  */
 export interface FileSummary {
   readonly kind: 'census';
@@ -73,12 +73,12 @@ export interface FileSummary {
   readonly passedOver: number;
   /**
    * The first trace header in the file that repeats an earlier header. A restarted program may
-   * write its header again, which would make one run be checked as two.
+   * write its header again, and its single run would then be wrongly checked as two runs.
    */
   readonly repeatedHeader?: Pick<TraceFingerprint, 'line' | 'id'> & { readonly repeats: number };
 }
 
-/** A per-node log: one node's part of a run. */
+/** A per-node log: the events that one node recorded during a run of the cluster. */
 export interface NodeLogPart {
   readonly trace: Trace;
   /**
@@ -90,7 +90,10 @@ export interface NodeLogPart {
   readonly reopen?: () => AsyncIterable<Uint8Array>;
 }
 
-/** The result of the first pass over a trace. */
+/**
+ * The result of reading a trace for the first time. Some traces are read again later to complete
+ * their check.
+ */
 type FirstPassResult = ReadTrace | NodeLogPart;
 
 export type FileOutcome =
@@ -99,7 +102,7 @@ export type FileOutcome =
   | FileSummary
   /** A per-node log, which is checked once the other logs of its run have been read. */
   | ({ readonly kind: 'part'; readonly content: TraceFingerprint } & NodeLogPart)
-  /** A trace whose warnings are errors under `--strict`. */
+  /** A trace that is rejected because it has parser warnings, which `--strict` treats as errors. */
   | { readonly kind: 'refused'; readonly trace: Trace };
 
 /**
@@ -114,8 +117,8 @@ export interface ThreadShare {
 const ALL_TRACES: ThreadShare = { threadIndex: 0, threadCount: 1 };
 
 /**
- * Wraps a trace consumer so that it receives only the traces assigned to one thread. The other
- * traces of the file are skipped.
+ * Wraps a trace consumer so that it receives only the traces assigned to one thread. The file's
+ * other traces are skipped.
  */
 class ShareFilter {
   private traceIndex = -1;
@@ -151,8 +154,8 @@ class ShareFilter {
 }
 
 /**
- * Checks the traces of a file, stopping at the first one that cannot be parsed. With sharding, it
- * yields only the traces and errors that may belong to the shard.
+ * Checks the traces of a file, stopping at the first trace that cannot be parsed. With `--shard`,
+ * it yields only the traces and errors that may be assigned to this job's shard.
  */
 export async function* checkFile(
   { file, input, reopen, isPipe, canAlwaysReopen, countSkippedLines }: TraceSourceFile,
@@ -175,9 +178,9 @@ export async function* checkFile(
   const recordFingerprint = (fingerprint: TraceFingerprint): void => {
     const { isPart, id, sha256, line, repeats } = fingerprint;
     hashSum = addHash(hashSum, sha256);
-    // An identical copy of the previous trace does not count as a repeated header. A repeated
-    // header with an ID is reported in preference to one without, because only an ID shows that the
-    // two traces belong to one run.
+    // A header is not reported as repeated if its whole trace is identical to the previous trace.
+    // If several headers are repeated, prefer one that has a run ID, because only the ID proves
+    // that two traces belong to the same run.
     const isCopy = sha256 === previousHash;
     previousHash = sha256;
     if (
@@ -245,8 +248,9 @@ export async function* checkFile(
 }
 
 /**
- * Returns the first-pass consumer. A totally ordered trace is checked as it is read, while a
- * per-node log waits for the other logs of its run.
+ * Returns the consumer that receives each trace when a file is first read. It checks a totally
+ * ordered trace immediately. A per-node log is checked later, together with the other nodes' logs
+ * of the same run.
  */
 const createFirstPassConsumer =
   (task: CheckTask, isPipe: boolean): TraceConsumerFactory<FirstPassResult> =>
@@ -291,8 +295,8 @@ const scanNodeLog: TraceConsumerFactory<NodeLogPart> = ({ header }, headerLocati
 const MAX_PENDING_TRACES = 100;
 
 /**
- * Buffers the traces of a file after their first pass, so that the file is reread only once for all
- * buffered traces that need a second pass.
+ * Buffers traces that have been read once. Some of them must be read a second time to complete
+ * their check, and buffering lets one reread of the file serve all of those traces.
  */
 class PendingTraces {
   private pending: { readonly read: ReadTrace; readonly content: TraceFingerprint }[] = [];

@@ -159,9 +159,9 @@ async function checkFiles(
 }
 
 /**
- * Returns the inputs to check for the given paths. If `map` names a map, every file is read through
- * it. If `map` is `none`, every file is read as a trace. Without `map`, each file's format is
- * detected.
+ * Returns the inputs to check for the given paths. `map` is the `--map` option, which names the
+ * rules that translate log lines into trace events. If `map` is `none`, every file is read as a
+ * trace. If it is absent, each file's format is detected.
  */
 async function sourcesFor(
   files: readonly string[],
@@ -183,7 +183,8 @@ function createOrderFile(file: string, inputs: readonly string[]): OrderFile {
 }
 
 /**
- * Implements `--follow`: checks a growing trace, or growing log files through a map, until Ctrl-C.
+ * Implements `--follow`: keeps checking a growing trace file, or growing application log files,
+ * until Ctrl-C.
  */
 async function checkLive(
   files: readonly string[],

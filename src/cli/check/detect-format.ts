@@ -1,4 +1,7 @@
-/** Decides from a file's content how to read it: as a trace, as a client history, or through a built-in map. */
+/**
+ * Detects a file's format from its content: a trace, a client history, or an application log for
+ * which paxcheck has a built-in map (rules that translate log lines into trace events).
+ */
 import { statSync } from 'node:fs';
 import { isJepsenHistory } from '../../map/history/steps.js';
 import type { LogMap } from '../../map/map-file.js';
@@ -69,8 +72,9 @@ async function readPrefix(input: AsyncIterable<Uint8Array>, bytes: number): Prom
 }
 
 /**
- * Returns the built-in map that matches at least one of the files. Returns undefined if no map
- * matches, if different files match different maps, or if a file is a client history.
+ * Returns the built-in map (log-format definition) that matches at least one of the files. Returns
+ * undefined if no map matches, if different files match different maps, or if a file is a client
+ * history.
  */
 export async function detectMap(files: readonly string[]): Promise<LogMap | undefined> {
   const formats = await Promise.all(files.filter(isFile).map((file) => detectFormat(file)));
@@ -121,8 +125,8 @@ export async function hasTraceEvents(file: string): Promise<boolean> {
 }
 
 /**
- * Returns the first map that finds an event anywhere in the file, including beyond the part used
- * for format detection.
+ * Returns the first map (log-format definition) that recognizes an event in the file. Unlike format
+ * detection, this searches the whole file.
  */
 export async function mapWithEvents(
   file: string,

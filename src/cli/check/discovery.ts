@@ -30,8 +30,8 @@ export const traceSources = (paths: readonly string[]): AsyncGenerator<CheckSour
   new SourceDiscovery(true).sources(paths);
 
 /**
- * Returns the sources at these paths, detecting each format: traces first, then client histories,
- * then the log files of each built-in map.
+ * Returns the inputs at these paths, detecting each file's format. Traces come first, then client
+ * histories, then application log files grouped by their built-in map (log-format definition).
  */
 export const recognisedSources = (paths: readonly string[]): AsyncGenerator<CheckSource> =>
   new SourceDiscovery(false).sources(paths);
@@ -111,8 +111,9 @@ class SourceDiscovery {
   }
 
   /**
-   * Decides what to do with each file of unknown format. The file is read through a map that
-   * matched other files, read as a trace so that its parse error is reported, or skipped.
+   * Decides what to do with each file of unknown format. There are three outcomes: read it with a
+   * map (log-format definition) that matched other files, read it as a trace so that its parse
+   * error is reported, or skip it.
    */
   private async resolveUnknownFormats(
     inputFiles: readonly InputFile[],
@@ -181,7 +182,8 @@ type RotatedLog = readonly RotatedFile<{ readonly file: string; readonly candida
 type Rotations = ReadonlyMap<InputFile, RotatedLog>;
 
 async function rotationsOf(inputFiles: readonly InputFile[]): Promise<Rotations> {
-  // A file that is named twice is checked twice, and is not treated as its own continuation.
+  // Deduplicate the paths, so that a file named twice is not mistaken for two rotated files of one
+  // log. Such a file is still checked twice.
   const fileByPath = new Map<string, InputFile>();
   for (const candidate of inputFiles) {
     const path = resolve(candidate.file);
@@ -201,8 +203,8 @@ async function rotationsOf(inputFiles: readonly InputFile[]): Promise<Rotations>
 }
 
 /**
- * Some files of a rotated log have no trace header and no line that identifies a map. Assigns those
- * files the format detected in the log's other files.
+ * Assigns the format detected in some files of a rotated log to the log's remaining files, whose
+ * own content does not identify a format.
  */
 function shareFormat(log: readonly InputFile[]): void {
   let format = log.find((candidate) => candidate.format.as === 'mapped')?.format;
@@ -258,7 +260,10 @@ async function* mappedLogsIn(inputFiles: readonly InputFile[]): AsyncGenerator<C
     yield* catchInputErrors(sourcesByMap(files, map));
 }
 
-/** Returns the sources at these paths, reading every file through this map (`--map NAME`). */
+/**
+ * Returns the inputs at these paths, translating every file's lines into trace events with the map
+ * that `--map NAME` selects.
+ */
 export async function* sourcesByMap(
   paths: readonly string[],
   map: LogMap,

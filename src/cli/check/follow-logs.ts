@@ -1,7 +1,8 @@
 /**
- * Implements `paxcheck check --follow` for log files read through a map. The set of nodes, and
- * values that a line omits, are inferred from all lines. The files are therefore reread from the
- * start whenever they grow, and an earlier finding may be withdrawn.
+ * Implements `paxcheck check --follow` for application log files, whose lines a map translates into
+ * trace events. A new line can change how earlier lines are translated, because the node set and
+ * unlogged values are inferred from all lines. The files are therefore reread from the start
+ * whenever they grow, and an earlier finding may be withdrawn.
  */
 import { stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';

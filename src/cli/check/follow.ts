@@ -32,7 +32,10 @@ interface LiveTrace {
   lastLine: number;
   /** True if an event since the last report may have introduced a violation. */
   mayHaveNewViolation: boolean;
-  /** A key identifying the findings of the last report. */
+  /**
+   * The line numbers and rule IDs of the violations last printed, joined into one string. It
+   * prevents printing the same violations twice.
+   */
   reportedFindings: string;
 }
 

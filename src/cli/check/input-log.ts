@@ -12,8 +12,9 @@ export class InputLog {
   private readonly notes = new Map<string, InputNote>();
 
   /**
-   * Records files that were read or skipped, and notes. A new entry for a file replaces the old
-   * one, unless the old one says that a skipped file contains events.
+   * Records files that were read or skipped, and notes for the report. A new entry for a file
+   * replaces the old one. The exception is an entry for a skipped file that contains events, which
+   * is never overwritten.
    */
   add({ read = [], skipped = [], notes = [] }: Partial<InputSummary>): void {
     for (const entry of read) this.readFiles.set(entry.file, entry);

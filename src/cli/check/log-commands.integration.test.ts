@@ -184,8 +184,8 @@ describe.skipIf(!RUN_SLOW_TESTS)('commands on per-node Multi-Paxos logs', () => 
       0,
       '6 events of 11 are left; logs/a1.ndjson:5 breaks promise-covers-slots\n',
     ]);
-    // One prepare event stays. The header declares prepare events completely logged, and a trace
-    // without any would be reported as lacking evidence.
+    // The assertion ignores prepare events. Minimization keeps one of them, because the header
+    // declares that all prepares are logged, and a trace with none would be reported as incomplete.
     expect(
       parseJsonLines(stdout)
         .slice(1)

@@ -1,6 +1,6 @@
 /**
- * Attaches the original log lines to mapped events for display. The lines are not stored with the
- * events, so they are reread from the files.
+ * Attaches to each trace event the application log line from which it was translated, for display.
+ * The lines are not stored with the events, so they are reread from the files.
  */
 import { Buffer } from 'node:buffer';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -18,8 +18,8 @@ const MAX_LINE_CHARACTERS = 300;
 const MAX_CARRY_BYTES = 4 * MAX_LINE_CHARACTERS;
 
 /**
- * Adds the original log line to each mapped event in the slots that have findings. Mutates and
- * returns the result.
+ * Adds the original log line to each event that was translated from an application log, but only in
+ * slots that have findings. Mutates and returns the result.
  */
 export async function withLogLines(result: CheckResult): Promise<CheckResult> {
   if ((result.trace.header as { 'x-mapped'?: boolean })['x-mapped'] !== true) return result;

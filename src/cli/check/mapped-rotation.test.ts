@@ -33,8 +33,8 @@ function write(files: Readonly<Record<string, string>>): string[] {
 }
 
 /**
- * Returns a list for each node that contains its votes, written as "ballot/slot", and the cause of
- * each gap in its log.
+ * Returns a list for each node. The list contains the node's votes, written as "ballot/slot", and
+ * an entry with the reason wherever log lines may be missing.
  */
 async function eventsOf(paths: readonly string[]): Promise<Record<string, string[]>> {
   const nodes: Record<string, string[]> = {};

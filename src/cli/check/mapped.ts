@@ -1,6 +1,7 @@
 /**
- * Turns log files into trace sources by applying a map. This module is imported lazily, so that
- * checking plain traces does not load the map engine.
+ * Turns application log files into traces by applying a map: a set of rules that translate log
+ * lines into trace events. This module is imported lazily, so that checking plain traces does not
+ * load the translation code.
  */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -69,7 +70,10 @@ function readMapFile(file: string): string {
   return text;
 }
 
-/** Reads the files, and all files in the folders, through the map. */
+/**
+ * Translates the named log files, and all files in the named folders, into traces by applying the
+ * map.
+ */
 export async function* mappedSources(
   paths: readonly string[],
   map: LogMap,

@@ -1,6 +1,6 @@
 /**
- * Writes the output file of `check --linearize`: the event order found for each run, one trace
- * after another. The events are streamed, so they need not fit in memory.
+ * Writes the output file of `check --linearize`. For each run, it contains the per-node logs merged
+ * into one totally ordered trace. The events are streamed, so they need not fit in memory.
  */
 import { randomBytes } from 'node:crypto';
 import {

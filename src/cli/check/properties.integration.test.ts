@@ -1,8 +1,8 @@
 /**
- * Property-based tests that the verdict survives log rotation (property 4) and is the same from
- * every entry point (property 5). The other properties of the evidence model are in
- * src/check/evidence/properties.slow.test.ts. Starting the CLI is slow, so each start checks a
- * whole sample of runs. A failure prints the shortest failing run.
+ * Property-based tests that a verdict is unchanged by log rotation (property 4), and is the same
+ * however the checker is invoked (property 5). The other numbered properties are tested in
+ * src/check/evidence/properties.slow.test.ts. Starting the CLI is slow, so each invocation checks
+ * many generated runs. A failure prints the shortest failing run.
  */
 import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -44,7 +44,10 @@ const summarize = (outcome: Outcome | undefined): string =>
     ? 'no verdict'
     : `${outcome.verdict} [${outcome.findings.map(({ rule }) => rule).join(', ')}]`;
 
-/** Returns partial logs of correct and of contradictory runs of every profile, shortest first. */
+/**
+ * Returns incomplete logs of generated runs, both correct and rule-violating, for every Paxos
+ * variant. The shortest logs come first.
+ */
 function sampleLogs(order: Order): GeneratedLog[] {
   const logs = PROFILES.flatMap((profile) => {
     const run = fc.oneof(
@@ -54,7 +57,8 @@ function sampleLogs(order: Order): GeneratedLog[] {
     const log = fc
       .tuple(run, cutsFor(profile))
       .map(([fullLog, cuts]) => cutLog(fullLog, order, cuts));
-    // Only a map can declare a log lossy, and these files are read without one.
+    // Exclude logs that are marked as possibly missing lines. Only a map (log-format definition)
+    // can declare that, and these files are read as plain traces.
     const losslessLog = log.filter(({ events, isLossy }) => events.length > 0 && !isLossy);
     return fc.sample(losslessLog, RUNS_PER_PROFILE);
   });

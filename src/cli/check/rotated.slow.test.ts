@@ -37,7 +37,10 @@ const choosingEvents = (ballot: number, value: string, acceptors: string[], slot
 ];
 
 const FIRST_ROUND = choosingEvents(1, 'x', ['a1', 'a2']);
-/** A second round whose second event is the violation: a2 omits its vote for "x". */
+/**
+ * The events of ballot 2. The second event is the violation: the promise of a2 omits its earlier
+ * vote for "x".
+ */
 const SECOND_ROUND = choosingEvents(2, 'y', ['a2', 'a3']);
 
 function withEventIndexes(events: readonly { at: string }[]): object[] {

@@ -12,8 +12,8 @@ import type { Segment, Trace } from '../../trace/trace.js';
 import { positionInSegments } from '../../trace/trace.js';
 
 /**
- * Creates the error for a repeated header, which means either two runs with one ID or one run of a
- * program that restarted.
+ * Creates the error for a trace header that occurs twice. Either two runs share one ID, or the
+ * program restarted during a run and wrote its header again.
  */
 export const repeatedHeaderError = (
   file: string,
@@ -36,7 +36,8 @@ export const repeatedHeaderError = (
   );
 
 /**
- * Maps line numbers in joined rotated traces back to their files. Locations in other sources are
+ * The files of a rotated trace are checked as one concatenated stream. This class converts line
+ * numbers in that stream back to the original files and lines. Locations in other inputs are
  * returned unchanged.
  */
 export class LineRelocator {

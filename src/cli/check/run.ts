@@ -62,10 +62,16 @@ export class CheckRun {
     Trace,
     Omit<NodeLogPart, 'trace'> & { readonly content: TraceFingerprint }
   >();
-  /** The number of totally ordered traces in all shards. */
+  /**
+   * The number of totally ordered traces in the input, including those that other `--shard` jobs
+   * check.
+   */
   private traceCount = 0;
   private readonly runKeys = new Set<string>();
-  /** For each source that a map produced, the map's name. */
+  /**
+   * For each input that was translated from application logs, the name of the map (log-format
+   * definition) used.
+   */
   private readonly mapNameBySource = new Map<string, string | undefined>();
   /** An order-independent sum of the content hashes of all traces and per-node logs. */
   private hashSum = 0n;
@@ -73,7 +79,10 @@ export class CheckRun {
   private progressCount = 0;
   private readonly inputs = new InputLog();
   private readonly relocator = new LineRelocator();
-  /** A reporter that first maps line numbers in rotated traces back to their files. */
+  /**
+   * A reporter that converts line numbers in concatenated rotated files back to the original files
+   * and lines before reporting.
+   */
   private readonly relocatingReporter: CheckReporter;
   /** The number of log file lines that are not part of a trace. */
   private skippedLineCount = 0;
@@ -81,8 +90,8 @@ export class CheckRun {
   private hasNotedRepeatedHeader = false;
 
   /**
-   * `orderOutput` receives the event orders found for per-node logs. `reporter` overrides the
-   * reporter for the task's format.
+   * `orderOutput` receives each run's per-node logs merged into one total order (`--linearize`).
+   * `reporter` replaces the default reporter for the selected output format.
    */
   constructor(
     private readonly task: CheckTask,
@@ -102,8 +111,9 @@ export class CheckRun {
   }
 
   /**
-   * Checks every source, continuing after input errors. If `threads` is undefined, the count
-   * depends on the amount of work. Reporters that need full results always use one thread.
+   * Checks every input, continuing after input errors. If `threads` is undefined, the number of
+   * threads is chosen from the amount of work. A single thread is used if the reporter needs each
+   * trace's full result object.
    */
   async check(sources: AsyncGenerator<CheckSource>, threads: number | undefined): Promise<void> {
     const maxThreads = this.reporter.fragments === null ? 1 : threads;
@@ -154,7 +164,10 @@ export class CheckRun {
     };
   }
 
-  /** The number of traces in all shards. The per-node logs of one run count as one trace. */
+  /**
+   * The number of traces in the input, including those that other `--shard` jobs check. The
+   * per-node logs of one run count as one trace.
+   */
   private get totalTraceCount(): number {
     return this.traceCount + this.runKeys.size;
   }
@@ -175,8 +188,9 @@ export class CheckRun {
         if (source.kind === 'history')
           this.inputs.add({ read: [{ file: source.file, as: 'history' }] });
       } else if ('segments' in source) this.recordJoined(source as JoinedSource);
-      // A source that can always be reopened, and is not a joined rotated trace, was produced by a
-      // map. The log files behind it are already in the input summary.
+      // At this point, `canAlwaysReopen` identifies a trace that was translated from application
+      // log files. Those files are already listed as read, so record only the name of the map that
+      // translated them.
       else if (source.canAlwaysReopen === true) this.mapNameBySource.set(source.file, mapName);
       else this.inputs.add({ read: [toReadFileEntry(source.file, 0)] });
       yield source;
@@ -197,8 +211,8 @@ export class CheckRun {
     requestedThreads: number | undefined,
   ): Promise<AsyncGenerator<FileOutcome>> {
     if (requestedThreads === 1) return this.checkInMainThread(allSources);
-    // If the user gave a thread count, share a single file among the threads however small the file
-    // is.
+    // If the user gave a thread count and there is only one file, divide its traces among the
+    // threads even if the file is small.
     const { file, sources } = await findShareableFile(
       allSources,
       requestedThreads === undefined ? undefined : 0,
@@ -259,8 +273,9 @@ export class CheckRun {
   }
 
   /**
-   * Reports a repeated header, because an unsafe run that is checked as two separate runs may pass.
-   * It is an error if the header has an ID, and only a note otherwise.
+   * Reports a trace header that occurs twice in a file. The repetition splits one run into two
+   * traces, which could hide a violation. It is an error if the header has a run ID, and only a
+   * note otherwise.
    */
   private reportRepeatedHeader({ file, repeatedHeader }: FileSummary): void {
     if (repeatedHeader === undefined) return;
@@ -341,8 +356,8 @@ export class CheckRun {
   }
 
   /**
-   * Groups per-node logs into runs. Logs without an ID form one run, but only with logs that were
-   * read through the same map.
+   * Groups per-node logs by run ID. Logs without an ID are grouped by the map (log-format
+   * definition) with which they were read, and each group counts as one run.
    */
   private partsByRun(): [Trace, ...Trace[]][] {
     const traces = [...this.parts.keys()];

@@ -49,12 +49,18 @@ export function mayBeInShard(
   return id === undefined || isInShard(shard, hashOfText(id));
 }
 
-/** Input up to this size is buffered, so that only the part that the shard needs is parsed. */
+/**
+ * Inputs up to this size are buffered, so that parsing can stop after the last trace assigned to
+ * this job's shard.
+ */
 const MAX_BUFFERED_BYTES = 2 ** 24;
 
 export interface ShardInput {
   readonly input: AsyncIterable<Uint8Array>;
-  /** The header line of the last trace that the shard needs, or Infinity if unknown. */
+  /**
+   * The line number of the header of the last trace assigned to this job's shard, or Infinity if
+   * unknown.
+   */
   readonly lastHeaderLine: number;
 }
 

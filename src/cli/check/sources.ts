@@ -60,7 +60,10 @@ export async function planThreads(
   };
 }
 
-/** A file is treated as multi-trace only if a second header occurs within this many bytes. */
+/**
+ * The number of bytes searched for a second trace header when deciding whether a file contains
+ * several traces.
+ */
 const PEEKED_BYTES = 2 ** 22;
 
 /**

@@ -12,11 +12,15 @@ export interface Tally {
   /** The number of traces that exercised no rule. They also count as inconclusive. */
   untested: number;
   /**
-   * The number of traces that exercised no rule and are one key of an input split by key, such as
-   * one register of a client history. They do not fail the check if another trace was tested.
+   * For inputs that are split into one trace per key, such as a client history with several
+   * registers: the number of per-key traces that exercised no rule. They do not fail the check if
+   * another trace exercised a rule.
    */
   untestedKeys: number;
-  /** The number of traces with a definite violation, whatever its impact. */
+  /**
+   * The number of traces that definitely violate a rule, whether or not the violation endangers
+   * safety.
+   */
   violations: number;
   /**
    * The number of files that contain events but were not read. The check cannot pass if there are

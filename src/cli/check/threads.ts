@@ -95,8 +95,8 @@ export async function* checkSharedFile(
     for (;;) {
       for (const { entry, outcomes } of shares)
         for (const outcome of pool.drainOutcomes(entry)) outcomes.push(outcome);
-      // The next outcome in file order is known once every thread has either delivered an outcome
-      // that is not yet yielded, or finished.
+      // Wait until every thread has either finished or has an outcome waiting. Only then can the
+      // outcome with the lowest line number be identified.
       while (
         shares.every(
           ({ entry, outcomes, nextIndex }) => nextIndex < outcomes.length || entry.isDone,
@@ -191,7 +191,7 @@ class WorkerPool {
     return true;
   }
 
-  /** Assigns one share of the file's traces to each worker. */
+  /** Divides the traces of one file among all workers. */
   splitFile(source: TraceSourceFile): readonly SourceEntry[] {
     return this.workers.map(({ thread, jobs }, threadIndex) => {
       const entry: SourceEntry = { source, outcomes: [], isDone: false };

@@ -114,7 +114,7 @@ export async function driveCluster(
   return report;
 }
 
-/** The number of final actions printed when a node fails. */
+/** The number of actions printed from the end of the schedule when a node fails. */
 const MAX_SHOWN_ACTIONS = 30;
 
 /**

@@ -186,7 +186,10 @@ function findingsOf({
   ];
 }
 
-/** Returns a finding for two different answers to the same inputs, if there were any. */
+/**
+ * Returns a nondeterminism finding if the implementation answered the same inputs in two different
+ * ways, and an empty list otherwise.
+ */
 export const nondeterminismFindings = (
   answers: { readonly first: readonly string[]; readonly second: readonly string[] } | undefined,
 ): SubjectFinding[] =>

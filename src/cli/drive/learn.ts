@@ -1,6 +1,6 @@
 /**
- * `paxcheck learn`: learns an acceptor's state machine, compares it with the reference, and
- * model-checks a cluster of it.
+ * `paxcheck learn`: learns an acceptor's state machine, compares it with the reference acceptor,
+ * and model-checks a cluster of acceptors that follow the learned machine.
  */
 import { basename } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
@@ -178,8 +178,8 @@ function toDriveOptions(options: LearnCommandOptions): DriveOptions {
 }
 
 /**
- * Writes an output file. If no machine was learned, it prints a note and leaves any existing file
- * unchanged.
+ * Writes an output file. If no state machine was learned, it prints a note and leaves any existing
+ * file unchanged.
  */
 function saveIfLearned(file: string, text: string | null): void {
   if (text !== null) saveText(file, text);

@@ -199,9 +199,9 @@ export async function runExploration(
       threads,
       ...(options.maxStates !== undefined && { maxStates: options.maxStates }),
       maxBytes: options.memory ?? defaultMemoryBytes(),
-      // With a time limit, disable the engine's sweep mode, which does not visit states in
-      // breadth-first order. The report can then state the length up to which all runs were
-      // explored.
+      // With a time limit, force breadth-first search by disabling the model checker's `sweep`
+      // option. If the search is cut short, the report can then state the run length up to which it
+      // was exhaustive.
       sweep: options.maxSeconds === undefined,
       interrupted: () =>
         interruptWatcher.wasInterrupted() ? 'interrupt' : isPastDeadline() ? 'time' : null,

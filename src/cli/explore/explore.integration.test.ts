@@ -51,9 +51,9 @@ describe('paxcheck explore reports partial results as inconclusive, with exit co
   it.runIf(process.env.PAXCHECK_SLOW).each(['1', '2'])(
     'with %s threads (A=6 B=4 V=2, grid quorums)',
     async (threads) => {
-      // Grid quorums break acceptor symmetry, so the engine cannot shorten the search by counting
-      // symmetric states. No computer finishes this search within the 5 seconds before the
-      // interrupt.
+      // With grid quorums the acceptors are not interchangeable, so symmetry reduction cannot
+      // shorten the search. It is therefore certain to be still running when the test interrupts it
+      // after 5 seconds.
       const { code, stdout } = await explore(
         ['-a', '6', '-b', '4', '--quorums', '2x3', '-t', threads, '--json'],
         5000,

@@ -49,7 +49,8 @@ function exploreMutant(mutant: Mutant, protocol: ProtocolFamily | undefined): Mu
 }
 
 /**
- * Returns true if the model checker's verdict matches the catalogue's expectation for the mutant.
+ * Returns true if the model checker gives this mutant (a deliberately modified protocol) the
+ * verdict that the catalogue of known bugs lists for it.
  */
 function isAsExpected({ mutant, protocol, exploration }: MutantRow): boolean {
   if (exploration === undefined) return true;

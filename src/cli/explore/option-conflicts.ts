@@ -152,7 +152,8 @@ export const EXECUTION_OPTIONS: ReadonlySet<string> = new Set([
   'strict',
 ]);
 /**
- * The default values of options, as strings. An option with its default value counts as not given.
+ * The default values of options, as strings. An option that has its default value is treated as
+ * absent from the command line.
  */
 const OPTION_DEFAULTS: Readonly<Record<string, string>> = {
   quorums: 'majority',

@@ -21,7 +21,8 @@ export const PROTOCOLS_HELP =
   'its members; fast: clients propose in ballot 1 (Fast Paxos); register: a value that changes';
 
 /**
- * The size of a model. `paxcheck mutants` prints these numbers in property order, such as 3x3x2.
+ * The size of a model. `paxcheck mutants` prints these fields in declaration order, separated by
+ * "x", such as 3x3x2.
  */
 export interface ModelBounds {
   readonly acceptors: number;
@@ -43,7 +44,7 @@ interface ProtocolRow {
   readonly defaultAcceptors: number;
   /** Returns the default number of ballots, which is enough to expose the mutant's bug. */
   readonly defaultBallots: (mutant: Mutant | undefined) => number;
-  /** Looks up a mutant by ID, including drafts that the catalogue does not list. */
+  /** Looks up a mutant by ID, including draft mutants that `paxcheck mutants` does not list. */
   readonly findMutant: (id: string) => Mutant | undefined;
   /** Returns the bounds at which `paxcheck mutants --run` checks the mutant. */
   readonly mutantBounds: (mutant: Mutant) => ModelBounds;

@@ -180,7 +180,10 @@ async function proveOne(
   return EXIT_CODE_BY_VERDICT[proof.verdict];
 }
 
-/** Returns true if the proof's verdict matches the catalogue's expectation for the mutant. */
+/**
+ * Returns true if the proof gives this mutant (a deliberately modified protocol) the verdict that
+ * the catalogue of known bugs lists for it.
+ */
 const isAsExpected = ({ breaks }: Mutant, { verdict, system }: Proof): boolean => {
   const isHarmless = breaks === 'nothing' || breaks === 'progress';
   return isHarmless

@@ -176,8 +176,9 @@ async function chooseLanguage(
 async function promptUser(question: string): Promise<string> {
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   try {
-    // Wait for either outcome: Ctrl-D rejects the `question` promise, while Ctrl-C closes the
-    // readline interface and leaves that promise pending forever.
+    // Wait for both the answer and the closing of the readline interface. Ctrl-D rejects the
+    // `question` promise, but Ctrl-C only closes the interface and leaves that promise pending
+    // forever.
     const answer = await Promise.race([
       terminal.question(question).catch(() => ''),
       once(terminal, 'close').then(() => ''),

@@ -25,7 +25,10 @@ export interface Starter {
 
 export interface Language {
   readonly isUsedIn: (folder: string) => boolean;
-  /** A less reliable test for the language, used only if `isUsedIn` matches no language. */
+  /**
+   * A less reliable way to detect that a project uses this language. It is tried only if `isUsedIn`
+   * matches no language.
+   */
   readonly mayBeUsedIn?: (folder: string) => boolean;
   /**
    * Returns the template files for trace logging in this language. The property is absent if the

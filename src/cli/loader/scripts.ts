@@ -25,8 +25,9 @@ interface LoadedScript {
 const MAX_CACHE_UPDATES = 3;
 /**
  * The length of the checksum at the start of a cache file. The checksum covers the script's source
- * and the rest of the cache file, and is followed by one byte for the run count. It is needed
- * because V8 validates cached code only by length, and would execute stale or corrupt code.
+ * and the rest of the cache file. The next byte counts how often the cache has been updated. A
+ * checksum is needed because V8 validates cached code only by length, and would execute stale or
+ * corrupt code.
  */
 const CHECKSUM_BYTES = 4;
 

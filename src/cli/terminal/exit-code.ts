@@ -11,6 +11,9 @@ export const EXIT = {
   usage: 64,
 } as const;
 
-/** Returns the exit code for a verdict. `deviates` fails only in strict mode. */
+/**
+ * Returns the exit code for a verdict. The verdict `deviates` gives a failing exit code only if
+ * `strict` is set.
+ */
 export const exitCodeOf = (verdict: Verdict, strict = false): number =>
   verdict === 'deviates' ? (strict ? EXIT.unsafe : EXIT.conforms) : EXIT[verdict];

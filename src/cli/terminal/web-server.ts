@@ -80,7 +80,7 @@ export async function servePage(
   traces: readonly EmbeddedTrace[] = [],
   port = 0,
 ): Promise<PageServer> {
-  const body = traces.length === 0 ? page : withTraces(page, traces);
+  const body = traces.length === 0 ? page : embedTraces(page, traces);
   const server = createServer((request, response) =>
     handleRequest(request, response, body, allowedHosts),
   );
@@ -109,7 +109,7 @@ export async function servePage(
 }
 
 /** Embeds the traces in the page as a JSON element, which browsers do not execute. */
-const withTraces = (page: string, traces: readonly EmbeddedTrace[]): string =>
+const embedTraces = (page: string, traces: readonly EmbeddedTrace[]): string =>
   page.replace(
     '<script id="code">',
     () =>

@@ -14,8 +14,8 @@ import { answerKey } from '../acceptor/observations.js';
 const witnessCache = new WeakMap<Observations, Map<string, Map<string, InputWord>>>();
 
 /**
- * Caches the string key of each sequence. Sequences are compared with every state repeatedly, and a
- * lookup is faster than `join`.
+ * Caches the string key of each input sequence. The learner compares the same sequences many times,
+ * and a lookup is faster than calling `join` again.
  */
 const wordKeyCache = new WeakMap<InputWord, string>();
 
@@ -35,9 +35,9 @@ function getOrCreateMap<K, T, V>(
 }
 
 /**
- * Returns a suffix that was observed after both input sequences and got different answers, or null
- * if there is none. The suffix was the shortest such suffix when it was first found; later
- * observations may contain a shorter one.
+ * Returns a suffix that proves that two input sequences lead to different acceptor states: it was
+ * observed after both and got different answers. Returns null if there is none. The result is
+ * cached, so later observations may contain a shorter suffix.
  */
 export function findWitness(
   observations: Observations,
@@ -56,8 +56,8 @@ export function findWitness(
 }
 
 /**
- * Searches the observation subtrees below the two input sequences breadth-first, for a common
- * suffix that got different answers.
+ * Searches breadth-first for a suffix that was observed after both input sequences and got
+ * different answers.
  */
 function searchForWitness(
   observations: Observations,

@@ -14,8 +14,8 @@ const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: f
 const reference = computeMinimalMachine(referenceAcceptor, alphabet);
 
 /**
- * Reference implementation: searches the product of two machines for the shortest legal sequence
- * that they answer differently.
+ * Reference implementation: runs two state machines in lockstep to find the shortest input sequence
+ * that a correct cluster can send and that they answer differently.
  */
 function findDifference(
   firstMachine: Hypothesis,
@@ -110,16 +110,16 @@ function countMissedFaults(
   machine: Hypothesis,
   extraStates: number,
   suiteExtraStates: number,
-  withoutRestarts: boolean,
+  shouldExcludeRestarts: boolean,
   numRuns: number,
 ): { faultyCount: number; missedCount: number } {
   const suite = generateCompleteSuite(alphabet, machine, {
     extraStates: suiteExtraStates,
-    withoutRestarts,
+    withoutRestarts: shouldExcludeRestarts,
   });
   expect(suite.isComplete).toBe(true);
   const allowedInputs = allInputs.filter(
-    (index) => !(withoutRestarts && alphabet.isRestart(index)),
+    (index) => !(shouldExcludeRestarts && alphabet.isRestart(index)),
   );
   const faultCounts = { faultyCount: 0, missedCount: 0 };
   fc.assert(
@@ -140,8 +140,8 @@ function countMissedFaults(
 }
 
 /**
- * Returns the reference machine with a hidden chain of duplicate states. Only repeating one input
- * reaches the end of the chain, where the answer differs.
+ * Returns the reference acceptor's state machine with a bug that appears only after one input has
+ * been repeated several times. Duplicated states count the repetitions.
  */
 function machineWithHiddenFault(depth: number): Hypothesis {
   const initialState = 0;
@@ -152,8 +152,8 @@ function machineWithHiddenFault(depth: number): Hypothesis {
     access,
     moves: new Map(moves),
   }));
-  // After prepare(3), each refused accept(1, x) moves to the next state in the chain. The last
-  // state of the chain wrongly votes for it.
+  // After prepare(3), each refused accept(1, x) advances through a chain of duplicated states. In
+  // the last of these states, the acceptor wrongly accepts the proposal.
   const chainStates = [promisedState, ...chain.map((_, position) => reference.length + position)];
   for (const [position, state] of chainStates.entries()) {
     const move = states[state]!.moves.get(refusedAccept)!;

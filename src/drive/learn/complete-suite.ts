@@ -27,8 +27,9 @@ import { StateIdentifiers } from './state-identifiers.js';
 
 export interface CompleteSuiteOptions {
   /**
-   * The bound k: how many more states than the learned machine the acceptor may have. With -1, the
-   * suite only separates the states and does not test the transitions.
+   * How many more states than the learned state machine the acceptor may have, with the suite still
+   * detecting every difference. With -1, the suite only checks that the states are distinct, and
+   * does not test the transitions.
    */
   readonly extraStates: number;
   /** Excludes sequences that contain a restart, and states that only such sequences reach. */
@@ -38,11 +39,12 @@ export interface CompleteSuiteOptions {
 export interface CompleteSuite extends CompleteSuiteOptions {
   /** The test sequences. No sequence is a prefix of another. */
   readonly words: readonly InputWord[];
-  /** The number n of machine states that the sequences reach. */
+  /** The number of states of the learned machine that the test sequences reach. */
   readonly states: number;
   /**
-   * The state cover: input sequences that together reach every machine state. Each proposes values
-   * in as few ballots as possible, because a ballot's value cannot change later.
+   * The state cover: input sequences that together reach every state of the learned machine. Each
+   * sequence proposes values in as few ballots as possible, because proposing a value in a ballot
+   * rules out later inputs with another value in that ballot.
    */
   readonly cover: readonly InputWord[];
   /**
@@ -62,7 +64,7 @@ interface SearchNode {
   readonly word: InputWord;
 }
 
-/** Generates the complete test suite for a learned machine. */
+/** Generates a conformance test suite for a learned state machine, using the W-method. */
 export function generateCompleteSuite(
   alphabet: Alphabet,
   machine: Hypothesis,
@@ -95,8 +97,8 @@ export function generateCompleteSuite(
 }
 
 /**
- * Returns the search node after one more input. Returns null if a correct cluster cannot send that
- * input after the earlier ones, or if the machine has no transition for it.
+ * Returns the search node reached by one more input. Returns null if a correct cluster cannot send
+ * that input after the earlier inputs, or if the learned state machine has no transition for it.
  */
 function applyInput(
   alphabet: Alphabet,
@@ -131,9 +133,10 @@ function nodesWithin(
 }
 
 /**
- * Computes the state cover: input sequences that reach every machine state. For each state it keeps
- * only the sequences whose set of proposed (ballot, value) pairs is minimal. Any suffix that a
- * correct cluster can send in that state can also follow one of the kept sequences.
+ * Computes the state cover: input sequences that together reach every state of the learned machine.
+ * A ballot can carry only one value, so each (ballot, value) pair that a sequence proposes
+ * restricts the inputs that may follow. For each state, only the sequences with a minimal set of
+ * such pairs are kept, because they allow every possible continuation.
  */
 function computeStateCover(
   alphabet: Alphabet,

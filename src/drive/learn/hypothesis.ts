@@ -1,7 +1,7 @@
 /**
- * Builds a hypothesis: a Mealy machine that is meant to agree with the observations. Input
- * sequences that no observation separates share a state. The builder queries the acceptor where the
- * observations are insufficient.
+ * Builds a hypothesis for automaton learning: a Mealy machine that is meant to reproduce the
+ * acceptor's observed answers. Two input sequences lead to the same state unless an observation
+ * distinguishes them. The builder queries the acceptor where the observations are insufficient.
  */
 import type { ProposalCode, InputWord } from '../acceptor/alphabet.js';
 import { NO_PROPOSALS } from '../acceptor/alphabet.js';
@@ -35,12 +35,12 @@ export interface HypothesisOptions {
 }
 
 /**
- * Determines when two input sequences are treated as reaching the same state.
+ * Determines when the learner treats two input sequences as reaching the same state.
  * - `quick`: no existing observation tells the sequences apart.
- * - `careful`: additional queries, one input deeper, do not tell them apart either.
+ * - `careful`: extra queries that extend both sequences do not tell them apart either.
  * - `separate`: no observation tells them apart, and they propose the same values in the same
- *   ballots. This creates more states, but every suffix that is legal after one sequence is legal
- *   after the other.
+ *   ballots. This creates more states, but a correct cluster can continue both sequences with the
+ *   same inputs.
  */
 export type MergePolicy = 'quick' | 'careful' | 'separate';
 
@@ -120,8 +120,9 @@ class HypothesisBuilder {
   }
 
   /**
-   * Queries the acceptor with `word` followed by suffixes that distinguish the candidate states.
-   * Returns the states that `word` may still lead to.
+   * Narrows down which existing state the input sequence `word` leads to. Queries the acceptor with
+   * `word` followed by suffixes that distinguish the candidate states, and returns the candidates
+   * that remain possible.
    */
   private async narrowCandidates(
     word: InputWord,
@@ -144,9 +145,9 @@ class HypothesisBuilder {
   }
 
   /**
-   * Tries to show that `word` and `accessWord` lead to different acceptor states. Queries both
-   * sequences extended by each legal input, and then by each suffix that identifies the expected
-   * next state.
+   * Tries to show that the input sequences `word` and `accessWord` lead to different acceptor
+   * states. It extends both sequences by one input, then by suffixes that identify the expected
+   * next state, and sends the extended sequences to the acceptor.
    */
   private async probeSuccessors(word: InputWord, accessWord: InputWord): Promise<void> {
     const { observations } = this;
@@ -185,8 +186,8 @@ class HypothesisBuilder {
   }
 
   /**
-   * Returns a suffix that separates two of the candidate states and is legal after `word`, or null
-   * if there is none.
+   * Returns an input suffix that two of the candidate states answer differently, and that a correct
+   * cluster can send after `word`. Returns null if there is none.
    */
   private findSeparatingSuffix(
     candidateStates: readonly number[],
@@ -212,8 +213,8 @@ class HypothesisBuilder {
 }
 
 /**
- * Builds a hypothesis from the observations. Returns null if the state limit or the query budget is
- * exceeded.
+ * Builds a candidate Mealy machine from the acceptor's observed answers. Returns null if the state
+ * limit or the query budget is exceeded.
  */
 export const buildHypothesis = (
   observations: Observations,

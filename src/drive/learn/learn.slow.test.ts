@@ -86,8 +86,8 @@ function countMinimalStates(
 }
 
 /**
- * Searches the product of two acceptors for the shortest legal sequence that they answer
- * differently. Returns null if there is none.
+ * Runs two acceptors in lockstep to find the shortest input sequence that a correct cluster can
+ * send and that they answer differently. Returns null if there is none.
  */
 function findDifference(
   firstMachine: AcceptorMachine,
@@ -129,9 +129,10 @@ function findDifference(
 
 describe('the learned machine', () => {
   test('has 10 states for the reference acceptor, whose variables take 16 values (B=3 V=2)', async () => {
-    // With promised = 0 there is no vote. With promised = p there is no vote or one of 2p votes, so
-    // the total is 1 + 3 + 5 + 7 = 16. With promised = 3, no higher ballot can reveal the vote, so
-    // those 7 states are equivalent: 1 + 3 + 5 + 1 = 10.
+    // Expected state counts for 3 ballots and 2 values. An acceptor that promised ballot p has
+    // either no vote or one of 2p possible votes, so p = 0 to 3 gives 1 + 3 + 5 + 7 = 16 states.
+    // After promising ballot 3, no higher prepare can reveal the vote, so those 7 states are
+    // equivalent and 10 distinct states remain.
     const { machine, alphabet } = await learnAcceptor(referenceAcceptor);
     expect(countMinimalStates(referenceAcceptor, alphabet)).toEqual({ reachable: 16, classes: 10 });
     expect(machine?.length).toBe(10);

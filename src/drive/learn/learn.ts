@@ -27,8 +27,9 @@ export interface LearnOptions {
   /** Learning fails if the machine would need more states than this. Default: 400. */
   readonly maxStates?: number;
   /**
-   * Additional input sequences on which the machine must agree with the acceptor. They are checked
-   * separately because the observation tree may store them only with renamed values.
+   * Additional input sequences on which the learned machine must agree with the acceptor. They are
+   * checked separately, because symmetry reduction may have stored their observations under a
+   * permutation of the values.
    */
   readonly requiredWords?: readonly InputWord[];
   /** Returns true once the query budget is exhausted. Default: no budget. */
@@ -64,8 +65,8 @@ export async function learnMachine(
       null;
     if (counterexample === null) return { machine };
     await queryCounterexampleSuffixes(observations, machine, counterexample);
-    // The new observations may distinguish states that this round merged, so retry with the same
-    // merge policy.
+    // The new observations may distinguish states that this round merged, so retry before switching
+    // to a stricter criterion for merging states.
     if (observations.size > observationCount) continue;
     mergePolicies.shift();
     if (mergePolicies.length === 0) return { failure: 'no machine explains it' };
@@ -91,9 +92,9 @@ export function agreesWithObservation(
 }
 
 /**
- * Queries the acceptor with each suffix of the counterexample, preceded by the access sequence of
- * the machine state where that suffix starts. The answers show which of those states must be split
- * (Rivest, Schapire 1993).
+ * Splits the counterexample at each position, replaces the prefix with the sequence that first
+ * reached the same learned state, and sends the result to the acceptor. The answers show which
+ * learned state must be split in two (Rivest, Schapire 1993).
  */
 async function queryCounterexampleSuffixes(
   observations: Observations,

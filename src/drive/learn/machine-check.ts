@@ -56,8 +56,8 @@ export function checkMachine(
     for (const [index, transition] of machine[state]!.moves) {
       const nextProposals = alphabet.addProposal(proposals, index);
       if (nextProposals === null) continue;
-      // Drop nacks, and the ballots and votes that refusals mention. No rule depends on them, and
-      // keeping them would enlarge the search.
+      // Drop nacks, and the ballots and votes that the acceptor mentions when it refuses a request.
+      // No rule depends on this information, and keeping it would enlarge the search.
       const stepResult = checkAnswer(
         context,
         alphabet.input(index),

@@ -17,7 +17,7 @@ import { stateNames } from './state-names.js';
 import { findMachineFileProblem } from '../adapter/validate.js';
 import { formatAcceptorInput } from '../acceptor/format.js';
 
-/** Thrown when a file does not describe a valid acceptor machine. */
+/** Thrown when a file does not contain a valid state machine for an acceptor. */
 export class MachineFileError extends Error {
   override readonly name = 'MachineFileError';
   readonly hint = 'paxcheck learn -o writes such files; spec/machine-format.md describes them';
@@ -45,8 +45,8 @@ export function toMachineFile(
       .sort(([a], [b]) => a - b)
       .flatMap(([index, { to, answer }]) => {
         const input = alphabet.input(index);
-        // Omit `decided` inputs. A machine file describes a single-decree acceptor, which never
-        // receives them.
+        // Omit the inputs that notify the acceptor of a decided slot. The file format describes
+        // only single-decree acceptors, which never receive such notifications.
         return input.kind === 'decided'
           ? []
           : [

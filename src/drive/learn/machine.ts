@@ -1,14 +1,14 @@
 /**
- * Converts a learned machine to a model acceptor, so that the model checker can build a cluster
- * from it.
+ * Wraps a learned state machine in the model checker's acceptor interface, so that a cluster of
+ * such acceptors can be model-checked.
  */
 import type { AcceptorMachine, Step } from '../../../model/acceptor.js';
 import type { Alphabet } from '../acceptor/alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
 
 /**
- * Returns a model acceptor whose state is the learned state number. It ignores inputs that no
- * correct cluster can send.
+ * Returns an acceptor for the model checker that follows the learned state machine. Its state is
+ * the machine's state number. It ignores inputs that no correct cluster can send.
  */
 export function toModelAcceptor(
   alphabet: Alphabet,

@@ -1,6 +1,6 @@
 /**
- * Computes the minimal Mealy machine of a model acceptor directly, without learning it. Equivalent
- * states are merged.
+ * Computes the minimal Mealy machine of an acceptor that is defined in paxcheck's Paxos model. No
+ * learning is needed, because the acceptor's states can be enumerated directly.
  */
 import type { AcceptorMachine, Step } from '../../../model/acceptor.js';
 import type { Alphabet, InputWord } from '../acceptor/alphabet.js';

@@ -28,7 +28,7 @@ export interface ReferenceDifference {
 const reference = referenceAcceptor as AcceptorMachine;
 
 /** Removes nacks, so that silence and an explicit refusal compare as equal. */
-const withoutNacks = (replies: readonly Reply[]): readonly Reply[] =>
+const removeNacks = (replies: readonly Reply[]): readonly Reply[] =>
   replies.filter(({ kind }) => kind !== 'nack');
 
 type Reaction =
@@ -39,7 +39,7 @@ function classifyReaction({
   skipped,
 }: Pick<AcceptorAnswer, 'replies' | 'skipped'>): Reaction {
   if (skipped !== undefined) return 'cannot be given it';
-  const [firstReply, secondReply] = withoutNacks(replies);
+  const [firstReply, secondReply] = removeNacks(replies);
   if (secondReply !== undefined) return 'does more than one thing';
   return firstReply === undefined
     ? 'refuses'
@@ -72,7 +72,7 @@ function describeDifferenceKind(
         ? 'says nothing'
         : expectedReaction)
     );
-  const [reply] = withoutNacks(answer.replies);
+  const [reply] = removeNacks(answer.replies);
   if (reply?.kind === 'promise') return 'reports another vote in a promise';
   return reply?.kind === 'accepted' ? 'announces another vote' : 'says something else';
 }
@@ -85,8 +85,9 @@ interface ProductState {
 }
 
 /**
- * Searches the product of the machine and the reference breadth-first, and returns their
- * differences, shortest first. A path is not extended past its first difference.
+ * Runs the learned machine and the reference acceptor in lockstep, breadth-first over input
+ * sequences. Returns the sequences that they answer differently, shortest first. A sequence is not
+ * extended past its first difference.
  */
 export function findDifferences(
   alphabet: Alphabet,
@@ -108,7 +109,7 @@ export function findDifferences(
       const word = [...productState.word, index];
       if (
         answer.skipped !== undefined ||
-        JSON.stringify(withoutNacks(answer.replies)) !== JSON.stringify(withoutNacks(step.replies))
+        JSON.stringify(removeNacks(answer.replies)) !== JSON.stringify(removeNacks(step.replies))
       ) {
         const kind = describeDifferenceKind(alphabet.input(index), answer, step.replies);
         if (!differenceByKind.has(kind))
@@ -132,7 +133,10 @@ export function findDifferences(
   return [...differenceByKind.values()];
 }
 
-/** Formats an input sequence together with both acceptors' answers to its last input. */
+/**
+ * Formats an input sequence together with two answers to its last input: the learned machine's and
+ * the reference acceptor's.
+ */
 function formatDifference(
   alphabet: Alphabet,
   machine: Hypothesis,

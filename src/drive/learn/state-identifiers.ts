@@ -14,8 +14,8 @@ interface StateWithBindings {
 }
 
 /**
- * Returns a key for the machine's answers to the sequence from this state, or null if a transition
- * is missing.
+ * Returns a string that encodes the machine's answers to the input sequence, starting in `state`.
+ * Returns null if the machine lacks a transition for one of the inputs.
  */
 const answersKey = (machine: Hypothesis, state: number, word: InputWord): string | null =>
   runMachineFrom(machine, state, word)?.answers.map(answerKey).join() ?? null;
@@ -62,14 +62,14 @@ function findSeparatingWord(
 }
 
 /**
- * Holds, for each state of a machine, input suffixes that distinguish it from the other states.
- * Which suffixes are legal depends on the values already proposed in each ballot, so they are
- * chosen for each way in which the test suite reaches the state.
+ * Holds, for each state of a learned machine, input suffixes whose answers distinguish it from the
+ * other states. A ballot can carry only one value, so the usable suffixes depend on the values that
+ * the preceding inputs proposed.
  */
 export class StateIdentifiers {
   /**
-   * True if every two different states can be distinguished by a legal suffix, whatever values were
-   * proposed on the way to them.
+   * True if every two states can be distinguished by inputs that a correct cluster can send,
+   * whichever values the preceding inputs proposed.
    */
   isComplete = true;
   private readonly wordsByPair = new Map<string, readonly InputWord[]>();
@@ -138,9 +138,9 @@ export class StateIdentifiers {
   }
 
   /**
-   * Greedily collects a small set of accept-free input sequences that distinguishes as many state
-   * pairs as accept-free sequences can. These sequences propose no values, so they are legal after
-   * any prefix.
+   * Greedily collects a small set of input sequences that contain no accept messages and
+   * distinguish as many pairs of states as possible. These sequences propose no values, so they
+   * cannot conflict with earlier proposals and may follow any prefix.
    */
   private findAcceptFreeWords(pairs: readonly (readonly [number, number])[]): InputWord[] {
     const { alphabet, machine } = this;
@@ -173,9 +173,9 @@ export class StateIdentifiers {
   }
 
   /**
-   * Returns suffixes that distinguish two states. Whatever values were proposed on the way to the
-   * two states, at least one suffix is legal in both. Sets `isComplete` to false if no such set of
-   * suffixes exists.
+   * Returns input suffixes that distinguish two states. Several may be needed, because a suffix is
+   * unusable if it conflicts with a value proposed earlier in the same ballot. Sets `isComplete` to
+   * false if some earlier proposals leave no suffix that is usable in both states.
    */
   private separatePair(
     firstState: number,

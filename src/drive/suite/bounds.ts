@@ -7,7 +7,7 @@ import type { AcceptorStudy } from './study.js';
 
 export interface SuiteBounds {
   readonly sequences: number;
-  /** The number n of machine states that the sequences reach. */
+  /** The number of states of the learned machine that the test sequences reach. */
   readonly states: number;
   /**
    * The number of extra states allowed. The suite detects any acceptor that differs from the
@@ -28,8 +28,8 @@ export interface SuiteBounds {
    */
   readonly valuesAlike: boolean;
   /**
-   * False if valid inputs cannot always distinguish some pair of machine states, in which case the
-   * suite gives no guarantee.
+   * True if every pair of learned states can be distinguished by inputs that a correct cluster can
+   * send. If false, passing the suite guarantees nothing.
    */
   readonly complete: boolean;
 }

@@ -3,14 +3,14 @@ import type { AcceptorModule } from '../drive.js';
 import { driveModule } from '../drive.js';
 
 interface AcceptorVariant {
-  /** Votes for a second value in a fast ballot. */
+  /** Injects a bug: the acceptor votes for two different values in the same fast ballot. */
   readonly votesTwice?: boolean;
-  /** Refuses a repeated accept that it has already voted for. */
+  /** Makes the acceptor refuse a duplicate of an accept message that it has already voted for. */
   readonly refusesRepeats?: boolean;
   readonly refusesSilently?: boolean;
-  /** Omits votes of the fast ballot from its promises. */
+  /** Injects a bug: the acceptor's promises omit votes cast in the fast ballot. */
   readonly hidesFastVotes?: boolean;
-  /** Votes for a client's value in a ballot below its promise. */
+  /** Injects a bug: the acceptor votes for a client's value in a ballot below its promise. */
   readonly ignoresPromise?: boolean;
 }
 
@@ -26,7 +26,7 @@ const createFastAcceptor = ({
   ballots: { kind: 'integer', max: 9 },
   values: { kind: 'word' },
   createAcceptor() {
-    let promised = 0;
+    let promisedBallot = 0;
     let vote:
       { readonly ballot: number; readonly value: unknown; readonly fast: boolean } | undefined;
     return {
@@ -34,8 +34,8 @@ const createFastAcceptor = ({
         const ballot = Number(message.ballot);
         const refusal = refusesSilently ? [] : { kind: 'nack' as const, ballot, of: message.kind };
         if (message.kind === 'prepare') {
-          if (ballot <= promised) return refusal;
-          promised = ballot;
+          if (ballot <= promisedBallot) return refusal;
+          promisedBallot = ballot;
           return {
             kind: 'promise',
             ballot,
@@ -46,7 +46,8 @@ const createFastAcceptor = ({
           };
         }
         const isFast = message.fast === true;
-        if (ballot < promised && !(ignoresPromise && isFast && vote === undefined)) return refusal;
+        if (ballot < promisedBallot && !(ignoresPromise && isFast && vote === undefined))
+          return refusal;
         if (
           isFast &&
           vote?.ballot === ballot &&
@@ -54,7 +55,7 @@ const createFastAcceptor = ({
           (refusesRepeats || vote.value !== message.value)
         )
           return refusal;
-        promised = Math.max(promised, ballot);
+        promisedBallot = Math.max(promisedBallot, ballot);
         vote = { ballot, value: message.value, fast: isFast };
         return { kind: 'accepted', ballot, value: message.value };
       },

@@ -17,8 +17,8 @@ import { describeReport } from './report-text.js';
 export interface LearnReport extends Omit<AcceptorReport, 'format'> {
   readonly format: 'paxcheck-learn';
   /**
-   * The differences between the machine and the reference acceptor, shortest first; null if no
-   * machine was learned.
+   * The differences between the learned state machine and the reference acceptor, ordered by the
+   * length of the input sequence that shows them. Null if no machine was learned.
    */
   readonly differences: readonly ReferenceDifference[] | null;
   readonly dialect: readonly DialectTrait[];

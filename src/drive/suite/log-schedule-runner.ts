@@ -1,7 +1,7 @@
 /**
- * Runs a schedule against a Multi-Paxos acceptor, together with two reference acceptors and correct
- * leaders. Each slot is tracked as a single-decree run of the model, in which the acceptor under
- * test gives its observed replies.
+ * Runs a schedule of messages against a Multi-Paxos acceptor, in a simulated cluster with two
+ * correct acceptors and correct leaders. The simulation keeps one single-decree Paxos model per
+ * slot, and feeds the real acceptor's replies into those models.
  */
 import type { AcceptorMachine } from '../../../model/acceptor.js';
 import { referenceAcceptor } from '../../../model/acceptor.js';
@@ -48,7 +48,7 @@ export interface LogViolation {
   readonly slot: number;
   /** The value that the acceptor wrongly reported as decided, if that is the violation. */
   readonly reportedDecision?: Value;
-  /** The model transitions of the slot, up to the violation. */
+  /** The steps that the single-decree model of the affected slot took, up to the violation. */
   readonly transitions: readonly Transition[];
   readonly steps: readonly { readonly input: Input; readonly answer: AcceptorAnswer }[];
 }
@@ -180,8 +180,9 @@ class ScheduleRunner {
           ),
         );
     for (const slot of slots) {
-      // A leader uses a promise only for slots that the leader prepared and that the acceptor's
-      // answer does not report as decided.
+      // Selects the replies that a leader acts on in this slot. Votes always count. A promise
+      // counts only if the leader's prepare covered the slot and the acceptor did not report the
+      // slot as already decided.
       const isUsedByLeader = ({ kind, ballot }: Reply): boolean =>
         kind === 'accepted' ||
         (kind === 'promise' &&

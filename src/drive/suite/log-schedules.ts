@@ -1,7 +1,7 @@
 /**
  * Generates schedules for testing a Multi-Paxos acceptor on longer replicated logs. Ballots run in
- * order, each with two of three acceptors, interleaved with decisions, trims, snapshot installs and
- * restarts.
+ * ascending order, and each uses a quorum of two of the three acceptors. Decision notifications,
+ * log truncations, snapshot installations and restarts are interleaved with the ballots.
  */
 import type { AcceptorIndex, Ballot, Value } from '../../../model/types.js';
 import type { RandomNumbers } from '../../base/random.js';
@@ -52,10 +52,11 @@ const QUORUM_CHOICES = [
 ] as const;
 
 /**
- * Returns fixed schedules for a case that random generation rarely produces. The first two slots
- * are decided while another acceptor holds an older vote. The acceptor under test then discards
- * those slots, in each way that it supports, while the other slots stay undecided. Finally it
- * restarts, even if that needs a new process, and receives the older proposal.
+ * Returns fixed schedules for a case that random generation rarely produces: a stale proposal
+ * arrives for a slot that the acceptor has discarded. The first two slots are decided in ballot 2,
+ * while another acceptor still holds a vote from ballot 1. Each schedule then makes the acceptor
+ * under test discard those slots in a different way, restarts it if possible, and sends it the
+ * proposal from ballot 1.
  */
 export function scriptedSchedules(slots: number, caps: DriveCaps): LogMove[][] {
   const [staleAcceptor, partner, decidedSlots] = [1, 2, [0, 1]];

@@ -1,8 +1,9 @@
 /**
- * Tests a Multi-Paxos acceptor beyond what a learned machine with two slots and two ballots covers:
- * more slots and ballots, prepares from a given slot, out-of-order decisions, trimming and
- * snapshots. log-schedules.ts generates the schedules and log-schedule-runner.ts runs them. This
- * module minimizes a failing schedule and model-checks its safety impact.
+ * Tests a Multi-Paxos acceptor on longer replicated logs than state-machine learning can handle
+ * (two slots and two ballots). The tests add prepares that start at a given slot, out-of-order
+ * decisions, log truncation and snapshots. log-schedules.ts generates the schedules and
+ * log-schedule-runner.ts runs them. This module minimizes a failing schedule and model-checks
+ * whether it can lead to disagreement.
  */
 import { distinct, referenceLearner } from '../../../model/learner.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
@@ -48,8 +49,8 @@ import { SINGLE_SLOT_PROTOCOL, runLogSchedule } from './log-schedule-runner.js';
 const MAX_ANALYZED_VIOLATIONS = { total: 40, perKind: 2 };
 
 /**
- * After a violation is found, the number of schedules is multiplied by this factor, to look for a
- * violation that can lead to disagreement.
+ * Once a rule violation is found, this many times the usual number of schedules are run, in search
+ * of a violation that can lead to disagreement.
  */
 const SCHEDULE_FACTOR_AFTER_VIOLATION = 4;
 
@@ -122,7 +123,10 @@ export async function runLongLogs(
   return { testedBounds, failure, notChecked: describeMissingCapabilities(subject) };
 }
 
-/** Returns a key that is equal for violations with the same ballots and values, in any slot. */
+/**
+ * Returns a key for grouping similar violations. Violations with the same ballots and values get
+ * the same key, even if they occur in different slots.
+ */
 const violationKind = ({ ruleViolation }: LogViolation): string =>
   ruleViolation.numbers.replace(/ in slot \d+/g, '');
 

@@ -1,8 +1,8 @@
 /**
- * Shows the safety impact of a lost vote when there are too many ballots to model-check a cluster.
- * The lost vote may have helped one majority choose a value. The promise that omits the vote may
- * then help another majority's leader propose a different value. This module constructs that run
- * directly.
+ * Builds a counterexample to agreement for an acceptor whose promise omits an earlier vote. It is
+ * used when there are too many ballots to model-check a cluster. In the constructed run, the
+ * omitted vote helps one majority choose a value. The faulty promise then lets a later leader get a
+ * different value chosen by another majority.
  */
 import { chosenValues } from '../../../model/learner.js';
 import type { Action, Cluster, Transition } from '../../../model/synod.js';
@@ -20,14 +20,16 @@ import {
 import { actionOf } from '../acceptor/format.js';
 
 /**
- * In the constructed run, acceptor 0 repeats the observed answers, acceptor 1 completes the quorum
- * for the lost vote, and acceptor 2 completes the quorum for the last ballot.
+ * The indexes of the two correct acceptors in the constructed counterexample; acceptor 0 is the
+ * faulty one. Acceptor 1 joins it in the quorum that chooses the first value, and acceptor 2 joins
+ * it in the quorum of the last ballot.
  */
 const [FIRST_QUORUM_PARTNER, SECOND_QUORUM_PARTNER] = [1, 2];
 
 /**
- * Returns a cluster result containing a single run that chooses two values, or null if the observed
- * sequence does not lead to one.
+ * Constructs a run in which two values are chosen because the acceptor forgot a vote, and wraps it
+ * as a model-checking result. Returns null if the observed input sequence does not lead to such a
+ * run.
  */
 export function buildLostVoteCounterexample(
   alphabet: Alphabet,
@@ -107,7 +109,10 @@ export function buildLostVoteCounterexample(
       };
 }
 
-/** Wraps one unsafe run as an incomplete exploration result. */
+/**
+ * Wraps a hand-constructed counterexample in the model checker's result type, marked as a
+ * non-exhaustive search.
+ */
 const explorationFromRun = (run: Run): ImpactSearchResult['exploration'] => ({
   verdict: 'unsafe',
   distinct: run.transitions.length + 1,

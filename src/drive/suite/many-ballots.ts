@@ -22,8 +22,9 @@ import type { SuiteFindings, SuiteOptions } from './findings.js';
 import { BALLOTS_TO_LOSE_VALUE, RISING_BALLOT_TESTS } from './findings.js';
 
 /**
- * Retests with more ballots, and returns those findings if they are worse than `baseline`.
- * `relearn` learns the acceptor with its current ballot and value tokens. Throws DriverError.
+ * Retests the acceptor with more ballots, and returns the new findings if they are worse than
+ * `baseline`. `relearn` learns the acceptor's state machine again, with the ballots and values
+ * currently configured. Throws DriverError.
  */
 export async function withManyBallots(
   baseline: SuiteFindings,
@@ -66,8 +67,9 @@ export async function withManyBallots(
 }
 
 /**
- * Builds a run that chooses two values from the violating sequence. Returns null unless three real
- * acceptors reproduce it.
+ * Builds a counterexample in which two values are chosen, starting from an input sequence on which
+ * the acceptor forgets a vote. Returns null unless three instances of the real implementation
+ * reproduce the counterexample.
  */
 async function confirmLostVote(
   subject: AcceptorSubject,
@@ -85,9 +87,10 @@ async function confirmLostVote(
 }
 
 /**
- * Returns the sets of ballots with which to search for a violation's safety impact: first the
- * lowest ballots, then the ballots of the violating sequence. Returns an empty list if that
- * sequence uses too many ballots.
+ * Returns the sets of ballots to use when model-checking whether a rule violation can lead to
+ * disagreement. The first set has the lowest ballots, and the second has the ballots of the
+ * violating input sequence. Returns an empty list if that sequence has too many ballots to
+ * model-check.
  */
 function ballotSetsToTry(
   violation: ViolatingSequence | null,

@@ -10,7 +10,10 @@ import {
 } from '../module/token-text.js';
 import type { TokenNaming } from '../module/tokens.js';
 
-/** An input sequence with the tokens of its ballots and values. */
+/**
+ * A parsed input sequence, together with the concrete ballots and values that its ballot and value
+ * indexes stand for.
+ */
 export interface NamedInputs extends TokenNaming {
   readonly inputs: readonly Input[];
   /** Multi-Paxos only: the highest slot mentioned. Every slot has the same set of values. */
@@ -93,7 +96,8 @@ function toRankedInputs(steps: readonly ParsedInput[]): NamedInputs {
     steps.map(({ value }) => value),
     jsonValueKey,
   );
-  // A slot is encoded in the value index, so at least one value must exist.
+  // An input's slot is encoded as `slot * values.length + valueIndex`. Add a placeholder value if
+  // the inputs refer to slots but mention no value.
   const values =
     mentionedValues.length === 0 &&
     steps.some(({ kind, slot }) => slot > 0 || kind === 'trim' || kind === 'install')

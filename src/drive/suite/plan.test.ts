@@ -56,9 +56,10 @@ function countByOrbits(ballots: number, values: number, length: number, restarts
 }
 
 /**
- * Counts by formula the sequences with at most one value per ballot, up to renaming of values. The
- * accepts use m distinct ballots, and their values partition those ballots into at most `values`
- * classes.
+ * Counts by formula the input sequences that propose at most one value per ballot. Sequences that
+ * differ only by a permutation of the values count once. If the accepts use m distinct ballots,
+ * each assignment of values corresponds to a partition of those m ballots into at most `values`
+ * groups.
  */
 function countByFormula(
   ballots: number,

@@ -33,7 +33,7 @@ export interface SuiteCoverage {
   readonly byLength: readonly number[];
   /** The number of sequences that contain a restart. */
   readonly withRestart: number;
-  /** The number of reference machine states that the sequences reach. */
+  /** The number of states of the reference acceptor that the test sequences reach. */
   readonly states: number;
   readonly transitions: number;
   /** For each rule, the number of inputs that exercise it. Shared prefixes count once. */
@@ -131,16 +131,16 @@ function measureCoverage(
   machine: Hypothesis,
   words: readonly InputWord[],
 ): SuiteCoverage {
-  const byLength: number[] = [];
+  const sequenceCountByLength: number[] = [];
   const states = new Set([0]);
   const transitions = new Set<string>();
   const valuePermutations = permutations(
     Array.from({ length: alphabet.values }, (_, value) => value),
   );
   for (const word of words) {
-    byLength[word.length - 1] = (byLength[word.length - 1] ?? 0) + 1;
-    // Each sequence stands for all sequences that differ from it only by renaming values, so count
-    // the coverage of every renaming.
+    sequenceCountByLength[word.length - 1] = (sequenceCountByLength[word.length - 1] ?? 0) + 1;
+    // Symmetry reduction keeps only one of the sequences that differ by a permutation of the
+    // values. Count the coverage of every permutation of the kept sequence.
     for (const renamedWord of valuePermutations.map((values) =>
       renameValues(alphabet, word, values),
     )) {
@@ -153,7 +153,10 @@ function measureCoverage(
   }
   return {
     sequences: words.length,
-    byLength: Array.from({ length: byLength.length }, (_, position) => byLength[position] ?? 0),
+    byLength: Array.from(
+      { length: sequenceCountByLength.length },
+      (_, position) => sequenceCountByLength[position] ?? 0,
+    ),
     withRestart: words.filter((word) => word.some((index) => alphabet.isRestart(index))).length,
     states: states.size,
     transitions: transitions.size,

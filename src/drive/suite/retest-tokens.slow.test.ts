@@ -16,7 +16,10 @@ interface StorageVariant<Stored> {
    * ballot is lower.
    */
   readonly compare: (receivedBallot: DriveRequest['ballot'], storedBallot: Stored) => number;
-  /** Converts a value to the form that the acceptor stores. Undefined drops the vote. */
+  /**
+   * Converts a value to the form that the acceptor stores. If it returns undefined, the acceptor
+   * forgets the vote.
+   */
   readonly storeValue?: (value: unknown) => unknown;
 }
 
@@ -27,15 +30,15 @@ const createAcceptorModule = <Stored>(
 ): AcceptorModule => ({
   ...overrides,
   createAcceptor() {
-    let promised: Stored | undefined;
+    let promisedBallot: Stored | undefined;
     let vote: { ballot: DriveRequest['ballot']; value: unknown } | undefined;
     return {
       deliver(message) {
         const { kind, ballot } = message;
-        const order = promised === undefined ? 1 : compare(ballot, promised);
+        const order = promisedBallot === undefined ? 1 : compare(ballot, promisedBallot);
         if (order < 0 || (order === 0 && kind === 'prepare'))
           return { kind: 'nack', ballot, of: kind };
-        promised = storeBallot(ballot);
+        promisedBallot = storeBallot(ballot);
         if (kind === 'prepare')
           return { kind: 'promise', ballot, votes: vote?.value === undefined ? [] : [vote] };
         vote = { ballot, value: storeValue(message.value) };

@@ -1,7 +1,7 @@
 /**
- * Repeats the input sequences that distinguish the learned machine's states with other ballots and
- * values, such as large numbers and empty strings. If the answers change, the acceptor's machine is
- * learned again with those ballots and values.
+ * Retests an acceptor with unusual ballots and values, such as large numbers and empty strings. It
+ * reruns the input sequences that distinguish the states of the learned state machine. If the
+ * answers change, the machine is learned again with those ballots and values.
  */
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { AcceptorSubject } from '../acceptor/acceptor.js';
@@ -32,15 +32,16 @@ const VERDICT_RANK: Readonly<Record<Verdict, number>> = {
 };
 
 /**
- * The maximum number of times the acceptor is relearned: when answers merely differ (`otherwise`),
- * and when they violate a safety rule (`unsafe`).
+ * Limits on how often the acceptor's state machine is learned again with alternative ballots or
+ * values. The limit `unsafe` applies if the new answers violate a safety rule, and the limit
+ * `otherwise` if they only differ.
  */
 const MAX_RELEARNINGS = { otherwise: 3, unsafe: 6 };
 
 /**
- * The maximum number of sequences for each of the roughly thirty alternative sets of ballots and
- * values, since more would take over a minute. A larger suite is replaced by one that distinguishes
- * the states without testing every transition.
+ * The maximum number of test sequences per alternative set of ballots and values. There are about
+ * thirty sets, so more sequences would take over a minute. If the full suite exceeds the limit, a
+ * smaller one is used that does not test every transition.
  */
 const MAX_SEQUENCES = 2_000;
 
@@ -95,12 +96,15 @@ class TokenRetester {
   private readonly words: readonly InputWord[];
   private worstFindings: SuiteFindings;
   /**
-   * The answers that have already caused the machine to be learned again. Identical answers are
-   * assumed to give the same machine.
+   * Keys of the unexpected answers for which the state machine has already been learned again. If
+   * other ballots or values produce the same answers, learning is not repeated.
    */
   private readonly relearnedAnswers = { otherwise: new Set<string>(), unsafe: new Set<string>() };
   private timeouts = 0;
-  /** The largest ballots for which the acceptor answers as it does for the smallest. */
+  /**
+   * The largest tested ballots with which the acceptor behaves exactly as it does with the default,
+   * small ballots.
+   */
   private largestSupportedBallots: AlternativeNaming | null = null;
 
   constructor(
@@ -206,8 +210,9 @@ class TokenRetester {
   }
 
   /**
-   * Returns true if the observations alone yield a confirmed cluster counterexample, so that no
-   * machine has to be learned.
+   * Returns true if the answers observed so far yield a cluster counterexample that the
+   * implementation reproduces. The acceptor is then unsafe, and its state machine need not be
+   * learned.
    */
   private async isProvenBy(observations: Observations): Promise<boolean> {
     const {
@@ -265,8 +270,9 @@ class TokenRetester {
   }
 
   /**
-   * Returns true if the acceptor's answers differ only because it orders ballot owners by name. Any
-   * order of owners is valid as long as all nodes share it.
+   * For ballots that are (counter, owner) pairs: returns true if the acceptor's answers differ only
+   * because it breaks ties between equal counters by owner name. Any tie-breaking order is valid as
+   * long as all nodes use it.
    */
   private async ordersOwnersByName({
     variedTokens,
@@ -295,10 +301,10 @@ class TokenRetester {
 
   /**
    * Runs the sequences that distinguish the learned machine's states and compares the acceptor's
-   * answers with the machine's. With `withRestart`, it also tests restarts that require killing the
-   * process.
+   * answers with the machine's. With `shouldTestRestarts`, it also tests restarts that require
+   * killing the process.
    */
-  private async compareWithMachine(withRestart: boolean): Promise<RetestResult> {
+  private async compareWithMachine(shouldTestRestarts: boolean): Promise<RetestResult> {
     const {
       subject,
       machine,
@@ -318,7 +324,7 @@ class TokenRetester {
     const differingAnswers: string[] = [];
     const words = [
       ...this.words,
-      ...(restarts === 'kill' && withRestart ? restartTests(study) : []),
+      ...(restarts === 'kill' && shouldTestRestarts ? restartTests(study) : []),
     ];
     await observations.queryAll(words);
     for (const word of words) {
@@ -346,12 +352,16 @@ class TokenRetester {
 }
 
 /**
- * How the answers with other tokens compare with the machine. `refused` means that even a fresh
- * acceptor refuses the differing inputs; `unsafe` means that a safety rule is violated.
+ * The result of comparing the acceptor's answers for alternative ballots or values with its learned
+ * state machine. The outcome `refused` means that even a fresh acceptor rejects those ballots or
+ * values. The outcome `unsafe` means that an answer violates a safety rule.
  */
 interface RetestResult {
   readonly outcome: 'as before' | 'refused' | 'otherwise' | 'unsafe';
-  /** A key built from the answers that differ from the machine's. */
+  /**
+   * The input sequences whose answers differ from the learned state machine's, and those answers,
+   * serialized as one string for deduplication.
+   */
   readonly answers: string;
   readonly observations: Observations;
 }

@@ -41,8 +41,9 @@ export interface CaseReport {
   readonly version: 1;
   readonly implementation: AcceptorSubject['implementation'];
   /**
-   * The verdict for this sequence only. `unsafe` needs a cluster counterexample, so a rule
-   * violation gives `deviates`, even if the acceptor is in fact unsafe.
+   * The verdict for this input sequence only. A rule violation gives `deviates` even if the
+   * acceptor is in fact unsafe, because the verdict `unsafe` requires a counterexample in a whole
+   * cluster.
    */
   readonly verdict: Exclude<Verdict, 'unsafe'>;
   /** True if the acceptor violates a rule that agreement may depend on. */
@@ -59,9 +60,9 @@ export interface CaseReport {
 const MAX_FOLLOW_UP_INPUTS = 50;
 
 /**
- * Converts ballots to the kind that the acceptor uses. For an acceptor with (counter, owner)
- * ballots, the integer n denotes the n-th such ballot. Returns null if pairs were given for an
- * acceptor with integer ballots.
+ * Converts the user's ballots to the acceptor's ballot type. If the acceptor uses (counter, owner)
+ * pairs, the integer n denotes the n-th pair. Returns null if the user gave pairs but the acceptor
+ * uses integers.
  */
 function convertNaming(kind: BallotKind, { ballots, values }: TokenNaming): TokenNaming | null {
   if (ballots.every((ballot) => Array.isArray(ballot) === (kind === 'pair')))
@@ -125,7 +126,10 @@ export async function runInputs(
 const violatedRules = (steps: readonly CaseStep[]): string[] =>
   steps.flatMap(({ broken: violations }) => violations.map(({ rule }) => rule));
 
-/** Adds one ballot above the highest named ballot, if the acceptor supports it. */
+/**
+ * Adds a ballot that is higher than all ballots in the user's input sequence, unless it would
+ * exceed the acceptor's maximum ballot.
+ */
 function withHigherBallot(
   { maxBallot }: AcceptorSubject,
   { ballots, values }: TokenNaming,
@@ -179,8 +183,8 @@ async function runAndCheck(
 }
 
 /**
- * Checks replies that arrive together with decisions. A promise must report its vote for every slot
- * whose decision is not included.
+ * Checks an answer in which the acceptor reports some slots as already decided. Its promise need
+ * not report votes for those slots, but must report its votes for all other slots.
  */
 const checkRepliesWithDecisions = (
   exchange: AcceptorHistory,
@@ -201,8 +205,8 @@ const checkRepliesWithDecisions = (
   );
 
 /**
- * Reruns the sequence with each possible extra input, because a harmless deviation may be the first
- * half of a safety violation.
+ * Reruns the input sequence once for each input that could follow it, because a harmless-looking
+ * rule violation may lead to a safety violation one step later.
  */
 async function findFollowUpViolation(
   subject: AcceptorSubject,

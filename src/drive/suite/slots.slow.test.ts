@@ -8,8 +8,8 @@ import { driveModule } from '../drive.js';
 
 const VALUE_NAMES = ['x', 'y', 'z'];
 /**
- * The model's bounds, with more slots than the suite uses so that no test can depend on the slot
- * count.
+ * The size limits of the modelled acceptors in these tests. They have more slots than the test
+ * suite ever uses, so that the slot limit cannot affect a result.
  */
 const LOG_BOUNDS = { slots: 41, values: 41 * VALUE_NAMES.length };
 
@@ -93,7 +93,8 @@ describe('Multi-Paxos acceptors', () => {
     TIMEOUT_MS,
   );
 
-  // For this acceptor, the effect of deciding slot 1 becomes visible only after slot 2 is decided.
+  // This acceptor processes each decision one step late: it discards slot 1 only when it learns
+  // that slot 2 is decided.
   it.runIf(RUN_SLOW_TESTS)(
     'an acceptor that trims a slot only once the next one is decided conforms',
     async () => {

@@ -13,8 +13,8 @@ const drive = (id: string, options: DriveOptions = {}): Promise<AcceptorReport> 
   driveModule(mutantModule(id), id, { length: 3, ...options });
 
 /**
- * Mutants that have their own tests below, because testing a single acceptor exposes their bugs
- * differently or not at all.
+ * Mutants (deliberately faulty acceptors) that have dedicated tests below, because the general test
+ * does not detect their bugs in the usual way.
  */
 const SEPARATELY_TESTED_MUTANTS = ['A19', 'A20', 'A21', 'D6'];
 
@@ -53,8 +53,9 @@ describe('acceptor suite: mutants', () => {
     // Each mutant runs as the acceptor of node 1, which leads ballot 1. Mutant A19 votes in that
     // ballot despite a higher promise, and mutant A20 forgets that it promised that ballot.
     expect((await drive('A19')).symptom?.inputs).toEqual(['prepare(2)', 'accept(1, x)']);
-    // With ballots 1 to 3, mutant A20 forgets only its promise of the lowest ballot, which no vote
-    // can violate. When retested with ballots 9 and 10, it forgets its promise of ballot 10.
+    // With the default ballots 1 to 3, the bug in mutant A20 is invisible: it forgets only its
+    // promise of ballot 1, and there is no lower ballot to vote in. The retest with ballots 9 and
+    // 10 exposes the bug, because the mutant forgets its promise of ballot 10.
     expect((await drive('A20')).symptom?.inputs).toEqual(['prepare(10)', 'accept(9, x)']);
   });
 
@@ -130,7 +131,7 @@ describe('acceptor suite: legitimate variants', () => {
 function acceptorWithRefusal(
   refuse: (
     ballot: number,
-    promised: number,
+    promisedBallot: number,
     kind: 'prepare' | 'accept',
     value: unknown,
   ) => ReturnType<LocalAcceptor['deliver']>,
@@ -138,15 +139,15 @@ function acceptorWithRefusal(
 ): AcceptorModule {
   return {
     createAcceptor() {
-      let promised = 0;
+      let promisedBallot = 0;
       const votes = [...initialVotes];
       return {
         deliver(message) {
           const ballot = message.ballot as number;
           const value = message.kind === 'accept' ? message.value : undefined;
-          if (message.kind === 'prepare' ? ballot <= promised : ballot < promised)
-            return refuse(ballot, promised, message.kind, value);
-          promised = ballot;
+          if (message.kind === 'prepare' ? ballot <= promisedBallot : ballot < promisedBallot)
+            return refuse(ballot, promisedBallot, message.kind, value);
+          promisedBallot = ballot;
           if (message.kind === 'prepare') return { kind: 'promise', ballot, votes };
           votes.push({ ballot, value });
           return { kind: 'accepted', ballot, value };
@@ -161,20 +162,25 @@ describe('acceptor suite: different forms of refusal', () => {
     ['silence', acceptorWithRefusal(() => undefined)],
     [
       'a nack with the ballot promised',
-      acceptorWithRefusal((ballot, promised, of) => ({ kind: 'nack', ballot, of, promised })),
+      acceptorWithRefusal((ballot, promisedBallot, of) => ({
+        kind: 'nack',
+        ballot,
+        of,
+        promised: promisedBallot,
+      })),
     ],
     [
       'a promise of a higher ballot, to both',
-      acceptorWithRefusal((ballot, promised, of) =>
-        ballot === promised
+      acceptorWithRefusal((ballot, promisedBallot, of) =>
+        ballot === promisedBallot
           ? { kind: 'nack', ballot, of }
-          : { kind: 'promise', ballot: promised, votes: [] },
+          : { kind: 'promise', ballot: promisedBallot, votes: [] },
       ),
     ],
     [
       'an accepted message of a higher ballot',
-      acceptorWithRefusal((ballot, promised, of, value) =>
-        of === 'prepare' ? [] : { kind: 'accepted', ballot: promised, value },
+      acceptorWithRefusal((ballot, promisedBallot, of, value) =>
+        of === 'prepare' ? [] : { kind: 'accepted', ballot: promisedBallot, value },
       ),
     ],
   ];
@@ -408,7 +414,7 @@ describe('acceptor suite: safety impact of violations', () => {
     report: (vote: DriveVote | undefined) => DriveVote[],
   ): AcceptorModule => ({
     createAcceptor() {
-      let [promised, vote]: [number, DriveVote | undefined] = [0, undefined];
+      let [promisedBallot, vote]: [number, DriveVote | undefined] = [0, undefined];
       return {
         deliver(message) {
           const ballot = message.ballot as number;
@@ -416,8 +422,8 @@ describe('acceptor suite: safety impact of violations', () => {
             if (ballot < ((vote?.ballot ?? 0) as number)) return undefined;
             return { kind: 'accepted', ...(vote = { ballot, value: message.value }) };
           }
-          if (ballot <= Math.max(promised, (vote?.ballot ?? 0) as number)) return undefined;
-          promised = ballot;
+          if (ballot <= Math.max(promisedBallot, (vote?.ballot ?? 0) as number)) return undefined;
+          promisedBallot = ballot;
           return { kind: 'promise', ballot, votes: report(vote) };
         },
       };
@@ -638,8 +644,9 @@ describe('acceptor suite: adapter capabilities', () => {
       const length = RUN_SLOW_TESTS ? 3 : 2;
       const report = await driveModule(module, 'module', { length });
       expect(report.assumptions.join()).toContain('not treated alike');
-      // Sequences over 9 inputs, minus those that propose two values in one of the 3 ballots: 9^2 -
-      // 3 * 2, and 9^3 - 3 * (9^3 - 2 * 8^3 + 7^3).
+      // The expected count is all sequences over the 9 inputs, minus those that propose two values
+      // in one of the 3 ballots. For length 2 that is 9^2 - 3 * 2 = 75. For length 3 it is 9^3 - 3
+      // * (9^3 - 2 * 8^3 + 7^3) = 585.
       expect(report.bounds.sequences).toBe(length === 3 ? 585 : 75);
     },
   );

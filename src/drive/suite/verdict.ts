@@ -27,8 +27,9 @@ function verdictWithinBounds({ study, cases, cluster, replay, options }: SuiteFi
   if (study.machine === null || exploration === undefined) return 'inconclusive';
   const hasDeviation =
     cases.length > 0 || exploration.properties.some(({ holds }) => holds === false);
-  // If the machine satisfies every safety rule, agreement holds even when the exploration is
-  // incomplete. For Multi-Paxos, progress is checked in the one-slot test only.
+  // If the learned state machine satisfies every safety rule, agreement holds even if model
+  // checking did not finish. A multi-slot test can then pass, because progress was already checked
+  // in the single-slot test.
   if (exploration.complete || isSafeAtAnyLength(study.machineCheck) === true)
     return hasDeviation
       ? 'deviates'

@@ -41,8 +41,9 @@ export class VerdictMerger {
   private readonly errors = new Set<string>();
   private readonly versions = new Map<string, string>();
   /**
-   * For each shard count n: which of the n shards wrote a summary line, and the distinct sets of
-   * input traces that those shards saw.
+   * Tracks jobs that ran with `--shard i/n`. For each n, it records which shards wrote a summary
+   * line and which sets of input traces they saw, so that missing shards and differing inputs can
+   * be detected.
    */
   private readonly shards = new Map<
     number,
@@ -89,8 +90,8 @@ export class VerdictMerger {
           `${count(declaredCounts.lines)}: a job may have died, or lines are lost`,
       );
     else {
-      // The total line counts match. The counts per verdict can still differ, if some lines were
-      // lost and others were duplicated.
+      // The file has as many lines as its summaries declare. Compare the counts per verdict too,
+      // because lost lines and duplicated lines could cancel out in the total.
       const [kind] = LINE_KINDS.filter(
         (lineKind) => declaredCounts[lineKind] !== actualCounts[lineKind],
       );
@@ -115,8 +116,8 @@ export class VerdictMerger {
   }
 
   /**
-   * A warning if strict and non-strict jobs are mixed, because a non-strict job does not assume
-   * that logs are complete.
+   * A warning if only some jobs ran with `--strict`. Their verdicts are not comparable, because
+   * only `--strict` assumes that the logs are complete.
    */
   private get strictnessWarnings(): readonly string[] {
     return this.strict && this.nonStrictJobCount > 0
@@ -145,8 +146,8 @@ export class VerdictMerger {
   }
 
   /**
-   * The combined tally. As in `check`, runs of per-node logs are not counted if any file had an
-   * input error.
+   * The combined verdict counts. If any file had an input error, runs that were logged in one file
+   * per node are left out, as `paxcheck check` does.
    */
   get tally(): Tally {
     const { badFiles } = this;

@@ -27,7 +27,10 @@ export interface VerdictLine extends TallyEntry {
   readonly sha256: string;
   readonly checker: string;
 
-  /** True if the verdict is for a run of per-node logs. */
+  /**
+   * True if the verdict is for a run that was logged separately by each node, rather than for a
+   * totally ordered trace.
+   */
   readonly isRun: boolean;
   /** The number of files with warnings, which are errors under `--strict`. */
   readonly filesWithWarnings: number;
@@ -69,8 +72,8 @@ export interface SummaryLine {
    */
   readonly declaredCounts: LineCounts;
   /**
-   * The number of traces in all shards together. Every shard must report the same number, and the
-   * same sum of trace hashes in `contents`.
+   * The number of traces in the whole input, before it is divided among `--shard` jobs. Every job
+   * must report the same number.
    */
   readonly totalTraces: number;
   readonly contents: string;
