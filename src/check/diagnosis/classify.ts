@@ -1,6 +1,7 @@
 /**
- * Classifies each finding of one consensus instance as a definite violation, or as unresolved
- * because the events that it lacks may have happened without being logged.
+ * Classifies each finding (suspected rule violation) of one consensus instance. A finding is
+ * "unresolved" if the events that it lacks may have happened without being logged, and a definite
+ * violation otherwise.
  */
 import type { Ballot } from '../../../model/types.js';
 import type { TracedEvent } from '../../trace/trace.js';
@@ -130,8 +131,9 @@ export class FindingClassifier {
   }
 
   /**
-   * Classifies a finding at the `dependent` event. `hasEnded` tells whether all events of a node
-   * precede that event.
+   * Decides whether a finding at the `dependent` event is a definite violation or could be
+   * explained by unlogged events. `hasEnded` tells whether all logged events of a node precede the
+   * `dependent` event.
    */
   classifyAt(
     dependentEvent: TracedEvent,
@@ -156,8 +158,8 @@ export class FindingClassifier {
   }
 
   /**
-   * Returns true if a vote may be unlogged although no log file has a gap: votes are not complete,
-   * or the acceptor crashed.
+   * Returns true if a vote may be unlogged although no log file has a gap: either the trace does
+   * not log every vote, or the acceptor crashed.
    */
   private mayBeInferred({ candidates, after, before }: MissingEvents): boolean {
     if (this.compiled.isInOrder && after !== undefined && after.line > before.line) return false;
@@ -217,20 +219,21 @@ export class FindingClassifier {
       node,
       fitsBeforeStart: kind !== 'promise' || lowestPromise >= ballot,
       fitsAfterEnd: mayHaveEnded && !isLogged && !isForbiddenAtEnd,
-      // An acceptor may repeat a vote at any time.
+      // An acceptor may repeat a vote at any time, so a vote that is logged later does not make an
+      // earlier, unlogged copy less plausible.
       isLoggedLater: isLogged && !isVote,
     };
   }
 }
 
-/** A checker context that records which of its findings are unresolved. */
+/** A checker context that also records which findings could be explained by unlogged events. */
 export interface ClassifyingContext extends CheckerContext<CompiledTrace> {
   readonly resolutions: Map<Finding, Resolution>;
 }
 
 /**
- * Creates a checker context that classifies each finding. Without `visibility`, every finding is
- * definite.
+ * Creates a checker context that tests whether unlogged events could explain each finding. Without
+ * `visibility`, every finding is a definite violation.
  */
 export function createClassifyingContext(
   compiledTrace: CompiledTrace,
@@ -250,9 +253,9 @@ export function createClassifyingContext(
 }
 
 /**
- * Returns the possible prerequisites of a contradiction whose cause is unknown: a missing vote,
- * proposal or promise at any node. A kind of event is included only if it is declared fully logged,
- * or if it is a vote and promise reports were inferred.
+ * Lists the missing events that could explain a contradiction of unknown cause: a vote, a proposal
+ * or a promise at any node. Only the kinds of event that the header declares fully logged are
+ * listed. Votes are also listed if the checker had to infer which votes the promises reported.
  */
 export const anyCompleteEvent = ({ header, hasInferredReports }: CompiledTrace): Prerequisite[] =>
   (['accepted', 'accept', 'promise'] as TraceEvent['kind'][])

@@ -53,8 +53,9 @@ export function minimalCoreOf(compiledTrace: CompiledTrace, finding: Finding): r
 }
 
 /**
- * Returns the lines that show an insufficient quorum: promises that are too few or omit the slot.
- * Minimization would drop them, because the rule is also violated without them.
+ * For a proposal that lacks a quorum of promises, returns the lines of the promises that the
+ * finding cites. The report needs these lines, but minimization would drop them, because the rule
+ * is also violated without them.
  */
 export const insufficientQuorumLines = ({ rule, because }: Finding): readonly number[] =>
   rule === 'accept-has-quorum' ? because : [];

@@ -1,6 +1,6 @@
 /**
- * Builds the protocol for the impact search, in which every node behaves correctly from some
- * possibly faulty state onwards.
+ * Builds the protocol model that is used to test whether a rule violation can lead to disagreement.
+ * The model may start in a faulty state, but every node behaves correctly from then on.
  */
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import { acceptorMachine, mayVote, referenceParts } from '../../../model/acceptor.js';

@@ -1,7 +1,7 @@
 /**
  * Searches for the safety impact of a violation. The model checker starts from the state just after
  * the offending event, with every node correct from then on, and looks for two chosen values. The
- * outcome separates `unsafe` from `deviates`.
+ * outcome decides whether the trace's verdict is `unsafe` or only `deviates`.
  */
 import { chosenValues } from '../../../model/learner.js';
 import type { Quorums } from '../../../model/quorum.js';
@@ -44,7 +44,7 @@ const MAX_VALUES = 3;
 const MAX_STATES = 1_000_000;
 /**
  * The search uses at least three ballots, because some bugs need three ballots to cause a
- * disagreement (mutant A1 is an example).
+ * disagreement. One example is an acceptor that does not raise its promise when it votes.
  */
 const MIN_BALLOTS = 3;
 
@@ -77,8 +77,9 @@ export const IMPACT_SEVERITY: Readonly<Record<Consequence['kind'], number>> = {
 export const isStateLimitReason = (reason: string): boolean => /^more than \d+ states/.test(reason);
 
 /**
- * Returns the ballot lists to search with, in growing order: the existing ballots; plus a new one
- * above; plus a new one in every gap above `floor`. `isExhaustive` is false if the last list
+ * Returns up to three ballot lists for successive counterexample searches. The first list has the
+ * trace's own ballots. The second adds a new highest ballot. The third also adds a new ballot
+ * between each pair of neighbouring ballots above `floor`. `isExhaustive` is false if the last list
  * exceeds MAX_BALLOTS and was dropped.
  */
 function planSearchStages(
@@ -136,9 +137,9 @@ export interface ContinuationStart {
 }
 
 /**
- * Returns a model state from which the snapshot can be continued, with a new highest ballot if one
- * can exist. Returns null if the state is too large to explore, or has fast ballots, which the
- * teaching page does not support.
+ * Converts a cluster state from a trace into a start state for the interactive teaching page,
+ * adding a new highest ballot if one can exist. Returns null if the state is too large to explore
+ * or has Fast Paxos ballots, which the page does not support.
  */
 export function continuationStartOf(
   originalTrace: CompiledTrace,
@@ -185,8 +186,8 @@ function buildContinuationStart(
  * counterexamples with the fewest ballots, and among those the shortest.
  */
 export function searchImpact(originalTrace: CompiledTrace, snapshot: StateSnapshot): Consequence {
-  // Most acceptors refuse to vote in a slot that they have trimmed, so prefer a counterexample that
-  // needs no such vote.
+  // Most acceptors refuse to vote in a slot that they have trimmed (compacted) from their
+  // replicated log, so prefer a counterexample without a vote in a trimmed slot.
   const trimmedAcceptors = setOf(
     originalTrace.trace.events.flatMap(({ event }) =>
       'floor' in event ? originalTrace.acceptors.indexOf(event.at) : [],

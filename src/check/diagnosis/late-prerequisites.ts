@@ -1,6 +1,7 @@
 /**
- * Looks for a finding's missing prerequisites later in the trace. If they are there, either the
- * lines are out of order or the events happened too late.
+ * When an event lacks a prerequisite, such as a vote that lacks its proposal, this module looks for
+ * the prerequisite later in the trace. A match means that the lines are out of order or that the
+ * prerequisite happened too late.
  */
 import { minimizeList } from '../../base/minimize.js';
 import type { TracedEvent } from '../../trace/trace.js';

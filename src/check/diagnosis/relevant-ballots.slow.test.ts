@@ -44,7 +44,8 @@ describe('the impact of a violation after 40 ballots', () => {
 describe('the search without old ballots', () => {
   const acceptor = fc.constantFrom('a1', 'a2', 'a3');
   const [ballot, value] = [fc.integer({ min: 1, max: 3 }), fc.constantFrom('x', 'y')];
-  // The events are arbitrary, so most generated states follow some violation.
+  // The generated events are arbitrary, so most of the resulting states come from traces that
+  // already violate a rule.
   const lines = fc.array(
     fc.oneof(
       fc.tuple(acceptor, ballot).map(([at, b]) => [`${at} promise ${b}`]),

@@ -38,7 +38,7 @@ export function relevantBallotFloor(cluster: Cluster, { phase1 }: Quorums): Ball
 
 /**
  * Drops the ballots that lie below `relevantBallotFloor` and can no longer choose a new value.
- * Every counterexample remains reachable.
+ * Dropping these ballots hides no counterexample.
  */
 export function withoutSettledBallots<M extends ClusterSnapshot>(snapshot: M, quorums: Quorums): M {
   const { cluster, decided } = snapshot;

@@ -1,4 +1,7 @@
-/** The cluster state from which an impact search starts, and reductions that make it smaller. */
+/**
+ * The cluster state just after a rule violation, from which the model checker searches for a
+ * disagreement, and functions that shrink that state.
+ */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { distinct } from '../../../model/learner.js';
 import type { AcceptorSet } from '../../../model/quorum.js';

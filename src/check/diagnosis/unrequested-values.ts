@@ -14,9 +14,9 @@ import type { Finding } from '../rules/finding.js';
 
 /**
  * Reports the first proposal of a value that no client requested. Call this function after the last
- * event, because a request may be logged after its proposal. Traces that already have a safety
- * finding are skipped, since that finding may be the cause. Chosen values are skipped too, since
- * they were checked when they were chosen.
+ * event, because a request may be logged after its proposal. Traces that already violate a safety
+ * rule are skipped, since that violation may have caused the proposal. Chosen values are skipped
+ * too, since they were checked when they were chosen.
  */
 export function checkUnrequestedValues(checker: CheckerContext<CompiledTrace>): void {
   const { state, compiled, findings } = checker;

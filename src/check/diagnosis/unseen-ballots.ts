@@ -2,8 +2,8 @@
 import type { BallotRule, BallotToken, TraceHeader } from '../../trace/wire/wire.js';
 
 /**
- * Returns true if the header allows a ballot strictly between `low` and `high`. Undefined means no
- * bound on that side.
+ * Returns true if the ballot format in the trace header allows a ballot strictly between `low` and
+ * `high`. An undefined bound means no limit on that side.
  */
 export const hasBallotBetween = (
   header: Pick<TraceHeader, 'ballots' | 'nodes'>,

@@ -1,4 +1,7 @@
-/** The blind spots of one run's input: the parts of the run that it does not show. See spec/evidence.md. */
+/**
+ * Determines the blind spots of the input: the parts of a run that its log files do not show. See
+ * spec/evidence.md.
+ */
 import type { MapProvenance } from '../../trace/provenance.js';
 import { provenanceOf } from '../../trace/provenance.js';
 import type { BallotToken, TraceHeader } from '../../trace/wire/wire.js';
@@ -8,7 +11,10 @@ import { Survey } from './survey.js';
 import type { BlindSpot, GapCause, Trust } from './types.js';
 import type { Trace } from '../../trace/trace.js';
 
-/** The unit in which a profile measures a run's progress. A single-decree run has none. */
+/**
+ * The unit in which a protocol family measures a run's progress. A single-decree run has no such
+ * unit.
+ */
 export type ProgressUnit = 'slot' | 'ballot' | 'none';
 
 /** Implementations number their slots and ballots from 0 or from 1. */
@@ -20,8 +26,8 @@ const PREREQUISITE_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'propose
 const GAP_CAUSES: readonly GapCause[] = ['lost', 'unreadable', 'join'];
 
 /**
- * Answers questions about the blind spots of a run, based on the events that `survey` has seen so
- * far.
+ * Answers questions about which parts of a run the log files do not show, based on the events that
+ * `survey` has seen so far.
  */
 export class BlindSpots {
   readonly survey: Survey;
@@ -52,7 +58,10 @@ export class BlindSpots {
       trust !== 'log' || (hasEventCount && !('x-open-ended' in header)) ? 'all' : new Set();
   }
 
-  /** Notes one file of a per-node run, and the nodes that have events in it. */
+  /**
+   * Registers one log file of a run that is split across files, and the nodes that have events in
+   * that file.
+   */
   addPart({ file, header }: Pick<Trace, 'file' | 'header'>, nodes: readonly string[]): void {
     this.files.add(file);
     if (header.events === undefined || this.closedNodes === 'all') return;
@@ -94,8 +103,8 @@ export class BlindSpots {
     const { ballots } = this.header;
     if (ballots.kind !== 'list')
       return Number(Array.isArray(ballot) ? ballot[0] : ballot) <= HIGHEST_INITIAL_NUMBER;
-    // For logs read through a map, the ballot list holds only the ballots that were seen, so the
-    // first one listed need not be the run's first ballot.
+    // For log files converted by a log map, the header lists only the ballots that were seen, so
+    // its first ballot need not be the run's first ballot.
     return this.provenance === undefined && ballots.order[0] === ballot;
   }
 
@@ -178,8 +187,8 @@ export class BlindSpots {
   }
 
   /**
-   * Lists all blind spots. `inferredKinds` are the kinds of event that the profile infers because
-   * they are not complete.
+   * Lists all parts of the run that the input does not show. `inferredKinds` are the kinds of event
+   * that the checker infers because they are not fully logged.
    */
   describe(inferredKinds: readonly string[]): BlindSpot[] {
     const spots: BlindSpot[] = [];

@@ -300,12 +300,12 @@ describe('blame assignment', () => {
       { at: 'a', kind: 'chosen', ballot: 1, upto },
     ]);
     const events = [...entries, { at: 'c', kind: 'accepted', ballot: 1, upto: 60 }];
-    const { first } = await checkFiles(events, {
+    const { first: firstBallotPromises } = await checkFiles(events, {
       profile: 'whole-log',
       stamp: 'entry',
       complete: [],
     });
-    expect(first).toMatchObject({ at: 'b', rule: 'decided-is-chosen' });
+    expect(firstBallotPromises).toMatchObject({ at: 'b', rule: 'decided-is-chosen' });
   });
 });
 
@@ -337,13 +337,13 @@ describe('promises that do not log their reports', () => {
       traceOf(headerOf({ order: 'total', complete, events: events.length }), events),
       'log',
     );
-  const first = NODES.map((at) => promiseWithoutReport(at, 1));
+  const firstBallotPromises = NODES.map((at) => promiseWithoutReport(at, 1));
 
   it.each([[['promise', 'accept', 'accepted']], [['promise', 'accept']]])(
     'still count towards a quorum (%j complete)',
     (complete) => {
       const events = [
-        ...first,
+        ...firstBallotPromises,
         ...restart,
         promiseWithoutReport('b', 2),
         accept(1, 2, 'x', 'b'),
@@ -356,13 +356,19 @@ describe('promises that do not log their reports', () => {
   );
 
   it('forbid a vote for a lower proposal that comes after them, even across a restart', () => {
-    const events = [...first, promiseWithoutReport('b', 2), ...restart, accept(1), vote('b', 1)];
+    const events = [
+      ...firstBallotPromises,
+      promiseWithoutReport('b', 2),
+      ...restart,
+      accept(1),
+      vote('b', 1),
+    ];
     expect(checkInTotalOrder(events).first).toMatchObject({ rule: 'promise-kept' });
   });
 
   it('leave such a vote unresolved if it may repeat one that the crash interrupted', () => {
     const result = checkInTotalOrder([
-      ...first,
+      ...firstBallotPromises,
       accept(1),
       promiseWithoutReport('b', 2),
       ...restart,
@@ -383,13 +389,14 @@ it('a rule that was violated counts as exercised', () => {
     promise('b', 2, { votes: [] }),
     { at: 'a', kind: 'accepted', ballot: 1, slot: 1 },
   ];
-  const { first, exercised, notTested } = checkTrace(
-    traceOf(headerOf({ order: 'total' }), events),
-    'log',
-  );
-  expect(first!.rule).toBe('promise-covers-slots');
-  expect(exercised[first!.rule]).toBeGreaterThan(0);
-  expect(notTested).not.toContain(first!.rule);
+  const {
+    first: firstBallotPromises,
+    exercised,
+    notTested,
+  } = checkTrace(traceOf(headerOf({ order: 'total' }), events), 'log');
+  expect(firstBallotPromises!.rule).toBe('promise-covers-slots');
+  expect(exercised[firstBallotPromises!.rule]).toBeGreaterThan(0);
+  expect(notTested).not.toContain(firstBallotPromises!.rule);
 });
 
 describe('an open start in per-node logs', () => {

@@ -26,8 +26,8 @@ function slotOf(event: TraceEvent): number | undefined {
   if (Array.isArray(last)) return Number(last[1]);
   if (log !== undefined) return Number(log.at(-1)?.[1] ?? 0);
   return votes.reduce<number | undefined>(
-    (highest, vote) =>
-      vote.slot === undefined ? highest : Math.max(highest ?? 0, Number(vote.slot)),
+    (highestSlot, vote) =>
+      vote.slot === undefined ? highestSlot : Math.max(highestSlot ?? 0, Number(vote.slot)),
     undefined,
   );
 }
@@ -38,8 +38,9 @@ export class LogStart {
   /** The ballot of the first promise or vote. */
   firstAcceptorBallot: BallotToken | undefined;
   /**
-   * The last slot that may have been in progress when the log started. A pipelining leader
-   * proposes ahead of its decisions, so the first vote and the first proposal count as well.
+   * The last slot that may have been in progress when the log file started. A pipelining leader
+   * proposes ahead of its decisions, so the slots of the first vote and the first proposal are
+   * considered as well as decided slots.
    */
   beginning: number | undefined;
   private hasVote = false;

@@ -1,6 +1,7 @@
 /**
- * Property tests of the evidence model, through the public API. A failure prints the trace, which
- * `paxcheck check` accepts as it is. Properties 4 and 5 are in src/cli/check/properties.integration.test.ts.
+ * Property tests of how the checker treats incomplete logs, through the public API. A failure
+ * prints the trace, which `paxcheck check` accepts as it is. The properties about rotated files and
+ * about agreement between entry points are in src/cli/check/properties.integration.test.ts.
  */
 import fc from 'fast-check';
 import { describe, it } from 'vitest';
@@ -223,8 +224,8 @@ describe.each(['multi', 'whole-log', 'register'] as const)('a long, healthy %s l
       ),
     );
 
-  // In the whole-log profile, the ballots of early entries cannot be derived once a leader's first
-  // lines are removed, so the verdict may be inconclusive.
+  // If leaders replicate their whole log, removing a leader's first lines hides the ballots of the
+  // early entries, so the verdict may be inconclusive.
   const verdictsAfterShortCut: readonly Verdict[] =
     profile === 'whole-log' ? NOT_BLAMED : ['conforms'];
   const testCases: [string, Order, fc.Arbitrary<Cut[]>, readonly Verdict[]][] = [

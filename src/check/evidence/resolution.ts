@@ -1,7 +1,8 @@
 /**
- * Decides whether blind spots can hold the events that a finding misses. If they can, the finding
- * is unresolved; otherwise it is a definite violation. Every profile describes its missing events
- * as `MissingEvents`, and this is the only place that compares them with the blind spots.
+ * Decides whether the events that a suspected violation lacks could lie in a part of the run that
+ * the log files do not show. If so, the finding is "unresolved"; otherwise it is a definite
+ * violation. Every protocol family describes its missing events as `MissingEvents`, and only this
+ * module compares them with the unlogged parts of the run.
  *
  * A description may allow more than a real run could. That can turn a violation into an unresolved
  * finding, but never a correct run into a violation. Tested against a brute-force oracle in
@@ -43,7 +44,10 @@ export interface CandidateNode {
 export interface MissingEvents {
   readonly kind: string;
   readonly ballot?: BallotToken | undefined;
-  /** The slot, or the log length in the whole-log profile. */
+  /**
+   * The slot of the missing events. For protocols that adopt a leader's whole replicated log, it is
+   * the log's length instead.
+   */
   readonly slot?: number | undefined;
   readonly candidates: readonly CandidateNode[];
   /** The logged event that the missing ones must follow. */
@@ -58,8 +62,9 @@ export interface MissingEvents {
 }
 
 /**
- * Why missing events are assumed to have happened before a log file that starts in mid-run: they
- * belong to phase 1 of a ballot that was already running, or to one of the earliest slots.
+ * The reason for assuming that missing events happened before a log file that starts in mid-run.
+ * The events belong either to phase 1 of a ballot that was already running, or to one of the file's
+ * earliest slots.
  */
 type Excuse = 'phase-1' | 'early-slot';
 
@@ -72,8 +77,9 @@ export interface Resolution {
   readonly blindSpots: readonly BlindSpot[];
   readonly excuse?: Excuse;
   /**
-   * True if the explanation treats a logged event as a retransmission of an unlogged one. Such a
-   * finding always stays unresolved; it is never dismissed as an effect of a mid-run start.
+   * True if the finding can be explained only by treating a logged event as a retransmission of an
+   * unlogged one. The finding is then always reported as unresolved, even if the log file starts in
+   * mid-run.
    */
   readonly assumesRepeat?: boolean;
 }
@@ -81,7 +87,7 @@ export interface Resolution {
 const PHASE_1_KINDS: ReadonlySet<string> = new Set(['prepare', 'promise']);
 
 /**
- * Returns the least suspicious way in which unlogged events could explain the finding, or undefined
+ * Returns the most plausible way in which unlogged events could explain the finding, or undefined
  * if the finding is a definite violation.
  */
 export function resolveFinding(
@@ -136,8 +142,8 @@ function resolveWithoutRepeats(
 }
 
 /**
- * Resolves a finding by treating logged events as repeats. Leaders resend messages, so the first
- * copy may lie just before the log file or in a gap.
+ * Tries to explain a finding by treating logged events as retransmissions. Leaders resend messages,
+ * so the first copy may lie just before the start of the log file or in a gap.
  */
 function resolveWithRepeats(
   missingEvents: MissingEvents,
@@ -239,7 +245,8 @@ function startsBelowPromise(
   const { firstAcceptorBallot: startBallot, beginning = 0 } =
     spots.survey.nodes.get(node)?.start ?? {};
   if (kind !== 'promise' || ballot === undefined || startBallot === undefined) return false;
-  // Each slot may have its own ballots, and the log says nothing about the slots before it.
+  // Each slot may have its own ballots, so the log file's first ballot says nothing about slots
+  // that precede the file's start.
   if (traceProfileOf(spots.header).hasSlots && slot < beginning) return false;
   return spots.survey.compareBallots(startBallot, ballot) < 0;
 }
@@ -255,7 +262,10 @@ function isEarly({ slot, ballot }: MissingEvents, spots: BlindSpots): boolean {
   return latestBallot !== undefined && spots.survey.compareBallots(ballot, latestBallot) <= 0;
 }
 
-/** True if the event belongs to phase 1 of a ballot that the node had reached when its log started. */
+/**
+ * Returns true if the missing event belongs to phase 1 of a ballot that the node had already
+ * reached when its log file started.
+ */
 function wasRunningAtStart(
   { kind, ballot }: MissingEvents,
   node: string,
@@ -263,7 +273,7 @@ function wasRunningAtStart(
 ): boolean {
   if (!PHASE_1_KINDS.has(kind)) return false;
   const start = spots.openStartOf(node)!;
-  // A log that names no slot gives no sign of starting in mid-run.
+  // If a log file mentions no slot, there is no evidence that it starts in mid-run.
   if (ballot === undefined || (spots.unit === 'slot' && start.beginning === undefined))
     return false;
   const startBallot = kind === 'promise' ? start.firstAcceptorBallot : start.firstBallot;

@@ -8,14 +8,14 @@ import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire
 import { LogStart } from './log-start.js';
 import type { GapCause } from './types.js';
 
-/** An interruption of one node's events. */
+/** A stretch of missing lines in one node's events. */
 export interface Gap {
   readonly cause: GapCause;
   /** The gap's position among the node's own events. */
   readonly index: number;
   /**
-   * The lines of the node's events before and after the gap. They are meaningful only in total
-   * order.
+   * The line numbers of the node's events just before and after the gap. They are meaningful only
+   * in a totally ordered trace.
    */
   readonly previousLine: number;
   nextLine: number;

@@ -13,11 +13,14 @@ export type GapCause = 'lost' | 'unreadable' | 'join';
 
 /** A part of the run that the input does not show, and that could hold events. */
 export type BlindSpot =
-  /** The node's log may start after the node did. `beginning` is its first slot, register ballot or log length. */
+  /**
+   * The node's log file may start after the node did. `beginning` is the file's first slot, ballot
+   * or replicated-log length, depending on the protocol.
+   */
   | { readonly kind: 'open-start'; readonly node: string; readonly beginning?: string }
   /** The node's log may end before the other logs do. */
   | { readonly kind: 'open-end'; readonly node: string }
-  /** The node's log is interrupted `count` times. */
+  /** The node's log file has `count` stretches of missing lines. */
   | {
       readonly kind: 'gap';
       readonly node: string;
@@ -28,9 +31,12 @@ export type BlindSpot =
   | { readonly kind: 'absent-member'; readonly node: string }
   /** The members were inferred from the logs, so the cluster may have one more. */
   | { readonly kind: 'unknown-member' }
-  /** The kind is declared complete, but the input has no event of that kind. */
+  /** The header declares this kind of event fully logged, but the input has no such event. */
   | { readonly kind: 'never-logged'; readonly eventKind: string }
-  /** The map declares that lines may be sampled or dropped anywhere. */
+  /**
+   * The log map, which converts log lines to events, declares that lines may be sampled or dropped
+   * anywhere.
+   */
   | { readonly kind: 'lossy' }
   /**
    * The header does not declare these kinds of event fully logged. The checker infers such events,
@@ -55,7 +61,10 @@ export type Assumption =
    */
   | {
       readonly kind: 'excused-start';
-      /** Slots (or register ballots, or log entries) below this one could not be fully checked. Absent if only phase 1 is missing. */
+      /**
+       * The first slot that could be fully checked. For other protocols, it is a register's ballot
+       * or a log entry's index. Absent if only phase 1 events are missing.
+       */
       readonly since?: string;
       /** Whether phase 1 of a ballot that was already running is missing. */
       readonly lacksPhase1: boolean;
@@ -73,7 +82,10 @@ export type Assumption =
   /** A limitation that the log map declares in its `blind` field, in the map author's words. */
   | { readonly kind: 'map-limit'; readonly text: string };
 
-/** An event whose prerequisite is not in the input but may be in a blind spot. */
+/**
+ * An event whose prerequisite is not in the input, but may have happened in a part of the run that
+ * was not logged.
+ */
 export interface UnresolvedPrerequisite {
   readonly kind: 'unresolved';
   /** The rule that the event violates if the prerequisite never happened. */
@@ -89,18 +101,24 @@ export interface UnresolvedPrerequisite {
   /** The unlogged parts of the run in which the missing prerequisite may have happened. */
   readonly blindSpots: readonly BlindSpot[];
   /**
-   * The number of slots or events that are unresolved for the same reason. The other fields
+   * The number of slots or events that lack a prerequisite for the same reason. The other fields
    * describe the first occurrence.
    */
   readonly count: number;
 }
 
-/** A reason why the evidence is insufficient. Any gap rules out `conforms` and `deviates`. */
+/**
+ * A reason why the input is insufficient for a verdict. If there is any such reason, the verdict
+ * cannot be `conforms` or `deviates`.
+ */
 export type EvidenceGap =
   | UnresolvedPrerequisite
-  /** `lost` events declare `count` missing lines. */
+  /** The trace's `lost` events declare that `count` lines are missing. */
   | { readonly kind: 'lost-events'; readonly count: number }
-  /** `count` records look like events but could not be read. `reasons` are sentences from the reader. */
+  /**
+   * `count` log records look like events but could not be parsed. `reasons` holds the parser's
+   * error messages.
+   */
   | {
       readonly kind: 'unreadable-records';
       readonly count: number;
@@ -122,9 +140,15 @@ export type EvidenceGap =
    * each other.
    */
   | { readonly kind: 'decisions-only'; readonly eventKinds: readonly string[] }
-  /** The search for hidden events ran out of steps; see `CheckResult.explanation`. */
+  /**
+   * The search for unlogged events that would explain the trace reached its step limit; see
+   * `CheckResult.explanation`.
+   */
   | { readonly kind: 'search-limit' }
-  /** `count` slots need a search for hidden events, which could not be run. */
+  /**
+   * `count` slots could not be fully checked, because the search for unlogged events could not be
+   * run on them.
+   */
   | { readonly kind: 'unsearched-slots'; readonly count: number }
   /**
    * `count` slots with a possible violation were not examined in detail, because there were too
@@ -148,7 +172,7 @@ export interface Evidence {
   readonly trust: Trust;
   /** The files that the events came from. For mapped input, these are the original log files. */
   readonly files: readonly string[];
-  /** The name of the map, if the input was read through one. */
+  /** The name of the log map that converted the log lines to events, if one was used. */
   readonly map?: string;
   readonly blindSpots: readonly BlindSpot[];
   readonly assumptions: readonly Assumption[];

@@ -10,8 +10,9 @@ import type { LinearizationBudget } from './search.js';
 import { searchLinearization } from './search.js';
 
 /**
- * The fixed part of the search budget, enough for a few seconds of work. BUDGET_PER_OPERATION is
- * added for each operation, and covers the typical cost of an operation that overlaps few others.
+ * The fixed part of the linearizability search's budget, enough for a few seconds of work.
+ * BUDGET_PER_OPERATION is added for each operation, and covers the typical cost of an operation
+ * with little concurrency.
  */
 const BASE_BUDGET = 20_000_000;
 const BUDGET_PER_OPERATION = 100;
@@ -46,24 +47,25 @@ export class ClientHistory {
   }
 
   /**
-   * Checks the history up to `untilLine`. Returns Infinity if it is linearizable, the line of the
-   * first response that may be wrong if it is not, and null if the budget ran out.
+   * Checks the history up to `untilLine`. Returns Infinity if the history is linearizable, and null
+   * if the budget ran out. Otherwise returns the line of the first response that may be wrong.
    *
-   * An operation outside `trusted` either took effect before its response or not at all. A failed
-   * operation has no effect, except for `suspect`. With `skipsPrefix`, operations that ended before
-   * all trusted ones began may have left any value that they write, which is faster.
+   * Only the responses of `trustedOperations` are believed; any other operation may or may not have
+   * taken effect. A failed operation has no effect, unless it is `suspect`. `skipsPrefix` speeds up
+   * the check: it skips the operations that ended before every trusted one began, and assumes that
+   * any of their values may remain.
    */
   findFailureLine(
     budget: LinearizationBudget,
     untilLine = Infinity,
-    trusted?: ReadonlySet<RegisterOperation>,
+    trustedOperations?: ReadonlySet<RegisterOperation>,
     skipsPrefix = false,
     suspect?: RegisterOperation,
   ): number | null {
     const fromLine =
-      trusted === undefined || !skipsPrefix
+      trustedOperations === undefined || !skipsPrefix
         ? -Infinity
-        : [...trusted].reduce(
+        : [...trustedOperations].reduce(
             (earliest, { startLine }) => Math.min(earliest, startLine),
             suspect?.startLine ?? Infinity,
           );
@@ -75,7 +77,7 @@ export class ClientHistory {
       const effect = effectOf(
         isPending ? { ...operation, endLine: Infinity, outcome: 'none' } : operation,
         operation !== suspect &&
-          (operation.outcome === 'failed' || trusted?.has(operation) !== false),
+          (operation.outcome === 'failed' || trustedOperations?.has(operation) !== false),
       );
       if (effect !== null) effects.push(effect);
     }
@@ -83,7 +85,8 @@ export class ClientHistory {
   }
 
   /**
-   * Returns the values that the register may hold at `line`, without trusting any earlier response.
+   * Returns the values that the register may hold at `line`, ignoring the results that earlier
+   * operations returned.
    */
   private possibleValuesAt(line: number, effects: readonly RegisterEffect[]): Iterable<number> {
     const { initial: initialValue, firstWriteLines } = this;
@@ -91,8 +94,8 @@ export class ClientHistory {
       initialValue === undefined ||
       initialValue === value ||
       (firstWriteLines.get(value) ?? Infinity) < line;
-    // An operation can read the initial value only if it starts before the first certain read or
-    // write ends.
+    // An operation can read the initial value only if it starts before any read or write has
+    // definitely completed.
     const firstCertainEnd = effects.reduce(
       (earliest, effect) =>
         effect.isCertain && (effect.requiredValue !== ANY_VALUE || !isReadOnly(effect))

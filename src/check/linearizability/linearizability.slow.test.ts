@@ -130,8 +130,8 @@ function applyOperation(
 }
 
 /**
- * Reference implementation: tries every order of the certain operations with every subset of the
- * uncertain ones.
+ * Reference implementation: tries every order of the operations that definitely took effect,
+ * combined with every subset of those that may have.
  */
 function isLinearizableByBruteForce(
   operations: readonly CandidateOperation[],
@@ -164,8 +164,8 @@ function isLinearizableByBruteForce(
 }
 
 /**
- * Returns the history as it is known at `time`. An untrusted operation may or may not have taken
- * effect before its response.
+ * Returns the history as it is known at `time`. An operation whose response is not trusted may or
+ * may not have taken effect.
  */
 const historyAt = (
   generatedOperations: readonly GeneratedOperation[],

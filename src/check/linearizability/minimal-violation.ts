@@ -18,10 +18,10 @@ const MAX_OPERATIONS_FOR_FULL_PASS = 20_000;
 const MAX_SUSPECTS = 200;
 
 /**
- * Returns a small set of contradicting operations that ends with the first unexplainable response.
- * It includes a failed operation if that one appears to have taken effect. Responses before
- * `fromLine` must be explainable. If the budget runs out, the last response is still wrong, but may
- * not be the first, and the set may be incomplete.
+ * Returns a small set of operations that contradict each other, ending with the first response that
+ * no linearization allows. The set includes an operation that was reported as failed if it appears
+ * to have taken effect. The history before `fromLine` must be linearizable. If the budget runs out,
+ * the set may be incomplete, and its last response is wrong but may not be the first wrong one.
  */
 export function findMinimalViolation(
   history: ClientHistory,
@@ -86,8 +86,8 @@ const isDefiniteFailure = (failureLine: number | null): boolean =>
 
 /**
  * Returns the index of the first response that makes the history non-linearizable, by exponential
- * and then binary search. The linearization search prunes ahead, so it may have stopped at an
- * earlier response.
+ * and then binary search. The linearization search looks ahead to prune states, so the response at
+ * which it stopped may be too early.
  */
 function findFirstViolation(
   history: ClientHistory,

@@ -87,8 +87,9 @@ export function parseOperations(
 }
 
 /**
- * Returns the operation's effect if its response is trusted, and otherwise the effect that it may
- * have had. Returns null if the effect is unobservable.
+ * Returns the operation's effect on the register. If its response is not trusted, returns the
+ * effect that the operation may have had. Returns null if no other operation could observe the
+ * effect.
  */
 export function effectOf(
   {

@@ -30,8 +30,8 @@ interface Configuration {
 /** A search state between two responses, while pending writes are being applied. */
 interface IntermediateConfiguration extends Configuration {
   /**
-   * True if no read observed the last write, and that write could be left out if an unconditional
-   * write came next.
+   * True if no read has observed the last write, so that the write would be redundant if an
+   * unconditional write came next.
    */
   readonly isLastWriteUnobserved: boolean;
 }
@@ -68,9 +68,9 @@ class LinearizationSearch {
   /** The configurations already visited, by response index. */
   private readonly visited: Configuration[][] = [];
   /**
-   * An equivalence class for each operation: operations with the same precondition and written
-   * value share one. `certainClassRounds` and `uncertainClassRounds` record the last call of
-   * `usefulWrites` that considered a certain or an uncertain operation of each class.
+   * The equivalence class of each operation. Operations with the same precondition and written
+   * value share a class. The two `…ClassRounds` arrays let each call of `usefulWrites` pick at most
+   * one definite and one possible write per class.
    */
   private readonly effectClasses: Int32Array;
   private readonly certainClassRounds: Int32Array;
@@ -163,7 +163,7 @@ class LinearizationSearch {
     endingOperation: number,
   ): readonly Configuration[] | null {
     const effect = this.effects[endingOperation]!;
-    if (state.applied.includes(endingOperation)) return [withoutOperation(state, endingOperation)];
+    if (state.applied.includes(endingOperation)) return [removeOperation(state, endingOperation)];
     const results: Configuration[] = [];
     if (!this.applyUntil(state, endingOperation, results)) return null;
     if (!effect.isCertain || (isBlindWrite(effect) && state.lastOverwriteLine > effect.startLine))
@@ -188,7 +188,7 @@ class LinearizationSearch {
       for (const writer of this.usefulWrites(state, endingOperation)) {
         const step = this.applyWrite(state, writer, this.effects[endingOperation]!.endLine);
         if (step.applied.includes(endingOperation))
-          results.push(withoutOperation(step, endingOperation));
+          results.push(removeOperation(step, endingOperation));
         else if (!seenKeys.has(configurationKey(step))) {
           seenKeys.add(configurationKey(step));
           stack.push(step);
@@ -293,7 +293,7 @@ class LinearizationSearch {
     return roundedLine;
   }
 
-  /** Returns true if every continuation of `b` is also a continuation of `a`. */
+  /** Returns true if search state `a` allows every continuation that search state `b` allows. */
   private dominates(a: Configuration, b: Configuration): boolean {
     if (a.value !== b.value || a.lastOverwriteLine < b.lastOverwriteLine) return false;
     const { effects } = this;
@@ -312,7 +312,7 @@ class LinearizationSearch {
   }
 }
 
-const withoutOperation = (
+const removeOperation = (
   { value, applied, lastOverwriteLine }: Configuration,
   operation: number,
 ): Configuration => ({

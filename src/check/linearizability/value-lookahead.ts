@@ -6,7 +6,10 @@ import type { RegisterEffect } from './effect.js';
 import { ANY_VALUE, UNOBSERVED_VALUE, isReadOnly } from './effect.js';
 
 export class ValueLookahead {
-  /** For each value, the end of the last operation that can distinguish it from other values. */
+  /**
+   * For each register value, the response line of the last operation whose outcome depends on the
+   * register holding that value.
+   */
   private readonly lastObserverEnd: Float64Array;
   /** For each value, the start of the last operation that must read it. */
   private readonly lastReaderStart: Float64Array;
@@ -42,7 +45,10 @@ export class ValueLookahead {
       writers.sort((a, b) => effects[b]!.endLine - effects[a]!.endLine);
   }
 
-  /** Returns the value, or UNOBSERVED_VALUE if no remaining operation can distinguish it. */
+  /**
+   * Returns the value itself, or UNOBSERVED_VALUE if no remaining operation depends on the register
+   * holding that value.
+   */
   canonicalValue(value: number, currentLine: number): number {
     return value >= 0 && this.lastObserverEnd[value]! > currentLine ? value : UNOBSERVED_VALUE;
   }

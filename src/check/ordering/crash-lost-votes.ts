@@ -9,8 +9,9 @@ import type { SymbolTable } from '../rules/symbol-table.js';
 import { translateVotes } from '../rules/symbol-table.js';
 
 /**
- * Returns the unlogged votes, keyed by the last crash or restart before each is revealed. Their
- * proposals must precede that event. `events` must be in the node's order.
+ * Returns the votes that crashes left unlogged. Each vote is keyed by the last crash or restart
+ * event before its first mention, and its proposal must precede that event. `events` must be in the
+ * node's order.
  */
 export function findCrashLostVotes(
   symbols: SymbolTable,

@@ -28,8 +28,8 @@ export const everyRule: RuleFilter = () => true;
 export const isSafetyRule: RuleFilter = (rule) => isSafetySeverity(ruleNamed(rule).severity);
 
 /**
- * Returns true if the messages that the selected rules require for the event have been sent. Only
- * complete kinds of event are required.
+ * Returns true if all messages that the event depends on under the selected rules have been sent.
+ * Only fully logged kinds of message are required.
  */
 export function isEventEnabled(
   checker: CheckerContext,
@@ -119,7 +119,8 @@ const translateVote = (
 ): Vote => ({ ballot: compiled.rankOf(ballot), value: compiled.valueOf(value) });
 
 /**
- * Returns true if the proposals that these votes of a node imply have been sent or are justified.
+ * Returns true if each of the node's given votes has a proposal that has been sent, or that the
+ * messages so far would justify.
  */
 export const areVotesEnabled = (
   checker: CheckerContext,

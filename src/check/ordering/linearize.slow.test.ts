@@ -196,8 +196,8 @@ describe('reports for per-node logs', () => {
     start: initialCluster(synod(3, 2, 2)),
     transitions: [],
   })[0];
-  const parts = (byNode: Record<string, object[]>): Trace[] =>
-    Object.entries(byNode).map(([node, events]) =>
+  const parts = (eventsByNode: Record<string, object[]>): Trace[] =>
+    Object.entries(eventsByNode).map(([node, events]) =>
       traceOf(
         { ...header, order: 'per-node' },
         events.map((event, i) => ({ at: node, ...event, i }) as TraceEvent),

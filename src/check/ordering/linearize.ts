@@ -1,13 +1,13 @@
 /**
- * Merges per-node logs, which have no order between nodes, into one trace.
+ * Merges per-node log files, which have no order between nodes, into one trace.
  *
- * The merge is greedy. A sent message stays sent, so taking an enabled event never disables another
- * node's event, and no backtracking is needed. Until an event has to be forced, the merged prefix
- * contains the prerequisites of all its events. If no event is enabled, no interleaving is valid;
- * one event is then forced (see `chooseForcedCursor`) and the check reports its violation. Lower
- * ballots go first, so that a leader with unlogged promises can have seen all lower votes. Each
- * step sorts the nodes and tests at most one event of each. linearize.slow.test.ts compares the result
- * with trying every interleaving.
+ * An event is enabled once the messages that it depends on have been merged. The merge is greedy: a
+ * sent message stays sent, so taking an enabled event never disables another node's event. If no
+ * event is enabled, no interleaving is valid. One event is then merged anyway (see
+ * `chooseForcedCursor`), and the check reports its violation. Lower ballots go first, so that a
+ * leader with unlogged promises can have seen all lower votes. Each step sorts the nodes and tests
+ * at most one event of each. linearize.slow.test.ts compares the result with trying every
+ * interleaving.
  */
 import type { Vote } from '../../../model/types.js';
 import type { PartEvent, JoinedParts } from '../../trace/parts.js';
@@ -43,8 +43,9 @@ export interface MergedTrace {
 }
 
 /**
- * Explains why an event was blocked. Each entry is either needed by the previous one or precedes it
- * at the same node. Empty if no log contains the prerequisite.
+ * A chain of events that shows why an event could not be merged. Each entry is a prerequisite of
+ * the previous entry, or precedes it at the same node. The chain is empty if no log file contains
+ * the prerequisite.
  */
 export type WaitChain = readonly {
   readonly how: 'needed' | 'earlier';
@@ -63,7 +64,9 @@ const MAX_WAIT_CHAINS = 50;
 interface NodeCursor {
   readonly node: string;
   readonly events: readonly PartEvent[];
-  /** The `i` of the node's last event, including events of ignored kinds. */
+  /**
+   * The per-node index (`i`) of the node's last event, counting the events that the check ignores.
+   */
   readonly lastIndex: number | string;
   /**
    * The votes that are revealed only after a crash, keyed by the crash or restart that left them
@@ -73,7 +76,10 @@ interface NodeCursor {
   next: number;
 }
 
-/** Merges the logs. Without `visibility`, they are assumed to have no blind spots. */
+/**
+ * Merges per-node log files into one trace. Without `visibility`, the files are assumed to cover
+ * the whole run.
+ */
 export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTrace {
   const allEvents = [...parts.byNode.values()].flat();
   const compiledTrace = compileTrace(traceOf(parts, allEvents));
@@ -119,8 +125,8 @@ export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTr
 }
 
 /**
- * Builds a trace from events in the given order. If some votes are for unknown values, `accepted`
- * is no longer complete, because they may have been cast at any time.
+ * Builds a trace from events in the given order. If some votes have unknown values, the new header
+ * no longer declares votes fully logged, because those votes may have been cast at any time.
  */
 function traceOf({ header, first, warnings }: JoinedParts, events: readonly PartEvent[]): Trace {
   const hasUnknownVotes = events.some(({ event }) => isUnknownVotesMarker(event));
@@ -156,10 +162,10 @@ function isCursorEnabled(
 }
 
 /**
- * Chooses the node whose next event is merged when every node is blocked. An event whose
- * prerequisite may simply be unlogged goes first. Merging it may let other log files reach their
- * ends, after which more events may be unlogged. An event is therefore blamed only when every node
- * is blocked by a definite violation.
+ * Chooses the node whose next event is merged anyway when every node lacks a prerequisite. An event
+ * whose prerequisite may simply be unlogged goes first. Merging it may let other log files reach
+ * their ends, beyond which further prerequisites may be unlogged. A violation is therefore reported
+ * only when no node's missing prerequisite can be unlogged.
  */
 function chooseForcedCursor(
   checker: CheckerContext,
@@ -214,8 +220,8 @@ function chooseForcedCursor(
 }
 
 /**
- * Classifies each finding that the node's next event would cause if it came now. Undefined stands
- * for a definite violation.
+ * For each rule that the node's next event would violate if it came now, returns how unlogged
+ * events could explain the violation, or undefined if they cannot.
  */
 function classifyNextEvent(
   checker: CheckerContext,
@@ -284,7 +290,10 @@ function buildWaitChain(cursors: readonly NodeCursor[], startCursor: NodeCursor)
   return chain;
 }
 
-/** Returns true if the event's `cause`, and all earlier events of that node, have been merged. */
+/**
+ * Returns true if the event named by the `cause` field has been merged, along with all earlier
+ * events of its node.
+ */
 function isCauseMerged({ cause }: TraceEvent, cursors: readonly NodeCursor[]): boolean {
   if (cause === undefined) return true;
   const cursor = cursors.find(({ node }) => node === cause.at);

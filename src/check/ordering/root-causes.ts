@@ -1,8 +1,8 @@
 /**
- * When no node's next event is valid, one of them must be taken anyway, and gets the blame. A node
- * that only waits for another blocked node is not at fault. The candidates are the nodes that wait
- * for nothing in any log, and those on a cycle that nothing outside the cycle can break: the sinks
- * of the wait-for graph's strongly connected components.
+ * Chooses which node to blame when per-node log files cannot be merged because every node's next
+ * event lacks a prerequisite. A node that only waits for another blocked node is not at fault. The
+ * candidates are the sink components of the wait-for graph: nodes whose prerequisite is in no log
+ * file, and cycles of nodes that wait only for each other.
  */
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
@@ -56,7 +56,7 @@ const proposes = (candidate: TraceEvent & MessageFields, vote: MessageFields): b
   sameBallot(vote, candidate) &&
   sameValue(vote, candidate);
 
-/** Returns true if `event` may be waiting for `candidate`. */
+/** Returns true if `candidate` may be a prerequisite of `event`. */
 export function needsEvent(
   event: TraceEvent & MessageFields,
   candidate: TraceEvent & MessageFields,

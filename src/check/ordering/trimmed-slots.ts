@@ -1,6 +1,6 @@
 /**
- * Orders promises that omit trimmed slots. If the acceptor voted in such a slot, a value must be
- * chosen there before the promise.
+ * Decides when a promise that omits trimmed (compacted) slots can be added to the merged trace. If
+ * the acceptor voted in such a slot, a value must be chosen there before the promise.
  */
 import { trimmedIsChosen } from '../../../model/rules/log-rules.js';
 import { allows } from '../../../model/guard.js';
@@ -24,8 +24,8 @@ interface WaitingPromise {
 
 export class TrimmedPromiseGate {
   /**
-   * The waiting promise of each node. No slot is checked twice: a slot that may be omitted stays
-   * so, and the node cannot vote while its promise waits.
+   * For each node, the promise that is waiting to be merged. No slot is checked twice: once a
+   * promise may omit a slot, that stays true, because the node cannot vote while the promise waits.
    */
   private readonly waitingByNode = new Map<string, WaitingPromise>();
 

@@ -1,7 +1,7 @@
 /**
- * Checks one event against the model's rules, counts the rules that it exercises, and then applies
- * it to the state even if it violates a rule. Events of a kind that the header does not declare
- * complete may be missing, so rules that depend on their absence are skipped.
+ * Checks one event against the model's rules, updates the rule coverage, and applies the event to
+ * the state even if it violates a rule. If a kind of event is not fully logged, the rules that
+ * would report a missing event of that kind are skipped.
  */
 import { downIsSilent } from '../../../model/rules/cluster-rules.js';
 import type { LostEvent, StateEvent, TraceEvent } from '../../trace/wire/wire.js';

@@ -1,6 +1,6 @@
 /**
- * Translates a trace into the model's representation: ballots become ranks, and values and
- * acceptors become indices.
+ * Translates a trace into the model's representation: each ballot becomes its position in the
+ * ballot order, and values and acceptors become indices.
  */
 import { lenientFastLeader } from '../../../model/fast.js';
 import type { Quorums } from '../../../model/quorum.js';
@@ -139,7 +139,10 @@ export function quorumsOf(rule: QuorumRule, ids: readonly string[]): Quorums {
   }
 }
 
-/** Returns the quorums of a header, given the ranks of its fast ballots. */
+/**
+ * Returns the quorums that a trace header declares, given the positions of the fast ballots in the
+ * ballot order.
+ */
 export function fastQuorumsOf(
   { quorums, fastQuorums }: TraceHeader,
   acceptors: readonly string[],
@@ -160,8 +163,8 @@ export const acceptorsOf = (header: TraceHeader): string[] =>
   header.nodes.filter((node) => node.roles.includes('acceptor')).map((node) => node.id);
 
 /**
- * Limits the number of ballots in one consensus instance, because checking takes time quadratic in
- * that number. A ballot with votes costs more, so the limit for those ballots is ten times lower.
+ * Limits the number of ballots in one consensus instance, because checking time is quadratic in
+ * that number. Ballots with votes take longer to check, so their limit is ten times lower.
  */
 export const MAX_BALLOTS_PER_DECISION = { all: 100_000, voted: 10_000 } as const;
 

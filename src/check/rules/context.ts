@@ -72,8 +72,9 @@ export const markExercised = ({ exercised }: CheckerContext, ruleId: string): vo
   void (exercised[ruleId]! += 1);
 
 /**
- * Evaluates a rule's guard and records a finding if it is false. `isExercised` is false if no
- * earlier event could have made the rule fail; a pass then does not count as coverage.
+ * Evaluates a rule's condition and records a finding if it is false. Pass false for `isExercised`
+ * if no earlier event could have made the rule fail; the check then does not count towards rule
+ * coverage.
  */
 export function checkRule<C>(
   checker: CheckerContext,

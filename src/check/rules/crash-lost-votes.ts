@@ -9,8 +9,8 @@ export interface CrashLostVotes {
   /** The proposals sent before the crash for which the acceptor has no known vote. */
   readonly votes: readonly Vote[];
   /**
-   * The acceptor may have an unlogged vote in any ballot up to this one. Used if the trace does not
-   * show every proposal.
+   * The highest ballot in which the acceptor may have an unlogged vote. This bound is used if the
+   * trace does not show every proposal.
    */
   readonly upTo: Ballot;
 }

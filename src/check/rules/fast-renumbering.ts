@@ -1,4 +1,7 @@
-/** Translates fast ballots into the renumbered ballots and values that the impact search uses. */
+/**
+ * Translates Fast Paxos ballots and values into the consecutive numbers that the model checker uses
+ * to search for a counterexample.
+ */
 import type { Quorums } from '../../../model/quorum.js';
 import type { Ballot, Value } from '../../../model/types.js';
 import type { CompiledTrace } from './compile.js';
@@ -19,8 +22,9 @@ export function withAnyValue(
 }
 
 /**
- * Renumbers the fast ballots for a search over `searchBallots`, where null is a new ballot. New
- * ballots are classic, except that the lowest is fast if all ballots are new.
+ * Renumbers the fast ballots for a counterexample search over `searchBallots`, where null is a
+ * ballot that the search added. Added ballots are classic. If every ballot was added, the lowest
+ * one is fast.
  */
 export function renumberFastBallots(
   { fast, ...quorums }: Quorums,

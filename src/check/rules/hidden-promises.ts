@@ -22,8 +22,8 @@ import type { TrackedFoundation } from './state.js';
 import { anyPhase2Event } from './prerequisites.js';
 
 /**
- * The conjuncts of `hasJustification` as separate guards, because each one is reported as its own
- * rule.
+ * The conditions under which unlogged promises justify a proposal, as separate checks, because each
+ * condition is reported as its own rule.
  */
 const JUSTIFICATION_RULES: readonly (readonly [
   ruleId: string,
@@ -85,8 +85,9 @@ export function inferHiddenPromises(
 }
 
 /**
- * Returns the ways to adopt the value when votes may be unlogged: any report that the earlier
- * proposals allow, or any report at all if proposals may be unlogged too.
+ * Returns the promise reports that could have led the leader to propose this value, for a trace
+ * with unlogged votes. If all proposals are logged, the reports must match earlier proposals.
+ * Otherwise any report is possible.
  */
 function adoptionsWithHiddenVotes(
   checker: CheckerContext,

@@ -3,11 +3,12 @@
  * every `accepted` event, or because the acceptor crashed after storing the vote and before logging
  * it.
  *
- * Such a vote is possible if the acceptor has no other vote in that ballot and its promises allow
- * it. A decision is possible if a whole quorum can have voted and every proposal's unlogged
- * promises (hidden-promises.ts) remain possible. The test never rejects a correct run, but may
- * accept an impossible one; diagnosis/explain covers those. A decision costs one test per proposal,
- * quorum and stored justification. Tested in src/check/hidden.slow.test.ts.
+ * An unlogged vote is possible if the acceptor has no other vote in that ballot and its promises
+ * allow the vote. A decision is possible if a whole quorum can have voted without contradicting the
+ * promises inferred in hidden-promises.ts. This test never rejects a correct run. It may accept an
+ * impossible run, which the search in diagnosis/explain then catches. Checking a decision tests
+ * every combination of proposal, quorum and inferred set of promises. Tested in
+ * src/check/hidden.slow.test.ts.
  */
 import { isJustifiedAfterVotes } from '../../../model/justification.js';
 import { allows } from '../../../model/guard.js';
@@ -94,17 +95,17 @@ function possibleVoters(checker: CheckerContext, vote: Vote): Tally {
 
 /**
  * Returns, for each proposal, the acceptors that may have voted for it (`able`) and the quorums
- * whose votes would contradict no promise (`possible`). If `counted` names the quorum that the
- * learner used, only that quorum is considered. All proposals must be logged.
+ * whose votes would contradict no promise (`possible`). If `learnerQuorum` names the quorum that
+ * the learner used, only that quorum is considered. All proposals must be logged.
  */
 export function possibleQuorums(
   checker: CheckerContext,
   proposals: readonly Vote[],
-  counted: AcceptorSet | undefined,
+  learnerQuorum: AcceptorSet | undefined,
 ): { readonly able: readonly Tally[]; readonly possible: readonly Tally[] } {
   const { quorums, foundations, accepts } = checker.state;
   const possibleVoterTallies = proposals.map((vote) => possibleVoters(checker, vote));
-  const candidateQuorums = counted === undefined ? quorums.phase2 : [counted];
+  const candidateQuorums = learnerQuorum === undefined ? quorums.phase2 : [learnerQuorum];
   const keepsProposalsJustified = (vote: Vote, voters: AcceptorSet): boolean => {
     const proposalIndex = accepts.findIndex((proposal) => sameVote(proposal, vote));
     return foundations.every((justification) =>

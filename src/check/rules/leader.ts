@@ -26,8 +26,8 @@ import {
 } from './prerequisites.js';
 
 /**
- * Marks a prepare that is replayed later than it was logged. `leader` names the sender's
- * incarnation at that time, because it may have restarted since.
+ * Marks a prepare that the checker processes later than it was logged. `leader` names the sender's
+ * incarnation when it logged the prepare, because the sender may have restarted since.
  */
 export interface ReplayedPrepare {
   readonly leader?: string;
@@ -65,7 +65,8 @@ function checkOwnership(
   const knownOwner = state.ownerOf(ballot);
   const hasRestarted = knownOwner !== undefined && knownOwner.node !== node && knownOwner.at === at;
   const keepsBallot = hasRestarted && mayResumeBallot(checker, ballot, value);
-  // A pair ballot contains its owner's node id, which does not change with a restart.
+  // A ballot of the form (round, node) contains its owner's node id, which does not change with a
+  // restart.
   const owner = keepsBallot
     ? node
     : (knownOwner?.node ?? (declaredOwner === at ? node : declaredOwner));
@@ -130,9 +131,10 @@ export function onAccept(checker: CheckerContext, event: AcceptEvent, line: numb
 }
 
 /**
- * Returns true if, in a replicated log, the leader has decided this value and the value is chosen.
- * It may then propose the value without promises, in any ballot that has no other value. Acceptors
- * that have trimmed the slot would not report it.
+ * Returns true if the value is chosen in this slot of a replicated log and the leader has learned
+ * it. The leader may then propose the value without promises, in any ballot that has no other
+ * value. This exception is needed because acceptors that have trimmed the slot would not report the
+ * value.
  */
 const hasDecidedChosenValue = (
   checker: CheckerContext,
@@ -145,8 +147,8 @@ const hasDecidedChosenValue = (
   valuesProposedIn(checker, ballot).every((proposedValue) => proposedValue === value);
 
 /**
- * The conjuncts of the leader's guard as separate guards, because each one is reported as its own
- * rule.
+ * The conditions that a proposal must meet, as separate checks, because each condition is reported
+ * as its own rule.
  */
 const LEADER_GUARDS: Readonly<Record<string, Guard<ProposalContext>>> = Object.fromEntries(
   Object.entries(lenientLeader.mayAccept).map(([id, conjunct]) => [id, { [id]: conjunct }]),
@@ -255,9 +257,9 @@ export function isProposalJustified(
 }
 
 /**
- * Builds the context for the leader's guard. If promises may be unlogged, it assumes the most
- * favourable ones: every usable acceptor promised, and reported its highest known vote below the
- * ballot or any higher vote.
+ * Builds the input for checking a proposal. If promises may be unlogged, the function assumes those
+ * most favourable to the leader. Every acceptor that the leader may have used is taken to have
+ * promised, reporting either its highest known vote below the ballot or any higher vote.
  */
 function proposalContextOf(
   checker: CheckerContext,

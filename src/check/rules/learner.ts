@@ -35,7 +35,7 @@ import {
 import type { Prerequisite } from './prerequisites.js';
 
 /**
- * Checks agreement among all chosen and decided values. The guard is evaluated only if there are
+ * Checks agreement among all chosen and decided values. The rule is evaluated only if there are
  * several values.
  */
 export function checkAgreement(checker: CheckerContext, site: EventSite): void {
@@ -115,8 +115,8 @@ export const translateDecision = (
 });
 
 /**
- * Returns true if a client received no value, as for a read before any decision. Null counts as a
- * value only if an earlier event mentions it.
+ * Returns true if a client received no value, as for a read before any decision. A null result is
+ * treated as a real value only if an earlier event carried null as its value.
  */
 export function isEmptyResult({ state, compiled }: CheckerContext, value: unknown): boolean {
   if (value !== null) return value === undefined;

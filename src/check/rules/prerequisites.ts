@@ -28,8 +28,8 @@ export interface Prerequisite {
    */
   readonly after?: number;
   /**
-   * True if the missing event is a vote that would have changed which vote a promise is assumed to
-   * have reported.
+   * True if the missing event is a vote that would change the inferred report of a promise, which
+   * was logged without its reported vote.
    */
   readonly changesReport?: boolean;
   /**
@@ -121,8 +121,8 @@ export const anyDecision = (context: PrerequisiteContext): Prerequisite => ({
 });
 
 /**
- * Describes a missing proposal or vote at any node. Either could invalidate a finding that is based
- * on inferred events.
+ * Describes a missing proposal or vote at any node. Either one could disprove a violation that the
+ * checker derived from inferred rather than logged events.
  */
 export const anyPhase2Event = (context: PrerequisiteContext): Prerequisite[] => [
   {
@@ -171,7 +171,7 @@ export function quorumOfVotes(
   });
 }
 
-/** Describes the promises from further acceptors with which the guard would allow the proposal. */
+/** Describes the additional promises that would make the proposal valid. */
 export function furtherPromises(
   context: PrerequisiteContext,
   guard: Guard<ProposalContext>,

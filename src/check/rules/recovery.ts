@@ -28,8 +28,8 @@ export function onRestart(checker: CheckerContext, event: RestartEvent, line: nu
     : event;
   const { state, compiled } = checker;
   const acceptor = compiled.acceptors.indexOf(event.at);
-  // A restart implies a crash. That crash may be unlogged, and so may the restart after an earlier,
-  // logged crash.
+  // A restart implies a crash. Record that crash if it was not logged, or if an unlogged restart
+  // and second crash may have followed the logged crash.
   if (state.acceptors[acceptor]?.isDown !== true || !isComplete(checker, 'restart'))
     onCrash(checker, event.at);
   const restoredAcceptor = checkRecoveredState(

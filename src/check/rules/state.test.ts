@@ -75,7 +75,8 @@ describe('CheckState', () => {
         expect(jsonClone(state)).toEqual(originalJson);
         applyOperations(state, stepsAfterCopy);
         for (const snapshot of snapshots) expect(jsonClone(snapshot.held)).toEqual(snapshot.then);
-        // The in-place lists must equal those that the model's immutable update produces.
+        // The lists that the checker updates in place must equal those that the model's immutable
+        // update produces.
         state.acceptors.forEach(({ history }, acceptor) => {
           const replies = [...stepsBeforeCopy, ...stepsAfterCopy].flatMap((step) =>
             step.kind === 'hear' && step.acceptor === acceptor ? [step.reply] : [],

@@ -25,7 +25,8 @@ export interface AcceptorRecord {
   history: History;
   state: AcceptorState;
   /**
-   * True between a logged crash and the restart. Used only where a crash may leave votes unlogged.
+   * True between the acceptor's logged crash and its restart. The flag is used only to track the
+   * votes that a crash may leave unlogged.
    */
   isDown: boolean;
   crashLostVotes: CrashLostVotes;
@@ -49,8 +50,8 @@ const higherVote = (a: Vote | null, b: Vote | null): Vote | null =>
   a === null || (b !== null && b.ballot > a.ballot) ? b : a;
 
 /**
- * The checker's state for one consensus instance. Copies share their lists (copy-on-write): a list
- * grows in place only if this state created it and has not shared it since.
+ * The checker's state for one consensus instance. Copies of the state share their lists
+ * (copy-on-write): a list is modified in place only if no other state references it.
  */
 export class CheckState {
   readonly acceptors: AcceptorRecord[];
@@ -124,8 +125,8 @@ export class CheckState {
   }
 
   /**
-   * Returns an independent copy of the state without line numbers. The copy may be given different
-   * quorums only while `dependsOnQuorums` is false.
+   * Returns an independent copy of the state without line numbers. Different quorums may be passed
+   * only while no value has been proposed, voted for or decided (see `dependsOnQuorums`).
    */
   copy(quorums = this.quorums, nodes = this.nodes): CheckState {
     this.markListsShared();
@@ -264,8 +265,8 @@ export class CheckState {
 
   /**
    * Records an acceptor's reply, whether or not it is valid. A reply in a lower ballot never lowers
-   * the acceptor's state. The exception is a promise that reports the wrong vote: the reported vote
-   * then replaces the acceptor's vote.
+   * the acceptor's recorded promise or vote. The exception is a promise that reports the wrong
+   * vote: the reported vote then replaces the acceptor's vote.
    */
   recordReply(acceptor: number, reply: Reply, line: number): void {
     const record = this.acceptors[acceptor]!;
@@ -422,9 +423,9 @@ export class CheckState {
   }
 
   /**
-   * Returns the line at which a message was first logged. `owner` and `detail` are the acceptor and
-   * ballot of a reply, or the ballot and value of a proposal; `owner` alone is the ballot of an
-   * ownership or the node of a decision.
+   * Returns the line at which a message was first logged. For an acceptor's reply, `owner` is the
+   * acceptor and `detail` the ballot. For a proposal, they are the ballot and the value. For kind
+   * 'owner', `owner` is a ballot, and for kind 'decided' it is a node.
    */
   lineOf(
     kind: 'promise' | 'floor' | 'accepted' | 'accept' | 'owner' | 'decided',
@@ -436,8 +437,8 @@ export class CheckState {
 }
 
 /**
- * Returns the index of the vote's tally, or -1. Searches backwards, because most votes are for the
- * latest proposal.
+ * Returns the index of the entry in `tallies` with this ballot and value, or -1. Searches
+ * backwards, because most votes are for the latest proposal.
  */
 function findTallyIndex(tallies: readonly Tally[], { ballot, value }: Vote): number {
   let index = tallies.length - 1;

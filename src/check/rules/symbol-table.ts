@@ -8,8 +8,8 @@ import type { Ballot, Names, Value, Vote } from '../../../model/types.js';
 import type { BallotToken, ReportedVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 
 /**
- * Maps a trace's ballots to ranks and its values and acceptors to indices. `names` maps them back
- * for reports.
+ * Maps a trace's ballots to their positions in the ballot order, and its values and acceptors to
+ * indices. `names` maps the numbers back for reports.
  */
 export interface SymbolTable {
   readonly header: TraceHeader;
@@ -32,7 +32,8 @@ export interface SymbolTable {
   readonly isProposedLater?: (value: Value) => boolean;
   /**
    * Returns `[value]` if the value is valid without a client request in this consensus instance,
-   * and otherwise `[]`. That holds for a no-op, and for a request that all slots share.
+   * and otherwise `[]`. A no-op needs no request, and neither does a value whose request applies to
+   * all slots.
    */
   readonly proposed?: (value: Value) => readonly Value[];
   /**

@@ -38,8 +38,8 @@ const RULE_REQUIREMENTS: readonly (readonly [
   ['applied-is-decided', ['applied'], ['accepted']],
   ['applied-in-order', ['applied'], ['applied', 'snapshot']],
   ['down-is-silent', ['crash'], ['restart']],
-  // This rule goes unchecked if no client had observed a slot before the read, or had done so only
-  // at other nodes whose order relative to the read is unknown.
+  // This rule goes unchecked if no client is known to have observed a slot before the read.
+  // Observations at other nodes do not count if their order relative to the read is unknown.
   ['read-is-fresh', ['read'], []],
 ];
 

@@ -81,8 +81,9 @@ export class BallotValueGuesser {
   }
 
   /**
-   * Gives each ballot with an unknown value the value of the highest vote that its promises report.
-   * If they report none, the ballot gets the value of the previous such ballot.
+   * Guesses the value of each ballot whose value is not logged. The guess is the value of the
+   * highest vote that the ballot's promises report. If they report no vote, the previous guess is
+   * reused.
    */
   private likeliestAssignment(): ValuesByBallot {
     const valuesByBallot = new Map(this.knownValues);

@@ -1,7 +1,8 @@
 /**
- * Detects traces that were merged by skewed clocks. No node can use a message before it is sent, so
- * a trace that shows this is not in its real order, and its other findings may be artefacts of
- * that. Each node's own events stay in order whatever its clock says.
+ * Detects traces whose lines were merged by the timestamps of skewed clocks. If a node appears to
+ * use a message before it is sent, the trace is not in its real order, and other apparent
+ * violations may be artefacts of the wrong order. Clock skew does not affect the order of each
+ * node's own events.
  */
 import type { PartEvent } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
@@ -31,7 +32,10 @@ interface PrematureUse {
   readonly lines: number;
 }
 
-/** Reorders a trace whose lines were merged by skewed clocks. A harness records the real order, so its traces stay as they are. */
+/**
+ * Reorders a trace whose lines were merged by the timestamps of skewed clocks. Traces recorded by a
+ * test harness are already in their real order and stay unchanged.
+ */
 export function withClockSkew(analysis: Analysis, { blindSpots }: CheckContext): Analysis {
   const mayBeSkewed =
     blindSpots.trust !== 'harness' &&
@@ -100,8 +104,8 @@ function reanalyzeInNodeOrder(result: Analysis): Analysis | undefined {
 }
 
 /**
- * Returns true if the finding is harmless, or its prerequisites follow it within the proven clock
- * skew.
+ * Returns true if the finding does not affect safety, or if its prerequisites appear later in the
+ * trace by no more lines than the observed clock skew.
  */
 const isExplainedBySkew = (finding: Finding, { lines }: ClockSkew): boolean =>
   !isSafetyFinding(finding) || ((finding.later ?? []).at(-1) ?? Infinity) - finding.line <= lines;
@@ -139,22 +143,22 @@ function findPrematureUse(finding: Finding, { events }: Trace): PrematureUse[] {
 
 /** Reorders the trace, preserving only the order of each node's own events. */
 function reorderByNode(trace: Trace): MergedTrace {
-  const byNode = new Map<string, PartEvent[]>();
+  const eventsByNode = new Map<string, PartEvent[]>();
   for (const {
     event: { cause: _, ...event },
     line,
   } of trace.events) {
-    const nodeEvents = byNode.get(event.at) ?? [];
-    byNode.set(event.at, nodeEvents);
+    const nodeEvents = eventsByNode.get(event.at) ?? [];
+    eventsByNode.set(event.at, nodeEvents);
     nodeEvents.push({ event: { ...event, i: nodeEvents.length }, line, file: trace.file });
   }
   const { header, file, headerLine, warnings } = trace;
   return linearize({
     header,
     first: { file, line: headerLine },
-    byNode,
+    byNode: eventsByNode,
     lastIndexByNode: new Map(
-      [...byNode].map(([node, nodeEvents]) => [node, String(nodeEvents.length - 1)]),
+      [...eventsByNode].map(([node, nodeEvents]) => [node, String(nodeEvents.length - 1)]),
     ),
     warnings,
   });

@@ -2,11 +2,10 @@
  * Analyses one consensus instance: a single-decree trace, a register's update, or one slot of a
  * replicated log.
  *
- * The trace is checked up to twice. The first pass (the closed reading) trusts the header's list of
- * fully logged event kinds, and tests whether unlogged parts of the run could explain each finding.
- * If that leaves findings unresolved and none definite, a second pass (the open reading) assumes
- * that events of any kind may be missing. It finds the contradictions that no missing event
- * explains.
+ * The trace is checked up to twice. The first pass trusts the header's list of fully logged event
+ * kinds, and tests whether unlogged parts of the run could explain each violation. If they could
+ * explain every violation found, a second pass assumes that events of any kind may be missing. The
+ * second pass finds the contradictions that no missing event explains.
  */
 import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { Trace } from '../../trace/trace.js';
@@ -106,9 +105,8 @@ function downgradeGuessedCounterexample(analysis: Analysis): Analysis {
 }
 
 /**
- * Adds to the analysis the events that are valid in no interleaving. If some findings are
- * unresolved, only the events with a definite violation are added, because the rest may depend on
- * unlogged events.
+ * Adds to the analysis the events that are valid in no interleaving of the log files. If some
+ * findings may be due to unlogged events, only the events with a definite violation are added.
  */
 function withUnexplainedEvents(
   analysis: Analysis,
@@ -123,8 +121,8 @@ function withUnexplainedEvents(
 }
 
 /**
- * If the analysis has a counterexample, reports the first unresolved safety finding that precedes
- * it as the counterexample's probable cause.
+ * If the analysis has a counterexample, reports its probable cause: the first earlier safety
+ * finding that could not be confirmed because events may be unlogged.
  */
 function withProbableCauses(analysis: Analysis): Analysis {
   const { impact, first, unresolved } = analysis;

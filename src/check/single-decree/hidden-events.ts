@@ -1,12 +1,12 @@
 /**
- * Runs the search for hidden events (diagnosis/explain) on one decision and adds its outcome to the
- * analysis.
+ * Searches for unlogged events that would explain the trace of one consensus instance (see
+ * diagnosis/explain), and adds the outcome to the analysis.
  *
- * If a correct run explains the trace, the findings stay as they are. If the budget runs out, an
- * evidence gap is added. Otherwise the trace is contradictory. Every prefix of an explainable trace
- * is explainable, so a binary search finds the first contradicting event with a logarithmic number
- * of searches. Delta debugging then minimizes the events that it contradicts, and searches with
- * relaxed leader rules identify the violated rule. Tested in explain.test.ts and
+ * If a correct run explains the trace, the findings stay as they are. If the budget runs out, the
+ * analysis records that the evidence is insufficient. Otherwise the trace is contradictory. Every
+ * prefix of an explainable trace is explainable, so a binary search finds the first contradicting
+ * event. Delta debugging then minimizes the events that it contradicts, and searches with relaxed
+ * leader rules identify the violated rule. Tested in explain.test.ts and
  * src/check/hidden.slow.test.ts.
  */
 import { blockedBy } from '../../../model/guard.js';
@@ -48,7 +48,7 @@ import { anyCompleteEvent, FindingClassifier } from '../diagnosis/classify.js';
 /** The kinds of unlogged event that the search may assume in order to explain a trace. */
 const SEARCHED_KINDS = ['promise', 'accept', 'accepted'] as const;
 
-/** The first event that no run explains, and the events before it. */
+/** The first event that no correct run could have produced, and the events before it. */
 export interface Contradiction {
   readonly line: TracedEvent;
   readonly precedingEvents: readonly TracedEvent[];
@@ -125,8 +125,8 @@ export function withHiddenEvents(
 }
 
 /**
- * Finds the longest prefix for which `isTooLong` is false, by binary search. Each probe has a
- * budget of `maxSteps`.
+ * Finds the longest prefix of the trace for which `isTooLong` is false, by binary search. The test
+ * of each prefix has a budget of `maxSteps`.
  */
 function bisectPrefix(
   compiledTrace: CompiledTrace,
@@ -153,8 +153,8 @@ function bisectPrefix(
 }
 
 /**
- * When the full search runs out of budget, each probe for an explainable prefix gets the budget
- * divided by this number.
+ * If the search over the whole trace runs out of budget, prefixes of the trace are searched
+ * instead. Each prefix gets the budget divided by this number.
  */
 const PROBE_BUDGET_DIVISOR = 8;
 
@@ -248,8 +248,9 @@ const RULE_BY_EVENT_KIND: Readonly<Record<string, string>> = {
 const DECISION_KINDS: ReadonlySet<string> = new Set(['decided', 'chosen', 'returned', 'applied']);
 
 /**
- * Returns the rule to blame: the decision rule for a decision, a leader rule if relaxing it makes
- * the events explainable, and otherwise the rule for the event's kind.
+ * Returns the rule to report for a contradicting event. A decision event violates the rule for
+ * decisions. For other events, a leader rule is reported if relaxing it removes the contradiction;
+ * otherwise RULE_BY_EVENT_KIND gives the rule.
  */
 function identifyViolatedRule(
   compiledTrace: CompiledTrace,
@@ -304,7 +305,8 @@ export const isContradiction = (
 
 /**
  * Returns a minimal set of earlier events that contradicts the offending event. Removing any of
- * them makes the rest explainable or violates an ordinary rule.
+ * them would either remove the contradiction or make the remaining events violate an event-by-event
+ * rule.
  */
 function minimizeContradiction(
   compiledTrace: CompiledTrace,

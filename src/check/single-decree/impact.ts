@@ -1,6 +1,6 @@
 /**
- * Searches for the safety impact of each definite violation in one consensus instance, as the
- * violations are found.
+ * For each definite violation in one consensus instance, searches for a continuation of the run
+ * that violates agreement or validity.
  */
 import type { ImpactSearchBudget } from '../types/result.js';
 import { DEFAULT_MAX_IMPACT_SEARCHES } from '../types/result.js';
@@ -79,8 +79,9 @@ export class ImpactSearch {
   }
 
   /**
-   * Returns true if a counterexample already existed before the finding. Unresolved findings leave
-   * a state that no correct run reaches, which may be unsafe by itself.
+   * Returns true if a disagreement was already reachable before this finding. An earlier event
+   * whose prerequisite may be unlogged can leave the checker in a state that no correct run
+   * reaches, and that state may already be unsafe.
    */
   private wasUnsafeBefore({ line }: Finding): boolean {
     const { compiled, resolutions } = this.checker;
@@ -103,15 +104,17 @@ export class ImpactSearch {
       cluster: state.cluster,
       decided: chosenOrDecidedValues,
       begunAgain: state.reopenedBallots,
-      // A value that is already chosen violates validity without any search.
+      // An unrequested value that is already chosen violates validity without any search, so it is
+      // left out.
       madeUp: unrequestedValues(checker).filter((value) => !chosenOrDecidedValues.includes(value)),
       limits: this.explorations,
     });
   }
 
   /**
-   * Returns true if the acceptor acted below a ballot that it had promised, and it crashed or
-   * restarted in between without logging its recovered promise.
+   * Returns true if the acceptor may have forgotten a promise in a restart. That is the case if it
+   * acted in a lower ballot than it had promised, after a crash or restart that did not log its
+   * recovered state.
    */
   private followsRestartWithoutState({
     rule,

@@ -31,15 +31,17 @@ interface Completion {
 const MAX_GUESSES = 200;
 
 /**
- * How well a guess at the omitted fields fits, from best to worst: without findings, with unresolved
- * ones only, with a violation, or with a violation of consensus itself. The last two differ because
- * a wrong guess can make up a disagreement in a trace that only violates a lesser rule.
+ * How well a guess at the omitted fields fits the trace, from best to worst: no findings; only
+ * findings that unlogged events could explain; a rule violation; a violation of consensus itself.
+ * The last two are distinguished because a wrong guess can create a false disagreement in a trace
+ * that only violates a lesser rule.
  */
 const GUESS_FITS = ['valid', 'unresolved', 'invalid', 'violates-consensus'] as const;
 type GuessFit = (typeof GUESS_FITS)[number];
 
 /**
- * Returns the first of the best-fitting guesses. Each node's events must be in that node's order.
+ * Returns the guess at the omitted fields that fits the trace best, preferring the earliest on a
+ * tie. Each node's events must be in that node's order.
  */
 function findBestGuess<T extends { readonly trace: Trace }>(
   header: TraceHeader,
@@ -52,7 +54,7 @@ function findBestGuess<T extends { readonly trace: Trace }>(
   const isOnlyGuess = valueGuesser.unknownBallots.length === 0 && dropOptions.length === 1;
   let bestGuess: { candidate: T; fit: GuessFit; dropsPromises: boolean } | undefined;
   let guessCount = 0;
-  const withAssumptions = (candidate: T, hasDroppedPromises: boolean, isOpen: boolean): T => ({
+  const attachAssumptions = (candidate: T, hasDroppedPromises: boolean, isOpen: boolean): T => ({
     ...candidate,
     trace: {
       ...candidate.trace,
@@ -69,22 +71,23 @@ function findBestGuess<T extends { readonly trace: Trace }>(
         completionOf(header, events, valueGuesser, valuesByBallot, dropsPromises),
       );
       const fit = isOnlyGuess ? 'valid' : fitOf(candidate);
-      if (fit === 'valid') return withAssumptions(candidate, dropsPromises, !isOnlyGuess);
+      if (fit === 'valid') return attachAssumptions(candidate, dropsPromises, !isOnlyGuess);
       if (bestGuess === undefined || GUESS_FITS.indexOf(fit) < GUESS_FITS.indexOf(bestGuess.fit))
         bestGuess = { candidate, fit, dropsPromises };
       if (++guessCount === MAX_GUESSES)
-        return withAssumptions(bestGuess.candidate, bestGuess.dropsPromises, true);
+        return attachAssumptions(bestGuess.candidate, bestGuess.dropsPromises, true);
     }
   }
   const { candidate, fit, dropsPromises } = bestGuess!;
-  return withAssumptions(candidate, dropsPromises, fit === 'unresolved');
+  return attachAssumptions(candidate, dropsPromises, fit === 'unresolved');
 }
 
 /**
- * Returns the treatments to try for promises that omit their reported vote: true drops such
- * promises, and false infers the vote. They are dropped if the trace does not log every vote,
- * because they may have reported an unlogged one. Both treatments are tried if only a crash can
- * leave a vote unlogged. The promises are always kept if dropping them would hide a finding.
+ * Returns the ways to handle promises that do not log their reported vote: true drops these
+ * promises, and false infers the vote. If the trace does not log every vote, the promises are
+ * dropped, because they may have reported an unlogged vote. If only a crash can leave a vote
+ * unlogged, both ways are tried. The promises are always kept if dropping them would hide a
+ * violation.
  */
 function promiseDropOptions(
   header: TraceHeader,

@@ -1,6 +1,6 @@
 /**
- * Handles partially logged events, which omit a value or a promise's report. Rules that depend on
- * the omitted fields do not count as exercised.
+ * Handles partially logged events, which omit a value or the vote that a promise reports. Rules
+ * that depend on the omitted fields do not count towards rule coverage.
  */
 import type { TraceAssumptions } from '../../trace/trace.js';
 import type { BallotToken, ReportedVote, TraceEvent } from '../../trace/wire/wire.js';
@@ -47,11 +47,11 @@ export function withValues(
   event: TraceEvent,
   valueOf: (ballot: BallotToken) => unknown,
 ): TraceEvent {
-  const withValue = (vote: ReportedVote): ReportedVote =>
+  const fillInValue = (vote: ReportedVote): ReportedVote =>
     lacksValue(vote) ? { ...vote, value: valueOf(vote.ballot) } : vote;
   const { votes } = event as { readonly votes?: readonly ReportedVote[] };
   const eventWithFilledVotes =
-    votes === undefined ? event : ({ ...event, votes: votes.map(withValue) } as TraceEvent);
+    votes === undefined ? event : ({ ...event, votes: votes.map(fillInValue) } as TraceEvent);
   const { ballot, value, upto } = event as Partial<ReportedVote> & { readonly upto?: unknown };
   return VALUE_CARRYING_KINDS.has(event.kind) &&
     ballot !== undefined &&
@@ -81,7 +81,10 @@ export function isPartiallyLogged(event: TraceEvent): boolean {
   }
 }
 
-/** For each kind of event, the rules that its omitted field would have exercised. */
+/**
+ * For each kind of event, the rules that cannot really be checked if the event omits its value or
+ * reported vote.
+ */
 const AFFECTED_RULES_BY_KIND: Readonly<Partial<Record<TraceEvent['kind'], readonly string[]>>> = {
   accept: ['one-value-per-ballot', 'accept-takes-highest-vote', 'validity'],
   accepted: ['vote-has-proposal', 'one-vote-per-ballot', 'validity'],
@@ -135,8 +138,8 @@ export class OmissionCounter {
   }
 
   /**
-   * Returns the exercise counts without the part that rests on assumed fields. Violated rules keep
-   * their full count.
+   * Returns how often each rule was exercised, excluding the checks that relied on inferred fields.
+   * Violated rules keep their full count.
    */
   realCoverage(
     exerciseCounts: ExerciseCounts,

@@ -26,7 +26,8 @@ export function analyzeUnordered(
   const visibility = { spots: blindSpots };
   const { trace, unexplained } = linearizeWithInferredFields(parts, visibility);
   const analysis = analyzeDecision(trace, { ...options, visibility, unexplained });
-  // The logs contradict each other without violating a rule, for example through their `cause` fields.
+  // The log files may have no valid interleaving although no rule is violated, for example if their
+  // `cause` fields contradict each other.
   const hasNoOrder = analysis.first === undefined && analysis.unexplained.size > 0;
   const gaps = hasNoOrder ? [...analysis.gaps, { kind: 'no-valid-order' as const }] : analysis.gaps;
   return withOmissions({ ...analysis, gaps }, [...parts.byNode.values()].flat());

@@ -9,8 +9,8 @@ import type { Contender } from './peers/peers.js';
 import type { BenchTask } from './task.js';
 
 /**
- * Creates a task for one CLI command. `args` receives the checkout's root, and the first output
- * line must contain `expectedWord`.
+ * Creates a benchmark task for one CLI command. `args` builds the arguments from the checkout's
+ * root folder. The first output line must contain `expectedWord`.
  */
 const commandTask = (
   builds: readonly PaxcheckBuild[],

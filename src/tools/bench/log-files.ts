@@ -206,8 +206,8 @@ function logElection(addEvent: AddEvent, round: number, slot: number): void {
 }
 
 /**
- * Logs the events that decide one window of slots in parallel. Some acceptors do not vote in some
- * slots.
+ * Logs the events that decide a batch of consecutive slots in parallel. Some acceptors do not vote
+ * in some slots.
  */
 function logDecisions(addEvent: AddEvent, round: number, firstSlot: number): void {
   const ballot = `[${round},"${leaderOf(round)}"]`;

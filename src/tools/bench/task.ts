@@ -10,9 +10,9 @@ import { FASTEST_PEER } from './peers/stateright.js';
 import { A1_ACTIONS, workloadId, expectedDepth } from './peers/workloads.js';
 
 /**
- * The speed goal for paxcheck, which is the first program of a task. If `of` is 'seconds', `most`
- * is a time limit in seconds. Otherwise `most` is a fraction of the time of the model checker that
- * `of` names.
+ * The speed goal for paxcheck in a benchmark task. If the field `of` is 'seconds', the field `most`
+ * is a time limit in seconds. Otherwise `of` names another model checker, and `most` is the allowed
+ * fraction of that checker's time.
  */
 export interface SpeedGoal {
   readonly most: number;

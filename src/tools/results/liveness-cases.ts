@@ -33,8 +33,8 @@ export interface RecordedLiveness extends LivenessCase {
 }
 
 /**
- * Each case uses the smallest cluster that shows its result. A test compares the list with the
- * mutant catalogue.
+ * The liveness checks to record. Each uses the smallest cluster that shows its result. A test
+ * compares this list with the catalogue of mutants (deliberately buggy protocol variants).
  */
 export const LIVENESS_CASES: readonly LivenessCase[] = [
   { acceptors: 2, mutant: 'A23' },

@@ -1,6 +1,6 @@
 /**
- * Formats Z3's results as tables: obligations grouped by kind and action, with their failures and
- * total time.
+ * Formats Z3's results as tables: proof obligations grouped by kind and action, with their failures
+ * and total time.
  */
 import { count } from '../../base/base.js';
 import type { RecordedProof } from './proofs.js';

@@ -59,9 +59,9 @@ const findMutant = <M extends MutantSummary>(mutants: readonly M[], id: string):
   mutants.find((candidate) => candidate.id === id)!;
 
 /**
- * Additional bounds to explore, by mutant id. A24 (refuses a second value) violates nothing in two
- * ballots, A25 (votes for its old value) violates more properties in three ballots, and the safe
- * variant H8 has few enough states to explore four.
+ * Additional bounds to explore, by mutant id. Mutant A24, which refuses a second value, violates
+ * nothing in two ballots. Mutant A25, which votes for its old value, violates more properties in
+ * three ballots. The safe variant H8 has few enough states to explore four ballots.
  */
 const EXTRA_BOUNDS: Readonly<Record<string, readonly SearchBounds[]>> = {
   A24: [[3, 2, 2]],
@@ -207,11 +207,14 @@ export interface SearchSpec {
 
 export interface RecordedSearch extends SearchSpec {
   /**
-   * The counterexample length of each violated property, shortest first. Null means that a property
-   * that should hold in some reachable state holds in none.
+   * The counterexample length of each violated property, shortest first. Null marks a reachability
+   * property that no reachable state satisfies.
    */
   readonly breaks: Readonly<Record<string, number | null>>;
-  /** For a safe variant, the number of states. `renamed` is the number up to symmetry. */
+  /**
+   * For a protocol variant that is safe, the number of reachable states. The `renamed` field has
+   * the number after symmetry reduction.
+   */
   readonly states?: number;
   readonly renamed?: number;
   readonly depth?: number;

@@ -23,8 +23,8 @@ export interface RunsReport {
 }
 
 /**
- * Returns a shell loop that runs `check`, a command that uses `$seed`, until a run does not
- * conform.
+ * Returns a shell loop that runs the `check` command with successive values of `$seed`, until a run
+ * does not conform.
  */
 export const seedLoopCommand = (check: string): string =>
   `for seed in $(seq ${SEED_COUNT}); do ${check} || break; done`;

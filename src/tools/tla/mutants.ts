@@ -1,6 +1,7 @@
 /**
- * Finds the mutants in spec/tla by operator name. "A1_AfterVote" overrides AfterVote in mutant A1,
- * and "Register_A9_Reported" overrides Reported in register mutant A9.
+ * Finds the mutants (deliberately buggy protocol variants) in spec/tla by operator name.
+ * "A1_AfterVote" overrides AfterVote in mutant A1, and "Register_A9_Reported" overrides Reported in
+ * register mutant A9.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -28,7 +28,10 @@ export interface TlcQuery extends TlcBounds {
   readonly invariants: readonly string[];
   /** The name of a temporal property that states a refinement. */
   readonly refines?: string;
-  /** The mutant, which determines the quorums, and its operator overrides. */
+  /**
+   * The mutant to check: its id, which determines the quorum sizes, and the TLA+ operators that it
+   * overrides.
+   */
   readonly mutant?: { readonly id: string; readonly overrides?: OperatorOverrides };
 }
 
@@ -48,8 +51,8 @@ const numberedNames = (prefix: string, count: number): string =>
     .join(', ');
 
 /**
- * Returns the smallest quorum sizes of the mutant, or of majorities. Every larger set is also a
- * quorum.
+ * Returns the minimum quorum sizes that the mutant uses, which are majorities by default. Every
+ * larger set is also a quorum.
  */
 function quorumSizes({ acceptors, mutant }: TlcQuery): readonly [phase1: number, phase2: number] {
   const { phase1, phase2 } =

@@ -53,8 +53,8 @@ function mutantRow(
   const operators = overridesByMutant.get(id);
   const queryFields = {
     module: operators?.module ?? 'Register',
-    // Mutants A19 and A20 treat the ballots of their own node specially, so their acceptors are not
-    // interchangeable.
+    // In mutants A19 and A20, an acceptor treats ballots from the leader on its own node specially,
+    // so acceptors are not interchangeable.
     symmetric: id !== 'A19' && id !== 'A20',
     invariants:
       id === 'C1' ? ['AppliedOnce'] : breaks === 'agreement' ? ['NoLostUpdate'] : INVARIANTS,

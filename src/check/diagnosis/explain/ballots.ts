@@ -25,12 +25,15 @@ export interface UnseenBallots {
  */
 const MAX_BALLOTS_PER_GAP = 3;
 
-/** The rank of an unmentioned ballot below all ballots of the trace. */
+/**
+ * The number given to a ballot that the trace never mentions and that is lower than all its
+ * ballots, which are numbered from 1.
+ */
 const RANK_BELOW_ALL = 0.5;
 
 /**
- * Yields the sets of unmentioned ballots to try, smallest first. If all proposals or all votes are
- * logged, unmentioned ballots have no effect.
+ * Yields successively larger limits on how many ballots the search may assume that the trace never
+ * mentions. If all proposals or all votes are logged, assuming such ballots makes no difference.
  */
 export function* unseenBallotOptions({
   hides,
@@ -59,9 +62,10 @@ export function* unseenBallotOptions({
 }
 
 /**
- * Returns the unmentioned ballots in which the search may assume that `value` was proposed, one for
- * each distinct position in the ballot order. Positions next to an assumed ballot with the same
- * value are skipped, because one of the two ballots could hold all the votes of both.
+ * Returns the ballots, absent from the trace, in which the search may assume that `value` was
+ * proposed. There is one for each free position in the ballot order. A position is skipped if the
+ * neighbouring assumed ballot has the same value, because a single ballot could hold the votes of
+ * both.
  */
 export function newBallotsForValue(
   value: Value,
@@ -81,9 +85,9 @@ export function newBallotsForValue(
       Number.isInteger(ballot) || values.get(ballot)!.value !== value;
     return bounds
       .slice(1)
-      .flatMap((high, index) =>
-        isValidNeighbour(high) && isValidNeighbour(bounds[index]!)
-          ? [(bounds[index]! + high) / 2]
+      .flatMap((upperBound, index) =>
+        isValidNeighbour(upperBound) && isValidNeighbour(bounds[index]!)
+          ? [(bounds[index]! + upperBound) / 2]
           : [],
       );
   });

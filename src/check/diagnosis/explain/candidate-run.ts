@@ -1,15 +1,15 @@
 /**
- * The steps of a candidate run: the logged events plus assumed hidden steps. An assumption only
- * orders steps or excludes other steps. So a run exists exactly if the assumptions meet every
- * obligation and their ordering constraints have no cycle:
- * - A vote follows its proposal and precedes the events that mention it.
- * - A promise of ballot b that reports ballot r excludes the acceptor's votes between r and b: an
- *   earlier one would have been reported, and a later one is forbidden. It follows the reported
- *   vote and all other votes below b. Votes from b upwards are unconstrained.
- * - A proposal follows a quorum of promises that allow it. A hidden promise is placed just before
- *   its proposal, because an earlier position would only forbid more.
- * - A decision follows a quorum of votes. A logged acceptor state follows the promises and votes
- *   that it covers, and precedes all higher ones.
+ * A candidate run: the logged events of a trace plus the unlogged steps that the search assumes. An
+ * assumption can only order steps or exclude other steps. A correct run therefore exists exactly if
+ * the assumptions meet the following requirements and their ordering constraints have no cycle:
+ * - A vote follows its proposal and precedes the events that mention the vote.
+ * - If an acceptor promises ballot b and reports a vote in ballot r, it has no vote between r and
+ *   b. The promise follows all its votes below b. Its votes from b upwards are unconstrained.
+ * - A proposal follows a quorum of promises that allow it. An unlogged promise is placed just
+ *   before its proposal, because an earlier position would only forbid more votes.
+ * - A decision follows a quorum of votes.
+ * - A logged acceptor state follows the promises and votes that it covers, and precedes all higher
+ *   ones.
  */
 import {
   promiseForbidsVote,
@@ -22,9 +22,10 @@ import type { TraceFacts, KnownVote } from './facts.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 
 /**
- * A requirement that the search must still meet: a point in time for a vote (`cast`), a quorum of
- * votes for a decided value (`decide`), or a quorum of promises for a proposal (`found`). The
- * `decision` field numbers the search decision that created the requirement.
+ * A requirement that the search must still meet. Kind `cast` needs a point in time for a vote,
+ * `decide` needs a quorum of votes for a decided value, and `found` needs a quorum of promises for
+ * a proposal. The `decision` field is the number of the backtracking choice that created the
+ * requirement.
  */
 export type Obligation =
   | {
@@ -89,7 +90,8 @@ interface AssumedStep {
 }
 
 /**
- * The distance between the positions of consecutive events, which leaves space for hidden steps.
+ * The distance between the sort positions of consecutive logged events, which leaves room to insert
+ * unlogged steps.
  */
 const POSITIONS_PER_EVENT = 2 ** 20;
 
@@ -108,7 +110,10 @@ export class CandidateRun {
   private readonly loggedObligations: Obligation[] = [];
   private metCount = 0;
   private readonly assumedObligations = new Set<Obligation>();
-  /** Set if the logged events conflict without any assumption. */
+  /**
+   * Non-null if the logged events contradict each other before the search has assumed any unlogged
+   * step.
+   */
   contradiction: ConflictSet | null = null;
   private readonly undoLog: (() => void)[] = [];
   private readonly insertedStepCounts = new Map<number, number>();
@@ -238,8 +243,8 @@ export class CandidateRun {
   }
 
   /**
-   * Returns the next requirement that the search must meet: votes first, then decisions, then
-   * proposals. Among proposals, the most recently assumed one comes first, and ties go to the
+   * Returns the next requirement that the search must meet. Votes come first, then decided values,
+   * then proposals. Among proposals, the most recently assumed one comes first, and ties go to the
    * lowest ballot.
    */
   nextObligation(): Obligation | undefined {
@@ -282,8 +287,9 @@ export class CandidateRun {
   }
 
   /**
-   * Assigns a value to a ballot, or returns the conflict. A ballot has only one value (rule S11),
-   * which must equal any value chosen in a lower ballot.
+   * Assigns a value to a ballot. A ballot has only one value, which must equal any value chosen in
+   * a lower ballot. Returns null on success, or else the backtracking choices that conflict with
+   * the assignment.
    */
   private setValue({ ballot, value }: Vote, decision: number): ConflictSet | null {
     const existingAssignment = this.values.get(ballot);
@@ -298,7 +304,7 @@ export class CandidateRun {
     return null;
   }
 
-  /** Ensures that the vote has a logged or hidden proposal (rule S5). */
+  /** Ensures that the vote has a proposal, assuming an unlogged one if necessary and allowed. */
   private propose(vote: Vote, decision: number): ConflictSet | null {
     const valueConflict = this.setValue(vote, decision);
     if (valueConflict !== null || this.proposals.has(vote.ballot)) return valueConflict;
@@ -372,7 +378,7 @@ export class CandidateRun {
     ]);
   }
 
-  /** Assumes a hidden promise of the acceptor for the given proposal. */
+  /** Assumes that the acceptor sent an unlogged promise for the given proposal. */
   assumePromise(
     acceptor: number,
     { ballot, step }: ProposalObligation,
@@ -400,8 +406,8 @@ export class CandidateRun {
   }
 
   /**
-   * Records a chosen value, which every higher ballot must then have. The other constraints imply
-   * this, but checking it directly prunes the search.
+   * Records a chosen value, which every higher ballot must then propose. The other constraints
+   * already imply this rule, but checking it directly prunes the search.
    */
   choose(vote: Vote, decision: number): ConflictSet | null {
     for (const [ballot, { value, decision: assigningDecision }] of this.values)

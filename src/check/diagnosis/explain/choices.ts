@@ -13,13 +13,13 @@ import type { ProposalObligation, Obligation, CandidateRun } from './candidate-r
 import { conflictWith } from './candidate-run.js';
 
 /**
- * One alternative in the backtracking search. Calling it applies the alternative and tags its
- * assumptions with the given decision number. Returns null on success, or else the numbers of the
- * conflicting decisions.
+ * One alternative in the backtracking search. Calling the function applies the alternative and tags
+ * its assumptions with the number of the current choice point (`decision`). Returns null on
+ * success, or else the numbers of the conflicting choice points.
  */
 export type Choice = (decision: number) => ConflictSet | null;
 
-/** Relaxes the leader rules, to find out which rule makes a trace unexplainable. */
+/** Options that relax the leader's rules, to find out which rule the trace must have violated. */
 export interface Leniency {
   /** If true, a leader may propose without having received any promises. */
   readonly ignoresPromises?: boolean;
@@ -39,8 +39,8 @@ export interface ChoiceOptions extends Leniency {
 }
 
 /**
- * Yields all choices for an obligation, likeliest first. Adds the decisions that rule out other
- * choices to `conflicts`.
+ * Yields all ways to supply a required vote or quorum, likeliest first. Earlier backtracking
+ * choices that rule out further ways are added to `conflicts`.
  */
 export function* choicesFor(
   candidateRun: CandidateRun,
@@ -90,7 +90,10 @@ export function* choicesFor(
   }
 }
 
-/** Runs the action and undoes it. Returns null if it succeeded, or else its conflict set. */
+/**
+ * Tries the action on the candidate run and then undoes it. Returns null if the action succeeded,
+ * or else the backtracking choices that conflict with it.
+ */
 function probe(candidateRun: CandidateRun, action: () => ConflictSet | null): ConflictSet | null {
   const mark = candidateRun.mark();
   const failure = action();
@@ -98,11 +101,12 @@ function probe(candidateRun: CandidateRun, action: () => ConflictSet | null): Co
   return failure;
 }
 
-/** A placeholder decision number for trial actions, which `probe` undoes immediately. */
+/** A placeholder choice-point number for trial actions, which `probe` undoes immediately. */
 const PROBE_DECISION = Infinity;
 
 /**
- * Adds the conflicting decision numbers to `conflicts`, leaving out the PROBE_DECISION placeholder.
+ * Adds the numbers of the conflicting backtracking choices to `conflicts`, leaving out the
+ * PROBE_DECISION placeholder.
  */
 function addConflicts(conflicts: Set<number>, reasons: ConflictSet): void {
   for (const reason of reasons) if (reason !== PROBE_DECISION) conflicts.add(reason);
@@ -116,7 +120,8 @@ function ballotsForValue(
   conflicts: Set<number>,
 ): Ballot[] {
   const ballots = [...values].flatMap(([ballot, assignment]) => {
-    // Which new ballots are possible depends on the ballots already assumed.
+    // The ballots assumed so far limit which new ballots are possible, so record the choices that
+    // assumed them as backjump targets.
     if (assignment.value !== value || !Number.isInteger(ballot))
       addConflicts(conflicts, conflictWith(assignment.decision));
     return assignment.value === value ? [ballot] : [];
@@ -134,8 +139,8 @@ function ballotsForValue(
 }
 
 /**
- * Yields the ballots and quorums that may have chosen a decided value. Ballots that chose it for
- * another decision come first, then the highest.
+ * Yields the ballots and quorums that may have chosen a decided value. Ballots that are already
+ * assumed to have chosen the value come first, followed by the others from the highest down.
  */
 function* decisionChoices(
   candidateRun: CandidateRun,
@@ -185,8 +190,8 @@ function* decisionChoices(
 }
 
 /**
- * Requires the acceptor's vote before the given line. If votes are complete, only a vote that the
- * trace mentions counts.
+ * Requires that the acceptor cast the vote before the given event. If the trace logs every vote,
+ * the vote must appear in the trace; otherwise it may be assumed.
  */
 function requireVoteBefore(
   candidateRun: CandidateRun,
@@ -217,8 +222,8 @@ function requireVoteBefore(
 }
 
 /**
- * Returns the ballots that the highest reported vote may have, with 0 for no report. Ballots with
- * known votes come first, because they need no new assumption.
+ * Returns the possible ballots of the highest vote that a quorum's promises report, with 0 for no
+ * vote. Ballots with known votes come first, because they need no new assumption.
  */
 function reportableBallots(
   candidateRun: CandidateRun,
@@ -295,8 +300,9 @@ function* justificationChoices(
       const nonReportingMembers = membersOf(set).filter(
         (acceptor) => acceptor !== reporter?.acceptor,
       );
-      // With symmetric quorums, skip a quorum that excludes the acceptor reporting the highest
-      // vote. That acceptor could replace any member, so another quorum covers this case.
+      // If all acceptors are interchangeable in quorums, skip a quorum that excludes the acceptor
+      // reporting the highest vote. That acceptor could replace any member, so another quorum
+      // covers this case.
       if (symmetric && reporter !== null && nonReportingMembers.length === sizeOf(set)) continue;
       for (const otherPromises of cartesianProduct(
         nonReportingMembers.map((acceptor) => receivedPromises[acceptor]!),

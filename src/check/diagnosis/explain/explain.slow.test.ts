@@ -35,16 +35,20 @@ describe('StepOrder', () => {
           let edges: (readonly [number, number])[] = [];
           pairs.forEach(({ one, other, undo }, index) => {
             const mark = order.mark();
-            const isReachable = (from: number, to: number, visited = new Set<number>()): boolean =>
+            const isReachable = (
+              from: number,
+              to: number,
+              visitedSteps = new Set<number>(),
+            ): boolean =>
               from === to ||
-              (!visited.has(from) &&
+              (!visitedSteps.has(from) &&
                 edges.some(
                   ([edgeSource, edgeTarget]) =>
-                    edgeSource === from && isReachable(edgeTarget, to, visited.add(from)),
+                    edgeSource === from && isReachable(edgeTarget, to, visitedSteps.add(from)),
                 ));
             const conflict = order.requireBefore(one, other, index + 1);
             expect(conflict !== null).toBe(isReachable(other, one));
-            // The conflict set may contain only earlier decisions.
+            // A conflict may blame only constraints that were added earlier.
             if (conflict !== null)
               edges.forEach(() =>
                 expect([...conflict].every((decision) => decision <= index)).toBe(true),

@@ -1,6 +1,6 @@
 /**
- * Extracts the facts that an explanation must account for: the logged votes, promises, proposals,
- * decisions and crashes.
+ * Extracts the logged votes, promises, proposals, decisions and crashes from a trace, as input to
+ * the search for a correct run that could have produced them.
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setOf } from '../../../../model/quorum.js';
@@ -17,7 +17,7 @@ import { isUnknownVotesMarker } from '../../rules/hidden-votes.js';
 import { translateDecision } from '../../rules/learner.js';
 import { highestVoteAmong, isNoBallot, translateVotes } from '../../rules/symbol-table.js';
 
-/** A logged promise. `at` is the index of its event among the events being explained. */
+/** A logged promise. `at` is the index of its event in the list of events given to the search. */
 export interface LoggedPromise extends PromiseMessage {
   readonly at: number;
 }
@@ -79,7 +79,10 @@ export interface TraceFacts {
   };
 }
 
-/** Extracts the facts from events that have no safety finding. */
+/**
+ * Collects the votes, promises, proposals, decisions and crashes in the given events. The events
+ * must not violate any safety rule.
+ */
 export function extractFacts(compiled: CompiledTrace, lines: readonly TracedEvent[]): TraceFacts {
   const hasUnknownVotes = lines.some(({ event }) => isUnknownVotesMarker(event));
   const mayBeUnlogged = (kind: TraceEvent['kind']): boolean =>
@@ -158,8 +161,8 @@ function decisionsIn(
 }
 
 /**
- * Drops repeated decisions. A decision without a ballot or voters adds nothing after any earlier
- * decision.
+ * Drops decision events that repeat an earlier one. An event that names neither a ballot nor its
+ * voters counts as a repeat of any earlier decision event.
  */
 function withoutRepeats(
   { isInOrder }: CompiledTrace,
@@ -214,7 +217,8 @@ function readAcceptorEvent(
       break;
     case 'restart':
       // A restart that follows a logged crash does not count as a second crash. The exception is a
-      // trace that may omit restarts, where the node may have run and crashed again in between.
+      // trace that may omit restarts, because the node may have restarted and crashed again in
+      // between.
       if (!crashedNodes.has(event.at) || hidesRestarts) acceptorFacts.crashIndices.push(eventIndex);
       crashedNodes.delete(event.at);
       recordLoggedState(
@@ -270,9 +274,9 @@ function computePredecessors(
   );
   const lastIndexByNode = new Map<string, number>();
   return lines.map(({ event: { at: node, cause } }, eventIndex) => {
-    // The cause may be of a kind that the check ignores, so use that node's last checked event at
-    // or before the cause. A cause that appears later in the trace is dropped: if the merged order
-    // does not satisfy all causes, no order does.
+    // The event named by `cause` may be of a kind that the check ignores, so use the last checked
+    // event of that node up to it. A cause that appears later in the trace is dropped: if the
+    // merged order cannot put every cause first, no order can.
     const causeIndex =
       cause &&
       eventsByNode

@@ -32,13 +32,14 @@ export type ExplanationOutcome =
   | { readonly kind: 'spent' };
 
 /**
- * Returns true if the event-by-event rules may miss a contradiction, so that the search is needed.
+ * Returns true if the event-by-event rules may miss a contradiction, so that the search for
+ * unlogged steps is needed.
  *
- * It is not needed if all votes are logged in the order in which they were cast. Each proposal's
- * promises are then independent of the others: a hidden promise can come from any acceptor that
- * casts no lower vote afterwards, and it reports the earlier votes (hidden-promises.ts). A hidden
- * proposal is placed at its first vote. If a proposal names its quorum, or the order between nodes
- * is reconstructed, the promises must be logged as well.
+ * The search is not needed if all votes are logged in the order in which they were cast. Each
+ * proposal can then be checked on its own (hidden-promises.ts): an unlogged promise can come from
+ * any acceptor that casts no lower vote afterwards. An unlogged proposal is placed at its first
+ * vote. However, the promises must be logged as well if a proposal names its quorum, or if the
+ * order between nodes was reconstructed.
  */
 export function needsExplanationSearch(facts: TraceFacts): boolean {
   const { hides, acceptors, compiled, proposals } = facts;

@@ -7,8 +7,8 @@
  */
 
 /**
- * The numbers of the search decisions that cause a conflict. Decision 0, the trace itself, is never
- * included.
+ * The numbers of the backtracking choices that together cause a conflict. Number 0 stands for the
+ * logged events themselves and is never included.
  */
 export type ConflictSet = ReadonlySet<number>;
 
@@ -74,8 +74,9 @@ export class StepOrder {
   }
 
   /**
-   * Moves the descendants of `from` behind the ancestors of `to`. If `from` reaches `to`, returns
-   * the decisions on that path instead.
+   * Updates the topological order so that the ancestors of `to` precede the descendants of `from`.
+   * If a path leads from `from` to `to`, changes nothing and returns the backtracking choices that
+   * added the path's edges.
    */
   private reorder(from: number, to: number): ConflictSet | null {
     const parents = new Map<number, number>([[from, -1]]);
@@ -92,8 +93,9 @@ export class StepOrder {
       (step) => this.positions[step]! >= this.positions[from]!,
       new Map([[to, -1]]),
     );
-    const byPosition = (a: number, b: number): number => this.positions[a]! - this.positions[b]!;
-    const steps = [...ancestors.sort(byPosition), ...descendants.sort(byPosition)];
+    const comparePositions = (a: number, b: number): number =>
+      this.positions[a]! - this.positions[b]!;
+    const steps = [...ancestors.sort(comparePositions), ...descendants.sort(comparePositions)];
     const positions = steps.map((step) => this.positions[step]!).sort((a, b) => a - b);
     steps.forEach((step, index) => (this.positions[step] = positions[index]!));
     return null;

@@ -1,8 +1,8 @@
 /**
- * Searches depth-first for hidden steps that meet all obligations of a trace. When an obligation
- * cannot be met, the search jumps back to the latest decision in its conflict set and skips
- * unrelated decisions. This is conflict-directed backjumping (Prosser, "Hybrid Algorithms for the
- * Constraint Satisfaction Problem", 1993).
+ * Searches depth-first for unlogged steps that supply every vote and promise that the logged events
+ * require. When a requirement cannot be met, the search jumps back to the latest choice that
+ * contributed to the conflict and skips unrelated choices. This is conflict-directed backjumping
+ * (Prosser, "Hybrid Algorithms for the Constraint Satisfaction Problem", 1993).
  */
 import type { TraceFacts } from './facts.js';
 import type { Choice, ChoiceOptions } from './choices.js';

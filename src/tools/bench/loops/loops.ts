@@ -45,7 +45,8 @@ const SAMPLE_STATES = 20_000;
 
 function tableLoops(): MicroBenchmark[] {
   const random = randomSequence(1);
-  // The top eight bits of the last word are reserved for the table's tag.
+  // The top eight bits of each key's last word must stay free, because the hash table stores its
+  // own tag there.
   const keys = Uint32Array.from({ length: KEY_COUNT * 2 }, (_, index) =>
     index % 2 === 0 ? random() : random() >>> 8,
   );

@@ -23,7 +23,11 @@ export function successorSample(space: StateSpace, count: number): TabulatedStat
   return sample;
 }
 
-/** Returns the block entries (see engine/space/blocks.ts) of the state's canonical form. */
+/**
+ * Canonicalizes the state under symmetry. Returns its sent messages and, for each acceptor, the
+ * index of the acceptor's local state in the engine's transition arrays (see
+ * engine/space/blocks.ts).
+ */
 export function canonicalEntriesOf(
   space: StateSpace,
   state: TabulatedState,

@@ -13,8 +13,8 @@ export const maskOfBits = (positions: readonly number[]): number =>
   positions.reduce((sum, position) => sum + 2 ** position, 0);
 
 /**
- * The bit layout of a cluster: each acceptor has a column of 2B bits, with a promise bit and a vote
- * bit per ballot.
+ * The bit layout of a cluster's state. Each acceptor has a bit field (its "column") with two bits
+ * per ballot: one for a promise and one for a vote.
  */
 export class ColumnLayout {
   readonly width: number;
@@ -22,7 +22,10 @@ export class ColumnLayout {
   readonly ballots: readonly number[];
   readonly values: readonly number[];
   readonly majority: number;
-  /** Whether columns are kept sorted and values are numbered in order of first use. */
+  /**
+   * Whether symmetry reduction is on: the acceptors' bit fields are kept sorted, and values are
+   * numbered in order of first use.
+   */
   readonly hasFullSymmetry: boolean;
 
   /** Acceptors and ballots count from 0. Values count from 1, and 0 means none. */
@@ -38,7 +41,7 @@ export class ColumnLayout {
   start = (acceptor: number): number => acceptor * this.width;
   promise = (acceptor: number, ballot: number): number => this.start(acceptor) + 2 * ballot;
   vote = (acceptor: number, ballot: number): number => this.promise(acceptor, ballot) + 1;
-  /** Returns the mask of the acceptor's column from this bit position upwards. */
+  /** Returns the mask of the acceptor's bit field from this bit position upwards. */
   upFrom = (acceptor: number, position: number): number =>
     maskOfBits(range(position, this.start(acceptor + 1)));
 

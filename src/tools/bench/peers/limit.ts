@@ -1,6 +1,6 @@
 /**
- * The Paxos model hand-written in C, which shows how fast one thread can explore it. Its time is a
- * lower bound to compare with; it is not a competing tool.
+ * A Paxos state-space search hand-written in C, which shows how fast one thread can be. The
+ * benchmark uses its time as a lower bound, not as a competitor.
  */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

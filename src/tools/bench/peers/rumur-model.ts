@@ -1,6 +1,6 @@
 /**
- * Generates the hand-packed model for rumur: the whole state is one integer, every guard is a mask,
- * and there are no loops.
+ * Generates the bit-packed Paxos model for the rumur model checker: the whole state is one integer,
+ * every guard is a bit-mask test, and there are no loops.
  */
 import type { Workload } from './workloads.js';
 import { ColumnLayout, maskOfBits, range } from './bit-layout.js';
@@ -19,9 +19,9 @@ const matches = (word: string, [mask, expectedBits]: readonly [number, number]):
 
 /**
  * Writes the Murphi model. Its state has a bit field (column) per acceptor, one bit per prepare,
- * and two bits for each ballot's value. With symmetry, the columns are kept sorted and values are
- * numbered in order of first use. That is as exact as rumur's own symmetry reduction and much
- * faster.
+ * and two bits for each ballot's value. For symmetry reduction, the model sorts the columns and
+ * numbers values in order of first use. This merges the same states as rumur's own symmetry
+ * reduction and is much faster.
  */
 class RumurModelWriter {
   readonly #columns: ColumnLayout;
@@ -106,8 +106,8 @@ class RumurModelWriter {
   }
 
   /**
-   * Generates the check that a quorum promised the ballot, and reports either no vote or its
-   * highest vote for the value.
+   * Generates the condition under which a value is safe to propose: a quorum promised the ballot,
+   * and either reports no vote or its highest reported vote is for that value.
    */
   #showsSafe(ballot: number): string {
     const { acceptors, majority, promise, reports, reportsNoneFrom } = this.#columns;

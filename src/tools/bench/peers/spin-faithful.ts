@@ -13,8 +13,8 @@ const encodePromise = (ballot: string | number, value: string | number): string 
   `1 + ${ballot} * 4 + ${value}`;
 
 /**
- * Generates the condition that a quorum's promises report either no vote, or `value` in the highest
- * ballot.
+ * Generates the condition under which `value` is safe to propose: a quorum's promises either report
+ * no vote, or their highest reported vote is for `value`.
  */
 function showsSafe({ acceptors }: Workload, ballot: number, value: number): string {
   const cells = range(0, acceptors).map((acceptor) => `promises[${acceptor}].by[${ballot}]`);

@@ -1,5 +1,6 @@
 /**
- * Generates the hand-packed model for spin: the state is two integers, and every guard is a mask.
+ * Generates the bit-packed Paxos model for the spin model checker: the state is two integers, and
+ * every guard is a bit-mask test.
  */
 import type { Workload } from './workloads.js';
 import { ColumnLayout, maskOfBits, range } from './bit-layout.js';
@@ -79,8 +80,8 @@ class SpinModelWriter {
   }
 
   /**
-   * Generates the condition that a quorum promised the ballot, and reports either no vote or its
-   * highest vote for `value`.
+   * Generates the condition under which `value` is safe to propose: a quorum promised the ballot,
+   * and either reports no vote or its highest reported vote is for `value`.
    */
   #showsSafe(ballot: number, value: number): string {
     const { acceptors, promise, reports, reportsNoneFrom } = this.#columns;
