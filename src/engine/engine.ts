@@ -73,18 +73,18 @@ export interface ExploreOptions extends SearchLimits {
    */
   readonly until?: readonly string[];
   /**
-   * Whether to skip states and steps that no violation depends on (see space/reduce.ts). The
-   * results are the same, except that FreshBallotDecides is not checked. Counts refer to the
-   * reduced space. A counterexample has no removable action, but may have more prepares than the
-   * shortest one. Default: false.
+   * Whether to skip states and steps that are not needed to find any violation (see
+   * space/reduce.ts). The results are the same, except that FreshBallotDecides is not checked.
+   * State and step counts refer to the reduced state space. A counterexample has no removable
+   * action, but may have more prepares than the shortest one. Default: false.
    */
   readonly reduce?: boolean;
   /** The state to explore from. Default: the initial state. */
   readonly start?: Cluster;
   /**
-   * Set to false to use only breadth-first search, never bitset enumeration (sweep) or counting.
-   * Default: true. The results are the same, but an interrupted breadth-first search has covered
-   * all runs up to some length.
+   * Set to false to use only breadth-first search, instead of enumerating states in bitsets or
+   * counting them combinatorially. Default: true. The results are the same. Breadth-first search
+   * has the advantage that, if interrupted, it has covered all runs up to some length.
    */
   readonly sweep?: boolean;
 }
@@ -118,8 +118,8 @@ export interface Exploration {
   /** The number of states that were found but not expanded. */
   readonly frontier: number;
   /**
-   * The number of states that an interrupted sweep (bitset enumeration) visited. Violations in
-   * these states are reported, but no other count includes the states.
+   * The number of states that bitset enumeration visited before it was interrupted. Violations in
+   * these states are reported, but the states are not included in any other count.
    */
   readonly glimpsed: number;
   /** The length up to which every run was explored, in actions. */
@@ -164,9 +164,9 @@ export type CountStrategy = (
 ) => Generator<Progress, StrategyOutcome | null>;
 
 /**
- * The number of states that breadth-first search explores before the engine tries counting or
- * sweeping. If counting or sweeping is interrupted, the result reports what this initial search
- * covered.
+ * The number of states that breadth-first search explores before the engine tries a faster
+ * strategy: combinatorial counting (`count`) or bitset enumeration (`sweep`). If the faster
+ * strategy is interrupted, the result reports what the initial search covered.
  */
 const PROBE_STATES = { count: 1 << 8, sweep: 1 << 12 };
 /**
@@ -175,8 +175,8 @@ const PROBE_STATES = { count: 1 << 8, sweep: 1 << 12 };
 const DEFAULT_MAX_BYTES = 2 ** 31;
 
 /**
- * A strategy that sweeps the space, yielding periodically. It returns null if the space cannot be
- * swept, and a partial result if it is interrupted.
+ * A strategy that enumerates the states in bitsets, yielding periodically. It returns null if it
+ * cannot handle the state space, and a partial result if it is interrupted.
  */
 export type SweepStrategy = () => Generator<undefined, StrategyOutcome | PartialSweep | null>;
 
@@ -186,8 +186,9 @@ interface Strategies extends Pick<SearchOptions, 'save' | 'wantsToSave'> {
 }
 
 /**
- * Runs a short breadth-first search. If that does not finish, tries counting, then sweeping, and
- * otherwise continues the search. Yields periodically so that the caller can stay responsive.
+ * Runs a short breadth-first search. If that search does not finish, tries combinatorial counting
+ * and then bitset enumeration. If neither applies, continues the search. Yields periodically so
+ * that the caller can stay responsive.
  */
 export function* runStrategies(
   plan: ExplorationPlan,
@@ -230,7 +231,10 @@ export function* runStrategies(
   }
 }
 
-/** Adds the findings of an interrupted sweep to a search result that is also incomplete. */
+/**
+ * Merges the counterexamples and witnesses from an interrupted bitset enumeration into the result
+ * of an incomplete breadth-first search.
+ */
 function addPartialSweep(
   searchOutcome: StrategyOutcome,
   partialSweep: PartialSweep | null,
@@ -255,8 +259,8 @@ function addPartialSweep(
 type StrategyLimits = SearchLimits & Pick<ExploreOptions, 'sweep'>;
 
 /**
- * Returns whether the counting and sweep strategies are allowed. Only breadth-first search can
- * honour `maxStates`.
+ * Returns whether the options allow combinatorial counting and bitset enumeration. Only
+ * breadth-first search can honour `maxStates`.
  */
 export const canSweep = ({ sweep, maxStates }: StrategyLimits): boolean =>
   sweep !== false && maxStates === undefined;
@@ -412,8 +416,8 @@ function buildPropertyResult(
 }
 
 /**
- * Removes the unnecessary prepares, and the actions that depend only on them, from a counterexample
- * of a reduced exploration.
+ * Shortens a counterexample that was found with state-space reduction. Removes the unnecessary
+ * prepare messages and the actions that depend only on those prepares.
  */
 function dropUnneededActions(
   space: StateSpace,

@@ -101,9 +101,9 @@ describe('Fast Paxos', () => {
     'has as many states as the published specification (A=4 V=2, ballots 0..%i)',
     (ballots, fastBallots, publishedCount) => {
       let stateCount = 0;
-      // The published TLA+ specification has one more variable than this model. That variable is
-      // either still unset or holds a chosen value, so each state here counts once more per chosen
-      // value.
+      // The published TLA+ specification has an extra variable, which is either unset or holds a
+      // chosen value. To match its state count, count each state of this model once, plus once per
+      // chosen value.
       const countingInvariant: StateInvariant = {
         name: 'count',
         kind: 'state',
@@ -169,10 +169,12 @@ describe('Fast Paxos', () => {
     '%s violates agreement after %i actions, and the reference implementation agrees at A=2',
     (id, length) => {
       const mutant = FAST_MUTANTS.find((candidate) => candidate.id === id)!;
-      const withAcceptors = (acceptors: number): Synod =>
+      const protocolWithAcceptors = (acceptors: number): Synod =>
         fastWith(mutant, acceptors, BALLOTS_OF_FAST_MUTANTS, 2);
-      expect(counterexampleLengths(withAcceptors(mutant.acceptors)).get('Agreement')).toBe(length);
-      const smallProtocol = withAcceptors(2);
+      expect(counterexampleLengths(protocolWithAcceptors(mutant.acceptors)).get('Agreement')).toBe(
+        length,
+      );
+      const smallProtocol = protocolWithAcceptors(2);
       expect(counterexampleLengths(smallProtocol)).toEqual(referenceLengths(smallProtocol));
     },
   );

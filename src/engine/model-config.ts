@@ -22,8 +22,8 @@ import type { ExploreOptions } from './engine.js';
 import type { Symmetry } from './space/symmetry.js';
 
 /**
- * The protocols other than single-decree Paxos: three trace profiles, and a replicated log that
- * decides its own membership.
+ * The protocols other than single-decree Paxos: a replicated register, Multi-Paxos, Fast Paxos, and
+ * a replicated log that decides its own membership.
  */
 export type ProtocolFamily = 'register' | 'multi' | 'fast' | 'reconfiguration';
 

@@ -14,8 +14,8 @@ export interface ProtocolRun<S, A> {
 
 export interface ProtocolExploration<S, A> {
   /**
-   * `unsafe`: an invariant is violated. `deviates`: a possibility is unreachable. `inconclusive`:
-   * the state limit was reached.
+   * `unsafe`: an invariant is violated. `deviates`: a reachability property holds in no reachable
+   * state. `inconclusive`: the state limit was reached.
    */
   readonly verdict: Verdict;
   readonly distinct: number;
@@ -26,8 +26,8 @@ export interface ProtocolExploration<S, A> {
   /** True if every reachable state was explored. */
   readonly complete: boolean;
   /**
-   * `holds` is null if unknown. `run` is a shortest counterexample or, for a possibility, a
-   * shortest witness.
+   * The result for each property. `holds` is null if unknown. `run` is a shortest counterexample
+   * or, for a reachability property, a shortest witness.
    */
   readonly properties: readonly {
     readonly name: string;
@@ -38,8 +38,8 @@ export interface ProtocolExploration<S, A> {
 }
 
 /**
- * The number of states, at the start of a search, that are validated: each must be plain data and
- * respect the declared symmetries.
+ * The number of states that the search validates before it trusts the protocol definition. Each of
+ * these states must be plain data and respect the declared symmetries.
  */
 const VALIDATED_STATES = 200;
 

@@ -34,8 +34,8 @@ export interface WalkPropertyResult {
   readonly name: string;
   readonly kind: Property['kind'];
   /**
-   * False if the property was violated, true if it is a possibility that a walk reached, and null
-   * if unknown.
+   * False if a random walk violated the property. True if it is a reachability property and a walk
+   * satisfied it. Otherwise null (unknown).
    */
   readonly holds: boolean | null;
   /**
@@ -43,10 +43,10 @@ export interface WalkPropertyResult {
    */
   readonly run?: Run;
   readonly because?: string;
-  /** The 1-based number of the walk that produced the finding. */
+  /** The 1-based number of the random walk that produced the counterexample or witness. */
   readonly walk?: number;
   /**
-   * The number of actions that the random walk took to reach the finding, before the counterexample
+   * The number of actions in the counterexample or witness as the random walk found it, before it
    * was shortened.
    */
   readonly foundLength?: number;
@@ -121,8 +121,8 @@ class RandomWalker implements StepVisitor {
   private readonly key: Uint32Array;
   private readonly newIndices = new Int32Array(1);
   /**
-   * How often each action was taken, indexed by action code. The codes are the leader message bits,
-   * followed by the inputs of each acceptor in turn.
+   * How often each action was taken, indexed by action code. The codes number the messages that
+   * leaders can send, followed by the inputs of each acceptor in turn.
    */
   readonly counts: Float64Array;
   /** The codes of the actions that can change a state. */
@@ -343,8 +343,8 @@ function buildPropertyResult(
     start,
     shortenCounterexample(protocol, start, finding.actions, property),
   );
-  // Reordering thousands of actions would take longer than finding them, and nobody reads such a
-  // run.
+  // Reorder only short runs for readability. Reordering thousands of actions would take longer than
+  // finding them, and a run of that length is unreadable anyway.
   const run =
     shortenedRun.transitions.length <= MAX_REORDERED_ACTIONS
       ? reorderForReading(protocol, shortenedRun)

@@ -15,8 +15,8 @@ export interface ReferenceResult extends Pick<
   'distinct' | 'depth' | 'transitions'
 > {
   /**
-   * Maps each property name to the length of its shortest counterexample or, for a possibility, of
-   * its shortest witness run.
+   * Maps each property name to the length of its shortest counterexample or, for a reachability
+   * property, of its shortest witness run.
    */
   readonly shortestLengths: ReadonlyMap<string, number>;
 }

@@ -41,7 +41,8 @@ describe('register: the engine and the reference implementation', () => {
     },
   );
 
-  // The listed mutants are checked with one acceptor, because they have too many states with two.
+  // Returns the number of acceptors with which to check a mutant. The listed mutants get one
+  // acceptor, because they have too many states with two.
   const acceptorCountFor = (id: string): number =>
     ['A5', 'A13', 'A21', 'D3', 'D4', 'H4', 'P11', 'C3', 'C5'].includes(id) ? 1 : 2;
   it.each(

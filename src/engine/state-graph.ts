@@ -21,8 +21,8 @@ export interface GraphState {
 }
 
 /**
- * A step between two states. Under symmetry reduction, the action names acceptors and values as in
- * the source state.
+ * A step between two states. Under symmetry reduction, the action uses the acceptor and value
+ * numbering of the source state.
  */
 export interface GraphEdge {
   readonly from: number;

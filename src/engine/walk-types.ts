@@ -45,7 +45,10 @@ export interface RawWalkResult {
   readonly limit: StopReason | null;
   /** How often each state-changing action was taken. */
   readonly timesTaken: ReadonlyMap<Action, number>;
-  /** For each property, the first walk that violates it or, for a possibility, reaches it. */
+  /**
+   * For each property, the first random walk that violates it or, for a reachability property,
+   * satisfies it.
+   */
   readonly firstFindings: ReadonlyMap<
     Property,
     { readonly walk: number; readonly actions: readonly Action[] }

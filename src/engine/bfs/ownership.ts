@@ -12,10 +12,10 @@ export interface PartitionConfig {
 }
 
 /**
- * Returns the mask of the bits in a state's first word that determine its owner: the leader
- * messages and the first acceptor. Most steps change neither, so most successors stay in their
- * partition and its recent-state cache. With more than four partitions, all bits are used to
- * balance the load.
+ * Returns a mask of the bits that are hashed to assign a packed state to a search partition. The
+ * mask covers the leader messages and the first acceptor's state, in the first word. Most steps
+ * change neither, so most successors stay in the same partition and hit its cache of recent states.
+ * With more than four partitions, all bits are hashed, to balance the load.
  */
 export const ownershipMaskOf = ({ word, shift }: StateLayout, partitionCount: number): number =>
   partitionCount <= 4 && word[1] === 0 ? (1 << shift[1]!) - 1 : -1;

@@ -44,8 +44,9 @@ export class Partition {
   private readonly entries: Int32Array;
   private readonly rows: Int32Array;
   /**
-   * Buffers for checking the properties of a new state. They are separate from the expansion
-   * buffers, because a batch can be flushed in the middle of an expansion.
+   * Buffers for checking the properties of a new state. They are separate from the buffers for
+   * generating successors, because new states can be inserted and checked while another state is
+   * still being expanded.
    */
   private readonly checkedOffsets: Int32Array;
   private readonly checkedEntries: Int32Array;
@@ -132,7 +133,7 @@ export class Partition {
 
   /**
    * Reserves space in the visited set before a checkpoint is restored. `levels` holds the number of
-   * states per level, summed over all partitions.
+   * states per breadth-first level, summed over all partitions.
    */
   reserve(levels: readonly number[]): void {
     if (!this.levels.retainsLevels)
@@ -142,8 +143,9 @@ export class Partition {
   }
 
   /**
-   * Restores a saved state if this partition owns it. `resumeLevel` is the level to expand next. If
-   * the queue retains levels, states must be restored in level order.
+   * Restores a state from a checkpoint if this search partition owns it. `resumeLevel` is the
+   * breadth-first level to expand next. If the queue keeps already expanded levels, states must be
+   * restored in level order.
    */
   restoreState(keys: Uint32Array, offset: number, resumeLevel: number): void {
     if (
@@ -167,7 +169,7 @@ export class Partition {
     return filterStatesInLevel(this.table, this.levels, keys, level);
   }
 
-  /** Starts expanding the states that were queued or restored, which belong to `level`. */
+  /** Starts expanding the queued or restored states, which form breadth-first level `level`. */
   nextLevel(level = this.level + 1): void {
     this.level = level;
     this.levels.advanceLevel();
@@ -393,8 +395,8 @@ export class Partition {
   }
 
   /**
-   * Keeps the successor state that was just written to the end of the batch, or sends it to the
-   * partition that owns it.
+   * Handles the successor state that was just appended to the batch of pending insertions. The
+   * state stays in the batch if this partition owns it, and is otherwise sent to its owner.
    */
   private commitSuccessor(): void {
     const offset = this.batchSize * this.words;
@@ -417,7 +419,10 @@ export class Partition {
     if (++this.batchSize === BATCH_STATES) this.flush();
   }
 
-  /** Inserts the batch into the visited set, then checks and queues the new states. */
+  /**
+   * Inserts the batch of pending successor states into the visited set. Then checks the properties
+   * of the new states and queues those states.
+   */
   flush(): void {
     const { table, batch, newIndices, words, checkedOffsets, checkedEntries } = this;
     const { layout, blocks, inputs } = this.space;

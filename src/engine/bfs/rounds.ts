@@ -17,8 +17,9 @@ export interface PartitionStatus {
   /** Whether the partition requests a checkpoint at the end of the level. */
   readonly wantsCheckpoint: boolean;
   /**
-   * Maps each property index to the largest packed state of this level that violates the property
-   * (or, for a possibility, satisfies it).
+   * Maps each property index to a packed state of this breadth-first level that violates the
+   * invariant or satisfies the reachability property. If several states qualify, the largest is
+   * kept.
    */
   readonly findingKeys: ReadonlyMap<number, Uint32Array>;
 }
@@ -42,7 +43,10 @@ export interface PartitionGroup {
   statuses(): readonly PartitionStatus[];
 }
 
-/** The group of a single-threaded search, which has one partition. */
+/**
+ * The partition group for a single-threaded search. It has only one partition, so it needs no
+ * synchronization.
+ */
 export class SinglePartitionGroup implements PartitionGroup {
   readonly partitionCount = 1;
   readonly id = 0;

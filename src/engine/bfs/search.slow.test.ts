@@ -123,7 +123,7 @@ function bruteForceSymmetryKey(protocol: Synod): (cluster: Cluster) => string {
     const images = valueOrders.flatMap((permutation) => {
       const accepts = cluster.accepts
         .map((vote) => ({ ballot: vote.ballot, value: permutation[vote.value]! }))
-        .sort((left, right) => left.ballot - right.ballot || left.value - right.value);
+        .sort((a, b) => a.ballot - b.ballot || a.value - b.value);
       const renamedAcceptors = cluster.acceptors.map((acceptor) =>
         renameAcceptor(acceptor, permutation),
       );
@@ -184,7 +184,8 @@ describe('the packed search agrees with the reference implementation', () => {
     },
   );
 
-  // With one value, some mutants vote for a value outside the bounds.
+  // The bounds with a single value test a special case: some mutants then vote for a value outside
+  // the model's bounds.
   it.each(
     MUTANTS.map(({ id }) => id).filter(
       (_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 2 === 1,

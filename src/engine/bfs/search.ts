@@ -19,10 +19,10 @@ import { canonicalKeyOf } from '../space/space.js';
 import { PropertyMonitor, isKeyGreater } from '../invariants/property-monitor.js';
 import type { LevelFilter } from './level-queue.js';
 
-/** The state in which an invariant was first violated, or a possibility first held. */
+/** The state in which an invariant was first violated, or a reachability property first held. */
 export interface SearchFinding {
   readonly property: string;
-  /** The number of actions from the start state to the finding. */
+  /** The number of actions from the start state to the violation or witness. */
   readonly length: number;
   /** The packed state. For a step invariant, it is the state before the step. */
   readonly key: Uint32Array;
@@ -67,7 +67,10 @@ export interface Progress {
 
 export interface SearchGoal {
   readonly properties: readonly Property[];
-  /** Returns whether a finding for this property ends the search after the current level. */
+  /**
+   * Returns whether a counterexample or witness for this property ends the search after the current
+   * breadth-first level.
+   */
   readonly shouldStopAt?: (property: string) => boolean;
 }
 
@@ -103,11 +106,17 @@ export interface StrategyOutcome {
   readonly tallies: readonly StepTally[];
   /** Looks states up by level, for counterexample reconstruction. */
   readonly filterInLevel: LevelFilter;
-  /** The number of states that an interrupted sweep visited in addition to the search. */
+  /**
+   * The number of states that bitset enumeration visited before it was interrupted, counted
+   * separately from the breadth-first search.
+   */
   readonly partialSweepStates?: number;
 }
 
-/** The findings of an interrupted sweep, and the number of states that it visited. */
+/**
+ * The counterexamples and witnesses from an interrupted bitset enumeration, and the number of
+ * states that it visited.
+ */
 export interface PartialSweep
   extends Pick<SearchResult, 'findings'>, Pick<StrategyOutcome, 'filterInLevel'> {
   readonly visitedCount: number;
@@ -116,7 +125,10 @@ export interface PartialSweep
 /** The maximum number of states that a partition expands between two barriers. */
 export const STATES_PER_ROUND = 2048;
 
-/** The level sizes and findings from which a saved search resumes. */
+/**
+ * The data from which a saved search resumes: the number of states in each breadth-first level, and
+ * the violations and witnesses found so far.
+ */
 export interface ResumePoint {
   readonly levels: readonly number[];
   readonly findings: readonly SearchFinding[];
@@ -250,14 +262,15 @@ export class Search {
     });
   }
 
-  /** The length of the shortest runs to the level that is being expanded. */
+  /** The distance from the start state, in actions, of the states that are being expanded. */
   private get length(): number {
     return Math.max(0, this.levels.length - 1);
   }
 
   /**
-   * Records the findings of all partitions in this level. If several states violate a property, the
-   * largest packed state is reported, which makes the result deterministic.
+   * Records the violations and witnesses that all partitions found in this breadth-first level. If
+   * several states violate a property, the largest packed state is reported, which makes the result
+   * deterministic.
    */
   private recordFindings(statuses: readonly PartitionStatus[]): void {
     const largestKeys = new Map<number, Uint32Array>();

@@ -7,7 +7,10 @@ import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
  */
 export const HASH_RANGE = 2 ** 32;
 
-/** A segment holds the states whose hashes start with the `depth`-bit `prefix`. */
+/**
+ * One part of the visited set's hash table. It holds the states whose hashes have `prefix` as their
+ * top `depth` bits.
+ */
 export interface Segment {
   readonly data: Uint32Array;
   /** The number of slots, excluding the overflow slots at the end. */
@@ -18,9 +21,10 @@ export interface Segment {
 }
 
 /**
- * Copies from `source` the two-word states whose hashes belong to the segment. If `tag` is not 0,
- * copies only states with that level tag. Returns the number of states copied, or -1 if they do not
- * fit. The source is in hash order, so the copy is one sequential pass.
+ * Copies the two-word states whose hashes belong to this hash-table segment from `source` into the
+ * segment. If `tag` is not 0, copies only the states with that tag (breadth-first level plus one).
+ * Returns the number of states copied, or -1 if they do not fit. The source is in hash order, so
+ * the copy is one sequential pass.
  */
 export function rehashTwoWordStates(
   source: Uint32Array,
@@ -69,7 +73,10 @@ export function rehashWideStates(
   return count;
 }
 
-/** Hashes two words, ignoring the level tag. The upper bits depend on all bits of the state. */
+/**
+ * Hashes a two-word state, ignoring the top bits that store its search level. The upper bits of the
+ * hash depend on all bits of the state.
+ */
 export function hashPair(firstWord: number, secondWord: number): number {
   let hash = Math.imul(firstWord ^ (firstWord >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13) ^ (secondWord & STATE_MASK), 0xc2b2ae35);
@@ -90,7 +97,8 @@ export function hashOf(keys: Uint32Array, offset: number, words: number): number
 }
 
 /**
- * Mixes a word's top bits into its lower ones, so that the tag mask in `hashPair` loses nothing.
+ * Mixes a word's top eight bits into its lower bits. `hashPair` masks out the top bits of its
+ * second argument, so they would otherwise not affect the hash.
  */
 const foldHighBits = (word: number, wordIndex: number): number =>
   word ^ Math.imul(word >>> LEVEL_SHIFT, 0x9e3779b1 + wordIndex);

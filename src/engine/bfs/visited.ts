@@ -1,15 +1,15 @@
 /**
- * The exact set of visited states, without an object per state.
+ * The exact set of visited states, stored in typed arrays without an object per state.
  *
  * It is a linear-probing hash table, divided into segments by hash prefix as in extendible hashing.
- * A key's slot is proportional to its hash, so a segment grows in one sequential copy, and a large
- * one splits in two; the whole table is never copied at once. Each state carries a tag, which is
- * its level plus one. States are inserted in batches whose slots are prefetched, so that the cache
- * misses overlap.
+ * A key's slot is proportional to its hash, so a segment grows in one sequential copy. A large
+ * segment splits in two, so the whole table is never copied at once. Each state carries a tag,
+ * which is its breadth-first level plus one. States are inserted in batches whose slots are
+ * prefetched, so that the cache misses overlap.
  *
- * In a graded space, a state can recur only within its own level. The table can then treat slots of
- * other levels as free, so it stays as small as the largest level and mostly fits into the CPU
- * caches. visited.test.ts compares it with a Map.
+ * If every step adds exactly one message, a state can recur only within its own level. The table
+ * can then treat slots of other levels as free, so it stays as small as the largest level and
+ * mostly fits into the CPU caches. visited.test.ts compares the table with a Map.
  */
 import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
 import type { Segment } from './visited-segment.js';
@@ -47,7 +47,8 @@ export class StateTable {
   bytes = 0;
   private segments: Segment[] = [];
   /**
-   * Per-segment arrays. An unsigned hash h belongs to slot h * scale - firstSlot of its segment.
+   * The storage of each hash-table segment. Within its segment, an unsigned hash h maps to slot h *
+   * scale - firstSlot.
    */
   private data: Uint32Array[] = [];
   private scale = new Float64Array(64);
@@ -65,7 +66,8 @@ export class StateTable {
 
   /**
    * A state has `words` 32-bit words (at least two), and the top eight bits of the last word must
-   * be zero. If `forgetsOldLevels` is set, only states of the same level are compared.
+   * be zero. If `forgetsOldLevels` is set, duplicates are detected only within one breadth-first
+   * level.
    */
   constructor(
     readonly words: number,

@@ -1,6 +1,6 @@
 /**
- * Counts states ballot by ballot, recursing over what each leader sends. Choices that share a
- * prefix of ballots share its work.
+ * Counts states ballot by ballot, recursing over the messages that each ballot's leader may send.
+ * Branches that agree on the lower ballots share the work for those ballots.
  */
 import type { StateCheck } from '../invariants/invariants.js';
 import { popCount, lowestBit } from '../space/inputs.js';
@@ -24,8 +24,8 @@ export interface CountTotals {
 }
 
 /**
- * The progress of counting: the fraction of the leaders' possible message sets that is done (0 to
- * 1), and the bytes in use.
+ * The progress of counting. `done` is the completed fraction of the work, from 0 to 1, and `bytes`
+ * is the memory in use.
  */
 export interface CountProgress {
   readonly done: number;
@@ -48,8 +48,8 @@ interface LeaderChoices {
 }
 
 /**
- * For one branch of the recursion: its fraction of the total work, and the bytes that its ancestor
- * branches hold.
+ * Progress and memory accounting for one branch of the recursion: the branch's fraction of the
+ * total work, and the bytes that its ancestor branches hold.
  */
 interface BranchBudget {
   readonly workFraction: number;
@@ -76,8 +76,9 @@ export class BallotCounter {
     private readonly claimWork: ClaimWork,
   ) {
     const { ballots, actions, values } = space.inputs;
-    // The list of all acceptors' state classes is encoded as one number, which must not exceed the
-    // range of exact integers.
+    // A cluster state is encoded as one number with a digit per acceptor, which is the equivalence
+    // class of that acceptor's state. Give up if the number could exceed the range of exact
+    // integers.
     if (
       Math.max(...order.stages.map(({ rows }) => rows.length)) ** cycleLengths.length >
       Number.MAX_SAFE_INTEGER
@@ -196,9 +197,9 @@ export class BallotCounter {
   }
 
   /**
-   * Returns the state counts after one stage (a ballot's prepare or accept), in which each acceptor
-   * may receive `input`, or nothing if `input` is null. `isFollowed` selects, by index, the lists
-   * of acceptor state classes to include.
+   * Returns the state counts after a ballot's prepare or accept message (`input`) is delivered to
+   * every possible subset of the acceptors. If `input` is null, no message is delivered.
+   * `isFollowed` selects, by index, the entries of `stateCounts` to include.
    */
   private applyStage(
     stage: number,
@@ -227,8 +228,8 @@ export class BallotCounter {
   }
 
   /**
-   * Returns, for each list of acceptor state classes, the bit mask of the values that the leader
-   * may propose. Throws UncountableError if a proposable value is unsafe.
+   * Returns, for each entry of `stateCounts`, the bit mask of the values that the leader may
+   * propose. Throws UncountableError if a proposable value is unsafe.
    */
   private proposableValues(
     ballot: number,

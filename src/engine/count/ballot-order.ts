@@ -10,8 +10,8 @@ import { lowestBit } from '../space/inputs.js';
 import type { LeaderTable } from '../space/leader-table.js';
 
 /**
- * The equivalence classes of acceptor states before one stage. A stage is the delivery of a
- * ballot's prepare or accept message.
+ * Groups the acceptor states that can occur just before one ballot's prepare or accept message is
+ * delivered. States that behave identically from then on form one equivalence class.
  */
 export interface StagePartition {
   /**
@@ -19,21 +19,22 @@ export interface StagePartition {
    */
   readonly rows: readonly number[];
   /**
-   * For each class of acceptor states, the class after this stage if the acceptor receives no
-   * message.
+   * Maps the equivalence class of an acceptor's state to its next class, for the case that the
+   * acceptor does not receive this prepare or accept message.
    */
   readonly classIfSkipped: readonly number[];
   /**
-   * For each class of acceptor states and each input of the stage (one prepare, or one accept per
-   * value), the class after the acceptor receives the input, or -1 if the input changes nothing.
+   * Maps the equivalence class of an acceptor's state and a received message to the next class, or
+   * to -1 if the message changes nothing. The message is a ballot's prepare, or its accept for one
+   * of the values.
    */
   readonly classIfTaken: readonly (readonly number[])[];
 }
 
 export interface BallotOrder {
   /**
-   * The partitions of acceptor states into classes: one before each ballot's prepare, one before
-   * each ballot's accept, and a final one.
+   * The equivalence classes of acceptor states at each point in ballot order: before each ballot's
+   * prepare, before each ballot's accept, and after the last ballot.
    */
   readonly stages: readonly StagePartition[];
   /** The equivalence class of the acceptor's initial state. */
@@ -41,8 +42,8 @@ export interface BallotOrder {
 }
 
 /**
- * Returns the acceptor inputs of a stage: a ballot's prepare in an even stage, and its accepts in
- * an odd stage.
+ * Returns the messages at position `stage` of the delivery order prepare(1), accept(1), prepare(2),
+ * and so on. An even position has one prepare, and an odd position has one accept per value.
  */
 export function inputsOfStage(
   { ballots, values }: Pick<InputAlphabet, 'ballots' | 'values'>,
@@ -55,8 +56,9 @@ export function inputsOfStage(
 }
 
 /**
- * Partitions the acceptor's states into classes for each stage. Returns null if some state is not
- * reachable by inputs in ballot order, or has a step that counting cannot handle.
+ * Groups the acceptor's states into equivalence classes before each ballot's prepare and accept.
+ * Returns null if some state cannot be reached by delivering messages in ballot order, or has a
+ * step that the counting strategy cannot handle.
  */
 export function buildBallotOrder(
   table: MachineTable,
@@ -91,8 +93,9 @@ export function buildBallotOrder(
               ? nextClassOf.get(table.next[row * inputs.actions.length + input]!)!
               : -1,
           );
-      // Acceptor states in one class must look the same from outside. At the end, they must enable
-      // the same steps. Before an accept, they must show the same promises to the ballot's leader.
+      // Two acceptor states are equivalent only if they have the same observable behaviour. After
+      // the last ballot, they must enable the same steps. Before an accept, they must have sent the
+      // same promises to the ballot's leader.
       const observation = isEnd
         ? table.changes[row]!
         : stage % 2 === 1
@@ -113,9 +116,10 @@ export function buildBallotOrder(
 }
 
 /**
- * Returns the acceptor states (transition-table rows) that can occur before each stage and at the
- * end. Returns null if the table has further states, if two sets of inputs lead to the same state,
- * or if the order of the inputs affects the resulting state.
+ * Delivers messages in ballot order, and returns the acceptor states that can occur before each
+ * prepare, before each accept, and at the end. Returns null if this misses a state of the
+ * transition table, if two sets of messages lead to the same state, or if the delivery order
+ * affects the resulting state.
  */
 function findRowsByStage(
   { rows, next, changes }: MachineTable,

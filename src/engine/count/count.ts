@@ -44,13 +44,19 @@ export function* countStates(
 }
 
 export interface PartialCount {
-  /** The totals for each cycle type of the acceptor permutations. */
+  /**
+   * The state and step counts for each cycle type of the acceptor permutations, as needed for
+   * Burnside's lemma.
+   */
   readonly totals: readonly CountTotals[];
   readonly bytes: number;
   readonly findings: readonly SearchFinding[];
 }
 
-/** Like `countStates`, but counts only the work items that `claimWork` grants. */
+/**
+ * Counts one thread's share of the states. Works like `countStates`, but skips the parts of the
+ * work for which `claimWork` returns false.
+ */
 export function* countShare(
   space: StateSpace,
   { properties }: SearchGoal,
@@ -88,8 +94,9 @@ export function* countShare(
 }
 
 /**
- * Returns the acceptor's state classes in ballot order. Returns null if the acceptors differ from
- * each other, if they do more than answer messages, or if a leader may propose twice in a ballot.
+ * Analyses how the acceptor's state evolves when it receives messages in ballot order. Returns null
+ * if the acceptors differ from each other, if they do more than answer messages, or if a leader may
+ * propose twice in a ballot.
  */
 function findBallotOrder({
   protocol,
@@ -142,8 +149,8 @@ function freshBallotCheck(space: StateSpace, property: Property): StateCheck {
 }
 
 /**
- * Finds a witness for a possibility by delivering every message to every acceptor, ballot by
- * ballot.
+ * Finds a witness for a reachability property by delivering every message to every acceptor, ballot
+ * by ballot.
  */
 function findWitness(
   space: StateSpace,
@@ -233,8 +240,8 @@ function* countByCycleType(
 }
 
 /**
- * Combines partial counts that together cover each work item once. Returns null if a count is too
- * large to be exact.
+ * Combines the threads' partial counts, which must cover the whole state space without overlap.
+ * Returns null if a count is too large to be exact.
  */
 export function combinePartialCounts(
   space: StateSpace,

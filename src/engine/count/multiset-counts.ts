@@ -6,15 +6,15 @@
  */
 
 /**
- * For each element of a list of acceptor state classes, the number of acceptors that the element
- * stands for. Equal numbers are adjacent.
+ * The sizes of the groups of acceptors that must share a local state. Each group is one cycle of an
+ * acceptor permutation (see cycles.ts). Equal sizes are adjacent.
  */
 export type CycleLengths = readonly number[];
 
 /**
- * Receives one outcome of delivering a message to some acceptors: the offset of the source counts,
- * the acceptors' new state classes, the number of messages added, and the number of symmetric ways
- * to reach the outcome.
+ * A callback for one outcome of delivering a message to some acceptors. `slot` is the offset of the
+ * state counts before the delivery. `classes` holds the equivalence classes of the acceptors' new
+ * states. `multiplicity` is the number of symmetric ways to reach the outcome.
  */
 export type OutcomeVisitor = (
   slot: number,
@@ -26,8 +26,8 @@ export type OutcomeVisitor = (
 export class MultisetCounts {
   private readonly slots = new Map<number, number>();
   /**
-   * One histogram of states by message count for each list of acceptor state classes, stored
-   * consecutively.
+   * Histograms of cluster states by number of messages sent, stored consecutively. There is one
+   * histogram for each combination of acceptor states, up to equivalence.
    */
   private sums = new Float64Array(0);
   private readonly sorted: Int32Array;
@@ -45,8 +45,8 @@ export class MultisetCounts {
   }
 
   /**
-   * Returns the offset in `sums` of the histogram for this list of acceptor state classes.
-   * Allocates the histogram if needed.
+   * Returns the offset in `sums` of the histogram for `classList`, which holds the equivalence
+   * class of each acceptor's state. Allocates the histogram if needed.
    */
   private slotOf(classList: Int32Array): number {
     const { cycleLengths, classCount, lengthCount, slots, sorted } = this;
@@ -101,7 +101,10 @@ export class MultisetCounts {
       sums[target + length]! += states[sourceSlot + length]! * multiplicity;
   }
 
-  /** Calls `visit` with each list of acceptor state classes and the offset of its histogram. */
+  /**
+   * Calls `visit` for each stored histogram, with the equivalence classes of its acceptor states
+   * and with its offset in `sums`.
+   */
   forEach(visit: (classList: Int32Array, slot: number) => void): void {
     const classList = new Int32Array(this.cycleLengths.length);
     this.slots.forEach((slot, key) => {
@@ -142,8 +145,8 @@ export class MultisetCounts {
 }
 
 /**
- * Returns a function that, given the state classes of all acceptors, visits every outcome in which
- * some acceptors receive a message and the remaining acceptors do not.
+ * Returns a function that enumerates the ways to deliver one message to a subset of the acceptors,
+ * and calls `visit` with each outcome.
  */
 export function createStageBrancher(
   cycleLengths: CycleLengths,
@@ -153,9 +156,10 @@ export function createStageBrancher(
 ): (classList: Int32Array, slot: number) => void {
   const nextClasses = new Int32Array(cycleLengths.length);
   /**
-   * Recursively chooses which acceptors receive the message. `runLength` counts the preceding list
-   * elements of the same class, and `steppedCount` counts how many of those receive it. Within a
-   * class, the receiving elements always come first.
+   * Recursively chooses which acceptors receive the message. `runLength` counts the preceding
+   * acceptors that are in an equivalent state, and `steppedCount` counts how many of those receive
+   * the message. To avoid symmetric duplicates, the receivers always come first among equivalent
+   * acceptors.
    */
   const branch = (
     classList: Int32Array,

@@ -36,14 +36,15 @@ export class ProposalOracle {
    */
   readonly classCount: number;
   /**
-   * A representative acceptor state for each promise class. `settled` holds, for each class, the
-   * proposals that the acceptor has voted for or can no longer vote on in all states of the class.
+   * One representative for each group of acceptor states that have sent the leader the same
+   * promises. For each group, `settled` holds the proposals that the acceptor has voted for, or can
+   * no longer vote on, in every state of the group.
    */
   private readonly representativeRows: number[] = [];
   private readonly settled: number[] = [];
   /**
-   * The changes of promise class that this ballot's prepare message can cause in an acceptor, as
-   * pairs [new class, old class].
+   * The ways in which this ballot's prepare message can change the promises that an acceptor has
+   * sent. Each pair is [new id, old id], where an id identifies one set of promises.
    */
   private readonly classChanges: (readonly [number, number])[];
   private readonly allowedCache = new Map<number, number>();
@@ -92,8 +93,8 @@ export class ProposalOracle {
   }
 
   /**
-   * Returns one array element per acceptor, by repeating each element of `valueByClass` as often as
-   * there are acceptors in that promise class.
+   * Expands `valueByClass` to one element per acceptor. Each element belongs to one set of
+   * promises, and is repeated once for every acceptor that has sent those promises.
    */
   private byAcceptor(
     promiseCounts: PromiseClassCounts,

@@ -41,7 +41,7 @@ function findPredecessor(
   );
   const targetKey = key.join();
   const smallestPredecessor = filterInLevel(candidateKeys, level)
-    .sort((left, right) => (isKeyGreater(left, 0, right) ? 1 : -1))
+    .sort((a, b) => (isKeyGreater(a, 0, b) ? 1 : -1))
     .find((state) => {
       const { sentMessages, rows } = stateFromKey(space, state);
       return successorsOf(space, sentMessages, rows).some(
@@ -98,9 +98,9 @@ function* candidatePredecessors(
 }
 
 /**
- * Undoes the merging of equivalent acceptor states that a proposal caused. For each acceptor, finds
- * the local states that were still distinct before the proposal, and returns all combinations of
- * these states.
+ * Reverses the state-space reduction for one proposal. A proposal can make several acceptor states
+ * equivalent, and the search stores only one of them. Returns every combination of the acceptors'
+ * local states that could have preceded the proposal.
  */
 function unmergeRows(
   { blocks, inputs, canonical }: StateSpace,

@@ -37,9 +37,9 @@ const ballotOf = (action: Action | undefined): number | undefined =>
   action !== undefined && 'ballot' in action ? action.ballot : undefined;
 
 /**
- * Reorders the actions so that those of one ballot stay together for as long as their dependencies
- * allow. Then it continues with the earliest action that has no pending dependency, preferring one
- * that is not a prepare. The last action stays last.
+ * Reorders the actions so that the actions of one ballot stay together, as far as their
+ * dependencies allow. When a ballot cannot continue, the earliest action with no pending dependency
+ * comes next, preferably one that is not a prepare. The last action stays last.
  */
 function groupByBallot(actions: readonly Action[]): Action[] {
   const remainingIndices = [...actions.keys()];

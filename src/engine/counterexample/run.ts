@@ -1,6 +1,6 @@
 /**
- * Turns a finding into a run of the model, undoing symmetry reduction, and replays lists of
- * actions.
+ * Builds the run that leads to a violation or witness found by the search, undoing symmetry
+ * reduction. Also replays lists of actions in the model.
  */
 import type { Action, Cluster, Transition } from '../../../model/synod.js';
 import { take } from '../../../model/synod.js';
@@ -19,8 +19,9 @@ export interface Run {
 }
 
 /**
- * Returns a shortest run from the start state to the finding, including the violating step. If the
- * exploration started with all prepare messages already sent, the run begins with those prepares.
+ * Returns a shortest run from the start state to the violation or witness, including the violating
+ * step. If the exploration started with all prepare messages already sent, the run begins with
+ * those prepares.
  */
 export function buildCounterexample(
   space: StateSpace,

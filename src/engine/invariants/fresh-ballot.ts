@@ -90,8 +90,8 @@ export function createFreshBallotCheck(
     return classIds.get(signature)!;
   };
   /**
-   * The maximum number of acceptor state classes for which the cache key, a number with one digit
-   * per acceptor, is still an exact integer.
+   * The cache key has one digit per acceptor, which identifies the equivalence class of its state.
+   * This is the largest number of classes for which the key is still an exact integer.
    */
   const maxClasses = Math.floor(2 ** (52 / tables.length));
   const resultCache = new Map<number, boolean>();

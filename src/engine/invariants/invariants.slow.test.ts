@@ -77,8 +77,9 @@ function compareWithDefinitions(protocol: Synod): {
     const allHoldByDefinition = combinedProperties.every((property) =>
       property.holds(protocol, cluster),
     );
-    // Compare only if the combined check covers all six invariants. With a custom learner it does
-    // not cover Agreement and Validity, but it can still fail because of the votes.
+    // Compare the combined check with the invariants' definitions only if it covers all six
+    // invariants. With a custom learner it does not cover Agreement and Validity, although
+    // conflicting votes can still make it fail.
     if (
       combinedCheck(
         encodedState.sentMessages,
@@ -247,8 +248,8 @@ describe('the combined check', () => {
       fc.assert(
         fc.property(arbitraryMask, arbitraryAcceptorMasks, (proposalMask, masks) => {
           const sentMessages = proposalMask << space.inputs.ballots;
-          // Generate few votes and many settled (voted or no longer votable) proposals, so that the
-          // combined check often passes.
+          // Generate acceptors that have cast few votes and can no longer vote in many ballots, so
+          // that the combined invariant check often passes.
           const passingMasks = {
             votes: Int32Array.from(
               masks,

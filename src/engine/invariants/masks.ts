@@ -145,9 +145,8 @@ export function createChosenCombiner({
 }
 
 /**
- * Returns a function from the acceptors' local states to the mask of the proposals that have at
- * least one vote. The next two readers do the same for chosen proposals and for proposals that a
- * phase 1 quorum has settled.
+ * Returns a function from the acceptors' local states to the bit mask of the proposals that have at
+ * least one vote.
  */
 export const castVotesReader = (space: StateSpace): ((rows: Int32Array) => number) =>
   combineByRows(space, 'votes', bitsInAnyAcceptor);

@@ -1,7 +1,7 @@
 /**
  * Monitors the properties during an exploration. Records the state in which each invariant was
- * first violated and each possibility first held (a "finding"), and tracks which properties have no
- * finding yet.
+ * first violated and each reachability property first held (a "finding"), and tracks which
+ * properties have no finding yet.
  */
 import type { Property } from '../../../model/properties/properties.js';
 import type { StateCheck } from './invariants.js';
@@ -32,14 +32,14 @@ export interface CurrentState {
 
 export class PropertyMonitor {
   /**
-   * Maps each property index to the packed state of its finding that is closest to the start state.
-   * `retire` clears the map. Ties go to the largest packed state, so that every exploration
-   * strategy reports the same state, and its run is more often in ballot order.
+   * Maps each property index to the violating or witnessing state that is closest to the start
+   * state. `retire` clears the map. Ties go to the largest packed state, so that every exploration
+   * strategy reports the same state. That choice also favours runs in ballot order.
    */
   readonly findingKeys: Map<number, Uint32Array> = new Map<number, Uint32Array>();
   /**
-   * For each property index, the number of actions from the start state to the property's finding,
-   * or Infinity if there is no finding.
+   * For each property index, the length of the shortest counterexample or witness found so far, or
+   * Infinity if there is none.
    */
   readonly findingLengths: Float64Array;
   /**
@@ -49,9 +49,9 @@ export class PropertyMonitor {
   private combinedProperties: MonitoredProperty[];
   private individualProperties: MonitoredProperty[];
   /**
-   * For each group of properties, the largest distance from the start at which a state still needs
-   * checking. Beyond it, every property of the group already has a shorter counterexample or
-   * witness.
+   * The largest distance from the start state at which `combinedProperties` still need checking.
+   * Beyond that distance, each of these properties already has a shorter counterexample or witness.
+   * `individualMaxLength` is the same limit for `individualProperties`.
    */
   private combinedMaxLength = Infinity;
   private individualMaxLength = Infinity;
@@ -94,21 +94,21 @@ export class PropertyMonitor {
 
   /**
    * Returns true if a group of states needs no state-by-state checks. The states differ only in the
-   * local state of `acceptor`. `votes` is the union of that acceptor's vote masks over the group,
-   * and `settled` is the intersection of its settled masks. `length` is the shortest distance from
-   * the start to a state of the group.
+   * local state of `acceptor`. `votes` has the proposals that this acceptor voted for in any of the
+   * states. `settledProposals` has those that, in every state, it voted for or can no longer vote
+   * for. `length` is the group's shortest distance from the start state.
    */
   canSkipGroup(
     sentMessages: number,
     entries: Int32Array,
     acceptor: number,
     votes: number,
-    settled: number,
+    settledProposals: number,
     length: number,
   ): boolean {
     loadAcceptorMasks(this.space, entries, this.masks);
     this.masks.votes[acceptor] = votes;
-    this.masks.settled[acceptor] = settled;
+    this.masks.settled[acceptor] = settledProposals;
     for (const candidate of this.individualProperties)
       if (
         length <= this.findingLengths[candidate.index]! &&
@@ -203,7 +203,10 @@ export class PropertyMonitor {
     );
   }
 
-  /** Stops monitoring these properties, and clears the current findings. */
+  /**
+   * Stops monitoring the properties with these indices, and clears the recorded violating and
+   * witnessing states.
+   */
   retire(indices: Iterable<number>): void {
     const retiredIndices = new Set(indices);
     this.combinedProperties = this.combinedProperties.filter(

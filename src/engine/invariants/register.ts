@@ -1,8 +1,8 @@
 /**
  * Checks the register invariants on bit masks. The proposal mask tells which value was derived from
- * which, and the vote masks tell which values were chosen. Each check is monotone: it still passes
- * with fewer votes or more settled proposals (see `MachineTable`), so the sweep can check many
- * states at once.
+ * which, and the vote masks tell which values were chosen. Each check is monotone, so one call can
+ * cover many states. It still passes with fewer votes, or with more settled proposals (those that
+ * an acceptor voted for or can no longer vote for).
  */
 import {
   ballotsApplyingChange,
@@ -38,16 +38,19 @@ function memoizePair<T>(
  */
 function createNoLostUpdateCheck(
   space: StateSpace,
-  selectLaterProposals: (proposed: readonly Vote[], chosenOf: readonly Vote[]) => readonly Vote[],
+  selectLaterProposals: (
+    proposalList: readonly Vote[],
+    chosenOf: readonly Vote[],
+  ) => readonly Vote[],
 ): MaskCheck {
   const chosenOf = createChosenCombiner(space);
   const isPreserved = memoizePair((proposals, votes) => {
-    const [proposed, chosenVotes] = [votesInMask(space, proposals), votesInMask(space, votes)];
+    const [proposalList, chosenVotes] = [votesInMask(space, proposals), votesInMask(space, votes)];
     return (
       lostUpdate(
-        proposed,
+        proposalList,
         ballotsIn(chosenVotes),
-        ballotsIn(selectLaterProposals(proposed, chosenVotes)),
+        ballotsIn(selectLaterProposals(proposalList, chosenVotes)),
       ) === null
     );
   });
@@ -60,10 +63,10 @@ function createNoLostUpdateCheck(
 export const REGISTER_MASK_CHECKS: Readonly<Record<string, (space: StateSpace) => MaskCheck>> = {
   MadeFromProposal: (space) => {
     const hasKnownOrigins = memoizePair((proposals) => {
-      const proposed = votesInMask(space, proposals);
-      return proposed.every(
+      const proposalList = votesInMask(space, proposals);
+      return proposalList.every(
         ({ value: origin }) =>
-          origin === NO_BALLOT || proposed.some(({ ballot }) => ballot === origin),
+          origin === NO_BALLOT || proposalList.some(({ ballot }) => ballot === origin),
       );
     });
     return (sentMessages) => hasKnownOrigins(sentMessages >>> space.inputs.ballots, 0);
@@ -89,7 +92,7 @@ export const REGISTER_MASK_CHECKS: Readonly<Record<string, (space: StateSpace) =
       return (requiredMask & ~inPhase1Quorum(masks)) === 0;
     };
   },
-  ChosenIsKept: (space) => createNoLostUpdateCheck(space, (proposed) => proposed),
+  ChosenIsKept: (space) => createNoLostUpdateCheck(space, (proposalList) => proposalList),
   ReadIsChosen: () => () => true,
   AppliedOnce: (space) => {
     if (space.protocol.leader.appliesAgain !== true) return () => true;

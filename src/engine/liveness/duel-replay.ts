@@ -52,7 +52,10 @@ export function replayLasso(
   return { protocol, actions, clusters };
 }
 
-/** Maps the normalized ballots of a graph state to the concrete ballots of the run. */
+/**
+ * Maps the renumbered ballots of a state in the liveness graph to the actual ballot numbers in the
+ * replayed run.
+ */
 function mapToConcreteBallots(state: DuelState, concreteState: DuelState): Map<Ballot, Ballot> {
   const [normalizedBallots, concreteBallots] = [ballotsOf(state), ballotsOf(concreteState)];
   return new Map(normalizedBallots.map((ballot, index) => [ballot, concreteBallots[index]!]));

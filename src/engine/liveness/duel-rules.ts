@@ -53,8 +53,8 @@ export function whyUnsupportedForLiveness({
 }
 
 /**
- * Returns whether every acceptor step, from every state over three ballots, commutes with
- * renumbering.
+ * Returns whether the acceptor only compares ballots. Tests, for every state over three ballots,
+ * that renumbering the ballots before a step gives the same result as renumbering them afterwards.
  */
 function acceptorComparesOnly(machine: AcceptorMachine<AcceptorState>, values: number): boolean {
   const shiftState = ({ promised, vote }: AcceptorState): AcceptorState => ({
@@ -85,8 +85,8 @@ function acceptorComparesOnly(machine: AcceptorMachine<AcceptorState>, values: n
 }
 
 /**
- * Returns whether the leader's guard is unchanged by renumbering, for promises that report any two
- * lower votes.
+ * Returns whether the leader only compares ballots. Tests that renumbering the ballots does not
+ * change which values it may propose, for promises that report any two earlier votes.
  */
 function leaderComparesOnly(leader: Leader, quorums: Synod['quorums'], values: number): boolean {
   const ballot = SAMPLE_BALLOTS.at(-1)! + 1;

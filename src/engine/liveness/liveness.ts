@@ -55,8 +55,8 @@ export interface LivenessResult {
    */
   readonly minAcceptorsFromStart: number;
   /**
-   * A run to an undecided state from which the smallest possible set of live acceptors can reach a
-   * decision.
+   * A run to an undecided state that needs the fewest live acceptors to reach a decision, together
+   * with those acceptors.
    */
   readonly fewest: SoloLeaderRun | null;
   /**

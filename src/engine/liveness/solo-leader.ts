@@ -97,7 +97,10 @@ interface SituationNode {
   readonly situation: Situation;
   /** The keys of this node's predecessors, with one element per incoming step. */
   readonly predecessors: string[];
-  /** The decision outcomes of those successor states that are already decided or cached. */
+  /**
+   * For each successor state that is already decided or analysed, whether it always, sometimes or
+   * never leads to a decision.
+   */
   readonly knownOutcomes: DecisionOutcome[];
   stepCount: number;
   /**
@@ -134,8 +137,9 @@ function propagateBackwards(
 }
 
 /**
- * Normalizes a state for one leader. Other leaders and dead acceptors take no more steps, so only
- * the replies of dead acceptors are kept. Live acceptors come first.
+ * Simplifies a state in which only one leader is still active, so that equivalent states share a
+ * cache key. Other leaders are dropped, and only the replies of failed acceptors are kept, because
+ * these nodes take no more steps. Live acceptors are listed first.
  */
 function normalizeSituation(
   { acceptors, attempts }: DuelState,

@@ -1,8 +1,9 @@
 /**
- * Caches how a packed state changes when a leader proposes. Each acceptor's local state gets a new
- * offset in the block for the new set of proposals (see blocks.ts), and values may be renamed. The
- * cache is a shortcut for `Canonicalizer` and `rowOffsetInBlock`; search.slow.test.ts compares the
- * results with the reference implementation.
+ * Caches how a packed state changes when a leader proposes. A packed state stores each acceptor's
+ * state as an index into a list that depends on the proposals made so far (see blocks.ts). A new
+ * proposal therefore changes these indices, and may rename values. The cache is a shortcut for
+ * `Canonicalizer` and `rowOffsetInBlock`; search.slow.test.ts compares the results with the
+ * reference implementation.
  */
 import type { Blocks } from './blocks.js';
 import { blockOf, rowOffsetInBlock, entryRange } from './blocks.js';
@@ -11,13 +12,13 @@ import type { Canonicalizer } from './symmetry.js';
 
 /**
  * The effect of one proposal on a packed state: the new set of proposals in canonical form, and the
- * new offsets of the acceptors' local states.
+ * new encoding of each acceptor's local state.
  */
 export interface BlockTransition {
   readonly canonicalProposals: number;
   /**
-   * For each acceptor, maps the offset of its local state in the old block to the offset in the new
-   * block, or to -1 if no reachable state needs the mapping.
+   * For each acceptor, maps the packed encoding of its local state before the proposal to the
+   * encoding afterwards, or to -1 if no reachable state needs the mapping.
    */
   readonly rowOffsets: readonly Int32Array[];
 }

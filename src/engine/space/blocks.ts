@@ -11,15 +11,17 @@ import { deliverableInputs, lowestBit, hasOneValuePerBallot } from './inputs.js'
 import type { MachineTable } from './acceptor-table.js';
 
 /**
- * The acceptors' transition tables, regrouped into blocks with one block per set of proposals. The
- * arrays are indexed by entry, which is one local state of one acceptor machine within one block.
- * Offset p of machine k in block b is entry base[k * count + b] + p.
+ * The acceptors' transition tables, split into blocks. A block lists the local states that an
+ * acceptor can reach under one set of proposals. All blocks are concatenated into flat arrays, and
+ * an index into these arrays is called an entry. For acceptor implementation k, state p of block b
+ * is entry base[k * count + b] + p.
  */
 export interface Blocks {
   readonly count: number;
   /**
-   * Maps a bit mask of proposals, after an AND with `mask`, to the index of its block of acceptor
-   * states, or to -1 if that set of proposals never occurs.
+   * Maps a set of proposals to its block, which is the list of acceptor states reachable under
+   * those proposals. Indexed by the proposals' bit mask ANDed with `mask`. Holds -1 for a set of
+   * proposals that never occurs.
    */
   readonly blockByProposals: Int32Array;
   readonly mask: number;
@@ -28,24 +30,30 @@ export interface Blocks {
   readonly base: Int32Array;
   readonly size: Int32Array;
   /**
-   * The transition-table row (acceptor state) of each block entry. If equivalent rows were merged,
-   * the entry has the smallest of those rows.
+   * For each acceptor state listed here, its row in the original transition table. If equivalent
+   * states were merged, the smallest of their rows is stored.
    */
   readonly row: Int32Array;
   /**
-   * For each block entry and input, the offset of the acceptor's next state within the same block.
+   * For each acceptor state and input, the next state. It is given as an index among the states
+   * that are reachable under the same proposals.
    */
   readonly next: Uint16Array | Int32Array;
-  /** One bit mask per block entry. Bit i is set if input i changes the acceptor's state. */
+  /** One bit mask per acceptor state. Bit i is set if input i changes the state. */
   readonly changes: Uint32Array;
-  /** One bit mask per block entry. Bit i is set if receiving input i violates a step invariant. */
+  /**
+   * One bit mask per acceptor state. Bit i is set if receiving input i violates a step invariant.
+   */
   readonly violatingInputs: Uint32Array;
   /**
-   * Maps each acceptor state to the representative of its equivalence class. The map for machine k
-   * and block b is at index k * count + b. Null if no states were merged.
+   * Maps each acceptor state to the representative of its equivalence class. The map for acceptor
+   * implementation k and proposal set b is at index k * count + b. Null if no states were merged.
    */
   readonly representatives: readonly Int32Array[] | null;
-  /** The `votes` and `settled` masks of `MachineTable`, indexed by block entry. */
+  /**
+   * For each acceptor state, the bit mask of the proposals that the acceptor voted for. `settled`
+   * adds the proposals that it can no longer vote for.
+   */
   readonly votes: Uint32Array;
   readonly settled: Uint32Array;
 }
@@ -57,12 +65,13 @@ export interface Blocks {
 const MAX_PROPOSAL_BITS = 16;
 const MAX_ENTRIES = 1 << 19;
 
-/** The local states that one acceptor machine can reach under one set of proposals. */
+/** The local states that one acceptor implementation can reach under one set of proposals. */
 interface MachineBlock {
   readonly machineId: number;
   readonly block: number;
   /**
-   * The bit mask of this block's proposals, or null if a single block serves all sets of proposals.
+   * The bit mask of the proposals under which these acceptor states are reachable, or null if
+   * states are not grouped by proposals.
    */
   readonly proposals: number | null;
   readonly rows: Int32Array;
@@ -121,8 +130,8 @@ const allRowsInOneBlock = (tables: readonly MachineTable[]): MachineBlock[] =>
   }));
 
 /**
- * Builds one block of acceptor states per set of proposals. Returns null if the blocks would have
- * more than MAX_ENTRIES entries in total.
+ * Lists, for each set of proposals, the acceptor states that are reachable under it. Returns null
+ * if the lists would hold more than MAX_ENTRIES states in total.
  */
 function buildBlocksByProposals(sources: BlockSources): Blocks | null {
   const { tables, inputs, canonical, startRows } = sources;
@@ -226,8 +235,8 @@ function assembleBlocks(
     settled: new Uint32Array(entryCount),
   };
   /**
-   * Maps each acceptor state to its offset in the current block. One extra element serves the
-   * out-of-range marker that the transition table uses for impossible steps.
+   * Maps each acceptor state to its index in the current `rows` list. The extra last element is for
+   * the out-of-range state with which the transition table marks impossible steps.
    */
   const rowOffsets = new Int32Array(Math.max(...machines.map(({ rows }) => rows.length)) + 1);
   let base = 0;
@@ -247,8 +256,8 @@ function assembleBlocks(
       blocks.violatingInputs[entry] = table.violatingInputs[row]!;
       blocks.votes[entry] = table.votes[row]!;
       blocks.settled[entry] = table.settled[row]!;
-      // An input for a proposal that was not made would lead to a state outside this block, but the
-      // search never delivers such an input.
+      // Delivering a proposal that was never made would lead to a state missing from `rows`. That
+      // is harmless, because the search never delivers such a proposal.
       for (let input = 0; input < inputCount; input++) {
         const nextRow = table.next[row * inputCount + input]!;
         const nextOffset =
@@ -264,13 +273,16 @@ function assembleBlocks(
   return blocks;
 }
 
-/** Returns the index of the block of acceptor states for a bit mask of proposals. */
+/**
+ * Returns the index of the block for these proposals. A block is the list of acceptor states that
+ * are reachable under one set of proposals.
+ */
 export const blockOf = ({ blockByProposals, mask }: Blocks, proposals: number): number =>
   blockByProposals[proposals & mask]!;
 
 /**
- * Returns the index in the flat block tables at which this acceptor's states in the given block
- * begin.
+ * Returns the index at which this acceptor's states for one set of proposals (`block`) begin in the
+ * arrays of `Blocks`.
  */
 export const firstEntry = (
   { base, machineIdOf, count }: Blocks,
@@ -279,8 +291,8 @@ export const firstEntry = (
 ): number => base[machineIdOf[acceptor]! * count + block]!;
 
 /**
- * Converts each acceptor's offset within the block to an index into the flat block tables, and
- * writes the indices to `target`.
+ * Converts each acceptor's local state from its packed encoding (`rowOffsets`) to an index into the
+ * arrays of `Blocks`, and writes the indices to `target`.
  */
 export function offsetsToEntries(
   blocks: Blocks,
@@ -293,8 +305,8 @@ export function offsetsToEntries(
 }
 
 /**
- * Returns the range of indices in the flat block tables that holds this acceptor's states in the
- * given block.
+ * Returns the index range that holds this acceptor's states for one set of proposals (`block`) in
+ * the arrays of `Blocks`.
  */
 export function entryRange(
   blocks: Blocks,
@@ -306,8 +318,8 @@ export function entryRange(
 }
 
 /**
- * Returns the acceptor state that represents `row` in the block after equivalent states were
- * merged.
+ * Returns the representative of the acceptor states that are equivalent to `row` under one set of
+ * proposals (`block`).
  */
 export const representativeRow = (
   { representatives, machineIdOf, count }: Blocks,
@@ -318,8 +330,8 @@ export const representativeRow = (
   representatives === null ? row : representatives[machineIdOf[acceptor]! * count + block]![row]!;
 
 /**
- * Returns the offset of the acceptor's local state within the block, found by binary search, or -1
- * if the block does not contain the state.
+ * Returns the index of an acceptor's local state among the states that are reachable under one set
+ * of proposals (`block`), or -1 if it is not among them. Uses binary search.
  */
 export function rowOffsetInBlock(
   blocks: Blocks,
@@ -343,8 +355,8 @@ export function rowOffsetInBlock(
 }
 
 /**
- * Returns, for each acceptor, the largest number of local states in any block. This determines how
- * many bits the acceptor needs in a packed state.
+ * Returns, for each acceptor, the largest number of local states that it can reach under any one
+ * set of proposals. This determines how many bits the acceptor needs in a packed state.
  */
 export const maxBlockSizes = ({ machineIdOf, size, count }: Blocks): number[] =>
   Array.from(machineIdOf, (machineId) =>

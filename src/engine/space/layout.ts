@@ -1,8 +1,8 @@
 /**
- * How a cluster state is packed into 32-bit words: one bit that is always set, the mask of sent
- * leader messages, then each acceptor's row offset (see blocks.ts). No field crosses a word
- * boundary. The top eight bits of the last word are reserved for the visited set, which stores the
- * state's level there.
+ * Describes how a cluster state is packed into 32-bit words. The fields are one bit that is always
+ * set, the bit mask of sent leader messages, and an index for each acceptor's local state (see
+ * blocks.ts). No field crosses a word boundary. The top eight bits of the last word are reserved
+ * for the visited set, which stores the state's breadth-first level there.
  */
 
 export interface StateLayout {

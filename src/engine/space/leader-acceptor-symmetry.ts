@@ -1,8 +1,8 @@
 /**
  * Detects leaders that distinguish acceptors although their quorums are symmetric, such as a leader
  * that trusts the acceptor on its own host. The engine assumes acceptor symmetry whenever the
- * quorums are symmetric. So each guard query to an unknown leader is repeated for every permutation
- * of the acceptors.
+ * quorums are symmetric. So whenever it asks a custom leader whether a value may be proposed, it
+ * repeats the question for every permutation of the acceptors.
  */
 import { allows } from '../../../model/guard.js';
 import { modelProfileOf } from '../../../model/profiles.js';

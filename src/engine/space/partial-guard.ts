@@ -13,7 +13,8 @@ export type GuardOutcome = 'never' | 'always' | 'depends';
 class PromisesAccessed extends Error {}
 
 /**
- * Evaluates the guard without promises. `proposed` lists the values already proposed in the ballot.
+ * Evaluates whether the leader may propose the value, without knowing which promises it has
+ * received. `proposed` lists the values already proposed in the ballot.
  */
 export function evaluateWithoutPromises(
   protocol: Synod,

@@ -108,8 +108,8 @@ describe('a reduced exploration agrees with the full one', () => {
     expectSameOutcomes(synodWith(mutantNamed(id)!, acceptors, ballots, values));
   });
 
-  // A separate, slower program confirmed the expected state counts. It took the steps that the
-  // reduction keeps, and computed its own equivalence classes of acceptor states.
+  // The expected state counts were confirmed by a separate, slower program. That program explored
+  // the steps that the reduction keeps, but computed the equivalent acceptor states independently.
   it.each([
     [3, 2, 2, 123],
     [3, 3, 2, 2054],
@@ -140,8 +140,8 @@ describe('a reduced exploration agrees with the full one', () => {
 const VOTES = [1, 2].flatMap((ballot) => [0, 1].map((value) => ({ ballot, value })));
 
 /**
- * Generates arbitrary acceptor machines with `stateCount` states, for two ballots and two values.
- * They may send any reply and restart in any state.
+ * Generates random acceptor implementations with `stateCount` states, for two ballots and two
+ * values. They may send any reply and restart in any state.
  */
 function arbitraryMachines(stateCount: number): fc.Arbitrary<AcceptorMachine<number>> {
   const state = fc.nat(stateCount - 1);

@@ -62,10 +62,10 @@ export function canSendPreparesFirst(protocol: Synod): boolean {
   for (let ballot = 1; ballot <= ballots; ballot++) {
     for (let mask = 0; mask < 1 << values; mask++) {
       for (let value = 0; value < values; value++) {
-        const proposed = valuesInMask(mask, values);
+        const proposedValues = valuesInMask(mask, values);
         if (
-          evaluateWithoutPromises(protocol, ballot, value, proposed, false) !== 'never' &&
-          evaluateWithoutPromises(protocol, ballot, value, proposed, true) !== 'always'
+          evaluateWithoutPromises(protocol, ballot, value, proposedValues, false) !== 'never' &&
+          evaluateWithoutPromises(protocol, ballot, value, proposedValues, true) !== 'always'
         )
           return false;
       }
@@ -110,7 +110,7 @@ interface ProposalEnvironment {
 
 /**
  * Computes dominance (a simulation preorder) and equivalence (a bisimulation) between the local
- * states of one acceptor machine.
+ * states of one acceptor implementation.
  */
 class Dominance {
   private readonly environments = new Map<number, ProposalEnvironment>();
@@ -347,7 +347,8 @@ class Dominance {
       ];
       if (nextDominatedRow === nextDominantRow) continue;
       // A successor state is missing from the transition table only if a ballot carries two values.
-      // Nothing is known about such a successor, so it cannot satisfy an obligation.
+      // Nothing is known about a missing state, so it cannot be used to prove that one state
+      // simulates another.
       obligations.push(
         nextDominatedRow >= rowCount
           ? []
@@ -363,9 +364,9 @@ class Dominance {
   }
 
   /**
-   * Checks the conditions for dominance that involve no acceptor step: the two states' votes,
-   * promises and violations must be compatible, and dominance must still hold after one more
-   * proposal.
+   * Checks the conditions under which one acceptor state can simulate another, apart from those on
+   * acceptor steps. The two states' votes, promises and violations must be compatible, and the
+   * simulation must still hold after one more proposal.
    */
   private dominatesLocally(proposals: number, dominatedRow: number, dominantRow: number): boolean {
     const { settled, violatingInputs, stepViolations } = this.table;

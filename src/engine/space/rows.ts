@@ -166,7 +166,7 @@ export class RowInterner {
    */
   private readonly stateOf: number[] = [];
   private readonly historyOf: number[] = [];
-  /** The cached machine steps, keyed by state * inputCount + input. */
+  /** The cached acceptor steps, keyed by state * inputCount + input. */
   private readonly stepCache = new Map<number, StepIds>();
   /** Maps a reply id and a history id to the id of the extended history. */
   private readonly extendedHistories = new PairMap();

@@ -60,7 +60,7 @@ export interface TabulatedState {
 }
 
 /**
- * Builds the state space. Computes one transition table for each distinct acceptor machine,
+ * Builds the state space. Computes one transition table for each distinct acceptor implementation,
  * starting from `startCluster`. Throws LimitError if the bounds are too large.
  */
 export function buildStateSpace(

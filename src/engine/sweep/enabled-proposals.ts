@@ -20,8 +20,8 @@ export interface EnabledProposals {
    */
   readonly moves: readonly { readonly move: LeaderMove; readonly rows: Uint32Array }[];
   /**
-   * The number of enabled proposals, indexed by the class of promises that the first acceptor has
-   * sent.
+   * The number of enabled proposals for each distinct set of promises that the first acceptor may
+   * have sent.
    */
   readonly proposals: Uint8Array;
 }
@@ -38,13 +38,13 @@ export class EnabledProposalCache {
    */
   readonly firstPromiseClass: Int32Array;
   /**
-   * The promise class of each acceptor's local states, multiplied by a weight. The sum over all
-   * acceptors except the first is a unique cache key.
+   * For each acceptor and local state, a weighted id of the promises that it has sent. The sum of
+   * these numbers over all acceptors except the first is a unique cache key.
    */
   readonly promiseWeights: readonly Float64Array[];
   /**
-   * For each promise class, the bitset of the first acceptor's local states in that class.
-   * `representativeRows` holds one state of each class.
+   * The first acceptor's local states, grouped by the promises sent, with one bitset per group.
+   * `representativeRows` holds one state of each group.
    */
   private readonly rowsByClass: Uint32Array[] = [];
   private readonly representativeRows: number[] = [];

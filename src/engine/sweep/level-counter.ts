@@ -1,6 +1,6 @@
 /**
- * Counts the states that the sweep visits, and their outgoing steps, by their distance from the
- * start state.
+ * Counts the states visited during bitset enumeration, and their outgoing steps, by their distance
+ * from the start state.
  */
 import { setBitIndices } from './bits.js';
 import { lowestBit } from '../space/inputs.js';
@@ -35,8 +35,9 @@ export class LevelCounter {
   }
 
   /**
-   * Updates the statistics that do not follow from the first acceptor's states alone: the local
-   * states of the other acceptors, the enabled proposals, and the out-degrees.
+   * Updates the statistics for one line, which is a range of cluster states that differ only in the
+   * first acceptor. Records the other acceptors' local states, the enabled proposals, and the
+   * out-degrees.
    */
   count(line: LineCursor, pattern: LinePattern, enabledProposals: EnabledProposals | null): void {
     const {
@@ -106,7 +107,7 @@ export class LevelCounter {
   }
 
   /**
-   * Converts the recorded visits of line patterns and acceptor states to state counts and step
+   * Converts the visit counters collected during the pass over the bitset to state counts and step
    * counts. Call it once, at the end of the pass.
    */
   finish(patterns: readonly LinePattern[]): void {

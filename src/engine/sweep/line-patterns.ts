@@ -10,21 +10,25 @@ import type { RowTable } from './pass-tables.js';
 export interface LinePattern {
   /**
    * Bit i of `reachedRows` and `rows` stands for the first acceptor's local state `firstRow` + i.
-   * `reachedRows` has the states that were already marked when the sweep arrived. `rows` adds the
-   * states that the first acceptor reaches from them by its own steps.
+   * `reachedRows` has the states that were already marked as reached in the bitset. `rows` adds the
+   * states that follow from those by steps of the first acceptor.
    */
   readonly firstRow: number;
   readonly reachedRows: Uint32Array;
   readonly rows: Uint32Array;
-  /** The number of possible states, reached or not, in a line with this pattern. */
+  /**
+   * The number of bits that this pattern covers in the state bitset, whether or not their states
+   * are reached.
+   */
   readonly width: number;
   /**
-   * The first acceptor's successor states that lie outside this line, because they sort after the
-   * state of an interchangeable second acceptor.
+   * The first acceptor's successor states that sort after the state of an interchangeable second
+   * acceptor. The two acceptors then swap places, so the successor lies outside this pattern's
+   * range of the bitset.
    */
   readonly overflowRows: readonly number[];
   /**
-   * The number of reached states in the line. `states` is their histogram by message count,
+   * The number of reached states in this bit pattern. `states` is their histogram by message count,
    * starting at `minMessages`.
    */
   readonly size: number;
@@ -36,16 +40,19 @@ export interface LinePattern {
    */
   readonly degreeGroups: readonly number[];
   /**
-   * The union of the first acceptor's vote masks over all reached states of the line. `settled` is
-   * the intersection of its settled masks.
+   * The proposals that the first acceptor voted for in any reached state of this bit pattern.
+   * `settled` has the proposals that, in every such state, it voted for or can no longer vote for.
    */
   readonly votes: number;
   readonly settled: number;
-  /** Whether the first acceptor can violate a step invariant in some reached state of the line. */
+  /**
+   * Whether the first acceptor can violate a step invariant in some reached state of this bit
+   * pattern.
+   */
   readonly hasViolatingStep: boolean;
   /**
-   * The number of lines seen with this pattern, indexed by the total number of messages that the
-   * other acceptors have sent.
+   * How often this bit pattern has occurred in the state bitset, indexed by the total number of
+   * messages sent by all acceptors except the first.
    */
   readonly lineCounts: number[];
 }

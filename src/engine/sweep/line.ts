@@ -9,15 +9,18 @@ import type { RowTable } from './pass-tables.js';
 import type { AcceptorPositions, StateBitset } from './state-bitset.js';
 
 export class LineCursor {
-  /** The range of bitset indices that the current line of states covers; `end` is exclusive. */
+  /**
+   * The range of bitset indices at the cursor; `end` is exclusive. The cluster states in this range
+   * differ only in the first acceptor's local state.
+   */
   start = 0;
   end = 0;
   /**
-   * The local state of the acceptor at each position. Position 0 varies within a line, and holds
-   * the state that is currently being checked.
+   * The local state of each acceptor, in the order in which the bitset indexes acceptors. Element 0
+   * varies over the cursor's range, and holds the state that is currently being checked.
    */
   readonly row: Int32Array;
-  /** The acceptors' local states as block entries (see blocks.ts), indexed by acceptor. */
+  /** Each acceptor's local state, as an index into the arrays of `Blocks`. */
   readonly entries: Int32Array;
   /**
    * Totals over all acceptors except the first: the messages sent, the enabled steps, the cache key
@@ -38,7 +41,10 @@ export class LineCursor {
     [this.row, this.entries] = [new Int32Array(rowTables.length), new Int32Array(rowTables.length)];
   }
 
-  /** Moves the cursor to the line that contains this state. */
+  /**
+   * Moves the cursor to the range of cluster states that differ from `state` only in the first
+   * acceptor.
+   */
   moveTo(state: number): void {
     const {
       row,
@@ -77,9 +83,9 @@ export class LineCursor {
   }
 
   /**
-   * Returns the bitset index at which the successor line starts, when the acceptor at `position`
-   * moves to local state `nextRow`. For position 0, returns the index of the single successor
-   * state.
+   * Returns the bitset index at which the successors of the cursor's states begin, when the
+   * acceptor at `position` moves to local state `nextRow`. For position 0, returns the index of the
+   * single successor state.
    */
   successorIndex(position: number, nextRow: number): number {
     const {
@@ -89,8 +95,8 @@ export class LineCursor {
     } = this;
     let stateIndex =
       position === 0 ? this.start : this.start - rankTerms[position * maxRows + row[position]!]!;
-    // Interchangeable acceptors are kept sorted by state, so each acceptor that the stepping
-    // acceptor passes moves down by one position.
+    // Interchangeable acceptors are kept sorted by state. If the new state sorts after the states
+    // of other acceptors, each of those acceptors moves down by one position.
     for (; positions.isLastInGroup[position] === 0 && row[position + 1]! < nextRow; position++)
       stateIndex +=
         rankTerms[position * maxRows + row[position + 1]!]! -
@@ -99,8 +105,8 @@ export class LineCursor {
   }
 
   /**
-   * Selects the cluster state of the current line in which the first acceptor is in local state
-   * `row`.
+   * Sets the first acceptor's local state to `row`, which selects one cluster state within the
+   * cursor's range.
    */
   selectRow(row: number): void {
     this.row[0] = row;
@@ -109,9 +115,10 @@ export class LineCursor {
 }
 
 /**
- * Returns the last acceptor state whose rank term (its contribution to a bitset index) is at most
- * `stateIndex`. The terms ascend from index `firstTerm`. The search starts at `guessedRow`, which
- * is usually the answer.
+ * Decodes one acceptor's local state from a bitset index. Returns the last local state whose
+ * contribution to the index is at most `stateIndex`. The contributions are stored in `terms` in
+ * ascending order, starting at `firstTerm`. The search starts at `guessedRow`, which is usually the
+ * answer.
  */
 function findRowByTerm(
   stateIndex: number,

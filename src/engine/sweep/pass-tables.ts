@@ -11,14 +11,16 @@ import { possibleLeaderMessages } from './sweep-layout.js';
 import type { StateSpace } from '../space/space.js';
 import type { PropertyMonitor } from '../invariants/property-monitor.js';
 
-/** The data that all passes of a sweep share. */
+/** The lookup tables that are shared by the passes over all state bitsets. */
 export interface SweepTables {
   readonly space: StateSpace;
   readonly sweepLayout: SweepLayout;
   readonly blockTransitions: BlockTransitions;
-  /** For each acceptor machine, the number of messages that it has sent in each local state. */
+  /**
+   * For each acceptor implementation, the number of messages that it has sent in each local state.
+   */
   readonly messageCounts: readonly Int32Array[];
-  /** For each acceptor machine, the memory that backs `RowTable.visitCounts`. */
+  /** For each acceptor implementation, the memory that backs `RowTable.visitCounts`. */
   readonly visitCounts: readonly Float64Array[];
 }
 
@@ -34,8 +36,7 @@ export interface LevelTally {
 }
 
 /**
- * The tables, property monitor and counters that a pass over one bitset shares with the rest of the
- * sweep.
+ * The tables, property monitor and counters that are shared by the passes over all state bitsets.
  */
 export interface PassContext extends SweepTables {
   readonly monitor: PropertyMonitor;
@@ -64,9 +65,9 @@ export interface LeaderMove {
    */
   readonly rows: readonly Int32Array[];
   /**
-   * For each acceptor position and source state, the amount that the acceptor contributes to the
-   * index in the target bitset, or -1 if the state has no target. Null if the leader message can
-   * change the sort order of acceptor states.
+   * Used to compute a successor's index in the target bitset. For each acceptor and local state,
+   * holds the amount that it adds to the index, or -1 if it has no successor. Null if the leader
+   * message can change the sort order of acceptor states.
    */
   readonly terms: Int32Array | null;
 }
@@ -80,13 +81,16 @@ export interface BallotMoves {
 }
 
 /**
- * Describes the local states that one acceptor machine can have in one bitset. The arrays are
- * indexed by local state ("row").
+ * Describes the local states that one acceptor implementation can have after a given set of leader
+ * messages. The arrays are indexed by local state ("row").
  */
 export interface RowTable {
   readonly entry: Int32Array;
   readonly messageCounts: Int32Array;
-  /** The `votes` and `settled` masks of `MachineTable`, for each local state. */
+  /**
+   * For each local state, the bit mask of the proposals that the acceptor voted for. `settled` adds
+   * the proposals that it can no longer vote for.
+   */
   readonly votes: Int32Array;
   readonly settled: Int32Array;
   /** For each local state, the bit mask of the deliverable inputs that violate a step invariant. */
@@ -108,7 +112,7 @@ export interface RowTable {
 }
 
 /**
- * Builds the table of local states for each acceptor machine. `lengthCount` is the number of
+ * Builds the table of local states for each acceptor implementation. `lengthCount` is the number of
  * possible run lengths.
  */
 export const buildRowTables = (

@@ -156,8 +156,8 @@ export class BitsetPass {
   }
 
   /**
-   * Processes a limited number of states from the current range, skipping lines whose states are
-   * all more than `maxLength` actions from the start. Returns the number of states visited.
+   * Processes a limited number of states from the current index range. Skips groups of states that
+   * are all more than `maxLength` actions from the start. Returns the number of states visited.
    */
   processSlice(maxLength: number): number {
     const { line, bitset } = this;
@@ -187,8 +187,8 @@ export class BitsetPass {
   }
 
   /**
-   * Checks and counts the states of the current line and marks their successors. Returns the number
-   * of states.
+   * Checks and counts the reached states at the cursor, which differ only in the first acceptor,
+   * and marks their successors as reached. Returns the number of states.
    */
   private processLine(pattern: LinePattern, maxLength: number): number {
     const { line, proposalCache, prepareMoves } = this;
@@ -211,8 +211,8 @@ export class BitsetPass {
   }
 
   /**
-   * Checks the properties for all states of the current line at once. If that check is
-   * inconclusive, checks them state by state.
+   * Checks the properties for all reached states at the cursor at once. If that check is
+   * inconclusive, checks the states one by one.
    */
   private checkLine(pattern: LinePattern): void {
     const {
@@ -265,7 +265,7 @@ export class BitsetPass {
 
   /**
    * Marks the successors reached by a step of any acceptor except the first. Each such step maps
-   * the whole line of states to another line.
+   * all states at the cursor to another contiguous range of the bitset.
    */
   private stepOtherPositions({ rows, firstRow }: LinePattern): void {
     const { line, rowTables } = this;
@@ -294,7 +294,7 @@ export class BitsetPass {
   }
 
   /**
-   * Marks the successors that a leader message produces from the current line of states. If
+   * Marks the successors that a leader message produces from the states at the cursor. If
    * `enabledRows` is given, only those local states of the first acceptor are considered.
    */
   private applyMove(
@@ -373,7 +373,10 @@ export class BitsetPass {
     this.lastPage = endPage;
   }
 
-  /** Adds the pass's counts to the sweep's tally. Call it once, at the end. */
+  /**
+   * Adds this bitset's state and step counts to the totals of the exploration. Call it once, at the
+   * end of the pass.
+   */
   finish(): void {
     this.counter.finish(this.patterns.all());
   }

@@ -18,12 +18,16 @@ import type { StateSpace } from '../space/space.js';
 export const MAX_BITS = 2 ** 31 - 64;
 
 /**
- * The order of the acceptors in a state's index. Interchangeable acceptors have adjacent positions.
+ * The order in which acceptors are encoded in a cluster state's bitset index. Interchangeable
+ * acceptors have adjacent positions in this order.
  */
 export interface AcceptorPositions {
   readonly acceptor: Int32Array;
   readonly machineId: Int32Array;
-  /** The 1-based rank of each position within its group of interchangeable acceptors. */
+  /**
+   * For each acceptor position, the acceptor's 1-based index within its group of interchangeable
+   * acceptors.
+   */
   readonly rank: Int32Array;
   /**
    * One flag per acceptor position: 1 for the last acceptor of each group of interchangeable
@@ -51,7 +55,8 @@ export function assignPositions({ canonical, blocks }: StateSpace): AcceptorPosi
 }
 
 /**
- * Returns, for each acceptor machine, the number of messages that it has sent in each local state.
+ * Returns, for each acceptor implementation, the number of messages that it has sent in each local
+ * state.
  */
 export const messageCountsByRow = (space: StateSpace): readonly Int32Array[] =>
   [...new Set(space.tables)].map((table) =>
@@ -61,15 +66,15 @@ export const messageCountsByRow = (space: StateSpace): readonly Int32Array[] =>
 export class StateBitset {
   readonly block: number;
   /**
-   * For each acceptor machine, the block offsets (see blocks.ts) of the local states in this
-   * bitset, in order. `rowByOffset` is the inverse mapping, with -1 for states that are not in the
-   * bitset.
+   * For each acceptor implementation, maps this bitset's numbering of local states to the numbering
+   * used in packed states (see blocks.ts). `rowByOffset` is the inverse mapping, with -1 for states
+   * that are not in the bitset.
    */
   readonly rowOffsets: readonly Int32Array[];
   readonly rowByOffset: readonly Int32Array[];
   /**
-   * The amount that each acceptor position and local state contributes to a cluster state's bitset
-   * index. It is stored at position * maxRows + row.
+   * A cluster state's bitset index is a sum with one term per acceptor. The term for the acceptor
+   * at `position` in local state `row` is stored at position * maxRows + row.
    */
   readonly rankTerms: Int32Array;
   readonly maxRows: number;

@@ -17,8 +17,8 @@ import type { AcceptorPositions, StateBitset } from './state-bitset.js';
  */
 const MIN_STRIPED_STATES = 2 ** 20;
 /**
- * A bitset is not worth splitting among threads if each thread's share of the layer's total work is
- * at least this many times the bitset's size.
+ * Determines when a bitset is large enough to split among threads: its size times this factor must
+ * exceed one thread's share of the bitsets that are processed in parallel.
  */
 const SHARE_FACTOR = 2;
 /** The number of times that a thread polls for other threads' progress before it sleeps. */
@@ -47,20 +47,24 @@ export interface StripeScheduler {
    */
   readonly claim: () => number;
   /**
-   * Returns how much of the stripe is ready to process, given the stripes that it depends on. A
-   * state is ready if its second-to-last acceptor's local state is below the returned bound. Waits
-   * briefly if the bound does not exceed `previousBound`.
+   * Returns how much of a stripe (one thread's part of the bitset) can be processed, given the
+   * progress of the stripes that it depends on. A cluster state is ready if its second-to-last
+   * acceptor's local state is below the returned bound. Waits briefly if the bound does not exceed
+   * `previousBound`.
    */
   readonly readyBound: (
     stripe: number,
     dependencies: readonly number[],
     previousBound: number,
   ) => number;
-  /** Marks the stripe as finished. */
+  /** Marks a stripe (one thread's part of the bitset) as finished. */
   readonly finish: (stripe: number) => void;
 }
 
-/** Returns the number of stripes in the bitset: one for each local state of the last acceptor. */
+/**
+ * Returns the number of parts (stripes) into which threads can split the bitset: one for each local
+ * state of the last acceptor.
+ */
 export const countStripes = (
   { rowOffsets }: StateBitset,
   { machineId }: AcceptorPositions,
@@ -77,8 +81,8 @@ export const canStripe = (
 ): boolean => rank.length > 2 && size >= minStates;
 
 /**
- * Returns the bitsets of a layer that could keep other threads waiting: the very large bitsets, and
- * the bitsets that are processed last.
+ * Returns the bitsets that could keep other threads waiting unless they are split: the very large
+ * bitsets, and the bitsets that are processed last.
  */
 export function findBottlenecks(
   reachedBitsets: readonly StateBitset[],
@@ -91,13 +95,16 @@ export function findBottlenecks(
   );
 }
 
-/** Allocates the shared counter of claimed stripes, followed by a finished flag per stripe. */
+/**
+ * Allocates the shared memory for splitting a bitset into parts (stripes): a counter of claimed
+ * stripes, followed by a finished flag per stripe.
+ */
 export const allocateStripeMemory = (stripes: number): SharedArrayBuffer =>
   new SharedArrayBuffer((1 + stripes) * 4);
 
 /**
- * Creates a thread's view of the stripe scheduler. `maxWaitMs` limits each wait for other threads,
- * and `throwIfFailed` throws if one of them has failed.
+ * Creates a thread's view of the scheduler that hands out parts (stripes) of a bitset. `maxWaitMs`
+ * limits each wait for other threads, and `throwIfFailed` throws if another thread has failed.
  */
 export function createStripeScheduler(
   memory: SharedArrayBuffer,
@@ -144,6 +151,6 @@ export function createStripeScheduler(
   };
 }
 
-/** Returns whether any stripe is still unclaimed. */
+/** Returns whether any part (stripe) of the bitset has not yet been claimed by a thread. */
 export const hasUnclaimedStripes = (memory: SharedArrayBuffer): boolean =>
   Atomics.load(new Int32Array(memory), 0) < memory.byteLength / 4 - 1;

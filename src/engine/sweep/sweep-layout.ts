@@ -15,7 +15,7 @@ import { canonicalKeyOf } from '../space/space.js';
 export interface SweepLayout {
   readonly positions: AcceptorPositions;
   readonly startBitset: StateBitset;
-  /** Each acceptor's local state at the start, as an index into the states of `startBitset`. */
+  /** Each acceptor's initial local state, in the numbering that `startBitset` uses. */
   readonly startRows: Int32Array;
   readonly layers: readonly (readonly StateBitset[])[];
   readonly bitsetByMessages: ReadonlyMap<number, StateBitset>;
@@ -28,15 +28,15 @@ export interface SweepLayout {
 }
 
 /**
- * One flag for each acceptor machine and local state (indexed by block offset): 1 if the state is
- * reachable.
+ * For each acceptor implementation, one flag per local state: 1 if the state is reachable. States
+ * are numbered as in packed states (see blocks.ts).
  */
 type ReachableRows = Uint8Array[];
 
 /**
- * Plans the bitsets of a sweep. Returns null if only breadth-first search can handle the state
- * space. That is the case if some step does not add exactly one message, if the proposals do not
- * determine the canonical value names, or if the bitsets are too large.
+ * Plans the bitsets in which states are enumerated. Returns null if only breadth-first search can
+ * handle the state space. That happens if some step does not add exactly one message, if value
+ * symmetry reduction depends on more than the proposals made, or if the bitsets are too large.
  */
 export function planSweepLayout(space: StateSpace, maxBytes: number): SweepLayout | null {
   if (!space.isGraded || space.blocks.mask === 0 || space.inputs.anyProposalBits !== 0) return null;
@@ -51,7 +51,7 @@ class LayoutPlanner {
   private readonly messageCounts: readonly Int32Array[];
   private readonly blockTransitions: BlockTransitions;
   private readonly machineCount: number;
-  /** For each distinct acceptor machine, the index of one acceptor that runs it. */
+  /** For each distinct acceptor implementation, the index of one acceptor that runs it. */
   private readonly acceptorByMachine: readonly number[];
 
   constructor(private readonly space: StateSpace) {
@@ -176,8 +176,9 @@ class LayoutPlanner {
   }
 
   /**
-   * Marks, in the next layer, the acceptor states that result when a leader sends one more message.
-   * Returns false if an acceptor's resulting state cannot be computed from its own state alone.
+   * Marks the acceptor states that are reachable after a leader sends one more message, and records
+   * them in `nextLayer`. Returns false if an acceptor's resulting state cannot be computed from its
+   * own state alone.
    */
   private markSuccessorRows(bitset: StateBitset, nextLayer: Map<number, ReachableRows>): boolean {
     const leaderMessages = possibleLeaderMessages(
@@ -206,20 +207,20 @@ class LayoutPlanner {
 
 /** A message that a leader may send. */
 interface LeaderMessage {
-  /** The message's bit index, before values are renamed. */
+  /** The message's bit index, before symmetry reduction permutes the values. */
   readonly bit: number;
   /** The canonical bit mask of all sent leader messages, including this message. */
   readonly sentMessages: number;
   /**
-   * For each acceptor, maps the block offset of its local state before the message to the offset
-   * afterwards, or to -1 if there is none. Null if no offset changes.
+   * For each acceptor, maps the packed encoding of its local state before the message to the
+   * encoding afterwards, or to -1 if there is none. Null if no encoding changes.
    */
   readonly rowOffsets: readonly Int32Array[] | null;
 }
 
 /**
- * Returns the messages that a leader might send next, depending on the promises it receives.
- * Returns null if the canonical value names depend on the acceptors' states.
+ * Returns the messages that a leader might send next, given suitable promises. Returns null if the
+ * value permutation that symmetry reduction applies would depend on the acceptors' states.
  */
 export function possibleLeaderMessages(
   { inputs, leader, canonical }: StateSpace,

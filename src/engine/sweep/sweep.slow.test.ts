@@ -298,7 +298,10 @@ describe('strategy selection and interruption', () => {
   });
 });
 
-/** Sweeps with two interleaved participants on one thread, striping bitsets of any size. */
+/**
+ * Simulates two threads that enumerate states together, by interleaving them on one thread. Even
+ * small bitsets are split between the two.
+ */
 function sweepInStripes(
   protocol: Synod,
   options: ExploreOptions,

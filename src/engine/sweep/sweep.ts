@@ -33,13 +33,14 @@ import type { StateSpace } from '../space/space.js';
 import { PropertyMonitor, isKeyGreater } from '../invariants/property-monitor.js';
 
 /**
- * Distributes a sweep among threads. Each bitset is claimed once, or shared in stripes, and a layer
- * starts when the previous one is finished.
+ * Distributes the state bitsets among threads. A bitset is either claimed by one thread or split
+ * into parts (stripes). Bitsets with equally many leader messages form a layer, and a layer starts
+ * when the previous layer is finished.
  */
 export interface SweepScheduler {
   /**
-   * Claims the next free bitset of the layer, or one with unclaimed stripes. Returns null if there
-   * is none.
+   * Claims the next bitset of the layer for this thread: an unclaimed bitset, or a shared bitset
+   * that still has unclaimed parts. Returns null if there is none.
    */
   readonly claim: (layer: number) => StateBitset | null;
   /**
@@ -47,7 +48,9 @@ export interface SweepScheduler {
    * processes the whole bitset.
    */
   readonly stripeSchedulerOf: (layer: number, bitset: StateBitset) => StripeScheduler | null;
-  /** Reports that a whole bitset or a stripe of the layer is finished. */
+  /**
+   * Reports that this thread has finished one bitset of the layer, or one part of a shared bitset.
+   */
   readonly finish: (layer: number) => void;
   /** Returns whether all bitsets of the layer are finished. Waits briefly if some are not. */
   readonly isDone: (layer: number) => boolean;
@@ -82,7 +85,7 @@ function singleThreadScheduler({ layers }: SweepLayout): SweepScheduler {
   };
 }
 
-/** The state counts and findings of one thread of a sweep. */
+/** The state counts, violations and witnesses that one thread found during bitset enumeration. */
 export interface ThreadSweepResult extends LevelTally {
   readonly findings: ReadonlyMap<number, { readonly length: number; readonly key: Uint32Array }>;
   readonly bytes: number;
@@ -210,7 +213,7 @@ export class Sweep {
     return this.threadResult;
   }
 
-  /** This thread's counts and findings so far. */
+  /** The counts, violations and witnesses that this thread has found so far. */
   get threadResult(): ThreadSweepResult {
     const { monitor, tally, bytes, states: visitedCount } = this;
     return {
@@ -246,8 +249,8 @@ export class Sweep {
           width,
           stripeScheduler.readyBound(stripe, dependencies[stripe]!, row),
         );
-        // Yield here, so that tests can interleave threads and detect a stripe that is processed
-        // before its dependencies.
+        // Yield here, so that tests can interleave threads and detect whether a part of the bitset
+        // is processed before the parts that it depends on.
         yield;
         if (readyRows <= row) continue;
         pass.enterStripe(stripe, row, readyRows);
@@ -269,8 +272,8 @@ export class Sweep {
   }
 
   /**
-   * Returns the findings of an interrupted sweep. The violations are real, but shorter
-   * counterexamples may exist.
+   * Returns the violations and witnesses found before the enumeration was interrupted. The
+   * violations are real, but shorter counterexamples may exist.
    */
   partialResult(threadResults: readonly ThreadSweepResult[]): PartialSweep {
     const findings = [...pickShortestFindings(threadResults)].map(
@@ -402,8 +405,8 @@ export class Sweep {
 }
 
 /**
- * Picks the finding with the shortest run for each property. Among equally short runs, picks the
- * largest packed state.
+ * Picks the shortest counterexample or witness for each property. Among equally short runs, picks
+ * the one that ends in the largest packed state.
  */
 function pickShortestFindings(
   threadResults: readonly ThreadSweepResult[],

@@ -323,6 +323,8 @@ function addTallies(partition: Partition, files: Checkpoint['files']): void {
   }
 }
 
-/** Converts the checkpoint's findings to the form that the search uses. */
+/**
+ * Converts the violations and witnesses stored in the checkpoint to the form that the search uses.
+ */
 export const checkpointFindings = ({ findings }: Checkpoint): SearchFinding[] =>
   findings.map(({ property, length, key }) => ({ property, length, key: Uint32Array.from(key) }));

@@ -42,7 +42,7 @@ export function countOnWorker(
 
 /**
  * Returns a strategy that counts states with worker threads. If `isEager` is set, the workers get
- * their tasks immediately, without waiting until they pay off.
+ * their tasks immediately. Otherwise they get tasks only once that is expected to save time.
  */
 export const createThreadedCount = (
   workers: WorkerPool,

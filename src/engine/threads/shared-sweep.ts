@@ -25,7 +25,8 @@ export interface SharedSweepMemory {
   readonly threadCount: number;
   /**
    * Shared control words: a failure flag, the length of the shortest counterexample that ends the
-   * exploration, and two counters per layer (bitsets claimed, and work items finished).
+   * exploration, and two counters for each layer of bitsets. The counters hold the number of
+   * bitsets claimed, and the number of bitsets or bitset parts finished.
    */
   readonly control: SharedArrayBuffer;
   /** One flag per thread, set to 1 once the thread has claimed a bitset. */
@@ -94,8 +95,8 @@ export const hasThreadWorked = ({ hasWorked }: SharedSweepMemory, id: number): b
 const isReached = ({ bits }: StateBitset): boolean => bits!.at(-1) === 1;
 
 /**
- * Selects the layer's bitsets to split among threads, and counts the layer's work items. All
- * threads get the same result once the previous layer is finished.
+ * Selects which bitsets of a layer to split among threads, and counts the resulting units of work.
+ * All threads get the same result once the previous layer is finished.
  */
 function planLayer(
   layer: readonly StateBitset[],

@@ -18,12 +18,15 @@ import type { ThreadOptions } from './thread-options.js';
 import { DEFAULT_SOLO_STATES, MAIN_WAIT_MS, WORKER_WAIT_MS } from './thread-options.js';
 
 /**
- * The number of bitset positions that a sweep covers in the time that breadth-first search needs
- * for one state.
+ * The speed of bitset enumeration relative to breadth-first search: it covers this many bits in the
+ * time that the search needs for one state.
  */
 const SWEEP_SPEEDUP = 1 << 6;
 
-/** Runs a worker's share of a sweep. If the sweep is aborted, returns the results so far. */
+/**
+ * Runs a worker thread's share of the bitset enumeration. If the enumeration is aborted, returns
+ * the results so far.
+ */
 export function sweepOnWorker(
   plan: ExplorationPlan,
   { sharedMemory, id }: SweepTask,
@@ -38,7 +41,10 @@ export function sweepOnWorker(
   }
 }
 
-/** Sweeps with worker threads if the space is large enough, and otherwise on this thread. */
+/**
+ * Enumerates the states in bitsets, with worker threads if the state space is large enough, and
+ * otherwise on this thread.
+ */
 export function* sweepWithWorkers(
   workers: WorkerPool,
   plan: ExplorationPlan,
