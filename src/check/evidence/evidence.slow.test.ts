@@ -300,12 +300,12 @@ describe('blame assignment', () => {
       { at: 'a', kind: 'chosen', ballot: 1, upto },
     ]);
     const events = [...entries, { at: 'c', kind: 'accepted', ballot: 1, upto: 60 }];
-    const { first: firstBallotPromises } = await checkFiles(events, {
+    const { first } = await checkFiles(events, {
       profile: 'whole-log',
       stamp: 'entry',
       complete: [],
     });
-    expect(firstBallotPromises).toMatchObject({ at: 'b', rule: 'decided-is-chosen' });
+    expect(first).toMatchObject({ at: 'b', rule: 'decided-is-chosen' });
   });
 });
 
@@ -337,13 +337,13 @@ describe('promises that do not log their reports', () => {
       traceOf(headerOf({ order: 'total', complete, events: events.length }), events),
       'log',
     );
-  const firstBallotPromises = NODES.map((at) => promiseWithoutReport(at, 1));
+  const first = NODES.map((at) => promiseWithoutReport(at, 1));
 
   it.each([[['promise', 'accept', 'accepted']], [['promise', 'accept']]])(
     'still count towards a quorum (%j complete)',
     (complete) => {
       const events = [
-        ...firstBallotPromises,
+        ...first,
         ...restart,
         promiseWithoutReport('b', 2),
         accept(1, 2, 'x', 'b'),
@@ -356,19 +356,13 @@ describe('promises that do not log their reports', () => {
   );
 
   it('forbid a vote for a lower proposal that comes after them, even across a restart', () => {
-    const events = [
-      ...firstBallotPromises,
-      promiseWithoutReport('b', 2),
-      ...restart,
-      accept(1),
-      vote('b', 1),
-    ];
+    const events = [...first, promiseWithoutReport('b', 2), ...restart, accept(1), vote('b', 1)];
     expect(checkInTotalOrder(events).first).toMatchObject({ rule: 'promise-kept' });
   });
 
   it('leave such a vote unresolved if it may repeat one that the crash interrupted', () => {
     const result = checkInTotalOrder([
-      ...firstBallotPromises,
+      ...first,
       accept(1),
       promiseWithoutReport('b', 2),
       ...restart,
@@ -389,14 +383,13 @@ it('a rule that was violated counts as exercised', () => {
     promise('b', 2, { votes: [] }),
     { at: 'a', kind: 'accepted', ballot: 1, slot: 1 },
   ];
-  const {
-    first: firstBallotPromises,
-    exercised,
-    notTested,
-  } = checkTrace(traceOf(headerOf({ order: 'total' }), events), 'log');
-  expect(firstBallotPromises!.rule).toBe('promise-covers-slots');
-  expect(exercised[firstBallotPromises!.rule]).toBeGreaterThan(0);
-  expect(notTested).not.toContain(firstBallotPromises!.rule);
+  const { first, exercised, notTested } = checkTrace(
+    traceOf(headerOf({ order: 'total' }), events),
+    'log',
+  );
+  expect(first!.rule).toBe('promise-covers-slots');
+  expect(exercised[first!.rule]).toBeGreaterThan(0);
+  expect(notTested).not.toContain(first!.rule);
 });
 
 describe('an open start in per-node logs', () => {
