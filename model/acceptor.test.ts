@@ -15,8 +15,8 @@ import {
 } from './rules/acceptor-rules.js';
 import type { Request } from './types.js';
 
-const stateOf = (promised: number, vote: AcceptorState['vote'] = null): AcceptorState => ({
-  promised,
+const stateOf = (promisedBallot: number, vote: AcceptorState['vote'] = null): AcceptorState => ({
+  promised: promisedBallot,
   vote,
 });
 const { prepare, accept } = referenceAcceptor;

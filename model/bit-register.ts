@@ -1,8 +1,8 @@
 /**
- * A one-bit register that clients read or set. One bit is enough to expose any lost update: the
- * client of the lost ballot sets the bit, and all other clients read it. Unlike register.ts, whose
- * values are ballots, this model needs only two values, so it can use acceptors learned from an
- * implementation.
+ * A model of a replicated one-bit register that clients read or set. One bit is enough to expose
+ * any lost update: one client sets the bit, and a later read finds it clear. This model needs only
+ * two values, whereas register.ts needs one per ballot. It can therefore use acceptor state
+ * machines inferred from a real implementation.
  */
 import type { Adopts, Leader } from './leader.js';
 import {
@@ -20,8 +20,8 @@ import type { Value } from './types.js';
 export const [CLEAR, SET]: readonly [Value, Value] = [0, 1];
 
 /**
- * A write may propose `SET` whatever was reported; a read must propose the value of the highest
- * reported vote.
+ * The leader's value selection rule. A write may always propose `SET`; a read must propose the
+ * value of the highest vote reported in phase 1.
  */
 const readsOrSets: Adopts = (promises, value, ballot) =>
   value === SET || adoptsHighest(promises, value, ballot);

@@ -1,13 +1,17 @@
 /**
- * Defines which configuration governs each slot, for both the reconfiguration model and the trace
- * checker. Traces can have thousands of epochs and millions of slots, so the checker searches a
- * sorted index of epochs instead (src/check/profiles/multi/configurations); a randomized test
- * compares that index with this definition. The definition stays separate because the teaching page
- * bundles it.
+ * Defines which cluster configuration (members and quorums) applies to each slot.
+ *
+ * Traces can have thousands of configurations and millions of slots, so the trace checker uses a
+ * faster sorted index (src/check/profiles/multi/configurations). A randomized test compares that
+ * index with this definition. The index is kept out of this file to keep the teaching page's bundle
+ * small.
  */
 import type { AcceptorSet, Quorums } from './quorum.js';
 
-/** The members and quorums that apply from slot `from` until a later epoch takes over. */
+/**
+ * A cluster configuration: the members and quorums that apply from slot `from` until a later
+ * configuration replaces them.
+ */
 export interface Configuration {
   readonly epoch: number;
   readonly from: number;

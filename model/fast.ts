@@ -30,8 +30,8 @@ import type { Ballot, Names, Value, Vote } from './types.js';
 import { NO_BALLOT, PLAIN_NAMES } from './types.js';
 
 /**
- * Creates a Fast Paxos acceptor. With `votesAgain` (mutant F3), it may vote more than once in a
- * ballot.
+ * Creates a Fast Paxos acceptor. The `votesAgain` option injects a bug (mutant F3): the acceptor
+ * may vote more than once in a ballot.
  */
 export const fastAcceptor = (
   anyValue: Value,
@@ -68,8 +68,9 @@ export function possiblyChosenValues(
 }
 
 /**
- * A value selection rule: returns the values of the highest reported ballot from which the leader
- * must pick, or none if it is free to propose anything.
+ * A Fast Paxos value selection rule. It returns the values from which the leader must pick, all of
+ * which were reported for the highest ballot. An empty result means that the leader may propose any
+ * value.
  */
 type SelectionRule = (
   quorums: Quorums,
@@ -120,8 +121,8 @@ function allowedBy(
 }
 
 /**
- * Returns true if the promises of some minimal quorum allow the proposal. An unconstrained leader
- * must send "any" in a fast ballot and a real value in a classic one.
+ * Returns true if the promises of some minimal quorum allow the proposal. If the promises force no
+ * value, the leader must send "any" in a fast ballot and a client value in a classic ballot.
  */
 const oneQuorumAllows = (context: ProposalContext, anyValue: Value): boolean =>
   quorumsIn(context.quorums, context.ballot).phase1.some((quorum) => {
@@ -180,8 +181,9 @@ export const fastLeader = (anyValue: Value): Leader =>
   createFastLeader((context) => oneQuorumAllows(context, anyValue));
 
 /**
- * The leader used for trace checking, where a ballot is fast if its leader sent "any". It may use
- * more promises than a quorum, and may propose any value whenever that is safe.
+ * The Fast Paxos leader rules that traces are checked against. A ballot counts as fast if its
+ * leader sent "any". The leader may use more promises than a quorum, and may propose any value
+ * whenever that is safe.
  */
 export const lenientFastLeader: Leader = createFastLeader(anyPromisesAllow);
 

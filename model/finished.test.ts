@@ -1,6 +1,6 @@
 /**
- * Checks that every mutant, property and rule that is not a draft is documented, proved and
- * recorded, and names the file to edit if it is not.
+ * Checks that every finished mutant, property and rule appears in the documentation, the proofs and
+ * the recorded results. A failure names the file to edit.
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';

@@ -6,8 +6,8 @@ import type { Names } from './types.js';
 import { PLAIN_NAMES } from './types.js';
 
 /**
- * One condition of a guard: its formula as in the paper, its truth value, and (`numbers`) the
- * formula with actual values substituted.
+ * One condition of a guard. `formula` is its text as in the paper, `holds` evaluates it, and
+ * `numbers` prints the formula with the actual values substituted.
  */
 export interface Conjunct<C> {
   readonly formula: string;

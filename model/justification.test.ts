@@ -9,8 +9,8 @@ const ALL_ACCEPTORS = 0b111;
 const [y, a1, a2] = [1, 0, 1];
 
 /**
- * A proposal of y in ballot 3. Any acceptor may have promised, reporting either no vote or a vote
- * for y in ballot 1.
+ * Test fixture: value y was proposed in ballot 3. Every acceptor may have promised that ballot,
+ * reporting either no vote or a vote for y in ballot 1.
  */
 const justification: Justification = {
   vote: { ballot: 3, value: y },

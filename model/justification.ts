@@ -1,7 +1,8 @@
 /**
- * Tracks how a proposal can be justified when the leader's promises were not logged. The leader
- * must have had a phase 1 quorum, so each logged event that contradicts an acceptor's promise
- * removes that acceptor from the candidates. The proposal is invalid once no quorum remains.
+ * Checks whether a proposal can be valid when the trace omits the promises that its leader
+ * received. Some phase 1 quorum must have promised the ballot. This module tracks the acceptors
+ * that could have done so, and removes an acceptor when a logged event rules out its promise. The
+ * proposal is invalid once the remaining acceptors contain no quorum.
  */
 import type { Guard } from './guard.js';
 import { allows } from './guard.js';
@@ -16,9 +17,12 @@ import type { Ballot, Names, Vote } from './types.js';
  */
 export interface AdoptionCase {
   readonly highest: Ballot;
-  /** The acceptors that may have reported no vote above `highest`. */
+  /** The acceptors whose promise may have reported no vote in a ballot above `highest`. */
   readonly quiet: AcceptorSet;
-  /** The acceptors that may have reported the vote for v in `highest`. */
+  /**
+   * The acceptors whose promise may have reported a vote for the proposed value in ballot
+   * `highest`.
+   */
   readonly reporters: AcceptorSet;
 }
 
@@ -64,7 +68,10 @@ export function withVote(
   };
 }
 
-/** Records a vote by the acceptor, cast either before or after the proposal. */
+/**
+ * Updates the set of acceptors that could have supported a proposal, given that one acceptor cast a
+ * vote before or after that proposal.
+ */
 export const narrowByVote = (
   justification: Justification,
   acceptor: number,
@@ -75,7 +82,10 @@ export const narrowByVote = (
     ? withoutPromise(justification, acceptor)
     : withVote(justification, acceptor, vote);
 
-/** Returns true if the proposal can still be justified after all `voters` cast the vote. */
+/**
+ * Returns true if some phase 1 quorum could still have allowed the proposal, assuming that all
+ * `voters` cast the given vote.
+ */
 export const isJustifiedAfterVotes = (
   justification: Justification,
   voters: readonly number[],

@@ -26,8 +26,8 @@ export interface ProposalContext {
   readonly heard: readonly (readonly PromiseMessage[])[];
   readonly quorums: Quorums;
   /**
-   * Multi-Paxos only: the proposals and promises of all slots. The other fields cover just the slot
-   * of `value` (see slots.ts).
+   * Multi-Paxos only: the proposals and promises of all slots. The other fields of this context
+   * cover only the slot being proposed in (see slots.ts).
    */
   readonly log?: {
     readonly slot: number;
@@ -38,8 +38,8 @@ export interface ProposalContext {
 }
 
 /**
- * A leader, defined by the promises that it counts toward a quorum (`hears`) and the guard on its
- * proposals (`mayAccept`). A mutant replaces one of these two parts.
+ * A leader's behaviour: which promises it counts toward a quorum (`hears`) and when it may propose
+ * a value (`mayAccept`). Each buggy leader variant replaces one of the two.
  */
 export interface Leader {
   readonly hears: (history: History, ballot: Ballot) => readonly PromiseMessage[];
@@ -50,8 +50,8 @@ export interface Leader {
    */
   readonly hearsNacks?: boolean;
   /**
-   * Registers only: whether the leader reapplies a client's change to a value that already contains
-   * that change. The correct leader never does.
+   * For CASPaxos-style registers only: whether the leader reapplies a client's change to a value
+   * that already contains that change. The correct leader never does.
    */
   readonly appliesAgain?: boolean;
 }
@@ -61,8 +61,8 @@ export const promisesForBallot = (history: History, ballot: Ballot): readonly Pr
   history.promises.filter((promise) => promise.ballot === ballot);
 
 /**
- * An adoption rule: returns true if these promises, one from each member of a quorum, allow the
- * leader to propose `value`.
+ * A phase 2a value selection rule. It returns true if these promises, one from each member of a
+ * quorum, allow the leader to propose `value`.
  */
 export type Adopts = (promises: readonly PromiseMessage[], value: Value, ballot: Ballot) => boolean;
 
@@ -131,8 +131,9 @@ export const someQuorumAdopts = (
   someQuorum(context, isQuorum, (_, promises) => adopts(promises, context.value, context.ballot));
 
 /**
- * Yields each ballot in which the value could be the highest reported vote (0 for no report), with
- * the acceptors that reported nothing higher.
+ * Yields each way in which the promises could allow the proposed value. Each case gives a ballot in
+ * which a vote for that value was reported (or 0 for no vote), and the acceptors that reported no
+ * higher vote.
  */
 export function* adoptionCases({ heard, value }: ProposalContext): Generator<AdoptionCase> {
   const ballotOf = ({ vote }: PromiseMessage): Ballot => vote?.ballot ?? NO_BALLOT;
@@ -141,15 +142,15 @@ export function* adoptionCases({ heard, value }: ProposalContext): Generator<Ado
       heard.map((_, acceptor) => acceptor).filter((acceptor) => heard[acceptor]!.some(matches)),
     );
   const reports = heard.flat().filter(({ vote }) => vote?.value === value);
-  for (const highest of new Set([NO_BALLOT, ...reports.map(ballotOf)])) {
-    const quiet = acceptorsWith((promise) => ballotOf(promise) <= highest);
+  for (const highestBallot of new Set([NO_BALLOT, ...reports.map(ballotOf)])) {
+    const quiet = acceptorsWith((promise) => ballotOf(promise) <= highestBallot);
     yield {
-      highest,
+      highest: highestBallot,
       quiet,
       reporters:
-        highest === NO_BALLOT
+        highestBallot === NO_BALLOT
           ? quiet
-          : acceptorsWith(({ vote }) => vote?.ballot === highest && vote.value === value),
+          : acceptorsWith(({ vote }) => vote?.ballot === highestBallot && vote.value === value),
     };
   }
 }
@@ -166,8 +167,9 @@ export const oneQuorumAdopts = (context: ProposalContext): boolean =>
   );
 
 /**
- * An adoption rule that is as safe as `oneQuorumAdopts`, but lets the leader use any set of
- * promises that contains a quorum. With majority quorums the two rules are equivalent.
+ * A value selection rule that lets the leader use any set of promises that contains a quorum. It is
+ * as safe as `oneQuorumAdopts`, which requires exactly one minimal quorum. With majority quorums
+ * the two rules are equivalent.
  */
 export const anyPromisesAdopt = (context: ProposalContext): boolean =>
   [...adoptionCases(context)].some(
@@ -175,7 +177,10 @@ export const anyPromisesAdopt = (context: ProposalContext): boolean =>
       includesQuorum(context.quorums.phase1, quiet) && (quiet & reporters) !== 0,
   );
 
-/** Builds the phase 2a guard from a quorum test and an adoption rule. */
+/**
+ * Builds the precondition for sending accept (phase 2a) from a quorum test and a value selection
+ * rule.
+ */
 export function acceptGuard(
   isQuorum: IsQuorum,
   adopts: (context: ProposalContext) => boolean,

@@ -1,6 +1,7 @@
 /**
- * Defines which values are chosen (a fact about votes) and which a learner considers decided (its
- * belief). Learning is computed from the state and is not an action.
+ * Defines which values are chosen (voted for by a quorum) and which values a learner believes to be
+ * decided. The model has no learner steps: a learner's decisions are computed from the messages
+ * sent so far.
  */
 import type { History } from './history.js';
 import { votedFor } from './history.js';
@@ -65,7 +66,9 @@ export const chosenVotes = (messages: MessageHistory): Vote[] =>
     )
     .map(({ vote }) => vote);
 
-/** chosen of Voting.tla: the values chosen in some ballot, each once, ascending. */
+/**
+ * Returns the distinct values chosen in any ballot, in ascending order (`chosen` in Voting.tla).
+ */
 export const chosenValues = (messages: MessageHistory): Value[] =>
   distinct(chosenVotes(messages).map((vote) => vote.value));
 

@@ -25,7 +25,10 @@ export interface LogState {
   readonly votes: VotesInSlots;
 }
 
-/** The parts of an acceptor's behaviour that span slots. */
+/**
+ * The functions that define how a Multi-Paxos acceptor handles promises and votes across slots. A
+ * buggy variant replaces one of them.
+ */
 export interface LogParts {
   /**
    * Returns the promise that applies in a slot. A correct acceptor has the same promise in all
@@ -100,9 +103,9 @@ interface TrimmingState extends LogState {
 }
 
 /**
- * Creates an acceptor that compacts its log: it discards the prefix of slots it knows to be
- * decided, and its promises carry the first remaining slot as `floor`. With `acknowledgesTrimmed`,
- * it acknowledges an accept below the floor without storing a vote.
+ * Creates an acceptor that compacts its log by discarding the leading slots that it knows to be
+ * decided. Its promises carry the first remaining slot as `floor`. With `acknowledgesTrimmed`, it
+ * acknowledges an accept request for a discarded slot without storing a vote.
  */
 export function trimmingAcceptor(
   layout: Slots,

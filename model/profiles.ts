@@ -8,11 +8,15 @@ export type ModelProfileId = 'synod' | 'register' | 'bit' | 'multi' | 'fast';
 export interface ModelProfile {
   /** Whether the protocol is a replicated log, with one consensus instance per slot. */
   readonly hasSlots: boolean;
-  /** Whether a leader can propose the "any" value, which is the last of `Synod.values`. */
+  /**
+   * Whether a leader can send the Fast Paxos "any" value, which lets clients propose directly. That
+   * value has the highest value index.
+   */
   readonly hasFastBallots: boolean;
   /**
-   * Whether a value stands for a ballot's update of an earlier value, as in CASPaxos. Such values
-   * are not interchangeable, and their number follows from the number of ballots.
+   * Whether each proposal updates the value of an earlier ballot, as in CASPaxos. The model then
+   * represents a value by that earlier ballot's number, so values are not symmetric and the number
+   * of values depends on the number of ballots.
    */
   readonly hasDerivedValues: boolean;
   /**
@@ -20,7 +24,7 @@ export interface ModelProfile {
    * update is lost.
    */
   readonly allowsUpdates: boolean;
-  /** The `profile` in the header of a trace of this protocol. */
+  /** The value of the `profile` header field in traces of this protocol. */
   readonly traceProfile: 'synod' | 'register' | 'multi' | 'fast';
 }
 

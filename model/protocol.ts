@@ -13,8 +13,9 @@ export interface Protocol<S, A> {
   readonly next: (state: S) => readonly ProtocolStep<S, A>[];
   readonly properties: readonly ProtocolProperty<S, A>[];
   /**
-   * Symmetry generators. Each swaps two interchangeable names, such as two acceptors. States that
-   * differ only by such swaps are explored once. Default: none.
+   * The functions used for symmetry reduction. Each swaps two interchangeable names in a state,
+   * such as two acceptors. States that differ only by such swaps are explored once. Default: no
+   * symmetry reduction.
    */
   readonly exchanges?: readonly ((state: S) => S)[];
 }

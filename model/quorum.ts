@@ -35,11 +35,17 @@ export interface ObservedVotes {
   readonly histories: readonly { readonly votes: readonly Vote[] }[];
 }
 
-/** The ballots in which clients propose directly, with their larger quorums. */
+/**
+ * The Fast Paxos ballots in which clients propose directly, and the larger quorums that those
+ * ballots need.
+ */
 export interface FastBallots {
   readonly ballots: readonly Ballot[];
   readonly sets: readonly AcceptorSet[];
-  /** The phase 1 quorums of a fast ballot. Defaults to `sets`. */
+  /**
+   * The phase 1 quorums of a fast ballot. By default they are the same as the fast quorums in
+   * `sets`.
+   */
   readonly phase1?: readonly AcceptorSet[];
 }
 

@@ -38,7 +38,7 @@ export interface ReconfigurationParts {
   readonly window: number;
   /**
    * Returns the configurations that nodes use in a slot; more than one means that nodes disagree.
-   * `candidates` lists every possible configuration.
+   * The `candidates` argument lists every configuration that could exist.
    */
   readonly inForce: (
     slot: number,
@@ -101,7 +101,10 @@ function quorumsBySlot(
     quorums: quorumsOf(members.old),
   };
   const newMembership = { members: members.new, quorums: quorumsOf(members.new) };
-  /** For each slot, the configuration that results if the slot chooses to reconfigure. */
+  /**
+   * For each slot, the configuration that takes effect if a reconfiguration command is chosen in
+   * that slot.
+   */
   const configurationBySlot = slotsOf(layout).map((slot): Configuration => ({
     ...newMembership,
     epoch: slot + 1,
@@ -109,8 +112,8 @@ function quorumsBySlot(
   }));
 
   /**
-   * Collects the configurations decided up to `lastSlot`, evaluating each slot with the quorums set
-   * by earlier slots.
+   * Collects the configurations decided in the slots up to `lastSlot`. Each slot's decision is
+   * evaluated with the quorums that the earlier slots determine.
    */
   const decidedBy = (
     observedVotes: ObservedVotes,
@@ -183,7 +186,10 @@ export function quorumsKnownToLeader(
   );
 }
 
-/** Returns the single-decree context for the proposal's slot, with that slot's quorums. */
+/**
+ * Returns the leader's state for the one slot it is proposing in, using that slot's quorums, so
+ * that the single-decree rules can be applied.
+ */
 function slotContext(context: ProposalContext): ProposalContext {
   const { slot, slots, heard } = context.log!;
   const { ballot, value, opened, proposed } = context;
@@ -211,7 +217,8 @@ const evaluatedInSlot = (conjunct: Conjunct<ProposalContext>): Conjunct<Proposal
 });
 
 /**
- * The reconfiguring leader reuses the reference conjuncts, evaluated with the quorums of the slot.
+ * The reconfiguring leader has the same preconditions as the single-decree leader, but evaluates
+ * them with the quorums of the slot.
  */
 const {
   'accept-has-quorum': quorumConjunct,
@@ -248,8 +255,8 @@ export const referenceReconfiguration: ReconfigurationParts = {
 };
 
 /**
- * Uses the first half of the acceptors as the old members and the last half as the new: {a1} and
- * {a2}, or {a1, a2, a3} and {a3, a4, a5}.
+ * Splits the acceptors into old members (the first half) and new members (the last half), rounding
+ * up. Two acceptors give {a1} and {a2}; five give {a1, a2, a3} and {a3, a4, a5}.
  */
 export function splitMembership(acceptors: number): Members {
   const size = Math.ceil(acceptors / 2);

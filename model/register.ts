@@ -29,7 +29,10 @@ import { NO_BALLOT, PLAIN_NAMES } from './types.js';
 export const derivesFromHighest: Adopts = (promises, origin) =>
   origin === Math.max(NO_BALLOT, ...reportedVotes(promises).map(({ ballot }) => ballot));
 
-/** Creates a register leader that derives its value from an origin allowed by `adopts`. */
+/**
+ * Creates a register leader. The `adopts` rule decides which earlier ballot's value the leader may
+ * apply its client's change to.
+ */
 export function registerLeaderWith(adopts: Adopts): Leader {
   const guard = acceptGuard(quorumOfPhase1, (context) =>
     someQuorumAdopts(context, quorumOfPhase1, adopts),

@@ -22,8 +22,9 @@ export const votesIn = (layout: Slots, votes: readonly Vote[], slot: number): Vo
     .map((vote) => ({ ...vote, value: vote.value % valuesInSlot(layout) }));
 
 /**
- * Projects one acceptor's promises onto a slot. A promise covers all slots, so one that lists no
- * vote for the slot reports "no vote" there, unless the slot was trimmed.
+ * Returns one acceptor's promises as they apply to a single slot. A Multi-Paxos promise covers all
+ * slots. If it lists no vote for this slot, it reports "no vote" here, unless the acceptor has
+ * compacted the slot away.
  */
 export function promisesIn(
   layout: Slots,
@@ -64,8 +65,9 @@ export const historyIn = (
 });
 
 /**
- * Projects the replies of one step onto a slot. Several promise replies in a step, one per reported
- * vote, form a single promise.
+ * Returns the replies of one acceptor step as they apply to a single slot. The model sends a
+ * Multi-Paxos promise as one reply per reported vote, so all promise replies of a step count as one
+ * promise.
  */
 export function repliesIn(layout: Slots, replies: readonly Reply[], slot: number): Reply[] {
   const promises = replies.filter((reply): reply is PromiseMessage => reply.kind === 'promise');
@@ -78,15 +80,17 @@ export function repliesIn(layout: Slots, replies: readonly Reply[], slot: number
   return slotReplies.sort(compareReplies);
 }
 
-/** Returns display names for slot-relative values. */
+/**
+ * Returns display names for the values of one slot, where each slot's values are numbered from 0.
+ */
 export const namesIn = (layout: Slots, names: Names, slot: number): Names => ({
   ...names,
   value: (value) => names.value(slot * valuesInSlot(layout) + value),
 });
 
 /**
- * Projects a leader's context onto the slot of its proposed value. The promises are projected
- * lazily.
+ * Restricts a Multi-Paxos leader's state to the slot that it is proposing in. The promises for that
+ * slot are computed on first use.
  */
 export function inSlot(layout: Slots, context: ProposalContext): ProposalContext {
   if (layout.slots === undefined) return context;

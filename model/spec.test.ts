@@ -283,8 +283,8 @@ function firstViolatingInput(mutant: Mutant, inputs: readonly Action[]): number 
 }
 
 /**
- * Returns all input sequences of the given length in which each ballot has a single value (B=3
- * V=2).
+ * Returns all acceptor input sequences of the given length, over three ballots and two values, in
+ * which each ballot proposes a single value.
  */
 function sequences(length: number, hasInternalStep: boolean): Action[][] {
   const inputs = [

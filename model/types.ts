@@ -39,8 +39,8 @@ export interface PromiseMessage {
   readonly ballot: Ballot;
   readonly vote: Vote | null;
   /**
-   * Multi-Paxos only: the number of leading slots that were decided and trimmed, and that this
-   * promise does not cover.
+   * Multi-Paxos only: the number of leading slots that the acceptor has discarded by log
+   * compaction. The promise reports no votes for those slots.
    */
   readonly floor?: number;
 }
@@ -105,9 +105,9 @@ const rankWithinBallot = (reply: Reply): number =>
       : 0;
 
 /**
- * Orders replies that were sent in the same step by ballot. Within a ballot, a promise comes before
- * the vote, unless the promise reports that vote. If any order of the replies satisfies the
- * acceptor rules, this order does.
+ * Orders the replies that an acceptor sent in one step by ballot. Within a ballot, the promise
+ * comes before the vote, unless the promise reports that vote. If any ordering of the replies
+ * satisfies the acceptor rules, then this ordering does too.
  */
 export const compareReplies = (a: Reply, b: Reply): number =>
   a.ballot - b.ballot || rankWithinBallot(a) - rankWithinBallot(b);

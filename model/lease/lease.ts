@@ -1,11 +1,11 @@
 /**
- * A model of lease-based reads. While a node holds a lease, it serves reads from local state,
- * because the granter has promised that nothing is decided without it for a fixed time. The clocks
- * that measure this time may drift.
+ * A model of lease-based reads. While a node holds a lease, it serves reads from local state. The
+ * node that granted the lease promises that nothing is decided without the holder for a fixed time.
+ * The clocks that measure this time may drift.
  *
- * One holder and one granter are enough: a node with grants from a majority, itself included, has a
- * granter in every majority that could decide without it. Safety rests on `LeaseWithinGrant`: the
- * holder stops reading before the granter lets others decide.
+ * Modelling one holder and one granter is enough. The holder has grants from a majority, itself
+ * included, so every majority that excludes the holder contains a granter. Safety rests on
+ * `LeaseWithinGrant`: the holder stops reading before the granter lets other nodes decide.
  */
 import type { Guard } from '../guard.js';
 import { allows } from '../guard.js';
@@ -15,7 +15,7 @@ import type { ProtocolProperty, Protocol, ProtocolStep } from '../protocol.js';
 type Ticks = number;
 
 export interface Leases {
-  /** How long a grant lasts, by the granter's clock. */
+  /** The duration of a lease, as measured by the clock of the node that grants it. */
   readonly term: Ticks;
   /** The maximum difference between two clocks' measurements of the same interval. */
   readonly drift: Ticks;
@@ -28,8 +28,9 @@ export interface Leases {
 
 export interface LeaseState {
   /**
-   * `time` is the holder's clock; the granter's clock is `ahead` ticks ahead, from 0 to `drift`.
-   * Nodes never compare clocks, so only changes in the offset matter.
+   * `time` is the lease holder's clock. The clock of the node that grants the lease reads `time +
+   * ahead`, where `ahead` ranges from 0 to `drift`. Nodes never compare clocks, so only changes in
+   * that offset matter.
    */
   readonly time: Ticks;
   readonly ahead: Ticks;
@@ -45,8 +46,8 @@ export interface LeaseState {
   /** No slot is decided without the lease holder until the granter's clock reaches this time. */
   readonly grantedUntil: Ticks;
   /**
-   * `decided` counts the slots decided without the holder, and `applied` counts those that the
-   * holder has applied.
+   * `decided` counts the slots that were decided without the lease holder. `applied` counts how
+   * many of those slots the holder has applied.
    */
   readonly decided: number;
   readonly applied: number;
@@ -70,7 +71,10 @@ export interface LeaseRules {
    * received the answer.
    */
   readonly readsUntil: (leases: Leases, requestedAt: Ticks, now: Ticks) => Ticks;
-  /** Returns the grant expiry that the granter assumes after a restart. */
+  /**
+   * Returns the time until which the granting node assumes, after a restart, that a lease may still
+   * be active.
+   */
   readonly afterRestart: (leases: Leases, now: Ticks) => Ticks;
 }
 
@@ -91,7 +95,8 @@ export const referenceLease: LeaseRules = {
       numbers: (state) => `${granterTime(state)} >= ${state.grantedUntil}`,
     },
   },
-  // The grant started no earlier than the request, and the granter's clock may run faster.
+  // The lease is measured from the time of the request, because it cannot have been granted
+  // earlier. `drift` is subtracted because the granting node's clock may run faster.
   readsUntil: ({ term, drift }, requestedAt) => requestedAt + term - drift,
   // After a restart the granter has forgotten its grant, so it assumes that the grant began just
   // now.
@@ -126,7 +131,8 @@ function stepsFrom(
   if (decided < leases.bounds.slots && allows(rules.mayDecide, state))
     addStep({ kind: 'decide' }, { decided: decided + 1 });
   addStep({ kind: 'restart' }, { grantedUntil: rules.afterRestart(leases, granterTime(state)) });
-  // During one tick of the holder's clock, the granter's clock advances by 0, 1 or 2.
+  // During one tick of the lease holder's clock, the granting node's clock advances by 0, 1 or 2
+  // ticks.
   const nextOffsets = [ahead - 1, ahead, ahead + 1].filter(
     (nextOffset) => time < leases.bounds.time && nextOffset >= 0 && nextOffset <= leases.drift,
   );
@@ -144,14 +150,14 @@ const leaseProperties = ({
     kind: 'step',
     holds: ({ applied, decided }, { action }) => action.kind !== 'read' || applied === decided,
   },
-  // The grant is still in effect whenever the holder may read.
+  // Whenever the lease holder may serve a read, the granting node still considers the lease active.
   {
     name: 'LeaseWithinGrant',
     kind: 'state',
     holds: (state) => !allows(mayRead, state) || granterTime(state) < state.grantedUntil,
   },
-  // Other nodes can decide and the holder can read afterwards, so neither side is locked out
-  // forever.
+  // Some run lets the other nodes decide a slot and the lease holder read afterwards. This rules
+  // out a model that is safe only because it blocks decisions or reads.
   {
     name: 'ReadsAgain',
     kind: 'possibility',

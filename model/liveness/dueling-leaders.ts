@@ -148,7 +148,7 @@ const crashSteps = ({ machine }: Duel, state: DuelState): DuelStep[] =>
     }),
   }));
 
-const withAttempt = (state: DuelState, leader: number, attempt: LeaderAttempt): DuelState => ({
+const setLeaderAttempt = (state: DuelState, leader: number, attempt: LeaderAttempt): DuelState => ({
   ...state,
   attempts: state.attempts.map((otherAttempt, index) =>
     index === leader ? attempt : otherAttempt,
@@ -173,13 +173,18 @@ function prepareSteps(
     duel.retry.above === 'all'
       ? Math.max(...ballotsIn(state), NO_BALLOT) + 1
       : previousBallot + 0.5;
-  const nextState = withAttempt(state, leader, { ballot, value: null, answers: noReplies(duel) });
+  const nextState = setLeaderAttempt(state, leader, {
+    ballot,
+    value: null,
+    answers: noReplies(duel),
+  });
   return [{ action: { kind: 'prepare', leader, ballot }, next: renumberBallots(nextState) }];
 }
 
 /**
- * Resets every leader attempt that all acceptors would refuse, because it can no longer affect the
- * run. Only valid when leaders may retry at any time.
+ * Resets every leader whose current ballot all acceptors would refuse, because that ballot can no
+ * longer affect the run. This state-space reduction is valid only when leaders may retry at any
+ * time.
  */
 export function dropDeadAttempts(duel: Duel, state: DuelState): DuelState {
   const isDeadByLeader = state.attempts.map(
@@ -261,7 +266,9 @@ function proposalSteps(duel: Duel, state: DuelState, leader: number): DuelStep[]
   if (ballot === NO_BALLOT || proposedValue !== null) return [];
   return proposableValues(duel, state, leader).map((value) => ({
     action: { kind: 'accept', leader, ballot, value },
-    next: renumberBallots(withAttempt(state, leader, { ballot, value, answers: noReplies(duel) })),
+    next: renumberBallots(
+      setLeaderAttempt(state, leader, { ballot, value, answers: noReplies(duel) }),
+    ),
   }));
 }
 
@@ -296,7 +303,7 @@ function deliverySteps(
         index === acceptor ? firstReply : unchangedEntry,
       ),
     };
-    const nextState = withAttempt(
+    const nextState = setLeaderAttempt(
       {
         ...state,
         acceptors: state.acceptors.map((unchangedEntry, index) =>

@@ -1,6 +1,6 @@
 /**
- * Acceptor mutants: logic bugs (ids A..) and durability bugs (ids D..). Each replaces one part of
- * the reference acceptor.
+ * Deliberately buggy acceptors (mutants). Ids that start with A are logic bugs, and ids that start
+ * with D are durability bugs. Each mutant changes one aspect of the correct acceptor.
  */
 import type { AcceptContext, AcceptorMachine, AcceptorState, PrepareContext } from '../acceptor.js';
 import {

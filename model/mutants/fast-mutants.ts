@@ -12,8 +12,8 @@ export interface FastMutant extends Mutant {
   /** The smallest number of acceptors that exposes the bug, with two ballots and two values. */
   readonly acceptors: number;
   /**
-   * Returns the protocol parts that replace those of the correct model, given the numbers of
-   * acceptors and client values.
+   * Returns the buggy components (such as the leader or quorums) that replace the correct ones,
+   * given the numbers of acceptors and client values.
    */
   readonly parts: (acceptors: number, values: number) => Parameters<typeof fastPaxos>[3];
 }
@@ -85,7 +85,7 @@ export const FAST_MUTANTS: readonly FastMutant[] = ALL_WITH_DRAFTS.filter(isFini
 
 export const BALLOTS_OF_FAST_MUTANTS = 2;
 
-/** Creates a Fast Paxos model with the mutant's parts. */
+/** Creates a Fast Paxos model that contains the mutant's bug. */
 export const fastWith = (
   mutant: FastMutant,
   acceptors: number,

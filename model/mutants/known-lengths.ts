@@ -1,7 +1,7 @@
 /**
- * The length of each mutant's shortest counterexample to agreement, as found by exhaustive search
- * in three independent programs, and of the shortest violation of a weaker invariant. The model
- * checker is tested against these numbers. See spec/bugs.md.
+ * The expected length of each mutant's shortest counterexample, for agreement and for weaker
+ * invariants. The agreement lengths were found by exhaustive search in three independent programs.
+ * The model checker is tested against these numbers. See spec/bugs.md.
  */
 export interface KnownLength {
   readonly id: string;
@@ -122,7 +122,10 @@ const OTHER_PROPERTY_LENGTHS: readonly KnownLengthTuple[] = [
   ['D6', 3, 4, 2, 20, 'SafeAt'],
 ];
 
-/** The safe variants, with the bounds at which every property was verified. */
+/**
+ * The protocol variants that are safe, each with the numbers of acceptors, ballots and values at
+ * which every property was verified.
+ */
 const SAFE_VARIANT_BOUNDS: readonly KnownLengthTuple[] = [
   ['H1', 3, 3, 2, null],
   ['H3', 3, 3, 2, null],

@@ -1,4 +1,7 @@
-/** Mutants of the leader (ids P..), the quorums (Q..) and the learner (L..). */
+/**
+ * Deliberately buggy variants (mutants) of the leader, the quorums and the learner. Their ids start
+ * with P, Q and L respectively.
+ */
 import { without } from '../guard.js';
 import { highestVote } from '../history.js';
 import type { Adopts, IsQuorum, Leader } from '../leader.js';

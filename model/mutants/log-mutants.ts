@@ -20,24 +20,26 @@ import type { Mutant } from './mutant.js';
 
 export interface LogMutant extends Mutant {
   /**
-   * Returns the protocol parts that replace those of the correct model, given the log's size and
-   * the number of acceptors.
+   * Returns the buggy components (such as the acceptors or leader) that replace the correct ones,
+   * given the log's size and the number of acceptors.
    */
   readonly parts: (layout: Slots, acceptors: number) => Partial<Synod>;
 }
 
-const withAcceptor =
+const replaceAcceptor =
   (createMachine: (layout: Slots) => AcceptorMachine): LogMutant['parts'] =>
   (layout, acceptors) => {
     const machine = createMachine(layout);
     return { machines: Array.from({ length: acceptors }, () => machine) };
   };
-const withAcceptorParts = (parts: Partial<LogParts>): LogMutant['parts'] =>
-  withAcceptor((layout) => logAcceptor(layout, parts));
+const overrideAcceptorParts = (parts: Partial<LogParts>): LogMutant['parts'] =>
+  replaceAcceptor((layout) => logAcceptor(layout, parts));
 
 const adoption = referenceLeader.mayAccept['accept-takes-highest-vote']!;
 
-/** Returns mutant parts whose leader uses `holds` as its adoption rule. */
+/**
+ * Creates a buggy leader that uses `holds` to decide which values its promises allow it to propose.
+ */
 const withAdoptionRule = (holds: (context: ProposalContext) => boolean): LogMutant['parts'] => {
   const leader: Leader = {
     ...referenceLeader,
@@ -50,8 +52,8 @@ const withAdoptionRule = (holds: (context: ProposalContext) => boolean): LogMuta
 };
 
 /**
- * The leader adopts only the reported log that ranks highest, and loses the votes that other
- * acceptors reported.
+ * Creates a buggy leader that adopts one acceptor's whole log (the highest by `rank`) instead of
+ * the highest vote per slot. It loses the votes that the other acceptors reported.
  */
 const takesOneLog = (rank: (votes: readonly Vote[], layout: Slots) => number): LogMutant['parts'] =>
   withAdoptionRule((context) => {
@@ -127,7 +129,7 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
     'acceptor',
     'the promise is kept in the first slot only',
     'promise-kept',
-    withAcceptorParts({
+    overrideAcceptorParts({
       promisedIn: ({ promised, votes }, slot) =>
         slot === 0 ? promised : (votes[slot]?.ballot ?? NO_BALLOT),
     }),
@@ -137,7 +139,7 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
     'acceptor',
     'a promise reports the last slot only',
     'promise-covers-slots',
-    withAcceptorParts({
+    overrideAcceptorParts({
       report: (votes) =>
         votes.map((vote, slot) =>
           votes.slice(slot + 1).some((laterVote) => laterVote !== null) ? null : vote,
@@ -149,7 +151,7 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
     'acceptor',
     'a promise reports up to the first gap',
     'promise-covers-slots',
-    withAcceptorParts({
+    overrideAcceptorParts({
       report: (votes) =>
         votes.map((vote, slot) => (votes.slice(0, slot).includes(null) ? null : vote)),
     }),
@@ -180,7 +182,7 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
     'acceptor',
     'a slot that is known to be decided is left out of promises: trimmed, or executed',
     'promise-covers-slots',
-    withAcceptorParts({
+    overrideAcceptorParts({
       trim: (votes, slot) => votes.map((vote, index) => (index === slot ? null : vote)),
     }),
   ),
@@ -203,27 +205,27 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
     role: 'legitimate',
     title: 'acknowledges an accept in a slot that it has trimmed, and stores no vote',
     breaks: 'nothing',
-    parts: withAcceptor((layout) => trimmingAcceptor(layout, true)),
+    parts: replaceAcceptor((layout) => trimmingAcceptor(layout, true)),
   },
   {
     id: 'H12',
     role: 'legitimate',
     title: 'trims slots that it knows to be decided, and says from which slot on its promise tells',
     breaks: 'nothing',
-    parts: withAcceptor(trimmingAcceptor),
+    parts: replaceAcceptor(trimmingAcceptor),
   },
 ];
 
 export const LOG_MUTANTS: readonly LogMutant[] = ALL_WITH_DRAFTS.filter(isFinished);
 
-/** The number of ballots that exposes every Multi-Paxos mutant, given two slots. */
+/** The number of ballots needed to trigger every Multi-Paxos mutant's bug in a log of two slots. */
 export const BALLOTS_OF_LOG_MUTANTS = 2;
 
 /** Finds a Multi-Paxos mutant by id, including drafts. */
 export const logMutantNamed = (id: string): LogMutant | undefined =>
   ALL_WITH_DRAFTS.find((mutant) => mutant.id === id);
 
-/** Creates a Multi-Paxos model with the mutant's parts. */
+/** Creates a Multi-Paxos model that contains the mutant's bug. */
 export const logWith = (
   mutant: LogMutant,
   acceptors: number,

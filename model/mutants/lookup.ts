@@ -17,8 +17,8 @@ const catalogue = <M extends Mutant>(
 ): MutantCatalogue<M> => ({ mutants, find });
 
 /**
- * The mutants of each protocol. The `mutants` lists exclude drafts (unfinished mutants). For the
- * `synod` and `multi` protocols, `find` also finds drafts.
+ * The mutants of each protocol. The `mutants` lists omit unfinished mutants, but `find` returns
+ * them for single-decree Paxos (`synod`) and Multi-Paxos (`multi`).
  */
 export const MUTANT_CATALOGUES = {
   synod: catalogue(MUTANTS, mutantNamed),

@@ -1,6 +1,6 @@
 /**
- * Defines a mutant: the reference protocol with one part replaced, together with its expected
- * effect.
+ * Defines a mutant: a copy of the correct protocol with one deliberate change, such as a known bug,
+ * together with the expected effect of that change.
  */
 import type { AcceptorMachine, AcceptorParts, AcceptorState } from '../acceptor.js';
 import { acceptorMachine, referenceParts } from '../acceptor.js';
@@ -29,7 +29,10 @@ export interface Mutant {
   readonly quorums?: (acceptors: number) => Quorums;
 }
 
-/** Creates the reference acceptor with some parts replaced. */
+/**
+ * Creates an acceptor that behaves like the correct one, except for the preconditions and state
+ * updates given in `parts`.
+ */
 export const acceptorWith = (parts: Partial<AcceptorParts<AcceptorState>>): AcceptorMachine =>
   acceptorMachine({ ...referenceParts, ...parts });
 
@@ -43,8 +46,8 @@ export const isOwnBallot = (acceptor: number, acceptors: number, ballot: Ballot)
 const sharedMachines = new WeakMap<Mutant, AcceptorMachine>();
 
 /**
- * Returns the mutant's acceptors. They share one machine object unless the mutant depends on the
- * acceptor's index.
+ * Returns the mutant's state machine for each acceptor. All acceptors share one object unless the
+ * bug depends on the acceptor's index.
  */
 function machinesOf(mutant: Mutant, acceptors: number): Partial<Synod> {
   const createMachine = mutant.machine;
@@ -60,7 +63,7 @@ function machinesOf(mutant: Mutant, acceptors: number): Partial<Synod> {
   return { machines: Array.from({ length: acceptors }, () => sharedMachine) };
 }
 
-/** Creates a single-decree model with the mutant's parts. */
+/** Creates a single-decree Paxos model that contains the mutant's change. */
 export const synodWith = (
   mutant: Mutant,
   acceptors: number,

@@ -13,7 +13,7 @@ import type { Synod } from '../synod.js';
 import type { Mutant } from './mutant.js';
 
 export interface ReconfigurationMutant extends Mutant {
-  /** The protocol parts that replace those of the correct reconfiguration model. */
+  /** The buggy components that replace those of the correct reconfiguration model. */
   readonly parts: Partial<ReconfigurationParts>;
 }
 
@@ -37,7 +37,8 @@ function countLowestBallotOwners(context: ProposalContext): number {
 function skipsPhase1(): Partial<ReconfigurationParts> {
   const mayPropose = (context: ProposalContext): boolean =>
     context.ballot === 1 && context.proposed.length < countLowestBallotOwners(context);
-  // The conjuncts get new names, because this leader no longer guarantees one value per ballot.
+  // The leader's preconditions get new names, because this buggy leader no longer guarantees one
+  // value per ballot.
   const guard = Object.entries(reconfiguringLeader.mayAccept).map(
     ([name, conjunct]) =>
       [
@@ -118,10 +119,13 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
 export const RECONFIGURATION_MUTANTS: readonly ReconfigurationMutant[] =
   ALL_WITH_DRAFTS.filter(isFinished);
 
-/** Bounds that expose every reconfiguration mutant in two slots: one member replaces another. */
+/**
+ * The model size needed to trigger every reconfiguration mutant's bug in two slots. It has two
+ * acceptors, one of which replaces the other as the only member.
+ */
 export const BOUNDS_OF_RECONFIGURATION = { acceptors: 2, ballots: 2 };
 
-/** Creates a reconfiguration model with the mutant's parts. */
+/** Creates a reconfiguration model that contains the mutant's bug. */
 export const reconfigurationWith = (
   { parts }: ReconfigurationMutant,
   acceptors: number,

@@ -1,8 +1,11 @@
 /**
- * Register mutants. Most are single-decree mutants, because the acceptors are the same; ids
- * starting with C are specific to registers. The register model identifies a value by its ballot,
- * so mutants that pair a value with the wrong ballot are omitted. The exception is A9, which has
- * its own register version.
+ * Deliberately buggy variants (mutants) of the CASPaxos-style register. Most are reused from
+ * single-decree Paxos, because the acceptors are the same; ids starting with C are specific to
+ * registers.
+ *
+ * The register model identifies a value by its ballot, so it omits the mutants that pair a value
+ * with the wrong ballot. The exception is A9 (a promise reports its vote with the wrong ballot),
+ * which has its own register version.
  */
 import type { AcceptorMachine, AcceptorState } from '../acceptor.js';
 import { acceptorMachine, referenceAcceptor, referenceParts } from '../acceptor.js';
@@ -186,9 +189,9 @@ export const ballotsForRegisterMutant = ({ id, breaks }: Mutant): number =>
   THREE_BALLOT_IDS.has(id) || (breaks === 'nothing' && id !== 'H3' && id !== 'H4') ? 3 : 2;
 
 /**
- * Creates a register model with the mutant's parts. A model value is the ballot from which a
- * proposal derives. A mutant may report a vote even in the highest ballot, so this model needs one
- * more value than the correct one.
+ * Creates a register model that contains the mutant's bug. Each value is represented by the number
+ * of the ballot whose value it updates. A buggy acceptor may report a vote in the highest ballot,
+ * so this model needs one more value than the correct one.
  */
 export const registerWith = (
   mutant: Mutant,

@@ -106,7 +106,10 @@ export const RULES_BEHIND: Readonly<Record<string, readonly string[]>> = {
   FreshBallotDecides: ['needless-refusal'],
 };
 
-/** The refinement levels, most abstract first. Each entry describes the steps of its level. */
+/**
+ * The refinement levels (Consensus, Voting, Paxos), most abstract first. Each entry describes the
+ * steps allowed at that level.
+ */
 export const LEVELS: readonly PropertyDescription[] = [
   {
     name: 'Consensus',

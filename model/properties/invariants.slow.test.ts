@@ -15,7 +15,11 @@ const promise = (ballot: number, reportedVote: Vote | null = null) => ({
   ballot,
   vote: reportedVote,
 });
-const accepted = (ballot: number, value: number) => ({ kind: 'accepted' as const, ballot, value });
+const acceptedReply = (ballot: number, value: number) => ({
+  kind: 'accepted' as const,
+  ballot,
+  value,
+});
 
 const protocol = synod(3, 3, 2);
 
@@ -61,50 +65,55 @@ const violatingCases: [string, string, Cluster, string, Synod?][] = [
   [
     'OneValuePerBallot',
     'votes for x and for y in ballot 2',
-    cluster([], [accepted(2, x)], [accepted(2, y)], []),
+    cluster([], [acceptedReply(2, x)], [acceptedReply(2, y)], []),
     'ballot 2',
   ],
   [
     'VoteHasProposal',
     'a vote for x in ballot 2 where y was proposed',
-    cluster([vote(2, y), vote(1, x)], [accepted(2, x)], [], []),
+    cluster([vote(2, y), vote(1, x)], [acceptedReply(2, x)], [], []),
     'x in ballot 2',
   ],
   [
     'SafeAt',
     'y proposed in ballot 2 while x may still be chosen in ballot 1',
-    cluster([vote(1, x), vote(2, y)], [accepted(1, x)], [promise(2)], []),
+    cluster([vote(1, x), vote(2, y)], [acceptedReply(1, x)], [promise(2)], []),
     'y in ballot 2',
   ],
   [
     'VotesSafe',
     'a vote for y in ballot 2 above x chosen in ballot 1',
-    cluster([], [accepted(1, x)], [accepted(1, x)], [accepted(2, y)]),
+    cluster([], [acceptedReply(1, x)], [acceptedReply(1, x)], [acceptedReply(2, y)]),
     'y in ballot 2',
   ],
   [
     'Validity',
     'x chosen, nothing proposed',
-    cluster([], [accepted(1, x)], [accepted(1, x)], []),
+    cluster([], [acceptedReply(1, x)], [acceptedReply(1, x)], []),
     'decided: x',
   ],
   [
     'Agreement',
     'x and y chosen',
-    cluster([], [accepted(1, x)], [accepted(1, x), accepted(2, y)], [accepted(2, y)]),
+    cluster(
+      [],
+      [acceptedReply(1, x)],
+      [acceptedReply(1, x), acceptedReply(2, y)],
+      [acceptedReply(2, y)],
+    ),
     'x in ballot 1, y in ballot 2',
   ],
   [
     'Agreement',
     'x chosen and y decided',
-    cluster([], [accepted(1, x)], [accepted(1, x)], []),
+    cluster([], [acceptedReply(1, x)], [acceptedReply(1, x)], []),
     'x and y',
     { ...protocol, learner: () => [y] },
   ],
   [
     'DecidedIsChosen',
     'x decided by a learner, nothing chosen',
-    cluster([], [accepted(1, x)], [], []),
+    cluster([], [acceptedReply(1, x)], [], []),
     'chosen: nothing',
     { ...protocol, learner: () => [x] },
   ],
@@ -129,8 +138,7 @@ describe('state invariants (A=3 B=3 V=2)', () => {
     const stateInvariantNames = PROPERTIES.filter(
       ({ kind, name }) => kind === 'state' && name !== 'FreshBallotDecides',
     ).map(({ name }) => name);
-    // Additional test cases are allowed, because a draft (unfinished) invariant may already have a
-    // case.
+    // The list may contain extra test cases, because an unfinished invariant may already have one.
     expect(
       stateInvariantNames.filter((name) => !violatingCases.some(([caseName]) => caseName === name)),
       'write a state that breaks it into the list above',
@@ -140,14 +148,14 @@ describe('state invariants (A=3 B=3 V=2)', () => {
   it('SafeAt: y is safe above a vote for x once a quorum can no longer vote for x', () => {
     const proposals = [vote(1, x), vote(2, y)];
     expect(
-      explainState('SafeAt', cluster(proposals, [accepted(1, x)], [promise(2)], [promise(2)])),
+      explainState('SafeAt', cluster(proposals, [acceptedReply(1, x)], [promise(2)], [promise(2)])),
     ).toBe('');
   });
 
   it('SafeAt: x is safe above a vote for x as soon as a quorum voted for it or has gone past it', () => {
-    expect(explainState('SafeAt', cluster([vote(2, x)], [accepted(1, x)], [promise(2)], []))).toBe(
-      '',
-    );
+    expect(
+      explainState('SafeAt', cluster([vote(2, x)], [acceptedReply(1, x)], [promise(2)], [])),
+    ).toBe('');
   });
 
   it('SafeAt uses phase 1 quorums: a row of a 2x2 grid is enough, but a column is not [quorums-intersect]', () => {
@@ -181,13 +189,13 @@ describe('step invariants (A=3 B=3 V=2)', () => {
     [
       'PromiseKept',
       'a vote in 1 after a promise of 2',
-      step([promise(2)], accepted(1, x)),
+      step([promise(2)], acceptedReply(1, x)),
       '1 >= 2',
     ],
     [
       'PromiseReportsHighestVote',
       'a promise that leaves out a vote',
-      step([accepted(1, x)], promise(2)),
+      step([acceptedReply(1, x)], promise(2)),
       'x in ballot 1',
     ],
     [
@@ -199,7 +207,7 @@ describe('step invariants (A=3 B=3 V=2)', () => {
     [
       'OneVotePerBallot',
       'a second vote in ballot 1',
-      step([accepted(1, x)], accepted(1, y)),
+      step([acceptedReply(1, x)], acceptedReply(1, y)),
       'x = y',
     ],
   ])('%s: detects and explains %s', (name, _description, violatingStep, expectedText) => {
@@ -207,7 +215,7 @@ describe('step invariants (A=3 B=3 V=2)', () => {
   });
 
   it("one acceptor's promise does not constrain another acceptor", () => {
-    const [state, transition] = step([promise(2)], accepted(1, x));
+    const [state, transition] = step([promise(2)], acceptedReply(1, x));
     expect(
       explainStep('PromiseKept', [state, { ...transition, action: { kind: 'act', acceptor: 1 } }]),
     ).toBe('');
@@ -224,10 +232,10 @@ describe('step invariants (A=3 B=3 V=2)', () => {
 describe('progress properties', () => {
   it('CanChoose holds once a value is chosen and not before', () => {
     const canChoose = propertyNamed('CanChoose') as Possibility;
-    expect(canChoose.holds(protocol, cluster([], [accepted(1, x)], [], []))).toBe(false);
-    expect(canChoose.holds(protocol, cluster([], [accepted(1, x)], [accepted(1, x)], []))).toBe(
-      true,
-    );
+    expect(canChoose.holds(protocol, cluster([], [acceptedReply(1, x)], [], []))).toBe(false);
+    expect(
+      canChoose.holds(protocol, cluster([], [acceptedReply(1, x)], [acceptedReply(1, x)], [])),
+    ).toBe(true);
   });
 
   it('liveSets returns majorities, a row plus a column of a grid, or the larger flexible quorum', () => {

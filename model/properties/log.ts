@@ -21,7 +21,10 @@ export const clusterInSlot = (layout: Slots, cluster: Cluster, slot: number): Cl
   acceptors: acceptorsInSlot(layout, cluster, slot),
 });
 
-/** Projects only the acceptors' histories onto a slot, which is all that step invariants read. */
+/**
+ * Restricts the acceptors' message histories to one slot. The rest of the state is not converted,
+ * because invariants over transitions read only the histories.
+ */
 const historiesInSlot = (layout: Slots, cluster: Cluster, slot: number): Cluster => ({
   prepares: [],
   accepts: [],

@@ -39,8 +39,8 @@ export const ballotsBetween = ({ ballot, value: origin }: Vote): Ballot[] =>
   Array.from({ length: Math.max(0, ballot - origin - 1) }, (_, index) => origin + 1 + index);
 
 /**
- * Finds a lost update: returns the first ballot in `committedBallots` whose update is missing from
- * a higher ballot in `laterBallots`, paired with that higher ballot. Returns null if no update is
+ * Finds a lost update: a ballot in `committedBallots` whose update is missing from the value of a
+ * higher ballot in `laterBallots`. Returns the first such pair of ballots, or null if no update is
  * lost.
  */
 export function lostUpdate(
@@ -198,9 +198,9 @@ const NoLostUpdate: StateInvariant = {
 };
 
 /**
- * Returns the ballots that applied a client's change in the derivation of this ballot's value. It
- * assumes that every ballot in the derivation retried the same change, because a client that gets
- * no reply always retries.
+ * Returns the ballots that applied a client's change while producing this ballot's register value.
+ * All of those ballots are assumed to be retries of the same change, because a client that gets no
+ * reply always retries.
  */
 export function ballotsApplyingChange(
   { leader }: Pick<Synod, 'leader'>,

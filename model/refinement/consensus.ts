@@ -1,7 +1,7 @@
 /**
- * Consensus (Consensus.tla), the most abstract of the three refinement levels: a value is chosen,
- * once. Voting.tla implements it with votes, and Paxos.tla with messages. `refinement.ts` maps each
- * level to the one above.
+ * The specification Consensus.tla, which says only that a single value is chosen once. It is the
+ * most abstract of three levels: Voting.tla implements it with votes, and Paxos.tla with messages.
+ * `refinement.ts` defines the refinement mappings between the levels.
  */
 import type { Guard } from '../guard.js';
 import { allows } from '../guard.js';

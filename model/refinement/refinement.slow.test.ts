@@ -20,13 +20,17 @@ import type { Voting, VotingState } from './voting.js';
 import { initialVoting, isSafeAt, takeVoting, votingSuccessors } from './voting.js';
 
 type Bounds = readonly [acceptors: number, ballots: number, values: number, states: number];
-/** Keeps the bounds with at most `maxStates` states, or all of them when slow tests are enabled. */
+/**
+ * Selects the model sizes that have at most `maxStates` states, or all sizes when slow tests are
+ * enabled.
+ */
 const withinStateLimit = (maxStates: number, bounds: readonly Bounds[]): readonly Bounds[] =>
   bounds.filter(([, , , states]) => process.env.PAXCHECK_SLOW !== undefined || states <= maxStates);
 
 /**
- * Maps every reachable step to the next more abstract level, and counts states, real steps and
- * stuttering steps. Stops at the first step that is impossible at the abstract level.
+ * Applies the refinement mapping to every reachable step. Counts the states, the steps that change
+ * the abstract state, and the stuttering steps. Stops at the first step that the abstract
+ * specification does not allow.
  */
 function mapAll<S>(
   initialState: S,
@@ -134,8 +138,9 @@ describe('definitions shared by Synod and Voting (A=2 B=3 V=2, all states)', () 
 });
 
 /**
- * Finds a shortest counterexample to agreement. For Voting and for Consensus, returns the false
- * conjuncts of the first step in that counterexample that is impossible at that level.
+ * Finds the mutant's shortest agreement violation and maps it to Voting and to Consensus. For each
+ * of the two specifications, returns the preconditions that fail at the first step it does not
+ * allow.
  */
 function firstImpossible(id: string, ballots: number): { voting: string[]; consensus: string[] } {
   const protocol = synodWith(mutantNamed(id)!, 3, ballots, 2);

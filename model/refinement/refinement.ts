@@ -1,8 +1,8 @@
 /**
- * The refinement mappings from Synod to Voting and from Voting to Consensus. Each lower-level step
- * maps to a step of the upper level, stutters, or is impossible there. A protocol whose steps all
- * map is safe. The converse is false: a leader may safely skip phase 1 in the lowest ballot, but
- * Voting has no such step.
+ * The refinement mappings from Synod (Paxos.tla) to Voting, and from Voting to Consensus. Each
+ * concrete step maps to an abstract step, leaves the abstract state unchanged (stutters), or has no
+ * abstract counterpart. A protocol is safe if every step maps or stutters. The converse is false: a
+ * leader may safely skip phase 1 in the lowest ballot, but Voting has no such step.
  */
 import type { Consensus, ConsensusAction } from './consensus.js';
 import { mayChoose } from './consensus.js';
@@ -16,8 +16,8 @@ import type { AcceptorIndex, Vote } from '../types.js';
 import { sameVote } from '../types.js';
 
 /**
- * The result of mapping a step to the next more abstract level. If the step is impossible at that
- * level, `why` lists the false conjuncts of the only action that could match.
+ * The result of mapping a step to the next more abstract specification. If that specification does
+ * not allow the step, `why` lists the failed preconditions of the only action that could match.
  */
 export type MappedStep<A> =
   | { readonly kind: 'stutters' }
@@ -52,7 +52,7 @@ export const asConsensus = (voting: Voting, state: VotingState): Consensus => ({
   chosen: chosenByVotes(voting, state),
 });
 
-/** Maps a step of Synod to Voting. */
+/** Maps a step of the Paxos (Synod) model to the corresponding step of Voting.tla. */
 export const synodStep = (
   protocol: Synod,
   stateBefore: Cluster,

@@ -36,7 +36,7 @@ const stateOf = (
 });
 const vote = (ballot: number, value: number): Vote => ({ ballot, value });
 
-/** All reachable states, and the depth as TLC counts it. */
+/** Returns all reachable states and the search depth. As in TLC, the initial state has depth 1. */
 function exploreReachableStates(voting: Voting): { states: VotingState[]; depth: number } {
   const states = [initialVoting(voting)];
   const seenStates = new Set(states.map((state) => JSON.stringify(state)));

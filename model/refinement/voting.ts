@@ -64,7 +64,7 @@ const ChosenAt = (voting: Voting, state: VotingState, vote: Vote): boolean =>
     setOf(acceptorsOf(state).filter((a) => VotedFor(state, a, vote))),
   );
 
-/** chosen of Voting.tla: the values chosen in some ballot, ascending. */
+/** Returns the values chosen in any ballot, in ascending order (`chosen` in Voting.tla). */
 export const chosenByVotes = (voting: Voting, state: VotingState): Value[] =>
   valuesOf(voting).filter((value) =>
     ballotsOf(voting).some((ballot) => ChosenAt(voting, state, { ballot, value })),
@@ -89,9 +89,9 @@ export const isSafeAt = (voting: Voting, state: VotingState, { ballot, value }: 
   range(1, ballot - 1).every((c) => NoneOtherChoosableAt(voting, state, { ballot: c, value }));
 
 /**
- * ShowsSafeAt(Q, b, v): every member of Q has reached b, and for some c < b a member voted for v in
- * c (unless c = 0) and no member voted between c and b. A leader learns this from a quorum of
- * promises.
+ * ShowsSafeAt(Q, b, v) of Voting.tla. Every member of quorum Q has maxBal >= b, and there is a
+ * ballot c < b such that no member voted between c and b. Unless c = 0, some member must also have
+ * voted for v in c. A leader learns these facts from a quorum of promises.
  */
 export function showsSafeAt(
   state: VotingState,
@@ -186,7 +186,10 @@ const formatAcceptor = ({ votes, maxBal }: VotingState, a: AcceptorIndex, names:
   `${names.acceptor(a)} is at ballot ${names.ballot(maxBal[a]!)}, voted for ` +
   `${votes[a]!.map((vote) => showVote(vote, names)).join(', ') || 'nothing'}`;
 
-/** Applies `evaluate` (`allows` or `blockedBy`) to the action's guard. */
+/**
+ * Checks the action's precondition. Pass `allows` as `evaluate` to get a boolean, or `blockedBy` to
+ * get the failed conditions.
+ */
 export const guardedVoting = <R>(
   voting: Voting,
   state: VotingState,
@@ -206,12 +209,12 @@ export function takeVoting(state: VotingState, action: VotingAction): VotingStat
   return {
     maxBal,
     votes: state.votes.map((ownVotes, a) =>
-      a === acceptor ? [...ownVotes, vote].sort(byVote) : ownVotes,
+      a === acceptor ? [...ownVotes, vote].sort(compareVotes) : ownVotes,
     ),
   };
 }
 
-const byVote = (a: Vote, b: Vote): number => a.ballot - b.ballot || a.value - b.value;
+const compareVotes = (a: Vote, b: Vote): number => a.ballot - b.ballot || a.value - b.value;
 const range = (from: number, to: number): number[] =>
   Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index);
 const ballotsOf = ({ ballots }: Voting): Ballot[] => range(1, ballots);

@@ -33,7 +33,7 @@ export type ReplicaAction =
   | { readonly kind: 'snapshot' | 'restart'; readonly node: number }
   | { readonly kind: 'install'; readonly node: number; readonly from: number };
 
-/** The parts of a replica's behaviour. Each mutant replaces one of them. */
+/** The functions that define a replica's behaviour. Each buggy variant replaces one of them. */
 export interface ReplicaParts {
   readonly mayExecute: (replica: Replica, slot: number) => boolean;
   /** Returns the snapshot to store. Decisions below the snapshot's `next` slot are then trimmed. */
@@ -54,7 +54,7 @@ const EMPTY_MACHINE: StateMachine = { effects: [], next: 1 };
 const insertSorted = (slots: readonly number[], slot: number): number[] =>
   [...slots, slot].sort((a, b) => a - b);
 
-const withSnapshot = (replica: Replica, snapshot: StateMachine): Replica => ({
+const storeSnapshot = (replica: Replica, snapshot: StateMachine): Replica => ({
   ...replica,
   snapshot,
   known: replica.known.filter((slot) => slot >= snapshot.next),
@@ -84,11 +84,11 @@ function stepsOf(
     if (from !== node && peer.snapshot.next > machine.next)
       steps.push([
         { kind: 'install', node, from },
-        { ...withSnapshot(replica, peer.snapshot), machine: peer.snapshot },
+        { ...storeSnapshot(replica, peer.snapshot), machine: peer.snapshot },
       ]);
   return [
     ...steps,
-    [{ kind: 'snapshot', node }, withSnapshot(replica, parts.snapshotOf(replica))],
+    [{ kind: 'snapshot', node }, storeSnapshot(replica, parts.snapshotOf(replica))],
     [
       { kind: 'restart', node },
       { ...replica, machine: parts.restored(replica) },

@@ -30,7 +30,11 @@ const promise = (ballot: number, reportedVote: Vote | null = null) => ({
   ballot,
   vote: reportedVote,
 });
-const accepted = (ballot: number, value: number) => ({ kind: 'accepted' as const, ballot, value });
+const acceptedReply = (ballot: number, value: number) => ({
+  kind: 'accepted' as const,
+  ballot,
+  value,
+});
 const historyOf = (...replies: readonly Reply[]): History =>
   replies.reduce(addReply, EMPTY_HISTORY);
 const falseConjuncts = <C>(guard: Guard<C>, context: C): string[] =>
@@ -43,7 +47,7 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
     ).toEqual(['promise-kept']);
     expect(
       falseConjuncts(promiseKept, {
-        history: historyOf(promise(2), accepted(3, x)),
+        history: historyOf(promise(2), acceptedReply(3, x)),
         vote: vote(1, x),
       }),
     ).toEqual(['promise-kept']);
@@ -52,14 +56,14 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
   it('allows an earlier vote to be announced again below a later promise [promise-kept]', () => {
     expect(
       falseConjuncts(promiseKept, {
-        history: historyOf(accepted(1, x), promise(2, vote(1, x))),
+        history: historyOf(acceptedReply(1, x), promise(2, vote(1, x))),
         vote: vote(1, x),
       }),
     ).toEqual([]);
   });
 
   it('a vote below an earlier vote violates only monotonicity [promise-kept] [vote-monotone]', () => {
-    const context = { history: historyOf(accepted(2, x)), vote: vote(1, x) };
+    const context = { history: historyOf(acceptedReply(2, x)), vote: vote(1, x) };
     expect([falseConjuncts(promiseKept, context), falseConjuncts(voteMonotone, context)]).toEqual([
       [],
       ['vote-monotone'],
@@ -67,7 +71,7 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
   });
 
   it('rejects a promise that omits the highest vote or reports an older one [promise-reports-highest-vote]', () => {
-    const history = historyOf(accepted(1, x), accepted(2, y));
+    const history = historyOf(acceptedReply(1, x), acceptedReply(2, y));
     expect(falseConjuncts(promiseReportsHighestVote, { history, promise: promise(3) })).toEqual([
       'no-higher-vote-was-cast',
     ]);
@@ -80,7 +84,7 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
   });
 
   it('rejects a promise that reports a vote that was never cast [promise-reports-highest-vote]', () => {
-    const history = historyOf(accepted(1, x));
+    const history = historyOf(acceptedReply(1, x));
     for (const falseReport of [vote(1, y), vote(2, x)])
       expect(
         falseConjuncts(promiseReportsHighestVote, { history, promise: promise(3, falseReport) }),
@@ -98,7 +102,7 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
       '[promise-reports-highest-vote] [promise-monotone]',
     () => {
       const context = {
-        history: historyOf(promise(3), accepted(3, x)),
+        history: historyOf(promise(3), acceptedReply(3, x)),
         promise: promise(2, vote(3, x)),
       };
       expect([
@@ -119,7 +123,7 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
 
   it('a repeated promise must not omit or change its reported vote [promise-reports-highest-vote]', () => {
     const history = historyOf(
-      accepted(1, x),
+      acceptedReply(1, x),
       promise(2, { ballot: 1, value: x }),
       promise(3, { ballot: 1, value: x }),
     );
@@ -134,7 +138,7 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
   });
 
   it('allows repeating a vote, but not voting for a second value in the ballot [one-vote-per-ballot]', () => {
-    const history = historyOf(accepted(1, x), accepted(2, x));
+    const history = historyOf(acceptedReply(1, x), acceptedReply(2, x));
     expect(
       [vote(2, x), vote(2, y), vote(3, y)].map((candidateMessage) =>
         allows(oneVotePerBallot, { history, vote: candidateMessage }),
@@ -155,7 +159,7 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
   });
 
   it('a restart must not lose a promise or vote that was sent [restart-remembers]', () => {
-    const history = historyOf(accepted(1, x), promise(2, vote(1, x)));
+    const history = historyOf(acceptedReply(1, x), promise(2, vote(1, x)));
     expect(falseConjuncts(restartRemembers, { history, promised: 2, vote: vote(1, x) })).toEqual(
       [],
     );
@@ -171,7 +175,7 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
   it('accepts a restart whose recovered state is not logged [restart-remembers]', () => {
     expect(
       falseConjuncts(restartRemembers, {
-        history: historyOf(accepted(1, x), promise(2)),
+        history: historyOf(acceptedReply(1, x), promise(2)),
         promised: undefined,
         vote: undefined,
       }),
@@ -180,8 +184,8 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
 });
 
 /**
- * The rules enforced on a lax acceptor, which is a nondeterministic acceptor that may send any
- * reply that the enforced rules allow.
+ * The rules that constrain the nondeterministic acceptor in this test. That acceptor may send any
+ * reply that these rules allow.
  */
 type EnforcedRules = Readonly<
   Record<
@@ -235,13 +239,13 @@ function allowedReplies(
         !enforcedRules['vote-has-proposal'] ||
         allows(voteHasProposal, { accepts, vote: candidateMessage }),
     );
-  return [...promises, ...allowedVotes.map(({ ballot, value }) => accepted(ballot, value))];
+  return [...promises, ...allowedVotes.map(({ ballot, value }) => acceptedReply(ballot, value))];
 }
 
 /**
- * Creates a lax acceptor, which may send any reply that the enforced rules allow. The result is a
- * memoized function from the requests sent so far and the acceptor's history to its possible next
- * histories.
+ * Creates a nondeterministic acceptor that may send any reply that the enforced rules allow. The
+ * result is a memoized function. Given the requests and the acceptor's replies so far, it returns
+ * the acceptor's possible next message histories.
  */
 function laxAcceptor(
   protocol: Synod,

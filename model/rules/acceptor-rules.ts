@@ -1,8 +1,8 @@
 /**
- * The externally visible rules of an acceptor, as guards over its message history. The safety rules
- * are sufficient for agreement, whatever variables an implementation has. The monotonicity rules
- * describe extra behaviour of the reference. The model checker, the trace checker and the test
- * suites all use these guards.
+ * The rules that an acceptor's messages must obey, written as conditions on the messages it sent
+ * earlier. The safety rules are sufficient for agreement, whatever variables an implementation has.
+ * The monotonicity rules describe the reference acceptor but are not needed for safety. The model
+ * checker, the trace checker and the test suites all use these rules.
  */
 import type { Guard } from '../guard.js';
 import type { History } from '../history.js';
@@ -171,7 +171,10 @@ export interface RestartContext {
   readonly history: History;
   readonly promised: number | undefined;
   readonly vote: Vote | null | undefined;
-  /** False if the vote cannot have been cast before the crash. */
+  /**
+   * False if the vote that the acceptor recovered on restart cannot have been cast before the
+   * crash.
+   */
   readonly isPossible?: boolean;
 }
 

@@ -35,7 +35,7 @@ export const promiseHasPrepare: Guard<{
 };
 
 interface Decision {
-  /** All votes cast. */
+  /** Each distinct vote (ballot and value), with the acceptors that cast it. */
   readonly tallies: readonly Tally[];
   readonly quorums: Quorums;
   readonly value: Value;
@@ -92,8 +92,8 @@ export const countedIsQuorum: Guard<{ readonly counted: AcceptorSet; readonly qu
   };
 
 /**
- * For traces that may omit votes: a quorum must have been able to cast the votes that the decision
- * needs.
+ * In a trace that may omit votes, a decision is valid only if some quorum could have voted for the
+ * decided value.
  */
 export const decisionWasPossible: Guard<{
   readonly value: Value;

@@ -88,7 +88,7 @@ export const readIsFresh: Guard<{ readonly upto: number; readonly acknowledgedSl
 export interface ConfigureContext {
   /** The configuration that the node announces it has adopted. */
   readonly announced: Configuration;
-  /** The first configuration announced for the same epoch. */
+  /** The configuration that was first announced with the same epoch number, if any. */
   readonly first: Configuration | undefined;
   /** The known configurations of other epochs. */
   readonly others: readonly Configuration[];

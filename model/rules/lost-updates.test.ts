@@ -26,8 +26,8 @@ interface Lineage {
 }
 
 /**
- * Returns every reachable state, paired with the value histories (`Lineage`) that are chosen in
- * that state or in some later state.
+ * Returns every reachable state, each with the register values (`Lineage`) that are chosen in that
+ * state or in some later state.
  */
 function statesWithFutureLineages(
   protocol: Synod,

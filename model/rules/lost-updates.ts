@@ -1,6 +1,6 @@
 /**
- * Determines which register updates can still be lost. It is the register counterpart of
- * choosable.ts.
+ * Determines which updates of a CASPaxos-style register can still be lost. choosable.ts answers the
+ * corresponding question for consensus: which values can still be chosen.
  */
 import type { Ballot, Vote } from '../types.js';
 import type { Obstacle } from './choosable.js';
@@ -12,10 +12,13 @@ const canBeProposed = (obstacle: Obstacle | null): boolean =>
   obstacle === null || obstacle === 'tooFewVotes';
 
 /**
- * Returns the ballot of an update that could be lost if the given value is chosen, or undefined.
- * `observedBallots` lists the ballots that are chosen or known to clients. The result is either an
- * observed ballot whose update the value may lack, or the value's own ballot if a later observed
- * value may lack its update. `obstacleOf` comes from `createObstacleFinder`.
+ * Returns the ballot of a register update that could be lost if the given value is chosen, or
+ * undefined. There are two cases:
+ * - The value may lack the update of an observed ballot; the result is that ballot.
+ * - A later observed value may lack this value's update; the result is this value's ballot.
+ *
+ * `observedBallots` lists the ballots that are chosen or known to clients. `obstacleOf` comes from
+ * `createObstacleFinder`.
  */
 export function findLosableUpdate(
   obstacleOf: (vote: Vote) => Obstacle | null,

@@ -126,10 +126,10 @@ export const LINEARIZABILITY_RULE: Rule = rule(
 
 export const RULES: readonly Rule[] = ALL_WITH_DRAFTS.filter(isFinished);
 
-/** The ids of the rules that traces are checked against, including drafts. */
+/** The ids of all rules that traces are checked against, including unfinished rules. */
 export const CHECKED_RULE_IDS: readonly string[] = ALL_WITH_DRAFTS.map(({ id }) => id);
 
-/** Finds a rule by id, including drafts. Throws if there is none. */
+/** Finds a rule by id, even an unfinished one. Throws if there is no such rule. */
 export function ruleNamed(id: string): Rule {
   const match = [...ALL_WITH_DRAFTS, LINEARIZABILITY_RULE, ...WHOLE_LOG_RULES].find(
     (candidate) => candidate.id === id,

@@ -28,7 +28,10 @@ export const promiseForbidsVote = (
   vote: Pick<Vote, 'ballot'>,
 ): boolean => vote.ballot < promise.ballot;
 
-/** Creates a guard for `rule` that fails when no choice of unlogged steps makes the trace valid. */
+/**
+ * Creates a check for `rule` on incomplete traces. The check fails if the trace is invalid whatever
+ * the unlogged steps were.
+ */
 export const someRunExplains = (
   rule: string,
 ): Guard<{ readonly kinds: readonly string[]; readonly isExplained: boolean }> => ({

@@ -1,6 +1,7 @@
 /**
- * A small whole-log cluster for model checking. It takes every step that the rules in whole-log.ts
- * allow, and any message may be delivered at any time after it is sent.
+ * A small model of a Raft-like cluster, in which a new leader adopts an entire log. It takes every
+ * step that the rules in whole-log.ts allow, and any message may be delivered at any time after it
+ * is sent.
  */
 import type { Protocol, ProtocolStep } from '../protocol.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
@@ -22,13 +23,15 @@ export interface WholeLogAcceptor {
   readonly promised: Ballot;
   readonly log: WholeLog;
   /**
-   * The ballot of the leader whose log the acceptor adopted most recently. Tracked only if `stamp`
-   * is `history`, where a log belongs to a ballot as soon as it contains that leader's initial log.
+   * The ballot of the leader whose log the acceptor adopted most recently. It is tracked only when
+   * `stamp` is `history`, that is, when a log takes on a leader's ballot as soon as it contains
+   * that leader's initial log.
    */
   readonly follows: Ballot;
   /**
-   * `reports` holds the log reported by each promise, until that ballot's leader starts. `votes`
-   * holds the longest prefix voted for in each ballot.
+   * `reports` holds the log that the acceptor reported in each promise; an entry is dropped once
+   * that ballot's leader takes office. `votes` holds the longest log prefix that the acceptor voted
+   * for in each ballot.
    */
   readonly reports: readonly BallotLog[];
   readonly votes: readonly { readonly ballot: Ballot; readonly upto: number }[];
@@ -82,14 +85,14 @@ export interface WholeBounds {
 
 export type WholeLogStep = ProtocolStep<WholeState, WholeAction>;
 
-/** The parameters of the transition rules. */
+/** The model options that determine which transitions are allowed. */
 export type WholeLogRules = Pick<WholeBounds, 'stamp' | 'without'> & {
   readonly quorums: Pick<Quorums, 'phase1' | 'phase2' | 'symmetric'>;
 };
 
 /**
- * Returns the ballot of a leader id. If a rule violation gives a ballot two leaders, their ids
- * differ by a fraction.
+ * Returns the ballot that a leader id belongs to. A leader's id is normally its ballot number. If a
+ * bug gives one ballot two leaders, their ids differ in the fractional part.
  */
 export const ballotOfLeader = (leader: Ballot): Ballot => Math.floor(leader);
 
@@ -123,8 +126,8 @@ export function promise(
 }
 
 /**
- * Returns the step in which a leader starts with the log reported by acceptor `from`, or null if a
- * rule forbids it.
+ * Returns the step in which a new leader adopts the log reported by acceptor `from`, or null if a
+ * rule forbids that step.
  */
 export function lead(
   { stamp, without }: WholeLogRules,
@@ -215,7 +218,8 @@ export function vote(
 }
 
 /**
- * Returns the greatest length that all members of some quorum reach, given each acceptor's length.
+ * Returns the length of the longest log prefix that a whole quorum has, given the prefix length at
+ * each acceptor.
  */
 export const longestQuorumPrefix = (
   quorums: readonly AcceptorSet[],

@@ -1,8 +1,8 @@
 /**
- * An inductive invariant for whole-log protocols. If it holds in a state, chosen logs agree in
- * every continuation that obeys the rules, even if a rule was violated earlier.
- * inductive-invariant.slow.test.ts checks that it holds initially, is preserved by every correct
- * step, and implies agreement.
+ * An inductive invariant for Raft-like protocols, in which a new leader adopts an entire log. If
+ * the invariant holds in a state, further correct steps cannot choose conflicting logs, even if a
+ * rule was violated earlier. inductive-invariant.slow.test.ts checks that it holds initially, is
+ * preserved by every correct step, and implies agreement.
  */
 import type { AcceptorSet } from '../quorum.js';
 import { includesQuorum, membersOf, setOf } from '../quorum.js';
@@ -20,8 +20,8 @@ import type { WholeLog } from './whole-log.js';
 import { logPrefix, isLogPrefixOf, compareEnds, endOf } from './whole-log.js';
 
 /**
- * Returns the length that each acceptor voted for in `ballot`, or Infinity if it can still vote
- * there.
+ * Returns, for each acceptor, the length of the log prefix that it voted for in `ballot`, or
+ * Infinity if it can still vote in that ballot.
  */
 const maxVotableLengths = ({ acceptors }: WholeState, ballot: Ballot): number[] =>
   acceptors.map((acceptor) =>
@@ -35,7 +35,10 @@ const maxVotableLengths = ({ acceptors }: WholeState, ballot: Ballot): number[] 
 const adoptableLogs = ({ acceptors }: WholeState): WholeLog[] =>
   acceptors.flatMap(({ log, reports }) => [log, ...reports.map((report) => report.log)]);
 
-/** Returns true if the log's ballots ascend and it is a prefix of its last leader's log. */
+/**
+ * Returns true if the ballots of the log's entries ascend and the log is a prefix of the log held
+ * by the leader of its last ballot.
+ */
 function isWellFormedLog({ leaders }: WholeState, log: WholeLog): boolean {
   const lastLeader = leaders.find(({ ballot }) => ballot === log.runs.at(-1)?.ballot);
   return (
@@ -48,9 +51,9 @@ function isWellFormedLog({ leaders }: WholeState, log: WholeLog): boolean {
 }
 
 /**
- * Takes the prefix that may be chosen in the given leader's ballot. Returns true if that prefix is
- * contained in every log of another leader, and every log that a leader could adopt, whose ballot
- * is at least as high.
+ * Returns true if the entries that may be chosen in this leader's ballot cannot be overwritten.
+ * They must be a prefix of every competing log whose ballot is at least as high. The competing logs
+ * are those of other leaders and those that a new leader could adopt.
  */
 function isContainedInHigherLogs(
   { quorums, stamp }: WholeLogRules,
@@ -95,8 +98,9 @@ function reportedLog(
 }
 
 /**
- * Takes the prefix that may be chosen in the given leader's ballot. Returns true if every quorum
- * that can elect a later leader reports a sufficiently up-to-date log that contains that prefix.
+ * Returns true if every later leader would learn the entries that may be chosen in this leader's
+ * ballot. Every quorum that can elect a later leader must report a log that contains those entries
+ * and is at least as up to date.
  */
 function isReportedToLaterLeaders(
   { quorums, stamp }: WholeLogRules,

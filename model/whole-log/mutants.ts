@@ -1,4 +1,7 @@
-/** Whole-log mutants. Each disables one rule and uses that rule's id as its own. */
+/**
+ * Deliberately buggy variants of the Raft-like (whole-log) model. Each disables one rule and is
+ * named after that rule's id.
+ */
 import type { WholeBounds } from './cluster.js';
 
 export type WholeLogMutantId = NonNullable<WholeBounds['without']>;
@@ -6,7 +9,10 @@ export type WholeLogMutantId = NonNullable<WholeBounds['without']>;
 export interface WholeLogMutant {
   readonly id: WholeLogMutantId;
   readonly title: string;
-  /** The bounds (`ballots` and `length`) that expose the mutant with three acceptors. */
+  /**
+   * The number of ballots and the maximum log length needed to trigger the bug with three
+   * acceptors.
+   */
   readonly ballots: number;
   readonly length: number;
 }

@@ -14,8 +14,8 @@ import type { Ballot, Names } from '../types.js';
 import { NO_BALLOT } from '../types.js';
 
 /**
- * A log without its contents: its length, and for each ballot the length at which that ballot's
- * leader started.
+ * A replicated log without its commands. It records only the log's length and, for each ballot, the
+ * log position at which that ballot's leader started appending.
  */
 export interface WholeLog {
   readonly runs: readonly { readonly ballot: Ballot; readonly start: number }[];
@@ -34,7 +34,8 @@ export interface LogEnd {
 }
 
 /**
- * Determines when a log counts as belonging to a ballot.
+ * Determines when a log takes on a leader's ballot, for the purpose of comparing how up to date
+ * logs are.
  * - `entry`: once the log has an entry written in that ballot, as in Raft. The leader must write a
  *   new entry before older entries can be chosen.
  * - `history`: once the log contains the leader's initial log. Acceptors vote for the older entries
@@ -131,8 +132,8 @@ export const promiseReportsLog: Guard<{ readonly reported: LogEnd; readonly end:
 interface Election {
   readonly quorums: readonly AcceptorSet[];
   /**
-   * `promised` holds the acceptors that promised the ballot, and `notAhead` those among them whose
-   * log is no more up to date than the adopted one.
+   * `promised` holds the acceptors that promised the ballot. `notAhead` holds the subset whose logs
+   * are no more up to date than the log that the new leader adopted.
    */
   readonly promised: AcceptorSet;
   readonly notAhead: AcceptorSet;
@@ -246,8 +247,8 @@ export const restartRemembersLog: Guard<{
 }> = {
   'restart-remembers': {
     formula: 'the promise and the log that it voted for are there',
-    // The recovered log must also keep its ballot; otherwise the acceptor would report it as less
-    // up to date.
+    // The log recovered after a restart must also keep its last ballot (its term, in Raft).
+    // Otherwise the acceptor would report the log as less up to date than it is.
     holds: ({ log, voted, end, votedEnd, promised, before }) =>
       promised >= before &&
       isLogPrefixOf(voted, log) &&

@@ -4,9 +4,9 @@
  * Minimizes a list by removing ever smaller chunks, working from the end, as long as the remaining
  * items still pass `reproduces`. Finishes when no single item can be removed.
  *
- * `reproduces` returns the candidate list (or a smaller list that also works), or null to reject
- * the candidate. `maxItemsTested` limits the total length of all candidates; at that limit, the
- * result still reproduces but may not be minimal.
+ * `reproduces` accepts a candidate list by returning it (or a smaller list that also passes), and
+ * rejects it by returning null. `maxItemsTested` limits the total length of all candidates tried.
+ * If that limit is reached, the result still passes but may not be minimal.
  */
 export function minimizeList<T>(
   items: readonly T[],

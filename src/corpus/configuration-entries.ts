@@ -1,6 +1,6 @@
 /**
- * Handwritten traces with reconfiguration, both correct and faulty. Each also has a variant with
- * one event kind omitted.
+ * Handwritten traces with reconfiguration, both correct and faulty. Each trace also has an
+ * incomplete variant, from which all events of one kind are removed.
  */
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
@@ -141,8 +141,8 @@ function entryOf({ id, about, events, expected, wrong }: Example): CorpusEntry {
 }
 
 /**
- * Returns a variant of the trace whose header does not claim that every `configure` event was
- * logged. In that variant, a late `configure` event proves no violation.
+ * Returns a variant of the trace whose header says that `configure` events may be missing. A node
+ * may then use a configuration before logging it without being reported for a violation.
  */
 function incompleteConfigureForm(entry: CorpusEntry): CorpusEntry {
   const {

@@ -1,7 +1,7 @@
 /**
- * The entry type of the trace corpus, which is generated deterministically into the `traces`
- * folder. Each entry has a trace, an expected result, and a reason that must not rely on our own
- * checker's output.
+ * Defines an entry of the corpus of example traces, which is generated deterministically into the
+ * `traces` folder. Each entry has a trace, an expected result, and a justification of that result
+ * that is independent of paxcheck's own output.
  *
  * The rule examples are handwritten (rule-entries.ts). The mutant counterexamples
  * (mutant-entries.ts) and the correct runs (coverage-entries.ts) come from the model.

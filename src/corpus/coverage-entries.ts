@@ -41,9 +41,9 @@ function pathTo(node: SearchNode): Transition[] {
 }
 
 /**
- * Returns the coverage key of a message delivery, which consists of the acceptor's state and the
- * request. Other actions have no key. Crashes need none, because they do not change the reference
- * acceptor.
+ * Returns the key under which a message delivery is counted for coverage: the acceptor's state plus
+ * the request. Only deliveries have a key. Crashes need no coverage, because they do not change the
+ * correct acceptor's state.
  */
 function coverageKey(stateBefore: Cluster, action: Action): string | undefined {
   if (action.kind !== 'promise' && action.kind !== 'vote') return undefined;

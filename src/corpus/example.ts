@@ -1,4 +1,7 @@
-/** Turns a handwritten example into corpus entries, in total order and in per-node order. */
+/**
+ * Turns a handwritten example into two kinds of corpus trace: one with all events in a single
+ * order, and one with events ordered only within each node.
+ */
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 import { inNodeOrder } from './rule-forms.js';
@@ -9,8 +12,8 @@ export interface Example {
   readonly about: string;
   readonly events: readonly TraceEvent[];
   /**
-   * The violating line and rule, which make the expected verdict `unsafe`. An example without this
-   * field is expected to conform.
+   * The line of the first violation and the rule it violates. If this field is set, the expected
+   * verdict is `unsafe`; otherwise it is `conforms`.
    */
   readonly wrong?: CorpusEntry['wrong'];
   readonly header?: Partial<TraceHeader>;

@@ -1,7 +1,7 @@
 /**
- * Fast Paxos traces. The handwritten traces cover collisions, and satisfy or violate each rule
- * whose meaning differs in fast ballots. The generated traces are each mutant's shortest
- * counterexample.
+ * Fast Paxos example traces. The handwritten traces cover collisions and every rule that works
+ * differently in fast ballots. The generated traces are the shortest counterexamples of the buggy
+ * Fast Paxos variants.
  */
 import { findAmbiguousQuorums, fastPaxos } from '../../model/fast.js';
 import type { FastMutant } from '../../model/mutants/fast-mutants.js';
@@ -308,8 +308,8 @@ function entryOf({
 }
 
 /**
- * Returns true for a step that the reference could not take: a forbidden proposal or a second vote
- * in a ballot.
+ * Returns true for a step that correct Fast Paxos could not take: a forbidden proposal or a second
+ * vote in a ballot.
  */
 function isViolatingStep(
   mutant: FastMutant,

@@ -1,5 +1,6 @@
 /**
- * Handwritten traces that omit some event kinds and are invalid whatever the omitted events were.
+ * Handwritten incomplete traces, in which some kinds of event are not logged. Each trace violates a
+ * rule regardless of what the unlogged events were.
  */
 import type { Verdict } from '../../model/rules/rules.js';
 import type { TraceEvent } from '../trace/wire/wire.js';

@@ -1,6 +1,6 @@
 /**
- * Each mutant's counterexample as a trace. The violating line comes from the model, not from the
- * checker: it is the first step that the reference could not have taken.
+ * Converts each mutant's counterexample into a corpus trace. The expected violation is the first
+ * step that the correct model could not have taken, so it does not depend on the trace checker.
  */
 import { smallestBounds } from '../../model/mutants/known-lengths.js';
 import { chosenValues } from '../../model/learner.js';
@@ -20,10 +20,10 @@ import { traceOfRun } from '../trace/from-run.js';
 import type { CorpusEntry } from './corpus.js';
 
 /**
- * The expected verdict for each kind of mutant. The only `invariant` mutant is A25, an acceptor
- * that votes for its old value in a new ballot. It is expected to be unsafe, because trace checking
- * assumes that the other acceptors are correct, and one such acceptor among correct ones can
- * violate agreement.
+ * The expected verdict for a mutant's trace, keyed by the mutant's worst effect. The only mutant
+ * with effect `invariant` is A25, an acceptor that votes for its old value in a new ballot. Its
+ * trace is expected to be unsafe: trace checking assumes that the other acceptors are correct, and
+ * in that mixed cluster the bug can violate agreement.
  */
 const EXPECTED_VERDICTS: Readonly<Record<Mutant['breaks'], Verdict>> = {
   agreement: 'unsafe',
@@ -42,8 +42,8 @@ const RULE_BY_INVARIANT: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns the rule that a step violates, or undefined if the reference could take it. The lowest
- * ballot may skip phase 1.
+ * Returns the rule that a step violates, or undefined if the correct model allows the step.
+ * Skipping phase 1 in the lowest ballot is not a violation.
  */
 function violatedRuleOf(
   protocol: Synod,
@@ -101,7 +101,10 @@ function findFirstViolation(protocol: Synod, run: Run): CorpusEntry['wrong'] {
   return undefined;
 }
 
-/** Returns the mutant's entry, or null if it is safe or only fails to make progress. */
+/**
+ * Returns the corpus entry for the mutant's counterexample, or null if the mutant is safe or only
+ * fails to make progress.
+ */
 function entryFor(mutant: Mutant): CorpusEntry | null {
   const knownLength = smallestBounds(mutant.id);
   if (knownLength === undefined || mutant.breaks === 'nothing' || mutant.breaks === 'progress')

@@ -1,6 +1,6 @@
 /**
- * Handwritten traces of the `register` profile. Each expected verdict, line and rule follows from
- * the reason in `about`, not from the checker's output.
+ * Handwritten traces of a CASPaxos-style register. Each example's `about` field justifies its
+ * expected result, which is worked out by hand and not copied from the checker's output.
  */
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { Example } from './example.js';
@@ -29,7 +29,7 @@ const HEADER: TraceHeader = {
 
 const events = (...lines: string[]): TraceEvent[] => lines.map(eventOf);
 
-const decided = (at: string, ballot: number, value: string): TraceEvent => ({
+const decidedEvent = (at: string, ballot: number, value: string): TraceEvent => ({
   at,
   kind: 'decided',
   ballot,
@@ -40,15 +40,15 @@ const PROPOSE_X = events('p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 acc
 const WRITE_X = [
   ...PROPOSE_X,
   ...events('a1 accepted 1 x', 'a2 accepted 1 x'),
-  decided('p1', 1, 'x'),
+  decidedEvent('p1', 1, 'x'),
 ];
 const WRITE_Y = [
   ...events('p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2', 'p2 accept 2 y'),
   ...events('a2 accepted 2 y', 'a3 accepted 2 y'),
-  decided('p2', 2, 'y'),
+  decidedEvent('p2', 2, 'y'),
 ];
 
-const withoutValues = (event: TraceEvent): TraceEvent =>
+const removeValues = (event: TraceEvent): TraceEvent =>
   JSON.parse(
     JSON.stringify(event, (key, value: unknown) => (key === 'value' ? undefined : value)),
   ) as TraceEvent;
@@ -79,7 +79,7 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'no-values',
     about: 'ballot 2 reads the update of ballot 1 and replaces it; no event has a value',
-    events: [...WRITE_X, ...WRITE_Y].map(withoutValues),
+    events: [...WRITE_X, ...WRITE_Y].map(removeValues),
   },
   {
     id: 'unchosen-update',
@@ -88,7 +88,7 @@ const EXAMPLES: readonly Example[] = [
       ...PROPOSE_X,
       ...events('a1 accepted 1 x', 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2'),
       ...events('p2 accept 2 y', 'a2 accepted 2 y', 'a3 accepted 2 y'),
-      decided('p2', 2, 'y'),
+      decidedEvent('p2', 2, 'y'),
     ],
   },
   {

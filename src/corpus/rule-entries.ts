@@ -114,7 +114,10 @@ function buildEntry(example: RuleExample, satisfiesRule: boolean): CorpusEntry {
   };
 }
 
-/** Returns an example's entry with its Multi-Paxos, partial and per-node variants. */
+/**
+ * Returns the corpus entry for an example, plus its variants: as a Multi-Paxos trace, with one
+ * event kind removed, and (if possible) with events ordered only within each node.
+ */
 function entriesOf(example: RuleExample, satisfiesRule: boolean): CorpusEntry[] {
   const baseEntry = buildEntry(example, satisfiesRule);
   const perNodeEntry = perNodeForm(baseEntry, example.rule);
@@ -135,7 +138,10 @@ export const ruleEntries = (): CorpusEntry[] => [
   ...configurationEntries(),
 ];
 
-/** Builds the entry for an example with unlogged steps. Per-node traces get sequence numbers. */
+/**
+ * Builds the corpus entry for an example with unlogged steps. If events are ordered only within
+ * each node, each event gets a per-node sequence number.
+ */
 export function hiddenEntry({
   id,
   rule,

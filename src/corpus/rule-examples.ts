@@ -9,14 +9,17 @@ export interface RuleExample {
   readonly rule: string;
   readonly keeps: readonly string[];
   readonly breaks: readonly string[];
-  /** The line number of the violation in the `breaks` trace. The header is line 1. */
+  /**
+   * The line number of the violation in this example's faulty trace (`breaks`). The header is line
+   * 1.
+   */
   readonly line: number;
   readonly verdict: Verdict;
   /** The reason for the expected verdict. */
   readonly because: string;
   readonly quorums?: { readonly keeps: QuorumRule; readonly breaks: QuorumRule };
   /**
-   * The event kinds that the header declares to be logged without gaps. Defaults to all protocol
+   * The event kinds that the trace header declares to be fully logged. Defaults to all protocol
    * events.
    */
   readonly complete?: readonly string[];

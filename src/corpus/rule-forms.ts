@@ -23,7 +23,7 @@ function withLines(
   const [originalHeader] = entry.lines;
   const id = `${entry.id}-${form}`;
   const about = `${entry.about} (${description})`;
-  // A violation in the header stays on line 1.
+  // A violation in the trace header is always on line 1, so its line number needs no remapping.
   const line =
     entry.wrong === undefined || entry.wrong.line === 1
       ? entry.wrong?.line
@@ -37,19 +37,22 @@ function withLines(
   };
 }
 
-/** Valid events for slot 0. They do not affect slot 1, into which the example is moved. */
+/**
+ * Valid events that fill slot 0 of a Multi-Paxos trace. The single-decree example goes into slot 1,
+ * which these events do not affect.
+ */
 const OTHER_SLOT: Events = [
   { at: 'p1', kind: 'prepare', ballot: 1, slot: 0 },
   { at: 'a3', kind: 'promise', ballot: 1, slot: 0, votes: [] },
 ];
 
 /**
- * Moves the entry into slot 1 of a replicated log. Slots are independent, so the expected result is
- * unchanged.
+ * Converts a single-decree example trace into slot 1 of a Multi-Paxos trace. Slots are independent,
+ * so the expected result is unchanged.
  */
 export function multiForm(entry: CorpusEntry): CorpusEntry {
   const lines = entry.lines.slice(1) as Events;
-  const inSlot = (event: TraceEvent): TraceEvent => {
+  const moveEventToSlot = (event: TraceEvent): TraceEvent => {
     if (event.kind === 'crash') return event;
     if (event.kind === 'restart')
       return {
@@ -63,14 +66,14 @@ export function multiForm(entry: CorpusEntry): CorpusEntry {
     'multi',
     'in slot 1 of a log',
     { profile: 'multi' },
-    [...OTHER_SLOT, ...lines.map(inSlot)],
+    [...OTHER_SLOT, ...lines.map(moveEventToSlot)],
     (index) => index + OTHER_SLOT.length,
   );
 }
 
 /**
- * The event kind that the partial variant of a trace omits, by rule. The default is `prepare`; the
- * rules listed here need their `prepare` events, so another kind is omitted.
+ * For each rule, the event kind to remove when deriving an incomplete trace from the rule's
+ * example. By default `prepare` events are removed; the rules listed here need those events.
  */
 const OMITTED_KIND_BY_RULE: Readonly<Record<string, TraceEvent['kind']>> = {
   'promise-has-prepare': 'accepted',
@@ -99,8 +102,9 @@ export function partialForm(entry: CorpusEntry, rule: string): CorpusEntry {
 }
 
 /**
- * The rules whose violation is on the same trace line in every interleaving of the nodes. Such a
- * violation lies within one node, or depends on an event that is missing from the whole trace.
+ * The rules whose violation is reported on the same trace line however the nodes' events are
+ * interleaved. Each of these violations involves only one node, or depends on an event that is
+ * missing from the whole trace.
  */
 const ORDER_INDEPENDENT_RULES: ReadonlySet<string> = new Set([
   'promise-kept',
@@ -125,7 +129,10 @@ export function perNodeForm(entry: CorpusEntry, rule: string): CorpusEntry | nul
   return entry.wrong === undefined || ORDER_INDEPENDENT_RULES.has(rule) ? inNodeOrder(entry) : null;
 }
 
-/** Groups the events by node. The caller must know that the expected result holds in every interleaving. */
+/**
+ * Returns the trace with its events grouped by node and no order between nodes. The caller must
+ * ensure that the expected result holds in every interleaving.
+ */
 export function inNodeOrder(entry: CorpusEntry): CorpusEntry {
   const lines = entry.lines.slice(1) as Events;
   const nodes = [...new Set(lines.map(({ at }) => at))];

@@ -1,6 +1,7 @@
 /**
- * Handwritten traces of the `whole-log` profile. Each expected verdict, line and rule follows from
- * the reason in `about`, not from the checker's output.
+ * Handwritten traces of Raft-like protocols (the `whole-log` profile). Each example's `about` field
+ * justifies its expected result, which is worked out by hand and not copied from the checker's
+ * output.
  */
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
@@ -37,7 +38,7 @@ const eventsOf =
   (kind: 'accept' | 'accepted' | 'chosen') =>
   (at: string, ballot: number, upto: number): TraceEvent => ({ at, kind, ballot, upto });
 const accept = eventsOf('accept');
-const accepted = eventsOf('accepted');
+const acceptedEvents = eventsOf('accepted');
 const chosen = eventsOf('chosen');
 
 /** Node n1 becomes leader of ballot 1 with n2's promise, and appends entry 1 to its own log. */
@@ -46,9 +47,9 @@ const APPEND = [
   promise('n2', 1, 'n1', EMPTY_LOG_END),
   accept('n1', 1, 0),
   accept('n1', 1, 1),
-  accepted('n1', 1, 1),
+  acceptedEvents('n1', 1, 1),
 ];
-const COMMIT = [...APPEND, accepted('n2', 1, 1), chosen('n1', 1, 1)];
+const COMMIT = [...APPEND, acceptedEvents('n2', 1, 1), chosen('n1', 1, 1)];
 
 /** Node n2, which has entry 1, becomes leader of ballot 2 with n3's promise. */
 const FAILOVER = [
@@ -65,8 +66,8 @@ const EXAMPLES: readonly Example[] = [
       ...COMMIT,
       ...FAILOVER,
       accept('n2', 2, 2),
-      accepted('n2', 2, 2),
-      accepted('n3', 2, 2),
+      acceptedEvents('n2', 2, 2),
+      acceptedEvents('n3', 2, 2),
       chosen('n2', 2, 2),
     ],
   },
@@ -77,8 +78,8 @@ const EXAMPLES: readonly Example[] = [
     events: [
       ...COMMIT,
       ...FAILOVER,
-      accepted('n2', 2, 1),
-      accepted('n3', 2, 1),
+      acceptedEvents('n2', 2, 1),
+      acceptedEvents('n3', 2, 1),
       chosen('n2', 2, 1),
     ],
   },
@@ -91,8 +92,8 @@ const EXAMPLES: readonly Example[] = [
       promise('n2', 2, 'n3', EMPTY_LOG_END),
       accept('n3', 2, 0),
       accept('n3', 2, 1),
-      accepted('n3', 2, 1),
-      accepted('n1', 2, 1),
+      acceptedEvents('n3', 2, 1),
+      acceptedEvents('n1', 2, 1),
       chosen('n3', 2, 1),
     ],
   },
@@ -103,7 +104,7 @@ const EXAMPLES: readonly Example[] = [
     ...violating(
       'vote-keeps-promise',
       [...APPEND, promise('n3', 2, 'n3', EMPTY_LOG_END), promise('n2', 2, 'n3', EMPTY_LOG_END)],
-      accepted('n2', 1, 1),
+      acceptedEvents('n2', 1, 1),
       [chosen('n1', 1, 1)],
     ),
   },
@@ -143,8 +144,8 @@ const EXAMPLES: readonly Example[] = [
 ];
 
 /**
- * Returns the corpus entries of the whole-log profile. These traces carry no values, so the
- * `values` bound limits the length of a log instead.
+ * Returns the corpus entries for Raft-like (whole-log) protocols. These traces contain no values,
+ * so each entry's `values` bound is used as the maximum log length.
  */
 export const wholeLogEntries = (): CorpusEntry[] =>
   EXAMPLES.flatMap((example) =>

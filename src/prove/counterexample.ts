@@ -1,8 +1,8 @@
 /**
- * Finds a small, concrete counterexample to a proof obligation. The obligation is grounded for a
- * few acceptors, ballots and values with concrete quorums, and solved as a propositional formula.
- * The resulting state satisfies the invariant while its successor does not; it need not be
- * reachable.
+ * Finds a small, concrete counterexample to a failed proof obligation. The quantifiers are expanded
+ * over a few acceptors, ballots and values, and the result is solved as a propositional formula.
+ * The counterexample is a state that satisfies the invariant and has a successor that does not.
+ * That state need not be reachable.
  */
 import { mutantNamed } from '../../model/mutants/mutants.js';
 import { modelProfileOf } from '../../model/profiles.js';
@@ -34,13 +34,13 @@ export interface Counterexample {
   readonly quorums: Quorums;
   readonly before: Interpretation;
   /**
-   * The state after the transition (`move`) of the obligation. Equals `before` if the obligation
-   * involves no transition.
+   * The state after the transition that the proof obligation checks. Equals `before` if the
+   * obligation involves no transition.
    */
   readonly after: Interpretation;
-  /** The values of the parameters of the obligation's transition (`move`). */
+  /** The arguments of the transition that the proof obligation checks, by parameter name. */
   readonly moveArguments: Readonly<Record<string, number>>;
-  /** The variable assignment for which the clause is false. */
+  /** The values of the quantified variables for which the invariant clause is false. */
   readonly falsifyingAssignment: Readonly<Record<string, number>> | null;
 }
 
@@ -74,7 +74,8 @@ export async function findCounterexample(
   timeoutMs = 20_000,
 ): Promise<Counterexample | null> {
   for (const [acceptors, ballots, valueCount] of BOUNDS) {
-    // A register's values are its ballots, plus one for the initial value.
+    // The register model represents each value by a ballot number, and needs one more value for the
+    // register's initial content.
     const values = modelProfileOf(system).hasDerivedValues ? ballots + 1 : valueCount;
     const quorums = quorumsOf(system, rule, acceptors);
     const scope = { acceptors, ballots, values, phase1: quorums.phase1, phase2: quorums.phase2 };
@@ -145,8 +146,8 @@ function fixedAtom(
 }
 
 /**
- * Grounds the obligation to propositional logic, with one proposition per atom and one per choice
- * of parameters.
+ * Converts the proof obligation to propositional logic by expanding its quantifiers. There is one
+ * boolean variable per relation tuple and one per choice of transition parameters.
  */
 function groundProblem(
   system: System,

@@ -1,6 +1,7 @@
 /**
- * Generates the proof obligations of a system. Each obligation is an SMT problem that must be
- * unsatisfiable, except for those of kind `possible`, which must be satisfiable.
+ * Generates the proof obligations of a transition system. Each obligation is an SMT problem that
+ * must be unsatisfiable. The exception is the kind `possible`, which checks that a transition can
+ * occur and must be satisfiable.
  */
 import { modelProfileOf } from '../../model/profiles.js';
 import type { Formula, Term } from './formula/formula.js';
@@ -19,13 +20,13 @@ import type { Clause, Conditions, Move, Refinement, System } from './system/syst
 import { afterMove, initially, signatureOf } from './system/system.js';
 
 /**
- * The kinds of obligation.
- * - `initiation`: the initial state satisfies the clause.
- * - `consecution`: the move preserves the clause.
- * - `implication`: the invariant implies the goal.
- * - `refinement`: the move is a move of the level above, or stutters there.
- * - `possible`: the move is enabled in some state. It must be satisfiable, because contradictory
- *   assumptions would prove anything.
+ * The kinds of proof obligation.
+ * - `initiation`: the initial state satisfies an invariant clause.
+ * - `consecution`: a transition preserves an invariant clause.
+ * - `implication`: the invariant implies a safety property.
+ * - `refinement`: a transition matches a step of the more abstract system, or stutters there.
+ * - `possible`: a transition is enabled in some state. This problem must be satisfiable, because
+ *   contradictory assumptions would prove anything.
  */
 export type ObligationKind =
   'initiation' | 'consecution' | 'implication' | 'refinement' | 'possible';
@@ -153,8 +154,8 @@ const refinementObligations = (system: System, refinement: Refinement): Obligati
   });
 
 /**
- * Returns the SMT sort names. With majorities, both phases share one quorum sort; in a register,
- * values share the ballot sort.
+ * Returns the SMT name of each sort (type). With majority quorums, both phases share one quorum
+ * sort. In the register model, values share the sort of ballots.
  */
 export function sortNamesFor(rule: QuorumRule, system: Pick<System, 'profile'> = {}): SortNames {
   const names = rule === 'majority' ? SHARED_QUORUM_SORT : SEPARATE_QUORUM_SORTS;
@@ -178,8 +179,8 @@ export function smtOf(obligation: Obligation, names: SortNames): string {
 }
 
 /**
- * Returns a sort on a cycle of Skolem functions, or null if there is none and the obligation is
- * decidable.
+ * Returns null if the obligation is in the decidable fragment of first-order logic (EPR). Otherwise
+ * returns a sort (type) that lies on a cycle of quantifier alternations.
  */
 export const undecidableSort = ({ assertions }: Obligation, names: SortNames): string | null =>
   findCyclicSort(alternations([and(...assertions.map(({ formula }) => formula))], names));

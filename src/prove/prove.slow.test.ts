@@ -33,8 +33,9 @@ const failedIds = ({ results }: Proof): string[] =>
   results.filter(({ outcome }) => outcome === 'fails').map(({ obligation }) => obligation.id);
 
 /**
- * Checks a counterexample against the formulas and, if the mutant has the reference's variables,
- * against the model.
+ * Checks that a counterexample is valid according to the first-order formulas. If the mutant has
+ * the same state variables as the correct acceptor, the counterexample is also checked against the
+ * executable model.
  */
 function checkCounterexample(
   { system }: Proof,
@@ -66,7 +67,7 @@ function checkCounterexample(
 }
 
 describe('the proof', () => {
-  // .ci/run also checks the majority case through the command line.
+  // The CI script (.ci/run) also proves the case of majority quorums through the command line.
   test.runIf(PROVES_EVERYTHING).each(['majority', 'flexible'] as const)(
     'reference: every obligation holds for any number of acceptors, ballots and values (%s)',
     async (rule) => {
@@ -229,8 +230,8 @@ describe('the proof', () => {
 const SCOPE: Scope = { acceptors: 2, ballots: 2, values: 2, phase1: [3], phase2: [3] };
 
 /**
- * Encodes a finite structure in SMT-LIB, with one constant per element, closed sorts and fixed
- * atoms, and asserts the formula in it.
+ * Returns an SMT-LIB problem that asserts the formula in a given finite structure. Each element is
+ * a constant, each sort contains only those constants, and every relation is fixed by `isAtomTrue`.
  */
 function structureAsSmt(formula: Formula, isAtomTrue: (name: string) => boolean): string {
   const system = systemNamed(undefined, 'majority');
@@ -336,7 +337,7 @@ describe('the evaluator and Z3 agree on the value of a formula', () => {
       const bindings = Object.fromEntries(
         move.parameters.map(({ name, sort }) => [name, elementsOf(SCOPE, sort).at(-1)!]),
       );
-      const withConstants = (formula: Formula): Formula =>
+      const substituteConstants = (formula: Formula): Formula =>
         mapFormula(formula, (part) =>
           rename(
             part,
@@ -351,7 +352,7 @@ describe('the evaluator and Z3 agree on the value of a formula', () => {
         bindings,
       );
       const solverResult = await solver.solve(
-        structureAsSmt(withConstants(and(guard)), (atom) => facts.has(atom)),
+        structureAsSmt(substituteConstants(and(guard)), (atom) => facts.has(atom)),
         10_000,
       );
       expect(solverResult.answer, move.name).toBe(evaluatorResult ? 'sat' : 'unsat');

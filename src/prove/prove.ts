@@ -22,8 +22,8 @@ export interface ObligationResult {
   readonly milliseconds: number;
   readonly reason?: string;
   /**
-   * For a failed obligation, a state of a small cluster, or null if none was found within the
-   * search bounds.
+   * For a failed proof obligation, a counterexample in a small cluster, or null if none was found
+   * within the search bounds.
    */
   readonly counterexample?: Counterexample | null;
 }
@@ -34,8 +34,9 @@ export interface Proof {
   readonly solver: string;
   readonly results: readonly ObligationResult[];
   /**
-   * The overall result. It is `inconclusive` if an obligation is undecided, or if every obligation
-   * holds but the system models only some of its mutant's steps.
+   * The overall result of the proof. It is `inconclusive` if the solver left an obligation
+   * undecided. It is also `inconclusive` if every obligation holds but the formulas cover only some
+   * of the protocol variant's steps.
    */
   readonly verdict: 'proved' | 'fails' | 'inconclusive';
 }
@@ -56,8 +57,8 @@ export interface ProveOptions {
 const DEFAULT_TIMEOUT_MS = 20_000;
 
 /**
- * Checks all obligations of the system under the given quorum rule. Throws if one is outside the
- * decidable fragment.
+ * Checks all proof obligations of the system under the given quorum assumption. Throws if an
+ * obligation is outside the decidable fragment of first-order logic.
  */
 export async function prove(
   system: System,
@@ -135,7 +136,8 @@ async function checkObligation(
 }
 
 /**
- * Wraps a solver with a cache, because mutants share most of their obligations with the reference.
+ * Wraps a solver with a cache, because the buggy protocol variants share most of their proof
+ * obligations with the correct protocol.
  */
 export function cachingSolver(solver: Solver): Solver {
   const cache = new Map<string, Promise<SolverResult>>();

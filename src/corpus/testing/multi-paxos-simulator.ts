@@ -143,8 +143,8 @@ class MultiPaxosSimulator {
   }
 
   /**
-   * Adds a configuration that starts at an unused slot, unless the slots or the limit of four
-   * configurations are exhausted. A random node then adopts every configuration that it does not
+   * Adds a configuration that starts at an unused slot, unless no slot is left or four
+   * configurations already exist. A random node then adopts every configuration that it does not
    * know yet.
    */
   private configure(): void {

@@ -40,7 +40,10 @@ const STEP_KINDS = [
 const acceptorId = (acceptor: number): string => `a${acceptor + 1}`;
 const toTraceVote = ({ ballot, value }: Vote) => ({ ballot, value: `v${value}` });
 
-/** A cluster with one method per step kind. A step that is not enabled does nothing. */
+/**
+ * A simulated single-decree Paxos cluster with one method for each kind of step. Calling a method
+ * does nothing if that step is not currently enabled.
+ */
 class SynodSimulator {
   readonly events: TraceEvent[] = [];
   private readonly acceptors: readonly SimulatedAcceptor[];
@@ -84,19 +87,19 @@ class SynodSimulator {
     if (this.prepares.length === 0) return;
     const ballot = this.pickRecent(this.prepares);
     const promises = this.acceptors.map(({ history }) => lenientLeader.hears(history, ballot));
-    const proposed = this.accepts
+    const proposedValues = this.accepts
       .filter((proposal) => proposal.ballot === ballot)
       .map(({ value }) => value);
     const allowedValues = proposable(
       lenientLeader,
-      { ballot, opened: true, proposed, heard: promises, quorums: this.quorums },
+      { ballot, opened: true, proposed: proposedValues, heard: promises, quorums: this.quorums },
       this.values,
     );
     if (allowedValues.length === 0) return;
     const proposal = { ballot, value: allowedValues[this.randomBelow(allowedValues.length)]! };
-    if (proposed.length === 0) this.accepts.push(proposal);
+    if (proposedValues.length === 0) this.accepts.push(proposal);
     const quorum = promises.flatMap(({ length }, index) => (length > 0 ? [acceptorId(index)] : []));
-    const listsQuorum = this.randomBelow(3) === 0 && proposed.length === 0;
+    const listsQuorum = this.randomBelow(3) === 0 && proposedValues.length === 0;
     this.events.push({
       at: 'p1',
       kind: 'accept',

@@ -5,8 +5,8 @@
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
 /**
- * Generates the same events for each slot. Every kind of irregularity, harmless or faulty, occurs
- * with probability `anomalyRate`.
+ * Generates a trace that repeats the same events for each slot. Each kind of deviation from that
+ * pattern, harmless or faulty, occurs with probability `anomalyRate`.
  */
 export function regularRun(
   slots: number,

@@ -1,5 +1,6 @@
 /**
- * Builds traces from runs of the model that are selected by a list of numbers, such as random ones.
+ * Builds a trace by running the model, using a list of numbers (typically random) to pick each
+ * step.
  */
 import { initialCluster, successors } from '../../../model/synod.js';
 import type { Synod, Transition } from '../../../model/synod.js';

@@ -22,8 +22,8 @@ export type Formula =
 export type Signature = Readonly<Record<string, readonly Sort[]>>;
 
 /**
- * The effect of a step on a relation: a quantifier-free formula over the old state that is true if
- * the relation holds for `args` afterwards.
+ * The effect of a transition on one relation. The function returns a quantifier-free formula over
+ * the old state, which is true exactly when the relation holds for `args` in the new state.
  */
 export type Update = (...args: Term[]) => Formula;
 

@@ -42,7 +42,10 @@ export function alternations(assertions: readonly Formula[], names: SortNames): 
   return edges;
 }
 
-/** Returns a sort that lies on a cycle of the graph, or null if the graph is acyclic. */
+/**
+ * Returns a sort that lies on a cycle of the quantifier alternation graph, or null if that graph is
+ * acyclic.
+ */
 export function findCyclicSort(edges: ReadonlySet<string>): string | null {
   const successorsBySort = new Map<string, string[]>();
   for (const edge of edges) {

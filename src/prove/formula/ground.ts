@@ -1,7 +1,7 @@
 /**
- * Evaluates formulas in finite structures with acceptors 0..A-1, ballots 0..B (0 is `none`), values
- * 0..V-1 and explicit quorums. If all atoms are known, the result is a boolean; otherwise it is a
- * propositional formula.
+ * Evaluates first-order formulas over a finite cluster: acceptors 0..A-1, ballots 0..B (0 means no
+ * ballot), values 0..V-1 and explicit quorums. If the truth value of every atomic formula is known,
+ * the result is a boolean; otherwise it is a propositional formula.
  */
 import type { AcceptorSet } from '../../../model/quorum.js';
 import type { Formula, Sort, Term } from './formula.js';
@@ -21,7 +21,10 @@ export type GroundFormula =
   | { readonly op: 'and' | 'or'; readonly of: readonly GroundFormula[] }
   | { readonly op: 'not'; readonly of: GroundFormula };
 
-/** Interprets an atom, given its relation and the indices of its arguments. */
+/**
+ * Returns the truth value of a relation for the given arguments, or a propositional variable if
+ * that value is unknown.
+ */
 export type Atoms = (relation: string, args: readonly number[]) => GroundFormula;
 
 export const elementsOf = (scope: Scope, sort: Sort): number[] => {
@@ -35,7 +38,7 @@ export const elementsOf = (scope: Scope, sort: Sort): number[] => {
   return Array.from({ length: sizes[sort] }, (_, element) => element);
 };
 
-/** Yields every assignment of elements to the variables. */
+/** Yields every way to assign concrete acceptors, ballots, values or quorums to the variables. */
 export function* assignments(
   scope: Scope,
   variables: readonly Term[],
@@ -74,7 +77,10 @@ function join(op: 'and' | 'or', parts: Iterable<GroundFormula>): GroundFormula {
 export const groundAnd = (parts: Iterable<GroundFormula>): GroundFormula => join('and', parts);
 export const groundOr = (parts: Iterable<GroundFormula>): GroundFormula => join('or', parts);
 
-/** Grounds a formula in the scope, with `bindings` for its free variables. */
+/**
+ * Expands a formula's quantifiers over the finite domains in `scope`, giving a propositional
+ * formula. `bindings` gives the values of its free variables.
+ */
 export function ground(
   formula: Formula,
   scope: Scope,
@@ -131,7 +137,7 @@ const isMember = (
 ): boolean =>
   (((relation === 'member1' ? scope.phase1 : scope.phase2)[quorum]! >> acceptor) & 1) === 1;
 
-/** Evaluates a formula in a structure where every atom is known. */
+/** Evaluates a formula to true or false in a finite state where every relation is fully known. */
 export function holds(
   formula: Formula,
   scope: Scope,

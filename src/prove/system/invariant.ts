@@ -1,7 +1,7 @@
 /**
- * The inductive invariant and the goals that it implies. The message clauses prove Paxos for any
- * acceptor that satisfies them. The acceptor clauses show that the reference's variables maintain
- * the message clauses.
+ * The inductive invariant of Paxos and the safety properties that it implies. The invariant has two
+ * groups of clauses. The clauses about messages prove safety for any acceptor that satisfies them.
+ * The clauses about acceptor variables show that the reference acceptor does satisfy them.
  */
 import {
   acceptor,
@@ -41,10 +41,13 @@ const Q = term('Q', 'quorum1');
 const R = term('R', 'quorum2');
 
 /**
- * SafeAt(b, v): no value other than v can be chosen in a ballot below b. For each such ballot and
- * value, every phase 2 quorum has a member that promised a higher ballot without casting that vote.
- * The model states this with a phase 1 quorum instead, but that form has a cycle between quorums
- * and values, which puts it outside the decidable logic EPR.
+ * SafeAt(b, v): no value other than v can be chosen in a ballot below b. For each lower ballot and
+ * other value, every phase 2 quorum has a member that promised a higher ballot without casting that
+ * vote.
+ *
+ * The executable model states SafeAt with a phase 1 quorum instead. That form has a cycle of
+ * quantifier alternations between quorums and values, which puts it outside the decidable logic
+ * EPR.
  */
 export const safeAt = (b: Term, v: Term): Formula =>
   all(
@@ -196,8 +199,8 @@ const PAPER_GOALS: readonly Clause[] = [
 ];
 
 /**
- * Returns the goals of the proof, for a learner defined by `decides`. A chosen value always counts
- * as decided.
+ * Returns the safety properties to prove, for a learner whose decisions are defined by `decides`. A
+ * chosen value always counts as decided.
  */
 export function goalsFor(decides: (v: Term) => Formula): readonly Clause[] {
   const isChosenOrDecided = (v: Term): Formula => or(chosen(v), decides(v));

@@ -64,17 +64,20 @@ const CONSENSUS: System = {
   goals: [],
 };
 
-/** passed(a, b) means b < maxBal[a]. */
+/** passed(a, b) means that acceptor a has moved past ballot b, that is, b < maxBal[a]. */
 const passed = relation('passed');
 
 /**
  * someVoted(b, v) means that some acceptor voted for v in b. The VotesSafe clause uses this
- * relation, because naming the voter there would create a cycle of Skolem functions on acceptors
- * and make the problem undecidable.
+ * relation instead of quantifying over the voter. That quantifier would take the proof outside the
+ * decidable fragment of first-order logic.
  */
 const someVoted = relation('someVoted');
 
-/** The update of `passed` that sets maxBal[a] to b. */
+/**
+ * The update that sets maxBal[a] to b, expressed as the new value of the relation passed(x, y),
+ * which means y < maxBal[x].
+ */
 const raiseMaxBal = (x: Term, y: Term): Formula =>
   or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), passed(x, y)));
 
@@ -86,7 +89,10 @@ const increaseMaxBal: Move = {
   updates: { passed: raiseMaxBal },
 };
 
-/** ShowsSafeAt(q, b, v), with its existential ballot c as a parameter. */
+/**
+ * ShowsSafeAt(q, b, v) of Voting.tla. The ballot c of the highest earlier vote is a parameter here,
+ * instead of being existentially quantified.
+ */
 const showsSafeAt = and(
   below(c, b),
   all([A, E], implies(and(member1(A, q), below(E, b)), passed(A, E))),
@@ -180,8 +186,9 @@ export const votingWith = (rule: QuorumRule): System => ({
 });
 
 /**
- * The refinement of Voting by Synod, where maxBal is the stored promise. The witness that a vote is
- * safe is the leader's quorum together with the highest vote it reported.
+ * The refinement mapping from Synod (Paxos) to Voting, in which maxBal is the acceptor's stored
+ * promise. Voting requires evidence that a value is safe; that evidence is the leader's phase 1
+ * quorum and the highest vote that the quorum reported.
  */
 export const refinesVoting = (rule: QuorumRule): Refinement => ({
   upper: votingWith(rule),

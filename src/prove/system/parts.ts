@@ -1,6 +1,7 @@
 /**
- * The parts of a cluster as formulas. They mirror `AcceptorParts` and `Leader` in the model, so a
- * mutant replaces the same part in both. `systemOf` assembles the moves.
+ * The behaviour of acceptors, leaders and learners as first-order formulas. The structure mirrors
+ * `AcceptorParts` and `Leader` in the executable model, so a mutant changes the same component in
+ * both. `systemOf` assembles the formulas into transitions.
  */
 import {
   acceptor,
@@ -57,7 +58,10 @@ export const s = acceptor('s');
 
 const [A, E, W] = [acceptor('A'), ballot('E'), value('W')];
 
-/** One branch of an action, taken when `when` holds. `with` lists its additional parameters. */
+/**
+ * One branch of an action, taken when the formula `when` holds. The field `with` lists the branch's
+ * additional parameters.
+ */
 export interface ActionCase {
   readonly label: string;
   readonly with: readonly Term[];
@@ -66,7 +70,7 @@ export interface ActionCase {
 
 export interface ReportCase extends ActionCase {
   readonly report: StoredVote | null;
-  /** Overrides how the promise is stored. */
+  /** The updates that store the acceptor's promise, if they differ from the default. */
   readonly promise?: Updates;
 }
 
@@ -85,12 +89,12 @@ export interface SystemParts {
   readonly crashes: readonly StepCase[];
   readonly acts: readonly StepCase[];
   /**
-   * The conjuncts of the leader's phase 2a guard that apply to every value adoption case in
-   * `adopts`.
+   * The leader's preconditions for sending accept (phase 2a) that apply however it selects the
+   * value. The conditions on the value are in `adopts`.
    */
   readonly mayAccept: Conditions;
   readonly adopts: readonly ActionCase[];
-  /** Additional updates made by a proposal. */
+  /** The additional state updates made when the leader sends accept. */
   readonly proposes: Updates;
   /** States that a learner may decide v. */
   readonly decides: (v: Term) => Formula;
@@ -99,7 +103,9 @@ export interface SystemParts {
   readonly relations: Readonly<Record<string, Relation>>;
   readonly axioms: readonly Clause[];
   readonly clauses: readonly Clause[];
-  /** Returns the goals that the clauses must imply, given the learner. */
+  /**
+   * Returns the safety properties that the invariant must imply, given the learner's decision rule.
+   */
   readonly goals: (decides: SystemParts['decides']) => readonly Clause[];
 }
 
@@ -117,8 +123,7 @@ export const quorumPromised: Formula = all([A], implies(member1(A, q), promised(
 export const otherProposalsAgree: Formula = all([W], implies(proposed(b, W), equal(W, v)));
 
 /**
- * States that b > promised[a]. The formula says that some ballot below b is not below the
- * acceptor's stored promise.
+ * States that ballot b is above acceptor a's promise: some ballot below b is at least promised[a].
  */
 export const abovePromise: Formula = some([E], and(below(E, b), not(barred(a, E))));
 

@@ -8,7 +8,10 @@ import { applyUpdates, all, and, iff, NONE, not, substitute, term } from '../for
 import type { Move, Refinement, System, Witness } from './system.js';
 import { afterMove } from './system.js';
 
-/** A formula that must follow from the invariant, the move's guard and the `assumed` formulas. */
+/**
+ * A formula to prove as part of a refinement. It must follow from the invariant, the transition's
+ * precondition and the formulas in `assumed`.
+ */
 export interface RefinementClaim {
   readonly name: string;
   readonly move: Move | null;
@@ -17,7 +20,7 @@ export interface RefinementClaim {
   readonly formula: Formula;
 }
 
-/** Returns each upper-level relation with fresh variables as its arguments. */
+/** Returns each relation of the abstract system, applied to fresh variables. */
 const upperAtoms = ({ upper }: Refinement): { name: string; args: Term[] }[] =>
   Object.entries(upper.relations).map(([name, { sorts }]) => ({
     name,
@@ -106,8 +109,9 @@ function stepClaims(move: Move, refinement: Refinement): RefinementClaim[] {
 }
 
 /**
- * Returns the claims that the `madeBy` transition establishes the witness formula (such as "a
- * quorum shows this value safe"), and that every transition preserves that formula.
+ * Returns the proof obligations for evidence that the refinement relies on, such as "a quorum shows
+ * that this value is safe". The transition named by `madeBy` must establish the evidence, and every
+ * transition must preserve it.
  */
 function witnessClaims(move: Move, { parameters, madeBy, formula }: Witness): RefinementClaim[] {
   const freshParameters = parameters.map(({ name, sort }) => term(`${name}0`, sort));

@@ -1,7 +1,8 @@
 /**
- * The register as a first-order system. Acceptors, messages, quorums and their mutants are those of
- * single-decree Paxos. A value is represented by its origin, the ballot from which it was derived
- * (see `model/register.ts`). The `contains` relation tracks which updates a value includes.
+ * The CASPaxos-style register as a first-order transition system. Acceptors, messages, quorums and
+ * their mutants are those of single-decree Paxos. A value is represented by the ballot whose value
+ * it updates (see `model/register.ts`). The relation contains(b, c) tracks whether ballot b's value
+ * includes ballot c's update.
  */
 import { ballotsApplyingChange } from '../../../model/properties/register.js';
 import { lineageOf } from '../../../model/register.js';
@@ -50,9 +51,9 @@ const CONTAINS: Relation = {
 };
 
 /**
- * The update of `contains` for a proposal in ballot b: every value that contains b's update now
- * also contains the updates of the value from which b was derived. With correct leaders, only b's
- * own value is affected.
+ * Records which updates a proposal in ballot b includes. Every value that includes b's update now
+ * also includes the updates of the value that b built on. With correct leaders, only b's own value
+ * is affected.
  */
 const lineageUpdates: SystemParts['proposes'] = {
   contains: (x, y) =>
@@ -98,7 +99,10 @@ const passedOver = (ballotTerm: Term): Formula =>
 /** States that `origin` is the initial value or a ballot with a proposal. */
 const originExists = (origin: Term): Formula => or(equal(origin, NONE), contains(origin, origin));
 
-/** The clauses that replace SafeAt for registers. */
+/**
+ * The invariant clauses about which updates each register value includes. They take the place of
+ * the SafeAt clause of single-decree Paxos.
+ */
 const LINEAGE_CLAUSES: readonly Clause[] = [
   {
     name: 'ContainsItself',
@@ -139,8 +143,8 @@ const withLineageClauses = (clauses: readonly Clause[]): readonly Clause[] =>
   );
 
 /**
- * Adapts a case of the leader's adoption rule to registers: the new value derives from the reported
- * ballot c, or from the initial value if no vote is reported.
+ * Adapts one case of the leader's value selection rule to registers. The new value updates the
+ * value of the reported ballot c, or the initial value if no vote is reported.
  */
 function toRegisterCase({ label, with: parameters, when }: ActionCase): ActionCase {
   const isReported = parameters.some(({ name }) => name === c.name);
@@ -150,8 +154,8 @@ function toRegisterCase({ label, with: parameters, when }: ActionCase): ActionCa
 }
 
 /**
- * Returns the goals for a register whose clients may observe the ballots given by `decides`. Chosen
- * ballots can always be observed.
+ * Returns the safety properties to prove for a register. `decides` says which ballots' values
+ * clients may observe; chosen values can always be observed.
  */
 function registerGoals(decides: (b: Term) => Formula): readonly Clause[] {
   const isChosen = (targetBallot: Term): Formula => some([X], chosenAt(targetBallot, X));
@@ -204,7 +208,10 @@ function registerGoals(decides: (b: Term) => Formula): readonly Clause[] {
   ];
 }
 
-/** Creates the register system with some parts replaced. */
+/**
+ * Creates the first-order transition system of the register, with the given components replacing
+ * the correct ones.
+ */
 export const registerOf = (
   id: string,
   overrides: Partial<SystemParts>,

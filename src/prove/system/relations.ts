@@ -1,7 +1,8 @@
 /**
- * The state of Synod as first-order relations, each with its interpretation in a model state.
- * `barred`, `never` and `stored` are acceptor variables; the others describe messages. Using
- * relations instead of functions keeps the problem decidable (see spec/proof.md).
+ * The state of single-decree Paxos as first-order relations, each with a function that evaluates it
+ * in a state of the executable model. Three relations encode the acceptor's stored promise and
+ * vote; the others describe the messages sent. Using relations instead of functions keeps the proof
+ * decidable (see spec/proof.md).
  */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { hasVote } from '../../../model/history.js';
@@ -79,19 +80,21 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
     holdsIn: (cluster, [a, b, v]) =>
       hasVote(cluster.acceptors[a!]!.history, { ballot: b!, value: v! }),
   },
-  /** left(a, b): acceptor a promised a ballot above b. */
+  /**
+   * The relation left(a, b) means that acceptor a has left ballot b by promising a higher ballot.
+   */
   left: {
     sorts: ['acceptor', 'ballot'],
     initially: false,
     holdsIn: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot > b!),
   },
-  /** barred(a, b): b is below the promise that acceptor a stores. */
+  /** The relation barred(a, b) means that ballot b is below acceptor a's stored promise. */
   barred: {
     sorts: ['acceptor', 'ballot'],
     initially: false,
     holdsIn: (cluster, [a, b]) => variablesOf(cluster, a!).promised > b!,
   },
-  /** never(a): acceptor a stores no vote. */
+  /** The relation never(a) means that acceptor a has no stored vote. */
   never: {
     sorts: ['acceptor'],
     initially: true,
@@ -108,7 +111,10 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
   },
 };
 
-/** A vote whose ballot and value are terms, usually parameters of a move. */
+/**
+ * A symbolic vote, whose ballot and value are logical variables or constants, usually parameters of
+ * a transition.
+ */
 export interface StoredVote {
   readonly ballot: Term;
   readonly value: Term;

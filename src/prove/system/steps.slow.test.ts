@@ -58,8 +58,8 @@ const keyOfMove = ({ kind }: Move, bindings: Readonly<Record<string, number>>): 
   });
 
 /**
- * Returns the state-changing steps that the model and the formulas allow, each encoded as action
- * and next state.
+ * Returns the state-changing steps allowed by the executable model and those allowed by the
+ * first-order formulas. Each step is encoded as its action and next state.
  */
 function stepsOf(
   system: System,
@@ -99,8 +99,8 @@ function stepsOf(
 }
 
 /**
- * Compares the steps from an evenly spaced sample of the reachable states, and returns the numbers
- * of states and steps compared.
+ * Checks that the executable model and the first-order formulas allow the same steps, on an evenly
+ * spaced sample of the reachable states. Returns the numbers of states and steps compared.
  */
 function compareSteps(
   system: System,

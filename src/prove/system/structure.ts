@@ -1,5 +1,6 @@
 /**
- * Converts between model states and finite first-order structures, and applies moves to structures.
+ * Converts between states of the executable model and finite first-order structures, and applies
+ * the prover's transitions to those structures.
  */
 import type { Cluster, Synod } from '../../../model/synod.js';
 import type { PromiseMessage, Vote } from '../../../model/types.js';
@@ -36,7 +37,10 @@ export const isMoveEnabled = (
   bindings: Readonly<Record<string, number>>,
 ): boolean => holds(guardOf(move), scope, interpretation, bindings);
 
-/** Returns the interpretation after the move, with `bindings` for its parameters. */
+/**
+ * Returns the state (the values of all relations) after a transition. `bindings` gives the
+ * transition's arguments.
+ */
 export function interpretationAfter(
   system: System,
   move: Move,
@@ -55,7 +59,10 @@ export function interpretationAfter(
   };
 }
 
-/** All atoms of the system in the scope, in a fixed order. */
+/**
+ * Yields every relation of the system applied to every tuple of arguments in the finite `scope`, in
+ * a fixed order.
+ */
 export function* atomsOf(
   system: System,
   scope: Scope,
@@ -72,7 +79,9 @@ function* tuples(scope: Scope, sorts: readonly Sort[]): Generator<number[]> {
       for (const otherElements of tuples(scope, otherSorts)) yield [element, ...otherElements];
 }
 
-/** Encodes an interpretation as a bit string, for comparison. */
+/**
+ * Encodes the values of all relations in a state as a bit string, so that states can be compared.
+ */
 export const interpretationKey = (
   system: System,
   scope: Scope,
@@ -86,8 +95,8 @@ const range = (from: number, to: number): number[] =>
   Array.from({ length: to - from + 1 }, (_, index) => from + index);
 
 /**
- * Converts an interpretation to a model state with the reference's variables. A mutant's extra
- * variables are omitted.
+ * Converts a first-order state to a state of the executable model. Only the correct acceptor's
+ * variables are included; any extra variables of a mutant are omitted.
  */
 export function clusterOf(scope: Scope, interpretation: Interpretation): Cluster {
   const ballots = range(1, scope.ballots);

@@ -7,12 +7,15 @@ import type { Formula, Signature, Term, Update } from '../formula/formula.js';
 import { applyUpdates, and, atom, FALSE, TRUE } from '../formula/formula.js';
 
 export type Updates = Readonly<Record<string, Update>>;
-/** The conjuncts of a guard, named as in `model/` where they have a counterpart. */
+/**
+ * The named preconditions of a transition. A precondition that also exists in `model/` has the same
+ * name there.
+ */
 export type Conditions = Readonly<Record<string, Formula>>;
 
 /**
- * A transition of the first-order system: one case of a model action, given as a parameterized
- * guard and updates.
+ * A transition of the first-order system, given as parameters, a precondition and state updates.
+ * Each transition covers one branch of an action in the executable model.
  */
 export interface Move {
   readonly name: string;
@@ -58,8 +61,8 @@ export interface Relation {
 export interface System {
   readonly id: string;
   /**
-   * The protocol family. For `register`, values are origin ballots; for `multi`, the system
-   * describes one slot.
+   * The protocol family. For `register`, each value is represented by the ballot whose value it
+   * updates. For `multi`, the system describes one slot of Multi-Paxos.
    */
   readonly profile?: 'register' | 'multi';
   readonly relations: Readonly<Record<string, Relation>>;
@@ -68,8 +71,8 @@ export interface System {
   readonly clauses: readonly Clause[];
   readonly goals: readonly Clause[];
   /**
-   * Set if the system models only some of the mutant's steps; the text describes that limitation. A
-   * failed proof then shows a real bug, but a successful proof guarantees nothing.
+   * A note that is set if the formulas cover only some of the mutant's steps, and that says which
+   * ones. A failed proof then still shows a real bug, but a successful proof guarantees nothing.
    */
   readonly partial?: string;
   /** The refinement to prove, if any. */
@@ -85,15 +88,19 @@ export interface Refinement {
   readonly upper: System;
   readonly as: Readonly<Record<string, Update>>;
   readonly steps: Readonly<Partial<Record<Move['kind'], Move>>>;
-  /** The formulas that the refinement may assume. Defaults to the system's clauses. */
+  /**
+   * The invariant clauses that the refinement proof may assume. Defaults to all clauses of the
+   * system.
+   */
   readonly assumes?: readonly Clause[];
   readonly witness?: Witness;
 }
 
 /**
- * Evidence that an earlier transition establishes and that a guard of the abstract system needs,
- * such as the quorum that shows a value to be safe. The evidence is passed as explicit parameters,
- * because a formula of the form "for every ballot there is a ballot" would be undecidable.
+ * Evidence that a precondition of the abstract system needs, such as the quorum that shows a value
+ * to be safe. An earlier transition establishes the evidence. It is passed as explicit parameters,
+ * because quantifying over it ("for every ballot there is a ballot") would take the proof outside
+ * the decidable fragment of first-order logic.
  */
 export interface Witness {
   readonly parameters: readonly Term[];
@@ -109,7 +116,10 @@ export const signatureOf = ({ relations }: System): Signature => ({
   ...Object.fromEntries(Object.entries(relations).map(([name, { sorts }]) => [name, sorts])),
 });
 
-/** Returns the formula evaluated in the initial state. Fixed relations stay symbolic. */
+/**
+ * Returns the formula with each relation replaced by its initial value. Relations that describe the
+ * cluster itself, and never change, stay symbolic.
+ */
 export const initially = (formula: Formula, { relations }: System): Formula =>
   applyUpdates(
     formula,
@@ -124,7 +134,7 @@ export const initially = (formula: Formula, { relations }: System): Formula =>
 export const afterMove = (formula: Formula, { updates }: Move): Formula =>
   applyUpdates(formula, updates);
 
-/** Returns a function that builds atoms of the named relation. */
+/** Returns a function that applies the named relation to arguments, giving an atomic formula. */
 export const relation =
   (name: string) =>
   (...args: Term[]): Formula =>

@@ -1,6 +1,7 @@
 /**
- * The acceptor mutants (ids A.. and D..) and safe variants (H..) as formulas. Each lists the parts
- * in which it differs from the reference.
+ * First-order definitions of the buggy acceptors (ids starting with A or D) and the safe acceptor
+ * variants (ids starting with H). Each definition lists only what differs from the correct
+ * acceptor.
  */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { isOwnBallot } from '../../../model/mutants/mutant.js';

@@ -1,6 +1,7 @@
 /**
- * The leader mutants (ids P..), learner mutants (L..) and safe variant H6 as formulas. Each lists
- * the parts in which it differs from the reference.
+ * First-order definitions of the buggy leaders (ids starting with P), the buggy learners (ids
+ * starting with L) and the safe variant H6. Each definition lists only what differs from the
+ * correct protocol.
  */
 import {
   acceptor,
@@ -69,8 +70,8 @@ const oneValuePerBallotGuard: Conditions = { 'one-value-per-ballot': otherPropos
 const anyValueCases: readonly ActionCase[] = [{ label: '', with: [], when: TRUE }];
 
 /**
- * The `quiet` relation (acceptor a promised b and reported no vote above c) for mutant P6, which
- * compares ballots as strings. Ballots 1, 2, 3 are written "9", "10", "11", so the lowest ballot
+ * States that acceptor a promised b and reported no vote above c, where ballots are compared as
+ * strings (the bug of mutant P6). Ballots 1, 2, 3 are written "9", "10", "11", so the lowest ballot
  * sorts highest. The term `d` stands for the lowest ballot.
  */
 const quietAsString = relation('quietAsString');

@@ -1,4 +1,7 @@
-/** Builds the first-order system for the reference and for each mutant in the catalogue. */
+/**
+ * Builds the first-order transition system for correct Paxos and for each deliberately modified
+ * variant (mutant).
+ */
 import type { QuorumRule } from './invariant.js';
 import { INVARIANT } from './invariant.js';
 import { refinesVoting, REPORT_IS_LOWER } from './levels.js';
@@ -37,7 +40,10 @@ const PARTS_BY_MUTANT: Readonly<Record<string, Partial<SystemParts>>> = {
 /** The quorum mutants, for which quorum intersection is not assumed. */
 const QUORUM_MUTANT_IDS = new Set(['Q1', 'Q3']);
 
-/** Returns the requested quorum rule, or `any` for a quorum mutant. */
+/**
+ * Returns the quorum assumption to prove under: the requested one, or `any` (quorums need not
+ * intersect) for a mutant with faulty quorums.
+ */
 export const quorumRuleFor = (
   id: string | undefined,
   requestedRule: QuorumRule = 'majority',

@@ -1,8 +1,8 @@
 /**
- * Constraints that make a first-order structure correspond to a model state. For example, the
- * `left` relation follows from the promises, and an acceptor stores at most one vote. The
- * constraints restrict counterexamples to states that can be displayed. The proof itself does not
- * use them, and they are undecidable without bounds.
+ * Constraints that make a first-order structure correspond to a state of the executable model. For
+ * example, an acceptor stores at most one vote. The constraints only restrict counterexamples to
+ * states that can be displayed. The proof does not use them, because they fall outside the
+ * decidable fragment of first-order logic.
  */
 import {
   acceptor,
@@ -44,8 +44,8 @@ const [V, W] = [value('V'), value('W')];
 type AtomBuilder = (...args: Term[]) => Formula;
 
 /**
- * States that the relation encodes one ballot per acceptor. A ballot is encoded as the set of all
- * lower ballots.
+ * States that the relation represents exactly one ballot per acceptor, by holding for all ballots
+ * below that ballot and for no others.
  */
 const encodesBallot = (isBelow: AtomBuilder): Formula =>
   and(
@@ -91,7 +91,7 @@ const VARIABLE_CONSTRAINTS: readonly Formula[] = [
 const notAboveAsString = (x: Term, z: Term, lowestBallot: Term): Formula =>
   or(equal(z, lowestBallot), and(not(equal(x, lowestBallot)), not(equal(z, NONE)), notAbove(x, z)));
 
-/** The constraints on relations that only some variants have. */
+/** The well-formedness constraints on the extra relations that only some protocol variants use. */
 const VARIANT_CONSTRAINTS: Readonly<Record<string, Formula>> = {
   checked: hasAtMostOneVote(relation('checked')),
   diskBarred: encodesBallot(relation('diskBarred')),
@@ -105,8 +105,8 @@ const VARIANT_CONSTRAINTS: Readonly<Record<string, Formula>> = {
     ),
   ),
   under: all([A, B], iff(relation('under')(A, B), some([C, V], and(below(B, C), stored(A, C, V))))),
-  // A value must derive from a lower ballot; otherwise the recursive definition of `contains` would
-  // admit cyclic solutions.
+  // A register value must derive from a lower ballot. Otherwise the recursive definition of which
+  // updates a value contains would admit cyclic solutions.
   contains: and(
     all([B, V], implies(proposed(B, V), below(V, B))),
     all(
