@@ -32,8 +32,8 @@ class DeferredWriteAcceptor implements LocalAcceptor {
       return [{ kind: 'promise', ballot, votes: [...votes] }];
     if (message.kind === 'prepare' ? ballot <= promised : ballot < promised)
       return [{ kind: 'nack', ballot, of: message.kind, promised }];
-    // At most one promise and one vote wait to be written. A further request of the same kind is
-    // dropped.
+    // At most one promise and one vote can be waiting to be written to disk. While one is waiting,
+    // the acceptor drops further requests of the same kind.
     const kind = message.kind === 'accept' ? 'accepted' : 'promise';
     if (this.pendingReplies.some((pendingReply) => pendingReply.kind === kind)) return [];
     this.currentState = {

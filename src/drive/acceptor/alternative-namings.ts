@@ -22,7 +22,8 @@ export interface AlternativeNaming extends TokenNaming {
   /** Says whether the ballots or the values are written differently from the default. */
   readonly variedTokens: 'ballots' | 'values';
   /**
-   * True if these ballots and values should also be tested across restarts that need a new process.
+   * True if these ballots and values should also be tested across restarts, even when each restart
+   * requires starting a new process.
    */
   readonly restart: boolean;
 }
@@ -66,8 +67,9 @@ const EDGE_CASE_STRINGS = [
   ['a'.repeat(5000), 'a'.repeat(5001), 'a'.repeat(4999)],
 ];
 /**
- * The number of edge-case string sets that are also tested across process restarts, where a
- * line-based or field-based file format may corrupt them.
+ * The number of sets of edge-case strings that are also tested across process restarts. A restart
+ * reveals whether the acceptor's file format corrupts such strings, for example at newlines or
+ * separators.
  */
 const STRING_SETS_WITH_RESTART = 2;
 const EDGE_CASE_JSON_VALUES = [
@@ -78,8 +80,9 @@ const EDGE_CASE_JSON_VALUES = [
 ];
 
 /**
- * Returns consecutive ballots around `bound`, with half of them (rounded down) below it. If ballots
- * are (counter, owner) pairs, the ballots at the bound share one counter.
+ * Returns consecutive ballots around the number `bound`, with half of them (rounded down) below it.
+ * If ballots are (counter, owner) pairs, the ballots at `bound` have the same counter and differ
+ * only in their owner.
  */
 function ballotsAround(bound: bigint, { kind, ballots }: NamingOptions): BallotToken[] {
   const countBelowBound = Math.floor(ballots / 2);
@@ -107,8 +110,8 @@ function highestBallots({ kind, ballots, maxBallot }: NamingOptions): BallotToke
 }
 
 /**
- * Returns (counter, owner) ballots with the owners p9 and p10, which sort wrongly as text and do
- * not fit into 3 bits.
+ * Returns (counter, owner) ballots owned by p9 and p10. These owner ids sort in the wrong order as
+ * text, and their numbers do not fit into 3 bits.
  */
 const ballotsWithHighOwners = ({ ballots }: NamingOptions): BallotToken[] =>
   Array.from({ length: ballots }, (_, index): BallotToken =>

@@ -1,4 +1,4 @@
-/** Decodes an acceptor's wire answer into model terms. */
+/** Converts an acceptor's answer from the wire format to the model's representation. */
 import type { Reply, Request, Value } from '../../../model/types.js';
 import { compareReplies } from '../../../model/types.js';
 import type { DriveCaps, DriveDecision, DriveReply } from '../../trace/wire/wire.js';
@@ -22,9 +22,9 @@ export interface AcceptorAnswer {
   /** The state that the acceptor reports having recovered after a restart. */
   readonly recoveredState?: ReportedState;
   /**
-   * Multi-Paxos only: the decisions that the acceptor reports, together with its unmodified
-   * replies. In `AcceptorAnswer.replies`, by contrast, promises exclude all slots up to the last
-   * decided slot.
+   * Multi-Paxos only: the decisions that the acceptor reports, and its replies as it sent them.
+   * These replies differ from `AcceptorAnswer.replies`, where promises are adjusted to cover only
+   * the slots after the last decided slot.
    */
   readonly reportedDecisions?: {
     readonly decisions: readonly { readonly slot: number; readonly value: Value }[];
@@ -47,11 +47,11 @@ interface DecodingContext {
 export function decodeAnswer(
   context: DecodingContext,
   out: readonly DriveReply[],
-  decided: readonly DriveDecision[],
+  wireDecisions: readonly DriveDecision[],
   request: AnsweredRequest,
 ): AcceptorAnswer {
   const answer = decodeReplies(context, out, request, request?.from ?? 0);
-  if (decided.length === 0) return answer;
+  if (wireDecisions.length === 0) return answer;
   if (!(context.tokens instanceof SlotTokenCodec))
     throw new DriverError(
       'ADAPTER_INVALID_ANSWER',
@@ -59,7 +59,7 @@ export function decodeAnswer(
       {},
       'say "profiles": ["multi"] in the answer to hello, or leave "decided" out',
     );
-  const decisions = context.tokens.decodeDecisions(decided);
+  const decisions = context.tokens.decodeDecisions(wireDecisions);
   return {
     ...decodeReplies(
       context,
@@ -84,8 +84,8 @@ function decodeReplies(
       : message,
   );
   const modelReplies = out.flatMap((message) => context.tokens.decodeReplies(message));
-  // With a persist step, a reply for a higher ballot may be a delayed answer to an earlier request,
-  // so only explicit nacks count as refusals.
+  // If the acceptor holds replies until a `persist` command, a reply for a higher ballot may be a
+  // delayed answer to an earlier request. In that case, only explicit nacks count as refusals.
   return {
     replies:
       context.caps.persist === true

@@ -30,8 +30,8 @@ import type { BallotMention } from '../module/tokens.js';
 /** Everything that the tester has sent to an acceptor and received from it so far. */
 export interface AcceptorContext extends AcceptorHistory {
   /**
-   * A promise that a nack reported for a ballot higher than any that the test had sent at that
-   * time.
+   * Set if a nack reported a promise for a ballot above all ballots that the test had sent so far.
+   * Some acceptors reserve ballots ahead in this way.
    */
   readonly reservedPromise?: BallotMention;
 }
@@ -42,22 +42,25 @@ export const INITIAL_ACCEPTOR_CONTEXT: AcceptorContext = {
   accepts: [],
 };
 
-/** A rule that an answer violates, with the conjunct that is false. */
+/** A rule that an acceptor's answer violates, with the condition of the rule that does not hold. */
 export interface AcceptorViolation extends FailedConjunct {
   readonly rule: string;
   /**
-   * For a violation of the rule restart-remembers, the id of the other rule that the acceptor
-   * violates only after a restart.
+   * Set if the acceptor lost state in a restart (rule `restart-remembers`). Holds the id of the
+   * rule whose violation revealed the loss.
    */
   readonly shownBy?: string;
 }
 
-/** The pseudo-rule for answers that are malformed, such as those that mention an unused ballot. */
+/**
+ * The rule id under which malformed answers are reported, such as an answer that mentions a ballot
+ * that the test never sent.
+ */
 export const TYPE_OK_RULE = 'TypeOK';
 
 const typeOk = propertyNamed('TypeOK') as StateInvariant;
 
-/** Returns the rule guards that apply to a promise or a vote, each with its rule id. */
+/** Returns the preconditions for sending a promise or a vote, each with the id of its rule. */
 function guardsOf(
   context: AcceptorContext,
   reply: Reply,
@@ -111,7 +114,7 @@ export const checkDecisionIsChosen = (
       `${chosenValues.map(names.value).join(', ') || 'nothing'}`,
   }));
 
-/** Returns the context with this input recorded as sent. */
+/** Returns the acceptor's history with this input added to the inputs that the test has sent. */
 export function recordInput(context: AcceptorContext, input: Input): AcceptorContext {
   if (input.kind === 'prepare' && !context.prepares.includes(input.ballot))
     return { ...context, prepares: [...context.prepares, input.ballot].sort((a, b) => a - b) };
@@ -165,8 +168,8 @@ const highestUsedBallot = ({ prepares, accepts }: AcceptorContext): Ballot =>
   Math.max(0, ...prepares, ...accepts.map(({ ballot }) => ballot));
 
 /**
- * Finds a nack that reports a promise for a ballot not used yet. The acceptor must honour that
- * promise.
+ * Finds a nack that reports a promise for a ballot that the test has not sent yet. The acceptor
+ * must honour that promise in later replies.
  */
 const findReservedPromise = (
   context: AcceptorContext,
@@ -178,7 +181,10 @@ const findReservedPromise = (
       Math.max(highestUsedBallot(context), context.reservedPromise?.minAllowedBallot ?? 0),
   );
 
-/** Checks that a reply honours a promise that an earlier nack reported for an unused ballot. */
+/**
+ * Checks that a reply honours the promise that the acceptor reported in an earlier nack, for a
+ * ballot that the test had not sent yet.
+ */
 function checkReservedPromise(
   { reservedPromise, history }: AcceptorContext,
   reply: Reply,
@@ -252,8 +258,8 @@ function checkRecoveredState(
 }
 
 /**
- * Restates a violation of `rule` that occurs only after a restart as a violation of
- * restart-remembers. Returns null if the answer shows no lost state.
+ * Given a violation of `rule` that occurs only after a restart, reports it as state lost in the
+ * restart (rule `restart-remembers`). Returns null if the answer shows no lost state.
  */
 export function attributeToRestart(
   contextBefore: AcceptorContext,

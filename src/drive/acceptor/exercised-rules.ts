@@ -31,7 +31,10 @@ export function possibleReplies(alphabet: AlphabetBounds, input: Input): Reply[]
   return votes.map((vote) => ({ kind: 'promise', ballot: input.ballot, vote }));
 }
 
-/** Returns the possible replies in each slot that the input concerns, with that slot's context. */
+/**
+ * Returns, for each slot that the input concerns, the acceptor's possible replies and its history
+ * in that slot.
+ */
 function possibleRepliesBySlot(
   alphabet: Alphabet,
   contextBefore: AcceptorContext,
@@ -65,7 +68,10 @@ export const findExercisedRules = (
     ),
   );
 
-/** Returns the replies, other than a nack, that violate no rule in this context. */
+/**
+ * Returns the promises or votes that the acceptor could send without violating a rule, given its
+ * history.
+ */
 export function permittedReplies(
   alphabet: Alphabet,
   contextBefore: AcceptorContext,

@@ -22,7 +22,10 @@ class ExpandingSubject implements AcceptorSubject {
   readonly valueKind: ValueKind;
   readonly wrapped: NonNullable<AcceptorSubject['wrapped']>;
 
-  /** `followUps` returns the inputs to send after each input other than a restart. */
+  /**
+   * `followUps` returns the extra inputs that the wrapper sends after a given input. No extra
+   * inputs follow a restart.
+   */
   constructor(
     private readonly subject: AcceptorSubject,
     caps: DriveCaps,
@@ -110,8 +113,8 @@ const isRefusal = ({ replies, skipped }: AcceptorAnswer): boolean =>
   skipped === undefined && replies.every(({ kind }) => kind === 'nack');
 
 /**
- * Returns the largest number of consecutive copies of a message that were needed to get a reply; 1
- * if no message was refused at first.
+ * Returns how many times in a row a message must be sent, in the worst observed case, before the
+ * acceptor grants it. Returns 1 if no message had to be repeated.
  */
 export const copiesNeeded = ({ edges }: ObservationNode): number =>
   [...edges].reduce(
@@ -120,7 +123,10 @@ export const copiesNeeded = ({ edges }: ObservationNode): number =>
     1,
   );
 
-/** Returns how many copies of this input were needed to get a reply, or 0 if none was answered. */
+/**
+ * Returns how many times this input had to be repeated before the acceptor sent a reply, counting
+ * the first copy. Returns 0 if no copy got a reply.
+ */
 function countCopiesUntilReply(index: number, { answer, node }: ObservationEdge): number {
   if (!isRefusal(answer)) return 1;
   const repeatEdge = node.edges.get(index);

@@ -1,6 +1,6 @@
 /**
- * Finds the safety impact of an acceptor's behaviour by model-checking a cluster of three such
- * acceptors.
+ * Determines whether an acceptor's behaviour can violate safety, by model-checking a cluster of
+ * three such acceptors.
  */
 import type { AcceptorMachine } from '../../../model/acceptor.js';
 import type { Leader } from '../../../model/leader.js';
@@ -35,7 +35,10 @@ export interface ImpactSearchOptions {
   /** The number of values; in Multi-Paxos, the total over all slots. */
   readonly values: number;
   readonly slots?: number;
-  /** The state limit. An exploration that exceeds it is inconclusive. */
+  /**
+   * The maximum number of states that the model checker may visit. A search that exceeds it is
+   * inconclusive.
+   */
   readonly maxStates: number;
   /** True for a register, whose clients read the value or write another one (model/bit-register.ts). */
   readonly isRegister: boolean;
@@ -48,8 +51,8 @@ export interface ImpactSearchResult {
   /** A description of the cluster's acceptors, for reports. */
   readonly members: string;
   /**
-   * The number of acceptors that behave like the one under test. Default: all non-reference
-   * acceptors.
+   * The number of acceptors that behave like the implementation under test. By default, this is
+   * every acceptor that is not the model's correct acceptor.
    */
   readonly faulty?: number;
   readonly protocol: Synod;
@@ -63,14 +66,15 @@ export interface ImpactSearchResult {
 
 export const CLUSTER_SIZE = 3;
 
-/** The acceptor machines of a cluster, with a description for reports. */
+/** The state machines of a cluster's acceptors, with a description of the cluster for reports. */
 export interface ClusterMembers {
   readonly machines: readonly AcceptorMachine[];
   readonly members: string;
 }
 
 /**
- * Builds a cluster in which the first `faulty` acceptors use `machine` and the others are correct.
+ * Builds a cluster in which the first `faulty` acceptors run the given state machine and the other
+ * acceptors are correct.
  */
 export function mixWithReferenceAcceptors(
   machine: AcceptorMachine,
@@ -94,18 +98,18 @@ export function mixWithReferenceAcceptors(
 }
 
 /**
- * Model-checks a cluster of these acceptor machines. It first uses two ballots, which finds
- * violations faster, and then the full ballot bound. Returns null if the model checker cannot
- * handle the bounds. `unproposedValues` counts the values that the machines mention but no client
- * proposes.
+ * Model-checks a cluster whose acceptors run these state machines. It first uses two ballots, which
+ * finds violations faster, and then `options.ballots` ballots. Returns null if the model checker
+ * cannot handle the bounds. `unproposedValues` is the number of values that the acceptors mention
+ * but no client proposes.
  */
 export function exploreCluster(
   { machines, members }: ClusterMembers,
   options: ImpactSearchOptions,
   unproposedValues = 0,
 ): ImpactSearchResult | null {
-  // In Multi-Paxos a value index encodes its slot, so an unproposed value cannot be represented.
-  // The single-slot run covers that case.
+  // In Multi-Paxos a value's index encodes its slot, so a value that no client proposed has no
+  // index. The separate single-slot test covers acceptors that report such values.
   if ((options.slots !== undefined || options.isFast === true) && unproposedValues > 0) return null;
   let result: ImpactSearchResult | null = null;
   for (const ballots of new Set([Math.min(2, options.ballots), options.ballots])) {
@@ -156,7 +160,10 @@ function retryWithReduction(
   return { ...cluster, exploration: { ...exploration, properties } };
 }
 
-/** The correct single-decree acceptor and its replacements for Multi-Paxos and Fast Paxos. */
+/**
+ * The state machines of the model's correct acceptors for single-decree Paxos, Multi-Paxos and Fast
+ * Paxos.
+ */
 const REFERENCE_MACHINES = new WeakSet<AcceptorMachine>([referenceAcceptor]);
 
 const isReference = (machine: AcceptorMachine): boolean => REFERENCE_MACHINES.has(machine);
@@ -171,8 +178,8 @@ function withReference(
 }
 
 /**
- * Makes a machine ignore the leader's "any" message. Adapters learn of a fast ballot only through
- * client values.
+ * Makes an acceptor's state machine ignore the Fast Paxos "any" message. Implementations under test
+ * never receive that message; in a fast ballot they receive only the clients' values.
  */
 const ignoringAnyValue = (anyValue: Value, machine: AcceptorMachine): AcceptorMachine => ({
   ...machine,
@@ -294,8 +301,9 @@ export function findSafetyViolation({
 }
 
 /**
- * Marks all acceptors in the result as behaving like the implementation under test. Call it once
- * the implementation has reproduced every acceptor's steps in the counterexample.
+ * Marks every acceptor in the model-checking result as behaving like the implementation under test.
+ * Call this only after the implementation has reproduced the steps of all acceptors in the
+ * counterexample.
  */
 export const withAllAcceptorsFaulty = (cluster: ImpactSearchResult): ImpactSearchResult => {
   const { length } = cluster.protocol.machines;
@@ -303,8 +311,8 @@ export const withAllAcceptorsFaulty = (cluster: ImpactSearchResult): ImpactSearc
 };
 
 /**
- * Builds a machine that replays one observed sequence and is silent otherwise. This is all that is
- * known about an acceptor whose state machine cannot be learned.
+ * Builds an acceptor state machine that gives the observed answers to one input sequence and does
+ * not reply otherwise. It stands in for an acceptor whose full state machine cannot be learned.
  */
 export function createReplayMachine(
   alphabet: Alphabet,
@@ -329,7 +337,7 @@ export function createReplayMachine(
   };
 }
 
-/** Returns the indexes of the acceptors that are not reference acceptors. */
+/** Returns the indexes of the acceptors that do not run the model's correct state machine. */
 export const nonReferenceIndexes = ({ machines }: Synod): number[] =>
   [...machines.keys()].filter((index) => !isReference(machines[index]!));
 

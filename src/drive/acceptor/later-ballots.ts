@@ -11,8 +11,9 @@ import type { AcceptorSubject } from './acceptor.js';
 import type { Alphabet, Input, InputWord } from './alphabet.js';
 
 /**
- * The number of exponentially spaced ballots to try, the last about a million above the first. Each
- * message of the last ballot is also repeated this many times.
+ * The number of higher ballots to try. They are spaced exponentially, so the highest is about a
+ * million above the lowest. The prepare and accept of the highest ballot are also repeated this
+ * many times.
  */
 const ATTEMPT_COUNT = 21;
 
@@ -27,7 +28,8 @@ export async function acceptsLaterBallots(
 ): Promise<boolean> {
   const { naming, kind } = subject.tokens;
   const highestCounter = counterOf(naming.ballots.at(-1)!);
-  // Do not fault an acceptor that has run out of ballots; no cluster can make progress then.
+  // Do not report an acceptor that is near its maximum ballot number, because no cluster can make
+  // progress once it runs out of ballots.
   if (highestCounter + (1n << BigInt(ATTEMPT_COUNT)) > subject.maxBallot) return true;
   const laterBallots = Array.from({ length: ATTEMPT_COUNT }, (_, attempt): BallotToken => {
     const counter = encodeCounter(highestCounter + (1n << BigInt(attempt)));

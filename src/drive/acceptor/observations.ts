@@ -24,8 +24,8 @@ export interface ObservationNode {
 }
 
 /**
- * A position in the prefix tree of observations, with the renaming from the caller's values to the
- * canonical values.
+ * A position in the prefix tree of observed input sequences. The tree stores values under canonical
+ * names, so the cursor also holds the mapping from the caller's values to those names.
  */
 export interface ObservationCursor {
   readonly node: ObservationNode;
@@ -55,8 +55,8 @@ export function answerKey(answer: AcceptorAnswer): string {
 }
 
 /**
- * Returns true if the answers have the same key and also mention the same ballots and values in
- * nacks.
+ * Returns true if two answers are equivalent according to `answerKey`, and their nacks also mention
+ * the same ballots and values.
  */
 export const isSameAnswer = (a: AcceptorAnswer, b: AcceptorAnswer): boolean =>
   a === b ||
@@ -82,7 +82,10 @@ export class Observations {
    * sequences.
    */
   size = 0;
-  /** Caches answers translated back to the caller's values, by answer and renaming. */
+  /**
+   * Caches the result of translating an answer from canonical value names back to the caller's
+   * values, keyed by answer and value renaming.
+   */
   private readonly translations = new Map<AcceptorAnswer, Map<string, AcceptorAnswer>>();
 
   constructor(
@@ -192,8 +195,8 @@ export class Observations {
   }
 
   /**
-   * Returns up to `limit` observed sequences, in canonical form, that are not a prefix of another
-   * one.
+   * Returns up to `limit` observed input sequences that end at a leaf of the prefix tree. Their
+   * values have canonical names.
    */
   maximalSequences(
     limit: number,

@@ -45,8 +45,8 @@ async function openKillOnlySubject(
 }
 
 /**
- * Restart bugs that need two inputs before the restart, which is more than the exhaustive search
- * covers when each restart is a new process.
+ * Acceptors that lose state in a restart only after two earlier inputs. The exhaustive search does
+ * not go that deep when each restart starts a new process.
  */
 const LOSSY_RESTARTS: Readonly<Record<string, AcceptorMachine<AcceptorState>['restart']>> = {
   'a promise given after a vote': (state) =>

@@ -1,8 +1,11 @@
 /**
- * Runs input sequences on an acceptor. Each sequence runs on a new instance or, if snapshots are
- * supported, from the point where it diverges from the previous sequence. If a restart needs a new
- * process, several sequences share that process: each continues from a copy of the disk that was
- * taken when the old process was killed or suspended.
+ * Runs input sequences on an acceptor. Each sequence runs on a new instance. If the acceptor
+ * supports snapshots, a sequence instead resumes from the prefix that it shares with the previous
+ * sequence.
+ *
+ * Starting a process for every restart is slow, so several sequences share one restarted process.
+ * Each sequence continues from its own copy of the acceptor's disk, taken while the old process was
+ * suspended or after it was killed.
  */
 import type { DiskCopy } from '../adapter/temp-folder.js';
 import type { Alphabet, Input, InputWord } from './alphabet.js';
@@ -10,7 +13,10 @@ import type { AcceptorAnswer, AcceptorSubject } from './acceptor.js';
 import { SMALL_DISK_BYTES } from './acceptor.js';
 
 export interface RunResult {
-  /** The index of the input that `answers` starts at. Earlier inputs were not resent. */
+  /**
+   * The index of the input to which the first entry of `answers` belongs. Earlier inputs were not
+   * sent again.
+   */
   readonly from: number;
   readonly answers: readonly AcceptorAnswer[];
 }
@@ -31,8 +37,9 @@ export class SequenceRunner {
   /** The inputs of the previous sequence, each with the snapshot taken after it. */
   private readonly snapshotTrail: { readonly index: number; readonly snapshot: unknown }[] = [];
   /**
-   * For each prefix that ends in a restart: the disk copy at that point, and the restart count of
-   * the process that wrote it.
+   * Maps each input prefix that ends in a restart to a copy of the acceptor's disk at that point.
+   * `processes` is the restart count at the time of the copy, which identifies the process that
+   * wrote the disk.
    */
   private readonly diskCopies = new Map<
     string,
@@ -98,9 +105,9 @@ export class SequenceRunner {
   }
 
   /**
-   * Prepares the disk copies that these sequences need after their restart, so that one new process
-   * can serve all the sequences. Returns the prefixes that it ran, or an empty list if each
-   * sequence needs its own process.
+   * Runs each input sequence up to its restart and saves a copy of the acceptor's disk, so that one
+   * new process can continue all the sequences. Returns the prefixes that were run, or an empty
+   * list if each sequence needs its own process.
    */
   async prepareDiskCopies(
     inputWords: readonly InputWord[],

@@ -12,8 +12,8 @@ export interface SequenceOptions {
 }
 
 /**
- * Yields every sequence of exactly this length in lexicographic order. Shorter ones are their
- * prefixes.
+ * Yields every valid input sequence of exactly this length, in lexicographic order. Shorter
+ * sequences are covered as prefixes of these.
  */
 export function* enumerateSequences(
   alphabet: Alphabet,

@@ -54,7 +54,10 @@ export function projectOntoSlots(
 export const slotsAffectedBy = (bounds: Slots, input: Input): number[] =>
   input.kind === 'accept' ? [slotOf(bounds, input.value)] : slotsOf(bounds);
 
-/** Converts a reply from one slot's value indexes to the indexes of the whole replicated log. */
+/**
+ * Converts a reply about a single slot back to the Multi-Paxos encoding, in which a value's index
+ * also encodes its slot.
+ */
 export function liftReplyFromSlot(bounds: Slots, reply: Reply, slot: number): Reply {
   const firstValueIndex = slot * valuesInSlot(bounds);
   if (reply.kind === 'accepted') return { ...reply, value: reply.value + firstValueIndex };

@@ -14,11 +14,17 @@ import type { AcceptorAnswer } from './acceptor.js';
  */
 export type ValueRenaming = readonly Value[];
 
-/** Returns the empty renaming, or the identity if value symmetry is disabled. */
+/**
+ * Returns the value renaming to use at the start of an input sequence. It is empty, or maps every
+ * value to itself if symmetry reduction over values is disabled.
+ */
 export const initialRenaming = (alphabet: Alphabet, useValueSymmetry: boolean): ValueRenaming =>
   useValueSymmetry ? [] : Array.from({ length: alphabet.values }, (_, value) => value);
 
-/** Returns the input's index in the canonical sequence, and the renaming extended by its value. */
+/**
+ * Renames an input's value to its canonical name, where values are named in order of first use.
+ * Returns the renamed input's index and the updated renaming.
+ */
 export function canonicalizeInput(
   alphabet: Alphabet,
   renaming: ValueRenaming,
@@ -33,7 +39,9 @@ export function canonicalizeInput(
   };
 }
 
-/** Returns the canonical representative of the sequence's symmetry class. */
+/**
+ * Renames the values of an input sequence so that they first appear in the order x, y, and so on.
+ */
 export function canonicalizeWord(
   alphabet: Alphabet,
   word: InputWord,

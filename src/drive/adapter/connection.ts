@@ -17,8 +17,9 @@ export interface Connection {
   /** Sends the command and waits for its answer. Throws DriverError. */
   call(body: CommandBody): Promise<DriveAnswer>;
   /**
-   * Announces, in order, the commands that will next be passed to `call` whatever the answers are,
-   * so that the connection can pipeline them.
+   * Announces the commands that the caller will pass to `call` next, in order, so that the
+   * connection can pipeline them. The commands must not depend on answers that are still
+   * outstanding.
    */
   sendAhead?(commandBodies: readonly CommandBody[]): void;
   /**
@@ -50,8 +51,9 @@ export type TranscriptLine =
 export type TranscriptRecorder = (line: TranscriptLine) => void;
 
 /**
- * Infers the answering role from the command: only leaders and learners receive acceptor replies,
- * client proposals or timers. Callers that drive complete nodes pass the role explicitly.
+ * Infers from a command which Paxos role must answer it. Only leaders and learners receive acceptor
+ * replies, client proposals or timers. Callers that test complete nodes pass the role explicitly
+ * instead.
  */
 function inferAnsweringRole(command: DriveCommand): AnsweringRole {
   const isProposalOrTimer = command.command === 'propose' || command.command === 'fire';

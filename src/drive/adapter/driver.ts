@@ -31,7 +31,10 @@ export interface DriverOptions {
   /** Limit in bytes on one answer, and on output that no command asked for. Default: 1 MiB. */
   readonly maxBytes?: number;
   readonly record?: TranscriptRecorder;
-  /** The role whose answer schema applies. By default it is inferred from each command. */
+  /**
+   * The role of the implementation under test, which selects the schema that its answers must
+   * match. By default the role is inferred from each command.
+   */
   readonly answering?: AnsweringRole;
   /** Disables pipelining: waits for each answer before sending the next command. */
   readonly lockStep?: boolean;
@@ -292,7 +295,8 @@ export class AdapterProcess implements Connection {
   private onOutput(chunk: Buffer): void {
     this.lines.push(chunk);
     this.takeLine();
-    // `takeLine` checks the size of output that a pending or pipelined call will consume.
+    // Check the size limit here only for unsolicited output. `takeLine` checks the size of answers
+    // to pending or pipelined commands.
     if (
       this.pendingCall === undefined &&
       this.sentAhead.length === 0 &&

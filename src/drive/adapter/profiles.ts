@@ -1,6 +1,7 @@
 /**
- * The drive layer's table of protocol families. Code reads a family's capabilities here instead of
- * comparing profile names.
+ * The capabilities of each protocol family (single-decree, Multi-Paxos, register, Fast Paxos), as
+ * needed to test live implementations. Code in src/drive reads this table instead of comparing
+ * profile names.
  */
 import type { ClientDeed, HelloAnswer } from '../../trace/wire/wire.js';
 import { REGISTER_OPERATION_TYPES } from './client-request.js';
@@ -23,24 +24,33 @@ export interface DriveProfile {
   readonly isSingleDecree: boolean;
   /** The operations that clients can request. If there are none, clients send plain proposals. */
   readonly operationTypes: readonly ClientDeed[];
-  /** The event kinds that show that a node completed a request in the liveness phase. */
+  /**
+   * The kinds of trace event that show that a node has completed a client request during the
+   * fault-free liveness test.
+   */
   readonly completionKinds: readonly string[];
   /** Additional fields for the trace header of a cluster run. */
   readonly clusterHeaderFields: { readonly version?: '1.1'; readonly initial?: null };
-  /** The number of model checker runs that finding one violation's safety impact may take. */
+  /**
+   * The number of model checker runs allowed for deciding whether one rule violation can break
+   * safety.
+   */
   readonly searchesPerViolation: number;
   /**
-   * The profile of the trace on which a leader or learner is checked. A register's scenario is
-   * reduced to a single-decree one first (scenario/lineages.ts).
+   * The protocol family whose rules are used to check the trace of a leader or learner test.
+   * Register tests are first converted to single-decree Paxos (scenario/lineages.ts).
    */
   readonly scenarioTraceProfile: Exclude<DriveProfileId, 'register'>;
   /**
-   * The `profile` field of a leader or learner report. It is absent for single-decree Paxos. For a
-   * register it is set elsewhere, because it depends on whether the leader was checked against the
-   * register rules.
+   * The value of the `profile` field in a leader or learner report; absent for single-decree Paxos.
+   * It is also absent for registers, whose reports set the field only if the leader was checked
+   * against the register rules.
    */
   readonly roleReportProfile?: 'multi' | 'fast';
-  /** Names the family's safety failure in reports, as a noun and as two verb phrases. */
+  /**
+   * The words that reports use for this family's safety failure: a noun such as "disagreement", and
+   * verb phrases for a possible and an actual failure.
+   */
   readonly failureWording: {
     readonly noun: string;
     readonly possible: string;

@@ -37,8 +37,8 @@ export interface Disks {
    */
   next(subfolders?: readonly string[]): string;
   /**
-   * Creates in advance the data folder that `next` will return after `offset` other folders, and
-   * returns its path.
+   * Creates a data folder ahead of time and returns its path. The method `next` returns this folder
+   * after it has returned `offset` other folders.
    */
   reserve(offset: number): string;
   /** Discards all reserved folders, because pipelined commands may have written to them. */
@@ -91,8 +91,8 @@ const forceRemove = (path: string): void =>
   rmSync(path, { recursive: true, force: true, maxRetries: 3 });
 
 /**
- * Removes a data folder. This is faster than `rmSync` in the usual case of few files. `mayBeEmpty`
- * is true if all earlier folders were empty. Returns true if this folder was empty as well.
+ * Removes a data folder, faster than `rmSync` does in the usual case of few files. Returns true if
+ * the folder was empty. Pass `mayBeEmpty` as true if all folders removed so far were empty.
  */
 function removeDisk(path: string, mayBeEmpty = false): boolean {
   try {

@@ -21,8 +21,8 @@ export interface ClusterRun {
   readonly cluster: DrivenCluster;
   readonly stuckNode: StuckNode | null;
   /**
-   * The schedule in replayable form. A fault-free liveness phase that got stuck is recorded as a
-   * single `quiet` action.
+   * The actions of the run, in a form that can be replayed. If no value was decided in the
+   * fault-free liveness phase, that whole phase is recorded as one action of type `quiet`.
    */
   readonly actions: readonly NodeAction[];
   /** The index of an action that could not be performed, or null if all could. */
@@ -85,8 +85,8 @@ export class ClusterHarness {
   }
 
   /**
-   * Returns true if schedules may still include optional crashes. Crashes that need a new process
-   * would dominate the run time, so their number is limited to `share` times `options.kills`.
+   * Returns true if a schedule may still crash a node. Crashes that kill a process are slow, so
+   * their total is limited to the fraction `share` of `options.kills`.
    */
   mayKill(share = 1): boolean {
     const { hosts, options, crashCount } = this;
@@ -143,8 +143,8 @@ export class ClusterHarness {
   }
 
   /**
-   * Ends a run. Unless consensus is already violated, runs a liveness phase at `node` (if not
-   * null); then updates the statistics.
+   * Ends a run and updates the statistics. If `node` is not null and consensus has not been
+   * violated, first tests that this node can get a value decided once all faults stop.
    */
   async finishRun(cluster: DrivenCluster, node: string | null): Promise<ClusterRun> {
     const actionsBeforeLiveness = [...cluster.performedActions];

@@ -45,8 +45,8 @@ const initialOperationTypes = (hello: HelloAnswer): Set<ClientDeed> =>
   new Set(driveProfileOf(hello).operationTypes);
 
 /**
- * Returns a view of the same nodes that treats them as a register, although the adapter did not
- * declare one. Clients still send plain proposals.
+ * Returns the same hosts, marked so that their nodes are checked under the register rules although
+ * the adapter did not declare a register. Clients still send plain proposals.
  */
 export const asRegisterHosts = (hosts: NodeHosts): NodeHosts => ({
   hello: { ...hosts.hello, profiles: ['register'] },

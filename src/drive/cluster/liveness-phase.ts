@@ -35,9 +35,10 @@ const PROTOCOL_EVENT_KINDS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Runs the fault-free liveness phase and returns the stuck node, or null if a value is decided or
- * the stop condition is met. Each step delivers a message, sends a client request or fires a timer.
- * Only the proposing node's timers fire, and timers that delay another node's reply.
+ * Tests that a node gets a value decided once all faults stop. Returns the node if it is stuck, or
+ * null if a value is decided or the run's stop condition is met. Each step delivers a message,
+ * sends a client request or fires a timer. Timers of other nodes fire only if they may be holding
+ * back a reply.
  */
 export async function runLivenessPhase(
   cluster: DrivenCluster,

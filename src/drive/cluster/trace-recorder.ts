@@ -142,8 +142,8 @@ export class TraceRecorder {
     private readonly header: CheckerHeader,
     checkerFactory: ReturnType<typeof createCheckerFactory>,
   ) {
-    // Do not search for the safety impact of violations during a run. That search runs once, in
-    // `analyze`, after the failing schedule has been shortened.
+    // Do not run the model checker on rule violations while the schedule is running. `analyze` does
+    // that once, after the failing schedule has been shrunk.
     this.checker = checkerFactory({ explorations: { left: 0 } });
   }
 
@@ -228,7 +228,10 @@ export class TraceRecorder {
     );
   }
 
-  /** Returns the check result so far, without searching for the safety impact of violations. */
+  /**
+   * Returns the result of checking the trace so far, without model-checking whether its rule
+   * violations can break safety.
+   */
   currentResult(): CheckResult {
     if (this.cachedResult === undefined)
       this.noteFindings((this.cachedResult = this.checker.result()).findings);
@@ -236,8 +239,8 @@ export class TraceRecorder {
   }
 
   /**
-   * Checks the trace, searching for the safety impact of up to `maxImpactSearches` violations
-   * within the limits.
+   * Checks the trace. For up to `maxImpactSearches` rule violations, also runs the model checker to
+   * determine whether they can break safety.
    */
   analyze(
     { isLate, maxStates }: ImpactSearchLimits,

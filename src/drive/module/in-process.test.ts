@@ -16,14 +16,14 @@ interface MutableMessage {
 const mutatingModule: NodeModule = {
   createAcceptor() {
     const votes: unknown[] = [];
-    let promised = 0;
+    let promisedBallot = 0;
     return {
       deliver(message) {
         const mutableMessage = message as unknown as MutableMessage;
         const { kind, ballot, value } = mutableMessage;
         const isRefused =
-          kind === 'prepare' ? Number(ballot) <= promised : Number(ballot) < promised;
-        if (!isRefused) promised = Number(ballot);
+          kind === 'prepare' ? Number(ballot) <= promisedBallot : Number(ballot) < promisedBallot;
+        if (!isRefused) promisedBallot = Number(ballot);
         if (kind === 'accept' && !isRefused) votes.push({ ballot, value });
         if (isRefused) delete mutableMessage.value;
         return Object.assign(

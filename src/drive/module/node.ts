@@ -59,8 +59,8 @@ export interface NodeModule extends Partial<
   readonly createNode: (init: InitCommand) => LocalNode | Promise<LocalNode>;
   readonly capabilities?: DriveCaps;
   /**
-   * With `names`, `init.dir` is only an identifier and no folder is created. By default, a real
-   * folder is created if `capabilities.crash` is set.
+   * With the setting `'names'`, `init.dir` is only an identifier and no data folder is created. By
+   * default, a real folder is created if `capabilities.crash` is set.
    */
   readonly disks?: 'names' | 'folders';
 }

@@ -1,6 +1,7 @@
 /**
- * The token codec for Multi-Paxos acceptors. Votes on the wire name their slot; in the model, the
- * value index encodes the slot (model/slots.ts).
+ * Converts ballots and values between the wire format and the model for Multi-Paxos acceptors. On
+ * the wire a vote has a slot number; in the model, the value's index encodes the slot
+ * (model/slots.ts).
  */
 import { slotOf, valuesInSlot } from '../../../model/slots.js';
 import type { Names, PromiseMessage, Reply, Request, Value, Vote } from '../../../model/types.js';
@@ -119,9 +120,9 @@ export class SlotTokenCodec extends TokenCodec {
 
   /** Decodes decisions, numbering slots from 0. */
   decodeDecisions(
-    decided: readonly DriveDecision[],
+    wireDecisions: readonly DriveDecision[],
   ): { readonly slot: number; readonly value: Value }[] {
-    return decided.flatMap((decision) =>
+    return wireDecisions.flatMap((decision) =>
       this.decodeVotes([{ ...decision, ballot: this.ballot(1) }]).map(({ value }) => ({
         slot: decision.slot - 1,
         value,

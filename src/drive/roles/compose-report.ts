@@ -24,7 +24,7 @@ import {
   formatScenario,
 } from '../scenario/format.js';
 
-/** The rules that each role's answers can exercise. */
+/** For each role, the rules that its answers could violate. */
 const RULES_BY_ROLE: Readonly<Record<RoleName, readonly string[]>> = {
   leader: [
     'ballot-owned',
@@ -41,8 +41,8 @@ const RULES_BY_ROLE: Readonly<Record<RoleName, readonly string[]>> = {
 };
 
 /**
- * For each role, the output kinds that count as real work. An implementation that sends none of
- * these outputs is reported as not tested.
+ * For each role, the kinds of output that show that it takes part in the protocol. An
+ * implementation that never sends any of them is reported as not tested.
  */
 const REQUIRED_OUTPUT_KINDS: Readonly<Record<RoleName, readonly string[]>> = {
   leader: ['accept'],
@@ -57,8 +57,8 @@ export function composeRoleReport(session: RoleSession): RoleReport {
       severityRank(a) - severityRank(b),
   );
   const { unsafeViolation } = findings;
-  // If the scenario that leads to disagreement is also the shortest violation of its rule, report
-  // it once, as `symptom`, and omit the separate `proof` section.
+  // The report shows the shortest rule violation as `symptom` and a scenario that leads to
+  // disagreement as `proof`. If one scenario can serve as both, show it only once, as `symptom`.
   const primaryViolation =
     unsafeViolation !== undefined &&
     violations[0]?.finding.rule === unsafeViolation.finding.rule &&
@@ -121,7 +121,7 @@ export function composeRoleReport(session: RoleSession): RoleReport {
 const severityRank = ({ finding }: RoleViolation): number =>
   ['consensus', 'safety', 'deviation', 'warning'].indexOf(finding.severity);
 
-/** Describes each limit that left something unexamined, and the option that raises it. */
+/** Describes each limit that cut the test short, and names the option that raises the limit. */
 function describeLimitsReached({ findings, situationResults, maxStates }: RoleSession): string[] {
   const formattedStateLimit = maxStates.toLocaleString('en');
   return [
@@ -206,7 +206,8 @@ function buildRoleCase(
 }
 
 /**
- * Rewords a promise count, because more acceptors may have promised than the leader has heard from.
+ * Rewords "n of m acceptors promised" to say that the leader was told so. More acceptors may have
+ * promised than the leader has heard from.
  */
 const rewordPromiseCount = (numbers: string): string =>
   numbers.replace(/^\d+ of \d+ acceptors promised/, 'it was told that $&');
@@ -219,9 +220,9 @@ const stripInferredBallot = (description: string): string =>
   description.replace(/^((?:chosen|decided): .*) in ballot .*$/, '$1');
 
 /**
- * Rewrites a register's accept-takes-highest-vote finding with the real values from the scenario.
- * The checked trace does not contain them, because lineages.ts replaces each value with the first
- * value of its update chain.
+ * Describes a register leader's failure to build on the highest reported vote, using the values
+ * that were really sent. The checked trace lacks those values, because lineages.ts renames all
+ * values derived from one another to the same value.
  */
 function registerCaseDetails(
   config: ScenarioConfig,

@@ -11,8 +11,11 @@ import { driveRoleModule, loadRoleModule } from '../drive.js';
 const RUN_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
-/** Returns options that limit the inputs explored per situation, except when PAXCHECK_SLOW=all. */
-const withLength = (length: number): { readonly length?: number } =>
+/**
+ * Returns options that limit the number of inputs explored per test case, except when
+ * PAXCHECK_SLOW=all.
+ */
+const lengthLimitOptions = (length: number): { readonly length?: number } =>
   RUN_ALL_SLOW_TESTS ? {} : { length };
 
 describe('Fast Paxos leaders', () => {
@@ -38,7 +41,7 @@ describe('Fast Paxos leaders', () => {
         'leader',
         fastLeader(variant),
         description,
-        withLength(2),
+        lengthLimitOptions(2),
       );
       expect([verdict, tested, profile, symptom]).toEqual(['conforms', true, 'fast', undefined]);
     },
@@ -72,7 +75,7 @@ describe('Fast Paxos leaders', () => {
         'leader',
         fastLeader(variant),
         description,
-        withLength(2),
+        lengthLimitOptions(2),
       );
       expect([
         verdict,
@@ -134,7 +137,7 @@ describe('Fast Paxos learners', () => {
         'learner',
         fastLearner(requiredVotes),
         description,
-        withLength(3),
+        lengthLimitOptions(3),
       );
       expect([verdict, tested, profile, symptom]).toEqual(['conforms', true, 'fast', undefined]);
     },
@@ -159,7 +162,7 @@ describe('Fast Paxos learners', () => {
         'learner',
         fastLearner(requiredVotes),
         description,
-        withLength(3),
+        lengthLimitOptions(3),
       );
       expect([
         verdict,

@@ -1,6 +1,6 @@
 /**
- * A cheap heuristic for whether a rule violation can lead to disagreement, so that the model
- * checker's limited impact searches go to the most promising violations first.
+ * A cheap heuristic for whether a rule violation can lead to disagreement. The number of model
+ * checker runs is limited, so the most promising violations are checked first.
  */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import type { Ballot, Value, Vote } from '../../../model/types.js';
@@ -13,8 +13,9 @@ import type { SimulatedEnvironment } from '../scenario/environment.js';
 import { projectEnvironmentOntoSlot } from '../scenario/environment.js';
 
 /**
- * The state just after an output: the cluster, including the implementation's proposals, and the
- * values that it has declared chosen or decided.
+ * The state just after the implementation sent a violating output. It holds the simulated cluster,
+ * including the implementation's proposals, and the values that the implementation has declared
+ * chosen or decided.
  */
 export interface ViolationSnapshot {
   readonly environment: SimulatedEnvironment;
@@ -84,9 +85,10 @@ export function estimateImpact({
 }
 
 /**
- * Returns the lower ballots that must be examined to show that a value is safe at `ballot`, since
- * there may be billions of lower ballots. These are the ballots with a proposal, plus the highest
- * ballot without one, which the fewest acceptors have promised to reject.
+ * Returns the lower ballots that must be examined to show that a value is safe at `ballot`; there
+ * may be billions of lower ballots in all. The result has every ballot with a proposal. Of the
+ * ballots without a proposal it has only the highest, because the fewest acceptors have promised to
+ * reject that one.
  */
 function relevantBallotsBelow(
   ballot: Ballot,
@@ -102,9 +104,9 @@ function relevantBallotsBelow(
 }
 
 /**
- * Returns true if a new leader could propose another value. That is the case if some quorum may
- * report no vote for `value`, or an equally high or higher vote for another value. Votes that can
- * still be cast are included.
+ * Returns true if a new leader could propose a value other than `value`. It could if some quorum
+ * may report no vote for `value`, or may report a vote for another value in an equal or higher
+ * ballot. Votes that acceptors can still cast count too.
  */
 const canBeOverwritten = (
   { protocol, cluster }: Pick<SimulatedEnvironment, 'protocol' | 'cluster'>,

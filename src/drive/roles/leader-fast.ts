@@ -1,6 +1,6 @@
 /**
- * Additional situations for Fast Paxos leaders, which test recovery from votes for several values
- * in one ballot.
+ * Additional test cases for Fast Paxos leaders. They test recovery from a collision, in which
+ * acceptors voted for different values in one ballot.
  */
 import type { Value } from '../../../model/types.js';
 import type { BallotNumbering } from '../scenario/ballots.js';
@@ -13,7 +13,9 @@ import { BASE_FAULT_BUDGET } from './leader-moves.js';
 import type { LeaderState, RivalBallot } from './leader-state.js';
 import { messageKey } from './leader-state.js';
 
-/** Builds a rival leader's fast ballot in which acceptor i votes for the i-th client value. */
+/**
+ * Builds a fast ballot of a competing leader, in which acceptor i votes for the i-th client value.
+ */
 const fastRivalBallot = (
   quorum: readonly number[],
   ...clientValues: readonly Value[]
@@ -36,8 +38,8 @@ function latestFastAccept({ sentMessages }: LeaderState) {
 }
 
 /**
- * Delivers a promise unless the leader has already opened a fast ballot; the lowest ballot needs no
- * phase 1.
+ * Delivers a promise to the leader, unless the leader has already opened a fast ballot. It can do
+ * so without promises if it owns the lowest ballot.
  */
 const promiseIfNeeded: LeaderScriptStep = (state) =>
   latestFastAccept(state) === undefined ? promise(state) : 'not needed';
@@ -93,9 +95,9 @@ export function fastSituations(
       [rivalsVote(fastRivalBallot(quorumOfThree, X, Y)), propose],
       3,
     ),
-    // With four acceptors, any three form a fast quorum, so the acceptor that did not answer may
-    // have completed a quorum for the value with two reported votes. A leader that adopts the first
-    // or the last reported value fails one of these two cases.
+    // With four acceptors, any three form a fast quorum. A value with two reported votes may
+    // therefore have been chosen with the vote of the acceptor that did not answer. A leader that
+    // adopts the first or the last reported value fails one of these two cases.
     ...(
       [
         [X, Y, Y],
@@ -115,7 +117,8 @@ export function fastSituations(
       [rivalsVote(fastRivalBallot(quorumOfFive, X, Y, Y)), propose, promise],
       3,
     ),
-    // The rival leader of the ballot after the fast ballot was free to propose any value.
+    // In this case, a competing leader opens the next ballot after a fast ballot, and the votes
+    // reported to it allow any value.
     situation(
       'clients proposed in a ballot, and a rival in the next',
       3,

@@ -1,4 +1,7 @@
-/** Script steps that set up the starting situation of each leader test. */
+/**
+ * The steps of the setup scripts that bring the leader under test and the simulated cluster into
+ * the starting state of each test case.
+ */
 import { membersOf } from '../../../model/quorum.js';
 import type { BallotNumbering } from '../scenario/ballots.js';
 import { LEADER_IDS } from '../scenario/ballots.js';
@@ -66,8 +69,9 @@ export const rejectPrepare: LeaderScriptStep = (state) => {
 };
 
 /**
- * The last acceptor that has not received the leader's latest prepare first votes for a rival's
- * proposal, then promises. The rival's quorum contains no other acceptor that has voted.
+ * Picks the last acceptor that has not received the leader's latest prepare. That acceptor first
+ * votes for a competing leader's proposal and then promises. No other acceptor in the competing
+ * leader's quorum has voted.
  */
 export const promiseWithRivalVote: LeaderScriptStep = (state) => {
   const move = deliverLatest('prepare', -1)(state);
@@ -131,7 +135,7 @@ export const firstAcceptorVotesForRival: LeaderScriptStep = () => ({
   ballots: [{ quorum: [0, 1], voters: [0] }],
 });
 
-/** A rival gets its value chosen. */
+/** A competing leader gets its value chosen. */
 export const rivalValueChosen: LeaderScriptStep = () => ({
   kind: 'rivals',
   ballots: [{ quorum: [0, 1], voters: [0, 1] }],
@@ -160,8 +164,9 @@ export const optional =
 const FIRST_TWO_DIGIT_BALLOT = 10;
 
 /**
- * Returns steps that fire the retry timer until the leader's ballot has two digits. If the ballot
- * never gets that high, the test situation is reported as not reached.
+ * Returns script steps that fire the retry timer until the leader's ballot number has two digits.
+ * If the ballot never gets that high, the report says that the test case's starting state was not
+ * reached.
  */
 export function retryUntilBallotTen(ballots: BallotNumbering): LeaderScriptStep[] {
   const rankOfTen = ballots.rankOf(
@@ -179,8 +184,9 @@ export function retryUntilBallotTen(ballots: BallotNumbering): LeaderScriptStep[
 }
 
 /**
- * Lets the leader be rejected and retry, at most `maxRetries` times, until its ballot exceeds those
- * of its rivals. Some leaders take their next ballot regardless of the nack's contents.
+ * Returns script steps in which the leader is rejected and retries, at most `maxRetries` times,
+ * until its ballot exceeds those of the competing leaders. Several retries may be needed, because
+ * some leaders ignore the ballot that a nack reports.
  */
 export function retryUntilAboveRivals(maxRetries: number, canFire: boolean): LeaderScriptStep[] {
   const unlessAboveRivals =

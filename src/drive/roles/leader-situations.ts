@@ -1,6 +1,6 @@
 /**
- * The situations in which every leader is tested. Each consists of a setup script followed by a
- * bounded exhaustive search.
+ * The test cases that every leader runs through. Each test case (type `Situation`) consists of a
+ * setup script followed by a bounded exhaustive search.
  */
 import type { ValueKind } from '../acceptor/acceptor.js';
 import type { BallotNumbering } from '../scenario/ballots.js';
@@ -33,9 +33,9 @@ import {
 import type { LeaderSetting } from './leader-state.js';
 
 /**
- * Returns a copy of the test situation that allows one more fault. It is used to rerun a situation
- * in which the leader violated a rule. With `allowRepeatedPromises`, acceptors promise the same
- * ballot again, which is safe if each ballot has one leader.
+ * Returns a copy of the test case that allows one more fault, for rerunning a case in which the
+ * leader violated a rule. With `allowRepeatedPromises`, acceptors may promise the same ballot
+ * again, which is safe if each ballot has one leader.
  */
 export const withExtraFault = (
   { name, setting, budget, ...situation }: Situation,
@@ -51,7 +51,8 @@ export const withExtraFault = (
 });
 
 /**
- * Returns the situation with every promise delivered twice, for leaders that wait for a duplicate.
+ * Returns a copy of the test case in which every promise is delivered twice, for leaders that
+ * proceed only after a duplicate.
  */
 export const withDuplicatePromises = ({ name, setting, ...situation }: Situation): Situation => ({
   ...situation,
@@ -60,7 +61,7 @@ export const withDuplicatePromises = ({ name, setting, ...situation }: Situation
 });
 
 /**
- * Builds a situation in which all acceptors vote for the first client's value, and then a second
+ * Builds a test case in which all acceptors vote for the first client's value, and then a second
  * client sends a request.
  */
 export const twoClientSituation = (
@@ -106,13 +107,14 @@ const BOUNDARY_BALLOTS = [
 export const MIN_OVERFLOWING_BALLOT = 2 ** 31;
 
 /**
- * A leader that counts up one ballot at a time is slow to pass ballots at or above this number, so
- * each test makes it pass such a ballot only once.
+ * Ballots at or above this number take a long time to reach for a leader that increments its ballot
+ * by one. Each test therefore makes the leader overtake such a ballot only once.
  */
 export const MIN_SLOW_BALLOT = 2 ** 15;
 
 /**
- * The number of retries that take a leader from its first ballot past the rival ballots around 10.
+ * The number of retries that a leader needs to get from its first ballot past competing ballots
+ * numbered around 10.
  */
 const RETRIES_TO_PASS_BALLOT_10 = 5;
 
@@ -122,7 +124,7 @@ const EMPTY_VALUES: Readonly<Record<Exclude<ValueKind, 'word'>, unknown>> = {
   json: null,
 };
 
-/** The features of a leader under test that determine which situations apply. */
+/** The features of a leader under test that determine which test cases apply. */
 interface LeaderCapabilities {
   /** True if the leader has a retry timer. */
   readonly canFire: boolean;
@@ -132,7 +134,7 @@ interface LeaderCapabilities {
   readonly requests?: LeaderSetting['requests'];
 }
 
-/** The parameters and helpers that all builders of leader test situations share. */
+/** The parameters and helpers shared by all functions that build leader test cases. */
 interface SituationContext extends LeaderCapabilities {
   readonly ballots: BallotNumbering;
   readonly values: ValueTable;
@@ -140,7 +142,7 @@ interface SituationContext extends LeaderCapabilities {
   readonly retryIfPossible: readonly LeaderScriptStep[];
   /** A budget that allows every kind of fault that the leader supports. */
   readonly allFaults: Omit<FaultBudget, 'maxTotalFaults'>;
-  /** Builds a test situation. By default it has three acceptors and no faults. */
+  /** Builds a leader test case. By default it has three acceptors and no faults. */
   readonly situation: (
     name: string,
     script: readonly LeaderScriptStep[],
@@ -151,8 +153,8 @@ interface SituationContext extends LeaderCapabilities {
 }
 
 /**
- * Returns the situations for every leader. Small clusters mostly come first, so that
- * counterexamples are small.
+ * Returns the test cases that apply to a leader with these capabilities. Small clusters mostly come
+ * first, so that counterexamples are small.
  */
 export function leaderSituations(
   ballots: BallotNumbering,
@@ -210,16 +212,16 @@ function firstBallotSituations({
 }: SituationContext): Situation[] {
   return [
     situation('a client asks', [propose], 3, allFaults),
-    // This test situation is cheap, so it runs early: a violation found here limits the depth of
-    // later searches.
+    // This test case is cheap, so it runs early: a violation found here limits the depth of later
+    // searches.
     situation(
       'two acceptors report votes for the same value in different ballots',
       [sameValueInTwoBallots, propose, promise, ...retryIfPossible, promise, promise],
       2,
       { repeats: 1 },
     ),
-    // In one test the rivals use ballots 2 and 3, and in the other they use 1 and 2. A leader that
-    // drops a ballot's lowest bit treats one of these pairs as equal.
+    // In one test the competing leaders use ballots 2 and 3, and in the other they use 1 and 2. A
+    // leader that drops a ballot's lowest bit treats one of these pairs as equal.
     ...([LEADER_IDS[0], LEADER_IDS[2]] as const).map((node) =>
       situation(
         `two acceptors report votes in neighbouring ballots, to ${node}`,
@@ -250,8 +252,8 @@ function ballotBoundarySituations({
     const name = `rivals come close to ballot ${boundaryBallot}`;
     const script = [votesInAdjacentBallots, propose, promise, promise, ...retryIfPossible];
     if (boundaryBallot < MIN_SLOW_BALLOT) return situation(name, script, 2, {}, { boundaryBallot });
-    // A leader that treats both votes as equal takes either the first or the last, so deliver them
-    // in both orders.
+    // A leader that wrongly ranks the two votes' ballots as equal adopts either the first or the
+    // last vote received, so deliver the votes in both orders.
     const reversedOrder = canFire ? [retry, deliverLatest('prepare', 1), promise] : [];
     return situation(
       name,
@@ -318,7 +320,8 @@ function reportedVoteSituations({
           ),
         ]
       : []),
-    // In this test a rival overwrites the register, so any value that the leader cached is stale.
+    // In this test a competing leader overwrites the register, so any value that the leader under
+    // test has cached is stale.
     ...(requests === undefined
       ? []
       : [
@@ -428,7 +431,10 @@ function restartSituations({
   ];
 }
 
-/** Tests rivals that interleave with the leader's ballots, and a leader that owns the lowest ballot. */
+/**
+ * Builds tests in which competing leaders run ballots between the steps of the leader under test,
+ * or in which the leader under test owns the lowest ballot.
+ */
 function rivalSituations({
   situation,
   canFire,

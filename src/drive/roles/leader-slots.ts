@@ -1,4 +1,6 @@
-/** Additional situations for Multi-Paxos leaders, where one promise covers two or three slots. */
+/**
+ * Additional test cases for Multi-Paxos leaders, in which one promise covers two or three slots.
+ */
 import type { BallotNumbering } from '../scenario/ballots.js';
 import { LEADER_IDS } from '../scenario/ballots.js';
 import type { ValueTable } from '../scenario/values.js';
@@ -9,8 +11,8 @@ import { BASE_FAULT_BUDGET } from './leader-moves.js';
 import type { RivalBallot } from './leader-state.js';
 
 /**
- * Creates a script step in which a rival gets a value chosen in `chosenSlot` without the second
- * acceptor. That acceptor then votes only in `otherSlot`, in a higher ballot.
+ * Creates a script step in which a competing leader gets a value chosen in `chosenSlot` without the
+ * second acceptor's vote. That acceptor then votes only in `otherSlot`, in a higher ballot.
  */
 const votesInSlots = (chosenSlot: number, otherSlot: number): LeaderScriptStep =>
   rivalsVote(
@@ -18,21 +20,36 @@ const votesInSlots = (chosenSlot: number, otherSlot: number): LeaderScriptStep =
     { quorum: [1, 2], voters: [1], slot: otherSlot },
   );
 
-/** One acceptor votes for a rival in this slot, or in all slots if none is given. */
+/**
+ * Creates a script step in which one acceptor votes for a competing leader's proposal in this slot,
+ * or in all slots if none is given.
+ */
 const oneVoteIn = (slot?: number): LeaderScriptStep =>
   rivalsVote({ quorum: [0, 1], voters: [0], ...(slot !== undefined && { slot }) });
 
-/** A rival ballot in which the first and last acceptors choose a value in slot 1. */
+/**
+ * A competing leader's ballot in which the first and last acceptors vote in slot 1, so that its
+ * value is chosen.
+ */
 const CHOSEN_IN_SLOT_1: RivalBallot = { quorum: [0, 2], voters: [0, 2], slot: 1 };
 
-/** An earlier rival ballot in which the second acceptor votes for another value in slot 1. */
+/**
+ * An earlier ballot of a competing leader, in which the second acceptor votes in slot 1 for a value
+ * that is not chosen.
+ */
 const STALE_VOTE_IN_SLOT_1: RivalBallot = { quorum: [0, 1], voters: [1], slot: 1 };
 
-/** An acceptor trims the decided slots and then promises. */
+/**
+ * Creates a script step in which an acceptor discards its decided slots (log compaction) and then
+ * promises.
+ */
 const trimAndPromise = (position: 0 | -1 = 0): LeaderScriptStep =>
   deliverLatest('prepare', position, { kind: 'trim' });
 
-/** Builds a Multi-Paxos situation. The overrides change the fault budget or the number of slots. */
+/**
+ * Builds a Multi-Paxos leader test case. The overrides change the allowed faults or the number of
+ * slots.
+ */
 type SituationBuilder = (
   name: string,
   script: readonly LeaderScriptStep[],
@@ -45,8 +62,8 @@ export function slotSituations(
   noop: unknown,
   canFire: boolean,
 ): Situation[] {
-  // The leader under test runs as p2, so that its first ballot is higher than the ballots of both
-  // rivals.
+  // The leader under test runs as node p2, so that its first ballot is higher than the ballots of
+  // both competing leaders.
   const setting = { node: LEADER_IDS[2], acceptors: 3, ballots, values, noop };
   const situation: SituationBuilder = (name, script, { slots = 2, ...budgetOverrides } = {}) => ({
     name,
@@ -105,7 +122,10 @@ function twoSlotSituations(situation: SituationBuilder, canFire: boolean): Situa
   ];
 }
 
-/** Tests that the leader does not count a promise for a slot that the acceptor has trimmed. */
+/**
+ * Tests that the leader does not count a promise for a slot that the acceptor has discarded by log
+ * compaction.
+ */
 function trimmedSlotSituations(situation: SituationBuilder, canFire: boolean): Situation[] {
   return [
     situation('an acceptor has trimmed slot 1, and the next one did not vote there', [

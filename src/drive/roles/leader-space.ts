@@ -1,6 +1,6 @@
 /**
- * The state space for testing a leader. It contains every possible continuation of the situation
- * that a setup script creates.
+ * The state space for testing a leader. It contains every possible continuation from the state that
+ * a test's setup script creates.
  */
 import type { RoleStateSpace } from './explore.js';
 import type { FaultBudget } from './leader-moves.js';
@@ -51,20 +51,24 @@ export const leaderStateSpace = (
 });
 
 /**
- * A script step. It returns the move to take in this state, `not needed` to skip the step, or null
- * if the situation cannot be reached.
+ * A step of a test's setup script. It returns the move to take in this state, `not needed` to skip
+ * the step, or null if the script cannot continue.
  */
 export type ScriptStep<S, M> = (state: S) => M | 'not needed' | null;
 export type LeaderScriptStep = ScriptStep<LeaderState, LeaderMove>;
 
+/**
+ * A leader test case: a cluster configuration, a setup script, and the bounds of the exhaustive
+ * search that follows the script.
+ */
 export interface Situation {
   readonly name: string;
   readonly setting: LeaderSetting;
   readonly script: readonly LeaderScriptStep[];
   readonly budget: FaultBudget;
   /**
-   * The default number of inputs to explore after the setup script. If `roundTrigger` is set, this
-   * is the number of ballots instead.
+   * The default number of inputs to explore after the setup script. In tests that run consecutive
+   * ballots (`roundTrigger` is set), this is the number of ballots instead.
    */
   readonly length: number;
   /**

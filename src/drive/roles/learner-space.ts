@@ -65,8 +65,8 @@ export interface LearnerSetting {
   /** True if the first ballot is fast, so that clients propose in it. */
   readonly hasFastFirstBallot?: boolean;
   /**
-   * If set, all ballots belong to one leader and use this numbering, which leaves a gap between the
-   * first and the second ballot.
+   * If set, all ballots belong to one leader and use this numbering, in which the second ballot's
+   * number is well above the first's.
    */
   readonly spacedBallots?: BallotNumbering;
   /** The values to propose instead of the default letters. */
@@ -117,7 +117,10 @@ export function learnerSettings(
   values: ValueTable,
   valueKind: ValueKind,
 ): LearnerSetting[] {
-  const withNumbering = (name: string, spacedBallots: BallotNumbering | null): LearnerSetting[] =>
+  const spacedBallotSettings = (
+    name: string,
+    spacedBallots: BallotNumbering | null,
+  ): LearnerSetting[] =>
     spacedBallots === null ? [] : [createSetting(name, 2, 2, { spacedBallots })];
   // Restarts that need a new process are slow, so restart only after the learner has received a
   // vote that it could forget.
@@ -136,8 +139,8 @@ export function learnerSettings(
     }),
     ...(restartMode === 'none' ? [] : [restartAfterVote]),
     createSetting('3 acceptors, 2 ballots', 2, 4, { maxDelayedReplies: 1, maxDuplicates: 1 }),
-    ...withNumbering('3 acceptors, 2 ballots far apart', ballots.withLargeGap()),
-    ...withNumbering('3 acceptors, ballots 1 and 10', ballots.withBallotsOneAndTen()),
+    ...spacedBallotSettings('3 acceptors, 2 ballots far apart', ballots.withLargeGap()),
+    ...spacedBallotSettings('3 acceptors, ballots 1 and 10', ballots.withBallotsOneAndTen()),
     ...(valueKind === 'json' ? [objectValues] : []),
     createSetting('3 acceptors, 3 ballots', 3, 4),
     // This test catches a learner that counts a vote only when it arrives twice. The other tests
@@ -152,11 +155,12 @@ export function learnerSettings(
 }
 
 /**
- * Returns the learner test configurations for Fast Paxos: every given configuration with its first
- * ballot made fast, plus the one-ballot configurations unchanged.
+ * Returns the learner test configurations for Fast Paxos. Each given configuration is copied with a
+ * fast first ballot. Configurations with only one ballot are also kept in their classic form.
  */
 export const fastSettings = (settings: readonly LearnerSetting[]): LearnerSetting[] => [
-  // A fast ballot doubles the number of possible next votes, so limit the length.
+  // A fast ballot doubles the number of possible next votes, so limit the number of inputs
+  // explored.
   ...settings.map((setting): LearnerSetting => ({
     ...setting,
     name: `clients propose: ${setting.name}`,
@@ -274,8 +278,8 @@ const isSymmetricFastVote = (
   !cluster.acceptors.some(({ history }) => history.votes.some((vote) => vote.ballot === ballot));
 
 /**
- * The result of a cluster move: the new environment, the scenario steps that led to it and any vote
- * message for the learner.
+ * The result of one step of the simulated cluster: its new state, the transitions that it took and
+ * the vote message for the learner, if any.
  */
 interface ClusterMoveResult {
   readonly environment: SimulatedEnvironment;
@@ -286,8 +290,8 @@ interface ClusterMoveResult {
 type ClusterMove = Extract<LearnerMove, { kind: 'open' | 'vote' }>;
 
 /**
- * Caches cluster moves. The cluster does not depend on the learner's answers or on delivery order,
- * so there are few distinct environments.
+ * Caches the results of the simulated cluster's steps. The cluster has few distinct states, because
+ * it does not depend on the learner's answers or on the order in which the learner receives votes.
  */
 class EnvironmentCache {
   private readonly environmentsByKey = new Map<string, SimulatedEnvironment>();

@@ -1,6 +1,6 @@
 /**
- * Client requests for register leaders, and detection of a register that does not declare its
- * profile.
+ * Defines the client requests for testing leaders of a CASPaxos-style register. Also detects
+ * leaders that behave like a register although their adapter does not declare one.
  */
 import { LOOKS_LIKE_REGISTER } from '../../report/check/safety-failure.js';
 import type { ClientRequest } from '../adapter/client-request.js';
@@ -53,7 +53,8 @@ export async function findSupportedRequests(
 
 /**
  * Tests whether the leader proposes a new value for a second client after its first value was
- * chosen. The result is `knowing` if it had announced the first value as chosen.
+ * chosen. Returns `'knowing'` if the leader does so after it has itself announced the first value
+ * as chosen.
  */
 async function probeValueChange(
   subject: RoleSubject,
@@ -100,10 +101,10 @@ const DECLARE_REGISTER_ADVICE =
   'one; if its value was to stay, it chooses two';
 
 /**
- * Returns the report unchanged, unless it is unsafe and the leader behaves like a register without
- * declaring one. If the leader knowingly changed a chosen value, reruns the suite under the
- * register rules through `runSuite` and returns that report. If it changed the value without
- * announcing the first as chosen, only adds advice.
+ * Handles an unsafe report for a leader that may be a register, although its adapter does not
+ * declare one. If the leader changes a value that it has announced as chosen, reruns the suite
+ * under the register rules and returns the new report. If it changes a chosen value without that
+ * announcement, only adds advice. Otherwise returns the report unchanged.
  */
 export async function retestIfUndeclaredRegister(
   report: RoleReport,
@@ -125,8 +126,8 @@ export async function retestIfUndeclaredRegister(
 }
 
 /**
- * Adapts the report of a rerun as a register for an implementation that did not declare that
- * profile.
+ * Adjusts the report for an implementation that was retested under the register rules although it
+ * did not declare itself a register.
  */
 export function asUndeclaredRegisterReport<
   R extends Pick<RoleReport, 'verdict' | 'summary' | 'next'>,

@@ -1,6 +1,6 @@
 /**
- * Formats a leader or learner report as text: the verdict, the violation, its safety impact and the
- * limits of the test.
+ * Formats a leader or learner report as text: the verdict, the rule violation, whether it can break
+ * safety, and the limits of the test.
  */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { ruleNamed } from '../../../model/rules/rules.js';

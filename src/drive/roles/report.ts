@@ -57,7 +57,10 @@ export interface RoleReport {
    */
   readonly changes?: true;
   readonly symptom?: RoleCase;
-  /** The shortest case that can lead to disagreement, if it differs from `symptom`. */
+  /**
+   * The shortest scenario that can lead to disagreement. It is present only if it differs from
+   * `symptom`, the shortest scenario that violates a rule.
+   */
   readonly proof?: RoleCase;
   readonly others: readonly RoleCase[];
   readonly consequence?: {

@@ -29,7 +29,10 @@ const driveLearner = (module: NodeModule, length?: number): Promise<RoleReport> 
 const violatedRules = ({ rules }: RoleReport): string[] =>
   rules.filter(({ result }) => result === 'broken').map(({ id }) => id);
 
-/** For each mutant: the violated rule and the number of inputs in its shortest unsafe case. */
+/**
+ * For each deliberately buggy leader: the rule that it violates and the number of inputs in its
+ * shortest unsafe scenario.
+ */
 const LEADER_MUTANTS: Record<string, [rule: string, inputCount: number]> = {
   P1: ['accept-takes-highest-vote', 3],
   P2: ['accept-takes-highest-vote', 3],
@@ -51,7 +54,10 @@ const LEADER_MUTANTS: Record<string, [rule: string, inputCount: number]> = {
   L6: ['agreement', 9],
   L7: ['decision-has-quorum', 3],
 };
-/** Mutants that the suite finds late, which takes minutes on a busy machine. */
+/**
+ * Buggy leaders that the suite detects only in its later test cases, which takes minutes on a busy
+ * machine.
+ */
 const SLOW_MUTANTS = ['P3', 'P4', 'P6', 'P8', 'P10', 'P11', 'Q3', 'L1', 'L2', 'L4', 'L5', 'L6'];
 const RUN_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 /** If false, only a sample of each group of similar test cases runs. */
@@ -141,8 +147,8 @@ describe('leader suite: state carried over from earlier ballots', () => {
     expect((report.proof ?? report.symptom)?.inputs).toHaveLength(inputCount);
   });
 
-  // These correct leaders use remembered state only from their third ballot on, so they need the
-  // full test length.
+  // These correct leaders reuse state from earlier ballots only from their third ballot on, so the
+  // search depth must not be reduced.
   test
     .skipIf(!RUN_ALL_SLOW_TESTS)
     .each(CORRECT_STATEFUL_LEADERS.map(({ id, title, module }) => [id, title, module] as const))(

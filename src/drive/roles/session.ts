@@ -17,10 +17,10 @@ export interface RoleSession {
   /** True if the leader was checked against the rules for a register, whose value may change. */
   readonly isRegister: boolean;
   readonly seed: number;
-  /** The maximum number of faults in one situation. */
+  /** The maximum number of faults in one test case. */
   readonly maxFaults: number;
   /** Descriptions of skipped tests, each with its reason. */
   readonly omissions: readonly string[];
-  /** The state limit for each situation. */
+  /** The maximum number of states explored in each test case. */
   readonly maxStates: number;
 }

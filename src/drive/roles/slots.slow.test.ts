@@ -9,8 +9,8 @@ import { driveRoleModule } from '../drive.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 /**
- * Variants that the quick run skips, because a test below covers them or another variant has a
- * similar bug.
+ * Leader variants that are tested only when slow tests are enabled. Each is covered by another test
+ * in this file or has a bug similar to another variant's.
  */
 const SLOW_VARIANTS = [
   'log-no-floor',
@@ -134,7 +134,7 @@ describe('Multi-Paxos leaders and learners', () => {
   );
 
   /** Removes the slot numbers, as in an adapter that was written before the protocol had them. */
-  const withoutSlots = (out: readonly DriveAnnouncement[]): DriveAnnouncement[] =>
+  const removeSlotNumbers = (out: readonly DriveAnnouncement[]): DriveAnnouncement[] =>
     out.map((message) =>
       message.kind === 'prepare'
         ? message
@@ -151,7 +151,9 @@ describe('Multi-Paxos leaders and learners', () => {
           const learner = await createLearner!(init);
           return {
             deliver: async (message, from) =>
-              withoutSlots((await learner.deliver(message, from)) as readonly DriveAnnouncement[]),
+              removeSlotNumbers(
+                (await learner.deliver(message, from)) as readonly DriveAnnouncement[],
+              ),
           };
         },
       },

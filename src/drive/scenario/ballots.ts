@@ -9,14 +9,15 @@ import { DriverError } from '../adapter/error.js';
 export type BallotKind = 'integer' | 'pair';
 
 /**
- * The leaders of the simulated cluster. The implementation under test is usually the middle leader,
- * so that a rival owns a ballot below its first ballot.
+ * The ids of the three leaders in the simulated cluster. The implementation under test is usually
+ * p1, so that a competing leader owns a ballot below its first ballot.
  */
 export const LEADER_IDS = ['p0', 'p1', 'p2'] as const;
 
 /**
- * A gap between a leader's first and second ballots. It makes the two ballots collide when they are
- * truncated to fewer than 28 bits or reduced modulo common table sizes.
+ * The distance between a leader's first and second ballots in tests of ballot truncation. It makes
+ * the two ballots equal when they are truncated to fewer than 28 bits or reduced modulo common
+ * table sizes.
  */
 const LARGE_RANK_GAP = LEADER_IDS.length * (2 ** 28 - 1);
 
@@ -28,8 +29,8 @@ const FIRST_TWO_DIGIT_BALLOT = 10;
  */
 export class BallotNumbering {
   /**
-   * `max` is the largest integer or counter that the implementation supports. `gap` is the number
-   * of ranks skipped after each leader's first ballot.
+   * `max` is the largest ballot number or counter that the implementation supports. `gap` is the
+   * number of ballots skipped after each leader's first ballot.
    */
   constructor(
     readonly kind: BallotKind,
@@ -80,14 +81,17 @@ export class BallotNumbering {
     return this.kind === 'pair' ? 1 : LEADER_IDS.length + 1;
   }
 
-  /** The rank of [1, p0], where rivals' ballots start. */
+  /**
+   * The model's number for ballot [1, p0], which is the lowest ballot that competing leaders use.
+   */
   get firstRivalRank(): Ballot {
     return LEADER_IDS.length + 1;
   }
 
   /**
-   * Returns the lowest model ballot that the given rival may use. It is just below `limit` for the
-   * first rival and above `limit` for later rivals.
+   * Returns the lowest model ballot that a competing leader may use in a test of ballot numbers
+   * around `limit`. It is just below `limit` for the first competing leader and above `limit` for
+   * later ones.
    */
   rankNear(limit: number, rival: number): Ballot {
     return this.kind === 'pair'
@@ -115,8 +119,8 @@ export class BallotNumbering {
   }
 
   /**
-   * Returns a wire ballot's rank. Throws DriverError if it is not a valid ballot of the declared
-   * kind.
+   * Converts a ballot from the wire format to the model's ballot number. Throws DriverError if it
+   * is not a valid ballot of the kind that the adapter declared.
    */
   rankOf(token: DriveBallot): Ballot {
     const [counter, ownerIndex] = Array.isArray(token)
@@ -146,8 +150,9 @@ export class BallotNumbering {
   }
 
   /**
-   * Converts a (counter, owner) ballot's position among all such ballots to its model ballot, by
-   * removing the gap after the first ballots.
+   * Converts the position of a (counter, owner) ballot in the order of all such ballots to the
+   * model's ballot number. The two differ if this numbering skips ballots after each leader's first
+   * ballot.
    */
   rankAtPosition(position: number): Ballot {
     return position < this.secondRoundRank ? position : position - this.gap;

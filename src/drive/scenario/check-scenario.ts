@@ -1,4 +1,7 @@
-/** Checks scenarios with the trace checker, which also finds the safety impact of violations. */
+/**
+ * Checks the history of a leader or learner test with the trace checker, which also determines
+ * whether a rule violation can lead to disagreement.
+ */
 import type { CheckResult } from '../../check/types/result.js';
 import { createImpactBudget } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
@@ -24,21 +27,27 @@ import {
 } from './trace.js';
 import type { Scenario } from './scenario.js';
 
-/** The rules that a scenario's last outputs violate and exercise. */
+/**
+ * The result of checking the implementation's latest outputs: the rules that they violate and the
+ * rules that they could have violated.
+ */
 export interface StepCheckResult {
   readonly findings: readonly Finding[];
-  /** The ids of the rules that the last outputs exercised. */
+  /** The ids of the rules that were applied to the implementation's latest outputs. */
   readonly exercisedRules: readonly string[];
   /**
-   * True if a rule other than ballot-owned is violated. Ballots have no owners in Paxos.tla, so
-   * violating ballot-owned alone cannot cause disagreement.
+   * True if a rule other than `ballot-owned` (a leader uses only its own ballots) is violated.
+   * Ballots have no owners in Paxos.tla, so violating that rule alone cannot cause disagreement.
    */
   readonly mayHaveImpact: boolean;
 }
 
 const EMPTY_RESULT: StepCheckResult = { findings: [], exercisedRules: [], mayHaveImpact: false };
 
-/** Returns checker options that disable the impact search. */
+/**
+ * Returns trace checker options that turn off the model checker's search for a disagreement after a
+ * violation.
+ */
 const optionsWithoutImpactSearch = () => ({ explorations: { left: 0 }, maxErrors: 50 });
 
 /**
@@ -119,8 +128,8 @@ function checkLastStepInSlot(
 }
 
 /**
- * Returns true if a violation is justified by what the leader learned earlier. The rules consider
- * only the promises of one ballot, but a leader may know more.
+ * Returns true if an apparent rule violation is safe because of what the leader learned in earlier
+ * ballots. The rules consider only the promises of the current ballot, but a leader may know more.
  */
 function isExcused(
   config: ScenarioConfig,
@@ -168,9 +177,10 @@ function proposesKnownChosenValue(
 }
 
 /**
- * Returns true if the leader has proposed its value before, or seen a vote for it, in a ballot at
- * least as high as every vote reported now. No other value can then have been chosen. In Fast Paxos
- * that ballot must be strictly higher, because a fast ballot can hold several values.
+ * Returns true if the leader's proposal is justified by an earlier ballot in which it proposed the
+ * same value or saw a vote for it. That ballot must be at least as high as every vote reported now,
+ * so that no other value can have been chosen. In Fast Paxos it must be strictly higher, because a
+ * fast ballot can hold several values.
  */
 function isJustifiedByEarlierVote(config: ScenarioConfig, scenario: Scenario, slot = 1): boolean {
   const inputSteps = scenario.filter((step) => step.kind === 'input');
@@ -196,8 +206,9 @@ function isJustifiedByEarlierVote(config: ScenarioConfig, scenario: Scenario, sl
 }
 
 /**
- * Returns true if the highest reported ballot is fast and, given all votes in it that the leader
- * has ever seen, no other value can be chosen there. An acceptor votes only once in a fast ballot.
+ * Returns true if the highest reported vote is from a fast ballot in which only the leader's
+ * proposed value can be chosen. This uses all votes that the leader has ever seen in that ballot,
+ * since an acceptor votes only once in a fast ballot.
  */
 function isOnlyChoosableFastValue(
   config: ScenarioConfig,
@@ -229,9 +240,9 @@ function isOnlyChoosableFastValue(
 }
 
 /**
- * Checks each event once, without the full checker pipeline. Returns the rules that are exercised
- * from `firstNewEventIndex` on, and the rules that are violated. For a complete trace without
- * violations, `paxcheck check` does no more than this.
+ * Checks each trace event once, skipping the trace checker's other stages. Returns the violated
+ * rules, and the rules applied to events from `firstNewEventIndex` on. For a complete trace without
+ * violations, this is equivalent to `paxcheck check`.
  */
 function quickCheck(
   trace: Trace,
@@ -252,8 +263,8 @@ function quickCheck(
 }
 
 /**
- * Checks the whole scenario and searches for the safety impact of its violations, assuming that all
- * nodes behave correctly afterwards. For Multi-Paxos, only the given slot is checked.
+ * Checks the whole scenario, then model-checks whether its rule violations can lead to disagreement
+ * if all nodes behave correctly afterwards. For Multi-Paxos, only the given slot is checked.
  */
 export const findScenarioImpact = (
   config: ScenarioConfig,

@@ -30,13 +30,16 @@ export interface SimulatedEnvironment {
   readonly rivalProposals: readonly Vote[];
 }
 
-/** A new environment, with the model transitions that led to it. */
+/** A new state of the simulated cluster, with the model transitions that led to it. */
 export interface EnvironmentUpdate {
   readonly environment: SimulatedEnvironment;
   readonly steps: readonly Transition[];
 }
 
-/** A rival leader of a register, which may write any value regardless of the reported votes. */
+/**
+ * The behaviour of a competing leader in a register. It may write any value, regardless of the
+ * reported votes.
+ */
 const registerRival: Leader = {
   ...referenceLeader,
   mayAccept: acceptGuard(quorumOfPhase1, () => true),
@@ -113,7 +116,7 @@ export const rivalBallots = ({ rivalProposals }: SimulatedEnvironment): Ballot[]
   ...new Set(rivalProposals.map(({ ballot }) => ballot)),
 ];
 
-/** Projects a Multi-Paxos environment onto one slot. */
+/** Projects the state of a simulated Multi-Paxos cluster onto one slot. */
 export function projectEnvironmentOntoSlot(
   { protocol, cluster, rivalProposals }: SimulatedEnvironment,
   slot: number,
@@ -181,19 +184,20 @@ export function handleLeaderMessage(
   return { update: nextUpdate, replies: isTrimmed ? [] : replies };
 }
 
-/** The next rival leader and the value that its client requests. */
+/** The competing leader that opens the next ballot, and the value that its client requests. */
 export interface RivalLeader {
   readonly leader: string;
   readonly value: Value;
-  /** The lowest ballot rank that the rival may open. */
+  /** The lowest model ballot that the competing leader may open. */
   readonly minBallot: Ballot;
-  /** True if the rival opens a fast ballot when the reported votes allow it. */
+  /** True if the competing leader opens a fast ballot when the reported votes allow it. */
   readonly opensFastBallot?: boolean;
 }
 
 /**
- * Runs phase 1 of a rival's next ballot with this quorum, then proposes its own value or the one
- * that it must adopt. Returns null if it cannot propose in any slot.
+ * Makes a competing leader run phase 1 of its next ballot with this quorum and then propose. It
+ * proposes its own value unless it must adopt a reported one. Returns null if it cannot propose in
+ * any slot.
  */
 export function openRivalBallot(
   update: EnvironmentUpdate,
@@ -302,8 +306,8 @@ export function voteFor(
 }
 
 /**
- * Makes the acceptor learn and trim all leading slots with a chosen value. Returns null if that
- * changes nothing.
+ * Makes the acceptor learn the chosen values in the decided prefix of the replicated log, and
+ * discard those slots (log compaction). Returns null if that changes nothing.
  */
 export function trimDecidedSlots(
   update: EnvironmentUpdate,

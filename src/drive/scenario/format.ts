@@ -99,8 +99,8 @@ export const formatOutcomes = (outcomes: readonly RoleOutcome[]): string[] =>
   outcomes.map(formatOutcome);
 
 /**
- * Rewrites the (counter, owner) ballots of the trace in a sentence as the implementation's wire
- * ballots.
+ * Replaces each (counter, owner) ballot in a message from the trace checker with the form that the
+ * implementation uses on the wire.
  */
 export const withWireBallots = ({ ballots }: ScenarioConfig, sentence: string): string =>
   sentence.replace(/\["?(\d+)"?,"?(p\d)"?\]/g, (pair, counter: string, owner: string) => {

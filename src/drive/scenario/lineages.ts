@@ -50,8 +50,8 @@ export function highestReportedValue(
 
 class LineageTracker {
   /**
-   * Maps each proposal, keyed by ballot and value, to the first value of its lineage (the chain of
-   * register updates that it extends).
+   * Maps each proposal, keyed by ballot and value, to its original ancestor. Each register update
+   * is derived from an earlier value, and the ancestor is the value at the start of that chain.
    */
   private readonly lineageRoots = new Map<string, Value>();
   private readonly proposals: Vote[] = [];
@@ -95,8 +95,8 @@ class LineageTracker {
   }
 
   /**
-   * Returns the vote from which a rival leader in this ballot derives its value. Rivals always use
-   * the highest reported vote.
+   * Returns the vote whose value a competing leader updates in this ballot. Simulated leaders
+   * always use the highest reported vote.
    */
   private rivalBaseVote(ballot: Ballot): Vote | undefined {
     const votes = this.reportedVotes.flatMap(({ to, vote }) => (to === ballot ? [vote] : []));
@@ -174,9 +174,9 @@ class LineageTracker {
   }
 
   /**
-   * Assigns a proposal to a lineage, that is, a chain of register updates. A second value in the
-   * same ballot starts its own lineage even if it derives from the same vote, so that the rule
-   * one-value-per-ballot catches it.
+   * Assigns a proposal to a lineage, which is a sequence of register values that are each derived
+   * from the previous one. A second value in the same ballot always starts a new lineage, so that
+   * the checker still sees two different values in that ballot.
    */
   private assignLineage(
     proposal: Vote,

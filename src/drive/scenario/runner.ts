@@ -47,8 +47,9 @@ export class ScenarioRunner {
   ) {}
 
   /**
-   * Returns the outcome of the last input, from the cache, by continuing the running instance or by
-   * running the sequence from the start.
+   * Returns the implementation's response to the last of these inputs. It uses the cache if
+   * possible, then tries to continue the running instance, and otherwise runs the sequence from the
+   * start.
    */
   async outcome(inputs: readonly RoleInput[]): Promise<RoleOutcome> {
     const path = this.pathOf(inputs);
@@ -75,9 +76,9 @@ export class ScenarioRunner {
   }
 
   /**
-   * Pipelines the uncached sequences, so that the implementation works while earlier answers are
-   * checked. Returns false if it does not support that. Call `drainPipeline` before another runner
-   * uses the implementation.
+   * Sends the uncached input sequences ahead, so that the implementation works while earlier
+   * answers are checked. Returns false if the implementation does not support pipelining. Call
+   * `drainPipeline` before another runner uses the implementation.
    */
   pipeline(sequences: readonly (readonly RoleInput[])[]): boolean {
     if (!sequences.every((inputs) => this.subject.canPipeline(inputs))) return false;

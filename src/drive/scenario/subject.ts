@@ -128,7 +128,9 @@ class ConnectedRole implements RoleSubject {
   readonly noop: unknown;
   private placement: NodePlacement = { node: '', acceptors: [''] };
   private disk = '';
-  /** The remaining inputs of the current sequence, as far as they are known. */
+  /**
+   * The inputs of the current sequence that are still to come, if the caller has announced them.
+   */
   private upcomingInputs: readonly RoleInput[] = [];
   /** The number of pipelined sequences that have not been started yet. */
   private pipelinedCount = 0;
@@ -205,7 +207,10 @@ class ConnectedRole implements RoleSubject {
       );
   }
 
-  /** Returns true if the input needs a new process or a new disk, which ends pipelining. */
+  /**
+   * Returns true if the input needs a new process or a new data folder. Commands cannot be
+   * pipelined past such an input.
+   */
   private endsPipelining({ kind }: RoleInput): boolean {
     return kind === 'another' || (kind === 'restart' && this.restarts !== 'crash');
   }

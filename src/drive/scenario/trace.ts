@@ -1,6 +1,6 @@
 /**
- * Converts a scenario to a paxos-trace, so that the trace checker can apply its rules and find the
- * safety impact.
+ * Converts the history of a leader or learner test to the paxos-trace format, so that the trace
+ * checker can check it.
  */
 import type { Transition } from '../../../model/synod.js';
 import type { Ballot, PromiseMessage, Reply, Vote } from '../../../model/types.js';
@@ -15,7 +15,10 @@ import type { RoleName } from './subject.js';
 import type { ValueTable } from './values.js';
 import { ANY_VALUE, FAST_CLIENT_VALUES } from './values.js';
 
-/** The fixed parameters of a scenario: the role under test, the cluster size and the encodings. */
+/**
+ * The fixed parameters of a leader or learner test: the role under test, the cluster size and the
+ * wire format of ballots and values.
+ */
 export interface ScenarioConfig {
   readonly role: RoleName;
   /**
@@ -208,8 +211,9 @@ export const votesInReplies = (replies: readonly Reply[]): Vote[] =>
     .filter((vote) => vote !== null);
 
 /**
- * Returns a promise's `floor` for wire messages, which is the first slot that the promise covers.
- * The model's `floor` is instead the number of slots that the promise does not cover.
+ * Returns the `floor` field of a promise on the wire, which is the first slot that the promise
+ * covers. In the model, `floor` is instead the number of leading slots that the promise does not
+ * cover.
  */
 export const wireFloorOf = ({ floor }: PromiseMessage): { readonly floor?: number } =>
   floor === undefined ? {} : { floor: floor + 1 };
@@ -284,7 +288,10 @@ function outputEvent(
 const senderIds = (replies: readonly AcceptorReply[]): string[] =>
   [...new Set(replies.map(({ from }) => acceptorId(from)))].sort();
 
-/** Returns the ballots whose leaders let clients propose. */
+/**
+ * Returns the fast ballots of the scenario, that is, those in which clients may propose directly to
+ * acceptors.
+ */
 export function findFastBallots({ ballots, values }: ScenarioConfig, scenario: Scenario): Ballot[] {
   if (!values.isFast) return [];
   const proposals = scenario.flatMap((step): Vote[] => {
@@ -300,8 +307,9 @@ export function findFastBallots({ ballots, values }: ScenarioConfig, scenario: S
 }
 
 /**
- * Returns the ballot with the most received votes for the value, and its voters. `extraVotes` gives
- * the additional votes that a (fast) ballot needs, which are subtracted from its score.
+ * Returns the ballot in which the received votes for the value come closest to a quorum, together
+ * with the acceptors that voted. `extraVotes` returns how many votes beyond a majority a ballot
+ * needs, which is nonzero only for fast ballots.
  */
 export function bestSupportedBallot(
   receivedReplies: readonly AcceptorReply[],

@@ -10,7 +10,8 @@ import { driveProfileNamed } from '../adapter/profiles.js';
 import { jsonValueKey, formatWireValue } from '../module/token-text.js';
 
 /**
- * The proposed values. Clients ask the leader under test for x and later z; rivals propose y and z.
+ * The indexes of the proposed values x, y and z. Clients ask the leader under test for x and later
+ * z; competing leaders propose y and z.
  */
 export const [X, Y, Z]: readonly [Value, Value, Value] = [0, 1, 2];
 const NAMED_VALUE_COUNT = 3;
@@ -25,8 +26,9 @@ export const FAST_CLIENT_VALUES: readonly Value[] = [X, Y];
 export const VALUES_IN_SLOT = 2 ** 20;
 
 /**
- * The "any" value, which opens a fast ballot (model/fast.ts). Its index lies in the range of slot
- * 2, which causes no conflict because the Multi-Paxos tests have no fast ballots.
+ * The index of the Fast Paxos "any" value, which opens a fast ballot (model/fast.ts). In
+ * Multi-Paxos this index would denote a value of slot 2, but Multi-Paxos tests have no fast
+ * ballots.
  */
 export const ANY_VALUE: Value = fastAnyValue({ values: VALUES_IN_SLOT + 1 });
 

@@ -2,7 +2,7 @@
  * Scripted schedules in which two values have one vote each and a third ballot adopts the older
  * value. Safety then depends on the acceptors of the third ballot. If one of them forgets its
  * promise, or records its repeated vote under the old ballot, the other value can be chosen too. In
- * other schedules these bugs violate a rule without any safety impact.
+ * other schedules these bugs violate a rule without causing disagreement.
  */
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { BallotScript } from './partial-ballots.js';
@@ -47,7 +47,7 @@ function contestedPlans(olderVoter: string, rival: string, neutralNode: string):
   ).flatMap((pair) => [
     [...conflictingBallots, { pair, voters: pair }, rivalRetry],
     [...conflictingBallots, { pair, voters: pair, restartedNode: olderVoter }, rivalRetry],
-    // The rival's delayed proposal arrives after the restart.
+    // In these scripts, a node restarts and then receives the competing leader's delayed proposal.
     ...pair.map((restartedNode) => [...conflictingBallots, { pair, voters: [], restartedNode }]),
   ]);
 }

@@ -83,7 +83,10 @@ export async function driveClusterModule(
 
 type ConnectToNode = (node: string) => Connection;
 
-/** Replays `options.replay` or runs the suite, then removes the disks. */
+/**
+ * Replays the schedule in `options.replay`, or runs the cluster suite if there is none. Then
+ * removes the nodes' data folders.
+ */
 function replayOrSearch(
   connect: ConnectToNode,
   disks: Disks,
@@ -136,7 +139,7 @@ async function searchClusterSizes(
     runSuite(hosts, { ...HALVES_ONLY_OPTIONS, nodes: nodeCount });
 
   // Partitioning a cluster into equal halves takes only two short runs and finds quorum bugs that
-  // no other schedule finds.
+  // no other schedule finds. A cluster of odd size needs one more node for this test.
   const evenSplitReport = needsExtraNodeToSplit(nodes)
     ? await catchAdapterFailure(() =>
         withNodes(connect, nodes + 1, async (hosts) =>
@@ -144,8 +147,7 @@ async function searchClusterSizes(
         ),
       )
     : null;
-  // Report the bug in the larger cluster only if the requested, smaller cluster does not show a bug
-  // too.
+  // Report a bug found with one extra node only if the cluster of the requested size shows no bug.
   if (
     isUnsafe(evenSplitReport) &&
     !isUnsafe(await withNodes(connect, nodes, (hosts) => runHalvesOnly(hosts, nodes)))
@@ -166,8 +168,8 @@ async function searchClusterSizes(
   if (!driveProfileOf(hello).hasFastBallots)
     return mergeExtraNodeReport(report, false, evenSplitReport);
 
-  // With three nodes a fast quorum is all of them, so collision recovery is trivial. Run the full
-  // suite with one more node.
+  // In a three-node cluster every fast quorum contains all nodes, so collision recovery is trivial.
+  // Run the full suite again with one more node.
   const extraNodeReport = await catchAdapterFailure(() =>
     withNodes(connect, nodes + 1, (hosts) => runSuite(hosts, { nodes: nodes + 1 })),
   );
@@ -177,8 +179,8 @@ async function searchClusterSizes(
 const HALVES_ONLY_OPTIONS = { schedules: 0, runs: 0 };
 
 /**
- * Returns true for an odd cluster that can be split evenly with one more node. Single nodes and
- * clusters of the maximum size are excluded.
+ * Returns true if the cluster has an odd size and needs one more node to be partitioned into equal
+ * halves. Returns false for a single node and for a cluster of the maximum size.
  */
 const needsExtraNodeToSplit = (nodes: number): boolean =>
   nodes % 2 === 1 && nodes > 1 && nodes < MAX_NODES;
@@ -208,9 +210,9 @@ async function catchAdapterFailure<R>(action: () => Promise<R>): Promise<R | Dri
 }
 
 /**
- * Combines the main report with the report of the run that had one more node. If the larger run has
- * findings, its report replaces the main report. `ranFullSuite` is false if the larger run only
- * partitioned the cluster into halves.
+ * Combines the report for the requested cluster size with the report for a cluster with one more
+ * node. If the larger cluster has findings, its report is used instead. `ranFullSuite` is false if
+ * the larger cluster was only tested with a partition into halves.
  */
 function mergeExtraNodeReport(
   report: ClusterReport,

@@ -1,4 +1,7 @@
-/** Classifies failing runs, estimates their safety impact and compares two runs of one schedule. */
+/**
+ * Classifies failing cluster runs, estimates whether their rule violations can break safety, and
+ * compares two runs of one schedule.
+ */
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { ImpactSearchLimits } from '../../check/diagnosis/impact-search.js';
 import type { CheckResult } from '../../check/types/result.js';
@@ -57,7 +60,8 @@ const findDeviation = (findings: readonly Finding[]): Finding | undefined =>
   findings.find(({ severity }) => severity === 'deviation');
 
 /**
- * Returns the finding that gives the run this kind of failure; undefined for a liveness failure.
+ * Returns the trace checker's finding that caused the run to be classified as this kind of failure.
+ * Returns undefined for a liveness failure.
  */
 export function findingFor(
   { cluster: { recorder } }: ClusterRun,
@@ -118,8 +122,8 @@ export function describeRunDifference(firstRun: ClusterRun, secondRun: ClusterRu
 }
 
 /**
- * Searches for a violation's safety impact are expensive, so they are limited both per group of
- * similar violations and in total.
+ * Model-checking whether a rule violation can break safety is expensive. The number of such
+ * searches is therefore limited, both per group of similar violations and in total.
  */
 const MAX_SEARCHES_PER_SIGNATURE = 2;
 const MAX_IMPACT_SEARCHES = 20;
@@ -134,9 +138,10 @@ function firstFindingPerRule(recorder: TraceRecorder): readonly Finding[] {
 }
 
 /**
- * Returns a key that groups similar violations. It lists the violated rules, how many values and
- * ballots were involved by then, and whether a value was decided. These details matter because the
- * same bug is harmless if a value is already decided or only one value was ever proposed.
+ * Returns a key that groups runs with similar rule violations. The key lists the violated rules,
+ * the numbers of values and ballots used before the violation, and whether a value was decided.
+ * These details matter because the same bug is harmless if a value is already decided or only one
+ * value was ever proposed.
  */
 export function violationSignature(recorder: TraceRecorder): string {
   const { events } = recorder;
@@ -159,9 +164,9 @@ export function violationSignature(recorder: TraceRecorder): string {
 }
 
 /**
- * Searches for the safety impact of a run's violations, assuming that all nodes behave correctly
- * after the run. If several rules are violated, later violations are examined too, because the
- * first violation may be harmless.
+ * Model-checks whether a run's rule violations can break safety, assuming that all nodes behave
+ * correctly after the run. If several rules are violated, later violations are examined too,
+ * because the first may be harmless.
  */
 export const searchImpactVerdict = (recorder: TraceRecorder, limits: ImpactSearchLimits): Verdict =>
   recorder.analyze(
@@ -169,7 +174,10 @@ export const searchImpactVerdict = (recorder: TraceRecorder, limits: ImpactSearc
     firstFindingPerRule(recorder).length === 1 ? 1 : DEFAULT_MAX_IMPACT_SEARCHES,
   ).verdict;
 
-/** Searches for the safety impact of failing runs within a budget, and caches the results. */
+/**
+ * Model-checks whether the rule violations of failing runs can break safety. Limits the number of
+ * searches and caches their results.
+ */
 export class ImpactEstimator {
   private remainingSearches = MAX_IMPACT_SEARCHES;
   private readonly searchesBySignature = new Map<string, number>();
@@ -177,7 +185,10 @@ export class ImpactEstimator {
 
   constructor(private readonly limits: ImpactSearchLimits) {}
 
-  /** Returns the verdict on the run's impact; `inconclusive` if the budget is exhausted. */
+  /**
+   * Returns the verdict on whether the run's rule violations can break safety; `inconclusive` if
+   * the search budget is exhausted.
+   */
   impactOf(run: ClusterRun): Verdict {
     const verdict = this.verdictCache.get(run) ?? this.search(run);
     this.verdictCache.set(run, verdict);

@@ -10,13 +10,16 @@ import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { ClientRequest } from '../adapter/client-request.js';
 
 /**
- * The script of one ballot: the two nodes that communicate (leader first), and the nodes that vote.
- * A voter may be outside the pair and so vote without a promise.
+ * The script of one ballot. `pair` holds the leader and the other node that takes part in phase 1,
+ * and `voters` holds the nodes that vote. A voter outside the pair votes without having promised.
  */
 export interface BallotScript {
   readonly pair: readonly [leader: string, partner: string];
   readonly voters: readonly string[];
-  /** A node that crashes and restarts after the votes and before delayed messages arrive. */
+  /**
+   * A node that crashes and restarts after this ballot's votes are cast and before delayed messages
+   * arrive.
+   */
   readonly restartedNode?: string;
   /** A client request that starts the ballot, even if the leader has a timer pending. */
   readonly request?: ClientRequest;
@@ -26,8 +29,9 @@ export interface BallotScript {
 const SCRIPTED_CLUSTER_SIZE = 3;
 
 /**
- * Returns true if the scripts apply: three nodes with majority quorums, at least two proposals and
- * no register operations. register-majorities.ts covers registers.
+ * Returns true if this file's scripted schedules apply to the cluster. They need three nodes with
+ * majority quorums, at least two client proposals and no register operations.
+ * register-majorities.ts covers registers.
  */
 export const supportsPairScripts = ({
   nodes,
@@ -40,14 +44,14 @@ export const supportsPairScripts = ({
   operationTypes.size === 0;
 
 /**
- * The number of ballots that a leader may open per script. It may need a second ballot because
- * acceptors with a higher promise reject the first.
+ * The number of ballots that a leader may open for one scripted ballot. It may need a second
+ * attempt, because acceptors with a higher promise reject the first.
  */
 const MAX_BALLOT_ATTEMPTS = 2;
 
 /**
- * The number of message rounds in phase 1: prepares, then promises. It limits delivery for nodes
- * that do not report when phase 1 ends.
+ * The number of message rounds in phase 1: prepares, then promises. If the nodes do not report when
+ * phase 1 ends, the script assumes that it ends after this many rounds.
  */
 const PHASE_1_WAVES = 2;
 
@@ -189,8 +193,8 @@ export async function runBallotScript(
     });
   await isolate(pair);
   const [firstEventIndex, delayedMessages] = [recorder.events.length, new Set(cluster.inFlight)];
-  // Track the phase 1 messages. Those still in flight when phase 2 starts are withheld, so their
-  // recipients vote without having promised.
+  // Track the phase 1 messages. Any that are still in flight when phase 2 starts are withheld, so
+  // their recipients vote without having promised.
   let phase1Messages = delayedMessages;
   const isPhase2 = (): boolean =>
     recorder.events.slice(firstEventIndex).some(({ kind }) => kind === 'accept');
@@ -200,7 +204,8 @@ export async function runBallotScript(
       phase1Messages = new Set(cluster.inFlight);
       await deliverMatching(cluster, (message) => !delayedMessages.has(message));
     }
-    // Without accept events, treat whatever the leader sends after the promises as its proposal.
+    // If the nodes do not report accept events, treat the messages that the leader sends after the
+    // promises as its proposal.
     if (
       hasIncompletePhase2Log(harness) &&
       !recorder.events.some(({ kind }) => kind === 'accept') &&
@@ -225,9 +230,9 @@ export async function runBallotScript(
 }
 
 /**
- * Makes the leader open a ballot by firing its timer or sending it a client request. If the leader
- * has received no request since it started, the timer may serve another purpose, so the leader also
- * gets a request.
+ * Makes the leader open a ballot by firing its timer or sending it a client request. A leader that
+ * has received no request since it started gets one even if it has a timer, because that timer may
+ * not be a retry timer.
  */
 export async function startBallot(
   harness: ClusterHarness,

@@ -20,8 +20,9 @@ export interface PhaseWeights extends Readonly<
   Record<Exclude<SingleAction['do'], 'deliver'>, number>
 > {
   /**
-   * The delivery order: oldest first, newest first, uniformly random, or by a hash. The hash covers
-   * the whole message (`ranked`), ignores the recipient (`sent`) or ignores numbers (`alike`).
+   * The order in which messages are delivered: oldest first, newest first, uniformly random, or
+   * sorted by a hash. With `ranked`, the hash covers the whole message. With `sent`, it ignores the
+   * recipient. With `alike`, it ignores the numbers in the message.
    */
   readonly order: 'oldest' | 'newest' | 'any' | 'ranked' | 'sent' | 'alike';
   /**
@@ -30,8 +31,8 @@ export interface PhaseWeights extends Readonly<
    */
   readonly slowLinks: 'none' | 'to' | 'from' | 'both' | 'others';
   /**
-   * Identifies the slow node by its offset from the node that received the last client request
-   * before this phase of the run.
+   * Selects the node whose messages are delayed in this part of the random run. It is given as an
+   * offset from the node that last received a client request.
    */
   readonly slowNodeOffset: number;
   /**
@@ -40,7 +41,7 @@ export interface PhaseWeights extends Readonly<
    */
   readonly slowBroadcastRate: number;
   readonly slowMessageRate: number;
-  /** True if a node's messages to itself can be randomly slow too. */
+  /** True if the messages that a node sends to itself can also be randomly delayed. */
   readonly maySlowSelfMessages: boolean;
   /** The selection weight of a message delivery when only slow messages are deliverable. */
   readonly slowDeliveryWeight: number;
@@ -65,8 +66,8 @@ const MEDIUM_WEIGHT = 8;
 const LOW_WEIGHT = 1;
 
 /**
- * Returns a generator of a run's phases. Small numbers select harmless choices, so shrinking leaves
- * only the faults that matter.
+ * Returns a fast-check generator for the phases of a random run. Small random numbers select
+ * fault-free actions, so shrinking leaves only the faults that are needed for the failure.
  */
 export async function phasesArbitrary(nodes: number, actions: number): Promise<Arbitrary<Phase[]>> {
   const { default: fc } = await import('fast-check');
@@ -110,8 +111,8 @@ export async function phasesArbitrary(nodes: number, actions: number): Promise<A
       fc.array(draw, { maxLength: Math.ceil(actions / divisor), size: 'max' }),
     ),
   );
-  // Most runs use their full action budget. Some are shorter, since those are easier to read when
-  // they fail.
+  // Most runs use the maximum number of actions. Some runs are shorter, because a short failing run
+  // is easier to read.
   const fullLengthSteps = fc.array(draw, { minLength: actions, maxLength: actions });
   const finalPhase = fc.record({
     weights,
@@ -226,7 +227,7 @@ function normalChoices(
   ];
 }
 
-/** Returns the choices that end a fault, followed by those that inject one. */
+/** Returns the weighted actions that end a fault, followed by those that inject a fault. */
 function faultChoices(
   cluster: DrivenCluster,
   harness: ClusterHarness,
@@ -284,7 +285,10 @@ function faultChoices(
   ];
 }
 
-/** Picks the message to deliver: usually the first in order, unless the order is `any`. */
+/**
+ * Picks the message to deliver. This is usually the first one in the configured delivery order, or
+ * a random one if that order is `any`.
+ */
 function pickMessage(
   promptMessages: readonly InFlightMessage[],
   slowMessages: readonly InFlightMessage[],
@@ -298,7 +302,10 @@ function pickMessage(
     : pickFrom(promptMessages, messagePick);
 }
 
-/** Returns the deliverable messages in delivery order, split into prompt and slow ones. */
+/**
+ * Returns the deliverable messages in delivery order, split into normal messages and messages that
+ * this phase of the run delays.
+ */
 function splitDeliverable(
   cluster: DrivenCluster,
   { weights, node }: PhaseContext,
@@ -311,7 +318,7 @@ function splitDeliverable(
     const mayStall = from !== to || weights.maySlowSelfMessages;
     if (
       mayStall &&
-      (saltedHash(withoutRecipient(key), weights.salt) % 16 < weights.slowBroadcastRate ||
+      (saltedHash(removeRecipient(key), weights.salt) % 16 < weights.slowBroadcastRate ||
         saltedHash(key, weights.salt + 1) % 16 < weights.slowMessageRate)
     )
       return true;
@@ -352,7 +359,7 @@ function sortForDelivery(
           order === 'ranked'
             ? key
             : order === 'sent'
-              ? withoutRecipient(key)
+              ? removeRecipient(key)
               : `${to} ${key.replace(/\d+/g, '#')}`,
           salt,
         );
@@ -367,7 +374,7 @@ function sortForDelivery(
 /**
  * Removes the recipient from a message key, so that all copies of a broadcast have the same key.
  */
-const withoutRecipient = (text: string): string => text.replace(/>\S*/, '');
+const removeRecipient = (text: string): string => text.replace(/>\S*/, '');
 
 /** Returns a salted FNV-1a hash of the text. */
 function saltedHash(text: string, salt: number): number {

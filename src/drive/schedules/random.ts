@@ -7,8 +7,8 @@ import { StateArchive, AbstractStateTracker } from './state-archive.js';
 
 interface RunPlan {
   /**
-   * Selects the start state of the run. A negative number starts from a new cluster, and any other
-   * number selects a rarely visited state from the archive.
+   * Selects the start state of the run. A negative number starts from a new cluster. Any other
+   * number selects a state that earlier runs reached only rarely (see state-archive.ts).
    */
   readonly startSelector: number;
   readonly phases: readonly Phase[];
@@ -19,8 +19,8 @@ interface RunPlan {
 }
 
 /**
- * Returns a generator of run plans. It is unbiased, because fast-check would otherwise favour the
- * ends of each range and produce similar runs.
+ * Returns a fast-check generator for the parameters of random runs. The generator is unbiased,
+ * because fast-check would otherwise favour the ends of each range and produce similar runs.
  */
 async function plansArbitrary(nodes: number, actions: number): Promise<Arbitrary<RunPlan>> {
   const { default: fc } = await import('fast-check');

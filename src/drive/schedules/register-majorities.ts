@@ -49,8 +49,8 @@ export async function* registerMajorityRuns(harness: ClusterHarness): AsyncGener
 }
 
 /**
- * Drops all messages, isolates the group and sends the operation to one of its nodes other than the
- * original writer.
+ * Drops all messages in flight and partitions the given group of nodes from the rest. Then sends
+ * the operation to a node in the group other than the one that handled the initial write.
  */
 async function requestInIsolation(
   harness: ClusterHarness,

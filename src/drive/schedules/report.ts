@@ -40,7 +40,10 @@ export interface ClusterFinding {
   readonly actions: readonly NodeAction[];
   /** The events in order, each with the 0-based index of the action that caused it. */
   readonly events: readonly { readonly action: number; readonly event: TraceEvent }[];
-  /** The trace checker's text report on these events: the cause and its safety impact. */
+  /**
+   * The trace checker's text report on the run's events, which explains the rule violation and
+   * whether it can break safety.
+   */
   readonly check: readonly string[];
   /** How a second run of the same schedule differed, if it did. */
   readonly differs?: string;
@@ -280,7 +283,10 @@ function summarize(
   }
 }
 
-/** Returns the reasons why impact searches were inconclusive. */
+/**
+ * Returns the reasons why the model checker could not determine whether the rule violations can
+ * break safety.
+ */
 const inconclusiveReasons = (failures: readonly ReportedFailure[]): string[] =>
   failures.flatMap(({ result: { consequence } }) =>
     consequence?.consequence.kind === 'unknown' ? [consequence.consequence.reason] : [],
@@ -320,16 +326,16 @@ function summarizeRules(
     ]),
   );
   return [...RULES, LINEARIZABILITY_RULE].flatMap(({ id, severity }) => {
-    const exercised = harness.exercisedCounts.get(id);
-    if (exercised === undefined) return [];
+    const exercisedCount = harness.exercisedCounts.get(id);
+    if (exercisedCount === undefined) return [];
     return [
       {
         id,
         severity,
-        exercised: Math.max(exercised, Number(violatedRules.has(id))),
+        exercised: Math.max(exercisedCount, Number(violatedRules.has(id))),
         result: violatedRules.has(id)
           ? ('broken' as const)
-          : exercised > 0
+          : exercisedCount > 0
             ? ('kept' as const)
             : ('not tested' as const),
       },
@@ -409,8 +415,9 @@ function listUnchecked({
 }
 
 /**
- * For each quorum rule, the kind of event that a node may count toward its quorum without reporting
- * it: its own promise or vote, obtained by a local call.
+ * Maps each quorum rule to the kind of event that may be missing from a node's trace. A node may
+ * obtain its own promise or vote by a local call and count it toward the quorum without reporting
+ * it.
  */
 const SELF_COUNTED_KINDS: Readonly<Record<string, 'promise' | 'accepted'>> = {
   'accept-has-quorum': 'promise',

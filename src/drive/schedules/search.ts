@@ -97,14 +97,17 @@ export async function replaySchedule(
 }
 
 /**
- * The maximum number of apparently harmless violating runs that are shrunk to check whether a
- * shorter version is unsafe.
+ * The maximum number of runs with an apparently harmless rule violation that are shrunk anyway, to
+ * check whether a shorter version is unsafe.
  */
 const MAX_SPECULATIVE_SHRINKS = 8;
 
 class ClusterSuite {
   private readonly failures: ReportedFailure[] = [];
-  /** The shortest run found for each kind of failure that is too mild to end the search. */
+  /**
+   * These fields hold the shortest run found for each kind of failure that is not severe enough to
+   * end the search.
+   */
   private stuckRun: ClusterRun | null = null;
   private deviatingRun: ClusterRun | null = null;
   private harmlessRun: ClusterRun | null = null;
@@ -112,8 +115,8 @@ class ClusterSuite {
 
   private readonly impactEstimator: ImpactEstimator;
   /**
-   * The rule ids and violation signatures for which a run has already been shrunk, so that similar
-   * runs are not shrunk again.
+   * The rule ids and violation keys (see `violationSignature`) for which a run has already been
+   * shrunk, so that similar runs are not shrunk again.
    */
   private readonly shrunkSignatures = new Set<string>();
 
@@ -239,8 +242,8 @@ class ClusterSuite {
   }
 
   /**
-   * Shrinks a run whose violation has no known safety impact. The shorter run may be unsafe,
-   * because fewer values have been decided when its violation occurs.
+   * Shrinks a run whose rule violation is not known to break safety. The shorter run may turn out
+   * to be unsafe, because fewer values have been decided when its violation occurs.
    */
   private async examineShrunk(run: ClusterRun): Promise<void> {
     const { firstViolation } = run.cluster.recorder;
@@ -327,8 +330,8 @@ class ClusterSuite {
       const shrunkRun = await this.shrink(preShrunkRun, 'safety');
       if (this.isUnsafe(await this.harness.run(shrunkRun.actions, 'rule')))
         return { failure: 'safety', actions: shrunkRun.actions };
-      // Searching for the safety impact at every shrink step is slow, so do it only if ordinary
-      // shrinking produced a run that is no longer unsafe.
+      // Running the model checker at every shrink step is slow, so do it only if ordinary shrinking
+      // produced a run that is no longer unsafe.
       if (failure === 'safety' && this.isUnsafe(preShrunkRun))
         return {
           failure,
@@ -374,8 +377,8 @@ class ClusterSuite {
 }
 
 /**
- * Checks a run's trace for the report. If the run already violates consensus, no search for its
- * safety impact is needed.
+ * Checks a run's trace for the report. If the run itself violates consensus, the model checker need
+ * not search for a continuation that does.
  */
 const analyzeRun = (
   { options }: ClusterHarness,

@@ -6,7 +6,10 @@ import type { StopCondition } from '../cluster/trace-recorder.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { NodeAction } from '../cluster/schedule.js';
 
-/** The failure that a shrunk schedule must preserve, and when its runs stop. */
+/**
+ * The failure that a shrunk schedule must still produce, and the condition on which each trial run
+ * stops early.
+ */
 export interface ShrinkTarget {
   readonly stopCondition: StopCondition;
   readonly hasSameFailure: (run: ClusterRun) => boolean;

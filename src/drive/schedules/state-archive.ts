@@ -12,13 +12,17 @@ interface ArchivedState {
   /** The number of distinct ballots that nodes have mentioned. */
   readonly ballotCount: number;
   /**
-   * The number of distinct proposed values plus the number of distinct voted or decided values.
-   * Each count is taken from the slot where it is highest. Disagreement needs more than one value.
+   * The number of distinct proposed values plus the number of distinct voted or decided values. In
+   * Multi-Paxos, each count is the maximum over all slots. States with more values are preferred,
+   * because disagreement needs at least two.
    */
   readonly valueCount: number;
   /** True if a safety rule was violated on the way to this state, so a disagreement may be near. */
   readonly hasViolation: boolean;
-  /** The number of runs that passed through the state. `starts` counts those that began there. */
+  /**
+   * The number of runs that passed through this state. The field `starts` counts the runs that
+   * began in it.
+   */
   visits: number;
   starts: number;
 }
@@ -29,15 +33,15 @@ const IGNORED_EVENT_KINDS = new Set(['propose', 'crash', 'restart', 'nack', 'pre
 export class StateArchive {
   private readonly statesByKey = new Map<string, ArchivedState>();
   /**
-   * The schedule that each random selector value has chosen, so that shrinking can repeat the same
-   * choice.
+   * Remembers which schedule was chosen for each random number passed to `selectSchedule`, so that
+   * shrinking can repeat the same choice.
    */
   private readonly schedulesBySelector = new Map<number, readonly NodeAction[]>();
   private isFrozen = false;
 
   /**
-   * Stops all updates to the archive, so that each selector value keeps choosing the same state
-   * while a run is shrunk.
+   * Stops all updates to the archive, so that the same random number keeps selecting the same start
+   * state while a run is shrunk.
    */
   freeze(): void {
     this.isFrozen = true;
@@ -95,8 +99,9 @@ export class StateArchive {
 const VIOLATION_WEIGHT = 8;
 
 /**
- * Returns a state's selection weight. It grows with the number of values, and falls with visits,
- * path length and ballots beyond the third.
+ * Returns the weight with which a state is picked as the start of a random run. The weight grows
+ * with the number of distinct values. It falls with the number of visits, the length of the
+ * schedule and each ballot beyond the third.
  */
 const weightOf = ({
   visits,
@@ -109,7 +114,10 @@ const weightOf = ({
   ((hasViolation ? VIOLATION_WEIGHT : 1) * 8 ** Math.min(valueCount, 4)) /
   (Math.sqrt(visits) * (1 + starts) * 3 ** Math.max(0, ballotCount - 3) * (5 + schedule.length));
 
-/** Computes the abstract state of one run incrementally from its events. */
+/**
+ * Incrementally computes a summary of the cluster's state during one run. The summary is each
+ * node's latest event of each kind.
+ */
 export class AbstractStateTracker {
   private processedEventCount = 0;
   private readonly latestEvents = new Map<string, string>();
@@ -118,7 +126,10 @@ export class AbstractStateTracker {
   private readonly votedValuesBySlot = new Map<unknown, Set<string>>();
   private key = '';
 
-  /** Returns the cluster's current abstract state, or null if it has not changed. */
+  /**
+   * Returns the summary of the cluster's current state, or null if the summary has not changed
+   * since the last call.
+   */
   update({
     recorder: { events },
   }: DrivenCluster):

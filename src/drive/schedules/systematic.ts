@@ -34,7 +34,8 @@ const DEFAULT_MOVE: SchedulingMove = { move: 'next' };
 export const SYSTEMATIC_KILL_SHARE = 0.7;
 
 /**
- * A pending run: a prefix of moves that ends in a deviation, after which the default order applies.
+ * A schedule that is waiting to be run. It lists the scheduling decisions up to its last deviation
+ * from the default delivery order; the default order applies from then on.
  */
 interface Branch {
   readonly moves: readonly SchedulingMove[];
@@ -54,8 +55,8 @@ interface Branch {
 export interface SystematicResult {
   readonly schedules: number;
   /**
-   * The highest number of deviations for which all schedules were run or pruned; null if not even
-   * the default schedules were.
+   * The highest delay bound (number of deviations from the default order) for which all schedules
+   * were run or pruned. Null if the search did not even finish the schedules without deviations.
    */
   readonly complete: number | null;
   /** True if every schedule within the bounds was run or pruned. */
@@ -67,8 +68,8 @@ export interface SystematicResult {
 }
 
 /**
- * The delay-bounded search. `runs` yields each finished run, calls `progress` before each one and
- * throws DriverError.
+ * The delay-bounded search over schedules. Its `runs` method yields each finished run, reports
+ * progress before each run and can throw DriverError.
  */
 export class DelayBoundedSearch {
   private readonly queues: Branch[][];
@@ -357,7 +358,10 @@ async function performIdleMove(cluster: DrivenCluster, harness: ClusterHarness):
  */
 class VisitedStates {
   pruned = 0;
-  /** For each state digest, the deviation and action counts with which it was reached. */
+  /**
+   * Maps the hash of each visited cluster state to the numbers of deviations and actions that runs
+   * used to reach it.
+   */
   private readonly visitsByDigest = new Map<string, (readonly [number, number])[]>();
 
   /**

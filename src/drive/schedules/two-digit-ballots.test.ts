@@ -13,7 +13,10 @@ interface PromiseFields {
   readonly vote?: { readonly ballot: number } | null;
 }
 
-/** Nodes that order vote ballots as text, simulated by comparing 0.7 with 0.14. */
+/**
+ * Nodes that compare the ballots of votes as text. This is simulated by turning each reported
+ * ballot into a decimal fraction, so that 7 (0.7) ranks above 14 (0.14).
+ */
 const textComparingNodes = withDistortedMessages((message) => {
   const promiseMessage = message as PromiseFields;
   return promiseMessage.kind === 'promise' && promiseMessage.vote

@@ -24,7 +24,8 @@ export async function* twoDigitBallotRuns(harness: ClusterHarness): AsyncGenerat
   } = harness;
   if (!supportsPairScripts(harness) || options.schedules === 0) return;
   let cluster = await harness.createCluster();
-  // Ballot 1 sorts before ballot 10 even as text, so skip one ballot before the first vote.
+  // Ballot 1 sorts before ballot 10 even as text and would not expose the bug, so skip one ballot
+  // before the first vote.
   await openIsolatedBallots(harness, cluster, firstNode, 1);
   await runBallotScript(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
   await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);

@@ -1,6 +1,6 @@
 /**
- * Detects nodes that appear to choose two values but are an undeclared register, whose value is
- * meant to change.
+ * Detects nodes that appear to violate agreement but in fact implement a register, whose value is
+ * meant to change, without their adapter declaring so.
  */
 import { looksLikeRegister } from '../../check/profiles/register/register.js';
 import type { Disks } from '../adapter/temp-folder.js';
