@@ -38,7 +38,7 @@ const eventsOf =
   (kind: 'accept' | 'accepted' | 'chosen') =>
   (at: string, ballot: number, upto: number): TraceEvent => ({ at, kind, ballot, upto });
 const accept = eventsOf('accept');
-const acceptedEvents = eventsOf('accepted');
+const acceptedEvent = eventsOf('accepted');
 const chosen = eventsOf('chosen');
 
 /** Node n1 becomes leader of ballot 1 with n2's promise, and appends entry 1 to its own log. */
@@ -47,9 +47,9 @@ const APPEND = [
   promise('n2', 1, 'n1', EMPTY_LOG_END),
   accept('n1', 1, 0),
   accept('n1', 1, 1),
-  acceptedEvents('n1', 1, 1),
+  acceptedEvent('n1', 1, 1),
 ];
-const COMMIT = [...APPEND, acceptedEvents('n2', 1, 1), chosen('n1', 1, 1)];
+const COMMIT = [...APPEND, acceptedEvent('n2', 1, 1), chosen('n1', 1, 1)];
 
 /** Node n2, which has entry 1, becomes leader of ballot 2 with n3's promise. */
 const FAILOVER = [
@@ -66,8 +66,8 @@ const EXAMPLES: readonly Example[] = [
       ...COMMIT,
       ...FAILOVER,
       accept('n2', 2, 2),
-      acceptedEvents('n2', 2, 2),
-      acceptedEvents('n3', 2, 2),
+      acceptedEvent('n2', 2, 2),
+      acceptedEvent('n3', 2, 2),
       chosen('n2', 2, 2),
     ],
   },
@@ -78,8 +78,8 @@ const EXAMPLES: readonly Example[] = [
     events: [
       ...COMMIT,
       ...FAILOVER,
-      acceptedEvents('n2', 2, 1),
-      acceptedEvents('n3', 2, 1),
+      acceptedEvent('n2', 2, 1),
+      acceptedEvent('n3', 2, 1),
       chosen('n2', 2, 1),
     ],
   },
@@ -92,8 +92,8 @@ const EXAMPLES: readonly Example[] = [
       promise('n2', 2, 'n3', EMPTY_LOG_END),
       accept('n3', 2, 0),
       accept('n3', 2, 1),
-      acceptedEvents('n3', 2, 1),
-      acceptedEvents('n1', 2, 1),
+      acceptedEvent('n3', 2, 1),
+      acceptedEvent('n1', 2, 1),
       chosen('n3', 2, 1),
     ],
   },
@@ -104,7 +104,7 @@ const EXAMPLES: readonly Example[] = [
     ...violating(
       'vote-keeps-promise',
       [...APPEND, promise('n3', 2, 'n3', EMPTY_LOG_END), promise('n2', 2, 'n3', EMPTY_LOG_END)],
-      acceptedEvents('n2', 1, 1),
+      acceptedEvent('n2', 1, 1),
       [chosen('n1', 1, 1)],
     ),
   },
