@@ -66,12 +66,13 @@ describe('the trace corpus', () => {
     }
   });
 
-  // The 48 pairs arise as follows. An acceptor has nine states: the initial one (1); promised
-  // ballot 1 or 2 without a vote (2); voted x or y in ballot 1 and promised ballot 1 or 2 (4);
-  // voted x or y in ballot 2 (2). Each state receives both prepares (18 pairs). accept(1, v)
-  // arrives with either value in the 5 states without a vote in ballot 1 (10), and with the voted
-  // value in the other states (4). accept(2, v) arrives with either value in the 7 states without a
-  // vote in ballot 2 (14), and with the voted value in the other states (2).
+  // The test expects 48 pairs of an acceptor state and an incoming message. An acceptor has nine
+  // states: the initial one (1); promised ballot 1 or 2 without a vote (2); voted x or y in ballot
+  // 1 and promised ballot 1 or 2 (4); voted x or y in ballot 2 (2). Each state receives both
+  // prepares (18 pairs). accept(1, v) arrives with either value in the 5 states without a vote in
+  // ballot 1 (10), and with the voted value in the other states (4). accept(2, v) arrives with
+  // either value in the 7 states without a vote in ballot 2 (14), and with the voted value in the
+  // other states (2).
   it('covers every action of every acceptor state (A=3 B=2 V=2): 48 pairs of state and message', () => {
     const protocol = synod(3, 2, 2);
     const coveredPairs = new Set<string>();
@@ -662,7 +663,7 @@ describe('messages sent before their state is durable [released-after-durable]',
     toTrace([{ ...ruleEntries()[0]!.lines[0], durable }, ...eventTexts.map(eventOf)]);
   const promiseThenCrash = ['p1 prepare 2', 'a1 promise 2', 'a1 crash'];
   const restartWithoutState: TraceEvent = { at: 'a1', kind: 'restart' };
-  const withRestart = (trace: Trace, ...eventTexts: readonly string[]): Trace => ({
+  const withRestartEvents = (trace: Trace, ...eventTexts: readonly string[]): Trace => ({
     ...trace,
     events: [...trace.events, restartWithoutState, ...eventTexts.map(eventOf)].map((entry, at) =>
       'event' in entry ? entry : { event: entry, line: at + 2 },
@@ -687,9 +688,11 @@ describe('messages sent before their state is durable [released-after-durable]',
       'p2 accept 1 x',
       'a1 accepted 1 x',
     ];
-    expect(check(withRestart(lines('before-send', ...promiseThenCrash))).findings).toEqual([]);
+    expect(check(withRestartEvents(lines('before-send', ...promiseThenCrash))).findings).toEqual(
+      [],
+    );
     expect(
-      check(withRestart(lines('before-send', ...promiseThenCrash), ...laterEvents)).first,
+      check(withRestartEvents(lines('before-send', ...promiseThenCrash), ...laterEvents)).first,
     ).toMatchObject({
       rule: 'promise-kept',
       line: 10,
@@ -697,11 +700,11 @@ describe('messages sent before their state is durable [released-after-durable]',
   });
 
   it('reports any restart of an acceptor that has sent a message if nothing is durable', () => {
-    expect(check(withRestart(lines('none', ...promiseThenCrash))).first).toMatchObject({
+    expect(check(withRestartEvents(lines('none', ...promiseThenCrash))).first).toMatchObject({
       rule: 'restart-remembers',
       line: 5,
     });
-    expect(check(withRestart(lines('none', 'a1 crash'))).findings).toEqual([]);
+    expect(check(withRestartEvents(lines('none', 'a1 crash'))).findings).toEqual([]);
   });
 
   it('lists restart-remembers as untested if no node restarts', () => {

@@ -126,7 +126,7 @@ describe('the in-process checker', () => {
         arbitrary: fc.record({ at, kind: fc.constantFrom('crash' as const, 'restart' as const) }),
       },
     );
-    // A `lost` event changes how all later events are checked.
+    // A `lost` event, which marks missing log lines, changes how all later events are checked.
     const run = fc
       .tuple(
         fc.array(event, { maxLength: 12 }),

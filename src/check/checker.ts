@@ -17,7 +17,8 @@ import type { Finding } from './rules/finding.js';
 
 /**
  * A trace header in which only `nodes` is required. The defaults are single-decree Paxos, majority
- * quorums, integer ballots, state that is durable before sending, and no complete event kinds.
+ * quorums, integer ballots, and state that is made durable before a message is sent. By default, no
+ * event kind is declared to be logged completely.
  */
 export type CheckerHeader = Pick<TraceHeader, 'nodes'> &
   Partial<Omit<TraceHeader, 'order' | 'events'>>;
@@ -30,8 +31,9 @@ export interface Checker {
   readonly add: (event: TraceEvent) => readonly Finding[];
   /**
    * Returns the verdict on all events so far, with its evidence. Unlike `add`, it also searches for
-   * violations that only the full trace reveals: contradictions that no unlogged events explain,
-   * and non-linearizable register histories.
+   * two kinds of violation that only the full trace reveals. One is a trace that no correct run
+   * could produce, even with unlogged events added. The other is a non-linearizable register
+   * history.
    */
   readonly result: () => CheckResult;
 }

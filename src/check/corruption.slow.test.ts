@@ -72,7 +72,8 @@ function corrupt(
       return replaceByte(bytes[index]! ^ (1 << bit));
     case 'set':
       return replaceByte(byte);
-    // Copying a byte from elsewhere often leaves valid JSON with another meaning.
+    // Overwriting a byte with another byte of the same file often leaves valid JSON with a
+    // different meaning.
     case 'borrow':
       return replaceByte(bytes[otherIndex]!);
     case 'cut':

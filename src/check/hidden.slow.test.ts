@@ -36,8 +36,8 @@ const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack'];
 const MAX_EVENTS = 12;
 
 /**
- * Returns the number of traces for the test mode. Brute force takes from 0.1 s to several seconds
- * per trace.
+ * Returns how many traces to test in the current test mode, which PAXCHECK_SLOW selects. The
+ * brute-force search takes from 0.1 s to several seconds per trace.
  */
 const traceCount = (fastCount: number, slowCount: number, exhaustiveCount: number): number =>
   process.env.PAXCHECK_SLOW === 'all'
@@ -132,13 +132,15 @@ function toTrace(header: TraceHeader, events: readonly TraceEvent[]): Trace {
   return { file: 'log.ndjson', header, headerLine: 1, events: lines, warnings: [] };
 }
 
-/** Describes a model run and which of its events are hidden, before any mutation. */
+/** Describes a run of the Paxos model, and which of its events are left out of the trace. */
 interface HiddenRun {
   /** A key of `PROTOCOLS`. */
   readonly protocol: string;
   readonly choices: readonly number[];
   readonly hidden: readonly string[];
-  /** The event kinds in `hidden` of which some events are logged anyway. */
+  /**
+   * The event kinds, among those listed in `hidden`, that are only partly left out of the trace.
+   */
   readonly partlyLogged: readonly string[];
   readonly dropMask: number;
   readonly order: TraceHeader['order'];
@@ -176,9 +178,9 @@ function buildTrace(
 }
 
 /**
- * Returns the safety violations that the checker finds, either event by event or by searching for
- * unlogged events, without their safety impact. Returns undefined if that search exhausted its
- * budget.
+ * Returns the safety violations that the checker finds, without their safety impact. The checker
+ * checks each event, and also searches for unlogged events that would make the trace valid. Returns
+ * undefined if that search exhausts its budget.
  */
 function findViolations(trace: Trace): string[] | undefined {
   const orderedTrace = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
@@ -224,9 +226,9 @@ interface ComparisonCounts {
 }
 
 /**
- * Runs the brute-force search for an explaining run, allowing it every ballot that the trace does
- * not mention. That is slow, so for traces in which the checker found a violation it runs only in
- * the slow test mode, with a small budget.
+ * Searches by brute force for a correct run that could have produced the trace. The run may use any
+ * number of ballots that the trace does not mention. That is slow, so if the checker has found a
+ * violation, the search runs only in the slow test mode and with a small budget.
  */
 const hasExplanationWithAllBallots = (trace: Trace, hasViolation: boolean): boolean | undefined =>
   hasViolation
@@ -243,8 +245,8 @@ function compareWithBruteForce(trace: Trace, counts: ComparisonCounts): void {
     counts.exhausted++;
     return;
   }
-  // Give the brute-force search a third of its default budget: three in four traces that it then
-  // leaves undecided are also undecided with the full budget.
+  // Give the brute-force search only a third of its default budget. Of the traces on which it then
+  // gives up, three in four would exhaust the full budget too.
   const isExplainedWithOneExtraBallot = hasExplanation(trace, 'one', 20_000);
   const isExplained =
     isExplainedWithOneExtraBallot === false

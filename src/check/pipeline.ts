@@ -217,9 +217,9 @@ export async function checkNodeLogsWith(
 }
 
 /**
- * Wraps `orderConsumer` so that the merged trace's header is marked `x-open-ended` if any source
- * log may lack events at its start or end. Without the mark, the merged trace's own `events` count
- * would claim that none are missing.
+ * Wraps `orderConsumer` so that it marks the merged trace's header `x-open-ended` if any log file
+ * may lack events at its start or end. Without the mark, the `events` count in that header would
+ * declare that no events are missing.
  */
 function withOpenEndMarker(
   orderConsumer: OrderedEventConsumer,

@@ -40,7 +40,7 @@ export const createCheckingConsumer =
       );
     const check = new TraceCheck(header, trust, options);
     let lastLine = headerPosition.line;
-    const skip: LineSkipper = (bytes, start, line) => {
+    const skipLines: LineSkipper = (bytes, start, line) => {
       try {
         const skipResult = check.skip!(bytes, start, line);
         if (skipResult !== null) lastLine = line + skipResult.lines - 1;
@@ -58,9 +58,10 @@ export const createCheckingConsumer =
           throw asTraceError(error, headerPosition, line);
         }
       },
-      // The fast path may skip lines only if the header declares no event count, because the trace
-      // reader must see every event to verify that count.
-      ...(header.events === undefined && check.skip !== undefined && { skip }),
+      // The fast path consumes repetitive lines without parsing them. It is disabled if the header
+      // declares an event count, because the trace reader must see every event to verify that
+      // count.
+      ...(header.events === undefined && check.skip !== undefined && { skip: skipLines }),
       end: ({ warnings }) => {
         const traceInfo = {
           file: headerPosition.file,

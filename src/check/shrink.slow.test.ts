@@ -53,9 +53,9 @@ describe('trace minimization', () => {
           events: remainingEvents.map((event, index) => ({ event, line: index + 2 })),
         };
         const reducedResult = shrink(reducedTrace);
-        // Removing the last event of a kind that is declared complete makes the finding
-        // inconclusive, or, in Fast Paxos, limits checking to decisions. Neither outcome counts as
-        // reproducing the violation.
+        // Removing the last event of a kind that the header declares to be logged completely makes
+        // the verdict inconclusive. In Fast Paxos, it makes the checker compare only decisions
+        // instead. Neither outcome counts as reproducing the violation.
         const checked = checkWithBlindSpots(reducedTrace);
         const isSameViolation =
           reducedResult?.finding.rule === finding.rule &&
@@ -91,7 +91,7 @@ describe('the causes of a finding (`because`)', () => {
     'lists lines of %s that suffice for the violation and are all necessary',
     (_file, trace) => {
       const result = check(trace);
-      // Skip contradictions that only the search for unlogged events finds; explain.test.ts covers
+      // Skip violations that only the search for unlogged events can detect; explain.test.ts covers
       // them.
       if (result.explanation?.outcome === 'none') return;
       // Skip whole-log and linearizability findings, which `findViolations` does not check.

@@ -22,7 +22,10 @@ import { checkProfileOf } from './profiles/profiles.js';
 export interface MinimizedTrace {
   readonly header: TraceHeader;
   readonly events: readonly TraceEvent[];
-  /** The finding as reported for the original trace. `place` locates its line. */
+  /**
+   * The finding as reported for the original trace. The `place` field gives the source position of
+   * its line.
+   */
   readonly finding: Finding;
   readonly place: Required<SourcePosition>;
   /** The number of events in the original trace. */
@@ -45,9 +48,9 @@ const hasUnresolved = ({ evidence: evidenceLines }: CheckResult): boolean =>
   evidenceLines!.assumptions.some(({ kind }) => kind === 'excused-start');
 
 /**
- * Returns false if the minimized trace would be inconclusive because it has no event left of a kind
- * that its header declares complete. The checker would then suspect that this kind was never
- * logged.
+ * Returns false if minimization has removed every event of a kind that the header declares to be
+ * logged completely. The checker would then suspect that this kind was never logged, and its
+ * verdict would be inconclusive.
  */
 function staysDefinite(trace: Trace, events: readonly TracedEvent[], maxSteps = 0): boolean {
   const kinds = new Set<string>(events.map(({ event }) => event.kind));
@@ -86,8 +89,9 @@ const affectsSlotOf = ({ slot }: Finding, { event }: TracedEvent): boolean =>
  */
 export function shrink(originalTrace: Trace): MinimizedTrace | null {
   const { relabelsValues } = checkProfileOf(originalTrace.header);
-  // A register trace is minimized as a single-decree trace, whose values say whether a register
-  // value contains the lost update.
+  // A register trace is first converted to a single-decree trace, and that trace is minimized. The
+  // conversion replaces each register value by a label that says whether the value contains the
+  // lost update.
   const result = checkTrace(
     originalTrace,
     'log',
@@ -140,8 +144,8 @@ function minimizeTrace(trace: Trace, ignoredKeys: ReadonlySet<string>): Minimize
     reproducesWithEvidence,
   );
   const header = dropUnusedCompleteKinds(trace, remainingEvents, isSameFinding);
-  // If the header now declares fewer event kinds complete, fewer events may suffice to prove the
-  // violation, so minimize again.
+  // If the header now declares fewer event kinds to be logged completely, a shorter trace may
+  // suffice to show the violation, so minimize again.
   const smallerResult =
     header === trace.header
       ? null
@@ -152,8 +156,8 @@ function minimizeTrace(trace: Trace, ignoredKeys: ReadonlySet<string>): Minimize
 }
 
 /**
- * Returns the header without the `complete` kinds that have no remaining event and that the finding
- * does not depend on.
+ * Returns the header with unneeded event kinds removed from its `complete` list. A kind is unneeded
+ * if no event of that kind remains and the finding does not depend on it.
  */
 function dropUnusedCompleteKinds(
   trace: Trace,
@@ -178,8 +182,8 @@ function dropUnusedCompleteKinds(
 }
 
 /**
- * Returns the events that form the contradiction. In a replicated log, these are the original
- * events of the affected slot.
+ * Returns a minimal set of the trace's events that no correct Paxos run could produce. For
+ * Multi-Paxos, the set is taken from the events of the violating slot.
  */
 function contradictingEvents(
   trace: Trace,
@@ -192,8 +196,9 @@ function contradictingEvents(
 }
 
 /**
- * Minimizes a set of events that no correct Paxos run could produce. Each subset is compiled again,
- * because its lowest ballot (which may skip phase 1) may differ.
+ * Minimizes a set of events that no correct Paxos run could produce. Each subset is prepared for
+ * the search from scratch, because the lowest ballot may skip phase 1, and subsets may differ in
+ * their lowest ballot.
  */
 function minimizeContradiction(trace: Trace, { line, because }: Finding): readonly TracedEvent[] {
   const budget = { left: MAX_EXPLANATION_STEPS };

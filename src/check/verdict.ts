@@ -22,7 +22,7 @@ function verdictOf({ first, impact, tested }: Analysis, gaps: readonly EvidenceG
   return tested ? 'conforms' : 'inconclusive';
 }
 
-/** True for an `inconclusive` result whose only flaw is that no safety rule was exercised. */
+/** Returns true if a result is `inconclusive` only because the trace exercised no safety rule. */
 export const isUntested = ({ verdict, tested, first, evidence }: CheckResult): boolean =>
   verdict === 'inconclusive' && !tested && first === undefined && evidence?.gaps.length === 0;
 
@@ -166,9 +166,9 @@ function gapsOf(analysis: Analysis, { provenance, survey }: BlindSpots): Evidenc
 }
 
 /**
- * Groups the findings that missing events might explain by the kind of missing event and by the
- * blind spots that could hide it. Returns one evidence gap per group, which describes the group's
- * first finding.
+ * Groups the apparent violations that missing events might explain. Two belong to one group if they
+ * need the same kind of missing event, and that event could lie in the same unlogged parts of the
+ * run. Returns one evidence gap per group, which describes the group's first violation.
  */
 function groupUnresolved(unresolved: readonly UnresolvedFinding[]): UnresolvedPrerequisite[] {
   const groups = new Map<string, { gap: UnresolvedPrerequisite; countedPositions: Set<number> }>();

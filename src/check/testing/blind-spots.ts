@@ -49,7 +49,10 @@ export class OracleBlindSpots {
     return this.log.isLossy || !this.loggedKinds.has(kind);
   }
 
-  /** Returns true if the node's next event shows that a crash may interrupt it at this point. */
+  /**
+   * Returns true if the node's next logged event is a crash, or is a restart in a log that omits
+   * crashes.
+   */
   isAboutToCrash(node: NodeId, progress: Progress): boolean {
     const index = this.sequenceOf(node);
     const nextEvent = this.sequences[index]!.find(

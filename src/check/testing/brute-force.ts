@@ -23,7 +23,10 @@ type Report = readonly [ballot: number, value: string] | null;
 
 interface Acceptor {
   readonly votes: Votes;
-  /** The votes that the trace has shown so far, as events or in reports. */
+  /**
+   * The acceptor's votes that the trace has shown so far, either as vote events or as votes that
+   * the acceptor reported.
+   */
   readonly announcedVotes: Votes;
   /**
    * The votes that the acceptor may report in a promise or repeat. If all votes are logged, these
@@ -41,7 +44,10 @@ interface Acceptor {
 }
 
 interface SearchState {
-  /** The number of events consumed from each sequence. */
+  /**
+   * The number of events consumed so far from each ordered event sequence: the whole trace, or one
+   * sequence per node.
+   */
   readonly progress: readonly number[];
   readonly accepts: Votes;
   readonly acceptors: readonly Acceptor[];
@@ -75,9 +81,9 @@ const MAX_STEPS = 60_000;
 
 /**
  * Returns whether some run that satisfies all safety rules could have produced this trace, or
- * undefined if the search exceeds `maxSteps`. `extraBallots` limits the ballots that the run may
- * use beyond those in the trace: at most one, or all that fit. Pass `all` only after `one` has
- * found no run.
+ * undefined if the search exceeds `maxSteps`. `extraBallots` says how many ballots the run may use
+ * that the trace does not mention: at most `one`, or `all` that are possible. Pass `all` only after
+ * `one` has found no run.
  */
 export function hasExplanation(
   trace: Trace,
@@ -641,9 +647,9 @@ const mayCrashBeforeLogging = (
   );
 
 /**
- * Returns true if the search cannot postpone an acceptor's unlogged vote past the next logged
- * event. That is the case if the event is the same acceptor's, is a decision, or may need unlogged
- * promises.
+ * Returns true if an acceptor's unlogged vote must be tried before the next logged event, instead
+ * of being postponed. That is the case if the event belongs to the same acceptor, is a decision, or
+ * may depend on unlogged promises.
  */
 function mustVoteNow(
   input: SearchInput,

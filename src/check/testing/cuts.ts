@@ -14,8 +14,9 @@ export type Cut =
   /** Removes the last `percent` of a log. */
   | { readonly type: 'suffix'; readonly node: NodeId; readonly percent: number }
   /**
-   * Removes the start of a log, through its last event about slot, register ballot or log length 0
-   * or 1, plus `percent` of the remaining events.
+   * Removes the start of a log. It first removes everything through the last event whose slot,
+   * register ballot or replicated log length is at most 1. It then removes `percent` of the
+   * remaining events.
    */
   | { readonly type: 'prefix'; readonly node: NodeId; readonly percent: number }
   | { readonly type: 'node'; readonly node: NodeId }
@@ -26,14 +27,15 @@ export type Cut =
    */
   | { readonly type: 'values'; readonly reports: boolean }
   /**
-   * Removes the event at `percent` of the run's length. `lost` leaves a `lost` event in its place,
-   * and `lossy` declares the log lossy instead.
+   * Removes one event, located `percent` of the way through the run. Type `lost` leaves a `lost`
+   * marker event in its place. Type `lossy` instead declares that any line of the log may be
+   * missing.
    */
   | { readonly type: 'lost' | 'lossy'; readonly percent: number };
 
 /**
- * Returns the log that remains of a run after the cuts. It has no `events` count, even if `cuts` is
- * empty.
+ * Returns the log that remains after the cuts have removed parts of a run. Its header never
+ * declares an event count, even if `cuts` is empty.
  */
 export function cutLog(run: SimulatedRun, order: Order, cuts: readonly Cut[]): GeneratedLog {
   const removedEvents = new Set(cuts.flatMap((cut) => removedBy(cut, run, order)));
@@ -110,7 +112,9 @@ function withoutValues(event: LogEvent, removesReports: boolean): LogEvent {
   return { ...otherFields, ...(votes && { votes }) };
 }
 
-/** Generates up to three cuts that are valid for the profile. */
+/**
+ * Generates up to three ways of removing events from a run, each valid for the protocol profile.
+ */
 export function cutsFor(profile: Profile): fc.Arbitrary<Cut[]> {
   const node = fc.constantFrom(...NODES);
   const percent = (max: number) => fc.noBias(fc.nat({ max }));
@@ -127,8 +131,8 @@ export function cutsFor(profile: Profile): fc.Arbitrary<Cut[]> {
   // ballots.
   if (profile !== 'fast')
     choices.push(fc.record({ type: fc.constant('values'), reports: fc.boolean() }));
-  // The checker assumes that a single-decree trace starts at the beginning of the run, unless it
-  // was mapped from another log format, so its start is never cut.
+  // Never remove the start of a single-decree trace. The checker assumes that it starts at the
+  // beginning of the run, unless it was converted from another log format.
   if (profile !== 'fast' && profile !== 'synod') {
     const prefix = fc.record({ type: fc.constant('prefix'), node, percent: percent(50) });
     choices.push(prefix, prefix);

@@ -96,8 +96,8 @@ export const recoveredPromise = ({ promised }: LogEvent): number | undefined =>
 export const coversSlot = ({ from = 0 }: LogEvent, slot = 0): boolean => from <= slot;
 
 /**
- * Returns the slot, register ballot or log length that an event is about. The first such position
- * in a node's log shows whether the log starts mid-run.
+ * Returns how far the run has progressed at this event: its slot, register ballot or replicated log
+ * length. The first such number in a node's log file shows whether the file starts mid-run.
  */
 export function positionOf(profile: Profile, event: LogEvent): number | undefined {
   if (profile === 'register') return event.ballot;

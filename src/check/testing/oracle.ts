@@ -1,9 +1,11 @@
 /**
- * Decides by brute force whether a log has a correct completion. It shares no code with the checker.
+ * Decides by brute force whether unlogged events can be added to a log so that it becomes a correct
+ * run. It shares no code with the checker.
  *
- * `exists` is always right: the completion obeys every rule, deviations included. `none` is right
- * only for the simulator's logs. The search uses ballots 1 to 3, and it omits some freedoms that
- * the rules grant but the simulator never uses, such as reporting several votes in one slot.
+ * The answer `exists` is always right: the completed run obeys every rule, including those that
+ * safety does not require. The answer `none` is reliable only for logs from the simulator. The
+ * search uses ballots 1 to 3, and omits some behaviour that the rules allow but the simulator never
+ * shows, such as reporting several votes in one slot.
  */
 import { OracleBlindSpots } from './blind-spots.js';
 import type { CompletionOutcome, CompletionRules } from './completion-search.js';
@@ -22,8 +24,9 @@ export function findCompletion(log: GeneratedLog, maxStates: number): Completion
   const slotOutcomes = slots.map((rules) => searchCompletions(blindSpots, rules, maxStates));
   if (slotOutcomes.includes('none')) return 'none';
   if (slotOutcomes.includes('unknown')) return 'unknown';
-  // Each slot has a completion on its own. Slots constrain each other only through the order of
-  // events between nodes, so no joint search is needed if the log fixes that order.
+  // At this point, each slot taken alone can be completed to a correct run. Slots constrain each
+  // other only through the order of events between nodes, so no joint search is needed if the log
+  // fixes that order.
   if (log.order === 'total' || slots.length === 1) return 'exists';
   return searchCompletions(blindSpots, allSlots(slots), maxStates);
 }

@@ -85,12 +85,19 @@ export class WholeLogProtocol implements Protocol {
     const { ballot, supporters } = leadership;
     if (ballot <= state.promised) return;
     state.promised = ballot;
-    const last = endOf(mutant === 'promise-omits-vote' ? [] : state.entries);
-    this.network.log({ at: node, kind: 'promise', ballot, to: leadership.node, last });
+    const reportedLogEnd = endOf(mutant === 'promise-omits-vote' ? [] : state.entries);
+    this.network.log({
+      at: node,
+      kind: 'promise',
+      ballot,
+      to: leadership.node,
+      last: reportedLogEnd,
+    });
     this.network.send(leadership.node, () => {
       if (!this.isLeading(leadership) || leadership.isElected) return;
       const leaderLogEnd = endOf(this.nodes[leadership.node].entries);
-      if (!isAhead(last, leaderLogEnd) || mutant === 'leader-ignores-reports') supporters.add(node);
+      if (!isAhead(reportedLogEnd, leaderLogEnd) || mutant === 'leader-ignores-reports')
+        supporters.add(node);
       if (supporters.size < MAJORITY && mutant !== 'leader-skips-quorum') return;
       leadership.isElected = true;
       this.replicate(leadership);

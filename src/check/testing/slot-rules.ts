@@ -1,4 +1,7 @@
-/** The rules of spec/synod.md in one slot, for the oracle. Covers `synod`, `multi`, `fast` and `register`. */
+/**
+ * The rules of spec/synod.md for one slot, as the brute-force test oracle applies them. Covers the
+ * profiles `synod`, `multi`, `fast` and `register`.
+ */
 import type { OracleBlindSpots, Progress } from './blind-spots.js';
 import type { CompletionRules } from './completion-search.js';
 import type { GeneratedLog, LogEvent, NodeId, Vote } from './log.js';

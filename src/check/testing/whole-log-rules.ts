@@ -1,4 +1,7 @@
-/** The rules of spec/whole-logs.md with `"stamp": "entry"`, for the oracle. */
+/**
+ * The rules of spec/whole-logs.md in their Raft variant (`"stamp": "entry"`), as the brute-force
+ * test oracle applies them.
+ */
 import type { OracleBlindSpots, Progress } from './blind-spots.js';
 import type { CompletionRules } from './completion-search.js';
 import type { Entries } from './entries.js';

@@ -45,11 +45,14 @@ export interface Analysis extends Omit<CheckResult, DerivedField> {
    * many of those are exempt from checking because the trace starts mid-run (`excused`).
    */
   readonly extent?: { readonly excused: number; readonly total: number };
-  /** Reasons for insufficient evidence, other than unresolved findings and missing lines. */
+  /**
+   * The reasons why the trace is insufficient evidence for a pass. Missing lines and the apparent
+   * violations in `unresolved` are further reasons, and are not listed here.
+   */
   readonly gaps: readonly EvidenceGap[];
   /**
-   * The event kinds whose unlogged events the checker inferred. Defaults to those of `promise`,
-   * `accept` and `accepted` that the header does not declare complete.
+   * The event kinds whose unlogged events the checker inferred. By default, these are `promise`,
+   * `accept` and `accepted`, except for any that the header declares to be logged completely.
    */
   readonly inferredKinds?: readonly string[];
 }
@@ -57,6 +60,8 @@ export interface Analysis extends Omit<CheckResult, DerivedField> {
 export const isExcused = ({ resolution }: UnresolvedFinding): boolean =>
   resolution.excuse !== undefined;
 
-/** Returns true if the analysis has no violation and no evidence gap that prevents a pass. */
+/**
+ * Returns true if the analysis found no violation, and the trace is sufficient evidence for a pass.
+ */
 export const isClean = ({ first, impact, gaps, unresolved }: Analysis): boolean =>
   first === undefined && impact === 'harmless' && gaps.length === 0 && unresolved.every(isExcused);

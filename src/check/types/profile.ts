@@ -12,8 +12,8 @@ import type { Analysis } from './analysis.js';
 import type { CheckOptions } from './result.js';
 
 /**
- * The inputs for checking one run. The pipeline passes each event to `blindSpots.survey`, unless
- * the profile reads the log files itself.
+ * The inputs for checking one run. `blindSpots` tracks where events may be missing. The pipeline
+ * passes each event to `blindSpots.survey`, unless the profile reads the log files itself.
  */
 export interface CheckContext {
   readonly header: TraceHeader;
@@ -80,11 +80,15 @@ export interface CheckProfile {
    */
   readonly isStreaming: boolean;
   /**
-   * True if the analysis relabels values to reduce a run to one decision. Some violations exist only
-   * in the relabelled trace, so `shrink` minimizes that trace instead of the logged one.
+   * True if the analysis replaces the trace's values by labels, in order to check it as
+   * single-decree Paxos. Some violations appear only in the converted trace, so `shrink` minimizes
+   * that trace instead of the logged one.
    */
   readonly relabelsValues: boolean;
-  /** Returns every finding of a totally ordered trace, ignoring blind spots and safety impact. */
+  /**
+   * Returns every finding of a totally ordered trace. It does not consider whether missing events
+   * could explain a finding, and does not search for its safety impact.
+   */
   findViolations(trace: Trace): readonly Finding[];
   createMonitor(context: CheckContext, options: MonitorOptions): Monitor;
   /**

@@ -21,8 +21,8 @@ export interface CheckResult {
    */
   readonly evidence?: Evidence;
   /**
-   * The findings, sorted by line: the first safety violation, later ones that do not follow from
-   * it, earlier deviations, and any consensus violation.
+   * The findings, sorted by line. They include the first safety violation, later violations that do
+   * not follow from it, earlier harmless deviations from the protocol, and any consensus violation.
    */
   readonly findings: readonly Finding[];
   /** The finding that decides the verdict, if there is one. */
@@ -39,7 +39,8 @@ export interface CheckResult {
   readonly exercised: Readonly<Record<string, number>>;
   readonly notTested: readonly string[];
   /**
-   * The untested rules that the trace would have exercised if the given event kinds were complete.
+   * The rules that were not tested, but would have been if the listed event kinds had been logged
+   * completely.
    */
   readonly lacking: readonly { readonly rule: string; readonly kinds: readonly string[] }[];
   /** The number of lines that the trace reports as lost or unreadable. */
@@ -58,7 +59,8 @@ export interface CheckResult {
   readonly missed?: readonly string[];
   /**
    * For a replicated log whose trace starts mid-run: the first slot that was checked fully.
-   * Apparent violations in earlier slots were excused, because their causes may precede the trace.
+   * Apparent violations in earlier slots were dismissed, because events from before the trace may
+   * explain them.
    */
   readonly since?: number;
   /** @deprecated This field is never set. Use `evidence` to see which slots were checked. */
@@ -187,15 +189,15 @@ export interface CheckOptions {
   /** The step budget of the search for a run that explains unlogged events. Defaults to 500,000. */
   readonly maxSteps?: number;
   /**
-   * The budget of safety impact searches, shared by all traces that receive this object. Defaults
-   * to 5 per trace.
+   * Limits how many counterexample searches run to determine the safety impact of violations. All
+   * traces that receive this object share the limit. Defaults to 5 searches per trace.
    */
   readonly explorations?: ImpactSearchBudget;
 }
 
 /**
- * A countdown of safety impact searches. Once `left` is 0, the impact of further violations is
- * unknown.
+ * The remaining budget of counterexample searches. Once its `left` field reaches 0, the safety
+ * impact of further violations is reported as unknown.
  */
 export interface ImpactSearchBudget extends ImpactSearchLimits {
   left: number;

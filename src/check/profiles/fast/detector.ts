@@ -70,8 +70,8 @@ export function createFastDetector(header: TraceHeader): Detector {
   return (event, line) => {
     mayHaveViolation = false;
     const lowestBallotInEvent = Math.min(...ballotsIn(event).map(symbols.rankOf));
-    // Only the lowest ballot may skip phase 1. A lower ballot has now appeared, so an earlier
-    // proposal may lack its promises.
+    // Only the lowest ballot may skip phase 1. This event names a ballot below all earlier ones, so
+    // an earlier proposal that skipped phase 1 may now be a violation.
     if (lowestBallotInEvent < lowestBallot && hasProposal) signal('safety');
     lowestBallot = Math.min(lowestBallot, lowestBallotInEvent);
     hasProposal ||= event.kind === 'accept';

@@ -15,8 +15,8 @@ import { createFastDetector } from './detector.js';
 import { findSingleDecreeViolations } from '../../single-decree/findings.js';
 
 /**
- * The event kinds that the header must declare complete for a full check. If one is incomplete, the
- * checker only compares decisions.
+ * The event kinds that must be logged completely for a full Fast Paxos check. If the header does
+ * not declare all of them complete, the checker only compares decisions.
  */
 const NEEDED_KINDS = ['promise', 'accept', 'accepted'] as const;
 

@@ -24,7 +24,10 @@ import { isSlotFinding, withSlot } from './stream/slot-analyses.js';
  */
 const MAX_BUFFERED_EVENTS = 20_000;
 
-/** The fast path for repetitive lines does not pay off in shorter traces. */
+/**
+ * The minimum trace length, in events, for using the fast path that consumes repetitive lines
+ * without parsing them. It does not pay off in shorter traces.
+ */
 const MIN_FAST_PATH_EVENTS = 500;
 
 const createProjector = ({ checker, examinedSlots }: FirstPass): SlotProjector =>
@@ -87,7 +90,10 @@ export function createMultiPaxosMonitor(
   };
 }
 
-/** Returns every finding of a Multi-Paxos trace, ignoring blind spots and safety impact. */
+/**
+ * Returns every finding of a Multi-Paxos trace. It does not consider whether missing events could
+ * explain a finding, and does not search for its safety impact.
+ */
 export function findMultiPaxosViolations(trace: Trace): Finding[] {
   const checker = new StreamingChecker(trace.header);
   for (const { event, line } of trace.events) checker.feed(event, line);

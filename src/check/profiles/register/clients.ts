@@ -122,7 +122,10 @@ const describeReturn = (event: TraceEvent): string =>
           ? 'done'
           : `the value ${shortenWithDigest(canonicalJson(event.value))}`;
 
-/** Replaces relabelled client events with the events as they were logged. */
+/**
+ * Restores the client events as they were logged. The analysis had replaced their values by labels
+ * (see labels.ts).
+ */
 const restoreClientEvents = (trace: Trace): Trace => ({
   ...trace,
   events: trace.events.map(({ event, line }) => {

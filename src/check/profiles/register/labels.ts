@@ -1,4 +1,7 @@
-/** Relabels the values in a register's events so that the single-decree rules apply to them. */
+/**
+ * Replaces the values in a register's events by labels, so that the trace can be checked with the
+ * rules of single-decree Paxos.
+ */
 import type { Trace } from '../../../trace/trace.js';
 import { ballotOrder } from '../../../trace/wire/ballots.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
@@ -21,7 +24,10 @@ const BALLOT_VALUE_LABEL = 'the value of its ballot';
 const SECOND_VALUE_LABEL = 'another value in the same ballot';
 const UNPROPOSED_VALUE_LABEL = 'a value of no ballot';
 
-/** Gives all ballots the same value, so that only a second value within one ballot differs. */
+/**
+ * Replaces the values of all ballots by the same label. Only a second value within one ballot gets
+ * a different label.
+ */
 export const uniformLabel: ValueLabeller = (_, isFirst) =>
   isFirst ? BALLOT_VALUE_LABEL : SECOND_VALUE_LABEL;
 
@@ -59,8 +65,9 @@ export const originalEventOf = (event: TraceEvent): TraceEvent =>
   originalEvents.get(event) ?? event;
 
 /**
- * Returns the header of the relabelled trace. `propose` is no longer complete, because a register's
- * clients request operations, not the values that are chosen.
+ * Returns the header for checking a register trace as single-decree Paxos. It no longer declares
+ * `propose` events complete, because a register's clients request operations, not the values that
+ * are chosen.
  */
 export const toSingleDecreeHeader = (header: TraceHeader): TraceHeader => ({
   ...header,

@@ -1,10 +1,11 @@
 /**
  * Checks a register by reducing it to single-decree Paxos. Once an update is chosen, every value
- * chosen later must contain it, which is agreement on a two-valued decision.
+ * chosen later must contain it. That is an agreement property with two values: a register value
+ * either contains the update or does not.
  *
  * The first analysis gives all ballots the same value, and so checks acceptors and leaders
- * regardless of values. If it finds a violation or a lost update, further analyses each use two
- * values: "with" and "without" one particular update.
+ * regardless of values. If it finds a violation or a lost update, further analyses each track one
+ * update, using the two values "with" and "without" that update.
  */
 import type { Ballot } from '../../../../model/types.js';
 import { joinParts } from '../../../trace/parts.js';
@@ -141,8 +142,8 @@ class RegisterRun {
   }
 
   /**
-   * Returns the first lost update, if any. An update does not count as lost while events are
-   * missing between its ballot and the next chosen ballot.
+   * Returns the first chosen update that the next chosen value lacks, if any. An update does not
+   * count as lost if events may be missing between its ballot and the next chosen ballot.
    */
   private lostUpdates({ trace, unresolved: earlierUnresolvedFindings }: Analysis): {
     lost: Ballot[];
@@ -173,8 +174,8 @@ class RegisterRun {
   }
 
   /**
-   * Returns the ballots of the updates that a violation may have lost: the last few before each
-   * violation and at the end of the trace, latest first.
+   * Returns the ballots whose updates may be lost because of a violation, latest first. These are
+   * the last few updates before each violation, and the last few of the trace.
    */
   private updatesAtRisk({ trace, findings }: Analysis): Ballot[] {
     const updatesBefore = ({ line }: Finding): Ballot[] => {

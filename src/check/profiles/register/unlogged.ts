@@ -1,6 +1,6 @@
 /**
- * Finds the register findings that unlogged events may explain, in the cases that the single-decree
- * analysis of the relabelled trace cannot detect.
+ * Finds apparent violations in a register trace that unlogged events may explain. It covers the
+ * cases that are missed when the register is checked as single-decree Paxos.
  */
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { shortenWithDigest } from '../../../trace/parse/show.js';

@@ -181,7 +181,10 @@ export class RegisterUpdates {
     return ballotsWithUpdate;
   }
 
-  /** The chosen ballots whose update cannot be in the next chosen value. */
+  /**
+   * The chosen ballots whose update was lost: the next chosen value cannot have been derived from
+   * it.
+   */
   get lost(): Ballot[] {
     const { chosen } = this;
     return chosen.filter(
@@ -192,8 +195,9 @@ export class RegisterUpdates {
   }
 
   /**
-   * Returns true if one of `origins` can be the highest ballot that a quorum reported to `ballot`.
-   * Origin 0 means that no vote was reported.
+   * Returns true if the leader of `ballot` can have derived its value from one of the `origins`
+   * ballots. That requires the origin to be the highest vote that a quorum reported. Origin 0 means
+   * that no vote was reported.
    */
   private canDeriveFrom(ballot: Ballot, origins: ReadonlySet<Ballot>): boolean {
     const quorum = this.quorumByBallot.get(ballot) ?? -1;
@@ -228,8 +232,8 @@ export class RegisterUpdates {
   }
 
   /**
-   * Returns true if an unlogged promise for `ballot` could lie after the vote and before the
-   * ballot's proposal.
+   * Returns true if the acceptor could have sent an unlogged promise for `ballot` after casting
+   * this vote and before the ballot's leader proposed.
    */
   private canPrecedePromise({ priorBallot, eventIndex }: CastVote, ballot: Ballot): boolean {
     return (

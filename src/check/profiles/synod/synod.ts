@@ -38,9 +38,9 @@ const FIXED_VALUE_RULES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Flags a trace that would pass as a register, so that the report can suggest that profile: a
- * register declared as single-decree appears to choose several values. `drive` runs its own version
- * of this test.
+ * Flags a failing single-decree trace that would pass as a register, so that the report can suggest
+ * the `register` profile. A register that is wrongly declared single-decree appears to choose
+ * several values. The `drive` command has its own version of this test.
  */
 function withRegisterHint(analysis: Analysis, context: CheckContext): Analysis {
   const { trace, impact, findings } = analysis;

@@ -56,7 +56,8 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
         got: `${describePromise()} with another one`,
       }),
     );
-    // If the node's votes may be unlogged, its report is all that is known about its log.
+    // If the node's votes may be unlogged, the log position that it reports is all that is known
+    // about its replicated log.
     if (
       !isReportAccurate &&
       (checkerState.wasUnresolved || !checkerState.seenKinds.has('accepted'))
@@ -103,8 +104,9 @@ export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEv
     inferLeaderLog(checkerState, ballotState, upto);
   }
   const leaderPrefix = logPrefix(ballotState.log!, upto);
-  // A Raft follower keeps its own longer log if that log extends the leader's prefix. In the other
-  // whole-log protocols, a follower does so only if it already follows this ballot.
+  // A Raft follower keeps its own longer log if that log extends the entries that the leader sent.
+  // In the other whole-log protocols, a follower does so only if it has already adopted this
+  // leader's log.
   const keepsOwnLog =
     isLogPrefixOf(...toComparableLogs(leaderPrefix, node.log)) &&
     (stamp === 'entry' || node.followedBallot === ballot);

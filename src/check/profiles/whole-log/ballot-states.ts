@@ -27,16 +27,20 @@ export interface BallotState {
   /** The log of a second leader in the same ballot. It exists only after a violation. */
   rivalLog?: SharedLog;
   /**
-   * The number of leaders whose logs have been compared with this ballot's log. Among them, every
-   * leader of a higher ballot shares at least `commonPrefixLength` entries with this ballot's log,
-   * and `mostDivergentLog` shares the fewest.
+   * These three fields cache the comparison of this ballot's log with the logs of higher ballots'
+   * leaders. `comparedLeaders` counts the leaders considered so far. `mostDivergentLog` is the log
+   * that shares the fewest entries with this ballot's log, and `commonPrefixLength` is that number
+   * of entries.
    */
   comparedLeaders: number;
   commonPrefixLength: number;
   mostDivergentLog?: SharedLog;
 }
 
-/** A log that is chosen or claimed to be, and the line that shows it. */
+/**
+ * A replicated log that is chosen, or that a node claims is chosen, with the trace line that shows
+ * this.
+ */
 export interface ChosenLog {
   readonly log: SharedLog;
   readonly line: number;

@@ -65,8 +65,9 @@ export class WholeLogChecker {
   }
 
   /**
-   * Checks an event. Returns true if it has a finding, or if it is the first event of its kind,
-   * which may confirm an earlier finding that depends on that kind being logged.
+   * Checks an event, and returns true if it may have introduced a violation. It also returns true
+   * for the first event of each kind, because some earlier findings count only once that kind is
+   * known to be logged.
    */
   feed(event: TraceEvent, line: number): boolean {
     const { checkerState } = this;
@@ -178,8 +179,9 @@ export class WholeLogChecker {
   }
 
   /**
-   * Returns how many log entries the trace covers, and how many of them are excused because they
-   * began before the trace did. Counting starts at the shortest log that any node starts with.
+   * Returns how many log entries the trace covers, and how many of them are exempt from checking
+   * because they were proposed before the trace began. Counting starts at the end of the shortest
+   * log that any node starts with.
    */
   private extentOf(unresolved: Analysis['unresolved']): NonNullable<Analysis['extent']> {
     const { survey, latestSlot } = this.context.blindSpots;

@@ -1,10 +1,11 @@
 /**
- * Classifies the findings of a whole log as definite or unresolved.
+ * Classifies each finding in a whole-log trace as definite, or as unresolved if missing events may
+ * explain it.
  *
- * Events name no entries, so the checker derives each node's log from all earlier events. Once an
- * event may be missing, those derived logs may be wrong, and so may every finding about their
- * contents. Such findings stay unresolved until all acceptors have voted for new entries of one
- * leader, which fixes their logs again.
+ * Events do not list log entries, so the checker reconstructs each node's replicated log from all
+ * earlier events. Once an event may be missing, the reconstruction may be wrong, and so may every
+ * finding about log contents. New findings of that kind are unresolved until all acceptors have
+ * voted for new entries of one leader, which determines their logs again.
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { isLogPrefixOf } from '../../../../model/whole-log/whole-log.js';
@@ -28,7 +29,10 @@ const PREREQUISITE_RULES: ReadonlySet<string> = new Set([
   'decided-is-chosen',
 ]);
 
-/** The rules that compare derived logs. */
+/**
+ * The rules that compare the contents of replicated logs, which the checker reconstructs from
+ * earlier events.
+ */
 const LOG_CONTENT_RULES: ReadonlySet<string> = new Set([
   'promise-reports-log',
   'adopts-most-up-to-date',
@@ -42,8 +46,8 @@ const LOG_CONTENT_RULES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The kinds of blind spot that may disappear before the trace ends, because a node or an event kind
- * that has not been seen so far may still appear.
+ * The reasons for suspecting missing events that may cease to apply before the trace ends. A node
+ * or an event kind that has not been seen so far may still appear.
  */
 const PROVISIONAL_BLIND_SPOTS: ReadonlySet<BlindSpot['kind']> = new Set([
   'absent-member',
@@ -60,13 +64,14 @@ export class WholeLogClassifier {
    */
   private readonly groups = new Map<string, UnresolvedWholeLogFinding>();
   /**
-   * For each finding that no missing event explains so far, a function that repeats this test once
-   * the trace has ended and all its blind spots are known.
+   * For each finding that missing events cannot explain so far, a function that classifies it
+   * again. These run at the end of the trace, when all places where events may be missing are
+   * known.
    */
   private readonly retries = new Map<WholeLogFinding, () => Resolution | undefined>();
   /**
-   * The blind spots that may hide events since the nodes' replicated logs were last known with
-   * certainty. Events missing before the start of a log file are tracked separately.
+   * The places where events may have gone unlogged since the nodes' replicated logs were last known
+   * with certainty. Events missing before the start of a log file are tracked separately.
    */
   private readonly pendingBlindSpots = new Map<string, BlindSpot>();
   /** The nodes that have lost log lines and have not voted for a leader's whole log since then. */
@@ -194,8 +199,8 @@ export class WholeLogClassifier {
   }
 
   /**
-   * Returns the blind spots that may hide events and so make the checker's reconstruction of the
-   * nodes' replicated logs wrong.
+   * Returns the places where events may be missing from the trace, if those events would change the
+   * checker's reconstruction of the nodes' replicated logs.
    */
   private relevantBlindSpots(): BlindSpot[] {
     if (this.blindSpots.isLossy) return [{ kind: 'lossy' }];
@@ -281,8 +286,9 @@ export class WholeLogClassifier {
   }
 
   /**
-   * Splits the findings into definite and unresolved ones at the end of the trace. A finding that
-   * seemed definite when it arose is tested again against the final blind spots.
+   * Splits the findings at the end of the trace into definite violations and those that missing
+   * events may explain. A finding that seemed definite when it arose is tested again, now that all
+   * gaps in the trace are known.
    */
   finish(findings: readonly WholeLogFinding[]): {
     definite: WholeLogFinding[];

@@ -1,6 +1,7 @@
 /**
- * Checks `leader-has-chosen` on logged lengths alone. A leader's log that is shorter than one chosen
- * in a lower ballot violates the rule whatever events are missing, and whatever the entries are.
+ * Checks the rule `leader-has-chosen` using only the log lengths that events state. If a new
+ * leader's log is shorter than a log chosen in a lower ballot, the rule is violated, whatever the
+ * entries are and whatever events are missing.
  */
 import { leaderHasChosen } from '../../../../model/whole-log/whole-log.js';
 import type { AcceptEvent, ChosenEvent } from '../../../trace/wire/wire.js';
@@ -19,8 +20,8 @@ export function checkLeaderLength(checkerState: WholeLogCheckerState, event: Acc
 }
 
 /**
- * Compares the length of a chosen log with the length of the highest ballot's leader's log. Call it
- * only for a `chosen` event that is itself valid.
+ * Checks that the leader of the highest ballot did not start with fewer entries than a lower ballot
+ * has now chosen. Call it only for a `chosen` event that is itself valid.
  */
 export function checkChosenLength(
   checkerState: WholeLogCheckerState,

@@ -10,7 +10,10 @@ import type { WholeLogFinding } from './state.js';
 import { confirmedFindings, WholeLogCheckerState } from './state.js';
 import { checkWholeLogEvent } from './check-event.js';
 
-/** Returns every finding of these events, ignoring blind spots and safety impact. */
+/**
+ * Returns every finding of these events. It does not consider whether missing events could explain
+ * a finding, and does not search for its safety impact.
+ */
 export function findWholeLogViolations(
   header: TraceHeader,
   events: readonly TracedEvent[],

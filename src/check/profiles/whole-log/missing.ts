@@ -1,6 +1,6 @@
 /**
- * Describes which unlogged events would make a whole-log event valid, so that the checker can test
- * whether they fit into a blind spot of the trace.
+ * Describes which unlogged events would make an event of a whole-log trace valid. The checker then
+ * tests whether they could lie in a part of the run that the trace does not cover.
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { includesQuorum, majorities, setOf } from '../../../../model/quorum.js';
@@ -10,9 +10,10 @@ import type { CandidateNode, MissingEvents } from '../../evidence/resolution.js'
 import type { WholeLogSymbols } from './symbols.js';
 
 /**
- * The number of growing votes after which a node is assumed to have passed every vote that it cast
- * before its log file starts. A vote covers all entries up to a length, so a node's votes normally
- * grow; only replies to duplicated messages cover fewer entries.
+ * Each vote covers all entries up to some log length, and that length normally grows; only replies
+ * to duplicated messages cover fewer entries. Once a node's voted length has grown more than this
+ * many times, the checker assumes that it exceeds every vote from before the start of the node's
+ * log file.
  */
 const MAX_STALE_VOTES = 16;
 
@@ -27,8 +28,9 @@ export class VoteProgress {
   }
 
   /**
-   * Returns the nodes that have logged so many growing votes that no vote from before the start of
-   * their log file can cover more entries.
+   * Returns the nodes whose voted log length has grown more than `MAX_STALE_VOTES` times. The
+   * checker assumes that their votes from before the start of their log files cover no further
+   * entries.
    */
   caughtUp(): Set<string> {
     return new Set(
@@ -40,8 +42,8 @@ export class VoteProgress {
 }
 
 /**
- * What the checker knows when an event arrives, as needed to decide which of the event's
- * prerequisites may be unlogged.
+ * The facts that the checker uses to decide which of an event's prerequisites may have happened
+ * without being logged.
  */
 export interface EventSituation {
   /** The acceptors whose logged promises or votes already count toward the event's quorum. */
@@ -55,7 +57,8 @@ export interface EventSituation {
   /** The nodes whose promise for the event's ballot is logged. */
   readonly promised: ReadonlySet<string>;
   /**
-   * The nodes that cannot have a relevant vote before their log file starts; see `VoteProgress`.
+   * The nodes whose logged votes are assumed to cover more entries than any vote from before the
+   * start of their log file; see `VoteProgress`.
    */
   readonly caughtUp: ReadonlySet<string>;
   /** The logged event that the missing events must come after, if there is one. */

@@ -241,10 +241,10 @@ class WholeLogMerger {
   }
 
   /**
-   * Chooses which node's next event to merge when all nodes are blocked. An event that missing log
-   * lines may explain is preferred to one that would be reported as a violation, because merging it
-   * may unblock the other nodes. If the events wait for each other in a cycle, the event with the
-   * longest log is chosen, and will be reported.
+   * Chooses which node's next event to merge when all nodes are blocked. It prefers an event whose
+   * missing prerequisites may be in lost log lines, because merging that event may unblock the
+   * other nodes without a violation. If the events wait for each other in a cycle, it chooses the
+   * event with the longest replicated log, which is then reported as a violation.
    */
   private pickForcedQueue(pendingQueues: readonly NodeQueue[]): NodeQueue {
     const sortedQueues = [...pendingQueues].sort((a, b) => compareCausally(headOf(a), headOf(b)));

@@ -35,7 +35,10 @@ export type WholeLogRun = ProtocolRun<WholeState, WholeAction>;
 export const hasDisagreement = ({ quorums }: WholeLogRules, state: WholeState): boolean =>
   !areLogsConsistent([...chosenLogs(state, quorums.phase2), ...(state.believed ?? [])]);
 
-/** Collects consecutive model steps into one macro step. */
+/**
+ * Collects consecutive model steps, such as all steps of one leader election, so that the search
+ * can treat them as a single step.
+ */
 class MacroStep {
   readonly steps: WholeLogStep[] = [];
 

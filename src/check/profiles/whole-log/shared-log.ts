@@ -41,7 +41,10 @@ export function logPrefix({ last, length }: SharedLog, upto: number): SharedLog 
   return { last: segment, length: upto };
 }
 
-/** Returns the ballot and length by which logs are ranked, as the model does for plain logs. */
+/**
+ * Returns the ballot and length that determine which of two replicated logs is more up to date. The
+ * model computes the same pair for its own log representation.
+ */
 export function endOfSharedLog({ last, length }: SharedLog, stamp: Stamp): LogEnd {
   const isLastSegmentEmpty = stamp === 'entry' && last.start === length;
   return { ballot: (isLastSegmentEmpty ? last.parent : last).ballot, length };
@@ -72,8 +75,8 @@ export function lastCommonSegment(a: LogSegment, b: LogSegment): LogSegment {
 const comparisonBallot = ({ ballot, rivalIndex }: LogSegment): Ballot => ballot + rivalIndex / 16;
 
 /**
- * Converts two logs to model logs that contain only the segments at which they diverge. Earlier
- * segments are equal, and later ones do not affect a comparison.
+ * Converts two replicated logs to the model's representation, keeping only the runs of entries at
+ * which they diverge. Earlier entries are equal, and later ones do not affect a comparison.
  */
 export function toComparableLogs(a: SharedLog, b: SharedLog): readonly [WholeLog, WholeLog] {
   const commonSegment = lastCommonSegment(a.last, b.last);

@@ -1,7 +1,8 @@
 /**
- * Builds a small model state from the checker's state at one line: each node's log, and the ballots
- * that may still get a leader. Finished ballots are left out, because nothing more can be chosen in
- * them and the longest chosen log contains what they chose.
+ * Builds a small model state from the checker's state at one trace line, as the starting point of a
+ * counterexample search. It holds each node's replicated log and the ballots that may still get a
+ * leader. Ballots in which nothing more can be chosen are left out, because the longest chosen log
+ * already contains their entries.
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { includesQuorum, setOf } from '../../../../model/quorum.js';
@@ -28,7 +29,7 @@ export interface ClusterSnapshot {
   readonly names: Names;
 }
 
-/** The maximum number of active ballots in a snapshot. */
+/** The maximum number of ballots in the model state from which the counterexample search starts. */
 export const MAX_ACTIVE_BALLOTS = 12;
 
 /** Returns the acceptors whose highest promised ballot is below `ballot`. */
@@ -116,15 +117,21 @@ function simplifyLogs(logs: readonly SharedLog[]): {
   readonly ballots: readonly Ballot[];
   readonly toModelLog: (log: SharedLog, nameOf: (segment: LogSegment) => Ballot) => WholeLog;
 } {
-  const segments = new Set(logs.flatMap(({ last }) => [last, last.parent]));
-  const lastSegments = [...new Set(logs.map(({ last }) => last))];
+  const segments = new Set(
+    logs.flatMap(({ last: lastSegment }) => [lastSegment, lastSegment.parent]),
+  );
+  const lastSegments = [...new Set(logs.map(({ last: lastSegment }) => lastSegment))];
   for (const [index, a] of lastSegments.entries()) {
     for (const b of lastSegments.slice(index + 1)) {
-      const last = lastCommonSegment(a, b);
+      const lastSegment = lastCommonSegment(a, b);
       for (const topSegment of [a, b])
         segments
-          .add(last)
-          .add(topSegment === last ? last : ancestorAtDepth(topSegment, last.depth + 1));
+          .add(lastSegment)
+          .add(
+            topSegment === lastSegment
+              ? lastSegment
+              : ancestorAtDepth(topSegment, lastSegment.depth + 1),
+          );
     }
   }
   const keptSegments = [...segments]
@@ -132,11 +139,12 @@ function simplifyLogs(logs: readonly SharedLog[]): {
     .sort((a, b) => a.depth - b.depth);
   return {
     ballots: keptSegments.map(({ ballot }) => ballot),
-    toModelLog: ({ last, length }, nameOf) => ({
+    toModelLog: ({ last: lastSegment, length }, nameOf) => ({
       runs: keptSegments
         .filter(
           (segment) =>
-            segment.depth <= last.depth && ancestorAtDepth(last, segment.depth) === segment,
+            segment.depth <= lastSegment.depth &&
+            ancestorAtDepth(lastSegment, segment.depth) === segment,
         )
         .map((segment) => ({ ballot: nameOf(segment), start: segment.start })),
       length,
@@ -180,8 +188,8 @@ export function takeSnapshot(
   const numberOf = (ballot: Ballot): Ballot => 2 * (allBallots.indexOf(ballot) + 1);
   const toNumberedLog = (log: SharedLog): WholeLog =>
     toModelLog(log, ({ ballot, rivalIndex }) => numberOf(ballot) + rivalIndex / 16);
-  // Several leaders of one ballot are distinguished by a fraction, as in
-  // model/whole-log/cluster.ts.
+  // Candidate leaders of the same ballot get distinct ids by adding different fractions to the
+  // ballot number, as in model/whole-log/cluster.ts.
   const numberedCandidates = candidates.map((candidate, index) => ({
     ...candidate,
     leader: numberOf(candidate.ballotState.ballot) + (index + 3) / 64,
@@ -235,9 +243,9 @@ export function takeSnapshot(
 }
 
 /**
- * Returns the indices in `allBallots` below which a ballot that the trace does not mention could
- * exist, and could still get a quorum of promises. In Raft, such a ballot may stand for a second
- * leader of an existing term.
+ * Finds the gaps between the trace's ballots where a further ballot could exist and still get a
+ * quorum of promises. Each gap is returned as the index in `allBallots` of the ballot just above
+ * it. In Raft, the further ballot may stand for a second leader of an existing term.
  */
 function findUnnamedBallotGaps(
   checkerState: WholeLogCheckerState,

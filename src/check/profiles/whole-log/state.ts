@@ -41,9 +41,9 @@ export interface NodeState {
 }
 
 /**
- * A finding in a whole-log trace. `missingKinds` lists the event kinds that the rule needs and that
- * had not occurred when the finding arose. If none of those kinds ever occurs in the trace, the
- * finding is dropped.
+ * A finding in a whole-log trace. `missingKinds` lists the event kinds that the violated rule needs
+ * and that the trace had not yet contained at that point. If none of those kinds ever occurs in the
+ * trace, the finding is dropped.
  */
 export type WholeLogFinding = Finding & { readonly missingKinds: readonly string[] };
 
@@ -82,12 +82,16 @@ export class WholeLogCheckerState {
   readonly logs = new SharedLogFactory();
   readonly ballots = new BallotStates();
   readonly nodes = new Map<string, NodeState>();
-  /** The longest log that votes have chosen, and the longest that some node considers chosen. */
+  /**
+   * `chosen` is the longest log that a quorum has voted for. `believedChosen` is the longest log
+   * that some node considers chosen.
+   */
   chosen: ChosenLog = { log: this.logs.empty, line: 0 };
   believedChosen: ChosenLog = this.chosen;
   /**
-   * The longest chosen log and the highest ballot's initial log, by the lengths that events state.
-   * lengths.ts compares the two.
+   * Two log lengths as stated by events, which lengths.ts compares. `longestChosen` is the length
+   * of the longest chosen log. `latestLeader` is the length of the log that the highest ballot's
+   * leader started with.
    */
   longestChosen: LoggedLength | undefined;
   latestLeader: LoggedLength | undefined;

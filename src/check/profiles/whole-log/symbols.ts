@@ -1,6 +1,6 @@
 /**
- * The symbol table for whole-log traces, which maps ballots to ranks and acceptors to indices as
- * events arrive.
+ * The symbol table for whole-log traces. As events arrive, it maps ballots to numbers with the same
+ * order, and acceptors to indices.
  */
 import type { Quorums } from '../../../../model/quorum.js';
 import type { LogEnd, Stamp } from '../../../../model/whole-log/whole-log.js';

@@ -1,11 +1,11 @@
 /**
- * The check profile for protocols that adopt a log as a whole, such as Raft and Viewstamped
- * Replication.
+ * The check profile for protocols in which a new leader adopts one node's entire log, such as Raft
+ * and Viewstamped Replication.
  *
  * check-event.ts checks each event against the rules, with the state in state.ts. classify.ts
- * separates definite violations from unresolved ones. impact.ts searches for the safety impact of a
- * violation, starting from the small cluster that snapshot.ts builds. order.ts merges per-node
- * logs.
+ * separates definite violations from those that missing events may explain. impact.ts searches for
+ * the safety impact of a violation, starting from the small model state that snapshot.ts builds.
+ * order.ts merges per-node logs.
  */
 import { joinParts } from '../../../trace/parts.js';
 import type { CheckProfile } from '../../types/profile.js';

@@ -45,8 +45,8 @@ function generateRun({ seed, steps, slots, hidden, bug }: TestCase): {
     isConfigured: true,
     ...(bug !== undefined && { bug }),
   });
-  // The checker never infers a configuration, so "hidden" `configure` events are moved to the end
-  // instead of dropped.
+  // The checker never infers an unlogged configuration. So when the test leaves events out of the
+  // trace, it moves `configure` events to the end instead of dropping them.
   const keptEvents = events.filter(
     ({ kind }) => !hidden.includes(kind) || kind === 'configure' || random() < 0.5,
   );

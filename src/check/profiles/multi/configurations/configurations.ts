@@ -20,11 +20,17 @@ import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
 import type { SlotUse } from './used-slots.js';
 import { SlotUsage } from './used-slots.js';
 
-/** An epoch's configuration as it was first logged. */
+/**
+ * The configuration of one epoch (one numbered reconfiguration of the cluster), as it was first
+ * logged.
+ */
 interface EpochRecord extends Configuration {
   /** The node and line that first logged the epoch. Undefined for the header's configuration. */
   readonly firstLoggedBy: { readonly at: string; readonly line: number } | undefined;
-  /** Null if the quorums are explicit sets, which can be rebuilt from `quorums`. */
+  /**
+   * The quorum rule of this configuration. Null if its quorums are explicit sets, which can be
+   * rebuilt from `quorums`.
+   */
   readonly rule: QuorumRule | null;
   /** The number of epochs that were already known when this epoch was first logged. */
   readonly arrivalIndex: number;
@@ -39,7 +45,10 @@ interface EpochRecord extends Configuration {
 
 export class Configurations {
   readonly slotUsage: SlotUsage;
-  /** The first 100 configuration conflicts, each with the quorums that decide its safety impact. */
+  /**
+   * The first 100 configuration conflicts. Each lists the quorums that nodes may use because of the
+   * conflict, which determine its safety impact.
+   */
   readonly conflicts: ConfigurationConflict[] = [];
   /**
    * The number of configuration conflicts beyond `MAX_CONFLICTS`, which are counted but not stored.
@@ -228,8 +237,9 @@ export class Configurations {
     epochRecord.adopters.add(at);
     if (!isFirstAdoption || epochRecord.epoch === 0 || !isComplete(checkerContext, 'configure'))
       return undefined;
-    // Another node's use of a slot is known to be earlier only if the trace is in real-time order.
-    // The node's own proposals are known to be earlier in any trace.
+    // Another node's use of a slot is known to precede this node's adoption of the configuration
+    // only if the trace is in real-time order. This node's own proposals can be ordered against the
+    // adoption in any trace.
     const uses = [
       isNewEpoch && checkerContext.compiled.isInOrder ? this.slotUsage.highestUse : undefined,
       this.slotUsage.highestProposalBy(at),
@@ -300,7 +310,10 @@ export class Configurations {
       this.conflicts.push({ finding, quorumMixes: () => [quorums] });
   }
 
-  /** Returns the quorums that would be in force at this epoch's first slot without this epoch. */
+  /**
+   * Returns the quorums that would apply to this epoch's first slot if the epoch had not been
+   * adopted.
+   */
   private previousQuorums({ from, epoch, quorums }: EpochRecord): Quorums {
     return (
       this.epochs.filter((otherEpoch) => otherEpoch.from <= from && otherEpoch.epoch < epoch).at(-1)
@@ -364,8 +377,8 @@ export class Configurations {
   }
 
   /**
-   * Inserts an epoch into `activeEpochs`. An epoch whose first slot is at or after that of a
-   * higher-numbered epoch is in force in no slot, and is left out.
+   * Inserts an epoch into `activeEpochs`, unless it applies to no slot. That is the case if a
+   * higher-numbered epoch starts at the same slot or an earlier one.
    */
   private activate(epochRecord: EpochRecord): void {
     const { activeEpochs } = this;

@@ -16,8 +16,8 @@ import type { Finding } from '../../../rules/finding.js';
 export type QuorumMix = Pick<Quorums, 'phase1' | 'phase2'>;
 
 /**
- * A configuration conflict: the finding, and the quorums that nodes may mix in one slot because of
- * it.
+ * A violation in which nodes may use different configurations for one slot. It holds the finding,
+ * and the quorums that those nodes may use.
  */
 export interface ConfigurationConflict {
   readonly finding: Finding;
@@ -72,7 +72,8 @@ export function findQuorumMixes(
   const isLoggedByRole = ({ holders }: EpochClaim, roles: readonly Role[]): boolean =>
     nodes.some((node) => holders.has(node.id) && node.roles.some((role) => roles.includes(role)));
   const silentNodes = nodes.filter(({ id }) => claims.every(({ holders }) => !holders.has(id)));
-  // An empty `holders` set identifies the header's configuration, which no node needs to log.
+  // A version of the configuration that no node has logged (`holders` is empty) is the one from the
+  // trace header.
   const defaultClaim =
     claims.find(
       (claim) => claim.holders.size === 0 || isLoggedByRole(claim, VOTE_COUNTING_ROLES),

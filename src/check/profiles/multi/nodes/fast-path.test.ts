@@ -36,13 +36,13 @@ function writeNodeLogs(
   fieldOrder: number,
   chunkBytes: number,
 ): NodeLog[] {
-  const byNode = new Map<string, TraceEvent[]>();
+  const eventsByNode = new Map<string, TraceEvent[]>();
   for (const event of events) {
-    const nodeEvents = byNode.get(event.at) ?? [];
-    byNode.set(event.at, nodeEvents);
+    const nodeEvents = eventsByNode.get(event.at) ?? [];
+    eventsByNode.set(event.at, nodeEvents);
     nodeEvents.push(FIELD_ORDERS[fieldOrder]!(event, nodeEvents.length));
   }
-  return [...byNode].map(([node, nodeEvents]): NodeLog => {
+  return [...eventsByNode].map(([node, nodeEvents]): NodeLog => {
     const text = Buffer.from(
       `${writeTrace(header, [])}${nodeEvents.map((event) => `${JSON.stringify(event)}\n`).join('')}`,
     );

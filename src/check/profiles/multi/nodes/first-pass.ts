@@ -46,8 +46,8 @@ export class LineNumbers {
 }
 
 /**
- * Returns true if the event is a cumulative vote (`upto`) whose values are unknown, because the
- * trace does not log every proposal.
+ * Returns true if the event is a cumulative vote (one vote for all slots up to `upto`) whose values
+ * are unknown, because the trace does not log every proposal.
  */
 export const isUnknownVote = (event: TraceEvent, { complete }: TraceHeader): boolean =>
   event.kind === 'accepted' && event.upto !== undefined && !complete.includes('accept');
@@ -72,13 +72,16 @@ export interface MergeResult {
   /** The index of each node's last event. */
   readonly lastIndices: ReadonlyMap<string, string>;
   /**
-   * The first events that had to be merged before the event named in their `cause` field, keyed by
-   * line number.
+   * The events that the merge had to place before their own cause (the event named in their `cause`
+   * field), keyed by line number. Only the first few are stored.
    */
   readonly tooEarly: ReadonlyMap<number, WaitChain>;
 }
 
-/** The fast path for repetitive lines does not pay off in shorter traces. */
+/**
+ * The minimum trace length, in events, for using the fast path that consumes repetitive lines
+ * without parsing them. It does not pay off in shorter traces.
+ */
 const MIN_FAST_PATH_EVENTS = 500;
 /** The maximum number of events that are reported as preceding their cause. */
 const MAX_REPORTED_EARLY_EVENTS = 50;

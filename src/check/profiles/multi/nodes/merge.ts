@@ -2,13 +2,14 @@
  * Merges per-node Multi-Paxos logs, while reading them, into one order in which every message is
  * sent before it is used.
  *
- * The merge is greedy. A sent message stays sent, so an event that is ready stays ready and can be
- * taken at once, without backtracking (ordering/linearize.ts does the same for one decision). The
- * invariant is that each node's events are taken in index order. If no node is ready, the merge
- * reads ahead, then lowers the readiness level, and finally forces the event that the other nodes
- * wait for.
+ * The merge is greedy. An event is ready once the messages that it uses have been sent. It then
+ * stays ready, so it can be merged at once, without backtracking (ordering/linearize.ts does the
+ * same for single-decree traces). The invariant is that each node's events are merged in index
+ * order. If no node has a ready event, the merge first reads ahead, then relaxes the readiness test
+ * (see `READINESS_LEVELS`), and finally merges the event that the other nodes wait for, although it
+ * is not ready.
  *
- * Each event is taken once, and memory is bounded by `MAX_BUFFERED_EVENTS`. nodes.test.ts compares
+ * Each event is merged once, and memory is bounded by `MAX_BUFFERED_EVENTS`. nodes.test.ts compares
  * the outcome with ordering each slot separately in memory.
  */
 import { LimitError } from '../../../../base/base.js';
@@ -26,19 +27,21 @@ export interface MergeConsumer {
   readonly isReady: (event: TraceEvent, level: ReadinessLevel) => boolean;
   readonly feed: (line: PartLine, part: number) => void;
   /**
-   * Called before an event is merged although its prerequisites have not been merged. The `cause`
-   * argument describes the event named in its `cause` field, if it still waits for that event.
+   * Called when the merge breaks a deadlock by merging an event before its prerequisites. If the
+   * event's `cause` field names an event that has not been merged yet, the `cause` argument
+   * describes that event.
    */
   readonly force?: (line: PartLine, part: number, cause: AwaitedCause) => void;
   /**
-   * Returns the rank of an event's ballot. It is non-null if promises are not logged; the merge
-   * then takes ready events in ballot order, lowest first.
+   * Returns a number by which an event's ballot can be sorted. The function is provided only if
+   * promises are not logged. The merge then takes ready events in ballot order, lowest first.
    */
   readonly rankOf: ((event: TraceEvent) => number) | null;
   /** Orders the next events of blocked nodes: the one that likely happened first comes first. */
   readonly compare: (a: TraceEvent, b: TraceEvent) => number;
   /**
-   * Ordering constraints to respect where possible. They refer to lines as `lineOf` numbers them.
+   * Constraints on the merged order, which the merge respects where possible. They identify events
+   * by the line numbers that `lineOf` returns.
    */
   readonly constraints?: OrderConstraints;
   readonly lineOf: (part: number, line: number) => number;
@@ -69,7 +72,10 @@ const EVENTS_PER_TURN = 4096;
 /** A node's read position in the merge. */
 interface NodeCursor {
   readonly node: string;
-  /** The node's position in the message flow: 2 for leaders, 1 for acceptors, 0 for all others. */
+  /**
+   * The node's position in the flow of messages from leaders to acceptors to learners: 2 for
+   * leaders, 1 for acceptors, 0 for all other nodes.
+   */
   readonly senderLevel: number;
   /** The index of the node's next event. */
   nextIndex: number;
@@ -191,7 +197,8 @@ export class NodeLogMerger {
   }
 
   /**
-   * Merges some events whose prerequisites are met at `level`, and returns false if there are none.
+   * Merges some events whose prerequisites are met, and returns false if there are none. `level`
+   * says how strictly the prerequisites are tested.
    */
   private advance(level: ReadinessLevel): boolean {
     if (this.consumer.rankOf !== null) {
@@ -202,11 +209,12 @@ export class NodeLogMerger {
     }
     const { turnOrder } = this;
     const tryNode = (candidate: NodeCursor): boolean => this.drainNode(candidate, level);
-    // At the relaxed readiness level, try leaders first: merging a proposal without its promises
-    // unblocks more events than merging a vote without its proposal.
+    // When prerequisites are tested less strictly, try leaders first. Merging a proposal before its
+    // promises unblocks more events than merging a vote before its proposal.
     const cursor = (level === 'all' ? turnOrder : [...turnOrder].reverse()).find(tryNode);
     if (cursor === undefined) return false;
-    // Move the node behind the other nodes of its sender level, so that they get the next turn.
+    // Move the node behind the other nodes with the same role (`senderLevel`), so that they get the
+    // next turn.
     turnOrder.splice(turnOrder.indexOf(cursor), 1);
     const insertionIndex = turnOrder.findIndex(
       ({ senderLevel }) => senderLevel > cursor.senderLevel,

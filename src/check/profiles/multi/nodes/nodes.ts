@@ -1,7 +1,7 @@
 /**
  * Analyses per-node Multi-Paxos logs, which have no common clock and may be larger than memory. The
- * first pass checks them in one merged order. Each slot selected for examination is then ordered
- * and analysed separately.
+ * first pass merges the logs into one order, checks the events, and selects the slots that need a
+ * closer look. The events of each selected slot are then ordered and analysed separately.
  */
 import type { SourcePosition } from '../../../../trace/parse/errors.js';
 import { TraceError } from '../../../../trace/parse/errors.js';
@@ -127,8 +127,8 @@ export async function analyzeNodeLogs(
 }
 
 /**
- * The maximum number of violating slots whose individual event order is preserved in the merged
- * trace.
+ * Each slot with a violation is analysed in an event order of its own. The merged trace preserves
+ * that order for at most this many slots.
  */
 const MAX_CONSTRAINED_SLOTS = 10;
 
@@ -195,8 +195,8 @@ async function mergeInReportedOrder(
 type EventsByNode = Map<string, PartEvent[]>;
 
 /**
- * The state shared by the projections of per-node logs onto slots. `implicitPromises` collects the
- * multi-slot promises that cover the projected slot without naming it.
+ * The inputs needed to extract one slot's events from per-node logs. `implicitPromises` collects
+ * the promises that cover a range of slots including this one, but do not mention it explicitly.
  */
 interface ProjectionInputs {
   readonly implicitPromises: Set<TraceEvent>;
@@ -273,9 +273,10 @@ async function forEachEvent(
 }
 
 /**
- * Replaces each node's first cumulative vote (`upto`) in a ballot by votes for that ballot's
- * proposals in this slot. If the ballot did not propose in slot order, the slot may not have been
- * proposed yet, so the vote is unknown.
+ * Expands cumulative votes (one vote for all slots up to `upto`) into votes for this slot. A node's
+ * first such vote in a ballot is replaced by votes for that ballot's proposals in the slot. If the
+ * leader did not propose in slot order, it may not have proposed in this slot yet, so it is unknown
+ * whether the node voted.
  */
 function expandCumulativeVotes(
   events: EventsByNode,
@@ -313,8 +314,9 @@ function expandCumulativeVotes(
 }
 
 /**
- * Rewrites the findings about nodes and configurations from the merge's line numbers to indices
- * into `places`.
+ * Converts the line references in the checker's findings about nodes and configurations. Each line
+ * number, which is unique across all log files, is replaced by an index into `places`, the list of
+ * source positions.
  */
 function relocateFindings(
   checker: StreamingChecker,

@@ -1,11 +1,16 @@
 /**
- * Constrains the merged order of per-node logs so that it reproduces the reported violations. A
- * violation's safety impact depends on which events of its slot precede it, and each violating slot
- * was ordered separately. Where possible, the merged order keeps the same events before each
- * violation, and keeps the slot's remaining events after it, in the order found for the slot.
+ * Constrains the merged order of per-node logs so that it reproduces the reported violations.
+ *
+ * Each slot with a violation was analysed in an event order of its own, and the violation's safety
+ * impact depends on which of the slot's events precede it. Where possible, the merged order
+ * therefore puts the same events before the violation. The slot's remaining events follow the
+ * violation, in the order in which they were analysed.
  */
 
-/** One slot's lines, split at its violation. */
+/**
+ * The log lines of one slot's events, divided into those before and those after the slot's
+ * violation.
+ */
 interface SlotConstraint {
   readonly violatingLine: number;
   /** The lines that must precede the violation and have not been merged yet. */
@@ -28,7 +33,10 @@ export interface SlotOrder {
 export class OrderConstraints {
   private readonly constraints: SlotConstraint[];
 
-  /** `slots` must be sorted by importance, highest first. */
+  /**
+   * `slots` must be sorted by importance, highest first. If the constraints conflict, those of the
+   * last slots are dropped first.
+   */
   constructor(slots: readonly SlotOrder[]) {
     this.constraints = slots.map(({ lines, violatingLine }): SlotConstraint => {
       const violationIndex = lines.indexOf(violatingLine);

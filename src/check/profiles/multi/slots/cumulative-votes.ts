@@ -1,4 +1,7 @@
-/** Resolves cumulative votes (`accepted` with `upto`) into the slots that each one newly covers. */
+/**
+ * Works out which slots a cumulative vote newly covers. A cumulative vote is an `accepted` event
+ * that votes for all of a ballot's proposals up to slot `upto`.
+ */
 import type { Ballot } from '../../../../../model/types.js';
 
 /** Consecutive slots, with both ends included. */
@@ -12,11 +15,11 @@ interface BallotProposals {
   readonly ranges: ProposedRange[];
   /** True while the ballot has proposed in slot order, so that the ranges ascend. */
   isAscending: boolean;
-  /** The highest `upto` of each acceptor. */
+  /** For each acceptor, the highest slot that its cumulative votes in this ballot reach. */
   readonly votedUpTo: Map<string, number>;
   /**
-   * For each acceptor, the slots that its highest cumulative vote (`upto`) would cover but that
-   * were proposed only after that vote.
+   * For each acceptor, the slots that the leader proposed only after the acceptor had sent a
+   * cumulative vote reaching past them. That vote does not cover these slots.
    */
   readonly lateSlots: Map<string, number[]>;
 }

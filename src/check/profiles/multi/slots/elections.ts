@@ -1,12 +1,13 @@
 /**
- * Selects the multi-slot prepares and promises that a slot's trace needs.
+ * Selects the leader elections (prepares and promises that cover many slots) to include when one
+ * slot's events are extracted as a single-decree trace.
  *
- * Every slot sees every election, but in most of them nothing is proposed in that slot. Of a run of
- * identical elections with none of the slot's own events between them, only the first and the last
- * are kept: an acceptor's last promise forbids everything that its earlier ones did, and a
- * violation in any of them also occurs in the first. The size of a slot's trace therefore does not
- * grow with the number of such elections. elections.test.ts compares this with keeping every
- * election.
+ * An election applies to many slots, but in most of them its leader proposes nothing. If several
+ * identical elections follow each other with no event of the slot between them, only the first and
+ * the last are kept. That is enough: an acceptor's last promise forbids everything that its earlier
+ * ones did, and a violation in any of these elections also occurs in the first. The size of a
+ * slot's trace therefore does not grow with the number of such elections. elections.test.ts
+ * compares this with keeping every election.
  */
 import type {
   PrepareEvent,
@@ -43,8 +44,8 @@ interface ElectionEvent<Place> extends SlotEvent<Place> {
   readonly from: number;
   readonly floor: number;
   /**
-   * The slots that the event names explicitly. Its projection onto those slots differs from
-   * `event`.
+   * The slots that the prepare or promise mentions explicitly, for example by reporting a vote. The
+   * `event` field describes its effect on all other slots.
    */
   readonly namedSlots: readonly number[];
 }
@@ -68,8 +69,8 @@ export class Elections<Place> {
   private readonly ranks: BallotRanks;
   private readonly highestPromiseByNode = new Map<string, number>();
   /**
-   * The ballots that an acceptor promised after an equal or higher ballot, and those higher
-   * ballots. The elections of these ballots are never filtered out.
+   * The ballots involved in an out-of-order promise, in which an acceptor promised a ballot after
+   * an equal or higher one. The elections of both ballots are always kept.
    */
   private readonly irregularBallots = new Set<number>();
   private runs: readonly (readonly Election<Place>[])[] | undefined;
@@ -122,7 +123,8 @@ export class Elections<Place> {
     { complete }: TraceHeader,
     slotEvents: readonly SlotEvent<Place>[],
   ): SlotEvent<Place>[] {
-    // With incomplete proposals or votes, any ballot may hold an unlogged vote.
+    // If proposals or votes are not logged completely, an unlogged vote may have been cast in any
+    // ballot, so no election can be left out.
     const needsAllElections =
       this.byBallot.size <= this.maxUnfiltered ||
       !complete.includes('accept') ||
@@ -178,8 +180,9 @@ export class Elections<Place> {
 }
 
 /**
- * Groups elections with equal signatures into runs. Within a run, event positions ascend, and the
- * `from` and `floor` slots never decrease.
+ * Groups elections into sequences that have the same senders and event kinds. Within a sequence,
+ * the events are in order, and neither the first covered slot (`from`) nor the first untrimmed slot
+ * (`floor`) ever decreases.
  */
 function groupIntoRuns<Place>(elections: readonly Election<Place>[]): Election<Place>[][] {
   const runs: Election<Place>[][] = [];

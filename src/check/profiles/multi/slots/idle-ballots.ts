@@ -1,12 +1,13 @@
 /**
- * Moves idle ballots out of a slot's state into an archive, and restores one when an event names it
- * again. The cost of an event therefore does not grow with the number of earlier elections.
+ * Moves idle ballots (old ballots in which only phase 1 took place) out of a slot's state into an
+ * archive. A ballot is restored when an event names it again. The cost of checking an event
+ * therefore does not grow with the number of earlier elections.
  *
- * No information that the rules use is lost. About ballots that an event does not name, the rules
- * ask two things of each acceptor: its highest promise, and whether a promise above some ballot b
- * reports no vote in b or above. A promise is archived only if a promise with a higher ballot and
- * no higher reported vote stays, which answers the second question the same way. The highest
- * promise, all votes and all proposals always stay.
+ * No information that the rules use is lost. For ballots that an event does not name, the rules
+ * need two facts about each acceptor: its highest promise, and whether a promise above some ballot
+ * b reports no vote in b or above. A promise is archived only if the state keeps a promise for a
+ * higher ballot that reports no higher vote, so the second fact is unchanged. The highest promise,
+ * all votes and all proposals are never archived.
  */
 import type { Ballot, PromiseMessage } from '../../../../../model/types.js';
 import type { BallotOwner } from '../../../rules/node-facts.js';
@@ -32,8 +33,8 @@ export interface BallotArchive {
 }
 
 /**
- * If the slot's state has more than `maxActiveBallots` ballots, removes its idle ballots and
- * returns their records for archiving.
+ * Removes old ballots that the rules no longer need from the slot's state, and returns their
+ * records for archiving. Does nothing unless the state has more than `maxActiveBallots` ballots.
  */
 export function removeIdleBallots(
   state: CheckState,
@@ -108,9 +109,9 @@ export const ballotsInRecord = ({ ballot, promises }: BallotRecord): Ballot[] =>
 ];
 
 /**
- * Returns the ballots that can be archived. It excludes the `keepCount` highest ballots, and each
- * ballot in which an acceptor's promise reports a lower vote than all of that acceptor's higher
- * promises.
+ * Returns the ballots that can be archived. The `keepCount` highest ballots are always kept. A
+ * ballot is also kept if an acceptor's promise for it reports a lower vote than all of that
+ * acceptor's promises for higher ballots.
  */
 function findIdleBallots({ prepares, owners, acceptors }: CheckState, keepCount: number): Ballot[] {
   const allBallots = new Set([...prepares, ...owners.map(({ ballot }) => ballot)]);

@@ -30,13 +30,13 @@ export interface StreamingCheckerOptions {
    */
   readonly cachesTransitions?: boolean;
   /**
-   * If false, every multi-slot event is applied to every slot, even a finished one, which is slow.
-   * Only tests do that.
+   * If false, events that cover many slots (such as prepares and promises) are applied even to
+   * slots that they can no longer affect. That is slow, and only tests do it.
    */
   readonly skipsFinishedSlots?: boolean;
   /**
-   * The number of ballots that a slot's state may hold before its idle ballots are archived. Tests
-   * pass Infinity to disable archiving.
+   * The number of ballots that a slot's state may hold before old ballots are moved to an archive
+   * (see idle-ballots.ts). Tests pass Infinity to disable archiving.
    */
   readonly maxActiveBallots?: number;
   /**

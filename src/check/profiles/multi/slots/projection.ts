@@ -21,9 +21,9 @@ interface SlotFields {
 }
 
 /**
- * Returns the event as one slot sees it, or null if it does not affect the slot. Cumulative votes
- * (`upto`) return null, because their slots depend on the ballot's proposals; see
- * `CumulativeVotes`.
+ * Returns the single-decree event that a Multi-Paxos event amounts to in one slot, or null if it
+ * does not affect the slot. It also returns null for a cumulative vote (`upto`), because the slots
+ * that such a vote covers depend on the leader's proposals; see `CumulativeVotes`.
  */
 export function projectOntoSlot(event: TraceEvent, slot: number): TraceEvent | null {
   const { slot: eventSlot, from } = event as SlotFields;
@@ -58,9 +58,9 @@ export function projectOntoSlot(event: TraceEvent, slot: number): TraceEvent | n
 }
 
 /**
- * Projects a multi-slot promise onto one slot. The acceptor has trimmed the slots below `floor` and
- * reports no votes for them. For such a slot the result keeps `floor`, which marks the promise as
- * one that a leader must not rely on there.
+ * Returns the single-decree promise that a Multi-Paxos promise amounts to in one slot. The acceptor
+ * has trimmed the slots below `floor` and reports no votes for them. For a trimmed slot the result
+ * keeps the `floor` field, which means that a leader must not rely on this promise.
  */
 function projectPromise(event: PromiseEvent, slot: number): TraceEvent | null {
   const { from = 0, floor = 0 } = event;
@@ -80,8 +80,9 @@ const votesInSlot = <T extends { readonly slot?: Index }>(
   votes.filter((vote) => Number(vote.slot) === slot).map(({ slot: _, ...vote }) => vote);
 
 /**
- * Projects the votes of a restart or state event. An empty list claims that no slot has a vote; any
- * other list says nothing about slots that it does not name.
+ * Selects one slot's votes from the recovered votes that a `restart` or `state` event lists. An
+ * empty list claims that no slot has a vote. Any other list says nothing about the slots that it
+ * does not mention.
  */
 function projectRecoveredVotes(
   votes: readonly ReportedVote[],
@@ -136,8 +137,8 @@ export const impliedVoteOf = (
 /** An event that affects many slots, with its slot range. */
 export interface MultiSlotEvent {
   /**
-   * The event's projection onto any slot that the event does not name and that is at or above its
-   * `floor`.
+   * The event as it applies to an ordinary slot: one that the event does not mention explicitly and
+   * that its sender has not trimmed.
    */
   readonly event: TraceEvent;
   readonly line: number;
@@ -147,8 +148,8 @@ export interface MultiSlotEvent {
   readonly from: number;
   readonly floor: number;
   /**
-   * For a prepare, whether its sender owns the ballot: `new` if the ballot has no owner to compare
-   * with yet, `owned` if the sender owns it in all slots, and `open` if the answer depends on the
+   * For a prepare, whether its sender is the ballot's leader. `new`: no leader of the ballot is
+   * known yet. `owned`: the sender leads the ballot in all slots. `open`: the answer depends on the
    * slot.
    */
   readonly ownership?: 'new' | 'owned' | 'open' | undefined;
@@ -161,9 +162,9 @@ export interface SlotRangeFields {
 }
 
 /**
- * Returns the lowest slot that is at least `start`, at least the event's `from` and `floor`, and
- * above every slot that the event names. The event has the same projection onto this slot and all
- * later ones.
+ * Returns the first slot from which on the event has the same effect on every slot. That slot is at
+ * least `start`, at least the event's `from` and `floor`, and above every slot that the event
+ * mentions explicitly.
  */
 export const firstUnnamedSlot = (event: TraceEvent & SlotRangeFields, start: number): number =>
   Math.max(

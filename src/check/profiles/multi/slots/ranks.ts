@@ -1,12 +1,15 @@
-/** Assigns ranks to ballots incrementally, without knowing which ballots are still to come. */
+/**
+ * Maps ballots to numbers that sort in the same order (ranks). It works incrementally, without
+ * knowing which ballots are still to come.
+ */
 import type { Ballot } from '../../../../../model/types.js';
 import { ballotOrder } from '../../../../trace/wire/ballots.js';
 import { LimitError } from '../../../../base/base.js';
 import type { BallotToken, TraceHeader } from '../../../../trace/wire/wire.js';
 
 /**
- * The spacing between the ranks of ballots over 31 bits. It leaves room to rank later ballots in
- * between.
+ * A ballot that does not fit in 31 bits is mapped to a number with the same sort order. Those
+ * numbers are this far apart, which leaves room for ballots that appear later and sort in between.
  */
 const RANK_SPACING = 2 ** 30;
 const FIRST_LARGE_RANK = 2 ** 52;

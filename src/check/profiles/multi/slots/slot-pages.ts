@@ -9,9 +9,12 @@ import { NO_BALLOTS } from './slot-ballots.js';
 export const SLOTS_PER_PAGE = 32;
 
 interface Page {
-  /** Each slot's state id plus one. 0 means that no event has named the slot. */
+  /** Each slot's state id plus one. 0 means that the slot has had no event of its own yet. */
   readonly states: Int32Array;
-  /** The number of multi-slot events applied to each slot. */
+  /**
+   * For each slot, how many of the events that cover many slots (such as prepares and promises)
+   * have been applied to it so far.
+   */
   readonly appliedCounts: Int32Array;
   readonly firstValues: (string | undefined)[];
   readonly ballots: SlotBallots[];

@@ -14,7 +14,10 @@ import type { MergedTrace } from '../../../ordering/linearize.js';
 export interface SlotTrace {
   readonly slot: number;
   readonly trace: Trace;
-  /** The lines of multi-slot promises that do not name this slot. */
+  /**
+   * The lines of the promises that cover this slot as part of a range, without mentioning it
+   * explicitly.
+   */
   readonly implicitPromiseLines: ReadonlySet<number>;
   /** For per-node logs: the events that are invalid in every interleaving of this slot's events. */
   readonly unexplained?: MergedTrace['unexplained'];
@@ -43,8 +46,9 @@ export class SlotProjector {
   private order = 0;
 
   /**
-   * `headerForSlot` returns the header with a slot's quorums. `maxUnfiltered` is passed to
-   * `Elections`; Infinity keeps every election, which is slow.
+   * `headerForSlot` returns the header with a slot's quorums. If the trace has more than
+   * `maxUnfiltered` leader elections, redundant ones are left out of each slot's trace. Infinity
+   * keeps every election, which is slow.
    */
   constructor(
     private readonly header: TraceHeader,

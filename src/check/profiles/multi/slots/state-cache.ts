@@ -44,7 +44,10 @@ import type { CheckState } from '../../../rules/state.js';
  */
 export interface CanonicalState {
   readonly id: number;
-  /** The state without its archived ballots. */
+  /**
+   * The slot's Paxos state, without the old ballots that were moved to its archive (see
+   * idle-ballots.ts).
+   */
   readonly state: CheckState;
   /** The ballots for which the state holds a prepare, an owner or a promise. */
   readonly activeBallots: ReadonlySet<Ballot>;
@@ -54,8 +57,8 @@ export interface CanonicalState {
   readonly transitions: Map<number, SlotTransition>;
   readonly rareTransitions: Map<string, SlotTransition>;
   /**
-   * For per-node traces: caches whether an event's prerequisites are met in this state, by event
-   * key and readiness level.
+   * For merging per-node traces: caches whether an event's prerequisites are met in this state. The
+   * key combines the event with the strictness of the test.
    */
   readonly readiness: Map<TransitionKey, boolean>;
   /** The variants of this state under other quorum systems, used after a reconfiguration. */
@@ -69,14 +72,15 @@ export interface SlotTransition {
   /** The rules that the event may violate, safety rules first. */
   readonly suspectedRules: readonly string[];
   /**
-   * False if the event is suspect only because a ballot that was assumed to be the lowest, and so
-   * to need no phase 1, turned out not to be. That ballot's leader may still have had a quorum of
-   * promises.
+   * False if the violation is uncertain. That happens when a ballot was allowed to skip phase 1 as
+   * the lowest ballot, and a lower one then appears. The leader of the higher ballot may have had a
+   * quorum of promises anyway.
    */
   readonly isCertain: boolean;
   /**
-   * The ballots that the new state keeps, as slot-local numbers in the combined list of the old
-   * state's and the event's ballots. Null if the slot's ballots are unchanged and none is archived.
+   * The ballots that remain in the slot's state after the transition. Each is given as its 1-based
+   * position in the sorted union of the old state's ballots and the event's ballots. Null if the
+   * slot's ballots are unchanged and none is archived.
    */
   readonly keptBallots: readonly Ballot[] | null;
   readonly archivedRecords: readonly BallotRecord[];
@@ -117,8 +121,8 @@ export class SlotStateCache {
 
   /**
    * If `cachesTransitions` is false, the rules run for every event. `maxActiveBallots` is the
-   * number of ballots that a state may hold before its idle ballots are archived. `sharedStore`
-   * holds the states of earlier runs; if it is given, rule coverage is not counted.
+   * number of ballots that a state may hold before old ones are archived. `sharedStore` holds the
+   * states of earlier runs; if it is given, rule coverage is not counted.
    */
   constructor(
     private readonly symbols: StreamingSymbols,
@@ -323,8 +327,8 @@ export class SlotStateCache {
   }
 
   /**
-   * Points the symbol table at the given slot. Returns a mutable copy of the slot's state, with its
-   * ballots renumbered to make room for `ballots`.
+   * Loads the slot's values and ballots into the symbol table, and returns a mutable copy of the
+   * slot's state. The state's ballots are renumbered so that the event's `ballots` fit in between.
    */
   private loadState(
     { canonical, slotBallots: currentBallots }: SlotState,
@@ -348,9 +352,10 @@ export class SlotStateCache {
   }
 
   /**
-   * Renumbers a state's ballots consecutively and interns the state. The state must match the
-   * symbol table and must not change afterwards. The result also lists the old numbers of the
-   * ballots that the state keeps. `hasArchiveChanged` is true if ballots were archived or restored.
+   * Renumbers a state's ballots consecutively, and returns the shared cached copy of the resulting
+   * state. The result also lists the old numbers of the ballots that remain. The state must be the
+   * one that the symbol table currently describes, and must not change afterwards.
+   * `hasArchiveChanged` is true if ballots were archived or restored.
    */
   private canonicalize(
     state: CheckState,
@@ -476,10 +481,13 @@ export class SlotStateCache {
  */
 export const readinessKey = (eventKey: number, level: number): number => eventKey * 4 + level;
 
-/** An empty value table, for slots that no event has named. */
+/** An empty value table, for slots that have had no event of their own. */
 export const NO_SLOT_VALUES: SlotValues = { indexOf: () => 0, allKeys: () => [] };
 
-/** Returns a slot's ballots after a transition whose event names `ballots`. */
+/**
+ * Returns the ballots that a slot holds after a state transition. `ballots` are the ballots of the
+ * event that caused the transition.
+ */
 export function ballotsAfterTransition(
   { keptBallots, archivedRecords }: SlotTransition,
   slotBallots: SlotBallots,
@@ -497,7 +505,10 @@ export function ballotsAfterTransition(
   };
 }
 
-/** The default number of ballots that a state holds before idle ones are archived. */
+/**
+ * The default number of ballots that a slot's state may hold before old ballots are moved to an
+ * archive (see idle-ballots.ts).
+ */
 const DEFAULT_MAX_ACTIVE_BALLOTS = 8;
 const MAX_UNSUMMED_TRANSITIONS = 10_000;
 const MIN_STATES_BEFORE_EVICTION = 10_000;

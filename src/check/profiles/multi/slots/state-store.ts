@@ -13,8 +13,8 @@ export class SlotStateStore<State> {
   /** The cache that currently uses this store. */
   owner: object | undefined;
   /**
-   * True if the cached transitions were computed after the set of complete event kinds changed, so
-   * that other runs cannot reuse them.
+   * True if other runs cannot reuse the cached transitions. That is the case once this run has
+   * changed which event kinds count as completely logged.
    */
   isRunSpecific = false;
 

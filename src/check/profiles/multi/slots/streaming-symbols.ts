@@ -1,6 +1,6 @@
 /**
- * The symbol table for streaming checks. It describes one slot at a time, without knowing the
- * events still to come.
+ * The symbol table for streaming checks, which maps a trace's values and ballots to numbers. It
+ * describes one slot at a time, without knowing the events still to come.
  */
 import type { Quorums } from '../../../../../model/quorum.js';
 import type { Ballot, Names, Value } from '../../../../../model/types.js';

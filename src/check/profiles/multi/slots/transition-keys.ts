@@ -56,8 +56,9 @@ interface AnyEventFields {
 }
 
 /**
- * Packs a simple event into a number. `ballot` is the ballot's relative position in the slot and
- * `value` is the value's index plus one; each is 0 if absent.
+ * Packs a simple event into a numeric cache key. `ballot` is the position of the event's ballot
+ * among the slot's ballots, and `value` is the index of its value plus one. Each is 0 if the event
+ * lacks that field.
  */
 export const packTransitionKey = (
   kind: number,
@@ -148,7 +149,8 @@ export class TransitionKeys {
   ): string {
     const { votes, promised, quorum, of, decided, floor } = fields;
     const allBallots = withBallots(stateBallots, ballots);
-    // The positions of the new ballots fix their order relative to the state's ballots.
+    // The cache key must record where the event's new ballots sort among the ballots that the
+    // slot's state already has.
     const newBallotPositions =
       allBallots === stateBallots
         ? 0

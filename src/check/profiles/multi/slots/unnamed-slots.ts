@@ -1,15 +1,22 @@
 /**
- * Tracks the slots that no event has named. All such slots between two boundaries have seen the
- * same events, so they share one state.
+ * Tracks the slots that have had no event of their own, only events that cover many slots, such as
+ * prepares and promises. These slots form ranges. All slots of a range have seen the same events,
+ * so they share one state.
  */
 import { NO_BALLOTS } from './slot-ballots.js';
 import type { SlotBallots } from './slot-ballots.js';
 import type { CanonicalState, SlotState, TransitionOutcome } from './state-cache.js';
 
-/** A range of slots that no event has named. It runs from `from` to the start of the next range. */
+/**
+ * A range of slots that have had no event of their own and share one state. It runs from `from` to
+ * the start of the next range.
+ */
 export interface SlotRange extends SlotState {
   readonly from: number;
-  /** The state of a slot after the first `appliedCount` multi-slot events. */
+  /**
+   * The state of each slot in this range, after the first `appliedCount` of the events that cover
+   * many slots.
+   */
   canonical: CanonicalState;
   slotBallots: SlotBallots;
   appliedCount: number;
@@ -22,7 +29,7 @@ export class UnnamedSlots {
     this.ranges = [{ from: 0, canonical: initialState, slotBallots: NO_BALLOTS, appliedCount: 0 }];
   }
 
-  /** The highest range of unnamed slots, which has no upper end. */
+  /** The highest range of slots without events of their own. It has no upper end. */
   get last(): SlotRange {
     return this.ranges.at(-1)!;
   }

@@ -1,6 +1,6 @@
 /**
- * Builds the analysis of a Multi-Paxos trace from the first pass and the analyses of the examined
- * slots.
+ * Builds the analysis of a Multi-Paxos trace. It combines the results of the first pass over all
+ * events with the detailed analyses of the slots that the first pass selected.
  */
 import type { Trace } from '../../../../trace/trace.js';
 import type { Analysis, Impact, UnresolvedFinding } from '../../../types/analysis.js';
@@ -247,8 +247,8 @@ function unresolvedSkips({ checker }: FirstPass, blindSpots: BlindSpots): Unreso
 }
 
 /**
- * Returns the findings that missing events may explain. Each finding's `count` includes the
- * equivalent slots that were not examined.
+ * Returns the apparent violations that missing events may explain. Each one's `count` includes the
+ * slots that had the same findings and were therefore not analysed separately.
  */
 const unresolvedIn = (
   { equivalentSlots }: FirstPass,
@@ -259,8 +259,8 @@ const unresolvedIn = (
   );
 
 /**
- * Returns how often each rule was exercised, leaving out slots whose findings were excused because
- * the slot began before the trace did.
+ * Returns how often each rule was exercised. It leaves out the slots whose apparent violations were
+ * dismissed because the slot was already in use before the trace began.
  */
 function coverageWithoutExcused(
   { exercised, equivalentSlots }: FirstPass,
@@ -322,9 +322,9 @@ function countSlots(
   );
   const unexploredCount =
     equivalentCount + unexamined.filter(({ isViolation }) => isViolation).length;
-  // Count the slots that were invalid in the merged order but are valid when ordered separately.
-  // They count only if the trace has no violation; otherwise the violating event merely blocked the
-  // merge.
+  // Find the slots that violated a rule in the merged order of all logs, but are valid when their
+  // events are ordered separately. They count as violating slots only if the trace has no other
+  // violation. Otherwise, that other violation may simply have distorted the merged order.
   const unorderableSlots = analyses.filter(
     (entry) =>
       firstFinding === undefined &&
@@ -376,9 +376,10 @@ function gapsOf(
   if (incomparableSlot !== undefined)
     gaps.push({ kind: 'values-not-comparable', slot: incomparableSlot });
   if (counts.notJudged > 0) gaps.push({ kind: 'trimmed-slots', count: counts.notJudged });
-  // Slots that were not searched for unlogged events are an evidence gap only if the trace omits
-  // event kinds; a vote that a crash may have hidden only reduces coverage. After a violation, no
-  // slot is searched.
+  // Some slots may not have been searched for unlogged events. That makes the verdict inconclusive
+  // only if the trace omits whole event kinds, and not if the only unlogged events can be votes
+  // lost in a crash. It is also irrelevant once a violation or another evidence gap has settled the
+  // verdict.
   const isVerdictSettled =
     firstFinding !== undefined ||
     gaps.length > 0 ||

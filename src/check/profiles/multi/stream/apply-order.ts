@@ -45,7 +45,8 @@ export class ApplyOrder {
         previousPosition.mayRepeat ||
         (next !== undefined && slot < next && !isComplete(checkerContext, 'restart')),
     };
-    // Skipping a slot can violate the rule only if all `applied` and `snapshot` events are logged.
+    // Skipping a slot can violate `applied-in-order` only if all `applied` and `snapshot` events
+    // are logged.
     const isExercised =
       next !== undefined &&
       isComplete(checkerContext, 'applied') &&
@@ -103,7 +104,8 @@ export class ApplyOrder {
   }
 
   /**
-   * The lowest slot that some applying node has yet to apply, or Infinity if no node applies slots.
+   * The lowest slot that some node has yet to apply to its state machine. Only nodes that apply
+   * slots count; if there are none, the result is Infinity.
    */
   get lowestUnapplied(): number {
     return Math.min(Infinity, ...[...this.byNode.values()].map(({ next = 0 }) => next));

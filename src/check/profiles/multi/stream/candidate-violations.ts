@@ -19,8 +19,8 @@ export interface CandidateViolation {
    */
   readonly isViolation: boolean;
   /**
-   * An id that is equal for slots that had the same findings in the same states. It is 0 if missing
-   * events cannot explain the findings.
+   * A grouping id: two slots have the same id if they had the same possible violations in the same
+   * states. It is 0 if missing events cannot explain the slot's latest possible violation.
    */
   readonly history: number;
   /** False if the second pass may find no violation after all. */
@@ -67,8 +67,8 @@ export class CandidateViolations {
 
   /**
    * Records a possible violation in a slot, and returns true if the slot needs no further
-   * monitoring. If an unlogged event may explain the violation, the slot is still monitored for
-   * contradictions. `ballots` are the slot's ballots.
+   * monitoring. If an unlogged event may explain the violation, monitoring continues, because later
+   * events may still show a definite violation. `ballots` are the slot's ballots.
    */
   add(
     slot: number,

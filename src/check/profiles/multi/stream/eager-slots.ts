@@ -1,8 +1,9 @@
 /**
- * Selects the slots in which a multi-slot event can cause a violation, so that a checker which
- * reports violations immediately need not apply each election to every slot. A skipped slot
- * receives the pending events before its own next event, or at the end of the trace.
- * eager-slots.test.ts compares this with applying every event to every slot.
+ * Selects the slots in which an event that covers many slots, such as a prepare or promise, can
+ * cause a violation. A checker that reports violations immediately then need not apply each leader
+ * election to every slot. A skipped slot receives these events later: before its own next event, or
+ * at the end of the trace. eager-slots.test.ts compares this with applying every event to every
+ * slot.
  */
 import type { Ballot } from '../../../../../model/types.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';

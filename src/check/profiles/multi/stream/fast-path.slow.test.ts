@@ -80,7 +80,7 @@ function readInChunks(
   return { held: seenEvents, standing: snapshotOf(checker!) };
 }
 
-const hidden = fc.subarray<string>([...logHeader('').complete, 'configure']);
+const hiddenKinds = fc.subarray<string>([...logHeader('').complete, 'configure']);
 const cases = fc.record({
   seed: fc.integer(),
   slots: fc.constantFrom(5, 40, 100),
@@ -94,7 +94,7 @@ const cases = fc.record({
   hidden: fc.oneof(
     fc.constant<string[]>([]),
     fc.constant<string[]>(['prepare', 'promise', 'crash', 'restart']),
-    hidden,
+    hiddenKinds,
   ),
   keepRate: fc.constantFrom(0, 0.5),
   ballots: fc.constantFrom(2, 8),

@@ -1,9 +1,9 @@
 /**
- * The fast path for repetitive lines in long Multi-Paxos traces. Most lines repeat an earlier event
- * for another slot and value, and only move that slot along a cached transition (state-cache.ts).
- * Such lines are matched as bytes and applied without building an event; their trace-wide effects
- * already happened with the earlier event. Every other line goes to `StreamingChecker.feed`.
- * fast-path.slow.test.ts compares both paths.
+ * The fast path for repetitive lines in long Multi-Paxos traces. Most lines differ from an earlier
+ * line only in their slot and value. Such a line is matched as bytes, without building an event,
+ * and the slot's next state is looked up in the transition cache (state-cache.ts). Its effects
+ * outside the slot were already applied for the earlier line. Every other line goes to
+ * `StreamingChecker.feed`. fast-path.slow.test.ts compares both paths.
  */
 import type { Ballot } from '../../../../../model/types.js';
 import { LineCache } from '../../../../trace/line-cache.js';
@@ -31,8 +31,8 @@ interface EventTemplate {
   /** The event's ballot, if it has one. */
   readonly ballots: readonly Ballot[];
   /**
-   * The last change that this event made to a slot's ballots. Consecutive slots usually start with
-   * the same ballots, so they can share the resulting object.
+   * Caches a slot's ballots before and after the last use of this template. Consecutive slots
+   * usually start with the same ballots, so they can share the resulting object.
    */
   lastBallotChange: {
     readonly transition: SlotTransition;
@@ -57,8 +57,8 @@ export interface NodeTurns {
 
 export class RepeatedLineFastPath {
   /**
-   * The number of the line being matched. After a failed match, it is the line whose parsed event
-   * the checker receives next.
+   * The number of the line that the fast path is trying to match. If the match fails, this line is
+   * parsed normally, and its event is the next one that the checker receives.
    */
   line = 0;
   private readonly lines: LineCache<EventTemplate> | IndexedLineCache<EventTemplate>;
@@ -66,9 +66,9 @@ export class RepeatedLineFastPath {
   private start = 0;
 
   /**
-   * `onEvent` receives each event that the fast path consumes. `nodeTurns` is given for per-node
-   * logs; an event is then consumed only if it is its node's next event and its prerequisites have
-   * been merged.
+   * `onEvent` receives each event that the fast path consumes. `nodeTurns` is given when per-node
+   * logs are merged. The fast path then consumes an event only if it is next in its node's order
+   * and its prerequisites have been merged.
    */
   constructor(
     private readonly checker: StreamingChecker,
@@ -143,7 +143,8 @@ export class RepeatedLineFastPath {
     if (pages.stateOf(slot) === 0 && !this.tryBeginSlot(slot)) return false;
     const page = pages.pageOf(slot)!;
     const offset = slot % SLOTS_PER_PAGE;
-    // The slot may still have pending multi-slot events.
+    // Earlier events that cover many slots, such as promises, may not have been applied to this
+    // slot yet.
     if (
       page.appliedCounts[offset] !== multiSlotEvents.length &&
       (configurations.hasReconfiguration || checker.slots.advance(slot) === undefined)
@@ -158,8 +159,8 @@ export class RepeatedLineFastPath {
       return false;
     const slotBallots = page.ballots[offset]!;
     const [ballot] = template.ballots;
-    // The event's ballot may have been moved to the slot's archive of idle ballots, which only the
-    // slow path can read.
+    // The event's ballot may have been moved to the slot's archive of old ballots, which the fast
+    // path cannot read.
     if (
       slotBallots.archive !== null &&
       ballot !== undefined &&

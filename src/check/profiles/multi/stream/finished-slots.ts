@@ -1,8 +1,8 @@
 /**
- * Lets finished slots skip later multi-slot events: prepares, promises for later slots, and
- * restarts. These events are summarized once, and the summary shows for each slot whether they can
- * cause a violation and which rules they exercise. streaming-checker.test.ts compares this with
- * applying every event to every slot.
+ * Avoids applying later prepares, promises and restarts to every slot that is already finished.
+ * These events, which cover many slots, are summarized once. The summary shows for each slot
+ * whether they can cause a violation there, and which rules they exercise.
+ * streaming-checker.test.ts compares this with applying every event to every slot.
  */
 import type { Ballot } from '../../../../../model/types.js';
 import type { PrepareEvent, TraceEvent } from '../../../../trace/wire/wire.js';
@@ -74,7 +74,10 @@ class RangeStartCounts {
 
 /** A summary of one acceptor's multi-slot events. */
 interface AcceptorSummary {
-  /** Counts the acceptor's promises that exclude some trimmed slots (`floor` is above `from`). */
+  /**
+   * Counts the acceptor's promises that cover slots which it has already trimmed (`floor` is above
+   * `from`).
+   */
   readonly promises: RangeStartCounts;
   /**
    * How many restart and state events reported a promised ballot, and the lowest ballot that they
@@ -86,20 +89,26 @@ interface AcceptorSummary {
 
 export type CoverageCounts = readonly (readonly [rule: string, times: number])[];
 
-/** Summarizes a suffix of the multi-slot events. Events are added from the last one backwards. */
+/**
+ * Summarizes the most recent events that cover many slots, so that finished slots need not process
+ * them one by one. Events are added in reverse order, starting with the latest.
+ */
 export class LaterEventSummary {
   private readonly ownedPrepares: RangeStartCounts;
   private readonly acceptorSummaries: ReadonlyMap<string, AcceptorSummary>;
   private readonly openedBallots = new Set<Ballot>();
   private lowestBallot: Ballot = Infinity;
-  /** The slots at or above this one cannot skip the summarized multi-slot events. */
+  /**
+   * The summary is valid only for slots below this one. Higher slots must process the summarized
+   * events one by one.
+   */
   private firstUnskippableSlot = Infinity;
 
   /**
-   * `events` lists all multi-slot events that may be added to the summary. `isLast` is true if the
-   * slots will never receive these events later. If it is false, crashes and restarts cannot be
-   * skipped, because the votes that a crash may hide depend on which event kinds were complete at
-   * the time.
+   * `events` lists all events that may be added to the summary. `isLast` is true if a slot that
+   * skips these events will never receive them later. Only then can crashes and restarts be
+   * skipped, because the votes that a crash may hide depend on which event kinds were logged
+   * completely at the time.
    */
   constructor(
     private readonly symbols: StreamingSymbols,
@@ -161,8 +170,8 @@ export class LaterEventSummary {
   }
 
   /**
-   * Returns how often the summarized events exercise each rule in a slot that they do not name.
-   * Returns null if they may cause a violation in that slot.
+   * Returns how often the summarized events exercise each rule in a slot that they cover but do not
+   * mention explicitly. Returns null if they may cause a violation in that slot.
    */
   coverageIn(
     slot: number,

@@ -36,7 +36,7 @@ function generateTrace(seed: number, hasBug: boolean): Trace {
   const nextRandom = randomNumbers(seed, 1);
   const random = (): number => nextRandom() / 2 ** 32;
   const randomBelow = (bound: number): number => Math.floor(random() * bound);
-  const hidden = EVENT_KINDS.filter(
+  const hiddenKinds = EVENT_KINDS.filter(
     (kind) => kind !== 'crash' && kind !== 'restart' && randomBelow(2) === 0,
   );
   const keepRate = random();
@@ -48,8 +48,8 @@ function generateTrace(seed: number, hasBug: boolean): Trace {
     ...(bug !== undefined && { bug }),
   });
   return toTrace(
-    events.filter(({ kind }) => !hidden.includes(kind) || random() < keepRate),
-    EVENT_KINDS.filter((kind) => !hidden.includes(kind)),
+    events.filter(({ kind }) => !hiddenKinds.includes(kind) || random() < keepRate),
+    EVENT_KINDS.filter((kind) => !hiddenKinds.includes(kind)),
   );
 }
 

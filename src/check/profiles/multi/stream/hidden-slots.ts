@@ -1,10 +1,11 @@
 /**
- * Selects the slots of a Multi-Paxos trace that are searched for unlogged events.
+ * Selects the slots of a Multi-Paxos trace for which the checker searches for unlogged events that
+ * would make the trace valid.
  *
- * Any run of the replicated log projects to a run of each slot. So each slot is searched separately
- * with the single-decree search (diagnosis/explain/), and a slot that no run explains refutes the
- * whole trace. The converse is not checked: explanations of different slots may be incompatible.
- * Slots that were trimmed or may be reconfigured are left out.
+ * A correct Multi-Paxos run contains a correct single-decree run for each slot. So each slot is
+ * searched separately (diagnosis/explain/), and if no correct run could have produced one slot's
+ * events, the whole trace is invalid. The converse is not checked: the runs found for different
+ * slots may be incompatible. Slots that were trimmed or may be reconfigured are left out.
  *
  * The slots share one step budget, and traces beyond `SEARCH_LIMITS` are not searched at all.
  * hidden-slots.slow.test.ts compares the outcome with searching every slot's own trace.
@@ -61,7 +62,8 @@ export class HiddenEventSlots {
         this.firstSearchableSlot = Math.max(this.firstSearchableSlot, Number(event.floor ?? 0));
         break;
       case 'configure':
-        // A slot's quorums may become known only after the slot was used, so no slot is searched.
+        // After a reconfiguration, a slot's quorums may become known only after the slot was used.
+        // No slot is therefore searched for unlogged events.
         this.firstSearchableSlot = Infinity;
         break;
       default:

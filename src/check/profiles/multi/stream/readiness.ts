@@ -75,7 +75,9 @@ interface CheckerView {
   readonly pages: SlotPages;
   readonly valuesOf: (slot: number) => SlotValues;
   readonly floors: TrimmedPromiseGate;
-  /** The unbounded range of slots above all slots that events have named. */
+  /**
+   * The range of slots above the highest slot that any event has mentioned. It has no upper end.
+   */
   readonly lastRange: SlotRange;
   readonly stateCache: SlotStateCache;
   /** Returns a slot's current state, or undefined if the slot is no longer monitored. */

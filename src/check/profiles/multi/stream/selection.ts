@@ -45,9 +45,9 @@ const MAX_SERIOUS_SLOTS = 50;
 const MAX_DEVIATING_SLOTS = 10;
 const MAX_REPROPOSED_SLOTS = 200;
 /**
- * The maximum number of groups of equivalent slots that the second pass examines, at two slots per
- * group. A trace that starts mid-run can leave thousands of slots with missing prerequisites, but
- * they fall into few groups.
+ * Slots with the same findings and state form a group, and the second pass examines two slots of
+ * each group. This is the maximum number of groups that it examines. A trace that starts mid-run
+ * can have thousands of slots with missing earlier events, but they fall into few groups.
  */
 const MAX_GROUPS = 300;
 
@@ -135,8 +135,8 @@ function groupEquivalentSlots(
 }
 
 /**
- * Keeps one possible violation per line and rule, because a multi-slot event violates the same rule
- * in every slot.
+ * Keeps one possible violation per line and rule, because an event that covers many slots may
+ * violate the same rule in each of them.
  */
 function firstOfEachLine(candidates: readonly CandidateViolation[]): CandidateViolation[] {
   const firstCandidateByKey = new Map<string, CandidateViolation>();

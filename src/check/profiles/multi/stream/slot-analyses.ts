@@ -1,4 +1,7 @@
-/** Analyses the selected slots of a replicated log, each as one decision. */
+/**
+ * Analyses the selected slots of a replicated log, each as a separate instance of single-decree
+ * Paxos.
+ */
 import type { Analysis } from '../../../types/analysis.js';
 import type { Explanation, ImpactSearchBudget } from '../../../types/result.js';
 import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';

@@ -1,7 +1,8 @@
 /**
- * Holds the state of every slot of a replicated log: a shared canonical state, plus the slot's
- * values and ballots. Multi-slot events are stored once, and applied to a slot lazily before its
- * next own event.
+ * Holds the state of every slot of a replicated log. Each slot has its own values and ballots, and
+ * shares the rest of its state with similar slots (state-cache.ts). Events that cover many slots,
+ * such as prepares and promises, are called multi-slot events. They are stored once, and applied to
+ * a slot lazily before the slot's next own event.
  */
 import { LimitError } from '../../../../base/base.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
@@ -29,8 +30,8 @@ import { CandidateViolations } from './candidate-violations.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 
 /**
- * The number of pending multi-slot events in the first batch that `catchUp` applies to a slot. Each
- * later batch is larger by the same factor.
+ * `catchUp` applies deferred prepares, promises and restarts to a slot in batches. This is the size
+ * of the first batch, and also the factor by which each later batch grows.
  */
 const CATCH_UP_BATCH = 16;
 
@@ -43,8 +44,8 @@ interface SlotTableOptions {
   /** True for a single-decree trace, in which all events belong to slot 0. */
   readonly isSingleDecree: boolean;
   /**
-   * If false, every multi-slot event is applied to every slot, even a finished one; see
-   * finished-slots.ts.
+   * If false, events that cover many slots are applied even to slots that they can no longer
+   * affect; see finished-slots.ts.
    */
   readonly skipsFinishedSlots: boolean;
   readonly blindSpots: BlindSpots | undefined;
@@ -57,7 +58,10 @@ export class SlotTable {
   readonly candidates: CandidateViolations;
   /** The slots in which some ballot's value was not logged and had to be assumed. */
   readonly slotsWithAssumedValues = new Set<number>();
-  /** The slots with assumed values that have a decision and proposals in several ballots. */
+  /**
+   * The slots that have a decision, proposals in several ballots, and a value that was not logged
+   * and had to be assumed.
+   */
   private readonly withSeveralBallots = new Set<number>();
   /**
    * The number of slots that have events, including the `trimmedCount` slots that were dropped
@@ -224,7 +228,10 @@ export class SlotTable {
     return canonical;
   }
 
-  /** Initializes a slot on its first event, with the state of its range of unnamed slots. */
+  /**
+   * Initializes a slot on its first own event. It starts from the state that it shared until then
+   * with neighbouring slots that had no events either.
+   */
   beginSlot(slot: number): void {
     this.onNewSlot(slot);
     if (++this.count - this.trimmedCount > LOG_LIMITS.slots)
@@ -250,8 +257,8 @@ export class SlotTable {
   }
 
   /**
-   * Applies one multi-slot event to a slot that it does not name. Returns undefined if the event
-   * does not affect the slot.
+   * Applies an event that covers many slots, such as a promise, to a slot that it does not mention
+   * explicitly. Returns undefined if the event does not affect the slot.
    */
   applyMultiSlotEvent(
     slot: number,
@@ -266,9 +273,9 @@ export class SlotTable {
   }
 
   /**
-   * Applies pending multi-slot events to the slots up to `upto`. A slot is skipped if the events
-   * cannot cause a violation in it. If `isLast` is true, the rules that the events would exercise
-   * in a skipped slot are still counted toward rule coverage.
+   * Applies the deferred events that cover many slots, such as promises, to the slots up to `upto`.
+   * A slot is skipped if the events cannot cause a violation in it. If `isLast` is true, the rules
+   * that the events would exercise in a skipped slot still count toward rule coverage.
    */
   catchUp(upto = Infinity, isLast = false): void {
     const lowestSlotByEvent = upto === Infinity ? lowestAffectedSlots(this.multiSlotEvents) : [];

@@ -74,8 +74,8 @@ function runFirstPass(
   return { log, exercised: log.end() };
 }
 
-// Restarts are never hidden, because the checker allows unlogged votes only around a logged crash
-// or restart.
+// Restarts are never left out of the trace, because the checker allows an unlogged vote only around
+// a logged crash or restart.
 const hiddenKinds = fc.subarray(EVENT_KINDS.filter((kind) => kind !== 'restart'));
 const cases = fc.record({
   seed: fc.integer(),
@@ -139,8 +139,8 @@ describe('the streaming Multi-Paxos checker', () => {
         const expectedLineBySlot = firstViolatingLines({ ...trace, events }, [
           ...new Set([...namedSlots, ...flaggedLineBySlot.keys()]),
         ]);
-        // A violation that affects all slots that no event names is reported for only one of those
-        // slots.
+        // A violation that affects all slots without events of their own is reported for only one
+        // of those slots.
         const flaggedLines = new Set(flaggedLineBySlot.values());
         for (const [slot, line] of expectedLineBySlot)
           expect([slot, flaggedLineBySlot.has(slot) || flaggedLines.has(line)]).toEqual([

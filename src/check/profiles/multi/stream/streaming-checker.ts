@@ -265,9 +265,9 @@ export class StreamingChecker {
   }
 
   /**
-   * Handles a `lost` event. One kind of `lost` event marks votes for unknown values, after which
-   * votes count as incompletely logged. Pending multi-slot events are checked before that change
-   * takes effect.
+   * Handles a `lost` event, which marks missing log lines. If it marks votes for unknown values,
+   * votes count as incompletely logged from then on. All deferred events are checked before that
+   * change takes effect.
    */
   private handleLostEvents(event: TraceEvent, line: number): void {
     const makesVotesIncomplete =
@@ -339,9 +339,9 @@ export class StreamingChecker {
   }
 
   /**
-   * Returns true if the promise must be ignored: it does not log its reported votes, and these
-   * cannot be inferred because votes are not logged completely. From then on, promises count as
-   * incompletely logged.
+   * Returns true if the promise must be ignored. That is the case if its reported votes are not
+   * logged, and cannot be inferred because votes are not logged completely. From then on, promises
+   * count as incompletely logged.
    */
   private ignoresHiddenReport({ votes, floor }: PromiseEvent): boolean {
     if (votes !== undefined || floor !== undefined || isComplete(this.checkerContext, 'accepted'))
@@ -358,8 +358,9 @@ export class StreamingChecker {
   private applyMultiSlotEvent(event: TraceEvent, line: number): void {
     const { slots } = this;
     const { from = 0, floor = 0 } = event as SlotRangeFields;
-    // Each slot that the event names receives its pending events and then its own projection of
-    // this event. The slot is then marked so that it skips the shared projection stored below.
+    // Apply the event at once to each slot that it mentions explicitly, after that slot's deferred
+    // events. Then mark the event as applied in that slot, so that the slot skips the copy that is
+    // stored below for all other slots.
     for (const slot of namedSlotsOf(event)) {
       if (
         slot < Math.max(Number(from), this.excludedSlots.firstCheckedSlot) ||
@@ -405,8 +406,8 @@ export class StreamingChecker {
       const { transition, slotBallots } = outcome;
       last.canonical = transition.nextState;
       last.slotBallots = slotBallots;
-      // If the event violates a rule in all slots that no event has named, report only the lowest
-      // of those slots.
+      // If the event violates a rule in all slots that have no events of their own, report only the
+      // lowest of those slots.
       if (transition.suspectedRules.length > 0)
         slots.candidates.add(lowestUnnamedSlot, line, transition);
     }
@@ -443,8 +444,8 @@ export class StreamingChecker {
   }
 
   /**
-   * Records a trim, and drops the slots that all acceptors have trimmed and all applying nodes have
-   * passed.
+   * Records that a node has trimmed its log. Drops a slot from memory once all acceptors have
+   * trimmed it and every node with a state machine has applied it.
    */
   private trim(at: string, upto: number): void {
     const trimmedByAll = Math.min(this.trims.trim(at, upto), this.applyOrder.lowestUnapplied - 1);
