@@ -107,7 +107,7 @@ export const RULES_BEHIND: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * The refinement levels (Consensus, Voting, Paxos), most abstract first. Each entry describes the
+ * The refinement levels (Consensus, Voting, Synod), most abstract first. Each entry describes the
  * steps allowed at that level.
  */
 export const LEVELS: readonly PropertyDescription[] = [

@@ -138,7 +138,7 @@ function propagateBackwards(
 
 /**
  * Simplifies a state in which only one leader is still active, so that equivalent states share a
- * cache key. Other leaders are dropped, and only the replies of failed acceptors are kept, because
+ * cache key. Other leaders are reset, and only the replies of failed acceptors are kept, because
  * these nodes take no more steps. Live acceptors are listed first.
  */
 function normalizeSituation(
