@@ -210,7 +210,6 @@ const MAX_MEMORY_GROWTH_MB = 512;
 describe('corrupted files', () => {
   it.for(Object.keys(ENCODINGS))(
     'rejects a corrupt %s file with a code, location and hint, or passes it only if its content is valid',
-    { timeout: 600_000 },
     async (encoding, { skip }) => {
       if (encoding === 'zstd')
         skip(!hasZstdCommand, 'no program zstd; on Debian: apt-get install zstd');

@@ -375,7 +375,6 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
       expect(counts.explained).toBeGreaterThan(numRuns / 2);
       expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 10);
     },
-    600_000,
   );
 
   it('reports a violation exactly if no run explains a buggy or mutated trace (30, 500 or 2,000 traces)', () => {
@@ -393,7 +392,7 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
     expect(Math.min(counts.explained, counts.unexplained)).toBeGreaterThan(numRuns / 20);
     expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 20);
     expect(counts.exhausted).toBeLessThan(numRuns / 200);
-  }, 600_000);
+  });
 
   it('reports a violation exactly if no run explains 2 to 8 arbitrary events (20, 250 or 1,200 traces)', () => {
     const counts = { explained: 0, unexplained: 0, unknown: 0, exhausted: 0 };
@@ -405,7 +404,7 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
     expect(Math.min(counts.explained, counts.unexplained)).toBeGreaterThan(numRuns / 50);
     expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 10);
     expect(counts.exhausted).toBeLessThan(numRuns / 200);
-  }, 600_000);
+  });
 });
 
 describe('the brute-force reference', () => {

@@ -63,7 +63,7 @@ describe('the entry points', () => {
       const names = checker.getExportsOfModule(module).map(({ name }) => name);
       expect(missingNames(releasedApi.exports[entry].types, names), entry).toEqual([]);
     }
-  }, 60_000);
+  });
 });
 
 describe('the command line', () => {

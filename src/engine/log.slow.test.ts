@@ -88,7 +88,6 @@ describe('replicated log: the engine and the reference implementation agree', ()
       expect(explore(protocol, { symmetry: 'none', exhaust: true }).distinct).toBe(distinct);
       expect(counterexampleLengths(protocol)).toEqual(shortestLengths);
     },
-    60_000,
   );
 });
 

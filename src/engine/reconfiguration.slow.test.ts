@@ -45,7 +45,6 @@ describe('a replicated log with reconfiguration', () => {
         true,
       ]);
     },
-    60_000,
   );
 
   it('gives conforming traces in random runs, some with membership changes (A=3 B=2, 3 slots, V=2)', async () => {
@@ -72,7 +71,7 @@ describe('a replicated log with reconfiguration', () => {
         runsWithChanges++;
     }
     expect(runsWithChanges).toBeGreaterThan(5);
-  }, 60_000);
+  });
 
   it('with a window of two, two slots are open at first, and the third once the first is decided', () => {
     const protocol = reconfiguration(2, 1, 3, 2, { window: 2 });
@@ -89,19 +88,15 @@ describe('a replicated log with reconfiguration', () => {
     expect(explore(protocol).verdict).toBe('conforms');
   });
 
-  it.runIf(RUN_SLOW_TESTS)(
-    'has the same number of states in the reference implementation',
-    () => {
-      const protocol = reconfiguration(2, 2, 2, 2);
-      expect(
-        exploreReference(
-          protocol,
-          propertiesOf(protocol).filter(({ kind }) => kind !== 'possibility'),
-        ),
-      ).toMatchObject({ distinct: 6_457, shortestLengths: new Map() });
-    },
-    300_000,
-  );
+  it.runIf(RUN_SLOW_TESTS)('has the same number of states in the reference implementation', () => {
+    const protocol = reconfiguration(2, 2, 2, 2);
+    expect(
+      exploreReference(
+        protocol,
+        propertiesOf(protocol).filter(({ kind }) => kind !== 'possibility'),
+      ),
+    ).toMatchObject({ distinct: 6_457, shortestLengths: new Map() });
+  });
 });
 
 describe('reconfiguration mutants (A=2 B=2, 2 slots, V=2)', () => {
@@ -121,7 +116,6 @@ describe('reconfiguration mutants (A=2 B=2, 2 slots, V=2)', () => {
       const run = findAgreementViolation(protocol);
       expect([run.transitions.length, await verdictOf(protocol, run)]).toEqual([length, 'unsafe']);
     },
-    60_000,
   );
 
   it.runIf(RUN_SLOW_TESTS)(

@@ -135,7 +135,6 @@ describe('the proof', () => {
     ...selectCases('register', registerSystemNamed, REGISTER_MUTANTS, []),
   ])(
     '$protocol $id: an obligation fails exactly if the catalogue lists a safety or invariant violation',
-    { timeout: 300_000 },
     async ({ id, breaks, of: createSystem }) => {
       const rule = quorumRuleFor(id);
       const proof = await prove(createSystem(id, rule), rule, solver, { milliseconds: 5000 });
@@ -168,7 +167,6 @@ describe('the proof', () => {
     ),
   )(
     '$level: the clause $name is necessary, because an obligation fails without it',
-    { timeout: 600_000 },
     async ({ name, system }) => {
       const weakenedSystem = {
         ...system,
@@ -288,41 +286,37 @@ function structureAsSmt(formula: Formula, isAtomTrue: (name: string) => boolean)
 }
 
 describe('the evaluator and Z3 agree on the value of a formula', () => {
-  test(
-    'for every clause and goal in random structures (A=2 B=2 V=2)',
-    { timeout: 120_000 },
-    async () => {
-      const system = systemNamed(undefined, 'majority');
-      const nextRandomInteger = randomNumbers(7, 0);
-      const random = (): number => nextRandomInteger() / 2 ** 32;
-      const outcomeCounts = new Map<boolean, number>([
-        [true, 0],
-        [false, 0],
-      ]);
-      for (let round = 0; round < (PROVES_EVERYTHING ? 12 : 2); round++) {
-        const density = [0.05, 0.3, 0.8][round % 3]!;
-        const facts = new Set(
-          [...atomsOf(system, SCOPE)]
-            .filter(() => random() < density)
-            .map(({ relation, args }) => [relation, ...args].join()),
+  test('for every clause and goal in random structures (A=2 B=2 V=2)', async () => {
+    const system = systemNamed(undefined, 'majority');
+    const nextRandomInteger = randomNumbers(7, 0);
+    const random = (): number => nextRandomInteger() / 2 ** 32;
+    const outcomeCounts = new Map<boolean, number>([
+      [true, 0],
+      [false, 0],
+    ]);
+    for (let round = 0; round < (PROVES_EVERYTHING ? 12 : 2); round++) {
+      const density = [0.05, 0.3, 0.8][round % 3]!;
+      const facts = new Set(
+        [...atomsOf(system, SCOPE)]
+          .filter(() => random() < density)
+          .map(({ relation, args }) => [relation, ...args].join()),
+      );
+      for (const { name, formula } of [...system.clauses, ...system.goals]) {
+        const evaluatorResult = holds(formula, SCOPE, (relation, args) =>
+          facts.has([relation, ...args].join()),
         );
-        for (const { name, formula } of [...system.clauses, ...system.goals]) {
-          const evaluatorResult = holds(formula, SCOPE, (relation, args) =>
-            facts.has([relation, ...args].join()),
-          );
-          const solverResult = await solver.solve(
-            structureAsSmt(formula, (atom) => facts.has(atom)),
-            10_000,
-          );
-          expect(solverResult.answer, `${name} ${[...facts].join(' ')}`).toBe(
-            evaluatorResult ? 'sat' : 'unsat',
-          );
-          outcomeCounts.set(evaluatorResult, outcomeCounts.get(evaluatorResult)! + 1);
-        }
+        const solverResult = await solver.solve(
+          structureAsSmt(formula, (atom) => facts.has(atom)),
+          10_000,
+        );
+        expect(solverResult.answer, `${name} ${[...facts].join(' ')}`).toBe(
+          evaluatorResult ? 'sat' : 'unsat',
+        );
+        outcomeCounts.set(evaluatorResult, outcomeCounts.get(evaluatorResult)! + 1);
       }
-      expect(Math.min(...outcomeCounts.values())).toBeGreaterThan(5);
-    },
-  );
+    }
+    expect(Math.min(...outcomeCounts.values())).toBeGreaterThan(5);
+  });
 
   test('for the guard of every move, with fixed parameters (A=2 B=2 V=2)', async () => {
     const system = systemNamed(undefined, 'majority');

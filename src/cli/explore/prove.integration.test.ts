@@ -20,7 +20,6 @@ const paxcheck = (...args: string[]) =>
 describe('paxcheck prove', () => {
   test.runIf(process.env.PAXCHECK_SLOW)(
     'exits with 1 for a mutant, showing the failed obligation and a state, and writes SMT-LIB files',
-    { timeout: 120_000 },
     () => {
       const { status, stdout } = paxcheck('prove', '--mutant', 'A7', '--smt2', folder);
       expect(status).toBe(1);
@@ -38,7 +37,6 @@ describe('paxcheck prove', () => {
 
   test.runIf(process.env.PAXCHECK_SLOW)(
     'for a register, exits with 0 for the reference and 1 for a mutant, naming values by their origin',
-    { timeout: 120_000 },
     () => {
       const { status, stdout } = paxcheck('prove', '--protocol', 'register', '--json');
       expect([status, JSON.parse(stdout)]).toMatchObject([
@@ -69,7 +67,6 @@ describe('paxcheck prove', () => {
 describe('paxcheck explain', () => {
   test.runIf(process.env.PAXCHECK_SLOW)(
     'explains an invariant as JSON and with counterexamples, and exits with 64 for an unknown name',
-    { timeout: 60_000 },
     () => {
       expect(JSON.parse(paxcheck('explain', 'SafeAt', '--json').stdout)).toMatchObject({
         name: 'SafeAt',

@@ -34,19 +34,15 @@ describe('Fast Paxos leaders', () => {
           ['hears everybody', { patient: true }],
         ] satisfies [string, FastLeaderOptions][])
       : []),
-  ])(
-    'a leader that %s conforms',
-    async (description, variant) => {
-      const { verdict, tested, profile, symptom } = await driveRoleModule(
-        'leader',
-        fastLeader(variant),
-        description,
-        lengthLimitOptions(2),
-      );
-      expect([verdict, tested, profile, symptom]).toEqual(['conforms', true, 'fast', undefined]);
-    },
-    600_000,
-  );
+  ])('a leader that %s conforms', async (description, variant) => {
+    const { verdict, tested, profile, symptom } = await driveRoleModule(
+      'leader',
+      fastLeader(variant),
+      description,
+      lengthLimitOptions(2),
+    );
+    expect([verdict, tested, profile, symptom]).toEqual(['conforms', true, 'fast', undefined]);
+  });
 
   it.each<[string, number, string, FastLeaderOptions]>([
     ['F2: takes any value of a fast ballot', 4, 'accept-takes-highest-vote', { takesAny: true }],
@@ -68,24 +64,20 @@ describe('Fast Paxos leaders', () => {
       'decision-has-quorum',
       { opens: true, hasty: true },
     ],
-  ])(
-    'a leader is unsafe: %s',
-    async (description, inputCount, rule, variant) => {
-      const { verdict, symptom, proof, consequence } = await driveRoleModule(
-        'leader',
-        fastLeader(variant),
-        description,
-        lengthLimitOptions(2),
-      );
-      expect([
-        verdict,
-        symptom?.rule,
-        (proof ?? symptom)?.inputs.length,
-        consequence?.property,
-      ]).toEqual(['unsafe', rule, inputCount, 'Agreement']);
-    },
-    240_000,
-  );
+  ])('a leader is unsafe: %s', async (description, inputCount, rule, variant) => {
+    const { verdict, symptom, proof, consequence } = await driveRoleModule(
+      'leader',
+      fastLeader(variant),
+      description,
+      lengthLimitOptions(2),
+    );
+    expect([
+      verdict,
+      symptom?.rule,
+      (proof ?? symptom)?.inputs.length,
+      consequence?.property,
+    ]).toEqual(['unsafe', rule, inputCount, 'Agreement']);
+  });
 
   it('rejects an "any" accept from a leader that does not declare the fast profile', async () => {
     const module: NodeModule = { ...fastLeader({ opens: true }), profiles: ['synod'] };
@@ -108,7 +100,6 @@ it.each(['leader', 'learner'] as const)(
       profile: 'fast',
     });
   },
-  240_000,
 );
 
 describe('Fast Paxos learners', () => {
@@ -130,19 +121,15 @@ describe('Fast Paxos learners', () => {
           ['all of them', (_, acceptors) => acceptors],
         ] satisfies [string, QuorumSizeRule][])
       : []),
-  ])(
-    'a learner conforms if it waits for %s',
-    async (description, requiredVotes) => {
-      const { verdict, tested, profile, symptom } = await driveRoleModule(
-        'learner',
-        fastLearner(requiredVotes),
-        description,
-        lengthLimitOptions(3),
-      );
-      expect([verdict, tested, profile, symptom]).toEqual(['conforms', true, 'fast', undefined]);
-    },
-    240_000,
-  );
+  ])('a learner conforms if it waits for %s', async (description, requiredVotes) => {
+    const { verdict, tested, profile, symptom } = await driveRoleModule(
+      'learner',
+      fastLearner(requiredVotes),
+      description,
+      lengthLimitOptions(3),
+    );
+    expect([verdict, tested, profile, symptom]).toEqual(['conforms', true, 'fast', undefined]);
+  });
 
   it.each<[string, number, QuorumSizeRule]>([
     ['F1: a majority in any ballot', 2, (_, acceptors) => majority(acceptors)],
@@ -155,24 +142,20 @@ describe('Fast Paxos learners', () => {
           ],
         ] satisfies [string, number, QuorumSizeRule][])
       : []),
-  ])(
-    'a learner is unsafe if its quorum is %s',
-    async (description, inputCount, requiredVotes) => {
-      const { verdict, symptom, proof, consequence } = await driveRoleModule(
-        'learner',
-        fastLearner(requiredVotes),
-        description,
-        lengthLimitOptions(3),
-      );
-      expect([
-        verdict,
-        symptom?.rule,
-        (proof ?? symptom)?.inputs.length,
-        consequence?.property,
-      ]).toEqual(['unsafe', 'decision-has-quorum', inputCount, 'Agreement']);
-    },
-    240_000,
-  );
+  ])('a learner is unsafe if its quorum is %s', async (description, inputCount, requiredVotes) => {
+    const { verdict, symptom, proof, consequence } = await driveRoleModule(
+      'learner',
+      fastLearner(requiredVotes),
+      description,
+      lengthLimitOptions(3),
+    );
+    expect([
+      verdict,
+      symptom?.rule,
+      (proof ?? symptom)?.inputs.length,
+      consequence?.property,
+    ]).toEqual(['unsafe', 'decision-has-quorum', inputCount, 'Agreement']);
+  });
 
   // With four acceptors, every phase 1 quorum of three intersects any two voters.
   it.skipIf(!RUN_ALL_SLOW_TESTS)(
@@ -187,6 +170,5 @@ describe('Fast Paxos learners', () => {
       );
       expect([verdict, symptom?.rule]).toEqual(['deviates', 'decision-has-quorum']);
     },
-    240_000,
   );
 });

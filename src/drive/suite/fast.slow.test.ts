@@ -79,7 +79,6 @@ describe('Fast Paxos acceptors, where clients propose in the lowest ballot', () 
         report.rules.filter(({ result }) => result === 'broken'),
       ]).toEqual(['conforms', 'fast', []]);
     },
-    120_000,
   );
 
   it.each<[string, AcceptorVariant, string]>([
@@ -99,6 +98,5 @@ describe('Fast Paxos acceptors, where clients propose in the lowest ballot', () 
         report.rules.filter(({ result }) => result === 'broken').map(({ id }) => id),
       ).toContain(rule);
     },
-    120_000,
   );
 });

@@ -147,22 +147,18 @@ async function runCli(threads: number, killAfterMs?: number): Promise<string> {
 
 describe('a search that is killed at a random moment', () => {
   const attemptCount = process.env.PAXCHECK_SLOW ? 20 : 1;
-  it(
-    `resumes and ends with the same counts (A=3 B=3 V=2, ${attemptCount} times, 1 and 2 threads)`,
-    { timeout: 600_000 },
-    async () => {
-      for (let attempt = 0; attempt < attemptCount; attempt++) {
-        rmSync(dir, { recursive: true, force: true });
-        await runCli(1 + (attempt % 2), 400 + Math.random() * 1000);
-        await runCli(2 - (attempt % 2), 400 + Math.random() * 1000);
-        expect(JSON.parse(await runCli(1 + (attempt % 2)))).toMatchObject({
-          verdict: 'conforms',
-          complete: true,
-          distinct: 185369,
-          depth: 25,
-          transitions: 491535,
-        });
-      }
-    },
-  );
+  it(`resumes and ends with the same counts (A=3 B=3 V=2, ${attemptCount} times, 1 and 2 threads)`, async () => {
+    for (let attempt = 0; attempt < attemptCount; attempt++) {
+      rmSync(dir, { recursive: true, force: true });
+      await runCli(1 + (attempt % 2), 400 + Math.random() * 1000);
+      await runCli(2 - (attempt % 2), 400 + Math.random() * 1000);
+      expect(JSON.parse(await runCli(1 + (attempt % 2)))).toMatchObject({
+        verdict: 'conforms',
+        complete: true,
+        distinct: 185369,
+        depth: 25,
+        transitions: 491535,
+      });
+    }
+  });
 });

@@ -131,14 +131,13 @@ function compareSteps(
 describe('the formulas of the prover allow exactly the steps of the model', () => {
   const reference = systemNamed(undefined, 'majority');
 
-  test('reference: same steps from all 145 states (A=2 B=2 V=2)', { timeout: 600_000 }, () => {
+  test('reference: same steps from all 145 states (A=2 B=2 V=2)', () => {
     const steps = explore(synod(2, 2, 2), []).transitions;
     expect(compareSteps(reference, synod(2, 2, 2), Infinity)).toEqual({ states: 145, steps });
   });
 
   test.runIf(RUNS_ALL_SLOW_TESTS)(
     'reference: same steps from all 3,921 states (A=3 B=2 V=2)',
-    { timeout: 600_000 },
     () => {
       expect(compareSteps(reference, synod(3, 2, 2), Infinity).states).toBe(3921);
     },
@@ -146,7 +145,6 @@ describe('the formulas of the prover allow exactly the steps of the model', () =
 
   test.runIf(RUNS_ALL_SLOW_TESTS)(
     'reference: same steps from all 1,501 states (A=2 B=3 V=2)',
-    { timeout: 600_000 },
     () => {
       expect(compareSteps(reference, synod(2, 3, 2), Infinity).states).toBe(1501);
     },
@@ -165,7 +163,6 @@ describe('the formulas of the prover allow exactly the steps of the model', () =
 
   test.each(MUTANTS.map(({ id }) => id).filter(isSampled))(
     '%s: same steps (A=2 B=2 V=2, a sample of states)',
-    { timeout: 600_000 },
     (id) => {
       const mutant = MUTANTS.find((candidate) => candidate.id === id)!;
       const { steps } = compareSteps(
@@ -180,7 +177,6 @@ describe('the formulas of the prover allow exactly the steps of the model', () =
 
   test.runIf(RUNS_ALL_SLOW_TESTS).each(MUTANTS.map(({ id }) => id))(
     '%s: same steps (A=3 B=3 V=2, a sample of states)',
-    { timeout: 600_000 },
     (id) => {
       const mutant = MUTANTS.find((candidate) => candidate.id === id)!;
       expect(
@@ -277,7 +273,7 @@ describe('the formulas of a register allow exactly the steps of the model', () =
     values: ballots + 1,
   });
 
-  test('reference: same steps from all states (A=2 B=2)', { timeout: 600_000 }, () => {
+  test('reference: same steps from all states (A=2 B=2)', () => {
     const { distinct, transitions } = explore(registerWithExtraValue(2, 2), []);
     expect(
       compareSteps(
@@ -291,24 +287,19 @@ describe('the formulas of a register allow exactly the steps of the model', () =
     });
   });
 
-  test.runIf(RUNS_ALL_SLOW_TESTS)(
-    'reference: same steps from a sample of states (A=3 B=3)',
-    { timeout: 600_000 },
-    () => {
-      expect(
-        compareSteps(
-          registerSystemNamed(undefined, 'majority'),
-          registerWithExtraValue(3, 3),
-          20_000,
-          400,
-        ).steps,
-      ).toBeGreaterThan(1000);
-    },
-  );
+  test.runIf(RUNS_ALL_SLOW_TESTS)('reference: same steps from a sample of states (A=3 B=3)', () => {
+    expect(
+      compareSteps(
+        registerSystemNamed(undefined, 'majority'),
+        registerWithExtraValue(3, 3),
+        20_000,
+        400,
+      ).steps,
+    ).toBeGreaterThan(1000);
+  });
 
   test.each(REGISTER_MUTANTS.map((mutant) => [mutant.id, mutant] as const).filter(isSampled))(
     '%s: same steps (A=2 B=2, a sample of states)',
-    { timeout: 600_000 },
     (id, mutant) => {
       const { steps } = compareSteps(
         registerSystemNamed(id, 'majority'),
@@ -324,7 +315,6 @@ describe('the formulas of a register allow exactly the steps of the model', () =
     .runIf(RUNS_ALL_SLOW_TESTS)
     .each(REGISTER_MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
     '%s: same steps (A=3 B=3, a sample of states)',
-    { timeout: 600_000 },
     (id, mutant) => {
       expect(
         compareSteps(registerSystemNamed(id, 'majority'), registerWith(mutant, 3, 3), 4000, 40)

@@ -158,7 +158,6 @@ describe('traces of correct clusters with hidden events, crashes, decisions and 
       expect(counts.searched).toBeGreaterThan(runs / 2);
       expect(counts.spent).toBeLessThanOrEqual(runs / 1000);
     },
-    600_000,
   );
 });
 

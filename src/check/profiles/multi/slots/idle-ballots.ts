@@ -1,7 +1,7 @@
 /**
- * Moves idle ballots (old ballots in which only phase 1 took place) out of a slot's state into an
- * archive. A ballot is restored when an event names it again. The cost of checking an event
- * therefore does not grow with the number of earlier elections.
+ * Moves the prepares and promises of idle ballots (old ballots that the rules no longer need) out
+ * of a slot's state into an archive. A ballot is restored when an event names it again. The cost of
+ * checking an event therefore does not grow with the number of earlier elections.
  *
  * No information that the rules use is lost. For ballots that an event does not name, the rules
  * need two facts about each acceptor: its highest promise, and whether a promise above some ballot

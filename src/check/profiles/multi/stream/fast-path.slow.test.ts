@@ -183,5 +183,4 @@ it(
     );
     expect(fastPathLines).toBeGreaterThan(totalLines / 10);
   },
-  600_000,
 );

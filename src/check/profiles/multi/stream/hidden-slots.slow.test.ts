@@ -90,7 +90,7 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
     }
     expect(outcomes.found).toBeGreaterThan(runs / 2);
     expect(outcomes.spent).toBeLessThanOrEqual(runs / 1000);
-  }, 600_000);
+  });
 
   it(`finds a contradiction exactly if some slot has one on its own (${buggyRuns} traces of buggy clusters)`, () => {
     const counts: Record<string, number> = {};
@@ -107,7 +107,7 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
     }
     expect(Math.min(counts.judged ?? 0, counts.right ?? 0)).toBeGreaterThan(buggyRuns / 20);
     expect(counts.none).toBeGreaterThan(0);
-  }, 600_000);
+  });
 
   const contradictingEvents = (slot: number): TraceEvent[] =>
     [
