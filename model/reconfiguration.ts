@@ -81,7 +81,7 @@ function quorumsBySlot(
     `majorities of ${formatAcceptors(members.old)}; of ` +
     `${formatAcceptors(members.new)} ` +
     `${window > 1 ? `from ${window} slots ` : ''}after a slot that chooses ` +
-    `${PLAIN_NAMES.value(valuesInSlot(layout) - 1)}`;
+    PLAIN_NAMES.value(valuesInSlot(layout) - 1);
   const quorums: Quorums = {
     name,
     acceptors,

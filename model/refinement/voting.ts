@@ -184,7 +184,7 @@ const formatVotes = (
 
 const formatAcceptor = ({ votes, maxBal }: VotingState, a: AcceptorIndex, names: Names): string =>
   `${names.acceptor(a)} is at ballot ${names.ballot(maxBal[a]!)}, voted for ` +
-  `${votes[a]!.map((vote) => showVote(vote, names)).join(', ') || 'nothing'}`;
+  (votes[a]!.map((vote) => showVote(vote, names)).join(', ') || 'nothing');
 
 /**
  * Checks the action's precondition. Pass `allows` as `evaluate` to get a boolean, or `blockedBy` to

@@ -89,7 +89,7 @@ export const promiseReportsHighestVote: Guard<PromiseContext> = {
     numbers: ({ history, promise }, names) =>
       `${showVote(promise.vote, names)} is reported; the highest below ballot ` +
       `${names.ballot(promise.ballot)}: ` +
-      `${showVote(highestVoteBelow(history, promise.ballot), names)}`,
+      showVote(highestVoteBelow(history, promise.ballot), names),
   },
 };
 
@@ -118,7 +118,7 @@ export const voteHasProposal: Guard<{
       accepts.some((proposal) => isProposalOf(proposal, vote, any)),
     numbers: ({ accepts, vote }, names) =>
       `${showVote(vote, names)} is not among the proposals: ` +
-      `${accepts.map((proposal) => showVote(proposal, names)).join(', ') || 'none'}`,
+      (accepts.map((proposal) => showVote(proposal, names)).join(', ') || 'none'),
   },
 };
 

@@ -105,14 +105,12 @@ export const decisionWasPossible: Guard<{
     holds: ({ possible }) => possible.length > 0,
     numbers: ({ value, able }, names) =>
       `can have voted for ${names.value(value)}: ` +
-      `${
-        able
-          .map(
-            ({ vote, voters }) =>
-              `${membersOf(voters).map(names.acceptor).join(', ') || 'nobody'} in ballot ${names.ballot(vote.ballot)}`,
-          )
-          .join('; ') || 'nobody'
-      }`,
+      (able
+        .map(
+          ({ vote, voters }) =>
+            `${membersOf(voters).map(names.acceptor).join(', ') || 'nobody'} in ballot ${names.ballot(vote.ballot)}`,
+        )
+        .join('; ') || 'nobody'),
   },
 };
 
@@ -135,7 +133,7 @@ export const agreement: Guard<{
     holds: ({ chosen, decided }) => distinct([...chosen, ...decided]).length <= 1,
     numbers: ({ chosen, decided }, names) =>
       `chosen: ${formatValues(distinct(chosen), names) || 'nothing'}; decided: ` +
-      `${formatValues(distinct(decided), names) || 'nothing'}`,
+      (formatValues(distinct(decided), names) || 'nothing'),
   },
 };
 

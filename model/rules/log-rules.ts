@@ -124,7 +124,7 @@ export const configurationOfSlot: Guard<ConfigureContext> = {
     holds: ({ announced, first }) => first === undefined || sameConfiguration(announced, first),
     numbers: ({ announced, first }, names) =>
       `${formatConfiguration(announced, names)}; said before: ` +
-      `${first === undefined ? 'nothing' : formatConfiguration(first, names)}`,
+      (first === undefined ? 'nothing' : formatConfiguration(first, names)),
   },
   'epochs-in-order': {
     formula: 'a lower epoch begins in no later slot, a higher one in no earlier slot',

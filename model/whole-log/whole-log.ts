@@ -256,7 +256,7 @@ export const restartRemembersLog: Guard<{
     numbers: ({ log, voted, end, votedEnd, promised, before }, names) =>
       `promised ${names.ballot(before)}, back with ${names.ballot(promised)}; voted for ` +
       `${formatLogEnd(votedEnd, names)}, back with ${commonPrefixLength(voted, log)} of them` +
-      `${end.ballot < votedEnd.ballot ? `, the last ballot ${names.ballot(end.ballot)}` : ''}`,
+      (end.ballot < votedEnd.ballot ? `, the last ballot ${names.ballot(end.ballot)}` : ''),
   },
 };
 

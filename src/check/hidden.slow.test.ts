@@ -201,14 +201,12 @@ function findViolations(trace: Trace): string[] | undefined {
     : kind === 'explained'
       ? []
       : [
-          `${
-            contradictionFinding(
-              compiledTrace,
-              firstContradiction(compiledTrace, MAX_EXPLANATION_STEPS),
-              [],
-              MAX_EXPLANATION_STEPS,
-            ).rule
-          }` + ` ${firstContradiction(compiledTrace, MAX_EXPLANATION_STEPS).line.line}`,
+          contradictionFinding(
+            compiledTrace,
+            firstContradiction(compiledTrace, MAX_EXPLANATION_STEPS),
+            [],
+            MAX_EXPLANATION_STEPS,
+          ).rule + ` ${firstContradiction(compiledTrace, MAX_EXPLANATION_STEPS).line.line}`,
         ];
 }
 

@@ -123,7 +123,7 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
               (mappedRecord.missingCapture === undefined
                 ? ''
                 : `{${mappedRecord.missingCapture}} is not known here: `) +
-              `${JSON.stringify(event)}`,
+              JSON.stringify(event),
           );
       }
     },

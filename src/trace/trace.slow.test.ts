@@ -67,7 +67,7 @@ describe('reading traces', () => {
 
   test('x- fields and kinds are ignored without a warning, and count as events', async () => {
     const trace = await traceOf(
-      `${headerWith({ events: 2, 'x-host': 'h', complete: ['x-tick'] })}` +
+      headerWith({ events: 2, 'x-host': 'h', complete: ['x-tick'] }) +
         '{"kind":"x-tick","anything":1}\n{"at":"a1","kind":"crash","x-why":null}\n',
     );
     expect(trace.events).toEqual([{ line: 3, event: { at: 'a1', kind: 'crash', 'x-why': null } }]);
@@ -76,7 +76,7 @@ describe('reading traces', () => {
 
   test('warns about unknown kinds and a later minor version, with a line number and a suggestion', async () => {
     const trace = await traceOf(
-      `${headerWith({ version: '1.4', events: 4, complete: ['acepted'] })}` +
+      headerWith({ version: '1.4', events: 4, complete: ['acepted'] }) +
         `{"kind":"acepted"}\n${CRASH}{"kind":"acepted"}\n{"kind":"reticulate"}\n`,
     );
     expect(trace.events.map(({ line }) => line)).toEqual([3]);

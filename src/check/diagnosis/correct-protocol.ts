@@ -50,7 +50,7 @@ const correctAcceptor: AcceptorMachine<AcceptorState> = acceptorMachine({
       numbers: ({ state: { vote }, ballot, value }, names) =>
         `in ballot ${names.ballot(ballot)}: ` +
         `${vote === null ? 'nothing' : names.value(vote.value)} = ` +
-        `${names.value(value)}`,
+        names.value(value),
     },
   },
 });

@@ -142,7 +142,7 @@ export function onDecided(
     at,
     got: () =>
       `${event.kind}: ${compiled.names.value(value)}` +
-      `${ballot === undefined ? '' : ` in ballot ${compiled.names.ballot(ballot)}`}`,
+      (ballot === undefined ? '' : ` in ballot ${compiled.names.ballot(ballot)}`),
   };
   const { tallies, quorums } = state;
   if (isComplete(checker, 'accepted')) {

@@ -77,7 +77,7 @@ export function checkRecoveredState(
   const vote = votes && highestVoteAmong(votes);
   const describeEvent = (): string =>
     `${verb} promise ${promisedBallot === undefined ? 'not logged' : names.ballot(promisedBallot)} and ` +
-    `${vote === undefined ? 'votes not logged' : showVote(vote, names)}`;
+    (vote === undefined ? 'votes not logged' : showVote(vote, names));
   const wasPossible = vote == null || hasVote(record.history, vote) || isPossible(vote);
   // A recovered vote was cast, even if the crash prevented it from being logged.
   for (const recoveredVote of votes ?? [])

@@ -277,7 +277,7 @@ function describeEvent(compiledTrace: CompiledTrace, event: TraceEvent): string 
     case 'promise':
       return (
         `promise of ballot ${names.ballot(rankOf(event.ballot))} that reports ` +
-        `${showVote(highestVoteAmong(translateVotes(compiledTrace, event.votes ?? [])), names)}`
+        showVote(highestVoteAmong(translateVotes(compiledTrace, event.votes ?? [])), names)
       );
     case 'accept':
       return `accept(${names.ballot(rankOf(event.ballot))}, ${names.value(valueOf(event.value))})`;

@@ -280,7 +280,7 @@ function createKeyFunction(input: SearchInput): (state: SearchState) => string {
   ];
   return ({ progress, accepts, acceptors }) =>
     `${progress.join()} ${cachedKey(accepts, (proposals) => proposals)} ` +
-    `${acceptors.map((acceptor) => cachedKey(acceptor, describeAcceptor)).join(' ')}`;
+    acceptors.map((acceptor) => cachedKey(acceptor, describeAcceptor)).join(' ');
 }
 
 /**

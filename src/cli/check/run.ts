@@ -136,7 +136,7 @@ export class CheckRun {
       ? formatTally(this.tally)
       : `shard ${shard.number} of ${shard.shardCount}: ` +
           `${formatCount(countTraces(this.tally))} of ` +
-          `${formatTally(this.tally, this.totalTraceCount)}`;
+          formatTally(this.tally, this.totalTraceCount);
   }
 
   /**

@@ -52,7 +52,7 @@ export function roleOutput(report: RoleReport): DriveOutput {
     summary,
     boundsText:
       `${plural(sequences, 'sequence')} in ` +
-      `${plural(situations.filter(({ reached }) => reached).length, 'situation')}`,
+      plural(situations.filter(({ reached }) => reached).length, 'situation'),
     findings: findingsOf(report).sort((a, b) => a.gravity - b.gravity),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
     textLines: describeRoleReport(report),

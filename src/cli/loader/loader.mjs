@@ -143,10 +143,8 @@ function compile(compiler, source, path) {
     // eslint-disable-next-line preserve-caught-error -- a `cause` cannot be sent to the main thread either
     throw new SyntaxError(
       `${path} does not compile\n` +
-        `${
-          diagnosticText ??
-          (snippet === undefined ? message : `line ${String(startLine)}: ${message}\n${snippet}`)
-        }`,
+        (diagnosticText ??
+          (snippet === undefined ? message : `line ${String(startLine)}: ${message}\n${snippet}`)),
     );
   }
 }

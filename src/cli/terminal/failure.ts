@@ -26,7 +26,7 @@ export function reportFailure(error: unknown): number {
   }
   console.error(
     'paxcheck: a fault of paxcheck itself, please report it: ' +
-      `${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
+      (error instanceof Error ? (error.stack ?? error.message) : String(error)),
   );
   return EXIT.inconclusive;
 }

@@ -114,9 +114,9 @@ const embedTraces = (page: string, traces: readonly EmbeddedTrace[]): string =>
     '<script id="code">',
     () =>
       '<script type="application/json" id="given">' +
-      `${JSON.stringify(
+      JSON.stringify(
         traces.map(({ name, bytes }) => ({ name, base64: bytes.toString('base64') })),
-      ).replaceAll('<', '\\u003c')}` +
+      ).replaceAll('<', '\\u003c') +
       '</script>\n<script id="code">',
   );
 

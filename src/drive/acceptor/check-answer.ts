@@ -111,7 +111,7 @@ export const checkDecisionIsChosen = (
     rule: 'decision-has-quorum',
     numbers:
       `it tells ${names.value(value)} as decided; known to be chosen: ` +
-      `${chosenValues.map(names.value).join(', ') || 'nothing'}`,
+      (chosenValues.map(names.value).join(', ') || 'nothing'),
   }));
 
 /** Returns the acceptor's history with this input added to the inputs that the test has sent. */
@@ -207,7 +207,7 @@ function checkReservedPromise(
       numbers:
         'it refused for a promise of ballot ' +
         `${names.ballot(reservedPromise.ballot)}, which nobody has used, and now ` +
-        `${replyDescription}`,
+        replyDescription,
     },
   ];
 }

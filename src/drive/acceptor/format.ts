@@ -62,8 +62,8 @@ export function formatAcceptorStep(
     names,
   );
   return (
-    `${'from' in input ? step.replace(/^\S+/, formatAcceptorInput(input, names)) : step}` +
-    `${answer.reportedDecisions === undefined ? '' : `; ${formatDecisions(answer, names)}`}`
+    ('from' in input ? step.replace(/^\S+/, formatAcceptorInput(input, names)) : step) +
+    (answer.reportedDecisions === undefined ? '' : `; ${formatDecisions(answer, names)}`)
   );
 }
 

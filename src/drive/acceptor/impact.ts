@@ -92,7 +92,7 @@ export function mixWithReferenceAcceptors(
     machines,
     members:
       `${names} ` +
-      `${description ?? (faultyCount === 1 ? 'is one like this' : 'are like this one')}` +
+      (description ?? (faultyCount === 1 ? 'is one like this' : 'are like this one')) +
       `; the other ${acceptorCount - faultyCount} are correct`,
   };
 }

@@ -223,10 +223,10 @@ export class AdapterProcess implements Connection {
     if (this.pendingCall === undefined) this.group = undefined;
     if (this.failure === undefined && group.child.exitCode === null) {
       group.child.stdin.end(
-        `${JSON.stringify({
+        JSON.stringify({
           id: this.lastCommandId + this.sentAhead.length + 1,
           command: 'stop',
-        } satisfies DriveCommand)}` + '\n',
+        } satisfies DriveCommand) + '\n',
       );
       await Promise.race([
         exitPromise,

@@ -143,7 +143,7 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
       return (
         checkPresent('do') ??
         `"do" is ${formatTruncated(action.do)} (` +
-          `${didYouMean(String(action.do), ACTION_KINDS, `it can be ${ACTION_KINDS.join(', ')}`)}` +
+          didYouMean(String(action.do), ACTION_KINDS, `it can be ${ACTION_KINDS.join(', ')}`) +
           ')'
       );
   }

@@ -52,13 +52,11 @@ export function describeRoleReport(
       report.rules.map(
         ({ id, result, exercised, broken }) =>
           `${id.padEnd(29)} ` +
-          `${
-            {
-              kept: `kept, put to the test by ${plural(exercised, 'answer')}`,
-              broken: `broken by ${plural(broken, 'answer')}`,
-              'not tested': 'not tested',
-            }[result]
-          }`,
+          {
+            kept: `kept, put to the test by ${plural(exercised, 'answer')}`,
+            broken: `broken by ${plural(broken, 'answer')}`,
+            'not tested': 'not tested',
+          }[result],
       ),
     ),
     '',
@@ -124,7 +122,7 @@ function formatBounds({ bounds }: RoleReport): string[] {
   return [
     `${plural(bounds.sequences, 'sequence')} run, ` +
       `${count(bounds.observed)} with their beginnings; ` +
-      `${restartDescription}`,
+      restartDescription,
     ...bounds.situations
       .filter(({ reached }) => reached)
       .map(

@@ -92,7 +92,7 @@ export const formatScenario = (config: ScenarioConfig, scenario: Scenario): stri
       ? formatRoleInput(step.input)
       : `${formatRoleInput(step.input)} -> ` +
           `${activeNode(config, scenario.slice(0, index))}: ` +
-          `${formatOutcome(step.outcome)}`;
+          formatOutcome(step.outcome);
   });
 
 export const formatOutcomes = (outcomes: readonly RoleOutcome[]): string[] =>

@@ -257,8 +257,8 @@ function summarize(
     case 'unsafe':
       return primaryFinding!.severity === 'consensus'
         ? `a run of a cluster of ${nodes} nodes breaks ` +
-            `${primaryFinding!.rule}` +
-            `${describeCause(primaryFinding!, failures)}`
+            primaryFinding!.rule +
+            describeCause(primaryFinding!, failures)
         : `a node of a cluster of ${nodes} breaks ${primaryFinding!.rule}, and this can ${failureWording.possible}`;
     case 'deviates':
       return primaryFinding!.severity === 'liveness'
@@ -271,7 +271,7 @@ function summarize(
         ? `nodes say that ${harness.lostLineCount} lines of their logs are missing`
         : `a node breaks ${primaryFinding.rule}; whether that can ` +
             `${failureWording.possible} is not known: ` +
-            `${inconclusiveReasons(failures)[0] ?? 'too many different runs break a rule'}`;
+            (inconclusiveReasons(failures)[0] ?? 'too many different runs break a rule');
     case 'conforms':
       return replayed === undefined
         ? 'no schedule within the bounds below' +

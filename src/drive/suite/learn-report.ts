@@ -83,7 +83,7 @@ function differenceLines({ differences: foundDifferences, machine }: LearnReport
     '',
     `its machine has ${machine.states.length} states; it differs from the ` +
       'reference in ' +
-      `${foundDifferences.length === 1 ? 'one way' : `${foundDifferences.length} ways`}` +
+      (foundDifferences.length === 1 ? 'one way' : `${foundDifferences.length} ways`) +
       '; the shortest sequence of each',
     ...foundDifferences.flatMap(({ kind, inputs, answers, reference }, index) => [
       `  ${index + 1}. ${kind}`,

@@ -239,7 +239,7 @@ function findSafetyImpact(
       (reportedDecision === undefined
         ? ''
         : `after action ${transitions.length} a1 tells ${names.value(reportedDecision)} as decided, so `) +
-      `${safetyViolation.because(names)}`,
+      safetyViolation.because(names),
     cluster: members,
     actions: run.transitions.length,
     run: describeRun(SINGLE_SLOT_PROTOCOL, run, names),

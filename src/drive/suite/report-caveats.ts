@@ -26,7 +26,7 @@ export function listAssumptions({
     subject.tokens.kind === 'pair'
       ? [
           'ballots are pairs, some of which tie in the counter: ' +
-            `${Array.from({ length: ballots }, (_, index) => names.ballot(index + 1)).join(', ')}`,
+            Array.from({ length: ballots }, (_, index) => names.ballot(index + 1)).join(', '),
         ]
       : [];
   const skippedInputNotes = [...study.review.skipped].map(

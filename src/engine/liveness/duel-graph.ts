@@ -105,11 +105,11 @@ export function duelStateKey(
   const columns = acceptors.map(
     ({ promised, vote }, index) =>
       `${promised} ${voteKey(vote)} ` +
-      `${attempts.map(({ answers }: LeaderAttempt) => replyKey(answers[index]!)).join(' ')}`,
+      attempts.map(({ answers }: LeaderAttempt) => replyKey(answers[index]!)).join(' '),
   );
   return (
     `${(mergesStates ? columns.sort() : columns).join('; ')}; ` +
-    `${attempts.map(({ ballot, value }) => `${ballot}.${value}`).join(' ')}`
+    attempts.map(({ ballot, value }) => `${ballot}.${value}`).join(' ')
   );
 }
 

@@ -13,7 +13,7 @@ import type { SweepLayout } from '../sweep/sweep-layout.js';
 import type { ThreadSweepResult } from '../sweep/sweep.js';
 import { Sweep } from '../sweep/sweep.js';
 import type { SweepTask } from './tasks-node.js';
-import { WorkerPool } from './workers-node.js';
+import type { WorkerPool } from './workers-node.js';
 import type { ThreadOptions } from './thread-options.js';
 import { DEFAULT_SOLO_STATES, MAIN_WAIT_MS, WORKER_WAIT_MS } from './thread-options.js';
 

@@ -459,8 +459,8 @@ function formatDraft(
           ...otherPatterns.map(
             (messagePattern) =>
               `#   ${messagePattern.count} x ` +
-              `${messagePattern.sample.slice(0, 150).replace(/\s+/g, ' ')}` +
-              `${formatFields(messagePattern)}`,
+              messagePattern.sample.slice(0, 150).replace(/\s+/g, ' ') +
+              formatFields(messagePattern),
           ),
         ]),
   ].join('\n');

@@ -133,7 +133,7 @@ export function show(formula: Formula): string {
       return (
         `${formula.op === 'all' ? 'for all' : 'for some'} ` +
         `${formula.variables.map(({ name }) => name).join(', ')}: ` +
-        `${formatOperand(formula.of)}`
+        formatOperand(formula.of)
       );
   }
 }

@@ -76,11 +76,11 @@ describe('Voting as formulas', () => {
             .map(
               (bindings) =>
                 `${move.name} ` +
-                `${interpretationKey(
+                interpretationKey(
                   system,
                   scope,
                   interpretationAfter(system, move, scope, interpretation, bindings),
-                )}`,
+                ),
             ),
         );
         const modelSteps = votingSuccessors(voting, state).map(

@@ -64,7 +64,7 @@ export function describeVerdict(result: CheckResult): string {
         : `${firstViolation}; ` +
             `${formatLineReference(traceOfFinding(result, impactFinding), impactFinding.line)} ` +
             `breaks ${impactFinding.rule}, and ` +
-            `${describePossibleFailure(result)}`;
+            describePossibleFailure(result);
     case 'deviates':
       if (result.whole !== undefined)
         return `${firstViolation}; no run breaks agreement because of it`;
@@ -197,7 +197,7 @@ function describeTraceLine(trace: CheckResult['trace'], line: number): string {
   const event = eventAt(trace, line);
   const logLine = originalLogLine(event);
   return (
-    `${formatLineReference(trace, line)}` +
+    formatLineReference(trace, line) +
     (event === undefined
       ? ''
       : `: ${logLine === undefined ? describeEventWithSource(event) : `${describeEvent(event)}, from: ${logLine}`}`)

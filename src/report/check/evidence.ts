@@ -142,7 +142,7 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
   'open-start': (_, { result, blindSpots }) => {
     const nodeStartLabels = blindSpots.flatMap((blindSpot) =>
       blindSpot.kind === 'open-start'
-        ? `${blindSpot.node}` +
+        ? blindSpot.node +
           (blindSpot.beginning === undefined
             ? ''
             : ` (${positionUnit(result)} ${blindSpot.beginning})`)
@@ -158,7 +158,7 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
     text: `${formatNodeLogs(nodes)} may end early`,
     remedy:
       'copy the logs after the cluster is quiet, then ' +
-      `${result.evidence?.map === undefined ? 'give "events" in each header or ' : ''}` +
+      (result.evidence?.map === undefined ? 'give "events" in each header or ' : '') +
       'pass --strict',
   }),
   gap: ({ cause }, { nodes, blindSpots }) => {
@@ -322,7 +322,7 @@ function clockSkewNote({ trace, clocks }: CheckResult): EvidenceNote {
       ? ''
       : `: ${formatLineReference(trace, clocks.line)} uses a message that is sent ` +
         `${plural(clocks.lines, 'line')} later, which suggests clock skew at ` +
-        `${formatList(clocks.nodes)}`;
+        formatList(clocks.nodes);
   return { text: `the lines are not in causal order${example}`, remedy: REMEDY_DECLARE_PER_NODE };
 }
 

@@ -40,9 +40,9 @@ export function listProblems(result: CheckResult): Problem[] {
     gravity: finding.unresolved === true ? 1 : severityRankOf(finding.severity),
     line: finding.line,
     text:
-      `${finding.unresolved === true ? `${findingLabel(finding)}\n` : ''}` +
-      `${finding.slot === undefined ? '' : `slot      ${finding.slot}\n`}` +
-      `${describeFindingDetails(result, finding)}`,
+      (finding.unresolved === true ? `${findingLabel(finding)}\n` : '') +
+      (finding.slot === undefined ? '' : `slot      ${finding.slot}\n`) +
+      describeFindingDetails(result, finding),
     relatedLines: finding.because,
     trace: traceOfFinding(result, finding),
   }));

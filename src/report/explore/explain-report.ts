@@ -165,7 +165,7 @@ function ruleLines({ id, sentence, shortestMutant }: SupportingRule): string[] {
         `${shortestMutant.run.property ?? 'Agreement'} is lost after ` +
         `${plural(shortestMutant.run.length!, 'action')}, in ` +
         `${plural(shortestMutant.run.acceptors, 'acceptor')} and ` +
-        `${plural(shortestMutant.run.ballots, 'ballot')}`;
+        plural(shortestMutant.run.ballots, 'ballot');
   return [`  ${id}: ${sentence}`, `    ${impact}`];
 }
 
@@ -197,8 +197,8 @@ function supportLines({
             `${properties.join(', ')}${isInvariant ? ' in all states' : ''} of ` +
             `${plural(VERIFIED_BOUNDS.acceptors, 'acceptor')}, ` +
             `${plural(VERIFIED_BOUNDS.ballots, 'ballot')} and ` +
-            `${plural(VERIFIED_BOUNDS.values, 'value')}` +
-            `${name === 'P2c' ? ', as what follows from it' : ''}`,
+            plural(VERIFIED_BOUNDS.values, 'value') +
+            (name === 'P2c' ? ', as what follows from it' : ''),
         ]),
   ];
 }

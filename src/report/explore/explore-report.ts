@@ -95,7 +95,7 @@ export function describeExplorationVerdict({ exploration, protocol }: ExploreRep
       return (
         `a run of ${violation?.run?.transitions.length ?? '?'} actions ` +
         `${wordingOf(protocol).describeFailure(violation?.name)} within those bounds: ` +
-        `${bounds}`
+        bounds
       );
     case 'inconclusive':
       return (

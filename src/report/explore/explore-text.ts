@@ -85,7 +85,7 @@ export function describeExploration(
     ...describeSetup(report),
     `  states   ${count(exploration.distinct)} distinct, depth ${exploration.depth}, ` +
       `${count(exploration.transitions)} transitions, ${seconds.toFixed(2)} s; ` +
-      `${describeSymmetry(report)}`,
+      describeSymmetry(report),
     ...(exploration.reduced === null
       ? []
       : [`  reduced  ${describeReductions(exploration.reduced)}`]),

@@ -32,14 +32,14 @@ export function describeLivenessStep(
       return (
         `prepare of ${leaderName(action.leader)} -> ` +
         `${PLAIN_NAMES.acceptor(action.acceptor)}: ` +
-        `${action.refused ? 'refused' : 'promised'}`
+        (action.refused ? 'refused' : 'promised')
       );
     case 'accept':
       return `${leaderName(action.leader)} proposes ${value(action.value)}`;
     case 'vote':
       return (
         `accept of ${leaderName(action.leader)} -> ${PLAIN_NAMES.acceptor(action.acceptor)}: ` +
-        `${action.refused ? 'refused' : `votes for ${value(action.value)}`}`
+        (action.refused ? 'refused' : `votes for ${value(action.value)}`)
       );
     case 'crash':
       return `${PLAIN_NAMES.acceptor(action.acceptor)} crashes and comes back`;
@@ -101,8 +101,8 @@ function describeSoleLeader(
           paint('broken', false),
           `${leaderName(stuck.leader)} left alone with ${formatAcceptorSet(stuck.alive)}, which ` +
             'are enough, ' +
-            `${stuck.outcome === 'never' ? 'never decides' : 'does not always decide'}` +
-            `${stuck.steps.length === 0 ? ', from the start.' : ', after:'}`,
+            (stuck.outcome === 'never' ? 'never decides' : 'does not always decide') +
+            (stuck.steps.length === 0 ? ', from the start.' : ', after:'),
         ),
         ...numberSteps(stuck.steps),
       ];

@@ -109,12 +109,12 @@ export const describeMove = (
     .map(
       (parameter) =>
         `${parameter.name} = ` +
-        `${nameOfElement(
+        nameOfElement(
           parameter.sort,
           counterexample.moveArguments[parameter.name]!,
           counterexample,
           system,
-        )}`,
+        ),
     )
     .join(', ');
 
@@ -155,12 +155,12 @@ export function describeProofCounterexample(
           .map(
             (variable) =>
               `${variable.name} = ` +
-              `${nameOfElement(
+              nameOfElement(
                 variable.sort,
                 falsifyingAssignment[variable.name]!,
                 counterexample,
                 system,
-              )}`,
+              ),
           )
           .join(', ');
   return [

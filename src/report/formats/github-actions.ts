@@ -42,7 +42,7 @@ export function createAnnotation(
     gravity: severityRank,
     text:
       `::${LEVELS[severityRank]} ` +
-      `${[...locationProperties, `title=${escapeProperty(title)}`].join(',')}` +
+      [...locationProperties, `title=${escapeProperty(title)}`].join(',') +
       `::${escapeData(message)}`,
   };
 }

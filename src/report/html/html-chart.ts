@@ -82,7 +82,7 @@ export function renderChart(trace: Trace, chart: FindingChart, id: string): Html
   const texts = rows.map(
     ({ event, role }, rowIndex) =>
       `${ROLE_SYMBOLS[role]} ${labels[rowIndex]!.padStart(width)}  ` +
-      `${truncateText(describeEvent(event), MAX_EVENT_CHARS)}`,
+      truncateText(describeEvent(event), MAX_EVENT_CHARS),
   );
   const layout = computeLayout(chart, texts);
   const violatingRow = rows.find(({ role }) => role === 'wrong')!;

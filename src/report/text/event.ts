@@ -71,8 +71,8 @@ function stateSuffix({
   readonly votes?: readonly ReportedVote[];
 }): string {
   return (
-    `${promised === undefined ? '' : `, ${formatPromised(promised)}`}` +
-    `${votes === undefined ? '' : `, ${formatVotes(votes)}`}`
+    (promised === undefined ? '' : `, ${formatPromised(promised)}`) +
+    (votes === undefined ? '' : `, ${formatVotes(votes)}`)
   );
 }
 
@@ -103,7 +103,7 @@ function describeAction(event: TraceEvent): string {
       return (
         'promise ' +
         `${formatBallot(event.ballot)}${fromSlotSuffix(event.from)}${slotSuffix(event.slot)}, ` +
-        `${event.votes === undefined ? 'votes not logged' : formatVotes(event.votes)}`
+        (event.votes === undefined ? 'votes not logged' : formatVotes(event.votes))
       );
     case 'trim':
     case 'snapshot':
@@ -114,8 +114,8 @@ function describeAction(event: TraceEvent): string {
     case 'accept':
       return (
         `accept ${formatVote(event)}${event.any === undefined ? '' : ' any'}` +
-        `${uptoEntrySuffix(event.upto)}` +
-        `${event.quorum === undefined ? '' : `, promises${quorumSuffix(event.quorum)}`}`
+        uptoEntrySuffix(event.upto) +
+        (event.quorum === undefined ? '' : `, promises${quorumSuffix(event.quorum)}`)
       );
     case 'accepted':
       return `accepted ${formatVote(event)}${uptoSlotSuffix(event.upto)}`;
@@ -126,7 +126,7 @@ function describeAction(event: TraceEvent): string {
       return (
         `${event.kind}${event.value === undefined ? '' : ` ${formatValue(event.value)}`}` +
         `${uptoEntrySuffix(event.upto)}${ballotSuffix(event.ballot)}${slotSuffix(event.slot)}` +
-        `${event.quorum === undefined ? '' : `, votes${quorumSuffix(event.quorum)}`}`
+        (event.quorum === undefined ? '' : `, votes${quorumSuffix(event.quorum)}`)
       );
     case 'restart':
       return `restart${stateSuffix(event)}${slotSuffix(event.slot)}`;
@@ -148,9 +148,9 @@ function describeAction(event: TraceEvent): string {
       );
     default:
       return (
-        `${event.kind}` +
-        `${'value' in event ? ` ${formatValue(event.value)}` : ''}` +
-        `${'slot' in event ? slotSuffix(event.slot) : ''}`
+        event.kind +
+        ('value' in event ? ` ${formatValue(event.value)}` : '') +
+        ('slot' in event ? slotSuffix(event.slot) : '')
       );
   }
 }

@@ -44,7 +44,7 @@ export function describeWholeLogSteps({
         return {
           text:
             `${names.acceptor(action.acceptor)} promises ballot ${ballot}, its log ` +
-            `${describeLogEnd(stateBefore.acceptors[action.acceptor]!.log)}`,
+            describeLogEnd(stateBefore.acceptors[action.acceptor]!.log),
           outcomes: [],
         };
       case 'lead':
@@ -52,7 +52,7 @@ export function describeWholeLogSteps({
           text:
             `the leader of ballot ${ballot} begins, promised by ` +
             `${action.quorum.map(names.acceptor).join(', ')}, with the log of ` +
-            `${names.acceptor(action.from)}`,
+            names.acceptor(action.from),
           outcomes: [],
         };
       case 'append':

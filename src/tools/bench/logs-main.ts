@@ -164,14 +164,12 @@ async function runComparison(
         `  ${name.padEnd(22)} ${medianSeconds.toFixed(2).padStart(7)} s  ` +
           `${(files.events / medianSeconds / 1e6).toFixed(2)} M events/s  ` +
           `${(seconds.get('JSON.parse')! / medianSeconds).toFixed(2)} of the speed of JSON.parse  ` +
-          `${formatMegabytes(times[0]!.peakBytes)}`,
+          formatMegabytes(times[0]!.peakBytes),
       );
     }
     print(
       '  a wrong line costs ' +
-        `${(seconds.get('check, one line wrong')! / seconds.get('check, real order')!).toFixed(
-          2,
-        )}` +
+        (seconds.get('check, one line wrong')! / seconds.get('check, real order')!).toFixed(2) +
         ' times the time of the right log',
     );
     print(

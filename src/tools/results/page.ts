@@ -125,9 +125,7 @@ export const renderResultsPage = (results: RecordedResults): string =>
     '| the same, 14 s | TLC gives the same answer, and takes 14 s |',
     '',
     'Times are CPU time, each of one run: ' +
-      `${describeTimingOrigins(
-        [...results.tlc.rows, ...results.proofs].map(({ taken }) => taken),
-      )}` +
+      describeTimingOrigins([...results.tlc.rows, ...results.proofs].map(({ taken }) => taken)) +
       '.',
     '',
     ...modelLines(results),
@@ -148,7 +146,7 @@ export const renderResultsPage = (results: RecordedResults): string =>
     ...results.lives.map(
       (livenessResult) =>
         '- ' +
-        `${livenessResult.mutant ?? RETRY_DESCRIPTIONS[livenessResult.retry ?? 'higher']}` +
+        (livenessResult.mutant ?? RETRY_DESCRIPTIONS[livenessResult.retry ?? 'higher']) +
         `: ${describeLiveness(livenessResult)}.`,
     ),
     '',

@@ -127,7 +127,7 @@ export function recordImplementations(root: string, folders: readonly string[] =
   if (unknownFolder !== undefined)
     throw new Error(
       `--record ${unknownFolder}: there is no such folder; there are ` +
-        `${[...new Set(IMPLEMENTATIONS.map(({ folder }) => folder))].join(', ')}`,
+        [...new Set(IMPLEMENTATIONS.map(({ folder }) => folder))].join(', '),
     );
   const oldRecords = readRecordedReports(root);
   const newRecords = IMPLEMENTATIONS.flatMap((entry) => {

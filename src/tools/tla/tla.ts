@@ -82,7 +82,7 @@ async function main(): Promise<number> {
       const allRows = allQueries().flatMap(({ name }) => recordedByName.get(name) ?? []);
       writeFileSync(
         RESULTS_FILE,
-        `${JSON.stringify(
+        JSON.stringify(
           {
             tlc: tlcVersion(jar),
             seconds: options.seconds,
@@ -91,7 +91,7 @@ async function main(): Promise<number> {
           },
           null,
           1,
-        )}` + '\n',
+        ) + '\n',
       );
     }
     const mismatchCount =

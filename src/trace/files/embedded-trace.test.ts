@@ -47,7 +47,7 @@ const LOGGERS: Readonly<Record<string, LineWrapper>> = {
   slog: (line) => mergeFields({ time: '2026-12-18T01:00:00Z', level: 'INFO', msg: 'paxos' }, line),
   'slog with the place in the source': (line) =>
     '{"time":"2026-12-18T01:00:00Z","level":"INFO","source":{"function":"main.vote","file":"a.go","line":7},"msg":"paxos",' +
-    `${line.slice(1)}`,
+    line.slice(1),
   'slog as text': (line) =>
     `time=2026-12-18T01:00:00Z level=INFO msg=paxos event=${JSON.stringify(line)}`,
   zap: jsonLogger((line) => ({

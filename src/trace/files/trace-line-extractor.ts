@@ -84,7 +84,7 @@ const MAX_FAILED_BRACES = 8;
 /** Matches a fragment of a trace line that is not a complete object. */
 const TRACE_LINE_FRAGMENT = new RegExp(
   '"(?:at|ballot|votes|promised)\\\\*"\\s*:|"kind\\\\*"\\s*:\\s*\\\\*"[a-z]|"format\\\\*"\\s*:\\s*\\\\*"' +
-    `${TRACE_FORMAT}`,
+    TRACE_FORMAT,
 );
 
 /**

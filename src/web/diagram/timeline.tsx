@@ -240,7 +240,7 @@ function SpaceTimeDiagram({ playback, cursor, first, end, scale }: SpaceTimeDiag
             key={`fence ${rowIndex} ${violatingRow}`}
             class={
               `fence${rowIndex < cursor ? '' : ' future'}` +
-              `${violatingRow !== null && violatingRow < cursor ? ' wrong' : ''}`
+              (violatingRow !== null && violatingRow < cursor ? ' wrong' : '')
             }
             d={path}
           />

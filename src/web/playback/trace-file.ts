@@ -122,7 +122,7 @@ async function checkTraces(traces: readonly Trace[]): Promise<CheckResult[]> {
     .map((trace) => checkTraceWith(pageProfileOf(trace.header), trace, 'log'));
   const runs = groupParts(traces.filter(({ header }) => header.order !== 'total'));
   const perNodeResults = runs.map((run) =>
-    checkNodeLogsWith(pageProfileOf(run[0]!.header), toNodeLogs(run), 'log'),
+    checkNodeLogsWith(pageProfileOf(run[0].header), toNodeLogs(run), 'log'),
   );
   return [...totalOrderResults, ...(await Promise.all(perNodeResults))];
 }

@@ -33,7 +33,7 @@ export function acceptorInputs(run: Run, acceptor: number, cursor: number): stri
       if (action.kind === 'vote')
         return [
           `accept(${PLAIN_NAMES.ballot(action.ballot)}, ` +
-            `${run.config.isRegister ? `v${action.ballot}` : PLAIN_NAMES.value(action.value)}` +
+            (run.config.isRegister ? `v${action.ballot}` : PLAIN_NAMES.value(action.value)) +
             ')',
         ];
       return action.kind === 'crash' ? ['crash and restart'] : [];

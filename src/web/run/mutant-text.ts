@@ -21,7 +21,7 @@ export function describeMutantChange({ machine, leader, rule, breaks }: Mutant):
     droppedConjuncts.length > 0 ? `Drops the conjunct ${droppedConjuncts.join(', ')}. ` : '';
   if (rule !== undefined) return `${droppedSentence}Breaks ${rule}: ${ruleNamed(rule).sentence}`;
   return (
-    `${droppedSentence}` +
+    droppedSentence +
     (breaks === 'progress'
       ? 'Agreement holds, but the cluster can get stuck.'
       : 'Every invariant holds.')

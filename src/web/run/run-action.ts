@@ -68,7 +68,7 @@ export function serializeRunAction(runAction: RunAction): string {
     case 'learn':
       return (
         'learn' +
-        `${runAction.value === undefined ? '' : valueName(runAction.value)}` +
+        (runAction.value === undefined ? '' : valueName(runAction.value)) +
         `~${acceptorName(runAction.acceptor)}`
       );
     case 'lose':

@@ -31,9 +31,9 @@ export const shareLink = (pageLocation: PageLocation): string =>
 /** Returns an `<iframe>` snippet that embeds the current step in presentation mode. */
 export const iframeSnippet = (pageLocation: PageLocation): string =>
   '<iframe src="' +
-  `${`${embeddableUrl(pageLocation)}${fragmentOf(pageLocation)}&present`
+  `${embeddableUrl(pageLocation)}${fragmentOf(pageLocation)}&present`
     .replaceAll('&', '&amp;')
-    .replaceAll('"', '&quot;')}` +
+    .replaceAll('"', '&quot;') +
   '" title="Paxos, step by step" width="800" height="450" style="border: 0" ' +
   'allowfullscreen></iframe>';
 

@@ -36,7 +36,7 @@ export function BallotTableView({ table, focus, names }: TableProps) {
       <table
         class={
           `ballots${isCompact ? ' many' : ''}${table.isLog ? ' slots' : ''}` +
-          `${names === REGISTER_NAMES ? ' register' : ''}`
+          (names === REGISTER_NAMES ? ' register' : '')
         }
       >
         <thead>

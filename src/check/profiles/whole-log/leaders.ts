@@ -30,7 +30,7 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
       () => ({
         expected:
           `${ballotState.leader ?? 'one node'} as the leader of ` +
-          `${checkerState.formatBallot(ballotState.ballot)}`,
+          checkerState.formatBallot(ballotState.ballot),
         got: 'another one',
       }),
     )

@@ -287,7 +287,7 @@ function namesOf(
     const isRival = ballotNumber !== ballotOfLeader(ballotNumber);
     if (Number.isInteger(position))
       return (
-        `${names.ballot(allBallots[position]!)}` +
+        names.ballot(allBallots[position]!) +
         (isRival && leaders.get(ballotNumber) !== ''
           ? ` (${leaders.get(ballotNumber) ?? 'another leader'})`
           : '')

@@ -242,7 +242,7 @@ export class VerdictMerger {
       ...(missingCount > 0
         ? [
             `no summary of ${missingCount === 1 ? 'shard' : 'shards'} ` +
-              `${listedShards.join(', ')}` +
+              listedShards.join(', ') +
               `${unlistedCount > 0 ? ` and ${count(unlistedCount)} more` : ''}: the ` +
               `${missingCount === 1 ? 'job' : 'jobs'} may have died`,
           ]

@@ -21,7 +21,7 @@ const MIN_CAPACITY_BYTES = 2 ** 20;
 async function loadFaithfulModel({ acceptors, ballots, values }: Workload): Promise<string> {
   return (
     `const A: ${acceptors}; B: ${ballots}; V: ${values};\n` +
-    `${await readFile(new URL('synod-faithful.m', import.meta.url), 'utf8')}`
+    (await readFile(new URL('synod-faithful.m', import.meta.url), 'utf8'))
   );
 }
 

@@ -52,7 +52,7 @@ function ballotActions(bounds: Workload, ballot: number): string[] {
   const promise = (acceptor: number): string =>
     `prepares[${ballot}] && promised[${acceptor}] < ${ballot + 1} -> ` +
     `promised[${acceptor}] = ${ballot + 1}; promises[${acceptor}].by[${ballot}] = ` +
-    `${encodePromise(`votedIn[${acceptor}]`, `votedFor[${acceptor}]`)}`;
+    encodePromise(`votedIn[${acceptor}]`, `votedFor[${acceptor}]`);
   const vote = (acceptor: number): string =>
     `accepts[${ballot}] && !votes[${acceptor}].by[${ballot}] && promised[${acceptor}] <= ` +
     `${ballot + 1} -> promised[${acceptor}] = ${ballot + 1}; votedIn[${acceptor}] = ` +

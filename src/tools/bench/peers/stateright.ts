@@ -70,7 +70,7 @@ export const stateright: Peer = {
   version: () =>
     'Stateright ' +
     `${versionIn(readFileSync(join(CRATE_DIR, 'Cargo.lock'), 'utf8'))}, ` +
-    `${firstLineOf('cargo', ['--version'])}`,
+    firstLineOf('cargo', ['--version']),
   contenders: (bounds, encoding): readonly Contender[] =>
     encoding === 'packed'
       ? [1, 2].map((threads) => ({

@@ -35,7 +35,7 @@ export function missingPrograms(packages: Readonly<Record<string, string>>): str
   if (missingNames.length === 0) return undefined;
   return (
     `no ${missingNames.join(', ')} here; on Debian: apt-get install ` +
-    `${missingNames.map((program) => packages[program]).join(' ')}`
+    missingNames.map((program) => packages[program]).join(' ')
   );
 }
 
