@@ -179,9 +179,9 @@ describe('the reference acceptor satisfies every acceptor rule for any request s
 
 describe('explaining a refusal', () => {
   it('returns a false conjunct exactly when the reference acceptor sends a nack (B=3)', () => {
-    for (const promised of [0, 1, 2, 3]) {
+    for (const promisedBallot of [0, 1, 2, 3]) {
       for (const ballot of [1, 2, 3]) {
-        const state = { promised, vote: null };
+        const state = { promised: promisedBallot, vote: null };
         const answers = {
           prepare: referenceAcceptor.prepare(state, ballot),
           accept: referenceAcceptor.accept(state, ballot, 0),
@@ -192,10 +192,10 @@ describe('explaining a refusal', () => {
         };
         for (const kind of ['prepare', 'accept'] as const)
           expect(falseConjuncts[kind].length > 0).toBe(answers[kind].replies[0]!.kind === 'nack');
-        if (promised > ballot)
+        if (promisedBallot > ballot)
           expect(falseConjuncts.accept[0]).toMatchObject({
             conjunct: 'ballot-not-below-promise',
-            numbers: `${ballot} >= ${promised}`,
+            numbers: `${ballot} >= ${promisedBallot}`,
           });
       }
     }

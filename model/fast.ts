@@ -30,16 +30,16 @@ import type { Ballot, Names, Value, Vote } from './types.js';
 import { NO_BALLOT, PLAIN_NAMES } from './types.js';
 
 /**
- * Creates a Fast Paxos acceptor. The `votesAgain` option injects a bug (mutant F3): the acceptor
+ * Creates a Fast Paxos acceptor. The `allowsRevote` option injects a bug (mutant F3): the acceptor
  * may vote more than once in a ballot.
  */
 export const fastAcceptor = (
   anyValue: Value,
-  votesAgain = false,
+  allowsRevote = false,
 ): AcceptorMachine<AcceptorState> => ({
   ...referenceAcceptor,
   accept: (state, ballot, value) =>
-    value === anyValue || (!votesAgain && state.vote?.ballot === ballot)
+    value === anyValue || (!allowsRevote && state.vote?.ballot === ballot)
       ? { state, replies: [] }
       : referenceAcceptor.accept(state, ballot, value),
 });
@@ -78,15 +78,18 @@ type SelectionRule = (
   votes: ReadonlyMap<number, Vote | null>,
 ) => readonly Value[];
 
-const reportedIn = (ballot: Ballot, votes: ReadonlyMap<number, Vote | null>): Value[] =>
+const valuesReportedForBallot = (
+  ballot: Ballot,
+  votes: ReadonlyMap<number, Vote | null>,
+): Value[] =>
   distinct([...votes.values()].flatMap((vote) => (vote?.ballot === ballot ? [vote.value] : [])));
 
 /**
  * Figure 2 of "Fast Paxos": pick the only reported value or, if there are several, the one that may
  * have been chosen.
  */
-const onlyOrChoosable: SelectionRule = (quorums, highestBallot, votes) => {
-  const reportedValues = reportedIn(highestBallot, votes);
+const selectSoleOrChoosableValue: SelectionRule = (quorums, highestBallot, votes) => {
+  const reportedValues = valuesReportedForBallot(highestBallot, votes);
   return reportedValues.length === 1
     ? reportedValues
     : possiblyChosenValues(quorums, highestBallot, votes);
@@ -98,16 +101,16 @@ const onlyOrChoosable: SelectionRule = (quorums, highestBallot, votes) => {
  * in that fast ballot therefore does not constrain the leader, even if it is the only value
  * reported.
  */
-const onlyChoosable: SelectionRule = (quorums, highestBallot, votes) =>
+const selectChoosableValue: SelectionRule = (quorums, highestBallot, votes) =>
   isFastIn(quorums, highestBallot)
     ? possiblyChosenValues(quorums, highestBallot, votes)
-    : reportedIn(highestBallot, votes);
+    : valuesReportedForBallot(highestBallot, votes);
 
 /**
  * Returns whether the selection rule allows the proposed value, or null if the rule leaves the
  * leader free.
  */
-function allowedBy(
+function isAllowedBySelectionRule(
   selectionRule: SelectionRule,
   { value, quorums }: ProposalContext,
   votes: ReadonlyMap<number, Vote | null>,
@@ -129,8 +132,8 @@ const oneQuorumAllows = (context: ProposalContext, anyValue: Value): boolean =>
     const members = membersOf(quorum);
     if (members.some((acceptor) => context.heard[acceptor]!.length === 0)) return false;
     return (
-      allowedBy(
-        onlyOrChoosable,
+      isAllowedBySelectionRule(
+        selectSoleOrChoosableValue,
         context,
         new Map(members.map((acceptor) => [acceptor, context.heard[acceptor]![0]!.vote])),
       ) ?? (context.value === anyValue) === isFastIn(context.quorums, context.ballot)
@@ -147,8 +150,8 @@ const anyPromisesAllow = (context: ProposalContext): boolean =>
     context,
     (acceptors) => isPhase1Quorum(acceptors, context),
     (acceptors, promises) =>
-      allowedBy(
-        onlyChoosable,
+      isAllowedBySelectionRule(
+        selectChoosableValue,
         context,
         new Map(acceptors.map((acceptor, index) => [acceptor, promises[index]!.vote])),
       ) ?? true,

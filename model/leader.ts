@@ -131,9 +131,9 @@ export const someQuorumAdopts = (
   someQuorum(context, isQuorum, (_, promises) => adopts(promises, context.value, context.ballot));
 
 /**
- * Yields each way in which the promises could allow the proposed value. Each case gives a ballot in
- * which a vote for that value was reported (or 0 for no vote), and the acceptors that reported no
- * higher vote.
+ * Yields each combination of reported votes under which the leader may propose its value. Each
+ * result names a ballot in which a vote for that value was reported (0 for no vote), and the
+ * acceptors that reported no higher vote.
  */
 export function* adoptionCases({ heard, value }: ProposalContext): Generator<AdoptionCase> {
   const ballotOf = ({ vote }: PromiseMessage): Ballot => vote?.ballot ?? NO_BALLOT;

@@ -34,7 +34,10 @@ export interface Members {
 export type DecidedConfigurations = (slot: number) => readonly Configuration[] | null;
 
 export interface ReconfigurationParts {
-  /** Lamport's alpha: the number of slots that may be undecided at once. */
+  /**
+   * The reconfiguration window (Lamport's alpha): the number of slots that may be undecided at
+   * once.
+   */
   readonly window: number;
   /**
    * Returns the configurations that nodes use in a slot; more than one means that nodes disagree.
@@ -42,7 +45,7 @@ export interface ReconfigurationParts {
    */
   readonly inForce: (
     slot: number,
-    decidedBy: DecidedConfigurations,
+    decidedConfigurations: DecidedConfigurations,
     candidates: readonly Configuration[],
   ) => readonly Configuration[];
   /**
@@ -50,7 +53,7 @@ export interface ReconfigurationParts {
    */
   readonly decision: (
     chosenValues: readonly Value[],
-    proposed: readonly Value[],
+    proposedValues: readonly Value[],
   ) => readonly Value[];
   /** Returns the minimal phase 2 quorums for `members`, out of `acceptors` acceptors in total. */
   readonly choosing: (members: AcceptorSet, acceptors: number) => readonly AcceptorSet[];
@@ -62,7 +65,10 @@ export const majoritiesOf = (members: AcceptorSet, acceptors: number): AcceptorS
     (set) => (set & members) === set,
   );
 
-/** Returns true for the last value of a slot, which represents the reconfiguration command. */
+/**
+ * Returns true if the value stands for the reconfiguration command, which the model encodes as each
+ * slot's highest value index.
+ */
 export const isConfiguration = (layout: Slots, value: Value): boolean =>
   value % valuesInSlot(layout) === valuesInSlot(layout) - 1;
 
@@ -115,7 +121,7 @@ function quorumsBySlot(
    * Collects the configurations decided in the slots up to `lastSlot`. Each slot's decision is
    * evaluated with the quorums that the earlier slots determine.
    */
-  const decidedBy = (
+  const decidedConfigurations = (
     observedVotes: ObservedVotes,
     lastSlot: number,
   ): readonly Configuration[] | null => {
@@ -142,7 +148,7 @@ function quorumsBySlot(
     inForce: (observedVotes, value) => {
       const activeConfigurations = inForce(
         slotOf(layout, value),
-        (slot) => decidedBy(observedVotes, slot - window),
+        (slot) => decidedConfigurations(observedVotes, slot - window),
         [initialConfiguration, ...configurationBySlot],
       );
       return activeConfigurations.length === 1
@@ -174,14 +180,14 @@ export function quorumsKnownToLeader(
   { ballot, quorums, log: logContext }: ProposalContext,
   slot: number,
 ): Quorums {
-  const { slots, proposed, heard } = logContext!;
+  const { slots, proposed: proposedValues, heard } = logContext!;
   const histories = heard.map((messages) => ({
     votes: messages.flatMap((message) =>
       message.ballot === NO_BALLOT && message.vote !== null ? [message.vote] : [],
     ),
   }));
   return quorums.inForce!(
-    { accepts: proposed.map((value) => ({ ballot, value })), histories },
+    { accepts: proposedValues.map((value) => ({ ballot, value })), histories },
     slot * valuesInSlot(slots),
   );
 }
@@ -192,7 +198,7 @@ export function quorumsKnownToLeader(
  */
 function slotContext(context: ProposalContext): ProposalContext {
   const { slot, slots, heard } = context.log!;
-  const { ballot, value, opened, proposed } = context;
+  const { ballot, value, opened, proposed: proposedValues } = context;
   const promises = heard.map((messages) =>
     promisesIn(
       slots,
@@ -204,7 +210,7 @@ function slotContext(context: ProposalContext): ProposalContext {
     ballot,
     value,
     opened,
-    proposed,
+    proposed: proposedValues,
     heard: promises,
     quorums: quorumsKnownToLeader(context, slot),
   };
@@ -240,9 +246,9 @@ export const reconfiguringLeader: Leader = {
  */
 export function configurationsInForce(
   slot: number,
-  decidedBy: DecidedConfigurations,
+  decidedConfigurations: DecidedConfigurations,
 ): readonly Configuration[] {
-  const activeConfiguration = configurationOf(slot, decidedBy(slot) ?? []);
+  const activeConfiguration = configurationOf(slot, decidedConfigurations(slot) ?? []);
   return activeConfiguration === undefined ? [] : [activeConfiguration];
 }
 

@@ -291,11 +291,11 @@ function deliverySteps(
       replies.map((reply): DuelReply =>
         reply.kind === 'promise' ? reply : reply.kind === 'accepted' ? 'voted' : 'refused',
       )[0] ?? 'refused';
-    const refused = firstReply === 'refused';
+    const wasRefused = firstReply === 'refused';
     const action: DuelAction =
       value === null
-        ? { kind: 'promise', leader, acceptor, ballot, refused }
-        : { kind: 'vote', leader, acceptor, ballot, value, refused };
+        ? { kind: 'promise', leader, acceptor, ballot, refused: wasRefused }
+        : { kind: 'vote', leader, acceptor, ballot, value, refused: wasRefused };
     const attempt = {
       ballot,
       value,

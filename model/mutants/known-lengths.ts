@@ -160,8 +160,8 @@ export const KNOWN_LENGTHS: readonly KnownLength[] = [
 ].map(toKnownLength);
 
 /**
- * Returns the mutant's first entry in `KNOWN_LENGTHS`, which has the smallest cluster that exposes
- * the mutant's behaviour.
+ * Returns the smallest numbers of acceptors, ballots and values that expose the mutant's behaviour,
+ * taken from its first entry in `KNOWN_LENGTHS`.
  */
 export const smallestBounds = (id: string): KnownLength | undefined =>
   KNOWN_LENGTHS.find((row) => row.id === id);

@@ -73,7 +73,7 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
     'leader',
     'a new configuration is used before the old one has decided it',
     'configuration-of-slot',
-    { decision: (_chosen, proposed) => proposed },
+    { decision: (_chosen, proposedValues) => proposedValues },
   ),
   reconfigurationMutant(
     'R3',
@@ -88,8 +88,10 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
     'a new member counts in slots from before its time, without what was accepted there',
     'configuration-of-slot',
     {
-      inForce: (slot, decidedBy) =>
-        [slot, slot + 1].flatMap((targetSlot) => configurationsInForce(targetSlot, decidedBy)),
+      inForce: (slot, decidedConfigurations) =>
+        [slot, slot + 1].flatMap((targetSlot) =>
+          configurationsInForce(targetSlot, decidedConfigurations),
+        ),
     },
   ),
   reconfigurationMutant(
@@ -107,10 +109,11 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
     'exceeds the window: goes by the members that it knows in a slot whose members are not decided yet',
     'configuration-of-slot',
     {
-      inForce: (slot, decidedBy) =>
+      inForce: (slot, decidedConfigurations) =>
         configurationsInForce(
           slot,
-          (targetSlot) => decidedBy(targetSlot) ?? decidedBy(targetSlot - 1),
+          (targetSlot) =>
+            decidedConfigurations(targetSlot) ?? decidedConfigurations(targetSlot - 1),
         ),
     },
   ),

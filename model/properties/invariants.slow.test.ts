@@ -138,7 +138,8 @@ describe('state invariants (A=3 B=3 V=2)', () => {
     const stateInvariantNames = PROPERTIES.filter(
       ({ kind, name }) => kind === 'state' && name !== 'FreshBallotDecides',
     ).map(({ name }) => name);
-    // The list may contain extra test cases, because an unfinished invariant may already have one.
+    // The test cases must cover every finished invariant. Extra cases are allowed, because a draft
+    // invariant may already have one.
     expect(
       stateInvariantNames.filter((name) => !violatingCases.some(([caseName]) => caseName === name)),
       'write a state that breaks it into the list above',
@@ -160,13 +161,13 @@ describe('state invariants (A=3 B=3 V=2)', () => {
 
   it('SafeAt uses phase 1 quorums: a row of a 2x2 grid is enough, but a column is not [quorums-intersect]', () => {
     const gridProtocol = synod(4, 2, 2, { quorums: grid(2, 2) });
-    const promisedBy = (...acceptors: number[]) =>
+    const clusterWithPromisesFrom = (...acceptors: number[]) =>
       cluster(
         [vote(2, y)],
         ...[0, 1, 2, 3].map((a) => (acceptors.includes(a) ? [promise(2)] : [])),
       );
-    expect(explainState('SafeAt', promisedBy(0, 1), gridProtocol)).toBe('');
-    expect(explainState('SafeAt', promisedBy(0, 2), gridProtocol)).not.toBe('');
+    expect(explainState('SafeAt', clusterWithPromisesFrom(0, 1), gridProtocol)).toBe('');
+    expect(explainState('SafeAt', clusterWithPromisesFrom(0, 2), gridProtocol)).not.toBe('');
   });
 
   it('the properties that define consensus are two state invariants', () => {

@@ -96,11 +96,11 @@ describe('Voting refines Consensus', () => {
       [3, 3, 2, 6752],
     ]),
   )('in every step (A=%i B=%i V=%i: all %i states)', (acceptors, ballots, values, states) => {
-    const voting: Voting = { ballots, values, quorums: majorities(acceptors) };
+    const votingModel: Voting = { ballots, values, quorums: majorities(acceptors) };
     const mappingResult = mapAll<VotingState>(
-      initialVoting(voting),
-      (state) => votingSuccessors(voting, state).map(({ next }) => next),
-      (stateBefore, stateAfter) => consensusStep(voting, stateBefore, stateAfter),
+      initialVoting(votingModel),
+      (state) => votingSuccessors(votingModel, state).map(({ next }) => next),
+      (stateBefore, stateAfter) => consensusStep(votingModel, stateBefore, stateAfter),
     );
     expect(mappingResult).toMatchObject({ states, impossible: [] });
     expect(mappingResult.step).toBeGreaterThan(0);
@@ -110,7 +110,7 @@ describe('Voting refines Consensus', () => {
 describe('definitions shared by Synod and Voting (A=2 B=3 V=2, all states)', () => {
   it('SafeAt and chosen agree under the refinement mapping', () => {
     const protocol = synod(2, 3, 2);
-    const voting = votingOf(protocol);
+    const votingModel = votingOf(protocol);
     const proposals = [1, 2, 3].flatMap((ballot) => [0, 1].map((value) => ({ ballot, value })));
     const definitionsAt = (state: Cluster) => {
       const [messages, above] = [messageHistoryOf(protocol, state), asVoting(state)];
@@ -120,8 +120,8 @@ describe('definitions shared by Synod and Voting (A=2 B=3 V=2, all states)', () 
           safe: proposals.filter((proposal) => safeAt(messages, proposal)),
         },
         above: {
-          chosen: asConsensus(voting, above).chosen,
-          safe: proposals.filter((proposal) => isSafeAt(voting, above, proposal)),
+          chosen: asConsensus(votingModel, above).chosen,
+          safe: proposals.filter((proposal) => isSafeAt(votingModel, above, proposal)),
         },
       };
     };
@@ -194,8 +194,8 @@ describe('a counterexample to agreement contains a step that is impossible in Vo
 });
 
 describe('state changes that are not Voting steps (A=2 B=2 V=2)', () => {
-  const voting: Voting = { ballots: 2, values: 2, quorums: majorities(2) };
-  const initialState = initialVoting(voting);
+  const votingModel: Voting = { ballots: 2, values: 2, quorums: majorities(2) };
+  const initialState = initialVoting(votingModel);
   const bothInBallot1: VotingState = { ...initialState, maxBal: [1, 1] };
   const stateAfterVote = takeVoting(bothInBallot1, {
     kind: 'voteFor',
@@ -230,13 +230,13 @@ describe('state changes that are not Voting steps (A=2 B=2 V=2)', () => {
       '2 = 1',
     ],
   ])('rejects %s', (_description, stateBefore, stateAfter, numbers) => {
-    const mappingResult = votingStep(voting, stateBefore, stateAfter);
+    const mappingResult = votingStep(votingModel, stateBefore, stateAfter);
     expect(
       mappingResult.kind === 'impossible' && mappingResult.why.map((failure) => failure.numbers),
     ).toEqual([numbers]);
   });
 
   it('treats an unchanged state as a stuttering step', () => {
-    expect(votingStep(voting, stateAfterVote, stateAfterVote)).toEqual({ kind: 'stutters' });
+    expect(votingStep(votingModel, stateAfterVote, stateAfterVote)).toEqual({ kind: 'stutters' });
   });
 });

@@ -73,7 +73,7 @@ export const appliedInOrder: Guard<ApplyContext> = {
 
 /**
  * A local read, such as one under a lease, must see every slot acknowledged to a client before the
- * read began. `upto` is the last slot read, and `acknowledgedSlot` the last slot acknowledged.
+ * read began.
  */
 export const readIsFresh: Guard<{ readonly upto: number; readonly acknowledgedSlot: number }> = {
   'read-is-fresh': {

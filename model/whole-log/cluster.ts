@@ -24,8 +24,8 @@ export interface WholeLogAcceptor {
   readonly log: WholeLog;
   /**
    * The ballot of the leader whose log the acceptor adopted most recently. It is tracked only when
-   * `stamp` is `history`, that is, when a log takes on a leader's ballot as soon as it contains
-   * that leader's initial log.
+   * the `stamp` option is `history`. In that mode, a log counts as belonging to a leader's ballot
+   * as soon as it contains that leader's initial log.
    */
   readonly follows: Ballot;
   /**

@@ -132,8 +132,8 @@ export const promiseReportsLog: Guard<{ readonly reported: LogEnd; readonly end:
 interface Election {
   readonly quorums: readonly AcceptorSet[];
   /**
-   * `promised` holds the acceptors that promised the ballot. `notAhead` holds the subset whose logs
-   * are no more up to date than the log that the new leader adopted.
+   * `promisers` holds the acceptors that promised the ballot. `promisersWithoutNewerLog` holds the
+   * subset whose logs are no more up to date than the log that the new leader adopted.
    */
   readonly promised: AcceptorSet;
   readonly notAhead: AcceptorSet;

@@ -9,10 +9,7 @@ interface LogExample {
   readonly rule: string;
   readonly keeps: readonly TraceEvent[];
   readonly breaks: readonly TraceEvent[];
-  /**
-   * The line number of the violation in this example's faulty trace (`breaks`). The header is line
-   * 1.
-   */
+  /** The line number of the violation in this example's faulty trace. The header is line 1. */
   readonly line: number;
   /** The reason why the violation is unsafe. */
   readonly because: string;

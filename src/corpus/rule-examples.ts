@@ -9,10 +9,7 @@ export interface RuleExample {
   readonly rule: string;
   readonly keeps: readonly string[];
   readonly breaks: readonly string[];
-  /**
-   * The line number of the violation in this example's faulty trace (`breaks`). The header is line
-   * 1.
-   */
+  /** The line number of the violation in this example's faulty trace. The header is line 1. */
   readonly line: number;
   readonly verdict: Verdict;
   /** The reason for the expected verdict. */

@@ -73,7 +73,8 @@ export function multiForm(entry: CorpusEntry): CorpusEntry {
 
 /**
  * For each rule, the event kind to remove when deriving an incomplete trace from the rule's
- * example. By default `prepare` events are removed; the rules listed here need those events.
+ * example. By default `prepare` events are removed, but the rules listed here need their `prepare`
+ * events.
  */
 const OMITTED_KIND_BY_RULE: Readonly<Record<string, TraceEvent['kind']>> = {
   'promise-has-prepare': 'accepted',

@@ -34,7 +34,7 @@ export interface Counterexample {
   readonly quorums: Quorums;
   readonly before: Interpretation;
   /**
-   * The state after the transition that the proof obligation checks. Equals `before` if the
+   * The state after the transition that the proof obligation checks. Equals `stateBefore` if the
    * obligation involves no transition.
    */
   readonly after: Interpretation;

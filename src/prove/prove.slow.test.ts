@@ -78,8 +78,9 @@ describe('the proof', () => {
           .map(({ obligation }) => obligation.id),
       ).toEqual([]);
       expect(proof.verdict).toBe('proved');
-      // The expected count covers initiation, consecution, enabledness and implication obligations.
-      // It excludes the refinement obligations and those of Voting and Consensus.
+      // The expected number of proof obligations covers those for the initial state, each
+      // transition's enabledness and preservation of the invariant, and the safety properties. It
+      // excludes the refinement obligations and those of Voting and Consensus.
       expect(
         proof.results.filter(
           ({ obligation: { system, kind } }) => system.id === 'reference' && kind !== 'refinement',

@@ -317,7 +317,7 @@ class MultiPaxosSimulator {
     if (this.hasBug('learner skips a slot') && this.randomBelow(3) === 0) learner.next += 1;
     const value = learner.decided.get(learner.next);
     if (value === undefined) return;
-    // Applying a no-op is not logged.
+    // The trace has no `applied` event for a slot that holds a no-op.
     if (value !== 'noop')
       this.events.push({ at: node, kind: 'applied', slot: learner.next, value });
     learner.next += 1;

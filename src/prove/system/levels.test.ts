@@ -58,14 +58,14 @@ describe('Voting as formulas', () => {
   ] as [number, number, number][])(
     'allows exactly the steps of the model, and satisfies its clauses (A=%i B=%i V=%i)',
     (acceptors, ballots, values) => {
-      const voting: Voting = { ballots, values, quorums: majorities(acceptors) };
+      const votingModel: Voting = { ballots, values, quorums: majorities(acceptors) };
       const protocol = synod(acceptors, ballots, values);
       const system = votingWith('majority');
       const scope = scopeOf(protocol);
       const keyOf = (state: VotingState): string =>
         interpretationKey(system, scope, interpretationOf(system, protocol, clusterOf(state)));
-      for (const state of reachableStates(initialVoting(voting), (sourceState) =>
-        votingSuccessors(voting, sourceState).map(({ next }) => next),
+      for (const state of reachableStates(initialVoting(votingModel), (sourceState) =>
+        votingSuccessors(votingModel, sourceState).map(({ next }) => next),
       )) {
         const interpretation = interpretationOf(system, protocol, clusterOf(state));
         for (const { name, formula } of [...system.clauses, ...system.goals])
@@ -83,7 +83,7 @@ describe('Voting as formulas', () => {
                 ),
             ),
         );
-        const modelSteps = votingSuccessors(voting, state).map(
+        const modelSteps = votingSuccessors(votingModel, state).map(
           ({ action, next }) => `${action.kind} ${keyOf(next)}`,
         );
         expect(new Set(formulaSteps)).toEqual(new Set(modelSteps));

@@ -65,7 +65,7 @@ const CONSENSUS: System = {
 };
 
 /** passed(a, b) means that acceptor a has moved past ballot b, that is, b < maxBal[a]. */
-const passed = relation('passed');
+const hasPassedBallot = relation('passed');
 
 /**
  * someVoted(b, v) means that some acceptor voted for v in b. The VotesSafe clause uses this
@@ -79,13 +79,13 @@ const someVoted = relation('someVoted');
  * which means y < maxBal[x].
  */
 const raiseMaxBal = (x: Term, y: Term): Formula =>
-  or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), passed(x, y)));
+  or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), hasPassedBallot(x, y)));
 
 const increaseMaxBal: Move = {
   name: 'increaseMaxBal',
   kind: 'increaseMaxBal',
   parameters: [a, b],
-  guard: { 'ballot-above-max-ballot': some([E], and(below(E, b), not(passed(a, E)))) },
+  guard: { 'ballot-above-max-ballot': some([E], and(below(E, b), not(hasPassedBallot(a, E)))) },
   updates: { passed: raiseMaxBal },
 };
 
@@ -95,7 +95,7 @@ const increaseMaxBal: Move = {
  */
 const showsSafeAt = and(
   below(c, b),
-  all([A, E], implies(and(member1(A, q), below(E, b)), passed(A, E))),
+  all([A, E], implies(and(member1(A, q), below(E, b)), hasPassedBallot(A, E))),
   or(equal(c, NONE), some([A], and(member1(A, q), voted(A, c, v)))),
   all([A, D, W], implies(and(member1(A, q), below(c, D), below(D, b)), not(voted(A, D, W)))),
 );
@@ -105,7 +105,7 @@ const voteFor: Move = {
   kind: 'voteFor',
   parameters: [a, b, v, q, c],
   guard: {
-    'ballot-not-below-max-ballot': not(passed(a, b)),
+    'ballot-not-below-max-ballot': not(hasPassedBallot(a, b)),
     'no-vote-in-ballot': all([W], not(voted(a, b, W))),
     'no-other-value-in-ballot': all(
       [A, W],
@@ -129,7 +129,10 @@ const VOTING_CLAUSES: readonly Clause[] = [
   {
     name: 'MaxBallotIsOneBallot',
     sentence: 'Who is above a ballot is above all lower ones.',
-    formula: all([A, B, C], implies(and(passed(A, B), below(C, B)), passed(A, C))),
+    formula: all(
+      [A, B, C],
+      implies(and(hasPassedBallot(A, B), below(C, B)), hasPassedBallot(A, C)),
+    ),
   },
   {
     name: 'SomebodyVoted',
@@ -147,7 +150,10 @@ const VOTING_CLAUSES: readonly Clause[] = [
   {
     name: 'VotesSafe',
     sentence: 'Every vote is for a safe value.',
-    formula: all([B, V], implies(someVoted(B, V), applyUpdates(safeAt(B, V), { left: passed }))),
+    formula: all(
+      [B, V],
+      implies(someVoted(B, V), applyUpdates(safeAt(B, V), { left: hasPassedBallot })),
+    ),
   },
 ];
 

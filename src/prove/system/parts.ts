@@ -59,8 +59,8 @@ export const s = acceptor('s');
 const [A, E, W] = [acceptor('A'), ballot('E'), value('W')];
 
 /**
- * One branch of an action, taken when the formula `when` holds. The field `with` lists the branch's
- * additional parameters.
+ * One branch of a protocol action, taken when the formula `condition` holds. `parameters` lists the
+ * branch's additional parameters.
  */
 export interface ActionCase {
   readonly label: string;
@@ -90,13 +90,13 @@ export interface SystemParts {
   readonly acts: readonly StepCase[];
   /**
    * The leader's preconditions for sending accept (phase 2a) that apply however it selects the
-   * value. The conditions on the value are in `adopts`.
+   * value. The conditions on the value are in `adoptionCases`.
    */
   readonly mayAccept: Conditions;
   readonly adopts: readonly ActionCase[];
   /** The additional state updates made when the leader sends accept. */
   readonly proposes: Updates;
-  /** States that a learner may decide v. */
+  /** Returns the formula that is true when a learner may decide value v. */
   readonly decides: (v: Term) => Formula;
   /** Additional transitions that are specific to a mutant. */
   readonly moves: readonly Move[];

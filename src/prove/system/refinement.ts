@@ -10,7 +10,7 @@ import { afterMove } from './system.js';
 
 /**
  * A formula to prove as part of a refinement. It must follow from the invariant, the transition's
- * precondition and the formulas in `assumed`.
+ * precondition and the formulas in `assumptions`.
  */
 export interface RefinementClaim {
   readonly name: string;
@@ -76,7 +76,7 @@ function stepClaims(move: Move, refinement: Refinement): RefinementClaim[] {
     witness?.parameters.every(({ name }) =>
       constants.some((parameter) => parameter.name === name),
     ) === true;
-  const assumed = {
+  const assumptions = {
     'something changes there': not(stutterFormula),
     ...(isWitnessed && { 'the value was shown safe': witness.formula }),
   };
@@ -103,15 +103,15 @@ function stepClaims(move: Move, refinement: Refinement): RefinementClaim[] {
     name: `${move.name} is ${step.name}: ${name}`,
     move,
     constants,
-    assumed,
+    assumed: assumptions,
     formula,
   }));
 }
 
 /**
  * Returns the proof obligations for evidence that the refinement relies on, such as "a quorum shows
- * that this value is safe". The transition named by `madeBy` must establish the evidence, and every
- * transition must preserve it.
+ * that this value is safe". The transition named by `establishingMoveKind` must establish the
+ * evidence, and every transition must preserve it.
  */
 function witnessClaims(move: Move, { parameters, madeBy, formula }: Witness): RefinementClaim[] {
   const freshParameters = parameters.map(({ name, sort }) => term(`${name}0`, sort));

@@ -80,9 +80,9 @@ export interface System {
 }
 
 /**
- * A refinement mapping to the more abstract system `upper`. `as` defines the abstract system's
- * relations, and `steps` maps transition kinds to abstract transitions. All other transitions must
- * leave the abstract state unchanged.
+ * A refinement mapping to a more abstract system. `relationMapping` defines the abstract system's
+ * relations, and `abstractMoveByKind` maps transition kinds to abstract transitions. All other
+ * transitions must leave the abstract state unchanged.
  */
 export interface Refinement {
   readonly upper: System;

@@ -95,7 +95,7 @@ const reportAsString = (z: Term): Formula => or(equal(z, d), and(not(equal(c, d)
  * States that acceptor a sent a nack for ballot b. The leader of mutant P11 counts such a nack as a
  * promise without a vote.
  */
-const refused = relation('refused');
+const hasSentNack = relation('refused');
 const REFUSED: Relation = {
   sorts: ['acceptor', 'ballot'],
   initially: false,
@@ -110,10 +110,10 @@ const refusal = (
   kind,
   parameters: [a, b, ...parameters],
   guard,
-  updates: { refused: (x, y) => or(refused(x, y), and(equal(x, a), equal(y, b))) },
+  updates: { refused: (x, y) => or(hasSentNack(x, y), and(equal(x, a), equal(y, b))) },
 });
 const allMembersRefusedOr = (formula: (member: Term) => Formula): Formula =>
-  forAllMembers((member) => or(refused(member, b), formula(member)));
+  forAllMembers((member) => or(hasSentNack(member, b), formula(member)));
 
 export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
   P1: { adopts: anyValueCases },
@@ -239,7 +239,7 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
       {
         name: 'RefusedIsBarred',
         sentence: 'Who refused a ballot promised it or a higher one.',
-        formula: all([A, B, C], implies(and(refused(A, B), below(C, B)), barred(A, C))),
+        formula: all([A, B, C], implies(and(hasSentNack(A, B), below(C, B)), barred(A, C))),
       },
     ],
   },

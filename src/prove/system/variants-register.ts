@@ -77,14 +77,14 @@ const learnMove = (updates: Updates): Move =>
  * States that the acceptor knows that its vote is chosen. Used by mutant C5, whose uncommitted
  * state expires.
  */
-const committed = relation('committed');
+const knowsVoteIsChosen = relation('committed');
 const COMMITTED: Relation = {
   sorts: ['acceptor'],
   initially: false,
   holdsIn: (cluster: Cluster, [x]) =>
     (cluster.acceptors[x!]!.state as { isCommitted: boolean }).isCommitted,
 };
-const clearsCommitted: Updates = { committed: (x) => and(not(equal(x, a)), committed(x)) };
+const clearsCommitted: Updates = { committed: (x) => and(not(equal(x, a)), knowsVoteIsChosen(x)) };
 
 /**
  * The bound variables of the learner formula. Their names are unique, so that an enclosing formula
@@ -147,15 +147,18 @@ export const REGISTER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> =
       voteCase('again in the same ballot', [w], stored(a, b, w), storesVote(a, requestedVote)),
     ],
     acts: [
-      localCase('all expires', [], not(committed(a)), { ...forgetsPromise(a), ...forgetsVote(a) }),
+      localCase('all expires', [], not(knowsVoteIsChosen(a)), {
+        ...forgetsPromise(a),
+        ...forgetsVote(a),
+      }),
       localCase(
         'its promise falls to its vote',
         [c, w],
-        and(committed(a), stored(a, c, w)),
+        and(knowsVoteIsChosen(a), stored(a, c, w)),
         promisesBallot(a, c),
       ),
-      localCase('its promise expires', [], and(committed(a), never(a)), forgetsPromise(a)),
+      localCase('its promise expires', [], and(knowsVoteIsChosen(a), never(a)), forgetsPromise(a)),
     ],
-    moves: [learnMove({ committed: (x) => or(committed(x), equal(x, a)) })],
+    moves: [learnMove({ committed: (x) => or(knowsVoteIsChosen(x), equal(x, a)) })],
   },
 };
