@@ -47,8 +47,8 @@ const eventOf = (state: JsonObject | undefined): unknown =>
   isObject(state?.['#meta']) ? state['#meta'].event : undefined;
 
 /**
- * Recovers the original trace from the `#meta` fields of a paxcheck export. Returns undefined for
- * other ITF files.
+ * Recovers the original trace from the `#meta` fields of an ITF file that paxcheck exported.
+ * Returns undefined for ITF files from other tools.
  */
 function recoverExportedTrace(
   { '#meta': meta }: JsonObject,

@@ -54,8 +54,8 @@ export const tlaNameOf = (value: unknown): string | undefined =>
   typeof value === 'string' ? value : tlaIntegerOf(value);
 
 /**
- * Returns the fields of a record. For a variant {tag, value}, it returns the fields of the value,
- * with the tag as `type`.
+ * Returns the fields of a TLA+ record. For a tagged variant `{tag, value}`, returns the fields of
+ * `value` plus a `type` field that holds the tag.
  */
 export function tlaFieldsOf(value: unknown): Readonly<Record<string, unknown>> | undefined {
   if (!isObject(value) || Object.keys(value).some((key) => key.startsWith('#'))) return undefined;

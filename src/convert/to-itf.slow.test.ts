@@ -17,7 +17,7 @@ async function* stream(text: string): AsyncGenerator<Uint8Array> {
   yield new TextEncoder().encode(text);
 }
 
-const corpusOf = (folder: string): Trace[] => {
+const readCorpusTraces = (folder: string): Trace[] => {
   const url = new URL(`../../traces/${folder}/`, import.meta.url);
   // Skip traces without logged values, because the ITF exporter needs values. `paxcheck convert`
   // infers omitted values before exporting, and traces of Raft-style protocols have no values at
@@ -101,8 +101,8 @@ const roundTrip = async (trace: Trace): Promise<Trace> =>
 let acceptedTraces: Trace[] = [];
 let rejectedTraces: Trace[] = [];
 beforeAll(() => {
-  acceptedTraces = corpusOf('accepted');
-  rejectedTraces = corpusOf('rejected');
+  acceptedTraces = readCorpusTraces('accepted');
+  rejectedTraces = readCorpusTraces('rejected');
 });
 
 describe('ITF export', () => {

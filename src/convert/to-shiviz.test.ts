@@ -53,7 +53,7 @@ function exportAndParse(trace: Trace): ShivizEntry[] {
  * A reference implementation that scans all earlier events to find the messages that caused an
  * event.
  */
-function messagesTo(events: readonly Json[], targetIndex: number): number[] {
+function findCausingMessages(events: readonly Json[], targetIndex: number): number[] {
   const { kind, ballot, value, of } = events[targetIndex];
   const earlierEvents = [...events.slice(0, targetIndex).entries()];
   const firstMatch = (matches: (event: Json) => boolean): number[] =>
@@ -119,9 +119,9 @@ function causalPasts(events: readonly Json[]): Set<number>[] {
     result.push(
       new Set([
         targetIndex,
-        ...[...earlierEventsOfNode, ...messagesTo(events, targetIndex)].flatMap((eventIndex) => [
-          ...result[eventIndex]!,
-        ]),
+        ...[...earlierEventsOfNode, ...findCausingMessages(events, targetIndex)].flatMap(
+          (eventIndex) => [...result[eventIndex]!],
+        ),
       ]),
     );
   }

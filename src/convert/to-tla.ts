@@ -31,7 +31,10 @@ const NOT_LOGGED = -1;
 interface TlaRecord {
   readonly kind: string;
   readonly at: string;
-  /** The event's ballot, or for a restart or state event, the promised ballot. */
+  /**
+   * The ballot of the event. For a restart or state event, this is the ballot that the acceptor has
+   * promised.
+   */
   readonly bal: number;
   readonly val: number;
   /**

@@ -2,8 +2,8 @@
 import type { MapFile } from '../trace/wire/wire.js';
 
 /**
- * The sort order for ballots written as text. It is either an order that a log map can declare, or
- * `moments`, which sorts timestamps in any format, including version 1 UUIDs.
+ * The sort order for ballots that are written as text: either an order that a log map can declare,
+ * or `moments`. The order `moments` sorts ballots as timestamps, which may be version 1 UUIDs.
  */
 type NameOrder = NonNullable<MapFile['ballots']> | 'moments';
 

@@ -55,9 +55,9 @@ export async function detectMap(file: string, firstBytes: Uint8Array): Promise<L
 }
 
 /**
- * Counts the events that a log map extracts from the start of a log file. Returns 0 if mapping
- * fails. Returns 1 if a line matches a `refuse` rule, which marks input that the map does not
- * support, because that match still identifies the system.
+ * Counts the events that a log map extracts from the start of a log file, or returns 0 if mapping
+ * fails. A map's `refuse` rules match input that it does not support. Such a match counts as 1,
+ * because it still shows which system wrote the file.
  */
 export async function countMappedEvents(
   map: LogMap,
@@ -70,8 +70,9 @@ export async function countMappedEvents(
       map,
       yieldOne({ file, input: yieldOne(firstBytes) }),
       (_file, _record, result) => {
-        // Do not count the `lost` events that stand in for damaged JSON lines. Such lines match no
-        // map rule and could come from any system.
+        // Count only the events of lines that matched a map rule. A damaged JSON line yields a
+        // `lost` event without matching any rule, so it says nothing about which system wrote the
+        // file.
         if (result.rules.length > 0) count += result.events.length;
       },
     );

@@ -1,6 +1,6 @@
 /**
- * Stores many lists of JSON items, in memory while they are short and in a temporary file beyond
- * that. Requires Node.
+ * Stores many lists of JSON items. Short lists stay in memory, and long lists spill to a temporary
+ * file. Requires Node.
  */
 import { Buffer } from 'node:buffer';
 import { Spool } from '../trace/files/spool.js';
@@ -20,7 +20,10 @@ interface StoredList {
   /** The items still in memory, as one JSON text per line. */
   text: string;
   count: number;
-  /** The blocks on disk, as alternating offsets and lengths. */
+  /**
+   * The byte ranges of the temporary file that hold this list's items, as alternating offsets and
+   * lengths.
+   */
   readonly diskBlocks: number[];
 }
 
@@ -54,7 +57,7 @@ export class EventStore<Item> {
     return { [Symbol.iterator]: () => this.read(key) };
   }
 
-  /** Yields a list's items as stored: blocks of bytes with one JSON text per line. */
+  /** Yields a list's items without parsing them, as chunks of bytes with one JSON text per line. */
   *linesOf(key: string): Generator<Uint8Array> {
     const { diskBlocks = [], text = '' } = this.lists.get(key) ?? {};
     for (let index = 0; index < diskBlocks.length; index += 2)

@@ -76,8 +76,8 @@ export interface RecordResult {
 }
 
 /**
- * The map rules whose patterns match a log record. The list ends at the first matching rule that
- * always applies (it has no `when` or `known` condition) and does not set `continue`.
+ * The map rules whose patterns match a log record, in map order. Matching stops early at a rule
+ * that is certain to be the last one applied: a rule without `when`, `known` or `continue`.
  */
 export interface RecordMatches {
   readonly rules: readonly {
@@ -144,12 +144,14 @@ export class MapInterpreter {
     for (const rule of this.map.lines) {
       const match = rule.pattern.exec(text);
       if (match === null) continue;
-      const captured = groupsOf(match);
+      const matchCaptures = groupsOf(match);
       rules.push({
         rule,
-        captured,
+        captured: matchCaptures,
         lists:
-          rule.lists === undefined ? NO_LISTS : matchLists(rule.lists, { ...fields, ...captured }),
+          rule.lists === undefined
+            ? NO_LISTS
+            : matchLists(rule.lists, { ...fields, ...matchCaptures }),
       });
       if ((rule.when ?? rule.known) === undefined && rule.continue !== true) break;
     }
@@ -188,10 +190,10 @@ export class MapInterpreter {
     sharedCaptures: CaptureLayers,
   ): RecordResult {
     let result = EMPTY_RESULT;
-    for (const { rule, captured, lists } of rules) {
-      const retainedCaptures = this.retainedCapturesFor(sharedCaptures, captured);
-      if (!isApplicable(rule, [captured, retainedCaptures, ...sharedCaptures])) continue;
-      Object.assign(retainedCaptures, captured);
+    for (const { rule, captured: matchCaptures, lists } of rules) {
+      const retainedCaptures = this.retainedCapturesFor(sharedCaptures, matchCaptures);
+      if (!isApplicable(rule, [matchCaptures, retainedCaptures, ...sharedCaptures])) continue;
+      Object.assign(retainedCaptures, matchCaptures);
       if (rule.refuse !== undefined)
         throw traceError(
           'UNSUPPORTED',
@@ -211,11 +213,14 @@ export class MapInterpreter {
     return result;
   }
 
-  private retainedCapturesFor(sharedCaptures: CaptureLayers, captured: Captures): RetainedCaptures {
+  private retainedCapturesFor(
+    sharedCaptures: CaptureLayers,
+    matchCaptures: Captures,
+  ): RetainedCaptures {
     const { scope = [] } = this.map.source;
     let key = '';
     for (const name of scope) {
-      let value = captured[name] ?? findCapture(name, sharedCaptures);
+      let value = matchCaptures[name] ?? findCapture(name, sharedCaptures);
       if (name === 'at') this.lastNode = value ??= this.lastNode;
       key += value === undefined ? '-' : `${value.length}:${value}`;
     }
@@ -318,7 +323,10 @@ export class MapInterpreter {
     return events;
   }
 
-  /** Returns true the first time that this event or node is seen in the trace. */
+  /**
+   * Returns true if this event or node has not been seen in the trace before, and records it as
+   * seen.
+   */
   private isNew(trace: string, event: MappedEvent | string): boolean {
     const key = JSON.stringify([trace, event]);
     if (this.emittedKeys.has(key)) return false;
@@ -361,10 +369,10 @@ const matchLists = (patterns: NonNullable<LineRule['lists']>, captures: Captures
 /** Returns the named groups of a match, omitting those that did not participate. */
 function groupsOf(match: RegExpExecArray | null | undefined): Record<string, string> {
   const groups: Record<string, string> = {};
-  const captured = match?.groups as Readonly<Record<string, string | undefined>> | undefined;
-  if (captured === undefined) return groups;
-  for (const name of Object.keys(captured))
-    if (captured[name] !== undefined) groups[name] = captured[name];
+  const matchCaptures = match?.groups as Readonly<Record<string, string | undefined>> | undefined;
+  if (matchCaptures === undefined) return groups;
+  for (const name of Object.keys(matchCaptures))
+    if (matchCaptures[name] !== undefined) groups[name] = matchCaptures[name];
   return groups;
 }
 

@@ -72,8 +72,8 @@ export class MappingPass {
    */
   private readonly unattributedCounts = new Map<string, number>();
   /**
-   * For each node, the first `lost` event (a marker for missing lines) that stands in for an
-   * unreadable log record whose trace is unknown.
+   * For each node, a `lost` event (a marker for missing lines) for the node's first unreadable log
+   * record that cannot be assigned to a trace.
    */
   private readonly unattributedGaps = new Map<string, MappedEvent>();
   private readonly loggedKinds = new Set<string>();

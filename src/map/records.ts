@@ -211,7 +211,7 @@ async function readCsvRecords(
   return records;
 }
 
-/** Formats a row for display: the message cell first, then the other non-empty cells. */
+/** Formats a CSV row for display: the message cell first, then the other non-empty cells. */
 const formatRow = (record: Row['record'], messageColumn: string): string =>
   [
     record[messageColumn],

@@ -261,8 +261,8 @@ async function* readCandidateRecords(
   );
   const toRecords = (candidates: ReturnType<CandidateLineFilter['end']>): LogRecord[] =>
     candidates.map(({ line, text }) => parseRecord(line, text, map));
-  // Use large batches, because starting a regex run under a timeout costs as much as matching a
-  // thousand records.
+  // Collect log records into large batches, because each batch is matched under a timeout. Setting
+  // up that timeout costs as much as matching a thousand records.
   let candidates: LogRecord[] = [];
   for await (const chunk of input) {
     for (const record of toRecords(filter.push(chunk))) candidates.push(record);
@@ -298,9 +298,9 @@ function filterLiteralsOf({
   if (literalsByRule.some((literals) => literals === null)) return null;
   const literals = [...new Set(literalsByRule.flatMap((ruleLiterals) => ruleLiterals!))];
   if (input === 'lines') return literals;
-  // JSON encoding can hide a literal from the byte search. The prefilter therefore also keeps lines
-  // that have escapes or a null message. It is disabled if a literal could be part of a number,
-  // because JSON can write the same number in several ways.
+  // JSON escaping can hide a required string from the byte search, so the prefilter also keeps
+  // lines that have escapes or a null message. Skip prefiltering if a required string could be part
+  // of a number, because JSON can write one number in several ways.
   return literals.every((text) => /[^-+.0-9a-z]/i.test(text)) ? [...literals, '\\', 'null'] : null;
 }
 

@@ -77,9 +77,9 @@ export class MappedTraceWriter {
     for (const event of this.sortIfNeeded(part)) {
       const { at, kind, loc } = event;
       let i = countsByNode.get(at) ?? 0;
-      // Start each node's events with all membership changes, because only some nodes log them, and
-      // often late. This is sound because a configuration applies from a slot, not from a point in
-      // time.
+      // Insert all membership changes before each node's first event, because only some nodes log
+      // those changes, and often late. Moving them is safe, because a configuration takes effect at
+      // a slot, not at a point in time.
       for (; i < this.configurations.length; i++)
         yield JSON.stringify({ at, ...this.configurations[i], ...(isPerNode && { i }) });
       countsByNode.set(at, i + 1);
@@ -197,8 +197,8 @@ function sortByOrderKey(events: readonly MappedEvent[]): readonly MappedEvent[] 
 }
 
 /**
- * Converts an event to a trace line with only the values that its log line gave. The exception is
- * an event with `sameAs`, which takes its value from the ballot that `sameAs` names.
+ * Converts an event to a trace line without inferring omitted values. Only an event with a `sameAs`
+ * field gets an inferred value: that of the ballot which the field names.
  */
 const toLineAsLogged = (
   { sameAs, order: _, ballot, ...event }: MappedEvent,

@@ -193,12 +193,12 @@ class SlotValues {
   }
 
   /**
-   * Fills in unlogged values that the log files relate to other values. A trace can show that two
-   * values are equal or different only if it contains both. So an unlogged value is filled in if a
-   * later ballot reuses it or proposes a new value.
+   * Fills in the unlogged value of a ballot if a later ballot reuses that value or proposes a new
+   * one. The trace needs both values to show whether they are equal.
    *
-   * If exactly one known value could equal it, that value is used, which avoids reporting a false
-   * disagreement. If none could, a placeholder is used. If several could, the value stays unknown.
+   * If exactly one known value could equal the unlogged value, that known value is used, which
+   * avoids reporting a false disagreement. If none could, a placeholder is used. If several could,
+   * the value stays unknown.
    */
   private nameUnknownValues(): void {
     const firstProposals = [...this.groups.keys()];

@@ -70,8 +70,8 @@ const KINDS_WITH_VALUE: ReadonlySet<string> = new Set(['accept', 'accepted', 'ch
  */
 interface EventPrefix extends CachedPrefix, Pick<LineFields, 'at' | 'kind' | 'ballot'> {
   /**
-   * The bitmask of the event fields that the cached line prefix contains. `next` is the bit of the
-   * field whose value directly follows the prefix.
+   * The bitmask of the event fields that the cached line prefix contains. `nextFieldBit` is the bit
+   * of the field whose value directly follows the prefix.
    */
   readonly seenBits: number;
   readonly next: number;

@@ -28,9 +28,9 @@ function traceWithConfigurations(
 ): [TraceHeader, ...TraceEvent[]] {
   const quorumsInForce = (cluster: Cluster, slot: number): Quorums =>
     protocol.quorums.inForce!(messageHistoryOf(protocol, cluster), slot * valuesInSlot(protocol));
-  const headerWith = (quorums: Quorums): TraceHeader =>
+  const headerWithQuorums = (quorums: Quorums): TraceHeader =>
     traceOfRun(protocol, { start, transitions: [] }, { ...options, quorums })[0];
-  const header = headerWith(quorumsInForce(start, 0));
+  const header = headerWithQuorums(quorumsInForce(start, 0));
   const loggedQuorumsBySlot = new Map([[0, JSON.stringify(header.quorums)]]);
   /**
    * Returns `configure` events for the slots whose quorums have changed. The header holds the first
@@ -39,7 +39,7 @@ function traceWithConfigurations(
   const newConfigureEvents = (cluster: Cluster): ConfigureEvent[] =>
     slotsOf(protocol).flatMap((slot) => {
       const slotQuorums = quorumsInForce(cluster, slot);
-      const { quorums } = headerWith(slotQuorums);
+      const { quorums } = headerWithQuorums(slotQuorums);
       if (
         slotQuorums.phase1.length === 0 ||
         loggedQuorumsBySlot.get(slot) === JSON.stringify(quorums)

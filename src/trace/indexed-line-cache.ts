@@ -105,7 +105,10 @@ export class IndexedLineCache<PrefixData> {
     return true;
   }
 
-  /** Returns the offset of the index digits from the start of the line, or 0 if none are found. */
+  /**
+   * Returns the offset, from the start of the line, of the digits of the event index `i`. Returns 0
+   * if they are not found.
+   */
   private findIndexDigits(start: number, length: number): number {
     const { bytes, view } = this;
     let offset = start + length - 2;

@@ -24,9 +24,9 @@ interface CachedLinePrefix<PrefixData> extends CachedPrefix {
 }
 
 /**
- * The number of hash buckets for caching line suffixes (slot and value), both powers of two. A
- * trace with one file per node needs the larger cache, because the files are read in turn and so
- * the same suffix recurs much later.
+ * The number of hash buckets for caching line suffixes (slot and value). Both sizes are powers of
+ * two. A trace with one file per node needs the larger cache: its files are read in turn, so the
+ * same suffix recurs much later.
  */
 const [TOTAL_ORDER_BUCKETS, PER_NODE_BUCKETS] = [1024, 8192];
 const MAX_CACHED_BYTES = 256;
@@ -37,7 +37,8 @@ const MAX_LEARNING_FAILURES = 1000;
 
 export class LineCache<PrefixData> extends FastPathCursor {
   /**
-   * The slot of the last line read. `value` is its value, and `nextLineStart` the offset after it.
+   * The slot number in the last line read. `value` holds that line's value, and `nextLineStart` the
+   * byte offset of the following line.
    */
   slot = 0;
   value: unknown;

@@ -44,9 +44,9 @@ export const provenanceOf = (header: TraceHeader): MapProvenance | undefined =>
   (header as { readonly 'x-log'?: MapProvenance })['x-log'];
 
 /**
- * Returns the reason for a `lost` event, which marks possibly missing lines. paxcheck itself
- * inserts such events: with `"x-gap": "unreadable"` for a log record that it cannot read, and with
- * `"x-gap": "join"` and `"count": 0` between two rotated files.
+ * Returns the reason for a `lost` event, which marks possibly missing lines. The reason is
+ * `unreadable` if paxcheck inserted the event for a log record that it cannot read. It is `join` if
+ * paxcheck inserted the event between two rotated files.
  */
 export function gapCauseOf(event: TraceEvent): 'lost' | 'unreadable' | 'join' {
   const cause = (event as { readonly 'x-gap'?: unknown })['x-gap'];

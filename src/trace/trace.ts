@@ -64,7 +64,7 @@ export interface Trace {
   readonly places?: readonly Required<SourcePosition>[];
   /**
    * Set if the trace spans several rotated files, whose lines are numbered consecutively across the
-   * files. `places` then only lists the file names.
+   * files. In that case, the field `places` lists only the file names.
    */
   readonly segments?: readonly Segment[];
   /**
@@ -83,8 +83,8 @@ export interface TraceAssumptions {
    */
   readonly promises: boolean;
   /**
-   * True if the result is not final: inferring the omitted event fields differently might make more
-   * of the trace valid.
+   * True if a different guess for the fields that the trace omits might let more of its events pass
+   * the check.
    */
   readonly isOpen: boolean;
 }

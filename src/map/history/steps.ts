@@ -14,9 +14,10 @@ const TEXT_STEP = /(?:^|\s)([0-9]+)\s+(:invoke|:ok|:fail|:info)\s+(:[^\s]+)\s+([
 const EDN_START = /^(?:[\s,\ufeff]|;[^\n]*\n)*[[(]?(?:[\s,]|;[^\n]*\n)*(?:#[\w.]+\s*)?\{/;
 
 /** Returns true if a file that starts with this text is a Jepsen history. */
-export function isJepsenHistory(beginning: string): boolean {
-  if (!EDN_START.test(beginning)) return beginning.split('\n').some((line) => TEXT_STEP.test(line));
-  const reader = new EdnReader(beginning);
+export function isJepsenHistory(leadingText: string): boolean {
+  if (!EDN_START.test(leadingText))
+    return leadingText.split('\n').some((line) => TEXT_STEP.test(line));
+  const reader = new EdnReader(leadingText);
   try {
     if (reader.peek() === '[' || reader.peek() === '(') reader.offset++;
     return isStep(reader.readValue());

@@ -50,8 +50,8 @@ const guessKind = (text: string): string | undefined =>
   KINDS_BY_KEYWORD.find(([keywordPattern]) => keywordPattern.test(text))?.[1];
 
 /**
- * Matches the prefix of a log line: everything up to the level, or leading timestamps and thread
- * numbers.
+ * Matches the prefix of a log line: everything up to the severity level, or leading timestamps and
+ * thread numbers.
  */
 const LINE_PREFIX =
   /^(?:.*?\b(?:TRACE|DEBUG|INFO|WARN(?:ING)?|ERROR)\b:?\s*|(?:[[(]?[0-9a-f]*[0-9][0-9a-fTZ:.,+/-]*[\])]?\s+)+)/;
@@ -212,9 +212,9 @@ const lastSegment = (name: string): string => name.slice(name.lastIndexOf('.') +
 const toPlaceholder = (name: string): string => `{${name}}`;
 
 /**
- * Returns the template that builds an event's ballot from a log record's fields. The template has
- * the field with the ballot number, followed by the field with the proposer's ID if both are in the
- * same JSON object.
+ * Returns the template that builds an event's ballot from a log record's fields. The template
+ * refers to the ballot number field. If the same JSON object has a proposer ID field, the template
+ * appends that field.
  */
 function guessBallotTemplate(
   names: readonly string[],

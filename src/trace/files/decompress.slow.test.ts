@@ -35,7 +35,7 @@ const SKIPPABLE_FRAME = Buffer.concat([
   Uint8Array.of(0x5a, 0x2a, 0x4d, 0x18, 4, 0, 0, 0),
   Buffer.from('note'),
 ]);
-/** A frame that declares a 4 TB window. */
+/** A zstd frame whose header declares a 4 TB decompression window. */
 const HUGE_WINDOW_FRAME = Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0x00, 0xff, 1, 0, 0);
 
 async function* chunks(bytes: Uint8Array, chunkSize: number): AsyncGenerator<Uint8Array> {

@@ -59,9 +59,9 @@ export class EmbeddedTraceFilter {
   private lastLineNumber: number;
 
   /**
-   * `line` starts as the number of the first input line and then tracks the next output line.
-   * `header` is a trace header that was read earlier. `isPlain` is true if events are expected on
-   * lines of their own, and false if a logger wraps them.
+   * `line` is the line number at which the input starts. `header` is a trace header that was read
+   * earlier. `isPlain` is true if events are expected on lines of their own, and false if a logger
+   * wraps them.
    */
   constructor(
     private readonly file: string,

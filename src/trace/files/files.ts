@@ -27,8 +27,8 @@ export interface TraceSourceFile {
   /** Set if the source cannot be reopened by its file name, for example by a worker thread. */
   readonly isPipe?: true;
   /**
-   * Set for a piped input whose `reopen` nevertheless returns the whole input at any time, even
-   * after other inputs have been read.
+   * Set if the input is a pipe whose `reopen` returns all of its bytes at any time, even after
+   * other inputs have been read.
    */
   readonly canAlwaysReopen?: true;
 }

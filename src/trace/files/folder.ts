@@ -28,9 +28,9 @@ export interface SkippedFile {
 const TRACE_FILE_NAME = /\.ndjson(\.gz|\.zst)?$/i;
 
 /**
- * Names of log files, which may have a trace after other output: `n1.log.2.gz`, `app-log.old`,
- * `messages-20261218`, `stdout`. Documents and source files are excluded because they only quote
- * traces.
+ * Matches the names of log files, which may contain an embedded trace: `n1.log.2.gz`,
+ * `app-log.old`, `messages-20261218`, `stdout`. Documents and source files are excluded because
+ * they only quote traces.
  */
 const LOG_FILE_NAME =
   /(?:^|[._-])(?:log|out|err|txt)(?:[._-]|$)|^[^.]+(?:$|\.(?:gz|zst)$)|\.\d[\d.-]*(?:$|\.(?:gz|zst)$)/i;
@@ -101,13 +101,13 @@ const peekBuffer = Buffer.alloc(2 ** 16);
  * Returns the first bytes of a file as a string. If `decoding` is 'text', the encoding is detected
  * as in the trace reader.
  */
-function peek(file: string, byteCount: number, decoding: 'latin1' | 'text'): string {
+function peek(file: string, byteCount: number, decodingMode: 'latin1' | 'text'): string {
   const descriptor = openSync(file, 'r');
   try {
     const leadingBytes = peekBuffer.subarray(0, readSync(descriptor, peekBuffer, 0, byteCount, 0));
-    return decoding === 'text'
+    return decodingMode === 'text'
       ? new TextDecoder(detectEncoding(leadingBytes)).decode(leadingBytes)
-      : leadingBytes.toString(decoding);
+      : leadingBytes.toString(decodingMode);
   } finally {
     closeSync(descriptor);
   }

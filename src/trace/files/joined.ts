@@ -88,7 +88,7 @@ export async function joinRotated(
       fileScan.sections[0]!.header !== undefined && chain?.at(-1)?.sha256 === fileScan.sha256;
     const relation = isCopy
       ? 'unrelated'
-      : relationOf(header, eventCount, fileScan.sections[0]!.header);
+      : classifyContinuation(header, eventCount, fileScan.sections[0]!.header);
     const continuesTrace = relation === 'continues';
     if (relation === 'unrelated')
       chains.push([{ ...fileScan, inheritedHeader: undefined, continuesTrace }]);
@@ -110,7 +110,7 @@ export async function joinRotated(
  * Such a file stays in the joined stream, so that it is handled like a duplicate header within one
  * file.
  */
-function relationOf(
+function classifyContinuation(
   openHeader: Header | undefined,
   eventCount: number,
   nextHeader: Header | undefined,
@@ -118,7 +118,7 @@ function relationOf(
   if (openHeader === undefined) return 'unrelated';
   if (nextHeader === undefined) return 'continues';
   const { id, order, events: announcedEvents } = openHeader.fields;
-  const hasSameIdentity = identityOf(openHeader) === identityOf(nextHeader);
+  const hasSameIdentity = headerIdentityOf(openHeader) === headerIdentityOf(nextHeader);
   const isComplete = typeof announcedEvents === 'number' && eventCount >= announcedEvents;
   if (hasSameIdentity && announcedEvents === nextHeader.fields.events && !isComplete)
     return 'continues';
@@ -126,7 +126,7 @@ function relationOf(
   return claimsSameRun && order === 'total' ? 'repeats' : 'unrelated';
 }
 
-const identityOf = ({ fields }: Header): string =>
+const headerIdentityOf = ({ fields }: Header): string =>
   canonicalJson(
     Object.fromEntries(
       Object.entries(fields).filter(
@@ -214,8 +214,9 @@ function parseFields(text: string): Fields {
 }
 
 /**
- * A `lost` event that marks missing lines between two rotated files. It is followed by `fillers`
- * placeholder lines, which the checker ignores and which keep the node's event indices consecutive.
+ * A `lost` event that marks missing lines between two rotated files. It is followed by
+ * `placeholderCount` placeholder lines, which the checker ignores and which keep the node's event
+ * indices consecutive.
  */
 interface Gap {
   readonly event: { readonly at: string; readonly i?: number } & Fields;
@@ -298,12 +299,12 @@ function gapsBefore(
   )
     return [];
   const cause = followsMissingFile ? {} : { count: 0, 'x-gap': 'join' };
-  return idsOf(nodes)
+  return nodeIdsOf(nodes)
     .filter((node) => !hasConsecutiveIndex(node))
     .map((at) => ({ event: { at, kind: 'lost', ...cause }, fillers: 0 }));
 }
 
-const idsOf = (nodes: unknown): string[] =>
+const nodeIdsOf = (nodes: unknown): string[] =>
   (Array.isArray(nodes) ? (nodes as (Fields | null)[]) : [])
     .map((node) => node?.id)
     .filter((id) => typeof id === 'string');
@@ -326,7 +327,7 @@ function createJoinedSource(chain: readonly ChainedFile[]): JoinedSource {
     segments.push({ start, file, line: droppedLineCount(chainedFile) + 1 });
     start += newlines + Number(!endsWithNewline) - droppedLineCount(chainedFile);
   });
-  async function* read(): AsyncGenerator<Uint8Array> {
+  async function* readJoinedFiles(): AsyncGenerator<Uint8Array> {
     for (const [position, chainedFile] of chain.entries()) {
       for (const gap of gaps[position]!) yield* gapLines(gap);
       const { input } = openTrace(chainedFile.file, chainedFile.inheritedHeader?.text);
@@ -338,8 +339,8 @@ function createJoinedSource(chain: readonly ChainedFile[]): JoinedSource {
   }
   return {
     file: chain[0]!.file,
-    input: read(),
-    reopen: read,
+    input: readJoinedFiles(),
+    reopen: readJoinedFiles,
     countSkippedLines: () => chain.reduce((sum, { skippedLines }) => sum + skippedLines, 0),
     isPipe: true,
     canAlwaysReopen: true,

@@ -154,15 +154,15 @@ function markMissingFiles<File extends LogFile>(
   // Rotation suffixes can run in either direction. If higher numbers mean older files, the current
   // file, which has no suffix, counts as number 0. If higher numbers mean newer files, the current
   // file gets no number.
-  const countsUp = numbers.length > 1 && numbers[0]! < numbers.at(-1)!;
-  const numberOf = (suffix: Suffix | undefined): number | undefined => {
+  const isHigherSuffixNewer = numbers.length > 1 && numbers[0]! < numbers.at(-1)!;
+  const rotationNumberOf = (suffix: Suffix | undefined): number | undefined => {
     if (suffix?.kind === 'number') return suffix.number;
-    return suffix?.kind === 'none' && !countsUp ? 0 : undefined;
+    return suffix?.kind === 'none' && !isHigherSuffixNewer ? 0 : undefined;
   };
   return groupFiles.map(({ entry, suffix }, index) => {
     const [previousNumber, currentNumber] = [
-      numberOf(groupFiles[index - 1]?.suffix),
-      numberOf(suffix),
+      rotationNumberOf(groupFiles[index - 1]?.suffix),
+      rotationNumberOf(suffix),
     ];
     if (previousNumber === undefined || currentNumber === undefined)
       return { ...entry, followsMissingFile: false };

@@ -132,9 +132,9 @@ export class TraceLineExtractor {
       this.isNonstandardEvent(line)
     )
       return line;
-    // If one log line holds several events, join them so that the trace reader rejects the line. If
-    // the line contains a lone carriage return, join with that character, so that the error's hint
-    // can point it out.
+    // If one log line holds several events, join them into one invalid line, so that the trace
+    // reader reports an error. Keep a lone carriage return as the separator if the log line has
+    // one, so that the error can mention that character.
     return traceLines.length === 0
       ? null
       : [...new Set(traceLines)].join(/\r[^\r]/.test(line) ? '\r' : ' ').replace(/\n/g, ' ');

@@ -5,7 +5,7 @@ const MAGIC = [0x28, 0xb5, 0x2f, 0xfd];
 const bytes = (...parts: readonly (readonly number[])[]): Uint8Array =>
   Uint8Array.from(parts.flat());
 
-/** Encodes a block. Type 0 holds raw bytes, and type 1 one repeated byte. */
+/** Encodes a zstd block. Type 0 holds raw bytes, and type 1 holds one repeated byte. */
 const block = (type: 0 | 1, size: number, content: readonly number[], isLast = true): number[] => {
   const header = (size << 3) | (type << 1) | Number(isLast);
   return [header & 255, (header >> 8) & 255, header >> 16, ...content];
@@ -102,8 +102,8 @@ describe('zstd frames', () => {
   });
 
   it('does not mistake text or gzip for zstd', () => {
-    for (const beginning of ['', 'P*M', '{"format":', 'P*M?'])
-      expect(isZstd(Buffer.from(beginning))).toBe(false);
+    for (const leadingText of ['', 'P*M', '{"format":', 'P*M?'])
+      expect(isZstd(Buffer.from(leadingText))).toBe(false);
     expect(isZstd(Uint8Array.of(0x1f, 0x8b, 8, 0))).toBe(false);
   });
 });

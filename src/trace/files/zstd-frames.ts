@@ -6,8 +6,8 @@ const SKIPPABLE_MAGIC_PREFIX = 0x184d2a5;
 const DICTIONARY_BYTES = [0, 1, 2, 4];
 const SIZE_BYTES = [0, 2, 4, 8];
 /**
- * The type of a run-length block. It stores one byte, and its size field gives the decompressed
- * size.
+ * The type code of a run-length encoded zstd block. Such a block stores one byte, and its size
+ * field gives the decompressed size.
  */
 const RLE_BLOCK_TYPE = 1;
 const MAGIC_BYTES = 4;

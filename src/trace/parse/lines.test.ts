@@ -110,14 +110,17 @@ describe('line splitter', () => {
       [0x61, 0xe2, 0x82, 0x0a],
       'a line that ends inside a character',
     ],
-  ])('reports invalid UTF-8 with its line and byte offset: %s', async (_name, bytes, got) => {
-    await expect(linesOf(stream('a\n', Uint8Array.from(bytes)))).rejects.toMatchObject({
-      name: 'TraceSyntaxError',
-      code: 'INVALID_UTF8',
-      location: { file: 'log.ndjson', line: 2 },
-      got: expect.stringContaining(got),
-    });
-  });
+  ])(
+    'reports invalid UTF-8 with its line and byte offset: %s',
+    async (_name, bytes, expectedDescription) => {
+      await expect(linesOf(stream('a\n', Uint8Array.from(bytes)))).rejects.toMatchObject({
+        name: 'TraceSyntaxError',
+        code: 'INVALID_UTF8',
+        location: { file: 'log.ndjson', line: 2 },
+        got: expect.stringContaining(expectedDescription),
+      });
+    },
+  );
 
   test('reports a file that ends inside a character as truncated', async () => {
     await expect(linesOf(stream('a\n', Uint8Array.from([0x22, 0xe2, 0x82])))).rejects.toMatchObject(

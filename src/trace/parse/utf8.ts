@@ -32,20 +32,20 @@ function invalidUtf8Error(
   position: SourcePosition,
 ): TraceError {
   const validLength = validPrefixLength(bytes);
-  const got =
+  const actualDescription =
     validLength === bytes.length
       ? 'a line that ends inside a character'
       : `byte 0x${hex(bytes[validLength]!)} at byte ${validLength + 1} of the line`;
   if (validLength === bytes.length && !isTerminated) {
     return traceError('TRACE_CUT', position, {
       expected: 'a complete last line',
-      got,
+      got: actualDescription,
       hint: TRUNCATED_FILE_HINT,
     });
   }
   const hint =
     'write the log as UTF-8; bytes that are not text go into a value as base64 or hexadecimal digits';
-  return traceError('INVALID_UTF8', position, { expected: 'UTF-8', got, hint });
+  return traceError('INVALID_UTF8', position, { expected: 'UTF-8', got: actualDescription, hint });
 }
 
 const hex = (byte: number): string => byte.toString(16).padStart(2, '0');

@@ -8,7 +8,7 @@ import { showChoice } from '../parse/show.js';
 
 /**
  * The ballot order that a trace header declares. Call `key` and `compare` only with valid ballots,
- * for which `rejection` returns null.
+ * for which `findFormatError` returns null.
  */
 export interface BallotOrder {
   /**

@@ -56,7 +56,7 @@ export function checkSlotlessEvent(event: TraceEvent & SlotFields, position: Sou
       { expected: 'a kind of event of the profile "synod"', got: showJson(event.kind), hint },
     );
   }
-  for (const [part, path] of partsOf(event)) {
+  for (const [part, path] of slotBearingObjectsOf(event)) {
     const field = SLOT_FIELDS.find((name) => Object.hasOwn(part, name));
     if (field !== undefined)
       throw traceError(
@@ -74,7 +74,7 @@ export function checkSlotlessEvent(event: TraceEvent & SlotFields, position: Sou
  */
 export function checkSlottedEvent(event: TraceEvent & SlotFields, position: SourcePosition): void {
   if (event.kind === 'configure') checkSafeInteger(event.epoch, ['epoch'], position);
-  const parts = partsOf(event);
+  const parts = slotBearingObjectsOf(event);
   for (const [part, path] of parts)
     for (const name of SLOT_FIELDS) checkSafeInteger(part[name], [...path, name], position);
   const hasSlot = event.slot !== undefined;
@@ -113,7 +113,7 @@ export function checkSlottedEvent(event: TraceEvent & SlotFields, position: Sour
 }
 
 /** Returns the event and its nested votes and decisions, each with its path. */
-function partsOf(event: SlotFields): [SlotFields, FieldPath][] {
+function slotBearingObjectsOf(event: SlotFields): [SlotFields, FieldPath][] {
   const { votes = [], decided = [] } = event as NestedLists;
   const parts: [SlotFields, FieldPath][] = [[event, []]];
   for (const [index, vote] of votes.entries()) parts.push([vote, ['votes', index]]);
