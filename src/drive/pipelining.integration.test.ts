@@ -159,7 +159,8 @@ name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
         runSession(command, false),
         runSession(command, true),
       ]);
-      // The results with and without pipelining may differ only in the error's hint.
+      // The sessions with and without pipelining may differ only in the hint text of the adapter
+      // error.
       expect({
         ...pipelinedResult,
         error: pipelinedResult.error && { ...pipelinedResult.error, hint: '' },

@@ -22,9 +22,9 @@ export interface AcceptorAnswer {
   /** The state that the acceptor reports having recovered after a restart. */
   readonly recoveredState?: ReportedState;
   /**
-   * Multi-Paxos only: the decisions that the acceptor reports, and its replies as it sent them.
-   * These replies differ from `AcceptorAnswer.replies`, where promises are adjusted to cover only
-   * the slots after the last decided slot.
+   * Multi-Paxos only: the decisions that the acceptor reports, and its unmodified replies. In
+   * contrast, the promises in `AcceptorAnswer.replies` are adjusted to cover only the slots after
+   * the last decided slot.
    */
   readonly reportedDecisions?: {
     readonly decisions: readonly { readonly slot: number; readonly value: Value }[];

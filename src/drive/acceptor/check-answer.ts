@@ -168,8 +168,8 @@ const highestUsedBallot = ({ prepares, accepts }: AcceptorContext): Ballot =>
   Math.max(0, ...prepares, ...accepts.map(({ ballot }) => ballot));
 
 /**
- * Finds a nack that reports a promise for a ballot that the test has not sent yet. The acceptor
- * must honour that promise in later replies.
+ * Finds a nack in which the acceptor claims to have promised a ballot that the test has not sent
+ * yet. The acceptor must honour that promise in later replies.
  */
 const findReservedPromise = (
   context: AcceptorContext,

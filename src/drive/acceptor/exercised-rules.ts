@@ -80,7 +80,8 @@ export function permittedReplies(
   const validReplies = possibleRepliesBySlot(alphabet, contextBefore, input)
     .filter(({ context, reply }) => findReplyViolations(context, reply).length === 0)
     .map(({ slot, reply }) => liftReplyFromSlot(alphabet, reply, slot));
-  // One promise covers all slots, so omit "no vote" entries if any slot has a vote to report.
+  // A Multi-Paxos promise covers all slots, so leave out the replies that report no vote if any
+  // slot has a vote to report.
   const informativeReplies = validReplies.filter(
     (reply) => reply.kind !== 'promise' || reply.vote !== null,
   );

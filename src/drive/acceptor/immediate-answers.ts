@@ -23,8 +23,8 @@ class ExpandingSubject implements AcceptorSubject {
   readonly wrapped: NonNullable<AcceptorSubject['wrapped']>;
 
   /**
-   * `followUps` returns the extra inputs that the wrapper sends after a given input. No extra
-   * inputs follow a restart.
+   * The function parameter returns the extra inputs that the wrapper sends after a given input. No
+   * extra inputs follow a restart.
    */
   constructor(
     private readonly subject: AcceptorSubject,
@@ -68,8 +68,8 @@ class ExpandingSubject implements AcceptorSubject {
     const firstAnswer = await this.subject.sendInput(input);
     if (input.kind === 'restart') return firstAnswer;
     const allAnswers = [firstAnswer];
-    for (const followUp of this.followUps(input))
-      allAnswers.push(await this.subject.sendInput(followUp));
+    for (const followUpInput of this.followUps(input))
+      allAnswers.push(await this.subject.sendInput(followUpInput));
     // Drop nacks and duplicate replies, since neither affects the model.
     const nonNackReplies = allAnswers
       .flatMap((answer) => answer.replies)

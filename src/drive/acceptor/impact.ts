@@ -108,8 +108,8 @@ export function exploreCluster(
   options: ImpactSearchOptions,
   unproposedValues = 0,
 ): ImpactSearchResult | null {
-  // In Multi-Paxos a value's index encodes its slot, so a value that no client proposed has no
-  // index. The separate single-slot test covers acceptors that report such values.
+  // Skip Multi-Paxos and Fast Paxos clusters whose acceptors report values that no client proposed,
+  // because the model has no index for such values. The single-slot test covers those acceptors.
   if ((options.slots !== undefined || options.isFast === true) && unproposedValues > 0) return null;
   let result: ImpactSearchResult | null = null;
   for (const ballots of new Set([Math.min(2, options.ballots), options.ballots])) {
@@ -168,7 +168,7 @@ const REFERENCE_MACHINES = new WeakSet<AcceptorMachine>([referenceAcceptor]);
 
 const isReference = (machine: AcceptorMachine): boolean => REFERENCE_MACHINES.has(machine);
 
-function withReference(
+function substituteReferenceAcceptor(
   reference: AcceptorMachine,
   machines: readonly AcceptorMachine[],
   adaptMachine = (machine: AcceptorMachine) => machine,
@@ -195,13 +195,13 @@ function buildProtocol(
 ): Synod {
   if (isFast)
     return fastPaxos(machines.length, ballots, values, {
-      machines: withReference(fastAcceptor(values), machines, (machine) =>
+      machines: substituteReferenceAcceptor(fastAcceptor(values), machines, (machine) =>
         ignoringAnyValue(values, machine),
       ),
     });
   if (slots !== undefined)
     return log(machines.length, ballots, slots, values / slots, {
-      machines: withReference(logAcceptor({ values, slots }), machines),
+      machines: substituteReferenceAcceptor(logAcceptor({ values, slots }), machines),
     });
   if (unproposedValues > 0)
     return {

@@ -38,7 +38,7 @@ export class SequenceRunner {
   private readonly snapshotTrail: { readonly index: number; readonly snapshot: unknown }[] = [];
   /**
    * Maps each input prefix that ends in a restart to a copy of the acceptor's disk at that point.
-   * `processes` is the restart count at the time of the copy, which identifies the process that
+   * Each entry also stores the number of process restarts so far, which identifies the process that
    * wrote the disk.
    */
   private readonly diskCopies = new Map<
@@ -63,10 +63,10 @@ export class SequenceRunner {
       this.subject.announceSequences?.(inputWords.map((word) => this.inputsOf(word)));
   }
 
-  async run(word: InputWord, fromScratch = false): Promise<RunResult> {
+  async run(word: InputWord, mustStartFresh = false): Promise<RunResult> {
     this.runs++;
-    const useSnapshots = this.subject.caps.snapshot === true && !fromScratch;
-    const resumePoint = useSnapshots || fromScratch ? null : await this.resumeFromDiskCopy(word);
+    const useSnapshots = this.subject.caps.snapshot === true && !mustStartFresh;
+    const resumePoint = useSnapshots || mustStartFresh ? null : await this.resumeFromDiskCopy(word);
     const from = useSnapshots ? await this.restoreCommonPrefix(word) : (resumePoint?.from ?? 0);
     if (from === 0 && resumePoint === null) await this.startFresh(useSnapshots ? [] : word);
     const answers: AcceptorAnswer[] = resumePoint === null ? [] : [resumePoint.answer];
@@ -137,7 +137,8 @@ export class SequenceRunner {
       const isLast = position === prefixes.size - 1;
       const word = isLast ? prefix : prefix.slice(0, -1);
       results.push({ word, answers: (await this.run(word, true)).answers });
-      // The last prefix includes the restart, which kills the process and copies its disk.
+      // The last input prefix runs through its restart, which kills the process and copies the
+      // disk. The other prefixes need an explicit disk copy.
       const disk = isLast ? undefined : subject.copyDisk();
       if (disk !== undefined)
         this.diskCopies.set(prefix.join(), { disk, processes: subject.restartCount! });

@@ -7,7 +7,10 @@ import { canonicalizeInput, initialRenaming } from './value-symmetry.js';
 export interface SequenceOptions {
   readonly length: number;
   readonly useValueSymmetry: boolean;
-  /** Omits sequences with restarts; see `restartSequences`. */
+  /**
+   * If true, input sequences that contain a restart are omitted. `restartSequences` generates those
+   * separately.
+   */
   readonly withoutRestarts?: boolean;
 }
 

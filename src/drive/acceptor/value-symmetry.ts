@@ -56,7 +56,8 @@ export function canonicalizeWord(
 }
 
 /**
- * Renames values in ballot order (x for the lowest ballot, then y, ...), as examples are written.
+ * Renames values in ballot order (x for the lowest ballot, then y, and so on), to make reported
+ * examples easier to read.
  */
 export function renameValuesByBallot(alphabet: Alphabet, word: InputWord): InputWord {
   const accepts = word.flatMap((index) => {

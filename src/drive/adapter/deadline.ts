@@ -40,15 +40,15 @@ export class Deadline {
 
   private onTimer(): void {
     this.firesAt = NEVER;
-    const { dueAt } = this;
-    if (dueAt === NEVER) return;
-    if (dueAt > performance.now()) this.scheduleTimer();
+    const { dueAt: deadlineMs } = this;
+    if (deadlineMs === NEVER) return;
+    if (deadlineMs > performance.now()) this.scheduleTimer();
     // If this process was suspended, let it read pending input before declaring a timeout.
-    else setImmediate(() => this.expire(dueAt));
+    else setImmediate(() => this.expire(deadlineMs));
   }
 
-  private expire(dueAt: number): void {
-    if (this.dueAt !== dueAt) return;
+  private expire(deadlineMs: number): void {
+    if (this.dueAt !== deadlineMs) return;
     this.endWait();
     this.onExpired();
   }

@@ -42,9 +42,9 @@ export interface DriveProfile {
    */
   readonly scenarioTraceProfile: Exclude<DriveProfileId, 'register'>;
   /**
-   * The value of the `profile` field in a leader or learner report; absent for single-decree Paxos.
-   * It is also absent for registers, whose reports set the field only if the leader was checked
-   * against the register rules.
+   * The value of the `profile` field in a leader or learner report. It is absent for single-decree
+   * Paxos and for registers. A register's report sets the field separately, if the leader was
+   * checked against the register rules.
    */
   readonly roleReportProfile?: 'multi' | 'fast';
   /**
@@ -91,7 +91,8 @@ const DRIVE_PROFILES: Readonly<Record<DriveProfileId, DriveProfile>> = {
     hasMutableValue: true,
     isSingleDecree: false,
     operationTypes: REGISTER_OPERATION_TYPES,
-    // A register may answer its client without a new decision.
+    // A register node may answer its client without a new decision, so a `returned` event also
+    // completes a request.
     completionKinds: [...SINGLE_DECREE.completionKinds, 'returned'],
     clusterHeaderFields: { version: '1.1', initial: null },
     // The checker runs one counterexample search for each of a register's most recent updates.

@@ -37,8 +37,8 @@ export interface Disks {
    */
   next(subfolders?: readonly string[]): string;
   /**
-   * Creates a data folder ahead of time and returns its path. The method `next` returns this folder
-   * after it has returned `offset` other folders.
+   * Creates a data folder ahead of time for a pipelined command and returns its path. `offset` is
+   * the number of other folders that `next` will hand out before this one.
    */
   reserve(offset: number): string;
   /** Discards all reserved folders, because pipelined commands may have written to them. */

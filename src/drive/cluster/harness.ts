@@ -111,8 +111,8 @@ export class ClusterHarness {
       hosts,
       options: { quietSteps: steps, values },
     } = this;
-    // The read reveals lost updates. The write lets nodes that do not support reads make a
-    // decision.
+    // These requests test liveness on a register. The read reveals lost updates, and the write lets
+    // nodes that do not support reads make a decision.
     return {
       node,
       steps,

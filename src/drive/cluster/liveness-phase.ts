@@ -75,7 +75,7 @@ export async function runLivenessPhase(
   let [stepsWithoutEvents, seenEventCount] = [0, phaseStartEventIndex];
   for (let step = 0; step < steps; step++) {
     const oldestMessage = step === 0 ? undefined : cluster.inFlight[0];
-    // Deliver the remaining messages even after the decision.
+    // Keep delivering messages after a value is decided, and stop only when none are left.
     if (isDecided() && step > 0 && oldestMessage === undefined) return null;
     const timer = oldestMessage === undefined && step > 0 ? nextTimer() : undefined;
     if (recorder.events.slice(seenEventCount).some(({ kind }) => kind !== 'propose'))

@@ -44,8 +44,8 @@ export function clusterTraceHeader(
     ballots: ballotsFor(ballots, nodes),
     quorums: quorumsFor(hello),
     ...fastQuorumsFor(hello, nodes),
-    // Every client request goes through the harness, so the trace declares that it contains all
-    // `propose` events. The exception is a register whose requests have no operation ids.
+    // Declare in the trace header that all `propose` events are logged, because the harness sends
+    // every client request. The exception is a register whose requests have no operation ids.
     complete:
       profile.hasMutableValue && !hasOperationIds
         ? complete.filter((kind) => kind !== 'propose')

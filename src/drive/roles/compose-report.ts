@@ -220,9 +220,9 @@ const stripInferredBallot = (description: string): string =>
   description.replace(/^((?:chosen|decided): .*) in ballot .*$/, '$1');
 
 /**
- * Describes a register leader's failure to build on the highest reported vote, using the values
- * that were really sent. The checked trace lacks those values, because lineages.ts renames all
- * values derived from one another to the same value.
+ * Describes how a register's leader failed to build on the highest reported vote. The description
+ * uses the values that were really sent, because the checked trace replaces each value with the
+ * first value that it was derived from (see lineages.ts).
  */
 function registerCaseDetails(
   config: ScenarioConfig,

@@ -85,10 +85,10 @@ export function estimateImpact({
 }
 
 /**
- * Returns the lower ballots that must be examined to show that a value is safe at `ballot`; there
- * may be billions of lower ballots in all. The result has every ballot with a proposal. Of the
- * ballots without a proposal it has only the highest, because the fewest acceptors have promised to
- * reject that one.
+ * Returns the lower ballots to examine when showing that a value is safe at `ballot`, since there
+ * may be billions of lower ballots. The result contains every ballot that has a proposal. It also
+ * contains the highest ballot without a proposal, because the fewest acceptors have promised to
+ * reject that ballot.
  */
 function relevantBallotsBelow(
   ballot: Ballot,

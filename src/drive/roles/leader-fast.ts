@@ -117,8 +117,8 @@ export function fastSituations(
       [rivalsVote(fastRivalBallot(quorumOfFive, X, Y, Y)), propose, promise],
       3,
     ),
-    // In this case, a competing leader opens the next ballot after a fast ballot, and the votes
-    // reported to it allow any value.
+    // In this test, a competing leader opens the ballot after a fast ballot, and the reported votes
+    // leave it free to propose any value.
     situation(
       'clients proposed in a ballot, and a rival in the next',
       3,

@@ -220,8 +220,8 @@ function firstBallotSituations({
       2,
       { repeats: 1 },
     ),
-    // In one test the competing leaders use ballots 2 and 3, and in the other they use 1 and 2. A
-    // leader that drops a ballot's lowest bit treats one of these pairs as equal.
+    // Run two tests, in which the competing leaders use ballots 2 and 3, or 1 and 2. A leader that
+    // drops a ballot's lowest bit treats one of these pairs as equal.
     ...([LEADER_IDS[0], LEADER_IDS[2]] as const).map((node) =>
       situation(
         `two acceptors report votes in neighbouring ballots, to ${node}`,
@@ -248,7 +248,7 @@ function ballotBoundarySituations({
   canFire,
   retryIfPossible,
 }: SituationContext): Situation[] {
-  const atBoundary = (boundaryBallot: number): Situation => {
+  const createBoundaryTest = (boundaryBallot: number): Situation => {
     const name = `rivals come close to ballot ${boundaryBallot}`;
     const script = [votesInAdjacentBallots, propose, promise, promise, ...retryIfPossible];
     if (boundaryBallot < MIN_SLOW_BALLOT) return situation(name, script, 2, {}, { boundaryBallot });
@@ -264,7 +264,7 @@ function ballotBoundarySituations({
     );
   };
   return [
-    ...BOUNDARY_BALLOTS.filter((boundary) => boundary < ballots.max / 2).map(atBoundary),
+    ...BOUNDARY_BALLOTS.filter((boundary) => boundary < ballots.max / 2).map(createBoundaryTest),
     situation(
       'it goes up step by step, and two acceptors report votes around ballot 10',
       [
@@ -382,7 +382,7 @@ function restartSituations({
   restartMode,
 }: SituationContext): Situation[] {
   if (restartMode === 'none') return [];
-  const fires = Number(canFire);
+  const maxTimeouts = Number(canFire);
   // Explore less if each restart needs a new process.
   const isRestartSlow = restartMode === 'kill';
   return [
@@ -390,13 +390,13 @@ function restartSituations({
       'it restarts, and another client asks',
       [propose, promise, promise, restart, propose],
       isRestartSlow ? 2 : 3,
-      { proposals: 2, fires, repeats: isRestartSlow ? 1 : 2 },
+      { proposals: 2, fires: maxTimeouts, repeats: isRestartSlow ? 1 : 2 },
     ),
     situation(
       'it restarts while its prepare is under way',
       [propose, promise, restart, propose],
       isRestartSlow ? 1 : 2,
-      { rivals: 1, proposals: 2, fires, repeats: 1 },
+      { rivals: 1, proposals: 2, fires: maxTimeouts, repeats: 1 },
     ),
     ...(canFire
       ? [

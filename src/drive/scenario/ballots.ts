@@ -29,8 +29,8 @@ const FIRST_TWO_DIGIT_BALLOT = 10;
  */
 export class BallotNumbering {
   /**
-   * `max` is the largest ballot number or counter that the implementation supports. `gap` is the
-   * number of ballots skipped after each leader's first ballot.
+   * The second parameter is the largest ballot number or counter that the implementation supports.
+   * The third is the number of ballots skipped after each leader's first ballot.
    */
   constructor(
     readonly kind: BallotKind,

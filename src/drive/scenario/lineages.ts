@@ -1,9 +1,10 @@
 /**
- * Reduces a register scenario to a single-decree one, so that the single-decree rules apply. A
- * value derived from the highest reported vote belongs to the same lineage as that vote, and every
- * value is replaced by the first value of its lineage. A value derived from anything else starts a
- * new lineage. Agreement then means that all chosen values lie on one lineage, so no update is
- * lost.
+ * Reduces a register scenario to a single-decree one, so that the single-decree rules apply.
+ *
+ * A lineage is a chain of register values, each derived from the highest vote reported to its
+ * proposer. A value derived from anything else starts a new lineage. The reduction replaces every
+ * value with the first value of its lineage. Agreement then means that all chosen values lie on one
+ * lineage, so no update is lost.
  */
 import type { Ballot, Reply, Value, Vote } from '../../../model/types.js';
 import type { DriveAnnouncement } from '../../trace/wire/wire.js';

@@ -12,7 +12,7 @@ function patchedAdapter(
   role: RoleName,
   originalCode: string,
   replacementCode: string,
-  pipelining = true,
+  usesPipelining = true,
 ): string[] {
   const source = readFileSync(
     new URL(`../../../conformance/adapters/javascript/${role}.mjs`, import.meta.url),
@@ -25,7 +25,7 @@ function patchedAdapter(
     '-e',
     source
       .replace(originalCode, replacementCode)
-      .replace('pipelining: true', `pipelining: ${pipelining}`),
+      .replace('pipelining: true', `pipelining: ${usesPipelining}`),
   ];
 }
 
@@ -39,10 +39,10 @@ async function runInBothModes(
   replacementCode: string,
 ): Promise<unknown[]> {
   return Promise.all(
-    [true, false].map(async (pipelining) => {
+    [true, false].map(async (usesPipelining) => {
       const report = await driveRoleCommandLine(
         role,
-        patchedAdapter(role, originalCode, replacementCode, pipelining),
+        patchedAdapter(role, originalCode, replacementCode, usesPipelining),
         {
           ...LONG_TIMEOUTS,
           length,

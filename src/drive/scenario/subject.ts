@@ -129,7 +129,8 @@ class ConnectedRole implements RoleSubject {
   private placement: NodePlacement = { node: '', acceptors: [''] };
   private disk = '';
   /**
-   * The inputs of the current sequence that are still to come, if the caller has announced them.
+   * The inputs of the running test sequence that have not been sent yet. Empty unless the caller
+   * listed them in advance for pipelining.
    */
   private upcomingInputs: readonly RoleInput[] = [];
   /** The number of pipelined sequences that have not been started yet. */

@@ -102,9 +102,10 @@ export function scenarioToTrace(
 const CLIENT_ID = 'c1';
 
 /**
- * Returns the trace events that precede the scenario. The checker exempts the lowest ballot in a
- * trace from phase 1, so these events include a prepare for the lowest possible ballot, unless the
- * node under test owns that ballot. In Fast Paxos, they also include the client's proposals.
+ * Returns the trace events that precede the scenario. They include a prepare for the lowest
+ * possible ballot, because the checker exempts a trace's lowest ballot from phase 1. That prepare
+ * is omitted if the node under test owns the ballot. In Fast Paxos, the events also include the
+ * client's proposals.
  */
 function preludeEvents({ ballots, node, values }: ScenarioConfig): TraceEvent[] {
   const owner = ballots.ownerOf(ballots.lowestRank);

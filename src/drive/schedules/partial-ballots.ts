@@ -10,8 +10,8 @@ import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { ClientRequest } from '../adapter/client-request.js';
 
 /**
- * The script of one ballot. `pair` holds the leader and the other node that takes part in phase 1,
- * and `voters` holds the nodes that vote. A voter outside the pair votes without having promised.
+ * The script of one ballot: the leader and the other node that take part in phase 1, and the nodes
+ * that vote. A voter that took no part in phase 1 votes without having promised.
  */
 export interface BallotScript {
   readonly pair: readonly [leader: string, partner: string];

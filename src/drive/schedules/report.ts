@@ -31,7 +31,10 @@ export interface ClusterFinding {
   readonly severity: Severity | 'liveness';
   readonly verdict: Verdict;
   readonly sentence: string;
-  /** The 1-based number of the violating event. `at` is its node. */
+  /**
+   * The 1-based position of the violating event in the trace. The separate field `at` names the
+   * node that logged it.
+   */
   readonly line?: number;
   readonly at?: string;
   readonly expected: string;
@@ -121,7 +124,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   const findings = failures
     .map((a) => buildFinding(a))
     .sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
-  // The nodes count as tested if a safety violation was found, even if no node decided.
+  // A safety violation shows that the nodes were really tested, even if no node decided a value.
   const wasTested =
     harness.hasDecided ||
     (replayed !== undefined && findings.length > 0) ||

@@ -280,11 +280,12 @@ class ClusterSuite {
     if (failure === 'safety') {
       const impact = this.impactEstimator.impactOf(run);
       if (impact === 'unsafe') return true;
-      if (impact === 'inconclusive') this.inconclusiveRun = shorterOf(this.inconclusiveRun, run);
-      else this.harmlessRun = shorterOf(this.harmlessRun, run);
+      if (impact === 'inconclusive')
+        this.inconclusiveRun = pickShorterRun(this.inconclusiveRun, run);
+      else this.harmlessRun = pickShorterRun(this.harmlessRun, run);
     }
-    if (failure === 'stuck') this.stuckRun = shorterOf(this.stuckRun, run);
-    if (failure === 'deviation') this.deviatingRun = shorterOf(this.deviatingRun, run);
+    if (failure === 'stuck') this.stuckRun = pickShorterRun(this.stuckRun, run);
+    if (failure === 'deviation') this.deviatingRun = pickShorterRun(this.deviatingRun, run);
     return false;
   }
 
@@ -394,7 +395,7 @@ const sortBySeverity = (failures: readonly ReportedFailure[]): ReportedFailure[]
     (a, b) => VERDICTS.indexOf(a.result.verdict) - VERDICTS.indexOf(b.result.verdict),
   );
 
-const shorterOf = (currentRun: ClusterRun | null, candidate: ClusterRun): ClusterRun =>
+const pickShorterRun = (currentRun: ClusterRun | null, candidate: ClusterRun): ClusterRun =>
   currentRun === null || candidate.actions.length < currentRun.actions.length
     ? candidate
     : currentRun;

@@ -20,7 +20,7 @@ interface ArchivedState {
   /** True if a safety rule was violated on the way to this state, so a disagreement may be near. */
   readonly hasViolation: boolean;
   /**
-   * The number of runs that passed through this state. The field `starts` counts the runs that
+   * The number of runs that passed through this state. `startCount` is the number of runs that
    * began in it.
    */
   visits: number;

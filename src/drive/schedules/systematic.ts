@@ -341,8 +341,8 @@ async function performMove(
 async function performIdleMove(cluster: DrivenCluster, harness: ClusterHarness): Promise<boolean> {
   const [crashedNode] = cluster.crashedNodes;
   if (crashedNode !== undefined) return cluster.apply({ do: 'restart', node: crashedNode });
-  // Keep one of the allowed client requests for deviations from the default order. The last node
-  // gets its request later, in the fault-free liveness phase.
+  // Reserve one of the allowed client requests for schedules that deviate from the default delivery
+  // order. The last node gets its request later, in the fault-free liveness phase.
   const requestCount = cluster.proposalCount;
   if (requestCount >= Math.max(1, harness.options.proposals - 1)) return false;
   return cluster.apply({
