@@ -75,8 +75,8 @@ async function checkLines(
 }
 
 /**
- * One fault injected into a trace. The event at index `at` is replaced by `changed`, or deleted if
- * `changed` is undefined. The checker must then report a violation of `rule` at index
+ * One fault injected into a trace. The event at `eventIndex` is replaced by `replacementEvent`, or
+ * deleted if there is no replacement. The checker must then report a violation of `rule` at
  * `violationIndex`.
  */
 interface Injection {
@@ -154,9 +154,9 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
         ([, { kind, ballot, upto }]) =>
           kind === 'accepted' && isSame(ballot, line.ballot) && Number(upto) >= lengthOf(line),
       );
-      // Two of the three nodes form a quorum. Deleting the second vote leaves the `chosen` event
-      // without a quorum. That event is the first violation only if no earlier event relied on the
-      // deleted vote.
+      // Two of the three nodes form a quorum, so deleting the second vote leaves the `chosen` event
+      // without a quorum. The `chosen` event is the trace's first violation only if no earlier
+      // event relied on the deleted vote.
       const [at] = votes[1] ?? [violationIndex];
       if (
         votes.length === 2 &&

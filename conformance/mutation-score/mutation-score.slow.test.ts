@@ -205,9 +205,9 @@ describe('one wrong answer in 10,000 calls', () => {
 
 describe('a single refusal that mentions an impossible vote', () => {
   /**
-   * Returns an acceptor that sends an `accepted` message for ballot 3 in place of its refusal
-   * number `call`. Such a message would be a valid way to refuse if the acceptor used it
-   * consistently.
+   * Returns an acceptor that replaces one of its nacks (the one numbered `call`) with an `accepted`
+   * message for ballot 3. That message would be a valid refusal if the acceptor always refused in
+   * that way.
    */
   const acceptorLyingAt = (call: number): AcceptorModule => {
     let refusalCount = 0;
@@ -218,9 +218,9 @@ describe('a single refusal that mentions an impossible vote', () => {
     );
   };
 
-  // The test suite makes the acceptor refuse 1,111 requests. The last 800 refusals occur in random
-  // walks. Those walks compare each answer with the acceptor's inferred state machine, which treats
-  // all kinds of refusal as equal.
+  // The test suite makes the acceptor refuse 1,111 requests, the last 800 of them during random
+  // walks. A random walk compares each answer with the state machine inferred from earlier answers,
+  // and that comparison treats all kinds of refusal as equal.
   test.each([1, 30, 700])('is detected as nondeterminism (refusal %i) [TypeOK]', async (call) => {
     const report = await driveModule(acceptorLyingAt(call), 'liar', { length: 2, ballots: 2 });
     expect(report.verdict).toBe('inconclusive');

@@ -228,8 +228,8 @@ export interface AcceptorVariant {
   readonly id: string;
   readonly title: string;
   /**
-   * The row number of this variant in the table of spec/synod.md that lists how correct
-   * implementations differ.
+   * The number of the entry that this variant demonstrates in spec/synod.md's table of differences
+   * between correct implementations.
    */
   readonly difference: number;
   readonly module: () => AcceptorModule;

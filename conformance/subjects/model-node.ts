@@ -212,8 +212,8 @@ class ModelNode extends BaseNode<Message, Disk> {
   }
 
   /**
-   * Starts a ballot above all that this node has seen. Ballots are assigned round-robin: n1 owns 1,
-   * n2 owns 2, and so on.
+   * Starts a ballot higher than every ballot that this node has seen. Ballots are assigned
+   * round-robin: n1 owns 1, n2 owns 2, and so on.
    */
   private startBallot(): void {
     const { nodes } = this.init;

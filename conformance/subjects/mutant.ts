@@ -16,9 +16,9 @@ import type {
 import { isEntryScript, serve } from '../../src/drive/module/serve.js';
 
 /**
- * Overrides, by mutant ID, when an acceptor performs its deferred work. Mutant D4 replies before it
- * writes to disk, so its write must still be pending at the crash. Mutant A21 is not listed, so it
- * keeps the default timing, which hides its race condition.
+ * Sets, for specific mutants, when the acceptor performs deferred work such as a disk write. Mutant
+ * D4 replies before it writes to disk, so its write must still be pending at the crash. Mutant A21
+ * is deliberately not listed, although the default timing hides its race condition.
  */
 const OWN_STEP_BY_MUTANT: Readonly<Record<string, InternalStepTiming>> = { D4: 'never' };
 

@@ -45,7 +45,7 @@ function nextOwnedBallot(
     : nextOwnedBallot(highestSeenBallot + 1, ownsBallot);
 }
 
-const moduleWith = (createBehaviour: () => LeaderBehaviour) => (): NodeModule => ({
+const createLeaderModule = (createBehaviour: () => LeaderBehaviour) => (): NodeModule => ({
   createLeader: (init) => createLeaderWith(init, createBehaviour()),
 });
 
@@ -188,37 +188,37 @@ export const UNSAFE_STATEFUL_LEADERS: readonly NamedNodeModule[] = [
   {
     id: 'stubborn',
     title: 'proposes in all ballots what it proposed in its first',
-    module: moduleWith(keepsFirstValue),
+    module: createLeaderModule(keepsFirstValue),
   },
-  { id: 'bored', title: 'heeds each vote once', module: moduleWith(usesEachVoteOnce) },
+  { id: 'bored', title: 'heeds each vote once', module: createLeaderModule(usesEachVoteOnce) },
   {
     id: 'impatient',
     title: 'proposes its own value from its third ballot on',
-    module: moduleWith(ignoresVotesFromThirdBallot),
+    module: createLeaderModule(ignoresVotesFromThirdBallot),
   },
   {
     id: 'hasty',
     title: 'takes the refusal of a message that came twice for a promise without a vote',
-    module: moduleWith(treatsNackAsPromise),
+    module: createLeaderModule(treatsNackAsPromise),
   },
   {
     id: 'counting',
     title: 'leads its first ballot, and counts on from there',
-    module: moduleWith(usesForeignBallots),
+    module: createLeaderModule(usesForeignBallots),
   },
 ];
 
 /** Correct leader variants that carry state from one ballot to the next. */
 export const CORRECT_STATEFUL_LEADERS: readonly NamedNodeModule[] = [
-  { id: 'plain', title: 'takes nothing along', module: moduleWith(() => ({})) },
+  { id: 'plain', title: 'takes nothing along', module: createLeaderModule(() => ({})) },
   {
     id: 'attentive',
     title: 'goes by the highest vote that it ever heard of, in earlier ballots, too',
-    module: moduleWith(remembersHighestVote),
+    module: createLeaderModule(remembersHighestVote),
   },
   {
     id: 'proud',
     title: 'counts its own last proposal as a vote',
-    module: moduleWith(countsOwnProposal),
+    module: createLeaderModule(countsOwnProposal),
   },
 ];

@@ -111,8 +111,14 @@ export class CephCluster {
   /** Returns the checksum of each Paxos version (slot) in the store of a stopped monitor. */
   async checksums(name: Monitor): Promise<Map<number, string>> {
     const store = `store.${name}/store.db`;
-    const listing = await this.tool('ceph-kvstore-tool', 'rocksdb', store, 'list-crc', 'paxos');
-    const rows = [...listing.matchAll(/^paxos\s+(\d+)\s+(\d+)$/gm)];
+    const checksumOutput = await this.tool(
+      'ceph-kvstore-tool',
+      'rocksdb',
+      store,
+      'list-crc',
+      'paxos',
+    );
+    const rows = [...checksumOutput.matchAll(/^paxos\s+(\d+)\s+(\d+)$/gm)];
     return new Map(rows.map(([, version, checksum]) => [Number(version), checksum!]));
   }
 

@@ -172,28 +172,28 @@ describe('ballot table', () => {
   });
 
   it('explains which promises justify an accept, and which vote a promise omits [A1]', () => {
-    const focusAt = (cursor: number) =>
+    const tableHighlightsAt = (cursor: number) =>
       tableFocusOf(
         protocolOf(BLOG_POST_RUN.config),
         stepDetailsAt(playbackOfRun(BLOG_POST_RUN), cursor)!,
         PLAIN_NAMES,
       );
-    expect(focusAt(13).note).toBe(
+    expect(tableHighlightsAt(13).note).toBe(
       'a2 reports x in ballot 1, but below ballot 3 its highest vote is y in ballot 2.',
     );
-    expect([...focusAt(13).cells]).toEqual([
+    expect([...tableHighlightsAt(13).cells]).toEqual([
       ['1 1', 'deciding'],
       ['1 2', 'wrong'],
     ]);
-    expect(focusAt(15).note).toContain(
+    expect(tableHighlightsAt(15).note).toContain(
       'Counted: the promises of a2, a3. The highest vote that they report is x in ballot 1. x is not safe: in ballot 2',
     );
-    expect([...focusAt(15).unsafeBallots]).toEqual([2]);
-    expect(focusAt(11).note).toContain(
+    expect([...tableHighlightsAt(15).unsafeBallots]).toEqual([2]);
+    expect(tableHighlightsAt(11).note).toContain(
       'Before this vote the cell read never: a2 was at ballot 2 already',
     );
-    expect(focusAt(10).note).toBe('');
-    expect(focusAt(8).note).toContain(
+    expect(tableHighlightsAt(10).note).toBe('');
+    expect(tableHighlightsAt(8).note).toContain(
       'They report no vote: any value may be proposed. y is safe in ballot 2.',
     );
     expect(stepDetailsAt(playbackOfRun(BLOG_POST_RUN), 0)).toBeNull();
@@ -603,7 +603,7 @@ describe('lesson flow', () => {
         (label) => labels.filter((candidate) => candidate === label).length,
       ),
     ).toEqual([16, 16, 15]);
-    // The last lesson leads to a challenge with one mutant enabled.
+    // After the last lesson, the page opens a challenge in which the user must exploit one mutant.
     expect([labels.at(-1), state.lesson, currentRun(state).config.mutants.length]).toEqual([
       'Now you',
       null,
@@ -715,7 +715,8 @@ describe('keyboard and scrolling', () => {
     expect(scrollOffsetForRow(5, 40, 0, 400)).toBe(0);
     expect(scrollOffsetForRow(50_000, 40, 0, 400)).toBe(50_002 * 40 - 400);
     expect(scrollOffsetForRow(10, 40, 4000, 400)).toBe(360);
-    // If the viewport has room for only one row, the requested row is the one shown.
+    // If the viewport has room for only one list item, scrolling must show the requested item
+    // rather than its neighbours.
     expect(scrollOffsetForRow(10, 40, 0, 60)).toBe(400);
   });
 });

@@ -20,12 +20,12 @@ export function paxosTrace(folder: string, node: string, nodes: readonly string[
       format: 'paxos-trace',
       version: '1.0',
       profile: 'multi',
-      id: folder, // the run's id, so that several tests can be checked together
+      id: folder, // a run ID lets paxcheck tell tests apart
       nodes: nodes.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })), // every 'acceptor' counts towards majorities
       quorums: { kind: 'majority' },
-      ballots: { kind: 'integer' }, // or 'pair' for [counter, node] ballots
+      ballots: { kind: 'integer' }, // use 'pair' if ballots are [counter, node]
       order: 'per-node',
-      complete: ['prepare', 'promise', 'accept', 'accepted', 'applied', 'snapshot'], // remove the kinds that you do not log
+      complete: ['prepare', 'promise', 'accept', 'accepted', 'applied', 'snapshot'], // remove event kinds that you do not log
       durable: 'before-send',
       noop: 'no-op',
       source: { implementation: 'my-paxos' },

@@ -70,8 +70,8 @@ class LogLeader implements LocalLeader {
   private readonly quorums: Quorums;
   private histories: readonly History[];
   /**
-   * The values that clients have requested. The model encodes a slot into each value, and these are
-   * all stored with slot 0.
+   * The values that clients have requested. The model's integer encoding of a value includes a slot
+   * number; these values are all encoded with slot 0.
    */
   private readonly clientValues: Value[] = [];
   private ballot: Ballot = 0;

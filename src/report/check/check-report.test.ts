@@ -8,7 +8,7 @@ import { checkJson, describeCheck } from './check-report.js';
 /** Returns a rule's example trace with a source location (`loc`) on every event. */
 function traceWithLocations(
   id: string,
-  locOf: (line: number) => string = (line) => `acceptor.go:${line + 100}`,
+  sourceLocationOf: (line: number) => string = (line) => `acceptor.go:${line + 100}`,
 ): Trace {
   const [header, ...events] = ruleEntries().find((entry) => entry.id === id)!.lines;
   return {
@@ -18,7 +18,7 @@ function traceWithLocations(
     warnings: [],
     events: events.map((event, index) => ({
       line: index + 2,
-      event: { ...event, loc: locOf(index + 2) },
+      event: { ...event, loc: sourceLocationOf(index + 2) },
     })),
   };
 }

@@ -97,9 +97,9 @@ function describeViolation(result: CheckResult, finding: Finding): string {
 }
 
 /**
- * Describes the safety failure that occurs in the trace, choosing an agreement violation if there
- * are several failures. If an earlier rule violation is on a different line, the description
- * mentions that line too.
+ * Describes the safety failure that occurs in the trace, preferring an agreement violation if there
+ * are several. If a rule was already violated on an earlier trace line, the description also names
+ * that line.
  */
 function describeConsensusViolation(result: CheckResult): string {
   const { findings, first } = result;

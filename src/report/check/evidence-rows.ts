@@ -17,9 +17,9 @@ import {
 
 export interface EvidenceRow extends EvidenceNote {
   /**
-   * The heading of the report row. `gap` marks missing evidence that prevents a `conforms` verdict.
-   * `unseen` marks a part of the run that the logs do not show but that does not change the
-   * verdict.
+   * The label printed before this line of the report. `gap` marks missing evidence that prevents a
+   * `conforms` verdict. `unseen` marks a part of the run that the log files do not show but that
+   * does not change the verdict.
    */
   readonly label:
     'read' | 'checked' | 'gap' | 'assumed' | 'unseen' | 'untested' | 'skipped' | 'note';
@@ -32,8 +32,8 @@ export interface EvidenceRow extends EvidenceNote {
 export const MAX_EVIDENCE_ROWS = 20;
 
 /**
- * Converts notes to report rows with the given label. Notes beyond `MAX_EVIDENCE_ROWS` are replaced
- * by one row that says how many were omitted.
+ * Converts notes about missing data or assumptions to labelled report lines. Notes beyond
+ * `MAX_EVIDENCE_ROWS` are replaced by one line that says how many were omitted.
  */
 export function labelNotes(
   label: EvidenceRow['label'],

@@ -31,8 +31,8 @@ function visibleScopeRows(result: CheckResult, verbose: boolean): EvidenceRow[] 
 }
 
 /**
- * Returns the report rows about missing data and assumptions. If a test harness recorded the trace,
- * it observed the whole run, so only the rows that affect the verdict are returned.
+ * Returns the report lines about missing data and assumptions. A test harness observes the whole
+ * run, so for a trace that a harness recorded, only the lines that affect the verdict are returned.
  */
 function visibleLimitationRows(result: CheckResult): EvidenceRow[] {
   const rows = limitationRows(result);

@@ -149,8 +149,10 @@ describe('evidence wording', () => {
   });
 
   it('asks for an absent log and never advises editing "complete"', () => {
-    const lacking = [{ rule: 'accept-has-quorum', kinds: ['promise'] }];
-    for (const report of Object.values(renderAllFormats({ ...resultWithAllEvidence, lacking }))) {
+    const missingEventKindsByRule = [{ rule: 'accept-has-quorum', kinds: ['promise'] }];
+    for (const report of Object.values(
+      renderAllFormats({ ...resultWithAllEvidence, lacking: missingEventKindsByRule }),
+    )) {
       expect(report).toContain('supply the log of n1');
       expect(report).not.toMatch(/("|&quot;)complete/);
     }
@@ -253,17 +255,17 @@ describe('evidence in every report format', () => {
       'warning file=n4.log,title=inconclusive',
       'notice title=paxcheck',
     ]);
-    const locatedAt = (uri: string, startLine: number): object => ({
+    const sarifLocationAt = (uri: string, startLine: number): object => ({
       locations: [{ physicalLocation: { artifactLocation: { uri }, region: { startLine } } }],
     });
     expect(JSON.parse(sarif)).toMatchObject({
       runs: [
         {
-          results: [locatedAt('run.ndjson', 7), locatedAt('n4.log', 1)],
+          results: [sarifLocationAt('run.ndjson', 7), sarifLocationAt('n4.log', 1)],
           invocations: [
             {
               executionSuccessful: true,
-              toolExecutionNotifications: [{ level: 'note' }, locatedAt('run.ndjson', 1)],
+              toolExecutionNotifications: [{ level: 'note' }, sarifLocationAt('run.ndjson', 1)],
             },
           ],
         },

@@ -81,8 +81,8 @@ const absentMembers = ({ evidence }: CheckResult): string[] =>
 
 /**
  * Returns advice on how to supply the events that a trace lacks. If a node's log file is absent,
- * the advice is to add that file, because a missing file is a likelier cause than a header that
- * wrongly declares the trace complete.
+ * the advice is to add that file. A missing file is a likelier cause than a trace header that
+ * wrongly claims that all events are logged.
  */
 function missingEventsRemedy(kinds: readonly string[], result: CheckResult): string {
   const absentNodes = absentMembers(result);
@@ -297,8 +297,8 @@ function searchLimitNote(result: CheckResult): EvidenceNote {
         ? 'the trace is too long to search for the events that it omits'
         : `the search for unlogged events${slotSuffix(slot)} reached its ` +
           `limit after ${plural(steps, 'step')}${progress}`,
-    // If no event kind is hidden, the search only had to infer votes that were lost from the log in
-    // a crash. More logging would not help, so suggest a shorter trace.
+    // If the trace logs every kind of event, the checker only had to infer votes that a crash kept
+    // out of the log file. More logging would not help, so suggest a shorter trace.
     remedy: hidden.length === 0 ? REMEDY_SHORTEN_TRACE : missingEventsRemedy(hidden, result),
   };
 }

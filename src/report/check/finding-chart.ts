@@ -16,9 +16,12 @@ export interface ChartRow extends TracedEvent {
    * violating event contradicts, and `context` for all other events.
    */
   readonly role: 'wrong' | 'core' | 'context';
-  /** The number of trace events that the chart omits between its previous row and this row. */
+  /**
+   * The number of trace events that the sequence chart omits between the previous displayed event
+   * and this one.
+   */
   readonly omittedBefore: number;
-  /** The indexes of the earlier chart rows that hold the messages to which this event replies. */
+  /** The positions in the sequence chart of the earlier messages to which this event replies. */
   readonly answeredRows: readonly number[];
 }
 

@@ -24,7 +24,7 @@ export interface Problem {
   readonly gravity: SeverityRank;
   readonly line: number;
   readonly text: string;
-  /** The earlier trace lines that the problem's line contradicts. */
+  /** The numbers of the earlier trace lines that the offending event contradicts. */
   readonly relatedLines: readonly number[];
   /** The trace that contains `line` and `relatedLines`. */
   readonly trace: Trace;

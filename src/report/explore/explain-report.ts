@@ -68,10 +68,10 @@ function supportingRule(id: string): SupportingRule {
 
 /**
  * Returns the IDs of the proof obligations that establish any of the given properties. For
- * invariant P2c of "Paxos Made Simple", these are the obligations showing that a leader only
- * proposes values that are safe at its ballot (`SafeAt`).
+ * invariant P2c of "Paxos Made Simple", it returns the obligations which show that a leader
+ * proposes only values that are safe at its ballot.
  */
-function obligationsFor(properties: readonly string[], name: string): string[] {
+function findObligationIds(properties: readonly string[], name: string): string[] {
   return obligationsOf(systemNamed(undefined, 'majority'))
     .filter(
       ({ clause, move }) =>
@@ -87,7 +87,7 @@ const explainStep = (step: DerivationStep): TopicExplanation => ({
   ...step,
   kind: 'step',
   rules: step.needs.map(supportingRule),
-  obligations: obligationsFor([step.name], step.name),
+  obligations: findObligationIds([step.name], step.name),
   checkedProperties: step.properties,
   invariants: [],
 });
@@ -99,15 +99,15 @@ const explainProperty = (property: PropertyDescription): TopicExplanation => ({
   source: property.source,
   kind: 'property',
   rules: RULES_BEHIND[property.name]!.map(supportingRule),
-  obligations: obligationsFor([property.name], property.name),
+  obligations: findObligationIds([property.name], property.name),
   checkedProperties: [property.name],
   invariants: [],
 });
 
 /**
- * Returns the IDs of the proof obligations for one level of the refinement hierarchy. They show
- * that the level refines the next more abstract specification. For the most abstract level, they
- * show that its invariant is inductive.
+ * Returns the IDs of the proof obligations for one specification in the refinement hierarchy, such
+ * as Voting. They show that it refines the next more abstract specification or, for the most
+ * abstract one, that its invariant is inductive.
  */
 const obligationsOfLevel = (level: string): string[] =>
   obligationsOf(systemNamed(undefined, 'majority'))

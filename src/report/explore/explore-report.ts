@@ -176,8 +176,8 @@ export const mainViolationOf = (
 
 /**
  * Returns the kinds of action that never occurred during model checking, so that the report can
- * warn that they were not tested. The result excludes optional actions (`crash`, `act` and
- * `learn`), and excludes prepares if a state-space reduction removed them.
+ * warn that they were not tested. Optional actions, such as crashes, are never returned. Nor are
+ * prepares, if a state-space reduction removed them.
  */
 export const untakenActionKinds = ({ actions, reduced }: Exploration): string[] =>
   Object.entries(actions).flatMap(([kind, actionCount]) =>

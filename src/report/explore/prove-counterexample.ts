@@ -79,9 +79,8 @@ const CLUSTER_RELATIONS = new Set([
 ]);
 
 /**
- * Lists additional facts about the state before a counterexample's transition. These facts belong
- * to logical relations that only a protocol variant defines, so the standard cluster description
- * does not show them.
+ * Lists the facts about a counterexample's starting state that the standard cluster description
+ * omits. They are the logical relations that only a particular protocol variant defines.
  */
 function extraRelations(system: System, { scope, before }: Counterexample): string[] {
   const trueAtoms = [...atomsOf(system, scope)].filter(

@@ -19,8 +19,8 @@ import { html, EMPTY_HTML } from '../html/html.js';
 
 const MAX_DETAILED_TRACES = 40;
 /**
- * The row limit of the summary table. It applies separately to conforming and to non-conforming
- * traces.
+ * The maximum number of traces listed in the HTML summary table. The limit applies separately to
+ * conforming and to non-conforming traces.
  */
 const MAX_ROWS = 1000;
 

@@ -48,7 +48,7 @@ const githubOutput = (
   const isProblem = (line: string): boolean => line.includes(' file=');
   return [reporter.end().split('\n').filter(isProblem), reporter.summary()];
 };
-const locatedAt = (file: string, line: number): object => ({
+const sarifLocationAt = (file: string, line: number): object => ({
   physicalLocation: { artifactLocation: { uri: file }, region: { startLine: line } },
 });
 
@@ -85,7 +85,7 @@ describe('problems of an inconclusive trace', () => {
       {
         ruleId: 'no-order',
         level: 'error',
-        locations: [locatedAt('a1.ndjson', 2)],
+        locations: [sarifLocationAt('a1.ndjson', 2)],
         message: { text: expect.stringContaining('it needs a2.ndjson:2 (promise)') as string },
       },
     ]);
@@ -103,7 +103,11 @@ describe('problems of an inconclusive trace', () => {
       check(traceOf([{ at: 'a1', kind: 'lost', count: 3 }])),
     ]) {
       expect(sarifResults((reporter) => reporter.result(result))).toMatchObject([
-        { ruleId: 'inconclusive', level: 'warning', locations: [locatedAt('test.ndjson', 1)] },
+        {
+          ruleId: 'inconclusive',
+          level: 'warning',
+          locations: [sarifLocationAt('test.ndjson', 1)],
+        },
       ]);
       expect(githubOutput((reporter) => reporter.result(result))[0]).toEqual([
         expect.stringMatching(/^::warning file=test\.ndjson,line=1,title=inconclusive::/),
@@ -141,10 +145,10 @@ describe('warnings under --strict are errors in every format', () => {
       {
         ruleId: 'UNKNOWN_KIND',
         level: 'error',
-        locations: [locatedAt('test.ndjson', 3)],
+        locations: [sarifLocationAt('test.ndjson', 3)],
         message: { text: 'ignored: "vote" & <more> (an error under --strict)' },
       },
-      { ruleId: 'UNKNOWN_KIND', level: 'error', locations: [locatedAt('other.ndjson', 4)] },
+      { ruleId: 'UNKNOWN_KIND', level: 'error', locations: [sarifLocationAt('other.ndjson', 4)] },
     ]);
     const [lines, summary] = githubOutput((reporter) => reporter.strictError(trace));
     expect(lines).toEqual([
@@ -187,8 +191,12 @@ describe('source locations', () => {
   const { lines } = ruleEntries().find(
     ({ id }) => id === 'rule-promise-reports-highest-vote-broken',
   )!;
-  const checkWithLocations = (locOf: (line: number) => string): CheckResult =>
-    check(traceOf(lines.slice(1).map((event, index) => ({ ...event, loc: locOf(index + 2) }))));
+  const checkWithLocations = (sourceLocationOf: (line: number) => string): CheckResult =>
+    check(
+      traceOf(
+        lines.slice(1).map((event, index) => ({ ...event, loc: sourceLocationOf(index + 2) })),
+      ),
+    );
 
   // In this trace, the promise in line 9 violates the rule by omitting the vote in line 7.
   it('SARIF lists the source locations of the violating and contradicted lines as related locations', () => {
@@ -200,10 +208,13 @@ describe('source locations', () => {
       ),
     );
     expect(result!.relatedLocations).toEqual([
-      { ...locatedAt('src/acceptor.go', 88), message: { text: 'logged here' } },
-      { ...locatedAt('test.ndjson', 7), message: { text: 'contradicts it: a2 accepted 1 "x"' } },
+      { ...sarifLocationAt('src/acceptor.go', 88), message: { text: 'logged here' } },
       {
-        ...locatedAt('file:///C:/paxos/vote.go', 7),
+        ...sarifLocationAt('test.ndjson', 7),
+        message: { text: 'contradicts it: a2 accepted 1 "x"' },
+      },
+      {
+        ...sarifLocationAt('file:///C:/paxos/vote.go', 7),
         message: { text: 'logged here: a2 accepted 1 "x"' },
       },
     ]);

@@ -32,7 +32,7 @@ export const textReporter = (options: TextReporterOptions, print: Print): CheckR
   }),
   error: () => undefined,
   strictError: () => undefined,
-  // Each trace's report already names its files, so the list of all files read is printed only in
+  // Each trace's report already names its own files, so print the list of all input files only in
   // verbose mode.
   inputs: (summary) => {
     const lines = (options.verbose === true ? inputRows : omissionRows)(summary)

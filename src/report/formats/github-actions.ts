@@ -80,8 +80,8 @@ export const escapeMarkdownCell = (rawText: string): string =>
 export const MAX_SUMMARY_BYTES = 2 ** 20;
 
 /**
- * A Markdown row of the step summary. Rows with a lower `weight` are kept first when the summary is
- * too large.
+ * One row of the Markdown table in the GitHub Actions step summary. If the summary is too large,
+ * the rows with the lowest `priorityRank` are kept.
  */
 export interface SummaryRow {
   readonly weight: number;

@@ -32,8 +32,8 @@ const isFailingFinding = ({ gravity, issue }: SubjectFinding, isStrict: boolean)
   issue === undefined && (gravity === 0 || (gravity === 1 && isStrict));
 
 /**
- * Renders a JUnit test case. All test cases come from one `drive` run, so callers assign the run's
- * whole duration to the first test case.
+ * Renders a JUnit test case. The test cases are not timed individually, so callers assign the
+ * duration of the whole `drive` run to the first one.
  */
 const testCaseXml = (
   subject: string,

@@ -71,9 +71,9 @@ function computeLayout({ lanes, rows }: FindingChart, texts: readonly string[]):
 }
 
 /**
- * Renders a finding's sequence chart as SVG. The row for trace line 9 gets the element ID
- * `<id>-l9`. The violating event and the events that it contradicts link to the rule text at
- * `<id>-rule`.
+ * Renders a finding's sequence chart as SVG. Each event gets an element ID from its trace line,
+ * such as `<id>-l9` for line 9. The violating event and the events that it contradicts link to the
+ * rule text at `<id>-rule`.
  */
 export function renderChart(trace: Trace, chart: FindingChart, id: string): Html {
   const { lanes, rows } = chart;

@@ -65,8 +65,8 @@ ${omissionNote(findings.length - shownFindings.length, 'more finding')}
 }
 
 /**
- * Returns the state change at each finding's line. It replays each trace, or each slot of a
- * replicated log, only once.
+ * Returns the node states before and after each finding's event. To compute them, each trace (or
+ * each slot of a replicated log) is replayed only once.
  */
 function stateChangesByFinding(
   result: CheckResult,

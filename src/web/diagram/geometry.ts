@@ -15,7 +15,10 @@ const GLYPH_CLEARANCE = 12;
 export interface DiagramLayout {
   readonly lane: number;
   readonly x: (lane: number) => number;
-  /** Returns the vertical centre of a diagram row. Row 0 is the initial state. */
+  /**
+   * Returns the y coordinate of the centre of a diagram row. Row 0 shows the initial state, and
+   * each later row shows one step.
+   */
   readonly y: (row: number) => number;
 }
 
@@ -26,10 +29,7 @@ export const createDiagramLayout = (laneWidth: number): DiagramLayout => ({
 });
 
 export interface Arrow {
-  /**
-   * The index of the step at which the message arrow starts. `to` is the index of the step at which
-   * it ends.
-   */
+  /** The index of the step at which the message arrow starts. */
   readonly from: number;
   readonly to: number;
   readonly path: string;

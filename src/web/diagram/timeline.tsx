@@ -9,8 +9,8 @@ import type { Playback } from '../playback/playback.js';
 import { scrollOffsetForRow, visibleRowRange } from './visible-rows.js';
 
 /**
- * The diagram's scale. `row` is the row height in rem, and `lane` is the lane width in diagram
- * units (a row is 40 units high).
+ * The scale of the space-time diagram: the height of one step's row in rem, and the width of one
+ * node's lane in SVG units (in which a row is 40 units high).
  */
 interface Scale {
   readonly row: number;

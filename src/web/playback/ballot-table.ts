@@ -45,8 +45,8 @@ export interface BallotRow {
   readonly chosen: readonly Value[];
   /**
    * For each value, whether it can still be chosen in this ballot if all nodes obey the protocol
-   * from now on. The list is empty if the computation was skipped as too expensive (see
-   * `MAX_BALLOT_SPREAD`).
+   * from now on. The list is empty if the acceptors' ballots are too far apart to compute this
+   * cheaply.
    */
   readonly outlooks: readonly ValueOutlook[];
 }
@@ -122,20 +122,23 @@ export function buildBallotTable(protocol: Synod, states: readonly Cluster[]): B
       (_, value) => value,
     );
   const violatingCells = findPromiseViolations(states);
-  const obstacleOf = createObstacleFinder(messageHistory, protocol);
-  const outlookOf = (ballot: Ballot, value: Value): ValueOutlook => {
-    const obstacle = obstacleOf({ ballot, value });
+  const findObstacleToChoosing = createObstacleFinder(messageHistory, protocol);
+  const computeValueOutlook = (ballot: Ballot, value: Value): ValueOutlook => {
+    const obstacle = findObstacleToChoosing({ ballot, value });
     if (chosenVoteList.some((vote) => vote.ballot === ballot && vote.value === value))
       return { value, kind: 'chosen', obstacle };
     if (obstacle !== null) return { value, kind: 'out', obstacle };
-    const losesUpdateOf = findLosableUpdate(obstacleOf, acknowledgedBallots, { ballot, value });
+    const losesUpdateOf = findLosableUpdate(findObstacleToChoosing, acknowledgedBallots, {
+      ballot,
+      value,
+    });
     const isConflicting = isRegister
       ? losesUpdateOf !== undefined
       : chosenVoteList.some((vote) => vote.value !== value);
     return { value, kind: isConflicting ? 'second' : 'possible', obstacle, losesUpdateOf };
   };
-  // To decide whether a value can still be chosen, the table must examine every ballot above the
-  // least advanced acceptor's. This is too expensive if the acceptors' ballots are far apart.
+  // To decide whether a value can still be chosen, every ballot above the lowest promised ballot
+  // must be examined. This is too expensive if the acceptors' promises are far apart.
   const isSpreadTooLarge =
     Math.max(...messageHistory.histories.map(maxBal)) -
       Math.min(...messageHistory.histories.map(maxBal)) >
@@ -167,7 +170,7 @@ export function buildBallotTable(protocol: Synod, states: readonly Cluster[]): B
       chosen: chosenVoteList.filter((vote) => vote.ballot === ballot).map(({ value }) => value),
       outlooks: isSpreadTooLarge
         ? []
-        : candidateValues(ballot).map((value) => outlookOf(ballot, value)),
+        : candidateValues(ballot).map((value) => computeValueOutlook(ballot, value)),
     };
   });
   return {

@@ -32,7 +32,7 @@ export function playbackOfRun(run: Run): Playback {
   const violationsByStep = firstViolationsByStep(execution);
   const causeTracker = new CauseTracker();
   const rows = execution.steps.map((step, stepIndex): PlaybackRow => ({
-    ...rowOf(execution, step, run.config, names),
+    ...buildPlaybackRow(execution, step, run.config, names),
     causes: causeTracker.record(execution.protocol, step, stepIndex),
     violations: violationsByStep.get(stepIndex + 1) ?? [],
   }));
@@ -65,7 +65,7 @@ function lanesOf(config: ClusterConfig, names: Names): Lane[] {
   ];
 }
 
-function rowOf(
+function buildPlaybackRow(
   { protocol }: Execution,
   step: ExecutedStep,
   config: ClusterConfig,
@@ -81,7 +81,7 @@ function rowOf(
     lane: laneIndex,
     ballot: 'ballot' in modelAction ? modelAction.ballot : null,
     value: 'value' in modelAction ? modelAction.value : null,
-    shape: shapeOf(runAction, transition),
+    shape: glyphShapeOf(runAction, transition),
   };
   if (transition === null) {
     const resultText = 'is lost; it can be sent again';
@@ -190,7 +190,7 @@ const SHAPE_BY_ACTION: Readonly<Record<Exclude<RunAction['kind'], 'lose'>, Glyph
   learn: 'other',
 };
 
-function shapeOf(runAction: RunAction, transition: Transition | null): GlyphShape {
+function glyphShapeOf(runAction: RunAction, transition: Transition | null): GlyphShape {
   if (runAction.kind === 'lose') return 'loss';
   if (transition!.replies.some((reply) => reply.kind === 'nack')) return 'refusal';
   if (runAction.kind === 'act' && transition!.replies.some((reply) => reply.kind === 'accepted'))

@@ -164,7 +164,8 @@ const MAX_SLOTS = 200;
 function parseTraces(bytes: Uint8Array, name: string): Trace[] {
   const traces: Trace[] = [];
   const reader = new TraceReader(name, (context, position) => {
-    // Reject an unsupported profile at its header, before any error in the events is reported.
+    // Reject an unsupported protocol family as soon as the trace header is read, before any error
+    // in the events is reported.
     pageProfileOf(context.header);
     return collectTrace(context, position, MAX_EVENTS, (trace) => traces.push(trace));
   });

@@ -136,8 +136,8 @@ describe("loading a user's trace", () => {
     expect(trace.selectedIndex).toBe(0);
     expect(trace.firstViolationStep).toBe(trace.stepOfLine(first!.line));
     expect(trace.playback!.rows[trace.firstViolationStep! - 1]!.violations).toEqual(['agreement']);
-    // The trace itself contains the disagreement, so the page offers no counterexample run that
-    // continues from it.
+    // The trace already contains two chosen values, so the page does not offer a hypothetical run
+    // that leads to disagreement.
     expect(impactRunOf(trace.result.consequence!, 'line 8')).toBeNull();
   });
 
@@ -518,12 +518,12 @@ describe('continuing from a trace', () => {
 
   it('explains that it cannot continue if events may be missing or the state is too large', async () => {
     const text = new TextDecoder().decode(bytesOf('rejected/mutant-A1.ndjson'));
-    const originOf = async (changedText: string) => {
+    const loadRunOrigin = async (changedText: string) => {
       const result = await loadText(changedText);
       return result.kind === 'error' ? result.message : result.trace.playback!.originAt(14);
     };
     expect(
-      await originOf(text.replace(/"complete":\[[^\]]*\]/, '"complete":["accept"]')),
+      await loadRunOrigin(text.replace(/"complete":\[[^\]]*\]/, '"complete":["accept"]')),
     ).toContain('may leave out lines of the kind promise, accepted');
     const after = (kind: string): string => {
       const extraEvents = Array.from({ length: 12 }, (_, at) =>
@@ -538,10 +538,10 @@ describe('continuing from a trace', () => {
         .replace(/,"events":\d+/, '')
         .replace(/\n(?=\{"at")/, `\n${extraEvents.join('\n')}\n`);
     };
-    expect(await originOf(after('accept'))).toContain('Too much is under way');
+    expect(await loadRunOrigin(after('accept'))).toContain('Too much is under way');
     // When a model run continues from a trace, ballots that no acceptor answered are dropped, so
     // they do not count towards the model's ballot limit.
-    expect(await originOf(after('prepare'))).toMatchObject({ bounds: { acceptors: 3 } });
+    expect(await loadRunOrigin(after('prepare'))).toMatchObject({ bounds: { acceptors: 3 } });
   });
 });
 

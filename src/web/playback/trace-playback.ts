@@ -66,7 +66,7 @@ export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace)
     ]);
   const laneByNode = new Map(lanes.map(({ id }, index) => [id, index]));
   const rows = trace.events.map((tracedEvent, eventIndex): PlaybackRow => ({
-    ...rowOf(tracedEvent, compiledTrace, trace),
+    ...buildPlaybackRow(tracedEvent, compiledTrace, trace),
     lane: laneByNode.get(tracedEvent.event.at) ?? lanes.length - 1,
     causes: causes[eventIndex]!,
     violations: violationsByLine.get(tracedEvent.line) ?? [],
@@ -133,7 +133,7 @@ function lanesOf({ header, events }: Trace): Lane[] {
     .slice(0, MAX_LANES);
 }
 
-function rowOf(
+function buildPlaybackRow(
   { event, line }: TracedEvent,
   compiledTrace: CompiledTrace,
   trace: Trace,

@@ -27,7 +27,7 @@ export interface ClusterConfig {
   readonly ballots: number;
   /**
    * The number of distinct values. For a replicated register it equals the number of ballots,
-   * because the model identifies each value by the earlier ballot from whose value it was computed.
+   * because the model names each value after the ballot whose value it updates.
    */
   readonly values: number;
   readonly quorums: QuorumChoice;
@@ -127,8 +127,9 @@ export function protocolOf(config: ClusterConfig): Synod {
   const { acceptors, ballots, values, origin, slots } = config;
   const mutants = enabledMutants(config);
   const overrides = { quorums: quorumsFor(config) };
-  // The register model identifies a value by the ballot from whose value it was computed. A mutant
-  // may use any ballot for this, not only a lower one, so it needs one extra value.
+  // The register model names each value after the ballot whose value it updates. A correct leader
+  // only updates a lower ballot's value, but a mutant may use any ballot, so a mutant needs one
+  // extra value.
   const correctProtocol =
     origin !== undefined
       ? protocolFromOrigin(origin)

@@ -66,9 +66,9 @@ export function lessonFlowOf(state: PageState): LessonFlow {
       ? NO_LESSON
       : findLessonPosition(lesson, run.actions.map(serializeRunAction).join(' '));
   const { lessonRun } = position;
-  // Once the lesson's answer is revealed, the user no longer tries answer options. A run that
-  // matches an option then counts as the lesson's scripted run with the disabled protocol rule
-  // restored.
+  // After the lesson's answer is revealed, a run that matches an answer option is no longer treated
+  // as the user's guess. It is treated as the lesson's own run, replayed with the disabled Paxos
+  // rule switched back on.
   const triedAnswer = answerCell === null ? position.triedAnswer : null;
   const isUnanswered = lessonRun !== null && answerCell === null;
   const isAtQuestion = isUnanswered && cursor === lessonRun.questionStep;
@@ -91,9 +91,9 @@ type LessonPosition = Pick<LessonFlow, 'lessonRun' | 'triedAnswer'>;
 const NO_LESSON: LessonPosition = { lessonRun: null, triedAnswer: null };
 
 /**
- * Finds the scripted lesson run and the answer option that match the given steps. Matching compares
- * prefixes and ignores acceptors' internal steps, because restoring a disabled protocol rule can
- * shorten a run and remove those steps.
+ * Finds the scripted lesson run and the answer option that match the given steps. Only prefixes are
+ * compared, and acceptors' internal steps are ignored, because switching a disabled Paxos rule back
+ * on can cut a run short and remove those steps.
  */
 function findLessonPosition(lesson: number, actionsText: string): LessonPosition {
   const { runs } = LESSONS[lesson - 1]!;

@@ -39,8 +39,8 @@ export interface PageState {
    */
   readonly trace: LoadedTrace | null;
   /**
-   * If the current model run continues from a loaded trace, this holds that trace and the step at
-   * which the run starts, so that the user can return there.
+   * The loaded trace and the step from which the current model run continues, so that the user can
+   * return there. It is null if the run does not continue from a trace.
    */
   readonly sourceTrace: { readonly trace: LoadedTrace; readonly cursor: number } | null;
   /** A message for the user, such as a problem with a link or file. */

@@ -91,9 +91,9 @@ const REGISTER_NOTE =
   'v0 is the initial value, and f(v0) what a leader makes of it: each ballot changes the value in its own way.';
 
 /**
- * Looks up a model property or trace rule by name. Harmless deviations are named with the suffix
- * "(a deviation)", so the lookup deliberately misses them and the page mentions them only beside
- * their step.
+ * Looks up a model property or trace rule by name. The lookup deliberately fails for harmless
+ * deviations, whose names end in "(a deviation)", so that the page mentions them only in the step
+ * list.
  */
 const findRule = (name: string) => propertyNamed(name) ?? RULES.find(({ id }) => id === name);
 

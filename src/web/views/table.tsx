@@ -15,8 +15,8 @@ const MARK_LABELS = {
 } as const;
 
 /**
- * The ballot table switches to a compact style if its row count multiplied by its value count
- * exceeds this limit.
+ * The ballot table switches to a compact style if the number of ballots multiplied by the number of
+ * values exceeds this limit.
  */
 const MAX_DETAILED_OUTLOOKS = 8;
 
