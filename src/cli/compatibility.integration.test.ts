@@ -54,12 +54,14 @@ describe('the entry points', () => {
   });
 
   it('export every released type', () => {
-    const fileOf = (entry: string): string => `${root}src/${entry}.ts`;
+    const entrySourcePath = (entry: string): string => `${root}src/${entry}.ts`;
     const options = { module: ts.ModuleKind.NodeNext, noLib: true, types: [] };
-    const typeScriptProgram = ts.createProgram(entries.map(fileOf), options);
+    const typeScriptProgram = ts.createProgram(entries.map(entrySourcePath), options);
     const checker = typeScriptProgram.getTypeChecker();
     for (const entry of entries) {
-      const module = checker.getSymbolAtLocation(typeScriptProgram.getSourceFile(fileOf(entry))!)!;
+      const module = checker.getSymbolAtLocation(
+        typeScriptProgram.getSourceFile(entrySourcePath(entry))!,
+      )!;
       const names = checker.getExportsOfModule(module).map(({ name }) => name);
       expect(missingNames(releasedApi.exports[entry].types, names), entry).toEqual([]);
     }

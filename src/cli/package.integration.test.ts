@@ -33,7 +33,7 @@ const files = listPackedFiles();
 const containsPath = (names: readonly string[], path: string): boolean =>
   names.some((name) => name === path || name.startsWith(`${path.replace(/\/$/, '')}/`));
 
-const helpOf = (command: Command): string => {
+const renderHelpText = (command: Command): string => {
   let text = '';
   command.configureOutput({ writeOut: (chunk) => (text += chunk) }).outputHelp();
   return text;
@@ -49,7 +49,7 @@ const PROJECT_PATH_PATTERN =
 describe('the npm package contains every file that it mentions', () => {
   it.each(Object.keys(COMMANDS))('paxcheck %s --help', async (name) => {
     const mentionedPaths =
-      helpOf((await COMMANDS[name]!.load()) as Command).match(PROJECT_PATH_PATTERN) ?? [];
+      renderHelpText((await COMMANDS[name]!.load()) as Command).match(PROJECT_PATH_PATTERN) ?? [];
     // The help text may name a source file that the package ships only in compiled form. That is
     // allowed for build entry points, because the installed help names the compiled file instead
     // (see terminal/shipped.ts).

@@ -36,7 +36,7 @@ export const corpusEntries = (): CorpusEntry[] => [
   ...wholeLogEntries(),
 ];
 
-const folderOf = ({ wrong, expected }: CorpusEntry): string =>
+const corpusFolderName = ({ wrong, expected }: CorpusEntry): string =>
   wrong === undefined && expected === 'conforms' ? 'accepted' : 'rejected';
 
 function formatEntry({ lines: [header, ...events] }: CorpusEntry): string {
@@ -46,10 +46,10 @@ function formatEntry({ lines: [header, ...events] }: CorpusEntry): string {
 /** Returns the contents of the corpus files by relative path, including the manifest. */
 export function corpusFiles(entries: readonly CorpusEntry[]): Map<string, string> {
   const files = new Map(
-    entries.map((entry) => [`${folderOf(entry)}/${entry.id}.ndjson`, formatEntry(entry)]),
+    entries.map((entry) => [`${corpusFolderName(entry)}/${entry.id}.ndjson`, formatEntry(entry)]),
   );
   const manifestEntries = entries.map((entry) => {
-    const file = `${folderOf(entry)}/${entry.id}.ndjson`;
+    const file = `${corpusFolderName(entry)}/${entry.id}.ndjson`;
     const { id, about, bounds, expected, wrong } = entry;
     return {
       id,

@@ -259,35 +259,37 @@ describe('callers written before arguments were validated', () => {
 });
 
 describe('traces built by hand', () => {
-  const withEvent = (event: object): library.Trace => ({
+  const traceWithEvent = (event: object): library.Trace => ({
     ...trace,
     events: [{ line: 2, event: event as library.TraceEvent }],
   });
 
   it('are checked if they are valid', () => {
-    expect(check(withEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [] })).events).toBe(1);
+    expect(check(traceWithEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [] })).events).toBe(
+      1,
+    );
   });
 
   it('may have extra fields, but not misspelt ones', () => {
     expect(
-      check(withEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [], seen: true })).events,
+      check(traceWithEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [], seen: true })).events,
     ).toBe(1);
     expect(() =>
-      check(withEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [], incarnaton: 2 })),
+      check(traceWithEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [], incarnaton: 2 })),
     ).toThrow('incarnation');
   });
 
   it('are rejected if an event kind or field is invalid', () => {
-    expect(() => check(withEvent({ at: 'a1', kind: 'Accepted', ballot: 1, value: 'x' }))).toThrow(
-      library.TraceError,
-    );
-    expect(() => check(withEvent({ at: 'a1', kind: 'promise', ballot: 'one', votes: [] }))).toThrow(
-      'field "ballot"',
-    );
+    expect(() =>
+      check(traceWithEvent({ at: 'a1', kind: 'Accepted', ballot: 1, value: 'x' })),
+    ).toThrow(library.TraceError);
+    expect(() =>
+      check(traceWithEvent({ at: 'a1', kind: 'promise', ballot: 'one', votes: [] })),
+    ).toThrow('field "ballot"');
   });
 
   it('the trace of a result can be checked again', () => {
-    const result = check(withEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [] }));
+    const result = check(traceWithEvent({ at: 'a1', kind: 'promise', ballot: 1, votes: [] }));
     expect(check(result.trace).verdict).toBe(result.verdict);
   });
 });

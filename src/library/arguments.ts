@@ -56,7 +56,7 @@ function describeValue(actualValue: unknown): string {
           : ` with ${showChoice(Object.keys(actualValue)).replace(/ or (?=[^ ]+$)/, ' and ')}`);
 }
 
-const hintFor = (actualValue: unknown): string | undefined =>
+const missingAwaitHint = (actualValue: unknown): string | undefined =>
   actualValue instanceof Promise ? 'await it first' : undefined;
 
 export const createValidator =
@@ -64,7 +64,12 @@ export const createValidator =
   (actualValue) =>
     isValid(actualValue)
       ? null
-      : { path: '', expected, got: describeValue(actualValue), hint: hintFor(actualValue) };
+      : {
+          path: '',
+          expected,
+          got: describeValue(actualValue),
+          hint: missingAwaitHint(actualValue),
+        };
 
 export const isObject = (actualValue: unknown): actualValue is Readonly<Record<string, unknown>> =>
   typeof actualValue === 'object' && actualValue !== null && !Array.isArray(actualValue);
@@ -127,7 +132,7 @@ export const listOf =
         path: '',
         expected: min === 0 ? 'a list' : `a list of at least ${min}`,
         got: describeValue(actualValue),
-        hint: hintFor(actualValue),
+        hint: missingAwaitHint(actualValue),
       };
     return firstProblem(
       (actualValue as unknown[]).map((element, index) => prefixPath(`[${index}]`, item(element))),
@@ -149,7 +154,7 @@ export const describedObject =
         path: '',
         expected: description,
         got: describeValue(actualValue),
-        hint: hintFor(actualValue) ?? hint,
+        hint: missingAwaitHint(actualValue) ?? hint,
       };
     return (
       firstProblem(
@@ -160,7 +165,7 @@ export const describedObject =
         path: '',
         expected: description,
         got: describeValue(actualValue),
-        hint: hintFor(actualValue) ?? hint,
+        hint: missingAwaitHint(actualValue) ?? hint,
       }
     );
   };
@@ -179,7 +184,7 @@ export const objectWithFields =
           path: '',
           expected: 'an object',
           got: describeValue(actualValue),
-          hint: hintFor(actualValue),
+          hint: missingAwaitHint(actualValue),
         };
 
 export const optional =

@@ -44,8 +44,8 @@ export interface CheckedTrace extends TallyEntry {
   readonly line: number;
 
   /**
-   * The reporter's rendering of this trace's result, or the full CheckResult if the reporter cannot
-   * render traces one at a time.
+   * The formatted result of this trace. If the output format needs all results at once, this field
+   * holds the unformatted CheckResult instead.
    */
   readonly reportFragment: unknown;
 }
@@ -82,8 +82,8 @@ export interface FileSummary {
 export interface NodeLogPart {
   readonly trace: Trace;
   /**
-   * Set if the log's events were not kept in memory. They are reread once all per-node logs of the
-   * run are known (see NodeLog).
+   * Set if the events of this per-node log were not kept in memory. They are read from the file
+   * again once all per-node logs of the run are known (see NodeLog).
    */
   readonly deferredEvents?: { readonly hasUnknownVotes: boolean };
   /** Reopens the input, for sources that cannot be reopened by file name. */
@@ -178,9 +178,9 @@ export async function* checkFile(
   const recordFingerprint = (fingerprint: TraceFingerprint): void => {
     const { isPart, id, sha256, line, repeats } = fingerprint;
     hashSum = addHash(hashSum, sha256);
-    // A header is not reported as repeated if its whole trace is identical to the previous trace.
-    // If several headers are repeated, prefer one that has a run ID, because only the ID proves
-    // that two traces belong to the same run.
+    // Do not report a repeated trace header if the whole trace is a copy of the previous trace.
+    // Among several repeated headers, prefer one with a run ID, because only the ID proves that two
+    // traces belong to the same run.
     const isCopy = sha256 === previousHash;
     previousHash = sha256;
     if (

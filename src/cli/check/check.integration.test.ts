@@ -128,12 +128,12 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
     const sha256 = (data: string | Buffer): string =>
       createHash('sha256').update(data).digest('hex');
     const files = ['a1.ndjson', 'a2.ndjson', 'p1.ndjson.gz', 'p2.ndjson'];
-    const bytesOf = (file: string): Buffer =>
+    const readDecompressed = (file: string): Buffer =>
       file.endsWith('.gz')
         ? gunzipSync(readFileSync(join(folder, file)))
         : readFileSync(join(folder, file));
     const parts = files
-      .map((file) => ({ file, line: 1, sha256: sha256(bytesOf(file)) }))
+      .map((file) => ({ file, line: 1, sha256: sha256(readDecompressed(file)) }))
       .sort((a, b) => (a.sha256 < b.sha256 ? -1 : 1));
     const combinedHash = sha256(parts.map((part) => `${part.sha256}\n`).join(''));
     const [verdict, summaryLine] = runWithJsonOutput().stdout.split('\n');

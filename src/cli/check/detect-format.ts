@@ -49,7 +49,8 @@ export async function detectFormat(path: string, tracesOnly = false): Promise<In
     const map = await (await import('../../map/built-in-maps.js')).detectMap(path, prefixBytes);
     return map === undefined ? { as: 'unknown' } : { as: 'mapped', map };
   } catch (error) {
-    // An error with a line number means that a trace header was found.
+    // The parser reports a line number only after it has found a trace header, so such an error
+    // means that the file is a trace, although an invalid one.
     if (error instanceof TraceError && error.location.line !== undefined) return { as: 'trace' };
     return { as: 'unreadable', reason: (error as Error).message };
   }

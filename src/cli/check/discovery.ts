@@ -52,7 +52,10 @@ const DOCUMENT_EXTENSION =
 const UNSUPPORTED_COMPRESSION = /\.(?:xz|bz2|lz4|lzma|br|zip|7z)$/i;
 
 class SourceDiscovery {
-  /** The inputs in command-line order. A string stands for a pipe or a path that does not exist. */
+  /**
+   * The inputs in command-line order. An entry that is a plain string is the path of a pipe or of a
+   * missing file.
+   */
   private readonly entries: (InputFile | InputFailure | string)[] = [];
   private readonly skipped: SkippedFile[] = [];
   /** The number of files in each folder named on the command line. */
@@ -63,7 +66,7 @@ class SourceDiscovery {
   async *sources(paths: readonly string[]): AsyncGenerator<CheckSource> {
     for (const path of paths) await this.addPath(path);
     const inputFiles = this.entries.filter((entry) => typeof entry !== 'string' && 'file' in entry);
-    const logs = await rotationsOf(inputFiles);
+    const logs = await groupRotatedFiles(inputFiles);
     for (const log of new Set(logs.values())) shareFormat(log.map(({ candidate }) => candidate));
     await this.resolveUnknownFormats(inputFiles, logs);
     for (const entry of this.entries) {
@@ -77,7 +80,7 @@ class SourceDiscovery {
         kind: 'inputs',
         skipped: this.skipped.sort((a, b) => (a.file < b.file ? -1 : 1)),
       };
-    yield* historiesIn(inputFiles);
+    yield* clientHistorySources(inputFiles);
     yield* mappedLogsIn(inputFiles);
   }
 
@@ -181,7 +184,7 @@ type RotatedLog = readonly RotatedFile<{ readonly file: string; readonly candida
 /** Maps each file of a rotated log to all files of that log, oldest first. */
 type Rotations = ReadonlyMap<InputFile, RotatedLog>;
 
-async function rotationsOf(inputFiles: readonly InputFile[]): Promise<Rotations> {
+async function groupRotatedFiles(inputFiles: readonly InputFile[]): Promise<Rotations> {
   // Deduplicate the paths, so that a file named twice is not mistaken for two rotated files of one
   // log. Such a file is still checked twice.
   const fileByPath = new Map<string, InputFile>();
@@ -237,7 +240,7 @@ async function* tracesFrom(candidate: InputFile, log?: RotatedLog): AsyncGenerat
   else if (files[0]!.candidate === candidate) yield* await joinRotated(files);
 }
 
-function* historiesIn(inputFiles: readonly InputFile[]): Generator<CheckSource> {
+function* clientHistorySources(inputFiles: readonly InputFile[]): Generator<CheckSource> {
   for (const { file, format } of inputFiles)
     if (format.as === 'history') yield { kind: 'history', file };
 }

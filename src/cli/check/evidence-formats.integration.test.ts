@@ -27,7 +27,7 @@ const HEADER = {
  * Returns a node's log for a run in which n1 proposes in slots 0 to 2, and every node votes and
  * learns.
  */
-function logOf(nodeId: string): string {
+function buildNodeLog(nodeId: string): string {
   const events = [0, 1, 2].flatMap((slot) => [
     ...(nodeId === 'n1' ? [{ kind: 'accept', ballot: 1, slot, value: `v${slot}` }] : []),
     { kind: 'accepted', ballot: 1, slot, value: `v${slot}` },
@@ -44,9 +44,9 @@ beforeAll(() => {
   mkdirSync(join(folder, 'logs'));
   // Leave the log of the leader n1 out of the folder.
   for (const node of ['n2', 'n3'])
-    writeFileSync(join(folder, 'logs', `${node}.ndjson`), logOf(node));
+    writeFileSync(join(folder, 'logs', `${node}.ndjson`), buildNodeLog(node));
   writeFileSync(join(folder, 'logs', 'notes.txt'), 'copied on Monday\n');
-  writeFileSync(join(folder, 'n1.ndjson'), logOf('n1'));
+  writeFileSync(join(folder, 'n1.ndjson'), buildNodeLog('n1'));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -91,7 +91,7 @@ export async function followTraceFile(
   };
   const reader = new TraceReader(file, openLiveTrace, { live: true });
   const reportProgress = async (): Promise<void> => {
-    for (const endedTrace of endedTraces) results.push(await resultOf(file, endedTrace));
+    for (const endedTrace of endedTraces) results.push(await currentCheckResult(file, endedTrace));
     endedTraces = [];
     if (currentTrace !== undefined) await reportNewFindings(file, currentTrace, options);
   };
@@ -106,7 +106,9 @@ export async function followTraceFile(
   reader.end();
   if (skippedLines > 0) console.error(describeSkippedLines(file, skippedLines));
   await reportProgress();
-  return currentTrace === undefined ? results : [...results, await resultOf(file, currentTrace)];
+  return currentTrace === undefined
+    ? results
+    : [...results, await currentCheckResult(file, currentTrace)];
 }
 
 /**
@@ -120,7 +122,7 @@ async function reportNewFindings(
 ): Promise<void> {
   if (!currentTrace.mayHaveNewViolation) return;
   currentTrace.mayHaveNewViolation = false;
-  const result = await resultOf(file, currentTrace);
+  const result = await currentCheckResult(file, currentTrace);
   const findings = result.findings.map(({ line, rule }) => `${line} ${rule}`).join();
   if (findings === currentTrace.reportedFindings) return;
   currentTrace.reportedFindings = findings;
@@ -135,7 +137,7 @@ export function printLiveResult(result: CheckResult, { json, width }: FollowOpti
   );
 }
 
-async function resultOf(
+async function currentCheckResult(
   file: string,
   { header, headerLine, check, lastLine }: LiveTrace,
 ): Promise<CheckResult> {

@@ -27,7 +27,7 @@ export async function* checkHistory(
   const hash = createHash('sha256');
   let registers: readonly Trace[];
   try {
-    registers = await readJepsenHistory(file, withHashing(openLogFile(file).input, hash));
+    registers = await readJepsenHistory(file, hashChunks(openLogFile(file).input, hash));
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
     yield toInputFailure(error);
@@ -49,7 +49,7 @@ export async function* checkHistory(
   yield { kind: 'census', file, traceCount: registers.length, runIds: [], hashSum, passedOver: 0 };
 }
 
-async function* withHashing(
+async function* hashChunks(
   input: AsyncIterable<Uint8Array>,
   hash: ReturnType<typeof createHash>,
 ): AsyncGenerator<Uint8Array> {

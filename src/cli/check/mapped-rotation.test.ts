@@ -33,10 +33,10 @@ function write(files: Readonly<Record<string, string>>): string[] {
 }
 
 /**
- * Returns a list for each node. The list contains the node's votes, written as "ballot/slot", and
- * an entry with the reason wherever log lines may be missing.
+ * Reads the log files and returns, for each node, its votes in the form "ballot/slot". Wherever log
+ * lines may be missing, the node's list also has an entry that gives the reason.
  */
-async function eventsOf(paths: readonly string[]): Promise<Record<string, string[]>> {
+async function readVotesByNode(paths: readonly string[]): Promise<Record<string, string[]>> {
   const nodes: Record<string, string[]> = {};
   for await (const source of mappedSources(paths, MAP)) {
     if (!('input' in source)) continue;
@@ -57,7 +57,10 @@ it('reads rotated files oldest first, in any argument order, and keeps captures'
     'b.log': 'ballot 8\nvote 1\n',
   });
   for (const paths of [files, [...files].reverse(), [folder]])
-    expect(await eventsOf(paths)).toEqual({ a: ['7/1', 'join', '7/2', 'join', '7/3'], b: ['8/1'] });
+    expect(await readVotesByNode(paths)).toEqual({
+      a: ['7/1', 'join', '7/2', 'join', '7/3'],
+      b: ['8/1'],
+    });
 });
 
 it('prefers timestamps to suffixes', async () => {
@@ -65,12 +68,12 @@ it('prefers timestamps to suffixes', async () => {
     'a.log.1': '2026-01-01 10:00:00 ballot 7\nvote 1\n',
     'a.log.2': '2026-01-02 10:00:00 vote 2\n',
   });
-  expect(await eventsOf(files)).toEqual({ a: ['7/1', 'join', '7/2'] });
+  expect(await readVotesByNode(files)).toEqual({ a: ['7/1', 'join', '7/2'] });
 });
 
 it('marks a missing file as lost and forgets the captures before it', async () => {
   const files = write({ 'a.log.2': 'ballot 7\nvote 1\n', 'a.log': 'vote 3\n' });
-  expect(await eventsOf(files)).toEqual({ a: ['7/1', 'lost', 'unreadable'] });
+  expect(await readVotesByNode(files)).toEqual({ a: ['7/1', 'lost', 'unreadable'] });
 });
 
 it('names a node after its folder even if only that node has a rotated file', async () => {
@@ -79,5 +82,5 @@ it('names a node after its folder even if only that node has a rotated file', as
     'a/paxos.log': 'vote 2\n',
     'b/paxos.log': 'ballot 7\nvote 1\n',
   });
-  expect(await eventsOf([folder])).toEqual({ a: ['7/1', 'join', '7/2'], b: ['7/1'] });
+  expect(await readVotesByNode([folder])).toEqual({ a: ['7/1', 'join', '7/2'], b: ['7/1'] });
 });

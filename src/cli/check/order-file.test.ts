@@ -25,7 +25,7 @@ import { asLogged } from '../../check/single-decree/infer-fields.js';
 let folder = '';
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'order-file-test-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
-const pathOf = (name: string): string => join(folder, name);
+const tempFilePath = (name: string): string => join(folder, name);
 
 const header = logHeader('ä');
 const prepare = (ballot: number): TraceEvent =>
@@ -37,7 +37,7 @@ const prepare = (ballot: number): TraceEvent =>
     loc: 'x.go:1',
     'x-more': { b: [1] },
   }) as TraceEvent;
-const traceOf = (...events: TraceEvent[]): Trace => ({
+const buildTrace = (...events: TraceEvent[]): Trace => ({
   file: 'x',
   header,
   headerLine: 1,
@@ -53,17 +53,17 @@ function appendTrace(file: OrderFile, trace: Trace): void {
 
 describe('the output file of --linearize', () => {
   it('contains consecutive traces, each with its event count and all event fields', () => {
-    const file = new OrderFile(pathOf('order'));
-    appendTrace(file, traceOf(prepare(1), prepare(2)));
+    const file = new OrderFile(tempFilePath('order'));
+    appendTrace(file, buildTrace(prepare(1), prepare(2)));
     file.begin(header);
     file.event(prepare(3));
-    // Starting again discards the unfinished order.
+    // Calling `begin` again discards the events of the unfinished trace.
     file.begin(header);
     for (let ballot = 4; ballot < 30_000; ballot++) file.event(prepare(ballot));
     file.end();
-    appendTrace(file, traceOf());
+    appendTrace(file, buildTrace());
     file.save();
-    const traces = tracesIn(readFileSync(pathOf('order')));
+    const traces = tracesIn(readFileSync(tempFilePath('order')));
     expect(
       traces.map((trace) => [trace.header.events, trace.events.length, trace.header.title]),
     ).toEqual([
@@ -84,40 +84,39 @@ describe('the output file of --linearize', () => {
       { at: 'a1', kind: 'accepted', ballot: 1, i: 0 },
     ] as const;
     const { trace } = check({
-      ...traceOf(vote, accept),
+      ...buildTrace(vote, accept),
       header: { ...header, profile: 'synod', order: 'per-node' },
     });
-    const file = new OrderFile(pathOf('order'));
+    const file = new OrderFile(tempFilePath('order'));
     appendTrace(file, asLogged(trace));
     file.save();
-    expect(tracesIn(readFileSync(pathOf('order')))[0]!.events.map(({ event }) => event)).toEqual([
-      accept,
-      vote,
-    ]);
+    expect(
+      tracesIn(readFileSync(tempFilePath('order')))[0]!.events.map(({ event }) => event),
+    ).toEqual([accept, vote]);
   });
 
   it('leaves an existing file unchanged until saved, and when there is nothing to save', () => {
-    writeFileSync(pathOf('order'), 'precious');
-    const file = new OrderFile(pathOf('order'));
+    writeFileSync(tempFilePath('order'), 'precious');
+    const file = new OrderFile(tempFilePath('order'));
     file.begin(header);
     file.event(prepare(1));
-    expect(readFileSync(pathOf('order'), 'utf8')).toBe('precious');
+    expect(readFileSync(tempFilePath('order'), 'utf8')).toBe('precious');
     expect(() => file.save()).toThrow('there is no order to write');
     file.remove();
     file.remove();
-    expect([readdirSync(folder), readFileSync(pathOf('order'), 'utf8')]).toEqual([
+    expect([readdirSync(folder), readFileSync(tempFilePath('order'), 'utf8')]).toEqual([
       ['order'],
       'precious',
     ]);
   });
 
   it('writes through a symbolic link to its target', () => {
-    writeFileSync(pathOf('real'), '');
-    symlinkSync(pathOf('real'), pathOf('link'));
-    const file = new OrderFile(pathOf('link'));
-    appendTrace(file, traceOf(prepare(1)));
+    writeFileSync(tempFilePath('real'), '');
+    symlinkSync(tempFilePath('real'), tempFilePath('link'));
+    const file = new OrderFile(tempFilePath('link'));
+    appendTrace(file, buildTrace(prepare(1)));
     file.save();
-    expect([tracesIn(readFileSync(pathOf('real'))).length, readdirSync(folder)]).toEqual([
+    expect([tracesIn(readFileSync(tempFilePath('real'))).length, readdirSync(folder)]).toEqual([
       1,
       ['link', 'real'],
     ]);
@@ -125,30 +124,30 @@ describe('the output file of --linearize', () => {
 
   it.skipIf(!existsSync('/dev/null'))('can be a device, which is not replaced', () => {
     const file = new OrderFile('/dev/null');
-    appendTrace(file, traceOf(prepare(1)));
+    appendTrace(file, buildTrace(prepare(1)));
     file.save();
     expect(readFileSync('/dev/null', 'utf8')).toBe('');
   });
 
   it('fails immediately if the path is not writable', () => {
-    for (const path of [folder, pathOf('no/such')])
+    for (const path of [folder, tempFilePath('no/such')])
       expect(() => new OrderFile(path)).toThrow(UsageError);
   });
 });
 
 describe('an output file', () => {
   it('is refused if it is an input file, even through a link', () => {
-    mkdirSync(pathOf('logs/deep'), { recursive: true });
-    writeFileSync(pathOf('logs/deep/a.ndjson'), 'x');
-    writeFileSync(pathOf('logs/notes.txt'), 'x');
-    linkSync(pathOf('logs/deep/a.ndjson'), pathOf('hard'));
-    symlinkSync(pathOf('logs/deep/a.ndjson'), pathOf('soft'));
+    mkdirSync(tempFilePath('logs/deep'), { recursive: true });
+    writeFileSync(tempFilePath('logs/deep/a.ndjson'), 'x');
+    writeFileSync(tempFilePath('logs/notes.txt'), 'x');
+    linkSync(tempFilePath('logs/deep/a.ndjson'), tempFilePath('hard'));
+    symlinkSync(tempFilePath('logs/deep/a.ndjson'), tempFilePath('soft'));
     const isRefused = (file: string, ...inputs: string[]): boolean => {
       try {
         assertNotAnInput(
           '-o',
-          pathOf(file),
-          inputs.map((input) => (input === '-' ? input : pathOf(input))),
+          tempFilePath(file),
+          inputs.map((input) => (input === '-' ? input : tempFilePath(input))),
         );
         return false;
       } catch (error) {

@@ -75,10 +75,10 @@ function writeFiles(folder: string, files: readonly LogFile[]): string[] {
 }
 
 /**
- * Runs the CLI and returns the last verdict printed for each run. `interruptAt` is output that
- * triggers Ctrl-C.
+ * Runs the CLI and returns the last verdict printed for each run. The test sends Ctrl-C as soon as
+ * the output contains `interruptOnOutput`.
  */
-async function runCheck(args: string[], interruptAt?: string): Promise<Map<string, Outcome>> {
+async function runCheck(args: string[], interruptOnOutput?: string): Promise<Map<string, Outcome>> {
   const child = spawn(process.execPath, [bundled('src/cli/main.js'), 'check', '--json', ...args], {
     stdio: ['ignore', 'pipe', 'ignore'],
     timeout: 170_000,
@@ -86,7 +86,7 @@ async function runCheck(args: string[], interruptAt?: string): Promise<Map<strin
   let stdout = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     stdout += text;
-    if (interruptAt !== undefined && !child.killed && stdout.includes(interruptAt))
+    if (interruptOnOutput !== undefined && !child.killed && stdout.includes(interruptOnOutput))
       child.kill('SIGINT');
   });
   await new Promise((resolve) => child.on('close', resolve));
@@ -142,8 +142,8 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
     for (const { log, files } of cases) {
       const unrotatedOutcome = await checkWithLibrary(log);
       const rotatedOutcome = outcomes.get(log.id!);
-      const listing = files.map(({ name, text }) => `==> ${name} <==\n${text}`).join('');
-      const message = `${summarize(unrotatedOutcome)} became ${summarize(rotatedOutcome)}\n${listing}`;
+      const fileContentsText = files.map(({ name, text }) => `==> ${name} <==\n${text}`).join('');
+      const message = `${summarize(unrotatedOutcome)} became ${summarize(rotatedOutcome)}\n${fileContentsText}`;
       if (unrotatedOutcome.verdict === 'conforms') {
         branches.add('pass');
         expect(rotatedOutcome?.verdict, message).toBe('conforms');
@@ -159,7 +159,8 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
     branches.require('contradiction', 5);
   });
 
-  // `--follow` and `createChecker` need a total order.
+  // `--follow` and `createChecker` accept only totally ordered traces, so they are not tested with
+  // per-node logs.
   const entryPointNames =
     order === 'total' ? 'check, --follow, checkAll and createChecker' : 'check and checkAll';
   it(`property 5: ${entryPointNames} agree on a trace with an event count`, async () => {

@@ -10,9 +10,9 @@ import { exitCodeForTally } from './tally.js';
 const [baseHeader, ...events] = ruleEntries().find(
   ({ expected }) => expected === 'conforms',
 )!.lines;
-const traceText = (overrides: Partial<TraceHeader>, upTo = events.length): string => {
+const traceText = (overrides: Partial<TraceHeader>, eventCount = events.length): string => {
   const { id: _, events: __, ...header } = baseHeader;
-  return writeTrace({ ...header, ...overrides }, events.slice(0, upTo));
+  return writeTrace({ ...header, ...overrides }, events.slice(0, eventCount));
 };
 
 const task: CheckTask = {

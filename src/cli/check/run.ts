@@ -86,7 +86,10 @@ export class CheckRun {
   private readonly relocatingReporter: CheckReporter;
   /** The number of log file lines that are not part of a trace. */
   private skippedLineCount = 0;
-  /** True once a repeated header without an ID has been reported. That note appears only once. */
+  /**
+   * True once the user has been told that a file repeats a trace header without a run ID. This note
+   * is printed only once per check.
+   */
   private hasNotedRepeatedHeader = false;
 
   /**
@@ -188,9 +191,9 @@ export class CheckRun {
         if (source.kind === 'history')
           this.inputs.add({ read: [{ file: source.file, as: 'history' }] });
       } else if ('segments' in source) this.recordJoined(source as JoinedSource);
-      // At this point, `canAlwaysReopen` identifies a trace that was translated from application
-      // log files. Those files are already listed as read, so record only the name of the map that
-      // translated them.
+      // This source is a trace translated from application log files; no other source that reaches
+      // this branch sets `canAlwaysReopen`. The log files are already listed as read, so record
+      // only the name of the log format.
       else if (source.canAlwaysReopen === true) this.mapNameBySource.set(source.file, mapName);
       else this.inputs.add({ read: [toReadFileEntry(source.file, 0)] });
       yield source;
@@ -344,8 +347,9 @@ export class CheckRun {
         sha256: this.parts.get(trace)!.content.sha256,
       }));
       const sha256 = hashOfParts(partFingerprints);
-      // A run without an ID is assigned to a shard here, by the hash of all its logs. Runs with an
-      // ID were already filtered by shard while being read.
+      // Skip a run that another `--shard` job checks. A run without an ID is assigned to a job by
+      // the combined hash of its per-node logs. Runs with an ID were already filtered while being
+      // read.
       if (runLogs[0].header.id === undefined && !isInShard(this.task.shard, sha256)) continue;
       await this.checkRun(runLogs, {
         checker: VERSION,

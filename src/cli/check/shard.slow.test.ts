@@ -8,7 +8,7 @@ import { parseShard, parseShardOption } from './shard.js';
 
 const reporter = jsonReporter(() => undefined);
 
-async function outcomesOf(
+async function collectOutcomes(
   text: string | Uint8Array,
   shard: Shard | null,
   strict = false,
@@ -37,21 +37,21 @@ async function outcomesOf(
   return outcomes;
 }
 
-const shardsOf = (shardCount: number): Shard[] =>
+const listShards = (shardCount: number): Shard[] =>
   Array.from({ length: shardCount }, (_, index) => ({ number: index + 1, shardCount }));
 
 const checkedFragments = (outcomes: readonly FileOutcome[]): unknown[] =>
   outcomes.flatMap((outcome) => (outcome.kind === 'judged' ? [outcome.reportFragment] : []));
 const inputFailures = (outcomes: readonly FileOutcome[]): FileOutcome[] =>
   outcomes.filter(({ kind }) => kind === 'misread');
-const shaOf = (fragment: unknown): string =>
+const parseTraceHash = (fragment: unknown): string =>
   (JSON.parse(fragment as string) as { sha256: string }).sha256;
 /** Returns the sum of the content hashes of all checked traces. */
 const hashSumOf = (outcomes: readonly FileOutcome[]): bigint =>
   BigInt.asUintN(
     256,
     checkedFragments(outcomes).reduce(
-      (sum: bigint, fragment) => sum + BigInt(`0x${shaOf(fragment)}`),
+      (sum: bigint, fragment) => sum + BigInt(`0x${parseTraceHash(fragment)}`),
       0n,
     ),
   );
@@ -101,9 +101,9 @@ describe('sharding', () => {
   test.each([1, 3, 7])(
     'checks each trace exactly once across %i shards (10 traces, 30 in slow tests)',
     async (shardCount) => {
-      const unshardedResults = await outcomesOf(corpus.join(''), null);
+      const unshardedResults = await collectOutcomes(corpus.join(''), null);
       const shardOutcomes = await Promise.all(
-        shardsOf(shardCount).map((shard) => outcomesOf(corpus.join(''), shard)),
+        listShards(shardCount).map((shard) => collectOutcomes(corpus.join(''), shard)),
       );
       expect(checkedFragments(unshardedResults)).toHaveLength(corpus.length);
       expect(shardOutcomes.flatMap(checkedFragments).sort()).toEqual(
@@ -120,13 +120,15 @@ describe('sharding', () => {
   );
 
   test('assigns identical traces to the same shard, whether alone in a file or not', async () => {
-    for (const shard of shardsOf(3)) {
-      const separateFileHashes = (await Promise.all(corpus.map((text) => outcomesOf(text, shard))))
+    for (const shard of listShards(3)) {
+      const separateFileHashes = (
+        await Promise.all(corpus.map((text) => collectOutcomes(text, shard)))
+      )
         .flatMap(checkedFragments)
-        .map(shaOf);
-      expect(checkedFragments(await outcomesOf(corpus.join(''), shard)).map(shaOf)).toEqual(
-        separateFileHashes,
-      );
+        .map(parseTraceHash);
+      expect(
+        checkedFragments(await collectOutcomes(corpus.join(''), shard)).map(parseTraceHash),
+      ).toEqual(separateFileHashes);
     }
   });
 
@@ -148,11 +150,11 @@ describe('sharding', () => {
   ])(
     'reports %s once across all shards, and still checks the traces before it',
     async (_name, text) => {
-      const unshardedResults = await outcomesOf(text, null);
+      const unshardedResults = await collectOutcomes(text, null);
       expect(inputFailures(unshardedResults)).toHaveLength(1);
       for (const shardCount of [1, 2, 5]) {
         const shardOutcomes = await Promise.all(
-          shardsOf(shardCount).map((shard) => outcomesOf(text, shard)),
+          listShards(shardCount).map((shard) => collectOutcomes(text, shard)),
         );
         expect(shardOutcomes.flatMap(inputFailures)).toEqual(inputFailures(unshardedResults));
         expect(shardOutcomes.flatMap(checkedFragments).sort()).toEqual(
@@ -170,7 +172,9 @@ describe('sharding', () => {
     'reports a file with %s in every shard, because it cannot be assigned to one',
     async (_name, text) => {
       const [unshardedResults, ...shardOutcomes] = await Promise.all(
-        [null, ...shardsOf(3)].map(async (shard) => inputFailures(await outcomesOf(text, shard))),
+        [null, ...listShards(3)].map(async (shard) =>
+          inputFailures(await collectOutcomes(text, shard)),
+        ),
       );
       expect(unshardedResults).toHaveLength(1);
       expect(shardOutcomes).toEqual([unshardedResults, unshardedResults, unshardedResults]);
@@ -181,10 +185,10 @@ describe('sharding', () => {
     const headerWithId = (note: string): string =>
       PER_NODE_HEADER.replace('"complete"', `"id":"run","note":"${note}","complete"`);
     const logsPerShard = await Promise.all(
-      shardsOf(5).map(
+      listShards(5).map(
         async (shard) =>
           (
-            await outcomesOf(
+            await collectOutcomes(
               ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'].map(headerWithId).join(''),
               shard,
             )
@@ -193,9 +197,10 @@ describe('sharding', () => {
     );
     expect(logsPerShard.sort()).toEqual([0, 0, 0, 0, 8]);
     const logsPerShardWithoutId = await Promise.all(
-      shardsOf(5).map(
+      listShards(5).map(
         async (shard) =>
-          (await outcomesOf(PER_NODE_HEADER, shard)).filter(({ kind }) => kind === 'part').length,
+          (await collectOutcomes(PER_NODE_HEADER, shard)).filter(({ kind }) => kind === 'part')
+            .length,
       ),
     );
     expect(logsPerShardWithoutId).toEqual([1, 1, 1, 1, 1]);
@@ -204,8 +209,10 @@ describe('sharding', () => {
   test('shards an input that is too large to buffer in the same way (18 MB)', async () => {
     const padding = `{"at":"a1","kind":"x-pad","pad":"${'a'.repeat(1_000_000)}"}\n`.repeat(18);
     const text = `${firstTrace.replace(/,"events":\d+/, '')}${padding}${secondTrace}${thirdTrace}`;
-    const shardOutcomes = await Promise.all(shardsOf(2).map((shard) => outcomesOf(text, shard)));
-    const unshardedOutcomes = await outcomesOf(text, null);
+    const shardOutcomes = await Promise.all(
+      listShards(2).map((shard) => collectOutcomes(text, shard)),
+    );
+    const unshardedOutcomes = await collectOutcomes(text, null);
     const unshardedResults = checkedFragments(unshardedOutcomes);
     expect(unshardedResults).toHaveLength(3);
     expect(shardOutcomes.flatMap(checkedFragments).sort()).toEqual(unshardedResults.sort());

@@ -38,8 +38,9 @@ export const isInShard = (shard: Shard | null, sha256: string): boolean =>
   shard === null || parseInt(sha256.slice(0, 12), 16) % shard.shardCount === shard.number - 1;
 
 /**
- * Returns true if the trace may belong to the shard. Per-node logs are assigned by run ID. Without
- * an ID, the assignment depends on all logs of the run, so every shard reads them.
+ * Returns true if this `--shard` job may have to check the trace. Per-node logs are assigned to
+ * jobs by run ID. If they have no ID, the assignment depends on all logs of the run, so every job
+ * reads them.
  */
 export function mayBeInShard(
   shard: Shard | null,
@@ -65,8 +66,9 @@ export interface ShardInput {
 }
 
 /**
- * Returns the prefix of the input that contains all traces of the shard, or null if the shard has
- * none. `traceHasher` must be the hasher that `input` passes through.
+ * Returns the shortest prefix of the input that contains every trace assigned to this `--shard`
+ * job, or null if no trace is assigned to it. `traceHasher` must be the hasher that `input` passes
+ * through.
  */
 export async function selectShardInput(
   input: AsyncIterable<Uint8Array>,

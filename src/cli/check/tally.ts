@@ -12,9 +12,9 @@ export interface Tally {
   /** The number of traces that exercised no rule. They also count as inconclusive. */
   untested: number;
   /**
-   * For inputs that are split into one trace per key, such as a client history with several
-   * registers: the number of per-key traces that exercised no rule. They do not fail the check if
-   * another trace exercised a rule.
+   * The number of per-key traces that exercised no rule. A per-key trace covers one key of a larger
+   * input, such as one register of a client history. Such traces do not fail the check if another
+   * trace exercised a rule.
    */
   untestedKeys: number;
   /**

@@ -21,7 +21,10 @@ export interface WorkerMessage {
   readonly isLast: boolean;
 }
 
-/** A source and the outcomes received for it that have not been yielded yet. */
+/**
+ * An input to check, together with the results that have arrived for it but have not been yielded
+ * yet.
+ */
 interface SourceEntry {
   readonly source: CheckSource;
   outcomes: FileOutcome[];
@@ -107,7 +110,9 @@ export async function* checkSharedFile(
         );
         if (pendingShares.length === 0) return;
         const earliestShare = pendingShares.reduce((a, b) =>
-          lineOf(b.outcomes[b.nextIndex]!) < lineOf(a.outcomes[a.nextIndex]!) ? b : a,
+          outcomeLineNumber(b.outcomes[b.nextIndex]!) < outcomeLineNumber(a.outcomes[a.nextIndex]!)
+            ? b
+            : a,
         );
         const outcome = earliestShare.outcomes[earliestShare.nextIndex++]!;
         // Every thread produces the same file summary, so yield it only once.
@@ -123,7 +128,7 @@ export async function* checkSharedFile(
 }
 
 /** Returns the line number by which the outcome is ordered within its file. */
-function lineOf(outcome: FileOutcome): number {
+function outcomeLineNumber(outcome: FileOutcome): number {
   switch (outcome.kind) {
     case 'judged':
       return outcome.line;

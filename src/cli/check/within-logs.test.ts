@@ -43,7 +43,7 @@ async function checkPath(
 }
 
 /** Returns a corpus trace embedded in a server log that also has other messages. */
-function logOf(id: string): string {
+function buildServerLog(id: string): string {
   const lines = ruleEntries()
     .find((entry) => entry.id === id)!
     .lines.map((line) => `INFO paxos ${JSON.stringify(line)}`);
@@ -56,13 +56,19 @@ it('finds traces embedded in a folder of log files, and reports the skipped line
   for (const name of ['messages', 'node.2026-12-18', 'n1.log.old', 'app.txt']) {
     const subfolder = join(folder, `as-${name}`);
     mkdirSync(subfolder);
-    writeFileSync(join(subfolder, name), logOf('rule-promise-reports-highest-vote-broken'));
+    writeFileSync(
+      join(subfolder, name),
+      buildServerLog('rule-promise-reports-highest-vote-broken'),
+    );
     expect((await checkPath(subfolder)).verdicts).toMatchObject([
       { file: join(subfolder, name), verdict: 'unsafe' },
     ]);
   }
   for (const rule of ['broken', 'kept'])
-    writeFileSync(join(logs, `${rule}.log.1`), logOf(`rule-promise-reports-highest-vote-${rule}`));
+    writeFileSync(
+      join(logs, `${rule}.log.1`),
+      buildServerLog(`rule-promise-reports-highest-vote-${rule}`),
+    );
   writeFileSync(join(logs, 'other.log'), 'INFO listening on :8080\n');
   const { verdicts, notes, summary } = await checkPath(logs);
   expect(summary).toMatchObject({ passedOver: 4 });

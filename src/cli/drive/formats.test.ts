@@ -35,7 +35,7 @@ beforeAll(async () => {
   [seedReport, correctReport] = [await drive('seed'), await drive('reference')];
 }, 120_000);
 
-const attributesOf = (xml: string, name: string): string[] =>
+const xmlAttributes = (xml: string, name: string): string[] =>
   parseXmlElements(xml)
     .filter((element) => element.name === name)
     .map(({ attributes }) => unescapeXml(attributes));
@@ -43,32 +43,32 @@ const attributesOf = (xml: string, name: string): string[] =>
 describe('junit', () => {
   it('fails the verdict and each violated rule, passes satisfied rules and skips unexercised ones', () => {
     const xml = junitFormat(false).report(subjectReport(seedReport));
-    const [suite] = attributesOf(xml, 'testsuite');
+    const [suite] = xmlAttributes(xml, 'testsuite');
     expect(suite).toContain('name="paxcheck drive: the blog post\'s acceptor (acceptor)"');
     expect(suite).toMatch(/tests="(\d+)" failures="3" errors="0" skipped="\d+"/);
-    expect(attributesOf(xml, 'failure').map((text) => /type="([^"]*)"/.exec(text)![1])).toEqual([
+    expect(xmlAttributes(xml, 'failure').map((text) => /type="([^"]*)"/.exec(text)![1])).toEqual([
       'unsafe',
       'promise-reports-highest-vote',
       'Agreement',
     ]);
-    expect(attributesOf(xml, 'testcase').length).toBe(Number(/tests="(\d+)"/.exec(suite!)![1]));
-    expect(attributesOf(xml, 'skipped').length).toBe(Number(/skipped="(\d+)"/.exec(suite!)![1]));
+    expect(xmlAttributes(xml, 'testcase').length).toBe(Number(/tests="(\d+)"/.exec(suite!)![1]));
+    expect(xmlAttributes(xml, 'skipped').length).toBe(Number(/skipped="(\d+)"/.exec(suite!)![1]));
     const [verdictFailure] = parseXmlElements(xml).filter(({ name }) => name === 'failure');
     expect(unescapeXml(verdictFailure!.text)).toBe(describeReport(seedReport).join('\n'));
   });
 
   it('passes a conforming acceptor, and reports an adapter failure as an error', () => {
-    expect(attributesOf(junitFormat(true).report(subjectReport(correctReport)), 'failure')).toEqual(
-      [],
-    );
-    const [error] = attributesOf(junitFormat(true).failure(failure), 'error');
+    expect(
+      xmlAttributes(junitFormat(true).report(subjectReport(correctReport)), 'failure'),
+    ).toEqual([]);
+    const [error] = xmlAttributes(junitFormat(true).failure(failure), 'error');
     expect(error).toContain('type="ADAPTER_EXITED"');
   });
 });
 
 describe('sarif', () => {
   const sarif = sarifFormat('1', 'adapters/my acceptor.py');
-  const resultsIn = (
+  const parseSarifResults = (
     text: string,
   ): {
     ruleId: string;
@@ -78,7 +78,7 @@ describe('sarif', () => {
   }[] => (JSON.parse(text) as { runs: [{ results: never }] }).runs[0].results;
 
   it('has a result for each finding, most severe first', () => {
-    const results = resultsIn(sarif.report(subjectReport(seedReport)));
+    const results = parseSarifResults(sarif.report(subjectReport(seedReport)));
     expect(results.map(({ ruleId, level }) => `${ruleId} ${level}`).slice(0, 2)).toEqual([
       'promise-reports-highest-vote error',
       'Agreement error',
@@ -86,14 +86,14 @@ describe('sarif', () => {
     expect(results[0]!.message.text).toContain(
       '3 deliveries, and the last answer breaks promise-reports-highest-vote',
     );
-    expect(resultsIn(sarif.report(subjectReport(correctReport)))).toEqual([]);
-    expect(resultsIn(sarif.failure(failure))[0]!.ruleId).toBe('ADAPTER_EXITED');
+    expect(parseSarifResults(sarif.report(subjectReport(correctReport)))).toEqual([]);
+    expect(parseSarifResults(sarif.failure(failure))[0]!.ruleId).toBe('ADAPTER_EXITED');
   });
 
   it("points every result at the adapter's file, because code scanning rejects results without a location", () => {
     const results = [
-      ...resultsIn(sarif.report(subjectReport(seedReport))),
-      ...resultsIn(sarif.failure(failure)),
+      ...parseSarifResults(sarif.report(subjectReport(seedReport))),
+      ...parseSarifResults(sarif.failure(failure)),
     ];
     expect(
       new Set(results.map(({ locations }) => JSON.stringify(locations[0]!.physicalLocation))),
@@ -111,9 +111,9 @@ describe('sarif', () => {
 
   it('reports an inconclusive verdict as a result instead of a pass', () => {
     expect(
-      resultsIn(sarif.report({ ...subjectReport(correctReport), verdict: 'inconclusive' })).map(
-        ({ ruleId }) => ruleId,
-      ),
+      parseSarifResults(
+        sarif.report({ ...subjectReport(correctReport), verdict: 'inconclusive' }),
+      ).map(({ ruleId }) => ruleId),
     ).toEqual(['inconclusive']);
   });
 });
@@ -177,7 +177,7 @@ describe('known failures', () => {
     expect(fullMatch.report.findings.find(({ id }) => id === 'Agreement')!.issue).toBe(
       `issue of ${fullMatch.report.findings[0]!.id}`,
     );
-    expect(attributesOf(junitFormat(true).report(fullMatch.report), 'failure')).toEqual([]);
+    expect(xmlAttributes(junitFormat(true).report(fullMatch.report), 'failure')).toEqual([]);
     expect(
       applyKnownFailures(
         subjectReport(seedReport),

@@ -135,13 +135,13 @@ export function subjectReport(
     tested,
     boundsText: `${plural(ballots, 'ballot')}, ${plural(values, 'value')}`,
     summary,
-    findings: findingsOf(report).sort((a, b) => a.gravity - b.gravity),
+    findings: listAcceptorFindings(report).sort((a, b) => a.gravity - b.gravity),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleSentence(id), result })),
     textLines: fullText,
   };
 }
 
-function findingsOf({
+function listAcceptorFindings({
   symptom,
   proof,
   others,

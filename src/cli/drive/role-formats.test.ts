@@ -19,7 +19,7 @@ import type { OutputFormat } from '../terminal/options.js';
 import { roleOutput } from './role.js';
 import { applyKnownFailures } from './known-failures.js';
 
-const attributesOf = (xml: string, name: string): string[] =>
+const xmlAttributes = (xml: string, name: string): string[] =>
   parseXmlElements(xml)
     .filter((element) => element.name === name)
     .map(({ attributes }) => unescapeXml(attributes));
@@ -75,17 +75,17 @@ const printInFormat = (name: string, format: OutputFormat): string => {
 describe.each(Object.entries(EXPECTED_FINDINGS))('%s in all formats', (name, expectedFindings) => {
   it('junit: has a failure for the verdict and each violated rule, and passes or skips the others', () => {
     const xml = printInFormat(name, 'junit');
-    const types = attributesOf(xml, 'failure').map((text) => /type="([^"]*)"/.exec(text)![1]);
+    const types = xmlAttributes(xml, 'failure').map((text) => /type="([^"]*)"/.exec(text)![1]);
     expect(types[0]).toBe('unsafe');
     expect(types).toEqual(expect.arrayContaining([...expectedFindings]));
-    const [suite] = attributesOf(xml, 'testsuite');
+    const [suite] = xmlAttributes(xml, 'testsuite');
     const { report, subject } = outputBySuite.get(name)!;
     expect(report.verdict).toBe('unsafe');
     expect(suite).toContain(
-      `tests="${attributesOf(xml, 'testcase').length}" failures="${types.length}" ` +
-        `errors="0" skipped="${attributesOf(xml, 'skipped').length}"`,
+      `tests="${xmlAttributes(xml, 'testcase').length}" failures="${types.length}" ` +
+        `errors="0" skipped="${xmlAttributes(xml, 'skipped').length}"`,
     );
-    expect(attributesOf(xml, 'skipped').length).toBe(
+    expect(xmlAttributes(xml, 'skipped').length).toBe(
       subject.rules.filter(({ result }) => result === 'not tested').length,
     );
   });

@@ -53,7 +53,7 @@ export function roleOutput(report: RoleReport): DriveOutput {
     boundsText:
       `${plural(sequences, 'sequence')} in ` +
       plural(situations.filter(({ reached }) => reached).length, 'situation'),
-    findings: findingsOf(report).sort((a, b) => a.gravity - b.gravity),
+    findings: listRoleFindings(report).sort((a, b) => a.gravity - b.gravity),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
     textLines: describeRoleReport(report),
   };
@@ -65,7 +65,7 @@ export function roleOutput(report: RoleReport): DriveOutput {
   };
 }
 
-function findingsOf({
+function listRoleFindings({
   profile,
   symptom,
   proof,

@@ -45,7 +45,10 @@ export function requireMutant(id: string, protocol?: ProtocolFamily): Mutant {
   );
 }
 
-function propertiesFor(names: readonly string[], protocol?: ProtocolFamily): readonly Property[] {
+function selectProperties(
+  names: readonly string[],
+  protocol?: ProtocolFamily,
+): readonly Property[] {
   const { profile } = protocolRowOf(protocol);
   const protocolProperties = propertiesOf({ profile });
   if (names.length === 0) return protocolProperties;
@@ -104,7 +107,7 @@ export const modelConfigFor = ({
   ballots,
   values,
   quorums: quorumsFor(quorums, acceptors),
-  properties: propertiesFor(invariant, protocol).map(({ name }) => name),
+  properties: selectProperties(invariant, protocol).map(({ name }) => name),
   symmetry,
   exhaust: exhaust === true,
   reduce: reduce === true,
@@ -255,7 +258,7 @@ export function runRandomWalks(
   const progressLine = createProgressLine(json);
   const result = walk(protocol, {
     ...options,
-    properties: propertiesFor(invariant, modelConfig.protocol),
+    properties: selectProperties(invariant, modelConfig.protocol),
     interrupted: () =>
       maxSeconds !== undefined && performance.now() - startMs > maxSeconds * 1000 ? 'time' : null,
     progress: ({ walks, steps, distinct }) =>

@@ -39,12 +39,12 @@ export function saveGraph(
   return writeAtomically(file, (write) => {
     const graph = buildStateGraph(buildStateSpace(protocol, symmetry, []), limits);
     const format = graphFormatOf(file);
-    for (const chunk of inChunks(linesOf(graph, format, mutantId))) write(chunk);
+    for (const chunk of inChunks(formatGraphLines(graph, format, mutantId))) write(chunk);
     return { format, states: graph.states.length, edges: graph.edges.length };
   });
 }
 
-const linesOf = (
+const formatGraphLines = (
   graph: StateGraph,
   format: GraphFormat,
   mutant: string | undefined,

@@ -109,7 +109,7 @@ export const proveCommand = () =>
             'src/prove/system/variants-acceptor.ts or variants-leader.ts',
         );
       const quorumRule = quorumRuleFor(mutant?.id, options.quorums);
-      const system = systemFor(protocol, mutant?.id, quorumRule);
+      const system = buildTransitionSystem(protocol, mutant?.id, quorumRule);
       if (options.smt2 !== undefined) writeObligations(system, quorumRule, options.smt2);
       const solver = await tryLoadSolver();
       if (solver === null) return;
@@ -137,7 +137,7 @@ const SYSTEM_BUILDERS: Readonly<
   register: registerSystemNamed,
 };
 
-const systemFor = (
+const buildTransitionSystem = (
   protocol: ProvedProtocol,
   id: string | undefined,
   quorumRule: QuorumRule,
@@ -206,7 +206,7 @@ async function proveAll(
     progressLine.update(() => `${proofs.length + 1} of ${mutants.length}: ${mutant.id}`);
     const quorumRule = quorumRuleFor(mutant.id, quorums);
     const proof = await prove(
-      systemFor(protocol, mutant.id, quorumRule),
+      buildTransitionSystem(protocol, mutant.id, quorumRule),
       quorumRule,
       cachingSolver,
       {

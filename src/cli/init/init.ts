@@ -103,7 +103,7 @@ export async function initProject(
       'name the folder of your project',
     );
   const language = requestedLanguage ?? (await chooseLanguage(dir, what, canPrompt));
-  const starter = starterFor(language, what, dir);
+  const starter = selectStarter(language, what, dir);
   const adaptText = starter.adaptText ?? ((text: string) => text);
   const files = starter.files.map(([sourcePath, targetPath]) => ({
     path: join(dir, targetPath),
@@ -136,7 +136,7 @@ export async function initProject(
     what,
     written: writtenPaths,
     kept: existingPaths,
-    next: commandsFor(starter, what, dir),
+    next: listNextCommands(starter, what, dir),
     ...(ciService === 'gitlab' && { gitlab: job }),
     ...(job.includes(URL_PLACEHOLDER) && { missesUrl: true }),
   };
@@ -189,7 +189,7 @@ async function promptUser(question: string): Promise<string> {
   }
 }
 
-function starterFor(language: string, kind: StarterKind, folder: string): Starter {
+function selectStarter(language: string, kind: StarterKind, folder: string): Starter {
   const { logs, acceptor } = LANGUAGES[language]!;
   if (kind === 'acceptor') return acceptor;
   if (logs === undefined)
@@ -217,7 +217,7 @@ function writeIfAbsent(path: string, text: string): boolean {
 }
 
 /** Returns the commands that the user should run next, from the current folder. */
-function commandsFor({ run }: Starter, kind: StarterKind, folder: string): string[] {
+function listNextCommands({ run }: Starter, kind: StarterKind, folder: string): string[] {
   const { command, isInstalled } = paxcheckCommandFor(folder);
   return [
     ...(resolve(folder) === resolve('.') ? [] : [`cd ${quotePath(folder)}`]),
@@ -228,12 +228,12 @@ function commandsFor({ run }: Starter, kind: StarterKind, folder: string): strin
             : `export PAXCHECK='${command}'`,
         ]
       : []),
-    ...run.map((line) => withLoader(line.replace(/^paxcheck(?= )/, () => command))),
+    ...run.map((line) => addTypeScriptLoader(line.replace(/^paxcheck(?= )/, () => command))),
   ];
 }
 
 /** Adds the TypeScript loader to a `node` command if this version of Node cannot run TypeScript. */
-function withLoader(line: string): string {
+function addTypeScriptLoader(line: string): string {
   const runsTypeScript = Boolean((process.features as { typescript?: unknown }).typescript);
   // A checkout has the loader in src/, but an installed package has it only in dist/.
   const loaderPaths = ['src', 'dist/src'].map((folder) =>

@@ -126,7 +126,7 @@ function handleRequest(
   body: string,
   allowedHosts: ReadonlySet<string>,
 ): void {
-  const refusal = refusalOf(method, url, allowedHosts.has(headers.host ?? ''));
+  const refusal = findRejectionResponse(method, url, allowedHosts.has(headers.host ?? ''));
   if (refusal !== null) {
     response
       .writeHead(refusal.status, {
@@ -145,7 +145,7 @@ function handleRequest(
   response.end(method === 'HEAD' ? undefined : body);
 }
 
-function refusalOf(
+function findRejectionResponse(
   method: string | undefined,
   url: string | undefined,
   isAllowedHost: boolean,

@@ -22,13 +22,14 @@ import { computeMinimalMachine } from './minimal-machine.js';
 const learn = (module: AcceptorModule, options: DriveOptions = {}): Promise<Learned> =>
   learnModule(module, 'module', { length: 3, ...options });
 const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: false });
-const machineOf = (id: string) => computeMinimalMachine(mutantNamed(id)!.machine!(0, 3), alphabet);
+const mutantMachine = (id: string) =>
+  computeMinimalMachine(mutantNamed(id)!.machine!(0, 3), alphabet);
 const traitsById = ({ dialect }: LearnReport): Record<string, string> =>
   Object.fromEntries(dialect.map(({ id, answer }) => [id, answer]));
 
 describe('comparing a learned machine with the reference acceptor', () => {
   test('finds no differences for the reference itself, and names states after its variables', () => {
-    const reference = machineOf('H9');
+    const reference = mutantMachine('H9');
     expect(findDifferences(alphabet, reference, true)).toEqual([]);
     expect(stateNames(alphabet, reference)).toEqual([
       'promised 0, no vote',
@@ -56,13 +57,13 @@ describe('comparing a learned machine with the reference acceptor', () => {
       ['prepare(1)', 'crash and restart', 'prepare(1)'],
     ],
   ])('mutant %s: %s', (id, kind, inputs) => {
-    const [shortestDifference] = findDifferences(alphabet, machineOf(id), true);
+    const [shortestDifference] = findDifferences(alphabet, mutantMachine(id), true);
     expect(shortestDifference).toMatchObject({ kind, inputs });
     expect(shortestDifference!.answers).not.toBe(shortestDifference!.reference);
   });
 
   test('reports one sequence per kind of difference, shortest first', () => {
-    const foundDifferences = findDifferences(alphabet, machineOf('A13'), true);
+    const foundDifferences = findDifferences(alphabet, mutantMachine('A13'), true);
     expect(new Set(foundDifferences.map(({ kind }) => kind)).size).toBe(foundDifferences.length);
     expect(foundDifferences.map(({ inputs }) => inputs.length)).toEqual(
       foundDifferences.map(({ inputs }) => inputs.length).sort(),
@@ -220,8 +221,9 @@ describe('paxcheck learn: verdicts', () => {
           replay: { confirmed: false, parted: { expected: 'accepted(1, x)', got: 'a refusal' } },
         },
       });
-      // With the default `extraStates`, the suite sends more queries after the module has switched
-      // to correct acceptors. Their answers contradict the earlier, faulty answers.
+      // With the default `extraStates`, testing continues after the module has switched from faulty
+      // to correct acceptors. The later answers contradict the earlier ones, so the module appears
+      // nondeterministic.
       expect(
         await driveModule(initiallyFaultyModule(faultyCount).module, 'A2', { length: 3 }),
       ).toMatchObject({

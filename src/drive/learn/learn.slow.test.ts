@@ -62,13 +62,13 @@ function countMinimalStates(
       states.set(JSON.stringify(nextState), nextState);
     }
   }
-  let classOf = new Map([...states.keys()].map((key) => [key, '']));
+  let classByState = new Map([...states.keys()].map((key) => [key, '']));
   for (;;) {
     const signature = (state: unknown): string =>
       JSON.stringify(
         [...alphabet.inputs.keys()].map((index) => {
           const step = applyInput(machine, alphabet, state, index);
-          return [step.replies, classOf.get(JSON.stringify(step.state))];
+          return [step.replies, classByState.get(JSON.stringify(step.state))];
         }),
       );
     const ids = new Map<string, string>();
@@ -79,9 +79,9 @@ function countMinimalStates(
         return [key, ids.get(stateSignature)!];
       }),
     );
-    if (new Set(refinedClasses.values()).size === new Set(classOf.values()).size)
+    if (new Set(refinedClasses.values()).size === new Set(classByState.values()).size)
       return { reachable: states.size, classes: ids.size };
-    classOf = refinedClasses;
+    classByState = refinedClasses;
   }
 }
 

@@ -28,8 +28,8 @@ export interface LearnOptions {
   readonly maxStates?: number;
   /**
    * Additional input sequences on which the learned machine must agree with the acceptor. They are
-   * checked separately, because symmetry reduction may have stored their observations under a
-   * permutation of the values.
+   * checked separately, because the stored observations may contain only an equivalent sequence
+   * with the proposed values swapped.
    */
   readonly requiredWords?: readonly InputWord[];
   /** Returns true once the query budget is exhausted. Default: no budget. */
@@ -65,8 +65,9 @@ export async function learnMachine(
       null;
     if (counterexample === null) return { machine };
     await queryCounterexampleSuffixes(observations, machine, counterexample);
-    // The new observations may distinguish states that this round merged, so retry before switching
-    // to a stricter criterion for merging states.
+    // The queries of this learning round produced new observations, which may distinguish states
+    // that were treated as equal. Try again with them before switching to a stricter test of state
+    // equality.
     if (observations.size > observationCount) continue;
     mergePolicies.shift();
     if (mergePolicies.length === 0) return { failure: 'no machine explains it' };

@@ -174,9 +174,10 @@ async function analyzeViolation(
   // agreement.
   for (const violation of [minimizedViolation, originalViolation]) {
     const consequence = findSafetyImpact(subject, violation);
-    if (consequence !== undefined) return { symptom: toCase(subject, violation), consequence };
+    if (consequence !== undefined)
+      return { symptom: toViolationCase(subject, violation), consequence };
   }
-  return { symptom: toCase(subject, minimizedViolation), consequence: undefined };
+  return { symptom: toViolationCase(subject, minimizedViolation), consequence: undefined };
 }
 
 /**
@@ -273,7 +274,7 @@ function toTrace(
   return [{ ...header, events: events.length }, ...events];
 }
 
-function toCase(
+function toViolationCase(
   { tokens: { names } }: AcceptorSubject,
   { ruleViolation, slot, steps, reportedDecision }: LogViolation,
 ): ViolationCase {

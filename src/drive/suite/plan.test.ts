@@ -68,9 +68,11 @@ function countByFormula(
   restarts: boolean,
 ): number {
   const countPartitions = (m: number, maxClasses: number): number =>
-    range(maxClasses + 1).reduce((sum, j) => sum + stirling(m, j), 0);
-  const stirling = (m: number, j: number): number =>
-    m === 0 || j === 0 ? Number(m === j) : j * stirling(m - 1, j) + stirling(m - 1, j - 1);
+    range(maxClasses + 1).reduce((sum, j) => sum + stirlingNumber(m, j), 0);
+  const stirlingNumber = (m: number, j: number): number =>
+    m === 0 || j === 0
+      ? Number(m === j)
+      : j * stirlingNumber(m - 1, j) + stirlingNumber(m - 1, j - 1);
   const nonAcceptInputs = ballots + Number(restarts);
   const choose = (n: number, k: number): number =>
     k === 0 ? 1 : (choose(n, k - 1) * (n - k + 1)) / k;

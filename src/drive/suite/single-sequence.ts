@@ -110,16 +110,16 @@ export async function runInputs(
   subject.setNaming(withHigherBallot(subject, convertedNaming));
   const { steps, wasDelivered } = await runAndCheck(subject, inputs);
   const rules = violatedRules(steps);
-  const followUp =
+  const followUpViolation =
     rules.length > 0 && !rules.some(isSafetyRule)
       ? await findFollowUpViolation(subject, inputs)
       : undefined;
   return {
     ...{ format: 'paxcheck-drive-case', version: 1, implementation: subject.implementation },
     verdict: rules.length > 0 ? 'deviates' : wasDelivered ? 'conforms' : 'inconclusive',
-    breaksSafety: followUp !== undefined || rules.some(isSafetyRule),
+    breaksSafety: followUpViolation !== undefined || rules.some(isSafetyRule),
     steps,
-    ...(followUp && { next: followUp }),
+    ...(followUpViolation && { next: followUpViolation }),
   };
 }
 
@@ -248,7 +248,7 @@ export function describeCaseReport({
   steps,
   breaksSafety,
   verdict,
-  next: followUp,
+  next: followUpViolation,
 }: CaseReport): string[] {
   const rules = [...new Set(violatedRules(steps))];
   const formatStep = ({ step, broken: violations }: CaseStep, stepNumber: number): string[] => [
@@ -265,13 +265,13 @@ export function describeCaseReport({
       'without --inputs judges the acceptor as a whole';
   return [
     ...steps.flatMap((step, index) => formatStep(step, index + 1)),
-    ...(followUp === undefined
+    ...(followUpViolation === undefined
       ? []
-      : ['with one more input', ...formatStep(followUp, steps.length + 1)]),
+      : ['with one more input', ...formatStep(followUpViolation, steps.length + 1)]),
     verdict === 'inconclusive'
       ? 'nothing was given to the implementation'
       : rules.length === 0
         ? 'no rule is broken in this sequence; nothing is claimed of others'
-        : `broken: ${[...rules, ...(followUp ? violatedRules([followUp]) : [])].join(', ')}; ${impactText}`,
+        : `broken: ${[...rules, ...(followUpViolation ? violatedRules([followUpViolation]) : [])].join(', ')}; ${impactText}`,
   ];
 }

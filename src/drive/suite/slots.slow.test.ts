@@ -65,7 +65,7 @@ function toAcceptorModule(machine: AcceptorMachine, acceptsDecisions = true): Ac
   };
 }
 
-const machineOf = (id: string): AcceptorMachine =>
+const mutantAcceptor = (id: string): AcceptorMachine =>
   LOG_MUTANTS.find((mutant) => mutant.id === id)!.parts(LOG_BOUNDS, 1).machines![0]!;
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
@@ -124,7 +124,7 @@ describe('Multi-Paxos acceptors', () => {
   it.each(['M2', ...(RUN_SLOW_TESTS ? ['M1', 'M3', 'M8'] : [])])(
     '%s conforms with one slot but is unsafe with two, with a confirmed replay',
     async (id) => {
-      const report = await driveModule(toAcceptorModule(machineOf(id)), id);
+      const report = await driveModule(toAcceptorModule(mutantAcceptor(id)), id);
       expect([report.verdict, report.slots, report.besides?.verdict]).toEqual([
         'unsafe',
         2,
@@ -138,7 +138,7 @@ describe('Multi-Paxos acceptors', () => {
   it.runIf(RUN_SLOW_TESTS)(
     'misses a bug that needs a decided slot if the adapter lacks the decided capability',
     async () => {
-      const report = await driveModule(toAcceptorModule(machineOf('M8'), false), 'M8');
+      const report = await driveModule(toAcceptorModule(mutantAcceptor('M8'), false), 'M8');
       expect(report.verdict).toBe('conforms');
     },
     TIMEOUT_MS,

@@ -13,12 +13,12 @@ import { parseShard } from '../shard.js';
 import type { TallyEntry } from '../tally.js';
 
 /** Returns the verdict's `evidence` field, which is absent in the output of older versions. */
-const evidenceIn = ({
+const readEvidenceField = ({
   evidence,
 }: Record<string, unknown>): { readonly gaps?: unknown; readonly map?: unknown } => evidence ?? {};
 
 function hasGaps(data: Record<string, unknown>): boolean {
-  const { gaps } = evidenceIn(data);
+  const { gaps } = readEvidenceField(data);
   return Array.isArray(gaps) && gaps.length > 0;
 }
 
@@ -169,7 +169,7 @@ function parseVerdict(data: JsonObject, sourcePosition: SourcePosition): Verdict
       data.first === undefined &&
       !hasGaps(data),
     hasViolation: data.first !== undefined,
-    isKey: evidenceIn(data).map !== undefined && data.id !== undefined,
+    isKey: readEvidenceField(data).map !== undefined && data.id !== undefined,
     isRun: data.parts !== undefined,
     filesWithWarnings: new Set(
       requireField(data, 'warnings', sourcePosition, isList, 'a list').map(
