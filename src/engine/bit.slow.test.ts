@@ -40,9 +40,9 @@ describe('a one-bit register', () => {
   )(
     'loses an update after as many actions as a general register: %s (A=3 B=%i)',
     (id, ballots, mutant) => {
-      // The general register model identifies a value by its ballot. So it cannot express mutant
-      // A9, whose promises report a vote under the promised ballot instead of the vote's own
-      // ballot.
+      // Mutant A9 is a special case: its promises report a vote under the promised ballot instead
+      // of the vote's own ballot. The general register model cannot express that bug, because it
+      // identifies each value by its ballot.
       const expected =
         id === 'A9' ? ['unsafe', 17] : findLostUpdate(registerWith(mutant, 3, ballots));
       expect(findLostUpdate(synodWith(mutant, 3, ballots, 2, bitRegister(3, ballots)))).toEqual(

@@ -74,9 +74,10 @@ export interface ExploreOptions extends SearchLimits {
   readonly until?: readonly string[];
   /**
    * Whether to skip states and steps that are not needed to find any violation (see
-   * space/reduce.ts). The results are the same, except that FreshBallotDecides is not checked.
-   * State and step counts refer to the reduced state space. A counterexample has no removable
-   * action, but may have more prepares than the shortest one. Default: false.
+   * space/reduce.ts). Default: false. The results are the same, except that the property
+   * FreshBallotDecides is not checked. State and step counts refer to the reduced state space. A
+   * counterexample may contain more prepare messages than the shortest one, but none of its actions
+   * can be removed.
    */
   readonly reduce?: boolean;
   /** The state to explore from. Default: the initial state. */
@@ -105,7 +106,10 @@ export interface PropertyResult {
 export interface Exploration {
   readonly verdict: Verdict;
   readonly distinct: number;
-  /** The number of states on the longest of all shortest paths, as TLC reports it. */
+  /**
+   * The search depth, as the TLC model checker reports it: the number of states on a shortest path
+   * to the most distant state.
+   */
   readonly depth: number;
   readonly transitions: number;
   readonly actions: ActionCounts;
@@ -338,7 +342,10 @@ export function planExploration(protocol: Synod, options: ExploreOptions): Explo
   return { space, goal: { properties, shouldStopAt }, requestedProperties };
 }
 
-/** Builds the public result, with verdict and counterexamples, from a strategy's raw outcome. */
+/**
+ * Builds the public exploration result, with verdict and counterexamples, from the raw outcome of
+ * searching, enumerating or counting the states.
+ */
 export function buildExploration(
   { space, goal, requestedProperties }: ExplorationPlan,
   { result, tallies, filterInLevel, partialSweepStates = 0 }: StrategyOutcome,

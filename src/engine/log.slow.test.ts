@@ -40,8 +40,9 @@ describe('replicated log: state counts', () => {
     ]);
   });
 
-  // The closed-form count has two cases. Either no quorum has promised yet, or a quorum has
-  // promised and each slot holds no proposal or one value with any set of voters.
+  // The expected number of states comes from a formula with two cases. Either no quorum has
+  // promised yet, or a quorum has promised and each slot holds no proposal or one value with any
+  // set of voters.
   it.each([
     [3, 2, 2, 4],
     [3, 3, 1, 4],

@@ -31,8 +31,8 @@ export function walkInModel(
     progress,
   } = options;
   const allActions = actionsOf(protocol);
-  // A crash action gets its counter only when a walk first takes it, because in some models a crash
-  // never changes the state.
+  // Counts how often the random walks take each action. A crash action is added only when a walk
+  // first takes it, because in some models a crash never changes the state.
   const timesTaken = new Map(
     allActions.filter(({ kind }) => kind !== 'crash').map((action) => [action, 0]),
   );

@@ -19,7 +19,10 @@ export interface ProtocolExploration<S, A> {
    */
   readonly verdict: Verdict;
   readonly distinct: number;
-  /** The number of states on the longest of all shortest paths, as TLC reports it. */
+  /**
+   * The search depth, as the TLC model checker reports it: the number of states on a shortest path
+   * to the most distant state.
+   */
   readonly depth: number;
   /** The number of steps that change the state. */
   readonly transitions: number;

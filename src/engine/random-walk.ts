@@ -114,7 +114,10 @@ class RandomWalker implements StepVisitor {
     Property,
     { readonly walk: number; readonly actions: readonly Action[] }
   >();
-  /** The states visited by any walk, up to `maxDistinct`. */
+  /**
+   * The distinct states that the random walks have visited. At most `maxDistinctStates` states are
+   * stored.
+   */
   readonly visitedStates: StateTable;
   readonly maxDistinct: number;
   private readonly layout: ReturnType<typeof buildStateLayout>;

@@ -1,6 +1,6 @@
 /**
- * The reference implementation that the packed engine is tested against. It wraps a Paxos model as
- * a generic protocol and calls the model for every step, without any optimisation.
+ * The reference model checker that the optimised engine (engine.ts) is tested against. It wraps a
+ * Paxos model as a generic protocol and calls the model for every step, without any optimisation.
  */
 import type { Property } from '../../model/properties/properties.js';
 import { propertiesOf } from '../../model/properties/invariants.js';

@@ -56,7 +56,7 @@ export class LevelQueue {
     return this.unreadCount;
   }
 
-  /** The number of states queued for the next level. */
+  /** The number of states queued for the next breadth-first level. */
   get nextLevelCount(): number {
     return this.levels[this.levels.length - 1]!.count;
   }
@@ -128,7 +128,7 @@ export class LevelQueue {
       this.forEachInLevel(index, (keys, offset) => visit(keys, offset, index));
   }
 
-  /** Calls `visit` with every state of one level. */
+  /** Calls `visit` with every state of one breadth-first level. */
   forEachInLevel(index: number, visit: (keys: Uint32Array, offset: number) => void): void {
     const { chunks, count } = this.levels[index] ?? { chunks: [], count: 0 };
     let remainingStates = count;

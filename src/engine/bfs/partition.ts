@@ -285,7 +285,8 @@ export class Partition {
   }
 
   /**
-   * Emits the successor state in which one acceptor has moved to the local state at `rowOffset`.
+   * Emits the successor state in which one acceptor has moved to a new local state. `rowOffset` is
+   * the packed encoding of that local state.
    */
   private emitAcceptorStep(
     keys: Uint32Array,

@@ -4,17 +4,25 @@
  * all take the same next decision.
  */
 
-/** The status that a partition publishes at the end of a round. */
+/**
+ * The status that each thread of the breadth-first search publishes to the other threads at a
+ * barrier.
+ */
 export interface PartitionStatus {
-  /** The number of states of this level that are unexpanded or in transit to another partition. */
+  /**
+   * The number of states in the current breadth-first level that are not yet expanded, or are still
+   * being sent to another thread.
+   */
   readonly unexpandedCount: number;
-  /** The number of states queued for the next level. */
+  /** The number of states queued for the next breadth-first level. */
   readonly nextLevelCount: number;
   readonly storedCount: number;
   readonly bytes: number;
   /** The reason to stop, as a 1-based index into `LIMITS` in search.ts, or 0 to continue. */
   readonly stopCode: number;
-  /** Whether the partition requests a checkpoint at the end of the level. */
+  /**
+   * Whether this search thread requests a checkpoint at the end of the current breadth-first level.
+   */
   readonly wantsCheckpoint: boolean;
   /**
    * Maps each property index to a packed state of this breadth-first level that violates the
@@ -39,7 +47,7 @@ export interface PartitionGroup {
    * and `statuses` may be called. If it returns false, the caller must try again.
    */
   arriveAtBarrier(status: PartitionStatus): boolean;
-  /** Returns every partition's status for the round that just ended. */
+  /** Returns the status that each search thread published at the last barrier. */
   statuses(): readonly PartitionStatus[];
 }
 
@@ -53,7 +61,7 @@ export class SinglePartitionGroup implements PartitionGroup {
   private lastStatuses: readonly PartitionStatus[] = [];
 
   collect(): void {
-    // A single partition never receives states.
+    // A single-threaded search has no other thread to receive states from.
   }
 
   arriveAtBarrier(status: PartitionStatus): boolean {

@@ -87,7 +87,7 @@ export interface StepTally {
 
 export interface SearchResult {
   readonly distinct: number;
-  /** The number of new states in each level. */
+  /** The number of new states in each breadth-first level. */
   readonly levels: readonly number[];
   readonly findings: readonly SearchFinding[];
   /** True if every reachable state was explored. */
@@ -104,7 +104,10 @@ export interface SearchResult {
 export interface StrategyOutcome {
   readonly result: SearchResult;
   readonly tallies: readonly StepTally[];
-  /** Looks states up by level, for counterexample reconstruction. */
+  /**
+   * Looks up which states were found in a given breadth-first level, for counterexample
+   * reconstruction.
+   */
   readonly filterInLevel: LevelFilter;
   /**
    * The number of states that bitset enumeration visited before it was interrupted, counted
@@ -140,7 +143,10 @@ export interface SearchOptions {
   readonly limits?: SearchLimits;
   readonly group?: PartitionGroup;
   readonly partitionConfig?: Omit<PartitionConfig, 'id' | 'partitionCount'>;
-  /** Saves the partition at the end of a level, if any partition has requested a checkpoint. */
+  /**
+   * Writes this thread's states to a checkpoint. It is called at the end of a breadth-first level,
+   * if any thread has requested a checkpoint.
+   */
   readonly save?: (search: Search) => void;
   readonly wantsToSave?: () => boolean;
 }
@@ -200,7 +206,10 @@ export class Search {
     );
   }
 
-  /** Expands the current level in rounds, and returns the statuses of the last round. */
+  /**
+   * Expands the current breadth-first level in rounds that each end at a thread barrier. Returns
+   * the threads' statuses after the last round.
+   */
   private *expandLevel(): Generator<undefined, readonly PartitionStatus[]> {
     for (;;) {
       let isOutOfSpace = false;

@@ -13,7 +13,7 @@ export const HASH_RANGE = 2 ** 32;
  */
 export interface Segment {
   readonly data: Uint32Array;
-  /** The number of slots, excluding the overflow slots at the end. */
+  /** The number of hash-table slots in this segment, excluding the overflow slots at the end. */
   readonly slots: number;
   readonly depth: number;
   readonly prefix: number;

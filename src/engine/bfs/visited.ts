@@ -21,10 +21,16 @@ import {
   rehashWideStates,
 } from './visited-segment.js';
 
-/** The initial size of a segment. A segment that would exceed MAX_SEGMENT_SLOTS is split. */
+/**
+ * The initial number of slots in a hash-table segment. A segment that would exceed
+ * MAX_SEGMENT_SLOTS is split.
+ */
 const INITIAL_SEGMENT_SLOTS = 1 << 10;
 const MAX_SEGMENT_SLOTS = 1 << 21;
-/** Extra slots at the end of a segment, because probing does not wrap around. */
+/**
+ * The number of extra slots at the end of each hash-table segment. They are needed because linear
+ * probing does not wrap around.
+ */
 const OVERFLOW_SLOTS = 64;
 const MAX_LOAD_FACTOR = 0.75;
 /**
@@ -48,12 +54,15 @@ export class StateTable {
   private segments: Segment[] = [];
   /**
    * The storage of each hash-table segment. Within its segment, an unsigned hash h maps to slot h *
-   * scale - firstSlot.
+   * slotsPerHashValue - firstSlot.
    */
   private data: Uint32Array[] = [];
   private scale = new Float64Array(64);
   private firstSlot = new Float64Array(64);
-  /** Maps each `depth`-bit hash prefix to its segment. */
+  /**
+   * Maps each hash prefix of `directoryBits` bits to the hash-table segment that stores those
+   * hashes.
+   */
   private directory = Int32Array.of(0);
   private depth = 0;
   /** Incremented whenever a segment grows, which invalidates slot positions computed earlier. */
@@ -190,7 +199,9 @@ export class StateTable {
     this.prefetchSum = sum;
   }
 
-  /** The fast path for two-word states. visited.test.ts compares it with `addWide`. */
+  /**
+   * The fast path for inserting two-word states. visited.test.ts compares it with `addWideStates`.
+   */
   private addPairs(keys: Uint32Array, count: number, newIndices: Int32Array): number {
     const { segmentOf, slotOf, epoch, data, forgetsOldLevels, tag } = this;
     const tagBits = tag << LEVEL_SHIFT;
@@ -295,7 +306,7 @@ export class StateTable {
     this.firstSlot[segmentId] = segment.prefix * segment.slots;
   }
 
-  /** Enlarges the segment, or splits it in two. */
+  /** Enlarges a segment of the hash table, or splits it in two. */
   private grow(segmentId: number): void {
     this.epoch++;
     const oldSegment = this.segments[segmentId]!;

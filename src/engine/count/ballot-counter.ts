@@ -126,8 +126,8 @@ export class BallotCounter {
   ): Generator<CountProgress, void> {
     const { ballots, values } = this.space.inputs;
     const bytes = budget.bytes + stateCounts.bytes;
-    // A work item, the unit that threads claim, covers the last two ballots. Every thread
-    // recomputes the lower ballots, which are cheap in comparison.
+    // Threads divide the counting into work items, each of which covers the last two ballots. Every
+    // thread recomputes the lower ballots, which are cheap in comparison.
     if (ballot === ballots || (ballot === Math.max(0, ballots - 2) && !this.claimWork())) {
       if (ballot === ballots) this.addToTotals(stateCounts, leaderChoices);
       this.doneFraction += budget.workFraction;

@@ -1,8 +1,8 @@
 /**
- * Checks that an acceptor's inputs can be reordered by ballot: every row of its transition table
- * (one row per local state) must also be reachable in the order prepare(1), accept(1, v),
- * prepare(2), and so on. Each position in that order is called a stage. The rows that can occur
- * before a stage are partitioned into classes of rows that behave identically from then on.
+ * Checks that every local state of an acceptor can also be reached by delivering its messages in
+ * ballot order: prepare(1), accept(1, v), prepare(2), and so on. Each position in that order is
+ * called a stage. The states that can occur before a stage are grouped into classes that behave
+ * identically from then on.
  */
 import type { MachineTable } from '../space/acceptor-table.js';
 import type { InputAlphabet } from '../space/inputs.js';

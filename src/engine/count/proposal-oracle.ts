@@ -37,8 +37,8 @@ export class ProposalOracle {
   readonly classCount: number;
   /**
    * One representative for each group of acceptor states that have sent the leader the same
-   * promises. For each group, `settled` holds the proposals that the acceptor has voted for, or can
-   * no longer vote on, in every state of the group.
+   * promises. For each group, `settledProposalsByClass` holds the proposals that the acceptor has
+   * voted for, or can no longer vote on, in every state of the group.
    */
   private readonly representativeRows: number[] = [];
   private readonly settled: number[] = [];
@@ -93,8 +93,9 @@ export class ProposalOracle {
   }
 
   /**
-   * Expands `valueByClass` to one element per acceptor. Each element belongs to one set of
-   * promises, and is repeated once for every acceptor that has sent those promises.
+   * Converts an array with one element per distinct set of promises (`valueByClass`) to an array
+   * with one element per acceptor. Each element is repeated once for every acceptor that has sent
+   * those promises.
    */
   private byAcceptor(
     promiseCounts: PromiseClassCounts,

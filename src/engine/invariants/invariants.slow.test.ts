@@ -261,7 +261,9 @@ describe('the combined check', () => {
             votes: passingMasks.votes.map(
               (votes, acceptor) => votes & masks[(acceptor + 1) % acceptors]![0],
             ),
-            settled: passingMasks.settled.map((settled, acceptor) => settled | masks[acceptor]![2]),
+            settled: passingMasks.settled.map(
+              (settledProposals, acceptor) => settledProposals | masks[acceptor]![2],
+            ),
           };
           if (!combinedCheck(sentMessages, passingMasks)) return;
           passCount++;

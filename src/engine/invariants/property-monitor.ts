@@ -33,8 +33,8 @@ export interface CurrentState {
 export class PropertyMonitor {
   /**
    * Maps each property index to the violating or witnessing state that is closest to the start
-   * state. `retire` clears the map. Ties go to the largest packed state, so that every exploration
-   * strategy reports the same state. That choice also favours runs in ballot order.
+   * state. Ties go to the largest packed state, so that every exploration strategy reports the same
+   * state. That choice also favours runs in ballot order. `stopMonitoring` clears the map.
    */
   readonly findingKeys: Map<number, Uint32Array> = new Map<number, Uint32Array>();
   /**

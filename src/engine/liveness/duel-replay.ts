@@ -1,6 +1,6 @@
 /**
- * Replays a lasso in the concrete model, with ever higher ballot numbers, to confirm that it
- * represents a real infinite run.
+ * Replays a lasso (a path followed by a cycle) in the concrete model, with ever higher ballot
+ * numbers, to confirm that it represents a real infinite run.
  */
 import type { Duel, DuelState } from '../../../model/liveness/dueling-leaders.js';
 import { initialDuel, mapBallots } from '../../../model/liveness/dueling-leaders.js';

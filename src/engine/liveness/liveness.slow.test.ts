@@ -74,8 +74,8 @@ describe('ballot renumbering', () => {
             duelSteps(duel, state, WITH_FAULTS),
             duelSteps(duel, spreadState, WITH_FAULTS),
           ];
-          expect(spreadSteps.map(({ next }) => next)).toEqual(
-            originalSteps.map(({ next }) => next),
+          expect(spreadSteps.map(({ next: successorsOf }) => successorsOf)).toEqual(
+            originalSteps.map(({ next: successorsOf }) => successorsOf),
           );
           expect(spreadSteps.map(({ action: { kind } }) => kind)).toEqual(
             originalSteps.map(({ action: { kind } }) => kind),
@@ -291,14 +291,15 @@ describe('strongly connected components', () => {
   it('are the sets of mutually reachable nodes (brute force, up to 8 nodes)', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(7), fc.nat(7)), { maxLength: 20 }), (pairs) => {
-        const next = (node: number): number[] =>
+        const successorsOf = (node: number): number[] =>
           pairs.flatMap(([from, to]) => (from === node ? [to] : []));
         const reachableFrom = (from: number): Set<number> => {
           const visitedNodes = new Set([from]);
-          for (const node of visitedNodes) for (const to of next(node)) visitedNodes.add(to);
+          for (const node of visitedNodes)
+            for (const to of successorsOf(node)) visitedNodes.add(to);
           return visitedNodes;
         };
-        const result = stronglyConnectedComponents(8, next);
+        const result = stronglyConnectedComponents(8, successorsOf);
         for (let a = 0; a < 8; a++)
           for (let b = 0; b < 8; b++)
             expect(result[a] === result[b]).toBe(

@@ -27,7 +27,7 @@ export interface DuelRun {
 
 /**
  * A run after which every node has failed, except one leader (`leader`) and a set of acceptors
- * (`alive`).
+ * (`liveAcceptors`).
  */
 export interface SoloLeaderRun extends DuelRun {
   readonly leader: number;

@@ -14,14 +14,14 @@ import type { MachineTable } from './acceptor-table.js';
  * The acceptors' transition tables, split into blocks. A block lists the local states that an
  * acceptor can reach under one set of proposals. All blocks are concatenated into flat arrays, and
  * an index into these arrays is called an entry. For acceptor implementation k, state p of block b
- * is entry base[k * count + b] + p.
+ * is entry blockStartIndices[k * count + b] + p.
  */
 export interface Blocks {
   readonly count: number;
   /**
    * Maps a set of proposals to its block, which is the list of acceptor states reachable under
-   * those proposals. Indexed by the proposals' bit mask ANDed with `mask`. Holds -1 for a set of
-   * proposals that never occurs.
+   * those proposals. Indexed by the proposals' bit mask ANDed with `proposalMask`. Holds -1 for a
+   * set of proposals that never occurs.
    */
   readonly blockByProposals: Int32Array;
   readonly mask: number;
@@ -51,8 +51,8 @@ export interface Blocks {
    */
   readonly representatives: readonly Int32Array[] | null;
   /**
-   * For each acceptor state, the bit mask of the proposals that the acceptor voted for. `settled`
-   * adds the proposals that it can no longer vote for.
+   * For each acceptor state, the bit mask of the proposals that the acceptor voted for.
+   * `settledProposals` adds the proposals that it can no longer vote for.
    */
   readonly votes: Uint32Array;
   readonly settled: Uint32Array;
@@ -256,8 +256,9 @@ function assembleBlocks(
       blocks.violatingInputs[entry] = table.violatingInputs[row]!;
       blocks.votes[entry] = table.votes[row]!;
       blocks.settled[entry] = table.settled[row]!;
-      // Delivering a proposal that was never made would lead to a state missing from `rows`. That
-      // is harmless, because the search never delivers such a proposal.
+      // Delivering a proposal that was never made would lead to an acceptor state that is missing
+      // from this list of reachable states. That is harmless, because the search never delivers
+      // such a proposal.
       for (let input = 0; input < inputCount; input++) {
         const nextRow = table.next[row * inputCount + input]!;
         const nextOffset =

@@ -60,14 +60,21 @@ export function withSymmetryCheck(protocol: Synod): ObservedProtocol {
         permutation === renamings[0]
           ? query.heard
           : query.heard.map((promises) => renamePromises(promises, permutation));
-      const proposed = query.proposed.map((value) => permutation[value]!).sort((a, b) => a - b);
+      const proposedValues = query.proposed
+        .map((value) => permutation[value]!)
+        .sort((a, b) => a - b);
       const promiseKeys = promisesByAcceptor.map((promises) => JSON.stringify(promises));
-      const key = JSON.stringify([query.ballot, query.opened, proposed, [...promiseKeys].sort()]);
+      const key = JSON.stringify([
+        query.ballot,
+        query.opened,
+        proposedValues,
+        [...promiseKeys].sort(),
+      ]);
       if (checkedQueries.has(key)) continue;
       checkedQueries.add(key);
       assertOrderIndependent(protocol, {
         ...query,
-        proposed,
+        proposed: proposedValues,
         heard: promiseKeys.map(
           (promiseKey) => promisesByAcceptor[promiseKeys.indexOf(promiseKey)]!,
         ),
@@ -79,7 +86,7 @@ export function withSymmetryCheck(protocol: Synod): ObservedProtocol {
 
 function assertOrderIndependent(
   protocol: Synod,
-  { ballot, opened, proposed, quorums, heard: originalPromises }: GuardQuery,
+  { ballot, opened, proposed: proposedValues, quorums, heard: originalPromises }: GuardQuery,
 ): void {
   const values = Array.from({ length: protocol.values }, (_, value) => value);
   const allowedValuesFor = (promisesByAcceptor: GuardQuery['heard']): string =>
@@ -87,7 +94,14 @@ function assertOrderIndependent(
       .map((value) =>
         allows(
           protocol.leader.mayAccept,
-          inSlot(protocol, { ballot, value, opened, proposed, quorums, heard: promisesByAcceptor }),
+          inSlot(protocol, {
+            ballot,
+            value,
+            opened,
+            proposed: proposedValues,
+            quorums,
+            heard: promisesByAcceptor,
+          }),
         ),
       )
       .join();

@@ -14,19 +14,19 @@ class PromisesAccessed extends Error {}
 
 /**
  * Evaluates whether the leader may propose the value, without knowing which promises it has
- * received. `proposed` lists the values already proposed in the ballot.
+ * received. `proposedValues` lists the values already proposed in the ballot.
  */
 export function evaluateWithoutPromises(
   protocol: Synod,
   ballot: number,
   value: Value,
-  proposed: readonly Value[],
+  proposedValues: readonly Value[],
   isOpened: boolean,
 ): GuardOutcome {
   const context = inSlot(protocol, {
     ballot,
     value,
-    proposed,
+    proposed: proposedValues,
     opened: isOpened,
     quorums: protocol.quorums,
     get heard(): never {

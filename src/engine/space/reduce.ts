@@ -252,13 +252,13 @@ class Dominance {
       const mask = (proposals >>> (ballotIndex * values)) & ((1 << values) - 1);
       const unproposedValues = valuesInMask(~mask, values);
       const outcomes = unproposedValues.map((value) =>
-        this.openedStatuses.map((opened) =>
+        this.openedStatuses.map((isPrepareSent) =>
           evaluateWithoutPromises(
             this.protocol,
             ballotIndex + 1,
             value,
             valuesInMask(mask, values),
-            opened,
+            isPrepareSent,
           ),
         ),
       );

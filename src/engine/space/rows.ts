@@ -1,6 +1,6 @@
 /**
- * Interns the rows of an acceptor table, and computes the steps between them. A row is a local
- * state together with a message history.
+ * Assigns ids to the rows of an acceptor's transition table, and computes the steps between them. A
+ * row is an acceptor's local state together with its message history.
  */
 import type { AcceptorMachine } from '../../../model/acceptor.js';
 import type { History } from '../../../model/history.js';
@@ -51,7 +51,10 @@ class Interner<T> {
  */
 class HistoryInterner {
   private readonly charByMessage = new Map<string, string>();
-  /** By character code, the history that contains only that message. */
+  /**
+   * Maps the character code that stands for a message to the history that contains only that
+   * message.
+   */
   private readonly singletonHistories: History[] = [];
   readonly interner = new Interner<History>((history) => this.keyOf(history));
 
@@ -161,8 +164,8 @@ export class RowInterner {
    */
   private readonly messages: string[] = [];
   /**
-   * The id of the local state in each transition-table row. `historyOf` holds the id of the row's
-   * message history.
+   * The id of the local state in each transition-table row. `historyIdByRow` holds the id of the
+   * row's message history.
    */
   private readonly stateOf: number[] = [];
   private readonly historyOf: number[] = [];

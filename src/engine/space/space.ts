@@ -107,7 +107,7 @@ export function buildStateSpace(
     oneValuePerBallot: hasSingleValueBallots(protocol, startCluster.accepts),
     ...(reduction && { reduction }),
   });
-  const reduced = shouldReduce
+  const appliedReductions = shouldReduce
     ? { prepares: sendsPreparesFirst, steps: reduction !== null && blocks.mask !== 0 }
     : null;
   const searchStart = sendsPreparesFirst
@@ -124,7 +124,7 @@ export function buildStateSpace(
     stepInvariants,
     start,
     searchStart,
-    reduced,
+    reduced: appliedReductions,
     canonical,
     blocks,
     layout,

@@ -1,6 +1,6 @@
 /**
- * Word-wise operations on bitsets at arbitrary bit offsets, so that the sweep moves 32 states at a
- * time.
+ * Word-wise operations on bitsets at arbitrary bit offsets. They let the engine process 32 states
+ * at a time when it stores one state per bit.
  */
 import { lowestBit } from '../space/inputs.js';
 

@@ -15,14 +15,14 @@ const degreeIndex = (length: number, degree: number): number =>
 
 export class LevelCounter {
   /**
-   * The number of step counters per level: one per acceptor input, one for prepares and one for
-   * proposals.
+   * The number of step counters for each run length: one per acceptor input, one for prepares and
+   * one for proposals.
    */
   private readonly columns: number;
 
   /**
-   * `baseLength` is the number of leader messages sent in this bitset's states, minus the number of
-   * messages in the start state.
+   * `baseRunLength` is the number of leader messages sent in this bitset's states, minus the number
+   * of messages in the start state.
    */
   constructor(
     private readonly context: PassContext,

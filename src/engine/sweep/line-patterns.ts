@@ -41,7 +41,8 @@ export interface LinePattern {
   readonly degreeGroups: readonly number[];
   /**
    * The proposals that the first acceptor voted for in any reached state of this bit pattern.
-   * `settled` has the proposals that, in every such state, it voted for or can no longer vote for.
+   * `settledProposals` has the proposals that, in every such state, it voted for or can no longer
+   * vote for.
    */
   readonly votes: number;
   readonly settled: number;

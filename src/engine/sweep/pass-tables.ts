@@ -88,8 +88,8 @@ export interface RowTable {
   readonly entry: Int32Array;
   readonly messageCounts: Int32Array;
   /**
-   * For each local state, the bit mask of the proposals that the acceptor voted for. `settled` adds
-   * the proposals that it can no longer vote for.
+   * For each local state, the bit mask of the proposals that the acceptor voted for.
+   * `settledProposals` adds the proposals that it can no longer vote for.
    */
   readonly votes: Int32Array;
   readonly settled: Int32Array;

@@ -28,7 +28,10 @@ const SLICE_STATES = 1 << 14;
 const PAGE_SHIFT = 15;
 
 export class BitsetPass {
-  /** The table of local states for the acceptor at each position. */
+  /**
+   * For each acceptor, in the order in which the bitset indexes acceptors, the table of its local
+   * states and steps.
+   */
   private readonly rowTables: readonly RowTable[];
   private readonly prepareMoves: readonly LeaderMove[];
   private readonly proposalCache: EnabledProposalCache | null;

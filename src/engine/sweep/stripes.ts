@@ -17,8 +17,9 @@ import type { AcceptorPositions, StateBitset } from './state-bitset.js';
  */
 const MIN_STRIPED_STATES = 2 ** 20;
 /**
- * Determines when a bitset is large enough to split among threads: its size times this factor must
- * exceed one thread's share of the bitsets that are processed in parallel.
+ * Sets the threshold for splitting a bitset among threads. A bitset is split if its size,
+ * multiplied by this factor, exceeds the average number of bits that each thread has to process at
+ * that point.
  */
 const SHARE_FACTOR = 2;
 /** The number of times that a thread polls for other threads' progress before it sleeps. */
@@ -115,8 +116,8 @@ export function createStripeScheduler(
   const view = new Int32Array(memory);
   const isDone = (stripe: number): boolean => Atomics.load(view, 1 + stripe) === 1;
   /**
-   * The index of the first stripe not yet known to be finished. All stripes with a lower index are
-   * finished.
+   * The index of the first part of the bitset (stripe) that is not known to be finished. All parts
+   * with a lower index are finished.
    */
   let firstUnfinishedStripe = 0;
   const currentBound = (stripe: number, dependencies: readonly number[]): number => {
@@ -139,8 +140,8 @@ export function createStripeScheduler(
         const bound = currentBound(stripe, dependencies);
         if (bound > previousBound) return bound;
       }
-      // Sleep until the first unfinished stripe is done, because no more states can become ready
-      // before then.
+      // Sleep until the first unfinished part of the bitset (stripe) is done, because no more
+      // states can become ready before then.
       Atomics.wait(view, 1 + firstUnfinishedStripe, 0, maxWaitMs);
       return currentBound(stripe, dependencies);
     },

@@ -11,7 +11,10 @@ import { MAX_BITS, StateBitset, messageCountsByRow, assignPositions } from './st
 import type { StateSpace } from '../space/space.js';
 import { canonicalKeyOf } from '../space/space.js';
 
-/** All state bitsets of a sweep, grouped into layers by the number of leader messages sent. */
+/**
+ * All bitsets in which the engine enumerates states, grouped by the number of leader messages sent.
+ * Each group is called a layer.
+ */
 export interface SweepLayout {
   readonly positions: AcceptorPositions;
   readonly startBitset: StateBitset;
@@ -177,8 +180,8 @@ class LayoutPlanner {
 
   /**
    * Marks the acceptor states that are reachable after a leader sends one more message, and records
-   * them in `nextLayer`. Returns false if an acceptor's resulting state cannot be computed from its
-   * own state alone.
+   * them in `nextLayer`. Returns false if an acceptor's resulting state depends on the states of
+   * other acceptors.
    */
   private markSuccessorRows(bitset: StateBitset, nextLayer: Map<number, ReachableRows>): boolean {
     const leaderMessages = possibleLeaderMessages(

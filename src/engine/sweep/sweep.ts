@@ -39,8 +39,9 @@ import { PropertyMonitor, isKeyGreater } from '../invariants/property-monitor.js
  */
 export interface SweepScheduler {
   /**
-   * Claims the next bitset of the layer for this thread: an unclaimed bitset, or a shared bitset
-   * that still has unclaimed parts. Returns null if there is none.
+   * Claims the next state bitset for this thread, from the group (`layer`) of bitsets with equally
+   * many leader messages. The result is an unclaimed bitset, a shared bitset that still has
+   * unclaimed parts, or null if there is neither.
    */
   readonly claim: (layer: number) => StateBitset | null;
   /**
@@ -49,10 +50,14 @@ export interface SweepScheduler {
    */
   readonly stripeSchedulerOf: (layer: number, bitset: StateBitset) => StripeScheduler | null;
   /**
-   * Reports that this thread has finished one bitset of the layer, or one part of a shared bitset.
+   * Reports that this thread has finished one state bitset, or one part of a shared bitset. `layer`
+   * identifies the group of bitsets with equally many leader messages.
    */
   readonly finish: (layer: number) => void;
-  /** Returns whether all bitsets of the layer are finished. Waits briefly if some are not. */
+  /**
+   * Returns whether all state bitsets in one group (`layer`) with equally many leader messages are
+   * finished. Waits briefly if some are not.
+   */
   readonly isDone: (layer: number) => boolean;
   /** Publishes this thread's state count and memory use, and returns the totals of all threads. */
   readonly shareProgress: (states: number, bytes: number) => SweepTotals;
@@ -303,7 +308,8 @@ export class Sweep {
       ),
     );
     const totals = sumTallies(threadResults);
-    // Empty levels occur only at the end, so removing them does not shift any level.
+    // Breadth-first levels without states occur only at the end, so removing them does not change
+    // the index of any other level.
     const levels = [
       ...totals.states.subarray(0, Math.min(totals.states.length, lastLevel + 1)),
     ].filter((states) => states > 0);

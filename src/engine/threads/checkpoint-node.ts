@@ -60,7 +60,7 @@ export interface Checkpoint {
   readonly serial: number;
   readonly words: number;
   readonly byteOrder: string;
-  /** The number of new states in each level. The last level has not been expanded. */
+  /** The number of new states in each breadth-first level. The last level has not been expanded. */
   readonly levels: readonly number[];
   readonly findings: readonly {
     readonly property: string;
@@ -97,7 +97,10 @@ export function prepareCheckpointFolder(dir: string): void {
   }
 }
 
-/** Writes a partition's states, each tagged with its level. File system errors propagate. */
+/**
+ * Writes one search thread's states to a file, each with its breadth-first level. File system
+ * errors propagate.
+ */
 export function writePartition(
   dir: string,
   serial: number,

@@ -82,8 +82,8 @@ export class SharedPartitionGroup implements PartitionGroup {
   private readonly mailboxCounts: Int32Array;
   private round = 0;
   /**
-   * The number of rounds that were complete when this thread arrived at the barrier, or -1 if the
-   * thread is not waiting at the barrier.
+   * The number of barrier rounds that were complete when this thread arrived at the barrier, or -1
+   * if the thread is not waiting at the barrier.
    */
   private arrivedAt = -1;
   /**
@@ -219,7 +219,7 @@ export class SharedPartitionGroup implements PartitionGroup {
     }
   }
 
-  /** Returns the statuses of the round that just ended. */
+  /** Returns the status that each search thread published at the last barrier. */
   statuses(): readonly PartitionStatus[] {
     return Array.from({ length: this.partitionCount }, (_, partition) =>
       this.readStatus(((this.round + 1) & 1) * this.partitionCount + partition),

@@ -1,8 +1,9 @@
 /**
- * The multi-threaded sweep, over shared memory. Within a layer, each bitset is processed by one
- * thread, except that idle threads help with large bitsets (see stripes.ts). All threads write to
- * the bitsets of later layers with atomic ORs. No thread waits for a thread that is still starting;
- * a late thread joins at the current layer.
+ * Enumerates states in shared-memory bitsets on several threads. Bitsets with equally many leader
+ * messages form a layer. Within a layer, each bitset is processed by one thread, except that idle
+ * threads help with large bitsets (see stripes.ts). All threads write to the bitsets of later
+ * layers with atomic ORs. No thread waits for a thread that is still starting; a late thread joins
+ * at the current layer.
  */
 import { memoizeByKey } from '../../base/memoize.js';
 import { setBits, setBitsAtomically } from '../sweep/bits.js';
@@ -20,13 +21,14 @@ import type { SweepLayout } from '../sweep/sweep-layout.js';
 import type { SweepTotals, SweepScheduler } from '../sweep/sweep.js';
 import { PeerThreadError } from './errors.js';
 
-/** The memory that all threads of a sweep share. */
+/** The memory that all threads share while they enumerate states in bitsets. */
 export interface SharedSweepMemory {
   readonly threadCount: number;
   /**
    * Shared control words: a failure flag, the length of the shortest counterexample that ends the
-   * exploration, and two counters for each layer of bitsets. The counters hold the number of
-   * bitsets claimed, and the number of bitsets or bitset parts finished.
+   * exploration, and two counters for each group of bitsets with equally many leader messages. The
+   * counters hold the number of bitsets claimed, and the number of bitsets or bitset parts
+   * finished.
    */
   readonly control: SharedArrayBuffer;
   /** One flag per thread, set to 1 once the thread has claimed a bitset. */
@@ -34,8 +36,8 @@ export interface SharedSweepMemory {
   /** Each thread's number of visited states and their memory use. */
   readonly progress: SharedArrayBuffer;
   /**
-   * The shared memory of every bitset, in layer order. The last word of each is a flag that is set
-   * once the bitset has a reached state.
+   * The shared memory of every state bitset, ordered by the number of leader messages sent. The
+   * last word of each buffer is a flag that is set once the bitset has a reached state.
    */
   readonly bits: readonly SharedArrayBuffer[];
   /**
@@ -79,7 +81,7 @@ function allocateControl(layers: number): SharedArrayBuffer {
   return control;
 }
 
-/** Tells all threads that the sweep has been aborted. */
+/** Tells all threads that the bitset enumeration has been aborted. */
 export function abortSweep({ control }: SharedSweepMemory): void {
   const view = new Int32Array(control);
   Atomics.store(view, FAILED, 1);
@@ -95,8 +97,9 @@ export const hasThreadWorked = ({ hasWorked }: SharedSweepMemory, id: number): b
 const isReached = ({ bits }: StateBitset): boolean => bits!.at(-1) === 1;
 
 /**
- * Selects which bitsets of a layer to split among threads, and counts the resulting units of work.
- * All threads get the same result once the previous layer is finished.
+ * Selects which state bitsets to split among threads, from one group (layer) with equally many
+ * leader messages, and counts the resulting units of work. All threads get the same result once the
+ * previous group is finished.
  */
 function planLayer(
   layer: readonly StateBitset[],

@@ -38,14 +38,16 @@ export interface SearchTask {
   readonly snapshot?: SearchSnapshot;
 }
 
-/** A partition's counts and stored states at the end of a search. */
+/** One search thread's step counts and stored states at the end of a search. */
 export interface PartitionReport extends StepTally {
   readonly kind: 'end';
   readonly table: StateTableSnapshot;
   readonly levels: LevelQueueSnapshot;
 }
 
-/** Reports that a partition could not save its states. The search continues. */
+/**
+ * Reports that a search thread could not write its states to a checkpoint. The search continues.
+ */
 export interface SaveFailure {
   readonly kind: 'unsaved';
   readonly reason: string;
