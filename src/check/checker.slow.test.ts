@@ -73,7 +73,7 @@ describe('the in-process checker', () => {
   );
 
   it('rejects a malformed event with its number and field', () => {
-    const errorFor = (event: unknown): TraceError => {
+    const captureTraceError = (event: unknown): TraceError => {
       const checker = createChecker(header);
       checker.add({ at: 'p1', kind: 'prepare', ballot: 1 });
       try {
@@ -84,16 +84,16 @@ describe('the in-process checker', () => {
       }
       throw new Error('was not refused');
     };
-    expect(errorFor({ at: 'a9', kind: 'promise', ballot: 1, votes: [] })).toMatchObject({
+    expect(captureTraceError({ at: 'a9', kind: 'promise', ballot: 1, votes: [] })).toMatchObject({
       code: 'UNKNOWN_NODE',
       location: { line: 2, field: 'at' },
     });
-    expect(errorFor({ at: 'a1', kind: 'promise', votes: [] })).toMatchObject({
+    expect(captureTraceError({ at: 'a1', kind: 'promise', votes: [] })).toMatchObject({
       code: 'MISSING_FIELD',
       location: { line: 2, field: 'ballot' },
     });
     for (const nonEvent of [undefined, null, 7, 'promise', []])
-      expect(errorFor(nonEvent).location.line).toBe(2);
+      expect(captureTraceError(nonEvent).location.line).toBe(2);
   });
 
   it(`gives the same findings with a cache shared between runs as without it (${RUNS} runs)`, () => {

@@ -53,9 +53,9 @@ describe('trace minimization', () => {
           events: remainingEvents.map((event, index) => ({ event, line: index + 2 })),
         };
         const reducedResult = shrink(reducedTrace);
-        // Removing the last event of a kind that the header declares to be logged completely makes
-        // the verdict inconclusive. In Fast Paxos, it makes the checker compare only decisions
-        // instead. Neither outcome counts as reproducing the violation.
+        // Removing the last event of a kind that the header declares fully logged makes the verdict
+        // inconclusive. In Fast Paxos, such a removal makes the checker compare only the decided
+        // values. Neither outcome counts as reproducing the violation.
         const checked = checkWithBlindSpots(reducedTrace);
         const isSameViolation =
           reducedResult?.finding.rule === finding.rule &&

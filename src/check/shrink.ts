@@ -89,9 +89,9 @@ const affectsSlotOf = ({ slot }: Finding, { event }: TracedEvent): boolean =>
  */
 export function shrink(originalTrace: Trace): MinimizedTrace | null {
   const { relabelsValues } = checkProfileOf(originalTrace.header);
-  // A register trace is first converted to a single-decree trace, and that trace is minimized. The
+  // A register trace is first converted to a single-decree trace, which is then minimized. The
   // conversion replaces each register value by a label that says whether the value contains the
-  // lost update.
+  // update that the finding reports as lost.
   const result = checkTrace(
     originalTrace,
     'log',

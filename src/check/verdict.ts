@@ -30,7 +30,7 @@ export function decideVerdict(rawAnalysis: Analysis, blindSpots: BlindSpots): Ch
   const analysis = withViolationsExercised(rawAnalysis);
   const {
     impact: _impact,
-    unresolved,
+    unresolved: unresolvedFindings,
     extent,
     gaps: _gaps,
     inferredKinds: _kinds,
@@ -38,7 +38,7 @@ export function decideVerdict(rawAnalysis: Analysis, blindSpots: BlindSpots): Ch
   } = analysis;
   const evidence = evidenceOf(analysis, blindSpots);
   const { lost, unreadable } = blindSpots.survey.missing;
-  const neverLoggedKinds = findNeverLoggedKinds(unresolved);
+  const neverLoggedKinds = findNeverLoggedKinds(unresolvedFindings);
   const excusedCount = extent?.excused ?? 0;
   const verdict = verdictOf(analysis, evidence.gaps);
   return {
@@ -49,7 +49,8 @@ export function decideVerdict(rawAnalysis: Analysis, blindSpots: BlindSpots): Ch
     unlogged: blindSpots.unloggedKinds,
     ...(neverLoggedKinds.length > 0 && result.first === undefined && { missed: neverLoggedKinds }),
     ...(blindSpots.survey.areValuesSizes === true && { bySize: true }),
-    ...(excusedCount > 0 && result.log !== undefined && { since: lastExcusedSlot(unresolved) + 1 }),
+    ...(excusedCount > 0 &&
+      result.log !== undefined && { since: lastExcusedSlot(unresolvedFindings) + 1 }),
     ...(excusedCount > 0 &&
       verdict === 'conforms' &&
       result.log !== undefined && {
@@ -61,26 +62,26 @@ export function decideVerdict(rawAnalysis: Analysis, blindSpots: BlindSpots): Ch
 function withViolationsExercised(analysis: Analysis): Analysis {
   const violatedRules = analysis.findings.map(({ rule }) => rule);
   if (violatedRules.every((rule) => (analysis.exercised[rule] ?? 0) > 0)) return analysis;
-  const exercised = { ...analysis.exercised };
-  for (const rule of violatedRules) exercised[rule] = Math.max(1, exercised[rule] ?? 0);
+  const exerciseCounts = { ...analysis.exercised };
+  for (const rule of violatedRules) exerciseCounts[rule] = Math.max(1, exerciseCounts[rule] ?? 0);
   return {
     ...analysis,
-    exercised,
+    exercised: exerciseCounts,
     notTested: analysis.notTested.filter((rule) => !violatedRules.includes(rule)),
     lacking: analysis.lacking.filter(({ rule }) => !violatedRules.includes(rule)),
   };
 }
 
-const findNeverLoggedKinds = (unresolved: readonly UnresolvedFinding[]): string[] => [
+const findNeverLoggedKinds = (unresolvedFindings: readonly UnresolvedFinding[]): string[] => [
   ...new Set(
-    unresolved
+    unresolvedFindings
       .flatMap(({ resolution }) => resolution.blindSpots)
       .flatMap((blindSpot) => (blindSpot.kind === 'never-logged' ? [blindSpot.eventKind] : [])),
   ),
 ];
 
-const lastExcusedSlot = (unresolved: readonly UnresolvedFinding[]): number =>
-  unresolved
+const lastExcusedSlot = (unresolvedFindings: readonly UnresolvedFinding[]): number =>
+  unresolvedFindings
     .filter(({ resolution }) => resolution.excuse === 'early-slot')
     .reduce((highestSlot, { finding }) => Math.max(highestSlot, finding.slot ?? -1), -1);
 
@@ -108,12 +109,14 @@ const filesOf = ({ file }: Trace, { files }: BlindSpots): string[] =>
   files.size > 0 ? [...files] : [file];
 
 function assumptionsOf(analysis: Analysis, blindSpots: BlindSpots): Assumption[] {
-  const { untold, clocks, log, unresolved } = analysis;
+  const { untold, clocks, log, unresolved: unresolvedFindings } = analysis;
   const { provenance, header, survey } = blindSpots;
   const assumptions: Assumption[] = [];
-  if (unresolved.some(isExcused)) {
+  if (unresolvedFindings.some(isExcused)) {
     const since = firstFullyChecked(analysis, blindSpots);
-    const lacksPhase1 = unresolved.some(({ resolution }) => resolution.excuse === 'phase-1');
+    const lacksPhase1 = unresolvedFindings.some(
+      ({ resolution }) => resolution.excuse === 'phase-1',
+    );
     assumptions.push({ kind: 'excused-start', ...(since !== undefined && { since }), lacksPhase1 });
   }
   if (log?.begunBefore !== undefined)
@@ -133,12 +136,15 @@ function assumptionsOf(analysis: Analysis, blindSpots: BlindSpots): Assumption[]
 }
 
 function firstFullyChecked(
-  { unresolved, log }: Analysis,
+  { unresolved: unresolvedFindings, log }: Analysis,
   blindSpots: BlindSpots,
 ): string | undefined {
-  if (!unresolved.some(({ resolution }) => resolution.excuse === 'early-slot')) return undefined;
+  if (!unresolvedFindings.some(({ resolution }) => resolution.excuse === 'early-slot'))
+    return undefined;
   if (blindSpots.unit === 'ballot') return String(blindSpots.latestBallot);
-  return String((log === undefined ? blindSpots.latestSlot : lastExcusedSlot(unresolved)) + 1);
+  return String(
+    (log === undefined ? blindSpots.latestSlot : lastExcusedSlot(unresolvedFindings)) + 1,
+  );
 }
 
 function gapsOf(analysis: Analysis, { provenance, survey }: BlindSpots): EvidenceGap[] {
@@ -170,9 +176,11 @@ function gapsOf(analysis: Analysis, { provenance, survey }: BlindSpots): Evidenc
  * need the same kind of missing event, and that event could lie in the same unlogged parts of the
  * run. Returns one evidence gap per group, which describes the group's first violation.
  */
-function groupUnresolved(unresolved: readonly UnresolvedFinding[]): UnresolvedPrerequisite[] {
+function groupUnresolved(
+  unresolvedFindings: readonly UnresolvedFinding[],
+): UnresolvedPrerequisite[] {
   const groups = new Map<string, { gap: UnresolvedPrerequisite; countedPositions: Set<number> }>();
-  for (const { finding, resolution, count } of unresolved) {
+  for (const { finding, resolution, count } of unresolvedFindings) {
     const { rule, line, at, slot, expected, got } = finding;
     const { needs, blindSpots } = resolution;
     const key = JSON.stringify([needs, blindSpots]);

@@ -200,8 +200,8 @@ export class FindingClassifier {
   }
 
   /**
-   * Describes where the missing event could lie relative to the node's log file. Returns undefined
-   * if the node's own promises show that the event never happened.
+   * Describes where a missing event could lie: before, within or after the node's log file. Returns
+   * undefined if the node's own promises show that the event never happened.
    */
   private candidate(
     { kind, ballot }: Prerequisite,

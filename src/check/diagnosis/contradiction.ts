@@ -60,5 +60,5 @@ export function minimalCoreOf(compiledTrace: CompiledTrace, finding: Finding): r
 export const insufficientQuorumLines = ({ rule, because }: Finding): readonly number[] =>
   rule === 'accept-has-quorum' ? because : [];
 
-const conjunctsOf = (blocked: Finding['blocked']): string =>
-  blocked.map(({ conjunct }) => conjunct).join();
+const conjunctsOf = (failedConjuncts: Finding['blocked']): string =>
+  failedConjuncts.map(({ conjunct }) => conjunct).join();

@@ -348,8 +348,8 @@ function exploreContinuation(
     ...(madeUp.length > 0 ? [noUnrequestedValueChosen(madeUp)] : []),
   ];
   const names = (): Names => namesOf(compiledTrace, renumbering);
-  // Decided and unrequested values are not interchangeable with others, so value symmetry would
-  // hide counterexamples.
+  // Values that are already decided, or that no client requested, are not interchangeable with
+  // other values. Symmetry reduction over values would therefore hide counterexamples.
   const symmetry = decided.length + madeUp.length > 0 ? 'acceptors' : 'full';
   const result = explore(protocol, {
     start,
@@ -383,7 +383,7 @@ function exploreContinuation(
   return { kind: 'none', bounds };
 }
 
-const noUnrequestedValueChosen = (madeUp: readonly Value[]): Property => ({
+const noUnrequestedValueChosen = (unrequestedValues: readonly Value[]): Property => ({
   name: 'ChoosesNothingMadeUp',
   kind: 'state',
   symmetric: true,
@@ -391,6 +391,8 @@ const noUnrequestedValueChosen = (madeUp: readonly Value[]): Property => ({
   sentence: 'No value is chosen that nobody put forward.',
   source: 'PMS 2.1',
   holds: (protocol, cluster) =>
-    !chosenValues(messageHistoryOf(protocol, cluster)).some((value) => madeUp.includes(value)),
+    !chosenValues(messageHistoryOf(protocol, cluster)).some((value) =>
+      unrequestedValues.includes(value),
+    ),
   because: () => 'a value that nobody put forward is chosen',
 });

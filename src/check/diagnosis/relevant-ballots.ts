@@ -28,11 +28,11 @@ const acceptorStatesOf = ({ acceptors }: Cluster): AcceptorState[] =>
 export function relevantBallotFloor(cluster: Cluster, { phase1 }: Quorums): Ballot {
   const states = acceptorStatesOf(cluster);
   const reportedBallots = states.map(({ promised, vote }) => Math.min(promised, vote?.ballot ?? 0));
-  const highestIn = (quorum: AcceptorSet): Ballot =>
+  const highestReportedBallot = (quorum: AcceptorSet): Ballot =>
     Math.max(...membersOf(quorum).map((member) => reportedBallots[member]!));
   return Math.max(
     Math.min(...states.map(({ promised }) => promised)),
-    Math.min(...phase1.map(highestIn)),
+    Math.min(...phase1.map(highestReportedBallot)),
   );
 }
 

@@ -122,12 +122,12 @@ export function withActiveBallotsOnly(snapshot: StateSnapshot): StateSnapshot {
 }
 
 /** Removes the acceptors that belong to no quorum, because no correct leader uses their replies. */
-function withoutNonVotingAcceptors(compiled: CompiledTrace): CompiledTrace {
-  const { quorums, acceptors, names } = compiled;
+function withoutNonVotingAcceptors(compiledTrace: CompiledTrace): CompiledTrace {
+  const { quorums, acceptors, names } = compiledTrace;
   const quorumMembers = membersOf(
     [...quorums.phase1, ...quorums.phase2].reduce((union, set) => union | set, 0),
   );
-  if (quorumMembers.length === acceptors.length || quorums.fast !== undefined) return compiled;
+  if (quorumMembers.length === acceptors.length || quorums.fast !== undefined) return compiledTrace;
   const renumberMembers = (sets: readonly AcceptorSet[]): AcceptorSet[] =>
     sets.map((set) => setOf(membersOf(set).map((member) => quorumMembers.indexOf(member))));
   const [phase1, phase2] = [renumberMembers(quorums.phase1), renumberMembers(quorums.phase2)];
@@ -135,7 +135,7 @@ function withoutNonVotingAcceptors(compiled: CompiledTrace): CompiledTrace {
     sets.length === setsOfSize(quorumMembers.length, sizeOf(sets[0]!)).length &&
     sets.every((set) => sizeOf(set) === sizeOf(sets[0]!));
   return {
-    ...compiled,
+    ...compiledTrace,
     acceptors: quorumMembers.map((index) => acceptors[index]!),
     quorums: {
       ...quorums,
@@ -153,14 +153,14 @@ export function withoutIrrelevantParts(
   originalTrace: CompiledTrace,
   { cluster, ...otherFields }: StateSnapshot,
 ): { readonly compiled: CompiledTrace; readonly reduced: StateSnapshot } {
-  const compiled = withoutNonVotingAcceptors(originalTrace);
+  const compiledTrace = withoutNonVotingAcceptors(originalTrace);
   return {
-    compiled,
+    compiled: compiledTrace,
     reduced: withoutDeadBallots({
       ...otherFields,
       cluster: {
         ...cluster,
-        acceptors: compiled.acceptors.map(
+        acceptors: compiledTrace.acceptors.map(
           (id) => cluster.acceptors[originalTrace.acceptors.indexOf(id)]!,
         ),
       },

@@ -310,7 +310,7 @@ describe('blame assignment', () => {
 });
 
 describe('an acceptor that promises a lower ballot after a restart', () => {
-  const verdictWith = (restart: object): string =>
+  const verdictAfterRestart = (restart: object): string =>
     checkTrace(
       traceOf(headerOf({ order: 'total', profile: 'synod' }), [
         promise('a', 5),
@@ -322,7 +322,10 @@ describe('an acceptor that promises a lower ballot after a restart', () => {
     ).verdict;
 
   it('has an unknown impact unless the restart logs the recovered promise', () => {
-    expect([verdictWith({}), verdictWith({ promised: 5 })]).toEqual(['inconclusive', 'deviates']);
+    expect([verdictAfterRestart({}), verdictAfterRestart({ promised: 5 })]).toEqual([
+      'inconclusive',
+      'deviates',
+    ]);
   });
 });
 

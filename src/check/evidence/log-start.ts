@@ -73,7 +73,8 @@ export class LogStart {
     const slot = slotOf(event);
     if (slot === undefined) return;
     this.firstSlot ??= slot;
-    // A proposal starts its own slot, so only earlier slots were in progress.
+    // A proposal opens its slot, so only earlier slots can have been in progress when the log file
+    // started.
     const lastSlotInProgress = isFirstProposal ? slot - 1 : slot;
     this.beginning = Math.max(this.beginning ?? this.firstSlot, lastSlotInProgress);
   }

@@ -186,8 +186,8 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
         }),
         { numRuns },
       );
-      // Few faulty runs still pass once lines are removed from their logs, so only the larger
-      // sample of the slow tests reliably contains one.
+      // Few faulty runs still pass the check once lines are removed from their logs. Only the slow
+      // tests generate enough runs to require that such a run occurs.
       if (isSlow) branches.require('exists', 1);
       branches.require('none', 3);
     });

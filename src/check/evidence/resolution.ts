@@ -31,8 +31,8 @@ export interface CandidateNode {
    */
   readonly fitsAfterEnd: boolean;
   /**
-   * True if the node does log the missing event, but too late. Assuming an earlier occurrence then
-   * makes the logged one a retransmission.
+   * True if the node does log the required event, but only after the event that needs it. If an
+   * earlier, unlogged copy is assumed, the logged event must be a retransmission.
    */
   readonly isLoggedLater?: boolean;
 }
@@ -137,7 +137,7 @@ function resolveWithoutRepeats(
   spots: BlindSpots,
 ): Resolution | undefined {
   return placeInBlindSpots(missingEvents, spots, (candidate) =>
-    candidate.isLoggedLater === true ? [] : spotsFor(missingEvents, candidate, spots),
+    candidate.isLoggedLater === true ? [] : findBlindSpots(missingEvents, candidate, spots),
   );
 }
 
@@ -150,7 +150,7 @@ function resolveWithRepeats(
   spots: BlindSpots,
 ): Resolution | undefined {
   const resolution = placeInBlindSpots(missingEvents, spots, (candidate) =>
-    spotsFor(missingEvents, candidate, spots).filter(
+    findBlindSpots(missingEvents, candidate, spots).filter(
       ({ kind }) =>
         candidate.isLoggedLater !== true ||
         kind === 'gap' ||
@@ -167,10 +167,10 @@ function resolveWithRepeats(
 function placeInBlindSpots(
   missingEvents: MissingEvents,
   spots: BlindSpots,
-  spotsOf: (candidate: CandidateNode) => readonly BlindSpot[],
+  blindSpotsOf: (candidate: CandidateNode) => readonly BlindSpot[],
 ): Resolution | undefined {
   const placements = missingEvents.candidates
-    .map((candidate) => ({ node: candidate.node, spots: spotsOf(candidate) }))
+    .map((candidate) => ({ node: candidate.node, spots: blindSpotsOf(candidate) }))
     .filter((placement) => placement.spots.length > 0);
   const nodes = placements.map(({ node }) => node);
   const blindSpots = distinctBlindSpots(placements.flatMap((placement) => placement.spots));
@@ -185,7 +185,7 @@ const distinctBlindSpots = (spots: readonly BlindSpot[]): BlindSpot[] => [
   ...new Map(spots.map((spot) => [JSON.stringify(spot), spot])).values(),
 ];
 
-function spotsFor(
+function findBlindSpots(
   missingEvents: MissingEvents,
   candidate: CandidateNode,
   blindSpotIndex: BlindSpots,

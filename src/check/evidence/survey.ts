@@ -25,7 +25,7 @@ export interface NodeSurvey {
   readonly start: LogStart;
   readonly gaps: Gap[];
   lastLine: number;
-  /** Gaps that no event of the node has followed yet. */
+  /** The gaps in the node's log file that come after its latest event so far. */
   trailingGaps: Gap[];
 }
 

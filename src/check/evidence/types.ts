@@ -11,7 +11,7 @@ export type Trust = 'log' | 'harness' | 'strict';
 /** Why a node's events are interrupted: a `lost` event, a record that could not be read, or a join between rotated files. */
 export type GapCause = 'lost' | 'unreadable' | 'join';
 
-/** A part of the run that the input does not show, and that could hold events. */
+/** A part of the run that the input does not show, and in which events may have happened. */
 export type BlindSpot =
   /**
    * The node's log file may start after the node did. `beginning` is the file's first slot, ballot
@@ -131,8 +131,8 @@ export type EvidenceGap =
   /** A slot is chosen in one ballot and proposed in a later one, and their values are not logged. */
   | { readonly kind: 'values-not-comparable'; readonly slot?: number }
   /**
-   * The log files start in mid-run, and at least as many slots were skipped for that reason as were
-   * checked.
+   * The log files start in mid-run, so their earliest slots could not be fully checked, and those
+   * slots are at least as many as the checked ones.
    */
   | { readonly kind: 'mostly-excused'; readonly excused: number; readonly checked: number }
   /**

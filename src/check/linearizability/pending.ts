@@ -75,7 +75,8 @@ export class PendingOperations {
   private remove(operation: number): void {
     const list = isReadOnly(this.effects[operation]!) ? this.readers : this.writers;
     const index = list.indexOf(operation);
-    // The operation may not be in the list.
+    // The operation may be missing from this list of pending operations, in which case there is
+    // nothing to remove.
     if (index >= 0) list.splice(index, 1);
   }
 }

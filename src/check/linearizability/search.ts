@@ -68,9 +68,9 @@ class LinearizationSearch {
   /** The configurations already visited, by response index. */
   private readonly visited: Configuration[][] = [];
   /**
-   * The equivalence class of each operation. Operations with the same precondition and written
-   * value share a class. The two `…ClassRounds` arrays let each call of `usefulWrites` pick at most
-   * one definite and one possible write per class.
+   * The equivalence class of each operation: operations with the same precondition and written
+   * value share a class. `usefulWrites` returns at most two writes per class: one that certainly
+   * took effect, and one that may have.
    */
   private readonly effectClasses: Int32Array;
   private readonly certainClassRounds: Int32Array;

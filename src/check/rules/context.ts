@@ -60,9 +60,9 @@ export interface ViolationDetails {
 }
 
 /** Creates the checker context as it is before the first event. */
-export const createCheckerContext = <T extends SymbolTable>(compiled: T): CheckerContext<T> => ({
-  compiled,
-  state: new CheckState(compiled.quorums),
+export const createCheckerContext = <T extends SymbolTable>(symbols: T): CheckerContext<T> => ({
+  compiled: symbols,
+  state: new CheckState(symbols.quorums),
   findings: [],
   exercised: createExerciseCounts(),
 });
@@ -116,9 +116,9 @@ export function checkRule<C>(
 
 /** Returns true if every event of this kind so far is known to have been logged. */
 export const isComplete = (
-  { compiled, state }: CheckerContext,
+  { compiled: symbols, state }: CheckerContext,
   kind: TraceEvent['kind'],
-): boolean => compiled.isComplete(kind) && !state.nodes.lostKinds.has(kind);
+): boolean => symbols.isComplete(kind) && !state.nodes.lostKinds.has(kind);
 
 /** Returns the line at which the acceptor first voted in the ballot of `vote`. */
 export const voteLine = (

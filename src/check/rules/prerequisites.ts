@@ -28,8 +28,8 @@ export interface Prerequisite {
    */
   readonly after?: number;
   /**
-   * True if the missing event is a vote that would change the inferred report of a promise, which
-   * was logged without its reported vote.
+   * True if the missing event is a vote that would change what a promise is inferred to have
+   * reported. This applies to promises that were logged without their reported vote.
    */
   readonly changesReport?: boolean;
   /**

@@ -423,9 +423,12 @@ export class CheckState {
   }
 
   /**
-   * Returns the line at which a message was first logged. For an acceptor's reply, `owner` is the
-   * acceptor and `detail` the ballot. For a proposal, they are the ballot and the value. For kind
-   * 'owner', `owner` is a ballot, and for kind 'decided' it is a node.
+   * Returns the line at which a message was first logged. The meaning of the arguments depends on
+   * the kind:
+   * - an acceptor's reply: `owner` is the acceptor and `detail` is the ballot;
+   * - a proposal: `owner` is the ballot and `detail` is the value;
+   * - 'owner': `owner` is a ballot;
+   * - 'decided': `owner` is a node.
    */
   lineOf(
     kind: 'promise' | 'floor' | 'accepted' | 'accept' | 'owner' | 'decided',

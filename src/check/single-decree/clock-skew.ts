@@ -24,7 +24,10 @@ const CAUSALITY_RULES: ReadonlySet<string> = new Set(['vote-has-proposal', 'prom
 /** Traces with more events than this limit are not reordered to correct clock skew. */
 const MAX_EVENTS = 20_000;
 
-/** A finding whose node uses a message that another node sends `lines` lines later. */
+/**
+ * A finding at a node that uses a message before the trace shows it being sent. `lineDistance` is
+ * the number of lines between the use and the send.
+ */
 interface PrematureUse {
   readonly finding: Finding;
   readonly user: string;

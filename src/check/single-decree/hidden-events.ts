@@ -183,7 +183,7 @@ export function firstContradiction(compiledTrace: CompiledTrace, maxSteps: numbe
   const prefixWitness =
     witness ??
     (prefixLength === 0
-      ? witnessIn(findExplanation(compiledTrace, [], { left: maxSteps }))
+      ? extractWitness(findExplanation(compiledTrace, [], { left: maxSteps }))
       : undefined);
   return {
     line: events[prefixLength]!,
@@ -192,7 +192,7 @@ export function firstContradiction(compiledTrace: CompiledTrace, maxSteps: numbe
   };
 }
 
-const witnessIn = (outcome: ExplanationOutcome): Witness | undefined =>
+const extractWitness = (outcome: ExplanationOutcome): Witness | undefined =>
   outcome.kind === 'explained' ? outcome.witness : undefined;
 
 /**

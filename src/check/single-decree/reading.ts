@@ -47,19 +47,23 @@ export function readDecision(
   return analysisOf(checker, search.worst, maxErrors);
 }
 
-function checkHeader({ compiled, exercised, findings }: CheckerContext<CompiledTrace>): void {
+function checkHeader({
+  compiled: compiledTrace,
+  exercised,
+  findings,
+}: CheckerContext<CompiledTrace>): void {
   exercised['quorums-intersect'] = 1;
-  const failedConditions = blockedBy(quorumsIntersect, compiled.quorums, compiled.names);
+  const failedConditions = blockedBy(quorumsIntersect, compiledTrace.quorums, compiledTrace.names);
   if (failedConditions.length === 0) return;
   findings.push({
-    line: compiled.trace.headerLine,
+    line: compiledTrace.trace.headerLine,
     rule: 'quorums-intersect',
     severity: 'safety',
     at: undefined,
     blocked: failedConditions,
     because: [],
     expected: 'quorums of phase 1 and phase 2 that have an acceptor in common',
-    got: compiled.quorums.name,
+    got: compiledTrace.quorums.name,
   });
 }
 
@@ -68,12 +72,12 @@ function analysisOf(
   worstImpact: ImpactSearch['worst'],
   maxErrors: number,
 ): Analysis {
-  const { compiled, exercised, resolutions } = checker;
+  const { compiled: compiledTrace, exercised, resolutions } = checker;
   const findings = checker.findings.filter((finding) => !resolutions.has(finding));
   const consensusFinding = findings.find(({ severity }) => severity === 'consensus');
   const firstViolation =
     findings.find(isSafetyFinding) ?? findings.find(({ severity }) => severity === 'deviation');
-  const reportedFindings = selectIndependentFindings(compiled, findings, maxErrors);
+  const reportedFindings = selectIndependentFindings(compiledTrace, findings, maxErrors);
   const isHeadline = (finding: Finding): boolean =>
     finding === firstViolation || finding === consensusFinding || finding === worstImpact?.finding;
   const isEarlyMinorFinding = (finding: Finding): boolean =>
@@ -85,14 +89,14 @@ function analysisOf(
     if (!reportedFindings.has(finding) && (isHeadline(finding) || isEarlyMinorFinding(finding)))
       reportedFindings.set(
         finding,
-        isHeadline(finding) ? withMinimalCitedLines(compiled, finding) : finding,
+        isHeadline(finding) ? withMinimalCitedLines(compiledTrace, finding) : finding,
       );
   const isTraceTested = isTested(exercised);
   const untestedRules = findUntestedRules(exercised);
-  const kinds = new Set(compiled.trace.events.map(({ event }) => event.kind));
+  const kinds = new Set(compiledTrace.trace.events.map(({ event }) => event.kind));
   return {
-    trace: compiled.trace,
-    events: compiled.trace.events.length,
+    trace: compiledTrace.trace,
+    events: compiledTrace.trace.events.length,
     impact:
       consensusFinding === undefined
         ? impactOfSearch(worstImpact?.consequence.kind)
@@ -112,17 +116,17 @@ function analysisOf(
     tested: isTraceTested,
     exercised,
     notTested: untestedRules,
-    lacking: rulesLackingEvents(compiled.header, kinds, untestedRules),
+    lacking: rulesLackingEvents(compiledTrace.header, kinds, untestedRules),
 
     unexplained: new Map(),
   };
 }
 
-function withMinimalCitedLines(compiled: CompiledTrace, finding: Finding): Finding {
-  const latePrerequisiteLines = findLatePrerequisites(compiled, finding);
+function withMinimalCitedLines(compiledTrace: CompiledTrace, finding: Finding): Finding {
+  const latePrerequisiteLines = findLatePrerequisites(compiledTrace, finding);
   return {
     ...finding,
-    because: minimalCoreOf(compiled, finding),
+    because: minimalCoreOf(compiledTrace, finding),
     ...(latePrerequisiteLines.length > 0 && { later: latePrerequisiteLines }),
   };
 }
@@ -139,7 +143,7 @@ const MAX_EXAMINED_FINDINGS = 50;
  * contradicting lines.
  */
 function selectIndependentFindings(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   findings: readonly Finding[],
   maxCount: number,
 ): Map<Finding, Finding> {
@@ -147,7 +151,7 @@ function selectIndependentFindings(
   const violatingLines = new Set<number>();
   for (const finding of findings.filter(isSafetyFinding).slice(0, MAX_EXAMINED_FINDINGS)) {
     if (selectedFindings.size >= maxCount || violatingLines.has(finding.line)) continue;
-    const minimizedFinding = withMinimalCitedLines(compiled, finding);
+    const minimizedFinding = withMinimalCitedLines(compiledTrace, finding);
     if (!minimizedFinding.because.some((line) => violatingLines.has(line)))
       selectedFindings.set(finding, minimizedFinding);
     violatingLines.add(finding.line);

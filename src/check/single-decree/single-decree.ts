@@ -13,7 +13,7 @@ import { linearizeWithInferredFields, inferOmittedFields } from './infer-fields.
 
 export function analyzeInOrder(trace: Trace, { blindSpots, options }: CheckContext): Analysis {
   const visibility = { spots: blindSpots };
-  return withOmissions(
+  return accountForOmittedFields(
     analyzeDecision(inferOmittedFields(trace, visibility), { ...options, visibility }),
     trace.events,
   );
@@ -30,10 +30,13 @@ export function analyzeUnordered(
   // `cause` fields contradict each other.
   const hasNoOrder = analysis.first === undefined && analysis.unexplained.size > 0;
   const gaps = hasNoOrder ? [...analysis.gaps, { kind: 'no-valid-order' as const }] : analysis.gaps;
-  return withOmissions({ ...analysis, gaps }, [...parts.byNode.values()].flat());
+  return accountForOmittedFields({ ...analysis, gaps }, [...parts.byNode.values()].flat());
 }
 
-function withOmissions(analysis: Analysis, loggedEvents: readonly TracedEvent[]): Analysis {
+function accountForOmittedFields(
+  analysis: Analysis,
+  loggedEvents: readonly TracedEvent[],
+): Analysis {
   const omissions = new OmissionCounter();
   for (const { event } of loggedEvents) omissions.see(event);
   const analysisWithRealCoverage = withoutAssumedCoverage(analysis, omissions, [

@@ -16,7 +16,7 @@ const fakeContender = (name: string, count: number, depth = EXPECTED.depth): Con
   prepare: async () => ({ command: name, args: [], parseOutput: () => ({ count, depth }) }),
 });
 
-const taskWith = (...contenders: Contender[]): BenchTask => ({
+const createFakeTask = (...contenders: Contender[]): BenchTask => ({
   id: 'fake',
   title: 'a fake task',
   unit: 'states',
@@ -52,7 +52,7 @@ async function runRounds(
 describe('benchmark rounds', () => {
   it('run the contenders in turn, in alternating order', async () => {
     const { order, tasks } = await runRounds(
-      taskWith(fakeContender('paxcheck', 17), fakeContender('peer', 17)),
+      createFakeTask(fakeContender('paxcheck', 17), fakeContender('peer', 17)),
       3,
     );
     expect(order).toEqual(['paxcheck', 'peer', 'peer', 'paxcheck', 'paxcheck', 'peer']);
@@ -66,7 +66,7 @@ describe('benchmark rounds', () => {
     'report a wrong %s, do not rerun or compare that contender, and exit with 1',
     async (_field, count, depth) => {
       const { order, results, tasks } = await runRounds(
-        taskWith(fakeContender('paxcheck', 17), fakeContender('peer', count, depth)),
+        createFakeTask(fakeContender('paxcheck', 17), fakeContender('peer', count, depth)),
         3,
         { peer: 0.123 },
       );
@@ -81,7 +81,7 @@ describe('benchmark rounds', () => {
 
   it("show no ratios if paxcheck's own count is wrong", async () => {
     const { tasks } = await runRounds(
-      taskWith(fakeContender('paxcheck', 16), fakeContender('peer', 17)),
+      createFakeTask(fakeContender('paxcheck', 16), fakeContender('peer', 17)),
     );
     expect(exitCodeOf(tasks)).toBe(1);
     expect(describeTask(tasks[0]!).find((line) => line.includes('peer '))).toMatch(
@@ -91,7 +91,7 @@ describe('benchmark rounds', () => {
 
   it("show each peer's median time divided by paxcheck's", async () => {
     const { tasks } = await runRounds(
-      taskWith(fakeContender('paxcheck', 17), fakeContender('peer', 17)),
+      createFakeTask(fakeContender('paxcheck', 17), fakeContender('peer', 17)),
       1,
       {
         paxcheck: 2,
@@ -109,7 +109,7 @@ describe('benchmark rounds', () => {
   ])(
     'set the two-thread goal by the single-thread time: %d s and %d s',
     async (oneThreadSeconds, twoThreadSeconds, line) => {
-      const task = taskWith(
+      const task = createFakeTask(
         ...['1 thread', '2 threads'].map((mode) => ({
           ...fakeContender(mode, 17),
           who: 'paxcheck',
@@ -127,7 +127,7 @@ describe('benchmark rounds', () => {
   it('report a goal as met or missed, with the reason if it is missed', async () => {
     const goalLine = async (seconds: number): Promise<string | undefined> => {
       const task: BenchTask = {
-        ...taskWith(fakeContender('paxcheck', 17), fakeContender('peer', 17)),
+        ...createFakeTask(fakeContender('paxcheck', 17), fakeContender('peer', 17)),
         goal: { most: 0.5, of: { who: 'peer', mode: 'fake' }, reason: 'because' },
       };
       return describeTask(
@@ -144,7 +144,7 @@ describe('benchmark rounds', () => {
       prepare: () => Promise.reject(new Error('gcc failed')),
     };
     const { results, tasks } = await runRounds(
-      taskWith(fakeContender('paxcheck', 17), uncompilableContender),
+      createFakeTask(fakeContender('paxcheck', 17), uncompilableContender),
     );
     expect(results[1]).toMatchObject({ status: 'failed', detail: 'gcc failed' });
     expect(exitCodeOf(tasks)).toBe(1);

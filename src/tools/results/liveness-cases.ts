@@ -44,8 +44,8 @@ export const LIVENESS_CASES: readonly LivenessCase[] = [
   { acceptors: 3, mutant: 'A24' },
 ];
 
-export const isSameLivenessCase = (left: LivenessCase, right: LivenessCase): boolean =>
-  left.acceptors === right.acceptors && left.mutant === right.mutant && left.retry === right.retry;
+export const isSameLivenessCase = (a: LivenessCase, b: LivenessCase): boolean =>
+  a.acceptors === b.acceptors && a.mutant === b.mutant && a.retry === b.retry;
 
 /** Runs the liveness check with two leaders. */
 export function runLivenessCase(livenessCase: LivenessCase): RecordedLiveness {

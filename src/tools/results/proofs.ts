@@ -54,8 +54,8 @@ export const PROOF_TARGETS: readonly ProofTarget[] = [
   })),
 ];
 
-export const isSameProofTarget = (left: ProofTarget, right: ProofTarget): boolean =>
-  left.protocol === right.protocol && left.id === right.id && left.quorums === right.quorums;
+export const isSameProofTarget = (a: ProofTarget, b: ProofTarget): boolean =>
+  a.protocol === b.protocol && a.id === b.id && a.quorums === b.quorums;
 
 export const systemFor = ({ protocol, id, quorums }: ProofTarget): System =>
   protocol === 'register' ? registerSystemNamed(id, quorums) : systemNamed(id, quorums);

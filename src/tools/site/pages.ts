@@ -141,7 +141,7 @@ const escapeHtml = (text: string): string =>
  */
 function renderMarkdown(markdown: string, rewriteLink: (link: string) => string): string {
   const anchorCounts = new Map<string, number>();
-  const marked = new Marked({
+  const markdownParser = new Marked({
     renderer: {
       html: () => '',
       heading({ tokens, depth }: Tokens.Heading) {
@@ -160,7 +160,7 @@ function renderMarkdown(markdown: string, rewriteLink: (link: string) => string)
         `<pre class="scroll" tabindex="0"><code>${escapeHtml(text)}</code></pre>\n`,
     },
   });
-  return marked.parse(markdown, { async: false });
+  return markdownParser.parse(markdown, { async: false });
 }
 
 /** Returns a message for each link whose page or heading does not exist. */

@@ -45,7 +45,7 @@ export function checkSeededRuns(
   cwd: string,
   paxcheckCommand: string,
 ): RunsReport | string {
-  const exercised: Record<string, number> = {};
+  const exerciseCounts: Record<string, number> = {};
   let [runs, events] = [0, 0];
   for (;;) {
     const run = (flag: string): ReturnType<typeof spawnSync> =>
@@ -67,7 +67,7 @@ export function checkSeededRuns(
     runs++;
     events += summary.events;
     for (const [id, times] of Object.entries(summary.exercised))
-      exercised[id] = (exercised[id] ?? 0) + times;
+      exerciseCounts[id] = (exerciseCounts[id] ?? 0) + times;
     if (summary.verdict === 'conforms' && runs < SEED_COUNT) continue;
     return {
       role: 'log',
@@ -75,7 +75,7 @@ export function checkSeededRuns(
       verdict: summary.verdict,
       runs,
       events,
-      exercised,
+      exercised: exerciseCounts,
       told: String(run('').stdout).trimEnd().split('\n'),
     };
   }
@@ -87,10 +87,10 @@ export function runsSubjectReport({
   verdict,
   runs,
   events,
-  exercised,
+  exercised: exerciseCounts,
   told: reportLines,
 }: RunsReport): SubjectReport {
-  const rules = Object.entries(exercised).map(([id, times]) => ({
+  const rules = Object.entries(exerciseCounts).map(([id, times]) => ({
     id,
     sentence: ruleNamed(id).sentence,
     result: times > 0 ? ('kept' as const) : ('not tested' as const),
@@ -106,7 +106,7 @@ export function runsSubjectReport({
     summary: reportLines[0] ?? '',
     textLines: [
       `${plural(runs, 'run')}, ${plural(events, 'event')}; how often each rule was put to the test:`,
-      ...Object.entries(exercised).map(([id, times]) => `  ${id.padEnd(24)}${times}`),
+      ...Object.entries(exerciseCounts).map(([id, times]) => `  ${id.padEnd(24)}${times}`),
       `the last run: ${reportLines[0] ?? ''}`,
       ...reportLines.slice(1),
     ],

@@ -26,13 +26,17 @@ export async function diffGraphsWithTlc(tlc: TlcSetup, bounds: TlcBounds): Promi
 }
 
 export function diffGraphs(engineGraph: TextGraph, tlcGraph: TextGraph): string[] {
-  const onlyIn = (owner: string, left: ReadonlySet<string>, right: ReadonlySet<string>): string[] =>
-    [...left].filter((text) => !right.has(text)).map((text) => `only ${owner}: ${text}`);
+  const listMissingFromOther = (
+    owner: string,
+    texts: ReadonlySet<string>,
+    otherTexts: ReadonlySet<string>,
+  ): string[] =>
+    [...texts].filter((text) => !otherTexts.has(text)).map((text) => `only ${owner}: ${text}`);
   return [
-    ...onlyIn('ours', engineGraph.states, tlcGraph.states),
-    ...onlyIn('TLC', tlcGraph.states, engineGraph.states),
-    ...onlyIn('ours', engineGraph.edges, tlcGraph.edges),
-    ...onlyIn('TLC', tlcGraph.edges, engineGraph.edges),
+    ...listMissingFromOther('ours', engineGraph.states, tlcGraph.states),
+    ...listMissingFromOther('TLC', tlcGraph.states, engineGraph.states),
+    ...listMissingFromOther('ours', engineGraph.edges, tlcGraph.edges),
+    ...listMissingFromOther('TLC', tlcGraph.edges, engineGraph.edges),
   ];
 }
 

@@ -62,10 +62,10 @@ export function* unseenBallotOptions({
 }
 
 /**
- * Returns the ballots, absent from the trace, in which the search may assume that `value` was
- * proposed. There is one for each free position in the ballot order. A position is skipped if the
- * neighbouring assumed ballot has the same value, because a single ballot could hold the votes of
- * both.
+ * Returns the ballots that the trace never mentions and in which the search may assume that `value`
+ * was proposed. There is one such ballot for each free position in the ballot order. A position is
+ * skipped if an adjacent assumed ballot already has this value, because that ballot could hold the
+ * same votes.
  */
 export function newBallotsForValue(
   value: Value,

@@ -22,10 +22,10 @@ import type { TraceFacts, KnownVote } from './facts.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 
 /**
- * A requirement that the search must still meet. Kind `cast` needs a point in time for a vote,
- * `decide` needs a quorum of votes for a decided value, and `found` needs a quorum of promises for
- * a proposal. The `decision` field is the number of the backtracking choice that created the
- * requirement.
+ * A requirement that the search for unlogged events must still meet. Kind `cast` needs a point in
+ * time for a vote, `decide` needs a quorum of votes for a decided value, and `found` needs a quorum
+ * of promises for a proposal. `choicePoint` is the number of the backtracking choice that created
+ * the requirement.
  */
 export type Obligation =
   | {
@@ -74,8 +74,8 @@ const compareObligations = (a: Obligation, b: Obligation): number =>
   tieBreakerOf(a) - tieBreakerOf(b);
 
 /**
- * A promise that the search assumes although it was not logged. It is placed just before the
- * proposal at `step`, and reports no vote above ballot `highest`.
+ * A promise that the search assumes although it was not logged. The promise is placed just before
+ * the proposal at `step`, and reports no vote above `maxReportedBallot`.
  */
 interface HiddenPromise {
   readonly ballot: Ballot;
@@ -275,11 +275,18 @@ export class CandidateRun {
     { ballot, value }: Vote,
     step: number,
     usedQuorum: AcceptorSet,
-    decision: number,
+    choicePoint: number,
   ): void {
     if (ballot === this.lowestBallot) return;
-    const obligation: Obligation = { kind: 'found', decision, ballot, value, step, usedQuorum };
-    if (decision === 0) this.loggedObligations.push(obligation);
+    const obligation: Obligation = {
+      kind: 'found',
+      decision: choicePoint,
+      ballot,
+      value,
+      step,
+      usedQuorum,
+    };
+    if (choicePoint === 0) this.loggedObligations.push(obligation);
     else {
       this.assumedObligations.add(obligation);
       this.undoLog.push(() => this.assumedObligations.delete(obligation));
@@ -291,7 +298,7 @@ export class CandidateRun {
    * a lower ballot. Returns null on success, or else the backtracking choices that conflict with
    * the assignment.
    */
-  private setValue({ ballot, value }: Vote, decision: number): ConflictSet | null {
+  private setValue({ ballot, value }: Vote, choicePoint: number): ConflictSet | null {
     const existingAssignment = this.values.get(ballot);
     if (existingAssignment !== undefined)
       return existingAssignment.value === value ? null : conflictWith(existingAssignment.decision);
@@ -299,20 +306,20 @@ export class CandidateRun {
       (chosenVote) => chosenVote.ballot < ballot && chosenVote.value !== value,
     );
     if (conflictingChosenVote !== undefined) return conflictWith(conflictingChosenVote.decision);
-    this.values.set(ballot, { value, decision });
+    this.values.set(ballot, { value, decision: choicePoint });
     this.undoLog.push(() => this.values.delete(ballot));
     return null;
   }
 
   /** Ensures that the vote has a proposal, assuming an unlogged one if necessary and allowed. */
-  private propose(vote: Vote, decision: number): ConflictSet | null {
-    const valueConflict = this.setValue(vote, decision);
+  private propose(vote: Vote, choicePoint: number): ConflictSet | null {
+    const valueConflict = this.setValue(vote, choicePoint);
     if (valueConflict !== null || this.proposals.has(vote.ballot)) return valueConflict;
     if (!this.facts.hides.proposals) return EMPTY_CONFLICT_SET;
     const step = this.order.add();
     this.proposals.set(vote.ballot, step);
     this.undoLog.push(() => this.proposals.delete(vote.ballot));
-    this.addProposalObligation(vote, step, this.allAcceptors, decision);
+    this.addProposalObligation(vote, step, this.allAcceptors, choicePoint);
     return null;
   }
 
@@ -321,25 +328,25 @@ export class CandidateRun {
     acceptor: number,
     vote: Vote,
     eventIndex: number,
-    decision: number,
+    choicePoint: number,
   ): ConflictSet | null {
-    const step = decision === 0 ? this.stepBefore(eventIndex) : this.order.add();
+    const step = choicePoint === 0 ? this.stepBefore(eventIndex) : this.order.add();
     return (
-      this.cast(acceptor, vote, step, decision) ??
-      this.order.requireBefore(step, this.eventSteps[eventIndex]!, decision)
+      this.cast(acceptor, vote, step, choicePoint) ??
+      this.order.requireBefore(step, this.eventSteps[eventIndex]!, choicePoint)
     );
   }
 
   /** Assumes a vote that no event mentions. Succeeds at once if the vote already exists. */
-  assumeVote(acceptor: number, vote: Vote, decision: number): ConflictSet | null {
+  assumeVote(acceptor: number, vote: Vote, choicePoint: number): ConflictSet | null {
     const existingVote = this.votes[acceptor]!.get(vote.ballot);
     if (existingVote !== undefined)
       return existingVote.value === vote.value ? null : conflictWith(existingVote.decision);
-    if (this.facts.hides.votes) return this.cast(acceptor, vote, this.order.add(), decision);
+    if (this.facts.hides.votes) return this.cast(acceptor, vote, this.order.add(), choicePoint);
     const lastCrashIndex = this.facts.acceptors[acceptor]!.crashIndices.at(-1);
     return lastCrashIndex === undefined
       ? EMPTY_CONFLICT_SET
-      : this.castBefore(acceptor, vote, lastCrashIndex, decision);
+      : this.castBefore(acceptor, vote, lastCrashIndex, choicePoint);
   }
 
   /**
@@ -350,10 +357,10 @@ export class CandidateRun {
     acceptor: number,
     { ballot, value }: Vote,
     step: number,
-    decision: number,
+    choicePoint: number,
   ): ConflictSet | null {
     const { promises, loggedStates } = this.facts.acceptors[acceptor]!;
-    const proposalConflict = this.propose({ ballot, value }, decision);
+    const proposalConflict = this.propose({ ballot, value }, choicePoint);
     if (proposalConflict !== null) return proposalConflict;
     const vote = { ballot, value };
     if (promises.some((promise) => promiseRulesOutVote(promise, vote))) return EMPTY_CONFLICT_SET;
@@ -362,9 +369,9 @@ export class CandidateRun {
     );
     if (hiddenPromise !== undefined) return conflictWith(hiddenPromise.decision);
     const forbiddingPromise = promises.find((promise) => promiseForbidsVote(promise, vote));
-    this.votes[acceptor]!.set(ballot, { ...vote, step, decision });
+    this.votes[acceptor]!.set(ballot, { ...vote, step, decision: choicePoint });
     this.undoLog.push(() => this.votes[acceptor]!.delete(ballot));
-    return this.requireOrder(decision, [
+    return this.requireOrder(choicePoint, [
       [this.proposals.get(ballot)!, step],
       ...(forbiddingPromise === undefined
         ? []
@@ -383,7 +390,7 @@ export class CandidateRun {
     acceptor: number,
     { ballot, step }: ProposalObligation,
     highestReportedBallot: Ballot,
-    decision: number,
+    choicePoint: number,
   ): ConflictSet | null {
     const votes = [...this.votes[acceptor]!.values()].filter((vote) =>
       promiseForbidsVote({ ballot }, vote),
@@ -392,12 +399,12 @@ export class CandidateRun {
     if (unreportedVotes.length > 0)
       return conflictWith(Math.min(...unreportedVotes.map((vote) => vote.decision)));
     const hiddenPromises = this.promises[acceptor]!;
-    hiddenPromises.push({ ballot, highest: highestReportedBallot, step, decision });
+    hiddenPromises.push({ ballot, highest: highestReportedBallot, step, decision: choicePoint });
     this.undoLog.push(() => hiddenPromises.pop());
     const statesWithLowerPromise = this.facts.acceptors[acceptor]!.loggedStates.filter(
       ({ promised }) => promised !== undefined && promised < ballot,
     );
-    return this.requireOrder(decision, [
+    return this.requireOrder(choicePoint, [
       ...statesWithLowerPromise.map(
         ({ at: eventIndex }) => [this.eventSteps[eventIndex]!, step] as const,
       ),
@@ -409,25 +416,25 @@ export class CandidateRun {
    * Records a chosen value, which every higher ballot must then propose. The other constraints
    * already imply this rule, but checking it directly prunes the search.
    */
-  choose(vote: Vote, decision: number): ConflictSet | null {
+  choose(vote: Vote, choicePoint: number): ConflictSet | null {
     for (const [ballot, { value, decision: assigningDecision }] of this.values)
       if (ballot > vote.ballot && value !== vote.value) return conflictWith(assigningDecision);
-    this.chosen.push({ ...vote, decision });
+    this.chosen.push({ ...vote, decision: choicePoint });
     this.undoLog.push(() => this.chosen.pop());
     return null;
   }
 
   requireOrder(
-    decision: number,
+    choicePoint: number,
     pairs: readonly (readonly [earlierStep: number, laterStep: number])[],
   ): ConflictSet | null {
     for (const [earlierStep, laterStep] of pairs) {
-      const cycle = this.order.requireBefore(earlierStep, laterStep, decision);
+      const cycle = this.order.requireBefore(earlierStep, laterStep, choicePoint);
       if (cycle !== null) return cycle;
     }
     return null;
   }
 }
 
-export const conflictWith = (decision: number): ConflictSet =>
-  decision === 0 ? EMPTY_CONFLICT_SET : new Set([decision]);
+export const conflictWith = (choicePoint: number): ConflictSet =>
+  choicePoint === 0 ? EMPTY_CONFLICT_SET : new Set([choicePoint]);

@@ -14,10 +14,10 @@ import { conflictWith } from './candidate-run.js';
 
 /**
  * One alternative in the backtracking search. Calling the function applies the alternative and tags
- * its assumptions with the number of the current choice point (`decision`). Returns null on
- * success, or else the numbers of the conflicting choice points.
+ * its assumptions with the number of the current choice point. Returns null on success, or else the
+ * numbers of the conflicting choice points.
  */
-export type Choice = (decision: number) => ConflictSet | null;
+export type Choice = (choicePoint: number) => ConflictSet | null;
 
 /** Options that relax the leader's rules, to find out which rule the trace must have violated. */
 export interface Leniency {
@@ -50,19 +50,19 @@ export function* choicesFor(
 ): Generator<Choice> {
   switch (obligation.kind) {
     case 'cast':
-      yield (decision) =>
+      yield (choicePoint) =>
         candidateRun.cast(
           obligation.acceptor,
           obligation.vote,
           candidateRun.eventSteps[obligation.vote.firstMentionIndex]!,
-          decision,
+          choicePoint,
         );
-      yield (decision) =>
+      yield (choicePoint) =>
         candidateRun.castBefore(
           obligation.acceptor,
           obligation.vote,
           obligation.crashIndex,
-          decision,
+          choicePoint,
         );
       break;
     case 'decide':
@@ -120,8 +120,9 @@ function ballotsForValue(
   conflicts: Set<number>,
 ): Ballot[] {
   const ballots = [...values].flatMap(([ballot, assignment]) => {
-    // The ballots assumed so far limit which new ballots are possible, so record the choices that
-    // assumed them as backjump targets.
+    // The ballots assumed so far limit which new ballots are possible. If the search fails here, it
+    // must be able to backtrack to the choices that assumed those ballots, so record them as
+    // conflicts.
     if (assignment.value !== value || !Number.isInteger(ballot))
       addConflicts(conflicts, conflictWith(assignment.decision));
     return assignment.value === value ? [ballot] : [];
@@ -174,16 +175,16 @@ function* decisionChoices(
       .filter((set) => (set & eligibleAcceptors) === set)
       .sort((a, b) => countMissingVotes(a) - countMissingVotes(b));
     for (const set of candidateQuorums) {
-      yield (decision) => {
+      yield (choicePoint) => {
         for (const acceptor of membersOf(set)) {
-          const failure = requireVoteBefore(candidateRun, acceptor, vote, at, decision);
+          const failure = requireVoteBefore(candidateRun, acceptor, vote, at, choicePoint);
           if (failure !== null) return failure;
         }
         // A chosen value constrains higher ballots only if leaders follow all rules, so it is not
         // recorded when the rules are relaxed.
         return options.ignoresPromises === true || options.allowsAnyValue === true
           ? null
-          : candidateRun.choose(vote, decision);
+          : candidateRun.choose(vote, choicePoint);
       };
     }
   }
@@ -198,7 +199,7 @@ function requireVoteBefore(
   acceptor: number,
   vote: { readonly ballot: Ballot; readonly value: Value },
   eventIndex: number,
-  decision: number,
+  choicePoint: number,
 ): ConflictSet | null {
   const eventStep = candidateRun.eventSteps[eventIndex]!;
   if (!candidateRun.facts.hides.votes) {
@@ -207,16 +208,16 @@ function requireVoteBefore(
       ? candidateRun.order.requireBefore(
           candidateRun.eventSteps[loggedVote.firstMentionIndex]!,
           eventStep,
-          decision,
+          choicePoint,
         )
       : new Set();
   }
   return (
-    candidateRun.assumeVote(acceptor, vote, decision) ??
+    candidateRun.assumeVote(acceptor, vote, choicePoint) ??
     candidateRun.order.requireBefore(
       candidateRun.votes[acceptor]!.get(vote.ballot)!.step,
       eventStep,
-      decision,
+      choicePoint,
     )
   );
 }
@@ -307,14 +308,14 @@ function* justificationChoices(
       for (const otherPromises of cartesianProduct(
         nonReportingMembers.map((acceptor) => receivedPromises[acceptor]!),
       ))
-        yield (decision) =>
+        yield (choicePoint) =>
           requireQuorumPromises(
             candidateRun,
             obligation,
             highestReportedBallot,
             otherPromises,
             reporter,
-            decision,
+            choicePoint,
           );
     }
   }
@@ -326,7 +327,7 @@ function requireQuorumPromises(
   highestReportedBallot: Ballot,
   otherPromises: readonly ReceivedPromise[],
   reporter: ReceivedPromise | null,
-  decision: number,
+  choicePoint: number,
 ): ConflictSet | null {
   const report = { ballot: highestReportedBallot, value: obligation.value };
   for (const receivedPromise of [...(reporter === null ? [] : [reporter]), ...otherPromises]) {
@@ -335,17 +336,17 @@ function requireQuorumPromises(
       obligation,
       highestReportedBallot,
       receivedPromise,
-      decision,
+      choicePoint,
     );
     if (failure !== null) return failure;
   }
   if (reporter?.logged !== null) return null;
   return (
-    candidateRun.assumeVote(reporter.acceptor, report, decision) ??
+    candidateRun.assumeVote(reporter.acceptor, report, choicePoint) ??
     candidateRun.order.requireBefore(
       candidateRun.votes[reporter.acceptor]!.get(highestReportedBallot)!.step,
       obligation.step,
-      decision,
+      choicePoint,
     )
   );
 }
@@ -355,14 +356,14 @@ const requirePromise = (
   obligation: ProposalObligation,
   highestReportedBallot: Ballot,
   { acceptor, logged }: ReceivedPromise,
-  decision: number,
+  choicePoint: number,
 ): ConflictSet | null =>
   logged === null
-    ? candidateRun.assumePromise(acceptor, obligation, highestReportedBallot, decision)
+    ? candidateRun.assumePromise(acceptor, obligation, highestReportedBallot, choicePoint)
     : candidateRun.order.requireBefore(
         candidateRun.eventSteps[logged.at]!,
         obligation.step,
-        decision,
+        choicePoint,
       );
 
 /**

@@ -17,7 +17,10 @@ import { isUnknownVotesMarker } from '../../rules/hidden-votes.js';
 import { translateDecision } from '../../rules/learner.js';
 import { highestVoteAmong, isNoBallot, translateVotes } from '../../rules/symbol-table.js';
 
-/** A logged promise. `at` is the index of its event in the list of events given to the search. */
+/**
+ * A logged promise. `eventIndex` is its position in the list of events given to the search for
+ * unlogged events.
+ */
 export interface LoggedPromise extends PromiseMessage {
   readonly at: number;
 }
@@ -83,11 +86,14 @@ export interface TraceFacts {
  * Collects the votes, promises, proposals, decisions and crashes in the given events. The events
  * must not violate any safety rule.
  */
-export function extractFacts(compiled: CompiledTrace, lines: readonly TracedEvent[]): TraceFacts {
+export function extractFacts(
+  compiledTrace: CompiledTrace,
+  lines: readonly TracedEvent[],
+): TraceFacts {
   const hasUnknownVotes = lines.some(({ event }) => isUnknownVotesMarker(event));
   const mayBeUnlogged = (kind: TraceEvent['kind']): boolean =>
-    !compiled.isComplete(kind) || (kind === 'accepted' && hasUnknownVotes);
-  const acceptors = compiled.acceptors.map((): AcceptorFacts => ({
+    !compiledTrace.isComplete(kind) || (kind === 'accepted' && hasUnknownVotes);
+  const acceptors = compiledTrace.acceptors.map((): AcceptorFacts => ({
     votes: new Map(),
     promises: [],
     loggedStates: [],
@@ -96,28 +102,28 @@ export function extractFacts(compiled: CompiledTrace, lines: readonly TracedEven
   const [proposals, decisions]: [LoggedProposal[], LoggedDecision[]] = [[], []];
   const crashedNodes = new Set<string>();
   lines.forEach(({ event }, eventIndex) => {
-    const acceptorFacts = acceptors[compiled.acceptors.indexOf(event.at)];
+    const acceptorFacts = acceptors[compiledTrace.acceptors.indexOf(event.at)];
     if (acceptorFacts !== undefined)
       readAcceptorEvent(
-        compiled,
+        compiledTrace,
         acceptorFacts,
         event,
         eventIndex,
         crashedNodes,
         mayBeUnlogged('restart'),
       );
-    if (event.kind === 'accept') proposals.push(toLoggedProposal(compiled, event, eventIndex));
+    if (event.kind === 'accept') proposals.push(toLoggedProposal(compiledTrace, event, eventIndex));
     decisions.push(
-      ...decisionsIn(compiled, event).map((decision) => ({ ...decision, at: eventIndex })),
+      ...decisionsIn(compiledTrace, event).map((decision) => ({ ...decision, at: eventIndex })),
     );
   });
   return {
-    compiled,
+    compiled: compiledTrace,
     lines,
     acceptors,
     proposals,
-    decisions: withoutRepeats(compiled, lines, decisions),
-    predecessors: () => computePredecessors(compiled, lines),
+    decisions: withoutRepeats(compiledTrace, lines, decisions),
+    predecessors: () => computePredecessors(compiledTrace, lines),
     hides: {
       votes: mayBeUnlogged('accepted'),
       promises: mayBeUnlogged('promise'),

@@ -42,11 +42,11 @@ export type ExplanationOutcome =
  * order between nodes was reconstructed.
  */
 export function needsExplanationSearch(facts: TraceFacts): boolean {
-  const { hides, acceptors, compiled, proposals } = facts;
+  const { hides, acceptors, compiled: compiledTrace, proposals } = facts;
   if (hides.votes || acceptors.some(({ crashIndices }) => crashIndices.length > 0)) return true;
   return (
     hides.promises &&
-    (!compiled.isInOrder || proposals.some(({ usedQuorum }) => usedQuorum !== undefined))
+    (!compiledTrace.isInOrder || proposals.some(({ usedQuorum }) => usedQuorum !== undefined))
   );
 }
 
@@ -61,13 +61,13 @@ export const MAX_EXPLAINED_EVENTS = 20_000;
  * `budget`.
  */
 export function findExplanation(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   events: readonly TracedEvent[],
   budget: ExplanationBudget,
   leniency: Leniency = {},
 ): ExplanationOutcome {
   if (events.length > MAX_EXPLAINED_EVENTS) return { kind: 'spent' };
-  const facts = extractFacts(compiled, events);
+  const facts = extractFacts(compiledTrace, events);
   for (const { gapCapacities, lowestBallot } of unseenBallotOptions(facts)) {
     const { isExplained, steps, usedBudget } = searchHiddenSteps(
       facts,

@@ -2,8 +2,8 @@
  * A partial order of steps with incremental cycle detection and undo. It maintains a topological
  * order as in Pearce and Kelly, "A Dynamic Topological Sort Algorithm for Directed Acyclic Graphs"
  * (2007): a new edge reorders only the steps between its two ends. An edge that would close a cycle
- * is refused, and the decisions on that cycle are returned. explain.slow.test.ts compares this with a
- * plain reachability search.
+ * is refused, and the backtracking choices that added the cycle's other edges are returned.
+ * explain.slow.test.ts compares the class with a plain reachability search.
  */
 
 /**
@@ -56,10 +56,11 @@ export class StepOrder {
   }
 
   /**
-   * Adds the constraint that the first step precedes the second. Returns null on success, or the
-   * conflicting search decisions if the constraint would close a cycle.
+   * Adds the constraint that the first step precedes the second. Returns null on success. If the
+   * constraint would close a cycle, returns the backtracking choices that added the cycle's other
+   * edges.
    */
-  requireBefore(earlierStep: number, laterStep: number, decision: number): ConflictSet | null {
+  requireBefore(earlierStep: number, laterStep: number, choicePoint: number): ConflictSet | null {
     this.visitedCount++;
     if (earlierStep === laterStep) return EMPTY_CONFLICT_SET;
     if (this.positions[earlierStep]! > this.positions[laterStep]!) {
@@ -68,7 +69,7 @@ export class StepOrder {
     }
     this.successors[earlierStep]!.push(laterStep);
     this.predecessors[laterStep]!.push(earlierStep);
-    this.edgeDecisions[earlierStep]!.push(decision);
+    this.edgeDecisions[earlierStep]!.push(choicePoint);
     this.edgeTrail.push(earlierStep);
     return null;
   }
@@ -126,8 +127,8 @@ export class StepOrder {
       parent >= 0;
       step = parent, parent = parents.get(step)!
     ) {
-      const decision = this.edgeDecisions[parent]![this.successors[parent]!.indexOf(step)]!;
-      if (decision > 0) conflictSet.add(decision);
+      const choicePoint = this.edgeDecisions[parent]![this.successors[parent]!.indexOf(step)]!;
+      if (choicePoint > 0) conflictSet.add(choicePoint);
     }
     return conflictSet;
   }

@@ -68,7 +68,8 @@ export function searchHiddenSteps(
       const failure = choice.value(frames.length);
       isMet = failure === null;
       if (failure === null) continue;
-      for (const decision of failure) if (decision !== frames.length) frame.conflicts.add(decision);
+      for (const choicePoint of failure)
+        if (choicePoint !== frames.length) frame.conflicts.add(choicePoint);
       steps.undo(frame.mark);
     }
   }
@@ -93,20 +94,22 @@ function pushFrame(
 }
 
 /**
- * Backjumps to the latest search decision that conflicts with the current requirement. Returns
- * false if no decision conflicts, which means that no correct run explains the trace.
+ * Backtracks to the latest choice that conflicts with the current requirement. Returns false if no
+ * choice conflicts, which means that no correct run explains the trace.
  */
 function backjump(frames: SearchFrame[], steps: CandidateRun): boolean {
   const { obligation, conflicts, markBeforeFrame } = frames.at(-1)!;
   steps.undo(markBeforeFrame);
   frames.pop();
-  const reasons = new Set([...conflicts, obligation.decision].filter((decision) => decision > 0));
-  const targetDecision = Math.max(0, ...reasons);
-  while (frames.length > targetDecision) steps.undo(frames.pop()!.markBeforeFrame);
-  if (targetDecision === 0) return false;
+  const reasons = new Set(
+    [...conflicts, obligation.decision].filter((choicePoint) => choicePoint > 0),
+  );
+  const targetChoicePoint = Math.max(0, ...reasons);
+  while (frames.length > targetChoicePoint) steps.undo(frames.pop()!.markBeforeFrame);
+  if (targetChoicePoint === 0) return false;
   const targetFrame = frames.at(-1)!;
   steps.undo(targetFrame.mark);
-  for (const decision of reasons)
-    if (decision !== targetDecision) targetFrame.conflicts.add(decision);
+  for (const choicePoint of reasons)
+    if (choicePoint !== targetChoicePoint) targetFrame.conflicts.add(choicePoint);
   return true;
 }

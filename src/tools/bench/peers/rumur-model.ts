@@ -116,7 +116,7 @@ class RumurModelWriter {
         (acceptor) =>
           `if ${matches('w', reportsNoneFrom(acceptor, ballot, lowestBallot))} then n := n + 1; end;`,
       );
-    const highestIn = (votedBallot: number): string[] => [
+    const highestVoteCheck = (votedBallot: number): string[] => [
       `if ${this.#valueIn(votedBallot)} = v then n := 0; hit := 0;`,
       ...noneFrom(votedBallot + 1),
       ...acceptors.map(
@@ -135,7 +135,7 @@ class RumurModelWriter {
         'n := 0;',
         ...noneFrom(0),
         `if n >= ${majority} then return true; end;`,
-        ...range(0, ballot).flatMap(highestIn),
+        ...range(0, ballot).flatMap(highestVoteCheck),
         'return false;',
       ],
     );

@@ -21,13 +21,13 @@ function showsSafe({ acceptors }: Workload, ballot: number, value: number): stri
   const majority = (terms: readonly string[]): string =>
     `2 * (${terms.join(' + ')}) > ${acceptors}`;
   const noVote = majority(cells.map((cell) => `(${cell} == 1)`));
-  const highestIn = (otherBallot: number): string => {
+  const highestVoteCondition = (otherBallot: number): string => {
     const notAbove = majority(
       cells.map((cell) => `(${cell} != 0 && ${cell} < ${1 + (otherBallot + 1) * 4})`),
     );
     return `((${cells.map((cell) => `${cell} == ${encodePromise(otherBallot, value)}`).join(' || ')}) && ${notAbove})`;
   };
-  return `(${[noVote, ...range(1, ballot + 1).map(highestIn)].join(' || ')})`;
+  return `(${[noVote, ...range(1, ballot + 1).map(highestVoteCondition)].join(' || ')})`;
 }
 
 /** Generates the condition that no other ballot has a majority for a different value. */

@@ -96,14 +96,14 @@ class SpinModelWriter {
           ),
         ),
       );
-    const highestIn = (otherBallot: number): string =>
+    const highestVoteCondition = (otherBallot: number): string =>
       `(${this.#valueIn(otherBallot)} == ${value} && ` +
       `${noneFrom(otherBallot + 1)} && (` +
       acceptors
         .map((acceptor) => this.#matchesBits(reports(acceptor, ballot, otherBallot)))
         .join(' || ') +
       '))';
-    return `${quorum} && (${[noneFrom(0), ...range(0, ballot).map(highestIn)].join(' || ')})`;
+    return `${quorum} && (${[noneFrom(0), ...range(0, ballot).map(highestVoteCondition)].join(' || ')})`;
   }
 
   /**
@@ -111,7 +111,7 @@ class SpinModelWriter {
    */
   #agreesWith(ballot: number): string {
     const { acceptors, ballots, vote } = this.#columns;
-    const chosenIn = (otherBallot: number): string =>
+    const chosenCondition = (otherBallot: number): string =>
       this.#isMajority(
         sum(
           acceptors.map((acceptor) => `(said & ${maskOfBits([vote(acceptor, otherBallot)])}) != 0`),
@@ -121,11 +121,11 @@ class SpinModelWriter {
       .filter((otherBallot) => otherBallot !== ballot)
       .map(
         (otherBallot) =>
-          `(${this.#valueIn(ballot)} == ${this.#valueIn(otherBallot)} || !${chosenIn(otherBallot)})`,
+          `(${this.#valueIn(ballot)} == ${this.#valueIn(otherBallot)} || !${chosenCondition(otherBallot)})`,
       );
     return otherBallotTerms.length === 0
       ? 'true'
-      : `!${chosenIn(ballot)} || (${otherBallotTerms.join(' && ')})`;
+      : `!${chosenCondition(ballot)} || (${otherBallotTerms.join(' && ')})`;
   }
 
   /**

@@ -60,7 +60,7 @@ async function prepare(
   };
 }
 
-const versionIn = (lockFile: string): string =>
+const parseLockedVersion = (lockFile: string): string =>
   /name = "stateright"\nversion = "(.+)"/.exec(lockFile)?.[1] ?? 'unknown';
 
 export const stateright: Peer = {
@@ -69,7 +69,7 @@ export const stateright: Peer = {
   findMissingTools: () => missingPrograms({ cargo: 'cargo' }),
   version: () =>
     'Stateright ' +
-    `${versionIn(readFileSync(join(CRATE_DIR, 'Cargo.lock'), 'utf8'))}, ` +
+    `${parseLockedVersion(readFileSync(join(CRATE_DIR, 'Cargo.lock'), 'utf8'))}, ` +
     firstLineOf('cargo', ['--version']),
   contenders: (bounds, encoding): readonly Contender[] =>
     encoding === 'packed'
