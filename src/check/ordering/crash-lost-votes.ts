@@ -26,8 +26,8 @@ export function findCrashLostVotes(
     const wasCastBeforeCrash = (vote: Vote): boolean =>
       !seenVotes.some((seenVote) => sameVote(seenVote, vote)) &&
       (event.kind !== 'accepted' || vote.ballot < promisedBallot);
-    // A restart after another restart implies an unlogged crash between them, which may itself have
-    // hidden the vote.
+    // Two consecutive restarts imply an unlogged crash between them. That crash may also have kept
+    // a vote from being logged.
     const revealedVotes =
       lastCrash === undefined || (event.kind === 'restart' && lastCrash.kind === 'restart')
         ? []

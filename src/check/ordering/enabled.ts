@@ -28,8 +28,8 @@ export const everyRule: RuleFilter = () => true;
 export const isSafetyRule: RuleFilter = (rule) => isSafetySeverity(ruleNamed(rule).severity);
 
 /**
- * Returns true if all messages that the event depends on under the selected rules have been sent.
- * Only fully logged kinds of message are required.
+ * Returns true if all the messages that the event depends on have been sent. It considers only the
+ * selected rules, and only the message kinds that are logged completely.
  */
 export function isEventEnabled(
   checker: CheckerContext,

@@ -102,7 +102,7 @@ export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTr
       ? new FindingClassifier(compiledTrace, visibility)
       : undefined;
   const order: PartEvent[] = [];
-  const unexplained = new Map<number, WaitChain>();
+  const waitChainByLine = new Map<number, WaitChain>();
   const rankOf = (event: TraceEvent & BallotAndValue): number =>
     event.ballot === undefined ? 0 : compiledTrace.rankOf(event.ballot);
   while (order.length < allEvents.length) {
@@ -112,16 +112,16 @@ export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTr
     const enabledCursor = activeCursors.find((cursor) =>
       isCursorEnabled(checker, cursors, cursor, everyRule),
     );
-    const recordsWaitChain = unexplained.size < MAX_WAIT_CHAINS;
+    const recordsWaitChain = waitChainByLine.size < MAX_WAIT_CHAINS;
     const selectedCursor =
       enabledCursor ?? chooseForcedCursor(checker, cursors, activeCursors, classifier);
     if (enabledCursor === undefined && recordsWaitChain)
-      unexplained.set(order.length + 1, buildWaitChain(cursors, selectedCursor));
+      waitChainByLine.set(order.length + 1, buildWaitChain(cursors, selectedCursor));
     const event = selectedCursor.events[selectedCursor.next++]!;
     order.push(event);
     checkEvent(checker, event.event, order.length);
   }
-  return { trace: traceOf(parts, order), unexplained };
+  return { trace: traceOf(parts, order), unexplained: waitChainByLine };
 }
 
 /**
@@ -220,8 +220,8 @@ function chooseForcedCursor(
 }
 
 /**
- * For each rule that the node's next event would violate if it came now, returns how unlogged
- * events could explain the violation, or undefined if they cannot.
+ * For each rule that the node's next event would violate if it were merged now, returns how
+ * unlogged events could explain the violation. An entry is undefined if they cannot explain it.
  */
 function classifyNextEvent(
   checker: CheckerContext,
@@ -234,7 +234,8 @@ function classifyNextEvent(
     !activeCursors.some((otherCursor) => otherCursor.node === node);
   const resolutions: (Resolution | undefined)[] = [];
   const onFinding = ({ severity }: Finding, needs: readonly Prerequisite[]): void => {
-    // Only a missing prerequisite depends on the order between nodes.
+    // Skip warnings and violations that need no event of another node, because merging in a
+    // different order cannot affect them.
     if (severity === 'warning' || needs.every(({ nodes }) => nodes.length === 0)) return;
     resolutions.push(classifier.classifyAt(tracedEvent, needs, hasEnded));
   };

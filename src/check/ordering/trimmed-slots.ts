@@ -24,8 +24,9 @@ interface WaitingPromise {
 
 export class TrimmedPromiseGate {
   /**
-   * For each node, the promise that is waiting to be merged. No slot is checked twice: once a
-   * promise may omit a slot, that stays true, because the node cannot vote while the promise waits.
+   * For each node, the promise that is waiting to be merged. Each trimmed slot is checked only once
+   * per promise: the node cannot vote while its promise waits, so a slot that may be omitted stays
+   * omittable.
    */
   private readonly waitingByNode = new Map<string, WaitingPromise>();
 
@@ -36,7 +37,9 @@ export class TrimmedPromiseGate {
     private readonly stateOf: (slot: number) => CheckState | undefined,
   ) {}
 
-  /** Returns true if every slot that the promise omits may be omitted by now. */
+  /**
+   * Returns true if the events merged so far allow the promise to omit all of its trimmed slots.
+   */
   isReady(event: PromiseEvent): boolean {
     const { at, floor = 0, from = 0 } = event;
     if (Number(floor) === 0) return true;

@@ -91,7 +91,7 @@ export function hasExplanation(
   maxSteps = MAX_STEPS,
 ): boolean | undefined {
   const events = trace.events.map(({ event }) => event);
-  if (!oneLeaderPerBallot(events) || decidedIn(events).length > 1) return false;
+  if (!oneLeaderPerBallot(events) || decidedValuesOf(events).length > 1) return false;
   const namedValues = events.flatMap(votesNamedBy);
   if (
     namedValues.some((a) => namedValues.some((b) => a.ballot === b.ballot && a.value !== b.value))
@@ -117,7 +117,7 @@ const oneLeaderPerBallot = (events: readonly TraceEvent[]): boolean => {
   );
 };
 
-const decidedIn = (events: readonly TraceEvent[]): string[] =>
+const decidedValuesOf = (events: readonly TraceEvent[]): string[] =>
   unique(events.filter((event) => event.kind === 'decided').map(({ value }) => toJson(value)));
 
 /**
@@ -139,10 +139,10 @@ function votesNamedBy(event: TraceEvent): { readonly ballot: number; readonly va
 function ballotsIn(event: TraceEvent): number[] {
   const {
     ballot,
-    promised = [],
+    promised: promisedBallot = [],
     votes = [],
   } = event as { ballot?: number; promised?: number | []; votes?: readonly ReportedVote[] };
-  return [ballot ?? [], promised, votes.map((vote) => vote.ballot)].flat(2).map(toNumber);
+  return [ballot ?? [], promisedBallot, votes.map((vote) => vote.ballot)].flat(2).map(toNumber);
 }
 
 /**
@@ -187,7 +187,7 @@ function buildSearchInput({ header, events }: Trace, ballots: readonly number[])
   const values = unique([
     '"x"',
     '"y"',
-    ...decidedIn(relevantEvents),
+    ...decidedValuesOf(relevantEvents),
     ...relevantEvents.flatMap(votesNamedBy).map(({ value }) => value),
   ]);
   const namedValues = new Map(
@@ -210,7 +210,7 @@ function buildSearchInput({ header, events }: Trace, ballots: readonly number[])
     hides: (kind) => !header.complete.includes(kind),
     ballots,
     valuesIn: (ballot) => namedValues.get(ballot) ?? values,
-    decided: decidedIn(relevantEvents),
+    decided: decidedValuesOf(relevantEvents),
   };
 }
 
@@ -270,12 +270,12 @@ function createKeyFunction(input: SearchInput): (state: SearchState) => string {
     votes,
     announcedVotes,
     reportableVotes,
-    promised,
+    promised: promisedBallot,
     isDown,
   }: Acceptor): unknown => [
     votes,
     input.hides('accepted') || [announcedVotes, reportableVotes],
-    promised,
+    promisedBallot,
     isDown,
   ];
   return ({ progress, accepts, acceptors }) =>
@@ -331,7 +331,7 @@ function applyEvent(
   const acceptorIndex = input.ids.indexOf(event.at);
   switch (event.kind) {
     case 'promise':
-      return promised(input, state, acceptorIndex, event);
+      return applyPromise(input, state, acceptorIndex, event);
     case 'accept':
       return applyProposal(
         input,
@@ -412,7 +412,7 @@ const announceVotes = (
  * Applies a logged promise, if its report is truthful (rule S2 in spec/synod.md): each reported
  * vote was cast, and the acceptor has no higher vote below the promised ballot.
  */
-function promised(
+function applyPromise(
   input: SearchInput,
   state: SearchState,
   acceptorIndex: number,

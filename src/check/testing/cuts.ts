@@ -38,9 +38,9 @@ export type Cut =
  * declares an event count, even if `cuts` is empty.
  */
 export function cutLog(run: SimulatedRun, order: Order, cuts: readonly Cut[]): GeneratedLog {
-  const removedEvents = new Set(cuts.flatMap((cut) => removedBy(cut, run, order)));
+  const removedEvents = new Set(cuts.flatMap((cut) => eventsRemovedBy(cut, run, order)));
   const lostEvents = new Set(
-    cuts.flatMap((cut) => (cut.type === 'lost' ? lineAt(run, cut.percent) : [])),
+    cuts.flatMap((cut) => (cut.type === 'lost' ? eventAtPercent(run, cut.percent) : [])),
   );
   let events = run.events
     .filter((event) => !removedEvents.has(event))
@@ -63,10 +63,10 @@ export function cutLog(run: SimulatedRun, order: Order, cuts: readonly Cut[]): G
 
 const percentOf = (length: number, percent: number): number => Math.floor((length * percent) / 100);
 
-const lineAt = ({ events }: SimulatedRun, percent: number): LogEvent[] =>
+const eventAtPercent = ({ events }: SimulatedRun, percent: number): LogEvent[] =>
   events.filter((_, index) => index === percentOf(events.length, percent));
 
-function removedBy(cut: Cut, run: SimulatedRun, order: Order): readonly LogEvent[] {
+function eventsRemovedBy(cut: Cut, run: SimulatedRun, order: Order): readonly LogEvent[] {
   const logOf = (node: NodeId): readonly LogEvent[] =>
     run.events.filter(({ at }) => order === 'total' || at === node);
   switch (cut.type) {
@@ -87,7 +87,7 @@ function removedBy(cut: Cut, run: SimulatedRun, order: Order): readonly LogEvent
     case 'kind':
       return run.events.filter(({ kind }) => kind === cut.kind);
     case 'lossy':
-      return lineAt(run, cut.percent);
+      return eventAtPercent(run, cut.percent);
     case 'lost':
     case 'values':
       return [];

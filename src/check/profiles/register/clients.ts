@@ -37,10 +37,10 @@ export function withLinearizability(
     because = [],
   } = checkLinearizability(events, header.initial);
   if (operations === 0) return analysis;
-  const exercised = { ...analysis.exercised, [LINEARIZABILITY_RULE.id]: operations };
+  const ruleCoverage = { ...analysis.exercised, [LINEARIZABILITY_RULE.id]: operations };
   const checkedAnalysis = {
     ...analysis,
-    exercised,
+    exercised: ruleCoverage,
     tested: true,
     trace: restoreClientEvents(analysis.trace),
   };

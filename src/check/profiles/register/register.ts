@@ -154,7 +154,7 @@ class RegisterRun {
     const uncertainBallots = trace.events
       .filter(({ line }) => lines.has(line))
       .flatMap(({ event }) => this.ranksIn(event));
-    const unresolved = [...earlierUnresolvedFindings];
+    const unresolvedFindings = [...earlierUnresolvedFindings];
     for (const update of this.updates.lost) {
       const nextChosenBallot = chosen[chosen.indexOf(update) + 1]!;
       if (uncertainBallots.some((ballot) => ballot >= update && ballot <= nextChosenBallot))
@@ -167,10 +167,10 @@ class RegisterRun {
             this.context.blindSpots,
           )
         : undefined;
-      if (unloggedFinding === undefined) return { lost: [update], unresolved };
-      unresolved.push(unloggedFinding);
+      if (unloggedFinding === undefined) return { lost: [update], unresolved: unresolvedFindings };
+      unresolvedFindings.push(unloggedFinding);
     }
-    return { lost: [], unresolved };
+    return { lost: [], unresolved: unresolvedFindings };
   }
 
   /**
@@ -242,16 +242,16 @@ function withRegisterCoverage(analysis: Analysis, chosenCount: number): Analysis
     validity: 0,
     agreement: Math.max(0, chosenCount - 1),
   };
-  const exercised = {
+  const ruleCoverage = {
     ...analysis.exercised,
     ...Object.fromEntries(Object.entries(overriddenCounts).filter(([rule]) => !isViolated(rule))),
   };
   return {
     ...analysis,
-    exercised,
-    notTested: findUntestedRules(exercised),
+    exercised: ruleCoverage,
+    notTested: findUntestedRules(ruleCoverage),
     lacking: analysis.lacking.filter(({ rule }) => !(rule in overriddenCounts)),
-    tested: isTested(exercised),
+    tested: isTested(ruleCoverage),
     register: true,
   };
 }

@@ -65,11 +65,20 @@ export function withUnattributedDecisions(
       const event = originalEventOf(relabelledEvent);
       const resolution = unattributedDecisions.get(event);
       if (resolution === undefined || !('value' in event)) return [];
-      const got = `${event.kind}: ${shortenWithDigest(canonicalJson(event.value))}`;
+      const actualDescription = `${event.kind}: ${shortenWithDigest(canonicalJson(event.value))}`;
       const expected = 'a ballot that proposed this value before it';
       return [
         {
-          finding: { line, rule, severity, at: event.at, blocked: [], because: [], expected, got },
+          finding: {
+            line,
+            rule,
+            severity,
+            at: event.at,
+            blocked: [],
+            because: [],
+            expected,
+            got: actualDescription,
+          },
           resolution,
           count: 1,
         },
@@ -87,11 +96,11 @@ export function withUnattributedDecisions(
 export function resolveUnloggedDecision(
   [update, nextBallot]: readonly [Ballot, Ballot],
   { events }: Trace,
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   blindSpots: BlindSpots,
 ): UnresolvedFinding | undefined {
   const rankOf = ({ event }: TracedEvent): Ballot | undefined =>
-    'ballot' in event ? compiled.rankOf(event.ballot) : undefined;
+    'ballot' in event ? compiledTrace.rankOf(event.ballot) : undefined;
   const promises = events.filter(
     (tracedEvent) => tracedEvent.event.kind === 'promise' && rankOf(tracedEvent)! <= update,
   );
@@ -101,7 +110,7 @@ export function resolveUnloggedDecision(
       tracedEvent.event.kind !== 'promise' &&
       rankOf(tracedEvent) === nextBallot,
   )!;
-  const candidates = compiled.acceptors.map((node) => ({
+  const candidates = compiledTrace.acceptors.map((node) => ({
     node,
     fitsBeforeStart: !promises.some(({ event }) => event.at === node),
     fitsAfterEnd: false,
@@ -112,7 +121,7 @@ export function resolveUnloggedDecision(
     [
       {
         kind: 'decided',
-        ballot: compiled.tokenOf(update),
+        ballot: compiledTrace.tokenOf(update),
         candidates,
         after: updatePromise,
         before: nextBallotEvent,
@@ -123,8 +132,8 @@ export function resolveUnloggedDecision(
   );
   if (resolution === undefined) return undefined;
   const { id: rule, severity } = ruleNamed('agreement');
-  const expected = `a value with the update of ballot ${compiled.names.ballot(update)}`;
-  const got = `ballot ${compiled.names.ballot(nextBallot)}, to which no acceptor is known to have reported that update`;
+  const expected = `a value with the update of ballot ${compiledTrace.names.ballot(update)}`;
+  const actualDescription = `ballot ${compiledTrace.names.ballot(nextBallot)}, to which no acceptor is known to have reported that update`;
   return {
     finding: {
       line: nextBallotEvent.line,
@@ -134,7 +143,7 @@ export function resolveUnloggedDecision(
       blocked: [],
       because: [],
       expected,
-      got,
+      got: actualDescription,
     },
     resolution,
     count: 1,

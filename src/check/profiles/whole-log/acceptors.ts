@@ -158,7 +158,7 @@ export function onRestart(checkerState: WholeLogCheckerState, event: RestartEven
   const reportedLog = event.log && logs.fromEnds(event.log.map(symbols.endOf));
   const node = checkerState.node(event.at, reportedLog);
   const log = reportedLog ?? node.log;
-  const promised =
+  const recoveredBallot =
     event.promised === undefined
       ? node.promised
       : Array.isArray(event.promised) && event.promised.length === 0
@@ -172,17 +172,17 @@ export function onRestart(checkerState: WholeLogCheckerState, event: RestartEven
       voted: votedLog,
       end: endOfSharedLog(log, symbols.stamp),
       votedEnd: endOfSharedLog(node.votedPrefix, symbols.stamp),
-      promised,
+      promised: recoveredBallot,
       before: node.promised,
     },
     event,
     () => ({
       expected: 'what it had promised and voted for',
       got: 'less of it',
-      isDefinite: promised < node.promised,
+      isDefinite: recoveredBallot < node.promised,
     }),
   );
   node.log = log;
   node.votedPrefix = logPrefix(node.votedPrefix, commonPrefixLength(votedLog, recoveredLog));
-  node.promised = promised;
+  node.promised = recoveredBallot;
 }

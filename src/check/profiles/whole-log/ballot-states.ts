@@ -28,9 +28,9 @@ export interface BallotState {
   rivalLog?: SharedLog;
   /**
    * These three fields cache the comparison of this ballot's log with the logs of higher ballots'
-   * leaders. `comparedLeaders` counts the leaders considered so far. `mostDivergentLog` is the log
-   * that shares the fewest entries with this ballot's log, and `commonPrefixLength` is that number
-   * of entries.
+   * leaders. `comparedLeaderCount` counts the leaders considered so far. `mostDivergentLog` is the
+   * log that shares the fewest entries with this ballot's log, and `commonPrefixLength` is that
+   * number of entries.
    */
   comparedLeaders: number;
   commonPrefixLength: number;
@@ -93,7 +93,7 @@ export class BallotStates {
     return this.longestChosen[this.countChosenBelow(ballot) - 1];
   }
 
-  /** Returns the number of entries in `longestChosen` whose ballot is below `ballot`. */
+  /** Returns the number of entries in `longestChosenLogs` whose ballot is below `ballot`. */
   private countChosenBelow(ballot: Ballot): number {
     let [low, high] = [0, this.longestChosen.length];
     while (low < high) {

@@ -110,11 +110,13 @@ export class WholeLogChecker {
     const { definite: findings, unresolved } = this.classifier.finish(
       confirmedFindings(this.checkerState),
     );
-    const exercised = { ...exercisedSoFar };
+    const ruleCoverage = { ...exercisedSoFar };
     for (const { rule, missingKinds } of findings)
-      if (missingKinds.length > 0) exercised[rule]! += 1;
-    const tested = Object.values(exercised).some((exerciseCount) => exerciseCount > 0);
-    const notTested = Object.keys(exercised).filter((id) => exercised[id] === 0);
+      if (missingKinds.length > 0) ruleCoverage[rule]! += 1;
+    const isAnyRuleExercised = Object.values(ruleCoverage).some(
+      (exerciseCount) => exerciseCount > 0,
+    );
+    const notTested = Object.keys(ruleCoverage).filter((id) => ruleCoverage[id] === 0);
     const worstImpact = this.impacts
       .filter(({ finding }) => findings.includes(finding))
       .reduce<FindingImpact | undefined>(
@@ -147,8 +149,8 @@ export class WholeLogChecker {
       findings: [...reportedFindings.values()],
       first: reportedFindings.get(findings[0]!),
       consequence: undefined,
-      tested,
-      exercised,
+      tested: isAnyRuleExercised,
+      exercised: ruleCoverage,
       notTested,
 
       impact:

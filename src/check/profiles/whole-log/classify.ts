@@ -295,7 +295,7 @@ export class WholeLogClassifier {
     unresolved: UnresolvedFinding[];
   } {
     const { seenKinds } = this.checkerState;
-    const unresolved: UnresolvedFinding[] = [...this.groups.values()].filter(
+    const unresolvedFindings: UnresolvedFinding[] = [...this.groups.values()].filter(
       ({ finding: { missingKinds } }) =>
         missingKinds.length === 0 || missingKinds.some((kind) => seenKinds.has(kind)),
     );
@@ -307,10 +307,10 @@ export class WholeLogClassifier {
       const resolution =
         this.retries.get(finding)?.() ?? (comparesContents ? inheritedResolution : undefined);
       if (resolution === undefined) definiteFindings.push(finding);
-      else unresolved.push({ finding, resolution, count: 1 });
+      else unresolvedFindings.push({ finding, resolution, count: 1 });
       if (resolution !== undefined)
         inheritedResolution ??= { needs: resolution.needs, blindSpots: resolution.blindSpots };
     }
-    return { definite: definiteFindings, unresolved };
+    return { definite: definiteFindings, unresolved: unresolvedFindings };
   }
 }

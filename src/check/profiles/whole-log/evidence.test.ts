@@ -30,12 +30,12 @@ function check(events: readonly object[], fields: object = {}): CheckResult {
   );
 }
 
-const promise = (at: string, ballot: number, to: string, last: number[]) => ({
+const promise = (at: string, ballot: number, to: string, logEnd: number[]) => ({
   at,
   kind: 'promise',
   ballot,
   to,
-  last,
+  last: logEnd,
 });
 const accept = (at: string, ballot: number, upto: number) => ({ at, kind: 'accept', ballot, upto });
 const vote = (at: string, ballot: number, upto: number) => ({ at, kind: 'accepted', ballot, upto });

@@ -45,11 +45,11 @@ export function recordVote(
   const length = [...new Set(ballotState.votes.values())].sort((a, b) => b - a).find(isChosen) ?? 0;
   if (length <= ballotState.chosenLength) return;
   const log = ballots.choose(ballotState, length, line);
-  const got = `${length} entries chosen in ${checkerState.formatBallot(ballotState.ballot)}`;
+  const actualDescription = `${length} entries chosen in ${checkerState.formatBallot(ballotState.ballot)}`;
   const [newLog, earlierLog] = toComparableLogs(log, checkerState.chosen.log);
   checkerState.checkRule(logsAgree, { one: newLog, other: earlierLog }, event, () => ({
     expected: 'at most one log chosen',
-    got,
+    got: actualDescription,
     because: [checkerState.chosen.line],
   }));
   const lackingLeaderLog = ballots.findLeaderLackingChosen(ballotState);
@@ -57,7 +57,7 @@ export function recordVote(
     const [chosenLog, leaderLog] = toComparableLogs(log, lackingLeaderLog);
     checkerState.checkRule(leaderHasChosen, { log: leaderLog, chosen: chosenLog }, event, () => ({
       expected: 'nothing chosen that a later leader lacks',
-      got,
+      got: actualDescription,
     }));
   }
   if (length > checkerState.chosen.log.length) checkerState.chosen = { log, line };
@@ -67,7 +67,7 @@ export function recordVote(
  * Returns the nodes whose logs contain all entries of `log`, whether or not they voted for those
  * entries. Used only to explain a violation.
  */
-const copiesOf = (checkerState: WholeLogCheckerState, log: SharedLog): AcceptorSet =>
+const nodesHoldingLog = (checkerState: WholeLogCheckerState, log: SharedLog): AcceptorSet =>
   checkerState.setOf(
     [...checkerState.nodes]
       .filter(([, node]) => isLogPrefixOf(...toComparableLogs(log, node.log)))
@@ -115,7 +115,7 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
       quorums: checkerState.symbols.quorums.phase2,
       voters: votersOf(checkerState, ballotState, upto) & namedQuorum,
       get copies() {
-        return copiesOf(checkerState, log);
+        return nodesHoldingLog(checkerState, log);
       },
     };
     const hasVotes = checkerState.checkRule(chosenHasVotes, context, event, () => ({

@@ -10,10 +10,9 @@ import type { CandidateNode, MissingEvents } from '../../evidence/resolution.js'
 import type { WholeLogSymbols } from './symbols.js';
 
 /**
- * Each vote covers all entries up to some log length, and that length normally grows; only replies
- * to duplicated messages cover fewer entries. Once a node's voted length has grown more than this
- * many times, the checker assumes that it exceeds every vote from before the start of the node's
- * log file.
+ * An acceptor's votes normally cover more and more log entries; only replies to duplicated messages
+ * cover fewer. After this many increases, the checker assumes that the acceptor's logged votes
+ * cover more entries than any vote that it cast before its log file starts.
  */
 const MAX_STALE_VOTES = 16;
 
@@ -91,7 +90,7 @@ export function describeMissingEvents(
   };
   const sharedFields = { ballot, slot: Number(upto), before: checkedEvent, after };
   const needsVotes = checkedEvent.event.kind === 'chosen' || checkedEvent.event.kind === 'decided';
-  const candidatesAt = (nodes: readonly string[], mayPrecedeStart = true): CandidateNode[] =>
+  const toCandidateNodes = (nodes: readonly string[], mayPrecedeStart = true): CandidateNode[] =>
     nodes.map((node) => ({
       node,
       fitsBeforeStart: mayPrecedeStart && !(needsVotes && caughtUp.has(node)),
@@ -101,7 +100,7 @@ export function describeMissingEvents(
   const restOfQuorum = (kind: string, phase: 'phase1' | 'phase2'): MissingEvents => ({
     ...sharedFields,
     kind,
-    candidates: candidatesAt(
+    candidates: toCandidateNodes(
       acceptors.filter(
         (id, index) =>
           ((counted >> index) & 1) === 0 &&
@@ -127,7 +126,7 @@ export function describeMissingEvents(
             {
               ...sharedFields,
               kind: 'accept',
-              candidates: candidatesAt(allNodeIds),
+              candidates: toCandidateNodes(allNodeIds),
               suffices: anyNodeSuffices,
             },
           ]
@@ -135,7 +134,7 @@ export function describeMissingEvents(
             {
               ...sharedFields,
               kind: 'accept',
-              candidates: candidatesAt([leader], !hasLed),
+              candidates: toCandidateNodes([leader], !hasLed),
               suffices: (nodes) => nodes.length > 0,
             },
           ];
@@ -146,7 +145,7 @@ export function describeMissingEvents(
         {
           ...sharedFields,
           kind: 'accepted',
-          candidates: candidatesAt(allNodeIds),
+          candidates: toCandidateNodes(allNodeIds),
           suffices: anyNodeSuffices,
         },
       ];

@@ -98,7 +98,7 @@ interface LeaderCandidate {
   readonly promises: readonly ReceivedPromise[];
 }
 
-function candidatesIn(ballotState: BallotState): LeaderCandidate[] {
+function leaderCandidatesOf(ballotState: BallotState): LeaderCandidate[] {
   const promises = [...ballotState.promises.values()];
   const names = new Set(
     promises.map(({ to }) => to).filter((to) => to !== '' && to !== ballotState.leader),
@@ -166,7 +166,7 @@ export function takeSnapshot(
   const nodes = symbols.acceptors.map((id) => checkerState.node(id));
   const leaderLogs = activeBallots.flatMap(({ log }) => log ?? []);
   const rivalLogs = activeBallots.flatMap(({ rivalLog }) => rivalLog ?? []);
-  const candidates = activeBallots.flatMap(candidatesIn);
+  const candidates = activeBallots.flatMap(leaderCandidatesOf);
   const { ballots, toModelLog } = simplifyLogs([
     ...leaderLogs,
     ...rivalLogs,

@@ -83,15 +83,14 @@ export class WholeLogCheckerState {
   readonly ballots = new BallotStates();
   readonly nodes = new Map<string, NodeState>();
   /**
-   * `chosen` is the longest log that a quorum has voted for. `believedChosen` is the longest log
+   * `chosen` is the longest log that a quorum has voted for. `claimedChosenLog` is the longest log
    * that some node considers chosen.
    */
   chosen: ChosenLog = { log: this.logs.empty, line: 0 };
   believedChosen: ChosenLog = this.chosen;
   /**
-   * Two log lengths as stated by events, which lengths.ts compares. `longestChosen` is the length
-   * of the longest chosen log. `latestLeader` is the length of the log that the highest ballot's
-   * leader started with.
+   * Two log lengths as stated by events, which lengths.ts compares: the length of the longest
+   * chosen log, and the length of the log that the highest ballot's leader started with.
    */
   longestChosen: LoggedLength | undefined;
   latestLeader: LoggedLength | undefined;

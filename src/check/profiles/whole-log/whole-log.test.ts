@@ -211,14 +211,14 @@ describe('whole-log traces', () => {
       )!;
       expect([minimizedTrace.finding.rule, minimizedTrace.finding.line]).toEqual([rule, line]);
       const { events: _, ...first } = { ...minimizedTrace.header };
-      const rulesOf = async (lines: readonly unknown[]) =>
+      const violatedRulesOf = async (lines: readonly unknown[]) =>
         check(await parseTrace([first as unknown as Line, ...(lines as Line[])])).findings.map(
           (finding) => finding.rule,
         );
-      expect(await rulesOf(minimizedTrace.events)).toContain(rule);
+      expect(await violatedRulesOf(minimizedTrace.events)).toContain(rule);
       for (const at of minimizedTrace.events.slice(0, -1).keys())
         expect(
-          await rulesOf(minimizedTrace.events.filter((__, position) => position !== at)),
+          await violatedRulesOf(minimizedTrace.events.filter((__, position) => position !== at)),
         ).not.toContain(rule);
     },
   );

@@ -97,7 +97,7 @@ export async function mergeNodeLogs(
 ): Promise<MergeResult> {
   const checker = new StreamingChecker(header, { blindSpots });
   const ranks = new BallotRanks(header);
-  const tooEarly = new Map<number, WaitChain>();
+  const eventsBeforeCause = new Map<number, WaitChain>();
 
   orderConsumer?.begin(header);
   const files = nodeLogs.map(({ trace }) => trace.file);
@@ -118,14 +118,14 @@ export async function mergeNodeLogs(
     if (open === null) return new BufferedPart(trace.file, trace);
     // Lines cannot be skipped if the header declares an event count, because the reader must see
     // every event to verify it.
-    const skip: LineSkipper | undefined =
+    const lineSkipper: LineSkipper | undefined =
       trace.header.events === undefined && fastPath !== null
         ? (bytes, start, line) =>
             checker.eventCount < MIN_FAST_PATH_EVENTS
               ? null
               : fastPath.skip(bytes, start, lineNumbers.of(logIndex, line))
         : undefined;
-    return new PartReader(trace.file, trace.headerLine, open(), skip);
+    return new PartReader(trace.file, trace.headerLine, open(), lineSkipper);
   });
   const merger: NodeLogMerger = new NodeLogMerger(readers, header.nodes, {
     isReady: (event, level) => checker.isReady(event, level),
@@ -137,8 +137,8 @@ export async function mergeNodeLogs(
       fastPath?.learn(event, lineNumbers.of(logIndex, line));
     },
     force: ({ line }, logIndex, cause) => {
-      if (cause !== null && tooEarly.size < MAX_REPORTED_EARLY_EVENTS)
-        tooEarly.set(lineNumbers.of(logIndex, line), describeWait(cause, files));
+      if (cause !== null && eventsBeforeCause.size < MAX_REPORTED_EARLY_EVENTS)
+        eventsBeforeCause.set(lineNumbers.of(logIndex, line), describeWait(cause, files));
     },
     rankOf,
     compare: (a, b) => compareByBallotAndSlot(ranks, a, b),
@@ -157,7 +157,7 @@ export async function mergeNodeLogs(
   }
   for (const [logIndex, { trace }] of nodeLogs.entries())
     blindSpots.addPart(trace, [...readers[logIndex]!.queues.keys()]);
-  return { checker, lastIndices: merger.lastIndices(), tooEarly };
+  return { checker, lastIndices: merger.lastIndices(), tooEarly: eventsBeforeCause };
 }
 
 type SortableEvent = TraceEvent & {

@@ -48,10 +48,10 @@ export interface MergeConsumer {
 }
 
 /**
- * Describes why an event must wait: the event named in its `cause` field has not been merged yet.
- * `next` is the next unmerged event of the node that logged the cause, or undefined if that node
- * has no more events. `isNext` is true if `next` is the cause itself. The value is null if the
- * event waits for something other than its `cause`.
+ * Describes an event's cause (the event named in its `cause` field) that has not been merged yet.
+ * `next` is the next unmerged event of the node that logged the cause, or undefined if there is
+ * none. `isNext` is true if `next` is the cause itself. Null means that the event waits for
+ * something else.
  */
 export type AwaitedCause = {
   readonly next: { readonly line: PartLine; readonly part: number } | undefined;
@@ -213,8 +213,8 @@ export class NodeLogMerger {
     // promises unblocks more events than merging a vote before its proposal.
     const cursor = (level === 'all' ? turnOrder : [...turnOrder].reverse()).find(tryNode);
     if (cursor === undefined) return false;
-    // Move the node behind the other nodes with the same role (`senderLevel`), so that they get the
-    // next turn.
+    // Move the node behind the other nodes with the same role, so that their events are merged
+    // next.
     turnOrder.splice(turnOrder.indexOf(cursor), 1);
     const insertionIndex = turnOrder.findIndex(
       ({ senderLevel }) => senderLevel > cursor.senderLevel,

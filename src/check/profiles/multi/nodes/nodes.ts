@@ -274,9 +274,9 @@ async function forEachEvent(
 
 /**
  * Expands cumulative votes (one vote for all slots up to `upto`) into votes for this slot. A node's
- * first such vote in a ballot is replaced by votes for that ballot's proposals in the slot. If the
- * leader did not propose in slot order, it may not have proposed in this slot yet, so it is unknown
- * whether the node voted.
+ * first cumulative vote in a ballot becomes a vote for each of that ballot's proposals in the slot.
+ * If the leader did not propose in slot order, the proposal may have come after the vote, so it is
+ * unknown whether the node voted.
  */
 function expandCumulativeVotes(
   events: EventsByNode,

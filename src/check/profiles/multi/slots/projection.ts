@@ -162,8 +162,8 @@ export interface SlotRangeFields {
 }
 
 /**
- * Returns the first slot from which on the event has the same effect on every slot. That slot is at
- * least `start`, at least the event's `from` and `floor`, and above every slot that the event
+ * Returns the lowest slot such that the event has the same effect on it and on all later slots. The
+ * result is at least `start`, `event.from` and `event.floor`, and above every slot that the event
  * mentions explicitly.
  */
 export const firstUnnamedSlot = (event: TraceEvent & SlotRangeFields, start: number): number =>

@@ -9,7 +9,7 @@ import { NO_BALLOTS } from './slot-ballots.js';
 export const SLOTS_PER_PAGE = 32;
 
 interface Page {
-  /** Each slot's state id plus one. 0 means that the slot has had no event of its own yet. */
+  /** Each slot's state id plus one. 0 means that no event has named the slot yet. */
   readonly states: Int32Array;
   /**
    * For each slot, how many of the events that cover many slots (such as prepares and promises)

@@ -72,9 +72,9 @@ export interface SlotTransition {
   /** The rules that the event may violate, safety rules first. */
   readonly suspectedRules: readonly string[];
   /**
-   * False if the violation is uncertain. That happens when a ballot was allowed to skip phase 1 as
-   * the lowest ballot, and a lower one then appears. The leader of the higher ballot may have had a
-   * quorum of promises anyway.
+   * False if the suspected violation may turn out to be valid. This happens when a ballot skipped
+   * phase 1 because it was the lowest so far, and a lower ballot then appears. The higher ballot's
+   * leader may have had a quorum of promises anyway.
    */
   readonly isCertain: boolean;
   /**
@@ -481,7 +481,7 @@ export class SlotStateCache {
  */
 export const readinessKey = (eventKey: number, level: number): number => eventKey * 4 + level;
 
-/** An empty value table, for slots that have had no event of their own. */
+/** An empty value table, for slots that no event has named yet. */
 export const NO_SLOT_VALUES: SlotValues = { indexOf: () => 0, allKeys: () => [] };
 
 /**

@@ -8,8 +8,8 @@ import type { SlotBallots } from './slot-ballots.js';
 import type { CanonicalState, SlotState, TransitionOutcome } from './state-cache.js';
 
 /**
- * A range of slots that have had no event of their own and share one state. It runs from `from` to
- * the start of the next range.
+ * A range of slots that no event has named yet, and that therefore share one state. It runs from
+ * `from` to the start of the next range.
  */
 export interface SlotRange extends SlotState {
   readonly from: number;
@@ -29,7 +29,7 @@ export class UnnamedSlots {
     this.ranges = [{ from: 0, canonical: initialState, slotBallots: NO_BALLOTS, appliedCount: 0 }];
   }
 
-  /** The highest range of slots without events of their own. It has no upper end. */
+  /** The highest range of slots that no event has named yet. It has no upper end. */
   get last(): SlotRange {
     return this.ranges.at(-1)!;
   }

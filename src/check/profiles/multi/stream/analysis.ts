@@ -88,10 +88,13 @@ export function analyzeReplicatedLog(
     .sort((a, b) => IMPACT_SEVERITY[b.consequence.kind] - IMPACT_SEVERITY[a.consequence.kind]);
   const counts = countSlots(firstPass, analyses, firstFinding);
   const violatesConsensus = nodeFindings.some(({ severity }) => severity === 'consensus');
-  const unresolved = [...unresolvedIn(firstPass, analyses), ...unresolvedSlotSkips];
-  const exercised = { ...coverageWithoutExcused(firstPass, analyses), 'quorums-intersect': 1 };
-  const notTested = findUntestedRules(exercised);
-  const unexplained = collectUnexplained(firstPass, secondPass, analyses);
+  const unresolvedFindings = [
+    ...collectUnresolvedFindings(firstPass, analyses),
+    ...unresolvedSlotSkips,
+  ];
+  const ruleCoverage = { ...coverageWithoutExcused(firstPass, analyses), 'quorums-intersect': 1 };
+  const notTested = findUntestedRules(ruleCoverage);
+  const unorderableEvents = collectUnexplained(firstPass, secondPass, analyses);
   const analysis: Analysis = {
     trace,
     events: checker.eventCount,
@@ -106,19 +109,19 @@ export function analyzeReplicatedLog(
     ),
     first: firstFinding,
     consequence,
-    tested: isTested(exercised) || firstFinding !== undefined,
-    exercised,
+    tested: isTested(ruleCoverage) || firstFinding !== undefined,
+    exercised: ruleCoverage,
     notTested,
     lacking: rulesLackingEvents(traceInfo.header, blindSpots.survey.kinds, notTested),
-    unexplained,
-    unresolved,
-    extent: { excused: countExcusedSlots(unresolved), total: checker.slotCount },
+    unexplained: unorderableEvents,
+    unresolved: unresolvedFindings,
+    extent: { excused: countExcusedSlots(unresolvedFindings), total: checker.slotCount },
     gaps: [
       ...(firstFinding === undefined &&
-      hasNoValidOrder(firstPass, analyses, unexplained, blindSpots.latestSlot)
+      hasNoValidOrder(firstPass, analyses, unorderableEvents, blindSpots.latestSlot)
         ? [{ kind: 'no-valid-order' as const }]
         : []),
-      ...gapsOf(firstPass, secondPass, analyses, counts, firstFinding),
+      ...evidenceGapsOf(firstPass, secondPass, analyses, counts, firstFinding),
     ],
     log: counts,
     ...(explanation !== undefined && { explanation }),
@@ -201,12 +204,12 @@ function assessConflict(
 ): AssessedConflict {
   const quorums = findDisjointQuorumRule(quorumMixes(), acceptorsOf(trace.header));
   if (quorums === null) {
-    const got = `${finding.got}; all quorums in question meet, so that this by itself costs nothing`;
+    const actualDescription = `${finding.got}; all quorums in question meet, so that this by itself costs nothing`;
     return {
       impact: 'harmless',
       consequence: undefined,
       originalFinding: finding,
-      finding: { ...finding, got },
+      finding: { ...finding, got: actualDescription },
     };
   }
   const { impact, consequence } = readDecision(
@@ -250,12 +253,15 @@ function unresolvedSkips({ checker }: FirstPass, blindSpots: BlindSpots): Unreso
  * Returns the apparent violations that missing events may explain. Each one's `count` includes the
  * slots that had the same findings and were therefore not analysed separately.
  */
-const unresolvedIn = (
+const collectUnresolvedFindings = (
   { equivalentSlots }: FirstPass,
   analyses: readonly SlotAnalysis[],
 ): UnresolvedFinding[] =>
-  analyses.flatMap(({ slot, unresolved }) =>
-    unresolved.map((entry) => ({ ...entry, count: 1 + (equivalentSlots.get(slot)?.length ?? 0) })),
+  analyses.flatMap(({ slot, unresolved: unresolvedFindings }) =>
+    unresolvedFindings.map((entry) => ({
+      ...entry,
+      count: 1 + (equivalentSlots.get(slot)?.length ?? 0),
+    })),
   );
 
 /**
@@ -263,11 +269,11 @@ const unresolvedIn = (
  * dismissed because the slot was already in use before the trace began.
  */
 function coverageWithoutExcused(
-  { exercised, equivalentSlots }: FirstPass,
+  { exercised: ruleCoverage, equivalentSlots }: FirstPass,
   analyses: readonly SlotAnalysis[],
 ): Analysis['exercised'] {
-  const excusedAnalyses = analyses.filter(({ unresolved }) =>
-    unresolved.some(({ resolution }) => resolution.excuse === 'early-slot'),
+  const excusedAnalyses = analyses.filter(({ unresolved: unresolvedFindings }) =>
+    unresolvedFindings.some(({ resolution }) => resolution.excuse === 'early-slot'),
   );
   const excusedCount = (rule: string): number =>
     excusedAnalyses.reduce(
@@ -276,15 +282,17 @@ function coverageWithoutExcused(
       0,
     );
   return Object.fromEntries(
-    Object.entries(exercised).map(([rule, exerciseCount]) => [
+    Object.entries(ruleCoverage).map(([rule, exerciseCount]) => [
       rule,
       Math.max(0, exerciseCount - excusedCount(rule)),
     ]),
   );
 }
 
-function countExcusedSlots(unresolved: readonly UnresolvedFinding[]): number {
-  const earlyFindings = unresolved.filter(({ resolution }) => resolution.excuse === 'early-slot');
+function countExcusedSlots(unresolvedFindings: readonly UnresolvedFinding[]): number {
+  const earlyFindings = unresolvedFindings.filter(
+    ({ resolution }) => resolution.excuse === 'early-slot',
+  );
   const counts = new Map(earlyFindings.map(({ finding, count }) => [finding.slot, count]));
   return [...counts.values()].reduce((sum, count) => sum + count, 0);
 }
@@ -306,8 +314,8 @@ function collectUnexplained(
   ]);
 }
 
-const hasNoFinding = ({ findings, unresolved }: Analysis): boolean =>
-  findings.length + unresolved.length === 0;
+const hasNoFinding = ({ findings, unresolved: unresolvedFindings }: Analysis): boolean =>
+  findings.length + unresolvedFindings.length === 0;
 
 function countSlots(
   firstPass: FirstPass,
@@ -348,10 +356,10 @@ function countSlots(
 function hasNoValidOrder(
   { checker }: FirstPass,
   analyses: readonly SlotAnalysis[],
-  unexplained: Analysis['unexplained'],
+  unorderableEvents: Analysis['unexplained'],
   latestSlot: number,
 ): boolean {
-  if (unexplained.size > 0) return true;
+  if (unorderableEvents.size > 0) return true;
   const wasInvalid = ({ slot }: SlotAnalysis): boolean =>
     slot > latestSlot && checker.candidateViolations.get(slot)?.isCertain === true;
   return (
@@ -360,7 +368,7 @@ function hasNoValidOrder(
   );
 }
 
-function gapsOf(
+function evidenceGapsOf(
   firstPass: FirstPass,
   { slots }: SecondPass,
   analyses: readonly SlotAnalysis[],
@@ -376,15 +384,14 @@ function gapsOf(
   if (incomparableSlot !== undefined)
     gaps.push({ kind: 'values-not-comparable', slot: incomparableSlot });
   if (counts.notJudged > 0) gaps.push({ kind: 'trimmed-slots', count: counts.notJudged });
-  // Some slots may not have been searched for unlogged events. That makes the verdict inconclusive
-  // only if the trace omits whole event kinds, and not if the only unlogged events can be votes
-  // lost in a crash. It is also irrelevant once a violation or another evidence gap has settled the
-  // verdict.
+  // Slots that were not searched for unlogged events make the verdict inconclusive only if the
+  // trace omits whole event kinds. They do not matter if the only possible unlogged events are
+  // votes lost in a crash, or if the verdict is already settled.
   const isVerdictSettled =
     firstFinding !== undefined ||
     gaps.length > 0 ||
-    analyses.some(({ unresolved }) =>
-      unresolved.some(({ resolution }) => resolution.excuse === undefined),
+    analyses.some(({ unresolved: unresolvedFindings }) =>
+      unresolvedFindings.some(({ resolution }) => resolution.excuse === undefined),
     );
   if (firstPass.checker.hiddenEventSlots.omitsEvents && counts.unsearched > 0 && !isVerdictSettled)
     gaps.push({ kind: 'unsearched-slots', count: counts.unsearched });

@@ -105,10 +105,10 @@ export class LaterEventSummary {
   private firstUnskippableSlot = Infinity;
 
   /**
-   * `events` lists all events that may be added to the summary. `isLast` is true if a slot that
-   * skips these events will never receive them later. Only then can crashes and restarts be
-   * skipped, because the votes that a crash may hide depend on which event kinds were logged
-   * completely at the time.
+   * `events` lists all events that may be added to the summary. `isFinalCatchUp` is true if a slot
+   * that skips these events will never receive them later. Crashes and restarts can be skipped only
+   * in that case, because their effect depends on which event kinds were logged completely at the
+   * time.
    */
   constructor(
     private readonly symbols: StreamingSymbols,

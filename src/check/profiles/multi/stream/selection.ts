@@ -45,14 +45,14 @@ const MAX_SERIOUS_SLOTS = 50;
 const MAX_DEVIATING_SLOTS = 10;
 const MAX_REPROPOSED_SLOTS = 200;
 /**
- * Slots with the same findings and state form a group, and the second pass examines two slots of
- * each group. This is the maximum number of groups that it examines. A trace that starts mid-run
- * can have thousands of slots with missing earlier events, but they fall into few groups.
+ * The maximum number of slot groups that the second pass examines. A group consists of slots with
+ * the same findings and state, and two of its slots are examined. A trace that starts mid-run can
+ * have thousands of slots with missing earlier events, but they fall into few groups.
  */
 const MAX_GROUPS = 300;
 
 export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpots): FirstPass {
-  const exercised = checker.end();
+  const ruleCoverage = checker.end();
   const candidatesByLine = [...checker.candidateViolations.values()].sort(
     (a, b) => a.line - b.line,
   );
@@ -87,7 +87,7 @@ export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpo
   const reproposedSlots = checker.slots.reproposedSlots();
   return {
     checker,
-    exercised,
+    exercised: ruleCoverage,
     suspectSlots,
     searchedSlots,
     examinedSlots: [

@@ -64,8 +64,8 @@ export class SlotTable {
    */
   private readonly withSeveralBallots = new Set<number>();
   /**
-   * The number of slots that have events, including the `trimmedCount` slots that were dropped
-   * after trimming.
+   * The number of slots that have events, including the slots that were dropped from memory after
+   * trimming.
    */
   count = 0;
   private trimmedCount = 0;
@@ -229,8 +229,8 @@ export class SlotTable {
   }
 
   /**
-   * Initializes a slot on its first own event. It starts from the state that it shared until then
-   * with neighbouring slots that had no events either.
+   * Initializes a slot when an event first names it. The slot starts from the state that it shared
+   * with the neighbouring slots that no event had named.
    */
   beginSlot(slot: number): void {
     this.onNewSlot(slot);

@@ -27,16 +27,18 @@ function seededRandom(seed: number): () => number {
 /** Builds a trace in which each event of a hidden kind is dropped with probability `dropRate`. */
 function toTrace(
   events: readonly TraceEvent[],
-  hidden: readonly string[] = [],
+  hiddenKinds: readonly string[] = [],
   dropRate = 0.5,
   random: () => number = () => 0,
 ): Trace {
-  const keptEvents = events.filter(({ kind }) => !hidden.includes(kind) || random() >= dropRate);
+  const keptEvents = events.filter(
+    ({ kind }) => !hiddenKinds.includes(kind) || random() >= dropRate,
+  );
   return {
     file: 'run',
     header: logHeader(
       'a run',
-      EVENT_KINDS.filter((kind) => !hidden.includes(kind)),
+      EVENT_KINDS.filter((kind) => !hiddenKinds.includes(kind)),
     ),
     headerLine: 1,
     events: keptEvents.map((event, at) => ({ event, line: at + 2 })),
@@ -139,7 +141,7 @@ describe('the streaming Multi-Paxos checker', () => {
         const expectedLineBySlot = firstViolatingLines({ ...trace, events }, [
           ...new Set([...namedSlots, ...flaggedLineBySlot.keys()]),
         ]);
-        // A violation that affects all slots without events of their own is reported for only one
+        // A violation that affects all the slots that no event has named is reported for only one
         // of those slots.
         const flaggedLines = new Set(flaggedLineBySlot.values());
         for (const [slot, line] of expectedLineBySlot)

@@ -358,9 +358,9 @@ export class StreamingChecker {
   private applyMultiSlotEvent(event: TraceEvent, line: number): void {
     const { slots } = this;
     const { from = 0, floor = 0 } = event as SlotRangeFields;
-    // Apply the event at once to each slot that it mentions explicitly, after that slot's deferred
-    // events. Then mark the event as applied in that slot, so that the slot skips the copy that is
-    // stored below for all other slots.
+    // Apply the event now to each slot that it mentions explicitly, after that slot's deferred
+    // events. The event is also stored below for all other slots, so mark it as applied here to
+    // avoid applying it twice.
     for (const slot of namedSlotsOf(event)) {
       if (
         slot < Math.max(Number(from), this.excludedSlots.firstCheckedSlot) ||
@@ -406,7 +406,7 @@ export class StreamingChecker {
       const { transition, slotBallots } = outcome;
       last.canonical = transition.nextState;
       last.slotBallots = slotBallots;
-      // If the event violates a rule in all slots that have no events of their own, report only the
+      // If the event violates a rule in all the slots that no event has named, report only the
       // lowest of those slots.
       if (transition.suspectedRules.length > 0)
         slots.candidates.add(lowestUnnamedSlot, line, transition);
