@@ -31,9 +31,14 @@ const SUITES = {
   exhaustive: { includes: () => true, size: 'all' },
 };
 
+/** Knip loads this file in Vite's two standard modes. */
+const KNIP_MODES = ['development', 'production'];
+
 export default defineConfig(({ mode }) => {
-  // Knip loads this file with modes of its own.
-  const { includes, size } = SUITES[mode] ?? SUITES.test;
+  const suite = KNIP_MODES.includes(mode) ? SUITES.test : SUITES[mode];
+  if (suite === undefined)
+    throw new Error(`Unknown test mode "${mode}". Use one of: ${Object.keys(SUITES).join(', ')}.`);
+  const { includes, size } = suite;
   const isUnitSuite = size === undefined;
   return {
     test: {

@@ -13,6 +13,7 @@ import {
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckOptions, CheckResult } from './pipeline.js';
 import { TraceCheck } from './pipeline.js';
+import { checkProfileOf } from './profiles/profiles.js';
 import type { Finding } from './rules/finding.js';
 
 /**
@@ -71,7 +72,7 @@ function createTraceContext(header: CheckerHeader): TraceContext {
 }
 
 function buildChecker(context: TraceContext, options: CheckOptions, series?: object): Checker {
-  const check = new TraceCheck(context.header, 'harness', options, {
+  const check = new TraceCheck(checkProfileOf(context.header), context.header, 'harness', options, {
     isLive: true,
     ...(series && { series }),
   });

@@ -51,11 +51,8 @@ export interface PendingResult {
   readonly finish: () => CheckResult;
 }
 
-/**
- * Checks one totally ordered trace incrementally, like `TraceCheck`, but takes the protocol profile
- * as an argument.
- */
-class TraceCheckWith {
+/** Checks one totally ordered trace incrementally, as its events arrive. */
+export class TraceCheck {
   private readonly context: CheckContext;
   private readonly monitor: Monitor;
 
@@ -97,18 +94,6 @@ class TraceCheckWith {
   }
 }
 
-/** Checks one totally ordered trace incrementally, as its events arrive. */
-export class TraceCheck extends TraceCheckWith {
-  constructor(
-    header: TraceHeader,
-    trust: Trust,
-    options: CheckOptions = {},
-    monitorOptions: MonitorOptions = {},
-  ) {
-    super(checkProfileOf(header), header, trust, options, monitorOptions);
-  }
-}
-
 /** Checks a trace that is in memory. A violation is a finding, never an exception. */
 export function checkTrace(trace: Trace, trust: Trust, options: CheckOptions = {}): CheckResult {
   return checkTraceWith(checkProfileOf(trace.header), trace, trust, options);
@@ -121,7 +106,7 @@ export function checkTraceWith(
   options: CheckOptions = {},
 ): CheckResult {
   if (trace.header.order !== 'total') return checkNodeTracesWith(profile, [trace], trust, options);
-  const check = new TraceCheckWith(profile, trace.header, trust, options);
+  const check = new TraceCheck(profile, trace.header, trust, options);
   for (const { event, line } of trace.events) check.push(event, line);
   return check.result(trace);
 }

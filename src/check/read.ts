@@ -38,7 +38,7 @@ export const createCheckingConsumer =
           finish: () => checkTrace(trace, trust, options),
         }),
       );
-    const check = new TraceCheck(header, trust, options);
+    const check = new TraceCheck(checkProfileOf(header), header, trust, options);
     let lastLine = headerPosition.line;
     const skipLines: LineSkipper = (bytes, start, line) => {
       try {

@@ -15,6 +15,7 @@ import { describeSkippedLines } from './run.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
 import { TraceCheck } from '../../check/pipeline.js';
+import { checkProfileOf } from '../../check/profiles/profiles.js';
 import { replayAll } from '../../check/read.js';
 import { checkOptionsOf, trustOf } from './check-file.js';
 
@@ -75,7 +76,7 @@ export async function followTraceFile(
     const liveTrace: LiveTrace = {
       header,
       headerLine: headerLocation.line,
-      check: new TraceCheck(header, trustOf(options), checkOptionsOf(options), { isLive: true }),
+      check: new TraceCheck(checkProfileOf(header), header, trustOf(options), checkOptionsOf(options), { isLive: true }),
       lastLine: headerLocation.line,
       mayHaveNewViolation: false,
       reportedFindings: '',

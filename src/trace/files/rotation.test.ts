@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { firstTimestamp, groupRotatedLogs } from './rotation.js';
+import { groupRotatedLogs } from './rotation.js';
+import { firstTimestamp } from './timestamps.js';
 
 /**
  * Groups files, each given as a name or as a name and its first line. In the result, `!` marks a
