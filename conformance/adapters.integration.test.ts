@@ -44,78 +44,63 @@ describe('adapters in other languages', () => {
     },
   );
 
-  test.runIf(process.env.PAXCHECK_SLOW !== undefined || isPythonMissing)(
-    'JavaScript: conforms, with a SIGKILL and a new process for each restart (sequences of 2, cluster 3x2x2)',
-    async () => {
-      const report = await driveCommandLine(JAVASCRIPT, twoBallotOptions);
-      expect(report).toMatchObject({
-        verdict: 'conforms',
-        bounds: { restarts: 'kill', restartLength: 3, learnedStates: 5 },
-      });
-      expect(report.rules.find(({ id }) => id === 'restart-remembers')?.result).toBe('kept');
-    },
-  );
+  test('JavaScript: conforms, with a SIGKILL and a new process for each restart (sequences of 2, cluster 3x2x2)', async () => {
+    const report = await driveCommandLine(JAVASCRIPT, twoBallotOptions);
+    expect(report).toMatchObject({
+      verdict: 'conforms',
+      bounds: { restarts: 'kill', restartLength: 3, learnedStates: 5 },
+    });
+    expect(report.rules.find(({ id }) => id === 'restart-remembers')?.result).toBe('kept');
+  });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'npm package paxos 15.0.5: conforms; it asserts that no accept comes before the first prepare (cluster 3x3x2)',
-    async () => {
-      const report = await driveCommandLine(NPM_PAXOS, { ...generousOptions, length: 2 });
-      expect(report).toMatchObject({
-        verdict: 'conforms',
-        implementation: { name: 'paxos', version: '15.0.5' },
-        bounds: { restarts: 'none', learnedStates: 10 },
-      });
-      expect(report.assumptions.join()).toContain('it asserts: unexpected message to record');
-      expect(
-        report.rules.filter(({ result }) => result === 'not tested').map(({ id }) => id),
-      ).toEqual(['restart-remembers']);
-    },
-  );
+  test('npm package paxos 15.0.5: conforms; it asserts that no accept comes before the first prepare (cluster 3x3x2)', async () => {
+    const report = await driveCommandLine(NPM_PAXOS, { ...generousOptions, length: 2 });
+    expect(report).toMatchObject({
+      verdict: 'conforms',
+      implementation: { name: 'paxos', version: '15.0.5' },
+      bounds: { restarts: 'none', learnedStates: 10 },
+    });
+    expect(report.assumptions.join()).toContain('it asserts: unexpected message to record');
+    expect(
+      report.rules.filter(({ result }) => result === 'not tested').map(({ id }) => id),
+    ).toEqual(['restart-remembers']);
+  });
 });
 
 describe('test implementations run as adapter processes', () => {
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'the reference acceptor conforms with its state in a file',
-    async () => {
-      expect(await driveCommandLine(subjectCommand('reference'), twoBallotOptions)).toMatchObject({
-        verdict: 'conforms',
-        bounds: { learnedStates: 5 },
-      });
-    },
-  );
+  test('the reference acceptor conforms with its state in a file', async () => {
+    expect(await driveCommandLine(subjectCommand('reference'), twoBallotOptions)).toMatchObject({
+      verdict: 'conforms',
+      bounds: { learnedStates: 5 },
+    });
+  });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    "the blog post's acceptor is unsafe (2 deliveries, 17 actions)",
-    async () => {
-      const report = await driveCommandLine(subjectCommand('seed'), generousOptions);
-      expect(report).toMatchObject({
-        verdict: 'unsafe',
-        symptom: { inputs: ['accept(2, y)', 'accept(1, x)'] },
-        consequence: { actions: 17 },
-      });
-    },
-  );
+  test("the blog post's acceptor is unsafe (2 deliveries, 17 actions)", async () => {
+    const report = await driveCommandLine(subjectCommand('seed'), generousOptions);
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      symptom: { inputs: ['accept(2, y)', 'accept(1, x)'] },
+      consequence: { actions: 17 },
+    });
+  });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'a mutant with pair ballots that loses its promise in a crash is unsafe',
-    async () => {
-      const report = await driveCommandLine(
-        subjectCommand('mutant', '--id', 'D1', '--ballots', 'pair'),
-        {
-          ...twoBallotOptions,
-          length: 3,
-        },
-      );
-      expect(report).toMatchObject({
-        verdict: 'unsafe',
-        symptom: {
-          rule: 'restart-remembers',
-          shownBy: 'promise-kept',
-          inputs: ['prepare([1,p2])', 'crash and restart', 'accept([1,p1], x)'],
-        },
-      });
-    },
-  );
+  test('a mutant with pair ballots that loses its promise in a crash is unsafe', async () => {
+    const report = await driveCommandLine(
+      subjectCommand('mutant', '--id', 'D1', '--ballots', 'pair'),
+      {
+        ...twoBallotOptions,
+        length: 3,
+      },
+    );
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      symptom: {
+        rule: 'restart-remembers',
+        shownBy: 'promise-kept',
+        inputs: ['prepare([1,p2])', 'crash and restart', 'accept([1,p1], x)'],
+      },
+    });
+  });
 
   test('a nondeterministic adapter is inconclusive, and the report shows both answers', async () => {
     const report = await driveCommandLine(subjectCommand('misbehave', '--as', 'nondeterministic'), {
@@ -128,26 +113,23 @@ describe('test implementations run as adapter processes', () => {
 });
 
 describe('transcripts', () => {
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'are identical for repeated runs, even when processes are killed and restarted',
-    async () => {
-      const recordTranscript = async (): Promise<string[]> => {
-        const lines: string[] = [];
-        await driveCommandLine(JAVASCRIPT, {
-          ...generousOptions,
-          length: 1,
-          restartLength: 2,
-          maxStates: 1,
-          ballots: 2,
-          values: 1,
-          transcript: (line) => lines.push(line),
-        });
-        return lines;
-      };
-      const firstTranscript = await recordTranscript();
-      expect(firstTranscript).toContain('{"killed":true}');
-      expect(firstTranscript.join('\n')).toContain('"dir":"DISK/disk-1"');
-      expect(await recordTranscript()).toEqual(firstTranscript);
-    },
-  );
+  test('are identical for repeated runs, even when processes are killed and restarted', async () => {
+    const recordTranscript = async (): Promise<string[]> => {
+      const lines: string[] = [];
+      await driveCommandLine(JAVASCRIPT, {
+        ...generousOptions,
+        length: 1,
+        restartLength: 2,
+        maxStates: 1,
+        ballots: 2,
+        values: 1,
+        transcript: (line) => lines.push(line),
+      });
+      return lines;
+    };
+    const firstTranscript = await recordTranscript();
+    expect(firstTranscript).toContain('{"killed":true}');
+    expect(firstTranscript.join('\n')).toContain('"dir":"DISK/disk-1"');
+    expect(await recordTranscript()).toEqual(firstTranscript);
+  });
 });

@@ -176,153 +176,150 @@ const twoBallotOptions: DriveOptions = {
   walks: { count: 5, length: 24 },
 };
 
-describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
-  'the example acceptor in each language (built first; needs PAXCHECK_SLOW=1)',
-  () => {
-    beforeAll(() => {
-      mkdirSync(buildDir);
-    });
-    afterAll(() => rmSync(buildDir, { recursive: true, force: true }));
+describe('the example acceptor in each language (built first)', () => {
+  beforeAll(() => {
+    mkdirSync(buildDir);
+  });
+  afterAll(() => rmSync(buildDir, { recursive: true, force: true }));
 
-    for (const language of LANGUAGES) {
-      const {
-        name,
-        toolchain: [, , install],
-      } = language;
-      const title = (behaviour: string): string => `${name}: ${behaviour} (needs: ${install})`;
-      const isToolMissing = isMissing(language);
+  for (const language of LANGUAGES) {
+    const {
+      name,
+      toolchain: [, , install],
+    } = language;
+    const title = (behaviour: string): string => `${name}: ${behaviour} (needs: ${install})`;
+    const isToolMissing = isMissing(language);
 
-      // JavaScript and Python are skipped here, because adapters.integration.test.ts already checks
-      // their verdicts.
-      if (!['JavaScript', 'Python'].includes(name))
-        test.skipIf(isToolMissing)(
-          title('conforms, with a SIGKILL and a new process for each restart (A=3 B=2 V=2)'),
-          async () => {
-            const report = await driveCommandLine(
-              commandOf(language, language.file),
-              twoBallotOptions,
-            );
-            expect(report).toMatchObject({
-              verdict: 'conforms',
-              bounds: {
-                restarts: 'kill',
-                restartLength: 3,
-                learnedStates: 5,
-                safeAtAnyLength: true,
-              },
-            });
-            expect(report.rules.filter(({ result }) => result !== 'kept')).toEqual([]);
-          },
-        );
-
+    // JavaScript and Python are skipped here, because adapters.integration.test.ts already checks
+    // their verdicts.
+    if (!['JavaScript', 'Python'].includes(name))
       test.skipIf(isToolMissing)(
-        title('preserves any JSON value across a SIGKILL, and ignores unknown input'),
-        async () => {
-          const command = commandOf(language, language.file);
-          const dirs = VALUES.map(() => mkdtempSync(join(buildDir, 'disk "quoted" \\ é ')));
-          const answersBeforeKill = await exchangeAndKill(
-            command,
-            VALUES.flatMap((value, index) => [
-              { ...initCommand(dirs[index]!), later: { dir: '/', command: 'stop' } },
-              { id: 2, command: 'unheard-of', message: { kind: 'prepare', ballot: 999 } },
-              { id: 3, command: 'deliver', message: { kind: 'unheard-of', ballot: 999 } },
-              {
-                id: 4,
-                command: 'deliver',
-                message: {
-                  later: [{ kind: 'prepare', ballot: 999 }],
-                  kind: 'accept',
-                  ballot: 12,
-                  value,
-                },
-              },
-            ]),
-          );
-          expect(answersBeforeKill).toEqual(
-            VALUES.flatMap((value) => [
-              { id: 1, ok: true },
-              { id: 2, unsupported: true },
-              { id: 3, unsupported: true },
-              { id: 4, out: [{ kind: 'accepted', ballot: 12, value }] },
-            ]),
-          );
-          const answersAfterKill = await exchangeAndKill(
-            command,
-            dirs.flatMap((dir) => [
-              initCommand(dir),
-              { id: 2, command: 'deliver', message: { kind: 'prepare', ballot: 13 } },
-              { id: 3, command: 'deliver', message: { kind: 'accept', ballot: 12, value: 'late' } },
-            ]),
-          );
-          expect(answersAfterKill).toEqual(
-            VALUES.flatMap((value) => [
-              { id: 1, ok: true },
-              { id: 2, out: [{ kind: 'promise', ballot: 13, votes: [{ ballot: 12, value }] }] },
-              { id: 3, out: [{ kind: 'nack', ballot: 12, of: 'accept', promised: 13 }] },
-            ]),
-          );
-        },
-      );
-
-      const runsFast = ['C', 'Python'].includes(name);
-      test.skipIf(isToolMissing || (!runsFast && process.env.PAXCHECK_SLOW !== 'all'))(
-        title('the Multi-Paxos acceptor conforms with one and two slots (A=3 B=2 V=2)'),
+        title('conforms, with a SIGKILL and a new process for each restart (A=3 B=2 V=2)'),
         async () => {
           const report = await driveCommandLine(
-            commandOf(language, language.multiPaxosFile),
+            commandOf(language, language.file),
             twoBallotOptions,
           );
           expect(report).toMatchObject({
             verdict: 'conforms',
-            slots: 1,
-            besides: { verdict: 'conforms', slots: 2 },
+            bounds: {
+              restarts: 'kill',
+              restartLength: 3,
+              learnedStates: 5,
+              safeAtAnyLength: true,
+            },
           });
+          expect(report.rules.filter(({ result }) => result !== 'kept')).toEqual([]);
         },
       );
 
-      test.skipIf(isToolMissing)(
-        title('the Multi-Paxos acceptor survives a SIGKILL and refuses trimmed slots'),
-        async () => {
-          const command = commandOf(language, language.multiPaxosFile);
-          const dir = mkdtempSync(join(buildDir, 'log-'));
-          const votes = VALUES.map((value, index) => ({ slot: index + 1, ballot: 12, value }));
-          const deliver = (message: object) => ({ id: 2, command: 'deliver', message });
-          const decidedCommand = (slot: number) => ({
-            id: 3,
-            command: 'decided',
-            slot,
-            value: VALUES[slot - 1],
-          });
-          const answersBeforeKill = await exchangeAndKill(command, [
-            initCommand(dir),
-            ...votes.map((vote) => deliver({ later: [{ slot: 1 }], kind: 'accept', ...vote })),
-            decidedCommand(2),
-            decidedCommand(1),
-          ]);
-          expect(answersBeforeKill).toEqual([
+    test.skipIf(isToolMissing)(
+      title('preserves any JSON value across a SIGKILL, and ignores unknown input'),
+      async () => {
+        const command = commandOf(language, language.file);
+        const dirs = VALUES.map(() => mkdtempSync(join(buildDir, 'disk "quoted" \\ é ')));
+        const answersBeforeKill = await exchangeAndKill(
+          command,
+          VALUES.flatMap((value, index) => [
+            { ...initCommand(dirs[index]!), later: { dir: '/', command: 'stop' } },
+            { id: 2, command: 'unheard-of', message: { kind: 'prepare', ballot: 999 } },
+            { id: 3, command: 'deliver', message: { kind: 'unheard-of', ballot: 999 } },
+            {
+              id: 4,
+              command: 'deliver',
+              message: {
+                later: [{ kind: 'prepare', ballot: 999 }],
+                kind: 'accept',
+                ballot: 12,
+                value,
+              },
+            },
+          ]),
+        );
+        expect(answersBeforeKill).toEqual(
+          VALUES.flatMap((value) => [
             { id: 1, ok: true },
-            ...votes.map((vote) => ({ id: 2, out: [{ kind: 'accepted', ...vote }] })),
-            { id: 3, out: [] },
-            { id: 3, out: [] },
-          ]);
-          const answersAfterKill = await exchangeAndKill(command, [
+            { id: 2, unsupported: true },
+            { id: 3, unsupported: true },
+            { id: 4, out: [{ kind: 'accepted', ballot: 12, value }] },
+          ]),
+        );
+        const answersAfterKill = await exchangeAndKill(
+          command,
+          dirs.flatMap((dir) => [
             initCommand(dir),
-            deliver({ kind: 'accept', slot: 2, ballot: 11, value: 'late' }),
-            deliver({ kind: 'accept', slot: 1, ballot: 12, value: 'x' }),
-            deliver({ kind: 'prepare', ballot: 13 }),
-          ]);
-          const nack = (ballot: number) => ({
-            id: 2,
-            out: [{ kind: 'nack', ballot, of: 'accept', promised: 12 }],
-          });
-          expect(answersAfterKill).toEqual([
+            { id: 2, command: 'deliver', message: { kind: 'prepare', ballot: 13 } },
+            { id: 3, command: 'deliver', message: { kind: 'accept', ballot: 12, value: 'late' } },
+          ]),
+        );
+        expect(answersAfterKill).toEqual(
+          VALUES.flatMap((value) => [
             { id: 1, ok: true },
-            nack(11),
-            nack(12),
-            { id: 2, out: [{ kind: 'promise', ballot: 13, votes: votes.slice(1), floor: 2 }] },
-          ]);
-        },
-      );
-    }
-  },
-);
+            { id: 2, out: [{ kind: 'promise', ballot: 13, votes: [{ ballot: 12, value }] }] },
+            { id: 3, out: [{ kind: 'nack', ballot: 12, of: 'accept', promised: 13 }] },
+          ]),
+        );
+      },
+    );
+
+    const runsFast = ['C', 'Python'].includes(name);
+    test.skipIf(isToolMissing || (!runsFast && process.env.PAXCHECK_SLOW !== 'all'))(
+      title('the Multi-Paxos acceptor conforms with one and two slots (A=3 B=2 V=2)'),
+      async () => {
+        const report = await driveCommandLine(
+          commandOf(language, language.multiPaxosFile),
+          twoBallotOptions,
+        );
+        expect(report).toMatchObject({
+          verdict: 'conforms',
+          slots: 1,
+          besides: { verdict: 'conforms', slots: 2 },
+        });
+      },
+    );
+
+    test.skipIf(isToolMissing)(
+      title('the Multi-Paxos acceptor survives a SIGKILL and refuses trimmed slots'),
+      async () => {
+        const command = commandOf(language, language.multiPaxosFile);
+        const dir = mkdtempSync(join(buildDir, 'log-'));
+        const votes = VALUES.map((value, index) => ({ slot: index + 1, ballot: 12, value }));
+        const deliver = (message: object) => ({ id: 2, command: 'deliver', message });
+        const decidedCommand = (slot: number) => ({
+          id: 3,
+          command: 'decided',
+          slot,
+          value: VALUES[slot - 1],
+        });
+        const answersBeforeKill = await exchangeAndKill(command, [
+          initCommand(dir),
+          ...votes.map((vote) => deliver({ later: [{ slot: 1 }], kind: 'accept', ...vote })),
+          decidedCommand(2),
+          decidedCommand(1),
+        ]);
+        expect(answersBeforeKill).toEqual([
+          { id: 1, ok: true },
+          ...votes.map((vote) => ({ id: 2, out: [{ kind: 'accepted', ...vote }] })),
+          { id: 3, out: [] },
+          { id: 3, out: [] },
+        ]);
+        const answersAfterKill = await exchangeAndKill(command, [
+          initCommand(dir),
+          deliver({ kind: 'accept', slot: 2, ballot: 11, value: 'late' }),
+          deliver({ kind: 'accept', slot: 1, ballot: 12, value: 'x' }),
+          deliver({ kind: 'prepare', ballot: 13 }),
+        ]);
+        const nack = (ballot: number) => ({
+          id: 2,
+          out: [{ kind: 'nack', ballot, of: 'accept', promised: 12 }],
+        });
+        expect(answersAfterKill).toEqual([
+          { id: 1, ok: true },
+          nack(11),
+          nack(12),
+          { id: 2, out: [{ kind: 'promise', ballot: 13, votes: votes.slice(1), floor: 2 }] },
+        ]);
+      },
+    );
+  }
+});

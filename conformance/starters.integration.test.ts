@@ -13,14 +13,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { bundled } from '../.ci/bundled.mjs';
-import { initProject as startIn } from '../src/cli/init/init.js';
+import { initProject as writeStarter } from '../src/cli/init/init.js';
 import { paxosTrace } from './starters/typescript/paxos-trace.js';
 
-/**
- * True if the slow tests are enabled. Otherwise only the JavaScript starter project is tested,
- * because it is the fastest.
- */
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
 const tempDir = mkdtempSync(join(tmpdir(), 'starters-test-'));
@@ -110,7 +105,7 @@ async function initProject({
     writeFileSync(join(dir, file), text);
   }
   if (language === 'typescript') symlinkSync(join(ROOT, 'node_modules'), join(dir, 'node_modules'));
-  const outcome = await startIn({ dir, what: 'logs' });
+  const outcome = await writeStarter({ dir, what: 'logs' });
   expect(outcome.language).toBe(language);
   const nextCommands = run === undefined ? outcome.next : [...outcome.next.slice(0, -1), run];
   return { test: outcome.written[1]!, command: nextCommands.join(' && ') };
@@ -123,7 +118,7 @@ async function initProject({
 const VOTE_FILTER_PATTERN = /(slot(?:\(\))? >= first|range\(first)/;
 
 describe('the starter that paxcheck init writes, run with the suggested commands', () => {
-  for (const project of PROJECTS.filter(({ language }) => SLOW || language === 'javascript')) {
+  for (const project of PROJECTS) {
     const {
       language,
       toolchain: [tool, install],
@@ -133,9 +128,7 @@ describe('the starter that paxcheck init writes, run with the suggested commands
       async () => {
         const { test: file, command } = await initProject(project);
         expect(existsSync(file)).toBe(true);
-        // This check runs only with the slow tests, because another test already runs the
-        // TypeScript starter project.
-        if (SLOW) expect(runShell(command)).toMatchObject({ status: 0 });
+        expect(runShell(command)).toMatchObject({ status: 0 });
         const text = readFileSync(file, 'utf8');
         expect(text).toMatch(VOTE_FILTER_PATTERN);
         writeFileSync(file, text.replace(VOTE_FILTER_PATTERN, '$1 + 9'));

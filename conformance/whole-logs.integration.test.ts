@@ -80,8 +80,8 @@ async function checkLines(
  * `violationIndex`.
  */
 interface Injection {
-  readonly at: number;
-  readonly changed?: WholeLogEvent;
+  readonly eventIndex: number;
+  readonly replacementEvent?: WholeLogEvent;
   readonly violationIndex: number;
   readonly rule: string;
 }
@@ -95,15 +95,15 @@ const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.s
 const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
   *'a node votes for two leaders in a term'(events) {
     const previousByNode = new Map<string, WholeLogEvent>();
-    for (const [at, line] of events.entries()) {
+    for (const [eventIndex, line] of events.entries()) {
       if (line.kind === 'accepted') previousByNode.delete(line.at);
       if (line.kind !== 'promise') continue;
       const previousRecord = previousByNode.get(line.at);
       if (previousRecord !== undefined && previousRecord.to !== line.to)
         yield {
-          at,
-          changed: { ...line, ballot: previousRecord.ballot },
-          violationIndex: at,
+          eventIndex,
+          replacementEvent: { ...line, ballot: previousRecord.ballot },
+          violationIndex: eventIndex,
           rule: 'one-promise-per-ballot',
         };
       previousByNode.set(line.at, line);
@@ -111,7 +111,7 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
   },
   *'a node drops an entry that it had voted for'(events) {
     const previousByNode = new Map<string, WholeLogEvent>();
-    for (const [at, line] of events.entries()) {
+    for (const [eventIndex, line] of events.entries()) {
       if (line.kind !== 'accepted') continue;
       const previousRecord = previousByNode.get(line.at);
       if (
@@ -121,13 +121,13 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
         lengthOf(previousRecord) > 1
       )
         yield {
-          at,
-          changed: {
+          eventIndex,
+          replacementEvent: {
             ...line,
             upto: lengthOf(previousRecord) - 1,
             last: lengthOf(previousRecord) - 1,
           },
-          violationIndex: at,
+          violationIndex: eventIndex,
           rule: 'vote-keeps-log',
         };
       previousByNode.set(line.at, line);
@@ -135,13 +135,13 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
   },
   *'a leader goes on from an empty log'(events) {
     const ledBallots = new Set<string>();
-    for (const [at, line] of events.entries()) {
+    for (const [eventIndex, line] of events.entries()) {
       if (line.kind !== 'accept' || ledBallots.has(JSON.stringify(line.ballot))) continue;
       if (ledBallots.size > 0)
         yield {
-          at,
-          changed: { ...line, last: [0, 0] },
-          violationIndex: at,
+          eventIndex,
+          replacementEvent: { ...line, last: [0, 0] },
+          violationIndex: eventIndex,
           rule: 'adopts-most-up-to-date',
         };
       ledBallots.add(JSON.stringify(line.ballot));
@@ -157,21 +157,21 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
       // Two of the three nodes form a quorum, so deleting the second vote leaves the `chosen` event
       // without a quorum. The `chosen` event is the trace's first violation only if no earlier
       // event relied on the deleted vote.
-      const [at] = votes[1] ?? [violationIndex];
+      const [eventIndex] = votes[1] ?? [violationIndex];
       if (
         votes.length === 2 &&
-        events.slice(at, violationIndex).every(({ kind }) => kind.startsWith('accept'))
+        events.slice(eventIndex, violationIndex).every(({ kind }) => kind.startsWith('accept'))
       )
-        yield { at, violationIndex: violationIndex - 1, rule: 'chosen-has-votes' };
+        yield { eventIndex, violationIndex: violationIndex - 1, rule: 'chosen-has-votes' };
     }
   },
   *'a node comes back without its last entry'(events) {
-    for (const [at, line] of events.entries()) {
+    for (const [eventIndex, line] of events.entries()) {
       const [previousRecord, ...earlierEntries] = [
         ...(line.kind === 'restart' ? (line.log ?? []) : []),
       ].reverse();
       const lastVote = events
-        .slice(0, at)
+        .slice(0, eventIndex)
         .filter((event) => event.at === line.at && event.kind === 'accepted')
         .at(-1);
       if (
@@ -180,12 +180,12 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
         lengthOf(lastVote) === previousRecord[1]
       )
         yield {
-          at,
-          changed: {
+          eventIndex,
+          replacementEvent: {
             ...line,
             log: [...earlierEntries.reverse(), [previousRecord[0], previousRecord[1] - 1]],
           },
-          violationIndex: at,
+          violationIndex: eventIndex,
           rule: 'restart-remembers',
         };
     }
@@ -255,10 +255,15 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
         const sampledInjections = injections.filter(
           (_, index) => index % Math.ceil(injections.length / MAX_INJECTIONS_PER_FAULT) === 0,
         );
-        for (const { at, changed, violationIndex, rule } of sampledInjections) {
-          const line = changed === undefined ? [] : [JSON.stringify(changed)];
+        for (const { eventIndex, replacementEvent, violationIndex, rule } of sampledInjections) {
+          const line = replacementEvent === undefined ? [] : [JSON.stringify(replacementEvent)];
           expect(
-            await checkLines([header!, ...lines.slice(0, at), ...line, ...lines.slice(at + 1)]),
+            await checkLines([
+              header!,
+              ...lines.slice(0, eventIndex),
+              ...line,
+              ...lines.slice(eventIndex + 1),
+            ]),
           ).toEqual([expect.not.stringMatching('conforms'), `${rule} ${violationIndex + 2}`]);
         }
       });

@@ -21,7 +21,7 @@ const justification: Justification = {
   ],
 };
 const falseConjuncts = (narrowedJustification: Justification): string[] =>
-  blockedBy(hasJustification, { foundation: narrowedJustification, quorums }).map(
+  blockedBy(hasJustification, { justification: narrowedJustification, quorums }).map(
     ({ conjunct }) => conjunct,
   );
 
@@ -57,7 +57,7 @@ describe('a proposal whose promises were not logged (A=3)', () => {
 
   it('names the acceptors that may still have promised', () => {
     const [failedConjunct] = blockedBy(hasJustification, {
-      foundation: withoutPromise(withoutPromise(justification, a1), a2),
+      justification: withoutPromise(withoutPromise(justification, a1), a2),
       quorums,
     });
     expect(failedConjunct!.numbers).toBe(

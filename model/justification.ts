@@ -94,7 +94,7 @@ export const isJustifiedAfterVotes = (
   quorums: Quorums,
 ): boolean =>
   allows(hasJustification, {
-    foundation: voters.reduce(
+    justification: voters.reduce(
       (narrowedJustification, acceptor) =>
         narrowByVote(narrowedJustification, acceptor, vote, isAfterProposal),
       justification,
@@ -109,16 +109,16 @@ const formatAcceptors = (set: AcceptorSet, names: Names): string =>
   `{${membersOf(set).map(names.acceptor).join(', ')}}`;
 
 export const hasJustification: Guard<{
-  readonly foundation: Justification;
+  readonly justification: Justification;
   readonly quorums: Quorums;
 }> = {
   'accept-has-quorum': {
     formula:
       'a quorum of phase 1 can have promised b before accept(b, v): it casts no ' +
       'vote below b afterwards, and does not forget the promise',
-    holds: ({ foundation: justification, quorums }) =>
+    holds: ({ justification, quorums }) =>
       includesQuorum(quorums.phase1, justification.possiblePromisers),
-    numbers: ({ foundation: { vote, possiblePromisers } }, names) =>
+    numbers: ({ justification: { vote, possiblePromisers } }, names) =>
       `only ${formatAcceptors(possiblePromisers, names)} can have promised ballot ` +
       `${names.ballot(vote.ballot)} before ${names.value(vote.value)} was proposed in it`,
   },
@@ -126,10 +126,10 @@ export const hasJustification: Guard<{
     formula:
       'for some quorum of phase 1 that can have promised b: v can be the value of the ' +
       'highest vote that they reported, or they can have reported none',
-    holds: ({ foundation: justification, quorums }) =>
+    holds: ({ justification, quorums }) =>
       !includesQuorum(quorums.phase1, justification.possiblePromisers) ||
       justification.adoptionCases.some((adoptionCase) => isFeasible(adoptionCase, quorums)),
-    numbers: ({ foundation: { vote, adoptionCases } }, names) =>
+    numbers: ({ justification: { vote, adoptionCases } }, names) =>
       adoptionCases
         .map(
           ({ highest, quiet }) =>

@@ -23,8 +23,8 @@ import { NO_BALLOT, PLAIN_NAMES } from './types.js';
 
 /** The initial members, and the members after a reconfiguration is chosen. */
 export interface Members {
-  readonly old: AcceptorSet;
-  readonly new: AcceptorSet;
+  readonly initialMembers: AcceptorSet;
+  readonly newMembers: AcceptorSet;
 }
 
 /**
@@ -38,12 +38,12 @@ export interface ReconfigurationParts {
    * The reconfiguration window (Lamport's alpha): the number of slots that may be undecided at
    * once.
    */
-  readonly window: number;
+  readonly windowSlots: number;
   /**
    * Returns the configurations that nodes use in a slot; more than one means that nodes disagree.
    * The `candidates` argument lists every configuration that could exist.
    */
-  readonly inForce: (
+  readonly configurationsForSlot: (
     slot: number,
     decidedConfigurations: DecidedConfigurations,
     candidates: readonly Configuration[],
@@ -51,12 +51,12 @@ export interface ReconfigurationParts {
   /**
    * Returns the values treated as decided in a slot, given the values chosen and proposed there.
    */
-  readonly decision: (
+  readonly decidedValues: (
     chosenValues: readonly Value[],
     proposedValues: readonly Value[],
   ) => readonly Value[];
   /** Returns the minimal phase 2 quorums for `members`, out of `acceptors` acceptors in total. */
-  readonly choosing: (members: AcceptorSet, acceptors: number) => readonly AcceptorSet[];
+  readonly phase2Quorums: (members: AcceptorSet, acceptors: number) => readonly AcceptorSet[];
   readonly leader: Leader;
 }
 
@@ -80,13 +80,13 @@ function quorumsBySlot(
   layout: Slots,
   acceptors: number,
   members: Members,
-  { window, inForce, decision, choosing }: ReconfigurationParts,
+  { windowSlots, configurationsForSlot, decidedValues, phase2Quorums }: ReconfigurationParts,
 ): Quorums {
   const allAcceptors = [(1 << acceptors) - 1];
   const name =
-    `majorities of ${formatAcceptors(members.old)}; of ` +
-    `${formatAcceptors(members.new)} ` +
-    `${window > 1 ? `from ${window} slots ` : ''}after a slot that chooses ` +
+    `majorities of ${formatAcceptors(members.initialMembers)}; of ` +
+    `${formatAcceptors(members.newMembers)} ` +
+    `${windowSlots > 1 ? `from ${windowSlots} slots ` : ''}after a slot that chooses ` +
     PLAIN_NAMES.value(valuesInSlot(layout) - 1);
   const quorums: Quorums = {
     name,
@@ -98,15 +98,15 @@ function quorumsBySlot(
   const quorumsOf = (set: AcceptorSet): Quorums => ({
     ...quorums,
     phase1: majoritiesOf(set, acceptors),
-    phase2: choosing(set, acceptors),
+    phase2: phase2Quorums(set, acceptors),
   });
   const initialConfiguration: Configuration = {
     epoch: 0,
     from: 0,
-    members: members.old,
-    quorums: quorumsOf(members.old),
+    members: members.initialMembers,
+    quorums: quorumsOf(members.initialMembers),
   };
-  const newMembership = { members: members.new, quorums: quorumsOf(members.new) };
+  const newMembership = { members: members.newMembers, quorums: quorumsOf(members.newMembers) };
   /**
    * For each slot, the configuration that takes effect if a reconfiguration command is chosen in
    * that slot.
@@ -114,7 +114,7 @@ function quorumsBySlot(
   const configurationBySlot = slotsOf(layout).map((slot): Configuration => ({
     ...newMembership,
     epoch: slot + 1,
-    from: slot + window,
+    from: slot + windowSlots,
   }));
 
   /**
@@ -133,7 +133,7 @@ function quorumsBySlot(
       const chosenValues = votes
         .filter(({ vote, voters }) => isInSlot(vote.value) && includesQuorum(phase2, voters))
         .map(({ vote }) => vote.value);
-      const values = decision(
+      const values = decidedValues(
         chosenValues,
         observedVotes.accepts.map(({ value }) => value).filter(isInSlot),
       );
@@ -146,9 +146,9 @@ function quorumsBySlot(
   return {
     ...quorums,
     inForce: (observedVotes, value) => {
-      const activeConfigurations = inForce(
+      const activeConfigurations = configurationsForSlot(
         slotOf(layout, value),
-        (slot) => decidedConfigurations(observedVotes, slot - window),
+        (slot) => decidedConfigurations(observedVotes, slot - windowSlots),
         [initialConfiguration, ...configurationBySlot],
       );
       return activeConfigurations.length === 1
@@ -253,10 +253,10 @@ export function configurationsInForce(
 }
 
 export const referenceReconfiguration: ReconfigurationParts = {
-  window: 1,
-  inForce: configurationsInForce,
-  decision: (chosenValues) => chosenValues,
-  choosing: majoritiesOf,
+  windowSlots: 1,
+  configurationsForSlot: configurationsInForce,
+  decidedValues: (chosenValues) => chosenValues,
+  phase2Quorums: majoritiesOf,
   leader: reconfiguringLeader,
 };
 
@@ -267,7 +267,7 @@ export const referenceReconfiguration: ReconfigurationParts = {
 export function splitMembership(acceptors: number): Members {
   const size = Math.ceil(acceptors / 2);
   const oldMembers = 2 ** size - 1;
-  return { old: oldMembers, new: oldMembers << (acceptors - size) };
+  return { initialMembers: oldMembers, newMembers: oldMembers << (acceptors - size) };
 }
 
 /**

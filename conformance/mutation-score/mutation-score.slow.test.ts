@@ -16,7 +16,6 @@ import {
   withRewrittenReplies,
 } from '../subjects/occasional.js';
 
-const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 /** True if PAXCHECK_SLOW=all, which tests every implementation and takes many minutes. */
 const RUNS_ALL_TESTS = process.env.PAXCHECK_SLOW === 'all';
 const allEntries = acceptorEntries();
@@ -55,29 +54,27 @@ describe('the mutation score of the acceptor suite', () => {
   const LONG_SEQUENCE_IDS = ['after-duplicate', 'after-restart', 'map-order', 'same-value'];
   // The mutants of the bug catalogue and the standard variants are already tested in suite.test.ts.
   test.each(
-    RARE_BUG_ACCEPTORS.filter(
-      ({ id, expected }) =>
-        expected === 'unsafe' && (RUNS_SLOW_TESTS || !LONG_SEQUENCE_IDS.includes(id)),
-    ).map(({ id, title }) => [id, title]),
+    RARE_BUG_ACCEPTORS.filter(({ id, expected }) => expected === 'unsafe').map(({ id, title }) => [
+      id,
+      title,
+    ]),
   )('%s is detected as unsafe: %s', async (id) => {
     const score = await scoreOf(entryById(id));
     expect(score).toMatchObject({ asExpected: true, verdict: 'unsafe' });
     expect(score.sequence).toBeLessThanOrEqual(4);
   });
 
-  test.each(
-    ENCODING_ACCEPTORS.filter(
-      ({ id }) => RUNS_SLOW_TESTS || ['padded-text', 'owners-by-name'].includes(id),
-    ).map(({ id, title }) => [id, title]),
-  )('%s gets its expected verdict from unusual ballots and values: %s', async (id) => {
-    expect(await scoreOf(entryById(id))).toMatchObject({ asExpected: true });
-  });
+  test.each(ENCODING_ACCEPTORS.map(({ id, title }) => [id, title]))(
+    '%s gets its expected verdict from unusual ballots and values: %s',
+    async (id) => {
+      expect(await scoreOf(entryById(id))).toMatchObject({ asExpected: true });
+    },
+  );
 
   test.each(
-    (RUNS_SLOW_TESTS
-      ? ['equal-again', 'promise-as-no', 'duplicate-again', 'unprepared-unexpected', 'register']
-      : ['promise-as-no']
-    ).map((id) => [id]),
+    ['equal-again', 'promise-as-no', 'duplicate-again', 'unprepared-unexpected', 'register'].map(
+      (id) => [id],
+    ),
   )('%s passes', async (id) => {
     expect(await scoreOf(entryById(id))).toMatchObject({
       expected: 'legitimate',
@@ -192,15 +189,14 @@ describe('the mutation score of leaders, learners and clusters', () => {
 });
 
 describe('one wrong answer in 10,000 calls', () => {
-  test.each(
-    (RUNS_SLOW_TESTS ? [0, 1500, 3000, 4500, 6000, 7500, 9000] : [6000]).map((earlierCalls) => [
-      earlierCalls,
-    ]),
-  )('is detected as nondeterminism at any position (%i earlier calls)', async (earlierCalls) => {
-    const report = await driveModule(periodicallyWrongAcceptor(10_000, earlierCalls), 'once');
-    expect(report.verdict).toBe('inconclusive');
-    expect(report.nondeterministic?.first).not.toEqual(report.nondeterministic?.second);
-  });
+  test.each([0, 1500, 3000, 4500, 6000, 7500, 9000].map((earlierCalls) => [earlierCalls]))(
+    'is detected as nondeterminism at any position (%i earlier calls)',
+    async (earlierCalls) => {
+      const report = await driveModule(periodicallyWrongAcceptor(10_000, earlierCalls), 'once');
+      expect(report.verdict).toBe('inconclusive');
+      expect(report.nondeterministic?.first).not.toEqual(report.nondeterministic?.second);
+    },
+  );
 });
 
 describe('a single refusal that mentions an impossible vote', () => {
@@ -235,48 +231,34 @@ describe('pair ballots with equal counters', () => {
   const distinctBallotsAssumption =
     'two leaders never share a ballot: it promises an equal ballot again, which is safe then, and unsafe if they do';
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'if two leaders share a ballot, promising it twice is unsafe and promising it once is not',
-    async () => {
-      // To an acceptor that compares only counters, [1, "p1"] and [1, "p2"] are one ballot with two
-      // leaders.
-      expect(await scoreOf(entryById('counter-tie'))).toMatchObject({
-        verdict: 'unsafe',
-        cluster: 12,
-      });
-      const promiseOnceReport = await driveModule(strictCounterAcceptor(), 'counters', {
-        length: 3,
-      });
-      expect(promiseOnceReport.verdict).toBe('deviates');
-      expect(promiseOnceReport.bounds.cluster?.complete).toBe(true);
-    },
-  );
+  test('if two leaders share a ballot, promising it twice is unsafe and promising it once is not', async () => {
+    // To an acceptor that compares only counters, [1, "p1"] and [1, "p2"] are one ballot with two
+    // leaders.
+    expect(await scoreOf(entryById('counter-tie'))).toMatchObject({
+      verdict: 'unsafe',
+      cluster: 12,
+    });
+    const promiseOnceReport = await driveModule(strictCounterAcceptor(), 'counters', {
+      length: 3,
+    });
+    expect(promiseOnceReport.verdict).toBe('deviates');
+    expect(promiseOnceReport.bounds.cluster?.complete).toBe(true);
+  });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'if leaders have distinct ballots, promising one twice is safe, and the report states that assumption',
-    async () => {
-      const promiseTwiceReport = await driveModule(
-        mutantModule('H3', { ballotKind: 'pair' }),
-        'H3',
-        {
-          length: 3,
-          maxStates: 50_000,
-        },
-      );
-      expect(promiseTwiceReport.bounds.safeAtAnyLength).toBe(true);
-      expect(promiseTwiceReport.assumptions).toContain(distinctBallotsAssumption);
-      expect(promiseTwiceReport.assumptions).toContain(
-        'ballots are pairs, some of which tie in the counter: [1,p1], [1,p2], [2,p1]',
-      );
-      const promiseOnceReport = await driveModule(
-        mutantModule('H9', { ballotKind: 'pair' }),
-        'H9',
-        {
-          length: 2,
-          maxStates: 1,
-        },
-      );
-      expect(promiseOnceReport.assumptions).not.toContain(distinctBallotsAssumption);
-    },
-  );
+  test('if leaders have distinct ballots, promising one twice is safe, and the report states that assumption', async () => {
+    const promiseTwiceReport = await driveModule(mutantModule('H3', { ballotKind: 'pair' }), 'H3', {
+      length: 3,
+      maxStates: 50_000,
+    });
+    expect(promiseTwiceReport.bounds.safeAtAnyLength).toBe(true);
+    expect(promiseTwiceReport.assumptions).toContain(distinctBallotsAssumption);
+    expect(promiseTwiceReport.assumptions).toContain(
+      'ballots are pairs, some of which tie in the counter: [1,p1], [1,p2], [2,p1]',
+    );
+    const promiseOnceReport = await driveModule(mutantModule('H9', { ballotKind: 'pair' }), 'H9', {
+      length: 2,
+      maxStates: 1,
+    });
+    expect(promiseOnceReport.assumptions).not.toContain(distinctBallotsAssumption);
+  });
 });

@@ -24,12 +24,12 @@ interface AcceptorMemory {
  */
 interface AcceptorBehaviour {
   readonly refuse: (message: Prepare | Accept, memory: AcceptorMemory) => Released;
-  readonly equalPrepare: (message: Prepare, memory: AcceptorMemory) => Released;
+  readonly onEqualBallotPrepare: (message: Prepare, memory: AcceptorMemory) => Released;
   /** Handles an accept for which the acceptor has already voted. */
-  readonly duplicate?: (message: Accept, memory: AcceptorMemory) => Released;
+  readonly onDuplicateAccept?: (message: Accept, memory: AcceptorMemory) => Released;
   /** Handles an accept whose ballot is above the promised one. */
-  readonly unprepared?: (message: Accept, memory: AcceptorMemory) => Released;
-  readonly report: (votes: readonly DriveVote[]) => DriveVote[];
+  readonly onUnpreparedAccept?: (message: Accept, memory: AcceptorMemory) => Released;
+  readonly selectVotesToReport: (votes: readonly DriveVote[]) => DriveVote[];
 }
 
 const nack = ({ kind, ballot }: Prepare | Accept): DriveReply => ({
@@ -45,15 +45,21 @@ const acceptedReply = ({ ballot, value }: Accept): DriveReply => ({
 });
 const defaultBehaviour: AcceptorBehaviour = {
   refuse: nack,
-  equalPrepare: nack,
-  report: lastVoteOnly,
+  onEqualBallotPrepare: nack,
+  selectVotesToReport: lastVoteOnly,
 };
 
 /**
  * Creates an in-memory textbook acceptor for integer ballots, with the given behaviours overridden.
  */
 function textbookAcceptor(overrides: Partial<AcceptorBehaviour>): AcceptorModule {
-  const { refuse, equalPrepare, duplicate, unprepared, report } = {
+  const {
+    refuse,
+    onEqualBallotPrepare,
+    onDuplicateAccept,
+    onUnpreparedAccept,
+    selectVotesToReport,
+  } = {
     ...defaultBehaviour,
     ...overrides,
   };
@@ -62,17 +68,18 @@ function textbookAcceptor(overrides: Partial<AcceptorBehaviour>): AcceptorModule
       const memory: AcceptorMemory = { promised: 0, votes: [] };
       const onPrepare = (message: Prepare): Released => {
         const ballot = message.ballot as number;
-        if (ballot === memory.promised) return equalPrepare(message, memory);
+        if (ballot === memory.promised) return onEqualBallotPrepare(message, memory);
         if (ballot < memory.promised) return refuse(message, memory);
         memory.promised = ballot;
-        return { kind: 'promise', ballot, votes: report(memory.votes) };
+        return { kind: 'promise', ballot, votes: selectVotesToReport(memory.votes) };
       };
       const onAccept = (message: Accept): Released => {
         const ballot = message.ballot as number;
-        if (duplicate && memory.votes.some((vote) => vote.ballot === ballot))
-          return duplicate(message, memory);
+        if (onDuplicateAccept && memory.votes.some((vote) => vote.ballot === ballot))
+          return onDuplicateAccept(message, memory);
         if (ballot < memory.promised) return refuse(message, memory);
-        if (unprepared && ballot > memory.promised) return unprepared(message, memory);
+        if (onUnpreparedAccept && ballot > memory.promised)
+          return onUnpreparedAccept(message, memory);
         memory.promised = ballot;
         memory.votes = [
           ...memory.votes.filter((vote) => vote.ballot !== ballot),
@@ -250,14 +257,16 @@ const textbookVariant = (
 
 export const ACCEPTOR_VARIANTS: readonly AcceptorVariant[] = [
   textbookVariant(1, 'equal-again', 'promises an equal ballot again', {
-    equalPrepare: ({ ballot }, { votes }) => ({
+    onEqualBallotPrepare: ({ ballot }, { votes }) => ({
       kind: 'promise',
       ballot,
       votes: lastVoteOnly(votes.filter((vote) => (vote.ballot as number) < (ballot as number))),
     }),
   }),
   textbookVariant(1, 'equal-nack', 'refuses an equal ballot with a nack', {}),
-  textbookVariant(1, 'equal-silence', 'ignores an equal ballot', { equalPrepare: () => undefined }),
+  textbookVariant(1, 'equal-silence', 'ignores an equal ballot', {
+    onEqualBallotPrepare: () => undefined,
+  }),
   variant(
     1,
     'kept-answers',
@@ -274,7 +283,7 @@ export const ACCEPTOR_VARIANTS: readonly AcceptorVariant[] = [
   }),
   textbookVariant(2, 'silent-no', 'refuses in silence', {
     refuse: () => undefined,
-    equalPrepare: () => undefined,
+    onEqualBallotPrepare: () => undefined,
   }),
   textbookVariant(2, 'promise-as-no', 'refuses with a promise of the higher ballot', {
     refuse: (_message, { promised, votes }) => ({
@@ -290,19 +299,19 @@ export const ACCEPTOR_VARIANTS: readonly AcceptorVariant[] = [
         : { kind: 'accepted', ballot: promised, value: message.value },
   }),
   textbookVariant(3, 'unprepared-refused', 'refuses an accept above its promise', {
-    unprepared: (message) => nack(message),
+    onUnpreparedAccept: (message) => nack(message),
   }),
   textbookVariant(3, 'unprepared-unexpected', 'does not expect an accept above its promise', {
-    unprepared: () => ({ skip: { reason: 'no promise was asked for' } }),
+    onUnpreparedAccept: () => ({ skip: { reason: 'no promise was asked for' } }),
   }),
   textbookVariant(4, 'duplicate-again', 'acknowledges a vote again, even below a later promise', {
-    duplicate: (message) => acceptedReply(message),
+    onDuplicateAccept: (message) => acceptedReply(message),
   }),
   textbookVariant(4, 'duplicate-nack', 'refuses an accept that it has voted for', {
-    duplicate: (message) => nack(message),
+    onDuplicateAccept: (message) => nack(message),
   }),
   textbookVariant(4, 'duplicate-silence', 'ignores an accept that it has voted for', {
-    duplicate: () => undefined,
+    onDuplicateAccept: () => undefined,
   }),
   variant(5, 'pairs', 'ballots are pairs', () => mutantModule('H9', { ballotKind: 'pair' })),
   variant(6, 'votes-apart', 'a vote does not raise the promise: the highest vote is kept', () =>
@@ -311,7 +320,9 @@ export const ACCEPTOR_VARIANTS: readonly AcceptorVariant[] = [
   variant(6, 'compares-both', 'compares with the highest of promise and vote', () =>
     mutantModule('H1'),
   ),
-  textbookVariant(7, 'whole-log', 'a promise carries all votes', { report: (votes) => [...votes] }),
+  textbookVariant(7, 'whole-log', 'a promise carries all votes', {
+    selectVotesToReport: (votes) => [...votes],
+  }),
   variant(11, 'register', "a register's: a vote erases the promise, and both count", () =>
     modelAcceptor(casPaxosAcceptor),
   ),
@@ -321,7 +332,7 @@ export const ACCEPTOR_VARIANTS: readonly AcceptorVariant[] = [
   ),
   variant(14, 'no-restart', 'cannot be restarted', () => textbookAcceptor({})),
   textbookVariant(17, 'duplicate-unexpected', 'does not expect the same accept twice', {
-    duplicate: () => ({ skip: { reason: 'duplicate accept' } }),
+    onDuplicateAccept: () => ({ skip: { reason: 'duplicate accept' } }),
   }),
   variant(
     18,

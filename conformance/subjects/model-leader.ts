@@ -121,7 +121,10 @@ class ModelLeader implements LocalLeader {
     while (this.ballots.ownerOf(ballot) !== this.init.node) ballot++;
     this.ballot = this.highestSeenBallot = ballot;
     this.store.save(this.init.dir, { ballot } satisfies DurableState);
-    return [{ kind: 'prepare', ballot: this.ballots.token(ballot) }, ...this.proposeIfAllowed()];
+    return [
+      { kind: 'prepare', ballot: this.ballots.toWireBallot(ballot) },
+      ...this.proposeIfAllowed(),
+    ];
   }
 
   /**
@@ -144,7 +147,11 @@ class ModelLeader implements LocalLeader {
     if (value === undefined) return [];
     this.accepts = [...this.accepts, { ballot, value }];
     return [
-      { kind: 'accept', ballot: this.ballots.token(this.ballot), value: this.values.token(value) },
+      {
+        kind: 'accept',
+        ballot: this.ballots.toWireBallot(this.ballot),
+        value: this.values.toWireValue(value),
+      },
     ];
   }
 
@@ -158,7 +165,10 @@ class ModelLeader implements LocalLeader {
       (value) => !this.announcedValues.includes(value),
     );
     this.announcedValues = [...this.announcedValues, ...newlyChosenValues];
-    return newlyChosenValues.map((value) => ({ kind: 'chosen', value: this.values.token(value) }));
+    return newlyChosenValues.map((value) => ({
+      kind: 'chosen',
+      value: this.values.toWireValue(value),
+    }));
   }
 
   /**

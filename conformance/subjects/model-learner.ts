@@ -28,7 +28,7 @@ class ModelLearner implements LocalLearner {
   private readonly values = new ValueTable();
   private histories: readonly History[];
   private accepts: readonly Vote[] = [];
-  private decided: readonly Value[] = [];
+  private decidedValues: readonly Value[] = [];
 
   constructor(
     private readonly init: InitCommand,
@@ -55,12 +55,12 @@ class ModelLearner implements LocalLearner {
       quorums: majorities(this.init.nodes.length),
     };
     const newlyDecidedValues = this.learner(messages).filter(
-      (value) => !this.decided.includes(value),
+      (value) => !this.decidedValues.includes(value),
     );
-    this.decided = [...this.decided, ...newlyDecidedValues];
+    this.decidedValues = [...this.decidedValues, ...newlyDecidedValues];
     return newlyDecidedValues.map((value) => ({
       kind: 'decided',
-      value: this.values.token(value),
+      value: this.values.toWireValue(value),
     }));
   }
 }

@@ -66,46 +66,57 @@ const RETRY_DELAY = 100;
 class ModelNode extends BaseNode<Message, Disk> {
   private readonly values = new ValueTable();
   private acceptor: unknown;
-  private opened: Ballot;
+  private lastStartedBallot: Ballot;
   /** The highest ballot that the node has seen. */
-  private seen: Ballot = 0;
+  private highestSeenBallot: Ballot = 0;
   private currentBallot: Ballot = 0;
   private clientValue: Value | undefined;
   private histories: readonly History[];
   private accepts: readonly Vote[] = [];
-  private decided: readonly Value[] = [];
+  private decidedValues: readonly Value[] = [];
 
   constructor(
     init: InitCommand,
-    private readonly parts: NodeParts,
+    private readonly components: NodeParts,
     store: StateStore,
   ) {
     super(init, store);
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
     const savedState = this.loadSavedState();
     this.acceptor =
-      savedState === undefined ? parts.machine.initial : parts.machine.restart(savedState.acceptor);
-    this.opened = savedState === undefined || parts.forgetsBallot ? 0 : savedState.opened;
+      savedState === undefined
+        ? components.machine.initial
+        : components.machine.restart(savedState.acceptor);
+    this.lastStartedBallot =
+      savedState === undefined || components.forgetsBallot ? 0 : savedState.opened;
   }
 
   state(): unknown {
-    const { acceptor, opened, seen, currentBallot, clientValue, histories, accepts, decided } =
-      this;
+    const {
+      acceptor,
+      lastStartedBallot,
+      highestSeenBallot,
+      currentBallot,
+      clientValue,
+      histories,
+      accepts,
+      decidedValues,
+    } = this;
     return {
       acceptor,
-      opened,
-      seen,
+      opened: lastStartedBallot,
+      seen: highestSeenBallot,
       leading: currentBallot,
       wanted: clientValue ?? null,
       histories,
       accepts,
-      decided,
+      decided: decidedValues,
     };
   }
 
   propose(value: unknown): Effects {
     return this.runStep(() => {
-      if (this.decided.length > 0 || this.clientValue !== undefined) return;
+      if (this.decidedValues.length > 0 || this.clientValue !== undefined) return;
       this.clientValue = this.values.indexOf(value);
       this.startBallot();
     });
@@ -113,17 +124,18 @@ class ModelNode extends BaseNode<Message, Disk> {
 
   fire(): Effects {
     return this.runStep(() => {
-      if (this.decided.length === 0 && this.clientValue !== undefined) this.startBallot();
+      if (this.decidedValues.length === 0 && this.clientValue !== undefined) this.startBallot();
     });
   }
 
   protected durableState(): Disk {
-    return { acceptor: this.acceptor, opened: this.opened };
+    return { acceptor: this.acceptor, opened: this.lastStartedBallot };
   }
 
   protected receive(message: Message, from: string): void {
-    const { machine } = this.parts;
-    if (message.kind !== 'act') this.seen = Math.max(this.seen, message.ballot);
+    const { machine } = this.components;
+    if (message.kind !== 'act')
+      this.highestSeenBallot = Math.max(this.highestSeenBallot, message.ballot);
     switch (message.kind) {
       case 'prepare':
         this.applyAcceptorStep(machine.prepare(this.acceptor, message.ballot), from);
@@ -140,7 +152,7 @@ class ModelNode extends BaseNode<Message, Disk> {
         break;
       }
       case 'nack':
-        this.seen = Math.max(this.seen, message.seen);
+        this.highestSeenBallot = Math.max(this.highestSeenBallot, message.seen);
         this.receiveReply({ kind: 'nack', ballot: message.ballot, of: message.of }, from);
         break;
       case 'promise':
@@ -168,7 +180,7 @@ class ModelNode extends BaseNode<Message, Disk> {
     { state, replies }: ReturnType<AcceptorMachine['prepare']>,
     requester: string | null,
   ): void {
-    const { machine } = this.parts;
+    const { machine } = this.components;
     const isInternalStep = requester === null;
     this.acceptor = state;
     for (const reply of replies) {
@@ -186,19 +198,19 @@ class ModelNode extends BaseNode<Message, Disk> {
       case 'promise': {
         const vote = reply.vote && {
           ballot: reply.vote.ballot,
-          value: this.values.token(reply.vote.value),
+          value: this.values.toWireValue(reply.vote.value),
         };
         this.logEvent({ kind: 'promise', ballot, votes: vote === null ? [] : [vote] });
         return { kind: 'promise', ballot, vote };
       }
       case 'accepted': {
-        const value = this.values.token(reply.value);
+        const value = this.values.toWireValue(reply.value);
         this.logEvent({ kind: 'accepted', ballot, value });
         return { kind: 'accepted', ballot, value };
       }
       case 'nack':
         this.logEvent({ kind: 'nack', ballot, of: reply.of });
-        return { kind: 'nack', ballot, of: reply.of, seen: this.seen };
+        return { kind: 'nack', ballot, of: reply.of, seen: this.highestSeenBallot };
     }
   }
 
@@ -217,9 +229,9 @@ class ModelNode extends BaseNode<Message, Disk> {
    */
   private startBallot(): void {
     const { nodes } = this.init;
-    let ballot = Math.max(this.seen, this.opened) + 1;
+    let ballot = Math.max(this.highestSeenBallot, this.lastStartedBallot) + 1;
     while ((ballot - 1) % nodes.length !== this.nodeIndex) ballot++;
-    this.opened = this.currentBallot = ballot;
+    this.lastStartedBallot = this.currentBallot = ballot;
     this.logEvent({ kind: 'prepare', ballot });
     this.broadcast({ kind: 'prepare', ballot });
     this.retryAfter(RETRY_DELAY + this.nodeIndex);
@@ -235,7 +247,7 @@ class ModelNode extends BaseNode<Message, Disk> {
     const {
       clientValue,
       currentBallot: ballot,
-      parts: { leader, quorums },
+      components: { leader, quorums },
     } = this;
     if (clientValue === undefined || this.accepts.some((vote) => vote.ballot === ballot)) return;
     const heard = this.histories.map((history) => leader.hears(history, ballot));
@@ -248,7 +260,7 @@ class ModelNode extends BaseNode<Message, Disk> {
     if (value === undefined) return;
     this.accepts = [...this.accepts, { ballot, value }];
     const quorum = this.init.nodes.filter((_, index) => heard[index]!.length > 0);
-    const message = { kind: 'accept' as const, ballot, value: this.values.token(value) };
+    const message = { kind: 'accept' as const, ballot, value: this.values.toWireValue(value) };
     this.logEvent({ ...message, ...(quorum.length > 0 && { quorum }) });
     this.broadcast(message);
     this.learn();
@@ -258,14 +270,14 @@ class ModelNode extends BaseNode<Message, Disk> {
     const {
       accepts,
       histories,
-      parts: { learner, quorums },
+      components: { learner, quorums },
     } = this;
     const messages: MessageHistory = { accepts, histories, quorums };
     for (const value of learner(messages).filter(
-      (candidate) => !this.decided.includes(candidate),
+      (candidate) => !this.decidedValues.includes(candidate),
     )) {
-      this.decided = [...this.decided, value];
-      this.logEvent({ kind: 'decided', value: this.values.token(value) });
+      this.decidedValues = [...this.decidedValues, value];
+      this.logEvent({ kind: 'decided', value: this.values.toWireValue(value) });
     }
   }
 }

@@ -23,7 +23,7 @@ interface LeaderBehaviour {
    * Selects the value to propose. `candidates` holds the client's request, followed by the votes
    * that a majority reported.
    */
-  readonly choose?: (candidates: readonly Candidate[], ballot: number) => Candidate;
+  readonly chooseValue?: (candidates: readonly Candidate[], ballot: number) => Candidate;
   /** Returns the leader's next ballot, given the highest one that it has seen. */
   readonly nextBallot?: (
     highestSeenBallot: number,
@@ -52,7 +52,7 @@ const createLeaderModule = (createBehaviour: () => LeaderBehaviour) => (): NodeM
 function createLeaderWith(
   { node, nodes, leaders }: InitCommand,
   {
-    choose = highestCandidate,
+    chooseValue = highestCandidate,
     nextBallot = nextOwnedBallot,
     interpretNack = (refusal) => refusal,
   }: LeaderBehaviour,
@@ -96,7 +96,7 @@ function createLeaderWith(
       return {
         kind: 'accept',
         ballot,
-        value: choose([request!, ...[...repliesOfKind.values()].flat()], ballot).value,
+        value: chooseValue([request!, ...[...repliesOfKind.values()].flat()], ballot).value,
       };
     },
   };
@@ -104,13 +104,13 @@ function createLeaderWith(
 
 const keepsFirstValue = (): LeaderBehaviour => {
   let firstChoice: Candidate | undefined;
-  return { choose: (candidates) => (firstChoice ??= highestCandidate(candidates)) };
+  return { chooseValue: (candidates) => (firstChoice ??= highestCandidate(candidates)) };
 };
 
 const usesEachVoteOnce = (): LeaderBehaviour => {
   const seenBallots = new Set<number>();
   return {
-    choose(candidates) {
+    chooseValue(candidates) {
       const unseenCandidates = candidates.filter(
         ({ ballot }) => ballot === 0 || !seenBallots.has(ballot),
       );
@@ -123,7 +123,8 @@ const usesEachVoteOnce = (): LeaderBehaviour => {
 const ignoresVotesFromThirdBallot = (): LeaderBehaviour => {
   let ballotCount = 0;
   return {
-    choose: (candidates) => (++ballotCount < 3 ? highestCandidate(candidates) : candidates[0]!),
+    chooseValue: (candidates) =>
+      ++ballotCount < 3 ? highestCandidate(candidates) : candidates[0]!,
   };
 };
 
@@ -154,7 +155,7 @@ const usesForeignBallots = (): LeaderBehaviour => ({
 const remembersHighestVote = (): LeaderBehaviour => {
   let highestVoteSoFar: Candidate | undefined;
   return {
-    choose: (candidates) =>
+    chooseValue: (candidates) =>
       (highestVoteSoFar = highestCandidate([
         ...candidates,
         ...(highestVoteSoFar === undefined ? [] : [highestVoteSoFar]),
@@ -169,7 +170,7 @@ const remembersHighestVote = (): LeaderBehaviour => {
 const countsOwnProposal = (): LeaderBehaviour => {
   let lastProposal: Candidate | undefined;
   return {
-    choose: (candidates, ballot) =>
+    chooseValue: (candidates, ballot) =>
       (lastProposal = {
         ...highestCandidate([...candidates, ...(lastProposal === undefined ? [] : [lastProposal])]),
         ballot,

@@ -41,9 +41,15 @@ export class CephCluster {
     const fsid = randomUUID();
     writeFileSync(join(folder, 'ceph.conf'), cluster.configuration(fsid));
     const members = MONITORS.flatMap((name) => ['--addv', name, cluster.address(name)]);
-    await cluster.tool('monmaptool', '--create', '--fsid', fsid, ...members, 'monmap');
+    await cluster.runCephTool('monmaptool', '--create', '--fsid', fsid, ...members, 'monmap');
     for (const name of MONITORS)
-      await cluster.tool('ceph-mon', ...cluster.options(name), '--mkfs', '--monmap', 'monmap');
+      await cluster.runCephTool(
+        'ceph-mon',
+        ...cluster.options(name),
+        '--mkfs',
+        '--monmap',
+        'monmap',
+      );
     return cluster;
   }
 
@@ -84,12 +90,12 @@ export class CephCluster {
 
   /** Writes a key and returns once the cluster has acknowledged the write. */
   async put(key: string, value: string): Promise<void> {
-    requireSuccess('ceph config-key set', await this.client('set', key, value));
+    requireSuccess('ceph config-key set', await this.runConfigKeyCommand('set', key, value));
   }
 
   /** Reads a key. Returns undefined if the cluster answers that the key does not exist. */
   async get(key: string): Promise<string | undefined> {
-    const output = await this.client('get', key);
+    const output = await this.runConfigKeyCommand('get', key);
     return output.status === ENOENT && output.stderr.includes('ENOENT')
       ? undefined
       : requireSuccess('ceph config-key get', output).trim();
@@ -103,15 +109,15 @@ export class CephCluster {
     const removalArgs = MONITORS.filter((otherMonitor) => otherMonitor !== name).flatMap(
       (otherMonitor) => ['--rm', otherMonitor],
     );
-    await this.tool('ceph-mon', ...this.options(name), '--extract-monmap', 'alone');
-    await this.tool('monmaptool', 'alone', ...removalArgs);
-    await this.tool('ceph-mon', ...this.options(name), '--inject-monmap', 'alone');
+    await this.runCephTool('ceph-mon', ...this.options(name), '--extract-monmap', 'alone');
+    await this.runCephTool('monmaptool', 'alone', ...removalArgs);
+    await this.runCephTool('ceph-mon', ...this.options(name), '--inject-monmap', 'alone');
   }
 
   /** Returns the checksum of each Paxos version (slot) in the store of a stopped monitor. */
   async checksums(name: Monitor): Promise<Map<number, string>> {
     const store = `store.${name}/store.db`;
-    const checksumOutput = await this.tool(
+    const checksumOutput = await this.runCephTool(
       'ceph-kvstore-tool',
       'rocksdb',
       store,
@@ -151,7 +157,7 @@ debug_paxos = 10
     return ['-i', name, '--public-addrv', this.address(name)];
   }
 
-  private async tool(program: string, ...args: string[]): Promise<string> {
+  private async runCephTool(program: string, ...args: string[]): Promise<string> {
     const options = { cwd: this.folder, env };
     return requireSuccess(program, await run(program, ['-c', 'ceph.conf', ...args], options));
   }
@@ -160,7 +166,7 @@ debug_paxos = 10
    * Runs `ceph config-key` against the running monitors only, because another process may have
    * taken a stopped monitor's port.
    */
-  private client(...args: string[]): Promise<Output> {
+  private runConfigKeyCommand(...args: string[]): Promise<Output> {
     const hosts = [...this.processes.keys()].map((name) => this.address(name)).join(',');
     const options = ['-c', 'ceph.conf', '--mon-host-override', hosts];
     return run('ceph', [...options, 'config-key', ...args], { cwd: this.folder, env });

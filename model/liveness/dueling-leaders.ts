@@ -108,9 +108,9 @@ export interface DuelEnvironment {
    * If true, a leader retries only after every live acceptor has replied and it cannot proceed. If
    * false, it may retry at any time.
    */
-  readonly patient: boolean;
+  readonly retriesOnlyWhenRefused: boolean;
   /** Whether acceptors may crash and restart with only their durable state. */
-  readonly crashes: boolean;
+  readonly allowsCrashes: boolean;
 }
 
 const noReplies = ({ quorums }: Duel): readonly DuelReply[] =>
@@ -134,7 +134,7 @@ export function duelSteps(duel: Duel, state: DuelState, environment: DuelEnviron
     ...deliverySteps(duel, state, leader, environment),
     ...proposalSteps(duel, state, leader),
   ]);
-  return environment.crashes ? [...steps, ...crashSteps(duel, state)] : steps;
+  return environment.allowsCrashes ? [...steps, ...crashSteps(duel, state)] : steps;
 }
 
 const crashSteps = ({ machine }: Duel, state: DuelState): DuelStep[] =>
@@ -164,7 +164,8 @@ function prepareSteps(
   const { ballot: previousBallot } = state.attempts[leader]!;
   if (
     previousBallot !== NO_BALLOT &&
-    (!duel.retry.again || (environment.patient && !isRefused(duel, state, leader, environment)))
+    (!duel.retry.again ||
+      (environment.retriesOnlyWhenRefused && !isRefused(duel, state, leader, environment)))
   )
     return [];
   // Adding 0.5 places the new ballot between the leader's previous ballot and the next higher

@@ -66,14 +66,14 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
     'quorum',
     'some nodes go by the old members, others by the new ones',
     'configuration-of-slot',
-    { inForce: (_slot, _decidedBy, candidates) => candidates.slice(0, 2) },
+    { configurationsForSlot: (_slot, _decidedBy, candidates) => candidates.slice(0, 2) },
   ),
   reconfigurationMutant(
     'R2',
     'leader',
     'a new configuration is used before the old one has decided it',
     'configuration-of-slot',
-    { decision: (_chosen, proposedValues) => proposedValues },
+    { decidedValues: (_chosen, proposedValues) => proposedValues },
   ),
   reconfigurationMutant(
     'R3',
@@ -88,7 +88,7 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
     'a new member counts in slots from before its time, without what was accepted there',
     'configuration-of-slot',
     {
-      inForce: (slot, decidedConfigurations) =>
+      configurationsForSlot: (slot, decidedConfigurations) =>
         [slot, slot + 1].flatMap((targetSlot) =>
           configurationsInForce(targetSlot, decidedConfigurations),
         ),
@@ -100,7 +100,8 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
     'votes of nodes that are no members count',
     'decision-has-quorum',
     {
-      choosing: (members, acceptors) => setsOfSize(acceptors, Math.floor(sizeOf(members) / 2) + 1),
+      phase2Quorums: (members, acceptors) =>
+        setsOfSize(acceptors, Math.floor(sizeOf(members) / 2) + 1),
     },
   ),
   reconfigurationMutant(
@@ -109,7 +110,7 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
     'exceeds the window: goes by the members that it knows in a slot whose members are not decided yet',
     'configuration-of-slot',
     {
-      inForce: (slot, decidedConfigurations) =>
+      configurationsForSlot: (slot, decidedConfigurations) =>
         configurationsInForce(
           slot,
           (targetSlot) =>
@@ -135,5 +136,5 @@ export const reconfigurationWith = (
   ballots: number,
   slots: number,
   values: number,
-  window = 1,
-): Synod => reconfiguration(acceptors, ballots, slots, values, { ...parts, window });
+  windowSlots = 1,
+): Synod => reconfiguration(acceptors, ballots, slots, values, { ...parts, windowSlots });

@@ -20,12 +20,6 @@ import type { Voting, VotingState } from './voting.js';
 import { initialVoting, isSafeAt, takeVoting, votingSuccessors } from './voting.js';
 
 type Bounds = readonly [acceptors: number, ballots: number, values: number, states: number];
-/**
- * Selects the model sizes that have at most `maxStates` states, or all sizes when slow tests are
- * enabled.
- */
-const withinStateLimit = (maxStates: number, bounds: readonly Bounds[]): readonly Bounds[] =>
-  bounds.filter(([, , , states]) => process.env.PAXCHECK_SLOW !== undefined || states <= maxStates);
 
 /**
  * Applies the refinement mapping to every reachable step. Counts the states, the steps that change
@@ -65,13 +59,11 @@ const mapSynod = (protocol: Synod) =>
   );
 
 describe('Synod refines Voting', () => {
-  it.each(
-    withinStateLimit(2000, [
-      [1, 3, 2, 275],
-      [2, 3, 2, 1501],
-      [3, 2, 2, 3921],
-    ]),
-  )('for the reference (A=%i B=%i V=%i: all %i states)', (acceptors, ballots, values, states) => {
+  it.each<Bounds>([
+    [1, 3, 2, 275],
+    [2, 3, 2, 1501],
+    [3, 2, 2, 3921],
+  ])('for the reference (A=%i B=%i V=%i: all %i states)', (acceptors, ballots, values, states) => {
     const mappingResult = mapSynod(synod(acceptors, ballots, values));
     expect(mappingResult).toMatchObject({ states, impossible: [] });
     expect(mappingResult.step).toBeGreaterThan(0);
@@ -89,13 +81,11 @@ describe('Synod refines Voting', () => {
 });
 
 describe('Voting refines Consensus', () => {
-  it.each(
-    withinStateLimit(2000, [
-      [2, 3, 2, 262],
-      [3, 2, 2, 599],
-      [3, 3, 2, 6752],
-    ]),
-  )('in every step (A=%i B=%i V=%i: all %i states)', (acceptors, ballots, values, states) => {
+  it.each<Bounds>([
+    [2, 3, 2, 262],
+    [3, 2, 2, 599],
+    [3, 3, 2, 6752],
+  ])('in every step (A=%i B=%i V=%i: all %i states)', (acceptors, ballots, values, states) => {
     const votingModel: Voting = { ballots, values, quorums: majorities(acceptors) };
     const mappingResult = mapAll<VotingState>(
       initialVoting(votingModel),

@@ -44,7 +44,7 @@ export interface ReplicaParts {
 
 export const referenceReplica: ReplicaParts = {
   mayExecute: ({ machine: { next } }, slot) =>
-    allows(appliedInOrder, { applied: { next, mayRepeat: false }, slot, mayPass: false }),
+    allows(appliedInOrder, { progress: { next, mayRepeat: false }, slot, maySkipSlots: false }),
   snapshotOf: ({ machine }) => machine,
   restored: ({ snapshot }) => snapshot,
 };

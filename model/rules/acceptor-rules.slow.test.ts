@@ -338,7 +338,7 @@ describe('an acceptor that does whatever the rules allow', () => {
     [2, 2, 2, 489],
     [3, 2, 2, 25561],
   ] as const;
-  it.each(bounds.filter(([acceptors]) => process.env.PAXCHECK_SLOW !== undefined || acceptors < 3))(
+  it.each(bounds)(
     'is safe: four rules are enough (A=%i B=%i V=%i) [agreement]',
     (a, b, v, distinct) => {
       expect(exploreLax(synod(a, b, v))).toEqual({ distinct, violation: null });

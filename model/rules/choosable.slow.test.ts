@@ -7,8 +7,6 @@ import { initialCluster, messageHistoryOf, successors, synod } from '../synod.js
 import { flexible } from '../quorum.js';
 import { register } from '../register.js';
 
-const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-
 /** Returns all reachable states of a small cluster. */
 function reachableStates(protocol: Synod): Cluster[] {
   const statesByJson = new Map([
@@ -120,7 +118,7 @@ describe('createObstacleFinder', () => {
     ['a register, A=3 B=2', register(3, 2)],
     ['a register, A=3 B=2, quorums of 3 and 1', register(3, 2, { quorums: flexible(3, 3, 1) })],
   ];
-  it.each(RUNS_SLOW_TESTS ? [...fastCases, ...slowCases] : fastCases)(
+  it.each([...fastCases, ...slowCases])(
     'finds no obstacle exactly if some continuation chooses the value in the ballot (%s)',
     (_, protocol) => {
       const votes = votesOf(protocol);

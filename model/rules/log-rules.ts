@@ -24,12 +24,12 @@ export const appliedIsDecided: Guard<{
  * slot, because the acceptor can no longer report the vote afterwards.
  */
 export const trimmedIsChosen: Guard<{
-  readonly voted: boolean;
+  readonly hasVoted: boolean;
   readonly chosen: readonly Value[];
 }> = {
   'trimmed-is-chosen': {
     formula: 'the acceptor voted in no ballot of this slot, or a value is chosen in it',
-    holds: ({ voted, chosen }) => !voted || chosen.length > 0,
+    holds: ({ hasVoted, chosen }) => !hasVoted || chosen.length > 0,
     numbers: () => 'it voted in this slot, and nothing is chosen in it',
   },
 };
@@ -46,28 +46,28 @@ export interface ApplyProgress {
 }
 
 export interface ApplyContext {
-  readonly applied: ApplyProgress;
+  readonly progress: ApplyProgress;
   readonly slot: number;
   /**
    * Whether the slots from `next` up to `slot` may be skipped, because they have nothing to apply
    * or the trace omits some applied slots.
    */
-  readonly mayPass: boolean;
+  readonly maySkipSlots: boolean;
 }
 
 /** A state machine applies the slots in order, each exactly once and without gaps. */
 export const appliedInOrder: Guard<ApplyContext> = {
   'not-again': {
     formula: 'slot >= the one that comes next, or the node has restarted',
-    holds: ({ applied, slot }) =>
-      applied.next === undefined || applied.mayRepeat || slot >= applied.next,
-    numbers: ({ applied, slot }) => `slot ${slot}; next is slot ${applied.next ?? '?'}`,
+    holds: ({ progress, slot }) =>
+      progress.next === undefined || progress.mayRepeat || slot >= progress.next,
+    numbers: ({ progress, slot }) => `slot ${slot}; next is slot ${progress.next ?? '?'}`,
   },
   'none-left-out': {
     formula: 'slot <= the one that comes next, or what lies between is nothing to apply',
-    holds: ({ applied, slot, mayPass }) =>
-      applied.next === undefined || slot <= applied.next || mayPass,
-    numbers: ({ applied, slot }) => `slot ${slot}; next is slot ${applied.next ?? '?'}`,
+    holds: ({ progress, slot, maySkipSlots }) =>
+      progress.next === undefined || slot <= progress.next || maySkipSlots,
+    numbers: ({ progress, slot }) => `slot ${slot}; next is slot ${progress.next ?? '?'}`,
   },
 };
 
@@ -75,23 +75,26 @@ export const appliedInOrder: Guard<ApplyContext> = {
  * A local read, such as one under a lease, must see every slot acknowledged to a client before the
  * read began.
  */
-export const readIsFresh: Guard<{ readonly upto: number; readonly acknowledgedSlot: number }> = {
+export const readIsFresh: Guard<{
+  readonly lastReadSlot: number;
+  readonly acknowledgedSlot: number;
+}> = {
   'read-is-fresh': {
     formula:
       'the state that is read has every slot of which a client was told before the read began',
-    holds: ({ upto, acknowledgedSlot }) => upto >= acknowledgedSlot,
-    numbers: ({ upto, acknowledgedSlot }) =>
-      `the state after slot ${upto}; a client was told of slot ${acknowledgedSlot}`,
+    holds: ({ lastReadSlot, acknowledgedSlot }) => lastReadSlot >= acknowledgedSlot,
+    numbers: ({ lastReadSlot, acknowledgedSlot }) =>
+      `the state after slot ${lastReadSlot}; a client was told of slot ${acknowledgedSlot}`,
   },
 };
 
 export interface ConfigureContext {
   /** The configuration that the node announces it has adopted. */
-  readonly announced: Configuration;
+  readonly announcedConfiguration: Configuration;
   /** The configuration that was first announced with the same epoch number, if any. */
-  readonly first: Configuration | undefined;
+  readonly firstConfigurationOfEpoch: Configuration | undefined;
   /** The known configurations of other epochs. */
-  readonly others: readonly Configuration[];
+  readonly otherConfigurations: readonly Configuration[];
   /**
    * A slot that this configuration governs but that was used before the configuration was adopted,
    * if there is such a slot.
@@ -121,21 +124,25 @@ const formatConfiguration = (
 export const configurationOfSlot: Guard<ConfigureContext> = {
   'same-everywhere': {
     formula: 'whatever was said of the epoch before: the same members, quorums and first slot',
-    holds: ({ announced, first }) => first === undefined || sameConfiguration(announced, first),
-    numbers: ({ announced, first }, names) =>
-      `${formatConfiguration(announced, names)}; said before: ` +
-      (first === undefined ? 'nothing' : formatConfiguration(first, names)),
+    holds: ({ announcedConfiguration, firstConfigurationOfEpoch }) =>
+      firstConfigurationOfEpoch === undefined ||
+      sameConfiguration(announcedConfiguration, firstConfigurationOfEpoch),
+    numbers: ({ announcedConfiguration, firstConfigurationOfEpoch }, names) =>
+      `${formatConfiguration(announcedConfiguration, names)}; said before: ` +
+      (firstConfigurationOfEpoch === undefined
+        ? 'nothing'
+        : formatConfiguration(firstConfigurationOfEpoch, names)),
   },
   'epochs-in-order': {
     formula: 'a lower epoch begins in no later slot, a higher one in no earlier slot',
-    holds: ({ announced, others }) =>
-      others.every(({ epoch, from }) =>
-        epoch < announced.epoch
-          ? from <= announced.from
-          : epoch === announced.epoch || from >= announced.from,
+    holds: ({ announcedConfiguration, otherConfigurations }) =>
+      otherConfigurations.every(({ epoch, from }) =>
+        epoch < announcedConfiguration.epoch
+          ? from <= announcedConfiguration.from
+          : epoch === announcedConfiguration.epoch || from >= announcedConfiguration.from,
       ),
-    numbers: ({ announced, others }) =>
-      [announced, ...others]
+    numbers: ({ announcedConfiguration, otherConfigurations }) =>
+      [announcedConfiguration, ...otherConfigurations]
         .sort((a, b) => a.epoch - b.epoch)
         .map(({ epoch, from }) => `epoch ${epoch} from slot ${from}`)
         .join(', '),
@@ -145,7 +152,7 @@ export const configurationOfSlot: Guard<ConfigureContext> = {
       'no slot from the first on was used without it: nothing proposed, voted for, or decided ' +
       'there before anybody had adopted it, nothing proposed there by this node before it did',
     holds: ({ prematureSlot }) => prematureSlot === undefined,
-    numbers: ({ announced, prematureSlot }) =>
-      `in force from slot ${announced.from}; slot ${prematureSlot ?? '?'} was used before`,
+    numbers: ({ announcedConfiguration, prematureSlot }) =>
+      `in force from slot ${announcedConfiguration.from}; slot ${prematureSlot ?? '?'} was used before`,
   },
 };

@@ -38,9 +38,8 @@ function walkedStates(bounds: WholeBounds, runs: number): WholeState[] {
 }
 
 const SMALL_BOUNDS = { acceptors: 3, ballots: 3, length: 2 } as const;
-const SLOW_TEST_LEVEL = process.env.PAXCHECK_SLOW;
-const [maxStates, walks] =
-  SLOW_TEST_LEVEL === 'all' ? [5000, 40] : SLOW_TEST_LEVEL ? [500, 40] : [200, 10];
+const maxStates = process.env.PAXCHECK_SLOW === 'all' ? 5000 : 500;
+const walks = 40;
 
 it.each(['entry', 'history'] as const)(
   'the inductive invariant holds in the states of a correct cluster (%s)',

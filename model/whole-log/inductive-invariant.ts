@@ -167,7 +167,7 @@ const blocksLowerBallots = (
 interface Candidacy {
   readonly leader: Ballot;
   readonly isLeading: boolean;
-  readonly promised: AcceptorSet;
+  readonly promisers: AcceptorSet;
 }
 
 /**
@@ -186,7 +186,7 @@ function hasOneLeaderPerBallot(
   const candidacies = candidates.map((leader): Candidacy => ({
     leader,
     isLeading: leaders.some(({ ballot }) => ballot === leader),
-    promised: setOf(
+    promisers: setOf(
       acceptors.flatMap(({ reports }, position) =>
         reports.some(({ ballot }) => ballot === leader) ? [position] : [],
       ),
@@ -204,11 +204,11 @@ function hasOneLeaderPerBallot(
           promised < ballotOfLeader(candidacy.leader) ? [index] : [],
         ),
       );
-      const winningQuorums = ({ isLeading, promised }: Candidacy): readonly AcceptorSet[] =>
+      const winningQuorums = ({ isLeading, promisers }: Candidacy): readonly AcceptorSet[] =>
         isLeading
           ? [0]
           : quorums.phase1.filter((quorum) =>
-              includesQuorum([quorum], promised | unpromisedAcceptors),
+              includesQuorum([quorum], promisers | unpromisedAcceptors),
             );
       return !winningQuorums(candidacy).some((quorum) =>
         winningQuorums(rival).some(

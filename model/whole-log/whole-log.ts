@@ -106,13 +106,14 @@ export const promiseIsHighest: Guard<{ readonly ballot: Ballot; readonly promise
 
 /** In protocols whose ballots have no fixed owner, this rule ensures one leader per ballot. */
 export const onePromisePerBallot: Guard<{
-  readonly to: string;
-  readonly before: string | undefined;
+  readonly leaderId: string;
+  readonly previousLeaderId: string | undefined;
 }> = {
   'one-promise-per-ballot': {
     formula: 'a promised b to nobody else',
-    holds: ({ to, before }) => before === undefined || before === to,
-    numbers: ({ before }) => `a promised it to ${before ?? 'nobody'}`,
+    holds: ({ leaderId, previousLeaderId }) =>
+      previousLeaderId === undefined || previousLeaderId === leaderId,
+    numbers: ({ previousLeaderId }) => `a promised it to ${previousLeaderId ?? 'nobody'}`,
   },
 };
 
@@ -135,16 +136,16 @@ interface Election {
    * `promisers` holds the acceptors that promised the ballot. `promisersWithoutNewerLog` holds the
    * subset whose logs are no more up to date than the log that the new leader adopted.
    */
-  readonly promised: AcceptorSet;
-  readonly notAhead: AcceptorSet;
-  readonly adopted: LogEnd;
+  readonly promisers: AcceptorSet;
+  readonly promisersWithoutNewerLog: AcceptorSet;
+  readonly adoptedLogEnd: LogEnd;
 }
 
 export const leaderHasQuorum: Guard<Election> = {
   'leader-has-quorum': {
     formula: 'a quorum promised b',
-    holds: ({ quorums, promised }) => includesQuorum(quorums, promised),
-    numbers: ({ promised }, names) => `promised by ${formatAcceptors(promised, names)}`,
+    holds: ({ quorums, promisers }) => includesQuorum(quorums, promisers),
+    numbers: ({ promisers }, names) => `promised by ${formatAcceptors(promisers, names)}`,
   },
 };
 
@@ -156,9 +157,10 @@ export const adoptsMostUpToDate: Guard<Election> = {
   'adopts-most-up-to-date': {
     formula:
       'for some quorum of promises of b: the log is at least as up to date as each that they report',
-    holds: ({ quorums, notAhead }) => includesQuorum(quorums, notAhead),
-    numbers: ({ promised, notAhead, adopted }, names) =>
-      `it goes on from ${formatLogEnd(adopted, names)}; ${formatAcceptors(promised & ~notAhead, names)} reported more`,
+    holds: ({ quorums, promisersWithoutNewerLog }) =>
+      includesQuorum(quorums, promisersWithoutNewerLog),
+    numbers: ({ promisers, promisersWithoutNewerLog, adoptedLogEnd }, names) =>
+      `it goes on from ${formatLogEnd(adoptedLogEnd, names)}; ${formatAcceptors(promisers & ~promisersWithoutNewerLog, names)} reported more`,
   },
 };
 
@@ -173,11 +175,11 @@ export const oneLeaderPerBallot: Guard<{
   },
 };
 
-export const leaderOnlyAppends: Guard<{ readonly upto: number; readonly length: number }> = {
+export const leaderOnlyAppends: Guard<{ readonly newLength: number; readonly length: number }> = {
   'leader-only-appends': {
     formula: 'the log of b only grows',
-    holds: ({ upto, length }) => upto >= length,
-    numbers: ({ upto, length }) => `${upto} >= ${length}`,
+    holds: ({ newLength, length }) => newLength >= length,
+    numbers: ({ newLength, length }) => `${newLength} >= ${length}`,
   },
 };
 
@@ -190,10 +192,13 @@ export const voteKeepsPromise: Guard<{ readonly ballot: Ballot; readonly promise
   },
 };
 
-export const voteHasAccept: Guard<{ readonly upto: number; readonly log: WholeLog | undefined }> = {
+export const voteHasAccept: Guard<{
+  readonly votedLength: number;
+  readonly log: WholeLog | undefined;
+}> = {
   'vote-has-accept': {
     formula: 'the log of b is as long',
-    holds: ({ upto, log }) => log !== undefined && upto <= log.length,
+    holds: ({ votedLength, log }) => log !== undefined && votedLength <= log.length,
     numbers: ({ log }) => (log === undefined ? 'nobody leads b' : `the leader has ${log.length}`),
   },
 };
@@ -202,11 +207,11 @@ export const voteHasAccept: Guard<{ readonly upto: number; readonly log: WholeLo
  * When an acceptor votes, it must not truncate entries that the leader's log also has, because
  * those entries may already count toward a quorum.
  */
-export const voteKeepsLog: Guard<{ readonly length: number; readonly kept: number }> = {
+export const voteKeepsLog: Guard<{ readonly length: number; readonly requiredLength: number }> = {
   'vote-keeps-log': {
     formula: 'no entry is dropped that the log of b has, too',
-    holds: ({ length, kept }) => length >= kept,
-    numbers: ({ length, kept }) => `${length} >= ${kept}`,
+    holds: ({ length, requiredLength }) => length >= requiredLength,
+    numbers: ({ length, requiredLength }) => `${length} >= ${requiredLength}`,
   },
 };
 
@@ -218,13 +223,13 @@ export const voteKeepsLog: Guard<{ readonly length: number; readonly kept: numbe
 export const chosenHasVotes: Guard<{
   readonly quorums: readonly AcceptorSet[];
   readonly voters: AcceptorSet;
-  readonly copies: AcceptorSet;
+  readonly acceptorsWithCopy: AcceptorSet;
 }> = {
   'chosen-has-votes': {
     formula: 'a quorum voted in b for a log as long',
     holds: ({ quorums, voters }) => includesQuorum(quorums, voters),
-    numbers: ({ voters, copies }, names) =>
-      `voted in b: ${formatAcceptors(voters, names)}; copies, also of older ballots: ${formatAcceptors(copies, names)}`,
+    numbers: ({ voters, acceptorsWithCopy }, names) =>
+      `voted in b: ${formatAcceptors(voters, names)}; copies, also of older ballots: ${formatAcceptors(acceptorsWithCopy, names)}`,
   },
 };
 
@@ -239,35 +244,35 @@ export const decidedIsChosen: Guard<{ readonly log: WholeLog; readonly chosen: W
 
 export const restartRemembersLog: Guard<{
   readonly log: WholeLog;
-  readonly voted: WholeLog;
+  readonly votedLog: WholeLog;
   readonly end: LogEnd;
-  readonly votedEnd: LogEnd;
+  readonly votedLogEnd: LogEnd;
   readonly promised: Ballot;
-  readonly before: Ballot;
+  readonly promiseBeforeCrash: Ballot;
 }> = {
   'restart-remembers': {
     formula: 'the promise and the log that it voted for are there',
     // The log recovered after a restart must also keep its last ballot (its term, in Raft).
     // Otherwise the acceptor would report the log as less up to date than it is.
-    holds: ({ log, voted, end, votedEnd, promised, before }) =>
-      promised >= before &&
-      isLogPrefixOf(voted, log) &&
-      (votedEnd.length === 0 || compareEnds(end, votedEnd) >= 0),
-    numbers: ({ log, voted, end, votedEnd, promised, before }, names) =>
-      `promised ${names.ballot(before)}, back with ${names.ballot(promised)}; voted for ` +
-      `${formatLogEnd(votedEnd, names)}, back with ${commonPrefixLength(voted, log)} of them` +
-      (end.ballot < votedEnd.ballot ? `, the last ballot ${names.ballot(end.ballot)}` : ''),
+    holds: ({ log, votedLog, end, votedLogEnd, promised, promiseBeforeCrash }) =>
+      promised >= promiseBeforeCrash &&
+      isLogPrefixOf(votedLog, log) &&
+      (votedLogEnd.length === 0 || compareEnds(end, votedLogEnd) >= 0),
+    numbers: ({ log, votedLog, end, votedLogEnd, promised, promiseBeforeCrash }, names) =>
+      `promised ${names.ballot(promiseBeforeCrash)}, back with ${names.ballot(promised)}; voted for ` +
+      `${formatLogEnd(votedLogEnd, names)}, back with ${commonPrefixLength(votedLog, log)} of them` +
+      (end.ballot < votedLogEnd.ballot ? `, the last ballot ${names.ballot(end.ballot)}` : ''),
   },
 };
 
 /**
  * The safety property of whole-log protocols: of any two chosen logs, one is a prefix of the other.
  */
-export const logsAgree: Guard<{ readonly one: WholeLog; readonly other: WholeLog }> = {
+export const logsAgree: Guard<{ readonly firstLog: WholeLog; readonly secondLog: WholeLog }> = {
   agreement: {
     formula: 'of two chosen logs one is a beginning of the other',
-    holds: ({ one: firstLog, other: secondLog }) => arePrefixRelated(firstLog, secondLog),
-    numbers: ({ one: firstLog, other: secondLog }, names) => {
+    holds: ({ firstLog, secondLog }) => arePrefixRelated(firstLog, secondLog),
+    numbers: ({ firstLog, secondLog }, names) => {
       const entry = commonPrefixLength(firstLog, secondLog) + 1;
       return (
         `entry ${entry} is of ballot ${names.ballot(ballotOfEntry(firstLog, entry))} in one, and ` +

@@ -11,15 +11,7 @@ import type { Finding } from './rules/finding.js';
 const corpus = storedCorpus()
   .map(([{ id }, trace]) => [id, trace] as const)
   .filter(([, { header }]) => header.order === 'total');
-/**
- * Without PAXCHECK_SLOW, this file checks only a sample of the trace corpus. check.slow.test.ts
- * checks every trace.
- */
-const IS_SLOW_RUN = process.env.PAXCHECK_SLOW !== undefined;
-const sampledTraces = corpus.filter(
-  ([id], at) => IS_SLOW_RUN || (at % 5 === 0 && id !== 'mutant-F1'),
-);
-const RUNS = IS_SLOW_RUN ? 300 : 75;
+const RUNS = 300;
 const header = {
   nodes: ['a1', 'a2', 'a3', 'p1', 'l1'].map((id) => ({
     id,
@@ -35,7 +27,7 @@ const header = {
 };
 
 describe('the in-process checker', () => {
-  it.each(sampledTraces)(
+  it.each(corpus)(
     'gives %s the verdict of the full trace, and reports its first violation when it occurs',
     (_id, { header: { order: _, events: __, ...headerFields }, events }) => {
       const checker = createChecker(headerFields);

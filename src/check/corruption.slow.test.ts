@@ -16,14 +16,11 @@ const ENCODINGS: Readonly<Record<string, (data: Uint8Array) => Uint8Array>> = {
   gzip: (data) => gzipSync(data),
   zstd: (data) => compressWithZstd(data),
 };
-/**
- * The number of test runs per file encoding, in the quick and the slow test mode. zstd gets fewer
- * runs because it starts a process for each file.
- */
-const RUNS: Readonly<Record<string, readonly [quick: number, slow: number]>> = {
-  plain: [200, 3000],
-  gzip: [200, 3000],
-  zstd: [15, 400],
+/** Test runs per file encoding. zstd gets fewer, because it starts a process for each file. */
+const RUNS: Readonly<Record<string, number>> = {
+  plain: 3000,
+  gzip: 3000,
+  zstd: 400,
 };
 
 /**
@@ -243,7 +240,7 @@ describe('corrupted files', () => {
           expect(performance.now() - startTime).toBeLessThan(MAX_SECONDS_PER_FILE * 1000);
         },
       );
-      const numRuns = RUNS[encoding]![process.env.PAXCHECK_SLOW === undefined ? 0 : 1];
+      const numRuns = RUNS[encoding]!;
       await fc.assert(property, { numRuns });
       expect(counts.refused).toBeGreaterThan(numRuns / 2);
       expect((process.memoryUsage().rss - initialRss) / 2 ** 20).toBeLessThan(MAX_MEMORY_GROWTH_MB);

@@ -218,7 +218,7 @@ describe('mutated corpus traces', () => {
         },
       ),
       {
-        numRuns: process.env.PAXCHECK_SLOW === 'all' ? 2000 : process.env.PAXCHECK_SLOW ? 800 : 60,
+        numRuns: process.env.PAXCHECK_SLOW === 'all' ? 2000 : 800,
       },
     );
     expect(Math.min(passedCount, failedCount)).toBeGreaterThan(9);

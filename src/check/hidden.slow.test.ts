@@ -12,7 +12,7 @@ import type { Trace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { hasExplanation } from './testing/brute-force.js';
 import { compileTrace } from './rules/compile.js';
-import { findViolations as findingsIn } from './diagnosis/contradiction.js';
+import { findViolations as findContradictions } from './diagnosis/contradiction.js';
 import { findExplanation, needsExplanationSearch } from './diagnosis/explain/find-explanation.js';
 import { extractFacts } from './diagnosis/explain/facts.js';
 import { contradictionFinding, firstContradiction } from './single-decree/hidden-events.js';
@@ -39,12 +39,8 @@ const MAX_EVENTS = 12;
  * Returns how many traces to test in the current test mode, which PAXCHECK_SLOW selects. The
  * brute-force search takes from 0.1 s to several seconds per trace.
  */
-const traceCount = (fastCount: number, slowCount: number, exhaustiveCount: number): number =>
-  process.env.PAXCHECK_SLOW === 'all'
-    ? exhaustiveCount
-    : process.env.PAXCHECK_SLOW
-      ? slowCount
-      : fastCount;
+const traceCount = (slowCount: number, exhaustiveCount: number): number =>
+  process.env.PAXCHECK_SLOW === 'all' ? exhaustiveCount : slowCount;
 
 const mutation = fc.record({
   mutationKind: fc.constantFrom(
@@ -185,7 +181,7 @@ function buildTrace(
 function findViolations(trace: Trace): string[] | undefined {
   const orderedTrace = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
   const compiledTrace = compileTrace(orderedTrace);
-  const violations = findingsIn(compiledTrace, orderedTrace.events)
+  const violations = findContradictions(compiledTrace, orderedTrace.events)
     .filter(({ severity }) => severity === 'safety' || severity === 'consensus')
     .map(({ rule, line }) => `${rule} ${line}`);
   if (
@@ -226,11 +222,11 @@ interface ComparisonCounts {
 /**
  * Searches by brute force for a correct run that could have produced the trace. The run may use any
  * number of ballots that the trace does not mention. That is slow, so if the checker has found a
- * violation, the search runs only in the slow test mode and with a small budget.
+ * violation, the search has only a small budget.
  */
 const hasExplanationWithAllBallots = (trace: Trace, hasViolation: boolean): boolean | undefined =>
   hasViolation
-    ? process.env.PAXCHECK_SLOW !== undefined && hasExplanation(trace, 'all', 5000) === true
+    ? hasExplanation(trace, 'all', 5000) === true
     : hasExplanation(trace, 'all', 3_000_000);
 
 /**
@@ -341,7 +337,7 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
         explained: isExplained && true,
       });
     });
-    const numRuns = traceCount(40, 400, 1000);
+    const numRuns = traceCount(400, 1000);
     fc.assert(property, { numRuns });
     expect(decidedCount).toBeGreaterThan(numRuns * 0.9);
   });
@@ -368,7 +364,7 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
             counts,
           ),
       );
-      const numRuns = traceCount(15, 250, 1000);
+      const numRuns = traceCount(250, 1000);
       fc.assert(property, { numRuns });
       expect(counts.explained).toBeGreaterThan(numRuns / 2);
       expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 10);
@@ -385,7 +381,7 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
         compareWithBruteForce(trace, counts);
       },
     );
-    const numRuns = traceCount(30, 500, 2000);
+    const numRuns = traceCount(500, 2000);
     fc.assert(property, { numRuns });
     expect(Math.min(counts.explained, counts.unexplained)).toBeGreaterThan(numRuns / 20);
     expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 20);
@@ -394,7 +390,7 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
 
   it('reports a violation exactly if no run explains 2 to 8 arbitrary events (20, 250 or 1,200 traces)', () => {
     const counts = { explained: 0, unexplained: 0, unknown: 0, exhausted: 0 };
-    const numRuns = traceCount(20, 250, 1200);
+    const numRuns = traceCount(250, 1200);
     fc.assert(
       fc.property(arbitraryTrace, (trace) => compareWithBruteForce(trace, counts)),
       { numRuns },
@@ -624,17 +620,14 @@ describe('the brute-force reference', () => {
     },
   );
 
-  it.runIf(process.env.PAXCHECK_SLOW)(
-    'finds a run that needs two unmentioned ballots only when allowed to use all of them',
-    () => {
-      const trace = traceFromTexts([], 'a3 restart 3 3:x', 'a2 promise 3 1:x', 'l1 decided y');
-      expect([findViolations(trace), hasExplanation(trace), hasExplanation(trace, 'all')]).toEqual([
-        [],
-        false,
-        true,
-      ]);
-    },
-  );
+  it('finds a run that needs two unmentioned ballots only when allowed to use all of them', () => {
+    const trace = traceFromTexts([], 'a3 restart 3 3:x', 'a2 promise 3 1:x', 'l1 decided y');
+    expect([findViolations(trace), hasExplanation(trace), hasExplanation(trace, 'all')]).toEqual([
+      [],
+      false,
+      true,
+    ]);
+  });
 
   it.each([
     [

@@ -73,7 +73,7 @@ export class TraceCheck {
 
   /** Checks the next event, and returns true if it may have introduced a violation. */
   push(event: TraceEvent, line: number): boolean {
-    this.context.blindSpots.survey.see(event, line);
+    this.context.blindSpots.survey.recordEvent(event, line);
     return this.monitor.push(event, line);
   }
 
@@ -155,11 +155,11 @@ function checkNodeTracesWith(
 
 function surveyNodeTraces(traces: readonly Trace[], blindSpots: BlindSpots): void {
   for (const trace of traces)
-    blindSpots.addPart(trace, [...new Set(trace.events.map(({ event }) => event.at))]);
+    blindSpots.addLogFile(trace, [...new Set(trace.events.map(({ event }) => event.at))]);
   const events = traces
     .flatMap((trace) => trace.events)
     .sort((a, b) => Number(a.event.i) - Number(b.event.i));
-  for (const { event, line } of events) blindSpots.survey.see(event, line);
+  for (const { event, line } of events) blindSpots.survey.recordEvent(event, line);
 }
 
 /**

@@ -48,7 +48,7 @@ const toPerNodeTraces = ([header, ...events]: [TraceHeader, ...TraceEvent[]]): T
   );
 };
 
-const RUN_MULTIPLIER = process.env.PAXCHECK_SLOW === undefined ? 1 : 10;
+const RUN_MULTIPLIER = 10;
 const choices = fc.array(fc.nat(1000), { minLength: 20, maxLength: 30 });
 
 describe('register traces: correct runs', () => {

@@ -81,10 +81,7 @@ describe('merging per-node Multi-Paxos traces into a total order', () => {
 
   it('minimizes buggy runs to a readable trace that violates the same rule in its last line (10 bugs)', async () => {
     let violatingRuns = 0;
-    for (const [index, bug] of (process.env.PAXCHECK_SLOW
-      ? [...LOG_BUGS, ...LOG_BUGS, ...LOG_BUGS, ...LOG_BUGS]
-      : LOG_BUGS
-    ).entries()) {
+    for (const [index, bug] of [...LOG_BUGS, ...LOG_BUGS, ...LOG_BUGS, ...LOG_BUGS].entries()) {
       const nextRandom = randomNumbers(index + 77, 1);
       const run = logRun({ steps: 200, slots: 4, bug, random: () => nextRandom() / 2 ** 32 });
       const { trace } = await mergeIntoTotalOrder(splitByNode(logHeader('a run'), run));
@@ -108,7 +105,7 @@ describe('merging per-node Multi-Paxos traces into a total order', () => {
         check(reparsedTrace, { explorations: { left: 0 } }).findings.map((finding) => finding.rule),
       ).toContain(minimizedTrace.finding.rule);
     }
-    expect(violatingRuns).toBeGreaterThan(process.env.PAXCHECK_SLOW ? 8 : 2);
+    expect(violatingRuns).toBeGreaterThan(8);
   });
 
   it('returns a totally ordered trace unchanged', async () => {

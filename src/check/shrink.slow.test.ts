@@ -7,17 +7,10 @@ import { insufficientQuorumLines, findViolations } from './diagnosis/contradicti
 import { mergeIntoTotalOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
 
-/** Without PAXCHECK_SLOW, only every fifth trace of the corpus is tested. */
-const SAMPLE_INTERVAL = process.env.PAXCHECK_SLOW === undefined ? 5 : 1;
 const corpus = await Promise.all(
-  storedCorpus()
-    .filter(
-      ([, { file }], index) =>
-        (index % SAMPLE_INTERVAL === 0 &&
-          (SAMPLE_INTERVAL === 1 || !file.endsWith('mutant-F1.ndjson'))) ||
-        file.endsWith('mutant-A1.ndjson'),
-    )
-    .map(async ([, trace]) => [trace.file, (await mergeIntoTotalOrder([trace])).trace] as const),
+  storedCorpus().map(
+    async ([, trace]) => [trace.file, (await mergeIntoTotalOrder([trace])).trace] as const,
+  ),
 );
 const violatingTraces = corpus.filter(([, trace]) => shrink(trace) !== null);
 const isSerious = ({ severity }: { severity: string }): boolean =>
@@ -25,7 +18,7 @@ const isSerious = ({ severity }: { severity: string }): boolean =>
 
 describe('trace minimization', () => {
   it('minimizes most rejected traces, and returns null for traces without a violation', () => {
-    expect(violatingTraces.length).toBeGreaterThan(60 / SAMPLE_INTERVAL);
+    expect(violatingTraces.length).toBeGreaterThan(60);
     for (const [file, trace] of corpus)
       if (check(trace).verdict === 'conforms' && check(trace).findings.length === 0)
         expect(shrink(trace), file).toBeNull();

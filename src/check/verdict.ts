@@ -37,7 +37,7 @@ export function decideVerdict(rawAnalysis: Analysis, blindSpots: BlindSpots): Ch
     ...result
   } = analysis;
   const evidence = evidenceOf(analysis, blindSpots);
-  const { lost, unreadable } = blindSpots.survey.missing;
+  const { lost, unreadable } = blindSpots.survey.missingLineCounts;
   const neverLoggedKinds = findNeverLoggedKinds(unresolvedFindings);
   const excusedCount = extent?.excused ?? 0;
   const verdict = verdictOf(analysis, evidence.gaps);
@@ -154,10 +154,11 @@ function gapsOf(analysis: Analysis, { provenance, survey }: BlindSpots): Evidenc
   const { excused: excusedCount = 0, total = 0 } = analysis.extent ?? {};
   if (excusedCount > 0 && excusedCount >= total - excusedCount)
     gaps.push({ kind: 'mostly-excused', excused: excusedCount, checked: total - excusedCount });
-  if (survey.missing.lost > 0) gaps.push({ kind: 'lost-events', count: survey.missing.lost });
+  if (survey.missingLineCounts.lost > 0)
+    gaps.push({ kind: 'lost-events', count: survey.missingLineCounts.lost });
   const unreadableRecords = provenance?.unreadable ?? [];
   const unreadableCount = Math.max(
-    survey.missing.unreadable,
+    survey.missingLineCounts.unreadable,
     unreadableRecords.reduce((sum, { count }) => sum + count, 0),
   );
   if (unreadableCount > 0)

@@ -7,9 +7,6 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../.ci/bundled.mjs';
 
-/** These tests start the CLI many times, which is too slow for `npm test`. */
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-
 const TRACE_PATH = fileURLToPath(
   new URL('../../traces/rejected/rule-promise-reports-highest-vote-broken.ndjson', import.meta.url),
 );
@@ -30,7 +27,7 @@ function runCli(...args: string[]): { code: number | null; stdout: string; stder
 }
 const readOutput = (file: string): string => readFileSync(join(folder, file), 'utf8');
 
-describe.skipIf(!RUN_SLOW_TESTS)('paxcheck convert', () => {
+describe('paxcheck convert', () => {
   it('round-trips a trace through compressed ITF byte for byte', () => {
     expect(runCli('convert', '--to', 'itf', '-o', 'run.itf.json', TRACE_PATH)).toEqual({
       code: 0,

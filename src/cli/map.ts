@@ -8,7 +8,7 @@ import { Command } from '@commander-js/extra-typings';
 import { plural } from '../base/base.js';
 import {
   builtInMap,
-  builtInMapText as knownMapText,
+  builtInMapText as findBuiltInMapText,
   builtInMapNames,
 } from '../map/built-in-maps.js';
 import { mapLogs } from '../map/map.js';
@@ -55,7 +55,7 @@ export const mapCommand = () =>
     .addCommand(newCommand());
 
 function builtInMapText(name: string): string {
-  const text = knownMapText(name);
+  const text = findBuiltInMapText(name);
   if (text === undefined)
     throw new UsageError(
       `there is no map ${toPrintable(name)}`,
@@ -98,15 +98,13 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
   const preparedBallots = new Set<string>();
   let firstUnpreparedAccept: string | undefined;
   let matchedLineCount = 0;
-  const { events, records, matchCounts, missingCaptureCounts, unreadable } = await mapLogs(
-    map,
-    openLogFiles(logs),
-    (file, record, mappedRecord) => {
+  const { events, recordCount, matchCounts, missingCaptureCounts, unreadableCountByReason } =
+    await mapLogs(map, openLogFiles(logs), (file, record, mappedRecord) => {
       if (
-        mappedRecord.missingCapture !== undefined &&
-        !sampleByMissingField.has(mappedRecord.missingCapture)
+        mappedRecord.missingCaptureName !== undefined &&
+        !sampleByMissingField.has(mappedRecord.missingCaptureName)
       )
-        sampleByMissingField.set(mappedRecord.missingCapture, record);
+        sampleByMissingField.set(mappedRecord.missingCaptureName, record);
       for (const { kind, at, ballot } of mappedRecord.events) {
         if (kind === 'prepare') preparedBallots.add(`${at} ${ballot}`);
         else if (kind === 'accept' && !preparedBallots.has(`${at} ${ballot}`))
@@ -120,17 +118,18 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
         for (const { loc: _, 'x-line': __, order: ___, ...event } of mappedRecord.events)
           print(
             '    ' +
-              (mappedRecord.missingCapture === undefined
+              (mappedRecord.missingCaptureName === undefined
                 ? ''
-                : `{${mappedRecord.missingCapture}} is not known here: `) +
+                : `{${mappedRecord.missingCaptureName}} is not known here: `) +
               JSON.stringify(event),
           );
       }
-    },
-  );
+    });
   if (matchedLineCount > MAX_SHOWN_LINES)
     print(`... and ${plural(matchedLineCount - MAX_SHOWN_LINES, 'more line')}`);
-  print(`\n${plural(events, 'event')} from ${plural(records, 'line')}. By the lines of the map:`);
+  print(
+    `\n${plural(events, 'event')} from ${plural(recordCount, 'line')}. By the lines of the map:`,
+  );
   for (const [rule, count] of matchCounts)
     print(`  ${String(count).padStart(8)}  line ${rule.line}: ${rule.match}`);
   for (const [name, count] of missingCaptureCounts)
@@ -138,7 +137,7 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
       `  {${name}} was missing ${plural(count, 'time')}: no line before said ` +
         `it${describeAvailableFields(sampleByMissingField.get(name)!)}`,
     );
-  for (const [reason, count] of unreadable)
+  for (const [reason, count] of unreadableCountByReason)
     print(`  ${plural(count, 'unreadable record')}: ${reason}`);
   if (events === 0 && sampleByMissingField.has(''))
     print(
@@ -189,8 +188,10 @@ const newCommand = () =>
         logs.length > 1 ? nodes : guessNodeNames(lines),
       );
       const recordFormat = {
-        ...(recordStartPattern !== undefined && { begin: new RegExp(recordStartPattern) }),
-        source: { input, ...(fields !== null && { text: fields.text }) },
+        ...(recordStartPattern !== undefined && {
+          recordStartPattern: new RegExp(recordStartPattern),
+        }),
+        source: { input, ...(fields !== null && { text: fields.messageField }) },
       };
       for await (const { file, input: log } of openLogFiles(logs))
         for await (const records of readRecords(log, recordFormat, file))

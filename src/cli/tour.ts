@@ -110,7 +110,7 @@ in line ${promiseLine} it tells the next leader of ${value(lowerVote.value)} onl
 interface TourAcceptor {
   readonly name: string;
   readonly command: readonly string[];
-  readonly expected: AcceptorReport['verdict'];
+  readonly expectedVerdict: AcceptorReport['verdict'];
   /**
    * The command that installs a dependency which this sample acceptor needs. It is set only if the
    * dependency is missing, and the tour then skips the acceptor.
@@ -149,18 +149,18 @@ function tourAcceptors(): TourAcceptor[] {
     {
       name: 'the reference acceptor',
       command: subjectCommand('subjects/reference'),
-      expected: 'conforms',
+      expectedVerdict: 'conforms',
     },
     {
       name: 'the acceptor of npm paxos 15',
       command: [process.execPath, adapter],
-      expected: 'conforms',
+      expectedVerdict: 'conforms',
       ...(!hasPackage('paxos') && { installCommand: 'npm install paxos@15.0.5' }),
     },
     {
       name: "the blog post's acceptor",
       command: subjectCommand('subjects/seed'),
-      expected: 'unsafe',
+      expectedVerdict: 'unsafe',
     },
   ];
 }
@@ -172,7 +172,7 @@ async function testTourAcceptors(): Promise<boolean> {
   );
   console.log('answers, and a cluster of three of it explored.');
   let areVerdictsExpected = true;
-  for (const { name, command, expected, installCommand } of tourAcceptors()) {
+  for (const { name, command, expectedVerdict, installCommand } of tourAcceptors()) {
     if (installCommand !== undefined) {
       console.log(`  ${name.padEnd(28)}  skipped: not installed here; ${installCommand}`);
       continue;
@@ -185,7 +185,7 @@ async function testTourAcceptors(): Promise<boolean> {
     console.log(
       `  ${name.padEnd(28)}  ${paintVerdict(report.verdict)}: ${report.summary} (${formatElapsed(startMs)})`,
     );
-    areVerdictsExpected &&= report.verdict === expected;
+    areVerdictsExpected &&= report.verdict === expectedVerdict;
   }
   return areVerdictsExpected;
 }

@@ -36,8 +36,8 @@ export const corpusEntries = (): CorpusEntry[] => [
   ...wholeLogEntries(),
 ];
 
-const corpusFolderName = ({ wrong, expected }: CorpusEntry): string =>
-  wrong === undefined && expected === 'conforms' ? 'accepted' : 'rejected';
+const corpusFolderName = ({ firstViolation, expectedVerdict }: CorpusEntry): string =>
+  firstViolation === undefined && expectedVerdict === 'conforms' ? 'accepted' : 'rejected';
 
 function formatEntry({ lines: [header, ...events] }: CorpusEntry): string {
   return writeTrace(header, events);
@@ -50,14 +50,14 @@ export function corpusFiles(entries: readonly CorpusEntry[]): Map<string, string
   );
   const manifestEntries = entries.map((entry) => {
     const file = `${corpusFolderName(entry)}/${entry.id}.ndjson`;
-    const { id, about, bounds, expected, wrong } = entry;
+    const { id, about, bounds, expectedVerdict, firstViolation } = entry;
     return {
       id,
       file,
       about,
       bounds,
-      verdict: expected,
-      ...(wrong !== undefined && wrong),
+      verdict: expectedVerdict,
+      ...(firstViolation !== undefined && firstViolation),
       sha256: createHash('sha256').update(files.get(file)!).digest('hex'),
     };
   });

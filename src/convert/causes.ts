@@ -16,8 +16,8 @@ interface AcceptorReply {
 
 /** The event index at which each message was first sent, keyed by ballot or by ballot and value. */
 class SentMessages {
-  readonly prepares = new Map<string, number>();
-  readonly accepts = new Map<string, number>();
+  readonly prepareIndexByBallot = new Map<string, number>();
+  readonly acceptIndexByProposal = new Map<string, number>();
   /**
    * The event index of each ballot's first accept message. The key is the ballot alone, because a
    * nack does not name the value.
@@ -34,7 +34,7 @@ class SentMessages {
    * The position in the trace of each event that a `cause` field can refer to, keyed by the event's
    * node and per-node sequence number.
    */
-  readonly indexedEvents = new Map<string, number>();
+  readonly positionByEventKey = new Map<string, number>();
 }
 
 const recordFirst = <K>(indexByKey: Map<K, number>, key: K, eventIndex: number): void => {
@@ -69,8 +69,8 @@ export function findSingleDecreeCauses(compiledTrace: CompiledTrace): number[][]
   });
 }
 
-function explicitCauses({ cause }: TraceEvent, { indexedEvents }: SentMessages): number[] {
-  const eventIndex = cause && indexedEvents.get(eventKey(cause.at, cause.i));
+function explicitCauses({ cause }: TraceEvent, { positionByEventKey }: SentMessages): number[] {
+  const eventIndex = cause && positionByEventKey.get(eventKey(cause.at, cause.i));
   return eventIndex === undefined ? [] : [eventIndex];
 }
 
@@ -85,14 +85,15 @@ function messageCauses(
   const { phase1, phase2 } = compiledTrace.quorums;
   switch (event.kind) {
     case 'promise':
-      return toIndexList(sentMessages.prepares.get(ballotKey(event, compiledTrace)));
+      return toIndexList(sentMessages.prepareIndexByBallot.get(ballotKey(event, compiledTrace)));
     case 'accepted':
-      return toIndexList(sentMessages.accepts.get(voteKey(event, compiledTrace)));
+      return toIndexList(sentMessages.acceptIndexByProposal.get(voteKey(event, compiledTrace)));
     case 'nack':
       return toIndexList(
-        (event.of === 'prepare' ? sentMessages.prepares : sentMessages.acceptsByBallot).get(
-          ballotKey(event, compiledTrace),
-        ),
+        (event.of === 'prepare'
+          ? sentMessages.prepareIndexByBallot
+          : sentMessages.acceptsByBallot
+        ).get(ballotKey(event, compiledTrace)),
       );
     case 'accept':
       return repliesUsed(
@@ -162,10 +163,10 @@ function recordMessage(
   sentMessages: SentMessages,
 ): void {
   if (event.i !== undefined)
-    recordFirst(sentMessages.indexedEvents, eventKey(event.at, event.i), eventIndex);
+    recordFirst(sentMessages.positionByEventKey, eventKey(event.at, event.i), eventIndex);
   switch (event.kind) {
     case 'prepare':
-      recordFirst(sentMessages.prepares, ballotKey(event, compiledTrace), eventIndex);
+      recordFirst(sentMessages.prepareIndexByBallot, ballotKey(event, compiledTrace), eventIndex);
       break;
     case 'promise':
       recordReply(sentMessages.promises, ballotKey(event, compiledTrace), {
@@ -174,7 +175,7 @@ function recordMessage(
       });
       break;
     case 'accept':
-      recordFirst(sentMessages.accepts, voteKey(event, compiledTrace), eventIndex);
+      recordFirst(sentMessages.acceptIndexByProposal, voteKey(event, compiledTrace), eventIndex);
       recordFirst(sentMessages.acceptsByBallot, ballotKey(event, compiledTrace), eventIndex);
       break;
     case 'accepted': {

@@ -14,7 +14,7 @@ export const isItf = (document: unknown): document is JsonObject =>
 /** Strips the module and instance names that Quint puts before a variable's name. */
 const unqualifiedName = (name: string): string => name.split('::').at(-1)!;
 
-const pathOf = (index: number): string => `states[${index}]`;
+const jsonPathOfState = (index: number): string => `states[${index}]`;
 
 function statesIn(document: unknown, file: string): readonly JsonObject[] {
   const states = isItf(document) ? document.states : undefined;
@@ -33,7 +33,7 @@ function statesIn(document: unknown, file: string): readonly JsonObject[] {
     if (isObject(state)) return state;
     throw traceError(
       'BAD_VALUE',
-      { file, field: pathOf(index) },
+      { file, field: jsonPathOfState(index) },
       {
         expected: 'a state: an object with the variables',
         got: showJson(state),
@@ -73,7 +73,7 @@ function recoverExportedTrace(
     if (!isObject(event))
       throw traceError(
         'MISSING_FIELD',
-        { file, field: `${pathOf(index + firstEventState)}.#meta.event` },
+        { file, field: `${jsonPathOfState(index + firstEventState)}.#meta.event` },
         {
           expected: 'the event that led to the state',
           got: showJson(event),
@@ -108,7 +108,7 @@ export function fromItf(document: unknown, file: string, options: ImportOptions 
     ),
   );
   return traceOfStates(
-    { file, implementation: 'a run in ITF', states: unqualifiedStates, pathOf },
+    { file, implementation: 'a run in ITF', states: unqualifiedStates, jsonPathOfState },
     options,
   );
 }

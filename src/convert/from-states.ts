@@ -38,7 +38,7 @@ export interface StatesFile {
   /** The variables of each state, keyed by variable name without any module prefix. */
   readonly states: readonly Readonly<Record<string, unknown>>[];
   /** Returns the JSON path of the state at `index`, for use in error messages. */
-  readonly pathOf: (index: number) => string;
+  readonly jsonPathOfState: (index: number) => string;
 }
 
 /** The maximum number of states in an imported run. */
@@ -207,7 +207,7 @@ function eventOf(message: Message, leader: string, location: MessageLocation): T
 
 /** Returns the messages in a state's `msgs` variable, keyed by their canonical string form. */
 function messagesIn(statesFile: StatesFile, index: number): Map<string, Message> {
-  const field = `${statesFile.pathOf(index)}.msgs`;
+  const field = `${statesFile.jsonPathOfState(index)}.msgs`;
   const { msgs } = statesFile.states[index]!;
   const members = tlaMembersOf(msgs);
   if (members === undefined) throw invalidStateError(statesFile, field, 'a set of messages', msgs);
@@ -233,7 +233,7 @@ function* newMessagesOf(
   let previousMessages: ReadonlyMap<string, Message> = new Map();
   for (const index of statesFile.states.keys()) {
     const currentMessages = messagesIn(statesFile, index);
-    const path = `${statesFile.pathOf(index)}.msgs`;
+    const path = `${statesFile.jsonPathOfState(index)}.msgs`;
     const removedMessage = [...previousMessages].find(([key]) => !currentMessages.has(key));
     if (removedMessage !== undefined)
       throw invalidStateError(
@@ -273,7 +273,7 @@ function acceptorsOf(
       ? tlaMembersOf(Acceptor)
       : tlaEntriesOf(maxBal)?.map(([acceptor]) => acceptor)
   )?.map(tlaNameOf);
-  const field = `${statesFile.pathOf(0)}.maxBal`;
+  const field = `${statesFile.jsonPathOfState(0)}.maxBal`;
   if (names === undefined || names.length === 0)
     throw invalidStateError(
       statesFile,
@@ -309,7 +309,7 @@ function quorumsOf(statesFile: StatesFile, givenQuorums: QuorumRule | undefined)
   if (!sets?.every(hasOnlyNames))
     throw invalidStateError(
       statesFile,
-      `${statesFile.pathOf(0)}.Quorum`,
+      `${statesFile.jsonPathOfState(0)}.Quorum`,
       'a set of sets of acceptors',
       Quorum,
       'say which acceptors suffice: --quorums majority',
@@ -324,7 +324,12 @@ function quorumsOf(statesFile: StatesFile, givenQuorums: QuorumRule | undefined)
 export function traceOfStates(statesFile: StatesFile, options: ImportOptions): Trace {
   const { file, states } = statesFile;
   if (states.length === 0)
-    throw invalidStateError(statesFile, statesFile.pathOf(0), 'at least one state', undefined);
+    throw invalidStateError(
+      statesFile,
+      statesFile.jsonPathOfState(0),
+      'at least one state',
+      undefined,
+    );
   checkLimit(states.length, MAX_STATES, 'states', file, 'shorten the run');
   const acceptors = acceptorsOf(statesFile, options.acceptors);
   checkLimit(acceptors.length, MAX_ACCEPTORS, 'acceptors', file, 'use a smaller cluster');

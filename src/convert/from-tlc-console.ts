@@ -129,7 +129,12 @@ export function fromTlcConsole(text: string, file: string, options: ImportOption
     },
   );
   return traceOfStates(
-    { file, implementation: 'a run of TLC', states, pathOf: (index) => `state ${index + 1}` },
+    {
+      file,
+      implementation: 'a run of TLC',
+      states,
+      jsonPathOfState: (index) => `state ${index + 1}`,
+    },
     options,
   );
 }

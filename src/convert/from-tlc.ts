@@ -53,7 +53,7 @@ export function fromTlc(document: unknown, file: string, options: ImportOptions 
       file,
       implementation: 'a run of TLC',
       states: numberedStates.map(([, state]) => state),
-      pathOf: (index) => `state ${numberedStates[index]?.[0] ?? 1}`,
+      jsonPathOfState: (index) => `state ${numberedStates[index]?.[0] ?? 1}`,
     },
     options,
   );

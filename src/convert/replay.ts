@@ -10,9 +10,9 @@ export interface ReplayedState {
   /** The event that led to this state, or undefined for the initial state. */
   readonly lastEvent: TracedEvent | undefined;
   readonly cluster: Cluster;
-  readonly chosen: readonly Value[];
+  readonly chosenValues: readonly Value[];
   /** The value that each node has decided. */
-  readonly decided: ReadonlyMap<string, Value>;
+  readonly decidedValueByNode: ReadonlyMap<string, Value>;
 }
 
 /** Yields the initial state and then the state after each event. */
@@ -21,8 +21,10 @@ export function* replayTrace(compiledTrace: CompiledTrace): Generator<ReplayedSt
   const snapshot = (lastEvent?: TracedEvent): ReplayedState => ({
     lastEvent,
     cluster: context.state.cluster,
-    chosen: [...context.state.chosen],
-    decided: new Map(context.state.decidedBy.map(({ node, value }) => [node, value])),
+    chosenValues: [...context.state.chosen],
+    decidedValueByNode: new Map(
+      context.state.decisionsByNode.map(({ node, value }) => [node, value]),
+    ),
   });
   yield snapshot();
   for (const tracedEvent of compiledTrace.trace.events) {

@@ -252,9 +252,7 @@ describe('importing exported ITF', () => {
   });
 
   it('round-trips the header, events and verdict of corpus traces (one in ten, or all if slow)', async () => {
-    for (const trace of [...acceptedTraces, ...rejectedTraces].filter(
-      (_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 10 === 0,
-    )) {
+    for (const trace of [...acceptedTraces, ...rejectedTraces]) {
       const importedTrace = await roundTrip(trace);
       expect(importedTrace.header).toEqual(trace.header);
       expect(importedTrace.events).toEqual(trace.events);

@@ -66,7 +66,7 @@ function actionRecord(
  * order.
  */
 function stateVariables(
-  { lastEvent, cluster, chosen, decided }: ReplayedState,
+  { lastEvent, cluster, chosenValues, decidedValueByNode }: ReplayedState,
   compiledTrace: CompiledTrace,
   formatValue: ValueFormatter,
 ): Record<string, unknown> {
@@ -92,8 +92,8 @@ function stateVariables(
     maxVal: perAcceptor(({ state }) =>
       state.vote === null ? NO_VALUE : formatValue(state.vote.value),
     ),
-    chosen: itfSet(chosen.map(formatValue)),
-    decided: itfMap([...decided].map(([node, value]) => [node, formatValue(value)])),
+    chosen: itfSet(chosenValues.map(formatValue)),
+    decided: itfMap([...decidedValueByNode].map(([node, value]) => [node, formatValue(value)])),
   };
 }
 

@@ -158,7 +158,7 @@ describe('Mermaid export', () => {
           expect([labels.size, lines.length]).toEqual([ids.length, 5]);
         },
       ),
-      { numRuns: process.env.PAXCHECK_SLOW ? 60 : 20 },
+      { numRuns: 60 },
     );
   });
 });

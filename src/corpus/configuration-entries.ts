@@ -40,7 +40,7 @@ const EXAMPLES: readonly Example[] = [
   {
     id: `rule-${rule}-kept`,
     about: `keeps ${rule}: three acceptors become five, and decide before and after`,
-    expected: 'conforms',
+    expectedVerdict: 'conforms',
     events: [
       ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
@@ -53,8 +53,8 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: `rule-${rule}-broken`,
-    expected: 'unsafe',
-    wrong: { line: 14, rule },
+    expectedVerdict: 'unsafe',
+    firstViolation: { line: 14, rule },
     about:
       `breaks ${rule}: p1 goes by a3, a4 and a5 from slot 2 on and p2 by a1, a2 and a3, so ` +
       'that one may choose with a4 and a5 and the other with a1 and a2',
@@ -70,7 +70,7 @@ const EXAMPLES: readonly Example[] = [
     id: 'configuration-moves',
     about:
       'two of three acceptors are replaced; those that are no members promise and vote, and count for nothing',
-    expected: 'conforms',
+    expectedVerdict: 'conforms',
     events: [
       ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a4', 'a2']),
@@ -81,8 +81,8 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'configuration-old-quorum',
-    expected: 'unsafe',
-    wrong: { line: 18, rule: 'decision-has-quorum' },
+    expectedVerdict: 'unsafe',
+    firstViolation: { line: 18, rule: 'decision-has-quorum' },
     about:
       'slot 2 is decided by a1 and a2, who were a quorum before: a3 and ' +
       'a4, or a4 and a5, may choose another value there',
@@ -95,8 +95,8 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'configuration-late',
-    expected: 'unsafe',
-    wrong: { line: 18, rule },
+    expectedVerdict: 'unsafe',
+    firstViolation: { line: 18, rule },
     about:
       'p1 proposes in slot 2 before anybody knows who counts there: by the quorums of ' +
       'old another leader may choose another value with a1 and a2',
@@ -109,8 +109,8 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'configuration-late-harmless',
-    expected: 'deviates',
-    wrong: { line: 19, rule },
+    expectedVerdict: 'deviates',
+    firstViolation: { line: 19, rule },
     about:
       'p1 proposes in slot 2 before it knows that a4 counts there, too: any ' +
       'two of three and any three of four have one in common',
@@ -123,7 +123,7 @@ const EXAMPLES: readonly Example[] = [
   },
 ];
 
-function entryOf({ id, about, events, expected, wrong }: Example): CorpusEntry {
+function entryOf({ id, about, events, expectedVerdict, firstViolation }: Example): CorpusEntry {
   const header = {
     ...configuredHeader(about),
     id,
@@ -135,8 +135,8 @@ function entryOf({ id, about, events, expected, wrong }: Example): CorpusEntry {
     about,
     lines: [header, ...events],
     bounds: { acceptors: 5, ballots: 1, values: 3 },
-    expected,
-    ...(wrong !== undefined && { wrong }),
+    expectedVerdict,
+    ...(firstViolation !== undefined && { firstViolation }),
   };
 }
 
@@ -146,7 +146,7 @@ function entryOf({ id, about, events, expected, wrong }: Example): CorpusEntry {
  */
 function incompleteConfigureForm(entry: CorpusEntry): CorpusEntry {
   const {
-    wrong,
+    firstViolation,
     lines: [header, ...events],
     ...otherFields
   } = entry;
@@ -167,7 +167,9 @@ function incompleteConfigureForm(entry: CorpusEntry): CorpusEntry {
       },
       ...events,
     ],
-    ...(wrong?.rule === rule ? { expected: 'conforms' } : wrong && { wrong }),
+    ...(firstViolation?.rule === rule
+      ? { expectedVerdict: 'conforms' }
+      : firstViolation && { firstViolation }),
   };
 }
 

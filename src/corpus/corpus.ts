@@ -19,10 +19,10 @@ export interface CorpusEntry {
     readonly ballots: number;
     readonly values: number;
   };
-  readonly expected: Verdict;
+  readonly expectedVerdict: Verdict;
   /**
    * The first violating line (the header is line 1) and the rule it violates. Absent if there is no
    * violation.
    */
-  readonly wrong?: { readonly line: number; readonly rule: string };
+  readonly firstViolation?: { readonly line: number; readonly rule: string };
 }

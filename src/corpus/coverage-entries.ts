@@ -71,17 +71,17 @@ function shortestPathToDecision(protocol: Synod, startState: Cluster): Transitio
  */
 export function coveringRuns(protocol: Synod): Transition[][] {
   const startState = initialCluster(protocol);
-  const targets = new Map<string, { reached: SearchNode; delivery: Transition }>();
+  const targets = new Map<string, { sourceNode: SearchNode; delivery: Transition }>();
   for (const node of reachableNodes(protocol, startState)) {
     for (const delivery of successors(protocol, node.cluster)) {
       const targetKey = coverageKey(node.cluster, delivery.action);
       if (targetKey !== undefined && !targets.has(targetKey))
-        targets.set(targetKey, { reached: node, delivery });
+        targets.set(targetKey, { sourceNode: node, delivery });
     }
   }
   const coveredKeys = new Set<string>();
   const runs: Transition[][] = [];
-  for (const [targetKey, { reached: node, delivery }] of [...targets].reverse()) {
+  for (const [targetKey, { sourceNode: node, delivery }] of [...targets].reverse()) {
     if (coveredKeys.has(targetKey)) continue;
     const run = [...pathTo(node), delivery, ...shortestPathToDecision(protocol, delivery.next)];
     for (const coveredKey of coverageKeysOf(startState, run)) coveredKeys.add(coveredKey);
@@ -102,7 +102,7 @@ export function coverageEntries(): CorpusEntry[] {
       about,
       lines: traceOfRun(protocol, { start: initialCluster(protocol), transitions: run }, { id }),
       bounds: BOUNDS,
-      expected: 'conforms' as const,
+      expectedVerdict: 'conforms' as const,
     };
   });
 }

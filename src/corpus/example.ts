@@ -15,7 +15,7 @@ export interface Example {
    * The line of the first violation and the rule it violates. If this field is set, the expected
    * verdict is `unsafe`; otherwise it is `conforms`.
    */
-  readonly wrong?: CorpusEntry['wrong'];
+  readonly firstViolation?: CorpusEntry['firstViolation'];
   readonly header?: Partial<TraceHeader>;
   /** True if the expected result depends on the order of different nodes' events. */
   readonly needsTotalOrder?: boolean;
@@ -27,13 +27,13 @@ export const violating = (
   eventsBefore: readonly TraceEvent[],
   event: TraceEvent,
   eventsAfter: readonly TraceEvent[] = [],
-): Pick<Example, 'events' | 'wrong'> => ({
+): Pick<Example, 'events' | 'firstViolation'> => ({
   events: [...eventsBefore, event, ...eventsAfter],
-  wrong: { line: eventsBefore.length + 2, rule },
+  firstViolation: { line: eventsBefore.length + 2, rule },
 });
 
 export function entriesOf(
-  { id: name, about, events, wrong, header, needsTotalOrder = false }: Example,
+  { id: name, about, events, firstViolation, header, needsTotalOrder = false }: Example,
   baseHeader: TraceHeader,
   bounds: CorpusEntry['bounds'],
 ): CorpusEntry[] {
@@ -43,8 +43,8 @@ export function entriesOf(
     about,
     lines: [{ ...baseHeader, ...header, id, title: about, events: events.length }, ...events],
     bounds,
-    expected: wrong === undefined ? 'conforms' : 'unsafe',
-    ...(wrong !== undefined && { wrong }),
+    expectedVerdict: firstViolation === undefined ? 'conforms' : 'unsafe',
+    ...(firstViolation !== undefined && { firstViolation }),
   };
   return needsTotalOrder ? [entry] : [entry, inNodeOrder(entry)];
 }

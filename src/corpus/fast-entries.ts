@@ -76,7 +76,7 @@ const EXAMPLES: readonly Example[] = [
     id: 'fast-chosen',
     about:
       'three of four acceptors vote for the same value of a client, and it is chosen without a leader in between',
-    expected: 'conforms',
+    expectedVerdict: 'conforms',
     events: [
       ...FAST_BALLOT_START,
       'a1 accepted 1 x',
@@ -91,7 +91,7 @@ const EXAMPLES: readonly Example[] = [
     id: 'fast-collision',
     about:
       'votes collide, so that nothing can be chosen in ballot 1: the leader of ballot 2 is free, and proposes z',
-    expected: 'conforms',
+    expectedVerdict: 'conforms',
     events: [
       ...COLLISION,
       'c1 propose z',
@@ -110,7 +110,7 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'fast-again',
     about: 'the leader of ballot 2 is free, and lets clients propose once more',
-    expected: 'conforms',
+    expectedVerdict: 'conforms',
     events: [
       ...COLLISION,
       'p2 prepare 2',
@@ -128,7 +128,7 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'fast-accept-takes-highest-vote-kept',
     about: 'a4 may have voted for x: the leader of ballot 2 proposes it',
-    expected: 'conforms',
+    expectedVerdict: 'conforms',
     events: [
       ...POSSIBLY_CHOSEN_X,
       'p2 accept 2 x',
@@ -140,20 +140,20 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'fast-accept-takes-highest-vote-broken',
     about: 'the leader of ballot 2 proposes y, though a4 can still make x chosen in ballot 1',
-    expected: 'unsafe',
-    wrong: { line: 12, rule: 'accept-takes-highest-vote' },
+    expectedVerdict: 'unsafe',
+    firstViolation: { line: 12, rule: 'accept-takes-highest-vote' },
     events: [...POSSIBLY_CHOSEN_X, 'p2 accept 2 y'],
   },
   {
     id: 'fast-vote-has-proposal-kept',
     about: 'acceptors vote for what they get from clients once the leader lets them',
-    expected: 'conforms',
+    expectedVerdict: 'conforms',
     events: [...FAST_BALLOT_START, 'a1 accepted 1 y', 'a2 accepted 1 x'],
   },
   {
     id: 'fast-vote-has-proposal-broken',
-    expected: 'unsafe',
-    wrong: { line: 9, rule: 'vote-has-proposal' },
+    expectedVerdict: 'unsafe',
+    firstViolation: { line: 9, rule: 'vote-has-proposal' },
     acceptors: 3,
     about:
       'a3 votes for the value of a client where the leader did not let them: a1 and a2 may ' +
@@ -172,14 +172,14 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'fast-one-vote-per-ballot-kept',
     about: 'an acceptor that has voted refuses the value of another client',
-    expected: 'conforms',
+    expectedVerdict: 'conforms',
     events: [...FAST_BALLOT_START, 'a1 accepted 1 x', 'a1 nack 1 accept'],
   },
   {
     id: 'fast-one-vote-per-ballot-broken',
     about: 'a1 and a2 vote for both values in ballot 1, so that each of them gets three votes',
-    expected: 'unsafe',
-    wrong: { line: 7, rule: 'one-vote-per-ballot' },
+    expectedVerdict: 'unsafe',
+    firstViolation: { line: 7, rule: 'one-vote-per-ballot' },
     events: [
       ...FAST_BALLOT_START,
       'a1 accepted 1 x',
@@ -191,7 +191,7 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'fast-decision-has-quorum-kept',
     about: 'four of five acceptors have to vote for a value where clients propose',
-    expected: 'conforms',
+    expectedVerdict: 'conforms',
     acceptors: 5,
     fastQuorums: quorumsOfSize(4),
     events: [
@@ -205,8 +205,8 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'fast-decision-has-quorum-broken',
-    expected: 'unsafe',
-    wrong: { line: 8, rule: 'decision-has-quorum' },
+    expectedVerdict: 'unsafe',
+    firstViolation: { line: 8, rule: 'decision-has-quorum' },
     acceptors: 5,
     fastQuorums: quorumsOfSize(4),
     about:
@@ -221,8 +221,8 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'fast-quorums-intersect-broken',
-    expected: 'unsafe',
-    wrong: { line: 1, rule: 'quorums-intersect' },
+    expectedVerdict: 'unsafe',
+    firstViolation: { line: 1, rule: 'quorums-intersect' },
     acceptors: 3,
     fastQuorums: quorumsOfSize(2),
     about:
@@ -232,8 +232,8 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'fast-one-value-per-ballot-broken',
-    expected: 'deviates',
-    wrong: { line: 6, rule: 'one-value-per-ballot' },
+    expectedVerdict: 'deviates',
+    firstViolation: { line: 6, rule: 'one-value-per-ballot' },
     acceptors: 3,
     about: 'the leader lets clients propose, and then proposes x itself: as a client might have',
     events: [...FAST_BALLOT_START, 'a1 accepted 1 y', 'p1 accept 1 x'],
@@ -241,15 +241,15 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'fast-votes-hidden',
     about: 'some votes may be missing, so that only decisions are judged',
-    expected: 'inconclusive',
+    expectedVerdict: 'inconclusive',
     complete: EVENT_KINDS.filter((kind) => kind !== 'accepted'),
     events: [...FAST_BALLOT_START, 'a1 accepted 1 x', 'l1 decided x'],
   },
   {
     id: 'fast-votes-hidden-broken',
     about: 'some votes may be missing, and two learners disagree',
-    expected: 'unsafe',
-    wrong: { line: 7, rule: 'agreement' },
+    expectedVerdict: 'unsafe',
+    firstViolation: { line: 7, rule: 'agreement' },
     complete: EVENT_KINDS.filter((kind) => kind !== 'accepted'),
     events: [...FAST_BALLOT_START, 'a1 accepted 1 x', 'l1 decided x', 'l2 decided y'],
   },
@@ -267,8 +267,8 @@ function entryOf({
   id,
   about,
   events,
-  expected,
-  wrong,
+  expectedVerdict,
+  firstViolation,
   acceptors = 4,
   fastQuorums = quorumsOfSize(3),
   complete = EVENT_KINDS,
@@ -302,8 +302,8 @@ function entryOf({
     about,
     lines: [header, ...events.map(parseFastEvent)],
     bounds: { acceptors, ballots: 2, values: 3 },
-    expected,
-    ...(wrong !== undefined && { wrong }),
+    expectedVerdict,
+    ...(firstViolation !== undefined && { firstViolation }),
   };
 }
 
@@ -347,14 +347,14 @@ function mutantEntry(mutant: FastMutant): CorpusEntry {
     about: `${mutant.title}; Agreement breaks after ${transitions.length} actions`,
     lines: traceOfRun(protocol, { start, transitions }, { id, title: mutant.title }),
     bounds: { acceptors: mutant.acceptors, ballots: BALLOTS_OF_FAST_MUTANTS, values: 2 },
-    expected: 'unsafe',
-    wrong: { line, rule: mutant.rule! },
+    expectedVerdict: 'unsafe',
+    firstViolation: { line, rule: mutant.rule! },
   };
 }
 
 export const fastEntries = (): CorpusEntry[] => [
   ...EXAMPLES.map(entryOf).flatMap((entry) =>
-    [entry, perNodeForm(entry, entry.wrong?.rule ?? '') ?? []].flat(),
+    [entry, perNodeForm(entry, entry.firstViolation?.rule ?? '') ?? []].flat(),
   ),
   ...FAST_MUTANTS.map(mutantEntry),
 ];

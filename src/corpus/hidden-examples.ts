@@ -11,7 +11,7 @@ export interface HiddenExample {
   readonly lines: readonly (string | TraceEvent)[];
   readonly line: number;
   readonly verdict: Verdict;
-  readonly because: string;
+  readonly explanation: string;
   readonly complete: readonly string[];
   readonly order?: 'per-node';
 }
@@ -24,7 +24,7 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     lines: ['a2 promise 2 1:y', 'a3 promise 2 1:y', 'a1 promise 2 2:x'],
     line: 4,
     verdict: 'unsafe',
-    because:
+    explanation:
       'the leader of ballot 2 heard a2 or a3; both voted for y in ballot 1 before they ' +
       'promised ballot 2, and it proposed x; y is chosen, and x can be',
   },
@@ -35,7 +35,7 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     lines: ['p1 accept 1 x', 'l1 decided x', 'p2 accept 3 y'],
     line: 4,
     verdict: 'unsafe',
-    because:
+    explanation:
       'a quorum voted for x in ballot 1, the only one that proposed it, and the ' +
       'leader of ballot 3 heard one of them; y can be chosen after x',
   },
@@ -50,7 +50,7 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     ],
     line: 4,
     verdict: 'unsafe',
-    because:
+    explanation:
       'the leader of ballot 2 says that a2 promised it, and a2 votes in ballot 1 afterwards; so ' +
       'may a3, which need not have promised, and then x is chosen, and y can be',
   },
@@ -69,7 +69,7 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     line: 7,
     order: 'per-node',
     verdict: 'inconclusive',
-    because:
+    explanation:
       'the leader of ballot 2 heard a1 or a2, before they voted in it, and ' +
       'both say afterwards that they promised nothing; what else was ' +
       'promised is not in the log, nor what that costs',

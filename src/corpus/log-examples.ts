@@ -7,12 +7,12 @@ import { logHeader } from './log-headers.js';
 
 interface LogExample {
   readonly rule: string;
-  readonly keeps: readonly TraceEvent[];
-  readonly breaks: readonly TraceEvent[];
+  readonly validEvents: readonly TraceEvent[];
+  readonly violatingEvents: readonly TraceEvent[];
   /** The line number of the violation in this example's faulty trace. The header is line 1. */
   readonly line: number;
   /** The reason why the violation is unsafe. */
-  readonly because: string;
+  readonly explanation: string;
 }
 
 const promises = (ballot: number, acceptors: readonly string[]): TraceEvent[] =>
@@ -44,67 +44,67 @@ const REPORTED_VOTES = [
 const LOG_EXAMPLES: readonly LogExample[] = [
   {
     rule: 'promise-covers-slots',
-    keeps: [
+    validEvents: [
       ...TWO_SLOTS,
       { at: 'a1', kind: 'trim', upto: 0 },
       { at: 'p2', kind: 'prepare', ballot: 2 },
       { at: 'a1', kind: 'promise', ballot: 2, floor: 1, votes: REPORTED_VOTES.slice(1) },
       { at: 'a2', kind: 'promise', ballot: 2, votes: REPORTED_VOTES },
     ],
-    breaks: [
+    violatingEvents: [
       ...TWO_SLOTS,
       { at: 'p2', kind: 'prepare', ballot: 2 },
       { at: 'a2', kind: 'promise', ballot: 2, votes: REPORTED_VOTES.slice(0, 1) },
       { at: 'a3', kind: 'promise', ballot: 2, votes: [] },
     ],
     line: 14,
-    because:
+    explanation:
       'a2 voted in slot 1, where y is chosen, and leaves the slot out, so that the ' +
       'leader of ballot 2 may choose another value there with a3',
   },
   {
     rule: 'applied-is-decided',
-    keeps: [
+    validEvents: [
       ...TWO_SLOTS,
       { at: 'l1', kind: 'decided', slot: 0, value: 'x' },
       { at: 'l1', kind: 'applied', slot: 0, value: 'x' },
     ],
-    breaks: [
+    violatingEvents: [
       ...PHASE_1,
       ...propose(0, 'x'),
       ...votes(0, 'x', ['a1']),
       { at: 'l1', kind: 'applied', slot: 0, value: 'x' },
     ],
     line: 8,
-    because:
+    explanation:
       'one vote of three chooses nothing: a2 and a3 may still choose another value in the slot that l1 has applied',
   },
   {
     rule: 'applied-in-order',
-    keeps: [
+    validEvents: [
       ...TWO_SLOTS,
       { at: 'l1', kind: 'applied', slot: 0, value: 'x' },
       { at: 'l1', kind: 'applied', slot: 1, value: 'y' },
       { at: 'l2', kind: 'applied', slot: 0, value: 'x' },
     ],
-    breaks: [
+    violatingEvents: [
       ...TWO_SLOTS,
       { at: 'l1', kind: 'applied', slot: 1, value: 'y' },
       { at: 'l1', kind: 'applied', slot: 0, value: 'x' },
     ],
     line: 14,
-    because: 'the state machine of l1 executes y before x',
+    explanation: 'the state machine of l1 executes y before x',
   },
   {
     rule: 'read-is-fresh',
-    keeps: [
+    validEvents: [
       ...TWO_SLOTS,
       { at: 'p1', kind: 'returned', slot: 0, value: 'x' },
       { at: 'l1', kind: 'read' },
       { at: 'p1', kind: 'returned', slot: 1, value: 'y' },
       { at: 'l1', kind: 'read', upto: 0 },
     ],
-    breaks: [
+    violatingEvents: [
       ...TWO_SLOTS,
       { at: 'p1', kind: 'returned', slot: 0, value: 'x' },
       { at: 'p1', kind: 'returned', slot: 1, value: 'y' },
@@ -112,18 +112,18 @@ const LOG_EXAMPLES: readonly LogExample[] = [
       { at: 'p1', kind: 'read', upto: 0 },
     ],
     line: 16,
-    because:
+    explanation:
       'p1 tells a client that y is decided, and answers the next one from a state without it',
   },
 ];
 
 function entryOf(
-  { rule, keeps, breaks, line, because }: LogExample,
+  { rule, validEvents, violatingEvents, line, explanation }: LogExample,
   satisfiesRule: boolean,
 ): CorpusEntry {
   const id = `rule-${rule}-${satisfiesRule ? 'kept' : 'broken'}`;
-  const about = satisfiesRule ? `keeps ${rule}` : `breaks ${rule}: ${because}`;
-  const events = satisfiesRule ? keeps : breaks;
+  const about = satisfiesRule ? `keeps ${rule}` : `breaks ${rule}: ${explanation}`;
+  const events = satisfiesRule ? validEvents : violatingEvents;
   const version = events.some(({ kind }) => kind === 'read') ? '1.1' : '1.0';
   const header: TraceHeader = {
     ...logHeader(about),
@@ -137,8 +137,8 @@ function entryOf(
     about,
     lines: [header, ...events],
     bounds: { acceptors: 3, ballots: 2, values: 3 },
-    expected: satisfiesRule ? 'conforms' : 'unsafe',
-    ...(!satisfiesRule && { wrong: { line, rule } }),
+    expectedVerdict: satisfiesRule ? 'conforms' : 'unsafe',
+    ...(!satisfiesRule && { firstViolation: { line, rule } }),
   };
 }
 

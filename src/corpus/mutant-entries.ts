@@ -86,7 +86,7 @@ function violatedRuleOf(
  * Finds the first violating line of the run's trace. The steps before the violation produce a
  * prefix of the trace, so the length of that prefix gives the line number.
  */
-function findFirstViolation(protocol: Synod, run: Run): CorpusEntry['wrong'] {
+function findFirstViolation(protocol: Synod, run: Run): CorpusEntry['firstViolation'] {
   if (disjointQuorums(protocol.quorums) !== null) return { line: 1, rule: 'quorums-intersect' };
   const linesAfter = (steps: number): number =>
     traceOfRun(protocol, { start: run.start, transitions: run.transitions.slice(0, steps) }).length;
@@ -128,8 +128,8 @@ function entryFor(mutant: Mutant): CorpusEntry | null {
     about: `${mutant.title}; ${violation.name} breaks after ${violation.run.transitions.length} actions`,
     lines: traceOfRun(protocol, violation.run, { id, title: mutant.title }),
     bounds: { acceptors, ballots, values },
-    expected: knownLength.length === null ? 'deviates' : EXPECTED_VERDICTS[mutant.breaks],
-    ...(firstViolation !== undefined && { wrong: firstViolation }),
+    expectedVerdict: knownLength.length === null ? 'deviates' : EXPECTED_VERDICTS[mutant.breaks],
+    ...(firstViolation !== undefined && { firstViolation }),
   };
 }
 

@@ -108,9 +108,11 @@ function buildEntry(example: RuleExample, satisfiesRule: boolean): CorpusEntry {
     about,
     lines,
     bounds: { acceptors: 3, ballots: 3, values: 2 },
-    expected: satisfiesRule ? 'conforms' : example.verdict,
+    expectedVerdict: satisfiesRule ? 'conforms' : example.verdict,
     ...(!satisfiesRule &&
-      example.verdict !== 'conforms' && { wrong: { line: example.line, rule: example.rule } }),
+      example.verdict !== 'conforms' && {
+        firstViolation: { line: example.line, rule: example.rule },
+      }),
   };
 }
 
@@ -150,9 +152,9 @@ export function hiddenEntry({
   line,
   order,
   verdict,
-  because,
+  explanation,
 }: HiddenExample): CorpusEntry {
-  const about = `breaks ${rule}, by steps that are not in the log: ${because}`;
+  const about = `breaks ${rule}, by steps that are not in the log: ${explanation}`;
   const events = lines.map((textOrEvent) =>
     typeof textOrEvent === 'string' ? eventOf(textOrEvent) : textOrEvent,
   );
@@ -172,8 +174,8 @@ export function hiddenEntry({
       ...numberedEvents,
     ],
     bounds: { acceptors: 3, ballots: 3, values: 2 },
-    expected: verdict,
-    wrong: { line, rule },
+    expectedVerdict: verdict,
+    firstViolation: { line, rule },
   };
 }
 

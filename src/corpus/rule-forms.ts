@@ -25,15 +25,17 @@ function withLines(
   const about = `${entry.about} (${description})`;
   // A violation in the trace header is always on line 1, so its line number needs no remapping.
   const line =
-    entry.wrong === undefined || entry.wrong.line === 1
-      ? entry.wrong?.line
-      : mapIndex(entry.wrong.line - 2) + 2;
+    entry.firstViolation === undefined || entry.firstViolation.line === 1
+      ? entry.firstViolation?.line
+      : mapIndex(entry.firstViolation.line - 2) + 2;
   return {
     ...entry,
     id,
     about,
     lines: [{ ...originalHeader, ...header, id, title: about, events: lines.length }, ...lines],
-    ...(entry.wrong !== undefined && { wrong: { ...entry.wrong, line: line! } }),
+    ...(entry.firstViolation !== undefined && {
+      firstViolation: { ...entry.firstViolation, line: line! },
+    }),
   };
 }
 
@@ -127,7 +129,9 @@ const ORDER_INDEPENDENT_RULES: ReadonlySet<string> = new Set([
  * interleaving of the nodes could change the result.
  */
 export function perNodeForm(entry: CorpusEntry, rule: string): CorpusEntry | null {
-  return entry.wrong === undefined || ORDER_INDEPENDENT_RULES.has(rule) ? inNodeOrder(entry) : null;
+  return entry.firstViolation === undefined || ORDER_INDEPENDENT_RULES.has(rule)
+    ? inNodeOrder(entry)
+    : null;
 }
 
 /**

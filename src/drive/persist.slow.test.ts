@@ -89,7 +89,7 @@ describe('acceptors with a separate persist step', () => {
     },
   );
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
+  test(
     'finds a promise sent before its write even if three copies exceed ' +
       'the state limit (A=3 B=2 V=2) [restart-remembers]',
     async () => {
@@ -107,44 +107,41 @@ describe('acceptors with a separate persist step', () => {
   );
 });
 
-test.runIf(process.env.PAXCHECK_SLOW)(
-  'finds a promise sent before its write when the reply queue is unbounded [restart-remembers]',
-  async () => {
-    const disks = new Map<
-      string,
-      { promised: number; votes: { ballot: number; value: unknown }[] }
-    >();
-    const createAcceptor: AcceptorModule['createAcceptor'] = ({ dir }) => {
-      let state = disks.get(dir) ?? { promised: 0, votes: [] };
-      const pendingReplies: DriveReply[] = [];
-      return {
-        deliver(message) {
-          const ballot = Number(message.ballot);
-          if (ballot < state.promised) return [];
-          if (message.kind === 'prepare' && ballot === state.promised)
-            return { kind: 'promise', ballot, votes: state.votes };
-          state = {
-            promised: ballot,
-            votes: message.kind === 'accept' ? [{ ballot, value: message.value }] : state.votes,
-          };
-          pendingReplies.push(
-            message.kind === 'accept'
-              ? { kind: 'accepted', ballot, value: message.value }
-              : { kind: 'promise', ballot, votes: state.votes },
-          );
-          return [];
-        },
-        persist() {
-          disks.set(dir, state);
-          return pendingReplies.splice(0);
-        },
-      };
+test('finds a promise sent before its write when the reply queue is unbounded [restart-remembers]', async () => {
+  const disks = new Map<
+    string,
+    { promised: number; votes: { ballot: number; value: unknown }[] }
+  >();
+  const createAcceptor: AcceptorModule['createAcceptor'] = ({ dir }) => {
+    let state = disks.get(dir) ?? { promised: 0, votes: [] };
+    const pendingReplies: DriveReply[] = [];
+    return {
+      deliver(message) {
+        const ballot = Number(message.ballot);
+        if (ballot < state.promised) return [];
+        if (message.kind === 'prepare' && ballot === state.promised)
+          return { kind: 'promise', ballot, votes: state.votes };
+        state = {
+          promised: ballot,
+          votes: message.kind === 'accept' ? [{ ballot, value: message.value }] : state.votes,
+        };
+        pendingReplies.push(
+          message.kind === 'accept'
+            ? { kind: 'accepted', ballot, value: message.value }
+            : { kind: 'promise', ballot, votes: state.votes },
+        );
+        return [];
+      },
+      persist() {
+        disks.set(dir, state);
+        return pendingReplies.splice(0);
+      },
     };
-    expect(
-      await driveModule(
-        { capabilities: { persist: true, crash: true }, disks: 'names', createAcceptor },
-        'queue',
-      ),
-    ).toMatchObject({ verdict: 'unsafe' });
-  },
-);
+  };
+  expect(
+    await driveModule(
+      { capabilities: { persist: true, crash: true }, disks: 'names', createAcceptor },
+      'queue',
+    ),
+  ).toMatchObject({ verdict: 'unsafe' });
+});

@@ -10,7 +10,7 @@ import { driveCommandLine, driveRoleCommandLine } from './drive.js';
 import { openAcceptorSubject } from './acceptor/acceptor.js';
 import { createNameOnlyDisks } from './adapter/temp-folder.js';
 
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
+const RUN_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 
 const resolvePath = (relativePath: string): string =>
   fileURLToPath(new URL(relativePath, import.meta.url));
@@ -151,7 +151,7 @@ name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
     ['does not support it', 'say(JSON.stringify({ id: held.id, unsupported: true }))'],
     ['skips it', 'say(JSON.stringify({ id: held.id, skip: { reason: "unexpected" } }))'],
   ];
-  test.concurrent.each(RUN_SLOW_TESTS ? midRunFaults : midRunFaults.slice(0, 3))(
+  test.concurrent.each(RUN_ALL_SLOW_TESTS ? midRunFaults : midRunFaults.slice(0, 3))(
     'reports the same error and transcript as in lock-step for an adapter that %s mid-run',
     async (_, faultCode) => {
       const command = adapterCommand({}, faultCode, 3);
@@ -271,7 +271,7 @@ describe('pipelining: suite results are identical to lock-step', () => {
   }
 
   test.each<readonly [string, DriveCaps, Partial<AcceptorReport['bounds']>]>([
-    ...(RUN_SLOW_TESTS
+    ...(RUN_ALL_SLOW_TESTS
       ? ([
           ['no restarts', {}, { restarts: 'none' }],
           ['crash', { crash: true }, { restarts: 'crash' }],
@@ -282,12 +282,12 @@ describe('pipelining: suite results are identical to lock-step', () => {
     expect(
       await runInBothModes(adapterCommand(caps), {
         ...smallBounds,
-        length: process.env.PAXCHECK_SLOW ? 3 : 2,
+        length: 3,
       }),
     ).toMatchObject({ verdict: 'conforms', bounds });
   });
 
-  test.runIf(RUN_SLOW_TESTS)('passes an acceptor that is restarted by SIGKILL', async () => {
+  test.runIf(RUN_ALL_SLOW_TESTS)('passes an acceptor that is restarted by SIGKILL', async () => {
     const report = await runInBothModes(
       [process.execPath, resolvePath('../../conformance/adapters/javascript/acceptor.mjs')],
       {
@@ -308,7 +308,7 @@ describe('pipelining: suite results are identical to lock-step', () => {
     ).toMatchObject({ verdict: 'inconclusive', nondeterministic: { inputs: expect.any(Array) } });
   });
 
-  test.runIf(RUN_SLOW_TESTS)(
+  test.runIf(RUN_ALL_SLOW_TESTS)(
     'reports an acceptor that forgets its votes in a crash as unsafe',
     async () => {
       const voteLosingAdapter = adapterCommand({ crash: true }).map((text) =>
@@ -325,7 +325,7 @@ describe('pipelining: suite results are identical to lock-step', () => {
   );
 
   const isPythonMissing = spawnSync('python3', ['-c', '']).status !== 0;
-  test.runIf(RUN_SLOW_TESTS && !isPythonMissing)(
+  test.runIf(RUN_ALL_SLOW_TESTS && !isPythonMissing)(
     'passes the Python adapter in the full suite',
     async () => {
       expect(
@@ -340,28 +340,28 @@ describe('pipelining: suite results are identical to lock-step', () => {
     },
   );
 
-  test.each([
-    ['leader', 1] as const,
-    ...(process.env.PAXCHECK_SLOW ? [['learner', 3] as const] : []),
-  ])('gives the same report and transcript for a %s', async (role, length) => {
-    const run = async (lockStep: boolean) => {
-      const lines: string[] = [];
-      const report = await driveRoleCommandLine(
-        role,
-        [process.execPath, resolvePath(`../../conformance/adapters/javascript/${role}.mjs`)],
-        {
-          timeout: 20_000,
-          startTimeout: 40_000,
-          length,
-          lockStep,
-          transcript: (line) => lines.push(line),
-        },
-      );
-      return { report, lines };
-    };
-    const pipelinedResult = await run(false);
-    expect(pipelinedResult).toEqual(await run(true));
-    expect(pipelinedResult.report.verdict).toBe('conforms');
-    expect(pipelinedResult.lines.join()).toContain('"pipelining":true');
-  });
+  test.each([['leader', 1] as const, ['learner', 3] as const])(
+    'gives the same report and transcript for a %s',
+    async (role, length) => {
+      const run = async (lockStep: boolean) => {
+        const lines: string[] = [];
+        const report = await driveRoleCommandLine(
+          role,
+          [process.execPath, resolvePath(`../../conformance/adapters/javascript/${role}.mjs`)],
+          {
+            timeout: 20_000,
+            startTimeout: 40_000,
+            length,
+            lockStep,
+            transcript: (line) => lines.push(line),
+          },
+        );
+        return { report, lines };
+      };
+      const pipelinedResult = await run(false);
+      expect(pipelinedResult).toEqual(await run(true));
+      expect(pipelinedResult.report.verdict).toBe('conforms');
+      expect(pipelinedResult.lines.join()).toContain('"pipelining":true');
+    },
+  );
 });

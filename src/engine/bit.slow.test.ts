@@ -12,14 +12,7 @@ import type { Synod } from '../../model/synod.js';
 import { explore } from './engine.js';
 import { explore as exploreReference } from './reference-explorer.js';
 
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-const acceptorMutants = REGISTER_MUTANTS.filter(
-  ({ machine, id }) =>
-    machine !== undefined &&
-    (RUN_SLOW_TESTS ||
-      ballotsForRegisterMutant({ id, breaks: 'agreement' } as Mutant) === 2 ||
-      id === 'A9'),
-);
+const acceptorMutants = REGISTER_MUTANTS.filter(({ machine }) => machine !== undefined);
 
 /** Returns the verdict and the length of the counterexample that loses an update. */
 function findLostUpdate(protocol: Synod): readonly [verdict: string, length: number | undefined] {
@@ -29,14 +22,7 @@ function findLostUpdate(protocol: Synod): readonly [verdict: string, length: num
 
 describe('a one-bit register', () => {
   it.each(
-    acceptorMutants.map(
-      (mutant) =>
-        [
-          mutant.id,
-          RUN_SLOW_TESTS || mutant.breaks !== 'nothing' ? ballotsForRegisterMutant(mutant) : 2,
-          mutant,
-        ] as const,
-    ),
+    acceptorMutants.map((mutant) => [mutant.id, ballotsForRegisterMutant(mutant), mutant] as const),
   )(
     'loses an update after as many actions as a general register: %s (A=3 B=%i)',
     (id, ballots, mutant) => {

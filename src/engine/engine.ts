@@ -137,8 +137,8 @@ export interface Exploration {
   readonly bytes: number;
 }
 
-const isReduced = ({ reduced }: StateSpace): boolean =>
-  reduced !== null && (reduced.prepares || reduced.steps);
+const isReduced = ({ appliedReductions }: StateSpace): boolean =>
+  appliedReductions !== null && (appliedReductions.prepares || appliedReductions.steps);
 const isStepInvariant = (property: Property): property is StepInvariant => property.kind === 'step';
 
 /**
@@ -284,7 +284,7 @@ export function* sweepOnOneThread(
   const sweepTally = yield* runUntilInterrupted(sweep.run(), limits);
   return sweepTally === null
     ? sweep.partialResult([sweep.threadResult])
-    : sweep.combine([sweepTally]);
+    : sweep.combineThreadResults([sweepTally]);
 }
 
 /** Runs a generator to completion. Returns null if it is interrupted or runs out of memory. */
@@ -375,8 +375,8 @@ export function buildExploration(
     exploredLength: result.exploredLength,
     frontier: result.frontier,
     glimpsed: partialSweepStates,
-    merged: space.canonical.appliedSymmetries,
-    reduced: space.reduced,
+    merged: space.canonicalizer.appliedSymmetries,
+    reduced: space.appliedReductions,
     properties,
     bytes: result.bytes,
   };

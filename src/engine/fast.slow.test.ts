@@ -85,8 +85,6 @@ const referenceLengths = (protocol: Synod): ReadonlyMap<string, number> =>
     protocol,
     propertiesOf(protocol).filter(({ kind }) => kind !== 'possibility'),
   ).shortestLengths;
-
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const PUBLISHED_STATE_COUNTS: readonly (readonly [
   ballots: number,
   fastBallots: readonly number[],
@@ -97,7 +95,7 @@ const PUBLISHED_STATE_COUNTS: readonly (readonly [
 ];
 
 describe('Fast Paxos', () => {
-  it.each(PUBLISHED_STATE_COUNTS.filter(([ballots]) => RUN_SLOW_TESTS || ballots === 2))(
+  it.each(PUBLISHED_STATE_COUNTS)(
     'has as many states as the published specification (A=4 V=2, ballots 0..%i)',
     (ballots, fastBallots, publishedCount) => {
       let stateCount = 0;
@@ -123,18 +121,11 @@ describe('Fast Paxos', () => {
     },
   );
 
-  it.each(
-    RUN_SLOW_TESTS
-      ? ([
-          [3, 2, 2],
-          [4, 1, 2],
-          [2, 2, 2],
-        ] as const)
-      : ([
-          [4, 1, 2],
-          [2, 2, 2],
-        ] as const),
-  )(
+  it.each([
+    [3, 2, 2],
+    [4, 1, 2],
+    [2, 2, 2],
+  ] as const)(
     'is safe, and the engine agrees with the reference implementation (A=%i B=%i V=%i)',
     (acceptors, ballots, values) => {
       const protocol = fastPaxos(acceptors, ballots, values);

@@ -20,8 +20,6 @@ const counterexampleLengths = (protocol: Synod): Map<string, number> =>
     ),
   );
 
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-
 /** Returns the verdict of `paxcheck check` on the trace of the run. */
 async function verdictOf(protocol: Synod, run: RunLike): Promise<string> {
   const [header, ...events] = traceOfRun(protocol, run);
@@ -64,20 +62,13 @@ describe('replicated log: state counts', () => {
     expect([merged, distinct]).toEqual([{ acceptors: true, values: true }, 30_261]);
   });
 
-  it.runIf(RUN_SLOW_TESTS)(
-    'three ballots have 12,049,737 states up to symmetry (A=3 B=3, 2 slots, V=2)',
-    () => {
-      expect(explore(log(3, 3, 2, 2))).toMatchObject({ distinct: 12_049_737, verdict: 'conforms' });
-    },
-  );
+  it('three ballots have 12,049,737 states up to symmetry (A=3 B=3, 2 slots, V=2)', () => {
+    expect(explore(log(3, 3, 2, 2))).toMatchObject({ distinct: 12_049_737, verdict: 'conforms' });
+  });
 });
 
 describe('replicated log: the engine and the reference implementation agree', () => {
-  // Most mutants run only in the slow tests, because voting again in compacted slots creates many
-  // states.
-  const ids = [undefined, ...LOG_MUTANTS.map(({ id }) => id)].filter(
-    (id) => RUN_SLOW_TESTS || id === undefined || id === 'M9',
-  );
+  const ids = [undefined, ...LOG_MUTANTS.map(({ id }) => id)];
   it.each(ids)(
     'finds the same states and counterexample lengths: %s (A=1 B=2, 2 slots, V=2)',
     (id) => {
@@ -101,12 +92,10 @@ describe('replicated log mutants (A=3 B=2, 2 slots, V=2)', () => {
     length: rows.find(({ name }) => name === `Log ${id} (3,2,2,2)`)!.tlc!.length,
   }));
 
-  it.runIf(RUN_SLOW_TESTS)(
-    'an acceptor that trims its log and reports the trim point is safe',
-    () => expect(explore(logWith(findMutant('H12'), 3, 2, 2, 1)).verdict).toBe('conforms'),
-  );
+  it('an acceptor that trims its log and reports the trim point is safe', () =>
+    expect(explore(logWith(findMutant('H12'), 3, 2, 2, 1)).verdict).toBe('conforms'));
 
-  it.each(lengths.filter(({ id }) => RUN_SLOW_TESTS || ['M3', 'M8', 'M9'].includes(id)))(
+  it.each(lengths)(
     '$id violates agreement after $length actions, as in TLC, and its trace is unsafe',
     async ({ id, length }) => {
       const protocol = logWith(findMutant(id), 3, 2, 2, 2);
@@ -127,7 +116,7 @@ describe('replicated log mutants (A=3 B=2, 2 slots, V=2)', () => {
 it('random runs of the reference replicated log give conforming traces (A=3 B=3, 3 slots, V=2)', async () => {
   const protocol = log(3, 3, 3, 2);
   const random = randomSequence(7);
-  for (let run = 0; run < (RUN_SLOW_TESTS ? 30 : 10); run++) {
+  for (let run = 0; run < 30; run++) {
     const start = initialCluster(protocol);
     const transitions = [];
     for (let cluster = start, step = 0; step < 60; step++) {

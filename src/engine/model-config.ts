@@ -65,7 +65,7 @@ export function buildProtocol({
   acceptors,
   ballots,
   slots = 1,
-  window = 1,
+  window: windowSlots = 1,
   values,
   quorums,
 }: ModelConfig): Synod {
@@ -103,14 +103,14 @@ export function buildProtocol({
           );
     case 'reconfiguration':
       return mutant === undefined
-        ? reconfiguration(acceptors, ballots, slots, values, { window })
+        ? reconfiguration(acceptors, ballots, slots, values, { windowSlots })
         : reconfigurationWith(
             requireMutant(MUTANT_CATALOGUES.reconfiguration, mutant),
             acceptors,
             ballots,
             slots,
             values,
-            window,
+            windowSlots,
           );
     default:
       return mutant === undefined

@@ -75,7 +75,7 @@ export function exploreProtocol<S, A>(
  * among the parent's successors.
  */
 interface ParentLink {
-  readonly parent: number;
+  readonly parentStateIndex: number;
   readonly stepIndex: number;
 }
 
@@ -107,7 +107,7 @@ export function exploreByKey<S, A>(
         findings.set(property, parentLink);
     return true;
   };
-  addIfNew(initial, { parent: -1, stepIndex: 0 });
+  addIfNew(initial, { parentStateIndex: -1, stepIndex: 0 });
   let [depth, transitions, levelStart] = [0, 0, 0];
   for (let level = [initial]; level.length > 0 && visitedKeys.size <= maxStates; depth++) {
     const nextLevel: S[] = [];
@@ -115,7 +115,7 @@ export function exploreByKey<S, A>(
       if (visitedKeys.size > maxStates) break;
       const stateJson = JSON.stringify(state);
       for (const [stepIndex, step] of next(state).entries()) {
-        const parentLink: ParentLink = { parent: levelStart + index, stepIndex };
+        const parentLink: ParentLink = { parentStateIndex: levelStart + index, stepIndex };
         if (JSON.stringify(step.next) !== stateJson) transitions++;
         for (const property of properties)
           if (property.kind === 'step' && !findings.has(property) && !property.holds(state, step))
@@ -169,8 +169,8 @@ function reconstructRun<S, A>(
   const stepIndices: number[] = [];
   for (
     let parentLink = lastLink;
-    parentLink.parent >= 0;
-    parentLink = parentLinks[parentLink.parent]!
+    parentLink.parentStateIndex >= 0;
+    parentLink = parentLinks[parentLink.parentStateIndex]!
   )
     stepIndices.unshift(parentLink.stepIndex);
   const transitions: ProtocolStep<S, A>[] = [];

@@ -99,13 +99,10 @@ describe('random walks find violations', () => {
     },
   );
 
-  it.runIf(process.env.PAXCHECK_SLOW)(
-    'handles bounds that are too large for exhaustive search (A=5 B=5 V=2)',
-    () => {
-      const result = walk(synod(5, 5, 2), { runs: 100, depth: 100, seed: 1 });
-      expect(result).toMatchObject({ verdict: 'inconclusive', walks: 100, kinds: 90 });
-    },
-  );
+  it('handles bounds that are too large for exhaustive search (A=5 B=5 V=2)', () => {
+    const result = walk(synod(5, 5, 2), { runs: 100, depth: 100, seed: 1 });
+    expect(result).toMatchObject({ verdict: 'inconclusive', walks: 100, kinds: 90 });
+  });
 });
 
 describe('random walk options', () => {

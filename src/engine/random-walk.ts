@@ -77,7 +77,7 @@ export function walk(protocol: Synod, options: WalkOptions): WalkResult {
   );
   const { timesTaken, firstFindings, ...counts } = isTooLargeToTabulate(protocol)
     ? walkInModel(protocol, checkedProperties, options)
-    : new RandomWalker(protocol, checkedProperties, options).walkAll();
+    : new RandomWalker(protocol, checkedProperties, options).runAllWalks();
   const actions: ActionCounts = { prepare: 0, promise: 0, accept: 0, vote: 0, crash: 0, act: 0 };
   for (const [{ kind }, times] of timesTaken) actions[kind] = (actions[kind] ?? 0) + times;
   const properties = checkedProperties.map((property) =>
@@ -106,9 +106,9 @@ const isTooLargeToTabulate = ({ slots, ballots, values }: Synod): boolean =>
 const INTERRUPT_CHECK_STEPS = 1024;
 const MAX_REORDERED_ACTIONS = 500;
 class RandomWalker implements StepVisitor {
-  walks = 0;
-  steps = 0;
-  longest = 0;
+  walkCount = 0;
+  stepCount = 0;
+  longestWalkLength = 0;
   readonly space: StateSpace;
   readonly firstFindings = new Map<
     Property,
@@ -119,30 +119,30 @@ class RandomWalker implements StepVisitor {
    * stored.
    */
   readonly visitedStates: StateTable;
-  readonly maxDistinct: number;
+  readonly maxDistinctStates: number;
   private readonly layout: ReturnType<typeof buildStateLayout>;
   private readonly key: Uint32Array;
-  private readonly newIndices = new Int32Array(1);
+  private readonly newStateIndices = new Int32Array(1);
   /**
    * How often each action was taken, indexed by action code. The codes number the messages that
    * leaders can send, followed by the inputs of each acceptor in turn.
    */
-  readonly counts: Float64Array;
+  readonly actionCountsByCode: Float64Array;
   /** The codes of the actions that can change a state. */
   readonly stateChangingCodes: readonly number[];
   private pendingStateChecks: { readonly property: Property; readonly check: StateCheck }[];
   private pendingStepChecks: { readonly property: Property; readonly bit: number }[];
   private sentMessages = 0;
-  private readonly rows: Int32Array;
+  private readonly acceptorStateIndices: Int32Array;
   private readonly path: number[] = [];
   /** The number of state-changing steps that are enabled in the current state. */
-  private enabledCount = 0;
-  private readonly enabledCodes: Int32Array;
-  private readonly rowsAfter: Int32Array;
+  private enabledStepCount = 0;
+  private readonly enabledActionCodes: Int32Array;
+  private readonly nextAcceptorStates: Int32Array;
   private readonly sentBitCount: number;
   private readonly inputCount: number;
   private hasEnded = false;
-  limit: StopReason | null = null;
+  stopReason: StopReason | null = null;
 
   constructor(
     protocol: Synod,
@@ -154,23 +154,23 @@ class RandomWalker implements StepVisitor {
     );
     this.space = buildStateSpace(protocol, 'none', steps);
     const { inputs, tables, start } = this.space;
-    this.rows = start.rows.slice();
+    this.acceptorStateIndices = start.rows.slice();
     this.sentBitCount = inputs.ballots + inputs.proposals.length;
     this.inputCount = inputs.actions.length;
     const codeCount = this.sentBitCount + tables.length * this.inputCount;
-    [this.enabledCodes, this.rowsAfter, this.counts] = [
+    [this.enabledActionCodes, this.nextAcceptorStates, this.actionCountsByCode] = [
       new Int32Array(codeCount),
       new Int32Array(codeCount),
       new Float64Array(codeCount),
     ];
     this.stateChangingCodes = Array.from({ length: codeCount }, (_, code) => code).filter((code) =>
-      this.canChange(code),
+      this.canChangeState(code),
     );
     this.layout = buildStateLayout(
       this.sentBitCount,
       tables.map(({ rows }) => rows.length),
     );
-    this.maxDistinct = options.maxDistinct ?? 2_000_000;
+    this.maxDistinctStates = options.maxDistinct ?? 2_000_000;
     this.visitedStates = new StateTable(this.layout.words, false);
     this.key = new Uint32Array(this.layout.words);
     this.pendingStateChecks = this.properties
@@ -183,70 +183,83 @@ class RandomWalker implements StepVisitor {
     this.pendingStepChecks = steps.map((property, index) => ({ property, bit: 1 << index }));
   }
 
-  walkAll(): RawWalkResult {
-    while (this.shouldContinue() && !this.hasEnded && this.walks < this.options.runs)
-      this.walkOnce(randomNumbers(this.options.seed, ++this.walks));
-    const { walks, steps, longest, limit, firstFindings, visitedStates, maxDistinct } = this;
-    return {
-      walks,
-      steps,
-      longest,
-      limit,
+  runAllWalks(): RawWalkResult {
+    while (this.shouldContinue() && !this.hasEnded && this.walkCount < this.options.runs)
+      this.walkOnce(randomNumbers(this.options.seed, ++this.walkCount));
+    const {
+      walkCount,
+      stepCount,
+      longestWalkLength,
+      stopReason,
       firstFindings,
-      distinct: { count: visitedStates.size, exact: visitedStates.size < maxDistinct },
+      visitedStates,
+      maxDistinctStates,
+    } = this;
+    return {
+      walks: walkCount,
+      steps: stepCount,
+      longest: longestWalkLength,
+      limit: stopReason,
+      firstFindings,
+      distinct: { count: visitedStates.size, exact: visitedStates.size < maxDistinctStates },
       timesTaken: new Map(
-        this.stateChangingCodes.map((code) => [this.actionFor(code), this.counts[code]!]),
+        this.stateChangingCodes.map((code) => [
+          this.decodeAction(code),
+          this.actionCountsByCode[code]!,
+        ]),
       ),
     };
   }
 
   private walkOnce(random: RandomNumbers): void {
     this.sentMessages = this.space.start.sentMessages;
-    this.rows.set(this.space.start.rows);
+    this.acceptorStateIndices.set(this.space.start.rows);
     this.path.length = 0;
     this.checkState();
     while (!this.hasEnded && this.path.length < this.options.depth) {
       this.checkSteps();
-      this.enabledCount = 0;
-      forEachStep(this.space, this.sentMessages, this.rows, this);
-      if (this.enabledCount === 0) return;
-      this.step(randomBelow(random, this.enabledCount));
+      this.enabledStepCount = 0;
+      forEachStep(this.space, this.sentMessages, this.acceptorStateIndices, this);
+      if (this.enabledStepCount === 0) return;
+      this.step(randomBelow(random, this.enabledStepCount));
       this.checkState();
-      if (this.steps % INTERRUPT_CHECK_STEPS === 0 && !this.shouldContinue()) return;
+      if (this.stepCount % INTERRUPT_CHECK_STEPS === 0 && !this.shouldContinue()) return;
     }
   }
 
   onLeaderStep(bit: number): void {
-    this.enabledCodes[this.enabledCount++] = bit;
+    this.enabledActionCodes[this.enabledStepCount++] = bit;
   }
 
   onAcceptorStep(acceptor: number, input: number, row: number): void {
-    this.rowsAfter[this.enabledCount] = row;
-    this.enabledCodes[this.enabledCount++] = this.sentBitCount + acceptor * this.inputCount + input;
+    this.nextAcceptorStates[this.enabledStepCount] = row;
+    this.enabledActionCodes[this.enabledStepCount++] =
+      this.sentBitCount + acceptor * this.inputCount + input;
   }
 
   private step(choice: number): void {
-    const code = this.enabledCodes[choice]!;
+    const code = this.enabledActionCodes[choice]!;
     if (code < this.sentBitCount) this.sentMessages |= 1 << code;
     else
-      this.rows[Math.floor((code - this.sentBitCount) / this.inputCount)] = this.rowsAfter[choice]!;
-    this.counts[code]!++;
+      this.acceptorStateIndices[Math.floor((code - this.sentBitCount) / this.inputCount)] =
+        this.nextAcceptorStates[choice]!;
+    this.actionCountsByCode[code]!++;
     this.path.push(code);
-    this.steps++;
-    this.longest = Math.max(this.longest, this.path.length);
+    this.stepCount++;
+    this.longestWalkLength = Math.max(this.longestWalkLength, this.path.length);
   }
 
   /** Checks the properties in the current state, unless a walk has already visited that state. */
   private checkState(): void {
-    packState(this.layout, this.sentMessages, this.rows, this.key);
+    packState(this.layout, this.sentMessages, this.acceptorStateIndices, this.key);
     if (
-      this.visitedStates.size >= this.maxDistinct
+      this.visitedStates.size >= this.maxDistinctStates
         ? this.visitedStates.tagOf(this.key) !== 0
-        : this.visitedStates.addAll(this.key, 1, 1, this.newIndices) === 0
+        : this.visitedStates.addAll(this.key, 1, 1, this.newStateIndices) === 0
     )
       return;
     for (const { property, check } of this.pendingStateChecks)
-      if (check(this.sentMessages, this.rows) === (property.kind === 'possibility'))
+      if (check(this.sentMessages, this.acceptorStateIndices) === (property.kind === 'possibility'))
         this.recordFinding(property, this.path);
     this.pendingStateChecks = this.pendingStateChecks.filter(
       ({ property }) => !this.firstFindings.has(property),
@@ -260,19 +273,21 @@ class RandomWalker implements StepVisitor {
     if (this.pendingStepChecks.length === 0) return;
     const {
       tables,
-      inputs: { spontaneous },
+      inputs: { spontaneousInputMask },
     } = this.space;
     for (let acceptor = 0; acceptor < tables.length; acceptor++) {
       for (
         let inputs =
-          tables[acceptor]!.violatingInputs[this.rows[acceptor]!]! &
-          (this.sentMessages | spontaneous);
+          tables[acceptor]!.violatingInputs[this.acceptorStateIndices[acceptor]!]! &
+          (this.sentMessages | spontaneousInputMask);
         inputs !== 0;
         inputs &= inputs - 1
       ) {
         const input = lowestBit(inputs);
         const violatedMask =
-          tables[acceptor]!.stepViolations[this.rows[acceptor]! * this.inputCount + input]!;
+          tables[acceptor]!.stepViolations[
+            this.acceptorStateIndices[acceptor]! * this.inputCount + input
+          ]!;
         for (const { property, bit } of this.pendingStepChecks)
           if ((violatedMask & bit) !== 0)
             this.recordFinding(property, [
@@ -288,8 +303,8 @@ class RandomWalker implements StepVisitor {
 
   private recordFinding(property: Property, path: readonly number[]): void {
     this.firstFindings.set(property, {
-      walk: this.walks,
-      actions: path.map((code) => this.actionFor(code)),
+      walk: this.walkCount,
+      actions: path.map((code) => this.decodeAction(code)),
     });
     if (
       safetyPropertyNames(this.space.protocol).includes(property.name) &&
@@ -299,16 +314,16 @@ class RandomWalker implements StepVisitor {
   }
 
   private shouldContinue(): boolean {
-    this.limit ??= this.options.interrupted?.() ?? null;
+    this.stopReason ??= this.options.interrupted?.() ?? null;
     this.options.progress?.({
-      walks: this.walks,
-      steps: this.steps,
+      walks: this.walkCount,
+      steps: this.stepCount,
       distinct: this.visitedStates.size,
     });
-    return this.limit === null;
+    return this.stopReason === null;
   }
 
-  actionFor(code: number): Action {
+  decodeAction(code: number): Action {
     const acceptorCode = code - this.sentBitCount;
     return acceptorCode < 0
       ? leaderAction(this.space, code)
@@ -319,11 +334,11 @@ class RandomWalker implements StepVisitor {
         );
   }
 
-  private canChange(code: number): boolean {
+  private canChangeState(code: number): boolean {
     const acceptorCode = code - this.sentBitCount;
     return (
       acceptorCode < 0 ||
-      this.space.tables[Math.floor(acceptorCode / this.inputCount)]!.changes.some(
+      this.space.tables[Math.floor(acceptorCode / this.inputCount)]!.stateChangingInputs.some(
         (mask) => ((mask >>> (acceptorCode % this.inputCount)) & 1) === 1,
       )
     );

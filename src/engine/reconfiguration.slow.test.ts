@@ -15,8 +15,6 @@ import type { RunLike } from '../trace/from-run.js';
 import { explore } from './engine.js';
 import { explore as exploreReference } from './reference-explorer.js';
 
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-
 /**
  * Returns a shortest run that chooses two values in a slot. Other invariants are skipped, because
  * checking them takes longer than the search.
@@ -35,17 +33,14 @@ async function verdictOf(protocol: Synod, run: RunLike): Promise<string> {
 }
 
 describe('a replicated log with reconfiguration', () => {
-  it.runIf(process.env.PAXCHECK_SLOW)(
-    'is safe when one member replaces another (A=2 B=2, 2 slots, V=2)',
-    () => {
-      const { distinct, verdict, properties } = explore(reconfiguration(2, 2, 2, 2));
-      expect([distinct, verdict, properties.every(({ holds }) => holds)]).toEqual([
-        6_457,
-        'conforms',
-        true,
-      ]);
-    },
-  );
+  it('is safe when one member replaces another (A=2 B=2, 2 slots, V=2)', () => {
+    const { distinct, verdict, properties } = explore(reconfiguration(2, 2, 2, 2));
+    expect([distinct, verdict, properties.every(({ holds }) => holds)]).toEqual([
+      6_457,
+      'conforms',
+      true,
+    ]);
+  });
 
   it('gives conforming traces in random runs, some with membership changes (A=3 B=2, 3 slots, V=2)', async () => {
     const protocol = reconfiguration(3, 2, 3, 2);
@@ -74,7 +69,7 @@ describe('a replicated log with reconfiguration', () => {
   });
 
   it('with a window of two, two slots are open at first, and the third once the first is decided', () => {
-    const protocol = reconfiguration(2, 1, 3, 2, { window: 2 });
+    const protocol = reconfiguration(2, 1, 3, 2, { windowSlots: 2 });
     const quorumsAfter = (votes: readonly { ballot: number; value: number }[]) =>
       [0, 2, 4].map(
         (value) =>
@@ -88,7 +83,7 @@ describe('a replicated log with reconfiguration', () => {
     expect(explore(protocol).verdict).toBe('conforms');
   });
 
-  it.runIf(RUN_SLOW_TESTS)('has the same number of states in the reference implementation', () => {
+  it('has the same number of states in the reference implementation', () => {
     const protocol = reconfiguration(2, 2, 2, 2);
     expect(
       exploreReference(
@@ -118,7 +113,7 @@ describe('reconfiguration mutants (A=2 B=2, 2 slots, V=2)', () => {
     },
   );
 
-  it.runIf(RUN_SLOW_TESTS)(
+  it(
     'R1 violates agreement when {a1, a2, a3} is replaced by {a3, a4, a5}',
     () =>
       expect(

@@ -5,8 +5,6 @@ import { mutantNamed } from '../../model/mutants/mutants.js';
 import { synod } from '../../model/synod.js';
 import { explore } from './reference-explorer.js';
 
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-
 /** Counts the subsets of n acceptors that contain more than half of them. */
 const countMajoritySets = (acceptorCount: number): number =>
   Array.from(
@@ -48,7 +46,7 @@ describe('closed-form state counts, with M majority sets', () => {
     [2, 3],
     [3, 2],
   ];
-  it.each(oneValueBounds.filter(([acceptorCount]) => RUN_SLOW_TESTS || acceptorCount < 3))(
+  it.each(oneValueBounds)(
     'one value: ballots are independent, giving (1 + 2^N (1 + M))^B (A=%i B=%i V=1)',
     (acceptorCount, ballots) => {
       expect(exploredSize(acceptorCount, ballots, 1)).toEqual({
@@ -78,7 +76,7 @@ describe('state counts and depths', () => {
     [3, 2, 1, 1681, 17],
     [3, 2, 2, 3921, 17],
   ];
-  it.each(tlcResults.filter(([, , , distinct]) => RUN_SLOW_TESTS || distinct < 2000))(
+  it.each(tlcResults)(
     'match TLC (A=%i B=%i V=%i: %i states, depth %i)',
     (acceptorCount, ballots, values, distinct, depth) => {
       expect(exploredSize(acceptorCount, ballots, values)).toEqual({ distinct, depth });

@@ -45,25 +45,24 @@ describe('register: the engine and the reference implementation', () => {
   // acceptor, because they have too many states with two.
   const acceptorCountFor = (id: string): number =>
     ['A5', 'A13', 'A21', 'D3', 'D4', 'H4', 'P11', 'C3', 'C5'].includes(id) ? 1 : 2;
-  it.each(
-    REGISTER_MUTANTS.map(({ id }) => id).filter(
-      (_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 3 === 0,
-    ),
-  )('both find the same states and counterexample lengths: %s (A=1 or 2, B=2)', (id) => {
-    const protocol = registerWith(findMutant(id), acceptorCountFor(id), 2);
-    const invariants = REGISTER_PROPERTIES.filter(({ kind }) => kind !== 'possibility');
-    const referenceResult = exploreReference(protocol, invariants);
-    const engineResult = explore(protocol, {
-      symmetry: 'none',
-      exhaust: true,
-      properties: invariants,
-    });
-    expect([engineResult.distinct, engineResult.depth]).toEqual([
-      referenceResult.distinct,
-      referenceResult.depth,
-    ]);
-    expect(counterexampleLengths(protocol, invariants)).toEqual(referenceResult.shortestLengths);
-  });
+  it.each(REGISTER_MUTANTS.map(({ id }) => id))(
+    'both find the same states and counterexample lengths: %s (A=1 or 2, B=2)',
+    (id) => {
+      const protocol = registerWith(findMutant(id), acceptorCountFor(id), 2);
+      const invariants = REGISTER_PROPERTIES.filter(({ kind }) => kind !== 'possibility');
+      const referenceResult = exploreReference(protocol, invariants);
+      const engineResult = explore(protocol, {
+        symmetry: 'none',
+        exhaust: true,
+        properties: invariants,
+      });
+      expect([engineResult.distinct, engineResult.depth]).toEqual([
+        referenceResult.distinct,
+        referenceResult.depth,
+      ]);
+      expect(counterexampleLengths(protocol, invariants)).toEqual(referenceResult.shortestLengths);
+    },
+  );
 });
 
 it('the library explores a register and checks a single register property (A=2 B=2)', () => {

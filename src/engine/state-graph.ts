@@ -69,7 +69,7 @@ export function buildStateGraph(
   }
   return {
     protocol: space.protocol,
-    merged: space.canonical.appliedSymmetries,
+    merged: space.canonicalizer.appliedSymmetries,
     states: registry.states,
     edges,
   };
@@ -78,8 +78,8 @@ export function buildStateGraph(
 class StateRegistry {
   readonly states: GraphState[] = [];
   readonly tabulatedStates: TabulatedState[] = [];
-  private readonly ids = new Map<string, number>();
-  private readonly checks: readonly {
+  private readonly idByStateKey = new Map<string, number>();
+  private readonly invariantChecks: readonly {
     readonly name: string;
     readonly holds: ReturnType<typeof createStateCheck>;
   }[];
@@ -88,7 +88,7 @@ class StateRegistry {
     private readonly space: StateSpace,
     private readonly maxStates: number,
   ) {
-    this.checks = propertiesOf(space.protocol).flatMap((property) =>
+    this.invariantChecks = propertiesOf(space.protocol).flatMap((property) =>
       property.kind === 'state'
         ? [{ name: property.name, holds: createStateCheck(space, property) }]
         : [],
@@ -100,7 +100,7 @@ class StateRegistry {
     const key = canonicalKeyOf(this.space, state);
     if (key === null) throw new Error('a successor is not among the reachable states');
     const keyText = key.join();
-    const existingId = this.ids.get(keyText);
+    const existingId = this.idByStateKey.get(keyText);
     if (existingId !== undefined) return existingId;
     const id = this.states.length;
     if (id >= this.maxStates)
@@ -109,14 +109,14 @@ class StateRegistry {
         `the graph has more than ${this.maxStates} states`,
         'use fewer acceptors, ballots or values, or merge states up to renaming (full symmetry)',
       );
-    this.ids.set(keyText, id);
+    this.idByStateKey.set(keyText, id);
     this.add(id, level, stateFromKey(this.space, key));
     return id;
   }
 
   private add(id: number, level: number, state: TabulatedState): void {
     const { sentMessages, rows } = state;
-    const violatedNames = this.checks.flatMap(({ name, holds }) =>
+    const violatedNames = this.invariantChecks.flatMap(({ name, holds }) =>
       holds(sentMessages, rows) ? [] : [name],
     );
     this.tabulatedStates.push(state);

@@ -45,7 +45,7 @@ export async function detectMap(file: string, firstBytes: Uint8Array): Promise<L
   }
   if (candidates.length === 0) {
     const text = new TextDecoder().decode(firstBytes);
-    const signatureMatches = maps.filter(({ signature }) => signature?.test(text));
+    const signatureMatches = maps.filter(({ signaturePattern }) => signaturePattern?.test(text));
     return signatureMatches.length === 1 ? signatureMatches[0] : undefined;
   }
   candidates.sort((a, b) => b.events - a.events);

@@ -20,7 +20,7 @@ export class CandidateLineFilter {
   /** The start of a line that continues in the next chunk. */
   private partialLine: Buffer[] = [];
   private partialLineBytes = 0;
-  private readonly finder: MarkerFinder;
+  private readonly literalFinder: MarkerFinder;
 
   /**
    * `literals` are strings of which a line must contain at least one to be a candidate. Only the
@@ -30,7 +30,7 @@ export class CandidateLineFilter {
     private readonly literals: readonly string[],
     private readonly maxLineBytes: number,
   ) {
-    this.finder = new MarkerFinder(literals);
+    this.literalFinder = new MarkerFinder(literals);
   }
 
   /** The number of complete lines so far, including those that were filtered out. */
@@ -51,9 +51,9 @@ export class CandidateLineFilter {
     }
     const end = chunk.lastIndexOf(NEWLINE) + 1;
     for (
-      let matchOffset = this.finder.findNext(chunk, start);
+      let matchOffset = this.literalFinder.findNext(chunk, start);
       matchOffset < end;
-      matchOffset = this.finder.findNext(chunk, start)
+      matchOffset = this.literalFinder.findNext(chunk, start)
     ) {
       const lineStart = Math.max(start, chunk.lastIndexOf(NEWLINE, matchOffset) + 1);
       const lineEnd = chunk.indexOf(NEWLINE, matchOffset);

@@ -67,12 +67,12 @@ export interface RecordResult {
    * Explains why the log record cannot be read. Set only for an unreadable record that might have
    * been a protocol event.
    */
-  readonly unreadable?: string;
+  readonly unreadableReason?: string;
   /**
    * The name of the capture group whose value an event template needed but no log line had
    * supplied. Set only if that is why the record is unreadable.
    */
-  readonly missingCapture?: string;
+  readonly missingCaptureName?: string;
 }
 
 /**
@@ -82,10 +82,10 @@ export interface RecordResult {
 export interface RecordMatches {
   readonly rules: readonly {
     readonly rule: LineRule;
-    readonly captured: Readonly<Record<string, string>>;
+    readonly matchCaptures: Readonly<Record<string, string>>;
     readonly lists: ListCaptures;
   }[];
-  readonly prefix: Captures;
+  readonly prefixCaptures: Captures;
   /**
    * True if the log record is malformed JSON, for example truncated, and might have matched a map
    * rule.
@@ -93,7 +93,7 @@ export interface RecordMatches {
   readonly isDamaged?: boolean;
 }
 
-const NO_MATCHES: RecordMatches = { rules: [], prefix: {} };
+const NO_MATCHES: RecordMatches = { rules: [], prefixCaptures: {} };
 const NO_LISTS: ListCaptures = {};
 const EMPTY_RESULT: RecordResult = { rules: [], events: [], trace: undefined };
 /**
@@ -122,7 +122,7 @@ export class MapInterpreter {
   constructor(
     private readonly map: LogMap,
     private readonly file: string,
-    private readonly emittedKeys: Set<string>,
+    private readonly emittedEventKeys: Set<string>,
     name = distinguishingNames([file])[0]!,
     private readonly keepsLines = true,
   ) {
@@ -130,7 +130,7 @@ export class MapInterpreter {
   }
 
   /** Continues with the values that were captured from the previous file of a rotated log. */
-  resume(previousInterpreter: MapInterpreter): void {
+  inheritCapturesFrom(previousInterpreter: MapInterpreter): void {
     this.retainedByScope = previousInterpreter.retainedByScope;
     this.lastNode = previousInterpreter.lastNode;
   }
@@ -139,7 +139,7 @@ export class MapInterpreter {
    * Matches a log record against the map's patterns. This method has no side effects, so it can be
    * interrupted by a timeout and called again.
    */
-  matchRecord({ text, fields, damage }: LogRecord): RecordMatches {
+  matchRecord({ text, fields, parseFailure }: LogRecord): RecordMatches {
     const rules: RecordMatches['rules'][number][] = [];
     for (const rule of this.map.lines) {
       const match = rule.pattern.exec(text);
@@ -147,7 +147,7 @@ export class MapInterpreter {
       const matchCaptures = groupsOf(match);
       rules.push({
         rule,
-        captured: matchCaptures,
+        matchCaptures,
         lists:
           rule.lists === undefined
             ? NO_LISTS
@@ -155,13 +155,13 @@ export class MapInterpreter {
       });
       if ((rule.when ?? rule.known) === undefined && rule.continue !== true) break;
     }
-    const isDamaged = damage !== undefined && this.mayMatch(damage.messages);
+    const isDamaged = parseFailure !== undefined && this.mayMatchAnyRule(parseFailure.messages);
     return rules.length === 0 && !isDamaged
       ? NO_MATCHES
-      : { rules, prefix: groupsOf(this.map.prefix?.exec(text)), isDamaged };
+      : { rules, prefixCaptures: groupsOf(this.map.prefix?.exec(text)), isDamaged };
   }
 
-  private mayMatch(messages: readonly string[]): boolean {
+  private mayMatchAnyRule(messages: readonly string[]): boolean {
     return (
       messages.length === 0 ||
       this.map.lines.some(({ pattern }) => messages.some((message) => pattern.test(message)))
@@ -170,17 +170,17 @@ export class MapInterpreter {
 
   interpret(record: LogRecord, matches: RecordMatches = this.matchRecord(record)): RecordResult {
     if (matches === NO_MATCHES) return EMPTY_RESULT;
-    const sharedCaptures = [matches.prefix, record.fields, this.fileNameCaptures];
+    const sharedCaptures = [matches.prefixCaptures, record.fields, this.fileNameCaptures];
     const result = this.applyRules(record, matches, sharedCaptures);
     if (
       matches.isDamaged !== true ||
-      (result.rules.length > 0 && result.missingCapture === undefined)
+      (result.rules.length > 0 && result.missingCaptureName === undefined)
     )
       return result;
     return this.unreadableResult(
       record,
       [this.retainedCapturesFor(sharedCaptures, {}), ...sharedCaptures],
-      record.damage!.reason,
+      record.parseFailure!.reason,
     );
   }
 
@@ -190,7 +190,7 @@ export class MapInterpreter {
     sharedCaptures: CaptureLayers,
   ): RecordResult {
     let result = EMPTY_RESULT;
-    for (const { rule, captured: matchCaptures, lists } of rules) {
+    for (const { rule, matchCaptures, lists } of rules) {
       const retainedCaptures = this.retainedCapturesFor(sharedCaptures, matchCaptures);
       if (!isApplicable(rule, [matchCaptures, retainedCaptures, ...sharedCaptures])) continue;
       Object.assign(retainedCaptures, matchCaptures);
@@ -239,13 +239,14 @@ export class MapInterpreter {
     if (rule.events === undefined && rule.members === undefined) return { ...EMPTY_RESULT, rules };
     try {
       const trace = rule.events && fillTemplate(this.map.source.trace ?? '', captures);
-      const events = trace === undefined ? [] : this.eventsOf(rule, record, trace, captures, lists);
+      const events =
+        trace === undefined ? [] : this.buildEvents(rule, record, trace, captures, lists);
       if (rule.members === undefined) return { rules, events, trace };
       const members = fillMemberList(rule.members, captures, lists, `${this.file}:${record.line}`);
       return { rules, events, trace, ...(members && { members }) };
     } catch (error) {
       if (!(error instanceof MissingCaptureError)) throw error;
-      const reason = `The line matches the map, but {${error.capture}} was not captured in it or before it.`;
+      const reason = `The line matches the map, but {${error.captureName}} was not captured in it or before it.`;
       const at = rule.events?.[0]?.at;
       const result = this.unreadableResult(
         record,
@@ -253,7 +254,7 @@ export class MapInterpreter {
         reason,
         typeof at === 'string' ? at : '{at}',
       );
-      return { ...result, rules, missingCapture: error.capture };
+      return { ...result, rules, missingCaptureName: error.captureName };
     }
   }
 
@@ -276,23 +277,25 @@ export class MapInterpreter {
       ...this.sourceFieldsOf(record, captures),
     };
     const events = at === '' ? [] : [gap];
-    return { rules: [], events, trace, unreadable: reason };
+    return { rules: [], events, trace, unreadableReason: reason };
   }
 
   private sourceFieldsOf(
-    { line, text, raw = text }: LogRecord,
+    { line, text, rawLine = text }: LogRecord,
     captures: CaptureLayers,
   ): Pick<MappedEvent, 'loc' | 'x-line' | 'order'> {
     const { sort } = this.map.source;
     const order = sort === undefined ? undefined : findCapture(sort, captures);
     return {
       loc: `${this.file}:${line}`,
-      ...(this.keepsLines && { 'x-line': joinRecordLines(raw).slice(0, MAX_SOURCE_TEXT_LENGTH) }),
+      ...(this.keepsLines && {
+        'x-line': joinRecordLines(rawLine).slice(0, MAX_SOURCE_TEXT_LENGTH),
+      }),
       ...(order !== undefined && { order }),
     };
   }
 
-  private eventsOf(
+  private buildEvents(
     rule: LineRule,
     record: LogRecord,
     trace: string,
@@ -313,10 +316,10 @@ export class MapInterpreter {
     for (const template of rule.events ?? []) {
       for (const itemCaptures of capturesPerInstance(template, captures, lists)) {
         const event = createEvent(template, itemCaptures);
-        if (firstTemplates.length > 0 && this.isNew(trace, event.at))
+        if (firstTemplates.length > 0 && this.isFirstOccurrence(trace, event.at))
           for (const firstTemplate of firstTemplates)
             events.push(Object.assign(createEvent(firstTemplate, itemCaptures), sourceFields));
-        if (rule.once !== true || this.isNew(trace, event))
+        if (rule.once !== true || this.isFirstOccurrence(trace, event))
           events.push(Object.assign(event, sourceFields));
       }
     }
@@ -327,10 +330,10 @@ export class MapInterpreter {
    * Returns true if this event or node has not been seen in the trace before, and records it as
    * seen.
    */
-  private isNew(trace: string, event: MappedEvent | string): boolean {
+  private isFirstOccurrence(trace: string, event: MappedEvent | string): boolean {
     const key = JSON.stringify([trace, event]);
-    if (this.emittedKeys.has(key)) return false;
-    this.emittedKeys.add(key);
+    if (this.emittedEventKeys.has(key)) return false;
+    this.emittedEventKeys.add(key);
     return true;
   }
 }

@@ -40,9 +40,9 @@ export interface LogMap {
   readonly requestedName: string;
   readonly source: MapFile;
   readonly file: RegExp | undefined;
-  readonly begin: RegExp | undefined;
+  readonly recordStartPattern: RegExp | undefined;
   readonly prefix: RegExp | undefined;
-  readonly signature: RegExp | undefined;
+  readonly signaturePattern: RegExp | undefined;
   readonly lines: readonly LineRule[];
   /** The names of all capture groups, JSON fields and CSV columns that the log map's rules use. */
   readonly referencedNames: ReadonlySet<string>;
@@ -105,7 +105,7 @@ class MapCompiler {
         'spec/whole-logs.md says what it is',
       );
     const compile = (path: Path, text: string | undefined): RegExp | undefined =>
-      text === undefined ? undefined : this.pattern(path, text, patterns);
+      text === undefined ? undefined : this.compileRegExp(path, text, patterns);
     compile(['header', 'quorums', 'of'], acceptorPatternOf(source));
     for (const [eventIndex, event] of (source.first ?? []).entries())
       this.validateEventTemplate(['first', eventIndex], event, profile, []);
@@ -114,9 +114,9 @@ class MapCompiler {
       requestedName: this.file,
       source,
       file: compile(['file'], source.file),
-      begin: compile(['begin'], source.begin),
+      recordStartPattern: compile(['begin'], source.begin),
       prefix: compile(['prefix'], source.prefix),
-      signature: compile(['signature'], source.signature),
+      signaturePattern: compile(['signature'], source.signature),
       lines: source.lines.map((line, index) => this.compileRule(line, index, source)),
       referencedNames: new Set(
         [...JSON.stringify(source).matchAll(/\{([A-Za-z_][\w.]*)/g)]
@@ -173,7 +173,7 @@ class MapCompiler {
     const { patterns = {}, header } = source;
     const { events, members } = actions;
     const path = ['lines', index];
-    const pattern = this.pattern([...path, 'match'], match, patterns);
+    const pattern = this.compileRegExp([...path, 'match'], match, patterns);
     if (sample !== undefined && !pattern.test(sample))
       throw this.createError(
         [...path, 'sample'],
@@ -188,10 +188,14 @@ class MapCompiler {
         header.profile,
         Object.keys(lists ?? {}),
       );
-    if (members !== undefined) this.members([...path, 'members'], members, lists ?? {}, source);
+    if (members !== undefined)
+      this.validateMembersTemplate([...path, 'members'], members, lists ?? {}, source);
     const itemPatterns = Object.entries(lists ?? {}).map(
       ([name, item]) =>
-        [name, new RegExp(this.pattern([...path, 'lists', name], item, patterns), 'gs')] as const,
+        [
+          name,
+          new RegExp(this.compileRegExp([...path, 'lists', name], item, patterns), 'gs'),
+        ] as const,
     );
     return {
       ...actions,
@@ -202,7 +206,7 @@ class MapCompiler {
     };
   }
 
-  private members(
+  private validateMembersTemplate(
     path: Path,
     { each: listName, epoch, from }: NonNullable<MapLine['members']>,
     lists: NonNullable<MapLine['lists']>,
@@ -294,7 +298,7 @@ class MapCompiler {
       );
   }
 
-  private pattern(
+  private compileRegExp(
     path: Path,
     text: string,
     customPatterns: Readonly<Record<string, string>>,

@@ -448,9 +448,9 @@ test('reads every line once even if matching all of them takes more than a secon
     `${HEADER}lines: [{ match: '^(?:a+)+b|%{word:at} vote', once: true, ` +
       'events: [{ kind: accepted, ballot: 1, slot: 1 }] }]',
   );
-  const { records, events } = await mapLogs(
+  const { recordCount, events } = await mapLogs(
     map,
     openLogs({ log: `${'a'.repeat(23)} n1 vote\n`.repeat(12) }),
   );
-  expect([records, events]).toEqual([12, 1]);
+  expect([recordCount, events]).toEqual([12, 1]);
 }, 60_000);

@@ -25,7 +25,7 @@ export type { LogFile } from './mapping-pass.js';
 export interface MappingResult {
   /** The events of each trace, by trace key. */
   readonly traces: ReadonlyMap<string, readonly MappedEvent[]>;
-  readonly records: number;
+  readonly recordCount: number;
   readonly events: number;
   /** The number of log records that each rule of the map matched. */
   readonly matchCounts: ReadonlyMap<LineRule, number>;
@@ -35,8 +35,8 @@ export interface MappingResult {
    */
   readonly missingCaptureCounts: ReadonlyMap<string, number>;
   /** The number of log records that might be events but cannot be read, grouped by the reason. */
-  readonly unreadable: ReadonlyMap<string, number>;
-  readonly factsOf: (key: string) => TraceFacts;
+  readonly unreadableCountByReason: ReadonlyMap<string, number>;
+  readonly traceSummaryOf: (key: string) => TraceFacts;
 }
 
 /**
@@ -57,7 +57,7 @@ export async function mapLogs(
 ): Promise<MappingResult> {
   const traces = new Map<string, MappedEvent[]>();
   const matchCounts = new Map<LineRule, number>(map.lines.map((rule) => [rule, 0]));
-  let records = 0;
+  let recordCount = 0;
   const pass = new MappingPass(map, (key, events) => {
     const trace = traces.get(key);
     if (trace === undefined) traces.set(key, [...events]);
@@ -67,7 +67,7 @@ export async function mapLogs(
     const { file, input } = log;
     const interpreter = pass.openFile(log);
     const onResult = (record: LogRecord, result: RecordResult): void => {
-      records++;
+      recordCount++;
       onRecord?.(file, record, result);
       for (const rule of result.rules) matchCounts.set(rule, matchCounts.get(rule)! + 1);
       pass.addResult(result);
@@ -86,9 +86,17 @@ export async function mapLogs(
       );
   }
   pass.finish();
-  const { events, missingCaptureCounts, unreadable } = pass;
-  const factsOf = (key: string): TraceFacts => pass.factsOf(key);
-  return { traces, records, events, matchCounts, missingCaptureCounts, unreadable, factsOf };
+  const { events, missingCaptureCounts, unreadableCountByReason } = pass;
+  const traceSummaryOf = (key: string): TraceFacts => pass.traceSummaryOf(key);
+  return {
+    traces,
+    recordCount,
+    events,
+    matchCounts,
+    missingCaptureCounts,
+    unreadableCountByReason,
+    traceSummaryOf,
+  };
 }
 
 /**
@@ -195,11 +203,11 @@ const ENCODER = new TextEncoder();
 
 /** Yields the mapped traces as the bytes of one trace file. */
 export async function* asTraceFile(
-  { traces, factsOf }: MappingResult,
+  { traces, traceSummaryOf }: MappingResult,
   map: LogMap,
 ): AsyncGenerator<Uint8Array> {
   for (const [key, events] of [...traces].sort(([a], [b]) => (a < b ? -1 : 1)))
-    yield* encodeLines(mappedTraceLines(events, map.source, factsOf(key)));
+    yield* encodeLines(mappedTraceLines(events, map.source, traceSummaryOf(key)));
 }
 
 /** Encodes lines as newline-terminated UTF-8, in chunks of about 64 KiB. */

@@ -23,7 +23,7 @@ export interface LogFile {
    * Set if this file and the previous file belong to the same rotated log. `previous-file` means
    * that they are consecutive, and `missing-file` that a file between them is missing.
    */
-  readonly follows?: 'previous-file' | 'missing-file';
+  readonly rotationPredecessor?: 'previous-file' | 'missing-file';
 }
 
 /**
@@ -52,7 +52,7 @@ interface TraceState {
   readonly nodes: Set<string>;
   readonly files: Set<string>;
   /** The number of unreadable records for each reason. */
-  readonly unreadable: Map<string, number>;
+  readonly unreadableCountByReason: Map<string, number>;
 }
 
 export class MappingPass {
@@ -63,23 +63,23 @@ export class MappingPass {
    */
   readonly missingCaptureCounts = new Map<string, number>();
   /** The number of unreadable records for each reason, across all traces. */
-  readonly unreadable = new Map<string, number>();
+  readonly unreadableCountByReason = new Map<string, number>();
 
   private readonly traces = new Map<string, TraceState>();
   /**
    * The number of unreadable log records that cannot be assigned to a particular trace, grouped by
    * the reason.
    */
-  private readonly unattributedCounts = new Map<string, number>();
+  private readonly unreadableCountsWithoutTrace = new Map<string, number>();
   /**
    * For each node, a `lost` event (a marker for missing lines) for the node's first unreadable log
    * record that cannot be assigned to a trace.
    */
-  private readonly unattributedGaps = new Map<string, MappedEvent>();
+  private readonly lostEventsWithoutTrace = new Map<string, MappedEvent>();
   private readonly loggedKinds = new Set<string>();
   private readonly files: string[] = [];
-  private readonly emittedKeys = new Set<string>();
-  private readonly members: MembershipTracker | undefined;
+  private readonly emittedEventKeys = new Set<string>();
+  private readonly membershipTracker: MembershipTracker | undefined;
   private interpreter: MapInterpreter | undefined;
   /**
    * For each trace, the nodes seen so far in the current series of rotated files. Each node maps to
@@ -92,36 +92,44 @@ export class MappingPass {
     private readonly sink: EventSink,
   ) {
     if (map.lines.some(({ members }) => members !== undefined))
-      this.members = new MembershipTracker();
+      this.membershipTracker = new MembershipTracker();
   }
 
   /** Starts the next file, and returns the interpreter for its records. */
-  openFile({ file, name, follows }: LogFile, keepsLines = true): MapInterpreter {
+  openFile({ file, name, rotationPredecessor }: LogFile, keepsLines = true): MapInterpreter {
     const previousInterpreter = this.interpreter;
-    this.interpreter = new MapInterpreter(this.map, file, this.emittedKeys, name, keepsLines);
+    this.interpreter = new MapInterpreter(this.map, file, this.emittedEventKeys, name, keepsLines);
     this.files.push(file);
-    if (follows === 'previous-file' && previousInterpreter !== undefined)
-      this.interpreter.resume(previousInterpreter);
-    else this.members?.endLog();
-    if (follows === undefined) this.nodesInLog = new Map();
-    else this.markGap(file, follows);
+    if (rotationPredecessor === 'previous-file' && previousInterpreter !== undefined)
+      this.interpreter.inheritCapturesFrom(previousInterpreter);
+    else this.membershipTracker?.endLogFile();
+    if (rotationPredecessor === undefined) this.nodesInLog = new Map();
+    else this.emitLostEventsAtFileBoundary(file, rotationPredecessor);
     return this.interpreter;
   }
 
-  addResult({ trace: key, events, missingCapture, unreadable, members }: RecordResult): void {
-    if (members !== undefined) this.members?.add(members);
-    if (missingCapture !== undefined) increment(this.missingCaptureCounts, missingCapture);
-    if (unreadable !== undefined) {
-      increment(this.unreadable, unreadable);
+  addResult({
+    trace: key,
+    events,
+    missingCaptureName,
+    unreadableReason,
+    members,
+  }: RecordResult): void {
+    if (members !== undefined) this.membershipTracker?.add(members);
+    if (missingCaptureName !== undefined) increment(this.missingCaptureCounts, missingCaptureName);
+    if (unreadableReason !== undefined) {
+      increment(this.unreadableCountByReason, unreadableReason);
       increment(
-        key === undefined ? this.unattributedCounts : this.traceOf(key).unreadable,
-        unreadable,
+        key === undefined
+          ? this.unreadableCountsWithoutTrace
+          : this.traceOf(key).unreadableCountByReason,
+        unreadableReason,
       );
     }
     if (key !== undefined && events.length > 0) this.addEvents(key, events);
     else
       for (const gap of events)
-        if (!this.unattributedGaps.has(gap.at)) this.unattributedGaps.set(gap.at, gap);
+        if (!this.lostEventsWithoutTrace.has(gap.at)) this.lostEventsWithoutTrace.set(gap.at, gap);
   }
 
   /**
@@ -130,8 +138,8 @@ export class MappingPass {
    * still produces a verdict.
    */
   finish(): void {
-    if (this.events === 0 && this.unattributedGaps.size > 0)
-      this.addEvents('', [...this.unattributedGaps.values()]);
+    if (this.events === 0 && this.lostEventsWithoutTrace.size > 0)
+      this.addEvents('', [...this.lostEventsWithoutTrace.values()]);
   }
 
   private addEvents(key: string, events: readonly MappedEvent[]): void {
@@ -145,17 +153,17 @@ export class MappingPass {
       nodes.add(at);
       nodesInFile.set(at, true);
       this.loggedKinds.add(kind);
-      if (slot !== undefined) this.members?.observeEvent(kind, at, Number(slot));
+      if (slot !== undefined) this.membershipTracker?.observeEvent(kind, at, Number(slot));
     }
     this.sink(key, events);
   }
 
-  factsOf(key: string): TraceFacts {
+  traceSummaryOf(key: string): TraceFacts {
     const { name, source } = this.map;
-    const { nodes, files, unreadable } = this.traceOf(key);
-    const membership = this.members?.membership();
-    const counts = new Map(this.unattributedCounts);
-    for (const [reason, count] of unreadable) increment(counts, reason, count);
+    const { nodes, files, unreadableCountByReason } = this.traceOf(key);
+    const membership = this.membershipTracker?.membership();
+    const counts = new Map(this.unreadableCountsWithoutTrace);
+    for (const [reason, count] of unreadableCountByReason) increment(counts, reason, count);
     return {
       key,
       nodes,
@@ -176,7 +184,10 @@ export class MappingPass {
     };
   }
 
-  private markGap(file: string, follows: NonNullable<LogFile['follows']>): void {
+  private emitLostEventsAtFileBoundary(
+    file: string,
+    follows: NonNullable<LogFile['rotationPredecessor']>,
+  ): void {
     const isJoin = follows === 'previous-file';
     const gap = isJoin
       ? { count: 0, 'x-gap': 'join', 'x-line': '(start of a rotated file)' }
@@ -194,7 +205,10 @@ export class MappingPass {
   private traceOf(key: string): TraceState {
     let trace = this.traces.get(key);
     if (trace === undefined)
-      this.traces.set(key, (trace = { nodes: new Set(), files: new Set(), unreadable: new Map() }));
+      this.traces.set(
+        key,
+        (trace = { nodes: new Set(), files: new Set(), unreadableCountByReason: new Map() }),
+      );
     return trace;
   }
 }

@@ -22,7 +22,7 @@ export interface Configuration {
 
 export interface Membership {
   /** The cluster's members at the lowest slot that the log files mention. */
-  readonly initial: readonly string[];
+  readonly initialMembers: readonly string[];
   readonly changes: readonly Configuration[];
   /** True if some members are known only because they logged events. */
   readonly isInferred: boolean;
@@ -38,36 +38,39 @@ interface PlacedList extends MemberList {
 
 export class MembershipTracker {
   /** Each distinct member list, with the lowest slot at which it was seen. */
-  private readonly lists = new Map<string, PlacedList>();
+  private readonly memberLists = new Map<string, PlacedList>();
   private listsAwaitingSlot: PlacedList[] = [];
   /** The lowest slot in which each node voted. */
-  private readonly firstVotes = new Map<string, number>();
+  private readonly firstVotedSlotByNode = new Map<string, number>();
   private firstSlot = Infinity;
 
   add(list: MemberList): void {
     const key = JSON.stringify([list.epoch, list.from, list.names]);
-    const placedList = this.lists.get(key) ?? { ...list, slot: list.from ?? Infinity };
-    this.lists.set(key, placedList);
+    const placedList = this.memberLists.get(key) ?? { ...list, slot: list.from ?? Infinity };
+    this.memberLists.set(key, placedList);
     if (list.from === undefined) this.listsAwaitingSlot.push(placedList);
   }
 
   observeEvent(kind: string, at: string, slot: number): void {
     this.firstSlot = Math.min(this.firstSlot, slot);
     if (kind === 'accepted')
-      this.firstVotes.set(at, Math.min(slot, this.firstVotes.get(at) ?? Infinity));
+      this.firstVotedSlotByNode.set(
+        at,
+        Math.min(slot, this.firstVotedSlotByNode.get(at) ?? Infinity),
+      );
     if (this.listsAwaitingSlot.length === 0) return;
     for (const list of this.listsAwaitingSlot) list.slot = Math.min(list.slot, slot);
     this.listsAwaitingSlot = [];
   }
 
-  endLog(): void {
+  endLogFile(): void {
     this.listsAwaitingSlot = [];
   }
 
   /** Returns the initial members and their changes, or undefined if no line listed the members. */
   membership(): Membership | undefined {
-    const lists = [...this.lists.values()];
-    const epochs = this.effectiveLists();
+    const lists = [...this.memberLists.values()];
+    const epochs = this.effectiveMemberLists();
     const listsWithoutEpoch = lists.filter(({ epoch }) => epoch === undefined);
     const [firstEpoch] = epochs;
     if (firstEpoch === undefined)
@@ -83,7 +86,7 @@ export class MembershipTracker {
     // it records a membership change. Treat that list as the initial membership.
     if (firstEpoch.from === undefined)
       return this.buildMembership(firstEpoch.names, laterLists, false);
-    const voters = [...this.firstVotes].filter(([, slot]) => slot < firstEpoch.slot);
+    const voters = [...this.firstVotedSlotByNode].filter(([, slot]) => slot < firstEpoch.slot);
     return this.buildMembership(
       voters.length > 0 ? voters.map(([at]) => at) : firstEpoch.names,
       laterLists,
@@ -92,8 +95,8 @@ export class MembershipTracker {
   }
 
   /** Returns the member lists that were in force in at least one slot, oldest first. */
-  private effectiveLists(): PlacedList[] {
-    const listsNewestFirst = [...this.lists.values()]
+  private effectiveMemberLists(): PlacedList[] {
+    const listsNewestFirst = [...this.memberLists.values()]
       .filter(({ epoch }) => epoch !== undefined)
       .sort(
         (a, b) =>
@@ -124,8 +127,10 @@ export class MembershipTracker {
         changes.push({ epoch: Math.max(epoch!, 1), from: slot, members: names, loc });
     }
     const listedNames = new Set([...initialMembers, ...namesIn(laterLists)]);
-    const hasUnlistedVoter = [...this.firstVotes.keys()].some((at) => !listedNames.has(at));
-    return { initial: initialMembers, changes, isInferred: isGuessed || hasUnlistedVoter };
+    const hasUnlistedVoter = [...this.firstVotedSlotByNode.keys()].some(
+      (at) => !listedNames.has(at),
+    );
+    return { initialMembers, changes, isInferred: isGuessed || hasUnlistedVoter };
   }
 }
 

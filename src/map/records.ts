@@ -13,14 +13,14 @@ export interface LogRecord {
   /** The text that the map's patterns are matched against. */
   readonly text: string;
   /** The full log line, if it contains more than the message in `text`. */
-  readonly raw?: string;
+  readonly rawLine?: string;
   /** The JSON fields or CSV columns, by name. */
   readonly fields: Readonly<Record<string, string>>;
   /**
    * Set if the log record looks like JSON but its message cannot be read, for example because the
    * line is truncated.
    */
-  readonly damage?: Damage;
+  readonly parseFailure?: Damage;
 }
 
 export interface Damage {
@@ -34,7 +34,7 @@ export interface Damage {
 }
 
 /** The parts of a map that describe the format of a log file. */
-type RecordFormat = Partial<Pick<LogMap, 'begin' | 'referencedNames'>> & {
+type RecordFormat = Partial<Pick<LogMap, 'recordStartPattern' | 'referencedNames'>> & {
   readonly source: Pick<MapFile, 'input' | 'text'>;
 };
 
@@ -79,8 +79,8 @@ export async function* readRecords(
     for (const rawLine of lines) {
       line++;
       const text = rawLine.endsWith('\r') ? rawLine.slice(0, -1) : rawLine;
-      if (map.begin === undefined) records.push(parseRecord(line, text, map));
-      else if (pendingRecord === undefined || map.begin.test(text)) {
+      if (map.recordStartPattern === undefined) records.push(parseRecord(line, text, map));
+      else if (pendingRecord === undefined || map.recordStartPattern.test(text)) {
         if (pendingRecord !== undefined)
           records.push(parseRecord(pendingRecord.line, pendingRecord.text, map));
         pendingRecord = { line, text };
@@ -107,19 +107,24 @@ export function parseRecord(
     parsedJson = JSON.parse(quoteLongIntegers(start < 0 ? text : text.slice(start)));
   } catch {
     // Invalid JSON is not an error, because programs print other text between their JSON lines.
-    const damage =
+    const parseFailure =
       start < 0
         ? undefined
         : describeDamage(textBeforeJson, truncatedText.slice(start), fieldNames);
-    return { line, text: truncatedText, fields: NO_FIELDS, ...(damage && { damage }) };
+    return { line, text: truncatedText, fields: NO_FIELDS, ...(parseFailure && { parseFailure }) };
   }
   const fields = flattenFields(parsedJson, referencedNames);
   const name = fieldNames.find((candidate) => fields[candidate] !== undefined);
   const message = name === undefined ? textBeforeJson : fields[name]!;
-  const record = { line, text: message.slice(0, MAX_RECORD_LENGTH), raw: truncatedText, fields };
+  const record = {
+    line,
+    text: message.slice(0, MAX_RECORD_LENGTH),
+    rawLine: truncatedText,
+    fields,
+  };
   if (message !== 'null' || fieldAt(parsedJson, name ?? '') !== null) return record;
   const reason = `The field "${name!}" is null. For long messages, run journalctl with --all.`;
-  return { ...record, text: '', damage: { reason, messages: [] } };
+  return { ...record, text: '', parseFailure: { reason, messages: [] } };
 }
 
 const fieldAt = (value: unknown, path: string): unknown =>
@@ -193,7 +198,7 @@ async function readCsvRecords(
   const records = rows.map(({ record, info }) => ({
     line: info.lines,
     text: record[source.text ?? 'message'] ?? '',
-    raw: formatRow(record, source.text ?? 'message'),
+    rawLine: formatRow(record, source.text ?? 'message'),
     fields: record,
   }));
   const firstRow = rows[0]?.record;

@@ -37,10 +37,10 @@ export interface StoredPart {
 export interface StoredLogs {
   readonly parts: readonly StoredPart[];
   /** The number of lines or CSV rows read. */
-  readonly records: number;
+  readonly recordCount: number;
   readonly events: number;
   /** The number of log records that might be events but cannot be read, grouped by the reason. */
-  readonly unreadable: ReadonlyMap<string, number>;
+  readonly unreadableCountByReason: ReadonlyMap<string, number>;
 }
 
 /** The events that one log file contributes to one trace. */
@@ -64,7 +64,7 @@ export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Prom
   const storesFinalLines = hasSelfContainedEvents(map.source);
   /** The number of events so far, by trace and node. */
   const eventCounts = new Map<string, Map<string, number>>();
-  let records = 0;
+  let recordCount = 0;
   let file = '';
   /** The events that the current log file contributes to each trace, by trace key. */
   const currentContributions = new Map<string, FileContribution & { readonly list: string }>();
@@ -100,7 +100,7 @@ export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Prom
       input,
       map,
       file,
-      (lines) => (records += lines),
+      (lines) => (recordCount += lines),
     )) {
       interpretRecords(sortRecords(batch, map, file), interpreter, onResult, map, file);
       if (needsSorting(map.source) && pass.events > MAX_SORTED_EVENTS)
@@ -116,8 +116,13 @@ export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Prom
     }
   }
   pass.finish();
-  const { events, unreadable } = pass;
-  return { parts: buildParts(contributions, store, map, pass), records, events, unreadable };
+  const { events, unreadableCountByReason } = pass;
+  return {
+    parts: buildParts(contributions, store, map, pass),
+    recordCount,
+    events,
+    unreadableCountByReason,
+  };
 }
 
 /**
@@ -150,7 +155,7 @@ function buildParts(
         (cachedWriter ??= new MappedTraceWriter(
           eventsOfLists(lists),
           map.source,
-          pass.factsOf(key),
+          pass.traceSummaryOf(key),
         ));
       return groupByNodes(lists, contributions, map).map((group): StoredPart => ({
         files: group.map((list) => contributions.get(list)!.file),
@@ -281,8 +286,8 @@ const MAX_JSON_LINE_BYTES = 2 ** 24;
  * Returns true if each record is one plain line, so that its source text can be read from the file
  * again.
  */
-const hasPlainLines = ({ source: { input = 'lines' }, begin }: LogMap): boolean =>
-  input === 'lines' && begin === undefined;
+const hasPlainLines = ({ source: { input = 'lines' }, recordStartPattern }: LogMap): boolean =>
+  input === 'lines' && recordStartPattern === undefined;
 
 /**
  * Returns a set of strings such that every log line relevant to the map contains at least one of
@@ -290,10 +295,10 @@ const hasPlainLines = ({ source: { input = 'lines' }, begin }: LogMap): boolean 
  */
 function filterLiteralsOf({
   source: { input = 'lines', sort },
-  begin,
+  recordStartPattern,
   lines,
 }: LogMap): readonly string[] | null {
-  if (begin !== undefined || sort !== undefined || input === 'csv') return null;
+  if (recordStartPattern !== undefined || sort !== undefined || input === 'csv') return null;
   const literalsByRule = lines.filter(hasEffect).map(({ pattern }) => requiredLiterals(pattern));
   if (literalsByRule.some((literals) => literals === null)) return null;
   const literals = [...new Set(literalsByRule.flatMap((ruleLiterals) => ruleLiterals!))];

@@ -24,8 +24,8 @@ const NO_LISTS: ListCaptures = {};
 export class MissingCaptureError extends Error {
   override readonly name = 'NotCaptured';
 
-  constructor(readonly capture: string) {
-    super(`{${capture}} was not captured before this line`);
+  constructor(readonly captureName: string) {
+    super(`{${captureName}} was not captured before this line`);
   }
 }
 

@@ -267,14 +267,14 @@ function nodesAndQuorumsOf(
   { nodes: loggingNodes, membership }: TraceFacts,
 ): object {
   const { of: _, ...quorums } = { of: '', kind: 'majority', ...source.header.quorums };
-  const { initial = [], changes = [] } = membership ?? {};
-  const listedMembers = [...initial, ...changes.flatMap(({ members }) => members)];
+  const { initialMembers = [], changes = [] } = membership ?? {};
+  const listedMembers = [...initialMembers, ...changes.flatMap(({ members }) => members)];
   const ids = source.header.nodes ?? [...new Set([...loggingNodes, ...listedMembers])].sort();
   const isAcceptor = createAcceptorPredicate(source);
   const nodes = ids.map((id) => ({ id, roles: isAcceptor(id) ? ALL_ROLES : ALL_ROLES.slice(1) }));
   const isFixed = changes.length === 0 && source.header.nodes !== undefined;
   const acceptors = ids.filter(isAcceptor);
-  const initialAcceptorCount = acceptors.filter((id) => initial.includes(id)).length;
+  const initialAcceptorCount = acceptors.filter((id) => initialMembers.includes(id)).length;
   if (
     isFixed ||
     initialAcceptorCount === 0 ||
@@ -284,7 +284,9 @@ function nodesAndQuorumsOf(
     return { nodes, quorums };
   // The trace header lists the acceptors of all configurations. Acceptors that are not initial
   // members get a voting weight of 0.
-  const weights = Object.fromEntries(acceptors.map((id) => [id, Number(initial.includes(id))]));
+  const weights = Object.fromEntries(
+    acceptors.map((id) => [id, Number(initialMembers.includes(id))]),
+  );
   const majority = Math.floor(initialAcceptorCount / 2) + 1;
   return { nodes, quorums: { kind: 'weighted', weights, phase1: majority, phase2: majority } };
 }

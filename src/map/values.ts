@@ -21,7 +21,7 @@ interface Proposal {
    * The ballot whose value this proposal reuses. It is the proposal's own ballot if the leader
    * proposed a new value, and undefined if the log files do not say.
    */
-  sameAs: string | undefined;
+  sameValueBallot: string | undefined;
 }
 
 const NO_BALLOT = '';
@@ -36,7 +36,7 @@ const SIZE_PATTERN = /^(\d+ ?(?:bytes?|octets?|[kKMG]i?B|B))(?:,|$)/;
 const sizeOf = (value: unknown): string | undefined =>
   typeof value === 'string' ? SIZE_PATTERN.exec(value)?.[1] : undefined;
 const isBareSize = (value: unknown): boolean => value !== undefined && sizeOf(value) === value;
-const isNewValue = ({ ballot, sameAs }: Proposal): boolean => ballot === sameAs;
+const isNewValue = ({ ballot, sameValueBallot }: Proposal): boolean => ballot === sameValueBallot;
 
 export class ValueResolver {
   /** The proposals of each slot. Most slots have one ballot and store it without a Map. */
@@ -51,10 +51,10 @@ export class ValueResolver {
    */
   add(event: MappedEvent): void {
     const { kind, slot, ballot, value, sameAs, votes = [] } = event;
-    for (const vote of votes) this.record(vote.slot ?? slot, vote.ballot, vote.value);
+    for (const vote of votes) this.recordProposal(vote.slot ?? slot, vote.ballot, vote.value);
     if (kind === 'prepare' || kind === 'promise' || kind === 'nack' || kind === 'propose') return;
     if (ballot !== undefined || value !== undefined)
-      this.record(slot, ballot ?? NO_BALLOT, value, sameAs);
+      this.recordProposal(slot, ballot ?? NO_BALLOT, value, sameAs);
   }
 
   /**
@@ -65,7 +65,7 @@ export class ValueResolver {
     if (loggedValue !== undefined && !isBareSize(loggedValue)) return loggedValue;
     const slotProposals = this.slots.get(slot);
     if (slotProposals instanceof Map)
-      return this.resolve(slot, slotProposals).valueFor(ballot, loggedValue);
+      return this.resolveSlot(slot, slotProposals).valueFor(ballot, loggedValue);
     if (loggedValue !== undefined) return loggedValue;
     if (ballot === undefined)
       return slotProposals?.loggedValue ?? this.nameOfSoleProposal(slotProposals);
@@ -82,7 +82,7 @@ export class ValueResolver {
     return isNewValue(proposal) ? nameForNewValue(proposal) : undefined;
   }
 
-  private resolve(slot: Slot, proposals: ReadonlyMap<string, Proposal>): SlotValues {
+  private resolveSlot(slot: Slot, proposals: ReadonlyMap<string, Proposal>): SlotValues {
     let values = this.resolvedSlots.get(slot);
     if (values === undefined) {
       if (this.resolvedSlots.size >= MAX_CACHED_SLOTS) this.resolvedSlots.clear();
@@ -91,7 +91,7 @@ export class ValueResolver {
     return values;
   }
 
-  private record(slot: Slot, ballot: string, loggedValue: unknown, sameAs?: string): void {
+  private recordProposal(slot: Slot, ballot: string, loggedValue: unknown, sameAs?: string): void {
     const slotProposals = this.slots.get(slot);
     const existingProposal =
       slotProposals instanceof Map
@@ -101,10 +101,10 @@ export class ValueResolver {
           : undefined;
     if (existingProposal !== undefined) {
       existingProposal.loggedValue ??= loggedValue;
-      existingProposal.sameAs ??= sameAs;
+      existingProposal.sameValueBallot ??= sameAs;
       return;
     }
-    const proposal = { ballot, loggedValue, sameAs };
+    const proposal = { ballot, loggedValue, sameValueBallot: sameAs };
     if (slotProposals === undefined) this.slots.set(slot, proposal);
     else if (slotProposals instanceof Map) slotProposals.set(ballot, proposal);
     else
@@ -122,17 +122,17 @@ const nameForNewValue = ({ ballot }: Proposal): string => `proposed in ${ballot}
 /** Resolves the values of a slot that has several ballots. */
 class SlotValues {
   /** The value of each ballot, lowest ballot first. Ballots whose value is unknown are absent. */
-  private readonly names = new Map<string, unknown>();
+  private readonly valueByBallot = new Map<string, unknown>();
   /**
    * Some systems log only a value's size, such as `412 bytes`. This maps each size to the value of
    * that size in the highest ballot processed so far.
    */
-  private readonly bySize = new Map<string, unknown>();
+  private readonly valueBySize = new Map<string, unknown>();
   /**
    * Groups of proposals that have the same value according to their `sameAs` fields. Each group is
    * keyed by its proposal with the lowest ballot.
    */
-  private readonly groups = new Map<Proposal, Proposal[]>();
+  private readonly sameValueGroups = new Map<Proposal, Proposal[]>();
 
   constructor(
     private readonly proposals: ReadonlyMap<string, Proposal>,
@@ -142,8 +142,8 @@ class SlotValues {
     this.groupBySameAs(
       sortBallotNames(ballotNames, ballots).map((ballot) => proposals.get(ballot)!),
     );
-    for (const [firstProposal, group] of this.groups)
-      this.assignName(group, this.nameOf(firstProposal, group));
+    for (const [firstProposal, group] of this.sameValueGroups)
+      this.assignGroupValue(group, this.inferGroupValue(firstProposal, group));
     // In a CASPaxos register, any ballot may change the value, so an unknown value cannot be
     // inferred from other ballots.
     if (!isRegister(header)) this.nameUnknownValues();
@@ -151,45 +151,46 @@ class SlotValues {
 
   valueFor(ballot: string | undefined, loggedValue: unknown): unknown {
     if (ballot === undefined) {
-      if (loggedValue !== undefined) return this.bySize.get(loggedValue as string) ?? loggedValue;
+      if (loggedValue !== undefined)
+        return this.valueBySize.get(loggedValue as string) ?? loggedValue;
       const slotValues = distinctValues([
-        ...this.names.values(),
+        ...this.valueByBallot.values(),
         this.proposals.get(NO_BALLOT)?.loggedValue,
       ]);
       return slotValues.length > 1 ? undefined : (slotValues[0] ?? NOT_LOGGED);
     }
-    const name = this.names.get(ballot);
+    const name = this.valueByBallot.get(ballot);
     return loggedValue === undefined || sizeOf(name) === loggedValue ? name : loggedValue;
   }
 
   private groupBySameAs(proposalsByBallot: readonly Proposal[]): void {
     const groupOf = new Map<string | undefined, Proposal[]>();
     for (const proposal of proposalsByBallot) {
-      let group = groupOf.get(proposal.sameAs);
+      let group = groupOf.get(proposal.sameValueBallot);
       if (group === undefined || contradicts(proposal.loggedValue, firstLoggedValue(group)))
-        this.groups.set(proposal, (group = []));
+        this.sameValueGroups.set(proposal, (group = []));
       group.push(proposal);
       groupOf.set(proposal.ballot, group);
     }
   }
 
-  private nameOf(firstProposal: Proposal, group: readonly Proposal[]): unknown {
+  private inferGroupValue(firstProposal: Proposal, group: readonly Proposal[]): unknown {
     const loggedValue = firstLoggedValue(group);
     if (loggedValue === undefined)
       return isNewValue(firstProposal) ? nameForNewValue(firstProposal) : undefined;
     if (!isBareSize(loggedValue)) return loggedValue;
-    const earlierValue = this.bySize.get(loggedValue as string);
+    const earlierValue = this.valueBySize.get(loggedValue as string);
     if (earlierValue === undefined) return loggedValue;
     return isNewValue(firstProposal)
       ? `${loggedValue as string}, ${nameForNewValue(firstProposal)}`
       : earlierValue;
   }
 
-  private assignName(group: readonly Proposal[], name: unknown): void {
+  private assignGroupValue(group: readonly Proposal[], name: unknown): void {
     if (name === undefined) return;
-    for (const { ballot } of group) this.names.set(ballot, name);
+    for (const { ballot } of group) this.valueByBallot.set(ballot, name);
     const size = sizeOf(name);
-    if (size !== undefined) this.bySize.set(size, name);
+    if (size !== undefined) this.valueBySize.set(size, name);
   }
 
   /**
@@ -201,12 +202,12 @@ class SlotValues {
    * the value stays unknown.
    */
   private nameUnknownValues(): void {
-    const firstProposals = [...this.groups.keys()];
+    const firstProposals = [...this.sameValueGroups.keys()];
     const lastNewIndex = firstProposals.map(isNewValue).lastIndexOf(true);
-    const knownValues = firstProposals.map(({ ballot }) => this.names.get(ballot));
+    const knownValues = firstProposals.map(({ ballot }) => this.valueByBallot.get(ballot));
     const decidedValue = this.proposals.get(NO_BALLOT)?.loggedValue;
     for (const [index, firstProposal] of firstProposals.entries()) {
-      const group = this.groups.get(firstProposal)!;
+      const group = this.sameValueGroups.get(firstProposal)!;
       if (knownValues[index] !== undefined || (index > lastNewIndex && group.length === 1))
         continue;
       const possibleValues = knownValues.filter(
@@ -216,7 +217,7 @@ class SlotValues {
         ...possibleValues,
         ...(knownValues.includes(decidedValue) ? [] : [decidedValue]),
       ]);
-      if (candidates.length <= 1) this.assignName(group, candidates[0] ?? NOT_LOGGED);
+      if (candidates.length <= 1) this.assignGroupValue(group, candidates[0] ?? NOT_LOGGED);
     }
   }
 }

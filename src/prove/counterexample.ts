@@ -32,12 +32,12 @@ import { READABLE_STATE, wellFormed } from './system/well-formed.js';
 export interface Counterexample {
   readonly scope: Scope;
   readonly quorums: Quorums;
-  readonly before: Interpretation;
+  readonly stateBefore: Interpretation;
   /**
    * The state after the transition that the proof obligation checks. Equals `stateBefore` if the
    * obligation involves no transition.
    */
-  readonly after: Interpretation;
+  readonly stateAfter: Interpretation;
   /** The arguments of the transition that the proof obligation checks, by parameter name. */
   readonly moveArguments: Readonly<Record<string, number>>;
   /** The values of the quantified variables for which the invariant clause is false. */
@@ -115,8 +115,8 @@ async function solveInScope(
       : interpretationAfter(system, obligation.move, scope, stateBefore, bindings);
   return {
     scope,
-    before: stateBefore,
-    after: stateAfter,
+    stateBefore,
+    stateAfter,
     moveArguments: bindings,
     falsifyingAssignment:
       obligation.clause && findFalsifyingAssignment(obligation.clause.formula, scope, stateAfter),
@@ -133,7 +133,7 @@ function fixedAtom(
   args: readonly number[],
 ): boolean | undefined {
   const relation = system.relations[name];
-  if (!relation?.fixed) return undefined;
+  if (!relation?.isConstant) return undefined;
   const cluster: Cluster = {
     prepares: [],
     accepts: [],
@@ -142,7 +142,7 @@ function fixedAtom(
       history: { promises: [], votes: [], nacks: [] },
     })),
   };
-  return relation.holdsIn(cluster, args, undefined as never);
+  return relation.holdsInCluster(cluster, args, undefined as never);
 }
 
 /**

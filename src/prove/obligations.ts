@@ -56,7 +56,7 @@ const labelConditions = (prefix: string, conditions: Conditions) =>
  * any.
  */
 export function obligationsOf(system: System): Obligation[] {
-  const { axioms, clauses, goals, moves, refines } = system;
+  const { axioms, clauses, goals, moves, refinement } = system;
   const createObligation = (
     kind: ObligationKind,
     clause: Clause | null,
@@ -102,13 +102,13 @@ export function obligationsOf(system: System): Obligation[] {
       ]),
     ),
     ...moves.map((move) => createObligation('possible', null, move, invariantAndGuard(move))),
-    ...(refines === undefined
+    ...(refinement === undefined
       ? []
       : [
-          ...refinementObligations(system, refines),
-          ...obligationsOf(refines.upper).map((upperObligation) =>
-            upperObligation.system === refines.upper
-              ? { ...upperObligation, id: `${refines.upper.id}: ${upperObligation.id}` }
+          ...refinementObligations(system, refinement),
+          ...obligationsOf(refinement.abstractSystem).map((upperObligation) =>
+            upperObligation.system === refinement.abstractSystem
+              ? { ...upperObligation, id: `${refinement.abstractSystem.id}: ${upperObligation.id}` }
               : upperObligation,
           ),
         ]),
@@ -120,8 +120,8 @@ export function obligationsOf(system: System): Obligation[] {
  * transition, because the other obligations prove that invariant.
  */
 const refinementObligations = (system: System, refinement: Refinement): Obligation[] =>
-  refinementClaims(system, refinement).map(({ name, move, constants, assumed, formula }) => {
-    const invariant = toAssumptions(refinement.assumes ?? system.clauses);
+  refinementClaims(system, refinement).map(({ name, move, constants, assumptions, formula }) => {
+    const invariant = toAssumptions(refinement.assumedClauses ?? system.clauses);
     const premises =
       move === null
         ? []
@@ -147,7 +147,7 @@ const refinementObligations = (system: System, refinement: Refinement): Obligati
       assertions: [
         ...toAssumptions(system.axioms),
         ...premises,
-        ...labelConditions('assumed', assumed),
+        ...labelConditions('assumed', assumptions),
         negatedClaim,
       ],
     };

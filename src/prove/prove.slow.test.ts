@@ -41,12 +41,12 @@ function checkCounterexample(
   { system }: Proof,
   { obligation: { move, clause }, counterexample }: ObligationResult,
 ): void {
-  const { scope, quorums, before, after, moveArguments: bindings } = counterexample!;
+  const { scope, quorums, stateBefore, stateAfter, moveArguments: bindings } = counterexample!;
   for (const { name, formula } of system.clauses)
-    expect(holds(formula, scope, before), `${name} before`).toBe(true);
-  expect(holds(clause!.formula, scope, after), `${clause!.name} after`).toBe(false);
+    expect(holds(formula, scope, stateBefore), `${name} before`).toBe(true);
+  expect(holds(clause!.formula, scope, stateAfter), `${clause!.name} after`).toBe(false);
   if (move === null) return;
-  expect(holds(guardOf(move), scope, before, bindings)).toBe(true);
+  expect(holds(guardOf(move), scope, stateBefore, bindings)).toBe(true);
   const isRegister = system.profile === 'register';
   const mutant = (isRegister ? REGISTER_MUTANTS : MUTANTS).find(({ id }) => id === system.id);
   if (mutant === undefined || ['A21', 'D4', 'D6', 'P11', 'C5'].includes(system.id)) return;
@@ -62,8 +62,12 @@ function checkCounterexample(
     ballot: bindings.b,
     value: bindings.v,
   } as unknown as Action;
-  expect(isEnabled(protocol, clusterOf(scope, before), action), JSON.stringify(action)).toBe(true);
-  expect(take(protocol, clusterOf(scope, before), action).next).toEqual(clusterOf(scope, after));
+  expect(isEnabled(protocol, clusterOf(scope, stateBefore), action), JSON.stringify(action)).toBe(
+    true,
+  );
+  expect(take(protocol, clusterOf(scope, stateBefore), action).next).toEqual(
+    clusterOf(scope, stateAfter),
+  );
 }
 
 describe('the proof', () => {
@@ -138,7 +142,7 @@ describe('the proof', () => {
     '$protocol $id: an obligation fails exactly if the catalogue lists a safety or invariant violation',
     async ({ id, breaks, of: createSystem }) => {
       const rule = quorumRuleFor(id);
-      const proof = await prove(createSystem(id, rule), rule, solver, { milliseconds: 5000 });
+      const proof = await prove(createSystem(id, rule), rule, solver, { timeoutMs: 5000 });
       expect(proof.verdict).toBe(
         breaks === 'nothing' || breaks === 'progress' ? 'proved' : 'fails',
       );
@@ -195,7 +199,7 @@ describe('the proof', () => {
       solve: () => Promise.resolve({ answer: 'unknown', truePropositions: new Set() }),
     };
     const proof = await prove(systemNamed(undefined, 'majority'), 'majority', undecidedSolver, {
-      counterexamples: 0,
+      maxCounterexamples: 0,
     });
     expect(proof.verdict).toBe('inconclusive');
     expect(proof.results.every(({ outcome }) => outcome === 'unknown')).toBe(true);

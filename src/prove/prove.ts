@@ -19,7 +19,7 @@ export interface ObligationResult {
   readonly obligation: Obligation;
   readonly answer: SolverAnswer;
   readonly outcome: ObligationOutcome;
-  readonly milliseconds: number;
+  readonly elapsedMs: number;
   readonly reason?: string;
   /**
    * For a failed proof obligation, a counterexample in a small cluster, or null if none was found
@@ -43,7 +43,7 @@ export interface Proof {
 
 export interface ProveOptions {
   /** The solver timeout for each obligation. */
-  readonly milliseconds?: number;
+  readonly timeoutMs?: number;
   readonly now?: () => number;
   readonly onResult?: (result: ObligationResult, doneCount: number, totalCount: number) => void;
   /**
@@ -51,7 +51,7 @@ export interface ProveOptions {
    * Unless this limit is 0, the prover always searches for a counterexample to an obligation that
    * the solver left undecided.
    */
-  readonly counterexamples?: number;
+  readonly maxCounterexamples?: number;
 }
 
 const DEFAULT_TIMEOUT_MS = 20_000;
@@ -68,7 +68,7 @@ export async function prove(
 ): Promise<Proof> {
   const obligations = obligationsOf(system);
   const results: ObligationResult[] = [];
-  let counterexamplesLeft = options.counterexamples ?? Infinity;
+  let counterexamplesLeft = options.maxCounterexamples ?? Infinity;
   for (const obligation of obligations) {
     const result = await checkObligation(
       system,
@@ -85,7 +85,7 @@ export async function prove(
   const outcomes = new Set(results.map(({ outcome }) => outcome));
   const verdict = outcomes.has('fails')
     ? 'fails'
-    : outcomes.has('unknown') || system.partial !== undefined
+    : outcomes.has('unknown') || system.partialModelNote !== undefined
       ? 'inconclusive'
       : 'proved';
   return { system, rule, solver: solver.name, results, verdict };
@@ -99,7 +99,7 @@ async function checkObligation(
   options: ProveOptions,
   wantsCounterexample: boolean,
 ): Promise<ObligationResult> {
-  const { milliseconds = DEFAULT_TIMEOUT_MS, now = () => performance.now() } = options;
+  const { timeoutMs = DEFAULT_TIMEOUT_MS, now = () => performance.now() } = options;
   const names = sortNamesFor(rule, system);
   const cyclicSort = undecidableSort(obligation, names);
   if (cyclicSort !== null)
@@ -108,11 +108,11 @@ async function checkObligation(
         `Skolem functions lead from ${cyclicSort} to ${cyclicSort}`,
     );
   const startTime = now();
-  const { answer, reason } = await solver.solve(smtOf(obligation, names), milliseconds);
+  const { answer, reason } = await solver.solve(smtOf(obligation, names), timeoutMs);
   const result = {
     obligation,
     answer,
-    milliseconds: now() - startTime,
+    elapsedMs: now() - startTime,
     ...(reason !== undefined && { reason }),
   };
   if (obligation.kind === 'possible')
@@ -124,10 +124,13 @@ async function checkObligation(
   // A counterexample is a cluster state, so none can be shown for refinement obligations or for the
   // more abstract systems (Voting and Consensus).
   const hasStates = obligation.system === system && obligation.kind !== 'refinement';
-  if (!hasStates || (!wantsCounterexample && (answer === 'sat' || options.counterexamples === 0)))
+  if (
+    !hasStates ||
+    (!wantsCounterexample && (answer === 'sat' || options.maxCounterexamples === 0))
+  )
     return { ...result, outcome: answer === 'sat' ? 'fails' : 'unknown' };
   // A counterexample also refutes an obligation that the solver left undecided.
-  const counterexample = await findCounterexample(system, obligation, rule, solver, milliseconds);
+  const counterexample = await findCounterexample(system, obligation, rule, solver, timeoutMs);
   return {
     ...result,
     outcome: answer === 'sat' || counterexample !== null ? 'fails' : 'unknown',
@@ -143,9 +146,9 @@ export function cachingSolver(solver: Solver): Solver {
   const cache = new Map<string, Promise<SolverResult>>();
   return {
     ...solver,
-    solve: (text, milliseconds) => {
+    solve: (text, timeoutMs) => {
       const key = text.replace(/^;.*\n/gm, '');
-      const answer = cache.get(key) ?? solver.solve(text, milliseconds);
+      const answer = cache.get(key) ?? solver.solve(text, timeoutMs);
       cache.set(key, answer);
       return answer;
     },

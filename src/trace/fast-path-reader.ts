@@ -74,7 +74,7 @@ interface EventPrefix extends CachedPrefix, Pick<LineFields, 'at' | 'kind' | 'ba
    * of the field whose value directly follows the prefix.
    */
   readonly seenBits: number;
-  readonly next: number;
+  readonly nextFieldBit: number;
   /**
    * The bitmask of the event fields in the last valid line that started with this prefix. A later
    * line with the same prefix and the same fields needs no validation.
@@ -103,7 +103,11 @@ export class FastPathReader extends FastPathCursor {
   private lastPairBallot: [Index, string] = [-1, ''];
   private readonly rulesByKind = new Map<
     string,
-    { readonly required: number; readonly excluded: number; readonly nodes: ReadonlySet<string> }
+    {
+      readonly requiredFieldBits: number;
+      readonly forbiddenFieldBits: number;
+      readonly nodes: ReadonlySet<string>;
+    }
   >();
   /**
    * The fields of the current line. A field that the line lacks keeps its value from an earlier
@@ -141,8 +145,8 @@ export class FastPathReader extends FastPathCursor {
         (KINDS_WITH_VALUE.has(kind) ? FIELD_BITS.value : 0) |
         (this.isPerNode ? FIELD_BITS.i : 0);
       this.rulesByKind.set(kind, {
-        required: requiredFieldBits,
-        excluded: ~bitsOf(EVENT_FIELDS.get(kind)!),
+        requiredFieldBits,
+        forbiddenFieldBits: ~bitsOf(EVENT_FIELDS.get(kind)!),
         nodes: new Set(
           [...roles].filter(([, nodeRoles]) => canLogKind(kind, nodeRoles)).map(([id]) => id),
         ),
@@ -180,7 +184,7 @@ export class FastPathReader extends FastPathCursor {
       fields.kind = prefix.kind;
       fields.ballot = prefix.ballot;
       seenBits = prefix.seenBits;
-      bit = prefix.next;
+      bit = prefix.nextFieldBit;
       this.offset += prefix.length;
     }
     for (;;) {
@@ -195,7 +199,7 @@ export class FastPathReader extends FastPathCursor {
           kind: fields.kind,
           ballot: seenBits === AT_AND_KIND_BITS ? undefined : fields.ballot,
           seenBits,
-          next: bit,
+          nextFieldBit: bit,
           validatedBits: 0,
         });
       seenBits |= bit;
@@ -272,8 +276,8 @@ export class FastPathReader extends FastPathCursor {
     const kindRules = this.rulesByKind.get(kind);
     if (kindRules === undefined) throw FAST_PATH_BAILOUT;
     if (
-      (seenBits & kindRules.required) !== kindRules.required ||
-      (seenBits & kindRules.excluded) !== 0 ||
+      (seenBits & kindRules.requiredFieldBits) !== kindRules.requiredFieldBits ||
+      (seenBits & kindRules.forbiddenFieldBits) !== 0 ||
       !kindRules.nodes.has(fields.at)
     )
       throw FAST_PATH_BAILOUT;
@@ -332,7 +336,7 @@ export class FastPathReader extends FastPathCursor {
       token = [counter, owner];
     } else token = this.readInteger();
     if (
-      this.context.ballots.rejection(token) !== null ||
+      this.context.ballots.findFormatError(token) !== null ||
       token === '' ||
       (typeof token === 'string' && token.length > MAX_ID_LENGTH)
     )

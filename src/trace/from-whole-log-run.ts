@@ -4,7 +4,7 @@
  */
 import type { Quorums } from '../../model/quorum.js';
 import type { WholeAction, WholeState } from '../../model/whole-log/cluster.js';
-import { chosenLogIn, logEndOf as endFor } from '../../model/whole-log/cluster.js';
+import { chosenLogIn, logEndOf as modelLogEndOf } from '../../model/whole-log/cluster.js';
 import type { Stamp, WholeLog } from '../../model/whole-log/whole-log.js';
 import { PLAIN_NAMES } from '../../model/types.js';
 import type { Ballot } from '../../model/types.js';
@@ -35,7 +35,7 @@ export function traceOfWholeLogRun(
   }: { readonly stamp: Stamp; readonly quorums: Pick<Quorums, 'phase2'>; readonly id: string },
 ): Line[] {
   const logEndOf = (log: WholeLog): readonly number[] => {
-    const { ballot, length } = endFor(log, stamp);
+    const { ballot, length } = modelLogEndOf(log, stamp);
     return [ballot, length];
   };
   const events = transitions.flatMap(({ action, next }, stepIndex): Line[] => {

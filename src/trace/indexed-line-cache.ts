@@ -62,14 +62,14 @@ export class IndexedLineCache<PrefixData> {
     this.cache.cacheSuffix();
   }
 
-  learnPrefix(
+  cachePrefix(
     bytes: Uint8Array,
     start: number,
     event: TraceEvent,
     createData: () => PrefixData,
   ): void {
     if (this.copyWithZeroIndex(bytes, start))
-      this.cache.learnPrefix(this.lineCopy, 0, event, createData);
+      this.cache.cachePrefix(this.lineCopy, 0, event, createData);
   }
 
   /**

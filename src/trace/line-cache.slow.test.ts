@@ -150,7 +150,7 @@ it.each([
               }).toEqual(expected);
               expect(cache.nextLineStart).toBe(nextLineStart);
               cache.cacheSuffix();
-            } else if (expected !== null) cache.learnPrefix(bytes, start, expected, () => expected);
+            } else if (expected !== null) cache.cachePrefix(bytes, start, expected, () => expected);
             start = nextLineStart;
           }
         },

@@ -62,7 +62,7 @@ export class LineCache<PrefixData> extends FastPathCursor {
   private bucket = 0;
   /** True if the current line's suffix contains the event index `i`. */
   private hasIndex = false;
-  private learningFailures = 0;
+  private prefixCachingFailures = 0;
 
   /**
    * With `isIndexed`, every line must have an event index `i`, whose value is ignored (see
@@ -172,14 +172,14 @@ export class LineCache<PrefixData> extends FastPathCursor {
    * the rest of the line is only a slot and a value. `createData` returns the data to store with
    * the prefix.
    */
-  learnPrefix(
+  cachePrefix(
     bytes: Uint8Array,
     start: number,
     event: TraceEvent,
     createData: () => PrefixData,
   ): void {
     if (
-      this.learningFailures > MAX_LEARNING_FAILURES ||
+      this.prefixCachingFailures > MAX_LEARNING_FAILURES ||
       !('slot' in event && 'value' in event) ||
       this.prefixes.find(bytes, start) !== undefined
     )
@@ -204,7 +204,7 @@ export class LineCache<PrefixData> extends FastPathCursor {
           hasSimpleSuffix: true,
         })
       : undefined;
-    this.learningFailures = cachedPrefix === undefined ? this.learningFailures + 1 : 0;
+    this.prefixCachingFailures = cachedPrefix === undefined ? this.prefixCachingFailures + 1 : 0;
   }
 }
 

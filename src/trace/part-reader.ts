@@ -83,13 +83,13 @@ export class BufferedPart {
   }
 
   /** Returns the node's next event, if one is buffered. */
-  head(node: string): PartLine | undefined {
+  peekEvent(node: string): PartLine | undefined {
     const queue = this.queues.get(node);
     return queue?.events[queue.consumedCount];
   }
 
   /** Returns true if one of the node's next `count` buffered events passes `test`. */
-  someAhead(node: string, count: number, test: (event: TraceEvent) => boolean): boolean {
+  hasUpcomingEvent(node: string, count: number, test: (event: TraceEvent) => boolean): boolean {
     const { events, consumedCount } = this.queues.get(node) ?? { events: [], consumedCount: 0 };
     const end = Math.min(events.length, consumedCount + count);
     for (let index = consumedCount; index < end; index++)
@@ -97,7 +97,7 @@ export class BufferedPart {
     return false;
   }
 
-  take(node: string): void {
+  consumeEvent(node: string): void {
     const queue = this.queues.get(node)!;
     queue.consumedCount += 1;
     this.bufferedCount -= 1;
@@ -143,7 +143,7 @@ export class PartReader extends BufferedPart {
     const partConsumer: TraceConsumer = {
       event: (event, line) => this.enqueue({ event, line }),
       end: () => undefined,
-      ignored: (at, i, line) => this.enqueue(ignoredLine(at, i, line)),
+      onIgnoredLine: (at, i, line) => this.enqueue(ignoredLine(at, i, line)),
       shouldPause: () => this.size >= this.targetSize,
       ...(skipLines !== undefined && {
         skip: (...skipArguments) => {

@@ -18,9 +18,9 @@ export interface PartEvent extends TracedEvent {
 /** All events of one run, ordered within each node but not between nodes. */
 export interface JoinedParts {
   readonly header: TraceHeader;
-  readonly first: Required<SourcePosition>;
+  readonly firstHeaderPosition: Required<SourcePosition>;
   /** The events of each node that logged any, in index order. */
-  readonly byNode: ReadonlyMap<string, readonly PartEvent[]>;
+  readonly eventsByNode: ReadonlyMap<string, readonly PartEvent[]>;
   /**
    * The event index (`i`) of each node's last line, counting lines whose kind the checker ignores.
    */
@@ -83,8 +83,8 @@ export function joinParts(traces: readonly Trace[]): JoinedParts {
     event === undefined ? [] : [{ event, file, line }];
   return {
     header: firstTrace.header,
-    first: { file: firstTrace.file, line: firstTrace.headerLine },
-    byNode: new Map(
+    firstHeaderPosition: { file: firstTrace.file, line: firstTrace.headerLine },
+    eventsByNode: new Map(
       [...linesByNode].map(([node, indexedLines]) => [node, indexedLines.flatMap(toPartEvents)]),
     ),
     lastIndexByNode: new Map(

@@ -150,7 +150,7 @@ export interface TraceConsumer {
    * Receives each line of an ignored kind in a per-node trace, because such a line still counts in
    * its node's event numbering (`i`).
    */
-  readonly ignored?: (at: string, i: number | string, line: number) => void;
+  readonly onIgnoredLine?: (at: string, i: number | string, line: number) => void;
 }
 
 /** Creates the consumer for a trace when its header has been read. */
@@ -165,7 +165,7 @@ export type TraceOpener = (
  */
 export class TraceReader {
   private readonly splitter: LineSplitter;
-  private readonly live: boolean;
+  private readonly isLive: boolean;
   private trace: OpenTrace | undefined;
 
   constructor(
@@ -173,7 +173,7 @@ export class TraceReader {
     private readonly openConsumer: TraceOpener,
     { lineBytes = MAX_LINE_BYTES, live = false }: ReadLimits = {},
   ) {
-    this.live = live;
+    this.isLive = live;
     const tryFastPath = (bytes: Uint8Array, start: number, lineNumber: number): number => {
       const { trace } = this;
       if (trace === undefined || trace.lineCount === trace.context.header.events) return 0;
@@ -206,14 +206,14 @@ export class TraceReader {
 
   /** Signals the end of the input and closes the last trace. */
   end(): void {
-    if (!this.live) this.splitter.end();
+    if (!this.isLive) this.splitter.end();
     if (this.trace === undefined)
       throw traceError(
         'EMPTY_FILE',
         { file: this.file, line: 1 },
         { expected: 'a header', got: 'an empty file', hint: HEADER_HINT },
       );
-    closeTrace(this.trace, this.live);
+    closeTrace(this.trace, this.isLive);
   }
 
   private readLine(line: Line): void {
@@ -432,8 +432,8 @@ function recordIgnoredLine(
     (typeof i === 'number' && Number.isInteger(i) && i >= 0) ||
     (typeof i === 'string' && /^(0|[1-9][0-9]{0,127})$/.test(i));
   if (context.header.order !== 'per-node' || typeof at !== 'string' || !isIndex) return;
-  if (consumer.ignored === undefined) ignored.push({ at, i, line });
-  else consumer.ignored(at, i, line);
+  if (consumer.onIgnoredLine === undefined) ignored.push({ at, i, line });
+  else consumer.onIgnoredLine(at, i, line);
 }
 
 /** Ends the trace. Throws EVENTS_MISSING if it has fewer events than its header announces. */

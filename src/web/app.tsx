@@ -80,7 +80,7 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
   useFileDrop(readFiles);
   const openFilesView = <OpenLogsView readFiles={readFiles} />;
   const stepControls: StepControls = {
-    forward: () => advance(flow, false, dispatch),
+    advance: () => advance(flow, false, dispatch),
     isPlaying,
     toggleAutoplay: () => setPlaying(!isPlaying),
   };
@@ -103,7 +103,7 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
             flow={flow}
             isFreePlay={isFreePlay}
             stepControls={stepControls}
-            filterBox={filterBox}
+            filterInputRef={filterBox}
             digitKeyHandler={digitKeyHandler}
           />
         ) : (
@@ -113,7 +113,7 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
             cursor={state.cursor}
             dispatch={dispatch}
             stepControls={stepControls}
-            next={flow.next}
+            nextAction={flow.next}
           >
             {openFilesView}
           </TracePage>

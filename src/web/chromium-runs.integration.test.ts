@@ -31,9 +31,9 @@ import { propertyVerdicts } from './run/verdicts.js';
 
 /** The parts of the rendered page that can be compared with the model. */
 interface PageSnapshot {
-  readonly cells: readonly string[];
-  readonly promised: readonly string[];
-  readonly chosen: readonly string[];
+  readonly ballotTableCells: readonly string[];
+  readonly promisedBallots: readonly string[];
+  readonly chosenValuesByBallot: readonly string[];
   readonly verdict: string;
   /** The name of the first violated invariant, if the page shows one. */
   readonly violatedInvariant: string | null;
@@ -50,11 +50,11 @@ const readPage = (page: Page): Promise<PageSnapshot> =>
     const valueLetters = (element: Element, selector: string): string =>
       [...element.querySelectorAll(selector)].map((value) => value.lastChild!.textContent).join('');
     return {
-      cells: [...document.querySelectorAll('.ballots .cell')].map(
+      ballotTableCells: [...document.querySelectorAll('.ballots .cell')].map(
         (cell) => valueLetters(cell, '.value') || (cell.firstChild as Text).data,
       ),
-      promised: texts('.ballots thead .at').slice(0, -1),
-      chosen: [...document.querySelectorAll('.ballots tbody tr')].map((row) =>
+      promisedBallots: texts('.ballots thead .at').slice(0, -1),
+      chosenValuesByBallot: [...document.querySelectorAll('.ballots tbody tr')].map((row) =>
         valueLetters(row, '.outlook.chosen .value'),
       ),
       verdict: texts('.verdict').join(),
@@ -106,13 +106,13 @@ function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
     )
     .sort((a, b) => a.firstStep! - b.firstStep!);
   return {
-    cells: table.rows.flatMap(({ cells }) =>
+    ballotTableCells: table.rows.flatMap(({ cells }) =>
       cells.map(({ kind, values }) => (kind === 'voted' ? valueLetters(values) : kind)),
     ),
-    promised: cluster.acceptors.map(({ history }) =>
+    promisedBallots: cluster.acceptors.map(({ history }) =>
       maxBal(history) > 0 ? `at ${PLAIN_NAMES.ballot(maxBal(history))}` : '',
     ),
-    chosen: table.rows.map(({ chosen }) => valueLetters(chosen)),
+    chosenValuesByBallot: table.rows.map(({ chosen }) => valueLetters(chosen)),
     verdict:
       chosen.length === 0
         ? 'Nothing is chosen yet.'

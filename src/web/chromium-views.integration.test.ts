@@ -27,19 +27,19 @@ const readTrace = (file: string): string =>
 interface ViewCase {
   readonly name: string;
   readonly hash: string;
-  readonly show: (page: Page) => Promise<void>;
+  readonly openView: (page: Page) => Promise<void>;
 }
 
 const MUTANT_RUN_HASH =
   'cluster=3,2,3,2&mutants=A1&run=prepare1,prepare1~a1,prepare1~a2,accept1x,crash~a3,lose:accept1x~a1,accept1x~a2';
 
 const VIEWS: readonly ViewCase[] = [
-  { name: 'start', hash: '', show: async () => undefined },
+  { name: 'start', hash: '', openView: async () => undefined },
   ...LESSONS.flatMap(({ runs }, lesson) =>
     runs.map((lessonRun, runIndex): ViewCase => ({
       name: `lesson-${String(lesson + 1).padStart(2, '0')}${runs.length > 1 ? `-${runIndex + 1}` : ''}`,
       hash: writeLink(runOfLesson(lessonRun), lessonRun.questionStep, lesson + 1),
-      show: async (page) => {
+      openView: async (page) => {
         await page.screenshot({
           path: `${SCREENSHOT_DIR}question-${lesson + 1}-${runIndex + 1}.png`,
         });
@@ -47,17 +47,17 @@ const VIEWS: readonly ViewCase[] = [
       },
     })),
   ),
-  { name: 'own-run', hash: MUTANT_RUN_HASH, show: async () => undefined },
+  { name: 'own-run', hash: MUTANT_RUN_HASH, openView: async () => undefined },
   {
     name: 'own-run-large',
     hash: 'cluster=5,4,8,4&run=prepare8,prepare8~a1',
-    show: async () => undefined,
+    openView: async () => undefined,
   },
-  { name: 'question', hash: 'lesson=1&at=4', show: async () => undefined },
+  { name: 'question', hash: 'lesson=1&at=4', openView: async () => undefined },
   {
     name: 'an-answer',
     hash: 'lesson=1&at=4',
-    show: async (page) => {
+    openView: async (page) => {
       await page.getByRole('button', { name: 'with one vote' }).click();
       await page.keyboard.press('End');
     },
@@ -65,7 +65,7 @@ const VIEWS: readonly ViewCase[] = [
   {
     name: 'challenge',
     hash: '',
-    show: async (page) => {
+    openView: async (page) => {
       await page.getByRole('button', { name: 'your own run' }).click();
       await page.getByLabel('the rule that is dropped').selectOption('A2');
     },
@@ -73,12 +73,12 @@ const VIEWS: readonly ViewCase[] = [
   {
     name: 'your-turn',
     hash: 'lesson=6&at=8',
-    show: (page) => page.getByRole('button', { name: 'Your turn' }).click(),
+    openView: (page) => page.getByRole('button', { name: 'Your turn' }).click(),
   },
   {
     name: 'cluster',
     hash: MUTANT_RUN_HASH,
-    show: async (page) => {
+    openView: async (page) => {
       await page.getByRole('button', { name: 'Lab' }).click();
       await page.locator('.config summary').click();
     },
@@ -86,7 +86,7 @@ const VIEWS: readonly ViewCase[] = [
   {
     name: 'help',
     hash: MUTANT_RUN_HASH,
-    show: async (page) => {
+    openView: async (page) => {
       const helpHeading = page.getByRole('heading', { name: 'Keys and signs' });
       // A key press is lost if the page has not registered its listener yet, so press the key until
       // the help panel appears.
@@ -99,12 +99,12 @@ const VIEWS: readonly ViewCase[] = [
   {
     name: 'link-stale',
     hash: MUTANT_RUN_HASH.replace('prepare1~a1,', ''),
-    show: async (page) => page.getByRole('alert').waitFor(),
+    openView: async (page) => page.getByRole('alert').waitFor(),
   },
   {
     name: 'search',
     hash: 'cluster=3,2,2,2&mutants=D2',
-    show: async (page) => {
+    openView: async (page) => {
       await page.getByRole('button', { name: 'Lab' }).click();
       await page.getByRole('button', { name: 'Search', exact: true }).click();
       await page.getByRole('button', { name: 'Show the run' }).waitFor();
@@ -113,7 +113,7 @@ const VIEWS: readonly ViewCase[] = [
   {
     name: 'trace-wrong',
     hash: '',
-    show: async (page) => {
+    openView: async (page) => {
       await openTrace(page, 'mutant-A1.ndjson', readTrace('rejected/mutant-A1.ndjson'));
       await page.getByRole('button', { name: 'Report', exact: true }).waitFor();
     },
@@ -121,7 +121,7 @@ const VIEWS: readonly ViewCase[] = [
   {
     name: 'trace-report',
     hash: '',
-    show: async (page) => {
+    openView: async (page) => {
       await openTrace(page, 'mutant-A1.ndjson', readTrace('rejected/mutant-A1.ndjson'));
       await page.getByRole('button', { name: 'Report', exact: true }).click();
     },
@@ -129,7 +129,7 @@ const VIEWS: readonly ViewCase[] = [
   {
     name: 'trace-goes-on',
     hash: '',
-    show: async (page) => {
+    openView: async (page) => {
       await openTrace(page, 'mutant-A1.ndjson', readTrace('rejected/mutant-A1.ndjson'));
       await page.getByRole('button', { name: 'Go on from here' }).click();
       await page.keyboard.press('1');
@@ -138,7 +138,7 @@ const VIEWS: readonly ViewCase[] = [
   {
     name: 'trace-right',
     hash: '',
-    show: async (page) => {
+    openView: async (page) => {
       await openTrace(page, 'run-01.ndjson', readTrace('accepted/run-01.ndjson'));
       await page.getByRole('button', { name: 'Report', exact: true }).waitFor();
     },
@@ -146,7 +146,7 @@ const VIEWS: readonly ViewCase[] = [
   {
     name: 'trace-malformed',
     hash: '',
-    show: async (page) => {
+    openView: async (page) => {
       await openTrace(page, 'hello.ndjson', '{"format":"paxos-trace"}\n');
       await page.getByRole('alert').waitFor();
     },
@@ -258,12 +258,12 @@ describe.skipIf(PAGE_PATH === undefined)('views in Chromium (npm run test:page)'
 
   it.each(VIEWS)(
     '$name has no accessibility violations or layout problems (pictures are saved in screenshots/)',
-    async ({ name, hash, show }) => {
+    async ({ name, hash, openView }) => {
       await page.emulateMedia({ colorScheme: 'light' });
       await page.setViewportSize(viewportFor(WIDTHS[0]));
       await page.goto('about:blank');
       await page.goto(pageUrl(hash));
-      await show(page);
+      await openView(page);
       const issues: string[] = [];
       for (const width of WIDTHS) {
         await page.setViewportSize(viewportFor(width));

@@ -162,8 +162,8 @@ describe('ballot table', () => {
     expect(rows.map((row) => row.chosen)).toEqual([[], [1], [0]]);
     expect(chosen).toEqual([0, 1]);
     const choosableValuesAt = (steps: number): number[][] =>
-      tableAt(BLOG_POST_RUN, steps).rows.map(({ outlooks }) =>
-        outlooks.flatMap(({ kind, value }) => (kind === 'out' ? [] : [value])),
+      tableAt(BLOG_POST_RUN, steps).rows.map(({ valueOutlooks }) =>
+        valueOutlooks.flatMap(({ kind, value }) => (kind === 'out' ? [] : [value])),
       );
     // Once y is chosen, no other value can be chosen. That changes when the faulty acceptor a2
     // reports only its vote for x to the leader of ballot 3.
@@ -238,8 +238,8 @@ describe('registers', () => {
   it('show that an update can be lost several steps before it is [C2]', () => {
     const readRun = currentRun(stateFromHash('#lesson=13')!);
     const lostUpdatesAt = (cursor: number) =>
-      tableAt(readRun, cursor).rows.map(({ outlooks }) =>
-        outlooks.map(({ kind, losesUpdateOf: lostBallot }) =>
+      tableAt(readRun, cursor).rows.map(({ valueOutlooks }) =>
+        valueOutlooks.map(({ kind, losesUpdateOf: lostBallot }) =>
           kind === 'second' ? lostBallot : kind,
         ),
       );
@@ -350,7 +350,9 @@ describe('playback', () => {
   it('has a row for each step, with arrows from the request it answers or the promises it relies on', () => {
     const { rows, lanes } = playbackOfRun(BLOG_POST_RUN);
     expect(lanes.map(({ id }) => id)).toEqual(['p1', 'p2', 'a1', 'a2', 'a3']);
-    expect(rows.map(({ causes }) => causes.map((index) => index + 1).join())).toEqual([
+    expect(
+      rows.map(({ causeStepIndexes }) => causeStepIndexes.map((index) => index + 1).join()),
+    ).toEqual([
       '',
       '1',
       '1',
@@ -374,14 +376,16 @@ describe('playback', () => {
       resultText: 'promises 3, had x in 1',
       violations: ['PromiseReportsHighestVote'],
       shape: 'promise',
-      lane: 3,
+      laneIndex: 3,
     });
     expect(rows[16]!.outcomes).toEqual(['x is chosen in ballot 3']);
     const arrows = visibleArrows(rows, 0, rows.length, createDiagramLayout(40));
-    expect(arrows).toHaveLength(rows.reduce((sum, { causes }) => sum + causes.length, 0));
+    expect(arrows).toHaveLength(
+      rows.reduce((sum, { causeStepIndexes }) => sum + causeStepIndexes.length, 0),
+    );
     expect(
       visibleArrows(rows, 9, 12, createDiagramLayout(40))
-        .map(({ from, to }) => `${from + 1}-${to + 1}`)
+        .map(({ fromStepIndex, toStepIndex }) => `${fromStepIndex + 1}-${toStepIndex + 1}`)
         .sort(),
     ).toEqual(['12-13', '12-14', '4-11', '8-10', '8-9']);
   });
@@ -396,9 +400,9 @@ describe('playback', () => {
     expect(rows[7]!.violations).toContain('PromiseKept');
     const promiseBars = visiblePromiseBars(rows, 0, rows.length, createDiagramLayout(40));
     expect(
-      promiseBars.map(({ promiseRow: index, violatingRow }) => [
+      promiseBars.map(({ promiseStepIndex: index, violatingStepIndex }) => [
         index + 1,
-        violatingRow === null ? null : violatingRow + 1,
+        violatingStepIndex === null ? null : violatingStepIndex + 1,
       ]),
     ).toEqual([
       [2, null],

@@ -36,46 +36,46 @@ export const fastLearner = (quorumSize: QuorumSizeRule): NodeModule => ({
 /** The behaviours in which Fast Paxos leaders differ. */
 export interface FastLeaderOptions {
   /** If true, the leader opens a fast ballot when the promises do not force it to adopt a value. */
-  readonly opens?: boolean;
+  readonly opensFastBallots?: boolean;
   /**
    * If true, and the promises do not force a value, the leader prefers a reported value to its own
    * client's value.
    */
-  readonly prefersOthers?: boolean;
+  readonly prefersReportedValue?: boolean;
   /** If true, the leader waits for promises from all acceptors, not just a majority. */
-  readonly patient?: boolean;
+  readonly waitsForAllPromises?: boolean;
   /**
    * If true, the leader also uses votes that it received in earlier ballots to decide which values
    * may have been chosen.
    */
-  readonly remembers?: boolean;
+  readonly remembersEarlierVotes?: boolean;
   /**
    * If true, the leader has bug F2: after a collision in a fast ballot, it adopts an arbitrary
    * reported value instead of the one that may have been chosen.
    */
-  readonly takesAny?: boolean;
+  readonly adoptsArbitraryValue?: boolean;
   /**
    * If true, the leader has a bug: among the votes reported for the highest ballot, it adopts the
    * last one received instead of the value that may have been chosen. This is a variant of bug F2.
    */
-  readonly takesLast?: boolean;
+  readonly adoptsLastReportedValue?: boolean;
   /**
    * If true, the leader has a bug: it opens a fast ballot even when it must adopt a reported value.
    */
-  readonly alwaysOpens?: boolean;
+  readonly alwaysOpensFastBallot?: boolean;
   /** If true, the leader has bug F1: it treats a simple majority as a quorum in a fast ballot. */
-  readonly hasty?: boolean;
+  readonly usesMajorityAsFastQuorum?: boolean;
 }
 
 export const fastLeader = ({
-  opens = false,
-  prefersOthers = false,
-  patient = false,
-  remembers = false,
-  takesAny = false,
-  takesLast = false,
-  alwaysOpens = false,
-  hasty = false,
+  opensFastBallots = false,
+  prefersReportedValue = false,
+  waitsForAllPromises = false,
+  remembersEarlierVotes = false,
+  adoptsArbitraryValue = false,
+  adoptsLastReportedValue = false,
+  alwaysOpensFastBallot = false,
+  usesMajorityAsFastQuorum = false,
 }: FastLeaderOptions): NodeModule => ({
   profiles: ['fast'],
   createLeader({ node, nodes, leaders, fastQuorums }) {
@@ -104,12 +104,13 @@ export const fastLeader = ({
           Math.max(...reportedVotes.map((otherVote) => Number(otherVote.ballot))),
       );
       const values = [...new Set(highestVotes.map(({ value }) => value))];
-      if (alwaysOpens) return { any: true };
-      if (takesAny && values.length > 0)
+      if (alwaysOpensFastBallot) return { any: true };
+      if (adoptsArbitraryValue && values.length > 0)
         return { value: values.includes(clientValue) ? clientValue : values[0] };
-      if (takesLast && values.length > 0) return { value: highestVotes.at(-1)!.value };
+      if (adoptsLastReportedValue && values.length > 0)
+        return { value: highestVotes.at(-1)!.value };
       const mayHaveVotedFor = (value: unknown, silentAcceptor: string): boolean =>
-        !remembers ||
+        !remembersEarlierVotes ||
         (knownVotes.get(`${silentAcceptor} ${Number(highestVotes[0]?.ballot)}`) ?? value) === value;
       const mayBeChosen = (value: unknown): boolean =>
         highestVotes.filter((vote) => vote.value === value).length +
@@ -120,9 +121,9 @@ export const fastLeader = ({
         ? values.filter(mayBeChosen)
         : values;
       if (valueToAdopt !== undefined) return { value: valueToAdopt };
-      return opens
+      return opensFastBallots
         ? { any: true }
-        : { value: prefersOthers ? (values.at(-1) ?? clientValue) : clientValue };
+        : { value: prefersReportedValue ? (values.at(-1) ?? clientValue) : clientValue };
     };
     return {
       propose: (value) => ((clientValue ??= value), ballot > 0 ? [] : startBallot()),
@@ -141,13 +142,16 @@ export const fastLeader = ({
           const valueVoters = (votes.get(message.value) ?? new Set()).add(from);
           votes.set(message.value, valueVoters);
           return valueVoters.size >=
-            (message.fast === true && !hasty ? fastQuorumSize : majority(nodes.length))
+            (message.fast === true && !usesMajorityAsFastQuorum
+              ? fastQuorumSize
+              : majority(nodes.length))
             ? { kind: 'chosen', value: message.value }
             : [];
         }
         if (hasProposed) return [];
         promises.set(from, message.votes);
-        if (promises.size < (patient ? nodes.length : majority(nodes.length))) return [];
+        if (promises.size < (waitsForAllPromises ? nodes.length : majority(nodes.length)))
+          return [];
         hasProposed = true;
         return { kind: 'accept', ballot, ...chooseProposal() };
       },

@@ -46,7 +46,7 @@ export const offByOneSlotLearner: Learner = (messages) =>
 class LogLearner implements LocalLearner {
   private histories: readonly History[];
   private accepts: readonly Vote[] = [];
-  private decided: readonly Value[] = [];
+  private decidedValues: readonly Value[] = [];
 
   constructor(
     private readonly init: InitCommand,
@@ -73,9 +73,9 @@ class LogLearner implements LocalLearner {
       quorums: majorities(this.init.nodes.length),
     };
     const newlyDecidedValues = this.learner(messages).filter(
-      (value) => !this.decided.includes(value),
+      (value) => !this.decidedValues.includes(value),
     );
-    this.decided = [...this.decided, ...newlyDecidedValues];
+    this.decidedValues = [...this.decidedValues, ...newlyDecidedValues];
     return newlyDecidedValues.map((value) => ({ kind: 'decided', ...slotValue(value) }));
   }
 }

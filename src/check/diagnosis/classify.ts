@@ -58,22 +58,22 @@ const newNodeIndex = (): NodeIndex => ({
 });
 
 class DecisionIndex {
-  readonly byLine = new Map<number, TracedEvent>();
+  readonly eventsByLine = new Map<number, TracedEvent>();
   private readonly nodes = new Map<string, NodeIndex>();
   private readonly firstEvents = new Map<string, TracedEvent>();
 
-  constructor(private readonly compiled: CompiledTrace) {
-    for (const tracedEvent of compiled.trace.events) this.add(tracedEvent);
+  constructor(private readonly compiledTrace: CompiledTrace) {
+    for (const tracedEvent of compiledTrace.trace.events) this.add(tracedEvent);
   }
 
   private add(tracedEvent: TracedEvent): void {
     const { event, line } = tracedEvent;
     const node = this.node(event.at);
-    this.byLine.set(line, tracedEvent);
+    this.eventsByLine.set(line, tracedEvent);
     if (event.kind !== 'lost') node.lastLine = line;
     node.hasCrashed ||= event.kind === 'crash' || event.kind === 'restart';
     if (!('ballot' in event)) return;
-    const ballot = this.compiled.rankOf(event.ballot);
+    const ballot = this.compiledTrace.rankOf(event.ballot);
     for (const key of [`${event.kind} ${ballot} `, `${event.kind} ${ballot} ${event.at}`])
       if (!this.firstEvents.has(key)) this.firstEvents.set(key, tracedEvent);
     if (event.kind !== 'promise' && event.kind !== 'accepted') return;
@@ -81,7 +81,7 @@ class DecisionIndex {
     if (event.kind !== 'promise') return;
     node.lowestPromise = Math.min(node.lowestPromise, ballot);
     if (event.votes === undefined || event.floor !== undefined || hasInferredReport(event)) return;
-    const reportedBallots = event.votes.map((vote) => this.compiled.rankOf(vote.ballot));
+    const reportedBallots = event.votes.map((vote) => this.compiledTrace.rankOf(vote.ballot));
     node.voteFreeRanges.push({ above: Math.max(0, ...reportedBallots), below: ballot });
   }
 
@@ -92,7 +92,11 @@ class DecisionIndex {
   }
 
   /** Returns the first event of this kind and ballot, at the given node or at any. */
-  first(kind: string | undefined, ballot: Ballot | undefined, node = ''): TracedEvent | undefined {
+  findFirstEvent(
+    kind: string | undefined,
+    ballot: Ballot | undefined,
+    node = '',
+  ): TracedEvent | undefined {
     return this.firstEvents.get(`${kind} ${ballot} ${node}`);
   }
 }
@@ -101,19 +105,19 @@ const mayBeUnresolved = (
   { hasInferredReports }: CompiledTrace,
   visibility: Visibility | undefined,
 ): boolean =>
-  visibility !== undefined && (visibility.spots.mayExist || hasInferredReports === true);
+  visibility !== undefined && (visibility.spots.mayLackEvents || hasInferredReports === true);
 
 export class FindingClassifier {
   private lazyIndex: DecisionIndex | undefined;
 
   constructor(
-    private readonly compiled: CompiledTrace,
+    private readonly compiledTrace: CompiledTrace,
     private readonly visibility: Visibility,
   ) {}
 
   /** The index is built lazily, because most traces have no finding. */
   private get index(): DecisionIndex {
-    return (this.lazyIndex ??= new DecisionIndex(this.compiled));
+    return (this.lazyIndex ??= new DecisionIndex(this.compiledTrace));
   }
 
   /**
@@ -124,10 +128,10 @@ export class FindingClassifier {
     { line }: Pick<Finding, 'line'>,
     prerequisites: readonly Prerequisite[],
   ): Resolution | undefined {
-    if (prerequisites.length === 0 || !mayBeUnresolved(this.compiled, this.visibility))
+    if (prerequisites.length === 0 || !mayBeUnresolved(this.compiledTrace, this.visibility))
       return undefined;
     const hasEnded = (node: string): boolean => this.index.node(node).lastLine < line;
-    return this.classifyAt(this.index.byLine.get(line)!, prerequisites, hasEnded);
+    return this.classifyAt(this.index.eventsByLine.get(line)!, prerequisites, hasEnded);
   }
 
   /**
@@ -142,12 +146,13 @@ export class FindingClassifier {
   ): Resolution | undefined {
     const { spots, horizon } = this.visibility;
     const mayHaveEnded = (node: string): boolean =>
-      hasEnded(node) && horizon?.follows(node, dependentEvent.event) !== true;
+      hasEnded(node) && horizon?.hasLoggedAfter(node, dependentEvent.event) !== true;
     const alternatives = prerequisites.map((prerequisite) =>
       this.missingEvents(prerequisite, dependentEvent, mayHaveEnded),
     );
     const resolution = resolveFinding(alternatives, spots);
-    if (resolution !== undefined || this.compiled.hasInferredReports !== true) return resolution;
+    if (resolution !== undefined || this.compiledTrace.hasInferredReports !== true)
+      return resolution;
     const isExplained = alternatives.some(
       (missingEvents, position) =>
         prerequisites[position]!.changesReport === true && this.mayBeInferred(missingEvents),
@@ -162,9 +167,10 @@ export class FindingClassifier {
    * not log every vote, or the acceptor crashed.
    */
   private mayBeInferred({ candidates, after, before }: MissingEvents): boolean {
-    if (this.compiled.isInOrder && after !== undefined && after.line > before.line) return false;
+    if (this.compiledTrace.isInOrder && after !== undefined && after.line > before.line)
+      return false;
     return candidates.some(
-      ({ node }) => !this.compiled.isComplete('accepted') || this.index.node(node).hasCrashed,
+      ({ node }) => !this.compiledTrace.isComplete('accepted') || this.index.node(node).hasCrashed,
     );
   }
 
@@ -179,23 +185,26 @@ export class FindingClassifier {
     const nodes = leader === undefined ? prerequisite.nodes : [leader];
     return {
       kind,
-      ballot: ballot === undefined ? undefined : this.compiled.tokenOf(ballot),
+      ballot: ballot === undefined ? undefined : this.compiledTrace.tokenOf(ballot),
       slot: this.visibility.slot,
       candidates: nodes.flatMap(
-        (node) => this.candidate(prerequisite, node, mayHaveEnded(node)) ?? [],
+        (node) => this.describeCandidateNode(prerequisite, node, mayHaveEnded(node)) ?? [],
       ),
-      after: index.byLine.get(prerequisite.after ?? -1) ?? index.first(CAUSE_KINDS[kind], ballot),
-      before: index.byLine.get(prerequisite.before ?? -1) ?? dependentEvent,
+      after:
+        index.eventsByLine.get(prerequisite.after ?? -1) ??
+        index.findFirstEvent(CAUSE_KINDS[kind], ballot),
+      before: index.eventsByLine.get(prerequisite.before ?? -1) ?? dependentEvent,
       suffices:
         leader === undefined ? prerequisite.suffices : (loggingNodes) => loggingNodes.length > 0,
     };
   }
 
   private leaderOf(ballot: Ballot | undefined): string | undefined {
-    const token = ballot === undefined ? undefined : this.compiled.tokenOf(ballot);
+    const token = ballot === undefined ? undefined : this.compiledTrace.tokenOf(ballot);
     if (token === undefined) return undefined;
     if (Array.isArray(token)) return token[1];
-    const message = this.index.first('prepare', ballot) ?? this.index.first('accept', ballot);
+    const message =
+      this.index.findFirstEvent('prepare', ballot) ?? this.index.findFirstEvent('accept', ballot);
     return message?.event.at ?? this.visibility.horizon?.leaderOf(token);
   }
 
@@ -203,7 +212,7 @@ export class FindingClassifier {
    * Describes where a missing event could lie: before, within or after the node's log file. Returns
    * undefined if the node's own promises show that the event never happened.
    */
-  private candidate(
+  private describeCandidateNode(
     { kind, ballot }: Prerequisite,
     node: string,
     mayHaveEnded: boolean,
@@ -213,7 +222,7 @@ export class FindingClassifier {
     const isVote = kind === 'accepted';
     if (isVote && voteFreeRanges.some(({ above, below }) => above < ballot && ballot < below))
       return undefined;
-    const isLogged = this.index.first(kind, ballot, node) !== undefined;
+    const isLogged = this.index.findFirstEvent(kind, ballot, node) !== undefined;
     const isForbiddenAtEnd = (isVote || kind === 'promise') && highestBallot > ballot;
     return {
       node,

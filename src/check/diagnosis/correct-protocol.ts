@@ -30,9 +30,9 @@ export interface ContinuationOptions {
    * The ballots that a restarted leader prepared again after forgetting its proposal. The leader
    * may propose one more time in each of these ballots.
    */
-  readonly begunAgain?: readonly Ballot[];
+  readonly reopenedBallots?: readonly Ballot[];
   /** Values that no client requested. A leader proposes one only if it must adopt it. */
-  readonly madeUp?: readonly Value[];
+  readonly unrequestedValues?: readonly Value[];
 }
 
 /**
@@ -69,13 +69,13 @@ const mustAdopt = (context: ProposalContext): boolean =>
   );
 
 function createCorrectLeader({
-  begunAgain = [],
-  madeUp = [],
+  reopenedBallots = [],
+  unrequestedValues = [],
   quorums,
   bounds,
 }: ContinuationOptions): Leader {
   const leader = quorums.fast === undefined ? referenceLeader : fastLeader(bounds.values);
-  if (begunAgain.length + madeUp.length === 0) return leader;
+  if (reopenedBallots.length + unrequestedValues.length === 0) return leader;
   const { 'one-value-per-ballot': oneValueRule, ...otherRules } = leader.mayAccept;
   return {
     ...leader,
@@ -83,20 +83,20 @@ function createCorrectLeader({
       ...otherRules,
       // The relaxed rule needs a different name, because the model checker assumes that a leader
       // with a rule named 'one-value-per-ballot' never proposes twice in a ballot.
-      ...(begunAgain.length === 0
+      ...(reopenedBallots.length === 0
         ? { 'one-value-per-ballot': oneValueRule! }
         : {
             'one-value-each-time': {
               ...oneValueRule!,
               holds: (context) =>
                 oneValueRule!.holds(context) ||
-                (begunAgain.includes(context.ballot) && context.proposed.length === 1),
+                (reopenedBallots.includes(context.ballot) && context.proposed.length === 1),
             },
           }),
       'put-forward': {
         formula:
           'somebody put v forward, or it is the value of the highest vote that a quorum reports',
-        holds: (context) => !madeUp.includes(context.value) || mustAdopt(context),
+        holds: (context) => !unrequestedValues.includes(context.value) || mustAdopt(context),
         numbers: ({ value }, names) => `nobody put ${names.value(value)} forward`,
       },
     },

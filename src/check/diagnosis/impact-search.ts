@@ -146,10 +146,7 @@ export function continuationStartOf(
   snapshot: StateSnapshot,
 ): ContinuationStart | null {
   if (originalTrace.fast !== undefined) return null;
-  const { compiled: compiledTrace, reduced: reducedSnapshot } = withoutIrrelevantParts(
-    originalTrace,
-    snapshot,
-  );
+  const { compiledTrace, reducedSnapshot } = withoutIrrelevantParts(originalTrace, snapshot);
   return (
     buildContinuationStart(compiledTrace, reducedSnapshot) ??
     buildContinuationStart(compiledTrace, withActiveBallotsOnly(reducedSnapshot))
@@ -207,10 +204,7 @@ export function searchImpact(originalTrace: CompiledTrace, snapshot: StateSnapsh
 }
 
 function searchContinuation(originalTrace: CompiledTrace, snapshot: StateSnapshot): Consequence {
-  const { compiled: compiledTrace, reduced: reducedSnapshot } = withoutIrrelevantParts(
-    originalTrace,
-    snapshot,
-  );
+  const { compiledTrace, reducedSnapshot } = withoutIrrelevantParts(originalTrace, snapshot);
   // Search first with only the ballots that have a proposal, a vote or a current promise. That
   // smaller search is fast and finds most counterexamples.
   const activeSnapshot = withActiveBallotsOnly(reducedSnapshot);
@@ -283,12 +277,12 @@ function searchInStages(
   floor = lowestPromise(snapshot),
 ): Consequence {
   const { ballots, values: allValues } = usedBallotsAndValues(snapshot);
-  const seenValues = allValues.filter((value) => value !== compiledTrace.fast?.any);
-  const { begunAgain = [], madeUp = [] } = snapshot;
+  const seenValues = allValues.filter((value) => value !== compiledTrace.fast?.anyValue);
+  const { reopenedBallots = [], unrequestedValues = [] } = snapshot;
   // Leaders need at least one requested value that they may propose.
   const values = Math.max(
     2,
-    seenValues.length + (seenValues.every((value) => madeUp.includes(value)) ? 1 : 0),
+    seenValues.length + (seenValues.every((value) => unrequestedValues.includes(value)) ? 1 : 0),
   );
   const acceptors = compiledTrace.acceptors.length;
   if (acceptors > MAX_ACCEPTORS || ballots.length > MAX_BALLOTS || values > MAX_VALUES) {
@@ -317,9 +311,9 @@ function searchInStages(
         quorums: renumberFastBallots(compiledTrace.quorums, stage),
         bounds: { acceptors, ballots: stage.length, values },
         decided: indicesOf(snapshot.decided),
-        madeUp: indicesOf(madeUp),
-        begunAgain: stage.flatMap((ballot, index) =>
-          ballot !== null && begunAgain.includes(ballot) ? [index + 1] : [],
+        unrequestedValues: indicesOf(unrequestedValues),
+        reopenedBallots: stage.flatMap((ballot, index) =>
+          ballot !== null && reopenedBallots.includes(ballot) ? [index + 1] : [],
         ),
       },
       snapshot.limits,
@@ -341,16 +335,16 @@ function exploreContinuation(
   options: ContinuationOptions,
   { isLate = (): boolean => false, maxStates = MAX_STATES }: ImpactSearchLimits = {},
 ): Consequence {
-  const { bounds, decided, madeUp = [] } = options;
+  const { bounds, decided, unrequestedValues = [] } = options;
   const protocol = createCorrectProtocol(options);
   const properties = [
     propertyNamed('Agreement')!,
-    ...(madeUp.length > 0 ? [noUnrequestedValueChosen(madeUp)] : []),
+    ...(unrequestedValues.length > 0 ? [noUnrequestedValueChosen(unrequestedValues)] : []),
   ];
   const names = (): Names => namesOf(compiledTrace, renumbering);
   // Values that are already decided, or that no client requested, are not interchangeable with
   // other values. Symmetry reduction over values would therefore hide counterexamples.
-  const symmetry = decided.length + madeUp.length > 0 ? 'acceptors' : 'full';
+  const symmetry = decided.length + unrequestedValues.length > 0 ? 'acceptors' : 'full';
   const result = explore(protocol, {
     start,
     properties,

@@ -67,13 +67,13 @@ describe('the search without old ballots', () => {
         const checker = createCheckerContext(compileTrace(trace));
         for (const { event, line } of trace.events) checkEvent(checker, event, line);
         const snapshot = { cluster: checker.state.cluster, decided: [...checker.state.chosen] };
-        const fullSearchOutcome = searchImpact(checker.compiled, snapshot).kind;
+        const fullSearchOutcome = searchImpact(checker.symbols, snapshot).kind;
         outcomes.add(fullSearchOutcome);
-        expect(searchRelevantBallots(checker.compiled, snapshot).kind).toBe(fullSearchOutcome);
+        expect(searchRelevantBallots(checker.symbols, snapshot).kind).toBe(fullSearchOutcome);
         if (fullSearchOutcome === 'none')
-          expect(searchLatestBallots(checker.compiled, snapshot, 2)?.kind).not.toBe('disagreement');
+          expect(searchLatestBallots(checker.symbols, snapshot, 2)?.kind).not.toBe('disagreement');
       }),
-      { numRuns: process.env.PAXCHECK_SLOW ? 400 : 30 },
+      { numRuns: 400 },
     );
     expect([...outcomes].sort()).toEqual(['disagreement', 'none']);
   });

@@ -14,7 +14,7 @@ export interface ClusterSnapshot {
   readonly cluster: Cluster;
   readonly decided: readonly Value[];
   /** Ballots whose leader may propose a second time. */
-  readonly begunAgain?: readonly Ballot[];
+  readonly reopenedBallots?: readonly Ballot[];
 }
 
 const acceptorStatesOf = ({ acceptors }: Cluster): AcceptorState[] =>
@@ -81,11 +81,11 @@ function ballotsOf({ prepares, accepts, acceptors }: Cluster): Ballot[] {
  * of any ballot that an acceptor's state or a retained promise refers to.
  */
 function restrictToBallots<M extends ClusterSnapshot>(snapshot: M, ballots: readonly Ballot[]): M {
-  const { cluster, begunAgain = [] } = snapshot;
+  const { cluster, reopenedBallots = [] } = snapshot;
   const proposedBallots = new Set(cluster.accepts.map(({ ballot }) => ballot));
   // A leader that has proposed no longer needs its promises.
   const phase1Ballots = new Set(
-    ballots.filter((ballot) => !proposedBallots.has(ballot) || begunAgain.includes(ballot)),
+    ballots.filter((ballot) => !proposedBallots.has(ballot) || reopenedBallots.includes(ballot)),
   );
   const promises = cluster.acceptors.map(({ history }) =>
     history.promises.filter(({ ballot }) => phase1Ballots.has(ballot)),

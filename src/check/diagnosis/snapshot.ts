@@ -24,9 +24,9 @@ export interface StateSnapshot {
   readonly cluster: Cluster;
   readonly decided: readonly Value[];
   /** Ballots that a restarted leader prepared again after proposing in them. */
-  readonly begunAgain?: readonly Ballot[];
+  readonly reopenedBallots?: readonly Ballot[];
   /** Values that no client is known to have requested. */
-  readonly madeUp?: readonly Value[];
+  readonly unrequestedValues?: readonly Value[];
   readonly limits?: ImpactSearchLimits;
 }
 
@@ -152,11 +152,11 @@ function withoutNonVotingAcceptors(compiledTrace: CompiledTrace): CompiledTrace 
 export function withoutIrrelevantParts(
   originalTrace: CompiledTrace,
   { cluster, ...otherFields }: StateSnapshot,
-): { readonly compiled: CompiledTrace; readonly reduced: StateSnapshot } {
+): { readonly compiledTrace: CompiledTrace; readonly reducedSnapshot: StateSnapshot } {
   const compiledTrace = withoutNonVotingAcceptors(originalTrace);
   return {
-    compiled: compiledTrace,
-    reduced: withoutDeadBallots({
+    compiledTrace,
+    reducedSnapshot: withoutDeadBallots({
       ...otherFields,
       cluster: {
         ...cluster,

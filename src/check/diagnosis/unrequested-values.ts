@@ -19,7 +19,7 @@ import type { Finding } from '../rules/finding.js';
  * too, since they were checked when they were chosen.
  */
 export function checkUnrequestedValues(checker: CheckerContext<CompiledTrace>): void {
-  const { state, compiled, findings } = checker;
+  const { state, symbols, findings } = checker;
   if (!isComplete(checker, 'propose') || findings.some(isSafetyFinding)) return;
   const pendingValues = unrequestedValues(checker).filter(
     (value) => !state.chosenOrDecided.includes(value),
@@ -30,7 +30,7 @@ export function checkUnrequestedValues(checker: CheckerContext<CompiledTrace>): 
       : [],
   );
   const [firstProposal] = proposals.sort((a, b) => a.line - b.line);
-  const event = compiled.trace.events.find(({ line }) => line === firstProposal?.line)?.event;
+  const event = symbols.trace.events.find(({ line }) => line === firstProposal?.line)?.event;
   if (firstProposal === undefined || event === undefined) return;
   markExercised(checker, 'validity');
   const finding: Finding = {
@@ -42,10 +42,10 @@ export function checkUnrequestedValues(checker: CheckerContext<CompiledTrace>): 
     blocked: blockedBy(
       validity,
       { value: firstProposal.value, proposed: requestedValues(checker, firstProposal.value) },
-      compiled.names,
+      symbols.names,
     ),
     expected: 'a value that somebody put forward',
-    got: `${event.kind}: ${compiled.names.value(firstProposal.value)}, which may yet be chosen`,
+    got: `${event.kind}: ${symbols.names.value(firstProposal.value)}, which may yet be chosen`,
   };
   findings.push(finding);
   checker.onFinding?.(finding, [clientRequest(checker)]);

@@ -43,7 +43,7 @@ export class BlindSpots {
    * The nodes whose log files are known to cover the whole run, because the header gives an event
    * count or the input is trusted to be complete.
    */
-  private closedNodes: Set<string> | 'all';
+  private fullyCoveredNodes: Set<string> | 'all';
 
   constructor(
     readonly header: TraceHeader,
@@ -54,7 +54,7 @@ export class BlindSpots {
     this.provenance = provenanceOf(header);
     this.isTotalOrder = header.order === 'total' && header.linearized !== true;
     const hasEventCount = header.order === 'total' && header.events !== undefined;
-    this.closedNodes =
+    this.fullyCoveredNodes =
       trust !== 'log' || (hasEventCount && !('x-open-ended' in header)) ? 'all' : new Set();
   }
 
@@ -62,26 +62,26 @@ export class BlindSpots {
    * Registers one log file of a run that is split across files, and the nodes that have events in
    * that file.
    */
-  addPart({ file, header }: Pick<Trace, 'file' | 'header'>, nodes: readonly string[]): void {
+  addLogFile({ file, header }: Pick<Trace, 'file' | 'header'>, nodes: readonly string[]): void {
     this.files.add(file);
-    if (header.events === undefined || this.closedNodes === 'all') return;
-    if (nodes.length > 1) this.closedNodes = 'all';
-    else for (const node of nodes) this.closedNodes.add(node);
+    if (header.events === undefined || this.fullyCoveredNodes === 'all') return;
+    if (nodes.length > 1) this.fullyCoveredNodes = 'all';
+    else for (const node of nodes) this.fullyCoveredNodes.add(node);
   }
 
-  private isClosed(node: string): boolean {
-    return this.closedNodes === 'all' || this.closedNodes.has(node);
+  private coversWholeRun(node: string): boolean {
+    return this.fullyCoveredNodes === 'all' || this.fullyCoveredNodes.has(node);
   }
 
   /** True if the input may be missing events of a kind that its header declares fully logged. */
-  get mayExist(): boolean {
+  get mayLackEvents(): boolean {
     return this.trust === 'log' || this.survey.hasGaps;
   }
 
   /** Returns the start of the node's log file if the node may have been running before it. */
   openStartOf(node: string): LogStart | undefined {
-    if (this.isClosed(node) || this.header.since !== undefined) return undefined;
-    const start = this.isTotalOrder ? this.survey.sharedStart : this.survey.nodes.get(node)?.start;
+    if (this.coversWholeRun(node) || this.header.since !== undefined) return undefined;
+    const start = this.isTotalOrder ? this.survey.traceStart : this.survey.nodes.get(node)?.start;
     return start !== undefined && this.isMidRun(start) ? start : undefined;
   }
 
@@ -92,7 +92,7 @@ export class BlindSpots {
       case 'ballot':
         // A trace with only client events has no ballots, so it is taken to start at the beginning
         // of the run.
-        if (firstBallot === undefined) return this.survey.sharedStart.firstBallot !== undefined;
+        if (firstBallot === undefined) return this.survey.traceStart.firstBallot !== undefined;
         return !this.isInitialBallot(firstBallot);
       case 'none':
         return this.provenance !== undefined;
@@ -108,7 +108,7 @@ export class BlindSpots {
     return this.provenance === undefined && ballots.order[0] === ballot;
   }
 
-  private get openStarts(): LogStart[] {
+  private get midRunLogStarts(): LogStart[] {
     return this.header.nodes.flatMap(({ id }) => this.openStartOf(id) ?? []);
   }
 
@@ -117,7 +117,10 @@ export class BlindSpots {
    * none.
    */
   get latestSlot(): number {
-    return Math.max(-1, ...this.openStarts.map(({ beginning = -1 }) => beginning));
+    return Math.max(
+      -1,
+      ...this.midRunLogStarts.map(({ lastInProgressSlot = -1 }) => lastInProgressSlot),
+    );
   }
 
   /**
@@ -125,7 +128,7 @@ export class BlindSpots {
    * there is none.
    */
   get latestBallot(): BallotToken | undefined {
-    return this.openStarts
+    return this.midRunLogStarts
       .flatMap(({ firstBallot, firstAcceptorBallot }) => [firstBallot, firstAcceptorBallot])
       .filter((ballot) => ballot !== undefined)
       .sort(this.survey.compareBallots)
@@ -133,7 +136,7 @@ export class BlindSpots {
   }
 
   hasOpenEnd(node: string): boolean {
-    return !this.isTotalOrder && !this.isClosed(node) && this.survey.nodes.has(node);
+    return !this.isTotalOrder && !this.coversWholeRun(node) && this.survey.nodes.has(node);
   }
 
   gapsOf(node: string): readonly Gap[] {
@@ -141,7 +144,7 @@ export class BlindSpots {
   }
 
   isAbsent(node: string): boolean {
-    return !this.isClosed(node) && !this.survey.nodes.has(node);
+    return !this.coversWholeRun(node) && !this.survey.nodes.has(node);
   }
 
   /** True if the cluster may have a member that no log mentions. */
@@ -170,8 +173,8 @@ export class BlindSpots {
   }
 
   describeOpenStart(node: string): BlindSpot {
-    const { beginning, firstBallot } = this.openStartOf(node)!;
-    const startPosition = this.unit === 'slot' ? beginning : firstBallot;
+    const { lastInProgressSlot, firstBallot } = this.openStartOf(node)!;
+    const startPosition = this.unit === 'slot' ? lastInProgressSlot : firstBallot;
     return {
       kind: 'open-start',
       node,

@@ -20,7 +20,7 @@ export class CausalHorizon {
   /**
    * The index of the latest answered message, keyed by the answering node and then by the leader.
    */
-  private readonly latestAnswered = new Map<string, Map<string, number>>();
+  private readonly latestAnsweredIndices = new Map<string, Map<string, number>>();
   private readonly leaders = new Map<string, string>();
   private readonly keyOfBallot: (ballot: BallotToken) => string;
 
@@ -29,7 +29,7 @@ export class CausalHorizon {
     this.keyOfBallot = (ballot) => order.key(ballot);
   }
 
-  seeAnswer(event: TraceEvent): void {
+  recordAnswer(event: TraceEvent): void {
     if ((event.kind !== 'promise' && event.kind !== 'accepted') || 'upto' in event) return;
     const key = `${ANSWERED_KIND[event.kind]!} ${this.keyOfBallot(event.ballot)}`;
     const slots = this.answers.get(key) ?? new Map<string, number>();
@@ -37,7 +37,7 @@ export class CausalHorizon {
     slots.set(event.at, Math.max(slots.get(event.at) ?? -1, Number(event.slot ?? -1)));
   }
 
-  seeMessage(event: TraceEvent): void {
+  recordLeaderMessage(event: TraceEvent): void {
     if (event.kind !== 'prepare' && event.kind !== 'accept') return;
     const ballot = this.keyOfBallot(event.ballot);
     if (!this.leaders.has(ballot)) this.leaders.set(ballot, event.at);
@@ -47,8 +47,8 @@ export class CausalHorizon {
       // Match only the first copy of a message. A resent copy proves nothing about order, because
       // the node may have answered the original.
       slots!.delete(node);
-      const latestByLeader = this.latestAnswered.get(node) ?? new Map<string, number>();
-      this.latestAnswered.set(
+      const latestByLeader = this.latestAnsweredIndices.get(node) ?? new Map<string, number>();
+      this.latestAnsweredIndices.set(
         node,
         latestByLeader.set(event.at, Math.max(latestByLeader.get(event.at) ?? -1, Number(event.i))),
       );
@@ -63,7 +63,7 @@ export class CausalHorizon {
   /**
    * Returns true if the node's last logged event is known to have happened after the given event.
    */
-  follows(node: string, { at, i }: TraceEvent): boolean {
-    return (this.latestAnswered.get(node)?.get(at) ?? -1) >= Number(i ?? Infinity);
+  hasLoggedAfter(node: string, { at, i }: TraceEvent): boolean {
+    return (this.latestAnsweredIndices.get(node)?.get(at) ?? -1) >= Number(i ?? Infinity);
   }
 }

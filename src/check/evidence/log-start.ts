@@ -42,7 +42,7 @@ export class LogStart {
    * proposes ahead of its decisions, so the slots of the first vote and the first proposal are
    * considered as well as decided slots.
    */
-  beginning: number | undefined;
+  lastInProgressSlot: number | undefined;
   private hasVote = false;
   private hasProposal = false;
 
@@ -52,11 +52,11 @@ export class LogStart {
    * True once a vote and a proposal have both been seen, after which further events cannot change
    * the estimated starting point.
    */
-  get isSettled(): boolean {
+  get isEstimateFinal(): boolean {
     return this.hasVote && this.hasProposal;
   }
 
-  see(event: TraceEvent): void {
+  recordEvent(event: TraceEvent): void {
     const { kind } = event;
     const { ballot } = event as ProgressFields;
     this.firstBallot ??= ballot;
@@ -76,6 +76,9 @@ export class LogStart {
     // A proposal opens its slot, so only earlier slots can have been in progress when the log file
     // started.
     const lastSlotInProgress = isFirstProposal ? slot - 1 : slot;
-    this.beginning = Math.max(this.beginning ?? this.firstSlot, lastSlotInProgress);
+    this.lastInProgressSlot = Math.max(
+      this.lastInProgressSlot ?? this.firstSlot,
+      lastSlotInProgress,
+    );
   }
 }

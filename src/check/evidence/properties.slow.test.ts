@@ -19,8 +19,6 @@ import type { RunOptions } from '../testing/network.js';
 import { findCompletion } from '../testing/oracle.js';
 import { correctOptions, mutantOptions, simulate, simulateUntil } from '../testing/simulate.js';
 
-const isSlow = process.env.PAXCHECK_SLOW !== undefined;
-
 const NOT_BLAMED: readonly Verdict[] = ['conforms', 'inconclusive'];
 const NOT_CONFORMING: readonly Verdict[] = ['unsafe', 'deviates', 'inconclusive'];
 
@@ -54,7 +52,7 @@ async function expectVerdict(text: string, allowedVerdicts: readonly Verdict[]):
 
 /** Limits the run length, because the brute-force oracle handles only short runs. */
 const ORACLE_STEPS = 50;
-const ORACLE_STATES = isSlow ? 2500 : 800;
+const ORACLE_STATES = 2500;
 
 const faultyRun = (profile: Profile, options: RunOptions): SimulatedRun =>
   simulateUntil(
@@ -72,7 +70,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
   '$profile in $order order',
   ({ profile, order }) => {
     it('property 1: a correct run conforms if it decides anything', async () => {
-      const numRuns = isSlow ? 100 : 12;
+      const numRuns = 100;
       const branches = new BranchCounts(numRuns);
       await fc.assert(
         fc.asyncProperty(correctOptions(), layouts, async (options, isSplit) => {
@@ -84,11 +82,11 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
         }),
         { numRuns },
       );
-      branches.require('decides', 25);
+      branches.assertReached('decides', 25);
     });
 
     it('property 1: a cut of a correct run is never unsafe and never deviates', async () => {
-      const numRuns = isSlow ? 400 : 40;
+      const numRuns = 400;
       const branches = new BranchCounts(numRuns);
       await fc.assert(
         fc.asyncProperty(
@@ -102,12 +100,12 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
         ),
         { numRuns },
       );
-      branches.require('conforms', 10);
-      branches.require('inconclusive', 5);
+      branches.assertReached('conforms', 10);
+      branches.assertReached('inconclusive', 5);
     });
 
     it('property 2: a cut never conforms while contradicting lines survive', async () => {
-      const numRuns = isSlow ? 100 : 12;
+      const numRuns = 100;
       const branches = new BranchCounts(numRuns);
       await fc.assert(
         fc.asyncProperty(
@@ -123,7 +121,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
         ),
         { numRuns },
       );
-      branches.require('contradiction survives', 10);
+      branches.assertReached('contradiction survives', 10);
     });
 
     // These two profiles are skipped: a register's value changes by design, and whole-log traces
@@ -131,7 +129,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
     it.skipIf(profile === 'register' || profile === 'whole-log')(
       'property 2: two surviving, different decisions in one slot are unsafe',
       async () => {
-        const numRuns = isSlow ? 100 : 15;
+        const numRuns = 100;
         const branches = new BranchCounts(numRuns);
         await fc.assert(
           fc.asyncProperty(
@@ -148,12 +146,12 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
           ),
           { numRuns },
         );
-        branches.require('decisions survive', 5);
+        branches.assertReached('decisions survive', 5);
       },
     );
 
     it('the oracle never rules out a cut of a correct run', () => {
-      const numRuns = isSlow ? 50 : 6;
+      const numRuns = 50;
       const branches = new BranchCounts(numRuns);
       fc.assert(
         fc.property(correctOptions(ORACLE_STEPS), cutsFor(profile), (options, cuts) => {
@@ -164,11 +162,11 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
         }),
         { numRuns },
       );
-      branches.require('exists', 50);
+      branches.assertReached('exists', 50);
     });
 
     it('property 3: a definite violation has no correct completion, and a pass has one', async () => {
-      const numRuns = isSlow ? 120 : 20;
+      const numRuns = 120;
       const branches = new BranchCounts(numRuns);
       await fc.assert(
         fc.asyncProperty(mutantOptions(ORACLE_STEPS), cutsFor(profile), async (options, cuts) => {
@@ -188,12 +186,12 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
       );
       // Few faulty runs still pass the check once lines are removed from their logs. Only the slow
       // tests generate enough runs to require that such a run occurs.
-      if (isSlow) branches.require('exists', 1);
-      branches.require('none', 3);
+      branches.assertReached('exists', 1);
+      branches.assertReached('none', 3);
     });
 
     it('property 3: in an uncut run, the checker finds a violation if the oracle does', async () => {
-      const numRuns = isSlow ? 50 : 8;
+      const numRuns = 50;
       const branches = new BranchCounts(numRuns);
       await fc.assert(
         fc.asyncProperty(mutantOptions(ORACLE_STEPS), async (options) => {
@@ -207,7 +205,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
         }),
         { numRuns },
       );
-      branches.require('none', 15);
+      branches.assertReached('none', 15);
     });
   },
 );
@@ -262,7 +260,7 @@ describe.each(['multi', 'whole-log', 'register'] as const)('a long, healthy %s l
         }),
         // Stop at the first failure, because fast-check's shrinking would not make these generated
         // logs shorter.
-        { numRuns: isSlow ? 15 : 1, endOnFailure: true },
+        { numRuns: 15, endOnFailure: true },
       );
     });
 });

@@ -81,7 +81,7 @@ export interface Resolution {
    * unlogged one. The finding is then always reported as unresolved, even if the log file starts in
    * mid-run.
    */
-  readonly assumesRepeat?: boolean;
+  readonly assumesRetransmission?: boolean;
 }
 
 const PHASE_1_KINDS: ReadonlySet<string> = new Set(['prepare', 'promise']);
@@ -94,7 +94,7 @@ export function resolveFinding(
   alternatives: readonly MissingEvents[],
   spots: BlindSpots,
 ): Resolution | undefined {
-  if (!spots.mayExist) return undefined;
+  if (!spots.mayLackEvents) return undefined;
   for (const strategy of [resolveByMidRunStart, resolveWithoutRepeats, resolveWithRepeats]) {
     for (const missingEvents of alternatives) {
       const resolution = strategy(missingEvents, spots);
@@ -161,7 +161,7 @@ function resolveWithRepeats(
             wasRunningAtStart(missingEvents, candidate.node, spots))),
     ),
   );
-  return resolution && { ...resolution, assumesRepeat: true };
+  return resolution && { ...resolution, assumesRetransmission: true };
 }
 
 function placeInBlindSpots(
@@ -242,12 +242,12 @@ function startsBelowPromise(
   node: string,
   spots: BlindSpots,
 ): boolean {
-  const { firstAcceptorBallot: startBallot, beginning = 0 } =
+  const { firstAcceptorBallot: startBallot, lastInProgressSlot = 0 } =
     spots.survey.nodes.get(node)?.start ?? {};
   if (kind !== 'promise' || ballot === undefined || startBallot === undefined) return false;
   // Each slot may have its own ballots, so the log file's first ballot says nothing about slots
   // that precede the file's start.
-  if (traceProfileOf(spots.header).hasSlots && slot < beginning) return false;
+  if (traceProfileOf(spots.header).hasSlots && slot < lastInProgressSlot) return false;
   return spots.survey.compareBallots(startBallot, ballot) < 0;
 }
 
@@ -274,7 +274,7 @@ function wasRunningAtStart(
   if (!PHASE_1_KINDS.has(kind)) return false;
   const start = spots.openStartOf(node)!;
   // If a log file mentions no slot, there is no evidence that it starts in mid-run.
-  if (ballot === undefined || (spots.unit === 'slot' && start.beginning === undefined))
+  if (ballot === undefined || (spots.unit === 'slot' && start.lastInProgressSlot === undefined))
     return false;
   const startBallot = kind === 'promise' ? start.firstAcceptorBallot : start.firstBallot;
   if (startBallot === undefined) return spots.unit === 'slot';

@@ -41,9 +41,9 @@ export class Survey {
    * The starting point of the trace as a whole, which applies to every node if the trace is totally
    * ordered.
    */
-  readonly sharedStart: LogStart;
+  readonly traceStart: LogStart;
   /** The number of missing lines, by cause. */
-  readonly missing: Record<GapCause, number> = { lost: 0, unreadable: 0, join: 0 };
+  readonly missingLineCounts: Record<GapCause, number> = { lost: 0, unreadable: 0, join: 0 };
   hasGaps = false;
   /**
    * True if every logged value is only a size, such as "412 bytes". Undefined until a value has
@@ -55,14 +55,14 @@ export class Survey {
   constructor(header: TraceHeader) {
     const order = ballotOrder(header);
     this.compareBallots = (a, b) => order.compare(a, b);
-    this.sharedStart = new LogStart(this.compareBallots);
+    this.traceStart = new LogStart(this.compareBallots);
   }
 
   /**
    * Records one event. Each node's events must arrive in that node's order. Repeats of an event in
    * later slots may be skipped.
    */
-  see(event: TraceEvent, line: number): void {
+  recordEvent(event: TraceEvent, line: number): void {
     this.kinds.add(event.kind);
     const node = this.nodes.get(event.at) ?? this.addNode(event.at);
     if (event.kind === 'lost') {
@@ -72,7 +72,7 @@ export class Survey {
       node.gaps.push(gap);
       node.trailingGaps.push(gap);
       this.hasGaps = true;
-      this.missing[cause] += Number(event.count ?? 1);
+      this.missingLineCounts[cause] += Number(event.count ?? 1);
       return;
     }
     node.lastLine = line;
@@ -80,8 +80,8 @@ export class Survey {
       for (const gap of node.trailingGaps) gap.nextLine = line;
       node.trailingGaps = [];
     }
-    if (!node.start.isSettled) node.start.see(event);
-    if (!this.sharedStart.isSettled) this.sharedStart.see(event);
+    if (!node.start.isEstimateFinal) node.start.recordEvent(event);
+    if (!this.traceStart.isEstimateFinal) this.traceStart.recordEvent(event);
     if (this.areValuesSizes !== false && 'value' in event && event.value !== undefined)
       this.areValuesSizes = typeof event.value === 'string' && BYTE_SIZE_PATTERN.test(event.value);
   }

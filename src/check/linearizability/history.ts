@@ -32,7 +32,7 @@ export class ClientHistory {
    */
   constructor(
     private readonly operations: readonly RegisterOperation[],
-    private readonly initial: number | undefined,
+    private readonly initialValue: number | undefined,
   ) {
     this.completedOperations = operations
       .filter(({ endLine }) => endLine !== Infinity)
@@ -89,7 +89,7 @@ export class ClientHistory {
    * operations returned.
    */
   private possibleValuesAt(line: number, effects: readonly RegisterEffect[]): Iterable<number> {
-    const { initial: initialValue, firstWriteLines } = this;
+    const { initialValue, firstWriteLines } = this;
     const isPossible = (value: number): boolean =>
       initialValue === undefined ||
       initialValue === value ||

@@ -243,7 +243,7 @@ const eventsOf = (generatedOperations: readonly GeneratedOperation[]): TracedEve
     .sort((a, b) => a.line - b.line);
 
 describe('compared with every order (up to 5 operations; 1,000 histories, 20,000 with the slow tests)', () => {
-  const numRuns = process.env.PAXCHECK_SLOW === undefined ? 1000 : 20_000;
+  const numRuns = 20_000;
 
   it('finds a linearization exactly if one exists, and otherwise names the first impossible response', () => {
     const answers = { true: 0, false: 0 };
@@ -346,22 +346,16 @@ it('handles fifty concurrent clients, with repeated or with unique values', () =
   }
 });
 
-it.runIf(process.env.PAXCHECK_SLOW !== undefined)(
-  'returns null for a history that exhausts the search budget',
-  { timeout: 60_000 },
-  () => {
-    let state = 7;
-    const randomBelow = (limit: number): number => {
-      for (const shift of [13, -17, 5]) state ^= shift > 0 ? state << shift : state >>> -shift;
-      return (state >>> 0) % limit;
-    };
-    const clients = Array.from({ length: 60 }, (_, client) => `c${client}`);
-    const rounds = [1, 2, 3].flatMap(() => [
-      ...clients.map((client) =>
-        invoke(client, 'compare-and-set', randomBelow(12), randomBelow(12)),
-      ),
-      ...clients.map((client) => respond(client)),
-    ]);
-    expect(checkLinearizability(toTracedEvents(...rounds), 0).isLinearizable).toBe(null);
-  },
-);
+it('returns null for a history that exhausts the search budget', { timeout: 60_000 }, () => {
+  let state = 7;
+  const randomBelow = (limit: number): number => {
+    for (const shift of [13, -17, 5]) state ^= shift > 0 ? state << shift : state >>> -shift;
+    return (state >>> 0) % limit;
+  };
+  const clients = Array.from({ length: 60 }, (_, client) => `c${client}`);
+  const rounds = [1, 2, 3].flatMap(() => [
+    ...clients.map((client) => invoke(client, 'compare-and-set', randomBelow(12), randomBelow(12))),
+    ...clients.map((client) => respond(client)),
+  ]);
+  expect(checkLinearizability(toTracedEvents(...rounds), 0).isLinearizable).toBe(null);
+});

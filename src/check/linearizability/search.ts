@@ -19,7 +19,7 @@ import { PendingOperations } from './pending.js';
 interface Configuration {
   readonly value: number;
   /** The pending operations that have already taken effect. */
-  readonly applied: readonly number[];
+  readonly appliedOperations: readonly number[];
   /**
    * The line of the latest unconditional write. Any other unconditional write that had started by
    * then may have taken effect just before it and been overwritten unobserved.
@@ -66,7 +66,7 @@ class LinearizationSearch {
   private readonly lookahead: ValueLookahead;
   private readonly stack: StackEntry[] = [];
   /** The configurations already visited, by response index. */
-  private readonly visited: Configuration[][] = [];
+  private readonly visitedConfigurations: Configuration[][] = [];
   /**
    * The equivalence class of each operation: operations with the same precondition and written
    * value share a class. `usefulWrites` returns at most two writes per class: one that certainly
@@ -97,11 +97,15 @@ class LinearizationSearch {
   }
 
   run(initialValues: Iterable<number>): number | null {
-    const { pending, stack, visited } = this;
+    const { pending, stack, visitedConfigurations } = this;
     const { responseOrder } = pending;
     if (responseOrder.length === 0) return Infinity;
     for (const value of initialValues)
-      this.pushUnlessDominated({ value, applied: NO_OPERATIONS, lastOverwriteLine: -Infinity });
+      this.pushUnlessDominated({
+        value,
+        appliedOperations: NO_OPERATIONS,
+        lastOverwriteLine: -Infinity,
+      });
     let freedCount = 0;
     let furthestPosition = 0;
     for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
@@ -109,7 +113,8 @@ class LinearizationSearch {
       furthestPosition = Math.max(furthestPosition, position);
       // The stack is empty, so the search cannot return to earlier responses. Free their
       // configurations.
-      if (stack.length === 0) for (; freedCount < position; freedCount++) visited[freedCount] = [];
+      if (stack.length === 0)
+        for (; freedCount < position; freedCount++) visitedConfigurations[freedCount] = [];
       pending.moveTo(position);
       const successors = this.successorsAfter(state, responseOrder[position]!);
       if (successors === null) return null;
@@ -129,7 +134,7 @@ class LinearizationSearch {
    */
   private pushUnlessDominated({
     value: currentValue,
-    applied: previouslyAppliedOperations,
+    appliedOperations: previouslyAppliedOperations,
     lastOverwriteLine: overwriteLine,
   }: Configuration): void {
     const { pending, lookahead, effects } = this;
@@ -140,14 +145,14 @@ class LinearizationSearch {
     );
     const state: StackEntry = {
       value: lookahead.canonicalValue(currentValue, currentLine),
-      applied:
+      appliedOperations:
         newReaders.length === 0
           ? previouslyAppliedOperations
           : [...previouslyAppliedOperations, ...newReaders],
       lastOverwriteLine: this.normalizeOverwriteLine(overwriteLine),
       position,
     };
-    const statesVisitedAtPosition = (this.visited[position] ??= []);
+    const statesVisitedAtPosition = (this.visitedConfigurations[position] ??= []);
     this.budget.remaining -= statesVisitedAtPosition.length;
     if (statesVisitedAtPosition.some((visitedState) => this.dominates(visitedState, state))) return;
     statesVisitedAtPosition.push(state);
@@ -163,9 +168,10 @@ class LinearizationSearch {
     endingOperation: number,
   ): readonly Configuration[] | null {
     const effect = this.effects[endingOperation]!;
-    if (state.applied.includes(endingOperation)) return [removeOperation(state, endingOperation)];
+    if (state.appliedOperations.includes(endingOperation))
+      return [removeOperation(state, endingOperation)];
     const results: Configuration[] = [];
-    if (!this.applyUntil(state, endingOperation, results)) return null;
+    if (!this.applyWritesUntil(state, endingOperation, results)) return null;
     if (!effect.isCertain || (isBlindWrite(effect) && state.lastOverwriteLine > effect.startLine))
       results.push(state);
     return results;
@@ -175,7 +181,7 @@ class LinearizationSearch {
    * Adds to `results` every search state in which `endingOperation` has just taken effect. Returns
    * false if the budget ran out.
    */
-  private applyUntil(
+  private applyWritesUntil(
     start: Configuration,
     endingOperation: number,
     results: Configuration[],
@@ -187,7 +193,7 @@ class LinearizationSearch {
       if (this.budget.remaining <= 0) return false;
       for (const writer of this.usefulWrites(state, endingOperation)) {
         const step = this.applyWrite(state, writer, this.effects[endingOperation]!.endLine);
-        if (step.applied.includes(endingOperation))
+        if (step.appliedOperations.includes(endingOperation))
           results.push(removeOperation(step, endingOperation));
         else if (!seenKeys.has(configurationKey(step))) {
           seenKeys.add(configurationKey(step));
@@ -205,17 +211,17 @@ class LinearizationSearch {
     responseLine: number,
   ): IntermediateConfiguration {
     const effect = this.effects[writer]!;
-    const appliedOperations = [...state.applied, writer];
+    const appliedOperations = [...state.appliedOperations, writer];
     for (const reader of this.pending.readers)
       if (
         canApply(this.effects[reader]!, effect.writtenValue) &&
         !appliedOperations.includes(reader)
       )
         appliedOperations.push(reader);
-    const isUnobserved = appliedOperations.length === state.applied.length + 1;
+    const isUnobserved = appliedOperations.length === state.appliedOperations.length + 1;
     return {
       value: effect.writtenValue,
-      applied: appliedOperations,
+      appliedOperations,
       lastOverwriteLine: isBlindWrite(effect) ? responseLine : state.lastOverwriteLine,
       isLastWriteUnobserved: isUnobserved && (isBlindWrite(effect) || !effect.isCertain),
     };
@@ -242,7 +248,7 @@ class LinearizationSearch {
         const { requiredValue, forbiddenValue } = effects[operation]!;
         if (
           (requiredValue === ANY_VALUE && forbiddenValue === NO_VALUE) ||
-          state.applied.includes(operation)
+          state.appliedOperations.includes(operation)
         )
           continue;
         if (requiredValue !== ANY_VALUE) requiredValueRounds[requiredValue] = round;
@@ -270,11 +276,15 @@ class LinearizationSearch {
         requiredValueRounds[effect.writtenValue] !== round
       )
         return false;
-      if (state.applied.includes(writer)) return false;
+      if (state.appliedOperations.includes(writer)) return false;
       (effect.isCertain ? certainClassRounds : uncertainClassRounds)[kind] = round;
       return (
         state.value === effect.writtenValue ||
-        !this.lookahead.isIrreplaceable(state.value, [...state.applied, writer], responseLine)
+        !this.lookahead.isIrreplaceable(
+          state.value,
+          [...state.appliedOperations, writer],
+          responseLine,
+        )
       );
     });
   }
@@ -297,36 +307,36 @@ class LinearizationSearch {
   private dominates(a: Configuration, b: Configuration): boolean {
     if (a.value !== b.value || a.lastOverwriteLine < b.lastOverwriteLine) return false;
     const { effects } = this;
-    for (const operation of b.applied) {
+    for (const operation of b.appliedOperations) {
       const effect = effects[operation]!;
       if (
         effect.isCertain &&
         !(isBlindWrite(effect) && a.lastOverwriteLine > effect.startLine) &&
-        !a.applied.includes(operation)
+        !a.appliedOperations.includes(operation)
       )
         return false;
     }
-    return a.applied.every(
-      (operation) => isReadOnly(effects[operation]!) || b.applied.includes(operation),
+    return a.appliedOperations.every(
+      (operation) => isReadOnly(effects[operation]!) || b.appliedOperations.includes(operation),
     );
   }
 }
 
 const removeOperation = (
-  { value, applied, lastOverwriteLine }: Configuration,
+  { value, appliedOperations, lastOverwriteLine }: Configuration,
   operation: number,
 ): Configuration => ({
   value,
   lastOverwriteLine,
-  applied:
-    applied.length === 1
+  appliedOperations:
+    appliedOperations.length === 1
       ? NO_OPERATIONS
-      : applied.filter((otherOperation) => otherOperation !== operation),
+      : appliedOperations.filter((otherOperation) => otherOperation !== operation),
 });
 
 const configurationKey = ({
   value,
-  applied,
+  appliedOperations,
   isLastWriteUnobserved,
 }: IntermediateConfiguration): string =>
-  `${value} ${isLastWriteUnobserved} ${[...applied].sort((a, b) => a - b).join()}`;
+  `${value} ${isLastWriteUnobserved} ${[...appliedOperations].sort((a, b) => a - b).join()}`;

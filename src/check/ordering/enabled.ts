@@ -36,30 +36,30 @@ export function isEventEnabled(
   event: TraceEvent,
   isRuleRelevant: RuleFilter,
 ): boolean {
-  const { compiled, state } = checker;
+  const { symbols, state } = checker;
   switch (event.kind) {
     case 'promise': {
       if (event.floor !== undefined)
         return (
           !isComplete(checker, 'accepted') ||
-          mayOmitSlot(state, compiled.acceptors.indexOf(event.at))
+          mayOmitSlot(state, symbols.acceptors.indexOf(event.at))
         );
       const hasPrepare =
         !isRuleRelevant('promise-has-prepare') ||
         !isComplete(checker, 'prepare') ||
         allows(promiseHasPrepare, {
-          ballot: compiled.rankOf(event.ballot),
+          ballot: symbols.rankOf(event.ballot),
           prepares: state.prepares,
         });
       // A vote that a crash left unlogged appears only in this promise's report, so the promise
       // must wait for that vote's proposal.
-      const acceptor = compiled.acceptors.indexOf(event.at);
+      const acceptor = symbols.acceptors.indexOf(event.at);
       return (
         hasPrepare &&
         areVotesEnabled(
           checker,
           event.at,
-          translateVotes(compiled, event.votes ?? []).filter((vote) =>
+          translateVotes(symbols, event.votes ?? []).filter((vote) =>
             mayBeUnloggedVote(checker, acceptor, vote),
           ),
           isRuleRelevant,
@@ -70,7 +70,7 @@ export function isEventEnabled(
       return isProposalJustified(
         checker,
         translateVote(checker, event),
-        event.quorum?.map((id) => compiled.acceptors.indexOf(id)),
+        event.quorum?.map((id) => symbols.acceptors.indexOf(id)),
         isRuleRelevant,
       );
     case 'accepted':
@@ -81,14 +81,14 @@ export function isEventEnabled(
         areVotesEnabled(
           checker,
           event.at,
-          translateVotes(compiled, event.votes ?? []),
+          translateVotes(symbols, event.votes ?? []),
           isRuleRelevant,
         ) &&
         (event.kind !== 'state' ||
           (event.decided ?? []).every(({ value }) => isDecisionEnabled(checker, { value })))
       );
     case 'nack': {
-      const ballot = compiled.rankOf(event.ballot);
+      const ballot = symbols.rankOf(event.ballot);
       return (
         !isRuleRelevant('needless-refusal') ||
         !isComplete(checker, event.of) ||
@@ -103,7 +103,7 @@ export function isEventEnabled(
     case 'applied':
       return isComplete(checker, 'accepted') || !isComplete(checker, 'decided')
         ? isDecisionEnabled(checker, { value: event.value })
-        : state.chosenOrDecided.includes(compiled.valueOf(event.value));
+        : state.chosenOrDecided.includes(symbols.valueOf(event.value));
     case 'returned':
       return (
         isEmptyResult(checker, event.value) || isDecisionEnabled(checker, { value: event.value })
@@ -114,9 +114,9 @@ export function isEventEnabled(
 }
 
 const translateVote = (
-  { compiled }: CheckerContext,
+  { symbols }: CheckerContext,
   { ballot, value }: { readonly ballot: BallotToken; readonly value?: unknown },
-): Vote => ({ ballot: compiled.rankOf(ballot), value: compiled.valueOf(value) });
+): Vote => ({ ballot: symbols.rankOf(ballot), value: symbols.valueOf(value) });
 
 /**
  * Returns true if each of the node's given votes has a proposal that has been sent, or that the
@@ -135,8 +135,8 @@ function isVoteEnabled(
   vote: Vote,
   isRuleRelevant: RuleFilter,
 ): boolean {
-  const { compiled, state } = checker;
-  const history = state.acceptors[compiled.acceptors.indexOf(nodeId)]?.history;
+  const { symbols, state } = checker;
+  const history = state.acceptors[symbols.acceptors.indexOf(nodeId)]?.history;
   if (
     history === undefined ||
     hasVote(history, vote) ||
@@ -144,13 +144,13 @@ function isVoteEnabled(
   )
     return true;
   return isComplete(checker, 'accept')
-    ? allows(voteHasProposal, { accepts: state.accepts, vote, any: compiled.fast?.any })
+    ? allows(voteHasProposal, { accepts: state.accepts, vote, any: symbols.fast?.anyValue })
     : isProposalJustified(checker, vote, undefined, isRuleRelevant);
 }
 
 function isDecisionEnabled(checker: CheckerContext, event: DecisionEvent): boolean {
-  const { compiled, state } = checker;
-  const { value, ballot, counted } = translateDecision(compiled, event);
+  const { symbols, state } = checker;
+  const { value, ballot, counted } = translateDecision(symbols, event);
   // Reject an unchosen value early. This test is faster than the `decisionHasQuorum` rule below,
   // which also checks the ballot and the voters.
   if (isComplete(checker, 'accepted') && !state.chosen.includes(value)) return false;
@@ -158,14 +158,14 @@ function isDecisionEnabled(checker: CheckerContext, event: DecisionEvent): boole
     !isComplete(checker, 'propose') ||
     allows(validity, {
       value,
-      proposed: [...state.proposed, ...(compiled.proposed?.(value) ?? [])],
+      proposed: [...state.requestedValues, ...(symbols.proposed?.(value) ?? [])],
     });
   const hasProposal =
     !isComplete(checker, 'accept') ||
     state.accepts.some(
       (accept) =>
         (ballot === undefined || accept.ballot === ballot) &&
-        (accept.value === value || accept.value === compiled.fast?.any),
+        (accept.value === value || accept.value === symbols.fast?.anyValue),
     );
   return (
     isRequested &&

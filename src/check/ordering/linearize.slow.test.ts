@@ -106,7 +106,7 @@ describe('per-node logs', () => {
       },
     );
     fc.assert(property, {
-      numRuns: process.env.PAXCHECK_SLOW === 'all' ? 10_000 : process.env.PAXCHECK_SLOW ? 400 : 150,
+      numRuns: process.env.PAXCHECK_SLOW === 'all' ? 10_000 : 400,
     });
     expect(completeRuns).toBeGreaterThan(2);
   });
@@ -116,8 +116,7 @@ describe('per-node logs', () => {
       '(up to 7 events; 80 runs; slow: 200; all: 5,000)',
     () => {
       const counts = { right: 0, wrong: 0 };
-      const numRuns =
-        process.env.PAXCHECK_SLOW === 'all' ? 5000 : process.env.PAXCHECK_SLOW ? 200 : 80;
+      const numRuns = process.env.PAXCHECK_SLOW === 'all' ? 5000 : 200;
       const mutation = fc.record({
         at: fc.nat(),
         ballot: fc.integer({ min: 1, max: 2 }),
@@ -175,9 +174,7 @@ describe('per-node logs', () => {
       )
         continue;
       const events = trace.events.map(({ event }) => event);
-      for (const hiddenKinds of process.env.PAXCHECK_SLOW
-        ? [[], ['promise'], ['accept'], ['promise', 'accept']]
-        : [['promise'], ['promise', 'accept']]) {
+      for (const hiddenKinds of [[], ['promise'], ['accept'], ['promise', 'accept']]) {
         expect(
           checkNodeTraces(splitByNode(trace.header, events, hiddenKinds), {
             explorations: { left: 0 },
@@ -421,7 +418,7 @@ describe('reports for per-node logs', () => {
 
   it('find violations of mutant A7 in per-node files whenever the total order is unsafe', () => {
     const protocol = synodWith(mutantNamed('A7')!, 3, 2, 2);
-    const numRuns = process.env.PAXCHECK_SLOW ? 300 : 100;
+    const numRuns = 300;
     const runs = fc
       .sample(fc.array(fc.nat(1000), { minLength: 25, maxLength: 25 }), { numRuns, seed: 5 })
       .map((choices) => traceFromChoices(protocol, choices));

@@ -73,7 +73,7 @@ interface NodeCursor {
    * unlogged.
    */
   readonly crashLostVotes: ReadonlyMap<TraceEvent, readonly Vote[]>;
-  next: number;
+  nextEventIndex: number;
 }
 
 /**
@@ -81,10 +81,10 @@ interface NodeCursor {
  * the whole run.
  */
 export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTrace {
-  const allEvents = [...parts.byNode.values()].flat();
+  const allEvents = [...parts.eventsByNode.values()].flat();
   const compiledTrace = compileTrace(traceOf(parts, allEvents));
   const areVotesComplete = compiledTrace.isComplete('accepted');
-  const cursors = [...parts.byNode].map(([node, events]): NodeCursor => ({
+  const cursors = [...parts.eventsByNode].map(([node, events]): NodeCursor => ({
     node,
     events,
     lastIndex: parts.lastIndexByNode.get(node)!,
@@ -94,11 +94,11 @@ export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTr
           events.map(({ event }) => event),
         )
       : new Map(),
-    next: 0,
+    nextEventIndex: 0,
   }));
   const checker = createCheckerContext(compiledTrace);
   const classifier =
-    visibility?.spots.mayExist === true
+    visibility?.spots.mayLackEvents === true
       ? new FindingClassifier(compiledTrace, visibility)
       : undefined;
   const order: PartEvent[] = [];
@@ -107,8 +107,11 @@ export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTr
     event.ballot === undefined ? 0 : compiledTrace.rankOf(event.ballot);
   while (order.length < allEvents.length) {
     const activeCursors = cursors
-      .filter(({ events, next }) => next < events.length)
-      .sort((a, b) => rankOf(a.events[a.next]!.event) - rankOf(b.events[b.next]!.event));
+      .filter(({ events, nextEventIndex }) => nextEventIndex < events.length)
+      .sort(
+        (a, b) =>
+          rankOf(a.events[a.nextEventIndex]!.event) - rankOf(b.events[b.nextEventIndex]!.event),
+      );
     const enabledCursor = activeCursors.find((cursor) =>
       isCursorEnabled(checker, cursors, cursor, everyRule),
     );
@@ -117,7 +120,7 @@ export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTr
       enabledCursor ?? chooseForcedCursor(checker, cursors, activeCursors, classifier);
     if (enabledCursor === undefined && recordsWaitChain)
       waitChainByLine.set(order.length + 1, buildWaitChain(cursors, selectedCursor));
-    const event = selectedCursor.events[selectedCursor.next++]!;
+    const event = selectedCursor.events[selectedCursor.nextEventIndex++]!;
     order.push(event);
     checkEvent(checker, event.event, order.length);
   }
@@ -128,11 +131,14 @@ export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTr
  * Builds a trace from events in the given order. If some votes have unknown values, the new header
  * no longer declares votes fully logged, because those votes may have been cast at any time.
  */
-function traceOf({ header, first, warnings }: JoinedParts, events: readonly PartEvent[]): Trace {
+function traceOf(
+  { header, firstHeaderPosition, warnings }: JoinedParts,
+  events: readonly PartEvent[],
+): Trace {
   const hasUnknownVotes = events.some(({ event }) => isUnknownVotesMarker(event));
-  const places = [first, ...events.map(({ file, line }) => ({ file, line }))];
+  const places = [firstHeaderPosition, ...events.map(({ file, line }) => ({ file, line }))];
   return {
-    file: first.file,
+    file: firstHeaderPosition.file,
     header: {
       ...header,
       order: 'total',
@@ -150,10 +156,10 @@ function traceOf({ header, first, warnings }: JoinedParts, events: readonly Part
 function isCursorEnabled(
   checker: CheckerContext,
   cursors: readonly NodeCursor[],
-  { events, next, crashLostVotes }: NodeCursor,
+  { events, nextEventIndex, crashLostVotes }: NodeCursor,
   isRuleRelevant: RuleFilter,
 ): boolean {
-  const { event } = events[next]!;
+  const { event } = events[nextEventIndex]!;
   return (
     isCauseMerged(event, cursors) &&
     isEventEnabled(checker, event, isRuleRelevant) &&
@@ -194,13 +200,13 @@ function chooseForcedCursor(
     });
   const unresolvedCursor =
     findWithResolutions(({ excuse }) => excuse !== undefined) ??
-    findWithResolutions(({ assumesRepeat }) => assumesRepeat !== true);
+    findWithResolutions(({ assumesRetransmission }) => assumesRetransmission !== true);
   if (unresolvedCursor !== undefined) return unresolvedCursor;
 
-  const waitsFor = ({ events, next }: NodeCursor, otherCursor: NodeCursor): boolean =>
+  const waitsFor = ({ events, nextEventIndex }: NodeCursor, otherCursor: NodeCursor): boolean =>
     otherCursor.events
-      .slice(otherCursor.next, otherCursor.next + LOOKAHEAD_EVENTS)
-      .some(({ event }) => needsEvent(events[next]!.event, event));
+      .slice(otherCursor.nextEventIndex, otherCursor.nextEventIndex + LOOKAHEAD_EVENTS)
+      .some(({ event }) => needsEvent(events[nextEventIndex]!.event, event));
   const rootCauseCursors = rootCauses(activeCursors, waitsFor);
   return (
     rootCauseCursors.find((cursor) => resolutionsByCursor.get(cursor)?.length === 0) ??
@@ -211,8 +217,8 @@ function chooseForcedCursor(
     ) ??
     // Prefer to blame an event that is not a reply, because no node can really answer a message
     // before it is sent.
-    rootCauseCursors.find(({ events, next }) => {
-      const { kind, cause } = events[next]!.event;
+    rootCauseCursors.find(({ events, nextEventIndex }) => {
+      const { kind, cause } = events[nextEventIndex]!.event;
       return kind !== 'accepted' && cause === undefined;
     }) ??
     rootCauseCursors[0]!
@@ -229,7 +235,7 @@ function classifyNextEvent(
   cursor: NodeCursor,
   classifier: FindingClassifier,
 ): (Resolution | undefined)[] {
-  const tracedEvent = cursor.events[cursor.next]!;
+  const tracedEvent = cursor.events[cursor.nextEventIndex]!;
   const hasEnded = (node: string): boolean =>
     !activeCursors.some((otherCursor) => otherCursor.node === node);
   const resolutions: (Resolution | undefined)[] = [];
@@ -270,22 +276,22 @@ function buildWaitChain(cursors: readonly NodeCursor[], startCursor: NodeCursor)
   const visitedCursors = new Set<NodeCursor>();
   for (let cursor = startCursor; !visitedCursors.has(cursor);) {
     visitedCursors.add(cursor);
-    const blockedEvent: TraceEvent = cursor.events[cursor.next]!.event;
+    const blockedEvent: TraceEvent = cursor.events[cursor.nextEventIndex]!.event;
     const cursorWithPrerequisite: NodeCursor | undefined = cursors.find((otherCursor) =>
       otherCursor.events
-        .slice(otherCursor.next + (otherCursor === cursor ? 1 : 0))
+        .slice(otherCursor.nextEventIndex + (otherCursor === cursor ? 1 : 0))
         .some((laterEvent) => needsEvent(blockedEvent, laterEvent.event)),
     );
     if (cursorWithPrerequisite === undefined) break;
     const neededIndex = cursorWithPrerequisite.events.findIndex(
       (laterEvent, index) =>
-        index >= cursorWithPrerequisite.next &&
+        index >= cursorWithPrerequisite.nextEventIndex &&
         laterEvent.event !== blockedEvent &&
         needsEvent(blockedEvent, laterEvent.event),
     );
     add('needed', cursorWithPrerequisite.events[neededIndex]!);
-    if (neededIndex !== cursorWithPrerequisite.next)
-      add('earlier', cursorWithPrerequisite.events[cursorWithPrerequisite.next]!);
+    if (neededIndex !== cursorWithPrerequisite.nextEventIndex)
+      add('earlier', cursorWithPrerequisite.events[cursorWithPrerequisite.nextEventIndex]!);
     cursor = cursorWithPrerequisite;
   }
   return chain;
@@ -299,7 +305,7 @@ function isCauseMerged({ cause }: TraceEvent, cursors: readonly NodeCursor[]): b
   if (cause === undefined) return true;
   const cursor = cursors.find(({ node }) => node === cause.at);
   if (cursor === undefined) return false;
-  const nextEvent = cursor.events[cursor.next];
+  const nextEvent = cursor.events[cursor.nextEventIndex];
   return nextEvent === undefined
     ? BigInt(cause.i) <= BigInt(cursor.lastIndex)
     : BigInt(cause.i) < BigInt(nextEvent.event.i!);

@@ -10,7 +10,7 @@ import type { CheckState } from '../rules/state.js';
 
 /** Returns true if, given the events so far, the acceptor may omit this slot from a promise. */
 export const mayOmitSlot = ({ acceptors, chosen }: CheckState, acceptor: number): boolean =>
-  allows(trimmedIsChosen, { voted: highestVote(acceptors[acceptor]!.history) !== null, chosen });
+  allows(trimmedIsChosen, { hasVoted: highestVote(acceptors[acceptor]!.history) !== null, chosen });
 
 interface WaitingPromise {
   readonly event: PromiseEvent;

@@ -39,13 +39,13 @@ import { leaderMessage, ownEvent, proposalFor, quorumOfVotes } from './prerequis
  * log.
  */
 function onTrimmedPromise(checker: CheckerContext, event: PromiseEvent, line: number): void {
-  const { compiled, state } = checker;
-  const acceptor = compiled.acceptors.indexOf(event.at);
-  const ballot = compiled.rankOf(event.ballot);
+  const { symbols, state } = checker;
+  const acceptor = symbols.acceptors.indexOf(event.at);
+  const ballot = symbols.rankOf(event.ballot);
   state.recordTrimmedPromise(acceptor, ballot, line);
   if (!isComplete(checker, 'accepted')) return;
   const highestCastVote = highestVote(state.acceptors[acceptor]!.history);
-  const context = { voted: highestCastVote !== null, chosen: state.chosen };
+  const context = { hasVoted: highestCastVote !== null, chosen: state.chosen };
   checkRule(
     checker,
     'promise-covers-slots',
@@ -55,8 +55,8 @@ function onTrimmedPromise(checker: CheckerContext, event: PromiseEvent, line: nu
     line,
     () => ({
       at: event.at,
-      got: `promise of ballot ${compiled.names.ballot(ballot)} with a floor above this slot`,
-      expected: `a report of ${showVote(highestCastVote, compiled.names)}`,
+      got: `promise of ballot ${symbols.names.ballot(ballot)} with a floor above this slot`,
+      expected: `a report of ${showVote(highestCastVote, symbols.names)}`,
       because: [voteLine(checker, acceptor, highestCastVote)],
       needs: () => quorumOfVotes(checker, undefined),
     }),
@@ -71,17 +71,17 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
     onTrimmedPromise(checker, event, line);
     return;
   }
-  const { compiled, state } = checker;
-  const { names } = compiled;
+  const { symbols, state } = checker;
+  const { names } = symbols;
   const { at } = event;
-  const acceptor = compiled.acceptors.indexOf(at);
-  const ballot = compiled.rankOf(event.ballot);
+  const acceptor = symbols.acceptors.indexOf(at);
+  const ballot = symbols.rankOf(event.ballot);
   // If the promise event does not log which vote it reported, assume that the acceptor reported the
   // correct one.
   const votes =
     event.votes === undefined
       ? [highestVoteBelow(state.acceptors[acceptor]!.history, ballot) ?? []].flat()
-      : translateVotes(compiled, event.votes);
+      : translateVotes(symbols, event.votes);
   const promise: PromiseMessage = { kind: 'promise', ballot, vote: highestVoteAmong(votes) };
   const eventSite: EventSite = {
     line,
@@ -187,7 +187,7 @@ function earlierVotePrerequisite(
   const [beforeLine] = boundingLines.filter((line) => line !== undefined).sort((a, b) => a - b);
   return [
     {
-      ...ownEvent('accepted', checker.compiled.acceptors[acceptor]!, vote.ballot, beforeLine),
+      ...ownEvent('accepted', checker.symbols.acceptors[acceptor]!, vote.ballot, beforeLine),
       changesReport: true,
     },
   ];
@@ -248,12 +248,12 @@ export function revealVote(
   vote: Vote,
   eventSite: EventSite,
 ): void {
-  const { state, compiled } = checker;
+  const { state, symbols } = checker;
   const { history } = state.acceptors[acceptor]!;
   if (hasVote(history, vote)) return;
   const revealedSite: EventSite = {
     ...eventSite,
-    got: () => `${eventSite.got()}, so that ${showVote(vote, compiled.names)} was cast`,
+    got: () => `${eventSite.got()}, so that ${showVote(vote, symbols.names)} was cast`,
   };
   checkRule(
     checker,
@@ -275,12 +275,12 @@ export function revealVote(
 }
 
 export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: number): void {
-  const { compiled, state } = checker;
-  const { names } = compiled;
+  const { symbols, state } = checker;
+  const { names } = symbols;
   const { at } = event;
-  const acceptor = compiled.acceptors.indexOf(at);
+  const acceptor = symbols.acceptors.indexOf(at);
   const { history } = state.acceptors[acceptor]!;
-  const vote = { ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) };
+  const vote = { ballot: symbols.rankOf(event.ballot), value: symbols.valueOf(event.value) };
   const eventSite: EventSite = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
   const isCastNow = !mayBeUnloggedVote(checker, acceptor, vote);
   checkRule(
@@ -345,8 +345,8 @@ function checkVoteValue(
   vote: Vote,
   eventSite: EventSite,
 ): void {
-  const { compiled, state } = checker;
-  const { names } = compiled;
+  const { symbols, state } = checker;
+  const { names } = symbols;
   const { at, line, got: describeEvent } = eventSite;
   const { history } = state.acceptors[acceptor]!;
   checkRule(
@@ -371,7 +371,7 @@ function checkVoteValue(
       {
         accepts: state.accepts,
         vote,
-        any: compiled.fast?.any,
+        any: symbols.fast?.anyValue,
       },
       true,
       line,
@@ -393,27 +393,27 @@ function checkVoteValue(
 }
 
 export function onNack(checker: CheckerContext, event: NackEvent, line: number): void {
-  const { compiled, state } = checker;
-  const acceptor = compiled.acceptors.indexOf(event.at);
-  const ballot = compiled.rankOf(event.ballot);
+  const { symbols, state } = checker;
+  const acceptor = symbols.acceptors.indexOf(event.at);
+  const ballot = symbols.rankOf(event.ballot);
   const guard: Guard<{ state: AcceptorState; ballot: number; value: number }> =
     event.of === 'prepare' ? mayPromise : mayVote;
   const { state: acceptorState } = state.acceptors[acceptor]!;
   // In a fast ballot, the acceptor may already have voted for another client's value.
   const hasVoted =
-    compiled.fast !== undefined && event.of === 'accept' && acceptorState.vote?.ballot === ballot;
+    symbols.fast !== undefined && event.of === 'accept' && acceptorState.vote?.ballot === ballot;
   const mustRefuse =
     hasVoted || blockedBy(guard, { state: acceptorState, ballot, value: 0 }).length > 0;
   const refusalGuard = {
     'needless-refusal': {
       formula: 'the reference would refuse, too',
       holds: () => mustRefuse,
-      numbers: () => `nothing promised forbids ballot ${compiled.names.ballot(ballot)}`,
+      numbers: () => `nothing promised forbids ballot ${symbols.names.ballot(ballot)}`,
     },
   };
   checkRule(checker, 'needless-refusal', refusalGuard, undefined, true, line, () => ({
     at: event.at,
-    got: `a refusal of ${event.of}(${compiled.names.ballot(ballot)})`,
+    got: `a refusal of ${event.of}(${symbols.names.ballot(ballot)})`,
     expected: `a ${event.of === 'prepare' ? 'promise' : 'vote'}, or silence`,
   }));
 }

@@ -22,15 +22,16 @@ function onState(checker: CheckerContext, event: StateEvent, line: number): void
 
 function onLost({ state: { nodes } }: CheckerContext, event: LostEvent): void {
   // The node's restart, or a change of configuration, may be among the missing lines.
-  nodes.downSince.delete(event.at);
+  nodes.crashLineByNode.delete(event.at);
   nodes.lostKinds.add(isUnknownVotesMarker(event) ? 'accepted' : 'configure');
 }
 
 /** Checks that a crashed node logs nothing until it restarts. */
 function checkNodeIsUp(checker: CheckerContext, { at, kind }: TraceEvent, line: number): void {
-  const { downSince } = checker.state.nodes;
-  if (downSince.size === 0 || kind === 'restart' || kind === 'lost' || kind === 'crash') return;
-  const crashLine = downSince.get(at);
+  const { crashLineByNode } = checker.state.nodes;
+  if (crashLineByNode.size === 0 || kind === 'restart' || kind === 'lost' || kind === 'crash')
+    return;
+  const crashLine = crashLineByNode.get(at);
   if (crashLine === undefined) return;
   // Unless every restart is logged, the node may have restarted unnoticed, so an event after its
   // crash is no violation.
@@ -50,7 +51,7 @@ function checkNodeIsUp(checker: CheckerContext, { at, kind }: TraceEvent, line: 
         needs: () => [{ ...ownEvent('restart', at), after: crashLine }],
       }),
     );
-  downSince.delete(at);
+  crashLineByNode.delete(at);
 }
 
 /** Checks the event and applies it to the checker's state. */
@@ -68,10 +69,10 @@ export function checkNodeEvent(checker: CheckerContext, event: TraceEvent, line:
   checkNodeIsUp(checker, event, line);
   switch (event.kind) {
     case 'crash':
-      nodes.downSince.set(event.at, line);
+      nodes.crashLineByNode.set(event.at, line);
       break;
     case 'restart':
-      if (nodes.downSince.delete(event.at)) markExercised(checker, 'down-is-silent');
+      if (nodes.crashLineByNode.delete(event.at)) markExercised(checker, 'down-is-silent');
       nodes.restarts.set(event.at, (nodes.restarts.get(event.at) ?? 0) + 1);
       break;
     case 'lost':
@@ -123,7 +124,7 @@ export function checkDecreeEvent(checker: CheckerContext, event: TraceEvent, lin
       onState(checker, event, line);
       break;
     case 'propose':
-      checker.state.proposed.push(checker.compiled.valueOf(event.value));
+      checker.state.requestedValues.push(checker.symbols.valueOf(event.value));
       break;
     default:
       break;

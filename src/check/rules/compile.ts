@@ -242,7 +242,7 @@ export function compileTrace(trace: Trace): CompiledTrace {
     ),
     ballots: ranks.size,
     values: values.size,
-    ...(anyValueId !== undefined && { fast: { any: anyValueId, leader: lenientFastLeader } }),
+    ...(anyValueId !== undefined && { fast: { anyValue: anyValueId, leader: lenientFastLeader } }),
     names: {
       ballot: (rank) =>
         rank === 0 ? 'none' : (ballotKeysByRank.get(rank) ?? 'a new, higher ballot'),

@@ -26,7 +26,7 @@ const ZERO_EXERCISE_COUNTS: ExerciseCounts = Object.fromEntries(
  * far.
  */
 export interface CheckerContext<T extends SymbolTable = SymbolTable> {
-  readonly compiled: T;
+  readonly symbols: T;
   readonly state: CheckState;
   readonly findings: Finding[];
   readonly exercised: ExerciseCounts;
@@ -61,7 +61,7 @@ export interface ViolationDetails {
 
 /** Creates the checker context as it is before the first event. */
 export const createCheckerContext = <T extends SymbolTable>(symbols: T): CheckerContext<T> => ({
-  compiled: symbols,
+  symbols,
   state: new CheckState(symbols.quorums),
   findings: [],
   exercised: createExerciseCounts(),
@@ -105,7 +105,7 @@ export function checkRule<C>(
     rule: ruleId,
     severity: ruleNamed(ruleId).severity,
     at,
-    blocked: blockedBy(guard, context, checker.compiled.names),
+    blocked: blockedBy(guard, context, checker.symbols.names),
     expected,
     got,
     because: lines,
@@ -115,10 +115,8 @@ export function checkRule<C>(
 }
 
 /** Returns true if every event of this kind so far is known to have been logged. */
-export const isComplete = (
-  { compiled: symbols, state }: CheckerContext,
-  kind: TraceEvent['kind'],
-): boolean => symbols.isComplete(kind) && !state.nodes.lostKinds.has(kind);
+export const isComplete = ({ symbols, state }: CheckerContext, kind: TraceEvent['kind']): boolean =>
+  symbols.isComplete(kind) && !state.nodes.lostKinds.has(kind);
 
 /** Returns the line at which the acceptor first voted in the ballot of `vote`. */
 export const voteLine = (

@@ -12,10 +12,10 @@ export interface CrashLostVotes {
    * The highest ballot in which the acceptor may have an unlogged vote. This bound is used if the
    * trace does not show every proposal.
    */
-  readonly upTo: Ballot;
+  readonly highestPossibleBallot: Ballot;
 }
 
-export const NO_CRASH_LOST_VOTES: CrashLostVotes = { votes: [], upTo: 0 };
+export const NO_CRASH_LOST_VOTES: CrashLostVotes = { votes: [], highestPossibleBallot: 0 };
 
 /**
  * Returns the votes that may be unlogged if the acceptor crashes now. `areProposalsKnown` is true
@@ -29,7 +29,7 @@ export function crashLostVotesAfterCrash(
   proposals: readonly Vote[],
   areProposalsKnown: boolean,
 ): CrashLostVotes {
-  const { votes, upTo } = crashLostVotes;
+  const { votes, highestPossibleBallot } = crashLostVotes;
   const newVotes = areProposalsKnown
     ? proposals.filter(
         (vote) =>
@@ -38,6 +38,6 @@ export function crashLostVotesAfterCrash(
     : [];
   return {
     votes: newVotes.length === 0 ? votes : [...votes, ...newVotes],
-    upTo: areProposalsKnown ? upTo : Infinity,
+    highestPossibleBallot: areProposalsKnown ? highestPossibleBallot : Infinity,
   };
 }

@@ -17,7 +17,7 @@ export function withAnyValue(
 ): readonly Value[] {
   if (fast === undefined) return seenValues;
   const valueTable = seenValues.slice();
-  valueTable[valueCount] = fast.any;
+  valueTable[valueCount] = fast.anyValue;
   return valueTable;
 }
 

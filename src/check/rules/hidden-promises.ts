@@ -28,7 +28,7 @@ import { anyPhase2Event } from './prerequisites.js';
 const JUSTIFICATION_RULES: readonly (readonly [
   ruleId: string,
   guard: Guard<{
-    readonly foundation: Justification;
+    readonly justification: Justification;
     readonly quorums: CheckerContext['state']['quorums'];
   }>,
 ])[] = Object.entries(hasJustification).map(([ruleId, conjunct]) => [
@@ -41,7 +41,7 @@ const JUSTIFICATION_RULES: readonly (readonly [
  * order of events: in a reconstructed order, a vote listed after a proposal may have preceded it.
  */
 const infersHiddenPromises = (checker: CheckerContext): boolean =>
-  checker.compiled.isInOrder && !isComplete(checker, 'promise');
+  checker.symbols.isInOrder && !isComplete(checker, 'promise');
 
 /**
  * Checks and stores the promises that a proposal implies. Call it before recording the proposal.
@@ -54,11 +54,11 @@ export function inferHiddenPromises(
   usableAcceptors: number,
   site: EventSite,
 ): void {
-  const { state, compiled } = checker;
-  if (!infersHiddenPromises(checker) || !compiled.needsPhase1(vote.ballot)) return;
+  const { state, symbols } = checker;
+  if (!infersHiddenPromises(checker) || !symbols.needsPhase1(vote.ballot)) return;
   // A repeated proposal adds a constraint only if it names a different set of promising acceptors
   // than its earlier copies.
-  const addsConstraint = !state.foundations.some(
+  const addsConstraint = !state.justifications.some(
     (storedJustification) =>
       sameVote(storedJustification.vote, vote) &&
       (storedJustification.used & usableAcceptors) === storedJustification.used,
@@ -81,7 +81,7 @@ export function inferHiddenPromises(
       site,
     )
   )
-    state.foundations = [...state.foundations, justification];
+    state.justifications = [...state.justifications, justification];
 }
 
 /**
@@ -166,8 +166,8 @@ function narrowJustifications(
   narrowJustification: (justification: TrackedFoundation) => Justification,
 ): void {
   const { state } = checker;
-  if (state.foundations.length === 0 || !infersHiddenPromises(checker)) return;
-  state.foundations = state.foundations.flatMap((originalJustification) => {
+  if (state.justifications.length === 0 || !infersHiddenPromises(checker)) return;
+  state.justifications = state.justifications.flatMap((originalJustification) => {
     const narrowedJustification = {
       ...originalJustification,
       ...narrowJustification(originalJustification),
@@ -193,16 +193,16 @@ function checkJustification(
   isExercised: boolean,
   { at, line, got }: EventSite,
 ): boolean {
-  const { state, compiled } = checker;
+  const { state, symbols } = checker;
   const { vote } = justification;
-  const context = { foundation: justification, quorums: state.quorums };
+  const context = { justification, quorums: state.quorums };
   for (const [ruleId, guard] of JUSTIFICATION_RULES) {
     checkRule(checker, ruleId, guard, context, isExercised, line, () => ({
       at,
       got: got(),
       expected:
-        `that a quorum can have promised ballot ${compiled.names.ballot(vote.ballot)} ` +
-        `before ${compiled.names.value(vote.value)} was proposed in it`,
+        `that a quorum can have promised ballot ${symbols.names.ballot(vote.ballot)} ` +
+        `before ${symbols.names.value(vote.value)} was proposed in it`,
       because: [state.lineOf('accept', vote.ballot, vote.value)],
       needs: () => anyPhase2Event(checker),
     }));

@@ -32,10 +32,10 @@ import type { AcceptedEvent, TraceEvent } from '../../trace/wire/wire.js';
  */
 export function mayBeUnloggedVote(checker: CheckerContext, acceptor: number, vote: Vote): boolean {
   if (!isComplete(checker, 'accepted')) return true;
-  const { votes, upTo } = checker.state.acceptors[acceptor]!.crashLostVotes;
+  const { votes, highestPossibleBallot } = checker.state.acceptors[acceptor]!.crashLostVotes;
   return (
-    vote.ballot <= upTo ||
-    votes.some((proposal) => isProposalOf(proposal, vote, checker.compiled.fast?.any))
+    vote.ballot <= highestPossibleBallot ||
+    votes.some((proposal) => isProposalOf(proposal, vote, checker.symbols.fast?.anyValue))
   );
 }
 
@@ -48,15 +48,15 @@ export function crashLostVotesOf(
   acceptor: number,
   line: number,
 ): CrashLostVotes {
-  const { state, compiled } = checker;
+  const { state, symbols } = checker;
   const record = state.acceptors[acceptor]!;
   const crashesLater =
-    isComplete(checker, 'accepted') && compiled.crashesAfter?.(acceptor, line) === true;
+    isComplete(checker, 'accepted') && symbols.crashesAfter?.(acceptor, line) === true;
   return crashesLater
     ? crashLostVotesAfterCrash(
         record,
         state.accepts,
-        isComplete(checker, 'accept') && compiled.isInOrder,
+        isComplete(checker, 'accept') && symbols.isInOrder,
       )
     : record.crashLostVotes;
 }
@@ -69,7 +69,7 @@ export const hiddenVoteContext = (
   history: checker.state.acceptors[acceptor]!.history,
   vote,
   cameLate:
-    checker.compiled.isInOrder &&
+    checker.symbols.isInOrder &&
     isComplete(checker, 'accept') &&
     checker.state.wasProposedAfterHigherPromise(acceptor, vote),
 });
@@ -103,12 +103,12 @@ export function possibleQuorums(
   proposals: readonly Vote[],
   learnerQuorum: AcceptorSet | undefined,
 ): { readonly able: readonly Tally[]; readonly possible: readonly Tally[] } {
-  const { quorums, foundations, accepts } = checker.state;
+  const { quorums, justifications, accepts } = checker.state;
   const possibleVoterTallies = proposals.map((vote) => possibleVoters(checker, vote));
   const candidateQuorums = learnerQuorum === undefined ? quorums.phase2 : [learnerQuorum];
   const keepsProposalsJustified = (vote: Vote, voters: AcceptorSet): boolean => {
     const proposalIndex = accepts.findIndex((proposal) => sameVote(proposal, vote));
-    return foundations.every((justification) =>
+    return justifications.every((justification) =>
       isJustifiedAfterVotes(
         justification,
         membersOf(voters),

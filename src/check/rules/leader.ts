@@ -38,12 +38,12 @@ export function onPrepare(
   event: PrepareEvent & ReplayedPrepare,
   line: number,
 ): void {
-  const ballot = checker.compiled.rankOf(event.ballot);
+  const ballot = checker.symbols.rankOf(event.ballot);
   checkOwnership(
     checker,
     event,
     { ballot },
-    { line, at: event.at, got: () => `prepare(${checker.compiled.names.ballot(ballot)})` },
+    { line, at: event.at, got: () => `prepare(${checker.symbols.names.ballot(ballot)})` },
   );
   checker.state.recordPrepare(ballot);
 }
@@ -58,10 +58,10 @@ function checkOwnership(
   { ballot, value }: Partial<Vote> & Pick<Vote, 'ballot'>,
   site: EventSite,
 ): void {
-  const { compiled, state } = checker;
+  const { symbols, state } = checker;
   const node = leader ?? state.nodes.incarnationOf(at);
   const declaredOwner =
-    compiled.header.ballots.kind === 'pair' && Array.isArray(token) ? token[1] : undefined;
+    symbols.header.ballots.kind === 'pair' && Array.isArray(token) ? token[1] : undefined;
   const knownOwner = state.ownerOf(ballot);
   const hasRestarted = knownOwner !== undefined && knownOwner.node !== node && knownOwner.at === at;
   const keepsBallot = hasRestarted && mayResumeBallot(checker, ballot, value);
@@ -112,12 +112,12 @@ function mayResumeBallot(
 }
 
 export function onAccept(checker: CheckerContext, event: AcceptEvent, line: number): void {
-  const { compiled } = checker;
-  const vote = { ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) };
+  const { symbols } = checker;
+  const vote = { ballot: symbols.rankOf(event.ballot), value: symbols.valueOf(event.value) };
   const site: EventSite = {
     line,
     at: event.at,
-    got: () => `accept(${compiled.names.ballot(vote.ballot)}, ${compiled.names.value(vote.value)})`,
+    got: () => `accept(${symbols.names.ballot(vote.ballot)}, ${symbols.names.value(vote.value)})`,
   };
   checkOwnership(checker, event, vote, site);
   if (hasDecidedChosenValue(checker, vote, event.at)) checker.state.propose(vote, line);
@@ -126,7 +126,7 @@ export function onAccept(checker: CheckerContext, event: AcceptEvent, line: numb
       checker,
       vote,
       site,
-      event.quorum?.map((id) => compiled.acceptors.indexOf(id)),
+      event.quorum?.map((id) => symbols.acceptors.indexOf(id)),
     );
 }
 
@@ -141,7 +141,7 @@ const hasDecidedChosenValue = (
   { ballot, value }: Vote,
   node: string,
 ): boolean =>
-  traceProfileOf(checker.compiled.header).hasSlots &&
+  traceProfileOf(checker.symbols.header).hasSlots &&
   checker.state.decisionOf(node) === value &&
   checker.state.chosen.includes(value) &&
   valuesProposedIn(checker, ballot).every((proposedValue) => proposedValue === value);
@@ -155,7 +155,7 @@ const LEADER_GUARDS: Readonly<Record<string, Guard<ProposalContext>>> = Object.f
 );
 
 /** Returns the guard of a leader rule. Traces with fast ballots use the Fast Paxos leader. */
-const leaderGuard = ({ compiled: { fast } }: CheckerContext, id: string): Guard<ProposalContext> =>
+const leaderGuard = ({ symbols: { fast } }: CheckerContext, id: string): Guard<ProposalContext> =>
   fast === undefined ? LEADER_GUARDS[id]! : { [id]: fast.leader.mayAccept[id]! };
 
 /**
@@ -216,16 +216,16 @@ function prerequisitesOfProposal(
   if (rule === 'ballot-opened') return [leaderMessage(checker, 'prepare', context.ballot)];
   if (!isComplete(checker, 'promise'))
     return rule === 'accept-has-quorum' ? [] : anyPhase2Event(checker);
-  const { compiled, state } = checker;
+  const { symbols, state } = checker;
   const alternatives = [
     furtherPromises(checker, leaderGuard(checker, rule), context, usedAcceptors),
   ];
   if (rule === 'accept-takes-highest-vote') alternatives.push(...unknownFastBallots(checker));
-  if (rule === 'accept-takes-highest-vote' && compiled.hasInferredReports === true)
+  if (rule === 'accept-takes-highest-vote' && symbols.hasInferredReports === true)
     alternatives.push(...anyPhase2Event(checker));
   // A leader that has already decided the chosen value may propose it without promises (see
   // `hasDecidedChosenValue`), so a missing vote or decision could also explain the finding.
-  if (!traceProfileOf(compiled.header).hasSlots) return alternatives;
+  if (!traceProfileOf(symbols.header).hasSlots) return alternatives;
   if (state.decisionOf(at) === context.value)
     alternatives.push(...quorumOfVotes(checker, context.value));
   else if (
@@ -283,7 +283,7 @@ function proposalContextOf(
     value: vote.value,
     opened: state.prepares.includes(vote.ballot),
     proposed: valuesProposedIn(checker, vote.ballot),
-    heard: checker.compiled.needsPhase1(vote.ballot)
+    heard: checker.symbols.needsPhase1(vote.ballot)
       ? state.acceptors.map((acceptor, index) =>
           usedAcceptors === undefined || usedAcceptors.includes(index)
             ? promisesFrom(acceptor, index)
@@ -306,7 +306,9 @@ function hiddenPromises(
   const votes = [
     ...history.votes.filter((castVote) => castVote.ballot >= ballot),
     ...crashLostVotes.votes,
-    ...(crashLostVotes.upTo > 0 ? [{ ballot: Math.min(ballot, crashLostVotes.upTo), value }] : []),
+    ...(crashLostVotes.highestPossibleBallot > 0
+      ? [{ ballot: Math.min(ballot, crashLostVotes.highestPossibleBallot), value }]
+      : []),
   ];
   const highestLowerVote = highestVoteBelow(history, ballot);
   return [
@@ -336,7 +338,7 @@ function applicableRules(
   const rules: ApplicableRule[] = [
     { id: 'one-value-per-ballot', isExercised: proposed.length > 0 },
   ];
-  if (!checker.compiled.needsPhase1(ballot)) return rules;
+  if (!checker.symbols.needsPhase1(ballot)) return rules;
   const [arePromisesComplete, areVotesComplete] = [
     isComplete(checker, 'promise'),
     isComplete(checker, 'accepted'),
@@ -351,16 +353,16 @@ function applicableRules(
 }
 
 function describeExpectedProposal(
-  { compiled, state }: CheckerContext,
+  { symbols, state }: CheckerContext,
   id: string,
   context: ProposalContext,
 ): string {
-  const { names } = compiled;
+  const { names } = symbols;
   if (id === 'one-value-per-ballot')
     return `only ${context.proposed.map(names.value).join(', ')} in this ballot`;
   if (id === 'ballot-opened') return 'a prepare of this ballot before it';
   if (id === 'accept-has-quorum') {
-    const trimmedAcceptors = compiled.acceptors.filter(
+    const trimmedAcceptors = symbols.acceptors.filter(
       (_, acceptor) => state.lineOf('floor', acceptor, context.ballot) !== undefined,
     );
     return (
@@ -371,10 +373,10 @@ function describeExpectedProposal(
     );
   }
   const safeValues = Array.from(
-    { length: Math.min(compiled.values, MAX_EXPECTED_VALUES) },
+    { length: Math.min(symbols.values, MAX_EXPECTED_VALUES) },
     (_, value) => value,
   ).filter((value) =>
-    allows((compiled.fast?.leader ?? lenientLeader).mayAccept, {
+    allows((symbols.fast?.leader ?? lenientLeader).mayAccept, {
       ...context,
       value,
       opened: true,

@@ -63,7 +63,10 @@ export function checkAgreement(checker: CheckerContext, site: EventSite): void {
         at: site.at,
         got: site.got(),
         expected: 'at most one value chosen or decided',
-        because: [...votes, ...state.decidedBy.map(({ node }) => state.lineOf('decided', node))],
+        because: [
+          ...votes,
+          ...state.decisionsByNode.map(({ node }) => state.lineOf('decided', node)),
+        ],
         needs: () => [
           largerCluster(checker),
           ...(distinct(state.decided).length < 2 ? unknownFastBallots(checker) : []),
@@ -79,12 +82,12 @@ export function checkChosenAfterVote(
   previouslyChosenValues: readonly Value[],
   site: EventSite,
 ): void {
-  const { state, compiled } = checker;
+  const { state, symbols } = checker;
   for (const value of state.chosen.slice(previouslyChosenValues.length)) {
-    if (compiled.isProposedLater?.(value) !== true)
+    if (symbols.isProposedLater?.(value) !== true)
       checkValidity(checker, value, {
         ...site,
-        got: () => `${site.got()}, so that ${compiled.names.value(value)} is chosen`,
+        got: () => `${site.got()}, so that ${symbols.names.value(value)} is chosen`,
       });
   }
   checkAgreement(checker, site);
@@ -118,14 +121,14 @@ export const translateDecision = (
  * Returns true if a client received no value, as for a read before any decision. A null result is
  * treated as a real value only if an earlier event carried null as its value.
  */
-export function isEmptyResult({ state, compiled }: CheckerContext, value: unknown): boolean {
+export function isEmptyResult({ state, symbols }: CheckerContext, value: unknown): boolean {
   if (value !== null) return value === undefined;
-  const nullValue = compiled.valueOf(null);
+  const nullValue = symbols.valueOf(null);
   return (
-    !state.proposed.includes(nullValue) &&
+    !state.requestedValues.includes(nullValue) &&
     !state.chosenOrDecided.includes(nullValue) &&
     !state.accepts.some((accept) => accept.value === nullValue) &&
-    !(compiled.proposed?.(nullValue) ?? []).includes(nullValue)
+    !(symbols.proposed?.(nullValue) ?? []).includes(nullValue)
   );
 }
 
@@ -134,15 +137,15 @@ export function onDecided(
   event: DecisionEvent & { readonly at: string; readonly kind: string },
   line: number,
 ): void {
-  const { compiled, state } = checker;
+  const { symbols, state } = checker;
   const { at } = event;
-  const { value, ballot, counted } = translateDecision(compiled, event);
+  const { value, ballot, counted } = translateDecision(symbols, event);
   const site: EventSite = {
     line,
     at,
     got: () =>
-      `${event.kind}: ${compiled.names.value(value)}` +
-      (ballot === undefined ? '' : ` in ballot ${compiled.names.ballot(ballot)}`),
+      `${event.kind}: ${symbols.names.value(value)}` +
+      (ballot === undefined ? '' : ` in ballot ${symbols.names.ballot(ballot)}`),
   };
   const { tallies, quorums } = state;
   if (isComplete(checker, 'accepted')) {
@@ -198,7 +201,7 @@ export function onDecided(
       {
         accepts: state.accepts,
         vote: { ballot, value },
-        any: compiled.fast?.any,
+        any: symbols.fast?.anyValue,
       },
       true,
       line,
@@ -212,7 +215,7 @@ export function onDecided(
     );
   } else if (
     ballot !== undefined &&
-    compiled.isInOrder &&
+    symbols.isInOrder &&
     !valuesProposedIn(checker, ballot).includes(value)
   ) {
     // A decision in this ballot implies votes, and the votes imply a proposal.
@@ -222,7 +225,7 @@ export function onDecided(
       {
         ...site,
         got: () =>
-          `${site.got()}, so that accept(${compiled.names.ballot(ballot)}, ${compiled.names.value(value)}) was sent`,
+          `${site.got()}, so that accept(${symbols.names.ballot(ballot)}, ${symbols.names.value(value)}) was sent`,
       },
     );
   }
@@ -238,8 +241,8 @@ function checkDecisionWasPossible(
   { value, ballot, counted }: ReturnType<typeof translateDecision>,
   { at, line, got }: EventSite,
 ): void {
-  const { state, compiled } = checker;
-  if (isComplete(checker, 'accepted') || !isComplete(checker, 'accept') || !compiled.isInOrder)
+  const { state, symbols } = checker;
+  if (isComplete(checker, 'accepted') || !isComplete(checker, 'accept') || !symbols.isInOrder)
     return;
   const proposals = state.accepts.filter(
     (accept) => accept.value === value && (ballot === undefined || accept.ballot === ballot),
@@ -279,12 +282,12 @@ function checkDecisionWasPossible(
 
 /** Checks that a node's state machine applies only a chosen value. */
 export function onApplied(checker: CheckerContext, event: AppliedEvent, line: number): void {
-  const { compiled, state } = checker;
-  const value = compiled.valueOf(event.value);
+  const { symbols, state } = checker;
+  const value = symbols.valueOf(event.value);
   const site: EventSite = {
     line,
     at: event.at,
-    got: () => `applied: ${compiled.names.value(value)}`,
+    got: () => `applied: ${symbols.names.value(value)}`,
   };
   const [areVotesComplete, areDecisionsComplete] = [
     isComplete(checker, 'accepted'),
@@ -304,7 +307,7 @@ export function onApplied(checker: CheckerContext, event: AppliedEvent, line: nu
         got: site.got(),
         expected: 'only what is chosen',
         needs: () => (areVotesComplete ? quorumOfVotes(checker, value) : [anyDecision(checker)]),
-        because: state.decidedBy.map(({ node }) => state.lineOf('decided', node)),
+        because: state.decisionsByNode.map(({ node }) => state.lineOf('decided', node)),
       }),
     );
   }
@@ -342,7 +345,7 @@ function recordDecision(
 
 /** Returns true if every value that acceptors can receive appears in a logged proposal. */
 const areAllValuesLogged = (checker: CheckerContext): boolean =>
-  isComplete(checker, 'accept') && checker.compiled.fast === undefined;
+  isComplete(checker, 'accept') && checker.symbols.fast === undefined;
 
 function checkValidity(
   checker: CheckerContext,
@@ -383,9 +386,9 @@ const proposalOfValue = (
 
 /** Returns the values that clients have requested so far, plus `value` if it needs no request. */
 export const requestedValues = (
-  { state, compiled }: CheckerContext,
+  { state, symbols }: CheckerContext,
   value: number,
-): readonly number[] => [...state.proposed, ...(compiled.proposed?.(value) ?? [])];
+): readonly number[] => [...state.requestedValues, ...(symbols.proposed?.(value) ?? [])];
 
 /**
  * Returns the values in proposals, votes and reports that no client requested. A correct leader may
@@ -397,20 +400,20 @@ export function unrequestedValues(checker: CheckerContext): number[] {
     areAllValuesLogged(checker),
   ];
   if (!areRequestsComplete && !areProposalsComplete) return [];
-  const { state, compiled } = checker;
+  const { state, symbols } = checker;
   const knownVotes = state.acceptors.flatMap(({ history }) => [
     ...history.votes,
     ...history.promises.flatMap(({ vote }) => vote ?? []),
   ]);
   const seenValues = distinct([...state.accepts, ...knownVotes].map(({ value }) => value));
   const validValues = areRequestsComplete
-    ? state.proposed
+    ? state.requestedValues
     : state.accepts.map(({ value }) => value);
   return seenValues.filter(
     (value) =>
-      value !== compiled.fast?.any &&
+      value !== symbols.fast?.anyValue &&
       !validValues.includes(value) &&
-      !(compiled.proposed?.(value) ?? []).includes(value) &&
-      compiled.isProposedLater?.(value) !== true,
+      !(symbols.proposed?.(value) ?? []).includes(value) &&
+      symbols.isProposedLater?.(value) !== true,
   );
 }

@@ -12,29 +12,31 @@ interface WithBallot {
 export function ballotsInState({
   acceptors,
   prepares,
-  owners,
+  ballotOwners,
   reopenedBallots,
   accepts,
   lateProposals,
   tallies,
-  foundations,
+  justifications,
 }: CheckState): readonly Ballot[] {
   const acceptorBallots = acceptors.flatMap(
     ({ history: { promises, votes, nacks }, state, crashLostVotes }) => [
       ...nacks,
       state.promised,
-      crashLostVotes.upTo,
+      crashLostVotes.highestPossibleBallot,
       ...[state, ...promises].map(({ vote }) => vote?.ballot ?? 0),
       ...[...promises, ...votes, ...crashLostVotes.votes].map((item: WithBallot) => item.ballot),
     ],
   );
-  const voteBallots = [...lateProposals, ...tallies, ...foundations].map(({ vote }) => vote.ballot);
+  const voteBallots = [...lateProposals, ...tallies, ...justifications].map(
+    ({ vote }) => vote.ballot,
+  );
   return [
     ...acceptorBallots,
     ...prepares,
     ...reopenedBallots,
-    ...[...owners, ...accepts].map((item: WithBallot) => item.ballot),
+    ...[...ballotOwners, ...accepts].map((item: WithBallot) => item.ballot),
     ...voteBallots,
-    ...foundations.flatMap(({ adoptionCases }) => adoptionCases.map(({ highest }) => highest)),
+    ...justifications.flatMap(({ adoptionCases }) => adoptionCases.map(({ highest }) => highest)),
   ];
 }

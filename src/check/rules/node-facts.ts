@@ -13,7 +13,7 @@ export interface BallotOwner {
 /** The crashes and restarts of nodes, which all slots share. */
 export class NodeFacts {
   /** The line of the crash, for each node that is down. */
-  readonly downSince = new Map<string, number>();
+  readonly crashLineByNode = new Map<string, number>();
   readonly restarts = new Map<string, number>();
   /**
    * The kinds of event that the header declares fully logged, but that may be missing from now on

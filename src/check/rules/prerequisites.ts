@@ -40,7 +40,7 @@ export interface Prerequisite {
 }
 
 interface PrerequisiteContext {
-  readonly compiled: SymbolTable;
+  readonly symbols: SymbolTable;
   readonly state: CheckState;
 }
 
@@ -49,10 +49,10 @@ const anyNodeSuffices: Prerequisite['suffices'] = (nodes, withUnknownMember) =>
 const knownNodeSuffices: Prerequisite['suffices'] = (nodes) => nodes.length > 0;
 
 const nodesWithRole = (
-  { compiled }: PrerequisiteContext,
+  { symbols }: PrerequisiteContext,
   ...requiredRoles: readonly string[]
 ): string[] =>
-  compiled.header.nodes
+  symbols.header.nodes
     .filter(({ roles }) => roles.some((role) => requiredRoles.includes(role)))
     .map(({ id }) => id);
 
@@ -61,16 +61,16 @@ const nodesWithRole = (
  * acceptors stands for a member that no log file mentions.
  */
 function acceptorSet(
-  { compiled }: PrerequisiteContext,
+  { symbols }: PrerequisiteContext,
   nodes: readonly string[],
   withUnknownMember: boolean,
 ): AcceptorSet {
-  const knownAcceptors = setOf(nodes.map((node) => compiled.acceptors.indexOf(node)));
-  return withUnknownMember ? knownAcceptors | (1 << compiled.acceptors.length) : knownAcceptors;
+  const knownAcceptors = setOf(nodes.map((node) => symbols.acceptors.indexOf(node)));
+  return withUnknownMember ? knownAcceptors | (1 << symbols.acceptors.length) : knownAcceptors;
 }
 
-const quorumsWithUnknownMember = ({ compiled }: PrerequisiteContext): CheckState['quorums'] =>
-  majorities(compiled.acceptors.length + 1);
+const quorumsWithUnknownMember = ({ symbols }: PrerequisiteContext): CheckState['quorums'] =>
+  majorities(symbols.acceptors.length + 1);
 
 /** Describes a missing event that the given node itself would have had to log earlier. */
 export const ownEvent = (
@@ -127,7 +127,7 @@ export const anyDecision = (context: PrerequisiteContext): Prerequisite => ({
 export const anyPhase2Event = (context: PrerequisiteContext): Prerequisite[] => [
   {
     kind: 'accepted',
-    nodes: context.compiled.acceptors,
+    nodes: context.symbols.acceptors,
     changesReport: true,
     suffices: anyNodeSuffices,
   },
@@ -144,9 +144,9 @@ export function quorumOfVotes(
   ballot?: Ballot,
   countedVoters?: AcceptorSet,
 ): Prerequisite[] {
-  const { compiled, state } = context;
+  const { symbols, state } = context;
   const isForValue = (vote: Vote): boolean =>
-    value === undefined || vote.value === value || vote.value === compiled.fast?.any;
+    value === undefined || vote.value === value || vote.value === symbols.fast?.anyValue;
   const knownVotes = [...state.accepts, ...state.tallies.map(({ vote }) => vote)].filter(
     isForValue,
   );
@@ -166,7 +166,7 @@ export function quorumOfVotes(
       if (countedVoters === undefined) return includesQuorum(phase2, voters);
       return (voters & countedVoters) === countedVoters && includesQuorum(phase2, countedVoters);
     };
-    const nodes = compiled.acceptors.filter((_, acceptor) => ((knownVoters >> acceptor) & 1) === 0);
+    const nodes = symbols.acceptors.filter((_, acceptor) => ((knownVoters >> acceptor) & 1) === 0);
     return { kind: 'accepted', ballot: candidateBallot, nodes, suffices };
   });
 }
@@ -178,7 +178,7 @@ export function furtherPromises(
   proposal: ProposalContext,
   usedAcceptors: readonly number[] | undefined,
 ): Prerequisite {
-  const { compiled, state } = context;
+  const { symbols, state } = context;
   const { ballot, heard } = proposal;
   const suffices: Prerequisite['suffices'] = (nodes, withUnknownMember) => {
     const quorums = withUnknownMember ? quorumsWithUnknownMember(context) : state.quorums;
@@ -197,7 +197,7 @@ export function furtherPromises(
     );
     return allows(guard, { ...proposal, heard: extendedPromises, quorums });
   };
-  const nodes = compiled.acceptors.filter(
+  const nodes = symbols.acceptors.filter(
     (_, acceptor) =>
       (usedAcceptors?.includes(acceptor) ?? true) && (heard[acceptor] ?? []).length === 0,
   );
@@ -250,8 +250,8 @@ export function largerCluster(context: PrerequisiteContext): Prerequisite {
  * such ballot may have been fast and so have other quorums.
  */
 export function unknownFastBallots(context: PrerequisiteContext): Prerequisite[] {
-  const { compiled, state } = context;
-  if (compiled.fast === undefined) return [];
+  const { symbols, state } = context;
+  if (symbols.fast === undefined) return [];
   const reportedVotes = state.acceptors.flatMap(({ history }) =>
     history.promises.flatMap(({ vote }) => vote ?? []),
   );

@@ -16,18 +16,18 @@ import { highestPromiseLine, revealVote } from './acceptor.js';
 
 /** Records that the acceptor may have stored a vote and crashed before logging it. */
 export function onCrash(checker: CheckerContext, nodeId: string): void {
-  const acceptor = checker.compiled.acceptors.indexOf(nodeId);
+  const acceptor = checker.symbols.acceptors.indexOf(nodeId);
   if (acceptor >= 0 && isComplete(checker, 'accepted'))
-    checker.state.crash(acceptor, isComplete(checker, 'accept') && checker.compiled.isInOrder);
+    checker.state.crash(acceptor, isComplete(checker, 'accept') && checker.symbols.isInOrder);
 }
 
 export function onRestart(checker: CheckerContext, event: RestartEvent, line: number): void {
-  const hasNoDurableState = checker.compiled.header.durable === 'none';
+  const hasNoDurableState = checker.symbols.header.durable === 'none';
   const recoveredFields = hasNoDurableState
     ? { promised: event.promised ?? ([] as []), votes: event.votes ?? [] }
     : event;
-  const { state, compiled } = checker;
-  const acceptor = compiled.acceptors.indexOf(event.at);
+  const { state, symbols } = checker;
+  const acceptor = symbols.acceptors.indexOf(event.at);
   // A restart implies a crash. Record that crash if it was not logged, or if an unlogged restart
   // and second crash may have followed the logged crash.
   if (state.acceptors[acceptor]?.isDown !== true || !isComplete(checker, 'restart'))
@@ -43,7 +43,7 @@ export function onRestart(checker: CheckerContext, event: RestartEvent, line: nu
   if (acceptor >= 0)
     state.recordRestart(
       acceptor,
-      recoveredFields.votes && highestVoteAmong(translateVotes(compiled, recoveredFields.votes)),
+      recoveredFields.votes && highestVoteAmong(translateVotes(symbols, recoveredFields.votes)),
     );
   if (restoredAcceptor !== undefined)
     checker.state.acceptors[restoredAcceptor.acceptor]!.state = restoredAcceptor.state;
@@ -61,9 +61,9 @@ export function checkRecoveredState(
   verb: string,
   isPossible: (vote: Vote) => boolean = () => true,
 ): { acceptor: number; state: AcceptorState } | undefined {
-  const { compiled, state } = checker;
-  const { names } = compiled;
-  const acceptor = compiled.acceptors.indexOf(at);
+  const { symbols, state } = checker;
+  const { names } = symbols;
+  const acceptor = symbols.acceptors.indexOf(at);
   if (acceptor < 0 || (loggedState.promised === undefined && loggedState.votes === undefined))
     return undefined;
   const record = state.acceptors[acceptor]!;
@@ -72,8 +72,8 @@ export function checkRecoveredState(
       ? undefined
       : isNoBallot(loggedState.promised)
         ? 0
-        : compiled.rankOf(loggedState.promised);
-  const votes = loggedState.votes && translateVotes(compiled, loggedState.votes);
+        : symbols.rankOf(loggedState.promised);
+  const votes = loggedState.votes && translateVotes(symbols, loggedState.votes);
   const vote = votes && highestVoteAmong(votes);
   const describeEvent = (): string =>
     `${verb} promise ${promisedBallot === undefined ? 'not logged' : names.ballot(promisedBallot)} and ` +

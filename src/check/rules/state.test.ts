@@ -37,7 +37,8 @@ describe('CheckState', () => {
   it('never changes a copy or a list that it has handed out, whichever state is updated (100 runs)', () => {
     fc.assert(
       fc.property(operationLists, operationLists, (stepsBeforeCopy, stepsAfterCopy) => {
-        const snapshots: { readonly held: unknown; readonly then: unknown }[] = [];
+        const snapshots: { readonly liveReference: unknown; readonly originalContent: unknown }[] =
+          [];
         const applyOperations = (state: CheckState, steps: typeof stepsBeforeCopy): CheckState => {
           for (const step of steps) {
             switch (step.kind) {
@@ -54,15 +55,20 @@ describe('CheckState', () => {
                 state.propose(step.vote, 1);
                 break;
               case 'cluster':
-                snapshots.push({ held: state.cluster, then: jsonClone(state.cluster) });
+                snapshots.push({
+                  liveReference: state.cluster,
+                  originalContent: jsonClone(state.cluster),
+                });
                 break;
               case 'copy': {
                 const copy = state.copy();
-                snapshots.push({ held: copy, then: jsonClone(copy) });
+                snapshots.push({ liveReference: copy, originalContent: jsonClone(copy) });
                 break;
               }
               case 'identity':
-                state.canonicalKey((list) => snapshots.push({ held: list, then: jsonClone(list) }));
+                state.canonicalKey((list) =>
+                  snapshots.push({ liveReference: list, originalContent: jsonClone(list) }),
+                );
                 break;
             }
           }
@@ -74,7 +80,8 @@ describe('CheckState', () => {
         applyOperations(copy, stepsAfterCopy);
         expect(jsonClone(state)).toEqual(originalJson);
         applyOperations(state, stepsAfterCopy);
-        for (const snapshot of snapshots) expect(jsonClone(snapshot.held)).toEqual(snapshot.then);
+        for (const snapshot of snapshots)
+          expect(jsonClone(snapshot.liveReference)).toEqual(snapshot.originalContent);
         // The lists that the checker updates in place must equal those that the model's immutable
         // update produces.
         state.acceptors.forEach(({ history }, acceptor) => {

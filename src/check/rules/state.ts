@@ -56,7 +56,7 @@ const higherVote = (a: Vote | null, b: Vote | null): Vote | null =>
 export class CheckState {
   readonly acceptors: AcceptorRecord[];
   prepares: readonly Ballot[] = [];
-  owners: readonly BallotOwner[] = [];
+  ballotOwners: readonly BallotOwner[] = [];
   /**
    * Ballots that a restarted leader prepared again after proposing in them. It may have forgotten
    * its proposal.
@@ -70,8 +70,8 @@ export class CheckState {
    */
   lateProposals: readonly Tally[] = [];
   /** One entry for each proposal that unlogged promises must justify. */
-  foundations: readonly TrackedFoundation[] = [];
-  decidedBy: readonly { readonly node: string; readonly value: Value }[] = [];
+  justifications: readonly TrackedFoundation[] = [];
+  decisionsByNode: readonly { readonly node: string; readonly value: Value }[] = [];
   /**
    * Each ballot-value pair that has votes, with the acceptors that voted for it. The list is
    * updated incrementally, because recomputing it for every event would be slow.
@@ -81,7 +81,7 @@ export class CheckState {
   chosen: readonly Value[] = [];
   chosenOrDecided: readonly Value[] = [];
   /** The values that clients requested. Appended in place, because there may be many. */
-  readonly proposed: Value[] = [];
+  readonly requestedValues: Value[] = [];
   /** The lists that no other state or caller references. */
   private unsharedLists = new WeakSet<readonly unknown[]>();
 
@@ -111,17 +111,17 @@ export class CheckState {
     }
     if (source === undefined) return;
     this.prepares = source.prepares;
-    this.owners = source.owners;
+    this.ballotOwners = source.ballotOwners;
     this.highestOwnedBallot = source.highestOwnedBallot;
     this.reopenedBallots = source.reopenedBallots;
     this.accepts = source.accepts;
     this.lateProposals = source.lateProposals;
-    this.foundations = source.foundations;
-    this.decidedBy = source.decidedBy;
+    this.justifications = source.justifications;
+    this.decisionsByNode = source.decisionsByNode;
     this.tallies = source.tallies;
     this.chosen = source.chosen;
     this.chosenOrDecided = source.chosenOrDecided;
-    this.proposed.push(...source.proposed);
+    this.requestedValues.push(...source.requestedValues);
   }
 
   /**
@@ -161,17 +161,17 @@ export class CheckState {
       record.state = { promised: renumber(promised), vote: renumberVote(vote) };
       record.crashLostVotes = {
         votes: crashLostVotes.votes.map(renumberItem),
-        upTo: renumber(crashLostVotes.upTo),
+        highestPossibleBallot: renumber(crashLostVotes.highestPossibleBallot),
       };
     }
     const tally = ({ vote, voters }: Tally): Tally => ({ vote: renumberItem(vote), voters });
     state.prepares = this.prepares.map(renumber);
-    state.owners = this.owners.map(renumberItem);
-    state.highestOwnedBallot = Math.max(0, ...state.owners.map(({ ballot }) => ballot));
+    state.ballotOwners = this.ballotOwners.map(renumberItem);
+    state.highestOwnedBallot = Math.max(0, ...state.ballotOwners.map(({ ballot }) => ballot));
     state.reopenedBallots = this.reopenedBallots.map(renumber);
     state.accepts = this.accepts.map(renumberItem);
     state.lateProposals = this.lateProposals.map(tally);
-    state.foundations = this.foundations.map((justification) => ({
+    state.justifications = this.justifications.map((justification) => ({
       ...justification,
       vote: renumberItem(justification.vote),
       adoptionCases: justification.adoptionCases.map((adoptionCase) => ({
@@ -187,7 +187,7 @@ export class CheckState {
     this.unsharedLists = new WeakSet();
   }
 
-  private readonly grow: Appender = (list, item) => {
+  private readonly appendCopyOnWrite: Appender = (list, item) => {
     if (this.unsharedLists.has(list)) {
       (list as unknown[]).push(item);
       return list;
@@ -198,11 +198,11 @@ export class CheckState {
   };
 
   /** The total length of the state's main lists, as an estimate of its size. */
-  get weight(): number {
-    const { prepares, owners, accepts, proposed } = this;
+  get estimatedSize(): number {
+    const { prepares, ballotOwners, accepts, requestedValues } = this;
     return this.acceptors.reduce(
       (sum, { history: { promises, votes } }) => sum + promises.length + votes.length,
-      prepares.length + owners.length + accepts.length + proposed.length,
+      prepares.length + ballotOwners.length + accepts.length + requestedValues.length,
     );
   }
 
@@ -211,7 +211,7 @@ export class CheckState {
    * replaced.
    */
   get dependsOnQuorums(): boolean {
-    return this.accepts.length + this.tallies.length + this.decidedBy.length > 0;
+    return this.accepts.length + this.tallies.length + this.decisionsByNode.length > 0;
   }
 
   /**
@@ -220,7 +220,7 @@ export class CheckState {
    */
   canonicalKey(idOf: (list: readonly unknown[]) => number): string {
     this.markListsShared();
-    const sortedDecisions = [...this.decidedBy].sort((a, b) => (a.node < b.node ? -1 : 1));
+    const sortedDecisions = [...this.decisionsByNode].sort((a, b) => (a.node < b.node ? -1 : 1));
     const tallies = [...this.tallies].sort(
       (a, b) => a.vote.ballot - b.vote.ballot || a.vote.value - b.vote.value,
     );
@@ -237,20 +237,20 @@ export class CheckState {
       idOf(this.quorums.phase2),
       acceptors,
       idOf(this.prepares),
-      idOf(this.owners),
+      idOf(this.ballotOwners),
       idOf(this.accepts),
       this.lateProposals,
-      this.foundations,
+      this.justifications,
       sortedDecisions,
       tallies,
       this.chosen,
       this.chosenOrDecided,
-      idOf(this.proposed),
+      idOf(this.requestedValues),
     ]);
   }
 
   get decided(): Value[] {
-    return this.decidedBy.map(({ value }) => value);
+    return this.decisionsByNode.map(({ value }) => value);
   }
 
   /** The checker's state, converted to the model's `Cluster` type. */
@@ -285,7 +285,7 @@ export class CheckState {
       };
       this.countVote(acceptor, reply);
     }
-    record.history = addReplyWith(this.grow, history, reply);
+    record.history = addReplyWith(this.appendCopyOnWrite, history, reply);
     this.recordLine(line, reply.kind, acceptor, reply.ballot);
   }
 
@@ -296,7 +296,7 @@ export class CheckState {
       vote: existingTally?.vote ?? { ballot, value },
       voters: (existingTally?.voters ?? 0) | (1 << acceptor),
     };
-    if (existingTally === undefined) this.tallies = this.grow(this.tallies, tally);
+    if (existingTally === undefined) this.tallies = this.appendCopyOnWrite(this.tallies, tally);
     else {
       if (!this.unsharedLists.has(this.tallies))
         this.unsharedLists.add((this.tallies = [...this.tallies]));
@@ -318,7 +318,7 @@ export class CheckState {
 
   decide(node: string, value: Value, line: number): void {
     if (this.decisionOf(node) === undefined) {
-      this.decidedBy = [...this.decidedBy, { node, value }];
+      this.decisionsByNode = [...this.decisionsByNode, { node, value }];
       this.addChosenOrDecided(value);
     }
     this.recordLine(line, 'decided', node);
@@ -326,7 +326,7 @@ export class CheckState {
 
   /** Returns the first value that the node decided. */
   decisionOf(node: string): Value | undefined {
-    for (const decision of this.decidedBy) if (decision.node === node) return decision.value;
+    for (const decision of this.decisionsByNode) if (decision.node === node) return decision.value;
     return undefined;
   }
 
@@ -360,18 +360,18 @@ export class CheckState {
     const highestBallot = recoveredVote?.ballot ?? 0;
     record.crashLostVotes = {
       votes: record.crashLostVotes.votes.filter(({ ballot }) => ballot <= highestBallot),
-      upTo: Math.min(record.crashLostVotes.upTo, highestBallot),
+      highestPossibleBallot: Math.min(record.crashLostVotes.highestPossibleBallot, highestBallot),
     };
   }
 
   recordPrepare(ballot: Ballot): void {
     if (this.prepares.at(-1) !== ballot && !this.prepares.includes(ballot))
-      this.prepares = this.grow(this.prepares, ballot);
+      this.prepares = this.appendCopyOnWrite(this.prepares, ballot);
   }
 
   propose(vote: Vote, line: number): void {
     if (!this.accepts.some((earlierProposal) => sameVote(earlierProposal, vote))) {
-      this.accepts = this.grow(this.accepts, vote);
+      this.accepts = this.appendCopyOnWrite(this.accepts, vote);
       const voters = setOf(
         this.acceptors.flatMap(({ history }, acceptor) =>
           highestPromise(history) > vote.ballot ? [acceptor] : [],
@@ -388,9 +388,10 @@ export class CheckState {
    */
   recordOwner(ballot: Ballot, { node, at }: Omit<BallotOwner, 'ballot'>, line: number): void {
     const currentOwner = this.ownerOf(ballot);
-    if (currentOwner === undefined) this.owners = this.grow(this.owners, { ballot, node, at });
+    if (currentOwner === undefined)
+      this.ballotOwners = this.appendCopyOnWrite(this.ballotOwners, { ballot, node, at });
     else if (currentOwner.at === at && currentOwner.node !== node)
-      this.owners = this.owners.map((owner) =>
+      this.ballotOwners = this.ballotOwners.map((owner) =>
         owner === currentOwner ? { ballot, node, at } : owner,
       );
     this.highestOwnedBallot = Math.max(this.highestOwnedBallot, ballot);
@@ -411,8 +412,8 @@ export class CheckState {
 
   ownerOf(ballot: Ballot): BallotOwner | undefined {
     if (ballot > this.highestOwnedBallot) return undefined;
-    for (let index = this.owners.length - 1; index >= 0; index--)
-      if (this.owners[index]!.ballot === ballot) return this.owners[index];
+    for (let index = this.ballotOwners.length - 1; index >= 0; index--)
+      if (this.ballotOwners[index]!.ballot === ballot) return this.ballotOwners[index];
     return undefined;
   }
 

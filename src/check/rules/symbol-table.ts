@@ -58,7 +58,7 @@ export interface SymbolTable {
 /** The Fast Paxos settings of a trace. The fast ballots themselves are listed in `quorums.fast`. */
 export interface FastPaxosSettings {
   /** The "any" value, which a leader proposes to open a fast ballot. */
-  readonly any: Value;
+  readonly anyValue: Value;
   readonly leader: Leader;
 }
 

@@ -9,7 +9,7 @@ export type ValuesByBallot = ReadonlyMap<string, unknown>;
 
 export class BallotValueGuesser {
   readonly keyOf: (token: BallotToken) => string;
-  private readonly compare: (a: BallotToken, b: BallotToken) => number;
+  private readonly compareBallots: (a: BallotToken, b: BallotToken) => number;
   private readonly knownValues = new Map<string, unknown>();
   /** The ballots whose value no event gives, ascending. */
   readonly unknownBallots: BallotToken[] = [];
@@ -20,7 +20,10 @@ export class BallotValueGuesser {
     private readonly events: readonly TraceEvent[],
   ) {
     const order = ballotOrder(header);
-    [this.keyOf, this.compare] = [(token) => order.key(token), (a, b) => order.compare(a, b)];
+    [this.keyOf, this.compareBallots] = [
+      (token) => order.key(token),
+      (a, b) => order.compare(a, b),
+    ];
     const votes = events.flatMap(votesOf);
     // A proposal is the most reliable source of its ballot's value.
     const [proposals, allVotes] = [
@@ -35,7 +38,7 @@ export class BallotValueGuesser {
         .filter((vote) => !this.knownValues.has(this.keyOf(vote.ballot)))
         .map(({ ballot }) => [this.keyOf(ballot), ballot]),
     );
-    this.unknownBallots.push(...[...unknownBallots.values()].sort(this.compare));
+    this.unknownBallots.push(...[...unknownBallots.values()].sort(this.compareBallots));
     const loggedValues = [
       ...this.knownValues.values(),
       ...events.flatMap((event) =>
@@ -92,7 +95,7 @@ export class BallotValueGuesser {
       if (event.kind !== 'promise') continue;
       const key = this.keyOf(event.ballot);
       for (const { ballot } of event.votes ?? [])
-        if (!highestReports.has(key) || this.compare(ballot, highestReports.get(key)!) > 0)
+        if (!highestReports.has(key) || this.compareBallots(ballot, highestReports.get(key)!) > 0)
           highestReports.set(key, ballot);
     }
     let previousValue: unknown = this.values[0] ?? UNLOGGED_VALUE;
@@ -110,7 +113,7 @@ export class BallotValueGuesser {
     return valuesByBallot;
   }
 
-  isBelow(a: BallotToken, b: BallotToken): boolean {
-    return this.compare(a, b) < 0;
+  isBallotBelow(a: BallotToken, b: BallotToken): boolean {
+    return this.compareBallots(a, b) < 0;
   }
 }

@@ -30,9 +30,9 @@ const MAX_EVENTS = 20_000;
  */
 interface PrematureUse {
   readonly finding: Finding;
-  readonly user: string;
+  readonly receiver: string;
   readonly sender: string;
-  readonly lines: number;
+  readonly lineDistance: number;
 }
 
 /**
@@ -77,17 +77,17 @@ function reanalyzeInNodeOrder(result: Analysis): Analysis | undefined {
     return undefined;
   const reorderedTraces = violatingTraces.map(reorderByNode);
   if (!reorderedTraces.every(isExplained)) return undefined;
-  const largestSkew = prematureUses.reduce((a, b) => (b.lines > a.lines ? b : a));
-  const nodes = [largestSkew.user, largestSkew.sender].filter((node) =>
-    prematureUses.every(({ user, sender }) => node === user || node === sender),
+  const largestSkew = prematureUses.reduce((a, b) => (b.lineDistance > a.lineDistance ? b : a));
+  const nodes = [largestSkew.receiver, largestSkew.sender].filter((node) =>
+    prematureUses.every(({ receiver, sender }) => node === receiver || node === sender),
   );
   const clockSkew = {
     line: largestSkew.finding.line,
     nodes:
       nodes.length === 0
-        ? [...new Set(prematureUses.flatMap(({ user, sender }) => [user, sender]))]
+        ? [...new Set(prematureUses.flatMap(({ receiver, sender }) => [receiver, sender]))]
         : nodes,
-    lines: largestSkew.lines,
+    lines: largestSkew.lineDistance,
   };
   const warnings = findings.filter(({ severity }) => severity === 'warning');
   const analysisWithoutViolations = {
@@ -141,7 +141,9 @@ function findPrematureUse(finding: Finding, { events }: Trace): PrematureUse[] {
     sendEvent.event.at === at
   )
     return [];
-  return [{ finding, user: at, sender: sendEvent.event.at, lines: sendEvent.line - line }];
+  return [
+    { finding, receiver: at, sender: sendEvent.event.at, lineDistance: sendEvent.line - line },
+  ];
 }
 
 /** Reorders the trace, preserving only the order of each node's own events. */
@@ -158,8 +160,8 @@ function reorderByNode(trace: Trace): MergedTrace {
   const { header, file, headerLine, warnings } = trace;
   return linearize({
     header,
-    first: { file, line: headerLine },
-    byNode: eventsByNode,
+    firstHeaderPosition: { file, line: headerLine },
+    eventsByNode,
     lastIndexByNode: new Map(
       [...eventsByNode].map(([node, nodeEvents]) => [node, String(nodeEvents.length - 1)]),
     ),

@@ -32,7 +32,7 @@ export interface DecisionOptions extends CheckOptions {
    */
   readonly unexplained?: MergedTrace['unexplained'];
   /** If false, the first pass over the trace skips the search for unlogged events. */
-  readonly searches?: boolean;
+  readonly shouldSearchHiddenEvents?: boolean;
 }
 
 /**
@@ -49,7 +49,7 @@ export function analyzeDecision(trace: Trace, overrides: DecisionOptions): Analy
   const options = { explorations: createImpactBudget(), ...overrides };
   const initialReading = readDecision(trace, options, options.visibility);
   const closedReading =
-    overrides.searches === false
+    overrides.shouldSearchHiddenEvents === false
       ? initialReading
       : withHiddenEvents(initialReading, options, options.visibility);
   const isUndecided = closedReading.unresolved.length > 0 && !hasViolation(closedReading);

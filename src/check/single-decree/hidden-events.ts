@@ -75,10 +75,10 @@ export function withHiddenEvents(
   if (!needsExplanationSearch(facts)) return analysis;
   const hiddenKinds = SEARCHED_KINDS.filter((kind) =>
     kind === 'promise'
-      ? facts.hides.promises
+      ? facts.mayBeUnlogged.promises
       : kind === 'accept'
-        ? facts.hides.proposals
-        : facts.hides.votes,
+        ? facts.mayBeUnlogged.proposals
+        : facts.mayBeUnlogged.votes,
   );
   const stepLimit = Math.min(maxSteps, Number.MAX_SAFE_INTEGER); // The limit must be finite, or the used budget could not be computed.
   const budget = { left: stepLimit };
@@ -132,7 +132,7 @@ function bisectPrefix(
   compiledTrace: CompiledTrace,
   maxSteps: number,
   isTooLong: (outcome: ExplanationOutcome) => boolean,
-): { readonly before: number; readonly witness: Witness | undefined } {
+): { readonly prefixLength: number; readonly witness: Witness | undefined } {
   const { events } = compiledTrace.trace;
   let [prefixLength, tooLongLength, witness]: [number, number, Witness | undefined] = [
     0,
@@ -149,7 +149,7 @@ function bisectPrefix(
         outcome.kind === 'explained' ? outcome.witness : undefined,
       ];
   }
-  return { before: prefixLength, witness };
+  return { prefixLength, witness };
 }
 
 /**
@@ -161,7 +161,7 @@ const PROBE_BUDGET_DIVISOR = 8;
 const lastExplainedLine = (compiledTrace: CompiledTrace, maxSteps: number): number | undefined => {
   const { events } = compiledTrace.trace;
   if (events.length > MAX_EXPLAINED_EVENTS) return undefined;
-  const { before: prefixLength } = bisectPrefix(
+  const { prefixLength } = bisectPrefix(
     compiledTrace,
     Math.ceil(maxSteps / PROBE_BUDGET_DIVISOR),
     ({ kind }) => kind !== 'explained',
@@ -175,7 +175,7 @@ const lastExplainedLine = (compiledTrace: CompiledTrace, maxSteps: number): numb
  */
 export function firstContradiction(compiledTrace: CompiledTrace, maxSteps: number): Contradiction {
   const { events } = compiledTrace.trace;
-  const { before: prefixLength, witness } = bisectPrefix(
+  const { prefixLength, witness } = bisectPrefix(
     compiledTrace,
     maxSteps,
     ({ kind }) => kind === 'contradiction',

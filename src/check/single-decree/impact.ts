@@ -20,12 +20,12 @@ const BELOW_PROMISE_RULES: ReadonlySet<string> = new Set(['promise-kept', 'promi
 
 export class ImpactSearch {
   /** The violation with the worst impact so far. The earliest one wins a tie. */
-  worst: { readonly finding: Finding; readonly consequence: Consequence } | undefined;
-  private processedCount = 0;
+  worstViolation: { readonly finding: Finding; readonly consequence: Consequence } | undefined;
+  private processedFindingCount = 0;
 
   constructor(
     private readonly checker: ClassifyingContext,
-    private readonly explorations: ImpactSearchBudget,
+    private readonly searchBudget: ImpactSearchBudget,
   ) {}
 
   /**
@@ -34,11 +34,11 @@ export class ImpactSearch {
    */
   update(): void {
     const { findings, resolutions } = this.checker;
-    if (findings.length === this.processedCount) return;
+    if (findings.length === this.processedFindingCount) return;
     const newFindings = findings
-      .slice(this.processedCount)
+      .slice(this.processedFindingCount)
       .filter((finding) => !resolutions.has(finding));
-    this.processedCount = findings.length;
+    this.processedFindingCount = findings.length;
     const safetyFindings = newFindings.filter(isSafetyFinding);
     if (safetyFindings[0] !== undefined && this.needsSearch(safetyFindings))
       this.recordIfWorse(safetyFindings[0], this.search(safetyFindings[0]));
@@ -47,23 +47,23 @@ export class ImpactSearch {
   }
 
   private needsSearch(safetyFindings: readonly Finding[]): boolean {
-    if (this.worst === undefined) return true;
+    if (this.worstViolation === undefined) return true;
     const isCounterexample = safetyFindings.some(({ severity }) => severity === 'consensus');
-    return !isCounterexample && this.worst.consequence.kind !== 'disagreement';
+    return !isCounterexample && this.worstViolation.consequence.kind !== 'disagreement';
   }
 
   private recordIfWorse(finding: Finding, impactResult: Consequence): void {
     if (
-      this.worst === undefined ||
-      IMPACT_SEVERITY[impactResult.kind] > IMPACT_SEVERITY[this.worst.consequence.kind]
+      this.worstViolation === undefined ||
+      IMPACT_SEVERITY[impactResult.kind] > IMPACT_SEVERITY[this.worstViolation.consequence.kind]
     )
-      this.worst = { finding, consequence: impactResult };
+      this.worstViolation = { finding, consequence: impactResult };
   }
 
   private search(finding: Finding): Consequence {
-    if (this.explorations.left-- <= 0) {
+    if (this.searchBudget.left-- <= 0) {
       const reason =
-        this.worst === undefined
+        this.worstViolation === undefined
           ? 'it was not explored, as other wrong lines go first'
           : `only the first ${DEFAULT_MAX_IMPACT_SEARCHES} wrong lines are explored`;
       return { kind: 'unknown', reason };
@@ -84,15 +84,15 @@ export class ImpactSearch {
    * reaches, and that state may already be unsafe.
    */
   private wasUnsafeBefore({ line }: Finding): boolean {
-    const { compiled, resolutions } = this.checker;
+    const { symbols, resolutions } = this.checker;
     if (
       ![...resolutions.keys()].some(
         (earlierFinding) => isSafetyFinding(earlierFinding) && earlierFinding.line < line,
       )
     )
       return false;
-    const priorChecker = createCheckerContext(compiled);
-    for (const tracedEvent of compiled.trace.events)
+    const priorChecker = createCheckerContext(symbols);
+    for (const tracedEvent of symbols.trace.events)
       if (tracedEvent.line < line) checkEvent(priorChecker, tracedEvent.event, tracedEvent.line);
     return this.searchFrom(priorChecker).kind === 'disagreement';
   }
@@ -100,14 +100,16 @@ export class ImpactSearch {
   private searchFrom(checker: CheckerContext<CompiledTrace>): Consequence {
     const { state } = checker;
     const chosenOrDecidedValues = [...state.chosen, ...state.decided];
-    return searchImpact(checker.compiled, {
+    return searchImpact(checker.symbols, {
       cluster: state.cluster,
       decided: chosenOrDecidedValues,
-      begunAgain: state.reopenedBallots,
+      reopenedBallots: state.reopenedBallots,
       // An unrequested value that is already chosen violates validity without any search, so it is
       // left out.
-      madeUp: unrequestedValues(checker).filter((value) => !chosenOrDecidedValues.includes(value)),
-      limits: this.explorations,
+      unrequestedValues: unrequestedValues(checker).filter(
+        (value) => !chosenOrDecidedValues.includes(value),
+      ),
+      limits: this.searchBudget,
     });
   }
 
@@ -122,7 +124,7 @@ export class ImpactSearch {
     line,
     because: [promiseLine = 0],
   }: Finding): boolean {
-    const { header, events } = this.checker.compiled.trace;
+    const { header, events } = this.checker.symbols.trace;
     if (!BELOW_PROMISE_RULES.has(rule) || header.durable === 'none') return false;
     const crashesAndRestarts = events.filter(
       (tracedEvent) =>

@@ -132,14 +132,14 @@ export function linearizeWithInferredFields(
   parts: JoinedParts,
   visibility?: Visibility,
 ): MergedTrace {
-  const bareEvents = [...parts.byNode.values()].flat().map(({ event }) => event);
+  const bareEvents = [...parts.eventsByNode.values()].flat().map(({ event }) => event);
   const build = ({ header, fillIn }: Completion): MergedTrace =>
     linearize(
       {
         ...parts,
         header,
-        byNode: new Map(
-          [...parts.byNode].map(([node, nodeEvents]) => [
+        eventsByNode: new Map(
+          [...parts.eventsByNode].map(([node, nodeEvents]) => [
             node,
             nodeEvents.map((partEvent) => ({ ...partEvent, event: fillIn(partEvent.event) })),
           ]),
@@ -235,12 +235,12 @@ function inferReport(
   castVotes: readonly ReportedVote[],
   valueGuesser: BallotValueGuesser,
 ): ReportedVote[] {
-  const lowerVotes = castVotes.filter((vote) => valueGuesser.isBelow(vote.ballot, ballot));
+  const lowerVotes = castVotes.filter((vote) => valueGuesser.isBallotBelow(vote.ballot, ballot));
   return lowerVotes.length === 0
     ? []
     : [
         lowerVotes.reduce((highestVote, vote) =>
-          valueGuesser.isBelow(highestVote.ballot, vote.ballot) ? vote : highestVote,
+          valueGuesser.isBallotBelow(highestVote.ballot, vote.ballot) ? vote : highestVote,
         ),
       ];
 }

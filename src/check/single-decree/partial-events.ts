@@ -125,12 +125,12 @@ const PROMISE_RULES = [
 
 export class OmissionCounter {
   /** The number of partially logged events. */
-  lines = 0;
+  partialEventCount = 0;
   private readonly assumedExerciseCounts = new Map<string, number>();
 
-  see(event: TraceEvent): void {
+  recordEvent(event: TraceEvent): void {
     if (!isPartiallyLogged(event)) return;
-    this.lines += 1;
+    this.partialEventCount += 1;
     // A promise without a slot exercises the rules once in every slot.
     const count = event.kind === 'promise' && event.slot === undefined ? Infinity : 1;
     for (const rule of AFFECTED_RULES_BY_KIND[event.kind] ?? [])
@@ -171,7 +171,7 @@ export function withoutAssumedCoverage(
   omissions: OmissionCounter,
   assumptions: readonly (Pick<TraceAssumptions, 'values' | 'promises'> | undefined)[],
 ): Analysis {
-  if (omissions.lines === 0) return analysis;
+  if (omissions.partialEventCount === 0) return analysis;
   const hasAssumedValues = assumptions.some((assumption) => assumption?.values === true);
   const hasDroppedPromises = assumptions.some((assumption) => assumption?.promises === true);
   const violatedRules = new Set(analysis.findings.map(({ rule }) => rule));
@@ -185,6 +185,6 @@ export function withoutAssumedCoverage(
     exercised: exerciseCounts,
     tested: isTested(exerciseCounts),
     notTested: findUntestedRules(exerciseCounts),
-    untold: { lines: omissions.lines, supposes: hasAssumedValues },
+    untold: { lines: omissions.partialEventCount, supposes: hasAssumedValues },
   };
 }

@@ -44,11 +44,11 @@ export function readDecision(
   }
   checkUnrequestedValues(checker);
   search.update();
-  return analysisOf(checker, search.worst, maxErrors);
+  return analysisOf(checker, search.worstViolation, maxErrors);
 }
 
 function checkHeader({
-  compiled: compiledTrace,
+  symbols: compiledTrace,
   exercised,
   findings,
 }: CheckerContext<CompiledTrace>): void {
@@ -69,10 +69,10 @@ function checkHeader({
 
 function analysisOf(
   checker: ClassifyingContext,
-  worstImpact: ImpactSearch['worst'],
+  worstImpact: ImpactSearch['worstViolation'],
   maxErrors: number,
 ): Analysis {
-  const { compiled: compiledTrace, exercised, resolutions } = checker;
+  const { symbols: compiledTrace, exercised, resolutions } = checker;
   const findings = checker.findings.filter((finding) => !resolutions.has(finding));
   const consensusFinding = findings.find(({ severity }) => severity === 'consensus');
   const firstViolation =

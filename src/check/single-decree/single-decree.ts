@@ -30,7 +30,7 @@ export function analyzeUnordered(
   // `cause` fields contradict each other.
   const hasNoOrder = analysis.first === undefined && analysis.unexplained.size > 0;
   const gaps = hasNoOrder ? [...analysis.gaps, { kind: 'no-valid-order' as const }] : analysis.gaps;
-  return accountForOmittedFields({ ...analysis, gaps }, [...parts.byNode.values()].flat());
+  return accountForOmittedFields({ ...analysis, gaps }, [...parts.eventsByNode.values()].flat());
 }
 
 function accountForOmittedFields(
@@ -38,7 +38,7 @@ function accountForOmittedFields(
   loggedEvents: readonly TracedEvent[],
 ): Analysis {
   const omissions = new OmissionCounter();
-  for (const { event } of loggedEvents) omissions.see(event);
+  for (const { event } of loggedEvents) omissions.recordEvent(event);
   const analysisWithRealCoverage = withoutAssumedCoverage(analysis, omissions, [
     analysis.trace.supposed,
   ]);

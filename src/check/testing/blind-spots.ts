@@ -29,12 +29,12 @@ export class OracleBlindSpots {
     this.loggedKinds = new Set(
       log.complete.filter((kind) => events.some((event) => event.kind === kind)),
     );
-    this.hasOpenStart = this.sequences.map((sequence) => this.startsLate(sequence));
+    this.hasOpenStart = this.sequences.map((sequence) => this.startsMidRun(sequence));
   }
 
   /** Returns true if the node may take a step of this kind at this point without logging it. */
-  canHide(node: NodeId, kind: Kind, progress: Progress): boolean {
-    if (this.hidesEverywhere(kind)) return true;
+  canBeUnlogged(node: NodeId, kind: Kind, progress: Progress): boolean {
+    if (this.isKindUnlogged(kind)) return true;
     const { hasEventCount, order } = this.log;
     if (!this.loggedNodes.has(node)) return !hasEventCount || this.loggedNodes.size < 2;
     const index = this.sequenceOf(node);
@@ -45,7 +45,7 @@ export class OracleBlindSpots {
     return progress[index] === 0 && this.hasOpenStart[index]!;
   }
 
-  hidesEverywhere(kind: Kind): boolean {
+  isKindUnlogged(kind: Kind): boolean {
     return this.log.isLossy || !this.loggedKinds.has(kind);
   }
 
@@ -59,8 +59,7 @@ export class OracleBlindSpots {
       ({ at }, position) => at === node && position >= progress[index]!,
     );
     return (
-      nextEvent?.kind === 'crash' ||
-      (nextEvent?.kind === 'restart' && this.hidesEverywhere('crash'))
+      nextEvent?.kind === 'crash' || (nextEvent?.kind === 'restart' && this.isKindUnlogged('crash'))
     );
   }
 
@@ -68,7 +67,7 @@ export class OracleBlindSpots {
     return this.log.order === 'total' ? 0 : NODES.indexOf(node);
   }
 
-  private startsLate(sequence: readonly LogEvent[]): boolean {
+  private startsMidRun(sequence: readonly LogEvent[]): boolean {
     const { profile } = this.log;
     if (profile === 'synod' || profile === 'fast') return false;
     const [firstPosition = Infinity] = sequence.flatMap(

@@ -2,18 +2,18 @@
 export class BranchCounts {
   private readonly counts = new Map<string, number>();
 
-  constructor(private readonly cases: number) {}
+  constructor(private readonly caseCount: number) {}
 
   add(branch: string): void {
     this.counts.set(branch, (this.counts.get(branch) ?? 0) + 1);
   }
 
   /** Throws unless at least `percent` of the cases reached the branch. */
-  require(branch: string, percent: number): void {
+  assertReached(branch: string, percent: number): void {
     const count = this.counts.get(branch) ?? 0;
-    if (count * 100 < this.cases * percent)
+    if (count * 100 < this.caseCount * percent)
       throw new Error(
-        `Only ${count} of ${this.cases} cases reached "${branch}"; expected ${percent}%`,
+        `Only ${count} of ${this.caseCount} cases reached "${branch}"; expected ${percent}%`,
       );
   }
 }

@@ -56,17 +56,17 @@ interface SearchState {
 /** The inputs that are constant during one search. */
 interface SearchInput {
   readonly sequences: readonly (readonly TraceEvent[])[];
-  readonly ids: readonly string[];
+  readonly acceptorIds: readonly string[];
   readonly quorums: { readonly phase1: readonly number[][]; readonly phase2: readonly number[][] };
-  readonly hides: (kind: string) => boolean;
+  readonly isKindUnlogged: (kind: string) => boolean;
   /** All ballots that a run may use. */
   readonly ballots: readonly number[];
   /**
    * Returns the values that may have been proposed in a ballot. If the trace names a value for the
    * ballot, only that value is returned.
    */
-  readonly valuesIn: (ballot: number) => readonly string[];
-  readonly decided: readonly string[];
+  readonly candidateValuesOf: (ballot: number) => readonly string[];
+  readonly decidedValues: readonly string[];
 }
 
 const toJson = (value: unknown): string => JSON.stringify(value);
@@ -176,13 +176,15 @@ function buildSearchInput({ header, events }: Trace, ballots: readonly number[])
   const relevantEvents = events
     .map(({ event }) => event)
     .filter(({ kind }) => !['prepare', 'nack', 'propose'].includes(kind));
-  const ids = header.nodes.filter(({ roles }) => roles.includes('acceptor')).map(({ id }) => id);
+  const acceptorIds = header.nodes
+    .filter(({ roles }) => roles.includes('acceptor'))
+    .map(({ id }) => id);
   const quorumSizes =
     header.quorums.kind === 'flexible'
       ? header.quorums
-      : { phase1: (ids.length >> 1) + 1, phase2: (ids.length >> 1) + 1 };
+      : { phase1: (acceptorIds.length >> 1) + 1, phase2: (acceptorIds.length >> 1) + 1 };
   const quorumsOfSize = (size: number): number[][] =>
-    subsets(ids.map((_, index) => index)).filter((set) => set.length === size);
+    subsets(acceptorIds.map((_, index) => index)).filter((set) => set.length === size);
   const nodes = unique(relevantEvents.map(({ at }) => at));
   const values = unique([
     '"x"',
@@ -202,15 +204,15 @@ function buildSearchInput({ header, events }: Trace, ballots: readonly number[])
               .filter(({ at }) => at === node)
               .sort((a, b) => Number(a.i) - Number(b.i)),
           ),
-    ids,
+    acceptorIds,
     quorums: {
       phase1: quorumsOfSize(quorumSizes.phase1),
       phase2: quorumsOfSize(quorumSizes.phase2),
     },
-    hides: (kind) => !header.complete.includes(kind),
+    isKindUnlogged: (kind) => !header.complete.includes(kind),
     ballots,
-    valuesIn: (ballot) => namedValues.get(ballot) ?? values,
-    decided: decidedValuesOf(relevantEvents),
+    candidateValuesOf: (ballot) => namedValues.get(ballot) ?? values,
+    decidedValues: decidedValuesOf(relevantEvents),
   };
 }
 
@@ -234,7 +236,7 @@ function search(input: SearchInput, maxSteps: number): boolean | undefined {
     {
       progress: input.sequences.map(() => 0),
       accepts: {},
-      acceptors: input.ids.map(() => acceptor),
+      acceptors: input.acceptorIds.map(() => acceptor),
     },
   ];
   for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
@@ -274,7 +276,7 @@ function createKeyFunction(input: SearchInput): (state: SearchState) => string {
     isDown,
   }: Acceptor): unknown => [
     votes,
-    input.hides('accepted') || [announcedVotes, reportableVotes],
+    input.isKindUnlogged('accepted') || [announcedVotes, reportableVotes],
     promisedBallot,
     isDown,
   ];
@@ -291,7 +293,7 @@ function satisfiesAgreement(input: SearchInput, state: SearchState): boolean {
   const chosenValues = input.ballots
     .filter((ballot) => isChosen(input, state, state.accepts[ballot], ballot))
     .map((ballot) => state.accepts[ballot]);
-  return unique([...chosenValues, ...input.decided]).length <= 1;
+  return unique([...chosenValues, ...input.decidedValues]).length <= 1;
 }
 
 const isChosen = (
@@ -328,7 +330,7 @@ function applyEvent(
   state: SearchState,
   event: TraceEvent,
 ): Iterable<SearchState> {
-  const acceptorIndex = input.ids.indexOf(event.at);
+  const acceptorIndex = input.acceptorIds.indexOf(event.at);
   switch (event.kind) {
     case 'promise':
       return applyPromise(input, state, acceptorIndex, event);
@@ -343,7 +345,7 @@ function applyEvent(
       const [ballot, value] = [toNumber(event.ballot), toJson(event.value)];
       const { votes, reportableVotes } = state.acceptors[acceptorIndex]!;
       if (
-        !input.hides('accepted') &&
+        !input.isKindUnlogged('accepted') &&
         votes[ballot] === value &&
         reportableVotes[ballot] === undefined
       )
@@ -423,7 +425,8 @@ function applyPromise(
   if (
     !votes.every(
       ([ballot, value]) =>
-        (input.hides('accepted') ? acceptor.votes : acceptor.reportableVotes)[ballot] === value,
+        (input.isKindUnlogged('accepted') ? acceptor.votes : acceptor.reportableVotes)[ballot] ===
+        value,
     )
   )
     return [];
@@ -463,7 +466,7 @@ function applyVote(
   const proposedStates =
     state.accepts[ballot] === value
       ? [state]
-      : input.hides('accept')
+      : input.isKindUnlogged('accept')
         ? [...applyProposal(input, state, { ballot, value })]
         : [];
   return proposedStates
@@ -481,7 +484,7 @@ const applyAnyVote = (
 ): SearchState[] =>
   input.ballots.flatMap((ballot) =>
     input
-      .valuesIn(ballot)
+      .candidateValuesOf(ballot)
       .flatMap((value) => applyVote(input, state, acceptorIndex, { ballot, value })),
   );
 
@@ -522,7 +525,7 @@ function* applyProposal(
   for (const quorum of input.quorums.phase1) {
     if (
       namedQuorum !== undefined &&
-      !quorum.every((acceptorIndex) => namedQuorum.includes(input.ids[acceptorIndex]!))
+      !quorum.every((acceptorIndex) => namedQuorum.includes(input.acceptorIds[acceptorIndex]!))
     )
       continue;
     for (const collectedPromises of collectPromises(input, nextState, ballot, quorum))
@@ -555,7 +558,7 @@ const collectPromises = (
             state: partialQuorum.state,
             reports: [...partialQuorum.reports, report],
           }));
-        if (!input.hides('promise')) return loggedPromises;
+        if (!input.isKindUnlogged('promise')) return loggedPromises;
         const reports = [
           null,
           ...ballotsOf(acceptor.votes).map(
@@ -593,9 +596,9 @@ function hasVoteQuorum(
   state: SearchState,
   { value, ballot, quorum }: DecidedEvent,
 ): boolean {
-  const namedVoters = quorum?.map((id) => input.ids.indexOf(id));
+  const namedVoters = quorum?.map((id) => input.acceptorIds.indexOf(id));
   const acceptors = state.acceptors.map((acceptor) =>
-    input.hides('accepted') ? acceptor : { ...acceptor, votes: acceptor.announcedVotes },
+    input.isKindUnlogged('accepted') ? acceptor : { ...acceptor, votes: acceptor.announcedVotes },
   );
   const hasVotesIn = (ballotOfVotes: number): boolean =>
     (namedVoters ?? []).every(
@@ -620,9 +623,9 @@ function hasVoteQuorum(
  * here but when a proposal uses them, because placing them earlier would allow no additional runs.
  */
 function* hiddenSteps(input: SearchInput, state: SearchState): Generator<SearchState> {
-  for (const acceptorIndex of input.ids.keys())
+  for (const acceptorIndex of input.acceptorIds.keys())
     if (
-      (input.hides('accepted') || mayCrashBeforeLogging(input, state, acceptorIndex)) &&
+      (input.isKindUnlogged('accepted') || mayCrashBeforeLogging(input, state, acceptorIndex)) &&
       mustVoteNow(input, state, acceptorIndex)
     )
       yield* applyAnyVote(input, state, acceptorIndex);
@@ -633,7 +636,7 @@ function* hiddenSteps(input: SearchInput, state: SearchState): Generator<SearchS
  * later in the trace.
  */
 const mayCrashBeforeLogging = (
-  { sequences, ids }: SearchInput,
+  { sequences, acceptorIds }: SearchInput,
   { progress, acceptors }: SearchState,
   acceptorIndex: number,
 ): boolean =>
@@ -642,7 +645,8 @@ const mayCrashBeforeLogging = (
     list
       .slice(progress[index])
       .some(
-        ({ at, kind }) => at === ids[acceptorIndex] && (kind === 'crash' || kind === 'restart'),
+        ({ at, kind }) =>
+          at === acceptorIds[acceptorIndex] && (kind === 'crash' || kind === 'restart'),
       ),
   );
 
@@ -660,9 +664,10 @@ function mustVoteNow(
     const event = sequence[progress[index]!];
     return (
       event !== undefined &&
-      (event.at === input.ids[acceptorIndex] ||
+      (event.at === input.acceptorIds[acceptorIndex] ||
         event.kind === 'decided' ||
-        (input.hides('promise') && (event.kind === 'accept' || input.hides('accept'))))
+        (input.isKindUnlogged('promise') &&
+          (event.kind === 'accept' || input.isKindUnlogged('accept'))))
     );
   });
 }

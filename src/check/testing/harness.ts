@@ -39,7 +39,7 @@ export function checkMultiPaxos(
     options,
   );
   for (const { event, line } of trace.events) {
-    blindSpots.survey.see(event, line);
+    blindSpots.survey.recordEvent(event, line);
     monitor.push(event, line);
   }
   return decideVerdict(monitor.diagnose(trace).finish(), blindSpots);

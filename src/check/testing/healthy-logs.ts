@@ -6,7 +6,7 @@ import { Random } from './random.js';
 
 /** Returns a random quorum: the leader, then one or both of the other nodes. */
 function quorumWith(leader: NodeId, random: Random): NodeId[] {
-  const absentNode = random.percent(33) ? random.pick(NODES) : undefined;
+  const absentNode = random.percentChance(33) ? random.pick(NODES) : undefined;
   return [leader, ...NODES.filter((node) => node !== leader && node !== absentNode)];
 }
 
@@ -14,7 +14,7 @@ function* multiPaxosEvents(random: Random, electionChance: number): Generator<Lo
   let ballot = 0;
   let leader: NodeId = 'n1';
   for (let slot = 1; slot <= 200; slot++) {
-    if (slot === 1 || random.percent(electionChance)) {
+    if (slot === 1 || random.percentChance(electionChance)) {
       ballot++;
       leader = random.pick(NODES);
       for (const at of quorumWith(leader, random))
@@ -34,7 +34,7 @@ function* wholeLogEvents(random: Random, electionChance: number): Generator<LogE
   let leader: NodeId = 'n1';
   let upto = 0;
   for (let step = 0; step < 200; step++) {
-    if (step === 0 || random.percent(electionChance)) {
+    if (step === 0 || random.percentChance(electionChance)) {
       ballot++;
       const electors = quorumWith(random.pick(NODES), random);
       leader = electors.reduce((bestNode, node) =>
@@ -46,7 +46,7 @@ function* wholeLogEvents(random: Random, electionChance: number): Generator<LogE
       yield { at: leader, kind: 'accept', ballot, upto };
     }
     yield { at: leader, kind: 'accept', ballot, upto: ++upto };
-    const voters = random.percent(15) ? [leader] : quorumWith(leader, random);
+    const voters = random.percentChance(15) ? [leader] : quorumWith(leader, random);
     for (const at of voters) {
       logEnds[at] = [ballot, upto];
       yield { at, kind: 'accepted', ballot, upto };

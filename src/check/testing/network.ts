@@ -55,7 +55,7 @@ export class Network {
 
   /** Sends a message to all recipients. One copy is often dropped, so that quorums differ. */
   broadcast(receive: (node: NodeId) => void, recipients: readonly NodeId[] = NODES): void {
-    const droppedRecipient = this.random.percent(40) ? this.random.pick(NODES) : undefined;
+    const droppedRecipient = this.random.percentChance(40) ? this.random.pick(NODES) : undefined;
     for (const node of recipients)
       if (node !== droppedRecipient) this.send(node, () => receive(node));
   }
@@ -71,23 +71,23 @@ export class Network {
     for (let step = 0; step < steps; step++) {
       const node = random.pick(NODES);
       const electionChance = ballot === 0 ? 100 : this.inFlight.length === 0 ? 25 : 2;
-      if (this.crashedNodes.has(node) && random.percent(60)) {
+      if (this.crashedNodes.has(node) && random.percentChance(60)) {
         this.crashedNodes.delete(node);
         this.log({ at: node, kind: 'restart', ...protocol.recover(node) });
       } else if (this.crashedNodes.has(node)) this.deliver();
-      else if (ballot < ballots && random.percent(electionChance))
+      else if (ballot < ballots && random.percentChance(electionChance))
         protocol.startBallot(node, ++ballot);
-      else if (this.inFlight.length > 0 && random.percent(2)) this.crash(node);
-      else if (this.inFlight.length === 0 || random.percent(25)) protocol.propose(node);
+      else if (this.inFlight.length > 0 && random.percentChance(2)) this.crash(node);
+      else if (this.inFlight.length === 0 || random.percentChance(25)) protocol.propose(node);
       else this.deliver();
     }
   }
 
   private deliver(): void {
-    const index = this.random.below(this.inFlight.length);
+    const index = this.random.intBelow(this.inFlight.length);
     const message = this.inFlight[index];
     if (message === undefined || this.crashedNodes.has(message.to)) return;
-    const isDuplicated = this.random.percent(10);
+    const isDuplicated = this.random.percentChance(10);
     if (!isDuplicated) this.inFlight.splice(index, 1);
     message.receive();
   }

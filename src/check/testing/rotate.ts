@@ -23,10 +23,10 @@ export const unrotatedFiles = (log: GeneratedLog): LogFile[] =>
  */
 export function rotate({ name, text }: LogFile, random: Random): LogFile[] {
   const [header, ...lines] = text.split(/(?<=\n)/);
-  const starts = [...new Set([0, random.below(lines.length), random.below(lines.length)])];
+  const starts = [...new Set([0, random.intBelow(lines.length), random.intBelow(lines.length)])];
   starts.sort((a, b) => a - b);
-  const usesDates = random.percent(50);
-  const repeatsHeader = random.percent(50);
+  const usesDates = random.percentChance(50);
+  const repeatsHeader = random.percentChance(50);
   return starts.map((start, index) => {
     const age = starts.length - 1 - index;
     const suffix = age === 0 ? '' : usesDates ? `-2026030${index + 1}` : `.${age}`;

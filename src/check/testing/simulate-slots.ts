@@ -19,14 +19,14 @@ interface NodeState {
   /** The latest vote in each slot. */
   readonly votes: Map<number, Vote>;
   /** The decided slots, or the decided ballots of a register. */
-  readonly decided: Set<number>;
+  readonly decidedInstances: Set<number>;
   leadership: Leadership | undefined;
 }
 
 const newNode = (): NodeState => ({
   promised: 0,
   votes: new Map(),
-  decided: new Set(),
+  decidedInstances: new Set(),
   leadership: undefined,
 });
 
@@ -42,14 +42,14 @@ export class SlotProtocol implements Protocol {
     private readonly network: Network,
     private readonly random: Random,
   ) {
-    this.firstSlot = profile === 'multi' ? random.below(2) : 0;
+    this.firstSlot = profile === 'multi' ? random.intBelow(2) : 0;
     this.endSlot = this.firstSlot + (profile === 'multi' ? options.slots : 1);
-    this.decisionsNameBallot = profile === 'register' || random.percent(50);
+    this.decisionsNameBallot = profile === 'register' || random.percentChance(50);
   }
 
   startBallot(node: NodeId, ballot: number): void {
     let from = this.firstSlot;
-    while (this.profile === 'multi' && this.nodes[node].decided.has(from)) from++;
+    while (this.profile === 'multi' && this.nodes[node].decidedInstances.has(from)) from++;
     const leadership: Leadership = {
       node,
       ballot,
@@ -59,7 +59,7 @@ export class SlotProtocol implements Protocol {
       isFast: false,
     };
     this.nodes[node].leadership = leadership;
-    this.network.log({ at: node, kind: 'prepare', ballot, ...this.inMulti({ from }) });
+    this.network.log({ at: node, kind: 'prepare', ballot, ...this.multiPaxosFields({ from }) });
     this.network.broadcast((acceptor) => this.onPrepare(acceptor, leadership, from));
   }
 
@@ -76,7 +76,13 @@ export class SlotProtocol implements Protocol {
       return;
     }
     const value = adoptedValue ?? `v${ballot}${this.profile === 'multi' ? `.${slot}` : ''}`;
-    this.network.log({ at: node, kind: 'accept', ballot, ...this.inMulti({ slot }), value });
+    this.network.log({
+      at: node,
+      kind: 'accept',
+      ballot,
+      ...this.multiPaxosFields({ slot }),
+      value,
+    });
     this.network.broadcast((acceptor) => this.onAccept(acceptor, leadership, slot, value));
   }
 
@@ -87,14 +93,14 @@ export class SlotProtocol implements Protocol {
       state.promised = 0;
       state.votes.clear();
     }
-    if (this.random.percent(30)) return {};
+    if (this.random.percentChance(30)) return {};
     return {
       promised: state.promised === 0 ? [] : state.promised,
       votes: [...state.votes.values()],
     };
   }
 
-  private inMulti<T extends object>(fields: T): T | undefined {
+  private multiPaxosFields<T extends object>(fields: T): T | undefined {
     return this.profile === 'multi' ? fields : undefined;
   }
 
@@ -111,7 +117,13 @@ export class SlotProtocol implements Protocol {
       this.options.mutant === 'promise-omits-vote'
         ? []
         : [...state.votes.values()].filter(({ slot = 0 }) => slot >= from);
-    this.network.log({ at: node, kind: 'promise', ballot, ...this.inMulti({ from }), votes });
+    this.network.log({
+      at: node,
+      kind: 'promise',
+      ballot,
+      ...this.multiPaxosFields({ from }),
+      votes,
+    });
     this.network.send(leadership.node, () => {
       if (!this.isLeading(leadership) || leadership.reports.has(node)) return;
       leadership.reports.set(node, votes);
@@ -149,11 +161,11 @@ export class SlotProtocol implements Protocol {
     if (!isRepeat && ballot < state.promised && mutant !== 'votes-below-promise') return;
 
     const value =
-      mutant === 'votes-for-unproposed' && this.random.percent(30) ? 'z' : proposedValue;
-    const vote = { ballot, ...this.inMulti({ slot }), value };
+      mutant === 'votes-for-unproposed' && this.random.percentChance(30) ? 'z' : proposedValue;
+    const vote = { ballot, ...this.multiPaxosFields({ slot }), value };
     state.promised = Math.max(state.promised, ballot);
     state.votes.set(slot, vote);
-    if (this.random.percent(3)) {
+    if (this.random.percentChance(3)) {
       // The vote is durable, but the node crashes before it logs or sends it.
       this.network.crash(node);
       return;
@@ -171,13 +183,13 @@ export class SlotProtocol implements Protocol {
     if (voters.size !== (this.options.mutant === 'decides-on-one-vote' ? 1 : quorum)) return;
 
     const { ballot } = leadership;
-    const decision = { ...this.inMulti({ slot }), value };
+    const decision = { ...this.multiPaxosFields({ slot }), value };
     this.network.log({ at: leadership.node, kind: 'chosen', ballot, ...decision });
     this.network.broadcast((node) => {
-      const { decided } = this.nodes[node];
+      const { decidedInstances } = this.nodes[node];
       const instance = this.profile === 'register' ? ballot : slot;
-      if (decided.has(instance)) return;
-      decided.add(instance);
+      if (decidedInstances.has(instance)) return;
+      decidedInstances.add(instance);
       const ballotField = this.decisionsNameBallot && { ballot };
       this.network.log({ at: node, kind: 'decided', ...ballotField, ...decision });
     });

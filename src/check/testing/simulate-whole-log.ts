@@ -9,21 +9,26 @@ import type { Random } from './random.js';
 interface Leadership {
   readonly node: NodeId;
   readonly ballot: number;
-  readonly supporters: Set<NodeId>;
+  readonly promisingNodes: Set<NodeId>;
   /** The longest log that each node has acknowledged. */
-  readonly acknowledged: Map<NodeId, number>;
+  readonly acknowledgedLengths: Map<NodeId, number>;
   isElected: boolean;
-  chosen: number;
+  chosenLength: number;
 }
 
 interface NodeState {
-  promised: number;
+  promisedBallot: number;
   entries: Entries;
-  decided: number;
+  decidedLength: number;
   leadership: Leadership | undefined;
 }
 
-const newNode = (): NodeState => ({ promised: 0, entries: [], decided: 0, leadership: undefined });
+const newNode = (): NodeState => ({
+  promisedBallot: 0,
+  entries: [],
+  decidedLength: 0,
+  leadership: undefined,
+});
 
 const nodesOtherThan = (node: NodeId): NodeId[] => NODES.filter((otherNode) => otherNode !== node);
 
@@ -40,10 +45,10 @@ export class WholeLogProtocol implements Protocol {
     const leadership: Leadership = {
       node,
       ballot,
-      supporters: new Set([node]),
-      acknowledged: new Map(),
+      promisingNodes: new Set([node]),
+      acknowledgedLengths: new Map(),
       isElected: false,
-      chosen: 0,
+      chosenLength: 0,
     };
     this.nodes[node].leadership = leadership;
     this.network.log({ at: node, kind: 'prepare', ballot });
@@ -67,24 +72,27 @@ export class WholeLogProtocol implements Protocol {
     const state = this.nodes[node];
     state.leadership = undefined;
     if (this.options.mutant === 'restart-forgets') {
-      state.promised = 0;
+      state.promisedBallot = 0;
       state.entries = [];
     }
-    if (this.random.percent(30)) return {};
-    return { promised: state.promised === 0 ? [] : state.promised, log: ballotEnds(state.entries) };
+    if (this.random.percentChance(30)) return {};
+    return {
+      promised: state.promisedBallot === 0 ? [] : state.promisedBallot,
+      log: ballotEnds(state.entries),
+    };
   }
 
   private isLeading(leadership: Leadership): boolean {
     const state = this.nodes[leadership.node];
-    return state.leadership === leadership && state.promised === leadership.ballot;
+    return state.leadership === leadership && state.promisedBallot === leadership.ballot;
   }
 
   private onPrepare(node: NodeId, leadership: Leadership): void {
     const { mutant } = this.options;
     const state = this.nodes[node];
-    const { ballot, supporters } = leadership;
-    if (ballot <= state.promised) return;
-    state.promised = ballot;
+    const { ballot, promisingNodes } = leadership;
+    if (ballot <= state.promisedBallot) return;
+    state.promisedBallot = ballot;
     const reportedLogEnd = endOf(mutant === 'promise-omits-vote' ? [] : state.entries);
     this.network.log({
       at: node,
@@ -97,8 +105,8 @@ export class WholeLogProtocol implements Protocol {
       if (!this.isLeading(leadership) || leadership.isElected) return;
       const leaderLogEnd = endOf(this.nodes[leadership.node].entries);
       if (!isAhead(reportedLogEnd, leaderLogEnd) || mutant === 'leader-ignores-reports')
-        supporters.add(node);
-      if (supporters.size < MAJORITY && mutant !== 'leader-skips-quorum') return;
+        promisingNodes.add(node);
+      if (promisingNodes.size < MAJORITY && mutant !== 'leader-skips-quorum') return;
       leadership.isElected = true;
       this.replicate(leadership);
     });
@@ -120,31 +128,33 @@ export class WholeLogProtocol implements Protocol {
     const { mutant } = this.options;
     const state = this.nodes[node];
     const { ballot } = leadership;
-    if (ballot < state.promised && mutant !== 'votes-below-promise') return;
+    if (ballot < state.promisedBallot && mutant !== 'votes-below-promise') return;
     const addsEntry =
-      mutant === 'votes-for-unproposed' && node !== leadership.node && this.random.percent(30);
+      mutant === 'votes-for-unproposed' &&
+      node !== leadership.node &&
+      this.random.percentChance(30);
     const entries = addsEntry ? [...proposedEntries, ballot] : proposedEntries;
-    state.promised = Math.max(state.promised, ballot);
+    state.promisedBallot = Math.max(state.promisedBallot, ballot);
     if (!isPrefix(entries, state.entries)) state.entries = entries;
     this.network.log({ at: node, kind: 'accepted', ballot, upto: entries.length });
     this.network.send(leadership.node, () => this.onVote(node, leadership, proposedEntries));
   }
 
   private onVote(voter: NodeId, leadership: Leadership, entries: Entries): void {
-    const { ballot, acknowledged } = leadership;
+    const { ballot, acknowledgedLengths } = leadership;
     const upto = entries.length;
     if (!this.isLeading(leadership)) return;
-    acknowledged.set(voter, Math.max(upto, acknowledged.get(voter) ?? 0));
-    const votes = [...acknowledged.values()].filter((length) => length >= upto).length;
+    acknowledgedLengths.set(voter, Math.max(upto, acknowledgedLengths.get(voter) ?? 0));
+    const votes = [...acknowledgedLengths.values()].filter((length) => length >= upto).length;
     const quorumSize = this.options.mutant === 'decides-on-one-vote' ? 1 : MAJORITY;
     // A leader counts votes only for entries of its own ballot (figure 8 of the Raft paper).
-    if (votes < quorumSize || upto <= leadership.chosen || entries.at(-1) !== ballot) return;
-    leadership.chosen = upto;
+    if (votes < quorumSize || upto <= leadership.chosenLength || entries.at(-1) !== ballot) return;
+    leadership.chosenLength = upto;
     this.network.log({ at: leadership.node, kind: 'chosen', ballot, upto });
     this.network.broadcast((node) => {
       const state = this.nodes[node];
-      if (upto <= state.decided || !isPrefix(entries, state.entries)) return;
-      state.decided = upto;
+      if (upto <= state.decidedLength || !isPrefix(entries, state.entries)) return;
+      state.decidedLength = upto;
       this.network.log({ at: node, kind: 'decided', upto });
     });
   }

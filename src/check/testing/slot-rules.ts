@@ -20,7 +20,7 @@ interface Acceptor {
    * The ballot of a vote that a crash kept from being logged and sent, or 0 if there is none. The
    * vote counts toward a quorum only once the acceptor reports it.
    */
-  readonly unannounced: number;
+  readonly unloggedVoteBallot: number;
   /** For each promised ballot, the ballot of the reported vote, or 0. */
   readonly promises: ByBallot<number>;
 }
@@ -31,7 +31,7 @@ export interface SlotState {
   readonly acceptors: Readonly<Record<NodeId, Acceptor>>;
 }
 
-const NEW_ACCEPTOR: Acceptor = { votes: {}, unannounced: 0, promises: {} };
+const NEW_ACCEPTOR: Acceptor = { votes: {}, unloggedVoteBallot: 0, promises: {} };
 
 const highestBallotIn = (items: ByBallot<unknown>): number =>
   BALLOTS.reduce<number>(
@@ -45,8 +45,8 @@ const withAcceptor = (state: SlotState, node: NodeId, changes: Partial<Acceptor>
 });
 
 const announce = (state: SlotState, node: NodeId, ballot: number): SlotState =>
-  state.acceptors[node].unannounced === ballot
-    ? withAcceptor(state, node, { unannounced: 0 })
+  state.acceptors[node].unloggedVoteBallot === ballot
+    ? withAcceptor(state, node, { unloggedVoteBallot: 0 })
     : state;
 
 export class SlotRules implements CompletionRules<SlotState> {
@@ -57,7 +57,7 @@ export class SlotRules implements CompletionRules<SlotState> {
   };
   private readonly events: readonly LogEvent[];
   /** The events and reported votes of this slot. */
-  private readonly mentions: readonly Partial<Vote>[];
+  private readonly eventsAndVotes: readonly Partial<Vote>[];
   /**
    * The ballots that the search uses: the lowest one that the log mentions, and all higher ones.
    * The lowest ballot needs no phase 1, so adding a lower ballot cannot make the log valid.
@@ -70,22 +70,22 @@ export class SlotRules implements CompletionRules<SlotState> {
     private readonly blindSpots: OracleBlindSpots,
     private readonly slot: number | undefined,
   ) {
-    this.events = log.events.filter((event) => this.concerns(event));
-    this.mentions = this.events.flatMap((event) => [event, ...this.reportedVotes(event)]);
+    this.events = log.events.filter((event) => this.affectsSlot(event));
+    this.eventsAndVotes = this.events.flatMap((event) => [event, ...this.reportedVotes(event)]);
     const lowestMentionedBallot = BALLOTS.find((candidate) =>
-      this.mentions.some(({ ballot }) => ballot === candidate),
+      this.eventsAndVotes.some(({ ballot }) => ballot === candidate),
     );
     this.ballots = BALLOTS.filter((ballot) => ballot >= (lowestMentionedBallot ?? 0));
   }
 
   applyLogged(state: SlotState, event: LogEvent): SlotState[] {
-    if (!this.concerns(event)) return [state];
+    if (!this.affectsSlot(event)) return [state];
     const { at, ballot = 0 } = event;
     const loggedValue = event.any ? ANY_VALUE : event.value;
     const values = loggedValue === undefined ? this.valuesFor(ballot) : [loggedValue];
     switch (event.kind) {
       case 'prepare':
-        return this.lead(state, at, ballot);
+        return this.assignLeader(state, at, ballot);
       case 'promise':
         return this.reportsLastVote(state, event) ? this.promise(state, at, ballot) : [];
       case 'accept':
@@ -111,7 +111,7 @@ export class SlotRules implements CompletionRules<SlotState> {
     const states: SlotState[] = [];
     for (const node of NODES)
       for (const ballot of this.ballots)
-        for (const nextStates of this.hiddenSteps(state, progress, node, ballot))
+        for (const nextStates of this.unloggedSteps(state, progress, node, ballot))
           states.push(...nextStates);
     return states;
   }
@@ -121,21 +121,22 @@ export class SlotRules implements CompletionRules<SlotState> {
    * prepare, promise and proposal only once, so an unlogged step never repeats a logged one of
    * those kinds.
    */
-  private *hiddenSteps(
+  private *unloggedSteps(
     state: SlotState,
     progress: Progress,
     node: NodeId,
     ballot: number,
   ): Generator<SlotState[]> {
     const canHide = (kind: 'prepare' | 'promise' | 'accept'): boolean =>
-      this.blindSpots.canHide(node, kind, progress) &&
+      this.blindSpots.canBeUnlogged(node, kind, progress) &&
       !this.events.some(
         (event) =>
           event.kind === kind &&
           event.ballot === ballot &&
           (kind !== 'promise' || event.at === node),
       );
-    if (!this.isOpen(state, ballot) && canHide('prepare')) yield this.lead(state, node, ballot);
+    if (!this.isBallotPrepared(state, ballot) && canHide('prepare'))
+      yield this.assignLeader(state, node, ballot);
     if (this.needsPhase1(ballot) && state.proposals[ballot] === undefined && canHide('promise'))
       yield this.promise(state, node, ballot);
 
@@ -146,15 +147,17 @@ export class SlotRules implements CompletionRules<SlotState> {
 
     const votes = (): SlotState[] =>
       values.flatMap((value) => this.vote(state, node, ballot, value));
-    if (this.blindSpots.canHide(node, 'accepted', progress))
-      yield ballot === state.acceptors[node].unannounced
+    if (this.blindSpots.canBeUnlogged(node, 'accepted', progress))
+      yield ballot === state.acceptors[node].unloggedVoteBallot
         ? [announce(state, node, ballot)]
         : votes();
     else if (this.blindSpots.isAboutToCrash(node, progress))
-      yield votes().map((votedState) => withAcceptor(votedState, node, { unannounced: ballot }));
+      yield votes().map((votedState) =>
+        withAcceptor(votedState, node, { unloggedVoteBallot: ballot }),
+      );
   }
 
-  private concerns(event: LogEvent): boolean {
+  private affectsSlot(event: LogEvent): boolean {
     return event.slot === undefined ? coversSlot(event, this.slot) : event.slot === this.slot;
   }
 
@@ -171,9 +174,11 @@ export class SlotRules implements CompletionRules<SlotState> {
     const valuesOf = (mentions: readonly Partial<Vote>[]): string[] => [
       ...new Set(mentions.flatMap(({ value }) => value ?? [])),
     ];
-    const valuesInBallot = valuesOf(this.mentions.filter((mention) => mention.ballot === ballot));
+    const valuesInBallot = valuesOf(
+      this.eventsAndVotes.filter((mention) => mention.ballot === ballot),
+    );
     if (valuesInBallot.length > 0 && this.log.profile !== 'fast') return valuesInBallot;
-    const valuesInSlot = this.log.profile === 'register' ? [] : valuesOf(this.mentions);
+    const valuesInSlot = this.log.profile === 'register' ? [] : valuesOf(this.eventsAndVotes);
     return valuesInSlot.length > 0 ? valuesInSlot : [UNNAMED_VALUE];
   }
 
@@ -185,15 +190,15 @@ export class SlotRules implements CompletionRules<SlotState> {
    * Returns true if the ballot's prepare was sent or may be unlogged (rules S9 and S20 in
    * spec/synod.md).
    */
-  private isOpen({ leaders }: SlotState, ballot: number): boolean {
-    return leaders[ballot] !== undefined || this.blindSpots.hidesEverywhere('prepare');
+  private isBallotPrepared({ leaders }: SlotState, ballot: number): boolean {
+    return leaders[ballot] !== undefined || this.blindSpots.isKindUnlogged('prepare');
   }
 
   /**
    * Makes the node the ballot's leader. Returns no state if the ballot already has another leader
    * (rule S10 in spec/synod.md).
    */
-  private lead(state: SlotState, node: NodeId, ballot: number): SlotState[] {
+  private assignLeader(state: SlotState, node: NodeId, ballot: number): SlotState[] {
     if ((state.leaders[ballot] ?? node) !== node) return [];
     return [{ ...state, leaders: { ...state.leaders, [ballot]: node } }];
   }
@@ -203,7 +208,7 @@ export class SlotRules implements CompletionRules<SlotState> {
    */
   private promise(state: SlotState, node: NodeId, ballot: number): SlotState[] {
     const { promises, votes } = state.acceptors[node];
-    if (!this.isOpen(state, ballot)) return [];
+    if (!this.isBallotPrepared(state, ballot)) return [];
     if (ballot < highestBallotIn(promises) && promises[ballot] === undefined) return [];
     const promisedState = withAcceptor(state, node, {
       promises: { ...promises, [ballot]: highestBallotIn(votes) },
@@ -236,11 +241,15 @@ export class SlotRules implements CompletionRules<SlotState> {
    * Applies a restart, which must recover the promise and the last vote (rule S7 in spec/synod.md).
    */
   private restart(state: SlotState, event: LogEvent): SlotState[] {
-    const { promises, unannounced } = state.acceptors[event.at];
+    const { promises, unloggedVoteBallot } = state.acceptors[event.at];
     const [reportedVote] = this.reportedVotes(event);
     const keepsPromise = (recoveredPromise(event) ?? Infinity) >= highestBallotIn(promises);
     if (!keepsPromise || !this.reportsLastVote(state, event)) return [];
-    return [reportedVote?.ballot === unannounced ? announce(state, event.at, unannounced) : state];
+    return [
+      reportedVote?.ballot === unloggedVoteBallot
+        ? announce(state, event.at, unloggedVoteBallot)
+        : state,
+    ];
   }
 
   /**
@@ -251,14 +260,16 @@ export class SlotRules implements CompletionRules<SlotState> {
     if ((state.proposals[ballot] ?? value) !== value) return [];
     if (this.needsPhase1(ballot)) {
       const quorums = NODES.map((absentNode) => NODES.filter((member) => member !== absentNode));
-      const isAllowed = quorums.some((quorum) => this.allows(state, quorum, ballot, value));
-      if (!isAllowed || !this.isOpen(state, ballot)) return [];
+      const isAllowed = quorums.some((quorum) =>
+        this.quorumAllowsValue(state, quorum, ballot, value),
+      );
+      if (!isAllowed || !this.isBallotPrepared(state, ballot)) return [];
     }
     const proposals = { ...state.proposals, [ballot]: value };
-    return this.lead({ ...state, proposals }, node, ballot);
+    return this.assignLeader({ ...state, proposals }, node, ballot);
   }
 
-  private allows(
+  private quorumAllowsValue(
     { acceptors, proposals }: SlotState,
     quorum: readonly NodeId[],
     ballot: number,
@@ -297,7 +308,7 @@ export class SlotRules implements CompletionRules<SlotState> {
     return (decision.ballot === undefined ? this.ballots : [decision.ballot]).some((ballot) => {
       const value = decision.value ?? proposals[ballot] ?? UNNAMED_VALUE;
       const voters = Object.values(acceptors).filter(
-        ({ votes, unannounced }) => votes[ballot] === value && unannounced !== ballot,
+        ({ votes, unloggedVoteBallot }) => votes[ballot] === value && unloggedVoteBallot !== ballot,
       );
       return voters.length >= (proposals[ballot] === ANY_VALUE ? NODES.length : MAJORITY);
     });

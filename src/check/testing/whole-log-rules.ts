@@ -132,7 +132,7 @@ export class WholeLogRules implements CompletionRules<State> {
 
   applyUnlogged(state: State, progress: Progress): State[] {
     return NODES.flatMap((node) =>
-      BALLOTS.flatMap((ballot) => [...this.hiddenSteps(state, progress, node, ballot)].flat()),
+      BALLOTS.flatMap((ballot) => [...this.unloggedSteps(state, progress, node, ballot)].flat()),
     );
   }
 
@@ -140,7 +140,7 @@ export class WholeLogRules implements CompletionRules<State> {
    * Yields the states after each unlogged step that a node could take. The simulator sends each
    * promise and proposal only once, so an unlogged step never repeats a logged one of those kinds.
    */
-  private *hiddenSteps(
+  private *unloggedSteps(
     state: State,
     progress: Progress,
     node: NodeId,
@@ -153,13 +153,13 @@ export class WholeLogRules implements CompletionRules<State> {
     const hasPromised = loggedEvents.some(({ kind, at }) => kind === 'promise' && at === node);
 
     const isElectionOpen = state.leaders[ballot] === undefined;
-    if (isElectionOpen && !hasPromised && blindSpots.canHide(node, 'promise', progress))
+    if (isElectionOpen && !hasPromised && blindSpots.canBeUnlogged(node, 'promise', progress))
       for (const leader of candidates) yield promise(state, node, ballot, leader);
-    if (candidates.includes(node) && blindSpots.canHide(node, 'accept', progress))
+    if (candidates.includes(node) && blindSpots.canBeUnlogged(node, 'accept', progress))
       for (const upto of this.lengths)
         if (!accepts.some((accept) => accept.upto === upto))
           yield this.propose(state, node, ballot, upto);
-    if (blindSpots.canHide(node, 'accepted', progress))
+    if (blindSpots.canBeUnlogged(node, 'accepted', progress))
       for (const upto of this.lengths.slice(1)) yield vote(state, node, ballot, upto);
   }
 

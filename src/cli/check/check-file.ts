@@ -70,7 +70,7 @@ export interface FileSummary {
   /** An order-independent sum of the traces' content hashes (see `addHash`). */
   readonly hashSum: bigint;
   /** The number of log file lines that are not part of a trace. */
-  readonly passedOver: number;
+  readonly skippedLineCount: number;
   /**
    * The first trace header in the file that repeats an earlier header. A restarted program may
    * write its header again, and its single run would then be wrongly checked as two runs.
@@ -101,7 +101,7 @@ export type FileOutcome =
   | InputFailure
   | FileSummary
   /** A per-node log, which is checked once the other logs of its run have been read. */
-  | ({ readonly kind: 'part'; readonly content: TraceFingerprint } & NodeLogPart)
+  | ({ readonly kind: 'part'; readonly fingerprint: TraceFingerprint } & NodeLogPart)
   /** A trace that is rejected because it has parser warnings, which `--strict` treats as errors. */
   | { readonly kind: 'refused'; readonly trace: Trace };
 
@@ -147,7 +147,7 @@ class ShareFilter {
       : {
           event: () => undefined,
           end: () => onDone(null),
-          ignored: () => undefined,
+          onIgnoredLine: () => undefined,
           skip: SKIP_ALL_EVENTS,
         };
   };
@@ -205,14 +205,14 @@ export async function* checkFile(
         if (firstPass !== null && mayBeInShard(shard, fingerprint)) {
           if ('finish' in firstPass) {
             pendingTraces.add(firstPass, fingerprint);
-            if (pendingTraces.areReady) yield* pendingTraces.results();
+            if (pendingTraces.shouldFlush) yield* pendingTraces.results();
           } else {
             yield* pendingTraces.results();
             if (isRefused(firstPass.trace, task)) yield { kind: 'refused', trace: firstPass.trace };
             else
               yield {
                 kind: 'part',
-                content: fingerprint,
+                fingerprint,
                 ...firstPass,
                 ...(firstPass.deferredEvents !== undefined &&
                   canAlwaysReopen === true && { reopen }),
@@ -242,7 +242,7 @@ export async function* checkFile(
     traceCount,
     runIds,
     hashSum,
-    passedOver: countSkippedLines?.() ?? 0,
+    skippedLineCount: countSkippedLines?.() ?? 0,
     ...(repeatedHeader && { repeatedHeader }),
   };
 }
@@ -287,7 +287,7 @@ const scanNodeLog: TraceConsumerFactory<NodeLogPart> = ({ header }, headerLocati
         },
         deferredEvents: { hasUnknownVotes },
       }),
-    ignored: () => undefined,
+    onIgnoredLine: () => undefined,
     skip: SKIP_EVENTS_WITHOUT_UPTO,
   };
 };
@@ -299,7 +299,10 @@ const MAX_PENDING_TRACES = 100;
  * their check, and buffering lets one reread of the file serve all of those traces.
  */
 class PendingTraces {
-  private pending: { readonly read: ReadTrace; readonly content: TraceFingerprint }[] = [];
+  private bufferedTraces: {
+    readonly firstPass: ReadTrace;
+    readonly fingerprint: TraceFingerprint;
+  }[] = [];
 
   constructor(
     private readonly reopen: () => AsyncIterable<Uint8Array>,
@@ -308,23 +311,23 @@ class PendingTraces {
   ) {}
 
   add(firstPass: ReadTrace, fingerprint: TraceFingerprint): void {
-    this.pending.push({ read: firstPass, content: fingerprint });
+    this.bufferedTraces.push({ firstPass, fingerprint });
   }
 
-  get areReady(): boolean {
+  get shouldFlush(): boolean {
     return (
-      this.pending.length >= MAX_PENDING_TRACES ||
-      this.pending.every(({ read: firstPass }) => firstPass.replay === undefined)
+      this.bufferedTraces.length >= MAX_PENDING_TRACES ||
+      this.bufferedTraces.every(({ firstPass }) => firstPass.replay === undefined)
     );
   }
 
   async *results(): AsyncGenerator<FileOutcome> {
-    const { pending: pendingTraces, task } = this;
-    this.pending = [];
+    const { bufferedTraces: pendingTraces, task } = this;
+    this.bufferedTraces = [];
     try {
       await replayAll(
         pendingTraces
-          .map(({ read: firstPass }) => firstPass)
+          .map(({ firstPass }) => firstPass)
           .filter(({ traceInfo }) => !isRefused(traceInfo, task)),
         this.reopen,
       );
@@ -335,7 +338,7 @@ class PendingTraces {
       yield toInputFailure(error);
       return;
     }
-    for (const { read: firstPass, content: fingerprint } of pendingTraces) {
+    for (const { firstPass, fingerprint } of pendingTraces) {
       if (isRefused(firstPass.traceInfo, task))
         yield { kind: 'refused', trace: { ...firstPass.traceInfo, events: [] } };
       else

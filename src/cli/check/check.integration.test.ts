@@ -11,9 +11,6 @@ import { shrinkCommand } from './shrink.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { VERSION } from '../terminal/version.js';
 
-/** Slow tests start the CLI many times, which takes too long for `npm test`. */
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-
 let folder = '';
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'check-test-'));
@@ -115,7 +112,7 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
     );
   });
 
-  it.runIf(process.env.PAXCHECK_SLOW)('names the files in JSON output', () => {
+  it('names the files in JSON output', () => {
     const { stdout } = runWithJsonOutput();
     expect(JSON.parse(stdout.split('\n')[0]!)).toMatchObject({
       verdict: 'unsafe',
@@ -161,7 +158,7 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
     });
   });
 
-  it.skipIf(!RUN_SLOW_TESTS)('assigns a whole run to one of two shards, also with threads', () => {
+  it('assigns a whole run to one of two shards, also with threads', () => {
     const shards = [1, 2].map((number) =>
       runCli(['check', '--shard', `${number}/2`, '--threads', '2', '.']),
     );
@@ -171,33 +168,30 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
     expect(shards.map(({ code }) => code).sort()).toEqual([0, 1]);
   });
 
-  it.skipIf(!RUN_SLOW_TESTS)(
-    'hashes a single trace as its file, and reports an unknown event kind as a JSON error under --strict',
-    () => {
-      const text = `${readFileSync(join(folder, 'p2.ndjson'), 'utf8')}{"at":"p2","i":1,"kind":"nap"}`;
-      const [verdict] = runCli(['check', '--json', '-'], text).stdout.split('\n');
-      expect(JSON.parse(verdict!)).toMatchObject({
-        sha256: createHash('sha256').update(text).digest('hex'),
-      });
-      const [error, summaryLine] = runCli(['check', '--json', '--strict', '-'], text).stdout.split(
-        '\n',
-      );
-      expect(JSON.parse(error!)).toMatchObject({
-        format: 'paxcheck-verdict',
-        file: '-',
-        error: { name: 'TraceWarning', code: 'UNKNOWN_KIND' },
-      });
-      expect(JSON.parse(summaryLine!)).toMatchObject({
-        lines: 1,
-        traces: 0,
-        of: 1,
-        notUnderstood: 1,
-        strict: true,
-      });
-    },
-  );
+  it('hashes a single trace as its file, and reports an unknown event kind as a JSON error under --strict', () => {
+    const text = `${readFileSync(join(folder, 'p2.ndjson'), 'utf8')}{"at":"p2","i":1,"kind":"nap"}`;
+    const [verdict] = runCli(['check', '--json', '-'], text).stdout.split('\n');
+    expect(JSON.parse(verdict!)).toMatchObject({
+      sha256: createHash('sha256').update(text).digest('hex'),
+    });
+    const [error, summaryLine] = runCli(['check', '--json', '--strict', '-'], text).stdout.split(
+      '\n',
+    );
+    expect(JSON.parse(error!)).toMatchObject({
+      format: 'paxcheck-verdict',
+      file: '-',
+      error: { name: 'TraceWarning', code: 'UNKNOWN_KIND' },
+    });
+    expect(JSON.parse(summaryLine!)).toMatchObject({
+      lines: 1,
+      traces: 0,
+      of: 1,
+      notUnderstood: 1,
+      strict: true,
+    });
+  });
 
-  it.skipIf(!RUN_SLOW_TESTS)('writes GitHub annotations and a job summary', () => {
+  it('writes GitHub annotations and a job summary', () => {
     const { code, stdout } = runCli(['check', '-f', 'github', '.']);
     expect([code, stdout]).toEqual([
       1,
@@ -206,7 +200,7 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
     expect(readFileSync(join(folder, 'summary.md'), 'utf8')).toContain('| a1.ndjson:1 | unsafe |');
   });
 
-  it.skipIf(!RUN_SLOW_TESTS)('writes an HTML report that locates the violation in its file', () => {
+  it('writes an HTML report that locates the violation in its file', () => {
     const { code, stdout } = runCli(['check', '-f', 'html', '.']);
     expect([code, stdout]).toEqual([
       1,
@@ -216,103 +210,82 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
     ]);
   });
 
-  it.skipIf(!RUN_SLOW_TESTS)(
-    'includes an unknown event kind under --strict in the report as an error of the trace',
-    () => {
-      const traceWithUnknownKind = readFileSync(join(folder, 'p2.ndjson'), 'utf8').replace(
-        '"kind":"prepare"',
-        '"kind":"ask"',
-      );
-      const { code, stdout } = runCli(['check', '--strict', '--json', '-'], traceWithUnknownKind);
-      expect([code, JSON.parse(stdout.split('\n')[0]!)]).toMatchObject([
-        3,
-        { format: 'paxcheck-verdict', line: 2, error: { code: 'UNKNOWN_KIND' } },
-      ]);
-      expect(runCli(['check', '--strict', '-f', 'html', '-'], traceWithUnknownKind)).toMatchObject({
-        code: 3,
-        stdout: expect.stringContaining('UNKNOWN_KIND') as unknown,
-      });
-    },
-  );
+  it('includes an unknown event kind under --strict in the report as an error of the trace', () => {
+    const traceWithUnknownKind = readFileSync(join(folder, 'p2.ndjson'), 'utf8').replace(
+      '"kind":"prepare"',
+      '"kind":"ask"',
+    );
+    const { code, stdout } = runCli(['check', '--strict', '--json', '-'], traceWithUnknownKind);
+    expect([code, JSON.parse(stdout.split('\n')[0]!)]).toMatchObject([
+      3,
+      { format: 'paxcheck-verdict', line: 2, error: { code: 'UNKNOWN_KIND' } },
+    ]);
+    expect(runCli(['check', '--strict', '-f', 'html', '-'], traceWithUnknownKind)).toMatchObject({
+      code: 3,
+      stdout: expect.stringContaining('UNKNOWN_KIND') as unknown,
+    });
+  });
 
-  it.skipIf(!RUN_SLOW_TESTS)(
-    'treats the trace as complete under --strict, even if the header does not say so',
-    () => {
-      const header = readFileSync(join(folder, 'p2.ndjson'), 'utf8')
-        .split('\n')[0]!
-        .replace('"per-node"', '"total"')
-        .replace(/"complete":\[[^\]]*\]/, '"complete":[]');
-      const text = `${header}\n{"at":"a1","kind":"accepted","ballot":1,"value":"x"}\n`;
-      expect(runCli(['check', '--json', '-'], text).stdout).toContain('"verdict":"inconclusive"');
-      expect(runCli(['check', '--json', '--strict', '-'], text).stdout).toContain(
-        '"rule":"vote-has-proposal"',
-      );
-    },
-  );
+  it('treats the trace as complete under --strict, even if the header does not say so', () => {
+    const header = readFileSync(join(folder, 'p2.ndjson'), 'utf8')
+      .split('\n')[0]!
+      .replace('"per-node"', '"total"')
+      .replace(/"complete":\[[^\]]*\]/, '"complete":[]');
+    const text = `${header}\n{"at":"a1","kind":"accepted","ballot":1,"value":"x"}\n`;
+    expect(runCli(['check', '--json', '-'], text).stdout).toContain('"verdict":"inconclusive"');
+    expect(runCli(['check', '--json', '--strict', '-'], text).stdout).toContain(
+      '"rule":"vote-has-proposal"',
+    );
+  });
 
-  it.skipIf(!RUN_SLOW_TESTS)(
-    "reports inconclusive and names the missing log if a leader's file is absent",
-    () => {
-      const { code, stdout } = runCli(['check', 'a1.ndjson', 'a2.ndjson', 'p2.ndjson']);
-      expect([code, stdout.replace(/\s+/g, ' ')]).toEqual([
-        2,
-        expect.stringContaining('supply the log of p1'),
-      ]);
-    },
-  );
+  it("reports inconclusive and names the missing log if a leader's file is absent", () => {
+    const { code, stdout } = runCli(['check', 'a1.ndjson', 'a2.ndjson', 'p2.ndjson']);
+    expect([code, stdout.replace(/\s+/g, ' ')]).toEqual([
+      2,
+      expect.stringContaining('supply the log of p1'),
+    ]);
+  });
 
-  it.skipIf(!RUN_SLOW_TESTS)(
-    'does not check the run and exits with 3 if one of its files cannot be parsed',
-    () => {
-      writeFileSync(
-        join(folder, 'cut.txt'),
-        readFileSync(join(folder, 'a2.ndjson')).subarray(0, -20),
-      );
-      const { code, stdout, stderr } = runCli([
-        'check',
-        'a1.ndjson',
-        'cut.txt',
-        'p1.ndjson.gz',
-        'p2.ndjson',
-      ]);
-      rmSync(join(folder, 'cut.txt'));
-      expect([code, stdout]).toEqual([
-        3,
-        expect.stringContaining('0 traces: 1 file not understood'),
-      ]);
-      expect(stderr).toContain('TRACE_CUT');
-      expect(stderr).toContain('the logs of single nodes are not checked');
-    },
-  );
+  it('does not check the run and exits with 3 if one of its files cannot be parsed', () => {
+    writeFileSync(
+      join(folder, 'cut.txt'),
+      readFileSync(join(folder, 'a2.ndjson')).subarray(0, -20),
+    );
+    const { code, stdout, stderr } = runCli([
+      'check',
+      'a1.ndjson',
+      'cut.txt',
+      'p1.ndjson.gz',
+      'p2.ndjson',
+    ]);
+    rmSync(join(folder, 'cut.txt'));
+    expect([code, stdout]).toEqual([3, expect.stringContaining('0 traces: 1 file not understood')]);
+    expect(stderr).toContain('TRACE_CUT');
+    expect(stderr).toContain('the logs of single nodes are not checked');
+  });
 
-  it.skipIf(!RUN_SLOW_TESTS)(
-    'rejects the same file given twice, and --linearize without per-node logs',
-    () => {
-      expect(runCli(['check', 'a1.ndjson', 'a1.ndjson'])).toMatchObject({
-        code: 3,
-        stderr: expect.stringContaining('INDEX_TWICE') as unknown,
-      });
-      const { stdout } = runCli(['shrink', 'a1.ndjson']);
-      expect(runCli(['check', '-', '--linearize', 'x'], stdout)).toMatchObject({
-        code: 64,
-        stderr: expect.stringContaining('there is no order to write') as unknown,
-      });
-    },
-  );
+  it('rejects the same file given twice, and --linearize without per-node logs', () => {
+    expect(runCli(['check', 'a1.ndjson', 'a1.ndjson'])).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining('INDEX_TWICE') as unknown,
+    });
+    const { stdout } = runCli(['shrink', 'a1.ndjson']);
+    expect(runCli(['check', '-', '--linearize', 'x'], stdout)).toMatchObject({
+      code: 64,
+      stderr: expect.stringContaining('there is no order to write') as unknown,
+    });
+  });
 });
 
 describe('paxcheck shrink', () => {
-  it.runIf(process.env.PAXCHECK_SLOW)(
-    'writes a trace that violates the same rule, and reports how many events remain',
-    () => {
-      const { code, stdout, stderr } = runCli(['shrink', '.']);
-      expect(code).toBe(0);
-      expect(stderr).toMatch(
-        /^\d events? of 8 are left; a1.ndjson:4 breaks promise-reports-highest-vote/m,
-      );
-      expect(runCli(['check', '-'], stdout)).toMatchObject({ code: 1 });
-    },
-  );
+  it('writes a trace that violates the same rule, and reports how many events remain', () => {
+    const { code, stdout, stderr } = runCli(['shrink', '.']);
+    expect(code).toBe(0);
+    expect(stderr).toMatch(
+      /^\d events? of 8 are left; a1.ndjson:4 breaks promise-reports-highest-vote/m,
+    );
+    expect(runCli(['check', '-'], stdout)).toMatchObject({ code: 1 });
+  });
 
   it('fails with a clear error if there is no violation or nothing to read', async () => {
     expect(runCli(['shrink', 'p2.ndjson'])).toMatchObject({

@@ -57,7 +57,7 @@ class SourceDiscovery {
    * missing file.
    */
   private readonly entries: (InputFile | InputFailure | string)[] = [];
-  private readonly skipped: SkippedFile[] = [];
+  private readonly skippedFiles: SkippedFile[] = [];
   /** The number of files in each folder named on the command line. */
   private readonly fileCountByFolder = new Map<string, number>();
 
@@ -75,10 +75,10 @@ class SourceDiscovery {
       else if (entry.format.as === 'trace') yield* tracesFrom(entry, logs.get(entry));
     }
     yield* this.emptyFolders(inputFiles);
-    if (this.skipped.length > 0)
+    if (this.skippedFiles.length > 0)
       yield {
         kind: 'inputs',
-        skipped: this.skipped.sort((a, b) => (a.file < b.file ? -1 : 1)),
+        skipped: this.skippedFiles.sort((a, b) => (a.file < b.file ? -1 : 1)),
       };
     yield* clientHistorySources(inputFiles);
     yield* mappedLogsIn(inputFiles);
@@ -102,11 +102,11 @@ class SourceDiscovery {
       if (UNSUPPORTED_COMPRESSION.test(file) && isNamedAsLog(file))
         this.entries.push(unsupportedCompression(file));
       else if (DOCUMENT_EXTENSION.test(file))
-        this.skipped.push({ file, reason: 'a document or source file', hasEvents: false });
+        this.skippedFiles.push({ file, reason: 'a document or source file', hasEvents: false });
       else await this.addFile(file, folder);
     }
     for (const { file, reason } of skippedFiles)
-      this.skipped.push({ file, reason, hasEvents: await linksToEvents(file) });
+      this.skippedFiles.push({ file, reason, hasEvents: await linksToEvents(file) });
   }
 
   private async addFile(file: string, folder: string | undefined): Promise<void> {
@@ -135,11 +135,11 @@ class SourceDiscovery {
           : !isRotatedTrace && (folder === undefined || isNamedAsTrace(file));
       if (map !== undefined) candidate.format = { as: 'mapped', map };
       else if (mustBeRead) candidate.format = { as: 'trace' };
-      else this.skipped.push(await this.skippedFile(candidate));
+      else this.skippedFiles.push(await this.describeSkippedFile(candidate));
     }
   }
 
-  private async skippedFile({ file, format }: InputFile): Promise<SkippedFile> {
+  private async describeSkippedFile({ file, format }: InputFile): Promise<SkippedFile> {
     const hasEvents = await hasTraceEvents(file);
     if (format.as === 'unreadable') return { file, reason: format.reason, hasEvents };
     if (hasEvents) return { file, reason: 'no trace header precedes its events', hasEvents };

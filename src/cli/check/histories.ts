@@ -46,7 +46,14 @@ export async function* checkHistory(
         reporter,
       );
   }
-  yield { kind: 'census', file, traceCount: registers.length, runIds: [], hashSum, passedOver: 0 };
+  yield {
+    kind: 'census',
+    file,
+    traceCount: registers.length,
+    runIds: [],
+    hashSum,
+    skippedLineCount: 0,
+  };
 }
 
 async function* hashChunks(

@@ -27,7 +27,7 @@ export class InputLog {
   /**
    * Removes a file from the list of files read. An unreadable file is reported as an error instead.
    */
-  retract(file: string): void {
+  removeReadFile(file: string): void {
     this.readFiles.delete(file);
   }
 

@@ -15,9 +15,6 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../../.ci/bundled.mjs';
 
-/** These tests start the CLI many times, which is too slow for `npm test`. */
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-
 let folder = '';
 /**
  * The events of each node. A leader gets x chosen in slot 0 and y in slot 1, then a1 forgets its
@@ -89,7 +86,7 @@ const parseJsonLines = (text: string): Record<string, unknown>[] =>
     .split('\n')
     .map((line) => JSON.parse(line) as Record<string, unknown>);
 
-describe.skipIf(!RUN_SLOW_TESTS)('commands on per-node Multi-Paxos logs', () => {
+describe('commands on per-node Multi-Paxos logs', () => {
   it('check --linearize writes all events in one order that gives the same finding', () => {
     const { code, stdout } = runCli(['check', 'logs', '--linearize', 'order.ndjson']);
     expect([code, stdout]).toEqual([

@@ -108,7 +108,9 @@ export async function* openLogFiles(files: readonly string[]): AsyncGenerator<Lo
         ...(file === '-' ? { file, input: process.stdin } : openLogFile(file)),
         name,
         isPipe: !isFile(file),
-        ...(index > 0 && { follows: followsMissingFile ? 'missing-file' : 'previous-file' }),
+        ...(index > 0 && {
+          rotationPredecessor: followsMissingFile ? 'missing-file' : 'previous-file',
+        }),
       };
   }
 }
@@ -132,10 +134,12 @@ const describeFiles = (files: readonly string[]): string =>
 function noEventsError(
   files: readonly string[],
   { name, requestedName, source }: LogMap,
-  { records, unreadable }: StoredLogs,
+  { recordCount, unreadableCountByReason }: StoredLogs,
 ): TraceError {
   const advice = [
-    ...[...unreadable].map(([reason, count]) => `${plural(count, 'unreadable record')}: ${reason}`),
+    ...[...unreadableCountByReason].map(
+      ([reason, count]) => `${plural(count, 'unreadable record')}: ${reason}`,
+    ),
     (source.requires ?? source.about)?.trim(),
     `"paxcheck map try ${requestedName} ${files[0]}" shows which lines match`,
   ];
@@ -144,7 +148,7 @@ function noEventsError(
     { file: describeFiles(files) },
     {
       expected: `lines that the map "${name}" knows`,
-      got: `none in ${plural(records, 'line')}`,
+      got: `none in ${plural(recordCount, 'line')}`,
       hint: advice.filter((sentence) => sentence !== undefined).join(' '),
     },
   );

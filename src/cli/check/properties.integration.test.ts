@@ -29,7 +29,7 @@ import {
 import type { CheckerHeader, Trace, TraceEvent } from '../../index.js';
 import { checkAll, createChecker, readTraces } from '../../index.js';
 
-const RUNS_PER_PROFILE = process.env.PAXCHECK_SLOW === undefined ? 5 : 40;
+const RUNS_PER_PROFILE = 40;
 
 const root = mkdtempSync(join(tmpdir(), 'paxcheck-properties-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -155,8 +155,8 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
       if (hasDifferentDecisions(log))
         expect(rotatedOutcome?.verdict, message).toBe(unrotatedOutcome.verdict);
     }
-    branches.require('pass', 10);
-    branches.require('contradiction', 5);
+    branches.assertReached('pass', 10);
+    branches.assertReached('contradiction', 5);
   });
 
   // `--follow` and `createChecker` accept only totally ordered traces, so they are not tested with
@@ -191,7 +191,7 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
           summarize(expected),
         );
     }
-    branches.require('conforms', 10);
-    branches.require('unsafe', 10);
+    branches.assertReached('conforms', 10);
+    branches.assertReached('unsafe', 10);
   });
 });

@@ -8,7 +8,7 @@ import { CheckRun } from './run.js';
 import { exitCodeForTally } from './tally.js';
 
 const [baseHeader, ...events] = ruleEntries().find(
-  ({ expected }) => expected === 'conforms',
+  ({ expectedVerdict }) => expectedVerdict === 'conforms',
 )!.lines;
 const traceText = (overrides: Partial<TraceHeader>, eventCount = events.length): string => {
   const { id: _, events: __, ...header } = baseHeader;

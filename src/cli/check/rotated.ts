@@ -51,7 +51,7 @@ export class LineRelocator {
     return this.segments.has(source);
   }
 
-  readonly place = <Position extends SourcePosition>(place: Position): Position => {
+  readonly originalPosition = <Position extends SourcePosition>(place: Position): Position => {
     const segments = this.segments.get(place.file);
     return segments === undefined || place.line === undefined
       ? place
@@ -61,7 +61,11 @@ export class LineRelocator {
   error(error: TraceError): TraceError {
     if (this.segments.size === 0) return error;
     const { code, location, expected, got, hint } = error;
-    return traceError(code, this.place(location), { expected: this.text(expected), got, hint });
+    return traceError(code, this.originalPosition(location), {
+      expected: this.text(expected),
+      got,
+      hint,
+    });
   }
 
   result(result: CheckResult): CheckResult {
@@ -71,7 +75,7 @@ export class LineRelocator {
       ...result,
       trace: this.trace(trace),
       unexplained: new Map(
-        [...unexplained].map(([line, locations]) => [line, locations.map(this.place)]),
+        [...unexplained].map(([line, locations]) => [line, locations.map(this.originalPosition)]),
       ),
       ...(slots && {
         slots: new Map([...slots].map(([slot, slotTrace]) => [slot, this.trace(slotTrace)])),
@@ -85,11 +89,11 @@ export class LineRelocator {
   trace(trace: Trace): Trace {
     const warnings = trace.warnings.map((warning) =>
       this.segments.has(warning.file ?? trace.file)
-        ? this.place({ file: trace.file, ...warning })
+        ? this.originalPosition({ file: trace.file, ...warning })
         : warning,
     );
     if (trace.places !== undefined)
-      return { ...trace, warnings, places: trace.places.map(this.place) };
+      return { ...trace, warnings, places: trace.places.map(this.originalPosition) };
     const segments = this.segments.get(trace.file);
     if (segments === undefined) return trace;
     return { ...trace, warnings, segments, places: segments };
@@ -105,7 +109,7 @@ export class LineRelocator {
     for (const source of this.segments.keys()) {
       const referencePattern = new RegExp(`(?<= )${source.replace(/\W/g, '\\$&')}:(\\d+)`, 'g');
       text = text.replace(referencePattern, (_, digits: string) => {
-        const { file, line } = this.place({ file: source, line: Number(digits) });
+        const { file, line } = this.originalPosition({ file: source, line: Number(digits) });
         return `${file}:${line}`;
       });
     }

@@ -58,9 +58,9 @@ const toReadFileEntry = (file: string, passedOver: number): ReadFile =>
 export class CheckRun {
   readonly tally = emptyTally();
   readonly reporter: CheckReporter;
-  private readonly parts = new Map<
+  private readonly nodeLogs = new Map<
     Trace,
-    Omit<NodeLogPart, 'trace'> & { readonly content: TraceFingerprint }
+    Omit<NodeLogPart, 'trace'> & { readonly fingerprint: TraceFingerprint }
   >();
   /**
    * The number of totally ordered traces in the input, including those that other `--shard` jobs
@@ -190,7 +190,7 @@ export class CheckRun {
         }
         if (source.kind === 'history')
           this.inputs.add({ read: [{ file: source.file, as: 'history' }] });
-      } else if ('segments' in source) this.recordJoined(source as JoinedSource);
+      } else if ('segments' in source) this.recordRotatedFiles(source as JoinedSource);
       // This source is a trace translated from application log files; no other source that reaches
       // this branch sets `canAlwaysReopen`. The log files are already listed as read, so record
       // only the name of the log format.
@@ -200,7 +200,7 @@ export class CheckRun {
     }
   }
 
-  private recordJoined(source: JoinedSource): void {
+  private recordRotatedFiles(source: JoinedSource): void {
     this.relocator.add(source);
     const readFiles = source.files.map(({ file, skippedLines }, index) => ({
       ...toReadFileEntry(file, skippedLines),
@@ -232,16 +232,16 @@ export class CheckRun {
         : { threads: requestedThreads, sources };
     return plan.threads === 1
       ? this.checkInMainThread(plan.sources)
-      : checkInThreads(plan.sources, this.task, plan.threads, (source) => this.outcomesOf(source));
+      : checkInThreads(plan.sources, this.task, plan.threads, (source) => this.checkSource(source));
   }
 
   private async *checkInMainThread(
     sources: AsyncGenerator<CheckSource>,
   ): AsyncGenerator<FileOutcome> {
-    for await (const source of sources) yield* this.outcomesOf(source);
+    for await (const source of sources) yield* this.checkSource(source);
   }
 
-  private async *outcomesOf(source: CheckSource): AsyncGenerator<FileOutcome> {
+  private async *checkSource(source: CheckSource): AsyncGenerator<FileOutcome> {
     if (!('kind' in source)) yield* checkFile(source, this.task, this.relocatingReporter);
     else if (source.kind === 'history') yield* checkHistory(source, this.task, this.reporter);
     else if (source.kind === 'misread') yield source;
@@ -254,7 +254,7 @@ export class CheckRun {
         this.recordCheckedTrace(outcome);
         break;
       case 'misread':
-        if (outcome.code === 'FILE_NOT_READABLE') this.inputs.retract(outcome.location.file);
+        if (outcome.code === 'FILE_NOT_READABLE') this.inputs.removeReadFile(outcome.location.file);
         this.reportRelocatedError(traceError(outcome.code, outcome.location, outcome.finding));
         break;
       case 'refused':
@@ -263,7 +263,7 @@ export class CheckRun {
         break;
       case 'part':
         this.updateProgress(outcome.trace.file);
-        this.parts.set(outcome.trace, outcome);
+        this.nodeLogs.set(outcome.trace, outcome);
         break;
       case 'census':
         this.traceCount += outcome.traceCount;
@@ -282,8 +282,11 @@ export class CheckRun {
    */
   private reportRepeatedHeader({ file, repeatedHeader }: FileSummary): void {
     if (repeatedHeader === undefined) return;
-    const headerLocation = this.relocator.place({ file, line: repeatedHeader.line });
-    const earlierHeaderLocation = this.relocator.place({ file, line: repeatedHeader.repeats });
+    const headerLocation = this.relocator.originalPosition({ file, line: repeatedHeader.line });
+    const earlierHeaderLocation = this.relocator.originalPosition({
+      file,
+      line: repeatedHeader.repeats,
+    });
     const error = repeatedHeaderError(
       headerLocation.file,
       { ...repeatedHeader, line: headerLocation.line, repeats: earlierHeaderLocation.line },
@@ -303,10 +306,10 @@ export class CheckRun {
     }
   }
 
-  private recordSkippedLines({ file, passedOver }: FileSummary): void {
-    this.skippedLineCount += passedOver;
-    if (passedOver > 0 && !this.relocator.has(file))
-      this.inputs.add({ read: [toReadFileEntry(file, passedOver)] });
+  private recordSkippedLines({ file, skippedLineCount }: FileSummary): void {
+    this.skippedLineCount += skippedLineCount;
+    if (skippedLineCount > 0 && !this.relocator.has(file))
+      this.inputs.add({ read: [toReadFileEntry(file, skippedLineCount)] });
   }
 
   private recordCheckedTrace({ reportFragment, ...tallyEntry }: CheckedTrace): void {
@@ -337,14 +340,14 @@ export class CheckRun {
   }
 
   private async checkRuns(): Promise<void> {
-    if (this.tally.badFiles > 0 && this.parts.size > 0) {
+    if (this.tally.badFiles > 0 && this.nodeLogs.size > 0) {
       console.error(RUNS_NOT_CHECKED_WARNING);
       return;
     }
     for (const runLogs of this.partsByRun()) {
       const partFingerprints = runLogs.map((trace) => ({
-        ...this.relocator.place({ file: trace.file, line: trace.headerLine }),
-        sha256: this.parts.get(trace)!.content.sha256,
+        ...this.relocator.originalPosition({ file: trace.file, line: trace.headerLine }),
+        sha256: this.nodeLogs.get(trace)!.fingerprint.sha256,
       }));
       const sha256 = hashOfParts(partFingerprints);
       // Skip a run that another `--shard` job checks. A run without an ID is assigned to a job by
@@ -364,7 +367,7 @@ export class CheckRun {
    * definition) with which they were read, and each group counts as one run.
    */
   private partsByRun(): [Trace, ...Trace[]][] {
-    const traces = [...this.parts.keys()];
+    const traces = [...this.nodeLogs.keys()];
     const mapNameOf = ({ file }: Trace): string | undefined => this.mapNameBySource.get(file);
     return [...new Set(traces.map(mapNameOf))].flatMap((mapName) =>
       groupParts(traces.filter((trace) => mapNameOf(trace) === mapName)),
@@ -394,7 +397,8 @@ export class CheckRun {
   }
 
   private toNodeLog(trace: Trace): NodeLog {
-    const { deferredEvents, reopen = () => openTrace(trace.file).input } = this.parts.get(trace)!;
+    const { deferredEvents, reopen = () => openTrace(trace.file).input } =
+      this.nodeLogs.get(trace)!;
     return deferredEvents === undefined
       ? { trace, open: null }
       : { trace, open: reopen, ...deferredEvents };

@@ -62,7 +62,7 @@ const corpus = storedTraces()
   .filter(({ file }) => file.includes('rule-'))
   .map((storedTrace) => Buffer.from(bytesOf(storedTrace)).toString())
   .filter((text) => text.includes('"order":"total"'))
-  .slice(0, process.env.PAXCHECK_SLOW ? 30 : 10);
+  .slice(0, 30);
 const [firstTrace, secondTrace, thirdTrace] = corpus as [string, string, string];
 const PER_NODE_HEADER =
   '{"format":"paxos-trace","version":"1.0","profile":"synod","nodes":[{"id":"a1","roles":["acceptor"]}],' +

@@ -66,7 +66,7 @@ export interface ShardInput {
 }
 
 /**
- * Returns the shortest prefix of the input that contains every trace assigned to this `--shard`
+ * Returns a prefix of the input that contains every trace assigned to this `--shard`
  * job, or null if no trace is assigned to it. `traceHasher` must be the hasher that `input` passes
  * through.
  */

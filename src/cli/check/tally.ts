@@ -47,21 +47,21 @@ export interface TallyEntry {
    * True if the trace is one key of an input that was split by key, such as one register of a
    * client history.
    */
-  readonly isKey: boolean;
+  readonly isPerKeyTrace: boolean;
 }
 
 export const toTallyEntry = (result: CheckResult): TallyEntry => ({
   verdict: result.verdict,
   isUntested: isUntested(result),
   hasViolation: result.first !== undefined,
-  isKey: result.evidence?.map !== undefined && result.trace.header.id !== undefined,
+  isPerKeyTrace: result.evidence?.map !== undefined && result.trace.header.id !== undefined,
 });
 
 export function addToTally(tally: Tally, entry: TallyEntry): void {
   tally.verdicts[entry.verdict]++;
   if (entry.hasViolation) tally.violations++;
   if (entry.isUntested) tally.untested++;
-  if (entry.isUntested && entry.isKey) tally.untestedKeys++;
+  if (entry.isUntested && entry.isPerKeyTrace) tally.untestedKeys++;
 }
 
 export const countTraces = ({ verdicts }: Tally): number =>

@@ -13,8 +13,6 @@ import { traceSources } from './discovery.js';
 import { planThreads, findShareableFile } from './sources.js';
 import { checkInThreads, checkSharedFile } from './threads.js';
 
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-
 let folder = '';
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'check-threads-test-'));
@@ -84,7 +82,7 @@ describe('checking files in threads', () => {
         expected.push(...(await collectAll(checkLocally(source))));
       expect(expected.filter(({ kind }) => kind === 'misread')).toHaveLength(2);
       expect(expected.filter(({ kind }) => kind === 'judged')).toHaveLength(21);
-      for (const threads of RUN_SLOW_TESTS ? [1, 3] : [2])
+      for (const threads of [1, 3])
         expect(
           await collectAll(checkInThreads(traceSources(paths), task, threads, checkLocally)),
         ).toEqual(expected);
@@ -106,7 +104,7 @@ describe('checking files in threads', () => {
     await expect(pendingOutcomes).rejects.toThrow(reason);
   });
 
-  test.runIf(RUN_SLOW_TESTS)('lets the consumer stop iterating early', async () => {
+  test('lets the consumer stop iterating early', async () => {
     for await (const outcome of checkInThreads(traceSources([folder]), task, 2, checkLocally)) {
       expect(outcome.kind).toBe('judged');
       break;
@@ -146,7 +144,7 @@ describe('checking files in threads', () => {
           (traceTexts: string[]) => [TRUNCATED_LINE, ...traceTexts],
         ],
         ['it is empty', () => ['']],
-      ].slice(0, RUN_SLOW_TESTS ? 6 : 1) as [string, (traceTexts: string[]) => string[]][],
+      ].slice(0, 6) as [string, (traceTexts: string[]) => string[]][],
     )(
       'yields the same outcomes in the same order as one thread: %s (12 traces, 3 threads)',
       async (_, transform) => {

@@ -159,8 +159,8 @@ class WorkerPool {
   private readonly unassignedEntries: SourceEntry[] = [];
   private nextJobId = 0;
   private failure: Error | null = null;
-  private isEnding = false;
-  private wake: () => void = () => undefined;
+  private isTerminating = false;
+  private resumeWaitingReader: () => void = () => undefined;
 
   constructor(task: CheckTask, threadCount: number, worker: URL) {
     this.workers = Array.from({ length: threadCount }, () => ({
@@ -171,7 +171,7 @@ class WorkerPool {
       thread.on('message', (messages: readonly WorkerMessage[]) => {
         for (const message of messages) this.receiveMessage(message, jobs);
         this.assignJobs();
-        this.wake();
+        this.resumeWaitingReader();
       });
       thread.on('error', (error: unknown) =>
         this.fail(jobs, error instanceof Error ? (error.stack ?? error.message) : String(error)),
@@ -213,7 +213,8 @@ class WorkerPool {
 
   /** Waits for the next message from a worker. Throws if a worker has failed. */
   async nextMessage(): Promise<void> {
-    if (this.failure === null) await new Promise<void>((resolve) => (this.wake = resolve));
+    if (this.failure === null)
+      await new Promise<void>((resolve) => (this.resumeWaitingReader = resolve));
     if (this.failure !== null) throw this.failure;
   }
 
@@ -233,12 +234,12 @@ class WorkerPool {
   async waitForFirstEntry(): Promise<void> {
     const [firstEntry] = this.entries;
     if (this.failure === null && firstEntry?.outcomes.length === 0 && !firstEntry.isDone)
-      await new Promise<void>((resolve) => (this.wake = resolve));
+      await new Promise<void>((resolve) => (this.resumeWaitingReader = resolve));
     if (this.failure !== null) throw this.failure;
   }
 
   async terminate(): Promise<void> {
-    this.isEnding = true;
+    this.isTerminating = true;
     await Promise.all(this.workers.map(({ thread }) => thread.terminate()));
   }
 
@@ -276,12 +277,12 @@ class WorkerPool {
   }
 
   private fail(jobs: ReadonlyMap<number, SourceEntry>, reason: string): void {
-    if (this.isEnding) return;
+    if (this.isTerminating) return;
     const [entry] = jobs.values();
     const file = entry === undefined ? 'no file' : (entry.source as { file: string }).file;
     this.failure ??= new Error(
       `a thread failed while it checked ${file}, or a file after it: ${reason}`,
     );
-    this.wake();
+    this.resumeWaitingReader();
   }
 }

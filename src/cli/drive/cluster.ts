@@ -170,14 +170,14 @@ export function clusterOutput(report: ClusterReport): DriveOutput {
     boundsText: `${plural(bounds.runs, 'run')} of ${plural(bounds.nodes, 'node')}`,
     findings: findings.map((finding): SubjectFinding => ({
       id: finding.rule,
-      gravity: finding.severity === 'liveness' ? 1 : severityRankOf(finding.severity),
+      severityRank: finding.severity === 'liveness' ? 1 : severityRankOf(finding.severity),
       title:
         `${finding.actions.length} actions, and ` +
         (finding.severity === 'liveness'
           ? 'nothing gets decided'
           : `the last breaks ${finding.rule}`),
       lines: describeSchedule(finding),
-      facts: [
+      labelledDetails: [
         ['expected', finding.expected],
         ['got', finding.got],
       ],

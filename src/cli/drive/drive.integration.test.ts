@@ -58,62 +58,56 @@ describe('paxcheck drive', () => {
     },
   );
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'exits with 0 for a correct adapter, prints one object for --json and records a --transcript',
-    () => {
-      const file = join(tempFolder, 'transcript.ndjson');
-      const { status, stdout } = runDrive(
-        '--json',
-        '--length',
-        '2',
-        '--ballots',
-        '2',
-        '--timeout',
-        '20',
-        '--start-timeout',
-        '40',
-        '--transcript',
-        file,
-        '--',
-        process.execPath,
-        'conformance/adapters/npm-paxos/adapter.mjs',
-      );
-      expect(status).toBe(0);
-      expect(JSON.parse(stdout)).toMatchObject({
-        format: 'paxcheck-drive',
-        version: 1,
-        role: 'acceptor',
-        verdict: 'conforms',
-        tested: true,
-      });
-      const transcriptEntries = readFileSync(file, 'utf8')
-        .trimEnd()
-        .split('\n')
-        .map((line) => JSON.parse(line));
-      expect(transcriptEntries[0]).toEqual({ command: { id: 1, command: 'hello', versions: [1] } });
-      expect(transcriptEntries[1]).toMatchObject({ answer: { id: 1, version: 1 } });
-    },
-  );
+  test('exits with 0 for a correct adapter, prints one object for --json and records a --transcript', () => {
+    const file = join(tempFolder, 'transcript.ndjson');
+    const { status, stdout } = runDrive(
+      '--json',
+      '--length',
+      '2',
+      '--ballots',
+      '2',
+      '--timeout',
+      '20',
+      '--start-timeout',
+      '40',
+      '--transcript',
+      file,
+      '--',
+      process.execPath,
+      'conformance/adapters/npm-paxos/adapter.mjs',
+    );
+    expect(status).toBe(0);
+    expect(JSON.parse(stdout)).toMatchObject({
+      format: 'paxcheck-drive',
+      version: 1,
+      role: 'acceptor',
+      verdict: 'conforms',
+      tested: true,
+    });
+    const transcriptEntries = readFileSync(file, 'utf8')
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    expect(transcriptEntries[0]).toEqual({ command: { id: 1, command: 'hello', versions: [1] } });
+    expect(transcriptEntries[1]).toMatchObject({ answer: { id: 1, version: 1 } });
+  });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'exits with 0 for a deviation, or with 1 under --strict',
-    () => {
-      const file = moduleFile(
-        'deviates.ts',
-        "return { kind: 'nack', ballot: message.ballot, of: message.kind, promised: 77 }".replace(
-          'return',
-          "if (message.kind === 'prepare') return { kind: 'promise', ballot: message.ballot, votes: [] }; return",
-        ),
-      );
-      expect(runDrive('--length', '2', '--module', file)).toMatchObject({
-        status: 0,
-        stdout: expect.stringMatching(/^deviates/),
-      });
-      expect(runDrive('--length', '2', '--strict', '--module', file).status).toBe(1);
-    },
-  );
+  test('exits with 0 for a deviation, or with 1 under --strict', () => {
+    const file = moduleFile(
+      'deviates.ts',
+      "return { kind: 'nack', ballot: message.ballot, of: message.kind, promised: 77 }".replace(
+        'return',
+        "if (message.kind === 'prepare') return { kind: 'promise', ballot: message.ballot, votes: [] }; return",
+      ),
+    );
+    expect(runDrive('--length', '2', '--module', file)).toMatchObject({
+      status: 0,
+      stdout: expect.stringMatching(/^deviates/),
+    });
+    expect(runDrive('--length', '2', '--strict', '--module', file).status).toBe(1);
+  });
 
-  test.runIf(process.env.PAXCHECK_SLOW)('exits with 5 if nothing was tested', () => {
+  test('exits with 5 if nothing was tested', () => {
     const file = moduleFile('silent.ts', 'return [];');
     expect(runDrive('--length', '2', '--module', file)).toMatchObject({
       status: 5,
@@ -142,7 +136,7 @@ describe('paxcheck drive', () => {
     });
   });
 
-  test.runIf(process.env.PAXCHECK_SLOW)('exits with 4 if the module does not exist', () => {
+  test('exits with 4 if the module does not exist', () => {
     expect(runDrive('--module', join(tempFolder, 'missing.ts'))).toMatchObject({
       status: 4,
       stderr: expect.stringContaining('createAcceptor'),
@@ -170,7 +164,7 @@ describe('paxcheck drive', () => {
     await expect(quietCommand.parseAsync(args, { from: 'user' })).rejects.toThrow(message);
   });
 
-  test.runIf(process.env.PAXCHECK_SLOW)('exits with 64 for an unknown role', () => {
+  test('exits with 64 for an unknown role', () => {
     expect(runDrive('--role', 'proposer', '--', 'x')).toMatchObject({
       status: 64,
       stdout: '',

@@ -135,7 +135,7 @@ export function subjectReport(
     tested,
     boundsText: `${plural(ballots, 'ballot')}, ${plural(values, 'value')}`,
     summary,
-    findings: listAcceptorFindings(report).sort((a, b) => a.gravity - b.gravity),
+    findings: listAcceptorFindings(report).sort((a, b) => a.severityRank - b.severityRank),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleSentence(id), result })),
     textLines: fullText,
   };
@@ -150,13 +150,13 @@ function listAcceptorFindings({
   nondeterministic,
   rules,
 }: AcceptorReport): SubjectFinding[] {
-  const severityOf = (id: string): SubjectFinding['gravity'] =>
+  const severityOf = (id: string): SubjectFinding['severityRank'] =>
     severityRankOf(rules.find((rule) => rule.id === id)?.severity ?? 'deviation');
   const ruleFindings = [symptom, proof, ...others]
     .filter((violation) => violation !== undefined)
     .map((violation): SubjectFinding => ({
       id: violation.rule,
-      gravity: severityOf(violation.rule),
+      severityRank: severityOf(violation.rule),
       ...describeCase(violation),
     }));
   const counterexampleFindings: SubjectFinding[] =
@@ -165,18 +165,18 @@ function listAcceptorFindings({
       : [
           {
             id: consequence.property,
-            gravity: 0,
+            severityRank: 0,
             title: `${consequence.actions} actions break ${consequence.property} in a cluster (${consequence.cluster})`,
             lines: consequence.run,
-            facts: [['because', consequence.because]],
+            labelledDetails: [['because', consequence.because]],
           },
         ];
   const deviationFindings = deviations.map(({ property, because }): SubjectFinding => ({
     id: property,
-    gravity: 1,
+    severityRank: 1,
     title: `${property} is broken in a cluster`,
     lines: [],
-    facts: [['because', because]],
+    labelledDetails: [['because', because]],
   }));
   return [
     ...ruleFindings,
@@ -198,10 +198,10 @@ export const nondeterminismFindings = (
     : [
         {
           id: 'nondeterministic',
-          gravity: 1,
+          severityRank: 1,
           title: 'the same inputs, two different answers',
           lines: [...answers.first, 'and then', ...answers.second],
-          facts: [],
+          labelledDetails: [],
         },
       ];
 

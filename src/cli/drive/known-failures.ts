@@ -87,7 +87,7 @@ export function applyKnownFailures(
   const findings = report.findings.map((finding) => {
     const issue =
       knownFailures.get(finding.id) ??
-      (finding.gravity === 0 && !ruleIds.has(finding.id) ? causeIssue : undefined);
+      (finding.severityRank === 0 && !ruleIds.has(finding.id) ? causeIssue : undefined);
     return issue === undefined ? finding : { ...finding, issue };
   });
   return {

@@ -7,7 +7,6 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { bundled } from '../../../.ci/bundled.mjs';
 import { learnCommand } from './learn.js';
 
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const tempFolder = mkdtempSync(join(tmpdir(), 'learn-test-'));
 afterAll(() => rmSync(tempFolder, { recursive: true }));
@@ -22,71 +21,65 @@ function runLearn(...args: string[]) {
 }
 
 describe('paxcheck learn', () => {
-  test.runIf(RUN_SLOW_TESTS)(
-    'exits with 1 for the seed acceptor, writes its machine and diagram, and gives the same verdict after --load',
-    () => {
-      const [machine, dot] = [join(tempFolder, 'seed.json'), join(tempFolder, 'seed.dot')];
-      const { status, stdout } = runLearn(
-        '--length',
-        '2',
-        '-o',
-        machine,
-        '--dot',
-        dot,
-        '--module',
-        bundled('conformance/subjects/seed.js'),
-      );
-      expect(status).toBe(1);
-      expect(stdout).toContain('it differs from the reference in 2 ways');
-      expect(stdout).toContain(
-        '\n  replayed on the implementation: confirmed (3 new acceptors, 11 inputs)\n',
-      );
-      expect(readFileSync(dot, 'utf8')).toMatch(/^digraph acceptor/);
-      const reloadedRun = runLearn('--json', '--length', '2', '--load', machine);
-      expect(reloadedRun.status).toBe(1);
-      const report = JSON.parse(reloadedRun.stdout) as { machine: { states: unknown } };
-      expect(report).toMatchObject({
-        format: 'paxcheck-learn',
-        version: 1,
-        verdict: 'unsafe',
-        consequence: { actions: 17 },
-      });
-      expect(report.machine.states).toEqual(
-        (JSON.parse(readFileSync(machine, 'utf8')) as { states: unknown }).states,
-      );
-    },
-  );
+  test('exits with 1 for the seed acceptor, writes its machine and diagram, and gives the same verdict after --load', () => {
+    const [machine, dot] = [join(tempFolder, 'seed.json'), join(tempFolder, 'seed.dot')];
+    const { status, stdout } = runLearn(
+      '--length',
+      '2',
+      '-o',
+      machine,
+      '--dot',
+      dot,
+      '--module',
+      bundled('conformance/subjects/seed.js'),
+    );
+    expect(status).toBe(1);
+    expect(stdout).toContain('it differs from the reference in 2 ways');
+    expect(stdout).toContain(
+      '\n  replayed on the implementation: confirmed (3 new acceptors, 11 inputs)\n',
+    );
+    expect(readFileSync(dot, 'utf8')).toMatch(/^digraph acceptor/);
+    const reloadedRun = runLearn('--json', '--length', '2', '--load', machine);
+    expect(reloadedRun.status).toBe(1);
+    const report = JSON.parse(reloadedRun.stdout) as { machine: { states: unknown } };
+    expect(report).toMatchObject({
+      format: 'paxcheck-learn',
+      version: 1,
+      verdict: 'unsafe',
+      consequence: { actions: 17 },
+    });
+    expect(report.machine.states).toEqual(
+      (JSON.parse(readFileSync(machine, 'utf8')) as { states: unknown }).states,
+    );
+  });
 
-  test.runIf(RUN_SLOW_TESTS)(
-    'exits with 3 for a bad file, 4 for an adapter failure, and 5 without writing a file if nothing was tested',
-    () => {
-      const file = join(tempFolder, 'bad.json');
-      writeFileSync(file, '{"format":"paxcheck-machine"}');
-      expect(runLearn('--load', file)).toMatchObject({
-        status: 3,
-        stdout: '',
-        stderr: expect.stringMatching(/bad\.json: MachineFileError: .*required property/),
-      });
-      const jsonRun = runLearn('--json', '--', 'no-such-program-anywhere');
-      expect(jsonRun.status).toBe(4);
-      expect(JSON.parse(jsonRun.stdout)).toMatchObject({
-        format: 'paxcheck-learn',
-        version: 1,
-        error: { code: 'ADAPTER_NOT_FOUND' },
-      });
-      const silentFixture = join(tempFolder, 'silent.ts');
-      writeFileSync(
-        silentFixture,
-        'export function createAcceptor() { return { deliver() { return []; } }; }\n',
-      );
-      const outputFile = join(tempFolder, 'silent.json');
-      expect(runLearn('--length', '2', '--module', silentFixture, '-o', outputFile)).toMatchObject({
-        status: 5,
-        stderr: expect.stringContaining('was not written'),
-      });
-      expect(existsSync(outputFile)).toBe(false);
-    },
-  );
+  test('exits with 3 for a bad file, 4 for an adapter failure, and 5 without writing a file if nothing was tested', () => {
+    const file = join(tempFolder, 'bad.json');
+    writeFileSync(file, '{"format":"paxcheck-machine"}');
+    expect(runLearn('--load', file)).toMatchObject({
+      status: 3,
+      stdout: '',
+      stderr: expect.stringMatching(/bad\.json: MachineFileError: .*required property/),
+    });
+    const jsonRun = runLearn('--json', '--', 'no-such-program-anywhere');
+    expect(jsonRun.status).toBe(4);
+    expect(JSON.parse(jsonRun.stdout)).toMatchObject({
+      format: 'paxcheck-learn',
+      version: 1,
+      error: { code: 'ADAPTER_NOT_FOUND' },
+    });
+    const silentFixture = join(tempFolder, 'silent.ts');
+    writeFileSync(
+      silentFixture,
+      'export function createAcceptor() { return { deliver() { return []; } }; }\n',
+    );
+    const outputFile = join(tempFolder, 'silent.json');
+    expect(runLearn('--length', '2', '--module', silentFixture, '-o', outputFile)).toMatchObject({
+      status: 5,
+      stderr: expect.stringContaining('was not written'),
+    });
+    expect(existsSync(outputFile)).toBe(false);
+  });
 
   test.each([
     [[], /nothing to learn/],

@@ -53,7 +53,7 @@ export function roleOutput(report: RoleReport): DriveOutput {
     boundsText:
       `${plural(sequences, 'sequence')} in ` +
       plural(situations.filter(({ reached }) => reached).length, 'situation'),
-    findings: listRoleFindings(report).sort((a, b) => a.gravity - b.gravity),
+    findings: listRoleFindings(report).sort((a, b) => a.severityRank - b.severityRank),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
     textLines: describeRoleReport(report),
   };
@@ -77,7 +77,7 @@ function listRoleFindings({
     .filter((violation) => violation !== undefined)
     .map((violation): SubjectFinding => ({
       id: violation.rule,
-      gravity: severityRankOf(ruleNamed(violation.rule).severity),
+      severityRank: severityRankOf(ruleNamed(violation.rule).severity),
       ...describeRoleCase(violation),
     }));
   const counterexampleFindings: SubjectFinding[] =
@@ -86,7 +86,7 @@ function listRoleFindings({
       : [
           {
             id: consequence.property,
-            gravity: 0,
+            severityRank: 0,
             title:
               `${consequence.actions} more actions to a ` +
               (modelProfileOf({ profile: profile ?? 'synod' }).allowsUpdates
@@ -94,7 +94,7 @@ function listRoleFindings({
                 : 'disagreement') +
               ` (${consequence.cluster})`,
             lines: consequence.run,
-            facts: [['because', consequence.because]],
+            labelledDetails: [['because', consequence.because]],
           },
         ];
   const conflictingAnswers = nondeterministic && {

@@ -37,7 +37,7 @@ export function requireMutant(id: string, protocol?: ProtocolFamily): Mutant {
     (name) => protocolRowOf(name).findMutant(id) !== undefined,
   );
   throw new UsageError(
-    `there is no mutant ${id}${existsInOtherProtocol ? ` ${protocolRowOf(protocol).phrase}` : ''}`,
+    `there is no mutant ${id}${existsInOtherProtocol ? ` ${protocolRowOf(protocol).errorMessagePhrase}` : ''}`,
     caseInsensitiveMatch
       ? `did you mean ${caseInsensitiveMatch.id}?`
       : `one of ${protocolMutants.map((candidate) => candidate.id).join(' ')}; "paxcheck ` +
@@ -60,7 +60,7 @@ function selectProperties(
       (protocol !== undefined || REGISTER_PROPERTIES.includes(property));
     if (property === undefined || isOfOtherProtocol)
       throw new UsageError(
-        `there is no invariant ${name}${isOfOtherProtocol ? ` ${protocolRowOf(protocol).phrase}` : ''}`,
+        `there is no invariant ${name}${isOfOtherProtocol ? ` ${protocolRowOf(protocol).errorMessagePhrase}` : ''}`,
         (isOfOtherProtocol && !modelProfileOf({ profile }).hasDerivedValues
           ? 'it is one of registers: --protocol register; here '
           : '') + `one of ${protocolProperties.map((candidate) => candidate.name).join(', ')}`,

@@ -35,7 +35,7 @@ interface ProtocolRow {
   /** The model's protocol family, which determines its properties and capabilities. */
   readonly profile: ModelProfileId;
   /** The phrase that names the protocol in error messages. */
-  readonly phrase: string;
+  readonly errorMessagePhrase: string;
   /**
    * True if the protocol supports `--window`, the number of slots after which a membership change
    * takes effect.
@@ -56,7 +56,7 @@ const DEFAULT_BALLOTS = 3;
 const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   synod: {
     profile: 'synod',
-    phrase: 'of one decision',
+    errorMessagePhrase: 'of one decision',
     hasWindow: false,
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) =>
@@ -73,7 +73,7 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   },
   register: {
     profile: 'register',
-    phrase: 'of registers',
+    errorMessagePhrase: 'of registers',
     hasWindow: false,
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) =>
@@ -83,7 +83,7 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   },
   multi: {
     profile: 'multi',
-    phrase: 'of logs',
+    errorMessagePhrase: 'of logs',
     hasWindow: false,
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : BALLOTS_OF_LOG_MUTANTS),
@@ -92,7 +92,7 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   },
   reconfiguration: {
     profile: 'multi',
-    phrase: 'of logs that decide about their members',
+    errorMessagePhrase: 'of logs that decide about their members',
     hasWindow: true,
     defaultAcceptors: BOUNDS_OF_RECONFIGURATION.acceptors,
     defaultBallots: () => BOUNDS_OF_RECONFIGURATION.ballots,
@@ -101,7 +101,7 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   },
   fast: {
     profile: 'fast',
-    phrase: 'of fast ballots',
+    errorMessagePhrase: 'of fast ballots',
     hasWindow: false,
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : BALLOTS_OF_FAST_MUTANTS),

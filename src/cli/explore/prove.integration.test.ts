@@ -18,41 +18,35 @@ const paxcheck = (...args: string[]) =>
   });
 
 describe('paxcheck prove', () => {
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'exits with 1 for a mutant, showing the failed obligation and a state, and writes SMT-LIB files',
-    () => {
-      const { status, stdout } = paxcheck('prove', '--mutant', 'A7', '--smt2', folder);
-      expect(status).toBe(1);
-      expect(stdout.split('\n')[0]).toBe('fails: 1 of 112 obligations fail');
-      expect(stdout).toContain('consecution: promise, reports no vote: NoVoteAboveReport fails');
-      expect(stdout).toMatch(/a1 +stores promise of no ballot|a1 +stores promise/);
-      expect(stdout).toContain('paxcheck explore --mutant A7 -a 1 -b 2');
-      const files = readdirSync(folder);
-      expect(files).toHaveLength(112);
-      expect(readFileSync(join(folder, files.sort()[0]!), 'utf8')).toMatch(
-        /^; A7: initiation: ProposalHasBallot\n; expected: unsat\n\(set-logic UF\)/,
-      );
-    },
-  );
+  test('exits with 1 for a mutant, showing the failed obligation and a state, and writes SMT-LIB files', () => {
+    const { status, stdout } = paxcheck('prove', '--mutant', 'A7', '--smt2', folder);
+    expect(status).toBe(1);
+    expect(stdout.split('\n')[0]).toBe('fails: 1 of 112 obligations fail');
+    expect(stdout).toContain('consecution: promise, reports no vote: NoVoteAboveReport fails');
+    expect(stdout).toMatch(/a1 +stores promise of no ballot|a1 +stores promise/);
+    expect(stdout).toContain('paxcheck explore --mutant A7 -a 1 -b 2');
+    const files = readdirSync(folder);
+    expect(files).toHaveLength(112);
+    expect(readFileSync(join(folder, files.sort()[0]!), 'utf8')).toMatch(
+      /^; A7: initiation: ProposalHasBallot\n; expected: unsat\n\(set-logic UF\)/,
+    );
+  });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'for a register, exits with 0 for the reference and 1 for a mutant, naming values by their origin',
-    () => {
-      const { status, stdout } = paxcheck('prove', '--protocol', 'register', '--json');
-      expect([status, JSON.parse(stdout)]).toMatchObject([
-        0,
-        { verdict: 'proved', protocol: 'register', subject: 'reference' },
-      ]);
-      const mutant = paxcheck('prove', '-p', 'register', '-m', 'C4');
-      expect([mutant.status, mutant.stdout]).toEqual([
-        1,
-        expect.stringContaining('a register, C4: the new value is made from any value reported'),
-      ]);
-      expect(mutant.stdout).toMatch(
-        /accept\(3, f\(v1\)\)[^]*breaks SafeOrigin[^]*paxcheck explore --protocol register --mutant C4 -b 3/,
-      );
-    },
-  );
+  test('for a register, exits with 0 for the reference and 1 for a mutant, naming values by their origin', () => {
+    const { status, stdout } = paxcheck('prove', '--protocol', 'register', '--json');
+    expect([status, JSON.parse(stdout)]).toMatchObject([
+      0,
+      { verdict: 'proved', protocol: 'register', subject: 'reference' },
+    ]);
+    const mutant = paxcheck('prove', '-p', 'register', '-m', 'C4');
+    expect([mutant.status, mutant.stdout]).toEqual([
+      1,
+      expect.stringContaining('a register, C4: the new value is made from any value reported'),
+    ]);
+    expect(mutant.stdout).toMatch(
+      /accept\(3, f\(v1\)\)[^]*breaks SafeOrigin[^]*paxcheck explore --protocol register --mutant C4 -b 3/,
+    );
+  });
 
   test('exits with 64 for conflicting options', () => {
     expect(paxcheck('prove', '--mutants', '--mutant', 'A7').status).toBe(64);
@@ -60,22 +54,19 @@ describe('paxcheck prove', () => {
       status: 64,
       stderr: expect.stringContaining('there is no mutant P3 of registers') as string,
     });
-    if (process.env.PAXCHECK_SLOW) expect(paxcheck('prove', '--mutant', 'A99').status).toBe(64);
+    expect(paxcheck('prove', '--mutant', 'A99').status).toBe(64);
   });
 });
 
 describe('paxcheck explain', () => {
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'explains an invariant as JSON and with counterexamples, and exits with 64 for an unknown name',
-    () => {
-      expect(JSON.parse(paxcheck('explain', 'SafeAt', '--json').stdout)).toMatchObject({
-        name: 'SafeAt',
-        source: 'Paxos.tla, MsgInv (2a); PMS 2.2, P2c',
-      });
-      const { status, stdout } = paxcheck('explain', 'PromiseKept', '--run');
-      expect(status).toBe(0);
-      expect(stdout).toContain('Without promise-kept (A2):\n  PromiseKept is broken');
-      expect(paxcheck('explain', 'Paxos').status).toBe(64);
-    },
-  );
+  test('explains an invariant as JSON and with counterexamples, and exits with 64 for an unknown name', () => {
+    expect(JSON.parse(paxcheck('explain', 'SafeAt', '--json').stdout)).toMatchObject({
+      name: 'SafeAt',
+      source: 'Paxos.tla, MsgInv (2a); PMS 2.2, P2c',
+    });
+    const { status, stdout } = paxcheck('explain', 'PromiseKept', '--run');
+    expect(status).toBe(0);
+    expect(stdout).toContain('Without promise-kept (A2):\n  PromiseKept is broken');
+    expect(paxcheck('explain', 'Paxos').status).toBe(64);
+  });
 });

@@ -11,7 +11,7 @@ import { mutantsOf } from '../../engine/model-config.js';
 import { obligationsOf, smtOf, sortNamesFor } from '../../prove/obligations.js';
 import type { QuorumRule } from '../../prove/system/invariant.js';
 import type { Proof } from '../../prove/prove.js';
-import { prove, cachingSolver as remembering } from '../../prove/prove.js';
+import { prove, cachingSolver as withCache } from '../../prove/prove.js';
 import type { Solver } from '../../prove/formula/solver.js';
 import { logSystem } from '../../prove/system/log.js';
 import {
@@ -167,7 +167,7 @@ async function proveOne(
 ): Promise<number> {
   const progressLine = createProgressLine(json);
   const proof = await prove(system, quorumRule, solver, {
-    milliseconds: timeoutMs,
+    timeoutMs,
     onResult: ({ obligation }, completedCount, obligationCount) =>
       progressLine.update(() => `${completedCount} of ${obligationCount}: ${obligation.id}`),
   });
@@ -187,7 +187,7 @@ async function proveOne(
 const isAsExpected = ({ breaks }: Mutant, { verdict, system }: Proof): boolean => {
   const isHarmless = breaks === 'nothing' || breaks === 'progress';
   return isHarmless
-    ? verdict === 'proved' || (verdict === 'inconclusive' && system.partial !== undefined)
+    ? verdict === 'proved' || (verdict === 'inconclusive' && system.partialModelNote !== undefined)
     : verdict === 'fails';
 };
 
@@ -199,7 +199,7 @@ async function proveAll(
   json: true | undefined,
 ): Promise<number> {
   const progressLine = createProgressLine(json);
-  const cachingSolver = remembering(solver);
+  const cachingSolver = withCache(solver);
   const proofs: { mutant: Mutant; proof: Proof }[] = [];
   const mutants = mutantsOf(protocol);
   for (const mutant of mutants) {
@@ -210,8 +210,8 @@ async function proveAll(
       quorumRule,
       cachingSolver,
       {
-        milliseconds: timeoutMs,
-        counterexamples: json ? Infinity : 1,
+        timeoutMs,
+        maxCounterexamples: json ? Infinity : 1,
       },
     );
     proofs.push({ mutant, proof });

@@ -37,7 +37,7 @@ function checksum(source: Buffer, cacheEntry: Buffer): number {
 }
 
 export class CachedScriptLoader {
-  private readonly loaded = new Map<string, LoadedScript>();
+  private readonly loadedScripts = new Map<string, LoadedScript>();
 
   constructor(
     private readonly folder: URL,
@@ -46,7 +46,7 @@ export class CachedScriptLoader {
 
   /** Loads the named bundle and returns its exports. */
   load(name: string): unknown {
-    const loadedScript = this.loaded.get(name);
+    const loadedScript = this.loadedScripts.get(name);
     if (loadedScript !== undefined) return loadedScript.exports;
     const url = new URL(name, this.folder);
     const source = fs.readFileSync(url);
@@ -56,7 +56,7 @@ export class CachedScriptLoader {
       { filename: url.href, cachedData: cacheEntry?.subarray(CHECKSUM_BYTES + 1) },
     );
     const exports = {};
-    this.loaded.set(name, {
+    this.loadedScripts.set(name, {
       exports,
       source,
       script,
@@ -77,7 +77,7 @@ export class CachedScriptLoader {
   /** Writes the code compiled so far to the cache. */
   saveCache(): void {
     try {
-      for (const [name, { source, script, cacheUpdates }] of this.loaded) {
+      for (const [name, { source, script, cacheUpdates }] of this.loadedScripts) {
         if (cacheUpdates >= MAX_CACHE_UPDATES) continue;
         fs.mkdirSync(this.cacheFolder, { recursive: true });
         const cacheEntry = Buffer.concat([

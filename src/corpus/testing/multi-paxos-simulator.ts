@@ -36,7 +36,7 @@ export interface LogRunOptions {
   readonly slots: number;
   readonly bug?: LogBug | ConfigurationBug;
   /** Whether the run includes reconfigurations. Use `configuredHeader` for such runs. */
-  readonly isConfigured?: boolean;
+  readonly hasReconfiguration?: boolean;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
 }
@@ -47,21 +47,21 @@ interface Vote {
 }
 
 interface Acceptor {
-  promised: number;
+  promisedBallot: number;
   votes: Map<number, Vote>;
-  floor: number;
+  firstRetainedSlot: number;
 }
 
 interface ReceivedPromise {
   readonly votes: ReadonlyMap<number, Vote>;
-  readonly floor: number;
+  readonly firstRetainedSlot: number;
 }
 
 interface Leader {
   ballot: number;
-  from: number;
+  firstSlot: number;
   readonly promises: Map<string, ReceivedPromise>;
-  readonly proposed: Map<number, string>;
+  readonly proposedValueBySlot: Map<number, string>;
 }
 
 /** A configuration with majority quorums over `members`, in force from slot `from`. */
@@ -71,8 +71,8 @@ export interface RunConfiguration {
 }
 
 interface Learner {
-  readonly decided: Map<number, string>;
-  next: number;
+  readonly decidedValueBySlot: Map<number, string>;
+  nextSlotToApply: number;
 }
 
 /** The smallest quorum size of any configuration. */
@@ -85,11 +85,14 @@ class MultiPaxosSimulator {
   private readonly leaders = new Map(
     LEADERS.map((id): [string, Leader] => [
       id,
-      { ballot: 0, from: 0, promises: new Map(), proposed: new Map() },
+      { ballot: 0, firstSlot: 0, promises: new Map(), proposedValueBySlot: new Map() },
     ]),
   );
   private readonly learners = new Map(
-    LEARNERS.map((id): [string, Learner] => [id, { decided: new Map(), next: 0 }]),
+    LEARNERS.map((id): [string, Learner] => [
+      id,
+      { decidedValueBySlot: new Map(), nextSlotToApply: 0 },
+    ]),
   );
   /** The voters of every logged vote, keyed by slot, ballot and value. */
   private readonly tallies = new Map<string, Set<string>>();
@@ -102,9 +105,12 @@ class MultiPaxosSimulator {
   private highestUsedSlot = -1;
 
   constructor(private readonly options: LogRunOptions) {
-    this.acceptorIds = options.isConfigured === true ? RECONFIGURABLE_ACCEPTORS : ACCEPTORS;
+    this.acceptorIds = options.hasReconfiguration === true ? RECONFIGURABLE_ACCEPTORS : ACCEPTORS;
     this.acceptors = new Map(
-      this.acceptorIds.map((id) => [id, { promised: 0, votes: new Map(), floor: 0 }]),
+      this.acceptorIds.map((id) => [
+        id,
+        { promisedBallot: 0, votes: new Map(), firstRetainedSlot: 0 },
+      ]),
     );
   }
 
@@ -134,7 +140,8 @@ class MultiPaxosSimulator {
       () => this.decide(),
       () => this.apply(),
     ];
-    if (this.options.isConfigured === true && this.randomBelow(12) === 0) this.configure();
+    if (this.options.hasReconfiguration === true && this.randomBelow(12) === 0)
+      this.addConfiguration();
     const roll = this.randomBelow(choices.length * 4);
     if (roll === 0 || this.highestBallot === 0) this.prepare();
     else if (roll === 1) this.restart();
@@ -147,12 +154,15 @@ class MultiPaxosSimulator {
    * configurations already exist. A random node then adopts every configuration that it does not
    * know yet.
    */
-  private configure(): void {
+  private addConfiguration(): void {
     const from =
       Math.max(this.highestUsedSlot + 1, this.configurations.at(-1)!.from) + this.randomBelow(2);
     if (this.configurations.length < 4 && from < this.options.slots)
       this.configurations.push({ from, members: this.randomMembers() });
-    this.adopt(this.pick([...this.acceptorIds, ...LEADERS, ...LEARNERS]), this.options.slots);
+    this.adoptConfigurations(
+      this.pick([...this.acceptorIds, ...LEADERS, ...LEARNERS]),
+      this.options.slots,
+    );
   }
 
   /** Picks two to four acceptors at random. */
@@ -165,7 +175,7 @@ class MultiPaxosSimulator {
   }
 
   /** Logs the node's adoption of every new configuration that starts at or before `slot`. */
-  private adopt(node: string, slot: number): void {
+  private adoptConfigurations(node: string, slot: number): void {
     for (
       let epoch = (this.adoptedEpochs.get(node) ?? 0) + 1;
       epoch < this.configurations.length;
@@ -202,33 +212,38 @@ class MultiPaxosSimulator {
 
   private prepare(): void {
     const node = this.pick(LEADERS);
-    const appliedSlotCount = this.learners.get(this.pick(LEARNERS))!.next;
+    const appliedSlotCount = this.learners.get(this.pick(LEARNERS))!.nextSlotToApply;
     this.leaders.set(node, {
       ballot: (this.highestBallot += 1),
-      from: this.randomBelow(appliedSlotCount + 1),
+      firstSlot: this.randomBelow(appliedSlotCount + 1),
       promises: new Map(),
-      proposed: new Map(),
+      proposedValueBySlot: new Map(),
     });
-    const { ballot, from } = this.leaders.get(node)!;
-    this.events.push({ at: node, kind: 'prepare', ballot, ...(from > 0 && { from }) });
+    const { ballot, firstSlot } = this.leaders.get(node)!;
+    this.events.push({
+      at: node,
+      kind: 'prepare',
+      ballot,
+      ...(firstSlot > 0 && { from: firstSlot }),
+    });
   }
 
   private promise(): void {
     const [node, leaderId] = [this.pick(this.acceptorIds), this.pick(LEADERS)];
     const acceptor = this.acceptors.get(node)!;
-    const { ballot, from, promises } = this.leaders.get(leaderId)!;
-    if (ballot === 0 || ballot <= acceptor.promised) return;
+    const { ballot, firstSlot, promises } = this.leaders.get(leaderId)!;
+    if (ballot === 0 || ballot <= acceptor.promisedBallot) return;
     if (!this.hasBug('votes below its promise', node) || this.randomBelow(2) === 0)
-      acceptor.promised = ballot;
+      acceptor.promisedBallot = ballot;
     const reportableVotes = [...acceptor.votes]
-      .filter(([slot]) => slot >= from && slot >= acceptor.floor)
+      .filter(([slot]) => slot >= firstSlot && slot >= acceptor.firstRetainedSlot)
       .sort(([a], [b]) => a - b);
     const votes = this.hasBug('forgets its votes in promises', node)
       ? []
       : this.hasBug('reports only its first vote', node)
         ? reportableVotes.slice(0, 1)
         : reportableVotes;
-    promises.set(node, { votes: new Map(votes), floor: acceptor.floor });
+    promises.set(node, { votes: new Map(votes), firstRetainedSlot: acceptor.firstRetainedSlot });
     const reportedVotes = votes.map(([slot, vote]): ReportedVote => ({
       slot,
       ballot: vote.ballot,
@@ -238,29 +253,32 @@ class MultiPaxosSimulator {
       at: node,
       kind: 'promise',
       ballot,
-      ...(from > 0 && { from }),
-      ...(acceptor.floor > from && { floor: acceptor.floor }),
+      ...(firstSlot > 0 && { from: firstSlot }),
+      ...(acceptor.firstRetainedSlot > firstSlot && { floor: acceptor.firstRetainedSlot }),
       votes: reportedVotes,
     });
   }
 
   private propose(): void {
     const node = this.pick(LEADERS);
-    const { ballot, from, promises, proposed } = this.leaders.get(node)!;
+    const { ballot, firstSlot, promises, proposedValueBySlot } = this.leaders.get(node)!;
     if (
       ballot === 0 ||
       (promises.size < MIN_QUORUM_SIZE && !this.hasBug('leader does not wait for promises'))
     )
       return;
-    const floor = Math.max(0, ...[...promises.values()].map((promise) => promise.floor));
+    const floor = Math.max(
+      0,
+      ...[...promises.values()].map((promise) => promise.firstRetainedSlot),
+    );
     const lowestSlot = this.hasBug('leader uses promises of later slots')
       ? 0
-      : Math.max(from, floor);
+      : Math.max(firstSlot, floor);
     const slot = lowestSlot + this.randomBelow(Math.max(1, this.options.slots - lowestSlot));
-    if (slot >= this.options.slots || proposed.has(slot)) return;
+    if (slot >= this.options.slots || proposedValueBySlot.has(slot)) return;
     if (!this.isQuorum(slot, promises.keys()) && !this.hasBug('leader does not wait for promises'))
       return;
-    if (!this.hasBug('adopts after it proposed')) this.adopt(node, slot);
+    if (!this.hasBug('adopts after it proposed')) this.adoptConfigurations(node, slot);
     const reportedVotes = [...promises.values()]
       .flatMap(({ votes }) => votes.get(slot) ?? [])
       .sort((a, b) => b.ballot - a.ballot);
@@ -271,22 +289,22 @@ class MultiPaxosSimulator {
         : reportedVotes[0]!.value;
     if (value === ownValue && ownValue !== 'noop')
       this.events.push({ at: node, kind: 'propose', value });
-    proposed.set(slot, value);
+    proposedValueBySlot.set(slot, value);
     this.events.push({ at: node, kind: 'accept', ballot, slot, value });
-    this.adopt(node, slot);
+    this.adoptConfigurations(node, slot);
     this.highestUsedSlot = Math.max(this.highestUsedSlot, slot);
   }
 
   private vote(node = this.pick(this.acceptorIds), isUnlogged = false): void {
     const leaderId = this.pick(LEADERS);
     const acceptor = this.acceptors.get(node)!;
-    const { ballot, proposed } = this.leaders.get(leaderId)!;
-    const unvotedProposals = [...proposed].filter(
-      ([slot]) => slot >= acceptor.floor && acceptor.votes.get(slot)?.ballot !== ballot,
+    const { ballot, proposedValueBySlot } = this.leaders.get(leaderId)!;
+    const unvotedProposals = [...proposedValueBySlot].filter(
+      ([slot]) => slot >= acceptor.firstRetainedSlot && acceptor.votes.get(slot)?.ballot !== ballot,
     );
-    if (unvotedProposals.length === 0 || ballot < acceptor.promised) return;
+    if (unvotedProposals.length === 0 || ballot < acceptor.promisedBallot) return;
     const [slot, value] = this.pick(unvotedProposals);
-    acceptor.promised = ballot;
+    acceptor.promisedBallot = ballot;
     acceptor.votes.set(slot, { ballot, value });
     if (isUnlogged) return;
     const key = this.hasBug('learner counts votes of different ballots')
@@ -304,23 +322,24 @@ class MultiPaxosSimulator {
     const [slot, value] = ((keyParts: string[]) =>
       [Number(keyParts[0]), keyParts.at(-1)!] as const)(this.pick(chosenTallies)[0].split(' '));
     const node = this.pick(LEARNERS);
-    const { decided } = this.learners.get(node)!;
-    if (decided.has(slot)) return;
-    this.adopt(node, slot);
-    decided.set(slot, value);
+    const { decidedValueBySlot } = this.learners.get(node)!;
+    if (decidedValueBySlot.has(slot)) return;
+    this.adoptConfigurations(node, slot);
+    decidedValueBySlot.set(slot, value);
     this.events.push({ at: node, kind: 'decided', slot, value });
   }
 
   private apply(): void {
     const node = this.pick(LEARNERS);
     const learner = this.learners.get(node)!;
-    if (this.hasBug('learner skips a slot') && this.randomBelow(3) === 0) learner.next += 1;
-    const value = learner.decided.get(learner.next);
+    if (this.hasBug('learner skips a slot') && this.randomBelow(3) === 0)
+      learner.nextSlotToApply += 1;
+    const value = learner.decidedValueBySlot.get(learner.nextSlotToApply);
     if (value === undefined) return;
     // The trace has no `applied` event for a slot that holds a no-op.
     if (value !== 'noop')
-      this.events.push({ at: node, kind: 'applied', slot: learner.next, value });
-    learner.next += 1;
+      this.events.push({ at: node, kind: 'applied', slot: learner.nextSlotToApply, value });
+    learner.nextSlotToApply += 1;
   }
 
   private restart(): void {
@@ -334,7 +353,9 @@ class MultiPaxosSimulator {
       {
         at: node,
         kind: 'restart',
-        ...(logsRecoveredState && { promised: acceptor.promised === 0 ? [] : acceptor.promised }),
+        ...(logsRecoveredState && {
+          promised: acceptor.promisedBallot === 0 ? [] : acceptor.promisedBallot,
+        }),
       },
     );
   }
@@ -342,12 +363,14 @@ class MultiPaxosSimulator {
   private trim(): void {
     const node = this.pick(this.acceptorIds);
     const acceptor = this.acceptors.get(node)!;
-    const appliedSlotCount = Math.min(...[...this.learners.values()].map(({ next }) => next));
+    const appliedSlotCount = Math.min(
+      ...[...this.learners.values()].map(({ nextSlotToApply }) => nextSlotToApply),
+    );
     const upto = this.hasBug('trims what is not decided', node)
       ? this.randomBelow(this.options.slots)
       : this.randomBelow(appliedSlotCount + 1) - 1;
-    if (upto < acceptor.floor) return;
-    acceptor.floor = upto + 1;
+    if (upto < acceptor.firstRetainedSlot) return;
+    acceptor.firstRetainedSlot = upto + 1;
     for (const slot of [...acceptor.votes.keys()]) if (slot <= upto) acceptor.votes.delete(slot);
     this.events.push({ at: node, kind: 'trim', upto });
   }

@@ -25,7 +25,7 @@ export interface AlternativeNaming extends TokenNaming {
    * True if these ballots and values should also be tested across restarts, even when each restart
    * requires starting a new process.
    */
-  readonly restart: boolean;
+  readonly shouldTestRestarts: boolean;
 }
 
 /** The smallest numbers that do not fit into 7, 8, 15, 16, 24, 31, 32, 53 and 63 bits. */
@@ -165,13 +165,13 @@ export function alternativeNamings(options: NamingOptions): AlternativeNaming[] 
       variedTokens: 'ballots',
       ballots: alternatives,
       values: defaults.values,
-      restart: false,
+      shouldTestRestarts: false,
     })),
     ...valueSets.map((alternatives, index): AlternativeNaming => ({
       variedTokens: 'values',
       ballots: defaults.ballots,
       values: alternatives,
-      restart: index < STRING_SETS_WITH_RESTART || index === valueSets.length - 1,
+      shouldTestRestarts: index < STRING_SETS_WITH_RESTART || index === valueSets.length - 1,
     })),
   ];
 }

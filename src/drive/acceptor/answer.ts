@@ -16,7 +16,7 @@ export interface AcceptorAnswer {
    */
   readonly replies: readonly Reply[];
   /** Every ballot and vote that the answer mentions, including in nacks. */
-  readonly mentions: readonly BallotMention[];
+  readonly ballotMentions: readonly BallotMention[];
   /** The reason why the adapter did not pass the input to the implementation. */
   readonly skipped?: string;
   /** The state that the acceptor reports having recovered after a restart. */
@@ -91,6 +91,6 @@ function decodeReplies(
       context.caps.persist === true
         ? modelReplies.sort(compareReplies)
         : modelReplies.map((reply) => normalizeRefusal(reply, request)),
-    mentions: out.flatMap((message) => context.tokens.decodeMentions(message)),
+    ballotMentions: out.flatMap((message) => context.tokens.decodeMentions(message)),
   };
 }

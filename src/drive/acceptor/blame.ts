@@ -22,7 +22,7 @@ export function findViolationsInRun(
     return run.transitions.flatMap(({ action, replies }, index): RuleViolationInRun[] => {
       const input = inputForAcceptor(action, acceptor);
       if (input === null) return [];
-      const checkResult = checkAnswer(context, input, { replies, mentions: [] }, alphabet);
+      const checkResult = checkAnswer(context, input, { replies, ballotMentions: [] }, alphabet);
       ({ context } = checkResult);
       return checkResult.violations.map(({ rule }) => ({
         rule,

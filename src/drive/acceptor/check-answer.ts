@@ -173,9 +173,9 @@ const highestUsedBallot = ({ prepares, accepts }: AcceptorContext): Ballot =>
  */
 const findReservedPromise = (
   context: AcceptorContext,
-  { mentions }: AcceptorAnswer,
+  { ballotMentions }: AcceptorAnswer,
 ): BallotMention | undefined =>
-  mentions.find(
+  ballotMentions.find(
     ({ minAllowedBallot = 0 }) =>
       minAllowedBallot >
       Math.max(highestUsedBallot(context), context.reservedPromise?.minAllowedBallot ?? 0),
@@ -219,7 +219,9 @@ function checkTypeOk(
   values: number,
   names: Names,
 ): AcceptorViolation[] {
-  const claims = answer.mentions.filter(({ minAllowedBallot }) => minAllowedBallot === undefined);
+  const claims = answer.ballotMentions.filter(
+    ({ minAllowedBallot }) => minAllowedBallot === undefined,
+  );
   if (claims.length === 0) return [];
   const { prepares, accepts } = context;
   const highestBallot = highestUsedBallot(context);

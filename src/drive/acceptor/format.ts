@@ -71,8 +71,11 @@ export const formatDecisions = ({ reportedDecisions }: AcceptorAnswer, names: Na
   `tells as decided: ${reportedDecisions?.decisions.map(({ value }) => names.value(value)).join(', ') ?? 'nothing'}`;
 
 /** Formats the ballots and votes that an answer mentions, including in nacks: `z in ballot 3`. */
-export const formatMentions = ({ mentions }: AcceptorAnswer, names: Names = PLAIN_NAMES): string =>
-  mentions
+export const formatMentions = (
+  { ballotMentions }: AcceptorAnswer,
+  names: Names = PLAIN_NAMES,
+): string =>
+  ballotMentions
     .map((mention) =>
       mention.kind === 'accepted'
         ? showVote(mention, names)

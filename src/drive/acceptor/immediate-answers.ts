@@ -20,7 +20,7 @@ class ExpandingSubject implements AcceptorSubject {
   readonly isFast: boolean;
   readonly maxBallot: bigint;
   readonly valueKind: ValueKind;
-  readonly wrapped: NonNullable<AcceptorSubject['wrapped']>;
+  readonly wrapperInfo: NonNullable<AcceptorSubject['wrapperInfo']>;
 
   /**
    * The function parameter returns the extra inputs that the wrapper sends after a given input. No
@@ -29,7 +29,7 @@ class ExpandingSubject implements AcceptorSubject {
   constructor(
     private readonly subject: AcceptorSubject,
     caps: DriveCaps,
-    private readonly followUps: (input: Input) => readonly Input[],
+    private readonly followUpInputsFor: (input: Input) => readonly Input[],
   ) {
     ({
       implementation: this.implementation,
@@ -41,7 +41,7 @@ class ExpandingSubject implements AcceptorSubject {
       valueKind: this.valueKind,
     } = subject);
     this.caps = caps;
-    this.wrapped = { subject, inputs: (inputs) => this.expandInputs(inputs) };
+    this.wrapperInfo = { subject, inputs: (inputs) => this.expandInputs(inputs) };
   }
 
   get tokens(): TokenCodec {
@@ -68,7 +68,7 @@ class ExpandingSubject implements AcceptorSubject {
     const firstAnswer = await this.subject.sendInput(input);
     if (input.kind === 'restart') return firstAnswer;
     const allAnswers = [firstAnswer];
-    for (const followUpInput of this.followUps(input))
+    for (const followUpInput of this.followUpInputsFor(input))
       allAnswers.push(await this.subject.sendInput(followUpInput));
     // Drop nacks and duplicate replies, since neither affects the model.
     const nonNackReplies = allAnswers
@@ -77,12 +77,16 @@ class ExpandingSubject implements AcceptorSubject {
     const replies = [
       ...new Map(nonNackReplies.map((reply) => [JSON.stringify(reply), reply])).values(),
     ];
-    return { ...firstAnswer, replies, mentions: allAnswers.flatMap((answer) => answer.mentions) };
+    return {
+      ...firstAnswer,
+      replies,
+      ballotMentions: allAnswers.flatMap((answer) => answer.ballotMentions),
+    };
   }
 
   private expandInputs(inputs: readonly Input[]): Input[] {
     return inputs.flatMap((input) =>
-      input.kind === 'restart' ? [input] : [input, ...this.followUps(input)],
+      input.kind === 'restart' ? [input] : [input, ...this.followUpInputsFor(input)],
     );
   }
 

@@ -49,12 +49,12 @@ export interface ImpactSearchOptions {
 
 export interface ImpactSearchResult {
   /** A description of the cluster's acceptors, for reports. */
-  readonly members: string;
+  readonly clusterDescription: string;
   /**
    * The number of acceptors that behave like the implementation under test. By default, this is
    * every acceptor that is not the model's correct acceptor.
    */
-  readonly faulty?: number;
+  readonly faultyAcceptorCount?: number;
   readonly protocol: Synod;
   /**
    * The number of values that clients propose. The model may contain further values that only
@@ -69,7 +69,7 @@ export const CLUSTER_SIZE = 3;
 /** The state machines of a cluster's acceptors, with a description of the cluster for reports. */
 export interface ClusterMembers {
   readonly machines: readonly AcceptorMachine[];
-  readonly members: string;
+  readonly clusterDescription: string;
 }
 
 /**
@@ -86,11 +86,11 @@ export function mixWithReferenceAcceptors(
     index < faultyCount ? machine : (referenceAcceptor as AcceptorMachine),
   );
   if (acceptorCount === faultyCount && description === undefined)
-    return { machines, members: `${acceptorCount} acceptors like this one` };
+    return { machines, clusterDescription: `${acceptorCount} acceptors like this one` };
   const names = Array.from({ length: faultyCount }, (_, index) => `a${index + 1}`).join(', ');
   return {
     machines,
-    members:
+    clusterDescription:
       `${names} ` +
       (description ?? (faultyCount === 1 ? 'is one like this' : 'are like this one')) +
       `; the other ${acceptorCount - faultyCount} are correct`,
@@ -104,12 +104,12 @@ export function mixWithReferenceAcceptors(
  * but no client proposes.
  */
 export function exploreCluster(
-  { machines, members }: ClusterMembers,
+  { machines, clusterDescription }: ClusterMembers,
   options: ImpactSearchOptions,
   unproposedValues = 0,
 ): ImpactSearchResult | null {
-  // Skip Multi-Paxos and Fast Paxos clusters whose acceptors report values that no client proposed,
-  // because the model has no index for such values. The single-slot test covers those acceptors.
+  // Skip Multi-Paxos and Fast Paxos clusters whose acceptors report values that no client proposed.
+  // The Multi-Paxos model has no index for such values, so the single-slot test covers them instead.
   if ((options.slots !== undefined || options.isFast === true) && unproposedValues > 0) return null;
   let result: ImpactSearchResult | null = null;
   for (const ballots of new Set([Math.min(2, options.ballots), options.ballots])) {
@@ -124,7 +124,7 @@ export function exploreCluster(
           properties: [...propertiesOf(protocol), chosenValueWasRequested(options.values)],
         }),
       });
-      result = { members, protocol, clientValueCount: options.values, exploration };
+      result = { clusterDescription, protocol, clientValueCount: options.values, exploration };
       if (
         exploration.limit === 'states' &&
         unproposedValues === 0 &&
@@ -307,7 +307,11 @@ export function findSafetyViolation({
  */
 export const withAllAcceptorsFaulty = (cluster: ImpactSearchResult): ImpactSearchResult => {
   const { length } = cluster.protocol.machines;
-  return { ...cluster, members: `${length} acceptors like this one`, faulty: length };
+  return {
+    ...cluster,
+    clusterDescription: `${length} acceptors like this one`,
+    faultyAcceptorCount: length,
+  };
 };
 
 /**
@@ -325,11 +329,11 @@ export function createReplayMachine(
       : { state, replies: [] };
   return {
     initial: 0,
-    prepare: (state, ballot) => step(state, alphabet.prepare(ballot)),
-    accept: (state, ballot, value) => step(state, alphabet.accept(ballot, value)),
+    prepare: (state, ballot) => step(state, alphabet.prepareIndex(ballot)),
+    accept: (state, ballot, value) => step(state, alphabet.acceptIndex(ballot, value)),
     restart: (state) => step(state, alphabet.indexOfKind('restart')).state,
-    ...(alphabet.decided(0) >= 0 && {
-      learn: (state: number, value = 0) => step(state, alphabet.decided(value)).state,
+    ...(alphabet.decidedInputIndex(0) >= 0 && {
+      learn: (state: number, value = 0) => step(state, alphabet.decidedInputIndex(value)).state,
     }),
     ...(alphabet.indexOfKind('persist') >= 0 && {
       act: (state: number) => step(state, alphabet.indexOfKind('persist')),

@@ -41,7 +41,7 @@ export async function acceptsLaterBallots(
       if (
         !(await acceptsLastBallot(
           subject,
-          word.map((index) => alphabet.input(index)),
+          word.map((index) => alphabet.inputAt(index)),
           naming.ballots.length,
         ))
       )

@@ -35,8 +35,8 @@ export interface ObservationCursor {
 /** Evidence of nondeterminism: two runs of the same sequence with different last answers. */
 export interface Nondeterminism {
   readonly word: InputWord;
-  readonly first: readonly AcceptorAnswer[];
-  readonly second: readonly AcceptorAnswer[];
+  readonly firstAnswers: readonly AcceptorAnswer[];
+  readonly secondAnswers: readonly AcceptorAnswer[];
 }
 
 const answerKeyCache = new WeakMap<AcceptorAnswer, string>();
@@ -61,8 +61,8 @@ export function answerKey(answer: AcceptorAnswer): string {
 export const isSameAnswer = (a: AcceptorAnswer, b: AcceptorAnswer): boolean =>
   a === b ||
   (answerKey(a) === answerKey(b) &&
-    (a.mentions.length + b.mentions.length === 0 ||
-      JSON.stringify(a.mentions) === JSON.stringify(b.mentions)));
+    (a.ballotMentions.length + b.ballotMentions.length === 0 ||
+      JSON.stringify(a.ballotMentions) === JSON.stringify(b.ballotMentions)));
 
 /**
  * The number of input sequences per batch. Within a batch, a sequence that is a prefix of an
@@ -86,7 +86,7 @@ export class Observations {
    * Caches the result of translating an answer from canonical value names back to the caller's
    * values, keyed by answer and value renaming.
    */
-  private readonly translations = new Map<AcceptorAnswer, Map<string, AcceptorAnswer>>();
+  private readonly translatedAnswerCache = new Map<AcceptorAnswer, Map<string, AcceptorAnswer>>();
 
   constructor(
     readonly alphabet: Alphabet,
@@ -168,8 +168,9 @@ export class Observations {
 
   private translateCached(answer: AcceptorAnswer, renaming: ValueRenaming): AcceptorAnswer {
     if (renaming.every((value, index) => value === index)) return answer;
-    const translations = this.translations.get(answer) ?? new Map<string, AcceptorAnswer>();
-    this.translations.set(answer, translations);
+    const translations =
+      this.translatedAnswerCache.get(answer) ?? new Map<string, AcceptorAnswer>();
+    this.translatedAnswerCache.set(answer, translations);
     const renamingKey = renaming.join();
     let translatedAnswer = translations.get(renamingKey);
     if (translatedAnswer === undefined)
@@ -224,8 +225,8 @@ export class Observations {
 
   private async run(word: InputWord): Promise<readonly AcceptorAnswer[]> {
     const canonicalWord = canonicalizeWord(this.alphabet, word, this.useValueSymmetry);
-    const { from, answers } = await this.runner.run(canonicalWord);
-    this.add(canonicalWord, from, answers);
+    const { startIndex, answers } = await this.runner.run(canonicalWord);
+    this.add(canonicalWord, startIndex, answers);
     return this.cachedAnswers(word)!;
   }
 
@@ -255,6 +256,6 @@ export class Observations {
       firstAnswers.push(edge.answer);
       node = edge.node;
     }
-    this.nondeterminism = { word, first: firstAnswers, second: secondAnswers };
+    this.nondeterminism = { word, firstAnswers, secondAnswers };
   }
 }

@@ -63,20 +63,25 @@ async function probeAfterRestart(command: readonly string[]) {
     seed: 1,
   });
   try {
-    const alphabet = new Alphabet({ ballots: 4, values: 1, restart: true, persist: false });
+    const alphabet = new Alphabet({
+      ballots: 4,
+      values: 1,
+      includesRestart: true,
+      includesPersist: false,
+    });
     const runner = new SequenceRunner(subject, alphabet);
     const lastReplies = [];
     for (const ballot of [1, 2, 3, 4])
       lastReplies.push(
         (
           await runner.run([
-            alphabet.accept(1, 0),
+            alphabet.acceptIndex(1, 0),
             alphabet.indexOfKind('restart'),
-            alphabet.prepare(ballot),
+            alphabet.prepareIndex(ballot),
           ])
         ).answers.at(-1)!.replies[0],
       );
-    return { last: lastReplies, processes: runner.processes };
+    return { last: lastReplies, processes: runner.processRestartCount };
   } finally {
     await subject.close();
     disks.remove();
@@ -104,34 +109,36 @@ test('starts a process per sequence for an acceptor whose files contain their ow
   });
 });
 
-test.runIf(process.env.PAXCHECK_SLOW)(
-  'sequences with different prefixes share one restart and give the same answers as separate runs',
-  async () => {
-    const disks = createTemporaryDisks();
-    const subject = await openAcceptorSubject(new AdapterProcess(writeAdapter('true')), disks, {
+test('sequences with different prefixes share one restart and give the same answers as separate runs', async () => {
+  const disks = createTemporaryDisks();
+  const subject = await openAcceptorSubject(new AdapterProcess(writeAdapter('true')), disks, {
+    ballots: 2,
+    values: 1,
+    seed: 1,
+  });
+  try {
+    const alphabet = new Alphabet({
       ballots: 2,
       values: 1,
-      seed: 1,
+      includesRestart: true,
+      includesPersist: false,
     });
-    try {
-      const alphabet = new Alphabet({ ballots: 2, values: 1, restart: true, persist: false });
-      const inputSequences = [...restartSequences(alphabet, { length: 3, useValueSymmetry: true })];
-      const observations = new Observations(alphabet, new SequenceRunner(subject, alphabet), true);
-      await observations.queryAll(inputSequences);
-      // One of the two processes is started to test that the acceptor recovers from disk copies.
-      expect(observations.runner.processes).toBe(2);
-      expect(observations.nondeterminism).toBeNull();
-      expect(inputSequences).toHaveLength(16);
-      for (const word of inputSequences)
-        expect(observations.cachedAnswers(word)!.map(answerKey)).toEqual(
-          (await observations.runUncached(word)).map(answerKey),
-        );
-    } finally {
-      await subject.close();
-      disks.remove();
-    }
-  },
-);
+    const inputSequences = [...restartSequences(alphabet, { length: 3, useValueSymmetry: true })];
+    const observations = new Observations(alphabet, new SequenceRunner(subject, alphabet), true);
+    await observations.queryAll(inputSequences);
+    // One of the two processes is started to test that the acceptor recovers from disk copies.
+    expect(observations.runner.processRestartCount).toBe(2);
+    expect(observations.nondeterminism).toBeNull();
+    expect(inputSequences).toHaveLength(16);
+    for (const word of inputSequences)
+      expect(observations.cachedAnswers(word)!.map(answerKey)).toEqual(
+        (await observations.runUncached(word)).map(answerKey),
+      );
+  } finally {
+    await subject.close();
+    disks.remove();
+  }
+});
 
 test(
   'reports an acceptor that answers before writing as unsafe, ' +
@@ -157,20 +164,17 @@ test(
   },
 );
 
-test.runIf(process.env.PAXCHECK_SLOW)(
-  'reports a value that a restart truncates at a space as unsafe, without learning a machine',
-  async () => {
-    const report = await driveCommandLine(writeAdapter('true', "rest.join('|').split(' ')[0]"), {
-      ballots: 2,
-      values: 2,
-      length: 2,
-      walks: { count: 1, length: 4 },
-    });
-    expect(report).toMatchObject({
-      verdict: 'unsafe',
-      symptom: { rule: 'restart-remembers' },
-      bounds: { learnedStates: null },
-      consequence: { replay: { confirmed: true } },
-    });
-  },
-);
+test('reports a value that a restart truncates at a space as unsafe, without learning a machine', async () => {
+  const report = await driveCommandLine(writeAdapter('true', "rest.join('|').split(' ')[0]"), {
+    ballots: 2,
+    values: 2,
+    length: 2,
+    walks: { count: 1, length: 4 },
+  });
+  expect(report).toMatchObject({
+    verdict: 'unsafe',
+    symptom: { rule: 'restart-remembers' },
+    bounds: { learnedStates: null },
+    consequence: { replay: { confirmed: true } },
+  });
+});

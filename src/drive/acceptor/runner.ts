@@ -17,7 +17,7 @@ export interface RunResult {
    * The index of the input to which the first entry of `answers` belongs. Earlier inputs were not
    * sent again.
    */
-  readonly from: number;
+  readonly startIndex: number;
   readonly answers: readonly AcceptorAnswer[];
 }
 
@@ -43,14 +43,14 @@ export class SequenceRunner {
    */
   private readonly diskCopies = new Map<
     string,
-    { readonly disk: DiskCopy; readonly processes: number }
+    { readonly disk: DiskCopy; readonly processRestartCount: number }
   >();
   /** The number of sequences run. */
-  runs = 0;
+  runCount = 0;
   /** The number of inputs sent. */
-  inputs = 0;
+  sentInputCount = 0;
   /** The number of restarts that started a new process. */
-  processes = 0;
+  processRestartCount = 0;
 
   constructor(
     private readonly subject: AcceptorSubject,
@@ -64,15 +64,17 @@ export class SequenceRunner {
   }
 
   async run(word: InputWord, mustStartFresh = false): Promise<RunResult> {
-    this.runs++;
+    this.runCount++;
     const useSnapshots = this.subject.caps.snapshot === true && !mustStartFresh;
     const resumePoint = useSnapshots || mustStartFresh ? null : await this.resumeFromDiskCopy(word);
-    const from = useSnapshots ? await this.restoreCommonPrefix(word) : (resumePoint?.from ?? 0);
-    if (from === 0 && resumePoint === null) await this.startFresh(useSnapshots ? [] : word);
+    const startIndex = useSnapshots
+      ? await this.restoreCommonPrefix(word)
+      : (resumePoint?.startIndex ?? 0);
+    if (startIndex === 0 && resumePoint === null) await this.startFresh(useSnapshots ? [] : word);
     const answers: AcceptorAnswer[] = resumePoint === null ? [] : [resumePoint.answer];
-    for (let position = from + answers.length; position < word.length; position++) {
-      this.inputs++;
-      answers.push(await this.subject.sendInput(this.alphabet.input(word[position]!)));
+    for (let position = startIndex + answers.length; position < word.length; position++) {
+      this.sentInputCount++;
+      answers.push(await this.subject.sendInput(this.alphabet.inputAt(word[position]!)));
       if (this.alphabet.isRestart(word[position]!)) this.noteRestart(word.slice(0, position + 1));
       if (useSnapshots && position < word.length - 1)
         this.snapshotTrail.push({
@@ -80,15 +82,18 @@ export class SequenceRunner {
           snapshot: await this.subject.snapshot(),
         });
     }
-    return { from, answers };
+    return { startIndex, answers };
   }
 
   private noteRestart(word: InputWord): void {
     const { lastRestartDisk, restartCount } = this.subject;
     if (lastRestartDisk === undefined || restartCount === undefined) return;
-    this.processes++;
+    this.processRestartCount++;
     if (lastRestartDisk.bytes > SMALL_DISK_BYTES) this.diskCopies.clear();
-    this.diskCopies.set(word.join(), { disk: lastRestartDisk, processes: restartCount - 1 });
+    this.diskCopies.set(word.join(), {
+      disk: lastRestartDisk,
+      processRestartCount: restartCount - 1,
+    });
   }
 
   /**
@@ -101,7 +106,7 @@ export class SequenceRunner {
   }
 
   private inputsOf(word: InputWord): Input[] {
-    return word.map((index) => this.alphabet.input(index));
+    return word.map((index) => this.alphabet.inputAt(index));
   }
 
   /**
@@ -141,7 +146,7 @@ export class SequenceRunner {
       // disk. The other prefixes need an explicit disk copy.
       const disk = isLast ? undefined : subject.copyDisk();
       if (disk !== undefined)
-        this.diskCopies.set(prefix.join(), { disk, processes: subject.restartCount! });
+        this.diskCopies.set(prefix.join(), { disk, processRestartCount: subject.restartCount! });
     }
     return results;
   }
@@ -152,19 +157,23 @@ export class SequenceRunner {
    */
   private async resumeFromDiskCopy(
     word: InputWord,
-  ): Promise<{ readonly from: number; readonly answer: AcceptorAnswer } | null> {
+  ): Promise<{ readonly startIndex: number; readonly answer: AcceptorAnswer } | null> {
     const { subject, alphabet, diskCopies } = this;
-    for (let from = word.length - 2; from >= 0 && diskCopies.size > 0; from--) {
-      const savedCopy = alphabet.isRestart(word[from]!)
-        ? diskCopies.get(word.slice(0, from + 1).join())
+    for (let startIndex = word.length - 2; startIndex >= 0 && diskCopies.size > 0; startIndex--) {
+      const savedCopy = alphabet.isRestart(word[startIndex]!)
+        ? diskCopies.get(word.slice(0, startIndex + 1).join())
         : undefined;
       // A process must not resume from a disk that it wrote itself, since it may still hold that
       // state in memory.
-      if (savedCopy === undefined || savedCopy.processes >= subject.restartCount!) continue;
+      if (savedCopy === undefined || savedCopy.processRestartCount >= subject.restartCount!)
+        continue;
       if (!(await this.diskCopySupport()).worksAfterKill) return null;
       return {
-        from,
-        answer: await subject.restartFrom!(savedCopy.disk, this.inputsOf(word.slice(from + 1))),
+        startIndex,
+        answer: await subject.restartFrom!(
+          savedCopy.disk,
+          this.inputsOf(word.slice(startIndex + 1)),
+        ),
       };
     }
     return null;
@@ -184,12 +193,12 @@ export class SequenceRunner {
     const { subject, alphabet } = this;
     if (subject.restartFrom === undefined)
       return { worksAfterKill: false, worksAfterSuspend: false };
-    const votingPrefix = [alphabet.prepare(1), alphabet.accept(1, 0)];
-    const probeInput = alphabet.input(alphabet.prepare(alphabet.ballots));
+    const votingPrefix = [alphabet.prepareIndex(1), alphabet.acceptIndex(1, 0)];
+    const probeInput = alphabet.inputAt(alphabet.prepareIndex(alphabet.ballots));
     await this.run(votingPrefix, true);
     const suspendedCopy = subject.copyDisk?.();
     const { answers } = await this.run(
-      [...votingPrefix, alphabet.indexOfKind('restart'), alphabet.prepare(alphabet.ballots)],
+      [...votingPrefix, alphabet.indexOfKind('restart'), alphabet.prepareIndex(alphabet.ballots)],
       true,
     );
     const behavesLikeOriginal = async (disk: DiskCopy | undefined): Promise<boolean> => {

@@ -4,7 +4,12 @@ import { Alphabet } from './alphabet.js';
 import { renameValuesByBallot, canonicalizeWord } from './value-symmetry.js';
 import { restartSequences, enumerateSequences } from './sequences.js';
 
-const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: false });
+const alphabet = new Alphabet({
+  ballots: 3,
+  values: 2,
+  includesRestart: true,
+  includesPersist: false,
+});
 
 /** Enumerates every input sequence of this length by brute force. */
 const allWords = (length: number): InputWord[] =>
@@ -14,7 +19,7 @@ const allWords = (length: number): InputWord[] =>
         [...alphabet.inputs.keys()].map((index) => [...word, index]),
       );
 
-const inputs = (word: InputWord): Input[] => word.map((index) => alphabet.input(index));
+const inputs = (word: InputWord): Input[] => word.map((index) => alphabet.inputAt(index));
 
 function sendsTwoValuesInABallot(word: InputWord): boolean {
   const values = new Map<number, number>();
@@ -28,8 +33,8 @@ function sendsTwoValuesInABallot(word: InputWord): boolean {
 
 const swapValues = (word: InputWord): InputWord =>
   word.map((index) => {
-    const input = alphabet.input(index);
-    return input.kind === 'accept' ? alphabet.accept(input.ballot, 1 - input.value) : index;
+    const input = alphabet.inputAt(index);
+    return input.kind === 'accept' ? alphabet.acceptIndex(input.ballot, 1 - input.value) : index;
   });
 
 describe('input sequence enumeration', () => {

@@ -30,11 +30,14 @@ export function canonicalizeInput(
   renaming: ValueRenaming,
   index: number,
 ): { readonly index: number; readonly renaming: ValueRenaming } {
-  const input = alphabet.input(index);
+  const input = alphabet.inputAt(index);
   if (input.kind !== 'accept') return { index, renaming };
   const canonicalValue = renaming.indexOf(input.value);
   return {
-    index: alphabet.accept(input.ballot, canonicalValue < 0 ? renaming.length : canonicalValue),
+    index: alphabet.acceptIndex(
+      input.ballot,
+      canonicalValue < 0 ? renaming.length : canonicalValue,
+    ),
     renaming: canonicalValue < 0 ? [...renaming, input.value] : renaming,
   };
 }
@@ -61,16 +64,16 @@ export function canonicalizeWord(
  */
 export function renameValuesByBallot(alphabet: Alphabet, word: InputWord): InputWord {
   const accepts = word.flatMap((index) => {
-    const input = alphabet.input(index);
+    const input = alphabet.inputAt(index);
     return input.kind === 'accept' ? [input] : [];
   });
   const valuesByBallot = [
     ...new Set([...accepts].sort((a, b) => a.ballot - b.ballot).map((accept) => accept.value)),
   ];
   return word.map((index) => {
-    const input = alphabet.input(index);
+    const input = alphabet.inputAt(index);
     return input.kind === 'accept'
-      ? alphabet.accept(input.ballot, valuesByBallot.indexOf(input.value))
+      ? alphabet.acceptIndex(input.ballot, valuesByBallot.indexOf(input.value))
       : index;
   });
 }
@@ -101,7 +104,7 @@ export function translateAnswer(
   return {
     ...answer,
     replies: answer.replies.map(translateReply),
-    mentions: answer.mentions.map(translateReply),
+    ballotMentions: answer.ballotMentions.map(translateReply),
     ...(canonicalState?.vote !== undefined && {
       recoveredState: { ...canonicalState, vote: translateVote(canonicalState.vote) },
     }),

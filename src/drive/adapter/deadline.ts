@@ -8,39 +8,39 @@ const NEVER = Infinity;
 export class Deadline {
   private timer: NodeJS.Timeout | undefined;
   /** The time at which the timer fires; `NEVER` if no timer is set. */
-  private firesAt = NEVER;
+  private timerFireTimeMs = NEVER;
   /** The deadline of the current wait; `NEVER` if nothing is awaited. */
-  private dueAt = NEVER;
+  private deadlineMs = NEVER;
 
   constructor(private readonly onExpired: () => void) {}
 
   /** Starts a wait, replacing the current one. */
   set(milliseconds: number): void {
-    this.dueAt = performance.now() + milliseconds;
-    if (this.dueAt < this.firesAt) this.scheduleTimer();
+    this.deadlineMs = performance.now() + milliseconds;
+    if (this.deadlineMs < this.timerFireTimeMs) this.scheduleTimer();
   }
 
   /** Ends the current wait but leaves the timer running for reuse. */
   endWait(): void {
-    this.dueAt = NEVER;
+    this.deadlineMs = NEVER;
   }
 
   /** Ends the current wait and cancels the timer, so that it cannot keep the process alive. */
   clear(): void {
     this.endWait();
     clearTimeout(this.timer);
-    this.firesAt = NEVER;
+    this.timerFireTimeMs = NEVER;
   }
 
   private scheduleTimer(): void {
     clearTimeout(this.timer);
-    this.firesAt = this.dueAt;
-    this.timer = setTimeout(() => this.onTimer(), this.dueAt - performance.now());
+    this.timerFireTimeMs = this.deadlineMs;
+    this.timer = setTimeout(() => this.onTimer(), this.deadlineMs - performance.now());
   }
 
   private onTimer(): void {
-    this.firesAt = NEVER;
-    const { dueAt: deadlineMs } = this;
+    this.timerFireTimeMs = NEVER;
+    const { deadlineMs } = this;
     if (deadlineMs === NEVER) return;
     if (deadlineMs > performance.now()) this.scheduleTimer();
     // If this process was suspended, let it read pending input before declaring a timeout.
@@ -48,7 +48,7 @@ export class Deadline {
   }
 
   private expire(deadlineMs: number): void {
-    if (this.dueAt !== deadlineMs) return;
+    if (this.deadlineMs !== deadlineMs) return;
     this.endWait();
     this.onExpired();
   }

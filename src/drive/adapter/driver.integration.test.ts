@@ -119,25 +119,22 @@ describe('adapter failures are reported as adapter errors, not as violations', (
     await waitUntil(() => processesWith(marker).length === 0);
   });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'does not time out on an answer that arrived while paxcheck was suspended',
-    async () => {
-      const driver = new AdapterProcess(
-        ['sh', '-c', `read command; echo '${HELLO}'; exec sleep 60`],
-        {
-          startTimeout: 1000,
-        },
-      );
-      try {
-        const hello = driver.start();
-        // Block this process while the clock advances, as Ctrl-Z followed by `fg` would.
-        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2000);
-        expect(await hello).toMatchObject({ version: 1 });
-      } finally {
-        await driver.close();
-      }
-    },
-  );
+  test('does not time out on an answer that arrived while paxcheck was suspended', async () => {
+    const driver = new AdapterProcess(
+      ['sh', '-c', `read command; echo '${HELLO}'; exec sleep 60`],
+      {
+        startTimeout: 1000,
+      },
+    );
+    try {
+      const hello = driver.start();
+      // Block this process while the clock advances, as Ctrl-Z followed by `fg` would.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2000);
+      expect(await hello).toMatchObject({ version: 1 });
+    } finally {
+      await driver.close();
+    }
+  });
 
   test.each<[string, string, RegExp]>([
     [
@@ -264,7 +261,7 @@ describe('cleanup of adapter processes and temporary folders', () => {
   const leftoverFolders = (tempDir: string): string[] =>
     readdirSync(tempDir).filter((name) => name.startsWith('paxcheck-'));
 
-  test.concurrent.each(process.env.PAXCHECK_SLOW ? (['SIGINT', 'SIGTERM'] as const) : [])(
+  test.concurrent.each(['SIGINT', 'SIGTERM'] as const)(
     'leaves no processes, forked or not, and no folders after %s during a run',
     async (signal) => {
       const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver-test-'))];
@@ -287,53 +284,47 @@ describe('cleanup of adapter processes and temporary folders', () => {
     },
   );
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'leaves no hanging adapter, forked process or folder after SIGKILL',
-    async () => {
-      const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver test-'))];
-      const readyFile = join(tempDir, 'asked');
-      const hangingAdapter = [
-        'sh',
-        '-c',
-        `trap '' HUP TERM; read command; sleep 300 & : >"$1"; sleep 300; exit`,
-        marker,
-        readyFile,
-      ];
-      const driveProcess = spawnDrive(['--start-timeout', '300', '--', ...hangingAdapter], tempDir);
-      // Wait for a file rather than counting processes, because a forked child shows paxcheck's
-      // command line until it calls exec.
-      await waitUntil(() => existsSync(readyFile));
-      expect(leftoverFolders(tempDir)).toHaveLength(1);
-      driveProcess.kill('SIGKILL');
-      await waitUntil(
-        () => processesWith(marker).length === 0 && leftoverFolders(tempDir).length === 0,
-      );
-      rmSync(tempDir, { recursive: true });
-    },
-  );
+  test('leaves no hanging adapter, forked process or folder after SIGKILL', async () => {
+    const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver test-'))];
+    const readyFile = join(tempDir, 'asked');
+    const hangingAdapter = [
+      'sh',
+      '-c',
+      `trap '' HUP TERM; read command; sleep 300 & : >"$1"; sleep 300; exit`,
+      marker,
+      readyFile,
+    ];
+    const driveProcess = spawnDrive(['--start-timeout', '300', '--', ...hangingAdapter], tempDir);
+    // Wait for a file rather than counting processes, because a forked child shows paxcheck's
+    // command line until it calls exec.
+    await waitUntil(() => existsSync(readyFile));
+    expect(leftoverFolders(tempDir)).toHaveLength(1);
+    driveProcess.kill('SIGKILL');
+    await waitUntil(
+      () => processesWith(marker).length === 0 && leftoverFolders(tempDir).length === 0,
+    );
+    rmSync(tempDir, { recursive: true });
+  });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    "escapes terminal control codes in an adapter's error message and truncates it",
-    async () => {
-      const tempDir = mkdtempSync(join(tmpdir(), 'driver-test-'));
-      const driveProcess = spawnDrive(
-        [
-          '--',
-          process.execPath,
-          '-e',
-          `process.stdin.once('data', () => console.log(JSON.stringify({ id: 1, error: { ` +
-            `message: '\\x1b[2J' + 'm'.repeat(500_000) } }))); process.stdin.resume()`,
-        ],
-        tempDir,
-      );
-      let stderr = '';
-      driveProcess.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-      expect(await new Promise((resolve) => driveProcess.once('close', resolve))).toBe(4);
-      expect(stderr).toContain('answered error to hello: \\u001b[2Jmmm');
-      expect(stderr.length).toBeLessThan(10_000);
-      rmSync(tempDir, { recursive: true });
-    },
-  );
+  test("escapes terminal control codes in an adapter's error message and truncates it", async () => {
+    const tempDir = mkdtempSync(join(tmpdir(), 'driver-test-'));
+    const driveProcess = spawnDrive(
+      [
+        '--',
+        process.execPath,
+        '-e',
+        `process.stdin.once('data', () => console.log(JSON.stringify({ id: 1, error: { ` +
+          `message: '\\x1b[2J' + 'm'.repeat(500_000) } }))); process.stdin.resume()`,
+      ],
+      tempDir,
+    );
+    let stderr = '';
+    driveProcess.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
+    expect(await new Promise((resolve) => driveProcess.once('close', resolve))).toBe(4);
+    expect(stderr).toContain('answered error to hello: \\u001b[2Jmmm');
+    expect(stderr.length).toBeLessThan(10_000);
+    rmSync(tempDir, { recursive: true });
+  });
 
   test.concurrent(
     'exits with code 4 and one message, leaving nothing behind, if the adapter hangs',

@@ -87,10 +87,10 @@ const isNestedDeeperThan = (value: unknown, levels: number): boolean =>
 const utf8Decoder = new TextDecoder('utf-8', { fatal: true });
 
 export class AdapterProcess implements Connection {
-  private group: ProcessGroup | undefined;
+  private processGroup: ProcessGroup | undefined;
   /** A process that was started in advance and has received no command yet. */
-  private spareGroup: ProcessGroup | undefined;
-  private lines = new LineBuffer();
+  private spareProcessGroup: ProcessGroup | undefined;
+  private stdoutLines = new LineBuffer();
   private stderr = '';
   private pendingCall: PendingCall | undefined;
   private readonly deadline = new Deadline(() =>
@@ -102,7 +102,7 @@ export class AdapterProcess implements Connection {
   private killStrayProcesses: (() => void) | undefined;
   private lastCommandId = 0;
   /** Pipelined commands that have been written but not yet passed to `call`. */
-  private sentAhead: { readonly body: CommandBody; readonly line: string }[] = [];
+  private pipelinedCommands: { readonly body: CommandBody; readonly line: string }[] = [];
 
   constructor(
     private readonly command: readonly string[],
@@ -111,19 +111,20 @@ export class AdapterProcess implements Connection {
 
   /** The id of the adapter's process group, or undefined before the adapter has started. */
   get pid(): number | undefined {
-    return this.group?.child.pid;
+    return this.processGroup?.child.pid;
   }
 
   async start(): Promise<HelloAnswer> {
-    this.lines = new LineBuffer();
+    this.stdoutLines = new LineBuffer();
     this.killStrayProcesses ??= cleanUpAtExit(() => killMarkedProcesses(this.groupMarker));
     try {
-      this.group = this.takeSpareGroup() ?? startProcessGroup(this.command, this.groupMarker);
+      this.processGroup =
+        this.takeSpareGroup() ?? startProcessGroup(this.command, this.groupMarker);
     } catch (error) {
       // `spawn` throws synchronously for an empty or malformed program name.
       throw this.fail('ADAPTER_NOT_FOUND', `cannot be started: ${(error as Error).message}`);
     }
-    this.listenTo(this.group);
+    this.attachListeners(this.processGroup);
     const answer = await this.call({ command: 'hello', versions: [1] });
     if (!('version' in answer))
       throw this.fail(
@@ -145,7 +146,7 @@ export class AdapterProcess implements Connection {
         reject(this.failure);
         return;
       }
-      const pipelinedCommand = this.sentAhead.shift();
+      const pipelinedCommand = this.pipelinedCommands.shift();
       this.lastCommand =
         pipelinedCommand?.body === body ? pipelinedCommand.line : JSON.stringify(command);
       if (pipelinedCommand !== undefined && pipelinedCommand.line !== this.lastCommand)
@@ -155,7 +156,7 @@ export class AdapterProcess implements Connection {
         command,
         resolve,
         reject,
-        wasAnsweredEarly: pipelinedCommand === undefined && this.lines.hasLine,
+        wasAnsweredEarly: pipelinedCommand === undefined && this.stdoutLines.hasLine,
       };
       this.options.record?.({ command });
       if (pipelinedCommand === undefined) this.write(`${this.lastCommand}\n`);
@@ -165,29 +166,29 @@ export class AdapterProcess implements Connection {
 
   sendAhead(commandBodies: readonly CommandBody[]): void {
     if (this.failure !== undefined || this.options.lockStep === true) return;
-    const firstId = this.lastCommandId + this.sentAhead.length + 1;
+    const firstId = this.lastCommandId + this.pipelinedCommands.length + 1;
     const lines = commandBodies.map((body, index) => ({
       body,
       line: `{"id":${firstId + index},${JSON.stringify(body).slice(1)}`,
     }));
-    this.sentAhead.push(...lines);
+    this.pipelinedCommands.push(...lines);
     this.write(lines.map(({ line }) => `${line}\n`).join(''));
   }
 
   startSpareProcess(): void {
-    if (this.spareGroup !== undefined || this.failure !== undefined) return;
-    this.spareGroup = startProcessGroup(this.command, this.groupMarker);
+    if (this.spareProcessGroup !== undefined || this.failure !== undefined) return;
+    this.spareProcessGroup = startProcessGroup(this.command, this.groupMarker);
     // If the spare process fails to start, the next `start` reports the error.
-    this.spareGroup.child.on('error', () => undefined);
+    this.spareProcessGroup.child.on('error', () => undefined);
   }
 
   private takeSpareGroup(): ProcessGroup | undefined {
-    const { spareGroup } = this;
-    this.spareGroup = undefined;
-    return spareGroup?.child.exitCode === null &&
-      spareGroup.child.signalCode === null &&
-      spareGroup.child.pid !== undefined
-      ? spareGroup
+    const { spareProcessGroup } = this;
+    this.spareProcessGroup = undefined;
+    return spareProcessGroup?.child.exitCode === null &&
+      spareProcessGroup.child.signalCode === null &&
+      spareProcessGroup.child.pid !== undefined
+      ? spareProcessGroup
       : undefined;
   }
 
@@ -199,32 +200,32 @@ export class AdapterProcess implements Connection {
   }
 
   whileSuspended(action: () => void): boolean {
-    return this.group?.whileSuspended(action) ?? false;
+    return this.processGroup?.whileSuspended(action) ?? false;
   }
 
   async kill(): Promise<void> {
-    const { group } = this;
-    this.group = undefined;
-    this.sentAhead = [];
+    const { processGroup } = this;
+    this.processGroup = undefined;
+    this.pipelinedCommands = [];
     this.deadline.clear();
     this.options.record?.({ killed: true });
-    await group?.kill();
+    await processGroup?.kill();
   }
 
   async close(): Promise<void> {
     this.deadline.clear();
-    await this.spareGroup?.kill();
-    if (this.group !== undefined) await this.stopGroup(this.group);
+    await this.spareProcessGroup?.kill();
+    if (this.processGroup !== undefined) await this.stopGroup(this.processGroup);
     this.killStrayProcesses?.();
   }
 
   private async stopGroup(group: ProcessGroup): Promise<void> {
     const exitPromise = new Promise((resolve) => group.child.once('exit', resolve));
-    if (this.pendingCall === undefined) this.group = undefined;
+    if (this.pendingCall === undefined) this.processGroup = undefined;
     if (this.failure === undefined && group.child.exitCode === null) {
       group.child.stdin.end(
         JSON.stringify({
-          id: this.lastCommandId + this.sentAhead.length + 1,
+          id: this.lastCommandId + this.pipelinedCommands.length + 1,
           command: 'stop',
         } satisfies DriveCommand) + '\n',
       );
@@ -233,15 +234,15 @@ export class AdapterProcess implements Connection {
         new Promise((resolve) => setTimeout(resolve, EXIT_GRACE_MS).unref()),
       ]);
     }
-    this.group = undefined;
+    this.processGroup = undefined;
     await group.kill();
   }
 
   private write(lines: string): void {
-    const { group } = this;
+    const { processGroup } = this;
     // If the adapter closed its stdin, only a failed write reveals it.
-    group?.child.stdin.write(lines, (error) => {
-      if (error) this.onProcessEnded(group, 'closed its input');
+    processGroup?.child.stdin.write(lines, (error) => {
+      if (error) this.onProcessEnded(processGroup, 'closed its input');
     });
   }
 
@@ -253,15 +254,15 @@ export class AdapterProcess implements Connection {
 
   private describeTimeout(): string {
     const { command } = this.pendingCall!;
-    const partialLineNote = this.lines.hasPartialLine
+    const partialLineNote = this.stdoutLines.hasPartialLine
       ? ', but half a line, without its newline'
       : '';
     return `gave no answer to ${command.command} within ${this.timeoutMsFor(command) / 1000} s${partialLineNote}`;
   }
 
-  private listenTo(group: ProcessGroup): void {
+  private attachListeners(group: ProcessGroup): void {
     const { child } = group;
-    const isCurrentGroup = (): boolean => this.group === group;
+    const isCurrentGroup = (): boolean => this.processGroup === group;
     child.on('error', (error: NodeJS.ErrnoException) => {
       if (isCurrentGroup())
         this.fail(
@@ -285,22 +286,22 @@ export class AdapterProcess implements Connection {
    * Fails the pending call after a grace period, because the last answer may still be in the pipe.
    */
   private onProcessEnded(group: ProcessGroup, reason: string): void {
-    if (this.group !== group) return;
+    if (this.processGroup !== group) return;
     setTimeout(() => {
-      if (this.group === group && this.pendingCall !== undefined)
+      if (this.processGroup === group && this.pendingCall !== undefined)
         this.fail('ADAPTER_EXITED', `${describeExit(group.child) ?? reason} before it answered`);
     }, EXIT_GRACE_MS);
   }
 
   private onOutput(chunk: Buffer): void {
-    this.lines.push(chunk);
+    this.stdoutLines.push(chunk);
     this.takeLine();
     // Check the size limit here only for unsolicited output. `takeLine` checks the size of answers
     // to pending or pipelined commands.
     if (
       this.pendingCall === undefined &&
-      this.sentAhead.length === 0 &&
-      this.lines.bufferedBytes > this.maxBytes
+      this.pipelinedCommands.length === 0 &&
+      this.stdoutLines.bufferedBytes > this.maxBytes
     )
       this.failWithFlood();
   }
@@ -323,8 +324,8 @@ export class AdapterProcess implements Connection {
   private takeLine(): void {
     const { pendingCall } = this;
     if (pendingCall === undefined) return;
-    const line = this.lines.shift();
-    if ((line?.length ?? this.lines.bufferedBytes) >= this.maxBytes) this.failWithFlood();
+    const line = this.stdoutLines.shift();
+    if ((line?.length ?? this.stdoutLines.bufferedBytes) >= this.maxBytes) this.failWithFlood();
     if (line === undefined || this.failure !== undefined) return;
     try {
       const answer = validateAnswer(
@@ -383,7 +384,7 @@ export class AdapterProcess implements Connection {
       .filter((line) => line.trim() !== '')
       .slice(-MAX_STDERR_LINES);
     const hint =
-      code === 'ADAPTER_TIMEOUT' && this.sentAhead.length > 0 ? PIPELINING_HINT : undefined;
+      code === 'ADAPTER_TIMEOUT' && this.pipelinedCommands.length > 0 ? PIPELINING_HINT : undefined;
     this.failure = new DriverError(
       code,
       `the adapter ${message}`,
@@ -393,7 +394,7 @@ export class AdapterProcess implements Connection {
     const { pendingCall } = this;
     this.pendingCall = undefined;
     this.deadline.clear();
-    void this.group?.kill();
+    void this.processGroup?.kill();
     pendingCall?.reject(this.failure);
     return this.failure;
   }

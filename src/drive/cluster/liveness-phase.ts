@@ -74,7 +74,7 @@ export async function runLivenessPhase(
   // may answer its clients without opening a ballot.
   let [stepsWithoutEvents, seenEventCount] = [0, phaseStartEventIndex];
   for (let step = 0; step < steps; step++) {
-    const oldestMessage = step === 0 ? undefined : cluster.inFlight[0];
+    const oldestMessage = step === 0 ? undefined : cluster.inFlightMessages[0];
     // Keep delivering messages after a value is decided, and stop only when none are left.
     if (isDecided() && step > 0 && oldestMessage === undefined) return null;
     const timer = oldestMessage === undefined && step > 0 ? nextTimer() : undefined;
@@ -93,7 +93,7 @@ export async function runLivenessPhase(
       await cluster.apply({ do: 'fire', node: timer.node, timer: timer.timer });
     else {
       await cluster.apply({ do: 'propose', node, ...requests[requestCount++ % requests.length]! });
-      const isIdle = cluster.inFlight.length === 0 && nextTimer() === undefined;
+      const isIdle = cluster.inFlightMessages.length === 0 && nextTimer() === undefined;
       ignoredRequestCount = isIdle ? ignoredRequestCount + 1 : 0;
       if (ignoredRequestCount > MAX_IGNORED_REQUESTS && mayHaveRecoveredDecision) return null;
       if (ignoredRequestCount > MAX_IGNORED_REQUESTS && !isDecided())

@@ -10,7 +10,12 @@ import { runMachine } from './hypothesis.js';
 import { computeMinimalMachine } from './minimal-machine.js';
 import { answerKey } from '../acceptor/observations.js';
 
-const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: false });
+const alphabet = new Alphabet({
+  ballots: 3,
+  values: 2,
+  includesRestart: true,
+  includesPersist: false,
+});
 const reference = computeMinimalMachine(referenceAcceptor, alphabet);
 
 /**
@@ -145,8 +150,8 @@ function countMissedFaults(
  */
 function machineWithHiddenFault(depth: number): Hypothesis {
   const initialState = 0;
-  const refusedAccept = alphabet.accept(1, 0);
-  const promisedState = runMachine(reference, [alphabet.prepare(3)])!.states.at(-1)!;
+  const refusedAccept = alphabet.acceptIndex(1, 0);
+  const promisedState = runMachine(reference, [alphabet.prepareIndex(3)])!.states.at(-1)!;
   const chain = Array.from({ length: depth }, () => promisedState);
   const states = mutateMachine(reference, chain, []).map(({ access, moves }) => ({
     access,
@@ -175,7 +180,7 @@ describe('the complete test suite for n + k states', () => {
       generateCompleteSuite(alphabet, reference, { extraStates, withoutRestarts: false }),
     );
     expect(
-      suites.map(({ states, cover, isComplete }) => [states, cover.length, isComplete]),
+      suites.map(({ states, stateCover, isComplete }) => [states, stateCover.length, isComplete]),
     ).toEqual([
       [10, 10, true],
       [10, 10, true],
@@ -214,12 +219,12 @@ describe('the complete test suite for n + k states', () => {
   );
 
   test('with k = -1, is smaller but still detects a cover transition that leads to the wrong state', () => {
-    const { words, cover } = generateCompleteSuite(alphabet, reference, {
+    const { words, stateCover } = generateCompleteSuite(alphabet, reference, {
       extraStates: -1,
       withoutRestarts: false,
     });
     expect(words.length).toBeLessThan(243 / 4);
-    const passResults = cover
+    const passResults = stateCover
       .filter((word) => word.length > 0)
       .flatMap((word) => {
         const [sourceState, correctTarget] = runMachine(reference, word)!.states.slice(-2);
@@ -237,11 +242,11 @@ describe('the complete test suite for n + k states', () => {
 
   test('covers a state twice if two sequences reach it with incomparable sets of proposals (mutant A15)', () => {
     const machine = computeMinimalMachine(mutantNamed('A15')!.machine!(0, 3), alphabet);
-    const { cover, states } = generateCompleteSuite(alphabet, machine, {
+    const { stateCover, states } = generateCompleteSuite(alphabet, machine, {
       extraStates: 1,
       withoutRestarts: false,
     });
-    expect([states, cover.length]).toEqual([10, 12]);
+    expect([states, stateCover.length]).toEqual([10, 12]);
     const { faultyCount, missedCount } = countMissedFaults(machine, 1, 1, false, 1000);
     expect(missedCount).toBe(0);
     expect(faultyCount).toBeGreaterThan(500);

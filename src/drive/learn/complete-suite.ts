@@ -46,7 +46,7 @@ export interface CompleteSuite extends CompleteSuiteOptions {
    * sequence proposes values in as few ballots as possible, because proposing a value in a ballot
    * rules out later inputs with another value in that ballot.
    */
-  readonly cover: readonly InputWord[];
+  readonly stateCover: readonly InputWord[];
   /**
    * False if, for some pair of states, the inputs that a correct cluster can send do not always
    * tell the two states apart. The suite then gives no completeness guarantee.
@@ -85,13 +85,13 @@ export function generateCompleteSuite(
   const identifiers = new StateIdentifiers(alphabet, machine, allowedInputs, nodes);
   const words = nodes.flatMap(({ state, proposals, word }) => [
     word,
-    ...identifiers.forState(state, proposals).map((suffix) => [...word, ...suffix]),
+    ...identifiers.distinguishingSuffixes(state, proposals).map((suffix) => [...word, ...suffix]),
   ]);
   return {
     ...options,
     words: removePrefixes(words),
     states: new Set(cover.map(({ state }) => state)).size,
-    cover: cover.map(({ word }) => word),
+    stateCover: cover.map(({ word }) => word),
     isComplete: identifiers.isComplete,
   };
 }
@@ -158,7 +158,7 @@ function computeStateCover(
       (otherNode) =>
         otherNode.state === state &&
         otherNode.proposals !== proposals &&
-        alphabet.extends(proposals, otherNode.proposals),
+        alphabet.containsProposals(proposals, otherNode.proposals),
     );
   return nodes.filter(hasMinimalBindings);
 }

@@ -21,7 +21,12 @@ import { computeMinimalMachine } from './minimal-machine.js';
 
 const learn = (module: AcceptorModule, options: DriveOptions = {}): Promise<Learned> =>
   learnModule(module, 'module', { length: 3, ...options });
-const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: false });
+const alphabet = new Alphabet({
+  ballots: 3,
+  values: 2,
+  includesRestart: true,
+  includesPersist: false,
+});
 const mutantMachine = (id: string) =>
   computeMinimalMachine(mutantNamed(id)!.machine!(0, 3), alphabet);
 const traitsById = ({ dialect }: LearnReport): Record<string, string> =>
@@ -90,37 +95,34 @@ describe('paxcheck learn: dialect probes', () => {
     },
   );
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'distinguishes the reference, an acceptor that repeats promises, and one whose votes do not raise its promise',
-    async () => {
-      const [referenceReport, secondResult, lowPromiseReport] = await Promise.all(
-        ['H9', 'H3', 'H11'].map(
-          async (id) => (await learn(mutantModule(id), { maxStates: 1 })).report,
-        ),
-      );
-      expect(traitsById(referenceReport!)).toMatchObject({
-        'equal-prepare': 'a nack',
-        'accept-above': 'voted for',
-        'duplicate-accept': 'acknowledged again',
-        'nack-ballot': 'without the ballot promised',
-        report: 'one vote',
-        ballots: 'integers',
-        restarts: 'by the command crash',
-      });
-      expect(traitsById(secondResult!)['equal-prepare']).toBe('promised again');
-      expect(traitsById(lowPromiseReport!)['vote-raises-promise']).toBe(
-        'promised: a vote does not raise the promise',
-      );
-      expect(
-        traitsById(
-          (await learn(mutantModule('H8', { ballotKind: 'pair' }), { maxStates: 1 })).report,
-        ),
-      ).toMatchObject({
-        'accept-above': 'refused: a nack',
-        ballots: 'pairs of a counter and an owner',
-      });
-    },
-  );
+  test('distinguishes the reference, an acceptor that repeats promises, and one whose votes do not raise its promise', async () => {
+    const [referenceReport, secondResult, lowPromiseReport] = await Promise.all(
+      ['H9', 'H3', 'H11'].map(
+        async (id) => (await learn(mutantModule(id), { maxStates: 1 })).report,
+      ),
+    );
+    expect(traitsById(referenceReport!)).toMatchObject({
+      'equal-prepare': 'a nack',
+      'accept-above': 'voted for',
+      'duplicate-accept': 'acknowledged again',
+      'nack-ballot': 'without the ballot promised',
+      report: 'one vote',
+      ballots: 'integers',
+      restarts: 'by the command crash',
+    });
+    expect(traitsById(secondResult!)['equal-prepare']).toBe('promised again');
+    expect(traitsById(lowPromiseReport!)['vote-raises-promise']).toBe(
+      'promised: a vote does not raise the promise',
+    );
+    expect(
+      traitsById(
+        (await learn(mutantModule('H8', { ballotKind: 'pair' }), { maxStates: 1 })).report,
+      ),
+    ).toMatchObject({
+      'accept-above': 'refused: a nack',
+      ballots: 'pairs of a counter and an owner',
+    });
+  });
 });
 
 describe('paxcheck learn: verdicts', () => {
@@ -177,68 +179,65 @@ describe('paxcheck learn: verdicts', () => {
     });
   });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'reports inconclusive when the acceptor does not reproduce the counterexample',
-    async () => {
-      /**
-       * Returns a module whose first `faultyCount` acceptors vote below their promise (mutant A2),
-       * and whose later acceptors are correct.
-       */
-      const initiallyFaultyModule = (
-        faultyCount: number,
-      ): { module: AcceptorModule; createdCount: () => number } => {
-        let createdCount = 0;
-        const [faultyModule, correctModule] = [mutantModule('A2'), mutantModule('H9')];
-        return {
-          module: {
-            ...faultyModule,
-            capabilities: {},
-            createAcceptor: (init) =>
-              (++createdCount > faultyCount ? correctModule : faultyModule).createAcceptor(init),
-          },
-          createdCount: () => createdCount,
-        };
-      };
-      const alwaysFaultySubject = initiallyFaultyModule(Infinity);
-      const faultyReport = await driveModule(alwaysFaultySubject.module, 'A2', {
-        length: 3,
-        extraStates: 0,
-      });
-      expect(faultyReport).toMatchObject({
-        verdict: 'unsafe',
-        consequence: { replay: { confirmed: true } },
-      });
-      const faultyCount =
-        alwaysFaultySubject.createdCount() - faultyReport.consequence!.replay!.acceptors;
-      const switchedReport = await driveModule(initiallyFaultyModule(faultyCount).module, 'A2', {
-        length: 3,
-        extraStates: 0,
-      });
-      expect(switchedReport).toMatchObject({
-        verdict: 'inconclusive',
-        summary: expect.stringContaining('did not repeat'),
-        consequence: {
-          replay: { confirmed: false, parted: { expected: 'accepted(1, x)', got: 'a refusal' } },
+  test('reports inconclusive when the acceptor does not reproduce the counterexample', async () => {
+    /**
+     * Returns a module whose first `faultyCount` acceptors vote below their promise (mutant A2),
+     * and whose later acceptors are correct.
+     */
+    const initiallyFaultyModule = (
+      faultyCount: number,
+    ): { module: AcceptorModule; createdCount: () => number } => {
+      let createdCount = 0;
+      const [faultyModule, correctModule] = [mutantModule('A2'), mutantModule('H9')];
+      return {
+        module: {
+          ...faultyModule,
+          capabilities: {},
+          createAcceptor: (init) =>
+            (++createdCount > faultyCount ? correctModule : faultyModule).createAcceptor(init),
         },
-      });
-      // With the default `extraStates`, testing continues after the module has switched from faulty
-      // to correct acceptors. The later answers contradict the earlier ones, so the module appears
-      // nondeterministic.
-      expect(
-        await driveModule(initiallyFaultyModule(faultyCount).module, 'A2', { length: 3 }),
-      ).toMatchObject({
-        verdict: 'inconclusive',
-        summary: expect.stringContaining('not deterministic'),
-      });
-    },
-  );
+        createdCount: () => createdCount,
+      };
+    };
+    const alwaysFaultySubject = initiallyFaultyModule(Infinity);
+    const faultyReport = await driveModule(alwaysFaultySubject.module, 'A2', {
+      length: 3,
+      extraStates: 0,
+    });
+    expect(faultyReport).toMatchObject({
+      verdict: 'unsafe',
+      consequence: { replay: { confirmed: true } },
+    });
+    const faultyCount =
+      alwaysFaultySubject.createdCount() - faultyReport.consequence!.replay!.acceptors;
+    const switchedReport = await driveModule(initiallyFaultyModule(faultyCount).module, 'A2', {
+      length: 3,
+      extraStates: 0,
+    });
+    expect(switchedReport).toMatchObject({
+      verdict: 'inconclusive',
+      summary: expect.stringContaining('did not repeat'),
+      consequence: {
+        replay: { confirmed: false, parted: { expected: 'accepted(1, x)', got: 'a refusal' } },
+      },
+    });
+    // With the default `extraStates`, testing continues after the module has switched from faulty
+    // to correct acceptors. The later answers contradict the earlier ones, so the module appears
+    // nondeterministic.
+    expect(
+      await driveModule(initiallyFaultyModule(faultyCount).module, 'A2', { length: 3 }),
+    ).toMatchObject({
+      verdict: 'inconclusive',
+      summary: expect.stringContaining('not deterministic'),
+    });
+  });
 });
 
 describe('machine files', () => {
   const learnMachineFile = async (module: AcceptorModule): Promise<MachineFile> =>
     (await learn(module, { maxStates: 1 })).report.machine!;
 
-  test.each(process.env.PAXCHECK_SLOW ? ['H9', 'A1', 'A21'] : ['H9'])(
+  test.each(['H9', 'A1', 'A21'])(
     '%s: writing, reading and relearning a machine yields the same machine',
     async (id) => {
       const file = await learnMachineFile(mutantModule(id, { ownStep: 'persist' }));
@@ -324,9 +323,17 @@ describe('machine files', () => {
 });
 
 test('the minimal machine includes replies that an acceptor releases at its persist step', () => {
-  const persistAlphabet = new Alphabet({ ballots: 2, values: 1, restart: false, persist: true });
+  const persistAlphabet = new Alphabet({
+    ballots: 2,
+    values: 1,
+    includesRestart: false,
+    includesPersist: true,
+  });
   const machine = computeMinimalMachine(mutantNamed('A21')!.machine!(0, 3), persistAlphabet);
-  const [accept, persist] = [persistAlphabet.accept(1, 0), persistAlphabet.indexOfKind('persist')];
+  const [accept, persist] = [
+    persistAlphabet.acceptIndex(1, 0),
+    persistAlphabet.indexOfKind('persist'),
+  ];
   const acceptTransition = machine[0]!.moves.get(accept)!;
   expect(acceptTransition.answer.replies).toEqual([]);
   expect(machine[acceptTransition.to]!.moves.get(persist)!.answer.replies).toEqual([

@@ -14,7 +14,6 @@ import { studyAcceptor } from '../suite/study.js';
 import { openAcceptorSubject } from '../acceptor/acceptor.js';
 import { createNameOnlyDisks } from '../adapter/temp-folder.js';
 
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const options: StudyOptions = {
   ballots: 3,
   values: 2,
@@ -41,7 +40,7 @@ function applyInput(
   state: unknown,
   index: number,
 ): Step<unknown> {
-  const input = alphabet.input(index);
+  const input = alphabet.inputAt(index);
   if (input.kind === 'prepare') return machine.prepare(state, input.ballot);
   if (input.kind === 'accept') return machine.accept(state, input.ballot, input.value);
   return { state: machine.restart(state), replies: [] };
@@ -155,18 +154,17 @@ describe('the learned machine', () => {
   );
 
   // These mutants were chosen because they have the largest state machines in their bug categories.
-  test.each(
-    RUN_SLOW_TESTS
-      ? ['A1', 'A5', 'A13', 'A24', 'D1', 'D6', 'H1', 'H3', 'H4', 'H8']
-      : ['A1', 'A5', 'A24', 'H8'],
-  )('is equivalent to mutant %s on all legal input sequences (B=3 V=2, any length)', async (id) => {
-    const machine = mutantNamed(id)!.machine!(0, 3);
-    const { machine: learnedMachine, alphabet } = await learnAcceptor(machine);
-    expect(learnedMachine).not.toBeNull();
-    expect(
-      findDifference(machine, toModelAcceptor(alphabet, learnedMachine!), alphabet),
-    ).toBeNull();
-  });
+  test.each(['A1', 'A5', 'A13', 'A24', 'D1', 'D6', 'H1', 'H3', 'H4', 'H8'])(
+    'is equivalent to mutant %s on all legal input sequences (B=3 V=2, any length)',
+    async (id) => {
+      const machine = mutantNamed(id)!.machine!(0, 3);
+      const { machine: learnedMachine, alphabet } = await learnAcceptor(machine);
+      expect(learnedMachine).not.toBeNull();
+      expect(
+        findDifference(machine, toModelAcceptor(alphabet, learnedMachine!), alphabet),
+      ).toBeNull();
+    },
+  );
 
   test(
     'is equivalent to random 3-state acceptors, value-symmetric or ' +
@@ -206,7 +204,7 @@ describe('the learned machine', () => {
               alphabet,
               review,
             } = await learnAcceptor(machine, { ballots: 2, walks: { count: 20, length: 12 } });
-            if (review.promises + review.votes === 0) return;
+            if (review.promiseCount + review.voteCount === 0) return;
             expect(learnedMachine).not.toBeNull();
             // A reply with a higher ballot than the request counts as a refusal, so normalize such
             // replies before comparing.
@@ -226,7 +224,7 @@ describe('the learned machine', () => {
             ).toBeNull();
           },
         ),
-        { numRuns: RUN_SLOW_TESTS ? 12 : 3, seed: 7 },
+        { numRuns: 12, seed: 7 },
       );
     },
   );

@@ -60,10 +60,10 @@ export function checkMachine(
       // No rule depends on this information, and keeping it would enlarge the search.
       const stepResult = checkAnswer(
         context,
-        alphabet.input(index),
+        alphabet.inputAt(index),
         {
           ...transition.answer,
-          mentions: [],
+          ballotMentions: [],
           replies: transition.answer.replies.filter(({ kind }) => kind !== 'nack'),
         },
         alphabet,

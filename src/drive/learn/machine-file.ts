@@ -44,7 +44,7 @@ export function toMachineFile(
     [...machine[state]!.moves]
       .sort(([a], [b]) => a - b)
       .flatMap(([index, { to, answer }]) => {
-        const input = alphabet.input(index);
+        const input = alphabet.inputAt(index);
         // Omit the inputs that notify the acceptor of a decided slot. The file format describes
         // only single-decree acceptors, which never receive such notifications.
         return input.kind === 'decided'
@@ -68,8 +68,8 @@ export function toMachineFile(
     },
     ballots: alphabet.ballots,
     values: alphabet.values,
-    restarts: alphabet.options.restart,
-    persist: alphabet.options.persist,
+    restarts: alphabet.options.includesRestart,
+    persist: alphabet.options.includesPersist,
     states: names.map((state, stateNumber) => ({
       name: state.slice(0, 1000),
       moves: storedMovesOf(stateNumber),
@@ -95,10 +95,10 @@ const MAX_STATES = 2000;
 /** Parses and validates the text of a machine file. Throws MachineFileError. */
 export function readMachine(text: string): StoredMachine {
   const file = parseMachineFile(text);
-  const { ballots, values, restarts, persist, implementation, states } = file;
+  const { ballots, values, restarts, persist: includesPersist, implementation, states } = file;
   if (states.length === 0 || states.length > MAX_STATES)
     throw new MachineFileError(`expected 1 to ${MAX_STATES} states, got ${states.length}`);
-  const alphabet = new Alphabet({ ballots, values, restart: restarts, persist });
+  const alphabet = new Alphabet({ ballots, values, includesRestart: restarts, includesPersist });
   const machine = states.map(({ moves }, state) => ({
     access: [],
     moves: readTransitions(alphabet, states.length, state, moves),
@@ -143,13 +143,13 @@ function readTransitions(
       fail(
         `${JSON.stringify(input)} is no input within ${alphabet.ballots} ballots and ${alphabet.values} values`,
       );
-    if (moves.has(index)) fail(`a second move for ${formatAcceptorInput(alphabet.input(index))}`);
+    if (moves.has(index)) fail(`a second move for ${formatAcceptorInput(alphabet.inputAt(index))}`);
     if (to >= stateCount) fail(`"to" is ${to}, and the last state is ${stateCount - 1}`);
     moves.set(index, {
       to,
       answer: {
         replies: out.map(fromStoredReply),
-        mentions: [],
+        ballotMentions: [],
         ...(skip !== undefined && { skipped: skip }),
       },
     });
@@ -171,7 +171,7 @@ function assertAllTransitionsDefined(alphabet: Alphabet, machine: Hypothesis): v
       if (move === undefined)
         throw new MachineFileError(
           `states[${state}] has no move for ` +
-            `${formatAcceptorInput(alphabet.input(index))}, which a correct cluster ` +
+            `${formatAcceptorInput(alphabet.inputAt(index))}, which a correct cluster ` +
             'can give it there',
         );
       if (visitedKeys.has(`${move.to}/${nextProposals}`)) continue;

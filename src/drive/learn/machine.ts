@@ -24,16 +24,17 @@ export function toModelAcceptor(
   const persistIndex = alphabet.indexOfKind('persist');
   return {
     initial: 0,
-    prepare: (state, ballot) => applyInput(state, alphabet.prepare(ballot)),
+    prepare: (state, ballot) => applyInput(state, alphabet.prepareIndex(ballot)),
     // Ignore an accept for a value that was not used in learning, because the learned machine has
     // no transition for it.
     accept: (state, ballot, value) =>
       value < alphabet.values
-        ? applyInput(state, alphabet.accept(ballot, value))
+        ? applyInput(state, alphabet.acceptIndex(ballot, value))
         : { state, replies: [] },
     restart: (state) => (restartIndex < 0 ? state : applyInput(state, restartIndex).state),
-    ...(alphabet.decided(0) >= 0 && {
-      learn: (state: number, value = 0) => applyInput(state, alphabet.decided(value)).state,
+    ...(alphabet.decidedInputIndex(0) >= 0 && {
+      learn: (state: number, value = 0) =>
+        applyInput(state, alphabet.decidedInputIndex(value)).state,
     }),
     ...(persistIndex >= 0 && { act: (state: number) => applyInput(state, persistIndex) }),
   };

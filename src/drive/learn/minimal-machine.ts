@@ -13,7 +13,7 @@ export function stepModelAcceptor(
   state: unknown,
   index: number,
 ): Step<unknown> {
-  const input = alphabet.input(index);
+  const input = alphabet.inputAt(index);
   switch (input.kind) {
     case 'prepare':
       return machine.prepare(state, input.ballot);
@@ -97,7 +97,7 @@ export function computeMinimalMachine(machine: AcceptorMachine, alphabet: Alphab
           index,
           {
             to: classByState[successorsByState[stateIndex]![index]!]!,
-            answer: { replies: steps[stateIndex]![index]!.replies, mentions: [] },
+            answer: { replies: steps[stateIndex]![index]!.replies, ballotMentions: [] },
           },
         ] as const,
     );

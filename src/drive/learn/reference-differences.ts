@@ -111,7 +111,7 @@ export function findDifferences(
         answer.skipped !== undefined ||
         JSON.stringify(removeNacks(answer.replies)) !== JSON.stringify(removeNacks(step.replies))
       ) {
-        const kind = describeDifferenceKind(alphabet.input(index), answer, step.replies);
+        const kind = describeDifferenceKind(alphabet.inputAt(index), answer, step.replies);
         if (!differenceByKind.has(kind))
           differenceByKind.set(
             kind,
@@ -157,7 +157,7 @@ function formatDifference(
   }
   return {
     kind,
-    inputs: word.map((index) => formatAcceptorInput(alphabet.input(index), alphabet.names)),
+    inputs: word.map((index) => formatAcceptorInput(alphabet.inputAt(index), alphabet.names)),
     answers,
     reference: referenceAnswer,
   };

@@ -111,7 +111,7 @@ export class StateIdentifiers {
    * Returns the state's distinguishing suffixes that a correct cluster can still send, given the
    * values already proposed in each ballot.
    */
-  forState(state: number, proposals: ProposalCode): InputWord[] {
+  distinguishingSuffixes(state: number, proposals: ProposalCode): InputWord[] {
     const words = this.wordsByState.get(state) ?? this.collectIdentifiers(state);
     this.wordsByState.set(state, words);
     return words.filter((word) => this.isLegalAfter(proposals, word));
@@ -145,11 +145,12 @@ export class StateIdentifiers {
   private findAcceptFreeWords(pairs: readonly (readonly [number, number])[]): InputWord[] {
     const { alphabet, machine } = this;
     const nonAcceptInputs = this.allowedInputs.filter(
-      (index) => alphabet.input(index).kind !== 'accept',
+      (index) => alphabet.inputAt(index).kind !== 'accept',
     );
     const acceptFreeWords: InputWord[] = [];
     for (const [firstState, secondState] of pairs) {
-      if (acceptFreeWords.some((word) => this.separates(word, firstState, secondState))) continue;
+      if (acceptFreeWords.some((word) => this.canDistinguish(word, firstState, secondState)))
+        continue;
       const word = findSeparatingWord(
         alphabet,
         machine,
@@ -164,7 +165,7 @@ export class StateIdentifiers {
     );
   }
 
-  private separates(word: InputWord, firstState: number, secondState: number): boolean {
+  private canDistinguish(word: InputWord, firstState: number, secondState: number): boolean {
     const [firstAnswers, secondAnswers] = [
       answersKey(this.machine, firstState, word),
       answersKey(this.machine, secondState, word),
@@ -183,7 +184,7 @@ export class StateIdentifiers {
     acceptFreeWords: readonly InputWord[],
   ): InputWord[] {
     const acceptFreeWord = acceptFreeWords.find((word) =>
-      this.separates(word, firstState, secondState),
+      this.canDistinguish(word, firstState, secondState),
     );
     if (acceptFreeWord !== undefined) return [acceptFreeWord];
     const separatingWords: InputWord[] = [];

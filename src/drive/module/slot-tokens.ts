@@ -44,7 +44,7 @@ export class SlotTokenCodec extends TokenCodec {
     };
   }
 
-  override withNaming(naming: TokenNaming): TokenCodec {
+  override copyWithTokenNaming(naming: TokenNaming): TokenCodec {
     return new SlotTokenCodec(this.kind, naming, this.slots);
   }
 

@@ -99,9 +99,9 @@ export function composeRoleReport(session: RoleSession): RoleReport {
     rules: summarizeRules(session),
     bounds: {
       situations: situationResults.map(({ observed: _, ...situation }) => situation),
-      sequences: runners.reduce((sum, { sequences }) => sum + sequences, 0),
+      sequences: runners.reduce((sum, { sequenceCount }) => sum + sequenceCount, 0),
       observed: runners.reduce((sum, { size }) => sum + size, 0),
-      restarts: subject.restarts,
+      restarts: subject.restartMode,
       seed,
     },
     assumptions: listAssumptions(session),
@@ -304,8 +304,8 @@ function describeNondeterminism({ runners }: RoleSession): RoleReport['nondeterm
   return (
     evidence && {
       inputs: evidence.inputs.map(formatRoleInput),
-      first: formatOutcomes([evidence.first]),
-      second: formatOutcomes([evidence.second]),
+      first: formatOutcomes([evidence.firstOutcome]),
+      second: formatOutcomes([evidence.secondOutcome]),
     }
   );
 }
@@ -365,23 +365,23 @@ function listUnchecked({
   maxFaults,
   findings,
   isRegister,
-  omissions,
+  skippedTestNotes,
 }: RoleSession): string[] {
   const { ballots } = subject;
   const uncheckedBallots =
-    ballots.max < 2 ** 31
-      ? `ballots above ${ballots.max}`
+    ballots.maxCounter < 2 ** 31
+      ? `ballots above ${ballots.maxCounter}`
       : subject.role === 'leader'
-        ? `ballots of others over ${Math.min(33, Math.ceil(Math.log2(ballots.max)) - 1)} bits`
+        ? `ballots of others over ${Math.min(33, Math.ceil(Math.log2(ballots.maxCounter)) - 1)} bits`
         : 'ballots over 31 bits';
   return [
-    ...(subject.restarts === 'none'
+    ...(subject.restartMode === 'none'
       ? ['restarts: the adapter offers neither crash nor restart']
       : []),
     ...situationResults
       .filter(({ reached }) => !reached)
       .map(({ name }) => `the situation "${name}" was not reached`),
-    ...omissions,
+    ...skippedTestNotes,
     ...(subject.role === 'leader'
       ? [
           `more than ${maxFaults} of these after the beginning of a situation, unless ` +

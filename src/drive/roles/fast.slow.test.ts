@@ -9,7 +9,6 @@ import type { NodeModule } from '../drive.js';
 import { driveRoleModule, loadRoleModule } from '../drive.js';
 
 const RUN_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 /**
  * Returns options that limit the number of inputs explored per test case, except when
@@ -20,18 +19,18 @@ const lengthLimitOptions = (length: number): { readonly length?: number } =>
 
 describe('Fast Paxos leaders', () => {
   it.each<[string, FastLeaderOptions]>([
-    ['lets clients propose when it is free', { opens: true }],
+    ['lets clients propose when it is free', { opensFastBallots: true }],
     ['never does, and recovers rightly', {}],
-    ...(RUN_SLOW_TESTS
-      ? ([['knows more votes than promises tell', { opens: true, remembers: true }]] satisfies [
-          string,
-          FastLeaderOptions,
-        ][])
-      : []),
+    ...([
+      [
+        'knows more votes than promises tell',
+        { opensFastBallots: true, remembersEarlierVotes: true },
+      ],
+    ] satisfies [string, FastLeaderOptions][]),
     ...(RUN_ALL_SLOW_TESTS
       ? ([
-          ['prefers what others proposed where it is free', { prefersOthers: true }],
-          ['hears everybody', { patient: true }],
+          ['prefers what others proposed where it is free', { prefersReportedValue: true }],
+          ['hears everybody', { waitsForAllPromises: true }],
         ] satisfies [string, FastLeaderOptions][])
       : []),
   ])('a leader that %s conforms', async (description, variant) => {
@@ -45,24 +44,29 @@ describe('Fast Paxos leaders', () => {
   });
 
   it.each<[string, number, string, FastLeaderOptions]>([
-    ['F2: takes any value of a fast ballot', 4, 'accept-takes-highest-vote', { takesAny: true }],
+    [
+      'F2: takes any value of a fast ballot',
+      4,
+      'accept-takes-highest-vote',
+      { adoptsArbitraryValue: true },
+    ],
     [
       'F2: takes the last value that it hears of',
       4,
       'accept-takes-highest-vote',
-      { takesLast: true },
+      { adoptsLastReportedValue: true },
     ],
     [
       'lets clients propose whatever is reported',
       3,
       'accept-takes-highest-vote',
-      { alwaysOpens: true },
+      { alwaysOpensFastBallot: true },
     ],
     [
       'F1: takes a majority for enough where clients propose',
       5,
       'decision-has-quorum',
-      { opens: true, hasty: true },
+      { opensFastBallots: true, usesMajorityAsFastQuorum: true },
     ],
   ])('a leader is unsafe: %s', async (description, inputCount, rule, variant) => {
     const { verdict, symptom, proof, consequence } = await driveRoleModule(
@@ -80,7 +84,7 @@ describe('Fast Paxos leaders', () => {
   });
 
   it('rejects an "any" accept from a leader that does not declare the fast profile', async () => {
-    const module: NodeModule = { ...fastLeader({ opens: true }), profiles: ['synod'] };
+    const module: NodeModule = { ...fastLeader({ opensFastBallots: true }), profiles: ['synod'] };
     await expect(driveRoleModule('leader', module, 'a leader')).rejects.toMatchObject({
       code: 'ADAPTER_INVALID_ANSWER',
       hint: expect.stringContaining('"fast"'),
@@ -104,14 +108,12 @@ it.each(['leader', 'learner'] as const)(
 
 describe('Fast Paxos learners', () => {
   it.each<[string, QuorumSizeRule]>([
-    ...(RUN_SLOW_TESTS
-      ? ([
-          [
-            'as many as init says',
-            (isFast, acceptors, fastQuorumSize) => (isFast ? fastQuorumSize : majority(acceptors)),
-          ],
-        ] satisfies [string, QuorumSizeRule][])
-      : []),
+    ...([
+      [
+        'as many as init says',
+        (isFast, acceptors, fastQuorumSize) => (isFast ? fastQuorumSize : majority(acceptors)),
+      ],
+    ] satisfies [string, QuorumSizeRule][]),
     ...(RUN_ALL_SLOW_TESTS
       ? ([
           [

@@ -74,7 +74,7 @@ export function fastSituations(
     name,
     setting: { node, acceptors, ballots, values },
     script,
-    budget: { ...BASE_FAULT_BUDGET, repeats: 1, fires: Number(canFire) },
+    budget: { ...BASE_FAULT_BUDGET, maxDuplicates: 1, maxTimeouts: Number(canFire) },
     length,
   });
   const [quorumOfThree, quorumOfFour, quorumOfFive] = [

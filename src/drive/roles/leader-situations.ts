@@ -84,7 +84,7 @@ export const twoClientSituation = (
     promise,
     promise,
   ],
-  budget: { ...BASE_FAULT_BUDGET, proposals: 2, fires: 1 },
+  budget: { ...BASE_FAULT_BUDGET, maxProposals: 2, maxTimeouts: 1 },
 });
 
 /** Ballot numbers at which integers overflow or text order differs from numeric order. */
@@ -127,7 +127,7 @@ const EMPTY_VALUES: Readonly<Record<Exclude<ValueKind, 'word'>, unknown>> = {
 /** The features of a leader under test that determine which test cases apply. */
 interface LeaderCapabilities {
   /** True if the leader has a retry timer. */
-  readonly canFire: boolean;
+  readonly hasRetryTimer: boolean;
   readonly restartMode: 'crash' | 'kill' | 'none';
   readonly valueKind: ValueKind;
   /** The client requests to use if the leader implements a register. */
@@ -139,11 +139,11 @@ interface SituationContext extends LeaderCapabilities {
   readonly ballots: BallotNumbering;
   readonly values: ValueTable;
   /** The script steps that make the leader retry; empty if it has no timer. */
-  readonly retryIfPossible: readonly LeaderScriptStep[];
+  readonly retrySteps: readonly LeaderScriptStep[];
   /** A budget that allows every kind of fault that the leader supports. */
-  readonly allFaults: Omit<FaultBudget, 'maxTotalFaults'>;
+  readonly fullFaultBudget: Omit<FaultBudget, 'maxTotalFaults'>;
   /** Builds a leader test case. By default it has three acceptors and no faults. */
-  readonly situation: (
+  readonly createTestCase: (
     name: string,
     script: readonly LeaderScriptStep[],
     length: number,
@@ -162,7 +162,7 @@ export function leaderSituations(
   capabilities: LeaderCapabilities,
   noop?: unknown,
 ): Situation[] {
-  const { canFire, restartMode, requests } = capabilities;
+  const { hasRetryTimer, restartMode, requests } = capabilities;
   const defaultSetting: LeaderSetting = {
     node: LEADER_IDS[1],
     acceptors: 3,
@@ -175,17 +175,17 @@ export function leaderSituations(
     ...capabilities,
     ballots,
     values,
-    retryIfPossible: canFire ? [retry] : [],
-    allFaults: {
-      rivals: 2,
-      proposals: 2,
-      fires: Number(canFire),
+    retrySteps: hasRetryTimer ? [retry] : [],
+    fullFaultBudget: {
+      maxRivalBallots: 2,
+      maxProposals: 2,
+      maxTimeouts: Number(hasRetryTimer),
       // A restart that needs a new process is too slow to try at every step.
-      restarts: Number(restartMode === 'crash'),
-      repeats: 1,
+      maxRestarts: Number(restartMode === 'crash'),
+      maxDuplicates: 1,
       maxDelayedReplies: 1,
     },
-    situation: (name, script, length, budget, setting) => ({
+    createTestCase: (name, script, length, budget, setting) => ({
       name,
       setting: { ...defaultSetting, ...setting },
       script,
@@ -206,36 +206,36 @@ export function leaderSituations(
 
 /** Tests the leader's first ballot, with and without earlier votes. */
 function firstBallotSituations({
-  situation,
-  retryIfPossible,
-  allFaults,
+  createTestCase,
+  retrySteps,
+  fullFaultBudget,
 }: SituationContext): Situation[] {
   return [
-    situation('a client asks', [propose], 3, allFaults),
+    createTestCase('a client asks', [propose], 3, fullFaultBudget),
     // This test case is cheap, so it runs early: a violation found here limits the depth of later
     // searches.
-    situation(
+    createTestCase(
       'two acceptors report votes for the same value in different ballots',
-      [sameValueInTwoBallots, propose, promise, ...retryIfPossible, promise, promise],
+      [sameValueInTwoBallots, propose, promise, ...retrySteps, promise, promise],
       2,
-      { repeats: 1 },
+      { maxDuplicates: 1 },
     ),
     // Run two tests, in which the competing leaders use ballots 2 and 3, or 1 and 2. A leader that
     // drops a ballot's lowest bit treats one of these pairs as equal.
     ...([LEADER_IDS[0], LEADER_IDS[2]] as const).map((node) =>
-      situation(
+      createTestCase(
         `two acceptors report votes in neighbouring ballots, to ${node}`,
-        [votesInAdjacentBallots, propose, promise, ...retryIfPossible],
+        [votesInAdjacentBallots, propose, promise, ...retrySteps],
         2,
         {},
         { node },
       ),
     ),
-    situation(
+    createTestCase(
       'half of 4 acceptors answer it, and the other half answers another leader that runs the same',
       [...runWithHalfOfAcceptors(0), switchLeader, ...runWithHalfOfAcceptors(-1)],
       1,
-      { proposals: 2 },
+      { maxProposals: 2 },
       { acceptors: 4 },
     ),
   ];
@@ -243,19 +243,20 @@ function firstBallotSituations({
 
 /** Tests ballot comparison where integers overflow or text order differs from numeric order. */
 function ballotBoundarySituations({
-  situation,
+  createTestCase,
   ballots,
-  canFire,
-  retryIfPossible,
+  hasRetryTimer,
+  retrySteps,
 }: SituationContext): Situation[] {
   const createBoundaryTest = (boundaryBallot: number): Situation => {
     const name = `rivals come close to ballot ${boundaryBallot}`;
-    const script = [votesInAdjacentBallots, propose, promise, promise, ...retryIfPossible];
-    if (boundaryBallot < MIN_SLOW_BALLOT) return situation(name, script, 2, {}, { boundaryBallot });
+    const script = [votesInAdjacentBallots, propose, promise, promise, ...retrySteps];
+    if (boundaryBallot < MIN_SLOW_BALLOT)
+      return createTestCase(name, script, 2, {}, { boundaryBallot });
     // A leader that wrongly ranks the two votes' ballots as equal adopts either the first or the
     // last vote received, so deliver the votes in both orders.
-    const reversedOrder = canFire ? [retry, deliverLatest('prepare', 1), promise] : [];
-    return situation(
+    const reversedOrder = hasRetryTimer ? [retry, deliverLatest('prepare', 1), promise] : [];
+    return createTestCase(
       name,
       [...script, ...[promise, promise, ...reversedOrder].map(optional)],
       0,
@@ -264,13 +265,15 @@ function ballotBoundarySituations({
     );
   };
   return [
-    ...BOUNDARY_BALLOTS.filter((boundary) => boundary < ballots.max / 2).map(createBoundaryTest),
-    situation(
+    ...BOUNDARY_BALLOTS.filter((boundary) => boundary < ballots.maxCounter / 2).map(
+      createBoundaryTest,
+    ),
+    createTestCase(
       'it goes up step by step, and two acceptors report votes around ballot 10',
       [
         votesInAdjacentBallots,
         propose,
-        ...retryUntilAboveRivals(RETRIES_TO_PASS_BALLOT_10, canFire),
+        ...retryUntilAboveRivals(RETRIES_TO_PASS_BALLOT_10, hasRetryTimer),
       ],
       2,
       {},
@@ -284,39 +287,39 @@ function ballotBoundarySituations({
  * newer than the leader's own proposal.
  */
 function reportedVoteSituations({
-  situation,
+  createTestCase,
   values,
   valueKind,
   requests,
-  canFire,
-  retryIfPossible,
+  hasRetryTimer,
+  retrySteps,
 }: SituationContext): Situation[] {
   return [
     ...(valueKind === 'word' || requests !== undefined
       ? []
       : [
-          situation(
+          createTestCase(
             `a promise reports a vote for ${JSON.stringify(EMPTY_VALUES[valueKind])}`,
-            [firstAcceptorVotesForRival, propose, promise, ...retryIfPossible],
+            [firstAcceptorVotesForRival, propose, promise, ...retrySteps],
             2,
             {},
-            { values: values.withNames('x', EMPTY_VALUES[valueKind], 'z') },
+            { values: values.copyWithWireValues('x', EMPTY_VALUES[valueKind], 'z') },
           ),
         ]),
     // The leader has already proposed, so the late promise must not change this ballot's value.
-    situation(
+    createTestCase(
       'a promise that comes after its proposal reports a vote',
       [lastAcceptorVotesForRival, propose, promise, promise, promise],
       2,
-      { fires: Number(canFire) },
+      { maxTimeouts: Number(hasRetryTimer) },
     ),
-    ...(canFire
+    ...(hasRetryTimer
       ? [
-          situation(
+          createTestCase(
             'it tries again after its proposal, and there is a vote that it has not heard of',
             [lastAcceptorVotesForRival, propose, promise, promise, retry],
             2,
-            { repeats: 1 },
+            { maxDuplicates: 1 },
           ),
         ]
       : []),
@@ -325,11 +328,11 @@ function reportedVoteSituations({
     ...(requests === undefined
       ? []
       : [
-          situation(
+          createTestCase(
             'a rival writes over its value, and another client asks',
             [propose, promise, promise, vote, vote, rivalValueChosen, propose, promise, promise],
             2,
-            { proposals: 2, repeats: 1 },
+            { maxProposals: 2, maxDuplicates: 1 },
           ),
         ]),
   ];
@@ -337,86 +340,86 @@ function reportedVoteSituations({
 
 /** Tests how a leader continues after it has received promises or votes, or got a value chosen. */
 function laterBallotSituations({
-  situation,
-  canFire,
-  retryIfPossible,
-  allFaults,
+  createTestCase,
+  hasRetryTimer,
+  retrySteps,
+  fullFaultBudget,
 }: SituationContext): Situation[] {
   return [
-    situation(
+    createTestCase(
       'its value is chosen, and another client asks',
-      [propose, promise, promise, vote, vote, propose, ...retryIfPossible],
+      [propose, promise, promise, vote, vote, propose, ...retrySteps],
       2,
-      { proposals: 2 },
+      { maxProposals: 2 },
     ),
-    situation('it tries again', [propose, ...(canFire ? [retry] : [rejectPrepare])], 3, {
-      ...allFaults,
-      restarts: 0,
-      proposals: 1,
+    createTestCase('it tries again', [propose, ...(hasRetryTimer ? [retry] : [rejectPrepare])], 3, {
+      ...fullFaultBudget,
+      maxRestarts: 0,
+      maxProposals: 1,
       maxDelayedReplies: 0,
-      fires: allFaults.fires * 2,
+      maxTimeouts: fullFaultBudget.maxTimeouts * 2,
     }),
     {
-      ...situation('one ballot after another', [], 3),
-      roundTrigger: canFire ? 'fire' : 'refusals',
+      ...createTestCase('one ballot after another', [], 3),
+      roundTrigger: hasRetryTimer ? 'fire' : 'refusals',
     },
-    situation('two acceptors have promised', [propose, promise, promise], 3, {
-      ...allFaults,
-      rivals: 1,
+    createTestCase('two acceptors have promised', [propose, promise, promise], 3, {
+      ...fullFaultBudget,
+      maxRivalBallots: 1,
       maxDelayedReplies: 0,
     }),
-    situation(
+    createTestCase(
       'an acceptor has voted for its value, and it tries again',
-      [propose, promise, promise, vote, ...retryIfPossible],
+      [propose, promise, promise, vote, ...retrySteps],
       3,
-      { rivals: 1 },
+      { maxRivalBallots: 1 },
     ),
   ];
 }
 
 /** Tests that the leader does not reuse a ballot after a restart. */
 function restartSituations({
-  situation,
+  createTestCase,
   ballots,
-  canFire,
+  hasRetryTimer,
   restartMode,
 }: SituationContext): Situation[] {
   if (restartMode === 'none') return [];
-  const maxTimeouts = Number(canFire);
+  const maxTimeouts = Number(hasRetryTimer);
   // Explore less if each restart needs a new process.
   const isRestartSlow = restartMode === 'kill';
   return [
-    situation(
+    createTestCase(
       'it restarts, and another client asks',
       [propose, promise, promise, restart, propose],
       isRestartSlow ? 2 : 3,
-      { proposals: 2, fires: maxTimeouts, repeats: isRestartSlow ? 1 : 2 },
+      { maxProposals: 2, maxTimeouts, maxDuplicates: isRestartSlow ? 1 : 2 },
     ),
-    situation(
+    createTestCase(
       'it restarts while its prepare is under way',
       [propose, promise, restart, propose],
       isRestartSlow ? 1 : 2,
-      { rivals: 1, proposals: 2, fires: maxTimeouts, repeats: 1 },
+      { maxRivalBallots: 1, maxProposals: 2, maxTimeouts, maxDuplicates: 1 },
     ),
-    ...(canFire
+    ...(hasRetryTimer
       ? [
-          situation(
+          createTestCase(
             'it tries again, then restarts',
             [propose, retry, promise, promise, restart, propose],
             isRestartSlow ? 1 : 2,
-            { proposals: 2, repeats: 1 },
+            { maxProposals: 2, maxDuplicates: 1 },
           ),
         ]
       : []),
     // A leader that sorts its stored ballots as text recovers the wrong highest ballot once a
     // ballot has two digits.
-    ...(canFire
+    ...(hasRetryTimer
       ? [
-          situation(
+          createTestCase(
             'it goes up to a ballot of two digits, then restarts',
             [propose, ...retryUntilBallotTen(ballots), promise, promise, restart, propose],
             2,
-            { proposals: 2, repeats: 2 },
+            { maxProposals: 2, maxDuplicates: 2 },
           ),
         ]
       : []),
@@ -424,7 +427,7 @@ function restartSituations({
       ? []
       : [
           {
-            ...situation('one ballot after another, with a restart between them', [], 2),
+            ...createTestCase('one ballot after another, with a restart between them', [], 2),
             roundTrigger: 'restart',
           } as const,
         ]),
@@ -436,15 +439,15 @@ function restartSituations({
  * or in which the leader under test owns the lowest ballot.
  */
 function rivalSituations({
-  situation,
-  canFire,
-  retryIfPossible,
-  allFaults,
+  createTestCase,
+  hasRetryTimer,
+  retrySteps,
+  fullFaultBudget,
 }: SituationContext): Situation[] {
   return [
-    ...(canFire
+    ...(hasRetryTimer
       ? [
-          situation(
+          createTestCase(
             'it takes over the value of a rival, after a vote for its own',
             [
               propose,
@@ -456,9 +459,9 @@ function rivalSituations({
               deliverLatest('prepare', -1),
             ],
             2,
-            { repeats: 1 },
+            { maxDuplicates: 1 },
           ),
-          situation(
+          createTestCase(
             'two rivals come between its ballots',
             [
               propose,
@@ -475,47 +478,59 @@ function rivalSituations({
           ),
         ]
       : []),
-    situation(
+    createTestCase(
       'rivals come close to ballot 10',
-      [propose, rejectPrepare, ...retryIfPossible],
+      [propose, rejectPrepare, ...retrySteps],
       3,
-      { rivals: 2, fires: allFaults.fires * 2 },
+      { maxRivalBallots: 2, maxTimeouts: fullFaultBudget.maxTimeouts * 2 },
       { boundaryBallot: 10 },
     ),
-    situation(
+    createTestCase(
       'it leads the lowest ballot',
       [propose],
       3,
-      { ...allFaults, rivals: 1 },
+      { ...fullFaultBudget, maxRivalBallots: 1 },
       { node: LEADER_IDS[0] },
     ),
   ];
 }
 
 /** Tests quorum counting and value adoption with four and five acceptors. */
-function largerClusterSituations({ situation }: SituationContext): Situation[] {
+function largerClusterSituations({ createTestCase }: SituationContext): Situation[] {
   return [
-    situation('4 acceptors', [propose], 4, { rivals: 1, repeats: 1 }, { acceptors: 4 }),
-    situation('5 acceptors', [propose], 5, { rivals: 0, repeats: 1 }, { acceptors: 5 }),
-    situation(
+    createTestCase(
+      '4 acceptors',
+      [propose],
+      4,
+      { maxRivalBallots: 1, maxDuplicates: 1 },
+      { acceptors: 4 },
+    ),
+    createTestCase(
+      '5 acceptors',
+      [propose],
+      5,
+      { maxRivalBallots: 0, maxDuplicates: 1 },
+      { acceptors: 5 },
+    ),
+    createTestCase(
       'two of 5 acceptors report votes for the same value, and one a higher vote',
       [minorityHasHighestVote, propose, promise],
       2,
       {},
       { acceptors: 5, node: LEADER_IDS[2] },
     ),
-    situation(
+    createTestCase(
       '4 acceptors have promised',
       [propose, promise, promise, promise],
       3,
-      { repeats: 1 },
+      { maxDuplicates: 1 },
       { acceptors: 4 },
     ),
-    situation(
+    createTestCase(
       '5 acceptors have promised',
       [propose, promise, promise, promise],
       3,
-      { repeats: 1 },
+      { maxDuplicates: 1 },
       { acceptors: 5 },
     ),
   ];

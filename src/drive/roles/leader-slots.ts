@@ -71,10 +71,10 @@ export function slotSituations(
     script,
     budget: {
       ...BASE_FAULT_BUDGET,
-      proposals: 2,
-      rivals: 1,
-      repeats: 1,
-      fires: Number(canFire),
+      maxProposals: 2,
+      maxRivalBallots: 1,
+      maxDuplicates: 1,
+      maxTimeouts: Number(canFire),
       ...budgetOverrides,
     },
     length: 2,
@@ -164,7 +164,7 @@ function trimmedSlotSituations(situation: SituationBuilder, canFire: boolean): S
  * would pass the two-slot tests.
  */
 function threeSlotSituations(situation: SituationBuilder): Situation[] {
-  const threeSlots = { slots: 3, rivals: 0, fires: 0 };
+  const threeSlots = { slots: 3, maxRivalBallots: 0, maxTimeouts: 0 };
   return [
     situation(
       'an acceptor reports votes in three slots',

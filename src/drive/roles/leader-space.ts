@@ -36,7 +36,7 @@ export const leaderStateSpace = (
     ...(setting.requests && { isRegister: true }),
     ...(setting.noop !== undefined && { noop: setting.noop }),
   },
-  endScript: (state) => ({ ...state, scriptedFaults: countFaults(state) }),
+  endScript: (state) => ({ ...state, scriptedFaultCount: countFaults(state) }),
   moves: (state) => leaderMoves(state, budget),
   prepare: (state, move) => prepareLeaderMove(setting, state, move),
   applyOutcome: ({ state, input }, outcome) =>

@@ -129,7 +129,7 @@ export function learnerSettings(
     maxDuplicates: 1,
   });
   const objectValues = createSetting('3 acceptors, 2 ballots, values are objects', 2, 3, {
-    values: values.withNames(...OBJECT_VALUES),
+    values: values.copyWithWireValues(...OBJECT_VALUES),
   });
   return [
     createSetting('3 acceptors, 1 ballot', 1, 4, {
@@ -225,7 +225,7 @@ export function learnerStateSpace(
     environmentOf: ({ environment }) => environment,
     key: ({ scenario, environment, delayedReplies, duplicateCount }) =>
       `${inputsKeyOf(scenario)} ` +
-      `${environments.numberOf(cachedJson(environment.cluster))} ` +
+      `${environments.clusterIdOf(cachedJson(environment.cluster))} ` +
       `${delayedReplies.map(cachedJson).join()} ${duplicateCount}`,
   };
 }
@@ -300,7 +300,7 @@ class EnvironmentCache {
   );
   private clusterCount = 0;
   /** Maps a serialized cluster to a small number, to keep state keys short. */
-  readonly numberOf = memoizeByKey((_: string) => this.clusterCount++);
+  readonly clusterIdOf = memoizeByKey((_: string) => this.clusterCount++);
   private readonly inputsByReply = new Map<AcceptorReply, RoleInput>();
 
   constructor(
@@ -318,7 +318,7 @@ class EnvironmentCache {
       moveResults.set(
         key,
         move.kind === 'open'
-          ? this.applyOpen(environment, move.quorum)
+          ? this.applyOpenBallot(environment, move.quorum)
           : this.applyVote(environment, move.acceptor, environment.rivalProposals[move.rival]),
       );
     return moveResults.get(key) ?? null;
@@ -328,7 +328,7 @@ class EnvironmentCache {
     return this.inputsByReply.get(reply)!;
   }
 
-  private applyOpen(
+  private applyOpenBallot(
     environment: SimulatedEnvironment,
     quorum: readonly number[],
   ): ClusterMoveResult | null {
@@ -362,7 +362,7 @@ class EnvironmentCache {
       proposal === undefined ? null : voteFor(emptyUpdate(environment), acceptor, proposal);
     const replies = update?.steps.at(-1)?.replies ?? [];
     if (update === null || replies[0]?.kind !== 'accepted') return null;
-    const reply: AcceptorReply = { from: acceptor, replies, promised: 0 };
+    const reply: AcceptorReply = { from: acceptor, replies, priorPromisedBallot: 0 };
     this.inputsByReply.set(reply, {
       kind: 'deliver',
       from: acceptorId(acceptor),

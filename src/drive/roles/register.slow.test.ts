@@ -5,7 +5,6 @@ import type { RoleReport } from '../drive.js';
 import { driveRoleModule } from '../drive.js';
 import type { NodeModule } from '../module/module.js';
 
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const driveRegisterLeader = (bug: RegisterLeaderBug): Promise<RoleReport> =>
   driveRoleModule('leader', registerLeader(bug), bug, { length: 2 });
 
@@ -28,14 +27,11 @@ describe('register leaders', () => {
     ['counts-twice', 'decision-has-quorum'],
     ['minority', 'accept-has-quorum'],
   ];
-  test.each(bugs.filter(([bug]) => RUN_SLOW_TESTS || bug !== 'cached-value'))(
-    'the %s leader is unsafe and violates %s',
-    async (bug, rule) => {
-      const report = await driveRegisterLeader(bug);
-      expect(report).toMatchObject({ verdict: 'unsafe', profile: 'register' });
-      expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
-    },
-  );
+  test.each(bugs)('the %s leader is unsafe and violates %s', async (bug, rule) => {
+    const report = await driveRegisterLeader(bug);
+    expect(report).toMatchObject({ verdict: 'unsafe', profile: 'register' });
+    expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
+  });
 
   test(
     'an undeclared register that never announces a chosen value is ' +
@@ -64,19 +60,16 @@ describe('register leaders', () => {
     },
   );
 
-  test.runIf(RUN_SLOW_TESTS)(
-    'an undeclared register is inconclusive, not unsafe, and the report says that it looks like a register',
-    async () => {
-      const report = await driveRegisterLeader('plain');
-      expect(report).toMatchObject({
-        verdict: 'inconclusive',
-        changes: true,
-        summary: expect.stringContaining(
-          'this looks like a register: its value changed after a decision',
-        ),
-      });
-      expect(report.next.join()).toContain('"profiles": ["register"]');
-      expect(report.symptom).toBeUndefined();
-    },
-  );
+  test('an undeclared register is inconclusive, not unsafe, and the report says that it looks like a register', async () => {
+    const report = await driveRegisterLeader('plain');
+    expect(report).toMatchObject({
+      verdict: 'inconclusive',
+      changes: true,
+      summary: expect.stringContaining(
+        'this looks like a register: its value changed after a decision',
+      ),
+    });
+    expect(report.next.join()).toContain('"profiles": ["register"]');
+    expect(report.symptom).toBeUndefined();
+  });
 });

@@ -86,13 +86,13 @@ export const describeRoleCase = (
 ): {
   readonly title: string;
   readonly lines: string[];
-  readonly facts: (readonly [string, string])[];
+  readonly labelledDetails: (readonly [string, string])[];
 } => ({
   title:
     `${plural(roleCase.inputs.length, 'input')} where there are ${countAcceptors(roleCase)} ` +
     `acceptors, and the last answer breaks ${roleCase.rule}${formatSlotSuffix(roleCase)}`,
   lines: numberLines(roleCase.steps),
-  facts: [
+  labelledDetails: [
     ['expected', roleCase.expected],
     ['got', roleCase.got],
     ['must hold', roleCase.formula],
@@ -102,12 +102,12 @@ export const describeRoleCase = (
 });
 
 function formatCaseSection(name: string, roleCase: RoleCase): string[] {
-  const { title, lines, facts } = describeRoleCase(roleCase);
+  const { title, lines, labelledDetails } = describeRoleCase(roleCase);
   return [
     '',
     `${name}: ${title}`,
     ...indent(lines),
-    ...facts.map(([term, text]) =>
+    ...labelledDetails.map(([term, text]) =>
       term === 'rule' ? `  ${roleCase.rule}: ${text}` : `  ${term.padEnd(9)} ${text}`,
     ),
   ];

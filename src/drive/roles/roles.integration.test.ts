@@ -60,8 +60,6 @@ const LEADER_MUTANTS: Record<string, [rule: string, inputCount: number]> = {
  */
 const SLOW_MUTANTS = ['P3', 'P4', 'P6', 'P8', 'P10', 'P11', 'Q3', 'L1', 'L2', 'L4', 'L5', 'L6'];
 const RUN_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
-/** If false, only a sample of each group of similar test cases runs. */
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 describe('leader suite: mutants', () => {
   test('covers every catalogued mutant that a leader test can detect', () => {
@@ -116,7 +114,7 @@ function halvingLeader(offset: 0 | 1): NodeModule {
 }
 
 describe('leader suite: votes in neighbouring ballots', () => {
-  test.each(RUN_SLOW_TESTS ? ([0, 1] as const) : ([1] as const))(
+  test.each([0, 1] as const)(
     'a leader that treats votes in adjacent ballots as equally high is unsafe (ballot + %i, halved)',
     async (offset) => {
       const report = await driveLeader(halvingLeader(offset));
@@ -166,7 +164,10 @@ describe('leader suite: common implementation mistakes and quirks', () => {
     'restless',
     'truthy',
     'doubting-first',
-    ...(RUN_SLOW_TESTS ? ['listening', 'moving', 'dismissive', 'textual'] : []),
+    'listening',
+    'moving',
+    'dismissive',
+    'textual',
   ];
 
   test.each(
@@ -186,19 +187,16 @@ describe('leader suite: common implementation mistakes and quirks', () => {
     ).toMatchObject({ verdict: 'conforms', tested: true });
   });
 
-  test.runIf(RUN_SLOW_TESTS)(
-    'finds a disagreement between two leaders that count half of the acceptors as a majority, without restarts',
-    async () => {
-      const { capabilities: _, ...halvingLeader } = UNSAFE_LEADER_VARIANTS.find(
-        ({ id }) => id === 'halving',
-      )!.module();
-      const { verdict, proof, consequence } = await driveLeader(halvingLeader, 1);
-      expect([verdict, consequence?.property]).toEqual(['unsafe', 'Agreement']);
-      expect(proof?.steps).toContain(
-        'nobody hears of it any more, and p2 runs the same implementation',
-      );
-    },
-  );
+  test('finds a disagreement between two leaders that count half of the acceptors as a majority, without restarts', async () => {
+    const { capabilities: _, ...halvingLeader } = UNSAFE_LEADER_VARIANTS.find(
+      ({ id }) => id === 'halving',
+    )!.module();
+    const { verdict, proof, consequence } = await driveLeader(halvingLeader, 1);
+    expect([verdict, consequence?.property]).toEqual(['unsafe', 'Agreement']);
+    expect(proof?.steps).toContain(
+      'nobody hears of it any more, and p2 runs the same implementation',
+    );
+  });
 
   test('reports ballots that differ between runs as nondeterminism', async () => {
     let clock = 0;
@@ -481,46 +479,39 @@ describe('learner suite', () => {
     expect((report.proof ?? report.symptom)?.inputs).toHaveLength(inputCount);
   });
 
-  test.runIf(RUN_SLOW_TESTS)(
-    'a learner that keys object values by String() is unsafe',
-    async () => {
-      const module: NodeModule = {
-        values: { kind: 'json' },
-        createLearner({ nodes }) {
-          const [voters, valuesByText] = [
-            new Map<number, Set<string>>(),
-            new Map<string, unknown>(),
-          ];
-          return {
-            deliver(message: DriveReply, from) {
-              if (message.kind !== 'accepted') return [];
-              const [ballot, name] = [Number(message.ballot), String(message.value)];
-              if (!valuesByText.has(name)) valuesByText.set(name, message.value);
-              voters.set(ballot, (voters.get(ballot) ?? new Set()).add(from));
-              return 2 * voters.get(ballot)!.size > nodes.length
-                ? [{ kind: 'decided', value: valuesByText.get(name) }]
-                : [];
-            },
-          };
-        },
-      };
-      expect(await driveLearner(module)).toMatchObject({
+  test('a learner that keys object values by String() is unsafe', async () => {
+    const module: NodeModule = {
+      values: { kind: 'json' },
+      createLearner({ nodes }) {
+        const [voters, valuesByText] = [new Map<number, Set<string>>(), new Map<string, unknown>()];
+        return {
+          deliver(message: DriveReply, from) {
+            if (message.kind !== 'accepted') return [];
+            const [ballot, name] = [Number(message.ballot), String(message.value)];
+            if (!valuesByText.has(name)) valuesByText.set(name, message.value);
+            voters.set(ballot, (voters.get(ballot) ?? new Set()).add(from));
+            return 2 * voters.get(ballot)!.size > nodes.length
+              ? [{ kind: 'decided', value: valuesByText.get(name) }]
+              : [];
+          },
+        };
+      },
+    };
+    expect(await driveLearner(module)).toMatchObject({
+      verdict: 'unsafe',
+      symptom: { rule: 'agreement' },
+    });
+  });
+
+  test.each(UNSAFE_LEARNER_VARIANTS.map(({ id, title, module }) => [id, title, module] as const))(
+    '%s is unsafe: %s',
+    async (_, __, module) => {
+      expect(await driveLearner(module())).toMatchObject({
         verdict: 'unsafe',
-        symptom: { rule: 'agreement' },
+        symptom: { rule: 'decision-has-quorum' },
       });
     },
   );
-
-  test.each(
-    UNSAFE_LEARNER_VARIANTS.filter(({ id }) => RUN_SLOW_TESTS || id === 'table').map(
-      ({ id, title, module }) => [id, title, module] as const,
-    ),
-  )('%s is unsafe: %s', async (_, __, module) => {
-    expect(await driveLearner(module())).toMatchObject({
-      verdict: 'unsafe',
-      symptom: { rule: 'decision-has-quorum' },
-    });
-  });
 
   test('does not use ballots above the declared maximum, and reports that limit', async () => {
     const limitedResult = await driveLearner(
@@ -594,7 +585,7 @@ describe('leader and learner example adapters', () => {
     );
   });
 
-  test.runIf(RUN_SLOW_TESTS)('the JavaScript learner conforms (3 inputs)', async () => {
+  test('the JavaScript learner conforms (3 inputs)', async () => {
     expect(await driveExampleAdapter('learner', 3)).toMatchObject({
       verdict: 'conforms',
       role: 'learner',

@@ -20,7 +20,7 @@ export interface RoleSession {
   /** The maximum number of faults in one test case. */
   readonly maxFaults: number;
   /** Descriptions of skipped tests, each with its reason. */
-  readonly omissions: readonly string[];
+  readonly skippedTestNotes: readonly string[];
   /** The maximum number of states explored in each test case. */
   readonly maxStates: number;
 }

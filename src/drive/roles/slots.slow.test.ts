@@ -7,25 +7,9 @@ import type { DriveAnnouncement } from '../../trace/wire/wire.js';
 import type { NodeModule, RoleReport } from '../drive.js';
 import { driveRoleModule } from '../drive.js';
 
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-/**
- * Leader variants that are tested only when slow tests are enabled. Each is covered by another test
- * in this file or has a bug similar to another variant's.
- */
-const SLOW_VARIANTS = [
-  'log-no-floor',
-  'log-lowest-floor',
-  'log-floor-too-low',
-  'log-last-two',
-  'log-one-gap',
-  'log-insists',
-];
 const unsafeVariants = (['leader', 'learner'] as const).flatMap((role) =>
   LOG_SUBJECTS[role]
-    .filter(
-      ({ id, expected }) =>
-        expected === 'unsafe' && (RUN_SLOW_TESTS || !SLOW_VARIANTS.includes(id)),
-    )
+    .filter(({ id, expected }) => expected === 'unsafe')
     .map(({ id, title, module }) => [role, id, title, module] as const),
 );
 
@@ -98,7 +82,7 @@ describe('Multi-Paxos leaders and learners', () => {
   });
 
   // The other correct leader variants are tested earlier in this file or by the mutation score.
-  test.each(RUN_SLOW_TESTS ? ['log', 'log-waits', 'log-resigns', 'log-repeats'] : ['log-repeats'])(
+  test.each(['log', 'log-waits', 'log-resigns', 'log-repeats'])(
     'accepts every correct way of handling trimmed slots: %s',
     async (id) => {
       const { verdict, others, bounds } = await driveLeader(
@@ -121,17 +105,14 @@ describe('Multi-Paxos leaders and learners', () => {
     ]);
   });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'reports an undeclared no-op as a validity violation and advises declaring it',
-    async () => {
-      const { noop: _, ...module } = logLeader(undefined, true);
-      const report = await driveRoleModule('leader', module, 'leader', { length: 2 });
-      expect(report.others.concat(report.symptom ?? []).map(({ rule }) => rule)).toContain(
-        'validity',
-      );
-      expect(report.next.join()).toContain('"noop"');
-    },
-  );
+  test('reports an undeclared no-op as a validity violation and advises declaring it', async () => {
+    const { noop: _, ...module } = logLeader(undefined, true);
+    const report = await driveRoleModule('leader', module, 'leader', { length: 2 });
+    expect(report.others.concat(report.symptom ?? []).map(({ rule }) => rule)).toContain(
+      'validity',
+    );
+    expect(report.next.join()).toContain('"noop"');
+  });
 
   /** Removes the slot numbers, as in an adapter that was written before the protocol had them. */
   const removeSlotNumbers = (out: readonly DriveAnnouncement[]): DriveAnnouncement[] =>

@@ -34,8 +34,8 @@ export class BallotNumbering {
    */
   constructor(
     readonly kind: BallotKind,
-    readonly max = Infinity,
-    private readonly gap = 0,
+    readonly maxCounter = Infinity,
+    private readonly skippedBallotCount = 0,
   ) {}
 
   /**
@@ -43,9 +43,9 @@ export class BallotNumbering {
    * implementation does not support such high ballots.
    */
   withLargeGap(): BallotNumbering | null {
-    return this.max < 2 * LARGE_RANK_GAP
+    return this.maxCounter < 2 * LARGE_RANK_GAP
       ? null
-      : new BallotNumbering(this.kind, this.max, LARGE_RANK_GAP);
+      : new BallotNumbering(this.kind, this.maxCounter, LARGE_RANK_GAP);
   }
 
   /**
@@ -53,11 +53,11 @@ export class BallotNumbering {
    * or null if the implementation does not support such high ballots.
    */
   withBallotsOneAndTen(): BallotNumbering | null {
-    return this.max < 2 * FIRST_TWO_DIGIT_BALLOT
+    return this.maxCounter < 2 * FIRST_TWO_DIGIT_BALLOT
       ? null
       : new BallotNumbering(
           this.kind,
-          this.max,
+          this.maxCounter,
           this.kind === 'pair'
             ? LEADER_IDS.length * (FIRST_TWO_DIGIT_BALLOT - 2)
             : FIRST_TWO_DIGIT_BALLOT - 1 - LEADER_IDS.length,
@@ -69,7 +69,7 @@ export class BallotNumbering {
   }
 
   private positionOf(rank: Ballot): number {
-    return rank < this.secondRoundRank ? rank : rank + this.gap;
+    return rank < this.secondRoundRank ? rank : rank + this.skippedBallotCount;
   }
 
   private counterOf(rank: Ballot): number {
@@ -93,7 +93,7 @@ export class BallotNumbering {
    * around `limit`. It is just below `limit` for the first competing leader and above `limit` for
    * later ones.
    */
-  rankNear(limit: number, rival: number): Ballot {
+  rivalBallotNear(limit: number, rival: number): Ballot {
     return this.kind === 'pair'
       ? (limit - 1 + rival) * LEADER_IDS.length + 1
       : (rival === 0 ? limit - LEADER_IDS.length : limit + rival) + LEADER_IDS.length;
@@ -112,7 +112,7 @@ export class BallotNumbering {
   }
 
   /** Returns the ballot as the implementation expects it on the wire. */
-  token(rank: Ballot): DriveBallot {
+  toWireBallot(rank: Ballot): DriveBallot {
     return this.kind === 'pair'
       ? [this.counterOf(rank), this.ownerOf(rank)]
       : this.positionOf(rank) - LEADER_IDS.length;
@@ -155,12 +155,12 @@ export class BallotNumbering {
    * ballot.
    */
   rankAtPosition(position: number): Ballot {
-    return position < this.secondRoundRank ? position : position - this.gap;
+    return position < this.secondRoundRank ? position : position - this.skippedBallotCount;
   }
 
   /** Formats a ballot for reports as it appears on the wire. */
   format(rank: Ballot): string {
-    const token = this.token(rank);
+    const token = this.toWireBallot(rank);
     return Array.isArray(token) ? `[${token[0]},${token[1]}]` : String(token);
   }
 }

@@ -46,7 +46,7 @@ export function highestReportedValue(
       highestVoteSoFar === null || vote.ballot > highestVoteSoFar.ballot ? vote : highestVoteSoFar,
     null,
   );
-  return highestVote && values.token(highestVote.value);
+  return highestVote && values.toWireValue(highestVote.value);
 }
 
 class LineageTracker {
@@ -57,7 +57,7 @@ class LineageTracker {
   private readonly lineageRoots = new Map<string, Value>();
   private readonly proposals: Vote[] = [];
   /** The votes reported in promises, each with the ballot that was promised. */
-  private readonly reportedVotes: { readonly to: Ballot; readonly vote: Vote }[] = [];
+  private readonly reportedVotes: { readonly promisedBallot: Ballot; readonly vote: Vote }[] = [];
   private readonly requests: ClientRequest[] = [];
 
   constructor(private readonly config: ScenarioConfig) {}
@@ -67,7 +67,7 @@ class LineageTracker {
       const { action, replies } = step.transition;
       for (const reply of replies)
         if (reply.kind === 'promise' && reply.vote !== null)
-          this.reportedVotes.push({ to: reply.ballot, vote: reply.vote });
+          this.reportedVotes.push({ promisedBallot: reply.ballot, vote: reply.vote });
       if (action.kind === 'accept') this.assignLineage(action, this.rivalBaseVote(action.ballot));
       return {
         ...step,
@@ -100,7 +100,9 @@ class LineageTracker {
    * always use the highest reported vote.
    */
   private rivalBaseVote(ballot: Ballot): Vote | undefined {
-    const votes = this.reportedVotes.flatMap(({ to, vote }) => (to === ballot ? [vote] : []));
+    const votes = this.reportedVotes.flatMap(({ promisedBallot, vote }) =>
+      promisedBallot === ballot ? [vote] : [],
+    );
     return votes.reduce<Vote | undefined>(
       (highestVoteSoFar, candidate) =>
         highestVoteSoFar === undefined || candidate.ballot > highestVoteSoFar.ballot
@@ -130,12 +132,12 @@ class LineageTracker {
     const value = values.indexOf(message.value);
     if (message.kind !== 'accept') {
       const { ballot } = bestSupportedBallot(receivedReplies, value);
-      return { ...message, value: values.token(this.lineageOf({ ballot, value })) };
+      return { ...message, value: values.toWireValue(this.lineageOf({ ballot, value })) };
     }
     const proposal = { ballot: ballots.rankOf(message.ballot), value };
     if (!this.lineageRoots.has(`${proposal.ballot} ${value}`))
       this.recordProposal(proposal, receivedReplies);
-    return { ...message, value: values.token(this.lineageOf(proposal)) };
+    return { ...message, value: values.toWireValue(this.lineageOf(proposal)) };
   }
 
   /**
@@ -158,7 +160,7 @@ class LineageTracker {
       [baseValue, ...this.requests.map((request) => applyRegisterRequest(request, baseValue))].some(
         (derivedValue) => values.indexOf(derivedValue) === proposal.value,
       );
-    const baseVote = candidateBases.find(({ value }) => isDerivedFrom(values.token(value)));
+    const baseVote = candidateBases.find(({ value }) => isDerivedFrom(values.toWireValue(value)));
     if (baseVote !== undefined || (highestBallot === 0 && isDerivedFrom(null)))
       this.assignLineage(proposal, baseVote);
     else
@@ -166,7 +168,7 @@ class LineageTracker {
         proposal,
         undefined,
         values.indexOf(
-          `${formatUnquoted(values.token(proposal.value))}, not made from ` +
+          `${formatUnquoted(values.toWireValue(proposal.value))}, not made from ` +
             (reportedVotes.length === 0
               ? 'what a client asked for'
               : formatUnquoted(highestReportedValue(proposal.ballot, receivedReplies, values))),
@@ -193,7 +195,7 @@ class LineageTracker {
     this.lineageRoots.set(
       `${ballot} ${value}`,
       isSecondValueInBallot
-        ? values.indexOf(`${formatUnquoted(values.token(value))}, in the same ballot`)
+        ? values.indexOf(`${formatUnquoted(values.toWireValue(value))}, in the same ballot`)
         : lineage,
     );
     this.proposals.push({ ballot, value });

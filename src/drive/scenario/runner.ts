@@ -8,8 +8,8 @@ import type { NodePlacement, RoleInput, RoleOutcome, RoleSubject } from './subje
 /** Evidence of nondeterminism: two different answers to the same inputs. */
 export interface RoleNondeterminism {
   readonly inputs: readonly RoleInput[];
-  readonly first: RoleOutcome;
-  readonly second: RoleOutcome;
+  readonly firstOutcome: RoleOutcome;
+  readonly secondOutcome: RoleOutcome;
 }
 
 const isSameOutcome = (cachedOutcome: RoleOutcome, newOutcome: RoleOutcome): boolean =>
@@ -31,7 +31,7 @@ class OutcomeNode {
 
 export class ScenarioRunner {
   /** The number of input sequences that were run from the start. */
-  sequences = 0;
+  sequenceCount = 0;
   nondeterminism: RoleNondeterminism | undefined;
   readonly skipCounts = new Map<string, number>();
   /** The number of distinct sequences with a cached outcome. */
@@ -115,7 +115,7 @@ export class ScenarioRunner {
   }
 
   private async startFresh(upcomingInputs: readonly RoleInput[]): Promise<void> {
-    this.sequences++;
+    this.sequenceCount++;
     this.currentInputs = undefined;
     await this.subject.startFresh(this.placement, upcomingInputs);
   }
@@ -137,8 +137,8 @@ export class ScenarioRunner {
       if (!isSameOutcome(cachedOutcome, outcome))
         this.nondeterminism ??= {
           inputs: inputs.slice(0, position + 1),
-          first: cachedOutcome,
-          second: outcome,
+          firstOutcome: cachedOutcome,
+          secondOutcome: outcome,
         };
       return cachedOutcome;
     }

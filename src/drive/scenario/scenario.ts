@@ -26,7 +26,7 @@ export interface AcceptorReply {
   /** The model's replies. A Multi-Paxos promise has one entry per slot with a reported vote. */
   readonly replies: readonly Reply[];
   /** The acceptor's promised ballot before it handled the request, which a nack reports. */
-  readonly promised: Ballot;
+  readonly priorPromisedBallot: Ballot;
 }
 
 /**

@@ -58,7 +58,7 @@ export interface RoleSubject {
   /** For Multi-Paxos: the no-op value, which needs no client request, if there is one. */
   readonly noop: unknown;
   /** How the node is restarted: by the `crash` command, by killing its process, or not at all. */
-  readonly restarts: 'crash' | 'kill' | 'none';
+  readonly restartMode: 'crash' | 'kill' | 'none';
   /**
    * Starts a new node with an empty disk. `upcomingInputs` lists the inputs that will follow, for
    * pipelining. Like `sendInput`, it throws DriverError.
@@ -127,7 +127,7 @@ class ConnectedRole implements RoleSubject {
   readonly profile: DriveProfile;
   readonly noop: unknown;
   private placement: NodePlacement = { node: '', acceptors: [''] };
-  private disk = '';
+  private diskPath = '';
   /**
    * The inputs of the running test sequence that have not been sent yet. Empty unless the caller
    * listed them in advance for pipelining.
@@ -163,7 +163,7 @@ class ConnectedRole implements RoleSubject {
     return this.profile.hasSlots;
   }
 
-  get restarts(): 'crash' | 'kill' | 'none' {
+  get restartMode(): 'crash' | 'kill' | 'none' {
     if (this.caps.crash === true) return 'crash';
     return this.caps.restart === true ? 'kill' : 'none';
   }
@@ -178,7 +178,7 @@ class ConnectedRole implements RoleSubject {
 
   private async startNode(placement: NodePlacement): Promise<void> {
     this.placement = placement;
-    this.disk = this.disks.next();
+    this.diskPath = this.disks.next();
     if (this.pipelinedCount > 0) this.pipelinedCount--;
     else this.sendAhead();
     await this.init();
@@ -204,7 +204,7 @@ class ConnectedRole implements RoleSubject {
   private sendAhead(): void {
     if (this.caps.pipelining === true)
       this.connection.sendAhead?.(
-        this.commandsFor(this.initCommand(this.placement, this.disk), this.upcomingInputs),
+        this.commandsFor(this.initCommand(this.placement, this.diskPath), this.upcomingInputs),
       );
   }
 
@@ -213,7 +213,7 @@ class ConnectedRole implements RoleSubject {
    * pipelined past such an input.
    */
   private endsPipelining({ kind }: RoleInput): boolean {
-    return kind === 'another' || (kind === 'restart' && this.restarts !== 'crash');
+    return kind === 'another' || (kind === 'restart' && this.restartMode !== 'crash');
   }
 
   /** Returns `init` and the commands for the inputs, up to the first input that ends pipelining. */
@@ -274,7 +274,7 @@ class ConnectedRole implements RoleSubject {
   }
 
   private async restart(): Promise<RoleOutcome> {
-    if (this.restarts === 'crash') await this.callExpectingOk({ command: 'crash' });
+    if (this.restartMode === 'crash') await this.callExpectingOk({ command: 'crash' });
     else {
       await this.connection.kill();
       await this.connection.start();
@@ -285,7 +285,7 @@ class ConnectedRole implements RoleSubject {
   }
 
   private init(): Promise<void> {
-    return this.callExpectingOk(this.initCommand(this.placement, this.disk));
+    return this.callExpectingOk(this.initCommand(this.placement, this.diskPath));
   }
 
   private initCommand(placement: NodePlacement, dir: string): CommandBody {

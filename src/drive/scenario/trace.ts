@@ -40,7 +40,7 @@ export interface ScenarioConfig {
 /** A scenario's trace, with the number of events at the end of each scenario step. */
 export interface ScenarioTrace {
   readonly trace: Trace;
-  readonly stepEnds: readonly number[];
+  readonly eventCountAfterStep: readonly number[];
 }
 
 const TRACE_FILE_NAME = 'case';
@@ -61,7 +61,7 @@ export function scenarioToTrace(
   implementation: string,
 ): ScenarioTrace {
   const events: TraceEvent[] = preludeEvents(config);
-  const stepEnds: number[] = [];
+  const eventCountAfterStep: number[] = [];
   const fastBallotList = findFastBallots(config, scenario);
   const extraVotes = (ballot: Ballot): number =>
     fastBallotList.includes(ballot) ? extraFastVotes(config.acceptors) : 0;
@@ -83,7 +83,7 @@ export function scenarioToTrace(
         ),
       );
     }
-    stepEnds.push(events.length);
+    eventCountAfterStep.push(events.length);
   }
   const numberedEvents = events.map((event, index) => ({ event, line: index + 2 }));
   return {
@@ -94,7 +94,7 @@ export function scenarioToTrace(
       events: numberedEvents,
       warnings: [],
     },
-    stepEnds,
+    eventCountAfterStep,
   };
 }
 
@@ -113,7 +113,7 @@ function preludeEvents({ ballots, node, values }: ScenarioConfig): TraceEvent[] 
     ? FAST_CLIENT_VALUES.map((value): TraceEvent => ({
         at: CLIENT_ID,
         kind: 'propose',
-        value: values.token(value),
+        value: values.toWireValue(value),
       }))
     : [];
   return [

@@ -56,7 +56,7 @@ export class ValueTable {
     ],
   ) {}
 
-  withNames(...names: readonly [unknown, unknown, unknown]): ValueTable {
+  copyWithWireValues(...names: readonly [unknown, unknown, unknown]): ValueTable {
     return new ValueTable(this.profile, names);
   }
 
@@ -69,7 +69,7 @@ export class ValueTable {
     return this.profile.hasFastBallots;
   }
 
-  token(value: Value): unknown {
+  toWireValue(value: Value): unknown {
     const index = value % VALUES_IN_SLOT;
     return index < NAMED_VALUE_COUNT
       ? this.names[index]
@@ -81,7 +81,10 @@ export class ValueTable {
   }
 
   encodeValue(value: Value): WireValue {
-    return { ...(this.isMultiPaxos && { slot: this.slotOf(value) }), value: this.token(value) };
+    return {
+      ...(this.isMultiPaxos && { slot: this.slotOf(value) }),
+      value: this.toWireValue(value),
+    };
   }
 
   encodeProposal(value: Value): WireProposal {
@@ -93,11 +96,11 @@ export class ValueTable {
   }
 
   indexOf(token: unknown): Value {
-    const identicalValue = [X, Y, Z].find((value) => this.token(value) === token);
+    const identicalValue = [X, Y, Z].find((value) => this.toWireValue(value) === token);
     if (identicalValue !== undefined) return identicalValue;
     const key = jsonValueKey(token);
     const isEqual = (otherToken: unknown): boolean => jsonValueKey(otherToken) === key;
-    const equalValue = [X, Y, Z].find((value) => isEqual(this.token(value)));
+    const equalValue = [X, Y, Z].find((value) => isEqual(this.toWireValue(value)));
     if (equalValue !== undefined) return equalValue;
     const extraIndex = this.extraValues.findIndex(isEqual);
     return NAMED_VALUE_COUNT + (extraIndex >= 0 ? extraIndex : this.extraValues.push(token) - 1);
@@ -105,7 +108,7 @@ export class ValueTable {
 
   format(value: Value): string {
     if (this.isFast && value === ANY_VALUE) return 'any';
-    const token = this.token(value);
+    const token = this.toWireValue(value);
     const key =
       value % VALUES_IN_SLOT < NAMED_VALUE_COUNT ? formatWireValue(token) : JSON.stringify(token);
     return this.isMultiPaxos ? `${key} in slot ${this.slotOf(value)}` : key;

@@ -35,20 +35,30 @@ export async function* contestedValueRuns(harness: ClusterHarness): AsyncGenerat
 
 function contestedPlans(olderVoter: string, rival: string, neutralNode: string): BallotScript[][] {
   const conflictingBallots: BallotScript[] = [
-    { pair: [olderVoter, rival], voters: [olderVoter] },
-    { pair: [rival, neutralNode], voters: [rival] },
+    { phase1Nodes: [olderVoter, rival], voters: [olderVoter] },
+    { phase1Nodes: [rival, neutralNode], voters: [rival] },
   ];
-  const rivalRetry: BallotScript = { pair: [rival, olderVoter], voters: [rival, olderVoter] };
+  const rivalRetry: BallotScript = {
+    phase1Nodes: [rival, olderVoter],
+    voters: [rival, olderVoter],
+  };
   return (
     [
       [olderVoter, neutralNode],
       [neutralNode, olderVoter],
     ] as const
-  ).flatMap((pair) => [
-    [...conflictingBallots, { pair, voters: pair }, rivalRetry],
-    [...conflictingBallots, { pair, voters: pair, restartedNode: olderVoter }, rivalRetry],
+  ).flatMap((phase1Nodes) => [
+    [...conflictingBallots, { phase1Nodes, voters: phase1Nodes }, rivalRetry],
+    [
+      ...conflictingBallots,
+      { phase1Nodes, voters: phase1Nodes, restartedNode: olderVoter },
+      rivalRetry,
+    ],
     // In these scripts, a node restarts and then receives the competing leader's delayed proposal.
-    ...pair.map((restartedNode) => [...conflictingBallots, { pair, voters: [], restartedNode }]),
+    ...phase1Nodes.map((restartedNode) => [
+      ...conflictingBallots,
+      { phase1Nodes, voters: [], restartedNode },
+    ]),
   ]);
 }
 
@@ -65,7 +75,7 @@ export async function* latePromiseRuns(harness: ClusterHarness): AsyncGenerator<
   const cluster = await harness.createCluster();
   await startBallot(harness, cluster, leader);
   await deliverMatching(cluster, ({ to }) => to !== rival);
-  await runBallotScript(harness, cluster, { pair: [rival, voter], voters: [rival, voter] });
+  await runBallotScript(harness, cluster, { phase1Nodes: [rival, voter], voters: [rival, voter] });
   await dropMatching(cluster, ({ from }) => from === rival);
   await cluster.apply({ do: 'heal' });
   await startBallot(harness, cluster, leader);

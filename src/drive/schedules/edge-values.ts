@@ -42,17 +42,17 @@ export async function* valueAdoptionRuns(
     [lastNode, commonNode],
   ] as const;
   const rivalBallot = {
-    pair: secondPair,
+    phase1Nodes: secondPair,
     voters: secondPair,
     request: { value: clientValueAt(1) },
   };
   yield runBallotScripts(harness, [
-    { pair: firstPair, voters: firstPair, request: { value } },
+    { phase1Nodes: firstPair, voters: firstPair, request: { value } },
     rivalBallot,
   ]);
   if (hosts.canCrash && options.crashes > 0)
     yield runBallotScripts(harness, [
-      { pair: firstPair, voters: firstPair, request: { value }, restartedNode: commonNode },
+      { phase1Nodes: firstPair, voters: firstPair, request: { value }, restartedNode: commonNode },
       rivalBallot,
     ]);
 }

@@ -21,7 +21,7 @@ export type FailureKind = 'consensus' | 'safety' | 'stuck' | 'deviation';
 
 /** A failing run after it has been shrunk, checked and rerun. */
 export interface ReportedFailure {
-  readonly failure: FailureKind;
+  readonly failureKind: FailureKind;
   readonly run: ClusterRun;
   readonly result: CheckResult;
   /** How a second run of the same schedule differed, or null if it did not. */
@@ -29,7 +29,7 @@ export interface ReportedFailure {
 }
 
 export interface SearchCoverage {
-  readonly systematic: SystematicResult | null;
+  readonly systematicResult: SystematicResult | null;
   /**
    * The number of scripted runs in which only some nodes vote in each ballot, or null if those runs
    * were skipped.

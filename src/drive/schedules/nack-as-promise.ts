@@ -24,7 +24,7 @@ export async function* nackAsPromiseRuns(harness: ClusterHarness): AsyncGenerato
   await propose(leader);
   await deliverUntilAccept(cluster, leader, [leader, voter]);
   await deliverWithinGroup(cluster, [], [leader]);
-  const proposalMessages = new Set(cluster.inFlight);
+  const proposalMessages = new Set(cluster.inFlightMessages);
   const timer = cluster.timers.find(({ node }) => node === leader);
   if (timer !== undefined && cluster.recorder.consensusViolation === undefined) {
     await cluster.apply({ do: 'fire', node: leader, timer: timer.timer });

@@ -14,7 +14,7 @@ import type { ClientRequest } from '../adapter/client-request.js';
  * that vote. A voter that took no part in phase 1 votes without having promised.
  */
 export interface BallotScript {
-  readonly pair: readonly [leader: string, partner: string];
+  readonly phase1Nodes: readonly [leader: string, partner: string];
   readonly voters: readonly string[];
   /**
    * A node that crashes and restarts after this ballot's votes are cast and before delayed messages
@@ -58,7 +58,10 @@ const PHASE_1_WAVES = 2;
 export async function* partialBallotRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const { nodes, options, hosts } = harness;
   if (!supportsPairScripts(harness)) return;
-  const completeBallots = pairsOf(nodes).map((pair): BallotScript => ({ pair, voters: pair }));
+  const completeBallots = pairsOf(nodes).map((phase1Nodes): BallotScript => ({
+    phase1Nodes,
+    voters: phase1Nodes,
+  }));
   const mayRestart = hosts.canCrash && options.crashes >= RESTARTS_PER_PLAN;
   let remainingRuns = options.schedules;
   for (const scripts of [...(mayRestart ? restartPlans(nodes) : []), ...threeBallotPlans(nodes)]) {
@@ -101,7 +104,7 @@ export async function runBallotScripts(
   return harness.finishRun(cluster, null);
 }
 
-const pairsOf = (nodes: readonly string[]): BallotScript['pair'][] =>
+const pairsOf = (nodes: readonly string[]): BallotScript['phase1Nodes'][] =>
   nodes.flatMap((leader) =>
     nodes.filter((node) => node !== leader).map((partner) => [leader, partner] as const),
   );
@@ -119,7 +122,7 @@ function restartPlans([
   thirdNode = '',
 ]: readonly string[]): BallotScript[][] {
   const firstBallots = [[], [commonNode], [firstNode, commonNode]].map((voters): BallotScript => ({
-    pair: [firstNode, commonNode],
+    phase1Nodes: [firstNode, commonNode],
     voters,
     restartedNode: commonNode,
   }));
@@ -128,7 +131,7 @@ function restartPlans([
     [commonNode, thirdNode],
   ].flatMap(([leader = '', voter = '']) =>
     [[leader], [thirdNode, commonNode]].map((voters): BallotScript => ({
-      pair: [leader, voter],
+      phase1Nodes: [leader, voter],
       voters,
       restartedNode: commonNode,
     })),
@@ -144,24 +147,24 @@ function restartPlans([
  */
 function threeBallotPlans(nodes: readonly string[]): BallotScript[][] {
   const pairs = pairsOf(nodes);
-  const pair = pairs[0]!;
+  const phase1Nodes = pairs[0]!;
   const allBallots = pairs.flatMap(([leader, partner]) =>
     [[leader], [partner], [leader, partner]].map((voters): BallotScript => ({
-      pair: [leader, partner],
+      phase1Nodes: [leader, partner],
       voters,
     })),
   );
   // Nodes are symmetric, so the first ballot always uses the same pair of nodes. That ballot gets
   // only one vote, because a chosen value would rule out later conflicts.
-  const firstBallots = pair.map((voter): BallotScript => ({ pair, voters: [voter] }));
-  const finalBallots = allBallots.filter(({ pair: [, partner], voters }) =>
+  const firstBallots = phase1Nodes.map((voter): BallotScript => ({ phase1Nodes, voters: [voter] }));
+  const finalBallots = allBallots.filter(({ phase1Nodes: [, partner], voters }) =>
     voters.includes(partner),
   );
   // In another group of scripts, an acceptor votes in a ballot that it has not promised, and only
   // then receives an earlier proposal.
-  const ballotWithoutVotes: BallotScript = { pair, voters: [] };
+  const ballotWithoutVotes: BallotScript = { phase1Nodes, voters: [] };
   const ballotsWithOutsideVoter = pairs.map((promisingPair): BallotScript => ({
-    pair: promisingPair,
+    phase1Nodes: promisingPair,
     voters: [promisingPair[0], ...nodes.filter((node) => !promisingPair.includes(node))],
   }));
   const countVoters = (scripts: readonly BallotScript[]): number =>
@@ -183,7 +186,7 @@ function threeBallotPlans(nodes: readonly string[]): BallotScript[][] {
 export async function runBallotScript(
   harness: ClusterHarness,
   cluster: DrivenCluster,
-  { pair, voters, restartedNode, request }: BallotScript,
+  { phase1Nodes, voters, restartedNode, request }: BallotScript,
 ): Promise<void> {
   const { recorder } = cluster;
   const isolate = (group: readonly string[]): Promise<boolean> =>
@@ -191,17 +194,20 @@ export async function runBallotScript(
       do: 'partition',
       groups: [[...group], harness.nodes.filter((node) => !group.includes(node))],
     });
-  await isolate(pair);
-  const [firstEventIndex, delayedMessages] = [recorder.events.length, new Set(cluster.inFlight)];
+  await isolate(phase1Nodes);
+  const [firstEventIndex, delayedMessages] = [
+    recorder.events.length,
+    new Set(cluster.inFlightMessages),
+  ];
   // Track the phase 1 messages. Any that are still in flight when phase 2 starts are withheld, so
   // their recipients vote without having promised.
   let phase1Messages = delayedMessages;
   const isPhase2 = (): boolean =>
     recorder.events.slice(firstEventIndex).some(({ kind }) => kind === 'accept');
   for (let ballot = 0; ballot < MAX_BALLOT_ATTEMPTS && !isPhase2(); ballot++) {
-    await startBallot(harness, cluster, pair[0], ballot === 0 ? request : undefined);
+    await startBallot(harness, cluster, phase1Nodes[0], ballot === 0 ? request : undefined);
     for (let deliveryRound = 0; deliveryRound < PHASE_1_WAVES && !isPhase2(); deliveryRound++) {
-      phase1Messages = new Set(cluster.inFlight);
+      phase1Messages = new Set(cluster.inFlightMessages);
       await deliverMatching(cluster, (message) => !delayedMessages.has(message));
     }
     // If the nodes do not report accept events, treat the messages that the leader sends after the
@@ -209,12 +215,14 @@ export async function runBallotScript(
     if (
       hasIncompletePhase2Log(harness) &&
       !recorder.events.some(({ kind }) => kind === 'accept') &&
-      cluster.inFlight.some((message) => !phase1Messages.has(message) && message.from === pair[0])
+      cluster.inFlightMessages.some(
+        (message) => !phase1Messages.has(message) && message.from === phase1Nodes[0],
+      )
     )
       break;
   }
-  if (voters.some((node) => !pair.includes(node))) await isolate(voters);
-  const messagesBeforeVotes = new Set(cluster.inFlight);
+  if (voters.some((node) => !phase1Nodes.includes(node))) await isolate(voters);
+  const messagesBeforeVotes = new Set(cluster.inFlightMessages);
   await deliverMatching(
     cluster,
     (message) => !phase1Messages.has(message) && voters.includes(message.to),
@@ -263,7 +271,7 @@ export async function deliverMatching(
   cluster: DrivenCluster,
   shouldDeliver: (message: InFlightMessage) => boolean,
 ): Promise<void> {
-  for (const { from, to, message } of cluster.inFlight.filter(shouldDeliver))
+  for (const { from, to, message } of cluster.inFlightMessages.filter(shouldDeliver))
     await cluster.apply({ do: 'deliver', from, to, message });
 }
 
@@ -272,6 +280,6 @@ export async function dropMatching(
   cluster: DrivenCluster,
   shouldDrop: (message: InFlightMessage) => boolean,
 ): Promise<void> {
-  for (const { from, to, message } of cluster.inFlight.filter(shouldDrop))
+  for (const { from, to, message } of cluster.inFlightMessages.filter(shouldDrop))
     await cluster.apply({ do: 'drop', from, to, message });
 }

@@ -233,7 +233,7 @@ function faultChoices(
   harness: ClusterHarness,
   { weights }: PhaseContext,
 ): WeightedChoice[] {
-  const { inFlight, nodes, crashedNodes } = cluster;
+  const { inFlightMessages, nodes, crashedNodes } = cluster;
   const { crashes } = harness.options;
   const runningNodes = nodes.filter((node) => !crashedNodes.has(node));
   return [
@@ -249,17 +249,17 @@ function faultChoices(
       actionFor: (): SingleAction => ({ do: 'heal' }),
     },
     {
-      weight: inFlight.length > 0 && cluster.links.once !== true ? weights.duplicate : 0,
+      weight: inFlightMessages.length > 0 && cluster.links.once !== true ? weights.duplicate : 0,
       actionFor: (randomPick: number): SingleAction => ({
         do: 'duplicate',
-        ...envelopeOf(pickFrom(inFlight, randomPick)),
+        ...envelopeOf(pickFrom(inFlightMessages, randomPick)),
       }),
     },
     {
-      weight: inFlight.length > 0 ? weights.drop : 0,
+      weight: inFlightMessages.length > 0 ? weights.drop : 0,
       actionFor: (randomPick: number): SingleAction => ({
         do: 'drop',
-        ...envelopeOf(pickFrom(inFlight, randomPick)),
+        ...envelopeOf(pickFrom(inFlightMessages, randomPick)),
       }),
     },
     {
@@ -311,7 +311,7 @@ function splitDeliverable(
   { weights, node }: PhaseContext,
 ): readonly [InFlightMessage[], InFlightMessage[]] {
   const deliverableMessages = sortForDelivery(
-    cluster.inFlight.filter((message) => cluster.canDeliver(message)),
+    cluster.inFlightMessages.filter((message) => cluster.canDeliver(message)),
     weights,
   );
   const isSlow = ({ from, to, key }: InFlightMessage): boolean => {

@@ -33,6 +33,7 @@ function writeFaultyAdapter(name: string, faultCode: string): string {
     `
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+
 const say = (answer) => console.log(JSON.stringify(answer));
 for await (const line of createInterface({ input: process.stdin })) {
   const { id, command } = JSON.parse(line);
@@ -117,89 +118,83 @@ describe('clusters of processes', () => {
         firstTranscript.filter((line) => line.includes('"killed":true')).length,
       ).toBeGreaterThan(0);
       expect(firstTranscript.join('\n')).toContain('"dir":"DISK/disk-1/n1"');
-      if (process.env.PAXCHECK_SLOW) expect(await run()).toEqual(firstTranscript);
+      expect(await run()).toEqual(firstTranscript);
     },
   );
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'skips schedules with crashes once the kill limit is reached, and reports that',
-    async () => {
-      const report = await driveClusterCommand(JAVASCRIPT_ADAPTER, {
-        ...longTimeouts,
-        schedules: 200,
-        runs: 10,
-        kills: 4,
-      });
-      expect(report).toMatchObject({
-        verdict: 'conforms',
-        bounds: { systematic: { schedules: 200 } },
-      });
-      expect(describeClusterReport(report).join('\n')).toContain(
-        `crashes: ${report.bounds.kills} in all.`,
-      );
-      const unlimitedReport = await driveClusterCommand(JAVASCRIPT_ADAPTER, {
-        ...longTimeouts,
-        schedules: 4,
-        runs: 0,
-        kills: 1000,
-      });
-      expect(unlimitedReport.bounds).not.toHaveProperty('kills');
-    },
-  );
+  test('skips schedules with crashes once the kill limit is reached, and reports that', async () => {
+    const report = await driveClusterCommand(JAVASCRIPT_ADAPTER, {
+      ...longTimeouts,
+      schedules: 200,
+      runs: 10,
+      kills: 4,
+    });
+    expect(report).toMatchObject({
+      verdict: 'conforms',
+      bounds: { systematic: { schedules: 200 } },
+    });
+    expect(describeClusterReport(report).join('\n')).toContain(
+      `crashes: ${report.bounds.kills} in all.`,
+    );
+    const unlimitedReport = await driveClusterCommand(JAVASCRIPT_ADAPTER, {
+      ...longTimeouts,
+      schedules: 4,
+      runs: 0,
+      kills: 1000,
+    });
+    expect(unlimitedReport.bounds).not.toHaveProperty('kills');
+  });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'finds a bug with one process for all nodes, and replays the saved schedule',
-    async () => {
-      const adapterArguments = [
-        '--',
-        process.execPath,
-        bundled('conformance/subjects/node.js'),
-        '--as',
-        'own-value',
-      ];
-      const [schedule, trace] = [join(tempDir, 'schedule.json'), join(tempDir, 'trace.ndjson')];
-      const limits = ['--timeout', '20', '--start-timeout', '40'];
-      const searchResult = await runDriveCommand(
-        '--json',
-        ...limits,
-        '--schedules',
-        '10',
-        '--runs',
-        '0',
-        '--save',
-        schedule,
-        '--save-trace',
-        trace,
-        ...adapterArguments,
-      );
-      expect(searchResult).toMatchObject({ status: 1, leftoverFolders: [] });
-      const report = JSON.parse(searchResult.stdout);
-      expect(report).toMatchObject({
-        format: 'paxcheck-drive',
-        version: 1,
-        role: 'cluster',
-        verdict: 'unsafe',
-        findings: [{ rule: 'accept-takes-highest-vote' }],
-      });
-      const replayResult = await runDriveCommand(
-        '--json',
-        ...limits,
-        '--replay',
-        schedule,
-        ...adapterArguments,
-      );
-      expect(replayResult.status).toBe(1);
-      expect(JSON.parse(replayResult.stdout).findings[0]).toMatchObject({
-        rule: 'accept-takes-highest-vote',
-        line: report.findings[0].line,
-        events: report.findings[0].events,
-      });
-      expect(readFileSync(trace, 'utf8').split('\n')[0]).toContain('"format":"paxos-trace"');
-      expect(readFileSync(trace, 'utf8').trimEnd().split('\n')).toHaveLength(
-        (report.findings[0].events as unknown[]).length + 1,
-      );
-    },
-  );
+  test('finds a bug with one process for all nodes, and replays the saved schedule', async () => {
+    const adapterArguments = [
+      '--',
+      process.execPath,
+      bundled('conformance/subjects/node.js'),
+      '--as',
+      'own-value',
+    ];
+    const [schedule, trace] = [join(tempDir, 'schedule.json'), join(tempDir, 'trace.ndjson')];
+    const limits = ['--timeout', '20', '--start-timeout', '40'];
+    const searchResult = await runDriveCommand(
+      '--json',
+      ...limits,
+      '--schedules',
+      '10',
+      '--runs',
+      '0',
+      '--save',
+      schedule,
+      '--save-trace',
+      trace,
+      ...adapterArguments,
+    );
+    expect(searchResult).toMatchObject({ status: 1, leftoverFolders: [] });
+    const report = JSON.parse(searchResult.stdout);
+    expect(report).toMatchObject({
+      format: 'paxcheck-drive',
+      version: 1,
+      role: 'cluster',
+      verdict: 'unsafe',
+      findings: [{ rule: 'accept-takes-highest-vote' }],
+    });
+    const replayResult = await runDriveCommand(
+      '--json',
+      ...limits,
+      '--replay',
+      schedule,
+      ...adapterArguments,
+    );
+    expect(replayResult.status).toBe(1);
+    expect(JSON.parse(replayResult.stdout).findings[0]).toMatchObject({
+      rule: 'accept-takes-highest-vote',
+      line: report.findings[0].line,
+      events: report.findings[0].events,
+    });
+    expect(readFileSync(trace, 'utf8').split('\n')[0]).toContain('"format":"paxos-trace"');
+    expect(readFileSync(trace, 'utf8').trimEnd().split('\n')).toHaveLength(
+      (report.findings[0].events as unknown[]).length + 1,
+    );
+  });
 
   const ADAPTER_FAULTS: [name: string, faultCode: string, options: string[], code: string][] = [
     [
@@ -223,7 +218,7 @@ describe('clusters of processes', () => {
       'ADAPTER_FLOOD',
     ],
   ];
-  test.concurrent.each(process.env.PAXCHECK_SLOW ? ADAPTER_FAULTS : ADAPTER_FAULTS.slice(2, 3))(
+  test.concurrent.each(ADAPTER_FAULTS)(
     '%s: exits with code 4 and leaves no process or folder of five nodes behind',
     async (name, faultCode, options, code) => {
       const file = writeFaultyAdapter(name, faultCode);

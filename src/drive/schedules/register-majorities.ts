@@ -42,7 +42,7 @@ export async function* registerMajorityRuns(harness: ClusterHarness): AsyncGener
           isWriteComplete = !(await cluster.deliverOldest(deliveredCount));
           await requestInIsolation(harness, cluster, firstMajority, 'read');
           await requestInIsolation(harness, cluster, secondMajority, operationType);
-          await cluster.dropAll();
+          await cluster.dropAllMessages();
           yield harness.finishRun(cluster, nodes[0]!);
         }
   }
@@ -58,7 +58,7 @@ async function requestInIsolation(
   group: readonly string[],
   operationType: 'read' | 'write',
 ): Promise<void> {
-  await cluster.dropAll();
+  await cluster.dropAllMessages();
   const node = group.find((candidate) => candidate !== harness.nodes[0]) ?? group[0]!;
   await cluster.apply({
     do: 'partition',

@@ -9,7 +9,6 @@ import { createNameOnlyDisks } from '../adapter/temp-folder.js';
 import { LocalClusterConnection } from '../module/node.js';
 import { runClusterSuite } from './search.js';
 
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const SMALL_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 20, shrinkRuns: 40 };
 const driveNodes = (
   module: ClusterModule,
@@ -27,7 +26,6 @@ describe('register clusters', () => {
   test('a correct register conforms under writes, reads and compare-and-set [linearizable]', async () => {
     const operationTypes = new Set<string>();
     const report = await driveNodes(registerModule(), {
-      ...(!RUN_SLOW_TESTS && { schedules: 15, runs: 10 }),
       transcript: (line) => void operationTypes.add(/"does":"([\w-]+)"/.exec(line)?.[1] ?? ''),
     });
     expect(report).toMatchObject({ verdict: 'conforms', tested: true, findings: [] });
@@ -42,18 +40,15 @@ describe('register clusters', () => {
     ['any-value', 'linearizable'],
     ['applies-twice', 'linearizable'],
   ];
-  test.each(BUGS.filter(([bug]) => RUN_SLOW_TESTS || bug === 'reads-dirty'))(
-    '%s is unsafe and violates %s',
-    async (bug, rule) => {
-      const report = await driveNodes(registerModule(bug));
-      expect(report.verdict).toBe('unsafe');
-      expect(
-        report.rules.filter(({ result }) => result === 'broken').map(({ id }) => id),
-      ).toContain(rule);
-    },
-  );
+  test.each(BUGS)('%s is unsafe and violates %s', async (bug, rule) => {
+    const report = await driveNodes(registerModule(bug));
+    expect(report.verdict).toBe('unsafe');
+    expect(report.rules.filter(({ result }) => result === 'broken').map(({ id }) => id)).toContain(
+      rule,
+    );
+  });
 
-  test.runIf(RUN_SLOW_TESTS).each<[string, readonly (string | undefined)[]]>([
+  test.each<[string, readonly (string | undefined)[]]>([
     ['writes', ['write']],
     ['reads and writes', ['write', 'read']],
     ['a value to propose', [undefined]],
@@ -77,35 +72,29 @@ describe('register clusters', () => {
 });
 
 describe('registers that do not declare their profile', () => {
-  test.runIf(RUN_SLOW_TESTS)(
-    'a correct undeclared register is inconclusive, with advice to declare the profile',
-    async () => {
-      const report = await driveNodes(undeclaredRegister('right'));
-      expect(report).toMatchObject({
-        verdict: 'inconclusive',
-        tested: true,
-        changes: true,
-        findings: [],
-        summary: expect.stringContaining(
-          'this looks like a register: its value changed after a decision',
-        ),
-      });
-      expect(report.next.join()).toContain('"profiles": ["register"]');
-    },
-  );
+  test('a correct undeclared register is inconclusive, with advice to declare the profile', async () => {
+    const report = await driveNodes(undeclaredRegister('right'));
+    expect(report).toMatchObject({
+      verdict: 'inconclusive',
+      tested: true,
+      changes: true,
+      findings: [],
+      summary: expect.stringContaining(
+        'this looks like a register: its value changed after a decision',
+      ),
+    });
+    expect(report.next.join()).toContain('"profiles": ["register"]');
+  });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'an undeclared register that loses updates is still unsafe',
-    async () => {
-      const report = await driveNodes(undeclaredRegister('prunes-promise'));
-      expect(report).toMatchObject({
-        verdict: 'unsafe',
-        changes: true,
-        next: [expect.stringContaining('"profiles": ["register"]'), expect.anything()],
-      });
-      expect(report.rules.find(({ id }) => id === 'promise-kept')?.result).toBe('broken');
-    },
-  );
+  test('an undeclared register that loses updates is still unsafe', async () => {
+    const report = await driveNodes(undeclaredRegister('prunes-promise'));
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      changes: true,
+      next: [expect.stringContaining('"profiles": ["register"]'), expect.anything()],
+    });
+    expect(report.rules.find(({ id }) => id === 'promise-kept')?.result).toBe('broken');
+  });
 
   test('a node that decides alone is not mistaken for a register', async () => {
     const report = await driveNodes({

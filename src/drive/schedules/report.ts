@@ -180,19 +180,24 @@ const describeLinkGuarantees = ({
   ...(links?.once === true ? ['nothing arrives twice'] : []),
 ];
 
-function buildFinding({ failure, run, result, rerunDifference }: ReportedFailure): ClusterFinding {
+function buildFinding({
+  failureKind,
+  run,
+  result,
+  rerunDifference,
+}: ReportedFailure): ClusterFinding {
   const { recorder, performedActions } = run.cluster;
   const events = recorder.events.map((event, index) => ({
     action: recorder.stepOf({ line: index + 1 } as Finding),
     event,
   }));
   const commonFields = {
-    actions: failure === 'stuck' ? run.actions : performedActions,
+    actions: failureKind === 'stuck' ? run.actions : performedActions,
     events,
     trace: recorder.serialize(),
     ...(rerunDifference !== null && { differs: rerunDifference }),
   };
-  if (failure === 'stuck') {
+  if (failureKind === 'stuck') {
     const { node, steps, reason } = run.stuckNode!;
     return {
       ...commonFields,
@@ -208,7 +213,7 @@ function buildFinding({ failure, run, result, rerunDifference }: ReportedFailure
       got: `nothing in ${steps} steps: ${reason}`,
     };
   }
-  const triggeringFinding = findingFor(run, failure);
+  const triggeringFinding = findingFor(run, failureKind);
   const primaryFinding =
     result.findings.find(
       (finding) =>
@@ -234,8 +239,8 @@ function buildFinding({ failure, run, result, rerunDifference }: ReportedFailure
 
 /** Names the rule violation that preceded the consensus violation, as a suffix for the summary. */
 function describeCause({ rule }: ClusterFinding, failures: readonly ReportedFailure[]): string {
-  const firstViolation = failures.find(({ failure }) => failure === 'consensus')?.run.cluster
-    .recorder.firstViolation;
+  const firstViolation = failures.find(({ failureKind }) => failureKind === 'consensus')?.run
+    .cluster.recorder.firstViolation;
   return firstViolation === undefined || firstViolation.rule === rule
     ? ''
     : `, after ${firstViolation.at ?? 'a node'} broke ${firstViolation.rule}`;
@@ -323,8 +328,8 @@ function summarizeRules(
   failures: readonly ReportedFailure[],
 ): ClusterReport['rules'] {
   const violatedRules = new Set(
-    failures.flatMap(({ failure, run, result }) => [
-      findingFor(run, failure)?.rule,
+    failures.flatMap(({ failureKind, run, result }) => [
+      findingFor(run, failureKind)?.rule,
       ...result.findings.filter(isSafetyFinding).map(({ rule }) => rule),
     ]),
   );
@@ -348,7 +353,7 @@ function summarizeRules(
 
 function describeBounds({
   harness,
-  coverage: { systematic, partialBallotRuns, randomRuns },
+  coverage: { systematicResult, partialBallotRuns, randomRuns },
   replayed,
 }: ClusterSuiteResults): ClusterReport['bounds'] {
   const { options, hosts, livenessPhaseCount, runCount, stepCount } = harness;
@@ -363,12 +368,12 @@ function describeBounds({
     restarts: !hosts.canCrash ? 'none' : hosts.caps.crash === true ? 'crash' : 'kill',
     ...(replayed === undefined &&
       !harness.mayKill(SYSTEMATIC_KILL_SHARE) && { kills: harness.crashCount }),
-    systematic: systematic && {
-      schedules: systematic.schedules,
+    systematic: systematicResult && {
+      schedules: systematicResult.scheduleCount,
       departures: options.departures,
-      complete: systematic.complete,
-      exhausted: systematic.exhausted,
-      pruned: systematic.pruned,
+      complete: systematicResult.completedDelayBound,
+      exhausted: systematicResult.isExhausted,
+      pruned: systematicResult.prunedRunCount,
     },
     random: randomRuns === null ? null : { runs: randomRuns },
     ...(partialBallotRuns !== null && partialBallotRuns > 0 && { halfWay: partialBallotRuns }),

@@ -47,9 +47,6 @@ const scheduleOf = ({ findings, bounds }: ClusterReport): Schedule => ({
   actions: findings[0]!.actions,
 });
 
-/** Enables the test cases whose counterexample searches take seconds. */
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-
 describe('cluster suite: a correct node', () => {
   test(
     'conforms with crashes and satisfies every exercised ' +
@@ -119,7 +116,7 @@ describe('cluster suite: a correct node', () => {
     );
   });
 
-  test.runIf(RUN_SLOW_TESTS)('conforms with one node and with five', async () => {
+  test('conforms with one node and with five', async () => {
     expect(
       await driveNodes(nodeModule('right'), { nodes: 1, schedules: 20, runs: 20 }),
     ).toMatchObject({
@@ -147,39 +144,33 @@ describe('cluster suite: nodes with a bug', () => {
     ['minority', 'decision-has-quorum', { schedules: 0, runs: 40, seed: 2 }],
     ['invents', 'decision-has-quorum', {}],
   ];
-  test.each(BUGS.filter(([bug]) => RUN_SLOW_TESTS || bug === 'own-value' || bug === 'invents'))(
-    '%s is unsafe and violates %s',
-    async (bug, rule, options) => {
-      const report = await driveNodes(nodeModule(bug), options);
-      expect(report).toMatchObject({
-        verdict: 'unsafe',
-        tested: true,
-        findings: [{ rule, verdict: 'unsafe' }],
-      });
-      const [finding] = report.findings;
-      expect(finding!.actions.length).toBeLessThanOrEqual(14);
-      expect(finding).not.toHaveProperty('differs');
-      expect(finding!.check.join('\n')).toContain(`wrong: ${rule} at ${finding!.at}`);
-      expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
-      // The last action must be the one that causes the violating event.
-      expect(finding!.events[finding!.line! - 1]!.action).toBe(finding!.actions.length - 1);
-    },
-  );
+  test.each(BUGS)('%s is unsafe and violates %s', async (bug, rule, options) => {
+    const report = await driveNodes(nodeModule(bug), options);
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      tested: true,
+      findings: [{ rule, verdict: 'unsafe' }],
+    });
+    const [finding] = report.findings;
+    expect(finding!.actions.length).toBeLessThanOrEqual(14);
+    expect(finding).not.toHaveProperty('differs');
+    expect(finding!.check.join('\n')).toContain(`wrong: ${rule} at ${finding!.at}`);
+    expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
+    // The last action must be the one that causes the violating event.
+    expect(finding!.events[finding!.line! - 1]!.action).toBe(finding!.actions.length - 1);
+  });
 
-  test.runIf(RUN_SLOW_TESTS)(
-    'keeps searching past harmless violations until nodes that share ballots decide two values [agreement]',
-    async () => {
-      const report = await driveNodes(nodeModule('shares-ballots'), { schedules: 300 });
-      expect(report).toMatchObject({
-        verdict: 'unsafe',
-        findings: [{ rule: 'agreement', severity: 'consensus' }],
-        summary: expect.stringMatching(/breaks agreement, after n\d broke /),
-      });
-      expect(
-        await driveNodes(nodeModule('shares-ballots'), { replay: scheduleOf(report) }),
-      ).toMatchObject({ verdict: 'unsafe', findings: [{ rule: 'agreement' }] });
-    },
-  );
+  test('keeps searching past harmless violations until nodes that share ballots decide two values [agreement]', async () => {
+    const report = await driveNodes(nodeModule('shares-ballots'), { schedules: 300 });
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      findings: [{ rule: 'agreement', severity: 'consensus' }],
+      summary: expect.stringMatching(/breaks agreement, after n\d broke /),
+    });
+    expect(
+      await driveNodes(nodeModule('shares-ballots'), { replay: scheduleOf(report) }),
+    ).toMatchObject({ verdict: 'unsafe', findings: [{ rule: 'agreement' }] });
+  });
 
   test(
     'reuses-ballot: sends a request to a restarted node before it ' +
@@ -198,7 +189,7 @@ describe('cluster suite: nodes with a bug', () => {
     ['keeps-votes', 'decision-has-quorum'],
     ['keeps-promises', 'accept-has-quorum'],
   ];
-  test.runIf(RUN_SLOW_TESTS).each(STALE_STATE_BUGS)(
+  test.each(STALE_STATE_BUGS)(
     '%s: state carried into the next ballot is unsafe and violates %s',
     async (bug, rule) => {
       const report = await driveNodes(nodeModule(bug), {
@@ -212,38 +203,32 @@ describe('cluster suite: nodes with a bug', () => {
     },
   );
 
-  test.skipIf(!RUN_SLOW_TESTS)(
-    'ballots with few voters catch mutant L2, which adds up votes for a value across ballots',
-    async () => {
-      expect(
-        await driveNodes(modelNode('L2'), {
-          schedules: 300,
-          runs: 0,
-          departures: 0,
-          shrinkRuns: 30,
-        }),
-      ).toMatchObject({ verdict: 'unsafe' });
-    },
-  );
-
-  test.skipIf(!RUN_SLOW_TESTS)(
-    'a late vote exposes a node that overwrites its higher vote as unsafe [promise-reports-highest-vote]',
-    async () => {
-      const report = await driveNodes(nodeModule('overwrites'), {
-        schedules: 600,
+  test('ballots with few voters catch mutant L2, which adds up votes for a value across ballots', async () => {
+    expect(
+      await driveNodes(modelNode('L2'), {
+        schedules: 300,
         runs: 0,
         departures: 0,
-        shrinkRuns: 150,
-      });
-      expect(report).toMatchObject({
-        verdict: 'unsafe',
-        findings: [{ rule: 'promise-reports-highest-vote', verdict: 'unsafe' }],
-      });
-      expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(16);
-    },
-  );
+        shrinkRuns: 30,
+      }),
+    ).toMatchObject({ verdict: 'unsafe' });
+  });
 
-  test.runIf(RUN_SLOW_TESTS).each(['decision-on-disk', 'decision-told-on'])(
+  test('a late vote exposes a node that overwrites its higher vote as unsafe [promise-reports-highest-vote]', async () => {
+    const report = await driveNodes(nodeModule('overwrites'), {
+      schedules: 600,
+      runs: 0,
+      departures: 0,
+      shrinkRuns: 150,
+    });
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      findings: [{ rule: 'promise-reports-highest-vote', verdict: 'unsafe' }],
+    });
+    expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(16);
+  });
+
+  test.each(['decision-on-disk', 'decision-told-on'])(
     'a node that persists its decision conforms without reporting it again after a restart (%s)',
     async (variantId) => {
       const { module } = NODE_VARIANTS.find(({ id }) => id === variantId)!;
@@ -301,7 +286,7 @@ describe('cluster suite: nodes with a bug', () => {
     },
   );
 
-  test.skipIf(!RUN_SLOW_TESTS).each<[NodeBug, string, number]>([
+  test.each<[NodeBug, string, number]>([
     ['own-value', 'agreement', 2],
     ['minority', 'agreement', 0],
     ['invents', 'validity', 2],
@@ -377,17 +362,17 @@ describe('cluster suite: model nodes from the mutant catalogue', () => {
     });
   });
 
-  test.each([
-    ...(RUN_SLOW_TESTS ? [['P1', 'accept-takes-highest-vote'] as const] : []),
-    ['L7', 'decision-has-quorum'] as const,
-  ])('random schedules find that %s is unsafe and violates %s', async (id, rule) => {
-    expect(
-      await driveNodes(modelNode(id), { schedules: 0, runs: 60, shrinkRuns: 40 }),
-    ).toMatchObject({
-      verdict: 'unsafe',
-      findings: [{ rule }],
-    });
-  });
+  test.each([['P1', 'accept-takes-highest-vote'] as const, ['L7', 'decision-has-quorum'] as const])(
+    'random schedules find that %s is unsafe and violates %s',
+    async (id, rule) => {
+      expect(
+        await driveNodes(modelNode(id), { schedules: 0, runs: 60, shrinkRuns: 40 }),
+      ).toMatchObject({
+        verdict: 'unsafe',
+        findings: [{ rule }],
+      });
+    },
+  );
 });
 
 describe('cluster suite: reproducibility', () => {
@@ -488,40 +473,37 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
     ).toMatchObject({ verdict: 'deviates', findings: [{ rule: 'accept-has-quorum' }] });
   });
 
-  test.runIf(RUN_SLOW_TESTS)(
-    'advises a node that counts its own unreported vote to report it',
-    async () => {
-      const module = nodeModule('right');
-      const dropAcceptedEvents = (effects: Effects): Effects =>
-        effects === undefined || 'skip' in effects
-          ? effects
-          : {
-              ...effects,
-              events: (effects.events ?? []).filter(({ kind }) => kind !== 'accepted'),
-            };
-      const createNode: NodeModule['createNode'] = async (init) => {
-        const node = await module.createNode(init);
-        return {
-          propose: (value) => node.propose(value),
-          deliver: async (message, from) =>
-            from === init.node
-              ? dropAcceptedEvents(await node.deliver(message, from))
-              : node.deliver(message, from),
-          fire: (timer) => node.fire!(timer),
-          state: () => node.state!(),
-        };
+  test('advises a node that counts its own unreported vote to report it', async () => {
+    const module = nodeModule('right');
+    const dropAcceptedEvents = (effects: Effects): Effects =>
+      effects === undefined || 'skip' in effects
+        ? effects
+        : {
+            ...effects,
+            events: (effects.events ?? []).filter(({ kind }) => kind !== 'accepted'),
+          };
+    const createNode: NodeModule['createNode'] = async (init) => {
+      const node = await module.createNode(init);
+      return {
+        propose: (value) => node.propose(value),
+        deliver: async (message, from) =>
+          from === init.node
+            ? dropAcceptedEvents(await node.deliver(message, from))
+            : node.deliver(message, from),
+        fire: (timer) => node.fire!(timer),
+        state: () => node.state!(),
       };
-      const report = await driveNodes({ ...module, createNode }, { schedules: 100, runs: 0 });
-      expect(report.findings[0]).toMatchObject({ rule: 'decision-has-quorum' });
-      expect(report.next).toContain(
-        `${report.findings[0]!.at} reports no accepted of its own here: if it counts one ` +
-          'that it gives itself without a message, report that as well',
-      );
-      expect((await driveNodes(nodeModule('minority'))).next.join('\n')).not.toContain(
-        'promise of its own',
-      );
-    },
-  );
+    };
+    const report = await driveNodes({ ...module, createNode }, { schedules: 100, runs: 0 });
+    expect(report.findings[0]).toMatchObject({ rule: 'decision-has-quorum' });
+    expect(report.next).toContain(
+      `${report.findings[0]!.at} reports no accepted of its own here: if it counts one ` +
+        'that it gives itself without a message, report that as well',
+    );
+    expect((await driveNodes(nodeModule('minority'))).next.join('\n')).not.toContain(
+      'promise of its own',
+    );
+  });
 
   test("attaches the schedule that caused a node's failure to the error", async () => {
     const throwingModule = (): NodeModule => {
@@ -557,7 +539,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
     });
   });
 
-  test.runIf(RUN_SLOW_TESTS)('treats messages as equal regardless of field order', async () => {
+  test('treats messages as equal regardless of field order', async () => {
     const module = nodeModule('never-retries');
     let callCount = 0;
     const reorderFields = (message: unknown): unknown =>

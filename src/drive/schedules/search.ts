@@ -83,14 +83,21 @@ export async function replaySchedule(
     seed: schedule.seed,
   });
   const run = await harness.run(schedule.actions, 'none');
-  const failure = classifyFailure(run);
+  const failureKind = classifyFailure(run);
   const failures: ReportedFailure[] =
-    failure === null
+    failureKind === null
       ? []
-      : [{ failure, run, result: analyzeRun(harness, failure, run), rerunDifference: null }];
+      : [
+          {
+            failureKind,
+            run,
+            result: analyzeRun(harness, failureKind, run),
+            rerunDifference: null,
+          },
+        ];
   return composeClusterReport({
     harness,
-    coverage: { systematic: null, partialBallotRuns: null, randomRuns: null },
+    coverage: { systematicResult: null, partialBallotRuns: null, randomRuns: null },
     failures,
     replayed: { schedule, run },
   });
@@ -130,7 +137,7 @@ class ClusterSuite {
   async run(): Promise<ClusterReport> {
     for (const runs of [splitClusterRuns, registerMajorityRuns])
       await this.examineAll(runs(this.harness));
-    const systematic = this.hasFoundUnsafe ? null : await this.runSystematic();
+    const systematicResult = this.hasFoundUnsafe ? null : await this.runSystematic();
     const partialBallotRuns = this.hasFoundUnsafe ? null : await this.runPartialBallots();
     const randomRuns = this.hasFoundUnsafe ? null : await this.runRandom();
     // These scripted schedules run late because the other searches find shorter failing schedules.
@@ -146,7 +153,7 @@ class ClusterSuite {
     const values = await this.runEdgeValues();
     return composeClusterReport({
       harness: this.harness,
-      coverage: { systematic, partialBallotRuns, randomRuns, values },
+      coverage: { systematicResult, partialBallotRuns, randomRuns, values },
       failures: sortBySeverity(this.failures),
     });
   }
@@ -210,7 +217,7 @@ class ClusterSuite {
     for (let round = 0; runCount < runs && !this.hasFoundUnsafe && !isLate(); round++) {
       const isFailing = async (run: ClusterRun): Promise<boolean> => {
         if (this.triage(run)) return true;
-        await this.examineShrunk(run);
+        await this.shrinkAndExamine(run);
         return false;
       };
       const callbacks: SearchCallbacks = {
@@ -238,14 +245,14 @@ class ClusterSuite {
 
   /** Reports the run if it is unsafe; otherwise checks whether a shrunk version is. */
   private async examine(run: ClusterRun): Promise<void> {
-    await (this.triage(run) ? this.reportFailure(run) : this.examineShrunk(run));
+    await (this.triage(run) ? this.reportFailure(run) : this.shrinkAndExamine(run));
   }
 
   /**
    * Shrinks a run whose rule violation is not known to break safety. The shorter run may turn out
    * to be unsafe, because fewer values have been decided when its violation occurs.
    */
-  private async examineShrunk(run: ClusterRun): Promise<void> {
+  private async shrinkAndExamine(run: ClusterRun): Promise<void> {
     const { firstViolation } = run.cluster.recorder;
     if (classifyFailure(run) !== 'safety' || firstViolation === undefined) return;
     const signature = violationSignature(run.cluster.recorder);
@@ -295,23 +302,23 @@ class ClusterSuite {
    */
   private async reportFailure(run: ClusterRun, preShrunkRun = run): Promise<void> {
     const { harness } = this;
-    const { failure, actions } = await this.shrinkForReport(run, preShrunkRun);
-    const stopCondition = stopConditionFor(failure);
+    const { failure: failureKind, actions } = await this.shrinkForReport(run, preShrunkRun);
+    const stopCondition = stopConditionFor(failureKind);
     const [firstRerun, secondRerun] = [
       await harness.run(actions, stopCondition),
       await harness.run(actions, stopCondition),
     ];
     const isReproduced =
-      hasSameFailure(run, failure, firstRerun) && firstRerun.impossibleActionIndex === null;
+      hasSameFailure(run, failureKind, firstRerun) && firstRerun.impossibleActionIndex === null;
     const rerunDifference = isReproduced
       ? describeRunDifference(firstRerun, secondRerun)
       : 'the schedule was run again, and did not go wrong';
     // If the failure does not recur, report the original run.
     const reportedRun = isReproduced ? firstRerun : run;
     this.failures.push({
-      failure,
+      failureKind,
       run: reportedRun,
-      result: analyzeRun(harness, failure, reportedRun),
+      result: analyzeRun(harness, failureKind, reportedRun),
       rerunDifference,
     });
   }

@@ -23,8 +23,8 @@ interface ArchivedState {
    * The number of runs that passed through this state. `startCount` is the number of runs that
    * began in it.
    */
-  visits: number;
-  starts: number;
+  visitCount: number;
+  startCount: number;
 }
 
 /** Event kinds that say nothing about progress and are left out of the abstract state. */
@@ -64,11 +64,11 @@ export class StateArchive {
         ballotCount,
         valueCount,
         hasViolation: cluster.recorder.firstViolation !== undefined,
-        visits: 1,
-        starts: 0,
+        visitCount: 1,
+        startCount: 0,
       });
     else {
-      archivedState.visits++;
+      archivedState.visitCount++;
       if (cluster.performedActions.length < archivedState.schedule.length)
         archivedState.schedule = [...cluster.performedActions];
     }
@@ -90,7 +90,7 @@ export class StateArchive {
     const weights = states.map(weightOf);
     let remainingWeight = selector * weights.reduce((sum, weight) => sum + weight, 0);
     const selectedState = states[weights.findIndex((weight) => (remainingWeight -= weight) < 0)];
-    if (selectedState !== undefined && !this.isFrozen) selectedState.starts++;
+    if (selectedState !== undefined && !this.isFrozen) selectedState.startCount++;
     return selectedState;
   }
 }
@@ -104,15 +104,18 @@ const VIOLATION_WEIGHT = 8;
  * schedule and each ballot beyond the third.
  */
 const weightOf = ({
-  visits,
-  starts,
+  visitCount,
+  startCount,
   ballotCount,
   valueCount,
   hasViolation,
   schedule,
 }: ArchivedState): number =>
   ((hasViolation ? VIOLATION_WEIGHT : 1) * 8 ** Math.min(valueCount, 4)) /
-  (Math.sqrt(visits) * (1 + starts) * 3 ** Math.max(0, ballotCount - 3) * (5 + schedule.length));
+  (Math.sqrt(visitCount) *
+    (1 + startCount) *
+    3 ** Math.max(0, ballotCount - 3) *
+    (5 + schedule.length));
 
 /**
  * Incrementally computes a summary of the cluster's state during one run. The summary is each
@@ -161,11 +164,11 @@ export class AbstractStateTracker {
     }
     this.latestEvents.set(
       JSON.stringify([at, kind, slot]),
-      JSON.stringify([ballot === undefined ? 0 : this.numberOf(ballot), value ?? null]),
+      JSON.stringify([ballot === undefined ? 0 : this.ballotNumberOf(ballot), value ?? null]),
     );
   }
 
-  private numberOf(ballot: unknown): number {
+  private ballotNumberOf(ballot: unknown): number {
     const ballotKey = JSON.stringify(ballot);
     const ballotNumber = this.ballotNumbers.get(ballotKey) ?? this.ballotNumbers.size + 1;
     this.ballotNumbers.set(ballotKey, ballotNumber);

@@ -53,18 +53,18 @@ interface Branch {
 }
 
 export interface SystematicResult {
-  readonly schedules: number;
+  readonly scheduleCount: number;
   /**
    * The highest delay bound (number of deviations from the default order) for which all schedules
    * were run or pruned. Null if the search did not even finish the schedules without deviations.
    */
-  readonly complete: number | null;
+  readonly completedDelayBound: number | null;
   /** True if every schedule within the bounds was run or pruned. */
-  readonly exhausted: boolean;
+  readonly isExhausted: boolean;
   /**
    * The number of runs pruned at an already visited state; null if nodes do not report their state.
    */
-  readonly pruned: number | null;
+  readonly prunedRunCount: number | null;
 }
 
 /**
@@ -72,9 +72,9 @@ export interface SystematicResult {
  * progress before each run and can throw DriverError.
  */
 export class DelayBoundedSearch {
-  private readonly queues: Branch[][];
+  private readonly queuesByDeviationCount: Branch[][];
   private readonly random: RandomNumbers;
-  private readonly visited: VisitedStates | null;
+  private readonly visitedStates: VisitedStates | null;
   /** Pending schedules that are likely to fail. Every second run is taken from this list. */
   private readonly promisingBranches: Branch[] = [];
   /**
@@ -83,29 +83,29 @@ export class DelayBoundedSearch {
    */
   private lowestSkippedLevel = Infinity;
   private runCount = 0;
-  private level = 0;
+  private currentDelayBound = 0;
 
   constructor(private readonly harness: ClusterHarness) {
     const { options, hosts } = harness;
-    this.queues = Array.from({ length: options.departures + 1 }, () => []);
-    this.queues[0]!.push({
+    this.queuesByDeviationCount = Array.from({ length: options.departures + 1 }, () => []);
+    this.queuesByDeviationCount[0]!.push({
       moves: [],
       deviationCount: 0,
       deliversSelfLast: false,
       isPromising: false,
     });
     this.random = randomSequence(options.seed);
-    this.visited = hosts.caps.state === true ? new VisitedStates() : null;
+    this.visitedStates = hosts.caps.state === true ? new VisitedStates() : null;
   }
 
   get result(): SystematicResult {
-    const { runCount, visited: visitedStates, lowestSkippedLevel } = this;
-    const level = Math.min(this.level, lowestSkippedLevel);
+    const { runCount, visitedStates, lowestSkippedLevel } = this;
+    const level = Math.min(this.currentDelayBound, lowestSkippedLevel);
     return {
-      schedules: runCount,
-      complete: level === 0 ? null : level - 1,
-      exhausted: level > this.harness.options.departures,
-      pruned: visitedStates?.pruned ?? null,
+      scheduleCount: runCount,
+      completedDelayBound: level === 0 ? null : level - 1,
+      isExhausted: level > this.harness.options.departures,
+      prunedRunCount: visitedStates?.prunedRunCount ?? null,
     };
   }
 
@@ -113,15 +113,15 @@ export class DelayBoundedSearch {
     const { departures, schedules, isLate } = this.harness.options;
     while (this.runCount < schedules && !isLate()) {
       while (
-        this.level <= departures &&
-        this.queues[this.level]!.length === 0 &&
-        !this.promisingBranches.some((branch) => branch.deviationCount <= this.level)
+        this.currentDelayBound <= departures &&
+        this.queuesByDeviationCount[this.currentDelayBound]!.length === 0 &&
+        !this.promisingBranches.some((branch) => branch.deviationCount <= this.currentDelayBound)
       )
-        this.level++;
-      if (this.level > departures) return;
+        this.currentDelayBound++;
+      if (this.currentDelayBound > departures) return;
       // Pick a pending schedule at random, because neighbouring schedules are similar and the run
       // budget may not cover all of them.
-      const levelQueue = this.queues[this.level]!;
+      const levelQueue = this.queuesByDeviationCount[this.currentDelayBound]!;
       const queue =
         this.promisingBranches.length > 0 && (this.runCount % 2 === 1 || levelQueue.length === 0)
           ? this.promisingBranches
@@ -136,13 +136,13 @@ export class DelayBoundedSearch {
         continue;
       }
       progress(
-        `${++this.runCount} schedules with up to ${this.level} ` +
-          `${this.level === 1 ? 'departure' : 'departures'} from order`,
+        `${++this.runCount} schedules with up to ${this.currentDelayBound} ` +
+          `${this.currentDelayBound === 1 ? 'departure' : 'departures'} from order`,
       );
-      const run = await runBranch(this.harness, branch, this.visited, (newBranch) =>
+      const run = await runBranch(this.harness, branch, this.visitedStates, (newBranch) =>
         (newBranch.isPromising
           ? this.promisingBranches
-          : this.queues[newBranch.deviationCount]!
+          : this.queuesByDeviationCount[newBranch.deviationCount]!
         ).push(newBranch),
       );
       if (run !== null) yield run;
@@ -219,12 +219,12 @@ const isRequestAfterRestart = (
 /** Returns the index of the next message in the default order, or -1 if none is deliverable. */
 function nextMessageIndex(cluster: DrivenCluster, deliversSelfLast: boolean): number {
   const firstIndexToOtherNode = deliversSelfLast
-    ? cluster.inFlight.findIndex(
+    ? cluster.inFlightMessages.findIndex(
         (message) => message.from !== message.to && cluster.canDeliver(message),
       )
     : -1;
   return firstIndexToOtherNode < 0
-    ? cluster.inFlight.findIndex((message) => cluster.canDeliver(message))
+    ? cluster.inFlightMessages.findIndex((message) => cluster.canDeliver(message))
     : firstIndexToOtherNode;
 }
 
@@ -243,7 +243,7 @@ function possibleDeviations(
   harness: ClusterHarness,
   deliversSelfLast: boolean,
 ): SchedulingMove[] {
-  const { nodes, crashedNodes, timers, inFlight, links } = cluster;
+  const { nodes, crashedNodes, timers, inFlightMessages, links } = cluster;
   const { proposals, crashes } = harness.options;
   const nextIndex = nextMessageIndex(cluster, deliversSelfLast);
   const runningNodes = nodes.filter((node) => !crashedNodes.has(node));
@@ -262,7 +262,7 @@ function possibleDeviations(
   const hasNothingToOvertake =
     nextIndex < 0 ||
     new Set(
-      inFlight
+      inFlightMessages
         .slice(nextIndex)
         .map(({ from, to, key }) => (links.fifo === true ? `${from}>${to}` : key)),
     ).size < 2;
@@ -296,7 +296,7 @@ async function performMove(
   deliversSelfLast: boolean,
 ): Promise<boolean> {
   const nextIndex = nextMessageIndex(cluster, deliversSelfLast);
-  const nextMessage = cluster.inFlight[nextIndex];
+  const nextMessage = cluster.inFlightMessages[nextIndex];
   const apply = (action: Exclude<NodeAction, { do: 'quiet' }>): Promise<boolean> =>
     cluster.apply(action);
   switch (move.move) {
@@ -310,7 +310,7 @@ async function performMove(
         });
       return performIdleMove(cluster, harness);
     case 'delay':
-      cluster.postpone(nextIndex);
+      cluster.postponeMessage(nextIndex);
       return true;
     case 'drop':
     case 'duplicate':
@@ -357,7 +357,7 @@ async function performIdleMove(cluster: DrivenCluster, harness: ClusterHarness):
  * their verdict.
  */
 class VisitedStates {
-  pruned = 0;
+  prunedRunCount = 0;
   /**
    * Maps the hash of each visited cluster state to the numbers of deviations and actions that runs
    * used to reach it.
@@ -381,7 +381,7 @@ class VisitedStates {
           earlierDeviations <= deviationCount && earlierActions <= actionCount,
       )
     ) {
-      this.pruned++;
+      this.prunedRunCount++;
       return true;
     }
     this.visitsByDigest.set(digest, [...earlierVisits, [deviationCount, actionCount]]);
@@ -394,8 +394,16 @@ class VisitedStates {
  * budgets used.
  */
 async function digestOf(cluster: DrivenCluster, deliversSelfLast: boolean): Promise<string> {
-  const { nodes, crashedNodes, recorder, inFlight, timers, proposalCount, crashCount, nowMs } =
-    cluster;
+  const {
+    nodes,
+    crashedNodes,
+    recorder,
+    inFlightMessages,
+    timers,
+    proposalCount,
+    crashCount,
+    nowMs,
+  } = cluster;
   const states: unknown[] = [];
   for (const node of nodes)
     states.push(
@@ -404,8 +412,8 @@ async function digestOf(cluster: DrivenCluster, deliversSelfLast: boolean): Prom
       recorder.historyByNode.get(node) ?? '',
     );
   const networkState = [
-    inFlight.map(({ key }) => key),
-    timers.map(({ node, timer, dueAt }) => [node, timer, Math.max(0, dueAt - nowMs)]),
+    inFlightMessages.map(({ key }) => key),
+    timers.map(({ node, timer, dueTimeMs }) => [node, timer, Math.max(0, dueTimeMs - nowMs)]),
     proposalCount,
     crashCount,
   ];

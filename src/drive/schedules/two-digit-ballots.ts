@@ -27,27 +27,36 @@ export async function* twoDigitBallotRuns(harness: ClusterHarness): AsyncGenerat
   // Ballot 1 sorts before ballot 10 even as text and would not expose the bug, so skip one ballot
   // before the first vote.
   await openIsolatedBallots(harness, cluster, firstNode, 1);
-  await runBallotScript(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
-  await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);
-  await runBallotScript(harness, cluster, { pair: [secondNode, thirdNode], voters: [secondNode] });
   await runBallotScript(harness, cluster, {
-    pair: [secondNode, firstNode],
+    phase1Nodes: [firstNode, secondNode],
+    voters: [firstNode],
+  });
+  await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);
+  await runBallotScript(harness, cluster, {
+    phase1Nodes: [secondNode, thirdNode],
+    voters: [secondNode],
+  });
+  await runBallotScript(harness, cluster, {
+    phase1Nodes: [secondNode, firstNode],
     voters: [secondNode, firstNode],
   });
   yield harness.finishRun(cluster, null);
   if (!hosts.canCrash || options.crashes === 0 || options.isLate()) return;
   cluster = await harness.createCluster();
   await openIsolatedBallots(harness, cluster, firstNode, 1);
-  await runBallotScript(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
+  await runBallotScript(harness, cluster, {
+    phase1Nodes: [firstNode, secondNode],
+    voters: [firstNode],
+  });
   await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);
   // The first node votes without having promised, so its new vote is for a different value.
   await runBallotScript(harness, cluster, {
-    pair: [secondNode, thirdNode],
+    phase1Nodes: [secondNode, thirdNode],
     voters: [secondNode, firstNode],
     restartedNode: firstNode,
   });
   await runBallotScript(harness, cluster, {
-    pair: [thirdNode, firstNode],
+    phase1Nodes: [thirdNode, firstNode],
     voters: [thirdNode, firstNode],
   });
   yield harness.finishRun(cluster, null);
@@ -66,10 +75,10 @@ async function openIsolatedBallots(
     do: 'partition',
     groups: [[leader], harness.nodes.filter((node) => node !== leader)],
   });
-  const earlierMessages = new Set(cluster.inFlight);
+  const earlierMessages = new Set(cluster.inFlightMessages);
   for (let ballot = 0; ballot < maxBallots && !hasTwoDigitBallot(cluster, leader); ballot++) {
     await startBallot(harness, cluster, leader);
-    for (const { from, to, message } of cluster.inFlight.filter(
+    for (const { from, to, message } of cluster.inFlightMessages.filter(
       (inFlightMessage) => !earlierMessages.has(inFlightMessage),
     ))
       await cluster.apply({ do: to === leader ? 'deliver' : 'drop', from, to, message });

@@ -69,7 +69,7 @@ describe('Fast Paxos acceptors, where clients propose in the lowest ballot', () 
     ['refuses by silence', { refusesSilently: true }],
     ['votes once, whatever comes again', { refusesRepeats: true }],
   ];
-  it.each(correctVariants.slice(0, process.env.PAXCHECK_SLOW ? 3 : 1))(
+  it.each(correctVariants.slice(0, 3))(
     'reports a correct acceptor as conforming: %s',
     async (description, variant) => {
       const report = await driveModule(createFastAcceptor(variant), description);

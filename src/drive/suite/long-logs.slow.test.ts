@@ -18,7 +18,6 @@ import { createNameOnlyDisks } from '../adapter/temp-folder.js';
 import { LocalConnection } from '../module/module.js';
 import { runLongLogs, withLongLogs } from './long-logs.js';
 
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const BASE_REPORT = {
   verdict: 'conforms',
   summary: '',
@@ -97,7 +96,7 @@ describe('long replicated logs', () => {
   });
 });
 
-describe.runIf(RUN_SLOW_TESTS)('the full suite for a Multi-Paxos acceptor', () => {
+describe('the full suite for a Multi-Paxos acceptor', () => {
   it.each(CORRECT_LOG_BEHAVIOURS.slice(-2))('an acceptor that %s conforms', async (variant) => {
     expect(await driveModule(logAcceptorThat(variant), variant, { length: 3 })).toMatchObject({
       verdict: 'conforms',

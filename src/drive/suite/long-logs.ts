@@ -216,7 +216,7 @@ function findSafetyImpact(
           ...SINGLE_SLOT_PROTOCOL,
           learner: (messages) => distinct([...referenceLearner(messages), reportedDecision]),
         };
-  const members =
+  const clusterDescription =
     `in slot ${slot + 1}; a1 does what it was seen to do above, ` +
     'and nothing else; the other 2 are correct';
   const exploration = explore(protocol, {
@@ -227,7 +227,7 @@ function findSafetyImpact(
   });
   const safetyViolation = findSafetyViolation({
     protocol,
-    members,
+    clusterDescription,
     clientValueCount: VALUES_PER_SLOT,
     exploration,
   });
@@ -241,7 +241,7 @@ function findSafetyImpact(
         ? ''
         : `after action ${transitions.length} a1 tells ${names.value(reportedDecision)} as decided, so `) +
       safetyViolation.because(names),
-    cluster: members,
+    cluster: clusterDescription,
     actions: run.transitions.length,
     run: describeRun(SINGLE_SLOT_PROTOCOL, run, names),
     trace: toTrace(run, transitions.length, reportedDecision),

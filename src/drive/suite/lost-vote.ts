@@ -36,13 +36,13 @@ export function buildLostVoteCounterexample(
   { word, answers }: ObservedSequence,
 ): ImpactSearchResult | null {
   const { values } = alphabet;
-  const inputs = word.map((index) => alphabet.input(index));
+  const inputs = word.map((index) => alphabet.inputAt(index));
   const [lostAccept, lastInput] = [
     inputs.filter((input) => input.kind === 'accept').at(-1),
     inputs.at(-1)!,
   ];
   if (lostAccept === undefined || lastInput.kind !== 'prepare') return null;
-  const { machines, members } = mixWithReferenceAcceptors(
+  const { machines, clusterDescription } = mixWithReferenceAcceptors(
     createReplayMachine(alphabet, word, answers),
     CLUSTER_SIZE,
     1,
@@ -102,7 +102,7 @@ export function buildLostVoteCounterexample(
   return chosenValues(messageHistoryOf(protocol, currentCluster())).length < 2
     ? null
     : {
-        members,
+        clusterDescription,
         protocol,
         clientValueCount: values,
         exploration: explorationFromRun({ start, transitions }),

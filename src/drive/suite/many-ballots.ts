@@ -133,8 +133,8 @@ async function findViolatingSequence(
     {
       ballots: RISING_BALLOT_TESTS.ballots,
       values,
-      restart: caps.crash === true,
-      persist: caps.persist === true,
+      includesRestart: caps.crash === true,
+      includesPersist: caps.persist === true,
     },
     subject.tokens.names,
   );
@@ -153,7 +153,7 @@ async function findViolatingSequence(
     const observedCase = safetyViolation && (await reproduceCase(observations, safetyViolation));
     if (observedCase == null) continue;
     const usedBallots = word.flatMap((index) => {
-      const input = alphabet.input(index);
+      const input = alphabet.inputAt(index);
       return 'ballot' in input ? [input.ballot] : [];
     });
     return {
@@ -181,9 +181,9 @@ function generateRisingBallotSequences(alphabet: Alphabet, seed: number): InputW
       Array.from({ length: alphabet.ballots }, (_, index) => index + 1).flatMap((ballot) => {
         const vote =
           ballot === 1 || randomBelow(random, 10) < votesPerTenBallots
-            ? [alphabet.accept(ballot, randomBelow(random, alphabet.values))]
+            ? [alphabet.acceptIndex(ballot, randomBelow(random, alphabet.values))]
             : [];
-        const inputs = [alphabet.prepare(ballot), ...vote].flatMap((input) =>
+        const inputs = [alphabet.prepareIndex(ballot), ...vote].flatMap((input) =>
           persistInputIndex < 0 ? [input] : [input, persistInputIndex],
         );
         return restartInputIndex >= 0 && randomBelow(random, 10) === 0

@@ -57,7 +57,12 @@ export interface SuitePlan extends PlanOptions {
 
 export function planSuite(options: PlanOptions): SuitePlan {
   const { ballots, values, length, extraStates, restarts } = options;
-  const alphabet = new Alphabet({ ballots, values, restart: restarts, persist: false });
+  const alphabet = new Alphabet({
+    ballots,
+    values,
+    includesRestart: restarts,
+    includesPersist: false,
+  });
   const machine = computeMinimalMachine(referenceAcceptor, alphabet);
   const suite = generateCompleteSuite(alphabet, machine, { extraStates, withoutRestarts: false });
   const words = [
@@ -85,7 +90,7 @@ export function planSuite(options: PlanOptions): SuitePlan {
     all: measureCoverage(alphabet, machine, [
       ...enumerateSequences(alphabet, { length, useValueSymmetry: true }),
     ]),
-    complete: { ...measureCoverage(alphabet, machine, words), cover: suite.cover.length },
+    complete: { ...measureCoverage(alphabet, machine, words), cover: suite.stateCover.length },
   };
 }
 
@@ -102,8 +107,10 @@ const permutations = (values: readonly number[]): number[][] =>
 
 const renameValues = (alphabet: Alphabet, word: InputWord, values: readonly number[]): InputWord =>
   word.map((index) => {
-    const input = alphabet.input(index);
-    return input.kind === 'accept' ? alphabet.accept(input.ballot, values[input.value]!) : index;
+    const input = alphabet.inputAt(index);
+    return input.kind === 'accept'
+      ? alphabet.acceptIndex(input.ballot, values[input.value]!)
+      : index;
   });
 
 /** Counts the transitions that inputs from a correct cluster can trigger. */
@@ -176,7 +183,7 @@ function countExercisedRules(
     let context = INITIAL_ACCEPTOR_CONTEXT;
     for (const [position, index] of word.entries()) {
       const key = word.slice(0, position + 1).join();
-      const input = alphabet.input(index);
+      const input = alphabet.inputAt(index);
       if (!visitedKeys.has(key))
         for (const rule of findExercisedRules(alphabet, context, input))
           counts.set(rule, (counts.get(rule) ?? 0) + 1);

@@ -5,7 +5,7 @@ import type { AcceptorStudy } from './study.js';
 
 /** Returns true if the acceptor was observed to promise the same ballot twice. */
 function repeatsPromises({ observations, alphabet }: SuiteFindings['study']): boolean {
-  const prepare = alphabet.prepare(1);
+  const prepare = alphabet.prepareIndex(1);
   return (
     observations
       .cachedAnswers([prepare, prepare])
@@ -29,7 +29,7 @@ export function listAssumptions({
             Array.from({ length: ballots }, (_, index) => names.ballot(index + 1)).join(', '),
         ]
       : [];
-  const skippedInputNotes = [...study.review.skipped].map(
+  const skippedInputNotes = [...study.review.skipCounts].map(
     ([reason, sequenceCount]) =>
       `${sequenceCount} sequences end with an input that was not given to the implementation: ${reason}`,
   );
@@ -71,7 +71,7 @@ function describeDelayedReplyLimit(
   { length }: SuiteOptions,
 ): string {
   const exceptClause = `but in ${count(sequences)} sequences of up to ${length} inputs and ${walks} walks`;
-  return alphabet.options.persist
+  return alphabet.options.includesPersist
     ? `messages that come before a write has ended, ${exceptClause}: any number of ` +
         'answers can wait, which makes too many states for a machine'
     : `messages that come once, ${exceptClause}: it refuses some until they come ` +
@@ -124,7 +124,8 @@ export function listUncheckedAspects({
     ...(delayedReplyStudy === undefined
       ? []
       : [describeDelayedReplyLimit(delayedReplyStudy, options)]),
-    ...(subject.caps.persist === true || delayedReplyStudy?.alphabet.options.persist === true
+    ...(subject.caps.persist === true ||
+    delayedReplyStudy?.alphabet.options.includesPersist === true
       ? []
       : [
           'a crash between an answer and its write: the adapter does not offer persist as a step of its own',

@@ -61,7 +61,7 @@ export interface Reanalyzer {
   /** Learns the acceptor's machine again. */
   readonly relearn: () => Promise<SuiteFindings>;
   /** Uses only the existing observations, which is much faster than learning a machine. */
-  readonly fromObservations: (study: AcceptorStudy) => Promise<SuiteFindings>;
+  readonly analyzeObservations: (study: AcceptorStudy) => Promise<SuiteFindings>;
 }
 
 /**
@@ -78,7 +78,7 @@ export async function retestWithOtherTokens(
 }
 
 interface MutableRenamingResult extends RenamingResult {
-  readonly testedNamings: string[];
+  readonly testedBallotsAndValues: string[];
   readonly unsupportedTokens: string[];
   readonly namingsWithOtherAnswers: string[];
   readonly unsupportedSmallBallots: string[];
@@ -87,20 +87,20 @@ interface MutableRenamingResult extends RenamingResult {
 
 class TokenRetester {
   private readonly renaming: MutableRenamingResult = {
-    testedNamings: [],
+    testedBallotsAndValues: [],
     unsupportedTokens: [],
     namingsWithOtherAnswers: [],
     unsupportedSmallBallots: [],
     lowestUnsupportedBallots: undefined,
   };
-  private readonly words: readonly InputWord[];
+  private readonly testSequences: readonly InputWord[];
   private worstFindings: SuiteFindings;
   /**
    * Keys of the unexpected answers for which the state machine has already been learned again. If
    * other ballots or values produce the same answers, learning is not repeated.
    */
   private readonly relearnedAnswers = { otherwise: new Set<string>(), unsafe: new Set<string>() };
-  private timeouts = 0;
+  private timeoutCount = 0;
   /**
    * The largest tested ballots with which the acceptor behaves exactly as it does with the default,
    * small ballots.
@@ -109,7 +109,7 @@ class TokenRetester {
 
   constructor(
     private readonly subject: AcceptorSubject,
-    private readonly baseline: SuiteFindings,
+    private readonly baselineFindings: SuiteFindings,
     private readonly machine: Hypothesis,
     private readonly reanalyzer: Reanalyzer,
   ) {
@@ -117,8 +117,8 @@ class TokenRetester {
       alphabet,
       observations: { useValueSymmetry },
       restarts,
-    } = baseline.study;
-    this.worstFindings = baseline;
+    } = baselineFindings.study;
+    this.worstFindings = baselineFindings;
     const suiteWords = (extraStates: number): InputWord[] => {
       const { words } = generateCompleteSuite(alphabet, machine, {
         extraStates,
@@ -133,11 +133,11 @@ class TokenRetester {
       ];
     };
     const transitionTests = suiteWords(0);
-    this.words = transitionTests.length > MAX_SEQUENCES ? suiteWords(-1) : transitionTests;
+    this.testSequences = transitionTests.length > MAX_SEQUENCES ? suiteWords(-1) : transitionTests;
   }
 
   async run(): Promise<SuiteFindings> {
-    const { subject, baseline, renaming } = this;
+    const { subject, baselineFindings, renaming } = this;
     const { kind, ballots, values, naming } = subject.tokens;
     const tokenSets = alternativeNamings({
       kind,
@@ -155,16 +155,16 @@ class TokenRetester {
         // If an acceptor stores ballots on disk with fewer bits than in memory, the bug shows only
         // with the largest ballots and after a restart.
         if (
-          baseline.study.restarts === 'kill' &&
+          baselineFindings.study.restarts === 'kill' &&
           this.largestSupportedBallots !== null &&
-          (await this.isUnsafeWith({ ...this.largestSupportedBallots, restart: true }))
+          (await this.isUnsafeWith({ ...this.largestSupportedBallots, shouldTestRestarts: true }))
         )
           break;
-      } else if (names.variedTokens === 'ballots' && this.timeouts >= MAX_TIMEOUTS)
+      } else if (names.variedTokens === 'ballots' && this.timeoutCount >= MAX_TIMEOUTS)
         this.recordUnsupported(names, 'not asked, for it gave no answer to smaller ones');
       else if (await this.isUnsafeWith(names)) break;
     }
-    subject.setNaming(this.worstFindings === baseline ? naming : this.worstFindings.naming);
+    subject.setNaming(this.worstFindings === baselineFindings ? naming : this.worstFindings.naming);
     return { ...this.worstFindings, renaming };
   }
 
@@ -176,19 +176,19 @@ class TokenRetester {
     const { subject, renaming } = this;
     subject.setNaming(names);
     const tokensText = describeTokens(subject, names);
-    this.baseline.options.progress?.(`asking again with ${tokensText}`);
+    this.baselineFindings.options.progress?.(`asking again with ${tokensText}`);
     let outcome: RetestResult['outcome'] = 'as before';
     try {
       const {
         outcome: comparisonOutcome,
-        answers,
+        mismatchKey,
         observations,
-      } = await this.compareWithMachine(names.restart);
+      } = await this.compareWithMachine(names.shouldTestRestarts);
       outcome = comparisonOutcome;
       if (outcome === 'refused')
         this.recordUnsupported(names, 'it refuses some of them, also as a new acceptor');
-      else if (!renaming.testedNamings.includes(tokensText))
-        renaming.testedNamings.push(tokensText);
+      else if (!renaming.testedBallotsAndValues.includes(tokensText))
+        renaming.testedBallotsAndValues.push(tokensText);
       if (outcome === 'as before' && names.variedTokens === 'ballots')
         this.largestSupportedBallots = names;
       if (outcome === 'as before' || outcome === 'refused') return false;
@@ -197,12 +197,13 @@ class TokenRetester {
           `${tokensText}: it orders owners by their names, and not as they are listed; leaders must do the same`,
         );
       else if (outcome === 'unsafe' && (await this.isProvenBy(observations))) return true;
-      else if (this.shouldRelearn(outcome, answers)) return await this.study(tokensText);
+      else if (this.shouldRelearn(outcome, mismatchKey))
+        return await this.relearnAndCheckUnsafe(tokensText);
       else renaming.namingsWithOtherAnswers.push(tokensText);
     } catch (error) {
       // A later adapter failure must not hide a safety violation that was already observed.
       if (!(error instanceof DriverError) || outcome === 'unsafe') throw error;
-      if (error.code === 'ADAPTER_TIMEOUT') this.timeouts++;
+      if (error.code === 'ADAPTER_TIMEOUT') this.timeoutCount++;
       this.recordUnsupported(names, `the adapter fails: ${error.message.split('\n')[0]!}`);
       await subject.restartAfterFailure();
     }
@@ -216,17 +217,17 @@ class TokenRetester {
    */
   private async isProvenBy(observations: Observations): Promise<boolean> {
     const {
-      baseline: { study, options },
+      baselineFindings: { study, options },
       reanalyzer,
     } = this;
     if (options.mustLearn === true) return false;
-    const findings = await reanalyzer.fromObservations({
+    const findings = await reanalyzer.analyzeObservations({
       ...study,
       ...OBSERVATIONS_ONLY,
       alphabet: observations.alphabet,
       observations,
       review: reviewObservations(observations),
-      sequences: observations.runner.runs,
+      sequences: observations.runner.runCount,
     });
     if (findings.replay?.confirmed !== true) return false;
     this.worstFindings = findings;
@@ -246,7 +247,7 @@ class TokenRetester {
    * Learns the acceptor's machine again with the ballots and values currently in use. Returns true
    * if the acceptor is unsafe.
    */
-  private async study(tokensText: string): Promise<boolean> {
+  private async relearnAndCheckUnsafe(tokensText: string): Promise<boolean> {
     const findings = await this.reanalyzer.relearn();
     const verdict = acceptorVerdict(findings);
     if (
@@ -308,7 +309,7 @@ class TokenRetester {
     const {
       subject,
       machine,
-      baseline: { study },
+      baselineFindings: { study },
     } = this;
     const {
       alphabet,
@@ -323,7 +324,7 @@ class TokenRetester {
     const mismatches: { readonly word: InputWord; readonly at: number }[] = [];
     const differingAnswers: string[] = [];
     const words = [
-      ...this.words,
+      ...this.testSequences,
       ...(restarts === 'kill' && shouldTestRestarts ? restartTests(study) : []),
     ];
     await observations.queryAll(words);
@@ -337,10 +338,10 @@ class TokenRetester {
       mismatches.push({ word, at: position });
       differingAnswers.push(`${word.join()}:${answers.map(answerKey).join()}`);
     }
-    const answers = differingAnswers.join(';');
+    const mismatchKey = differingAnswers.join(';');
     const toResult = (outcome: RetestResult['outcome']): RetestResult => ({
       outcome,
-      answers,
+      mismatchKey,
       observations,
     });
     if (mismatches.length === 0) return toResult('as before');
@@ -362,7 +363,7 @@ interface RetestResult {
    * The input sequences whose answers differ from the learned state machine's, and those answers,
    * serialized as one string for deduplication.
    */
-  readonly answers: string;
+  readonly mismatchKey: string;
   readonly observations: Observations;
 }
 
@@ -382,8 +383,8 @@ function describeTokens({ tokens }: AcceptorSubject, { variedTokens }: Alternati
 const restartTests = ({ alphabet }: AcceptorStudy): InputWord[] => {
   const restartInputIndex = alphabet.indexOfKind('restart');
   return [
-    [alphabet.prepare(2), restartInputIndex, alphabet.accept(1, 0)],
-    [alphabet.accept(1, 0), restartInputIndex, alphabet.prepare(2)],
+    [alphabet.prepareIndex(2), restartInputIndex, alphabet.acceptIndex(1, 0)],
+    [alphabet.acceptIndex(1, 0), restartInputIndex, alphabet.prepareIndex(2)],
   ];
 };
 

@@ -224,8 +224,8 @@ async function findFollowUpViolation(
   const inputsByDescendingBallot = new Alphabet({
     ballots,
     values,
-    restart: false,
-    persist: false,
+    includesRestart: false,
+    includesPersist: false,
   }).inputs
     .filter(isLegalNext)
     .sort((input, otherInput) =>

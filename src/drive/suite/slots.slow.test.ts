@@ -67,22 +67,16 @@ function toAcceptorModule(machine: AcceptorMachine, acceptsDecisions = true): Ac
 
 const mutantAcceptor = (id: string): AcceptorMachine =>
   LOG_MUTANTS.find((mutant) => mutant.id === id)!.parts(LOG_BOUNDS, 1).machines![0]!;
-
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const TIMEOUT_MS = 60_000;
 
 describe('Multi-Paxos acceptors', () => {
-  it.each(['one that keeps all votes', ...(RUN_SLOW_TESTS ? ['one that trims, and says so'] : [])])(
+  it.each(['one that keeps all votes', 'one that trims, and says so'])(
     '%s conforms with one slot and with two',
     async (description) => {
       const machine = description.includes('trims')
         ? trimmingAcceptor(LOG_BOUNDS)
         : logAcceptor(LOG_BOUNDS);
-      const report = await driveModule(
-        toAcceptorModule(machine),
-        description,
-        RUN_SLOW_TESTS ? {} : { length: 3 },
-      );
+      const report = await driveModule(toAcceptorModule(machine), description, {});
       expect([
         report.verdict,
         report.slots,
@@ -95,7 +89,7 @@ describe('Multi-Paxos acceptors', () => {
 
   // This acceptor processes each decision one step late: it discards slot 1 only when it learns
   // that slot 2 is decided.
-  it.runIf(RUN_SLOW_TESTS)(
+  it(
     'an acceptor that trims a slot only once the next one is decided conforms',
     async () => {
       const { createAcceptor, ...module } = toAcceptorModule(trimmingAcceptor(LOG_BOUNDS));
@@ -121,7 +115,7 @@ describe('Multi-Paxos acceptors', () => {
     TIMEOUT_MS,
   );
 
-  it.each(['M2', ...(RUN_SLOW_TESTS ? ['M1', 'M3', 'M8'] : [])])(
+  it.each(['M2', 'M1', 'M3', 'M8'])(
     '%s conforms with one slot but is unsafe with two, with a confirmed replay',
     async (id) => {
       const report = await driveModule(toAcceptorModule(mutantAcceptor(id)), id);
@@ -135,7 +129,7 @@ describe('Multi-Paxos acceptors', () => {
     TIMEOUT_MS,
   );
 
-  it.runIf(RUN_SLOW_TESTS)(
+  it(
     'misses a bug that needs a decided slot if the adapter lacks the decided capability',
     async () => {
       const report = await driveModule(toAcceptorModule(mutantAcceptor('M8'), false), 'M8');

@@ -17,8 +17,6 @@ const drive = (id: string, options: DriveOptions = {}): Promise<AcceptorReport> 
  * does not detect their bugs in the usual way.
  */
 const SEPARATELY_TESTED_MUTANTS = ['A19', 'A20', 'A21', 'D6'];
-
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const unsafeMutants = MUTANTS.filter(
   ({ role, breaks, machine, id }) =>
     machine &&
@@ -26,17 +24,11 @@ const unsafeMutants = MUTANTS.filter(
     ['acceptor', 'durability'].includes(role) &&
     !SEPARATELY_TESTED_MUTANTS.includes(id),
 );
-/** One mutant per rule, or all of them in slow tests. */
-const testedMutants = unsafeMutants.filter(
-  ({ rule }, index) =>
-    RUN_SLOW_TESTS ||
-    unsafeMutants.slice(0, index).every((earlierMutant) => earlierMutant.rule !== rule),
-);
 const violatedRules = ({ symptom, proof, others }: AcceptorReport): string[] =>
   [symptom, proof, ...others].flatMap((result) => result?.rule ?? []);
 
 describe('acceptor suite: mutants', () => {
-  test.each(testedMutants.map(({ id, title }) => [id, title]))(
+  test.each(unsafeMutants.map(({ id, title }) => [id, title]))(
     '%s is unsafe: %s (sequences of 3, cluster 3x3x2)',
     async (id) => {
       const report = await drive(id);
@@ -59,32 +51,25 @@ describe('acceptor suite: mutants', () => {
     expect((await drive('A20')).symptom?.inputs).toEqual(['prepare(10)', 'accept(9, x)']);
   });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    "finds the race in mutant A21 only if the adapter exposes the acceptor's pause as a persist step",
-    async () => {
-      const lockStepReport = await drive('A21');
-      expect(lockStepReport.verdict).toBe('conforms');
-      expect(lockStepReport.notChecked.join()).toMatch(/races.*time/);
-      const result = await driveModule(mutantModule('A21', { ownStep: 'persist' }), 'A21', {
-        length: 3,
-      });
-      expect(result.verdict).toBe('unsafe');
-      expect(result.symptom).toMatchObject({
-        rule: 'promise-kept',
-        inputs: ['accept(1, x)', 'prepare(2)', 'persist'],
-      });
-      expect(result.consequence?.actions).toBe(16);
-    },
-  );
+  test("finds the race in mutant A21 only if the adapter exposes the acceptor's pause as a persist step", async () => {
+    const lockStepReport = await drive('A21');
+    expect(lockStepReport.verdict).toBe('conforms');
+    expect(lockStepReport.notChecked.join()).toMatch(/races.*time/);
+    const result = await driveModule(mutantModule('A21', { ownStep: 'persist' }), 'A21', {
+      length: 3,
+    });
+    expect(result.verdict).toBe('unsafe');
+    expect(result.symptom).toMatchObject({
+      rule: 'promise-kept',
+      inputs: ['accept(1, x)', 'prepare(2)', 'persist'],
+    });
+    expect(result.consequence?.actions).toBe(16);
+  });
 
   test.each([
     ['A23', 'FreshBallotDecides'],
-    ...(RUN_SLOW_TESTS
-      ? [
-          ['A24', 'FreshBallotDecides'],
-          ['A25', 'OneValuePerBallot'],
-        ]
-      : []),
+    ['A24', 'FreshBallotDecides'],
+    ['A25', 'OneValuePerBallot'],
   ] as [string, string][])(
     '%s deviates rather than being unsafe: it violates %s',
     async (id, property) => {
@@ -97,13 +82,12 @@ describe('acceptor suite: mutants', () => {
 
 describe('acceptor suite: legitimate variants', () => {
   test.each(
-    MUTANTS.filter(
-      ({ id, role, machine }) =>
-        role === 'legitimate' && machine && id !== 'H4' && (RUN_SLOW_TESTS || id === 'H1'),
-    ).map(({ id, title }) => [id, title]),
+    MUTANTS.filter(({ id, role, machine }) => role === 'legitimate' && machine && id !== 'H4').map(
+      ({ id, title }) => [id, title],
+    ),
   )('%s is not unsafe: %s', async (id) => {
     // Slow tests explore more of the cluster's states.
-    const report = await drive(id, { maxStates: RUN_SLOW_TESTS ? 120_000 : 10_000 });
+    const report = await drive(id, { maxStates: 120_000 });
     expect(['conforms', 'deviates', 'inconclusive']).toContain(report.verdict);
     expect(
       report.rules.filter(({ severity, result }) => severity === 'safety' && result === 'broken'),
@@ -111,20 +95,17 @@ describe('acceptor suite: legitimate variants', () => {
     expect(report.bounds.safeAtAnyLength).toBe(true);
   });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'variant H4, which truthfully promises lower ballots, deviates even if its cluster exceeds the state limit',
-    async () => {
-      const report = await drive('H4', { maxStates: 500 });
-      expect(report).toMatchObject({
-        verdict: 'deviates',
-        symptom: { rule: 'promise-monotone', inputs: ['prepare(2)', 'prepare(1)'] },
-      });
-      expect(report.bounds).toMatchObject({ safeAtAnyLength: true, cluster: { complete: false } });
-      expect(report.rules.filter(({ result }) => result === 'broken').map(({ id }) => id)).toEqual([
-        'promise-monotone',
-      ]);
-    },
-  );
+  test('variant H4, which truthfully promises lower ballots, deviates even if its cluster exceeds the state limit', async () => {
+    const report = await drive('H4', { maxStates: 500 });
+    expect(report).toMatchObject({
+      verdict: 'deviates',
+      symptom: { rule: 'promise-monotone', inputs: ['prepare(2)', 'prepare(1)'] },
+    });
+    expect(report.bounds).toMatchObject({ safeAtAnyLength: true, cluster: { complete: false } });
+    expect(report.rules.filter(({ result }) => result === 'broken').map(({ id }) => id)).toEqual([
+      'promise-monotone',
+    ]);
+  });
 });
 
 /** Returns a correct acceptor whose refusals are produced by `refuse`. */
@@ -184,7 +165,7 @@ describe('acceptor suite: different forms of refusal', () => {
       ),
     ],
   ];
-  test.each(refusalForms.filter((_, index) => RUN_SLOW_TESTS || index % 2 === 0))(
+  test.each(refusalForms)(
     'allows refusal by %s, and promises that list all votes',
     async (_, module) => {
       const report = await driveModule(module, 'module', { length: 3 });
@@ -223,48 +204,36 @@ describe('acceptor suite: different forms of refusal', () => {
     expect(report.assumptions.join()).toContain('and ask again');
   });
 
-  test.runIf(process.env.PAXCHECK_SLOW)(
-    'allows an acceptor that repeats its earlier answer to a duplicate message [promise-monotone]',
-    async () => {
-      const report = await driveModule(
-        ACCEPTOR_VARIANTS.find(({ id }) => id === 'kept-answers')!.module(),
-        'module',
-        { length: 3, ballots: 2 },
-      );
-      expect(report).toMatchObject({ verdict: 'conforms', others: [], deviations: [] });
-    },
-  );
+  test('allows an acceptor that repeats its earlier answer to a duplicate message [promise-monotone]', async () => {
+    const report = await driveModule(
+      ACCEPTOR_VARIANTS.find(({ id }) => id === 'kept-answers')!.module(),
+      'module',
+      { length: 3, ballots: 2 },
+    );
+    expect(report).toMatchObject({ verdict: 'conforms', others: [], deviations: [] });
+  });
 
-  test.runIf(RUN_SLOW_TESTS)(
-    'reports an acceptor that refuses everything after two votes as deviating [FreshBallotDecides]',
-    async () => {
-      const report = await driveModule(acceptorStoppingAfter(2), 'module', { length: 3 });
-      expect(report).toMatchObject({
-        verdict: 'deviates',
-        deviations: [{ property: 'FreshBallotDecides' }],
-      });
-    },
-  );
+  test('reports an acceptor that refuses everything after two votes as deviating [FreshBallotDecides]', async () => {
+    const report = await driveModule(acceptorStoppingAfter(2), 'module', { length: 3 });
+    expect(report).toMatchObject({
+      verdict: 'deviates',
+      deviations: [{ property: 'FreshBallotDecides' }],
+    });
+  });
 });
 
 describe('acceptor suite: any number of replies can wait for a write', () => {
-  test.runIf(RUN_SLOW_TESTS)(
-    'learns a conforming acceptor with each write completed immediately, and reports that limit',
-    async () => {
-      const report = await driveModule(groupCommit('at once'), 'module', { length: 3, ballots: 2 });
-      expect(report).toMatchObject({ verdict: 'conforms', others: [], deviations: [] });
-      expect(report.notChecked.join()).toContain('messages that come before a write has ended');
-    },
-  );
+  test('learns a conforming acceptor with each write completed immediately, and reports that limit', async () => {
+    const report = await driveModule(groupCommit('at once'), 'module', { length: 3, ballots: 2 });
+    expect(report).toMatchObject({ verdict: 'conforms', others: [], deviations: [] });
+    expect(report.notChecked.join()).toContain('messages that come before a write has ended');
+  });
 
-  test.runIf(RUN_SLOW_TESTS)(
-    'reports an acceptor that ignores its pending writes as unsafe [promise-reports-highest-vote]',
-    async () => {
-      const report = await driveModule(groupCommit('when written'), 'module', { length: 3 });
-      expect(report.verdict).toBe('unsafe');
-      expect(violatedRules(report)).toContain('promise-reports-highest-vote');
-    },
-  );
+  test('reports an acceptor that ignores its pending writes as unsafe [promise-reports-highest-vote]', async () => {
+    const report = await driveModule(groupCommit('when written'), 'module', { length: 3 });
+    expect(report.verdict).toBe('unsafe');
+    expect(violatedRules(report)).toContain('promise-reports-highest-vote');
+  });
 });
 
 /** Wraps an acceptor so that it ignores the first `copies` copies of each message. */
@@ -296,16 +265,13 @@ describe('acceptor suite: ignoring the first copies of each message creates too 
     expect(report.notChecked.join()).toContain('messages that come once');
   });
 
-  test.runIf(RUN_SLOW_TESTS)(
-    "includes both copies of each message in an unsafe acceptor's violating sequence",
-    async () => {
-      const report = await driveModule(ignoringFirstCopies(1, seed), 'module', { length: 2 });
-      expect(report).toMatchObject({
-        verdict: 'unsafe',
-        symptom: { inputs: ['accept(2, y)', 'accept(2, y)', 'accept(1, x)', 'accept(1, x)'] },
-      });
-    },
-  );
+  test("includes both copies of each message in an unsafe acceptor's violating sequence", async () => {
+    const report = await driveModule(ignoringFirstCopies(1, seed), 'module', { length: 2 });
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      symptom: { inputs: ['accept(2, y)', 'accept(2, y)', 'accept(1, x)', 'accept(1, x)'] },
+    });
+  });
 });
 
 /** Returns a correct acceptor that refuses `refusalCount` prepares after each promise or vote. */
@@ -380,29 +346,26 @@ describe('acceptor suite: acceptors that cannot be tested', () => {
     });
   });
 
-  test.runIf(RUN_SLOW_TESTS)(
-    'an acceptor that reports a vote it never announced deviates, and its cluster chooses nothing',
-    async () => {
-      const correctModule = mutantModule('H9');
-      const module: AcceptorModule = {
-        ...correctModule,
-        createAcceptor: async (init) => {
-          const acceptor = await correctModule.createAcceptor(init);
-          const deliver: LocalAcceptor['deliver'] = async (message) => {
-            const replies = await acceptor.deliver(message);
-            return message.kind === 'accept' ? undefined : replies;
-          };
-          return { deliver };
-        },
-        capabilities: {},
-      };
-      const report = await driveModule(module, 'module', { length: 3 });
-      expect(report).toMatchObject({
-        verdict: 'deviates',
-        symptom: { rule: 'promise-reports-highest-vote', conjunct: 'reported-vote-was-cast' },
-      });
-    },
-  );
+  test('an acceptor that reports a vote it never announced deviates, and its cluster chooses nothing', async () => {
+    const correctModule = mutantModule('H9');
+    const module: AcceptorModule = {
+      ...correctModule,
+      createAcceptor: async (init) => {
+        const acceptor = await correctModule.createAcceptor(init);
+        const deliver: LocalAcceptor['deliver'] = async (message) => {
+          const replies = await acceptor.deliver(message);
+          return message.kind === 'accept' ? undefined : replies;
+        };
+        return { deliver };
+      },
+      capabilities: {},
+    };
+    const report = await driveModule(module, 'module', { length: 3 });
+    expect(report).toMatchObject({
+      verdict: 'deviates',
+      symptom: { rule: 'promise-reports-highest-vote', conjunct: 'reported-vote-was-cast' },
+    });
+  });
 });
 
 describe('acceptor suite: safety impact of violations', () => {
@@ -550,55 +513,49 @@ describe('acceptor suite: the faulty example acceptor in seed.ts', () => {
     expect(lines).toContain('paxcheck drive --inputs "accept(2, y); accept(1, x)" -- ./my-adapter');
   });
 
-  test.runIf(RUN_SLOW_TESTS)(
-    'produces the same transcript for the same random seed, and a different one for another',
-    async () => {
-      const transcript = async (options: DriveOptions): Promise<string[]> => {
-        const lines: string[] = [];
-        await driveModule(seed, 'seed', {
-          length: 2,
-          maxStates: 1,
-          ...options,
-          transcript: (line) => lines.push(line),
-        });
-        return lines;
-      };
-      const firstTranscript = await transcript({});
-      expect(await transcript({})).toEqual(firstTranscript);
-      expect(await transcript({ seed: 2 })).not.toEqual(firstTranscript);
-    },
-  );
+  test('produces the same transcript for the same random seed, and a different one for another', async () => {
+    const transcript = async (options: DriveOptions): Promise<string[]> => {
+      const lines: string[] = [];
+      await driveModule(seed, 'seed', {
+        length: 2,
+        maxStates: 1,
+        ...options,
+        transcript: (line) => lines.push(line),
+      });
+      return lines;
+    };
+    const firstTranscript = await transcript({});
+    expect(await transcript({})).toEqual(firstTranscript);
+    expect(await transcript({ seed: 2 })).not.toEqual(firstTranscript);
+  });
 });
 
 describe('acceptor suite: adapter capabilities', () => {
-  test.runIf(RUN_SLOW_TESTS)(
-    'gives the same verdict without snapshots and restarts, and with pair ballots',
-    async () => {
-      const { createAcceptor, implementation } = mutantModule('A1');
-      const noCapabilityReport = await driveModule(
-        { createAcceptor, ...(implementation && { implementation }) },
-        'A1',
-        { length: 3 },
-      );
-      const pairBallotReport = await driveModule(mutantModule('A1', { ballotKind: 'pair' }), 'A1', {
-        length: 3,
-      });
-      expect(noCapabilityReport).toMatchObject({
-        verdict: 'unsafe',
-        consequence: { actions: 17 },
-        symptom: { inputs: ['accept(2, y)', 'accept(1, x)'] },
-        bounds: { restarts: 'none' },
-      });
-      expect(pairBallotReport).toMatchObject({
-        verdict: 'unsafe',
-        consequence: { actions: 17 },
-        symptom: { inputs: ['accept([1,p2], y)', 'accept([1,p1], x)'] },
-      });
-      expect(pairBallotReport.assumptions.join()).toContain(
-        'tie in the counter: [1,p1], [1,p2], [2,p1]',
-      );
-    },
-  );
+  test('gives the same verdict without snapshots and restarts, and with pair ballots', async () => {
+    const { createAcceptor, implementation } = mutantModule('A1');
+    const noCapabilityReport = await driveModule(
+      { createAcceptor, ...(implementation && { implementation }) },
+      'A1',
+      { length: 3 },
+    );
+    const pairBallotReport = await driveModule(mutantModule('A1', { ballotKind: 'pair' }), 'A1', {
+      length: 3,
+    });
+    expect(noCapabilityReport).toMatchObject({
+      verdict: 'unsafe',
+      consequence: { actions: 17 },
+      symptom: { inputs: ['accept(2, y)', 'accept(1, x)'] },
+      bounds: { restarts: 'none' },
+    });
+    expect(pairBallotReport).toMatchObject({
+      verdict: 'unsafe',
+      consequence: { actions: 17 },
+      symptom: { inputs: ['accept([1,p2], y)', 'accept([1,p1], x)'] },
+    });
+    expect(pairBallotReport.assumptions.join()).toContain(
+      'tie in the counter: [1,p1], [1,p2], [2,p1]',
+    );
+  });
 
   test('checks the state that an acceptor reports right after a restart [restart-remembers]', async () => {
     const { createAcceptor, disks } = mutantModule('D3');
@@ -624,30 +581,27 @@ describe('acceptor suite: adapter capabilities', () => {
     expect(report.symptom?.inputs).toHaveLength(2);
   });
 
-  test.runIf(RUN_SLOW_TESTS)(
-    'detects asymmetric handling of values, and then runs every sequence with each value',
-    async () => {
-      const referenceModule = mutantModule('H9');
-      const module: AcceptorModule = {
-        ...referenceModule,
-        capabilities: {},
-        createAcceptor: async (init) => {
-          const acceptor = await referenceModule.createAcceptor(init);
-          return {
-            deliver: (message) =>
-              message.kind === 'accept' && message.value === 'y'
-                ? { kind: 'nack', ballot: message.ballot, of: 'accept' }
-                : acceptor.deliver(message),
-          };
-        },
-      };
-      const length = RUN_SLOW_TESTS ? 3 : 2;
-      const report = await driveModule(module, 'module', { length });
-      expect(report.assumptions.join()).toContain('not treated alike');
-      // The expected count is all sequences over the 9 inputs, minus those that propose two values
-      // in one of the 3 ballots. For length 2 that is 9^2 - 3 * 2 = 75. For length 3 it is 9^3 - 3
-      // * (9^3 - 2 * 8^3 + 7^3) = 585.
-      expect(report.bounds.sequences).toBe(length === 3 ? 585 : 75);
-    },
-  );
+  test('detects asymmetric handling of values, and then runs every sequence with each value', async () => {
+    const referenceModule = mutantModule('H9');
+    const module: AcceptorModule = {
+      ...referenceModule,
+      capabilities: {},
+      createAcceptor: async (init) => {
+        const acceptor = await referenceModule.createAcceptor(init);
+        return {
+          deliver: (message) =>
+            message.kind === 'accept' && message.value === 'y'
+              ? { kind: 'nack', ballot: message.ballot, of: 'accept' }
+              : acceptor.deliver(message),
+        };
+      },
+    };
+    const length = 3;
+    const report = await driveModule(module, 'module', { length });
+    expect(report.assumptions.join()).toContain('not treated alike');
+    // The expected count is all sequences over the 9 inputs, minus those that propose two values
+    // in one of the 3 ballots. For length 2 that is 9^2 - 3 * 2 = 75. For length 3 it is 9^3 - 3
+    // * (9^3 - 2 * 8^3 + 7^3) = 585.
+    expect(report.bounds.sequences).toBe(length === 3 ? 585 : 75);
+  });
 });

@@ -29,14 +29,14 @@ export class LevelQueue {
   /**
    * The read position (chunk and state index) in the breadth-first level that is being expanded.
    */
-  private chunk = 0;
+  private readChunkIndex = 0;
   private readIndex = 0;
   private unreadCount = 0;
   /** The number of states that still fit into the last chunk of the level being filled. */
   private freeCapacity = 0;
 
   constructor(
-    private readonly words: number,
+    private readonly wordsPerState: number,
     readonly retainsLevels: boolean,
     private readonly allocate: Allocate = (bytes) => new ArrayBuffer(bytes),
   ) {}
@@ -48,7 +48,7 @@ export class LevelQueue {
   }
 
   get snapshot(): LevelQueueSnapshot {
-    return { words: this.words, levels: this.levels };
+    return { words: this.wordsPerState, levels: this.levels };
   }
 
   /** The number of states in the current level that have not been dequeued. */
@@ -65,8 +65,8 @@ export class LevelQueue {
     const level = this.levels[this.levels.length - 1]!;
     if (this.freeCapacity === 0) this.addChunk(level);
     const chunk = level.chunks[level.chunks.length - 1]!;
-    const targetOffset = chunk.length - this.freeCapacity * this.words;
-    for (let word = 0; word < this.words; word++)
+    const targetOffset = chunk.length - this.freeCapacity * this.wordsPerState;
+    for (let word = 0; word < this.wordsPerState; word++)
       chunk[targetOffset + word] = keys[sourceOffset + word]!;
     this.freeCapacity--;
     level.count++;
@@ -77,9 +77,9 @@ export class LevelQueue {
     this.freeCapacity =
       lastChunk === undefined
         ? MIN_CHUNK_STATES
-        : Math.min(MAX_CHUNK_STATES, (lastChunk.length / this.words) * 2);
-    level.chunks.push(new Uint32Array(this.allocate(this.freeCapacity * this.words * 4)));
-    this.bytes += this.freeCapacity * this.words * 4;
+        : Math.min(MAX_CHUNK_STATES, (lastChunk.length / this.wordsPerState) * 2);
+    level.chunks.push(new Uint32Array(this.allocate(this.freeCapacity * this.wordsPerState * 4)));
+    this.bytes += this.freeCapacity * this.wordsPerState * 4;
   }
 
   /** Advances the search: the level that was being filled becomes the level to expand. */
@@ -88,7 +88,7 @@ export class LevelQueue {
     if (expandedLevel !== undefined && !this.retainsLevels)
       expandedLevel.chunks.forEach((_, index) => this.releaseChunk(expandedLevel, index));
     this.unreadCount = this.nextLevelCount;
-    [this.chunk, this.readIndex, this.freeCapacity] = [0, 0, 0];
+    [this.readChunkIndex, this.readIndex, this.freeCapacity] = [0, 0, 0];
     this.levels.push({ chunks: [], count: 0 });
   }
 
@@ -99,24 +99,28 @@ export class LevelQueue {
 
   /** Dequeues up to `maxCount` consecutive states, which start at state index `from` of `chunk`. */
   dequeue(maxCount: number): {
-    readonly chunk: Uint32Array;
+    readonly readChunkIndex: Uint32Array;
     readonly from: number;
     readonly count: number;
   } {
     const level = this.levels[this.levels.length - 2];
     if (level === undefined || this.unreadCount === 0)
-      return { chunk: EMPTY_CHUNK, from: 0, count: 0 };
-    if (this.readIndex * this.words === level.chunks[this.chunk]!.length) {
-      if (!this.retainsLevels) this.releaseChunk(level, this.chunk);
-      this.chunk++;
+      return { readChunkIndex: EMPTY_CHUNK, from: 0, count: 0 };
+    if (this.readIndex * this.wordsPerState === level.chunks[this.readChunkIndex]!.length) {
+      if (!this.retainsLevels) this.releaseChunk(level, this.readChunkIndex);
+      this.readChunkIndex++;
       this.readIndex = 0;
     }
-    const chunk = level.chunks[this.chunk]!;
+    const readChunkIndex = level.chunks[this.readChunkIndex]!;
     const from = this.readIndex;
-    const count = Math.min(maxCount, this.unreadCount, chunk.length / this.words - from);
+    const count = Math.min(
+      maxCount,
+      this.unreadCount,
+      readChunkIndex.length / this.wordsPerState - from,
+    );
     this.readIndex += count;
     this.unreadCount -= count;
-    return { chunk, from, count };
+    return { readChunkIndex, from, count };
   }
 
   /**
@@ -136,7 +140,7 @@ export class LevelQueue {
       for (
         let offset = 0;
         offset < chunk.length && remainingStates > 0;
-        offset += this.words, remainingStates--
+        offset += this.wordsPerState, remainingStates--
       )
         visit(chunk, offset);
     }
@@ -162,13 +166,13 @@ export function filterStatesInLevel(
   level: number,
 ): Uint32Array[] {
   if (!levels.retainsLevels) return keys.filter((key) => table.tagOf(key) === level + 1);
-  const keySet = new StateTable(table.words, false);
+  const keySet = new StateTable(table.wordsPerState, false);
   const newIndices = new Int32Array(1);
   for (const key of keys) keySet.addAll(key, 1, 1, newIndices);
   const matches: Uint32Array[] = [];
   levels.forEachInLevel(level, (states, offset) => {
     if (keySet.tagOf(states, offset) !== 0)
-      matches.push(states.slice(offset, offset + table.words));
+      matches.push(states.slice(offset, offset + table.wordsPerState));
   });
   return matches;
 }

@@ -36,34 +36,34 @@ export class Partition {
   readonly degrees: Float64Array = new Float64Array(MAX_DEGREE + 1);
   /** The breadth-first level whose states are being expanded. */
   private level = -1;
-  private postedCount = 0;
-  private restoredCount = 0;
-  readonly words: number;
-  private readonly rowOffsets: Int32Array;
-  private readonly successorOffsets: Int32Array;
-  private readonly entries: Int32Array;
+  private forwardedStateCount = 0;
+  private restoredStateCount = 0;
+  readonly wordsPerState: number;
+  private readonly packedAcceptorStates: Int32Array;
+  private readonly successorAcceptorStates: Int32Array;
+  private readonly acceptorTableIndices: Int32Array;
   private readonly rows: Int32Array;
   /**
    * Buffers for checking the properties of a new state. They are separate from the buffers for
    * generating successors, because new states can be inserted and checked while another state is
    * still being expanded.
    */
-  private readonly checkedOffsets: Int32Array;
-  private readonly checkedEntries: Int32Array;
+  private readonly checkedAcceptorStates: Int32Array;
+  private readonly checkedTableIndices: Int32Array;
   private readonly recentCache: RecentStateCache;
   private readonly blockTransitions: BlockTransitions;
-  private readonly previousPeer: Int32Array;
-  private readonly nextPeer: Int32Array;
+  private readonly previousSymmetricAcceptor: Int32Array;
+  private readonly nextSymmetricAcceptor: Int32Array;
   private readonly hasAcceptorSymmetry: boolean;
   private readonly scratchKey: Uint32Array;
   private readonly batch: Uint32Array;
-  private readonly newIndices = new Int32Array(BATCH_STATES);
+  private readonly newStateIndices = new Int32Array(BATCH_STATES);
   private readonly ownershipMask: number;
   private batchSize = 0;
   private checkedKeyOffset = 0;
   /** Gives the property monitor access to the packed form of the state that is being checked. */
   private readonly checkedState: CurrentState = {
-    key: () => this.batch.slice(this.checkedKeyOffset, this.checkedKeyOffset + this.words),
+    key: () => this.batch.slice(this.checkedKeyOffset, this.checkedKeyOffset + this.wordsPerState),
   };
 
   constructor(
@@ -72,27 +72,41 @@ export class Partition {
     private readonly partitionConfig: PartitionConfig = { id: 0, partitionCount: 1 },
   ) {
     const acceptorCount = space.tables.length;
-    this.words = space.layout.words;
+    this.wordsPerState = space.layout.words;
     this.ownershipMask = ownershipMaskOf(space.layout, partitionConfig.partitionCount);
-    this.table = new StateTable(this.words, space.isGraded, partitionConfig.allocate);
-    this.levels = new LevelQueue(this.words, space.isGraded, partitionConfig.allocate);
+    this.table = new StateTable(
+      this.wordsPerState,
+      space.addsOneMessagePerStep,
+      partitionConfig.allocate,
+    );
+    this.levels = new LevelQueue(
+      this.wordsPerState,
+      space.addsOneMessagePerStep,
+      partitionConfig.allocate,
+    );
     this.counts = new Float64Array(space.inputs.actions.length + 2);
-    [this.rowOffsets, this.successorOffsets, this.entries, this.rows] = [
+    [
+      this.packedAcceptorStates,
+      this.successorAcceptorStates,
+      this.acceptorTableIndices,
+      this.rows,
+    ] = [
       new Int32Array(acceptorCount),
       new Int32Array(acceptorCount),
       new Int32Array(acceptorCount),
       new Int32Array(acceptorCount),
     ];
-    [this.checkedOffsets, this.checkedEntries] = [
+    [this.checkedAcceptorStates, this.checkedTableIndices] = [
       new Int32Array(acceptorCount),
       new Int32Array(acceptorCount),
     ];
-    this.recentCache = new RecentStateCache(this.words);
-    this.blockTransitions = new BlockTransitions(space.blocks, space.inputs, space.canonical);
-    ({ previousPeer: this.previousPeer, nextPeer: this.nextPeer } = space.canonical.peerLinks());
-    this.hasAcceptorSymmetry = this.previousPeer.some((acceptor) => acceptor >= 0);
-    this.scratchKey = new Uint32Array(this.words);
-    this.batch = new Uint32Array(this.words * BATCH_STATES);
+    this.recentCache = new RecentStateCache(this.wordsPerState);
+    this.blockTransitions = new BlockTransitions(space.blocks, space.inputs, space.canonicalizer);
+    ({ previousPeer: this.previousSymmetricAcceptor, nextPeer: this.nextSymmetricAcceptor } =
+      space.canonicalizer.linkSymmetricAcceptors());
+    this.hasAcceptorSymmetry = this.previousSymmetricAcceptor.some((acceptor) => acceptor >= 0);
+    this.scratchKey = new Uint32Array(this.wordsPerState);
+    this.batch = new Uint32Array(this.wordsPerState * BATCH_STATES);
   }
 
   get bytes(): number {
@@ -100,7 +114,7 @@ export class Partition {
   }
 
   /** Queues the start state if this partition owns it. */
-  begin(key: Uint32Array): void {
+  enqueueStartState(key: Uint32Array): void {
     if (
       ownerOf(key[0]! & this.ownershipMask, this.partitionConfig.partitionCount) ===
       this.partitionConfig.id
@@ -111,10 +125,10 @@ export class Partition {
 
   /** The number of states found so far. */
   get storedCount(): number {
-    return this.table.size + this.restoredCount;
+    return this.table.size + this.restoredStateCount;
   }
 
-  get isFirst(): boolean {
+  get isFirstPartition(): boolean {
     return this.partitionConfig.id === 0;
   }
 
@@ -127,7 +141,7 @@ export class Partition {
       this.levels.forEach((keys, offset, level) => visit(keys, offset, level + 1));
     else
       this.table.forEach((keys, offset) =>
-        visit(keys, offset, keys[offset + this.words - 1]! >>> LEVEL_SHIFT),
+        visit(keys, offset, keys[offset + this.wordsPerState - 1]! >>> LEVEL_SHIFT),
       );
   }
 
@@ -153,11 +167,12 @@ export class Partition {
       this.partitionConfig.id
     )
       return;
-    const level = (keys[offset + this.words - 1]! >>> LEVEL_SHIFT) - 1;
-    for (let word = 0; word < this.words; word++) this.scratchKey[word] = keys[offset + word]!;
-    this.scratchKey[this.words - 1]! &= STATE_MASK;
-    if (this.levels.retainsLevels) this.restoredCount++;
-    else this.table.addAll(this.scratchKey, 1, level + 1, this.newIndices);
+    const level = (keys[offset + this.wordsPerState - 1]! >>> LEVEL_SHIFT) - 1;
+    for (let word = 0; word < this.wordsPerState; word++)
+      this.scratchKey[word] = keys[offset + word]!;
+    this.scratchKey[this.wordsPerState - 1]! &= STATE_MASK;
+    if (this.levels.retainsLevels) this.restoredStateCount++;
+    else this.table.addAll(this.scratchKey, 1, level + 1, this.newStateIndices);
     if (this.levels.retainsLevels || level === resumeLevel) this.levels.push(this.scratchKey, 0);
   }
 
@@ -178,25 +193,37 @@ export class Partition {
   /**
    * Expands up to `maxStates` states. Returns the number of successors posted to other partitions.
    */
-  expandSome(maxStates: number): number {
-    const { chunk, from, count } = this.levels.dequeue(maxStates);
-    this.postedCount = 0;
-    for (let i = 0; i < count; i++) this.expand(chunk, (from + i) * this.words);
+  expandStates(maxStates: number): number {
+    const { readChunkIndex, from, count } = this.levels.dequeue(maxStates);
+    this.forwardedStateCount = 0;
+    for (let i = 0; i < count; i++) this.expand(readChunkIndex, (from + i) * this.wordsPerState);
     this.flush();
-    return this.postedCount;
+    return this.forwardedStateCount;
   }
 
   private expand(keys: Uint32Array, offset: number): void {
-    const { space, rowOffsets, entries, previousPeer, nextPeer, counts } = this;
+    const {
+      space,
+      packedAcceptorStates,
+      acceptorTableIndices,
+      previousSymmetricAcceptor,
+      nextSymmetricAcceptor,
+      counts,
+    } = this;
     const { blocks, inputs, leader } = space;
-    const { ballots, values, spontaneous, learn } = inputs;
-    const { next, changes, violatingInputs } = blocks;
+    const { ballots, values, spontaneousInputMask, learnInputMask } = inputs;
+    const { transitionTargets, stateChangingInputs, violatingInputs } = blocks;
     const inputCount = inputs.actions.length;
-    const sentMessages = unpackState(space.layout, keys, offset, rowOffsets);
-    offsetsToEntries(blocks, blockOf(blocks, sentMessages >>> ballots), rowOffsets, entries);
+    const sentMessages = unpackState(space.layout, keys, offset, packedAcceptorStates);
+    offsetsToEntries(
+      blocks,
+      blockOf(blocks, sentMessages >>> ballots),
+      packedAcceptorStates,
+      acceptorTableIndices,
+    );
     let degree = 0;
     for (
-      let unsentPrepares = ~sentMessages & inputs.prepares;
+      let unsentPrepares = ~sentMessages & inputs.prepareMask;
       unsentPrepares !== 0;
       unsentPrepares &= unsentPrepares - 1
     ) {
@@ -206,7 +233,7 @@ export class Partition {
     }
     for (let ballot = 1; ballot <= ballots; ballot++) {
       for (
-        let enabledValues = leader.newProposableValues(ballot, sentMessages, entries);
+        let enabledValues = leader.newProposableValues(ballot, sentMessages, acceptorTableIndices);
         enabledValues !== 0;
         enabledValues &= enabledValues - 1
       ) {
@@ -217,56 +244,60 @@ export class Partition {
     }
     const availableInputs =
       (inputs.anyProposalBits === 0 ? sentMessages : deliverableInputs(inputs, sentMessages)) |
-      spontaneous;
+      spontaneousInputMask;
     const learnInputs =
-      learn === 0
+      learnInputMask === 0
         ? null
         : enabledLearnInputs(
             inputs,
             space.protocol,
-            Array.from(entries, (entry) => blocks.votes[entry]!),
+            Array.from(acceptorTableIndices, (entry) => blocks.votes[entry]!),
           );
-    const keepsValueNames = space.canonical.keepsValueNames(sentMessages >>> ballots);
-    for (let acceptor = 0; acceptor < entries.length; acceptor++) {
-      const entry = entries[acceptor]!;
-      if (previousPeer[acceptor]! >= 0 && entries[previousPeer[acceptor]!] === entry) continue;
+    const keepsValueNames = space.canonicalizer.keepsValueNames(sentMessages >>> ballots);
+    for (let acceptor = 0; acceptor < acceptorTableIndices.length; acceptor++) {
+      const entry = acceptorTableIndices[acceptor]!;
+      if (
+        previousSymmetricAcceptor[acceptor]! >= 0 &&
+        acceptorTableIndices[previousSymmetricAcceptor[acceptor]!] === entry
+      )
+        continue;
       // Interchangeable acceptors in the same local state have symmetric steps, so only the first
       // such acceptor is expanded.
       let multiplicity = 1;
       for (
-        let peer = nextPeer[acceptor]!;
-        peer >= 0 && entries[peer] === entry;
-        peer = nextPeer[peer]!
+        let peer = nextSymmetricAcceptor[acceptor]!;
+        peer >= 0 && acceptorTableIndices[peer] === entry;
+        peer = nextSymmetricAcceptor[peer]!
       )
         multiplicity++;
       if ((violatingInputs[entry]! & availableInputs) !== 0)
         this.monitor.checkSteps(
           acceptor,
-          blocks.row[entry]!,
+          blocks.originalStateIndices[entry]!,
           violatingInputs[entry]! & availableInputs,
           this.level + 1,
           {
-            key: () => keys.slice(offset, offset + this.words),
+            key: () => keys.slice(offset, offset + this.wordsPerState),
           },
         );
       for (
         let pendingInputs =
-          changes[entry]! &
+          stateChangingInputs[entry]! &
           (learnInputs === null
             ? availableInputs
-            : (availableInputs & ~learn) | learnInputs[acceptor]!);
+            : (availableInputs & ~learnInputMask) | learnInputs[acceptor]!);
         pendingInputs !== 0;
         pendingInputs &= pendingInputs - 1
       ) {
         const input = lowestBit(pendingInputs);
-        const rowOffset = next[entry * inputCount + input]!;
+        const rowOffset = transitionTargets[entry * inputCount + input]!;
         degree += multiplicity;
         counts[input]! += multiplicity;
         if (!keepsValueNames)
-          this.emitCanonicalized(
+          this.emitCanonicalSuccessor(
             sentMessages,
             acceptor,
-            blocks.row[entry - rowOffsets[acceptor]! + rowOffset]!,
+            blocks.originalStateIndices[entry - packedAcceptorStates[acceptor]! + rowOffset]!,
           );
         else if (this.hasAcceptorSymmetry) this.emitSortedStep(sentMessages, acceptor, rowOffset);
         else this.emitAcceptorStep(keys, offset, acceptor, rowOffset);
@@ -277,10 +308,10 @@ export class Partition {
 
   /** Emits the successor in which one more prepare has been sent. */
   private emitPrepare(keys: Uint32Array, offset: number, bit: number): void {
-    const { batch, words } = this;
-    const target = this.batchSize * words;
+    const { batch, wordsPerState } = this;
+    const target = this.batchSize * wordsPerState;
     batch[target] = keys[offset]! | (bit << 1);
-    for (let word = 1; word < words; word++) batch[target + word] = keys[offset + word]!;
+    for (let word = 1; word < wordsPerState; word++) batch[target + word] = keys[offset + word]!;
     this.commitSuccessor();
   }
 
@@ -294,13 +325,13 @@ export class Partition {
     acceptor: number,
     rowOffset: number,
   ): void {
-    const { batch, words } = this;
+    const { batch, wordsPerState } = this;
     const { word, shift } = this.space.layout;
-    const target = this.batchSize * words;
-    for (let wordIndex = 0; wordIndex < words; wordIndex++)
+    const target = this.batchSize * wordsPerState;
+    for (let wordIndex = 0; wordIndex < wordsPerState; wordIndex++)
       batch[target + wordIndex] = keys[offset + wordIndex]!;
     batch[target + word[acceptor]!]! ^=
-      (rowOffset ^ this.rowOffsets[acceptor]!) << shift[acceptor]!;
+      (rowOffset ^ this.packedAcceptorStates[acceptor]!) << shift[acceptor]!;
     this.commitSuccessor();
   }
 
@@ -309,65 +340,70 @@ export class Partition {
    * interchangeable acceptors into canonical order.
    */
   private emitSortedStep(sentMessages: number, acceptor: number, rowOffset: number): void {
-    const { rowOffsets, successorOffsets, previousPeer, nextPeer } = this;
-    for (let acceptorIndex = 0; acceptorIndex < rowOffsets.length; acceptorIndex++)
-      successorOffsets[acceptorIndex] = rowOffsets[acceptorIndex]!;
+    const {
+      packedAcceptorStates,
+      successorAcceptorStates,
+      previousSymmetricAcceptor,
+      nextSymmetricAcceptor,
+    } = this;
+    for (let acceptorIndex = 0; acceptorIndex < packedAcceptorStates.length; acceptorIndex++)
+      successorAcceptorStates[acceptorIndex] = packedAcceptorStates[acceptorIndex]!;
     let target = acceptor;
     for (
-      let peer = nextPeer[target]!;
-      peer >= 0 && rowOffsets[peer]! < rowOffset;
-      peer = nextPeer[target]!
+      let peer = nextSymmetricAcceptor[target]!;
+      peer >= 0 && packedAcceptorStates[peer]! < rowOffset;
+      peer = nextSymmetricAcceptor[target]!
     ) {
-      successorOffsets[target] = rowOffsets[peer]!;
+      successorAcceptorStates[target] = packedAcceptorStates[peer]!;
       target = peer;
     }
     for (
-      let peer = previousPeer[target]!;
-      peer >= 0 && rowOffsets[peer]! > rowOffset;
-      peer = previousPeer[target]!
+      let peer = previousSymmetricAcceptor[target]!;
+      peer >= 0 && packedAcceptorStates[peer]! > rowOffset;
+      peer = previousSymmetricAcceptor[target]!
     ) {
-      successorOffsets[target] = rowOffsets[peer]!;
+      successorAcceptorStates[target] = packedAcceptorStates[peer]!;
       target = peer;
     }
-    successorOffsets[target] = rowOffset;
+    successorAcceptorStates[target] = rowOffset;
     packState(
       this.space.layout,
       sentMessages,
-      successorOffsets,
+      successorAcceptorStates,
       this.batch,
-      this.batchSize * this.words,
+      this.batchSize * this.wordsPerState,
     );
     this.commitSuccessor();
   }
 
   /** Emits the successor in which one more value has been proposed. */
   private emitProposal(sentMessages: number, bit: number): void {
-    const { ballots, prepares } = this.space.inputs;
+    const { ballots, prepareMask } = this.space.inputs;
     const transition = this.blockTransitions.get(sentMessages >>> ballots, bit);
     if (transition === null) {
-      this.emitCanonicalized(sentMessages | (1 << (ballots + bit)), -1, 0);
+      this.emitCanonicalSuccessor(sentMessages | (1 << (ballots + bit)), -1, 0);
       return;
     }
-    const { rowOffsets, successorOffsets, previousPeer } = this;
-    for (let acceptor = 0; acceptor < rowOffsets.length; acceptor++) {
-      const rowOffset = transition.rowOffsets[acceptor]![rowOffsets[acceptor]!]!;
+    const { packedAcceptorStates, successorAcceptorStates, previousSymmetricAcceptor } = this;
+    for (let acceptor = 0; acceptor < packedAcceptorStates.length; acceptor++) {
+      const rowOffset = transition.rowOffsets[acceptor]![packedAcceptorStates[acceptor]!]!;
       let target = acceptor;
       for (
-        let peer = previousPeer[acceptor]!;
-        peer >= 0 && successorOffsets[peer]! > rowOffset;
-        peer = previousPeer[peer]!
+        let peer = previousSymmetricAcceptor[acceptor]!;
+        peer >= 0 && successorAcceptorStates[peer]! > rowOffset;
+        peer = previousSymmetricAcceptor[peer]!
       ) {
-        successorOffsets[target] = successorOffsets[peer]!;
+        successorAcceptorStates[target] = successorAcceptorStates[peer]!;
         target = peer;
       }
-      successorOffsets[target] = rowOffset;
+      successorAcceptorStates[target] = rowOffset;
     }
     packState(
       this.space.layout,
-      (sentMessages & prepares) | (transition.canonicalProposals << ballots),
-      successorOffsets,
+      (sentMessages & prepareMask) | (transition.canonicalProposals << ballots),
+      successorAcceptorStates,
       this.batch,
-      this.batchSize * this.words,
+      this.batchSize * this.wordsPerState,
     );
     this.commitSuccessor();
   }
@@ -376,22 +412,28 @@ export class Partition {
    * Emits a successor state through full canonicalization, which is slow but always valid. A
    * negative `acceptor` means that no acceptor changes its local state.
    */
-  private emitCanonicalized(sentMessages: number, acceptor: number, row: number): void {
-    const { space, entries, rows, successorOffsets } = this;
-    const { blocks, canonical, inputs, layout } = space;
+  private emitCanonicalSuccessor(sentMessages: number, acceptor: number, row: number): void {
+    const { space, acceptorTableIndices, rows, successorAcceptorStates } = this;
+    const { blocks, canonicalizer, inputs, layout } = space;
     for (let acceptorIndex = 0; acceptorIndex < rows.length; acceptorIndex++)
-      rows[acceptorIndex] = blocks.row[entries[acceptorIndex]!]!;
+      rows[acceptorIndex] = blocks.originalStateIndices[acceptorTableIndices[acceptorIndex]!]!;
     if (acceptor >= 0) rows[acceptor] = row;
-    const canonicalMessages = canonical.canonicalize(sentMessages, rows);
+    const canonicalMessages = canonicalizer.canonicalize(sentMessages, rows);
     const block = blockOf(blocks, canonicalMessages >>> inputs.ballots);
     for (let acceptorIndex = 0; acceptorIndex < rows.length; acceptorIndex++)
-      successorOffsets[acceptorIndex] = rowOffsetInBlock(
+      successorAcceptorStates[acceptorIndex] = rowOffsetInBlock(
         blocks,
         acceptorIndex,
         block,
         rows[acceptorIndex]!,
       );
-    packState(layout, canonicalMessages, successorOffsets, this.batch, this.batchSize * this.words);
+    packState(
+      layout,
+      canonicalMessages,
+      successorAcceptorStates,
+      this.batch,
+      this.batchSize * this.wordsPerState,
+    );
     this.commitSuccessor();
   }
 
@@ -400,7 +442,7 @@ export class Partition {
    * state stays in the batch if this partition owns it, and is otherwise sent to its owner.
    */
   private commitSuccessor(): void {
-    const offset = this.batchSize * this.words;
+    const offset = this.batchSize * this.wordsPerState;
     // A state in the recent-state cache is a duplicate: it is already in the visited set or the
     // batch, or was sent to the partition that owns it.
     if (this.recentCache.testAndSet(this.batch, offset)) return;
@@ -409,14 +451,15 @@ export class Partition {
       partitionCount === 1 ? id : ownerOf(this.batch[offset]! & this.ownershipMask, partitionCount);
     if (owner !== id) {
       post!(owner, this.batch, offset);
-      this.postedCount++;
+      this.forwardedStateCount++;
     } else if (++this.batchSize === BATCH_STATES) this.flush();
   }
 
   /** Adds a state that was received from another partition to the batch of pending insertions. */
   receive(keys: Uint32Array, offset: number): void {
-    const target = this.batchSize * this.words;
-    for (let word = 0; word < this.words; word++) this.batch[target + word] = keys[offset + word]!;
+    const target = this.batchSize * this.wordsPerState;
+    for (let word = 0; word < this.wordsPerState; word++)
+      this.batch[target + word] = keys[offset + word]!;
     if (++this.batchSize === BATCH_STATES) this.flush();
   }
 
@@ -425,22 +468,29 @@ export class Partition {
    * of the new states and queues those states.
    */
   flush(): void {
-    const { table, batch, newIndices, words, checkedOffsets, checkedEntries } = this;
+    const {
+      table,
+      batch,
+      newStateIndices,
+      wordsPerState,
+      checkedAcceptorStates,
+      checkedTableIndices,
+    } = this;
     const { layout, blocks, inputs } = this.space;
-    const addedCount = table.addAll(batch, this.batchSize, this.level + 2, newIndices);
+    const addedCount = table.addAll(batch, this.batchSize, this.level + 2, newStateIndices);
     this.batchSize = 0;
     for (let i = 0; i < addedCount; i++) {
-      const offset = newIndices[i]! * words;
+      const offset = newStateIndices[i]! * wordsPerState;
       this.levels.push(batch, offset);
-      const sentMessages = unpackState(layout, batch, offset, checkedOffsets);
+      const sentMessages = unpackState(layout, batch, offset, checkedAcceptorStates);
       offsetsToEntries(
         blocks,
         blockOf(blocks, sentMessages >>> inputs.ballots),
-        checkedOffsets,
-        checkedEntries,
+        checkedAcceptorStates,
+        checkedTableIndices,
       );
       this.checkedKeyOffset = offset;
-      this.monitor.checkState(sentMessages, checkedEntries, this.level + 1, this.checkedState);
+      this.monitor.checkState(sentMessages, checkedTableIndices, this.level + 1, this.checkedState);
     }
   }
 }

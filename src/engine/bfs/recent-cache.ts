@@ -9,8 +9,8 @@ const INDEX_BITS = 12;
 export class RecentStateCache {
   private readonly states: Uint32Array;
 
-  constructor(private readonly words: number) {
-    this.states = new Uint32Array(words << INDEX_BITS);
+  constructor(private readonly wordsPerState: number) {
+    this.states = new Uint32Array(wordsPerState << INDEX_BITS);
   }
 
   /**
@@ -18,20 +18,20 @@ export class RecentStateCache {
    * zero, so an empty slot never matches.
    */
   testAndSet(keys: Uint32Array, offset: number): boolean {
-    const { states, words } = this;
+    const { states, wordsPerState } = this;
     const firstWord = keys[offset]!;
     const secondWord = keys[offset + 1]!;
     const slot =
       (Math.imul(firstWord ^ Math.imul(secondWord, 0x9e3779b1), 0x85ebca6b) >>> (32 - INDEX_BITS)) *
-      words;
-    if (words === 2) {
+      wordsPerState;
+    if (wordsPerState === 2) {
       if (states[slot] === firstWord && states[slot + 1] === secondWord) return true;
       states[slot] = firstWord;
       states[slot + 1] = secondWord;
       return false;
     }
     let isMatch = true;
-    for (let word = 0; word < words; word++) {
+    for (let word = 0; word < wordsPerState; word++) {
       isMatch &&= states[slot + word] === keys[offset + word];
       states[slot + word] = keys[offset + word]!;
     }

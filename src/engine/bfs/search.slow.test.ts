@@ -142,17 +142,11 @@ function bruteForceSymmetryKey(protocol: Synod): (cluster: Cluster) => string {
 describe('the packed search agrees with the reference implementation', () => {
   // The listed mutants are checked with one acceptor. With two, the reference implementation takes
   // minutes for A5, A13 and D4, and a second for each remaining mutant.
-  const largeMutantIds = new Set([
-    'A5',
-    'A13',
-    'D4',
-    ...(process.env.PAXCHECK_SLOW ? [] : ['D3', 'A21', 'A2', 'P9', 'P10', 'P11', 'H4', 'H6']),
-  ]);
-  const smallCases = MUTANTS.filter(
-    (_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 2 === 0,
-  )
-    .map((mutant) => ({ id: mutant.id, acceptors: largeMutantIds.has(mutant.id) ? 1 : 2 }))
-    .map((row) => ({ ...row, protocol: synodWith(mutantNamed(row.id)!, row.acceptors, 2, 2) }));
+  const largeMutantIds = new Set(['A5', 'A13', 'D4']);
+  const smallCases = MUTANTS.map((mutant) => ({
+    id: mutant.id,
+    acceptors: largeMutantIds.has(mutant.id) ? 1 : 2,
+  })).map((row) => ({ ...row, protocol: synodWith(mutantNamed(row.id)!, row.acceptors, 2, 2) }));
 
   function expectMatchesReference(protocol: Synod): void {
     const referenceResult = exploreReference(protocol);
@@ -186,36 +180,35 @@ describe('the packed search agrees with the reference implementation', () => {
 
   // The bounds with a single value test a special case: some mutants then vote for a value outside
   // the model's bounds.
-  it.each(
-    MUTANTS.map(({ id }) => id).filter(
-      (_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 2 === 1,
-    ),
-  )('%s gives the same results with one value (A=1 B=2 V=1)', (id) => {
-    expectMatchesReference(synodWith(mutantNamed(id)!, 1, 2, 1));
-  });
-
-  it.each(
-    process.env.PAXCHECK_SLOW
-      ? ['A1', 'A7', 'A25', 'D2', 'P4', 'P10', 'P11', 'L6', 'Q1', 'H3']
-      : ['A1', 'A7', 'P4', 'L6', 'Q1'],
-  )('%s has as many symmetry classes as brute force finds (A=2 B=2 V=2)', (id) => {
-    const protocol = synodWith(mutantNamed(id)!, 2, 2, 2);
-    const referenceResult = exploreReference(protocol, PROPERTIES, bruteForceSymmetryKey(protocol));
-    const engineResult = explore(protocol, { symmetry: 'full', exhaust: true });
-    expect(engineResult.merged).toEqual({ acceptors: true, values: true });
-    expect({ distinct: engineResult.distinct, depth: engineResult.depth }).toEqual({
-      distinct: referenceResult.distinct,
-      depth: referenceResult.depth,
-    });
-  });
-
-  it.runIf(process.env.PAXCHECK_SLOW)(
-    'the reference protocol has 443 symmetry classes by brute force (A=3 B=2 V=2)',
-    () => {
-      const protocol = synod(3, 2, 2);
-      expect(exploreReference(protocol, [], bruteForceSymmetryKey(protocol)).distinct).toBe(443);
+  it.each(MUTANTS.map(({ id }) => id))(
+    '%s gives the same results with one value (A=1 B=2 V=1)',
+    (id) => {
+      expectMatchesReference(synodWith(mutantNamed(id)!, 1, 2, 1));
     },
   );
+
+  it.each(['A1', 'A7', 'A25', 'D2', 'P4', 'P10', 'P11', 'L6', 'Q1', 'H3'])(
+    '%s has as many symmetry classes as brute force finds (A=2 B=2 V=2)',
+    (id) => {
+      const protocol = synodWith(mutantNamed(id)!, 2, 2, 2);
+      const referenceResult = exploreReference(
+        protocol,
+        PROPERTIES,
+        bruteForceSymmetryKey(protocol),
+      );
+      const engineResult = explore(protocol, { symmetry: 'full', exhaust: true });
+      expect(engineResult.merged).toEqual({ acceptors: true, values: true });
+      expect({ distinct: engineResult.distinct, depth: engineResult.depth }).toEqual({
+        distinct: referenceResult.distinct,
+        depth: referenceResult.depth,
+      });
+    },
+  );
+
+  it('the reference protocol has 443 symmetry classes by brute force (A=3 B=2 V=2)', () => {
+    const protocol = synod(3, 2, 2);
+    expect(exploreReference(protocol, [], bruteForceSymmetryKey(protocol)).distinct).toBe(443);
+  });
 
   it('mutant A19 has no acceptor symmetry, because its acceptors run different machines', () => {
     const protocol = synodWith(mutantNamed('A19')!, 2, 2, 2);
@@ -228,11 +221,9 @@ describe('the packed search agrees with the reference implementation', () => {
 });
 
 describe('mutants violate the properties that the catalogue lists', () => {
-  // One search checks all recorded counterexample lengths of a mutant at the same bounds. The
-  // largest cases run only in the slow tests.
-  const slowMutantIds = process.env.PAXCHECK_SLOW ? [] : ['L2', 'L4'];
+  // One search checks all recorded counterexample lengths of a mutant at the same bounds.
   const feasibleRows = KNOWN_LENGTHS.filter(
-    ({ id, ballots }) => !(['D6', ...slowMutantIds].includes(id) && ballots === 4) && id !== 'H3',
+    ({ id, ballots }) => !(id === 'D6' && ballots === 4) && id !== 'H3',
   );
   const searches = [
     ...new Map(
@@ -240,9 +231,7 @@ describe('mutants violate the properties that the catalogue lists', () => {
     ).values(),
   ];
 
-  it.each(
-    searches.filter((_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 2 === 0),
-  )(
+  it.each(searches)(
     '$id (A=$acceptors B=$ballots V=$values) has the known counterexample lengths',
     ({ id, acceptors, ballots, values }) => {
       const rows = feasibleRows.filter(
@@ -269,24 +258,21 @@ describe('mutants violate the properties that the catalogue lists', () => {
     },
   );
 
-  it.runIf(process.env.PAXCHECK_SLOW)(
-    'D6 violates SafeAt after 20 actions and Agreement after 23 (A=3 B=4 V=2, 12 million states)',
-    () => {
-      const { properties } = explore(synodWith(mutantNamed('D6')!, 3, 4, 2), {
-        properties: [propertyNamed('SafeAt')!],
-      });
-      expect(properties.map(({ name, run }) => [name, run?.transitions.length])).toContainEqual([
-        'SafeAt',
-        20,
-      ]);
-      expect(properties.map(({ name, run }) => [name, run?.transitions.length])).toContainEqual([
-        'Agreement',
-        23,
-      ]);
-    },
-  );
+  it('D6 violates SafeAt after 20 actions and Agreement after 23 (A=3 B=4 V=2, 12 million states)', () => {
+    const { properties } = explore(synodWith(mutantNamed('D6')!, 3, 4, 2), {
+      properties: [propertyNamed('SafeAt')!],
+    });
+    expect(properties.map(({ name, run }) => [name, run?.transitions.length])).toContainEqual([
+      'SafeAt',
+      20,
+    ]);
+    expect(properties.map(({ name, run }) => [name, run?.transitions.length])).toContainEqual([
+      'Agreement',
+      23,
+    ]);
+  });
 
-  it.runIf(process.env.PAXCHECK_SLOW).each([
+  it.each([
     ['H3', 3, 3, 3753729],
     ['H8', 3, 4, 2413745],
   ])('variant %s (A=%i B=%i V=2) has %i states', (id, acceptors, ballots, distinct) => {
@@ -295,7 +281,7 @@ describe('mutants violate the properties that the catalogue lists', () => {
     );
   });
 
-  it.runIf(process.env.PAXCHECK_SLOW).each([
+  it.each([
     [4, 3, 2, 2135473, 31],
     [3, 4, 1, 2825761, 33],
     [3, 4, 2, 8220065, 33],
@@ -309,17 +295,14 @@ describe('mutants violate the properties that the catalogue lists', () => {
     },
   );
 
-  it.runIf(process.env.PAXCHECK_SLOW)(
-    'a 2x2 grid (A=4 B=3 V=3) has 11,279,393 states; A=5 B=3 V=2 has 2,088,565 up to symmetry',
-    () => {
-      expect(explore(synod(4, 3, 3, { quorums: grid(2, 2) }), NO_SYMMETRY).distinct).toBe(11279393);
-      expect(explore(synod(5, 3, 2), FULL_SYMMETRY).distinct).toBe(2088565);
-    },
-  );
+  it('a 2x2 grid (A=4 B=3 V=3) has 11,279,393 states; A=5 B=3 V=2 has 2,088,565 up to symmetry', () => {
+    expect(explore(synod(4, 3, 3, { quorums: grid(2, 2) }), NO_SYMMETRY).distinct).toBe(11279393);
+    expect(explore(synod(5, 3, 2), FULL_SYMMETRY).distinct).toBe(2088565);
+  });
 
   // The expected state counts come from the hand-written C checker in src/tools/bench, which shares
   // no code with the engine.
-  it.runIf(process.env.PAXCHECK_SLOW).each([
+  it.each([
     [4, 4, 4856671],
     [3, 5, 29730227],
   ])(

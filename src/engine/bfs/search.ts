@@ -156,21 +156,21 @@ export class Search {
   readonly findings: SearchFinding[] = [];
   levels: number[] = [];
   private readonly space: StateSpace;
-  private readonly group: PartitionGroup;
+  private readonly partitionGroup: PartitionGroup;
   private readonly monitor: PropertyMonitor;
   private readonly limits: SearchLimits;
-  private limit: StopReason | null = null;
+  private stopReason: StopReason | null = null;
   private hasStoppingFinding = false;
 
   constructor(private readonly options: SearchOptions) {
     this.space = options.space;
-    this.group = options.group ?? new SinglePartitionGroup();
+    this.partitionGroup = options.group ?? new SinglePartitionGroup();
     this.limits = options.limits ?? {};
     this.monitor = new PropertyMonitor(this.space, options.goal.properties);
     this.partition = new Partition(this.space, this.monitor, {
       ...options.partitionConfig,
-      id: this.group.id,
-      partitionCount: this.group.partitionCount,
+      id: this.partitionGroup.id,
+      partitionCount: this.partitionGroup.partitionCount,
     });
   }
 
@@ -180,16 +180,16 @@ export class Search {
    */
   *run(resumePoint?: ResumePoint): Generator<undefined, SearchResult> {
     if (resumePoint === undefined)
-      this.partition.begin(canonicalKeyOf(this.space, this.space.searchStart)!);
+      this.partition.enqueueStartState(canonicalKeyOf(this.space, this.space.searchStart)!);
     else this.resume(resumePoint);
     for (;;) {
       const statuses = yield* this.expandLevel();
       this.recordFindings(statuses);
-      if (this.limit !== null) return this.result(statuses);
+      if (this.stopReason !== null) return this.result(statuses);
       const nextLevelCount = sum(statuses, ({ nextLevelCount: states }) => states);
       if (nextLevelCount > 0) this.levels.push(nextLevelCount);
-      if (this.levels.length >= MAX_TAG) this.limit = 'levels';
-      if (nextLevelCount === 0 || this.hasStoppingFinding || this.limit !== null)
+      if (this.levels.length >= MAX_TAG) this.stopReason = 'levels';
+      if (nextLevelCount === 0 || this.hasStoppingFinding || this.stopReason !== null)
         return this.result(statuses);
       this.partition.nextLevel();
       if (statuses.some(({ wantsCheckpoint }) => wantsCheckpoint)) this.options.save?.(this);
@@ -201,7 +201,7 @@ export class Search {
     this.levels = [...levels];
     this.findings.push(...findings);
     const { properties } = this.options.goal;
-    this.monitor.retire(
+    this.monitor.stopMonitoring(
       findings.map(({ property }) => properties.findIndex(({ name }) => name === property)),
     );
   }
@@ -215,20 +215,20 @@ export class Search {
       let isOutOfSpace = false;
       let postedCount = 0;
       try {
-        this.group.collect((keys, offset) => this.partition.receive(keys, offset));
+        this.partitionGroup.collect((keys, offset) => this.partition.receive(keys, offset));
         this.partition.flush();
-        if (this.group.hasBacklog !== true)
-          postedCount = this.partition.expandSome(STATES_PER_ROUND);
+        if (this.partitionGroup.hasBacklog !== true)
+          postedCount = this.partition.expandStates(STATES_PER_ROUND);
       } catch (error) {
         if (!isOutOfMemory(error)) throw error;
         isOutOfSpace = true;
       }
       const status = this.currentStatus(postedCount, isOutOfSpace);
-      while (!this.group.arriveAtBarrier(status)) yield;
-      const statuses = this.group.statuses();
-      this.limit = this.limitOf(statuses);
-      if (this.group.id === 0) this.reportProgress(statuses);
-      if (this.limit !== null || sum(statuses, ({ unexpandedCount }) => unexpandedCount) === 0)
+      while (!this.partitionGroup.arriveAtBarrier(status)) yield;
+      const statuses = this.partitionGroup.statuses();
+      this.stopReason = this.findStopReason(statuses);
+      if (this.partitionGroup.id === 0) this.reportProgress(statuses);
+      if (this.stopReason !== null || sum(statuses, ({ unexpandedCount }) => unexpandedCount) === 0)
         return statuses;
       yield;
     }
@@ -249,7 +249,7 @@ export class Search {
     };
   }
 
-  private limitOf(statuses: readonly PartitionStatus[]): StopReason | null {
+  private findStopReason(statuses: readonly PartitionStatus[]): StopReason | null {
     const stopReason = statuses.find((status) => status.stopCode !== 0)?.stopCode;
     if (stopReason !== undefined) return LIMITS[stopReason - 1]!;
     if (sum(statuses, ({ storedCount }) => storedCount) > (this.limits.maxStates ?? Infinity))
@@ -295,11 +295,11 @@ export class Search {
       this.findings.push({ property, length: this.levels.length, key });
       if (this.options.goal.shouldStopAt?.(property)) this.hasStoppingFinding = true;
     }
-    this.monitor.retire(largestKeys.keys());
+    this.monitor.stopMonitoring(largestKeys.keys());
   }
 
   private result(statuses: readonly PartitionStatus[]): SearchResult {
-    const { levels, findings, limit, hasStoppingFinding } = this;
+    const { levels, findings, stopReason, hasStoppingFinding } = this;
     const frontier = sum(
       statuses,
       ({ unexpandedCount, nextLevelCount }) => unexpandedCount + nextLevelCount,
@@ -308,8 +308,8 @@ export class Search {
       distinct: sum(statuses, ({ storedCount }) => storedCount),
       levels,
       findings,
-      complete: limit === null && !hasStoppingFinding,
-      limit,
+      complete: stopReason === null && !hasStoppingFinding,
+      limit: stopReason,
       exploredLength: this.length,
       frontier,
       bytes: sum(statuses, ({ bytes }) => bytes),

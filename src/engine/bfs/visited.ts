@@ -56,20 +56,20 @@ export class StateTable {
    * The storage of each hash-table segment. Within its segment, an unsigned hash h maps to slot h *
    * slotsPerHashValue - firstSlot.
    */
-  private data: Uint32Array[] = [];
-  private scale = new Float64Array(64);
+  private segmentArrays: Uint32Array[] = [];
+  private slotsPerHashValue = new Float64Array(64);
   private firstSlot = new Float64Array(64);
   /**
    * Maps each hash prefix of `directoryBits` bits to the hash-table segment that stores those
    * hashes.
    */
   private directory = Int32Array.of(0);
-  private depth = 0;
+  private directoryBits = 0;
   /** Incremented whenever a segment grows, which invalidates slot positions computed earlier. */
-  private epoch = 0;
-  private tag = 0;
-  private segmentOf = new Int32Array(0);
-  private slotOf = new Int32Array(0);
+  private resizeCount = 0;
+  private currentLevelTag = 0;
+  private batchSegmentIds = new Int32Array(0);
+  private batchSlotIndices = new Int32Array(0);
   /** The sum of the words prefetched last, stored so that the compiler cannot remove the reads. */
   prefetchSum = 0;
 
@@ -79,7 +79,7 @@ export class StateTable {
    * level.
    */
   constructor(
-    readonly words: number,
+    readonly wordsPerState: number,
     private readonly forgetsOldLevels: boolean,
     private readonly allocate: Allocate = (bytes) => new ArrayBuffer(bytes),
   ) {
@@ -91,13 +91,13 @@ export class StateTable {
     const table = new StateTable(words, false);
     segments.forEach((segment, segmentId) => table.setSegment(segmentId, { ...segment }));
     table.size = segments.reduce((sum, { count }) => sum + count, 0);
-    table.depth = Math.max(...segments.map(({ depth }) => depth));
+    table.directoryBits = Math.max(...segments.map(({ depth }) => depth));
     table.rebuildDirectory();
     return table;
   }
 
   get snapshot(): StateTableSnapshot {
-    return { words: this.words, segments: this.segments };
+    return { words: this.wordsPerState, segments: this.segments };
   }
 
   /**
@@ -120,9 +120,9 @@ export class StateTable {
    * many there are.
    */
   addAll(keys: Uint32Array, count: number, tag: number, newIndices: Int32Array): number {
-    if (this.words !== 2) return this.addAnyWidth(keys, count, tag, newIndices);
+    if (this.wordsPerState !== 2) return this.addAnyWidth(keys, count, tag, newIndices);
     this.prepareBatch(keys, count, tag);
-    return this.addPairs(keys, count, newIndices);
+    return this.addTwoWordStates(keys, count, newIndices);
   }
 
   /**
@@ -131,15 +131,18 @@ export class StateTable {
    */
   addAnyWidth(keys: Uint32Array, count: number, tag: number, newIndices: Int32Array): number {
     this.prepareBatch(keys, count, tag);
-    return this.addWide(keys, count, newIndices);
+    return this.addWideStates(keys, count, newIndices);
   }
 
   private prepareBatch(keys: Uint32Array, count: number, tag: number): void {
-    if (this.forgetsOldLevels && tag !== this.tag)
+    if (this.forgetsOldLevels && tag !== this.currentLevelTag)
       for (const segment of this.segments) segment.count = 0;
-    this.tag = tag;
-    if (this.slotOf.length < count)
-      [this.slotOf, this.segmentOf] = [new Int32Array(count), new Int32Array(count)];
+    this.currentLevelTag = tag;
+    if (this.batchSlotIndices.length < count)
+      [this.batchSlotIndices, this.batchSegmentIds] = [
+        new Int32Array(count),
+        new Int32Array(count),
+      ];
     this.prefetch(keys, count);
   }
 
@@ -148,18 +151,25 @@ export class StateTable {
    * table.
    */
   tagOf(key: Uint32Array, offset = 0): number {
-    const hash = hashOf(key, offset, this.words);
+    const hash = hashOf(key, offset, this.wordsPerState);
     const segmentId = this.segmentAt(hash);
-    const slotOffset = this.find(segmentId, this.slotAt(segmentId, hash) * this.words, key, offset);
-    return slotOffset < 0 ? 0 : this.data[segmentId]![slotOffset + this.words - 1]! >>> LEVEL_SHIFT;
+    const slotOffset = this.find(
+      segmentId,
+      this.slotAt(segmentId, hash) * this.wordsPerState,
+      key,
+      offset,
+    );
+    return slotOffset < 0
+      ? 0
+      : this.segmentArrays[segmentId]![slotOffset + this.wordsPerState - 1]! >>> LEVEL_SHIFT;
   }
 
   /** Calls `visit` with every stored state. The last word of each state includes its level tag. */
   forEach(visit: (data: Uint32Array, offset: number) => void): void {
-    const { words } = this;
-    for (const data of this.data) {
-      for (let offset = 0; offset < data.length; offset += words)
-        if (!this.isFree(data[offset + words - 1]!)) visit(data, offset);
+    const { wordsPerState } = this;
+    for (const data of this.segmentArrays) {
+      for (let offset = 0; offset < data.length; offset += wordsPerState)
+        if (!this.isSlotFree(data[offset + wordsPerState - 1]!)) visit(data, offset);
     }
   }
 
@@ -167,65 +177,83 @@ export class StateTable {
    * Returns whether a hash-table slot, given its last word, can be overwritten: the slot is empty
    * or holds a state of an old level that is no longer needed.
    */
-  private isFree(lastWord: number): boolean {
+  private isSlotFree(lastWord: number): boolean {
     return this.forgetsOldLevels
-      ? lastWord >>> LEVEL_SHIFT !== this.tag
+      ? lastWord >>> LEVEL_SHIFT !== this.currentLevelTag
       : lastWord >>> LEVEL_SHIFT === 0;
   }
 
   private segmentAt(hash: number): number {
-    return this.directory[(hash >>> 1) >>> (31 - this.depth)]!;
+    return this.directory[(hash >>> 1) >>> (31 - this.directoryBits)]!;
   }
 
   private slotAt(segmentId: number, hash: number): number {
-    return ((hash >>> 0) * this.scale[segmentId]! - this.firstSlot[segmentId]!) | 0;
+    return ((hash >>> 0) * this.slotsPerHashValue[segmentId]! - this.firstSlot[segmentId]!) | 0;
   }
 
   private prefetch(keys: Uint32Array, count: number): void {
-    const { data, segmentOf, slotOf, words, directory, scale, firstSlot } = this;
-    const shift = 31 - this.depth;
+    const {
+      segmentArrays,
+      batchSegmentIds,
+      batchSlotIndices,
+      wordsPerState,
+      directory,
+      slotsPerHashValue,
+      firstSlot,
+    } = this;
+    const shift = 31 - this.directoryBits;
     let sum = 0;
     for (let i = 0; i < count; i++) {
       const hash =
-        words === 2 ? hashPair(keys[i * 2]!, keys[i * 2 + 1]!) : hashOf(keys, i * words, words);
+        wordsPerState === 2
+          ? hashPair(keys[i * 2]!, keys[i * 2 + 1]!)
+          : hashOf(keys, i * wordsPerState, wordsPerState);
       const segmentId = directory[(hash >>> 1) >>> shift]!;
-      const slot = ((hash >>> 0) * scale[segmentId]! - firstSlot[segmentId]!) | 0;
-      segmentOf[i] = segmentId;
-      slotOf[i] = slot * words;
+      const slot = ((hash >>> 0) * slotsPerHashValue[segmentId]! - firstSlot[segmentId]!) | 0;
+      batchSegmentIds[i] = segmentId;
+      batchSlotIndices[i] = slot * wordsPerState;
     }
     // The prefetching reads have their own loop, because a shorter loop lets more cache misses
     // overlap.
-    for (let i = 0; i < count; i++) sum = (sum + data[segmentOf[i]!]![slotOf[i]!]!) | 0;
+    for (let i = 0; i < count; i++)
+      sum = (sum + segmentArrays[batchSegmentIds[i]!]![batchSlotIndices[i]!]!) | 0;
     this.prefetchSum = sum;
   }
 
   /**
    * The fast path for inserting two-word states. visited.test.ts compares it with `addWideStates`.
    */
-  private addPairs(keys: Uint32Array, count: number, newIndices: Int32Array): number {
-    const { segmentOf, slotOf, epoch, data, forgetsOldLevels, tag } = this;
-    const tagBits = tag << LEVEL_SHIFT;
+  private addTwoWordStates(keys: Uint32Array, count: number, newIndices: Int32Array): number {
+    const {
+      batchSegmentIds,
+      batchSlotIndices,
+      resizeCount,
+      segmentArrays,
+      forgetsOldLevels,
+      currentLevelTag,
+    } = this;
+    const tagBits = currentLevelTag << LEVEL_SHIFT;
     let addedCount = 0;
     for (let i = 0; i < count; i++) {
       const firstWord = keys[i * 2]!;
       const secondWord = keys[i * 2 + 1]!;
-      if (epoch !== this.epoch) this.locate(i, hashPair(firstWord, secondWord));
-      let slots = data[segmentOf[i]!]!;
-      let offset = slotOf[i]!;
+      if (resizeCount !== this.resizeCount) this.locate(i, hashPair(firstWord, secondWord));
+      let slots = segmentArrays[batchSegmentIds[i]!]!;
+      let offset = batchSlotIndices[i]!;
       for (;;) {
         if (offset >= slots.length) {
-          this.grow(segmentOf[i]!);
+          this.grow(batchSegmentIds[i]!);
           this.locate(i, hashPair(firstWord, secondWord));
-          slots = data[segmentOf[i]!]!;
-          offset = slotOf[i]!;
+          slots = segmentArrays[batchSegmentIds[i]!]!;
+          offset = batchSlotIndices[i]!;
         }
         const lastWord = slots[offset + 1]!;
         const storedTag = lastWord >>> LEVEL_SHIFT;
-        if (storedTag === 0 || (forgetsOldLevels && storedTag !== tag)) {
+        if (storedTag === 0 || (forgetsOldLevels && storedTag !== currentLevelTag)) {
           slots[offset] = firstWord;
           slots[offset + 1] = secondWord | tagBits;
           newIndices[addedCount++] = i;
-          this.recordInsertion(segmentOf[i]!);
+          this.recordInsertion(batchSegmentIds[i]!);
           break;
         }
         if (slots[offset] === firstWord && (lastWord & STATE_MASK) === secondWord) break;
@@ -241,31 +269,33 @@ export class StateTable {
     if (++segment.count > segment.slots * MAX_LOAD_FACTOR) this.grow(segmentId);
   }
 
-  private addWide(keys: Uint32Array, count: number, newIndices: Int32Array): number {
-    const { words, epoch, data, segmentOf, slotOf } = this;
+  private addWideStates(keys: Uint32Array, count: number, newIndices: Int32Array): number {
+    const { wordsPerState, resizeCount, segmentArrays, batchSegmentIds, batchSlotIndices } = this;
     let addedCount = 0;
     for (let i = 0; i < count; i++) {
-      if (epoch !== this.epoch) this.locate(i, hashOf(keys, i * words, words));
-      let offset = this.find(segmentOf[i]!, slotOf[i]!, keys, i * words);
+      if (resizeCount !== this.resizeCount)
+        this.locate(i, hashOf(keys, i * wordsPerState, wordsPerState));
+      let offset = this.find(batchSegmentIds[i]!, batchSlotIndices[i]!, keys, i * wordsPerState);
       while (offset < 0) {
-        this.grow(segmentOf[i]!);
-        this.locate(i, hashOf(keys, i * words, words));
-        offset = this.find(segmentOf[i]!, slotOf[i]!, keys, i * words);
+        this.grow(batchSegmentIds[i]!);
+        this.locate(i, hashOf(keys, i * wordsPerState, wordsPerState));
+        offset = this.find(batchSegmentIds[i]!, batchSlotIndices[i]!, keys, i * wordsPerState);
       }
-      const slots = data[segmentOf[i]!]!;
-      if (!this.isFree(slots[offset + words - 1]!)) continue;
-      for (let word = 0; word < words; word++) slots[offset + word] = keys[i * words + word]!;
-      slots[offset + words - 1]! |= this.tag << LEVEL_SHIFT;
+      const slots = segmentArrays[batchSegmentIds[i]!]!;
+      if (!this.isSlotFree(slots[offset + wordsPerState - 1]!)) continue;
+      for (let word = 0; word < wordsPerState; word++)
+        slots[offset + word] = keys[i * wordsPerState + word]!;
+      slots[offset + wordsPerState - 1]! |= this.currentLevelTag << LEVEL_SHIFT;
       newIndices[addedCount++] = i;
-      this.recordInsertion(segmentOf[i]!);
+      this.recordInsertion(batchSegmentIds[i]!);
     }
     this.size += addedCount;
     return addedCount;
   }
 
   private locate(i: number, hash: number): void {
-    this.segmentOf[i] = this.segmentAt(hash);
-    this.slotOf[i] = this.slotAt(this.segmentOf[i], hash) * this.words;
+    this.batchSegmentIds[i] = this.segmentAt(hash);
+    this.batchSlotIndices[i] = this.slotAt(this.batchSegmentIds[i], hash) * this.wordsPerState;
   }
 
   /**
@@ -273,14 +303,14 @@ export class StateTable {
    * linear probing runs past the end of the segment.
    */
   private find(segmentId: number, start: number, keys: Uint32Array, keyOffset: number): number {
-    const { words } = this;
-    const data = this.data[segmentId]!;
-    for (let offset = start; offset < data.length; offset += words) {
-      if (this.isFree(data[offset + words - 1]!)) return offset;
+    const { wordsPerState } = this;
+    const data = this.segmentArrays[segmentId]!;
+    for (let offset = start; offset < data.length; offset += wordsPerState) {
+      if (this.isSlotFree(data[offset + wordsPerState - 1]!)) return offset;
       let word = 0;
-      while (word < words - 1 && data[offset + word] === keys[keyOffset + word]) word++;
+      while (word < wordsPerState - 1 && data[offset + word] === keys[keyOffset + word]) word++;
       if (
-        word === words - 1 &&
+        word === wordsPerState - 1 &&
         ((data[offset + word]! ^ keys[keyOffset + word]!) & STATE_MASK) === 0
       )
         return offset;
@@ -289,26 +319,26 @@ export class StateTable {
   }
 
   private createSegment(slots: number, depth: number, prefix: number): Segment {
-    const data = new Uint32Array(this.allocate((slots + OVERFLOW_SLOTS) * this.words * 4));
+    const data = new Uint32Array(this.allocate((slots + OVERFLOW_SLOTS) * this.wordsPerState * 4));
     this.bytes += data.byteLength;
     return { data, slots, depth, prefix, count: 0 };
   }
 
   private setSegment(segmentId: number, segment: Segment): void {
     this.segments[segmentId] = segment;
-    this.data[segmentId] = segment.data;
-    if (segmentId >= this.scale.length)
-      [this.scale, this.firstSlot] = [
-        withDoubledCapacity(this.scale),
+    this.segmentArrays[segmentId] = segment.data;
+    if (segmentId >= this.slotsPerHashValue.length)
+      [this.slotsPerHashValue, this.firstSlot] = [
+        withDoubledCapacity(this.slotsPerHashValue),
         withDoubledCapacity(this.firstSlot),
       ];
-    this.scale[segmentId] = (segment.slots * 2 ** segment.depth) / HASH_RANGE;
+    this.slotsPerHashValue[segmentId] = (segment.slots * 2 ** segment.depth) / HASH_RANGE;
     this.firstSlot[segmentId] = segment.prefix * segment.slots;
   }
 
   /** Enlarges a segment of the hash table, or splits it in two. */
   private grow(segmentId: number): void {
-    this.epoch++;
+    this.resizeCount++;
     const oldSegment = this.segments[segmentId]!;
     const slots = Math.ceil(
       oldSegment.slots * (this.bytes < SMALL_TABLE_BYTES ? 2 : GROWTH_FACTOR),
@@ -334,7 +364,7 @@ export class StateTable {
       this.segments.length,
       this.copySegment(oldSegment, halfSlots, depth, oldSegment.prefix * 2 + 1),
     );
-    this.depth = Math.max(this.depth, depth);
+    this.directoryBits = Math.max(this.directoryBits, depth);
     this.rebuildDirectory();
   }
 
@@ -343,13 +373,17 @@ export class StateTable {
     for (;;) {
       const segment = this.createSegment(slots, depth, prefix);
       segment.count =
-        this.words === 2
-          ? rehashTwoWordStates(oldSegment.data, segment, this.forgetsOldLevels ? this.tag : 0)
+        this.wordsPerState === 2
+          ? rehashTwoWordStates(
+              oldSegment.data,
+              segment,
+              this.forgetsOldLevels ? this.currentLevelTag : 0,
+            )
           : rehashWideStates(
               oldSegment.data,
               segment,
-              this.forgetsOldLevels ? this.tag : 0,
-              this.words,
+              this.forgetsOldLevels ? this.currentLevelTag : 0,
+              this.wordsPerState,
             );
       if (segment.count >= 0) return segment;
       this.bytes -= segment.data.byteLength;
@@ -358,9 +392,9 @@ export class StateTable {
   }
 
   private rebuildDirectory(): void {
-    this.directory = new Int32Array(2 ** this.depth);
+    this.directory = new Int32Array(2 ** this.directoryBits);
     for (const [segmentId, { depth, prefix }] of this.segments.entries()) {
-      const copies = 2 ** (this.depth - depth);
+      const copies = 2 ** (this.directoryBits - depth);
       this.directory.fill(segmentId, prefix * copies, (prefix + 1) * copies);
     }
   }

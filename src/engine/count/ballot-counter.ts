@@ -40,7 +40,7 @@ export type ClaimWork = () => boolean;
 
 /** The messages that leaders have sent in the ballots counted so far. */
 interface LeaderChoices {
-  readonly bits: number;
+  readonly sentMessageMask: number;
   /** The number of distinct values proposed. */
   readonly distinctValues: number;
   /** The number of enabled proposals, summed over all ballots. */
@@ -58,7 +58,7 @@ interface BranchBudget {
 
 export class BallotCounter {
   private readonly result: CountTotals;
-  private readonly mergesValues: boolean;
+  private readonly usesValueSymmetry: boolean;
   private doneFraction = 0;
   /** The number of states counted so far, without acceptor symmetry. */
   statesSoFar = 0;
@@ -69,7 +69,7 @@ export class BallotCounter {
    */
   constructor(
     private readonly space: StateSpace,
-    private readonly order: BallotOrder,
+    private readonly ballotOrder: BallotOrder,
     private readonly proposalOracles: readonly ProposalOracle[],
     private readonly checks: readonly StateCheck[],
     private readonly cycleLengths: CycleLengths,
@@ -80,12 +80,12 @@ export class BallotCounter {
     // class of that acceptor's state. Give up if the number could exceed the range of exact
     // integers.
     if (
-      Math.max(...order.stages.map(({ rows }) => rows.length)) ** cycleLengths.length >
+      Math.max(...ballotOrder.stages.map(({ rows }) => rows.length)) ** cycleLengths.length >
       Number.MAX_SAFE_INTEGER
     )
       throw new UncountableError();
     const lengthCount = 2 * ballots * space.tables.length + 1;
-    this.mergesValues = space.canonical.appliedSymmetries.values;
+    this.usesValueSymmetry = space.canonicalizer.appliedSymmetries.values;
     const maxDegree = actions.length * space.tables.length + ballots * (values + 1);
     this.result = {
       states: new Float64Array(lengthCount + 2 * ballots),
@@ -100,11 +100,11 @@ export class BallotCounter {
    */
   *totals(): Generator<CountProgress, CountTotals> {
     const initialCounts = this.createCounts(0, 1);
-    initialCounts.add(new Int32Array(this.cycleLengths.length).fill(this.order.start), 0, 1);
+    initialCounts.add(new Int32Array(this.cycleLengths.length).fill(this.ballotOrder.start), 0, 1);
     yield* this.countFromBallot(
       0,
       initialCounts,
-      { bits: 0, distinctValues: 0, enabledProposals: 0 },
+      { sentMessageMask: 0, distinctValues: 0, enabledProposals: 0 },
       { workFraction: 1, bytes: 0 },
     );
     return this.result;
@@ -113,7 +113,7 @@ export class BallotCounter {
   private createCounts(stage: number, lengthCount: number): MultisetCounts {
     return new MultisetCounts(
       this.cycleLengths,
-      this.order.stages[stage]!.rows.length,
+      this.ballotOrder.stages[stage]!.rows.length,
       lengthCount,
     );
   }
@@ -134,9 +134,9 @@ export class BallotCounter {
       yield { done: this.doneFraction, bytes };
       return;
     }
-    if (ballot === ballots - 1) this.runChecks(stateCounts, leaderChoices.bits);
+    if (ballot === ballots - 1) this.runChecks(stateCounts, leaderChoices.sentMessageMask);
     const [prepare, accept] = [2 * ballot, 2 * ballot + 1];
-    const valueOptions = this.mergesValues
+    const valueOptions = this.usesValueSymmetry
       ? Math.min(leaderChoices.distinctValues + 1, values)
       : values;
     const childBudget = (extraBytes: number, branchCount = 1): BranchBudget => ({
@@ -145,21 +145,25 @@ export class BallotCounter {
     });
     yield* this.countFromBallot(
       ballot + 1,
-      this.applyStage(accept, this.applyStage(prepare, stateCounts, null), null),
+      this.deliverToAcceptorSubsets(
+        accept,
+        this.deliverToAcceptorSubsets(prepare, stateCounts, null),
+        null,
+      ),
       leaderChoices,
       childBudget(0),
     );
-    const preparedCounts = this.applyStage(prepare, stateCounts, 0);
+    const preparedCounts = this.deliverToAcceptorSubsets(prepare, stateCounts, 0);
     if (preparedCounts.total > Number.MAX_SAFE_INTEGER) throw new UncountableError();
-    const bitsWithPrepare = leaderChoices.bits | (1 << ballot);
+    const bitsWithPrepare = leaderChoices.sentMessageMask | (1 << ballot);
     const proposableMasks = this.proposableValues(
       ballot,
       preparedCounts,
-      leaderChoices.bits >>> ballots,
+      leaderChoices.sentMessageMask >>> ballots,
     );
     const proposalCounts = [...new Set(proposableMasks.map(popCount))];
     for (const enabledProposals of proposalCounts) {
-      const nextCounts = this.applyStage(
+      const nextCounts = this.deliverToAcceptorSubsets(
         accept,
         preparedCounts,
         null,
@@ -170,14 +174,14 @@ export class BallotCounter {
         nextCounts,
         {
           ...leaderChoices,
-          bits: bitsWithPrepare,
+          sentMessageMask: bitsWithPrepare,
           enabledProposals: leaderChoices.enabledProposals + enabledProposals,
         },
         childBudget(preparedCounts.bytes, proposalCounts.length),
       );
     }
     for (let value = 0; value < valueOptions; value++) {
-      const nextCounts = this.applyStage(
+      const nextCounts = this.deliverToAcceptorSubsets(
         accept,
         preparedCounts,
         value,
@@ -188,7 +192,7 @@ export class BallotCounter {
         nextCounts,
         {
           ...leaderChoices,
-          bits: bitsWithPrepare | (1 << (ballots + ballot * values + value)),
+          sentMessageMask: bitsWithPrepare | (1 << (ballots + ballot * values + value)),
           distinctValues: Math.max(leaderChoices.distinctValues, value + 1),
         },
         childBudget(preparedCounts.bytes),
@@ -201,13 +205,13 @@ export class BallotCounter {
    * every possible subset of the acceptors. If `input` is null, no message is delivered.
    * `isFollowed` selects, by index, the entries of `stateCounts` to include.
    */
-  private applyStage(
+  private deliverToAcceptorSubsets(
     stage: number,
     stateCounts: MultisetCounts,
     input: number | null,
     isFollowed?: (index: number) => boolean,
   ): MultisetCounts {
-    const { classIfSkipped, classIfTaken } = this.order.stages[stage]!;
+    const { classIfSkipped, classIfTaken } = this.ballotOrder.stages[stage]!;
     const classIfReceived = classIfTaken.map((targets) => (input === null ? -1 : targets[input]!));
     const nextCounts = this.createCounts(
       stage + 1,
@@ -218,7 +222,7 @@ export class BallotCounter {
       classIfSkipped,
       classIfReceived,
       (slot, classes, addedMessages, multiplicity) =>
-        nextCounts.addFrom(stateCounts, slot, classes, addedMessages, multiplicity),
+        nextCounts.addHistogramFrom(stateCounts, slot, classes, addedMessages, multiplicity),
     );
     let index = 0;
     stateCounts.forEach((classList, slot) => {
@@ -236,7 +240,7 @@ export class BallotCounter {
     stateCounts: MultisetCounts,
     proposals: number,
   ): number[] {
-    const { rows } = this.order.stages[2 * ballot + 1]!;
+    const { rows } = this.ballotOrder.stages[2 * ballot + 1]!;
     const oracle = this.proposalOracles[ballot]!;
     const promiseCounts = new Int32Array(oracle.classCount);
     const proposableMasks: number[] = [];
@@ -254,7 +258,7 @@ export class BallotCounter {
   }
 
   private runChecks(stateCounts: MultisetCounts, sentMessages: number): void {
-    const { rows } = this.order.stages[2 * this.space.inputs.ballots - 2]!;
+    const { rows } = this.ballotOrder.stages[2 * this.space.inputs.ballots - 2]!;
     if (this.checks.length === 0) return;
     stateCounts.forEach((classList) => {
       if (
@@ -271,23 +275,24 @@ export class BallotCounter {
 
   private addToTotals(
     stateCounts: MultisetCounts,
-    { bits: sentMessages, enabledProposals }: LeaderChoices,
+    { sentMessageMask: sentMessages, enabledProposals }: LeaderChoices,
   ): void {
     const {
       cycleLengths,
-      order: { stages },
+      ballotOrder: { stages },
       space: { tables, inputs },
       result: { states, counts, degrees },
     } = this;
     const { rows } = stages.at(-1)!;
     const messages = popCount(sentMessages);
-    const unsentPrepares = inputs.ballots - popCount(sentMessages & inputs.prepares);
+    const unsentPrepares = inputs.ballots - popCount(sentMessages & inputs.prepareMask);
     stateCounts.forEach((classList, slot) => {
-      const stateCount = stateCounts.addTo(states, slot, messages);
+      const stateCount = stateCounts.addToHistogram(states, slot, messages);
       let degree = unsentPrepares + enabledProposals;
       for (let position = 0; position < classList.length; position++) {
         for (
-          let pendingInputs = tables[0]!.changes[rows[classList[position]!]!]! & sentMessages;
+          let pendingInputs =
+            tables[0]!.stateChangingInputs[rows[classList[position]!]!]! & sentMessages;
           pendingInputs !== 0;
           pendingInputs &= pendingInputs - 1
         ) {

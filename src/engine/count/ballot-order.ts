@@ -89,15 +89,15 @@ export function buildBallotOrder(
       const classIfTaken = isEnd
         ? []
         : inputsOfStage(inputs, stage).map((input) =>
-            (table.changes[row]! >>> input) & 1
-              ? nextClassOf.get(table.next[row * inputs.actions.length + input]!)!
+            (table.stateChangingInputs[row]! >>> input) & 1
+              ? nextClassOf.get(table.transitionTargets[row * inputs.actions.length + input]!)!
               : -1,
           );
       // Two acceptor states are equivalent only if they have the same observable behaviour. After
       // the last ballot, they must enable the same steps. Before an accept, they must have sent the
       // same promises to the ballot's leader.
       const observation = isEnd
-        ? table.changes[row]!
+        ? table.stateChangingInputs[row]!
         : stage % 2 === 1
           ? leader.promiseClassOf((stage >> 1) + 1, 0, row)
           : 0;
@@ -122,7 +122,7 @@ export function buildBallotOrder(
  * affects the resulting state.
  */
 function findRowsByStage(
-  { rows, next, changes }: MachineTable,
+  { rows, transitionTargets, stateChangingInputs }: MachineTable,
   inputs: InputAlphabet,
   startRow: number,
 ): number[][] | null {
@@ -139,8 +139,8 @@ function findRowsByStage(
     const stageRows = [...rowsByStage[stage]!];
     for (const row of rowsByStage[stage]!) {
       for (const input of inputsOfStage(inputs, stage)) {
-        if (((changes[row]! >>> input) & 1) === 0) continue;
-        const nextRow = next[row * inputCount + input]!;
+        if (((stateChangingInputs[row]! >>> input) & 1) === 0) continue;
+        const nextRow = transitionTargets[row * inputCount + input]!;
         if (inputSets[nextRow] !== unreachedMarker) return null;
         inputSets[nextRow] = inputSets[row]! | (1 << input);
         stageRows.push(nextRow);
@@ -150,8 +150,10 @@ function findRowsByStage(
   }
   const isClosed = (row: number): boolean =>
     everyInput(
-      changes[row]!,
-      (input) => inputSets[next[row * inputCount + input]!] === (inputSets[row]! | (1 << input)),
+      stateChangingInputs[row]!,
+      (input) =>
+        inputSets[transitionTargets[row * inputCount + input]!] ===
+        (inputSets[row]! | (1 << input)),
     );
   return inputSets.includes(unreachedMarker) || !rows.every((_, row) => isClosed(row))
     ? null
@@ -168,20 +170,21 @@ function findRowsByStage(
  * - In a ballot with a vote, exactly the voted proposals are settled.
  */
 function isRowCountable(
-  { next, changes, votes, settled, violatingInputs }: MachineTable,
+  { transitionTargets, stateChangingInputs, votes, settled, violatingInputs }: MachineTable,
   inputs: InputAlphabet,
   leader: LeaderTable,
   row: number,
 ): boolean {
-  const { ballots, values, spontaneous, actions } = inputs;
-  if ((changes[row]! & spontaneous) !== 0 || violatingInputs[row] !== 0) return false;
+  const { ballots, values, spontaneousInputMask, actions } = inputs;
+  if ((stateChangingInputs[row]! & spontaneousInputMask) !== 0 || violatingInputs[row] !== 0)
+    return false;
   for (let ballot = 0; ballot < ballots; ballot++) {
     const ballotMask = ((1 << values) - 1) << (ballot * values);
     const ballotVotes = votes[row]! & ballotMask;
     if (ballotVotes !== 0 && (settled[row]! & ballotMask) !== ballotVotes) return false;
   }
-  return everyInput(changes[row]!, (input) => {
-    const nextRow = next[row * actions.length + input]!;
+  return everyInput(stateChangingInputs[row]!, (input) => {
+    const nextRow = transitionTargets[row * actions.length + input]!;
     const vote = input < ballots ? 0 : 1 << (input - ballots);
     const isSeenByOtherLeader = leader.ballots.some(
       (_, ballot) =>

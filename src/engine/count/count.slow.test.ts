@@ -30,7 +30,7 @@ function exploreByCounting(protocol: Synod, options: ExploreOptions = {}): Explo
 function exploreBySweeping(protocol: Synod, options: ExploreOptions = {}): Exploration {
   const plan = planExploration(protocol, options);
   const sweeper = new Sweep(plan.space, plan.goal, planSweepLayout(plan.space, Infinity)!);
-  return buildExploration(plan, sweeper.combine([runToCompletion(sweeper.run())]));
+  return buildExploration(plan, sweeper.combineThreadResults([runToCompletion(sweeper.run())]));
 }
 
 /**
@@ -39,7 +39,6 @@ function exploreBySweeping(protocol: Synod, options: ExploreOptions = {}): Explo
  */
 const withoutMemoryUse = ({ bytes: _, ...exploration }: Exploration): unknown => exploration;
 const SYMMETRIES = ['none', 'acceptors', 'values', 'full'] as const;
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 describe('counting agrees with the search', () => {
   it.each([
@@ -67,19 +66,16 @@ describe('counting agrees with the search', () => {
     [3, 2, 2],
     [2, 3, 2],
   ] as const;
-  it.each(MUTANTS.filter((_, index) => RUN_SLOW_TESTS || index % 3 === 0).map(({ id }) => id))(
-    'for mutant %s, unless it cannot be counted',
-    (id) => {
-      for (const [acceptors, ballots, values] of bounds) {
-        const protocol = synodWith(mutantNamed(id)!, acceptors, ballots, values);
-        const countResult = exploreByCounting(protocol);
-        if (countResult !== null)
-          expect(withoutMemoryUse(countResult)).toEqual(
-            withoutMemoryUse(explore(protocol, { sweep: false })),
-          );
-      }
-    },
-  );
+  it.each(MUTANTS.map(({ id }) => id))('for mutant %s, unless it cannot be counted', (id) => {
+    for (const [acceptors, ballots, values] of bounds) {
+      const protocol = synodWith(mutantNamed(id)!, acceptors, ballots, values);
+      const countResult = exploreByCounting(protocol);
+      if (countResult !== null)
+        expect(withoutMemoryUse(countResult)).toEqual(
+          withoutMemoryUse(explore(protocol, { sweep: false })),
+        );
+    }
+  });
 
   it('with flexible quorums and any leader and acceptor of the catalogue (A=3 B=2 V=2)', () => {
     const machines = [
@@ -116,7 +112,7 @@ describe('counting agrees with the search', () => {
         );
       }),
       {
-        numRuns: RUN_SLOW_TESTS ? 1000 : 100,
+        numRuns: 1000,
         examples: [
           [
             {
@@ -157,7 +153,7 @@ describe('counts of large spaces', () => {
    */
   it.each([
     [5, 4, 2, 226_489_358_465, 1_001_028_437],
-    ...(RUN_SLOW_TESTS ? [[5, 5, 2, 124_241_900_268_705, 526_133_751_351] as const] : []),
+    [5, 5, 2, 124_241_900_268_705, 526_133_751_351] as const,
   ] as const)(
     'match an independent calculation when too large to enumerate (A=%i B=%i V=%i)',
     (acceptors, ballots, values, statesWithoutSymmetry, statesWithSymmetry) => {
@@ -170,7 +166,7 @@ describe('counts of large spaces', () => {
     },
   );
 
-  it.runIf(RUN_SLOW_TESTS).each([
+  it.each([
     [4, 4, 2],
     [3, 4, 3],
     [5, 3, 2],

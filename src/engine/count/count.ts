@@ -67,8 +67,8 @@ export function* countShare(
     const checks = properties
       .filter((property) => property.kind === 'state' && !isInCombinedCheck(space, property))
       .map((property) => freshBallotCheck(space, property));
-    const order = findBallotOrder(space);
-    if (order === null || disjointQuorums(space.protocol.quorums) !== null) return null;
+    const ballotOrder = findBallotOrder(space);
+    if (ballotOrder === null || disjointQuorums(space.protocol.quorums) !== null) return null;
     const proposalOracles = Array.from(
       { length: space.inputs.ballots },
       (_, index) => new ProposalOracle(space, index + 1),
@@ -79,7 +79,7 @@ export function* countShare(
     return yield* countByCycleType(
       space,
       {
-        order,
+        ballotOrder,
         proposalOracles,
         checks: checks.filter((check) => check !== ALWAYS_HOLDS),
         maxBytes,
@@ -103,17 +103,17 @@ function findBallotOrder({
   inputs,
   tables,
   leader,
-  isGraded,
-  reduced,
+  addsOneMessagePerStep,
+  appliedReductions,
   start,
 }: StateSpace): BallotOrder | null {
   const [table] = tables;
   const isSupported =
-    isGraded &&
-    reduced === null &&
+    addsOneMessagePerStep &&
+    appliedReductions === null &&
     inputs.slots === 1 &&
     inputs.anyProposalBits === 0 &&
-    inputs.learn === 0 &&
+    inputs.learnInputMask === 0 &&
     protocol.quorums.symmetric &&
     protocol.quorums.inForce === undefined;
   if (
@@ -165,8 +165,8 @@ function findWitness(
     sentMessages |= 1 << bit;
     length++;
     for (const [acceptor, row] of rows.entries()) {
-      if (((tables[acceptor]!.changes[row]! >>> bit) & 1) === 0) continue;
-      rows[acceptor] = tables[acceptor]!.next[row * inputs.actions.length + bit]!;
+      if (((tables[acceptor]!.stateChangingInputs[row]! >>> bit) & 1) === 0) continue;
+      rows[acceptor] = tables[acceptor]!.transitionTargets[row * inputs.actions.length + bit]!;
       length++;
     }
     return check(sentMessages, rows);
@@ -187,21 +187,21 @@ function findWitness(
 }
 
 interface CountPlan {
-  readonly order: BallotOrder;
+  readonly ballotOrder: BallotOrder;
   readonly proposalOracles: readonly ProposalOracle[];
   readonly checks: readonly StateCheck[];
   readonly maxBytes: number;
   readonly claimWork: ClaimWork;
 }
 
-const cycleTypesOf = ({ tables, canonical }: StateSpace) =>
-  cycleTypes(tables.length).slice(0, canonical.appliedSymmetries.acceptors ? undefined : 1);
+const cycleTypesOf = ({ tables, canonicalizer }: StateSpace) =>
+  cycleTypes(tables.length).slice(0, canonicalizer.appliedSymmetries.acceptors ? undefined : 1);
 const totalPermutations = (types: readonly CycleType[]): bigint =>
   types.reduce((sum, { permutationCount }) => sum + permutationCount, 0n);
 
 function* countByCycleType(
   space: StateSpace,
-  { order, proposalOracles, checks, maxBytes, claimWork }: CountPlan,
+  { ballotOrder, proposalOracles, checks, maxBytes, claimWork }: CountPlan,
   findings: readonly SearchFinding[],
 ): Generator<Progress, PartialCount> {
   const types = cycleTypesOf(space);
@@ -211,7 +211,7 @@ function* countByCycleType(
   for (const [index, { cycleLengths, permutationCount }] of types.entries()) {
     const counter = new BallotCounter(
       space,
-      order,
+      ballotOrder,
       proposalOracles,
       index === 0 ? checks : [],
       cycleLengths,

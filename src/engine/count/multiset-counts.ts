@@ -30,7 +30,7 @@ export class MultisetCounts {
    * histogram for each combination of acceptor states, up to equivalence.
    */
   private sums = new Float64Array(0);
-  private readonly sorted: Int32Array;
+  private readonly sortedClassIds: Int32Array;
 
   /**
    * `classCount` is the number of equivalence classes of acceptor states. `lengthCount` is an
@@ -41,15 +41,15 @@ export class MultisetCounts {
     private readonly classCount: number,
     readonly lengthCount: number,
   ) {
-    this.sorted = new Int32Array(cycleLengths.length);
+    this.sortedClassIds = new Int32Array(cycleLengths.length);
   }
 
   /**
    * Returns the offset in `sums` of the histogram for `classList`, which holds the equivalence
    * class of each acceptor's state. Allocates the histogram if needed.
    */
-  private slotOf(classList: Int32Array): number {
-    const { cycleLengths, classCount, lengthCount, slots, sorted } = this;
+  private histogramOffsetOf(classList: Int32Array): number {
+    const { cycleLengths, classCount, lengthCount, slots, sortedClassIds } = this;
     for (let position = 0; position < classList.length; position++) {
       const classId = classList[position]!;
       let index = position;
@@ -57,15 +57,15 @@ export class MultisetCounts {
         ;
         index > 0 &&
         cycleLengths[index] === cycleLengths[index - 1] &&
-        classId < sorted[index - 1]!;
+        classId < sortedClassIds[index - 1]!;
         index--
       )
-        sorted[index] = sorted[index - 1]!;
-      sorted[index] = classId;
+        sortedClassIds[index] = sortedClassIds[index - 1]!;
+      sortedClassIds[index] = classId;
     }
     let key = 0;
     for (let position = 0; position < classList.length; position++)
-      key = key * classCount + sorted[position]!;
+      key = key * classCount + sortedClassIds[position]!;
     let slot = slots.get(key);
     if (slot === undefined) {
       slots.set(key, (slot = slots.size * lengthCount));
@@ -79,7 +79,7 @@ export class MultisetCounts {
   }
 
   add(classList: Int32Array, messageCount: number, states: number): void {
-    const target = this.slotOf(classList) + messageCount;
+    const target = this.histogramOffsetOf(classList) + messageCount;
     this.sums[target]! += states;
   }
 
@@ -87,14 +87,14 @@ export class MultisetCounts {
    * Adds the histogram at `sourceSlot` of another table to the histogram of `classList`, shifted by
    * `addedMessages` and multiplied by `multiplicity`.
    */
-  addFrom(
+  addHistogramFrom(
     source: MultisetCounts,
     sourceSlot: number,
     classList: Int32Array,
     addedMessages: number,
     multiplicity: number,
   ): void {
-    const target = this.slotOf(classList) + addedMessages;
+    const target = this.histogramOffsetOf(classList) + addedMessages;
     const { sums } = this;
     const { sums: states, lengthCount } = source;
     for (let length = 0; length < lengthCount; length++)
@@ -121,7 +121,7 @@ export class MultisetCounts {
    * Adds the histogram at offset `slot` to the histogram `states`, shifted by `extraMessages`.
    * Returns the number of states added.
    */
-  addTo(states: Float64Array, slot: number, extraMessages: number): number {
+  addToHistogram(states: Float64Array, slot: number, extraMessages: number): number {
     const { sums, lengthCount } = this;
     let slotTotal = 0;
     for (let messageCount = 0; messageCount < lengthCount; messageCount++) {

@@ -41,14 +41,14 @@ export class ProposalOracle {
    * voted for, or can no longer vote on, in every state of the group.
    */
   private readonly representativeRows: number[] = [];
-  private readonly settled: number[] = [];
+  private readonly settledProposalsByClass: number[] = [];
   /**
    * The ways in which this ballot's prepare message can change the promises that an acceptor has
    * sent. Each pair is [new id, old id], where an id identifies one set of promises.
    */
-  private readonly classChanges: (readonly [number, number])[];
-  private readonly allowedCache = new Map<number, number>();
-  private readonly safeKeys = new Set<number>();
+  private readonly promiseClassTransitions: (readonly [number, number])[];
+  private readonly allowedValuesCache = new Map<number, number>();
+  private readonly safeProposalKeys = new Set<number>();
   private readonly settledByQuorum: MaskCombiner;
 
   constructor(
@@ -62,25 +62,29 @@ export class ProposalOracle {
       if (!classIds.has(promiseKey)) {
         classIds.set(promiseKey, this.representativeRows.length);
         this.representativeRows.push(row);
-        this.settled.push(-1);
+        this.settledProposalsByClass.push(-1);
       }
-      this.settled[classIds.get(promiseKey)!]! &= table.settled[row]!;
+      this.settledProposalsByClass[classIds.get(promiseKey)!]! &= table.settled[row]!;
       return classIds.get(promiseKey)!;
     });
     this.classCount = this.representativeRows.length;
-    this.classChanges = this.findClassChanges(table);
+    this.promiseClassTransitions = this.findClassChanges(table);
     this.settledByQuorum = bitsInQuorum(space.protocol.quorums.phase1, space.tables.length);
     if (this.classCount * Math.log2(space.tables.length + 1) > 48) throw new UncountableError();
   }
 
-  private findClassChanges({ rows, changes, next }: MachineTable): (readonly [number, number])[] {
+  private findClassChanges({
+    rows,
+    stateChangingInputs,
+    transitionTargets,
+  }: MachineTable): (readonly [number, number])[] {
     const { actions } = this.space.inputs;
     const prepare = this.ballot - 1;
     const pairs = new Map<string, readonly [number, number]>();
     for (const row of rows.keys()) {
-      if (((changes[row]! >>> prepare) & 1) === 0) continue;
+      if (((stateChangingInputs[row]! >>> prepare) & 1) === 0) continue;
       const pair = [
-        this.promiseClassByRow[next[row * actions.length + prepare]!]!,
+        this.promiseClassByRow[transitionTargets[row * actions.length + prepare]!]!,
         this.promiseClassByRow[row]!,
       ] as const;
       pairs.set(pair.join(), pair);
@@ -97,7 +101,7 @@ export class ProposalOracle {
    * with one element per acceptor. Each element is repeated once for every acceptor that has sent
    * those promises.
    */
-  private byAcceptor(
+  private expandPerAcceptor(
     promiseCounts: PromiseClassCounts,
     valueByClass: readonly number[],
   ): Int32Array {
@@ -114,21 +118,21 @@ export class ProposalOracle {
    */
   allowedValues(promiseCounts: PromiseClassCounts): number {
     const key = this.keyOf(promiseCounts);
-    const cachedValues = this.allowedCache.get(key);
+    const cachedValues = this.allowedValuesCache.get(key);
     if (cachedValues !== undefined) return cachedValues;
     const values = this.space.leader.allowedValues(
       this.ballot,
       1 << (this.ballot - 1),
-      this.byAcceptor(promiseCounts, this.representativeRows),
+      this.expandPerAcceptor(promiseCounts, this.representativeRows),
     );
-    for (const [classAfter, classBefore] of this.classChanges) {
+    for (const [classAfter, classBefore] of this.promiseClassTransitions) {
       if (promiseCounts[classAfter] === 0 || classAfter === classBefore) continue;
       const earlierCounts = promiseCounts.slice();
       earlierCounts[classAfter]!--;
       earlierCounts[classBefore]!++;
       if ((this.allowedValues(earlierCounts) & ~values) !== 0) throw new UncountableError();
     }
-    this.allowedCache.set(key, values);
+    this.allowedValuesCache.set(key, values);
     return values;
   }
 
@@ -141,7 +145,7 @@ export class ProposalOracle {
     const { values } = this.space.inputs;
     const key = (this.keyOf(promiseCounts) * values + value) * 2 ** ((this.ballot - 1) * values);
     if (key + proposals > Number.MAX_SAFE_INTEGER) throw new UncountableError();
-    if (this.safeKeys.has(key + proposals)) return;
+    if (this.safeProposalKeys.has(key + proposals)) return;
     let requiredSettledMask = 0;
     // Stop at a lower ballot that proposed the same value: that proposal was already checked
     // against all ballots below it.
@@ -152,10 +156,12 @@ export class ProposalOracle {
     }
     if (
       (requiredSettledMask &
-        ~this.settledByQuorum(this.byAcceptor(promiseCounts, this.settled))) !==
+        ~this.settledByQuorum(
+          this.expandPerAcceptor(promiseCounts, this.settledProposalsByClass),
+        )) !==
       0
     )
       throw new UncountableError();
-    this.safeKeys.add(key + proposals);
+    this.safeProposalKeys.add(key + proposals);
   }
 }

@@ -65,16 +65,16 @@ function* candidatePredecessors(
         yield { sentMessages: sentMessages & ~(1 << bit), rows: unmergedRows };
   }
   const inputCount = inputs.actions.length;
-  const availableInputs = deliverableInputs(inputs, sentMessages) | inputs.spontaneous;
+  const availableInputs = deliverableInputs(inputs, sentMessages) | inputs.spontaneousInputMask;
   const block = blockOf(blocks, sentMessages >>> inputs.ballots);
   for (const [acceptor, row] of rows.entries()) {
     const table = tables[acceptor]!;
     const { first, end } = entryRange(blocks, acceptor, block);
     for (let entry = first; entry < end; entry++) {
-      const previousRow = blocks.row[entry]!;
+      const previousRow = blocks.originalStateIndices[entry]!;
       if (previousRow === row) continue;
       for (
-        let pendingInputs = table.changes[previousRow]! & availableInputs;
+        let pendingInputs = table.stateChangingInputs[previousRow]! & availableInputs;
         pendingInputs !== 0;
         pendingInputs &= pendingInputs - 1
       ) {
@@ -83,7 +83,7 @@ function* candidatePredecessors(
             blocks,
             acceptor,
             block,
-            table.next[previousRow * inputCount + lowestBit(pendingInputs)]!,
+            table.transitionTargets[previousRow * inputCount + lowestBit(pendingInputs)]!,
           ) !== row
         )
           continue;
@@ -103,12 +103,12 @@ function* candidatePredecessors(
  * local states that could have preceded the proposal.
  */
 function unmergeRows(
-  { blocks, inputs, canonical }: StateSpace,
+  { blocks, inputs, canonicalizer }: StateSpace,
   sentMessages: number,
   rows: Int32Array,
   previousMessages: number,
 ): Int32Array[] {
-  const renaming = canonical.uniqueRenaming(previousMessages >>> inputs.ballots);
+  const renaming = canonicalizer.uniqueRenaming(previousMessages >>> inputs.ballots);
   if (blocks.representatives === null || renaming === null) return [rows];
   const [block, previousBlock] = [
     blockOf(blocks, sentMessages >>> inputs.ballots),

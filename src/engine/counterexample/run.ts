@@ -61,8 +61,8 @@ function findViolatingStep(
   { property }: SearchFinding,
   { sentMessages, rows }: TabulatedState,
 ): Action {
-  const { actions, spontaneous } = space.inputs;
-  const availableInputs = deliverableInputs(space.inputs, sentMessages) | spontaneous;
+  const { actions, spontaneousInputMask } = space.inputs;
+  const availableInputs = deliverableInputs(space.inputs, sentMessages) | spontaneousInputMask;
   const invariantIndex = space.stepInvariants.findIndex(({ name }) => name === property);
   for (const [acceptor, table] of space.tables.entries()) {
     const input = actions.findIndex(

@@ -36,11 +36,13 @@ export function createFreshBallotCheck(
   const actInput = inputs.actions.findIndex((action) => action.kind === 'act');
   const inputCount = inputs.actions.length;
   const step = (acceptor: number, row: number, input: number): number => {
-    const { next } = tables[acceptor]!;
+    const { transitionTargets } = tables[acceptor]!;
     return actInput < 0
-      ? next[row * inputCount + input]!
-      : next[
-          next[next[row * inputCount + actInput]! * inputCount + input]! * inputCount + actInput
+      ? transitionTargets[row * inputCount + input]!
+      : transitionTargets[
+          transitionTargets[transitionTargets[row * inputCount + actInput]! * inputCount + input]! *
+            inputCount +
+            actInput
         ]!;
   };
   const rowsAfterPrepare = new Int32Array(tables.length);

@@ -102,26 +102,15 @@ function compareWithDefinitions(protocol: Synod): {
  * The mutants with the most states, which are checked with one acceptor instead of two. The slow
  * tests use two acceptors for the mutants in the nested list.
  */
-const LARGE_MUTANT_IDS = [
-  'A5',
-  'A13',
-  'D3',
-  'D4',
-  'A21',
-  'P11',
-  ...(process.env.PAXCHECK_SLOW ? [] : ['P9', 'A2', 'P10', 'P8', 'H4', 'A3']),
-];
+const LARGE_MUTANT_IDS = ['A5', 'A13', 'D3', 'D4', 'A21', 'P11'];
 
 describe('checks on packed states match their definitions in every state', () => {
-  it.each(
-    MUTANTS.filter(
-      ({ id }, index) =>
-        !LARGE_MUTANT_IDS.includes(id) &&
-        (process.env.PAXCHECK_SLOW !== undefined || index % 2 === 0),
-    ).map(({ id }) => id),
-  )('for mutant %s (A=2 B=2 V=2)', (id) => {
-    expect(compareWithDefinitions(synodWith(mutantNamed(id)!, 2, 2, 2)).mismatches).toEqual([]);
-  });
+  it.each(MUTANTS.filter(({ id }) => !LARGE_MUTANT_IDS.includes(id)).map(({ id }) => id))(
+    'for mutant %s (A=2 B=2 V=2)',
+    (id) => {
+      expect(compareWithDefinitions(synodWith(mutantNamed(id)!, 2, 2, 2)).mismatches).toEqual([]);
+    },
+  );
 
   it.each(LARGE_MUTANT_IDS)('for mutant %s (A=1 B=2 V=2)', (id) => {
     expect(compareWithDefinitions(synodWith(mutantNamed(id)!, 1, 2, 2)).mismatches).toEqual([]);
@@ -193,35 +182,32 @@ describe('checks on packed states match their definitions in every state', () =>
     expect([...falseProperties]).toContain('FreshBallotDecides');
   });
 
-  it.runIf(process.env.PAXCHECK_SLOW)(
-    'for protocols that together falsify every state property that can be false',
-    () => {
-      const protocols = [
-        ...['A2', 'A23', 'A25', 'P9', 'P10', 'L7', 'L1'].map((id) =>
-          synodWith(mutantNamed(id)!, id === 'A25' || id === 'L1' ? 3 : 1, 2, 2),
-        ),
-        synod(2, 2, 2, { quorums: flexible(2, 1, 1) }),
-        synod(4, 1, 1, { quorums: grid(2, 2) }),
-      ];
-      const falsifiedNames = new Set<string>();
-      for (const protocol of protocols) {
-        const comparison = compareWithDefinitions(protocol);
-        expect(comparison.mismatches).toEqual([]);
-        for (const name of comparison.falseProperties) falsifiedNames.add(name);
-      }
-      expect([...falsifiedNames].sort()).toEqual([
-        'Agreement',
-        'CanChoose',
-        'DecidedIsChosen',
-        'FreshBallotDecides',
-        'OneValuePerBallot',
-        'QuorumsIntersect',
-        'SafeAt',
-        'VoteHasProposal',
-        'VotesSafe',
-      ]);
-    },
-  );
+  it('for protocols that together falsify every state property that can be false', () => {
+    const protocols = [
+      ...['A2', 'A23', 'A25', 'P9', 'P10', 'L7', 'L1'].map((id) =>
+        synodWith(mutantNamed(id)!, id === 'A25' || id === 'L1' ? 3 : 1, 2, 2),
+      ),
+      synod(2, 2, 2, { quorums: flexible(2, 1, 1) }),
+      synod(4, 1, 1, { quorums: grid(2, 2) }),
+    ];
+    const falsifiedNames = new Set<string>();
+    for (const protocol of protocols) {
+      const comparison = compareWithDefinitions(protocol);
+      expect(comparison.mismatches).toEqual([]);
+      for (const name of comparison.falseProperties) falsifiedNames.add(name);
+    }
+    expect([...falsifiedNames].sort()).toEqual([
+      'Agreement',
+      'CanChoose',
+      'DecidedIsChosen',
+      'FreshBallotDecides',
+      'OneValuePerBallot',
+      'QuorumsIntersect',
+      'SafeAt',
+      'VoteHasProposal',
+      'VotesSafe',
+    ]);
+  });
 });
 
 describe('the combined check', () => {

@@ -129,9 +129,9 @@ export class PropertyMonitor {
       length > this.combinedMaxLength ||
       this.combinedCheck(sentMessages, loadAcceptorMasks(this.space, entries, this.masks));
     if (passesCombinedCheck && length > this.individualMaxLength) return;
-    const { row } = this.space.blocks;
+    const { originalStateIndices } = this.space.blocks;
     for (let acceptor = 0; acceptor < entries.length; acceptor++)
-      this.rows[acceptor] = row[entries[acceptor]!]!;
+      this.rows[acceptor] = originalStateIndices[entries[acceptor]!]!;
     if (!passesCombinedCheck)
       this.runChecks(this.combinedProperties, sentMessages, length, currentState);
     this.runChecks(this.individualProperties, sentMessages, length, currentState);
@@ -207,7 +207,7 @@ export class PropertyMonitor {
    * Stops monitoring the properties with these indices, and clears the recorded violating and
    * witnessing states.
    */
-  retire(indices: Iterable<number>): void {
+  stopMonitoring(indices: Iterable<number>): void {
     const retiredIndices = new Set(indices);
     this.combinedProperties = this.combinedProperties.filter(
       ({ index }) => !retiredIndices.has(index),

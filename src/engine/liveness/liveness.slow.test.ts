@@ -36,8 +36,18 @@ const createDuel = (acceptors: number, leaders: number, overrides: Partial<Duel>
 });
 const machineOf = (id: string): AcceptorMachine<AcceptorState> =>
   mutantNamed(id)!.machine!(0, 3) as AcceptorMachine<AcceptorState>;
-const WITH_FAULTS = { leaders: [0, 1], alive: 0b111, patient: false, crashes: true };
-const FAULT_FREE = { leaders: [0, 1], alive: 0b111, patient: true, crashes: false };
+const WITH_FAULTS = {
+  leaders: [0, 1],
+  alive: 0b111,
+  retriesOnlyWhenRefused: false,
+  allowsCrashes: true,
+};
+const FAULT_FREE = {
+  leaders: [0, 1],
+  alive: 0b111,
+  retriesOnlyWhenRefused: true,
+  allowsCrashes: false,
+};
 
 /** Returns the state reached by taking the steps that `choices` selects. */
 function stateAfter(
@@ -96,48 +106,47 @@ describe('ballot renumbering', () => {
     );
   });
 
-  it.runIf(process.env.PAXCHECK_SLOW)(
-    'and dropping dead leader attempts preserve whether a decision is possible (A=2)',
-    () => {
-      const duel = createDuel(2, 2);
-      const environment = { leaders: [0, 1], alive: 0b11, patient: false, crashes: false };
-      const fullGraph = buildDuelGraph(duel, environment, false);
-      const mergedGraph = buildDuelGraph(duel, environment, true);
-      expect(findUndecidableState(fullGraph)).toBe(findUndecidableState(mergedGraph));
-      expect(mergedGraph.states.length).toBeLessThan(fullGraph.states.length / 2);
-      for (const state of fullGraph.states.filter(({ decided }) => !decided).slice(0, 500)) {
-        const countAccepts = (duelState: DuelState): number =>
-          duelSteps(duel, duelState, environment).filter(
-            ({ action: { kind } }) => kind === 'accept',
-          ).length;
-        expect(countAccepts(dropDeadAttempts(duel, state))).toBeLessThanOrEqual(
-          countAccepts(state),
-        );
-      }
-    },
-  );
+  it('and dropping dead leader attempts preserve whether a decision is possible (A=2)', () => {
+    const duel = createDuel(2, 2);
+    const environment = {
+      leaders: [0, 1],
+      alive: 0b11,
+      retriesOnlyWhenRefused: false,
+      allowsCrashes: false,
+    };
+    const fullGraph = buildDuelGraph(duel, environment, false);
+    const mergedGraph = buildDuelGraph(duel, environment, true);
+    expect(findUndecidableState(fullGraph)).toBe(findUndecidableState(mergedGraph));
+    expect(mergedGraph.states.length).toBeLessThan(fullGraph.states.length / 2);
+    for (const state of fullGraph.states.filter(({ decided }) => !decided).slice(0, 500)) {
+      const countAccepts = (duelState: DuelState): number =>
+        duelSteps(duel, duelState, environment).filter(({ action: { kind } }) => kind === 'accept')
+          .length;
+      expect(countAccepts(dropDeadAttempts(duel, state))).toBeLessThanOrEqual(countAccepts(state));
+    }
+  });
 });
 
 describe('liveness with unbounded ballots', () => {
-  it.runIf(process.env.PAXCHECK_SLOW)(
-    'the reference can always decide, a lone leader does, and two may compete forever (A=3)',
-    () => {
-      const result = checkLiveness(createDuel(3, 2));
-      expect([result.undecidableRun, result.stuck, result.minAcceptorsFromStart]).toEqual([
-        null,
-        null,
-        2,
-      ]);
-      // One quorum member has voted and a second member has promised, so the second member's vote
-      // alone completes the decision. A leader must have proposed first, so no shorter run exists.
-      expect([result.fewest!.alive, result.fewest!.steps.length]).toEqual([0b010, 5]);
-      expect([
-        result.endless!.leaders,
-        result.endless!.lasso.stem.length,
-        result.endless!.lasso.cycle.length,
-      ]).toEqual([2, 5, 16]);
-    },
-  );
+  it('the reference can always decide, a lone leader does, and two may compete forever (A=3)', () => {
+    const result = checkLiveness(createDuel(3, 2));
+    expect([result.undecidableRun, result.stuck, result.minAcceptorsFromStart]).toEqual([
+      null,
+      null,
+      2,
+    ]);
+    // One quorum member has voted and a second member has promised, so the second member's vote
+    // alone completes the decision. A leader must have proposed first, so no shorter run exists.
+    expect([
+      result.fewestAcceptorsRun!.liveAcceptors,
+      result.fewestAcceptorsRun!.steps.length,
+    ]).toEqual([0b010, 5]);
+    expect([
+      result.livelock!.leaders,
+      result.livelock!.lasso.stem.length,
+      result.livelock!.lasso.cycle.length,
+    ]).toEqual([2, 5, 16]);
+  });
 
   it('the reference with two acceptors needs both, and two leaders can livelock (A=2)', () => {
     const result = checkLiveness(createDuel(2, 2));
@@ -145,11 +154,11 @@ describe('liveness with unbounded ballots', () => {
       result.undecidableRun,
       result.stuck,
       result.minAcceptorsFromStart,
-      result.endless!.leaders,
+      result.livelock!.leaders,
     ]).toEqual([null, null, 2, 2]);
     // In one cycle, each of the two leaders opens a ballot, gets two promises, proposes, and is
     // rejected twice.
-    expect(result.endless!.lasso.cycle.length).toBe(2 * (1 + 2 + 1 + 2));
+    expect(result.livelock!.lasso.cycle.length).toBe(2 * (1 + 2 + 1 + 2));
   });
 
   const STUCK_MUTANTS = [['A23', 'accept uses > where >= is meant', 2, 1]] as const;
@@ -187,7 +196,7 @@ describe('liveness with unbounded ballots', () => {
   });
 
   it('a single leader cannot livelock (A=3)', () => {
-    expect(checkLiveness(createDuel(3, 1)).endless).toBeNull();
+    expect(checkLiveness(createDuel(3, 1)).livelock).toBeNull();
   });
 });
 
@@ -237,7 +246,7 @@ describe('a single remaining leader', () => {
 });
 
 describe('a livelock', () => {
-  it.runIf(process.env.PAXCHECK_SLOW).each([
+  it.each([
     ['the reference', referenceAcceptor, 2],
     ['A23', machineOf('A23'), 1],
   ] as const)(

@@ -31,7 +31,7 @@ export interface DuelRun {
  */
 export interface SoloLeaderRun extends DuelRun {
   readonly leader: number;
-  readonly alive: AcceptorSet;
+  readonly liveAcceptors: AcceptorSet;
 }
 
 export interface LivenessResult {
@@ -58,12 +58,12 @@ export interface LivenessResult {
    * A run to an undecided state that needs the fewest live acceptors to reach a decision, together
    * with those acceptors.
    */
-  readonly fewest: SoloLeaderRun | null;
+  readonly fewestAcceptorsRun: SoloLeaderRun | null;
   /**
    * An infinite run that never decides, even though no message is lost and leaders retry only when
    * rejected. Null if there is no such run.
    */
-  readonly endless: Livelock | null;
+  readonly livelock: Livelock | null;
 }
 
 /** An infinite undecided run, and the number of leaders that take part in it. */
@@ -77,7 +77,7 @@ export interface Livelock {
 export function checkLiveness(duel: Duel): LivenessResult {
   const graph = buildDuelGraph(
     duel,
-    { ...allAlive(duel, duel.leaders), patient: false, crashes: true },
+    { ...allAlive(duel, duel.leaders), retriesOnlyWhenRefused: false, allowsCrashes: true },
     true,
   );
   const undecidableState = findUndecidableState(graph);
@@ -89,8 +89,8 @@ export function checkLiveness(duel: Duel): LivenessResult {
     undecidableRun: undecidableState === undefined ? null : runToState(graph, undecidableState),
     stuck: findStuckLeader(duel, graph, soloAnalysis),
     minAcceptorsFromStart: findMinAcceptorsFromStart(duel, graph, soloAnalysis),
-    fewest: findSmallestDecidingSet(duel, graph, soloAnalysis),
-    endless: findLivelock(duel),
+    fewestAcceptorsRun: findSmallestDecidingSet(duel, graph, soloAnalysis),
+    livelock: findLivelock(duel),
     situations: soloAnalysis.size,
   };
 }
@@ -106,7 +106,7 @@ function findLivelock(duel: Duel): Livelock | null {
   for (let leaders = 1; leaders <= duel.leaders; leaders++) {
     const graph = buildDuelGraph(
       duel,
-      { ...allAlive(duel, leaders), patient: true, crashes: false },
+      { ...allAlive(duel, leaders), retriesOnlyWhenRefused: true, allowsCrashes: false },
       false,
     );
     const lasso = findLasso(graph);
@@ -128,9 +128,10 @@ function findStuckLeader(
   const acceptorSets = liveSets(duel);
   for (const [index, state] of graph.states.entries()) {
     for (let leader = 0; leader < duel.leaders; leader++) {
-      for (const alive of acceptorSets) {
-        const outcome = soloAnalysis.outcome(state, leader, alive);
-        if (outcome !== 'always') return { ...runToState(graph, index), leader, alive, outcome };
+      for (const liveAcceptors of acceptorSets) {
+        const outcome = soloAnalysis.outcome(state, leader, liveAcceptors);
+        if (outcome !== 'always')
+          return { ...runToState(graph, index), leader, liveAcceptors, outcome };
       }
     }
   }
@@ -166,10 +167,11 @@ function findSmallestDecidingSet(
     for (const [index, state] of graph.states.entries()) {
       if (state.decided) continue;
       for (let leader = 0; leader < duel.leaders; leader++) {
-        const alive = acceptorSets.find(
+        const liveAcceptors = acceptorSets.find(
           (set) => soloAnalysis.outcome(state, leader, set) !== 'never',
         );
-        if (alive !== undefined) return { ...runToState(graph, index), leader, alive };
+        if (liveAcceptors !== undefined)
+          return { ...runToState(graph, index), leader, liveAcceptors };
       }
     }
   }

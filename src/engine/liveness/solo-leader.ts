@@ -162,7 +162,12 @@ function normalizeSituation(
   const liveSet = setOf([...acceptors.keys()].filter(isAlive).map((_, index) => index));
   return {
     state,
-    environment: { leaders: [leader], alive: liveSet, patient: true, crashes: false },
+    environment: {
+      leaders: [leader],
+      alive: liveSet,
+      retriesOnlyWhenRefused: true,
+      allowsCrashes: false,
+    },
   };
 }
 

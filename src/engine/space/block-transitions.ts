@@ -29,7 +29,7 @@ export class BlockTransitions {
   constructor(
     private readonly blocks: Blocks,
     private readonly inputs: InputAlphabet,
-    private readonly canonical: Canonicalizer,
+    private readonly canonicalizer: Canonicalizer,
   ) {}
 
   /**
@@ -46,8 +46,8 @@ export class BlockTransitions {
   }
 
   private build(oldProposals: number, newProposals: number): BlockTransition | null {
-    const { blocks, canonical } = this;
-    const renaming = canonical.uniqueRenaming(newProposals);
+    const { blocks, canonicalizer } = this;
+    const renaming = canonicalizer.uniqueRenaming(newProposals);
     if (renaming === null) return null;
     const [oldBlock, newBlock] = [blockOf(blocks, oldProposals), blockOf(blocks, renaming.image)];
     const offsetsByMachine = new Map<number, Int32Array>();
@@ -69,7 +69,7 @@ export class BlockTransitions {
     rowMap: Int32Array,
   ): Int32Array {
     const { first, end } = entryRange(this.blocks, acceptor, oldBlock);
-    return this.blocks.row
+    return this.blocks.originalStateIndices
       .slice(first, end)
       .map((row) => rowOffsetInBlock(this.blocks, acceptor, newBlock, rowMap[row]!));
   }

@@ -24,23 +24,23 @@ export interface Blocks {
    * set of proposals that never occurs.
    */
   readonly blockByProposals: Int32Array;
-  readonly mask: number;
+  readonly proposalMask: number;
   /** For each acceptor, the index of the state machine that it runs. */
   readonly machineIdOf: Int32Array;
-  readonly base: Int32Array;
+  readonly blockStartIndices: Int32Array;
   readonly size: Int32Array;
   /**
    * For each acceptor state listed here, its row in the original transition table. If equivalent
    * states were merged, the smallest of their rows is stored.
    */
-  readonly row: Int32Array;
+  readonly originalStateIndices: Int32Array;
   /**
    * For each acceptor state and input, the next state. It is given as an index among the states
    * that are reachable under the same proposals.
    */
-  readonly next: Uint16Array | Int32Array;
+  readonly transitionTargets: Uint16Array | Int32Array;
   /** One bit mask per acceptor state. Bit i is set if input i changes the state. */
-  readonly changes: Uint32Array;
+  readonly stateChangingInputs: Uint32Array;
   /**
    * One bit mask per acceptor state. Bit i is set if receiving input i violates a step invariant.
    */
@@ -55,7 +55,7 @@ export interface Blocks {
    * `settledProposals` adds the proposals that it can no longer vote for.
    */
   readonly votes: Uint32Array;
-  readonly settled: Uint32Array;
+  readonly settledProposals: Uint32Array;
 }
 
 /**
@@ -98,7 +98,7 @@ export interface Reduction {
 export interface BlockSources {
   readonly tables: readonly MachineTable[];
   readonly inputs: InputAlphabet;
-  readonly canonical: Canonicalizer;
+  readonly canonicalizer: Canonicalizer;
   /** The local states (transition-table rows) in which each acceptor may start. */
   readonly startRows: readonly (readonly number[])[];
   /** Whether leaders propose at most one value per ballot. */
@@ -134,7 +134,7 @@ const allRowsInOneBlock = (tables: readonly MachineTable[]): MachineBlock[] =>
  * if the lists would hold more than MAX_ENTRIES states in total.
  */
 function buildBlocksByProposals(sources: BlockSources): Blocks | null {
-  const { tables, inputs, canonical, startRows } = sources;
+  const { tables, inputs, canonicalizer, startRows } = sources;
   const proposalSetCount = 1 << inputs.proposals.length;
   const blockByProposals = new Int32Array(proposalSetCount).fill(-1);
   const machines = distinctMachines(tables);
@@ -143,7 +143,7 @@ function buildBlocksByProposals(sources: BlockSources): Blocks | null {
   for (let proposals = 0; proposals < proposalSetCount; proposals++) {
     if (
       (sources.oneValuePerBallot && !hasOneValuePerBallot(proposals, inputs)) ||
-      !canonical.isCanonical(proposals)
+      !canonicalizer.isCanonical(proposals)
     )
       continue;
     const block = blockCount++;
@@ -155,8 +155,8 @@ function buildBlocksByProposals(sources: BlockSources): Blocks | null {
       const rows = reachableRows(
         table,
         roots,
-        deliverableInputs(inputs, inputs.prepares | (proposals << inputs.ballots)) |
-          inputs.spontaneous,
+        deliverableInputs(inputs, inputs.prepareMask | (proposals << inputs.ballots)) |
+          inputs.spontaneousInputMask,
         inputs.actions.length,
       );
       // Equivalent acceptor states are not merged if a ballot can carry two values, because the
@@ -194,18 +194,18 @@ function reachableRows(
   const reachedRows = new Set(roots);
   for (const row of reachedRows) {
     for (
-      let pendingInputs = table.changes[row]! & availableInputs;
+      let pendingInputs = table.stateChangingInputs[row]! & availableInputs;
       pendingInputs !== 0;
       pendingInputs &= pendingInputs - 1
     )
-      reachedRows.add(table.next[row * inputCount + lowestBit(pendingInputs)]!);
+      reachedRows.add(table.transitionTargets[row * inputCount + lowestBit(pendingInputs)]!);
   }
   return Int32Array.from(reachedRows).sort();
 }
 
 function assembleBlocks(
   { tables, inputs, reduction }: BlockSources,
-  mask: number,
+  proposalMask: number,
   blockByProposals: Int32Array,
   machineBlocks: readonly MachineBlock[],
   count = 1,
@@ -217,22 +217,22 @@ function assembleBlocks(
   const blocks: Blocks = {
     count,
     blockByProposals,
-    mask,
+    proposalMask,
     machineIdOf: Int32Array.from(tables, (table) => machines.indexOf(table)),
-    base: new Int32Array(machines.length * count),
+    blockStartIndices: new Int32Array(machines.length * count),
     size: new Int32Array(machines.length * count),
-    row: new Int32Array(entryCount),
+    originalStateIndices: new Int32Array(entryCount),
     // Use 16-bit offsets if they fit, so that more of the table stays in the CPU cache.
-    next: machineBlocks.some(({ rows }) => rows.length > 0xffff)
+    transitionTargets: machineBlocks.some(({ rows }) => rows.length > 0xffff)
       ? new Int32Array(entryCount * inputCount)
       : new Uint16Array(entryCount * inputCount),
     representatives: machineBlocks.some(({ representatives }) => representatives !== null)
       ? representativesByBlock
       : null,
-    changes: new Uint32Array(entryCount),
+    stateChangingInputs: new Uint32Array(entryCount),
     violatingInputs: new Uint32Array(entryCount),
     votes: new Uint32Array(entryCount),
-    settled: new Uint32Array(entryCount),
+    settledProposals: new Uint32Array(entryCount),
   };
   /**
    * Maps each acceptor state to its index in the current `rows` list. The extra last element is for
@@ -242,30 +242,30 @@ function assembleBlocks(
   let base = 0;
   for (const { machineId, block, proposals, rows, representatives } of machineBlocks) {
     const table = machines[machineId]!;
-    blocks.base[machineId * count + block] = base;
+    blocks.blockStartIndices[machineId * count + block] = base;
     blocks.size[machineId * count + block] = rows.length;
     rows.forEach((row, rowOffset) => (rowOffsets[row] = rowOffset));
     if (representatives !== null)
       representativesByBlock[machineId * count + block] = representatives;
     rows.forEach((row, rowOffset) => {
       const entry = base + rowOffset;
-      blocks.row[entry] = row;
-      blocks.changes[entry] =
-        table.changes[row]! &
+      blocks.originalStateIndices[entry] = row;
+      blocks.stateChangingInputs[entry] =
+        table.stateChangingInputs[row]! &
         ~(proposals === null ? 0 : (reduction?.redundantInputs(table, row, proposals) ?? 0));
       blocks.violatingInputs[entry] = table.violatingInputs[row]!;
       blocks.votes[entry] = table.votes[row]!;
-      blocks.settled[entry] = table.settled[row]!;
+      blocks.settledProposals[entry] = table.settled[row]!;
       // Delivering a proposal that was never made would lead to an acceptor state that is missing
       // from this list of reachable states. That is harmless, because the search never delivers
       // such a proposal.
       for (let input = 0; input < inputCount; input++) {
-        const nextRow = table.next[row * inputCount + input]!;
+        const nextRow = table.transitionTargets[row * inputCount + input]!;
         const nextOffset =
           rowOffsets[representatives === null ? nextRow : representatives[nextRow]!] ?? 0;
-        blocks.next[entry * inputCount + input] = nextOffset;
+        blocks.transitionTargets[entry * inputCount + input] = nextOffset;
         if (representatives !== null && nextOffset === rowOffset)
-          blocks.changes[entry] &= ~(1 << input);
+          blocks.stateChangingInputs[entry] &= ~(1 << input);
       }
     });
     rows.forEach((row) => (rowOffsets[row] = 0));
@@ -278,18 +278,18 @@ function assembleBlocks(
  * Returns the index of the block for these proposals. A block is the list of acceptor states that
  * are reachable under one set of proposals.
  */
-export const blockOf = ({ blockByProposals, mask }: Blocks, proposals: number): number =>
-  blockByProposals[proposals & mask]!;
+export const blockOf = ({ blockByProposals, proposalMask }: Blocks, proposals: number): number =>
+  blockByProposals[proposals & proposalMask]!;
 
 /**
  * Returns the index at which this acceptor's states for one set of proposals (`block`) begin in the
  * arrays of `Blocks`.
  */
 export const firstEntry = (
-  { base, machineIdOf, count }: Blocks,
+  { blockStartIndices, machineIdOf, count }: Blocks,
   acceptor: number,
   block: number,
-): number => base[machineIdOf[acceptor]! * count + block]!;
+): number => blockStartIndices[machineIdOf[acceptor]! * count + block]!;
 
 /**
  * Converts each acceptor's local state from its packed encoding (`rowOffsets`) to an index into the
@@ -340,7 +340,7 @@ export function rowOffsetInBlock(
   block: number,
   originalRow: number,
 ): number {
-  const { row: rows } = blocks;
+  const { originalStateIndices: rows } = blocks;
   const row = representativeRow(blocks, acceptor, block, originalRow);
   const { first, end } = entryRange(blocks, acceptor, block);
   let low = first;

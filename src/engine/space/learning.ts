@@ -23,14 +23,14 @@ const highestBallotVotes = (votes: number, values: number): number =>
 
 /** Returns the mask of enabled learn inputs for each acceptor, given every acceptor's vote mask. */
 export function enabledLearnInputs(
-  { values, learn }: InputAlphabet,
+  { values, learnInputMask }: InputAlphabet,
   { quorums, slots }: Pick<Synod, 'quorums' | 'slots'>,
   votes: ArrayLike<number>,
 ): number[] {
   const chosenMask = chosenProposals(quorums, votes);
   if (slots === undefined)
     return Array.from(votes, (ownVotes) =>
-      (highestBallotVotes(ownVotes, values) & chosenMask) === 0 ? 0 : learn,
+      (highestBallotVotes(ownVotes, values) & chosenMask) === 0 ? 0 : learnInputMask,
     );
   let chosenValueMask = 0;
   for (let remainingBits = chosenMask; remainingBits !== 0; remainingBits &= remainingBits - 1)
@@ -43,6 +43,8 @@ export function enabledLearnInputs(
   while (decidedSlots < slots && !isUndecided(decidedSlots)) decidedSlots++;
   return Array.from(
     votes,
-    () => (chosenValueMask & ((1 << (decidedSlots * valuesPerSlot)) - 1)) * (learn & -learn),
+    () =>
+      (chosenValueMask & ((1 << (decidedSlots * valuesPerSlot)) - 1)) *
+      (learnInputMask & -learnInputMask),
   );
 }

@@ -100,13 +100,12 @@ describe('a reduced exploration agrees with the full one', () => {
     ]),
   );
 
-  it.each(
-    [...cases.values()].filter(
-      (_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 4 === 0,
-    ),
-  )('for mutant $id (A=$acceptors B=$ballots V=$values)', ({ id, acceptors, ballots, values }) => {
-    expectSameOutcomes(synodWith(mutantNamed(id)!, acceptors, ballots, values));
-  });
+  it.each([...cases.values()])(
+    'for mutant $id (A=$acceptors B=$ballots V=$values)',
+    ({ id, acceptors, ballots, values }) => {
+      expectSameOutcomes(synodWith(mutantNamed(id)!, acceptors, ballots, values));
+    },
+  );
 
   // The expected state counts were confirmed by a separate, slower program. That program explored
   // the steps that the reduction keeps, but computed the equivalent acceptor states independently.
@@ -181,7 +180,7 @@ describe('reduction with random acceptors', () => {
         leaders,
         (machine, leader) => void expectSameOutcomes(cluster(machine as AcceptorMachine, leader)),
       ),
-      { numRuns: process.env.PAXCHECK_SLOW ? 100 : 10 },
+      { numRuns: 100 },
     );
   });
 });
@@ -229,8 +228,9 @@ describe('the applied reductions', () => {
   it('skip promises in ballots that already have a proposal, and keep the others (A=3 B=2 V=2)', () => {
     const { tables, blocks, inputs } = buildStateSpace(synod(3, 2, 2), 'none', [], undefined, true);
     const enabledPrepares = (proposals: number): number =>
-      blocks.changes[blocks.base[blocks.blockByProposals[proposals]!]!]! & inputs.prepares;
-    expect(tables[0]!.changes[0]! & inputs.prepares).toBe(0b11);
+      blocks.stateChangingInputs[blocks.blockStartIndices[blocks.blockByProposals[proposals]!]!]! &
+      inputs.prepareMask;
+    expect(tables[0]!.stateChangingInputs[0]! & inputs.prepareMask).toBe(0b11);
     expect([0b0000, 0b0001, 0b0100, 0b0101].map(enabledPrepares)).toEqual([0b11, 0b10, 0b01, 0b00]);
   });
 });

@@ -129,7 +129,7 @@ class Dominance {
     private readonly table: MachineTable,
     private readonly inputs: InputAlphabet,
     private readonly protocol: Synod,
-    private readonly openedStatuses: readonly boolean[],
+    private readonly possiblePrepareSentFlags: readonly boolean[],
   ) {
     const { rows } = table;
     this.inputCount = inputs.actions.length;
@@ -147,7 +147,8 @@ class Dominance {
   redundantInputs(row: number, proposals: number): number {
     let redundantMask = 0;
     for (
-      let pendingInputs = this.table.changes[row]! & this.environmentFor(proposals).availableInputs;
+      let pendingInputs =
+        this.table.stateChangingInputs[row]! & this.environmentFor(proposals).availableInputs;
       pendingInputs !== 0;
       pendingInputs &= pendingInputs - 1
     ) {
@@ -241,18 +242,18 @@ class Dominance {
   }
 
   private nextRow = (row: number, input: number): number =>
-    this.table.next[row * this.inputCount + lowestBit(input)]!;
+    this.table.transitionTargets[row * this.inputCount + lowestBit(input)]!;
 
   private environmentFor(proposals: number): ProposalEnvironment {
     const cachedEnvironment = this.environments.get(proposals);
     if (cachedEnvironment !== undefined) return cachedEnvironment;
-    const { ballots, values, prepares, spontaneous } = this.inputs;
+    const { ballots, values, prepareMask, spontaneousInputMask } = this.inputs;
     const [futureProposals, promiseDependentBallots]: [number[], number[]] = [[], []];
     for (let ballotIndex = 0; ballotIndex < ballots; ballotIndex++) {
       const mask = (proposals >>> (ballotIndex * values)) & ((1 << values) - 1);
       const unproposedValues = valuesInMask(~mask, values);
       const outcomes = unproposedValues.map((value) =>
-        this.openedStatuses.map((isPrepareSent) =>
+        this.possiblePrepareSentFlags.map((isPrepareSent) =>
           evaluateWithoutPromises(
             this.protocol,
             ballotIndex + 1,
@@ -270,7 +271,7 @@ class Dominance {
       );
     }
     const environment: ProposalEnvironment = {
-      availableInputs: prepares | (proposals << ballots) | spontaneous,
+      availableInputs: prepareMask | (proposals << ballots) | spontaneousInputMask,
       futureProposals,
       promiseDependentBallots,
       dominanceCache: new Map(),
@@ -336,7 +337,8 @@ class Dominance {
     const obligations: number[][] = [];
     for (
       let pendingInputs =
-        this.table.changes[dominatedRow]! & this.environmentFor(proposals).availableInputs;
+        this.table.stateChangingInputs[dominatedRow]! &
+        this.environmentFor(proposals).availableInputs;
       pendingInputs !== 0;
       pendingInputs &= pendingInputs - 1
     ) {

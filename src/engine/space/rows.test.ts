@@ -13,13 +13,13 @@ it.each<[Partial<ModelConfig>, number[]]>([
 ])(
   'permuting values message by message matches renaming each whole row: %j',
   (config, permutation) => {
-    const { rows, find, permuteValues } = buildStateSpace(
+    const { rows, findStateIndex, permuteValues } = buildStateSpace(
       buildProtocol({ acceptors: 3, ballots: 2, values: 2, ...config }),
       'none',
       [],
     ).tables[0]!;
     expect([...permuteValues(permutation)]).toEqual(
-      rows.map((row) => find(renameAcceptor(row, permutation))),
+      rows.map((row) => findStateIndex(renameAcceptor(row, permutation))),
     );
   },
 );

@@ -88,18 +88,20 @@ class HistoryInterner {
   keyOf({ promises, votes, nacks }: History): string {
     const chars = [
       ...promises.map((promise) =>
-        this.charFor(
+        this.encodeMessageAsChar(
           `promise ${promise.ballot} ${promise.vote?.ballot} ${promise.vote?.value} ${promise.floor}`,
           { promises: [promise] },
         ),
       ),
-      ...votes.map((vote) => this.charFor(`vote ${vote.ballot} ${vote.value}`, { votes: [vote] })),
-      ...nacks.map((ballot) => this.charFor(`nack ${ballot}`, { nacks: [ballot] })),
+      ...votes.map((vote) =>
+        this.encodeMessageAsChar(`vote ${vote.ballot} ${vote.value}`, { votes: [vote] }),
+      ),
+      ...nacks.map((ballot) => this.encodeMessageAsChar(`nack ${ballot}`, { nacks: [ballot] })),
     ];
     return chars.sort().join('');
   }
 
-  private charFor(messageKey: string, message: Partial<History>): string {
+  private encodeMessageAsChar(messageKey: string, message: Partial<History>): string {
     let char = this.charByMessage.get(messageKey);
     if (char === undefined)
       this.charByMessage.set(
@@ -152,7 +154,7 @@ interface StepIds {
  * acceptor's step depends only on the local state.
  */
 export class RowInterner {
-  readonly list: Acceptor[] = [];
+  readonly acceptorStates: Acceptor[] = [];
   private readonly ids = new PairMap();
   private readonly states = new Interner<unknown>((state) => JSON.stringify(state));
   private readonly histories = new HistoryInterner();
@@ -167,8 +169,8 @@ export class RowInterner {
    * The id of the local state in each transition-table row. `historyIdByRow` holds the id of the
    * row's message history.
    */
-  private readonly stateOf: number[] = [];
-  private readonly historyOf: number[] = [];
+  private readonly stateIdByRow: number[] = [];
+  private readonly historyIdByRow: number[] = [];
   /** The cached acceptor steps, keyed by state * inputCount + input. */
   private readonly stepCache = new Map<number, StepIds>();
   /** Maps a reply id and a history id to the id of the extended history. */
@@ -177,7 +179,7 @@ export class RowInterner {
    * The transition table: the next row is at index row * inputCount + input, or is -1 if it has not
    * been computed yet.
    */
-  readonly next: number[] = [];
+  readonly transitionTargets: number[] = [];
 
   constructor(
     private readonly machine: AcceptorMachine,
@@ -207,26 +209,27 @@ export class RowInterner {
     );
     const histories = this.histories.permuteValues(permutation);
     return new Int32Array(
-      this.stateOf.map(
-        (state, row) => this.ids.get(states[state]!, histories[this.historyOf[row]!]!) ?? -1,
+      this.stateIdByRow.map(
+        (state, row) => this.ids.get(states[state]!, histories[this.historyIdByRow[row]!]!) ?? -1,
       ),
     );
   }
 
   step(row: number, input: number): number {
     const index = row * this.inputs.actions.length + input;
-    if (this.next[index] === -1) this.next[index] = this.computeStep(row, input);
-    return this.next[index]!;
+    if (this.transitionTargets[index] === -1)
+      this.transitionTargets[index] = this.computeStep(row, input);
+    return this.transitionTargets[index]!;
   }
 
   /** Returns the id of the acceptor's replies to the input. Equal reply lists have the same id. */
   replyIdOf(row: number, input: number): number {
-    return this.localStep(this.stateOf[row]!, input).replyId;
+    return this.localStep(this.stateIdByRow[row]!, input).replyId;
   }
 
   /** Returns the id of the acceptor's message history in this transition-table row. */
   historyIdOf(row: number): number {
-    return this.historyOf[row]!;
+    return this.historyIdByRow[row]!;
   }
 
   repliesOf(replyId: number): readonly Reply[] {
@@ -236,18 +239,19 @@ export class RowInterner {
   private internRow(state: number, history: number): number {
     const existingRow = this.ids.get(state, history);
     if (existingRow !== undefined) return existingRow;
-    if (this.list.length >= MAX_ROWS)
+    if (this.acceptorStates.length >= MAX_ROWS)
       throw new LimitError(
         'ACCEPTOR_TOO_LARGE',
         `the acceptor has more than ${MAX_ROWS} local states within these bounds`,
         'use fewer ballots or values',
       );
-    this.ids.set(state, history, this.list.length);
-    this.stateOf.push(state);
-    this.historyOf.push(history);
-    for (let input = this.inputs.actions.length; input > 0; input--) this.next.push(-1);
+    this.ids.set(state, history, this.acceptorStates.length);
+    this.stateIdByRow.push(state);
+    this.historyIdByRow.push(history);
+    for (let input = this.inputs.actions.length; input > 0; input--)
+      this.transitionTargets.push(-1);
     return (
-      this.list.push({
+      this.acceptorStates.push({
         state: this.states.list[state],
         history: this.histories.interner.list[history]!,
       }) - 1
@@ -255,15 +259,15 @@ export class RowInterner {
   }
 
   private computeStep(row: number, input: number): number {
-    const { state, replyId } = this.localStep(this.stateOf[row]!, input);
-    const historyId = this.historyOf[row]!;
+    const { state, replyId } = this.localStep(this.stateIdByRow[row]!, input);
+    const historyId = this.historyIdByRow[row]!;
     // Most replies are rejections, which add nothing to the history.
     const history =
       this.messages[replyId] === ''
         ? historyId
         : (this.extendedHistories.get(replyId, historyId) ??
           this.extendedHistories.set(replyId, historyId, this.extendHistory(historyId, replyId)));
-    return history === historyId && state === this.stateOf[row]
+    return history === historyId && state === this.stateIdByRow[row]
       ? row
       : this.internRow(state, history);
   }

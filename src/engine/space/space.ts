@@ -29,7 +29,7 @@ export interface StateSpace {
   readonly protocol: Synod;
   readonly inputs: InputAlphabet;
   readonly tables: readonly MachineTable[];
-  readonly canonical: Canonicalizer;
+  readonly canonicalizer: Canonicalizer;
   readonly blocks: Blocks;
   readonly layout: StateLayout;
   readonly leader: LeaderTable;
@@ -38,7 +38,7 @@ export interface StateSpace {
    * Whether every state-changing step adds exactly one message. If so, all paths to a state have
    * the same length, so breadth-first search can find a state again only within the same level.
    */
-  readonly isGraded: boolean;
+  readonly addsOneMessagePerStep: boolean;
   /** The state in which counterexamples start. */
   readonly start: TabulatedState;
   /**
@@ -47,7 +47,7 @@ export interface StateSpace {
    */
   readonly searchStart: TabulatedState;
   /** The reductions that were applied, or null if none was requested. */
-  readonly reduced: AppliedReductions | null;
+  readonly appliedReductions: AppliedReductions | null;
 }
 
 /**
@@ -87,14 +87,16 @@ export function buildStateSpace(
       'the state to start from cannot be reached by these acceptors within these bounds',
       'raise the number of ballots or values',
     );
-  const canonical = new Canonicalizer(protocol, inputs, tables, symmetry);
-  const startRows = Array.from(start.rows, (row, acceptor) => canonical.imagesOf(acceptor, row));
+  const canonicalizer = new Canonicalizer(protocol, inputs, tables, symmetry);
+  const startRows = Array.from(start.rows, (row, acceptor) =>
+    canonicalizer.permutedStatesOf(acceptor, row),
+  );
   const isReducible =
     shouldReduce && protocol.quorums.fast === undefined && protocol.quorums.inForce === undefined;
   const sendsPreparesFirst = isReducible && canSendPreparesFirst(protocol);
   const reduction =
     isReducible &&
-    inputs.learn === 0 &&
+    inputs.learnInputMask === 0 &&
     hasReferenceLearner(protocol) &&
     !tables.some(({ hasOutOfBoundsVotes }) => hasOutOfBoundsVotes)
       ? createReduction(protocol, inputs, sendsPreparesFirst)
@@ -102,19 +104,19 @@ export function buildStateSpace(
   const blocks = buildBlocks({
     tables,
     inputs,
-    canonical,
+    canonicalizer,
     startRows,
     oneValuePerBallot: hasSingleValueBallots(protocol, startCluster.accepts),
     ...(reduction && { reduction }),
   });
   const appliedReductions = shouldReduce
-    ? { prepares: sendsPreparesFirst, steps: reduction !== null && blocks.mask !== 0 }
+    ? { prepares: sendsPreparesFirst, steps: reduction !== null && blocks.proposalMask !== 0 }
     : null;
   const searchStart = sendsPreparesFirst
     ? encodeCluster({ inputs, tables }, withAllPrepares(protocol, startCluster))!
     : start;
   const layout = buildStateLayout(inputs.ballots + inputs.proposals.length, maxBlockSizes(blocks));
-  const isGraded =
+  const addsOneMessagePerStep =
     blocks.representatives === null &&
     [...new Set(tables)].every((table) => addsOneMessage(table, inputs));
   return {
@@ -124,11 +126,11 @@ export function buildStateSpace(
     stepInvariants,
     start,
     searchStart,
-    reduced: appliedReductions,
-    canonical,
+    appliedReductions,
+    canonicalizer,
     blocks,
     layout,
-    isGraded,
+    addsOneMessagePerStep,
     leader: new LeaderTable(protocol, tables, blocks),
   };
 }
@@ -166,7 +168,7 @@ export function encodeCluster(
     prepares,
   );
   const rows = Int32Array.from(cluster.acceptors, (acceptor, index) =>
-    tables[index]!.find(acceptor),
+    tables[index]!.findStateIndex(acceptor),
   );
   return rows.every((row) => row >= 0) ? { sentMessages, rows } : null;
 }
@@ -176,11 +178,11 @@ export function encodeCluster(
  * with the state's proposals.
  */
 export function canonicalKeyOf(
-  { layout, canonical, blocks, inputs }: StateSpace,
+  { layout, canonicalizer, blocks, inputs }: StateSpace,
   { sentMessages, rows }: TabulatedState,
 ): Uint32Array | null {
   const canonicalRows = rows.slice();
-  const canonicalMessages = canonical.canonicalize(sentMessages, canonicalRows);
+  const canonicalMessages = canonicalizer.canonicalize(sentMessages, canonicalRows);
   const block = blockOf(blocks, canonicalMessages >>> inputs.ballots);
   const rowOffsets = canonicalRows.map((row, acceptor) =>
     block < 0 ? -1 : rowOffsetInBlock(blocks, acceptor, block, row),
@@ -188,7 +190,7 @@ export function canonicalKeyOf(
   if (rowOffsets.includes(-1)) return null;
   // Sort the acceptors again, because replacing their states with representatives of equivalence
   // classes can change their order.
-  if (blocks.representatives !== null) canonical.sort(rowOffsets);
+  if (blocks.representatives !== null) canonicalizer.sort(rowOffsets);
   const key = new Uint32Array(layout.words);
   packState(layout, canonicalMessages, rowOffsets, key);
   return key;
@@ -209,7 +211,8 @@ export function stateFromKey(
   return {
     sentMessages,
     rows: rowOffsets.map(
-      (rowOffset, acceptor) => blocks.row[firstEntry(blocks, acceptor, block) + rowOffset]!,
+      (rowOffset, acceptor) =>
+        blocks.originalStateIndices[firstEntry(blocks, acceptor, block) + rowOffset]!,
     ),
   };
 }

@@ -22,7 +22,7 @@ export function forEachStep(
   rows: Int32Array,
   visitor: StepVisitor,
 ): void {
-  const { ballots, values, actions, spontaneous, learn } = space.inputs;
+  const { ballots, values, actions, spontaneousInputMask, learnInputMask } = space.inputs;
   for (let ballot = 1; ballot <= ballots; ballot++) {
     const bit = ballot - 1;
     if (((sentMessages >>> bit) & 1) === 0) visitor.onLeaderStep(bit);
@@ -33,7 +33,7 @@ export function forEachStep(
       visitor.onLeaderStep(firstProposalBit + lowestBit(enabledValues));
   }
   const learnInputs =
-    learn === 0
+    learnInputMask === 0
       ? null
       : enabledLearnInputs(
           space.inputs,
@@ -45,14 +45,20 @@ export function forEachStep(
     const table = space.tables[acceptor]!;
     const row = rows[acceptor]!;
     const spontaneousInputs =
-      learnInputs === null ? spontaneous : (spontaneous & ~learn) | learnInputs[acceptor]!;
+      learnInputs === null
+        ? spontaneousInputMask
+        : (spontaneousInputMask & ~learnInputMask) | learnInputs[acceptor]!;
     for (
-      let pendingInputs = table.changes[row]! & (deliverableMask | spontaneousInputs);
+      let pendingInputs = table.stateChangingInputs[row]! & (deliverableMask | spontaneousInputs);
       pendingInputs !== 0;
       pendingInputs &= pendingInputs - 1
     ) {
       const input = lowestBit(pendingInputs);
-      visitor.onAcceptorStep(acceptor, input, table.next[row * actions.length + input]!);
+      visitor.onAcceptorStep(
+        acceptor,
+        input,
+        table.transitionTargets[row * actions.length + input]!,
+      );
     }
   }
 }

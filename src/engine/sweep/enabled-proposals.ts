@@ -23,7 +23,7 @@ export interface EnabledProposals {
    * The number of enabled proposals for each distinct set of promises that the first acceptor may
    * have sent.
    */
-  readonly proposals: Uint8Array;
+  readonly enabledProposalCounts: Uint8Array;
 }
 
 export class EnabledProposalCache {
@@ -53,7 +53,7 @@ export class EnabledProposalCache {
    * Whether the numeric cache keys are exact integers. With too many acceptors they are not, and
    * nothing is cached.
    */
-  private readonly isExact: boolean;
+  private readonly areCacheKeysExact: boolean;
 
   constructor(
     private readonly space: StateSpace,
@@ -75,7 +75,7 @@ export class EnabledProposalCache {
       if (position > 0) weight *= Math.max(...rowClasses) + 1;
       return weightedClasses;
     });
-    this.isExact = weight <= Number.MAX_SAFE_INTEGER;
+    this.areCacheKeysExact = weight <= Number.MAX_SAFE_INTEGER;
     this.firstAcceptor = positions.acceptor[0]!;
     for (const [row, classId] of this.firstPromiseClass.entries()) {
       if (classId === this.rowsByClass.length) {
@@ -87,19 +87,19 @@ export class EnabledProposalCache {
   }
 
   private emptyRowSet(): Uint32Array {
-    return new Uint32Array((this.rowTables[0]!.entry.length + 31) >>> 5);
+    return new Uint32Array((this.rowTables[0]!.acceptorTableIndices.length + 31) >>> 5);
   }
 
   /**
    * Assigns a class number to each local state of the acceptor, so that states with the same
    * promises share a number.
    */
-  private classifyRows(acceptor: number, { entry }: RowTable): Int32Array {
+  private classifyRows(acceptor: number, { acceptorTableIndices }: RowTable): Int32Array {
     const { leader, blocks } = this.space;
     return classifyByJson(
-      Array.from(entry, (blockEntry) =>
+      Array.from(acceptorTableIndices, (blockEntry) =>
         this.proposals.map(({ ballot }) =>
-          leader.promiseClassOf(ballot, acceptor, blocks.row[blockEntry]!),
+          leader.promiseClassOf(ballot, acceptor, blocks.originalStateIndices[blockEntry]!),
         ),
       ),
     );
@@ -109,20 +109,21 @@ export class EnabledProposalCache {
    * Returns the enabled proposals, given the combined promises (`promiseKey`) and the local states
    * (`entries`) of all acceptors except the first.
    */
-  enabledFor(promiseKey: number, entries: Int32Array): EnabledProposals | null {
+  findEnabledProposals(promiseKey: number, entries: Int32Array): EnabledProposals | null {
     const cachedProposals = this.cache.get(promiseKey);
     if (cachedProposals !== undefined) return cachedProposals;
     const enabledProposals = this.evaluateGuards(entries);
-    if (this.isExact) this.cache.set(promiseKey, enabledProposals);
+    if (this.areCacheKeysExact) this.cache.set(promiseKey, enabledProposals);
     return enabledProposals;
   }
 
   private evaluateGuards(entries: Int32Array): EnabledProposals | null {
     const rowsByMove = new Map<LeaderMove, Uint32Array>();
-    const proposals = new Uint8Array(this.representativeRows.length);
+    const enabledProposalCounts = new Uint8Array(this.representativeRows.length);
     const anyEnabledRows = this.emptyRowSet();
-    for (let classId = 0; classId < proposals.length; classId++) {
-      entries[this.firstAcceptor] = this.rowTables[0]!.entry[this.representativeRows[classId]!]!;
+    for (let classId = 0; classId < enabledProposalCounts.length; classId++) {
+      entries[this.firstAcceptor] =
+        this.rowTables[0]!.acceptorTableIndices[this.representativeRows[classId]!]!;
       for (const { ballot, moveByValue } of this.proposals) {
         for (
           let values = this.space.leader.newProposableValues(
@@ -136,7 +137,7 @@ export class EnabledProposalCache {
           const move = moveByValue[lowestBit(values)]!;
           if (!rowsByMove.has(move)) rowsByMove.set(move, this.emptyRowSet());
           setBits(rowsByMove.get(move)!, 0, this.rowsByClass[classId]!, anyEnabledRows.length);
-          if (proposals[classId]!++ === 0)
+          if (enabledProposalCounts[classId]!++ === 0)
             setBits(anyEnabledRows, 0, this.rowsByClass[classId]!, anyEnabledRows.length);
         }
       }
@@ -146,7 +147,7 @@ export class EnabledProposalCache {
       : {
           rows: anyEnabledRows,
           moves: [...rowsByMove].map(([move, rows]) => ({ move, rows })),
-          proposals,
+          enabledProposalCounts,
         };
   }
 }

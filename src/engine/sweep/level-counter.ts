@@ -18,7 +18,7 @@ export class LevelCounter {
    * The number of step counters for each run length: one per acceptor input, one for prepares and
    * one for proposals.
    */
-  private readonly columns: number;
+  private readonly countersPerLevel: number;
 
   /**
    * `baseRunLength` is the number of leader messages sent in this bitset's states, minus the number
@@ -29,9 +29,9 @@ export class LevelCounter {
     private readonly rowTables: readonly RowTable[],
     private readonly proposalCache: EnabledProposalCache | null,
     private readonly prepareCount: number,
-    private readonly baseLength: number,
+    private readonly baseRunLength: number,
   ) {
-    this.columns = context.space.inputs.actions.length + 2;
+    this.countersPerLevel = context.space.inputs.actions.length + 2;
   }
 
   /**
@@ -46,17 +46,19 @@ export class LevelCounter {
         tally: { degrees },
       },
     } = this;
-    const { lineCounts, minMessages, states, degreeGroups } = pattern;
-    const otherMessageCount = this.baseLength + line.messageCount;
+    const { occurrenceCounts, minMessages, states, degreeGroups } = pattern;
+    const otherMessageCount = this.baseRunLength + line.messageCount;
     const otherStepCount = this.prepareCount + line.stepCount;
-    lineCounts[line.messageCount]!++;
+    occurrenceCounts[line.messageCount]!++;
     for (let position = 1; position < rowTables.length; position++) {
-      const { visitCounts, entry } = rowTables[position]!;
+      const { visitCounts, acceptorTableIndices } = rowTables[position]!;
       for (
         let extraMessages = 0,
-          index = (otherMessageCount + minMessages) * entry.length + line.row[position]!;
+          index =
+            (otherMessageCount + minMessages) * acceptorTableIndices.length +
+            line.acceptorStateIndices[position]!;
         extraMessages < states.length;
-        extraMessages++, index += entry.length
+        extraMessages++, index += acceptorTableIndices.length
       )
         visitCounts[index]! += states[extraMessages]!;
     }
@@ -82,7 +84,7 @@ export class LevelCounter {
     enabledProposals: EnabledProposals,
   ): void {
     const {
-      columns,
+      countersPerLevel,
       context: {
         tally: { counts, degrees },
       },
@@ -98,8 +100,8 @@ export class LevelCounter {
         const row = firstRow + word * 32 + lowestBit(remainingBits);
         const length = otherMessageCount + messageCounts[row]!;
         const degree = otherStepCount + firstStep[row + 1]! - firstStep[row]!;
-        const proposals = enabledProposals.proposals[promiseClasses[row]!]!;
-        counts[(length + 1) * columns - 1]! += proposals;
+        const proposals = enabledProposals.enabledProposalCounts[promiseClasses[row]!]!;
+        counts[(length + 1) * countersPerLevel - 1]! += proposals;
         degrees[degreeIndex(length, degree)]!--;
         degrees[degreeIndex(length, degree + proposals)]!++;
       }
@@ -112,24 +114,29 @@ export class LevelCounter {
    */
   finish(patterns: readonly LinePattern[]): void {
     const {
-      columns,
+      countersPerLevel,
       context: { tally },
     } = this;
     const { messageCounts: messagesByRow, visitCounts: firstVisitCounts } = this.rowTables[0]!;
-    for (const { lineCounts, rows, firstRow, minMessages, states } of patterns) {
+    for (const { occurrenceCounts, rows, firstRow, minMessages, states } of patterns) {
       const rowIndices = setBitIndices(rows);
-      for (let otherMessageCount = 0; otherMessageCount < lineCounts.length; otherMessageCount++) {
-        const occurrences = lineCounts[otherMessageCount]!;
+      for (
+        let otherMessageCount = 0;
+        otherMessageCount < occurrenceCounts.length;
+        otherMessageCount++
+      ) {
+        const occurrences = occurrenceCounts[otherMessageCount]!;
         if (occurrences === 0) continue;
         for (let extraMessages = 0; extraMessages < states.length; extraMessages++) {
           const stateCount = states[extraMessages]!;
-          const length = this.baseLength + otherMessageCount + minMessages + extraMessages;
+          const length = this.baseRunLength + otherMessageCount + minMessages + extraMessages;
           tally.states[length]! += occurrences * stateCount;
-          tally.counts[(length + 1) * columns - 2]! += occurrences * stateCount * this.prepareCount;
+          tally.counts[(length + 1) * countersPerLevel - 2]! +=
+            occurrences * stateCount * this.prepareCount;
         }
         for (const bit of rowIndices)
           firstVisitCounts[
-            (this.baseLength + otherMessageCount + messagesByRow[firstRow + bit]!) *
+            (this.baseRunLength + otherMessageCount + messagesByRow[firstRow + bit]!) *
               messagesByRow.length +
               firstRow +
               bit
@@ -141,7 +148,7 @@ export class LevelCounter {
         const occurrences = visitCounts[index]!;
         if (occurrences === 0) continue;
         const row = index % messageCounts.length;
-        const base = ((index - row) / messageCounts.length) * columns;
+        const base = ((index - row) / messageCounts.length) * countersPerLevel;
         for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++)
           tally.counts[base + stepInput[step]!]! += occurrences;
       }

@@ -20,7 +20,7 @@ export interface LinePattern {
    * The number of bits that this pattern covers in the state bitset, whether or not their states
    * are reached.
    */
-  readonly width: number;
+  readonly bitCount: number;
   /**
    * The first acceptor's successor states that sort after the state of an interchangeable second
    * acceptor. The two acceptors then swap places, so the successor lies outside this pattern's
@@ -45,7 +45,7 @@ export interface LinePattern {
    * vote for.
    */
   readonly votes: number;
-  readonly settled: number;
+  readonly settledProposals: number;
   /**
    * Whether the first acceptor can violate a step invariant in some reached state of this bit
    * pattern.
@@ -55,7 +55,7 @@ export interface LinePattern {
    * How often this bit pattern has occurred in the state bitset, indexed by the total number of
    * messages sent by all acceptors except the first.
    */
-  readonly lineCounts: number[];
+  readonly occurrenceCounts: number[];
 }
 
 /** The size, in 32-bit words, of one memory arena from which many patterns are allocated. */
@@ -63,7 +63,7 @@ const ARENA_WORDS = 1 << 12;
 
 export class LinePatterns {
   private arena = new Uint32Array(0);
-  private readonly byHash = new Map<number, LinePattern[]>();
+  private readonly patternsByHash = new Map<number, LinePattern[]>();
   private readonly lineBits: Uint32Array;
   private lastPattern: LinePattern | null = null;
 
@@ -75,7 +75,7 @@ export class LinePatterns {
     private readonly rowTable: RowTable,
     private readonly lengthCount: number,
   ) {
-    this.lineBits = new Uint32Array((rowTable.entry.length >>> 5) + 1);
+    this.lineBits = new Uint32Array((rowTable.acceptorTableIndices.length >>> 5) + 1);
   }
 
   /**
@@ -90,25 +90,25 @@ export class LinePatterns {
     let hash = width * 0x10001 + firstRow;
     for (let word = 0; word < words; word++)
       hash = Math.imul(hash ^ this.lineBits[word]!, 0x9e3779b1) ^ (hash >>> 15);
-    const bucket = this.byHash.get(hash);
+    const bucket = this.patternsByHash.get(hash);
     const existingPattern = bucket?.find((pattern) => this.matchesLine(pattern, width, firstRow));
     this.lastPattern =
       existingPattern ?? this.buildPattern(this.copy(this.lineBits, words), width, firstRow);
-    if (bucket === undefined) this.byHash.set(hash, [this.lastPattern]);
+    if (bucket === undefined) this.patternsByHash.set(hash, [this.lastPattern]);
     else if (existingPattern === undefined) bucket.push(this.lastPattern);
     return this.lastPattern;
   }
 
-  all(): LinePattern[] {
-    return [...this.byHash.values()].flat();
+  allPatterns(): LinePattern[] {
+    return [...this.patternsByHash.values()].flat();
   }
 
   private matchesLine(
-    { reachedRows, width, firstRow }: LinePattern,
+    { reachedRows, bitCount, firstRow }: LinePattern,
     lineWidth: number,
     lineFirstRow: number,
   ): boolean {
-    if (width !== lineWidth || firstRow !== lineFirstRow) return false;
+    if (bitCount !== lineWidth || firstRow !== lineFirstRow) return false;
     for (let word = 0; word < reachedRows.length; word++)
       if (reachedRows[word] !== this.lineBits[word]) return false;
     return true;
@@ -122,8 +122,9 @@ export class LinePatterns {
     return copy;
   }
 
-  private buildPattern(reachedRows: Uint32Array, width: number, firstRow: number): LinePattern {
-    const { firstStep, stepTarget, messageCounts, votes, settled, violatingInputs } = this.rowTable;
+  private buildPattern(reachedRows: Uint32Array, bitCount: number, firstRow: number): LinePattern {
+    const { firstStep, stepTarget, messageCounts, votes, settledProposals, violatingInputs } =
+      this.rowTable;
     let rows = reachedRows;
     const overflowRows: number[] = [];
     const states: number[] = [];
@@ -133,7 +134,7 @@ export class LinePatterns {
     let voteUnion = 0;
     let settledIntersection = -1;
     let hasViolatingStep = false;
-    for (let bit = 0; bit < width - firstRow; bit++) {
+    for (let bit = 0; bit < bitCount - firstRow; bit++) {
       const remainingBits = rows[bit >>> 5]! >> (bit & 31);
       if (remainingBits === 0) {
         bit |= 31;
@@ -155,13 +156,13 @@ export class LinePatterns {
         degreeGroups.push(messageCounts[row]!, firstStep[row + 1]! - firstStep[row]!, 0);
       degreeGroups[group + 2]!++;
       voteUnion |= votes[row]!;
-      settledIntersection &= settled[row]!;
+      settledIntersection &= settledProposals[row]!;
       hasViolatingStep ||= violatingInputs[row] !== 0;
       for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++) {
         const nextBit = stepTarget[step]! - firstRow;
         // A step always leads to a state with a higher index, so the enclosing loop will still
         // visit the successor.
-        if (nextBit >= width - firstRow) {
+        if (nextBit >= bitCount - firstRow) {
           if (!overflowRows.includes(nextBit + firstRow)) overflowRows.push(nextBit + firstRow);
         } else if (((rows[nextBit >>> 5]! >>> (nextBit & 31)) & 1) === 0) {
           if (rows === reachedRows) rows = this.copy(reachedRows, reachedRows.length);
@@ -173,16 +174,16 @@ export class LinePatterns {
       firstRow,
       reachedRows,
       rows,
-      width,
+      bitCount,
       overflowRows,
       size,
       minMessages,
       states,
       degreeGroups,
       votes: voteUnion,
-      settled: settledIntersection,
+      settledProposals: settledIntersection,
       hasViolatingStep,
-      lineCounts: new Array<number>(this.lengthCount).fill(0),
+      occurrenceCounts: new Array<number>(this.lengthCount).fill(0),
     };
   }
 }

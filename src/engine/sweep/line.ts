@@ -19,9 +19,9 @@ export class LineCursor {
    * The local state of each acceptor, in the order in which the bitset indexes acceptors. Element 0
    * varies over the cursor's range, and holds the state that is currently being checked.
    */
-  readonly row: Int32Array;
+  readonly acceptorStateIndices: Int32Array;
   /** Each acceptor's local state, as an index into the arrays of `Blocks`. */
-  readonly entries: Int32Array;
+  readonly acceptorTableIndices: Int32Array;
   /**
    * Totals over all acceptors except the first: the messages sent, the enabled steps, the cache key
    * of their promises (see `EnabledProposalCache`), and whether one of their steps violates a step
@@ -38,7 +38,10 @@ export class LineCursor {
     private readonly rowTables: readonly RowTable[],
     private readonly proposalCache: EnabledProposalCache | null,
   ) {
-    [this.row, this.entries] = [new Int32Array(rowTables.length), new Int32Array(rowTables.length)];
+    [this.acceptorStateIndices, this.acceptorTableIndices] = [
+      new Int32Array(rowTables.length),
+      new Int32Array(rowTables.length),
+    ];
   }
 
   /**
@@ -47,11 +50,11 @@ export class LineCursor {
    */
   moveTo(state: number): void {
     const {
-      row,
+      acceptorStateIndices,
       rowTables,
       positions,
       proposalCache,
-      entries,
+      acceptorTableIndices,
       bitset: { rankTerms, maxRows },
     } = this;
     this.messageCount = 0;
@@ -59,18 +62,23 @@ export class LineCursor {
     this.promiseKey = 0;
     this.hasViolatingStep = false;
     let remainder = state;
-    for (let position = row.length - 1; position > 0; position--) {
-      const { entry, messageCounts, firstStep, violatingInputs } = rowTables[position]!;
+    for (let position = acceptorStateIndices.length - 1; position > 0; position--) {
+      const {
+        acceptorTableIndices: entry,
+        messageCounts,
+        firstStep,
+        violatingInputs,
+      } = rowTables[position]!;
       const positionRow = findRowByTerm(
         remainder,
         rankTerms,
         position * maxRows,
         entry.length,
-        row[position]!,
+        acceptorStateIndices[position]!,
       );
       remainder -= rankTerms[position * maxRows + positionRow]!;
-      row[position] = positionRow;
-      entries[positions.acceptor[position]!] = entry[positionRow]!;
+      acceptorStateIndices[position] = positionRow;
+      acceptorTableIndices[positions.acceptor[position]!] = entry[positionRow]!;
       this.messageCount += messageCounts[positionRow]!;
       this.stepCount += firstStep[positionRow + 1]! - firstStep[positionRow]!;
       if (proposalCache !== null)
@@ -79,7 +87,10 @@ export class LineCursor {
     }
     this.start = state - remainder;
     this.end =
-      this.start + (positions.isLastInGroup[0] === 1 ? rowTables[0]!.entry.length : row[1]! + 1);
+      this.start +
+      (positions.isLastInGroup[0] === 1
+        ? rowTables[0]!.acceptorTableIndices.length
+        : acceptorStateIndices[1]! + 1);
   }
 
   /**
@@ -89,18 +100,24 @@ export class LineCursor {
    */
   successorIndex(position: number, nextRow: number): number {
     const {
-      row,
+      acceptorStateIndices,
       positions,
       bitset: { rankTerms, maxRows },
     } = this;
     let stateIndex =
-      position === 0 ? this.start : this.start - rankTerms[position * maxRows + row[position]!]!;
+      position === 0
+        ? this.start
+        : this.start - rankTerms[position * maxRows + acceptorStateIndices[position]!]!;
     // Interchangeable acceptors are kept sorted by state. If the new state sorts after the states
     // of other acceptors, each of those acceptors moves down by one position.
-    for (; positions.isLastInGroup[position] === 0 && row[position + 1]! < nextRow; position++)
+    for (
+      ;
+      positions.isLastInGroup[position] === 0 && acceptorStateIndices[position + 1]! < nextRow;
+      position++
+    )
       stateIndex +=
-        rankTerms[position * maxRows + row[position + 1]!]! -
-        rankTerms[(position + 1) * maxRows + row[position + 1]!]!;
+        rankTerms[position * maxRows + acceptorStateIndices[position + 1]!]! -
+        rankTerms[(position + 1) * maxRows + acceptorStateIndices[position + 1]!]!;
     return stateIndex + rankTerms[position * maxRows + nextRow]!;
   }
 
@@ -109,8 +126,9 @@ export class LineCursor {
    * cursor's range.
    */
   selectRow(row: number): void {
-    this.row[0] = row;
-    this.entries[this.positions.acceptor[0]!] = this.rowTables[0]!.entry[row]!;
+    this.acceptorStateIndices[0] = row;
+    this.acceptorTableIndices[this.positions.acceptor[0]!] =
+      this.rowTables[0]!.acceptorTableIndices[row]!;
   }
 }
 

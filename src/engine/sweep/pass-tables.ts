@@ -58,7 +58,7 @@ export interface PassContext extends SweepTables {
  * acceptor states map into that bitset.
  */
 export interface LeaderMove {
-  readonly bitset: StateBitset;
+  readonly targetBitset: StateBitset;
   /**
    * For each acceptor position, maps a local state's index in the source bitset to its index in the
    * target bitset.
@@ -69,7 +69,7 @@ export interface LeaderMove {
    * holds the amount that it adds to the index, or -1 if it has no successor. Null if the leader
    * message can change the sort order of acceptor states.
    */
-  readonly terms: Int32Array | null;
+  readonly targetIndexTerms: Int32Array | null;
 }
 
 export interface BallotMoves {
@@ -85,14 +85,14 @@ export interface BallotMoves {
  * messages. The arrays are indexed by local state ("row").
  */
 export interface RowTable {
-  readonly entry: Int32Array;
+  readonly acceptorTableIndices: Int32Array;
   readonly messageCounts: Int32Array;
   /**
    * For each local state, the bit mask of the proposals that the acceptor voted for.
    * `settledProposals` adds the proposals that it can no longer vote for.
    */
   readonly votes: Int32Array;
-  readonly settled: Int32Array;
+  readonly settledProposals: Int32Array;
   /** For each local state, the bit mask of the deliverable inputs that violate a step invariant. */
   readonly violatingInputs: Int32Array;
   /**
@@ -129,41 +129,47 @@ function buildRowTable(
   lengthCount: number,
 ): RowTable {
   const { blocks, inputs } = space;
-  const availableInputs = sentMessages | inputs.spontaneous;
+  const availableInputs = sentMessages | inputs.spontaneousInputMask;
   const inputCount = inputs.actions.length;
   const baseEntry = firstEntry(blocks, blocks.machineIdOf.indexOf(machineId), block);
-  const entry = rowOffsets[machineId]!.map((rowOffset) => baseEntry + rowOffset);
+  const acceptorTableIndices = rowOffsets[machineId]!.map((rowOffset) => baseEntry + rowOffset);
   const [firstStep, stepTargets, input] = [
-    new Int32Array(entry.length + 1),
+    new Int32Array(acceptorTableIndices.length + 1),
     [] as number[],
     [] as number[],
   ];
-  for (const [row, blockEntry] of entry.entries()) {
+  for (const [row, blockEntry] of acceptorTableIndices.entries()) {
     firstStep[row] = input.length;
     for (
-      let pendingInputs = blocks.changes[blockEntry]! & availableInputs;
+      let pendingInputs = blocks.stateChangingInputs[blockEntry]! & availableInputs;
       pendingInputs !== 0;
       pendingInputs &= pendingInputs - 1
     ) {
       input.push(lowestBit(pendingInputs));
       stepTargets.push(
-        rowByOffset[machineId]![blocks.next[blockEntry * inputCount + lowestBit(pendingInputs)]!]!,
+        rowByOffset[machineId]![
+          blocks.transitionTargets[blockEntry * inputCount + lowestBit(pendingInputs)]!
+        ]!,
       );
     }
   }
-  firstStep[entry.length] = input.length;
+  firstStep[acceptorTableIndices.length] = input.length;
   return {
-    entry,
-    messageCounts: entry.map((blockEntry) => messageCounts[machineId]![blocks.row[blockEntry]!]!),
-    votes: entry.map((blockEntry) => blocks.votes[blockEntry]!),
-    settled: entry.map((blockEntry) => blocks.settled[blockEntry]!),
-    violatingInputs: entry.map(
+    acceptorTableIndices,
+    messageCounts: acceptorTableIndices.map(
+      (blockEntry) => messageCounts[machineId]![blocks.originalStateIndices[blockEntry]!]!,
+    ),
+    votes: acceptorTableIndices.map((blockEntry) => blocks.votes[blockEntry]!),
+    settledProposals: acceptorTableIndices.map(
+      (blockEntry) => blocks.settledProposals[blockEntry]!,
+    ),
+    violatingInputs: acceptorTableIndices.map(
       (blockEntry) => blocks.violatingInputs[blockEntry]! & availableInputs,
     ),
     firstStep,
     stepTarget: Int32Array.from(stepTargets),
     stepInput: Int32Array.from(input),
-    visitCounts: visitCounts[machineId]!.subarray(0, lengthCount * entry.length),
+    visitCounts: visitCounts[machineId]!.subarray(0, lengthCount * acceptorTableIndices.length),
   };
 }
 
@@ -178,20 +184,22 @@ export function buildLeaderMoves(
   const { ballots, values } = space.inputs;
   const messages = possibleLeaderMessages(space, blockTransitions, source.sentMessages)!;
   const moves = messages.map(({ sentMessages, rowOffsets }): LeaderMove => {
-    const bitset = sweepLayout.bitsetByMessages.get(sentMessages)!;
+    const targetBitset = sweepLayout.bitsetByMessages.get(sentMessages)!;
     const rows = Array.from(sweepLayout.positions.acceptor, (acceptor, position) => {
       const machineId = sweepLayout.positions.machineId[position]!;
       return source.rowOffsets[machineId]!.map(
         (rowOffset) =>
-          bitset.rowByOffset[machineId]![
+          targetBitset.rowByOffset[machineId]![
             rowOffsets === null ? rowOffset : rowOffsets[acceptor]![rowOffset]!
           ] ?? -1,
       );
     });
     return {
-      bitset,
+      targetBitset,
       rows,
-      terms: rows.every(preservesOrder) ? buildTargetTerms(source, bitset, rows) : null,
+      targetIndexTerms: rows.every(preservesOrder)
+        ? buildTargetTerms(source, targetBitset, rows)
+        : null,
     };
   });
   const moveFor = (proposal: number): LeaderMove | null =>

@@ -42,19 +42,19 @@ export class BitsetPass {
    * The number of leader messages sent in this bitset's states, minus the number of messages in the
    * start state.
    */
-  private readonly baseLength: number;
+  private readonly baseRunLength: number;
   /** The range of state indices that remains to be processed. */
   private cursor = 0;
   private end = 0;
   /** The range of bitset words that only this thread writes to. Both bounds are exclusive. */
-  private exclusiveWords = { after: -1, before: 0 };
+  private exclusiveWordRange = { after: -1, before: 0 };
   /**
    * A scratch bitset of the first acceptor's local states after a leader message. `targetRows` is
    * scratch space for one local state per acceptor.
    */
-  private readonly movedRows: Uint32Array;
+  private readonly mappedStateBits: Uint32Array;
   private readonly targetRows: Int32Array;
-  private lastPage = -1;
+  private lastMemoryPage = -1;
   private pageCount = 0;
   private readonly currentState: CurrentState = { key: () => this.key() };
 
@@ -83,22 +83,22 @@ export class BitsetPass {
         : new EnabledProposalCache(space, sweepLayout.positions, bitset, this.rowTables, proposals);
     this.patterns = new LinePatterns(this.rowTables[0]!, length);
     this.line = new LineCursor(bitset, sweepLayout.positions, this.rowTables, this.proposalCache);
-    this.baseLength = popCount(bitset.sentMessages) - startLength;
+    this.baseRunLength = popCount(bitset.sentMessages) - startLength;
     this.counter = new LevelCounter(
       context,
       this.rowTables,
       this.proposalCache,
       prepares.length,
-      this.baseLength,
+      this.baseRunLength,
     );
-    this.movedRows = new Uint32Array((sweepLayout.maxRows >>> 5) + 1);
+    this.mappedStateBits = new Uint32Array((sweepLayout.maxRows >>> 5) + 1);
     this.targetRows = new Int32Array(this.rowTables.length);
   }
 
   /** Starts a pass over the whole bitset. No other thread may process the same bitset. */
-  enterAll(): void {
+  startFullPass(): void {
     [this.cursor, this.end] = [0, this.bitset.size];
-    this.exclusiveWords = { after: -1, before: this.bitset.words };
+    this.exclusiveWordRange = { after: -1, before: this.bitset.wordCount };
   }
 
   /**
@@ -113,31 +113,33 @@ export class BitsetPass {
    * Returns the number of local states that the second-to-last acceptor can have when the last
    * acceptor is in local state `stripe`.
    */
-  widthOf(stripe: number): number {
+  stripeWidthOf(stripe: number): number {
     return areLastTwoInterchangeable(this.context.sweepLayout.positions)
       ? stripe + 1
-      : this.rowTables.at(-2)!.entry.length;
+      : this.rowTables.at(-2)!.acceptorTableIndices.length;
   }
 
   /**
    * Starts a pass over the states in which the last acceptor is in local state `stripe` and the
    * second-to-last acceptor's state is in [`firstRow`, `endRow`).
    */
-  enterStripe(stripe: number, firstRow: number, endRow: number): void {
+  startStripePass(stripe: number, firstRow: number, endRow: number): void {
     const { rankTerms, maxRows, size } = this.bitset;
     const lastPosition = this.rowTables.length - 1;
     const startOf = (lastRow: number, secondLastRow: number): number =>
       rankTerms[lastPosition * maxRows + lastRow]! +
       rankTerms[(lastPosition - 1) * maxRows + secondLastRow]!;
     const stripeEnd =
-      stripe + 1 === this.rowTables[lastPosition]!.entry.length ? size : startOf(stripe + 1, 0);
+      stripe + 1 === this.rowTables[lastPosition]!.acceptorTableIndices.length
+        ? size
+        : startOf(stripe + 1, 0);
     [this.cursor, this.end] = [
       startOf(stripe, firstRow),
-      endRow === this.widthOf(stripe) ? stripeEnd : startOf(stripe, endRow),
+      endRow === this.stripeWidthOf(stripe) ? stripeEnd : startOf(stripe, endRow),
     ];
     // The first and last words of the range are not exclusive, because other threads may also write
     // to them.
-    this.exclusiveWords = { after: this.cursor >>> 5, before: (this.end - 1) >>> 5 };
+    this.exclusiveWordRange = { after: this.cursor >>> 5, before: (this.end - 1) >>> 5 };
   }
 
   /** The fraction of the bitset that has been processed, from 0 to 1. */
@@ -196,9 +198,11 @@ export class BitsetPass {
   private processLine(pattern: LinePattern, maxLength: number): number {
     const { line, proposalCache, prepareMoves } = this;
     const { rows, firstRow, overflowRows } = pattern;
-    if (this.baseLength + line.messageCount + pattern.minMessages > maxLength) return 0;
+    if (this.baseRunLength + line.messageCount + pattern.minMessages > maxLength) return 0;
     const enabledProposals =
-      proposalCache === null ? null : proposalCache.enabledFor(line.promiseKey, line.entries);
+      proposalCache === null
+        ? null
+        : proposalCache.findEnabledProposals(line.promiseKey, line.acceptorTableIndices);
     this.checkLine(pattern);
     this.counter.count(line, pattern, enabledProposals);
     if (rows !== pattern.reachedRows) this.markReached(line.start + firstRow, rows);
@@ -206,10 +210,14 @@ export class BitsetPass {
     for (let i = 0; i < overflowRows.length; i++)
       this.markReached(line.successorIndex(0, overflowRows[i]!), SINGLE_BIT);
     for (let moveIndex = 0; moveIndex < prepareMoves.length; moveIndex++)
-      this.applyMove(prepareMoves[moveIndex]!, pattern, null);
+      this.applyLeaderMessage(prepareMoves[moveIndex]!, pattern, null);
     if (enabledProposals !== null)
       for (let i = 0; i < enabledProposals.moves.length; i++)
-        this.applyMove(enabledProposals.moves[i]!.move, pattern, enabledProposals.moves[i]!.rows);
+        this.applyLeaderMessage(
+          enabledProposals.moves[i]!.move,
+          pattern,
+          enabledProposals.moves[i]!.rows,
+        );
     return pattern.size;
   }
 
@@ -223,14 +231,14 @@ export class BitsetPass {
       bitset,
       context: { monitor, sweepLayout },
     } = this;
-    const otherMessageCount = this.baseLength + line.messageCount;
+    const otherMessageCount = this.baseRunLength + line.messageCount;
     const hasViolatingStep = line.hasViolatingStep || pattern.hasViolatingStep;
     const canSkip = monitor.canSkipGroup(
       bitset.sentMessages,
-      line.entries,
+      line.acceptorTableIndices,
       sweepLayout.positions.acceptor[0]!,
       pattern.votes,
-      pattern.settled,
+      pattern.settledProposals,
       otherMessageCount + pattern.minMessages,
     );
     if (canSkip && !hasViolatingStep) return;
@@ -238,7 +246,12 @@ export class BitsetPass {
       line.selectRow(pattern.firstRow + bit);
       const length = otherMessageCount + this.rowTables[0]!.messageCounts[pattern.firstRow + bit]!;
       if (!canSkip)
-        monitor.checkState(bitset.sentMessages, line.entries, length, this.currentState);
+        monitor.checkState(
+          bitset.sentMessages,
+          line.acceptorTableIndices,
+          length,
+          this.currentState,
+        );
       if (hasViolatingStep) this.checkSteps(length + 1);
     }
   }
@@ -253,12 +266,12 @@ export class BitsetPass {
       rowTables,
       context: { space, sweepLayout, monitor },
     } = this;
-    for (const [position, { violatingInputs, entry }] of rowTables.entries()) {
-      const row = line.row[position]!;
+    for (const [position, { violatingInputs, acceptorTableIndices }] of rowTables.entries()) {
+      const row = line.acceptorStateIndices[position]!;
       if (violatingInputs[row] !== 0)
         monitor.checkSteps(
           sweepLayout.positions.acceptor[position]!,
-          space.blocks.row[entry[row]!]!,
+          space.blocks.originalStateIndices[acceptorTableIndices[row]!]!,
           violatingInputs[row]!,
           length,
           this.currentState,
@@ -274,10 +287,11 @@ export class BitsetPass {
     const { line, rowTables } = this;
     const { isLastInGroup } = this.context.sweepLayout.positions;
     for (let position = 1; position < rowTables.length; position++) {
-      const row = line.row[position]!;
+      const row = line.acceptorStateIndices[position]!;
       // If several interchangeable acceptors are in the same local state, their steps are
       // symmetric, so only the last of them takes a step.
-      if (isLastInGroup[position] === 0 && line.row[position + 1] === row) continue;
+      if (isLastInGroup[position] === 0 && line.acceptorStateIndices[position + 1] === row)
+        continue;
       const { firstStep, stepTarget } = rowTables[position]!;
       for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++)
         this.markReached(line.successorIndex(position, stepTarget[step]!) + firstRow, rows);
@@ -289,9 +303,9 @@ export class BitsetPass {
    * to the same words.
    */
   private markReached(firstState: number, states: Uint32Array): void {
-    const { bitset, exclusiveWords, context } = this;
+    const { bitset, exclusiveWordRange, context } = this;
     const word = firstState >>> 5;
-    if (word > exclusiveWords.after && word + states.length < exclusiveWords.before)
+    if (word > exclusiveWordRange.after && word + states.length < exclusiveWordRange.before)
       setBits(bitset.bits!, firstState, states, states.length);
     else context.markReached(bitset, firstState, states, states.length);
   }
@@ -300,14 +314,14 @@ export class BitsetPass {
    * Marks the successors that a leader message produces from the states at the cursor. If
    * `enabledRows` is given, only those local states of the first acceptor are considered.
    */
-  private applyMove(
+  private applyLeaderMessage(
     move: LeaderMove,
     { rows, firstRow }: LinePattern,
     enabledRows: Uint32Array | null,
   ): void {
     const {
-      line: { row },
-      movedRows,
+      line: { acceptorStateIndices },
+      mappedStateBits,
       bitset: { maxRows },
     } = this;
     const rowMap = move.rows[0]!;
@@ -320,43 +334,43 @@ export class BitsetPass {
         remainingBits &= remainingBits - 1
       ) {
         const sourceRow = firstRow + word * 32 + lowestBit(remainingBits);
-        if (rowMap[sourceRow]! < 0) throw unmappedRowError(sourceRow, move.bitset);
-        if (move.terms === null) this.applyMoveAndSort(move, sourceRow);
+        if (rowMap[sourceRow]! < 0) throw unmappedRowError(sourceRow, move.targetBitset);
+        if (move.targetIndexTerms === null) this.applyMoveAndSort(move, sourceRow);
         else {
           lastTargetRow = rowMap[sourceRow]!;
-          movedRows[lastTargetRow >>> 5]! |= 1 << (lastTargetRow & 31);
+          mappedStateBits[lastTargetRow >>> 5]! |= 1 << (lastTargetRow & 31);
         }
       }
     }
     if (lastTargetRow < 0) return;
     let base = 0;
-    for (let position = 1; position < row.length; position++) {
-      const term = move.terms![position * maxRows + row[position]!]!;
-      if (term < 0) throw unmappedRowError(row[position]!, move.bitset);
+    for (let position = 1; position < acceptorStateIndices.length; position++) {
+      const term = move.targetIndexTerms![position * maxRows + acceptorStateIndices[position]!]!;
+      if (term < 0) throw unmappedRowError(acceptorStateIndices[position]!, move.targetBitset);
       base += term;
     }
-    this.context.markReached(move.bitset, base, movedRows, (lastTargetRow >>> 5) + 1);
-    movedRows.fill(0, 0, (lastTargetRow >>> 5) + 1);
+    this.context.markReached(move.targetBitset, base, mappedStateBits, (lastTargetRow >>> 5) + 1);
+    mappedStateBits.fill(0, 0, (lastTargetRow >>> 5) + 1);
   }
 
   /**
    * Marks the single successor that a leader message produces when the first acceptor is in local
    * state `firstRow`. Interchangeable acceptors are sorted again afterwards.
    */
-  private applyMoveAndSort({ bitset, rows }: LeaderMove, firstRow: number): void {
+  private applyMoveAndSort({ targetBitset, rows }: LeaderMove, firstRow: number): void {
     const {
-      line: { row },
+      line: { acceptorStateIndices },
       targetRows,
       context,
     } = this;
-    const { rank } = context.sweepLayout.positions;
-    row[0] = firstRow;
-    for (let position = 0; position < row.length; position++) {
-      const targetRow = rows[position]![row[position]!]!;
-      if (targetRow < 0) throw unmappedRowError(row[position]!, bitset);
+    const { rankInSymmetryGroup } = context.sweepLayout.positions;
+    acceptorStateIndices[0] = firstRow;
+    for (let position = 0; position < acceptorStateIndices.length; position++) {
+      const targetRow = rows[position]![acceptorStateIndices[position]!]!;
+      if (targetRow < 0) throw unmappedRowError(acceptorStateIndices[position]!, targetBitset);
       let insertionIndex = position;
       for (
-        let remainingPeers = rank[position]!;
+        let remainingPeers = rankInSymmetryGroup[position]!;
         remainingPeers > 1 && targetRows[insertionIndex - 1]! > targetRow;
         remainingPeers--, insertionIndex--
       )
@@ -365,15 +379,16 @@ export class BitsetPass {
     }
     let stateIndex = 0;
     for (let position = 0; position < targetRows.length; position++)
-      stateIndex += bitset.rankTerms[position * bitset.maxRows + targetRows[position]!]!;
-    context.markReached(bitset, stateIndex, SINGLE_BIT, 1);
+      stateIndex +=
+        targetBitset.rankTerms[position * targetBitset.maxRows + targetRows[position]!]!;
+    context.markReached(targetBitset, stateIndex, SINGLE_BIT, 1);
   }
 
   private countPages(): void {
     const { start, end } = this.line;
     const endPage = (end - 1) >>> PAGE_SHIFT;
-    this.pageCount += endPage - Math.max(this.lastPage, (start >>> PAGE_SHIFT) - 1);
-    this.lastPage = endPage;
+    this.pageCount += endPage - Math.max(this.lastMemoryPage, (start >>> PAGE_SHIFT) - 1);
+    this.lastMemoryPage = endPage;
   }
 
   /**
@@ -381,7 +396,7 @@ export class BitsetPass {
    * end of the pass.
    */
   finish(): void {
-    this.counter.finish(this.patterns.all());
+    this.counter.finish(this.patterns.allPatterns());
   }
 
   /** Returns the current state, packed as in the breadth-first search. */
@@ -393,8 +408,10 @@ export class BitsetPass {
     const rowOffsets = new Int32Array(this.rowTables.length);
     for (let position = 0; position < rowOffsets.length; position++)
       rowOffsets[positions.acceptor[position]!] =
-        this.bitset.rowOffsets[positions.machineId[position]!]![this.line.row[position]!]!;
-    space.canonical.sort(rowOffsets);
+        this.bitset.rowOffsets[positions.machineId[position]!]![
+          this.line.acceptorStateIndices[position]!
+        ]!;
+    space.canonicalizer.sort(rowOffsets);
     const key = new Uint32Array(space.layout.words);
     packState(space.layout, this.bitset.sentMessages, rowOffsets, key);
     return key;

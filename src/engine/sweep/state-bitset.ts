@@ -28,7 +28,7 @@ export interface AcceptorPositions {
    * For each acceptor position, the acceptor's 1-based index within its group of interchangeable
    * acceptors.
    */
-  readonly rank: Int32Array;
+  readonly rankInSymmetryGroup: Int32Array;
   /**
    * One flag per acceptor position: 1 for the last acceptor of each group of interchangeable
    * acceptors, otherwise 0.
@@ -36,20 +36,21 @@ export interface AcceptorPositions {
   readonly isLastInGroup: Uint8Array;
 }
 
-export function assignPositions({ canonical, blocks }: StateSpace): AcceptorPositions {
-  const { previousPeer, nextPeer } = canonical.peerLinks();
+export function assignPositions({ canonicalizer, blocks }: StateSpace): AcceptorPositions {
+  const { previousPeer, nextPeer } = canonicalizer.linkSymmetricAcceptors();
   const order: number[] = [];
   for (const [firstAcceptor, previousAcceptor] of previousPeer.entries()) {
     if (previousAcceptor < 0)
       for (let member = firstAcceptor; member >= 0; member = nextPeer[member]!) order.push(member);
   }
-  const rank = new Int32Array(order.length);
+  const rankInSymmetryGroup = new Int32Array(order.length);
   for (const [position, acceptor] of order.entries())
-    rank[position] = previousPeer[acceptor]! < 0 ? 1 : rank[position - 1]! + 1;
+    rankInSymmetryGroup[position] =
+      previousPeer[acceptor]! < 0 ? 1 : rankInSymmetryGroup[position - 1]! + 1;
   return {
     acceptor: Int32Array.from(order),
     machineId: Int32Array.from(order, (acceptor) => blocks.machineIdOf[acceptor]!),
-    rank,
+    rankInSymmetryGroup,
     isLastInGroup: Uint8Array.from(order, (acceptor) => (nextPeer[acceptor]! < 0 ? 1 : 0)),
   };
 }
@@ -99,11 +100,11 @@ export class StateBitset {
       return rowByOffset;
     });
     this.maxRows = Math.max(...rowOffsets.map((rows) => rows.length));
-    this.rankTerms = new Int32Array(positions.rank.length * this.maxRows);
+    this.rankTerms = new Int32Array(positions.rankInSymmetryGroup.length * this.maxRows);
     let [size, stride] = [1, 1];
-    for (let position = 0; position < positions.rank.length; position++) {
+    for (let position = 0; position < positions.rankInSymmetryGroup.length; position++) {
       const rows = rowOffsets[positions.machineId[position]!]!.length;
-      const rank = positions.rank[position]!;
+      const rank = positions.rankInSymmetryGroup[position]!;
       if (rank === 1) stride = size;
       size = stride * countMultisets(rows, rank);
       for (let row = 0; row < rows; row++)
@@ -113,7 +114,7 @@ export class StateBitset {
   }
 
   /** The number of words to allocate, including one spare word. */
-  get words(): number {
+  get wordCount(): number {
     return Math.ceil(this.size / 32) + 1;
   }
 

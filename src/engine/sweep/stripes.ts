@@ -33,9 +33,13 @@ export const areLastTwoInterchangeable = ({ isLastInGroup }: AcceptorPositions):
  * Returns, for each local state of the last acceptor, the local states that have a step to it.
  * These give the dependencies between stripes of the bitset.
  */
-export function predecessorRows({ entry, firstStep, stepTarget }: RowTable): number[][] {
-  const dependencies = Array.from(entry, (): number[] => []);
-  for (let row = 0; row < entry.length; row++)
+export function predecessorRows({
+  acceptorTableIndices,
+  firstStep,
+  stepTarget,
+}: RowTable): number[][] {
+  const dependencies = Array.from(acceptorTableIndices, (): number[] => []);
+  for (let row = 0; row < acceptorTableIndices.length; row++)
     for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++)
       dependencies[stepTarget[step]!]!.push(row);
   return dependencies;
@@ -53,7 +57,7 @@ export interface StripeScheduler {
    * acceptor's local state is below the returned bound. Waits briefly if the bound does not exceed
    * `previousBound`.
    */
-  readonly readyBound: (
+  readonly waitForReadyStates: (
     stripe: number,
     dependencies: readonly number[],
     previousBound: number,
@@ -77,9 +81,9 @@ export const countStripes = (
  */
 export const canStripe = (
   { size }: StateBitset,
-  { rank }: AcceptorPositions,
+  { rankInSymmetryGroup }: AcceptorPositions,
   minStates = MIN_STRIPED_STATES,
-): boolean => rank.length > 2 && size >= minStates;
+): boolean => rankInSymmetryGroup.length > 2 && size >= minStates;
 
 /**
  * Returns the bitsets that could keep other threads waiting unless they are split: the very large
@@ -134,7 +138,7 @@ export function createStripeScheduler(
       const stripe = Atomics.add(view, 0, 1);
       return stripe < view.length - 1 ? stripe : -1;
     },
-    readyBound: (stripe, dependencies, previousBound) => {
+    waitForReadyStates: (stripe, dependencies, previousBound) => {
       throwIfFailed();
       for (let spin = 0; spin < SPIN_COUNT; spin++) {
         const bound = currentBound(stripe, dependencies);

@@ -42,7 +42,12 @@ type ReachableRows = Uint8Array[];
  * symmetry reduction depends on more than the proposals made, or if the bitsets are too large.
  */
 export function planSweepLayout(space: StateSpace, maxBytes: number): SweepLayout | null {
-  if (!space.isGraded || space.blocks.mask === 0 || space.inputs.anyProposalBits !== 0) return null;
+  if (
+    !space.addsOneMessagePerStep ||
+    space.blocks.proposalMask === 0 ||
+    space.inputs.anyProposalBits !== 0
+  )
+    return null;
   return new LayoutPlanner(space).plan(maxBytes);
 }
 
@@ -61,7 +66,7 @@ class LayoutPlanner {
     const { machineIdOf } = space.blocks;
     this.positions = assignPositions(space);
     this.messageCounts = messageCountsByRow(space);
-    this.blockTransitions = new BlockTransitions(space.blocks, space.inputs, space.canonical);
+    this.blockTransitions = new BlockTransitions(space.blocks, space.inputs, space.canonicalizer);
     this.machineCount = this.messageCounts.length;
     this.acceptorByMachine = Array.from({ length: this.machineCount }, (_, machineId) =>
       machineIdOf.indexOf(machineId),
@@ -69,7 +74,7 @@ class LayoutPlanner {
   }
 
   plan(maxBytes: number): SweepLayout | null {
-    const rowOffsets = new Int32Array(this.positions.rank.length);
+    const rowOffsets = new Int32Array(this.positions.rankInSymmetryGroup.length);
     const sentMessages = unpackState(
       this.space.layout,
       canonicalKeyOf(this.space, this.space.searchStart)!,
@@ -128,7 +133,9 @@ class LayoutPlanner {
     const messagesByMachine = rowOffsets.map(
       (rows, machineId) =>
         this.messageCounts[machineId]![
-          blocks.row[firstEntry(blocks, this.acceptorByMachine[machineId]!, block) + rows.at(-1)!]!
+          blocks.originalStateIndices[
+            firstEntry(blocks, this.acceptorByMachine[machineId]!, block) + rows.at(-1)!
+          ]!
         ]!,
     );
     return Array.from(
@@ -152,7 +159,7 @@ class LayoutPlanner {
    */
   private buildBitset(sentMessages: number, reachableRows: ReachableRows): StateBitset | null {
     const { blocks, inputs } = this.space;
-    const availableInputs = sentMessages | inputs.spontaneous;
+    const availableInputs = sentMessages | inputs.spontaneousInputMask;
     const inputCount = inputs.actions.length;
     const block = blockOf(blocks, sentMessages >>> inputs.ballots);
     const rowOffsets = reachableRows.map((isReached, machineId) => {
@@ -160,18 +167,20 @@ class LayoutPlanner {
       const offsets = [...isReached.keys()].filter((rowOffset) => isReached[rowOffset] === 1);
       for (const rowOffset of offsets) {
         for (
-          let pendingInputs = blocks.changes[baseEntry + rowOffset]! & availableInputs;
+          let pendingInputs = blocks.stateChangingInputs[baseEntry + rowOffset]! & availableInputs;
           pendingInputs !== 0;
           pendingInputs &= pendingInputs - 1
         ) {
           const nextOffset =
-            blocks.next[(baseEntry + rowOffset) * inputCount + lowestBit(pendingInputs)]!;
+            blocks.transitionTargets[
+              (baseEntry + rowOffset) * inputCount + lowestBit(pendingInputs)
+            ]!;
           if (isReached[nextOffset] === 0) offsets.push(nextOffset);
           isReached[nextOffset] = 1;
         }
       }
       const messagesAt = (rowOffset: number): number =>
-        this.messageCounts[machineId]![blocks.row[baseEntry + rowOffset]!]!;
+        this.messageCounts[machineId]![blocks.originalStateIndices[baseEntry + rowOffset]!]!;
       return Int32Array.from(offsets.sort((a, b) => messagesAt(a) - messagesAt(b) || a - b));
     });
     const bitset = new StateBitset(this.space, this.positions, sentMessages, rowOffsets);
@@ -226,15 +235,15 @@ interface LeaderMessage {
  * value permutation that symmetry reduction applies would depend on the acceptors' states.
  */
 export function possibleLeaderMessages(
-  { inputs, leader, canonical }: StateSpace,
+  { inputs, leader, canonicalizer }: StateSpace,
   blockTransitions: BlockTransitions,
   sentMessages: number,
 ): LeaderMessage[] | null {
-  const { ballots, values, prepares } = inputs;
+  const { ballots, values, prepareMask } = inputs;
   const leaderMessages: LeaderMessage[] = [];
-  if (!canonical.keepsValueNames(sentMessages >>> ballots)) return null;
+  if (!canonicalizer.keepsValueNames(sentMessages >>> ballots)) return null;
   for (
-    let unsentPrepares = ~sentMessages & prepares;
+    let unsentPrepares = ~sentMessages & prepareMask;
     unsentPrepares !== 0;
     unsentPrepares &= unsentPrepares - 1
   )
@@ -254,7 +263,7 @@ export function possibleLeaderMessages(
       if (transition === null) return null;
       leaderMessages.push({
         bit: ballots + proposal,
-        sentMessages: (sentMessages & prepares) | (transition.canonicalProposals << ballots),
+        sentMessages: (sentMessages & prepareMask) | (transition.canonicalProposals << ballots),
         rowOffsets: transition.rowOffsets,
       });
     }

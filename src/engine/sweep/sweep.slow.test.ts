@@ -31,7 +31,7 @@ function exploreBySweeping(protocol: Synod, options: ExploreOptions): Exploratio
   const sweepLayout = planSweepLayout(plan.space, Infinity);
   if (sweepLayout === null) return null;
   const sweeper = new Sweep(plan.space, plan.goal, sweepLayout);
-  return buildExploration(plan, sweeper.combine([runToCompletion(sweeper.run())]));
+  return buildExploration(plan, sweeper.combineThreadResults([runToCompletion(sweeper.run())]));
 }
 
 /**
@@ -44,7 +44,6 @@ const comparableFields = ({
   ...exploration
 }: Exploration & { threads?: number }): unknown => exploration;
 const SYMMETRIES = ['none', 'acceptors', 'values', 'full'] as const;
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 /**
  * The options tried for each mutant: every symmetry, with and without `exhaust`. `npm test` runs
@@ -52,7 +51,7 @@ const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
  */
 const OPTION_SETS = SYMMETRIES.flatMap((symmetry) =>
   [true, false].map((exhaust) => ({ symmetry, exhaust })),
-).filter(({ symmetry, exhaust }) => RUN_SLOW_TESTS || symmetry === (exhaust ? 'none' : 'full'));
+);
 
 const canBeSwept = (id: string): boolean =>
   planSweepLayout(planExploration(synodWith(mutantNamed(id)!, 2, 2, 2), {}).space, Infinity) !==
@@ -100,10 +99,7 @@ describe('the sweep agrees with the search', () => {
     },
   );
 
-  /** `npm test` runs a sample of the mutants. */
-  const SAMPLED_IDS = SWEEPABLE_IDS.filter((_, index) => RUN_SLOW_TESTS || index % 8 === 0);
-
-  it.each(SAMPLED_IDS)(
+  it.each(SWEEPABLE_IDS)(
     'for %s in states, levels, steps and counterexamples, with and without exhaust (A=2 B=2 V=2)',
     (id) => {
       const protocol = synodWith(mutantNamed(id)!, 2, 2, 2);
@@ -114,7 +110,7 @@ describe('the sweep agrees with the search', () => {
     },
   );
 
-  it.each(SAMPLED_IDS)('for %s at other bounds (A=3 B=2 V=2, A=2 B=2 V=1)', (id) => {
+  it.each(SWEEPABLE_IDS)('for %s at other bounds (A=3 B=2 V=2, A=2 B=2 V=1)', (id) => {
     for (const protocol of [
       synodWith(mutantNamed(id)!, 3, 2, 2),
       synodWith(mutantNamed(id)!, 2, 2, 1),
@@ -160,7 +156,7 @@ describe('the sweep agrees with the search', () => {
     }
   });
 
-  it.each(UNSAFE_CASES.filter((_, index) => RUN_SLOW_TESTS || index % 4 === 0))(
+  it.each(UNSAFE_CASES)(
     'on the counterexample by which %s violates agreement (A=%i B=%i V=%i)',
     (id, acceptors, ballots, values) => {
       const protocol = synodWith(mutantNamed(id)!, acceptors, ballots, values);
@@ -214,9 +210,9 @@ describe('the sweep agrees with the search on random clusters', () => {
           );
         },
       ),
-      { numRuns: RUN_SLOW_TESTS ? 300 : 10 },
+      { numRuns: 300 },
     );
-    expect(sweptCount).toBeGreaterThan(RUN_SLOW_TESTS ? 100 : 3);
+    expect(sweptCount).toBeGreaterThan(100);
   });
 });
 
@@ -325,7 +321,10 @@ function sweepInStripes(
     }
   }
   return {
-    exploration: buildExploration(plan, sweeps[0]!.whole.combine([...threadResults.values()])),
+    exploration: buildExploration(
+      plan,
+      sweeps[0]!.whole.combineThreadResults([...threadResults.values()]),
+    ),
     stripedCount: sharedMemory.stripeMemory.filter(
       (stripeMemory) => stripeMemory !== null && new Int32Array(stripeMemory)[0]! > 0,
     ).length,
@@ -333,7 +332,7 @@ function sweepInStripes(
 }
 
 describe('a striped sweep agrees with the search', () => {
-  it.each([...SWEEPABLE_IDS.filter((_, index) => RUN_SLOW_TESTS || index % 8 === 0), 'reference'])(
+  it.each([...SWEEPABLE_IDS, 'reference'])(
     'for %s, with and without exhaust (A=3 B=2 V=2)',
     (id) => {
       const protocol = id === 'reference' ? synod(3, 2, 2) : synodWith(mutantNamed(id)!, 3, 2, 2);
@@ -367,7 +366,7 @@ describe('a multi-threaded sweep', () => {
     exhaust: true,
     mutant: 'H6',
   } as const;
-  it.each(RUN_SLOW_TESTS ? [1, 2, 3] : [2])(
+  it.each([1, 2, 3])(
     'gives the same result as the search (A=3 B=3 V=2, %i threads)',
     async (threads) => {
       let hasSwept = false;
@@ -389,20 +388,17 @@ describe('a multi-threaded sweep', () => {
     },
   );
 
-  it.runIf(RUN_SLOW_TESTS)(
-    'finds the same violations and counterexamples (P11, A=3 B=3 V=2, 2 threads)',
-    async () => {
-      const threadedResult = await exploreConfig(
-        { ...config, symmetry: 'full', exhaust: false, mutant: 'P11' },
-        { threads: 2, soloStates: 0 },
-      );
-      expect(comparableFields(threadedResult)).toEqual(
-        comparableFields(
-          explore(synodWith(mutantNamed('P11')!, 3, 3, 2), { symmetry: 'full', sweep: false }),
-        ),
-      );
-    },
-  );
+  it('finds the same violations and counterexamples (P11, A=3 B=3 V=2, 2 threads)', async () => {
+    const threadedResult = await exploreConfig(
+      { ...config, symmetry: 'full', exhaust: false, mutant: 'P11' },
+      { threads: 2, soloStates: 0 },
+    );
+    expect(comparableFields(threadedResult)).toEqual(
+      comparableFields(
+        explore(synodWith(mutantNamed('P11')!, 3, 3, 2), { symmetry: 'full', sweep: false }),
+      ),
+    );
+  });
 
   it('stops when interrupted', async () => {
     let hasSwept = false;

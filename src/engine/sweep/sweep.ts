@@ -128,7 +128,7 @@ function markReached(
   states: Uint32Array,
   words: number,
 ): void {
-  bitset.bits ??= new Uint32Array(bitset.words);
+  bitset.bits ??= new Uint32Array(bitset.wordCount);
   setBits(bitset.bits, firstState, states, words);
 }
 
@@ -147,7 +147,7 @@ export class Sweep {
   ) {
     this.monitor = new PropertyMonitor(space, goal.properties);
     this.messageCounts = messageCountsByRow(space);
-    this.startLength = this.lengthOf(sweepLayout.startBitset, sweepLayout.startRows);
+    this.startLength = this.messageCountOf(sweepLayout.startBitset, sweepLayout.startRows);
     const levels = sweepLayout.maxMessages - this.startLength + 2;
     this.tally = {
       states: new Float64Array(levels),
@@ -176,7 +176,7 @@ export class Sweep {
       monitor,
       tally,
       markReached: scheduler.markReached,
-      blockTransitions: new BlockTransitions(space.blocks, space.inputs, space.canonical),
+      blockTransitions: new BlockTransitions(space.blocks, space.inputs, space.canonicalizer),
     };
     scheduler.markReached(
       sweepLayout.startBitset,
@@ -200,7 +200,7 @@ export class Sweep {
             done: (precedingWork + pass.doneFraction * estimateWork(bitset)) / totalWork,
           });
           for (const _ of stripeScheduler === null
-            ? this.processWhole(pass, scheduler)
+            ? this.processWholeBitset(pass, scheduler)
             : this.processStripes(pass, scheduler, stripeScheduler, layerIndex))
             yield currentProgress();
           pass.finish();
@@ -234,8 +234,11 @@ export class Sweep {
     };
   }
 
-  private *processWhole(pass: BitsetPass, scheduler: SweepScheduler): Generator<undefined, void> {
-    pass.enterAll();
+  private *processWholeBitset(
+    pass: BitsetPass,
+    scheduler: SweepScheduler,
+  ): Generator<undefined, void> {
+    pass.startFullPass();
     yield* this.finishRange(pass, scheduler);
   }
 
@@ -248,17 +251,17 @@ export class Sweep {
   ): Generator<undefined, void> {
     const dependencies = pass.stripeDependencies();
     for (let stripe = stripeScheduler.claim(); stripe >= 0; stripe = stripeScheduler.claim()) {
-      const width = pass.widthOf(stripe);
+      const width = pass.stripeWidthOf(stripe);
       for (let row = 0; row < width;) {
         const readyRows = Math.min(
           width,
-          stripeScheduler.readyBound(stripe, dependencies[stripe]!, row),
+          stripeScheduler.waitForReadyStates(stripe, dependencies[stripe]!, row),
         );
         // Yield here, so that tests can interleave threads and detect whether a part of the bitset
         // is processed before the parts that it depends on.
         yield;
         if (readyRows <= row) continue;
-        pass.enterStripe(stripe, row, readyRows);
+        pass.startStripePass(stripe, row, readyRows);
         yield* this.finishRange(pass, scheduler);
         row = readyRows;
       }
@@ -270,7 +273,9 @@ export class Sweep {
   /** Processes the current range of bitset indices to its end, yielding periodically. */
   private *finishRange(pass: BitsetPass, scheduler: SweepScheduler): Generator<undefined, void> {
     for (;;) {
-      this.states += pass.processSlice(scheduler.shareStopLength(this.stopLength));
+      this.states += pass.processSlice(
+        scheduler.shareStopLength(this.stoppingCounterexampleLength),
+      );
       if (pass.isFinished) return;
       yield;
     }
@@ -299,7 +304,7 @@ export class Sweep {
    * Combines the results of all threads. If a violation ended the exploration, the result includes
    * only the levels that a breadth-first search would have covered.
    */
-  combine(threadResults: readonly ThreadSweepResult[]): StrategyOutcome {
+  combineThreadResults(threadResults: readonly ThreadSweepResult[]): StrategyOutcome {
     const shortestFindings = pickShortestFindings(threadResults);
     const { properties, shouldStopAt } = this.goal;
     const lastLevel = Math.min(
@@ -352,7 +357,7 @@ export class Sweep {
    * The length of this thread's shortest counterexample that ends the exploration, or Infinity if
    * it has none.
    */
-  private get stopLength(): number {
+  private get stoppingCounterexampleLength(): number {
     const { properties, shouldStopAt } = this.goal;
     return properties.reduce(
       (shortestLength, { name }, index) =>
@@ -368,7 +373,7 @@ export class Sweep {
    */
   private indexOf({ rankTerms, maxRows }: StateBitset, rows: Int32Array): number {
     const sortedRows = rows.slice();
-    this.space.canonical.sort(sortedRows);
+    this.space.canonicalizer.sort(sortedRows);
     return Array.from(
       this.sweepLayout.positions.acceptor,
       (acceptor, position) => rankTerms[position * maxRows + sortedRows[acceptor]!]!,
@@ -379,14 +384,19 @@ export class Sweep {
    * Returns the total number of messages sent in the cluster state whose acceptors are in the local
    * states `rows`.
    */
-  private lengthOf({ sentMessages, block, rowOffsets }: StateBitset, rows: Int32Array): number {
+  private messageCountOf(
+    { sentMessages, block, rowOffsets }: StateBitset,
+    rows: Int32Array,
+  ): number {
     const { blocks } = this.space;
     return rows.reduce((sum, row, acceptor) => {
       const machineId = blocks.machineIdOf[acceptor]!;
       return (
         sum +
         this.messageCounts[machineId]![
-          blocks.row[firstEntry(blocks, acceptor, block) + rowOffsets[machineId]![row]!]!
+          blocks.originalStateIndices[
+            firstEntry(blocks, acceptor, block) + rowOffsets[machineId]![row]!
+          ]!
         ]!
       );
     }, popCount(sentMessages));
@@ -404,7 +414,7 @@ export class Sweep {
       return (
         !rows.includes(-1) &&
         bitset.has(this.indexOf(bitset, rows)) &&
-        this.lengthOf(bitset, rows) - this.startLength === level
+        this.messageCountOf(bitset, rows) - this.startLength === level
       );
     });
   }

@@ -121,9 +121,9 @@ export function writePartition(
   };
   try {
     partition.forEachRetained((keys, offset, tag) => {
-      if (usedWords + partition.words > buffer.length) flush();
-      copyWithTag(keys, offset, buffer, usedWords, partition.words, tag);
-      usedWords += partition.words;
+      if (usedWords + partition.wordsPerState > buffer.length) flush();
+      copyWithTag(keys, offset, buffer, usedWords, partition.wordsPerState, tag);
+      usedWords += partition.wordsPerState;
       states++;
       levels[tag - 1] = (levels[tag - 1] ?? 0) + 1;
     });
@@ -293,7 +293,7 @@ export function restorePartition(
     }
   }
   partition.nextLevel(lastLevel);
-  if (partition.isFirst) addTallies(partition, files);
+  if (partition.isFirstPartition) addTallies(partition, files);
 }
 
 /** Restores the states in a byte range of a file. A state can straddle two chunks. */
@@ -304,15 +304,15 @@ function restoreRange(
   partition: Partition,
   lastLevel: number,
 ): void {
-  const { words } = partition;
+  const { wordsPerState } = partition;
   let leftoverBytes = new Uint8Array(0);
   const restoreChunk = (chunk: Uint8Array<ArrayBuffer>): void => {
     const bytes = new Uint8Array(leftoverBytes.length + chunk.length);
     bytes.set(leftoverBytes);
     bytes.set(chunk, leftoverBytes.length);
-    const completeBytes = bytes.length - (bytes.length % (words * 4));
+    const completeBytes = bytes.length - (bytes.length % (wordsPerState * 4));
     const states = new Uint32Array(bytes.buffer, 0, completeBytes / 4);
-    for (let offset = 0; offset < states.length; offset += words)
+    for (let offset = 0; offset < states.length; offset += wordsPerState)
       partition.restoreState(states, offset, lastLevel);
     leftoverBytes = bytes.slice(completeBytes);
   };

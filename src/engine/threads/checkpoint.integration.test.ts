@@ -43,11 +43,7 @@ describe('a checkpointed search', () => {
     { mutant: 'D2', acceptors: 3, ballots: 2, values: 2, exhaust: true },
     { mutant: 'A1', acceptors: 3, ballots: 3, values: 2, exhaust: true },
   ];
-  it
-    .runIf(process.env.PAXCHECK_SLOW)
-    .each(
-      configs.filter(({ mutant }) => process.env.PAXCHECK_SLOW !== undefined || mutant === 'D2'),
-    )(
+  it.each(configs)(
     'resumes with a different number of threads and gives the same result (mutant $mutant)',
     async (config) => {
       const { bytes: _, threads: _t, ...expected } = await exploreConfig(config, { threads: 1 });
@@ -146,7 +142,7 @@ async function runCli(threads: number, killAfterMs?: number): Promise<string> {
 }
 
 describe('a search that is killed at a random moment', () => {
-  const attemptCount = process.env.PAXCHECK_SLOW ? 20 : 1;
+  const attemptCount = 20;
   it(`resumes and ends with the same counts (A=3 B=3 V=2, ${attemptCount} times, 1 and 2 threads)`, async () => {
     for (let attempt = 0; attempt < attemptCount; attempt++) {
       rmSync(dir, { recursive: true, force: true });

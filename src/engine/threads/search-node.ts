@@ -219,7 +219,7 @@ export class SearchCoordinator {
   private createLevelFilter(): LevelFilter {
     const partitions = [...this.reports.values()].map(({ table, levels }) => ({
       table: StateTable.fromSnapshot(table),
-      levels: LevelQueue.fromSnapshot(levels, this.plan.space.isGraded),
+      levels: LevelQueue.fromSnapshot(levels, this.plan.space.addsOneMessagePerStep),
     }));
     return (keys, level) =>
       partitions.flatMap(({ table, levels }) => filterStatesInLevel(table, levels, keys, level));

@@ -16,12 +16,12 @@ export interface SearchSnapshot extends ResumePoint, StepTally {
  * level.
  */
 export function snapshotSearch({ partition, levels, findings }: Search): SearchSnapshot {
-  const { words } = partition;
-  const states = new Uint32Array(new SharedArrayBuffer(partition.storedCount * words * 4));
+  const { wordsPerState } = partition;
+  const states = new Uint32Array(new SharedArrayBuffer(partition.storedCount * wordsPerState * 4));
   let target = 0;
   partition.forEachRetained((keys, offset, tag) => {
-    copyWithTag(keys, offset, states, target, words, tag);
-    target += words;
+    copyWithTag(keys, offset, states, target, wordsPerState, tag);
+    target += wordsPerState;
   });
   return {
     states,
@@ -41,11 +41,15 @@ export function restoreFromSnapshot(
   partition.reserve(levels);
   let offset = 0;
   levels.forEach((count, level) => {
-    for (const end = offset + count * partition.words; offset < end; offset += partition.words)
+    for (
+      const end = offset + count * partition.wordsPerState;
+      offset < end;
+      offset += partition.wordsPerState
+    )
       partition.restoreState(states, offset, lastLevel);
     if (partition.levels.retainsLevels || level === lastLevel) partition.nextLevel(level);
   });
-  if (!partition.isFirst) return;
+  if (!partition.isFirstPartition) return;
   partition.counts.set(counts);
   partition.degrees.set(degrees);
 }

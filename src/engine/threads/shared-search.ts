@@ -85,13 +85,13 @@ export class SharedPartitionGroup implements PartitionGroup {
    * The number of barrier rounds that were complete when this thread arrived at the barrier, or -1
    * if the thread is not waiting at the barrier.
    */
-  private arrivedAt = -1;
+  private arrivalRound = -1;
   /**
    * For each destination partition, the packed states that did not fit into that partition's
    * mailbox.
    */
-  private readonly overflow: number[][];
-  private resentCount = 0;
+  private readonly mailboxOverflow: number[][];
+  private resentStateCount = 0;
 
   /** `maxWaitMs` limits each wait for the other threads before control returns to the caller. */
   constructor(
@@ -105,22 +105,22 @@ export class SharedPartitionGroup implements PartitionGroup {
     this.findingKeys = new Uint32Array(sharedMemory.findingKeys);
     this.mailboxes = new Uint32Array(sharedMemory.mailboxes);
     this.mailboxCounts = new Int32Array(sharedMemory.mailboxCounts);
-    this.overflow = Array.from({ length: sharedMemory.partitionCount }, () => []);
+    this.mailboxOverflow = Array.from({ length: sharedMemory.partitionCount }, () => []);
   }
 
   /**
    * The number of states that overflowed a mailbox and were either resent in this round or are
    * still waiting. No other counter includes these states.
    */
-  private get backlog(): number {
+  private get backlogStateCount(): number {
     return (
-      this.overflow.reduce((sum, words) => sum + words.length, 0) / this.sharedMemory.words +
-      this.resentCount
+      this.mailboxOverflow.reduce((sum, words) => sum + words.length, 0) / this.sharedMemory.words +
+      this.resentStateCount
     );
   }
 
   get hasBacklog(): boolean {
-    return this.overflow.some((words) => words.length > 0);
+    return this.mailboxOverflow.some((words) => words.length > 0);
   }
 
   private mailboxIndex(round: number, sourcePartition: number, target: number): number {
@@ -132,7 +132,8 @@ export class SharedPartitionGroup implements PartitionGroup {
     const mailbox = this.mailboxIndex(this.round, this.id, owner);
     const count = this.mailboxCounts[mailbox * COUNTER_STRIDE_WORDS]!;
     if (count === MAILBOX_STATES) {
-      for (let word = 0; word < words; word++) this.overflow[owner]!.push(keys[offset + word]!);
+      for (let word = 0; word < words; word++)
+        this.mailboxOverflow[owner]!.push(keys[offset + word]!);
       return;
     }
     const target = (mailbox * MAILBOX_STATES + count) * words;
@@ -142,7 +143,7 @@ export class SharedPartitionGroup implements PartitionGroup {
 
   collect(receive: (keys: Uint32Array, offset: number) => void): void {
     const { words } = this.sharedMemory;
-    this.resentCount = 0;
+    this.resentStateCount = 0;
     for (let peer = 0; peer < this.partitionCount; peer++) {
       if (peer === this.id) continue;
       this.mailboxCounts[this.mailboxIndex(this.round, this.id, peer) * COUNTER_STRIDE_WORDS] = 0;
@@ -154,26 +155,26 @@ export class SharedPartitionGroup implements PartitionGroup {
   }
 
   private sendOverflow(peer: number): void {
-    if (this.overflow[peer]!.length === 0) return;
-    const overflowWords = Uint32Array.from(this.overflow[peer]!);
-    this.overflow[peer] = [];
-    this.resentCount += overflowWords.length / this.sharedMemory.words;
+    if (this.mailboxOverflow[peer]!.length === 0) return;
+    const overflowWords = Uint32Array.from(this.mailboxOverflow[peer]!);
+    this.mailboxOverflow[peer] = [];
+    this.resentStateCount += overflowWords.length / this.sharedMemory.words;
     for (let offset = 0; offset < overflowWords.length; offset += this.sharedMemory.words)
       this.post(peer, overflowWords, offset);
   }
 
   arriveAtBarrier(status: PartitionStatus): boolean {
-    if (this.arrivedAt < 0) this.arrive(status);
+    if (this.arrivalRound < 0) this.arrive(status);
     if (!this.isRoundOver()) return false;
     if (Atomics.load(this.barrier, FAILED) !== 0) throw new PeerThreadError();
-    this.arrivedAt = -1;
+    this.arrivalRound = -1;
     this.round++;
     return true;
   }
 
   private arrive(status: PartitionStatus): void {
     this.writeStatus(status);
-    this.arrivedAt = Atomics.load(this.barrier, ROUNDS);
+    this.arrivalRound = Atomics.load(this.barrier, ROUNDS);
     if (Atomics.add(this.barrier, ARRIVED, 1) + 1 < this.partitionCount) return;
     Atomics.store(this.barrier, ARRIVED, 0);
     Atomics.add(this.barrier, ROUNDS, 1);
@@ -182,11 +183,11 @@ export class SharedPartitionGroup implements PartitionGroup {
 
   private isRoundOver(): boolean {
     for (let spin = 0; spin < SPIN_COUNT; spin++)
-      if (Atomics.load(this.barrier, ROUNDS) !== this.arrivedAt) return true;
-    Atomics.wait(this.barrier, ROUNDS, this.arrivedAt, this.maxWaitMs);
+      if (Atomics.load(this.barrier, ROUNDS) !== this.arrivalRound) return true;
+    Atomics.wait(this.barrier, ROUNDS, this.arrivalRound, this.maxWaitMs);
     // Check the round counter again after waking, because a delayed thread's notification may be
     // meant for the previous round.
-    return Atomics.load(this.barrier, ROUNDS) !== this.arrivedAt;
+    return Atomics.load(this.barrier, ROUNDS) !== this.arrivalRound;
   }
 
   private writeStatus({
@@ -201,7 +202,7 @@ export class SharedPartitionGroup implements PartitionGroup {
     const statusIndex = (this.round & 1) * this.partitionCount + this.id;
     this.statusFields.set(
       [
-        unexpandedCount + this.backlog,
+        unexpandedCount + this.backlogStateCount,
         nextLevelCount,
         storedCount,
         bytes,

@@ -60,7 +60,7 @@ export const allocateSweepMemory = (
   control: allocateControl(layers.length),
   hasWorked: new SharedArrayBuffer(threadCount * 4),
   progress: new SharedArrayBuffer(threadCount * 16),
-  bits: layers.flat().map(({ words }) => new SharedArrayBuffer((words + 1) * 4)),
+  bits: layers.flat().map(({ wordCount }) => new SharedArrayBuffer((wordCount + 1) * 4)),
   stripeMemory: layers
     .flat()
     .map((bitset) =>

@@ -107,5 +107,5 @@ function* runSharedSweep(
   const otherResults = activeWorkerIds.map((id) => workerResults.get(id)!);
   return ownResult === null
     ? sweep.partialResult([sweep.threadResult, ...otherResults])
-    : sweep.combine([ownResult, ...otherResults]);
+    : sweep.combineThreadResults([ownResult, ...otherResults]);
 }

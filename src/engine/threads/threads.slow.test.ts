@@ -28,23 +28,21 @@ describe('a multi-threaded search has the same counts, findings and runs as one 
     { acceptors: 4, ballots: 2, values: 2, symmetry: 'acceptors' },
     // In some of these mutants a crash changes the state without sending a message, so a state can
     // recur in a later search level.
-    ...(process.env.PAXCHECK_SLOW ? ['A1', 'A7', 'P9', 'L6', 'D2', 'Q1'] : ['A7', 'D2']).map(
-      (mutant) => ({
-        mutant,
-        acceptors: 3,
-        ballots: mutant === 'A1' ? 3 : 2,
-        values: 2,
-        exhaust: true,
-      }),
-    ),
+    ...['A1', 'A7', 'P9', 'L6', 'D2', 'Q1'].map((mutant) => ({
+      mutant,
+      acceptors: 3,
+      ballots: mutant === 'A1' ? 3 : 2,
+      values: 2,
+      exhaust: true,
+    })),
   ];
-  it.each(configs.filter((_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 2 === 1))(
+  it.each(configs)(
     '$mutant (A=$acceptors B=$ballots V=$values), on 2 threads, and on 3 in the slow tests',
     async (config) => {
       const singleThreadResult = comparableFields(
         explore(buildProtocol(config), { ...exploreOptionsOf(config), sweep: false }),
       );
-      for (const threads of process.env.PAXCHECK_SLOW ? [2, 3] : [2])
+      for (const threads of [2, 3])
         expect(
           comparableFields(
             await exploreConfig(config, { threads, soloStates: 1000, sweep: false }),
@@ -53,24 +51,21 @@ describe('a multi-threaded search has the same counts, findings and runs as one 
     },
   );
 
-  it.runIf(process.env.PAXCHECK_SLOW)(
-    'agreement counterexamples have the known shortest lengths (2 threads)',
-    async () => {
-      for (const { id, acceptors, ballots, values, length } of KNOWN_LENGTHS.filter(
-        ({ id: mutantId, property }) =>
-          ['A1', 'A2', 'L7'].includes(mutantId) && property === undefined,
-      )) {
-        const { properties } = await exploreConfig(
-          { mutant: id, acceptors, ballots, values, properties: ['Agreement'] },
-          { threads: 2, soloStates: 1000, sweep: false },
-        );
-        expect([
-          id,
-          properties.find(({ name }) => name === 'Agreement')?.run?.transitions.length ?? null,
-        ]).toEqual([id, length]);
-      }
-    },
-  );
+  it('agreement counterexamples have the known shortest lengths (2 threads)', async () => {
+    for (const { id, acceptors, ballots, values, length } of KNOWN_LENGTHS.filter(
+      ({ id: mutantId, property }) =>
+        ['A1', 'A2', 'L7'].includes(mutantId) && property === undefined,
+    )) {
+      const { properties } = await exploreConfig(
+        { mutant: id, acceptors, ballots, values, properties: ['Agreement'] },
+        { threads: 2, soloStates: 1000, sweep: false },
+      );
+      expect([
+        id,
+        properties.find(({ name }) => name === 'Agreement')?.run?.transitions.length ?? null,
+      ]).toEqual([id, length]);
+    }
+  });
 });
 
 describe('worker threads', () => {

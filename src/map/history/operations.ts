@@ -17,7 +17,7 @@ export interface Operation {
    * The layout of the Jepsen entry's `:value`: a plain value, a `[key value]` pair, or a
    * transaction.
    */
-  readonly form: 'plain' | 'keyed' | 'transaction';
+  readonly valueLayout: 'plain' | 'keyed' | 'transaction';
 }
 
 type OperationType = 'read' | 'write' | 'compare-and-set';
@@ -76,7 +76,7 @@ export function operationOf(step: HistoryStep, isKeyed: boolean, file: string): 
     return {
       key: formatKey(key),
       request: createRequest(TRANSACTION_OPERATION_TYPES.get(operationType)!, value),
-      form: 'transaction',
+      valueLayout: 'transaction',
     };
   }
   const operationType = OPERATION_TYPES.get(step.f);
@@ -96,7 +96,7 @@ export function operationOf(step: HistoryStep, isKeyed: boolean, file: string): 
   return {
     key: isKeyed ? formatKey((step.value as readonly unknown[])[0]) : '',
     request: createRequest(operationType, value),
-    form: isKeyed ? 'keyed' : 'plain',
+    valueLayout: isKeyed ? 'keyed' : 'plain',
   };
 }
 
@@ -110,9 +110,9 @@ function createRequest(operationType: OperationType, value: unknown): Operation[
 const formatKey = (key: unknown): string => (typeof key === 'string' ? key : JSON.stringify(key));
 
 /** Returns the value that a read observed, given its completion step. */
-export function readResultOf({ form }: Operation, { value }: HistoryStep): unknown {
-  if (form === 'plain') return value;
+export function readResultOf({ valueLayout }: Operation, { value }: HistoryStep): unknown {
+  if (valueLayout === 'plain') return value;
   const keyedValue =
-    form === 'transaction' && Array.isArray(value) ? (value as unknown[])[0] : value;
+    valueLayout === 'transaction' && Array.isArray(value) ? (value as unknown[])[0] : value;
   return Array.isArray(keyedValue) ? ((keyedValue as unknown[]).at(-1) ?? null) : null;
 }

@@ -9,13 +9,13 @@ type Fields = LogRecord['fields'];
 /** The guessed roles of a structured log file's fields. */
 export interface LogFieldRoles {
   /** The field that holds the message. */
-  readonly text: string;
+  readonly messageField: string;
   /** The field that names the node. */
-  readonly at: string | undefined;
+  readonly nodeField: string | undefined;
   /**
    * Returns the fields that accompany a message, excluding those that loggers add to every line.
    */
-  readonly fieldsOf: (text: string) => readonly string[];
+  readonly fieldsOfMessage: (text: string) => readonly string[];
   readonly isNumber: (field: string) => boolean;
 }
 
@@ -105,29 +105,29 @@ export function guessFieldRoles(records: readonly LogRecord[]): LogFieldRoles | 
   const categoricalColumns = [...columns]
     .filter(isCategorical)
     .sort((a, b) => messageColumnScore(b) - messageColumnScore(a));
-  const text = categoricalColumns[0]?.[0] ?? (columns.has('message') ? 'message' : 'msg');
-  const at =
+  const messageField = categoricalColumns[0]?.[0] ?? (columns.has('message') ? 'message' : 'msg');
+  const nodeField =
     categoricalColumns.find(
-      ([field]) => field !== text && NODE_FIELD_NAME.test(lastSegment(field)),
+      ([field]) => field !== messageField && NODE_FIELD_NAME.test(lastSegment(field)),
     )?.[0] ??
     [...columns.keys()].find(
       (field) => isCommon(field) && NODE_FIELD_NAME.test(lastSegment(field)),
     );
   return {
-    text,
-    at,
-    fieldsOf: (message) =>
+    messageField,
+    nodeField,
+    fieldsOfMessage: (message) =>
       [
         ...new Set(
-          [...(columns.get(text)?.fieldSetsByValue.get(maskNumbers(message)) ?? [])].flatMap(
-            (fields) => fields.split('\n'),
-          ),
+          [
+            ...(columns.get(messageField)?.fieldSetsByValue.get(maskNumbers(message)) ?? []),
+          ].flatMap((fields) => fields.split('\n')),
         ),
       ].filter(
         (field) =>
           field !== '' &&
-          field !== text &&
-          field !== at &&
+          field !== messageField &&
+          field !== nodeField &&
           isEventField(field, columns.get(field)!),
       ),
     isNumber: (field) => columns.get(field)?.isNumber === true,

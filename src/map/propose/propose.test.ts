@@ -9,7 +9,9 @@ const draftFor = (records: readonly LogRecord[]): string => {
   const counter = new MessagePatternCounter();
   for (const record of records)
     counter.add(
-      fieldRoles === null ? record : { ...record, text: record.fields[fieldRoles.text] ?? '' },
+      fieldRoles === null
+        ? record
+        : { ...record, text: record.fields[fieldRoles.messageField] ?? '' },
     );
   return draftMap(counter.sortedPatterns, {
     fields: fieldRoles,

@@ -247,7 +247,7 @@ function draftEvent(
   names: readonly string[],
   fieldRoles: LogFieldRoles | null,
 ): object {
-  const at = fieldRoles?.at;
+  const at = fieldRoles?.nodeField;
   const isNumber = (name: string): boolean => fieldRoles?.isNumber(name) === true;
   const findName = (namePattern: RegExp): string | undefined =>
     names.find((name) => namePattern.test(lastSegment(name)));
@@ -368,7 +368,7 @@ export function draftMap(
 ): string {
   const namesOf = ({ pattern, sample }: MessagePattern): string[] => [
     ...capturesIn(pattern),
-    ...(fieldRoles?.fieldsOf(sample) ?? []),
+    ...(fieldRoles?.fieldsOfMessage(sample) ?? []),
   ];
   const protocolPatterns = messagePatterns
     .filter(({ kind }) => kind !== undefined)
@@ -385,9 +385,9 @@ export function draftMap(
     name: 'mine',
     header: { profile: key === undefined ? 'multi' : 'synod', complete: [] },
     ...(key !== undefined && { trace: toPlaceholder(key) }),
-    ...(fieldRoles !== null && { input, text: fieldRoles.text }),
+    ...(fieldRoles !== null && { input, text: fieldRoles.messageField }),
     ...(begin !== undefined && { begin }),
-    ...(fieldRoles?.at === undefined &&
+    ...(fieldRoles?.nodeField === undefined &&
       !messagePatterns.some(({ pattern }) => pattern.includes(':at}')) && {
         file: '^(?<at>[A-Za-z0-9_-]+)',
       }),
@@ -428,7 +428,7 @@ function formatDraft(
   fieldRoles: LogFieldRoles | null,
 ): string {
   const formatFields = (messagePattern: MessagePattern): string =>
-    fieldRoles === null ? '' : `: ${fieldRoles.fieldsOf(messagePattern.sample).join(', ')}`;
+    fieldRoles === null ? '' : `: ${fieldRoles.fieldsOfMessage(messagePattern.sample).join(', ')}`;
   return [
     ...(protocolPatterns.length > 0
       ? [

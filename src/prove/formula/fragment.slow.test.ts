@@ -15,7 +15,7 @@ describe('the decidable fragment', () => {
     ...REGISTER_MUTANTS.map(({ id }) => [id, 'register', registerSystemNamed] as const),
   ];
 
-  test.each(cases.filter((_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 4 === 0))(
+  test.each(cases)(
     '%s, %s: the Skolem functions form no cycle, and no variable is shadowed',
     (id, _protocol, createSystem) => {
       const rule = quorumRuleFor(id);

@@ -18,9 +18,6 @@ import { registerSystemNamed, systemNamed } from './variants.js';
 import { LEARNER_FORMULAS } from './variants-leader.js';
 
 const RUNS_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
-/** Selects every second mutant, or all of them when slow tests are enabled. */
-const isSampled = (_: unknown, index: number): boolean =>
-  process.env.PAXCHECK_SLOW !== undefined || index % 2 === 0;
 
 /**
  * Returns the states visited by random runs. Such runs also reach states far from the initial
@@ -77,7 +74,7 @@ describe('the invariant of the prover', () => {
     }
   });
 
-  test.each(['L1', 'L2', 'L4', 'L5', 'L6', 'L7', 'P1', 'A26'].filter(isSampled))(
+  test.each(['L1', 'L2', 'L4', 'L5', 'L6', 'L7', 'P1', 'A26'])(
     "%s: each goal agrees with the model's property of the same name (A=3 B=2 V=2)",
     (id) => {
       const protocol = synodWith(
@@ -107,7 +104,7 @@ describe('the invariant of the prover', () => {
     },
   );
 
-  test.each(Object.keys(LEARNER_FORMULAS).filter(isSampled))(
+  test.each(Object.keys(LEARNER_FORMULAS))(
     "%s: the formula decides the same values as the model's learner (A=3 B=2 V=2)",
     (id) => {
       const protocol = synodWith(

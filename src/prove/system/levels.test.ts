@@ -95,7 +95,7 @@ describe('Voting as formulas', () => {
 describe('the refinement mapping from Synod to Voting', () => {
   const protocol = synod(2, 2, 2);
   const system = systemNamed(undefined, 'majority');
-  const { as, upper, witness } = refinesVoting('majority');
+  const { relationMapping, abstractSystem, witness } = refinesVoting('majority');
   const states = reachableStates(initialCluster(protocol), (sourceState) =>
     successors(protocol, sourceState).map(({ next }) => next),
   );
@@ -105,15 +105,19 @@ describe('the refinement mapping from Synod to Voting', () => {
     expect(states).toHaveLength(145);
     for (const state of states) {
       const interpretation = interpretationOf(system, protocol, state);
-      const upperInterpretation = interpretationOf(upper, protocol, clusterOf(asVoting(state)));
-      for (const { relation, args } of atomsOf(upper, scope)) {
+      const upperInterpretation = interpretationOf(
+        abstractSystem,
+        protocol,
+        clusterOf(asVoting(state)),
+      );
+      for (const { relation, args } of atomsOf(abstractSystem, scope)) {
         const terms = args.map((_, index) => ({
           name: `x${index}`,
-          sort: upper.relations[relation]!.sorts[index]!,
+          sort: abstractSystem.relations[relation]!.sorts[index]!,
         }));
         expect(
           holds(
-            as[relation]!(...terms),
+            relationMapping[relation]!(...terms),
             scope,
             interpretation,
             Object.fromEntries(args.map((arg, index) => [`x${index}`, arg])),
@@ -122,7 +126,7 @@ describe('the refinement mapping from Synod to Voting', () => {
         ).toBe(upperInterpretation(relation, args));
       }
       expect(state.acceptors.map(({ history }) => maxBal(history))).toEqual(asVoting(state).maxBal);
-      const { isChosen } = upper.refines!.as;
+      const { isChosen } = abstractSystem.refinement!.relationMapping;
       const chosenValues = [0, 1].filter((value) =>
         holds(isChosen!({ name: 'x', sort: 'value' }), scope, interpretation, { x: value }),
       );
@@ -155,7 +159,7 @@ describe.runIf(RUNS_SLOW_TESTS)('mutants that do not refine Voting', () => {
     ['P1', 'accept shows its value safe'],
   ])('%s fails the obligation "%s"', async (id, name) => {
     const mutant = systemNamed(id, 'majority');
-    const obligation = obligationsOf({ ...mutant, refines: refinesVoting('majority') }).find(
+    const obligation = obligationsOf({ ...mutant, refinement: refinesVoting('majority') }).find(
       (candidate) => candidate.id === `refinement: ${name}`,
     )!;
     expect((await solver.solve(smtOf(obligation, SHARED_QUORUM_SORT), 60_000)).answer).toBe('sat');

@@ -53,8 +53,8 @@ const CONSENSUS: System = {
   relations: {
     isChosen: {
       sorts: ['value'],
-      initially: false,
-      holdsIn: (cluster, [x], protocol) =>
+      isInitiallyTrue: false,
+      holdsInCluster: (cluster, [x], protocol) =>
         chosenValues(messageHistoryOf(protocol, cluster)).includes(x!),
     },
   },
@@ -169,13 +169,13 @@ export const votingWith = (rule: QuorumRule): System => ({
     voted: RELATIONS.voted!,
     passed: {
       sorts: ['acceptor', 'ballot'],
-      initially: false,
-      holdsIn: (cluster, [x, y]) => maxBal(cluster.acceptors[x!]!.history) > y!,
+      isInitiallyTrue: false,
+      holdsInCluster: (cluster, [x, y]) => maxBal(cluster.acceptors[x!]!.history) > y!,
     },
     someVoted: {
       sorts: ['ballot', 'value'],
-      initially: false,
-      holdsIn: ({ acceptors }, [x, y]) =>
+      isInitiallyTrue: false,
+      holdsInCluster: ({ acceptors }, [x, y]) =>
         acceptors.some(({ history }) => hasVote(history, { ballot: x!, value: y! })),
     },
   },
@@ -183,11 +183,11 @@ export const votingWith = (rule: QuorumRule): System => ({
   moves: [increaseMaxBal, voteFor],
   clauses: VOTING_CLAUSES,
   goals: [AT_MOST_ONE_CHOSEN],
-  refines: {
-    upper: CONSENSUS,
-    as: { isChosen: chosen },
-    steps: { voteFor: choose },
-    assumes: [AT_MOST_ONE_CHOSEN],
+  refinement: {
+    abstractSystem: CONSENSUS,
+    relationMapping: { isChosen: chosen },
+    abstractMoveByKind: { voteFor: choose },
+    assumedClauses: [AT_MOST_ONE_CHOSEN],
   },
 });
 
@@ -197,12 +197,12 @@ export const votingWith = (rule: QuorumRule): System => ({
  * quorum and the highest vote that the quorum reported.
  */
 export const refinesVoting = (rule: QuorumRule): Refinement => ({
-  upper: votingWith(rule),
-  as: { voted, passed: barred, someVoted: (x, y) => some([X], voted(X, x, y)) },
-  steps: { promise: increaseMaxBal, vote: voteFor },
+  abstractSystem: votingWith(rule),
+  relationMapping: { voted, passed: barred, someVoted: (x, y) => some([X], voted(X, x, y)) },
+  abstractMoveByKind: { promise: increaseMaxBal, vote: voteFor },
   witness: {
     parameters: [b, v, q, c],
-    madeBy: 'accept',
+    establishingMoveKind: 'accept',
     formula: and(
       below(c, b),
       all([A], implies(member1(A, q), quiet(A, b, c))),

@@ -12,13 +12,13 @@ import type { System } from './system.js';
 
 const votesElsewhere: StepCase = {
   label: 'votes in another slot',
-  with: [b],
-  when: and(not(equal(b, NONE)), not(barred(a, b))),
+  parameters: [b],
+  condition: and(not(equal(b, NONE)), not(barred(a, b))),
   updates: promisesBallot(a, b),
-  announces: null,
+  announcedVote: null,
 };
 
 export const logSystem = (rule: QuorumRule): System => ({
-  ...systemOf('reference', { acts: [votesElsewhere] }, rule),
+  ...systemOf('reference', { internalStepCases: [votesElsewhere] }, rule),
   profile: 'multi',
 });

@@ -64,40 +64,40 @@ const [A, E, W] = [acceptor('A'), ballot('E'), value('W')];
  */
 export interface ActionCase {
   readonly label: string;
-  readonly with: readonly Term[];
-  readonly when: Formula;
+  readonly parameters: readonly Term[];
+  readonly condition: Formula;
 }
 
 export interface ReportCase extends ActionCase {
   readonly report: StoredVote | null;
   /** The updates that store the acceptor's promise, if they differ from the default. */
-  readonly promise?: Updates;
+  readonly promiseUpdates?: Updates;
 }
 
 export interface StepCase extends ActionCase {
   /** The updates to the acceptor's variables. */
   readonly updates: Updates;
-  readonly announces: StoredVote | null;
+  readonly announcedVote: StoredVote | null;
 }
 
 export interface SystemParts {
   readonly mayPromise: Conditions;
-  readonly promise: Updates;
-  readonly reports: readonly ReportCase[];
+  readonly promiseUpdates: Updates;
+  readonly reportCases: readonly ReportCase[];
   readonly mayVote: Conditions;
   readonly votes: readonly StepCase[];
-  readonly crashes: readonly StepCase[];
-  readonly acts: readonly StepCase[];
+  readonly crashCases: readonly StepCase[];
+  readonly internalStepCases: readonly StepCase[];
   /**
    * The leader's preconditions for sending accept (phase 2a) that apply however it selects the
    * value. The conditions on the value are in `adoptionCases`.
    */
   readonly mayAccept: Conditions;
-  readonly adopts: readonly ActionCase[];
+  readonly adoptionCases: readonly ActionCase[];
   /** The additional state updates made when the leader sends accept. */
-  readonly proposes: Updates;
+  readonly proposalUpdates: Updates;
   /** Returns the formula that is true when a learner may decide value v. */
-  readonly decides: (v: Term) => Formula;
+  readonly decisionRule: (v: Term) => Formula;
   /** Additional transitions that are specific to a mutant. */
   readonly moves: readonly Move[];
   readonly relations: Readonly<Record<string, Relation>>;
@@ -106,7 +106,7 @@ export interface SystemParts {
   /**
    * Returns the safety properties that the invariant must imply, given the learner's decision rule.
    */
-  readonly goals: (decides: SystemParts['decides']) => readonly Clause[];
+  readonly goals: (decides: SystemParts['decisionRule']) => readonly Clause[];
 }
 
 const isBallot: Conditions = { 'is-ballot': not(equal(b, NONE)) };
@@ -128,50 +128,50 @@ export const otherProposalsAgree: Formula = all([W], implies(proposed(b, W), equ
 export const abovePromise: Formula = some([E], and(below(E, b), not(barred(a, E))));
 
 export const reportsStored: readonly ReportCase[] = [
-  { label: 'reports no vote', with: [], when: never(a), report: null },
+  { label: 'reports no vote', parameters: [], condition: never(a), report: null },
   {
     label: 'reports its vote',
-    with: [c, w],
-    when: stored(a, c, w),
+    parameters: [c, w],
+    condition: stored(a, c, w),
     report: { ballot: c, value: w },
   },
 ];
 
 export const nothingReported: ActionCase = {
   label: 'nothing reported',
-  with: [],
-  when: quorumQuietAbove(NONE),
+  parameters: [],
+  condition: quorumQuietAbove(NONE),
 };
 export const highestAdopted: ActionCase = {
   label: 'the highest vote reported',
-  with: [c, r],
-  when: and(member1(r, q), reported(r, b, c, v), quorumQuietAbove(c)),
+  parameters: [c, r],
+  condition: and(member1(r, q), reported(r, b, c, v), quorumQuietAbove(c)),
 };
 
 export const REFERENCE: SystemParts = {
   mayPromise: { 'ballot-above-promise': abovePromise },
-  promise: promisesBallot(a, b),
-  reports: reportsStored,
+  promiseUpdates: promisesBallot(a, b),
+  reportCases: reportsStored,
   mayVote: { 'ballot-not-below-promise': not(barred(a, b)) },
   votes: [
     {
       label: '',
-      with: [],
-      when: TRUE,
+      parameters: [],
+      condition: TRUE,
       updates: { ...promisesBallot(a, b), ...storesVote(a, { ballot: b, value: v }) },
-      announces: { ballot: b, value: v },
+      announcedVote: { ballot: b, value: v },
     },
   ],
-  crashes: [{ label: '', with: [], when: TRUE, updates: {}, announces: null }],
-  acts: [],
+  crashCases: [{ label: '', parameters: [], condition: TRUE, updates: {}, announcedVote: null }],
+  internalStepCases: [],
   mayAccept: {
     'ballot-opened': prepared(b),
     'one-value-per-ballot': otherProposalsAgree,
     'accept-has-quorum': quorumPromised,
   },
-  adopts: [nothingReported, highestAdopted],
-  proposes: {},
-  decides: () => FALSE,
+  adoptionCases: [nothingReported, highestAdopted],
+  proposalUpdates: {},
+  decisionRule: () => FALSE,
   moves: [],
   relations: {},
   axioms: [],
@@ -182,8 +182,8 @@ export const REFERENCE: SystemParts = {
 const moveName = (name: string, { label }: ActionCase): string =>
   label === '' ? name : `${name}, ${label}`;
 
-const caseGuard = ({ when }: ActionCase, name = 'case'): Conditions =>
-  when === TRUE ? {} : { [name]: when };
+const caseGuard = ({ condition }: ActionCase, name = 'case'): Conditions =>
+  condition === TRUE ? {} : { [name]: condition };
 
 const prepareMove: Move = {
   name: 'prepare',
@@ -203,18 +203,18 @@ export const promiseMove = (
 ): Move => ({
   name: moveName('promise', report),
   kind: 'promise',
-  parameters: [a, b, ...report.with],
+  parameters: [a, b, ...report.parameters],
   guard: { ...wasPrepared, ...mayPromise, ...caseGuard(report) },
-  updates: { ...sendsPromise(a, b, report.report, NONE), ...(report.promise ?? promise) },
+  updates: { ...sendsPromise(a, b, report.report, NONE), ...(report.promiseUpdates ?? promise) },
 });
 
-const announcementUpdates = ({ announces }: StepCase): Updates =>
-  announces === null ? {} : sendsVote(a, announces);
+const announcementUpdates = ({ announcedVote }: StepCase): Updates =>
+  announcedVote === null ? {} : sendsVote(a, announcedVote);
 
 export const voteMove = (mayVote: Conditions, step: StepCase): Move => ({
   name: moveName('vote', step),
   kind: 'vote',
-  parameters: [a, b, v, ...step.with],
+  parameters: [a, b, v, ...step.parameters],
   guard: { ...wasProposed, ...mayVote, ...caseGuard(step) },
   updates: { ...announcementUpdates(step), ...step.updates },
 });
@@ -222,19 +222,22 @@ export const voteMove = (mayVote: Conditions, step: StepCase): Move => ({
 export const localMove = (kind: 'crash' | 'act' | 'learn', step: StepCase): Move => ({
   name: moveName(kind, step),
   kind,
-  parameters: [a, ...step.with],
+  parameters: [a, ...step.parameters],
   guard: caseGuard(step),
   updates: { ...announcementUpdates(step), ...step.updates },
 });
 
-const acceptMove = ({ mayAccept, proposes }: SystemParts, adoptionCase: ActionCase): Move => ({
+const acceptMove = (
+  { mayAccept, proposalUpdates }: SystemParts,
+  adoptionCase: ActionCase,
+): Move => ({
   name: moveName('accept', adoptionCase),
   kind: 'accept',
-  parameters: [b, v, q, ...adoptionCase.with],
+  parameters: [b, v, q, ...adoptionCase.parameters],
   guard: { ...isBallot, ...mayAccept, ...caseGuard(adoptionCase, 'accept-takes-highest-vote') },
   updates: {
     proposed: (x, y) => ({ op: 'or', of: [proposed(x, y), and(equal(x, b), equal(y, v))] }),
-    ...proposes,
+    ...proposalUpdates,
   },
 });
 
@@ -242,7 +245,7 @@ export function systemOf(
   id: string,
   overrides: Partial<SystemParts> = {},
   rule: QuorumRule = 'majority',
-  partial?: string,
+  partialModelNote?: string,
 ): System {
   const parts: SystemParts = { ...REFERENCE, ...overrides };
   return {
@@ -251,15 +254,17 @@ export function systemOf(
     axioms: [quorumAxiom(rule), ...parts.axioms],
     moves: [
       prepareMove,
-      ...parts.reports.map((report) => promiseMove(parts.mayPromise, parts.promise, report)),
-      ...parts.adopts.map((adoptionCase) => acceptMove(parts, adoptionCase)),
+      ...parts.reportCases.map((report) =>
+        promiseMove(parts.mayPromise, parts.promiseUpdates, report),
+      ),
+      ...parts.adoptionCases.map((adoptionCase) => acceptMove(parts, adoptionCase)),
       ...parts.votes.map((step) => voteMove(parts.mayVote, step)),
-      ...parts.crashes.map((step) => localMove('crash', step)),
-      ...parts.acts.map((step) => localMove('act', step)),
+      ...parts.crashCases.map((step) => localMove('crash', step)),
+      ...parts.internalStepCases.map((step) => localMove('act', step)),
       ...parts.moves,
     ],
     clauses: parts.clauses,
-    goals: parts.goals(parts.decides),
-    ...(partial !== undefined && { partial }),
+    goals: parts.goals(parts.decisionRule),
+    ...(partialModelNote !== undefined && { partialModelNote }),
   };
 }

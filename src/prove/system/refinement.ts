@@ -16,28 +16,33 @@ export interface RefinementClaim {
   readonly name: string;
   readonly move: Move | null;
   readonly constants: readonly Term[];
-  readonly assumed: Readonly<Record<string, Formula>>;
+  readonly assumptions: Readonly<Record<string, Formula>>;
   readonly formula: Formula;
 }
 
 /** Returns each relation of the abstract system, applied to fresh variables. */
-const upperAtoms = ({ upper }: Refinement): { name: string; args: Term[] }[] =>
-  Object.entries(upper.relations).map(([name, { sorts }]) => ({
+const upperAtoms = ({ abstractSystem }: Refinement): { name: string; args: Term[] }[] =>
+  Object.entries(abstractSystem.relations).map(([name, { sorts }]) => ({
     name,
     args: sorts.map((sort, index) => term(`X${index}`, sort)),
   }));
 
 export function refinementClaims(system: System, refinement: Refinement): RefinementClaim[] {
-  const { upper, as, witness } = refinement;
+  const { abstractSystem, relationMapping, witness } = refinement;
   const initialConditions = upperAtoms(refinement).map(({ name, args }) =>
-    all(args, upper.relations[name]!.initially ? as[name]!(...args) : not(as[name]!(...args))),
+    all(
+      args,
+      abstractSystem.relations[name]!.isInitiallyTrue
+        ? relationMapping[name]!(...args)
+        : not(relationMapping[name]!(...args)),
+    ),
   );
   return [
     {
       name: 'the first state is the first one there',
       move: null,
       constants: [],
-      assumed: {},
+      assumptions: {},
       formula: and(...initialConditions),
     },
     ...(witness === undefined ? [] : system.moves.flatMap((move) => witnessClaims(move, witness))),
@@ -46,23 +51,23 @@ export function refinementClaims(system: System, refinement: Refinement): Refine
 }
 
 function stepClaims(move: Move, refinement: Refinement): RefinementClaim[] {
-  const { as, steps, witness } = refinement;
+  const { relationMapping, abstractMoveByKind, witness } = refinement;
   const atoms = upperAtoms(refinement).map(({ name, args }) => ({
     name,
     args,
-    now: afterMove(as[name]!(...args), move),
+    now: afterMove(relationMapping[name]!(...args), move),
   }));
   const stutterFormula = and(
-    ...atoms.map(({ name, args, now }) => all(args, iff(now, as[name]!(...args)))),
+    ...atoms.map(({ name, args, now }) => all(args, iff(now, relationMapping[name]!(...args)))),
   );
-  const step = steps[move.kind];
+  const step = abstractMoveByKind[move.kind];
   if (step === undefined)
     return [
       {
         name: `${move.name} changes nothing there`,
         move,
         constants: move.parameters,
-        assumed: {},
+        assumptions: {},
         formula: stutterFormula,
       },
     ];
@@ -87,15 +92,18 @@ function stepClaims(move: Move, refinement: Refinement): RefinementClaim[] {
         iff(
           now,
           step.updates[name] === undefined
-            ? as[name]!(...args)
-            : applyUpdates(step.updates[name](...args), as),
+            ? relationMapping[name]!(...args)
+            : applyUpdates(step.updates[name](...args), relationMapping),
         ),
       ),
     ),
   );
   const claims = {
     ...Object.fromEntries(
-      Object.entries(step.guard).map(([name, formula]) => [name, applyUpdates(formula, as)]),
+      Object.entries(step.guard).map(([name, formula]) => [
+        name,
+        applyUpdates(formula, relationMapping),
+      ]),
     ),
     effect,
   };
@@ -103,7 +111,7 @@ function stepClaims(move: Move, refinement: Refinement): RefinementClaim[] {
     name: `${move.name} is ${step.name}: ${name}`,
     move,
     constants,
-    assumed: assumptions,
+    assumptions,
     formula,
   }));
 }
@@ -113,17 +121,20 @@ function stepClaims(move: Move, refinement: Refinement): RefinementClaim[] {
  * that this value is safe". The transition named by `establishingMoveKind` must establish the
  * evidence, and every transition must preserve it.
  */
-function witnessClaims(move: Move, { parameters, madeBy, formula }: Witness): RefinementClaim[] {
+function witnessClaims(
+  move: Move,
+  { parameters, establishingMoveKind, formula }: Witness,
+): RefinementClaim[] {
   const freshParameters = parameters.map(({ name, sort }) => term(`${name}0`, sort));
   const earlierWitness = substitute(formula, parameters, freshParameters);
   const preservationClaim: RefinementClaim = {
     name: `${move.name} keeps what was shown safe`,
     move,
     constants: [...move.parameters, ...freshParameters],
-    assumed: { 'shown safe before': earlierWitness },
+    assumptions: { 'shown safe before': earlierWitness },
     formula: afterMove(earlierWitness, move),
   };
-  if (move.kind !== madeBy) return [preservationClaim];
+  if (move.kind !== establishingMoveKind) return [preservationClaim];
   // If no vote was reported, the transition has no parameter for the reported vote's ballot, so the
   // constant `none` is used.
   const missingParameters = parameters.filter(
@@ -141,7 +152,7 @@ function witnessClaims(move: Move, { parameters, madeBy, formula }: Witness): Re
       name: `${move.name} shows its value safe`,
       move,
       constants,
-      assumed: {},
+      assumptions: {},
       formula: afterMove(substitute(formula, parameters, witnessArguments), move),
     },
     preservationClaim,

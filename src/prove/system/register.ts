@@ -43,8 +43,8 @@ const R = term('R', 'quorum2');
 const contains = relation('contains');
 const CONTAINS: Relation = {
   sorts: ['ballot', 'ballot'],
-  initially: false,
-  holdsIn: ({ accepts }, [x, y]) =>
+  isInitiallyTrue: false,
+  holdsInCluster: ({ accepts }, [x, y]) =>
     y !== 0 &&
     accepts.some((proposal) => proposal.ballot === x) &&
     lineageOf(accepts, x!).includes(y!),
@@ -55,7 +55,7 @@ const CONTAINS: Relation = {
  * also includes the updates of the value that b built on. With correct leaders, only b's own value
  * is affected.
  */
-const lineageUpdates: SystemParts['proposes'] = {
+const lineageUpdates: SystemParts['proposalUpdates'] = {
   contains: (x, y) =>
     or(
       contains(x, y),
@@ -73,19 +73,19 @@ const lineageUpdates: SystemParts['proposes'] = {
 const twice = relation('twice');
 const TWICE: Relation = {
   sorts: ['ballot'],
-  initially: false,
-  holdsIn: ({ accepts }, [x], protocol) =>
+  isInitiallyTrue: false,
+  holdsInCluster: ({ accepts }, [x], protocol) =>
     accepts.some(({ ballot: targetBallot }) => targetBallot === x) &&
     ballotsApplyingChange(protocol, accepts, x!).length > 1,
 };
-const inheritsDoubleApplication: SystemParts['proposes'] = {
+const inheritsDoubleApplication: SystemParts['proposalUpdates'] = {
   twice: (x) => or(twice(x), and(equal(x, b), twice(v))),
 };
 /**
  * Mutant C1: the leader reapplies the client's change to any value other than the initial one, so
  * the result includes the change twice.
  */
-export const appliesAgain: SystemParts['proposes'] = {
+export const appliesAgain: SystemParts['proposalUpdates'] = {
   twice: (x) => or(twice(x), and(equal(x, b), not(equal(v, NONE)))),
 };
 
@@ -146,11 +146,15 @@ const withLineageClauses = (clauses: readonly Clause[]): readonly Clause[] =>
  * Adapts one case of the leader's value selection rule to registers. The new value updates the
  * value of the reported ballot c, or the initial value if no vote is reported.
  */
-function toRegisterCase({ label, with: parameters, when }: ActionCase): ActionCase {
+function toRegisterCase({ label, parameters, condition }: ActionCase): ActionCase {
   const isReported = parameters.some(({ name }) => name === c.name);
   return isReported
-    ? { label, with: [...parameters, w], when: and(equal(v, c), substitute(when, [v], [w])) }
-    : { label, with: parameters, when: and(equal(v, NONE), when) };
+    ? {
+        label,
+        parameters: [...parameters, w],
+        condition: and(equal(v, c), substitute(condition, [v], [w])),
+      }
+    : { label, parameters, condition: and(equal(v, NONE), condition) };
 }
 
 /**
@@ -223,9 +227,13 @@ export const registerOf = (
     {
       ...overrides,
       relations: { ...overrides.relations, contains: CONTAINS, twice: TWICE },
-      adopts: (overrides.adopts ?? REFERENCE.adopts).map(toRegisterCase),
+      adoptionCases: (overrides.adoptionCases ?? REFERENCE.adoptionCases).map(toRegisterCase),
       clauses: withLineageClauses(overrides.clauses ?? INVARIANT),
-      proposes: { ...lineageUpdates, ...inheritsDoubleApplication, ...overrides.proposes },
+      proposalUpdates: {
+        ...lineageUpdates,
+        ...inheritsDoubleApplication,
+        ...overrides.proposalUpdates,
+      },
       goals: registerGoals,
     },
     rule,

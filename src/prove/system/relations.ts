@@ -39,20 +39,20 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
   /** prepared(b): prepare(b) was sent. */
   prepared: {
     sorts: ['ballot'],
-    initially: false,
-    holdsIn: ({ prepares }, [b]) => prepares.includes(b!),
+    isInitiallyTrue: false,
+    holdsInCluster: ({ prepares }, [b]) => prepares.includes(b!),
   },
   /** promised(a, b): acceptor a promised ballot b. */
   promised: {
     sorts: ['acceptor', 'ballot'],
-    initially: false,
-    holdsIn: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot === b),
+    isInitiallyTrue: false,
+    holdsInCluster: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot === b),
   },
   /** quiet(a, b, c): acceptor a promised b and reported no vote above c. */
   quiet: {
     sorts: ['acceptor', 'ballot', 'ballot'],
-    initially: false,
-    holdsIn: (cluster, [a, b, c]) =>
+    isInitiallyTrue: false,
+    holdsInCluster: (cluster, [a, b, c]) =>
       promisesOf(cluster, a!).some(
         ({ ballot, vote }) => ballot === b && (vote?.ballot ?? NO_BALLOT) <= c!,
       ),
@@ -60,8 +60,8 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
   /** reported(a, b, c, v): acceptor a promised b and reported a vote for v in c. */
   reported: {
     sorts: ['acceptor', 'ballot', 'ballot', 'value'],
-    initially: false,
-    holdsIn: (cluster, [a, b, c, v]) =>
+    isInitiallyTrue: false,
+    holdsInCluster: (cluster, [a, b, c, v]) =>
       promisesOf(cluster, a!).some(
         ({ ballot, vote }) => ballot === b && vote?.ballot === c && vote?.value === v,
       ),
@@ -69,15 +69,15 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
   /** proposed(b, v): accept(b, v) was sent. */
   proposed: {
     sorts: ['ballot', 'value'],
-    initially: false,
-    holdsIn: ({ accepts }, [b, v]) =>
+    isInitiallyTrue: false,
+    holdsInCluster: ({ accepts }, [b, v]) =>
       accepts.some(({ ballot, value }) => ballot === b && value === v),
   },
   /** voted(a, b, v): acceptor a announced a vote for v in b. */
   voted: {
     sorts: ['acceptor', 'ballot', 'value'],
-    initially: false,
-    holdsIn: (cluster, [a, b, v]) =>
+    isInitiallyTrue: false,
+    holdsInCluster: (cluster, [a, b, v]) =>
       hasVote(cluster.acceptors[a!]!.history, { ballot: b!, value: v! }),
   },
   /**
@@ -85,26 +85,26 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
    */
   left: {
     sorts: ['acceptor', 'ballot'],
-    initially: false,
-    holdsIn: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot > b!),
+    isInitiallyTrue: false,
+    holdsInCluster: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot > b!),
   },
   /** The relation barred(a, b) means that ballot b is below acceptor a's stored promise. */
   barred: {
     sorts: ['acceptor', 'ballot'],
-    initially: false,
-    holdsIn: (cluster, [a, b]) => variablesOf(cluster, a!).promised > b!,
+    isInitiallyTrue: false,
+    holdsInCluster: (cluster, [a, b]) => variablesOf(cluster, a!).promised > b!,
   },
   /** The relation never(a) means that acceptor a has no stored vote. */
   never: {
     sorts: ['acceptor'],
-    initially: true,
-    holdsIn: (cluster, [a]) => variablesOf(cluster, a!).vote === null,
+    isInitiallyTrue: true,
+    holdsInCluster: (cluster, [a]) => variablesOf(cluster, a!).vote === null,
   },
   /** stored(a, b, v): acceptor a stores a vote for v in b. */
   stored: {
     sorts: ['acceptor', 'ballot', 'value'],
-    initially: false,
-    holdsIn: (cluster, [a, b, v]) => {
+    isInitiallyTrue: false,
+    holdsInCluster: (cluster, [a, b, v]) => {
       const { vote } = variablesOf(cluster, a!);
       return vote?.ballot === b && vote?.value === v;
     },

@@ -23,9 +23,6 @@ import type { Move, System } from './system.js';
 import { registerSystemNamed, systemNamed } from './variants.js';
 
 const RUNS_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
-/** Selects every third mutant, or all of them when slow tests are enabled. */
-const isSampled = (_: unknown, index: number): boolean =>
-  process.env.PAXCHECK_SLOW !== undefined || index % 3 === 0;
 
 /** Returns the model's reachable states, stopping at about `maxStates` states. */
 function reachableStates(protocol: Synod, maxStates: number): Cluster[] {
@@ -115,7 +112,7 @@ function compareSteps(
   for (const cluster of states) {
     const { model, formulas } = stepsOf(system, protocol, cluster);
     const expectedSteps =
-      system.partial === undefined || protocol.ballots <= 2
+      system.partialModelNote === undefined || protocol.ballots <= 2
         ? model
         : new Set([...model].filter((step) => formulas.has(step)));
     if (
@@ -161,7 +158,7 @@ describe('the formulas of the prover allow exactly the steps of the model', () =
     ).toBe(29);
   });
 
-  test.each(MUTANTS.map(({ id }) => id).filter(isSampled))(
+  test.each(MUTANTS.map(({ id }) => id))(
     '%s: same steps (A=2 B=2 V=2, a sample of states)',
     (id) => {
       const mutant = MUTANTS.find((candidate) => candidate.id === id)!;
@@ -298,7 +295,7 @@ describe('the formulas of a register allow exactly the steps of the model', () =
     ).toBeGreaterThan(1000);
   });
 
-  test.each(REGISTER_MUTANTS.map((mutant) => [mutant.id, mutant] as const).filter(isSampled))(
+  test.each(REGISTER_MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
     '%s: same steps (A=2 B=2, a sample of states)',
     (id, mutant) => {
       const { steps } = compareSteps(

@@ -28,7 +28,7 @@ export const scopeOf = ({ machines, ballots, values, quorums }: Synod): Scope =>
 export const interpretationOf =
   (system: System, protocol: Synod, cluster: Cluster): Interpretation =>
   (name, args) =>
-    system.relations[name]!.holdsIn(cluster, args, protocol);
+    system.relations[name]!.holdsInCluster(cluster, args, protocol);
 
 export const isMoveEnabled = (
   move: Move,

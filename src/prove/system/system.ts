@@ -52,10 +52,10 @@ export interface Clause {
  */
 export interface Relation {
   readonly sorts: Signature[string];
-  readonly initially: boolean;
-  readonly holdsIn: (cluster: Cluster, args: readonly number[], protocol: Synod) => boolean;
+  readonly isInitiallyTrue: boolean;
+  readonly holdsInCluster: (cluster: Cluster, args: readonly number[], protocol: Synod) => boolean;
   /** True if the relation is a constant of the cluster that no transition changes. */
-  readonly fixed?: true;
+  readonly isConstant?: true;
 }
 
 export interface System {
@@ -74,9 +74,9 @@ export interface System {
    * A note that is set if the formulas cover only some of the mutant's steps, and that says which
    * ones. A failed proof then still shows a real bug, but a successful proof guarantees nothing.
    */
-  readonly partial?: string;
+  readonly partialModelNote?: string;
   /** The refinement to prove, if any. */
-  readonly refines?: Refinement;
+  readonly refinement?: Refinement;
 }
 
 /**
@@ -85,14 +85,14 @@ export interface System {
  * transitions must leave the abstract state unchanged.
  */
 export interface Refinement {
-  readonly upper: System;
-  readonly as: Readonly<Record<string, Update>>;
-  readonly steps: Readonly<Partial<Record<Move['kind'], Move>>>;
+  readonly abstractSystem: System;
+  readonly relationMapping: Readonly<Record<string, Update>>;
+  readonly abstractMoveByKind: Readonly<Partial<Record<Move['kind'], Move>>>;
   /**
    * The invariant clauses that the refinement proof may assume. Defaults to all clauses of the
    * system.
    */
-  readonly assumes?: readonly Clause[];
+  readonly assumedClauses?: readonly Clause[];
   readonly witness?: Witness;
 }
 
@@ -104,7 +104,7 @@ export interface Refinement {
  */
 export interface Witness {
   readonly parameters: readonly Term[];
-  readonly madeBy: Move['kind'];
+  readonly establishingMoveKind: Move['kind'];
   readonly formula: Formula;
 }
 
@@ -125,7 +125,7 @@ export const initially = (formula: Formula, { relations }: System): Formula =>
     formula,
     Object.fromEntries(
       Object.entries(relations).flatMap(([name, relation]) =>
-        relation.fixed ? [] : [[name, () => (relation.initially ? TRUE : FALSE)]],
+        relation.isConstant ? [] : [[name, () => (relation.isInitiallyTrue ? TRUE : FALSE)]],
       ),
     ),
   );

@@ -60,14 +60,14 @@ const [V, W] = [value('V'), value('W')];
 const requestedVote = { ballot: b, value: v };
 const voteCase = (updates: Updates, parts: Partial<StepCase> = {}): StepCase => ({
   label: '',
-  with: [],
-  when: TRUE,
-  announces: requestedVote,
+  parameters: [],
+  condition: TRUE,
+  announcedVote: requestedVote,
   updates,
   ...parts,
 });
 const localCase = (updates: Updates, parts: Partial<StepCase> = {}): StepCase =>
-  voteCase(updates, { announces: null, ...parts });
+  voteCase(updates, { announcedVote: null, ...parts });
 const promisesAndStores = (storedVote: { ballot: Term; value: Term }): Updates => ({
   ...promisesBallot(a, b),
   ...storesVote(a, storedVote),
@@ -78,8 +78,8 @@ const promisesAndStores = (storedVote: { ballot: Term; value: Term }): Updates =
  * of the promise.
  */
 const aboveLastVoteGuard = all([C, W], implies(stored(a, C, W), below(C, b)));
-const firstVote = { label: 'the first', with: [], when: never(a) };
-const laterVote = { label: 'a later one', with: [c, w], when: stored(a, c, w) };
+const firstVote = { label: 'the first', parameters: [], condition: never(a) };
+const laterVote = { label: 'a later one', parameters: [c, w], condition: stored(a, c, w) };
 const oldValue = { ballot: b, value: w };
 
 /**
@@ -91,9 +91,9 @@ const BALLOT_OWNERSHIP: Partial<SystemParts> = {
   relations: {
     own: {
       sorts: ['acceptor', 'ballot'],
-      initially: false,
-      fixed: true,
-      holdsIn: (cluster, [x, y]) => y! > 0 && isOwnBallot(x!, cluster.acceptors.length, y!),
+      isInitiallyTrue: false,
+      isConstant: true,
+      holdsInCluster: (cluster, [x, y]) => y! > 0 && isOwnBallot(x!, cluster.acceptors.length, y!),
     },
   },
   axioms: [
@@ -115,8 +115,8 @@ const BALLOT_OWNERSHIP: Partial<SystemParts> = {
 const pendingVote = relation('checked');
 const PENDING_VOTE: Relation = {
   sorts: ['acceptor', 'ballot', 'value'],
-  initially: false,
-  holdsIn: (cluster, [x, y, z]) =>
+  isInitiallyTrue: false,
+  holdsInCluster: (cluster, [x, y, z]) =>
     isVote((stateOf(cluster, x!) as { checked: Vote | null }).checked, y!, z!),
 };
 const stateOf = (cluster: Cluster, x: number): unknown => cluster.acceptors[x]!.state;
@@ -133,8 +133,8 @@ const lowestReport = (label: string): readonly ReportCase[] => [
   reportsStored[0]!,
   {
     label,
-    with: [c, w, d],
-    when: and(stored(a, c, w), isLowest(d)),
+    parameters: [c, w, d],
+    condition: and(stored(a, c, w), isLowest(d)),
     report: { ballot: d, value: w },
   },
 ];
@@ -144,23 +144,25 @@ export const ACCEPTOR_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> =
   A1: { votes: [voteCase(storesVote(a, requestedVote))] },
   A2: { mayVote: {} },
   A3: { mayVote: { 'ballot-above-vote': aboveLastVoteGuard } },
-  A4: { promise: {} },
+  A4: { promiseUpdates: {} },
   A5: { mayPromise: {} },
   A6: { mayPromise: { 'ballot-above-vote': aboveLastVoteGuard } },
-  A7: { reports: [{ label: 'reports no vote', with: [], when: TRUE, report: null }] },
-  A8: { reports: lowestReport('reports its vote as one in the lowest ballot') },
+  A7: {
+    reportCases: [{ label: 'reports no vote', parameters: [], condition: TRUE, report: null }],
+  },
+  A8: { reportCases: lowestReport('reports its vote as one in the lowest ballot') },
   A9: {
-    reports: [
+    reportCases: [
       reportsStored[0]!,
       {
         label: 'reports its vote as one in b',
-        with: [c, w],
-        when: stored(a, c, w),
+        parameters: [c, w],
+        condition: stored(a, c, w),
         report: { ballot: b, value: w },
       },
     ],
   },
-  A12: { promise: { ...promisesBallot(a, b), ...forgetsVote(a) } },
+  A12: { promiseUpdates: { ...promisesBallot(a, b), ...forgetsVote(a) } },
   A13: { votes: [voteCase({ ...forgetsPromise(a), ...storesVote(a, requestedVote) })] },
   A14: {
     votes: [
@@ -209,8 +211,8 @@ export const ACCEPTOR_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> =
     relations: { checked: PENDING_VOTE },
     mayVote: { ...REFERENCE.mayVote, 'nothing-waits': all([C, W], not(pendingVote(a, C, W))) },
     votes: [localCase(setsPendingVote, { label: 'checked and put off' })],
-    crashes: [localCase(clearsPendingVote)],
-    acts: [
+    crashCases: [localCase(clearsPendingVote)],
+    internalStepCases: [
       voteCase(
         {
           ...promisesBallot(a, c),
@@ -219,9 +221,9 @@ export const ACCEPTOR_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> =
         },
         {
           label: 'votes as it checked before',
-          with: [c, w],
-          when: pendingVote(a, c, w),
-          announces: { ballot: c, value: w },
+          parameters: [c, w],
+          condition: pendingVote(a, c, w),
+          announcedVote: { ballot: c, value: w },
         },
       ),
     ],
@@ -244,16 +246,16 @@ export const ACCEPTOR_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> =
   A25: {
     votes: [
       voteCase(promisesAndStores(requestedVote), firstVote),
-      voteCase(promisesAndStores(oldValue), { ...laterVote, announces: oldValue }),
+      voteCase(promisesAndStores(oldValue), { ...laterVote, announcedVote: oldValue }),
     ],
   },
   A26: {
     votes: [
       voteCase(promisesAndStores(oldValue), {
         label: 'for another value',
-        with: [w],
-        when: not(equal(w, v)),
-        announces: oldValue,
+        parameters: [w],
+        condition: not(equal(w, v)),
+        announcedVote: oldValue,
       }),
     ],
   },
@@ -273,18 +275,18 @@ const diskStateOf = (cluster: Cluster, x: number): AcceptorState =>
 const DISK: Readonly<Record<string, Relation>> = {
   diskBarred: {
     sorts: ['acceptor', 'ballot'],
-    initially: false,
-    holdsIn: (cluster, [x, y]) => diskStateOf(cluster, x!).promised > y!,
+    isInitiallyTrue: false,
+    holdsInCluster: (cluster, [x, y]) => diskStateOf(cluster, x!).promised > y!,
   },
   diskNever: {
     sorts: ['acceptor'],
-    initially: true,
-    holdsIn: (cluster, [x]) => diskStateOf(cluster, x!).vote === null,
+    isInitiallyTrue: true,
+    holdsInCluster: (cluster, [x]) => diskStateOf(cluster, x!).vote === null,
   },
   diskStored: {
     sorts: ['acceptor', 'ballot', 'value'],
-    initially: false,
-    holdsIn: (cluster, [x, y, z]) => isVote(diskStateOf(cluster, x!).vote, y!, z!),
+    isInitiallyTrue: false,
+    holdsInCluster: (cluster, [x, y, z]) => isVote(diskStateOf(cluster, x!).vote, y!, z!),
   },
 };
 type AtomBuilder = ReturnType<typeof relation>;
@@ -304,8 +306,9 @@ const copyRelation =
 const previousVoteBallot = relation('before');
 const PREVIOUS_VOTE_BALLOT: Relation = {
   sorts: ['acceptor', 'ballot'],
-  initially: false,
-  holdsIn: (cluster, [x, y]) => y! > 0 && (stateOf(cluster, x!) as { before: number }).before === y,
+  isInitiallyTrue: false,
+  holdsInCluster: (cluster, [x, y]) =>
+    y! > 0 && (stateOf(cluster, x!) as { before: number }).before === y,
 };
 const storesPreviousBallot: Updates = {
   before: (x, y) =>
@@ -317,22 +320,22 @@ const clearsPreviousBallot: Updates = {
 
 export const DURABILITY_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
   D1: {
-    crashes: [
+    crashCases: [
       localCase(promisesBallot(a, c), {
         label: 'its promise falls to its vote',
-        with: [c, w],
-        when: stored(a, c, w),
+        parameters: [c, w],
+        condition: stored(a, c, w),
       }),
-      localCase(forgetsPromise(a), { label: 'its promise is lost', when: never(a) }),
+      localCase(forgetsPromise(a), { label: 'its promise is lost', condition: never(a) }),
     ],
   },
-  D2: { crashes: [localCase(forgetsVote(a), { label: 'its vote is lost' })] },
+  D2: { crashCases: [localCase(forgetsVote(a), { label: 'its vote is lost' })] },
   D3: {
-    crashes: [localCase({ ...forgetsVote(a), ...forgetsPromise(a) }, { label: 'all is lost' })],
+    crashCases: [localCase({ ...forgetsVote(a), ...forgetsPromise(a) }, { label: 'all is lost' })],
   },
   D4: {
     relations: DISK,
-    crashes: [
+    crashCases: [
       localCase(
         {
           barred: copyRelation(barred, diskBarred),
@@ -342,7 +345,7 @@ export const DURABILITY_FORMULAS: Readonly<Record<string, Partial<SystemParts>>>
         { label: 'back to what is on disk' },
       ),
     ],
-    acts: [
+    internalStepCases: [
       localCase(
         {
           diskBarred: copyRelation(diskBarred, barred),
@@ -379,30 +382,30 @@ export const DURABILITY_FORMULAS: Readonly<Record<string, Partial<SystemParts>>>
         { ...promisesAndStores(requestedVote), ...storesPreviousBallot },
         {
           label: 'after one in another ballot',
-          with: [c, w],
-          when: and(stored(a, c, w), not(equal(c, b))),
+          parameters: [c, w],
+          condition: and(stored(a, c, w), not(equal(c, b))),
         },
       ),
       voteCase(promisesAndStores(requestedVote), {
         label: 'again in the same ballot',
-        with: [u],
-        when: stored(a, b, u),
+        parameters: [u],
+        condition: stored(a, b, u),
       }),
     ],
-    crashes: [
+    crashCases: [
       localCase(storesVote(a, { ballot: d, value: w }), {
         label: 'the new value beside the old ballot',
-        with: [c, w, d],
-        when: and(stored(a, c, w), previousVoteBallot(a, d)),
+        parameters: [c, w, d],
+        condition: and(stored(a, c, w), previousVoteBallot(a, d)),
       }),
     ],
   },
   D7: {
-    crashes: [
+    crashCases: [
       localCase(storesVote(a, { ballot: d, value: w }), {
         label: 'its vote comes back as one in the lowest ballot',
-        with: [c, w, d],
-        when: and(stored(a, c, w), isLowest(d)),
+        parameters: [c, w, d],
+        condition: and(stored(a, c, w), isLowest(d)),
       }),
     ],
   },
@@ -415,8 +418,8 @@ export const DURABILITY_FORMULAS: Readonly<Record<string, Partial<SystemParts>>>
 const belowStoredVote = relation('under');
 const BELOW_STORED_VOTE: Relation = {
   sorts: ['acceptor', 'ballot'],
-  initially: false,
-  holdsIn: (cluster, [x, y]) => (variablesOf(cluster, x!).vote?.ballot ?? 0) > y!,
+  isInitiallyTrue: false,
+  holdsInCluster: (cluster, [x, y]) => (variablesOf(cluster, x!).vote?.ballot ?? 0) > y!,
 };
 const raisesStoredVote: Updates = {
   under: (x, y) => or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), belowStoredVote(x, y))),
@@ -449,7 +452,7 @@ export const SAFE_VARIANT_FORMULAS: Readonly<Record<string, Partial<SystemParts>
   H3: { mayPromise: { 'ballot-not-below-promise': not(barred(a, b)) } },
   H4: {
     mayPromise: {},
-    promise: { barred: (x, y) => or(barred(x, y), and(equal(x, a), below(y, b))) },
+    promiseUpdates: { barred: (x, y) => or(barred(x, y), and(equal(x, a), below(y, b))) },
   },
   H8: {
     mayVote: {
@@ -463,14 +466,18 @@ export const SAFE_VARIANT_FORMULAS: Readonly<Record<string, Partial<SystemParts>
       voteCase({ ...storesVote(a, requestedVote), ...raisesStoredVote }, firstVote),
       voteCase(
         { ...storesVote(a, requestedVote), ...raisesStoredVote },
-        { label: 'above its highest', with: [c, w], when: and(stored(a, c, w), below(c, b)) },
+        {
+          label: 'above its highest',
+          parameters: [c, w],
+          condition: and(stored(a, c, w), below(c, b)),
+        },
       ),
       voteCase(
         {},
         {
           label: 'not above its highest',
-          with: [c, w],
-          when: and(stored(a, c, w), notAbove(b, c)),
+          parameters: [c, w],
+          condition: and(stored(a, c, w), notAbove(b, c)),
         },
       ),
     ],

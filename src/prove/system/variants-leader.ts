@@ -58,16 +58,20 @@ import { relation } from './system.js';
 
 const [A, B, C, E] = [acceptor('A'), ballot('B'), ballot('C'), ballot('E')];
 
-const adoptionCase = (label: string, parameters: readonly Term[], when: Formula): ActionCase => ({
+const adoptionCase = (
+  label: string,
+  parameters: readonly Term[],
+  condition: Formula,
+): ActionCase => ({
   label,
-  with: parameters,
-  when,
+  parameters,
+  condition,
 });
 const forAllMembers = (condition: (member: Term) => Formula): Formula =>
   all([A], implies(member1(A, q), condition(A)));
 const { 'accept-has-quorum': quorumCondition, ...guardWithoutQuorum } = REFERENCE.mayAccept;
 const oneValuePerBallotGuard: Conditions = { 'one-value-per-ballot': otherProposalsAgree };
-const anyValueCases: readonly ActionCase[] = [{ label: '', with: [], when: TRUE }];
+const anyValueCases: readonly ActionCase[] = [{ label: '', parameters: [], condition: TRUE }];
 
 /**
  * States that acceptor a promised b and reported no vote above c, where ballots are compared as
@@ -77,8 +81,8 @@ const anyValueCases: readonly ActionCase[] = [{ label: '', with: [], when: TRUE 
 const quietAsString = relation('quietAsString');
 const QUIET_AS_STRING: Relation = {
   sorts: ['acceptor', 'ballot', 'ballot'],
-  initially: false,
-  holdsIn: (cluster, [x, y, z]) =>
+  isInitiallyTrue: false,
+  holdsInCluster: (cluster, [x, y, z]) =>
     cluster.acceptors[x!]!.history.promises.some(
       ({ ballot: promisedBallot, vote }) =>
         promisedBallot === y &&
@@ -86,7 +90,7 @@ const QUIET_AS_STRING: Relation = {
     ),
 };
 const promiseWithStringOrder = (isQuiet: (z: Term) => Formula): Updates => ({
-  ...REFERENCE.promise,
+  ...REFERENCE.promiseUpdates,
   quietAsString: (x, y, z) => or(quietAsString(x, y, z), and(equal(x, a), equal(y, b), isQuiet(z))),
 });
 const reportAsString = (z: Term): Formula => or(equal(z, d), and(not(equal(c, d)), notAbove(c, z)));
@@ -98,8 +102,8 @@ const reportAsString = (z: Term): Formula => or(equal(z, d), and(not(equal(c, d)
 const hasSentNack = relation('refused');
 const REFUSED: Relation = {
   sorts: ['acceptor', 'ballot'],
-  initially: false,
-  holdsIn: (cluster, [x, y]) => cluster.acceptors[x!]!.history.nacks.includes(y!),
+  isInitiallyTrue: false,
+  holdsInCluster: (cluster, [x, y]) => cluster.acceptors[x!]!.history.nacks.includes(y!),
 };
 const refusal = (
   kind: 'promise' | 'vote',
@@ -116,9 +120,9 @@ const allMembersRefusedOr = (formula: (member: Term) => Formula): Formula =>
   forAllMembers((member) => or(hasSentNack(member, b), formula(member)));
 
 export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
-  P1: { adopts: anyValueCases },
+  P1: { adoptionCases: anyValueCases },
   P2: {
-    adopts: [
+    adoptionCases: [
       adoptionCase(
         'one promise looked at, reports no vote',
         [r],
@@ -132,13 +136,13 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
     ],
   },
   P3: {
-    adopts: [
+    adoptionCases: [
       nothingReported,
       adoptionCase('any vote reported', [c, r], and(member1(r, q), reported(r, b, c, v))),
     ],
   },
   P4: {
-    adopts: [
+    adoptionCases: [
       nothingReported,
       adoptionCase(
         'one of two votes reported',
@@ -153,16 +157,16 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
   },
   P6: {
     relations: { quietAsString: QUIET_AS_STRING },
-    reports: [
-      { ...reportsStored[0]!, promise: promiseWithStringOrder(() => TRUE) },
+    reportCases: [
+      { ...reportsStored[0]!, promiseUpdates: promiseWithStringOrder(() => TRUE) },
       {
         ...reportsStored[1]!,
-        with: [c, w, d],
-        when: and(reportsStored[1]!.when, isLowest(d)),
-        promise: promiseWithStringOrder(reportAsString),
+        parameters: [c, w, d],
+        condition: and(reportsStored[1]!.condition, isLowest(d)),
+        promiseUpdates: promiseWithStringOrder(reportAsString),
       },
     ],
-    adopts: [
+    adoptionCases: [
       nothingReported,
       adoptionCase(
         'the vote reported that is highest as a string',
@@ -180,7 +184,7 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
       ...guardWithoutQuorum,
       'accept-has-quorum': forAllMembers((member) => or(promised(member, b), promised(member, d))),
     },
-    adopts: [
+    adoptionCases: [
       adoptionCase(
         'nothing reported in b or lower',
         [d],
@@ -202,7 +206,7 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
       ),
     ],
   },
-  P9: { mayAccept: oneValuePerBallotGuard, adopts: anyValueCases },
+  P9: { mayAccept: oneValuePerBallotGuard, adoptionCases: anyValueCases },
   P10: { mayAccept: { 'ballot-opened': prepared(b), 'accept-has-quorum': quorumCondition! } },
   P11: {
     relations: { refused: REFUSED },
@@ -210,7 +214,7 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
       ...guardWithoutQuorum,
       'accept-has-quorum': allMembersRefusedOr((member) => promised(member, b)),
     },
-    adopts: [
+    adoptionCases: [
       adoptionCase(
         'nothing reported, or refused',
         [],
@@ -245,7 +249,7 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
   },
   P12: {
     mayAccept: guardWithoutQuorum,
-    adopts: [
+    adoptionCases: [
       adoptionCase('one promise is enough, reports no vote', [r], quiet(r, b, NONE)),
       adoptionCase(
         'one promise is enough, reports v',
@@ -255,17 +259,21 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
     ],
   },
   P14: {
-    adopts: [
+    adoptionCases: [
       adoptionCase(
         'nothing reported above the lowest ballot',
         [d],
         and(isLowest(d), quorumQuietAbove(d)),
       ),
-      { ...highestAdopted, with: [c, r], when: and(not(isLowest(c)), highestAdopted.when) },
+      {
+        ...highestAdopted,
+        parameters: [c, r],
+        condition: and(not(isLowest(c)), highestAdopted.condition),
+      },
     ],
   },
   H6: {
-    adopts: REFERENCE.adopts,
+    adoptionCases: REFERENCE.adoptionCases,
     moves: [
       {
         name: 'accept, in the lowest ballot without phase 1',

@@ -48,21 +48,21 @@ const requestedVote = { ballot: b, value: v };
 const voteCase = (
   label: string,
   parameters: readonly Term[],
-  when: Formula,
+  condition: Formula,
   updates: Updates,
 ): StepCase => ({
   label,
-  with: parameters,
-  when,
+  parameters,
+  condition,
   updates: { ...promisesBallot(a, b), ...updates },
-  announces: requestedVote,
+  announcedVote: requestedVote,
 });
 const localCase = (
   label: string,
   parameters: readonly Term[],
-  when: Formula,
+  condition: Formula,
   updates: Updates,
-): StepCase => ({ label, with: parameters, when, updates, announces: null });
+): StepCase => ({ label, parameters, condition, updates, announcedVote: null });
 
 /** States that the highest vote of acceptor a, which is for value w in ballot c, is chosen. */
 const isChosen = and(
@@ -80,8 +80,8 @@ const learnMove = (updates: Updates): Move =>
 const knowsVoteIsChosen = relation('committed');
 const COMMITTED: Relation = {
   sorts: ['acceptor'],
-  initially: false,
-  holdsIn: (cluster: Cluster, [x]) =>
+  isInitiallyTrue: false,
+  holdsInCluster: (cluster: Cluster, [x]) =>
     (cluster.acceptors[x!]!.state as { isCommitted: boolean }).isCommitted,
 };
 const clearsCommitted: Updates = { committed: (x) => and(not(equal(x, a)), knowsVoteIsChosen(x)) };
@@ -100,19 +100,23 @@ const [AL, ML, BL, WL, QL] = [
 
 export const REGISTER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
   A9: {
-    reports: [
+    reportCases: [
       reportsStored[0]!,
       {
         label: 'reports its vote as one in the ballot promised before',
-        with: [c, w, d],
-        when: and(stored(a, c, w), not(barred(a, d)), all([E], implies(below(E, d), barred(a, E)))),
+        parameters: [c, w, d],
+        condition: and(
+          stored(a, c, w),
+          not(barred(a, d)),
+          all([E], implies(below(E, d), barred(a, E))),
+        ),
         report: { ballot: d, value: w },
       },
     ],
   },
-  C1: { proposes: appliesAgain },
+  C1: { proposalUpdates: appliesAgain },
   C2: {
-    decides: (x) =>
+    decisionRule: (x) =>
       some(
         [BL, QL, ML, WL],
         and(
@@ -135,7 +139,7 @@ export const REGISTER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> =
     ],
     moves: [learnMove(forgetsPromise(a))],
   },
-  C4: { adopts: LEADER_FORMULAS.P3!.adopts! },
+  C4: { adoptionCases: LEADER_FORMULAS.P3!.adoptionCases! },
   C5: {
     relations: { committed: COMMITTED },
     votes: [
@@ -146,7 +150,7 @@ export const REGISTER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> =
       }),
       voteCase('again in the same ballot', [w], stored(a, b, w), storesVote(a, requestedVote)),
     ],
-    acts: [
+    internalStepCases: [
       localCase('all expires', [], not(knowsVoteIsChosen(a)), {
         ...forgetsPromise(a),
         ...forgetsVote(a),

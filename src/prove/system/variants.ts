@@ -64,11 +64,11 @@ export function systemNamed(id: string | undefined, rule: QuorumRule): System {
   if (id === undefined)
     return {
       ...systemOf('reference', { clauses: [...INVARIANT, REPORT_IS_LOWER] }, rule),
-      refines: refinesVoting(rule),
+      refinement: refinesVoting(rule),
     };
   if (QUORUM_MUTANT_IDS.has(id)) return systemOf(id, {}, 'any');
-  const decides = LEARNER_FORMULAS[id];
-  const parts = decides === undefined ? PARTS_BY_MUTANT[id] : { decides };
+  const decisionRule = LEARNER_FORMULAS[id];
+  const parts = decisionRule === undefined ? PARTS_BY_MUTANT[id] : { decisionRule };
   if (parts === undefined)
     throw new Error(
       `${id} has no formulas: write what it changes into src/prove/system/variants-acceptor.ts or variants-leader.ts`,

@@ -20,7 +20,7 @@ export interface ChartRow extends TracedEvent {
    * The number of trace events that the sequence chart omits between the previous displayed event
    * and this one.
    */
-  readonly omittedBefore: number;
+  readonly precedingOmittedEventCount: number;
   /** The positions in the sequence chart of the earlier messages to which this event replies. */
   readonly answeredRows: readonly number[];
 }
@@ -80,7 +80,7 @@ export function buildFindingChart(trace: Trace, { line, because }: Finding): Fin
   const chartRows = rows.map((row, index): ChartRow => ({
     ...row,
     role: roleByLine.get(row.line) ?? 'context',
-    omittedBefore: countOmittedBefore(trace, rows, index),
+    precedingOmittedEventCount: countOmittedBefore(trace, rows, index),
     answeredRows: findAnsweredRows(rows, index, isAnswerTo),
   }));
   const nodes = new Set(rows.map(({ event }) => event.at));

@@ -21,7 +21,7 @@ export interface Problem {
    * `inconclusive`).
    */
   readonly id: string;
-  readonly gravity: SeverityRank;
+  readonly severityRank: SeverityRank;
   readonly line: number;
   readonly text: string;
   /** The numbers of the earlier trace lines that the offending event contradicts. */
@@ -37,7 +37,7 @@ export interface Problem {
 export function listProblems(result: CheckResult): Problem[] {
   const findingProblems = result.findings.map((finding): Problem => ({
     id: finding.rule,
-    gravity: finding.unresolved === true ? 1 : severityRankOf(finding.severity),
+    severityRank: finding.unresolved === true ? 1 : severityRankOf(finding.severity),
     line: finding.line,
     text:
       (finding.unresolved === true ? `${findingLabel(finding)}\n` : '') +
@@ -58,7 +58,7 @@ export const placeOfProblem = (
 
 const headerProblem = ({ trace }: CheckResult, text: string): Problem => ({
   id: 'inconclusive',
-  gravity: 1,
+  severityRank: 1,
   line: trace.headerLine,
   text,
   relatedLines: [],
@@ -80,7 +80,7 @@ function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
   }
   if (gap.kind === 'no-valid-order') {
     const [line = problem.line] = unexplained.keys();
-    return { ...problem, id: 'no-order', gravity: 0, line };
+    return { ...problem, id: 'no-order', severityRank: 0, line };
   }
   if (gap.kind === 'search-limit') return { ...problem, line: explanation?.line ?? problem.line };
   return gap.kind === 'clock-skew' ? { ...problem, line: clocks?.line ?? problem.line } : problem;

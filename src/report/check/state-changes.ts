@@ -45,8 +45,8 @@ export function stateChangesAt(
   return changes;
 }
 
-function takeSnapshot({ compiled, state }: CheckerContext): StateSnapshot {
-  const { names, acceptors, header } = compiled;
+function takeSnapshot({ symbols, state }: CheckerContext): StateSnapshot {
+  const { names, acceptors, header } = symbols;
   const describeNode = (node: string): string[] => {
     const acceptor = state.acceptors[acceptors.indexOf(node)];
     const decidedValue = state.decisionOf(node);
@@ -60,7 +60,7 @@ function takeSnapshot({ compiled, state }: CheckerContext): StateSnapshot {
             showVote(acceptor.state.vote, names),
           ]),
       ...(decidedValue === undefined ? [] : [`decided ${names.value(decidedValue)}`]),
-      ...(state.nodes.downSince.has(node) ? ['down'] : []),
+      ...(state.nodes.crashLineByNode.has(node) ? ['down'] : []),
     ];
   };
   const nodes = header.nodes

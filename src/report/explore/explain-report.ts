@@ -114,7 +114,7 @@ const obligationsOfLevel = (level: string): string[] =>
     .filter(
       ({ system, kind }) =>
         system.id === (level === 'Synod' ? 'reference' : level) &&
-        kind === (system.refines === undefined ? 'consecution' : 'refinement'),
+        kind === (system.refinement === undefined ? 'consecution' : 'refinement'),
     )
     .map(({ id }) => id);
 

@@ -90,7 +90,7 @@ export function describeExplorationVerdict({ exploration, protocol }: ExploreRep
     case 'conforms':
       return `safe within those bounds: ${bounds}; every reachable state was seen, nothing is claimed beyond them`;
     case 'deviates':
-      return `${wordingOf(protocol).safe} within those bounds: ${bounds}; but other properties do not hold`;
+      return `${wordingOf(protocol).safetyHoldsText} within those bounds: ${bounds}; but other properties do not hold`;
     case 'unsafe':
       return (
         `a run of ${violation?.run?.transitions.length ?? '?'} actions ` +

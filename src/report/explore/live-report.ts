@@ -99,7 +99,7 @@ function describeSoleLeader(
     : [
         ...labelledLines(
           paint('broken', false),
-          `${leaderName(stuck.leader)} left alone with ${formatAcceptorSet(stuck.alive)}, which ` +
+          `${leaderName(stuck.leader)} left alone with ${formatAcceptorSet(stuck.liveAcceptors)}, which ` +
             'are enough, ' +
             (stuck.outcome === 'never' ? 'never decides' : 'does not always decide') +
             (stuck.steps.length === 0 ? ', from the start.' : ', after:'),
@@ -113,7 +113,7 @@ function describeSoleLeader(
  * the initial state and from later states.
  */
 function describeNeededAcceptors(
-  { duel, minAcceptorsFromStart, fewest }: LivenessResult,
+  { duel, minAcceptorsFromStart, fewestAcceptorsRun }: LivenessResult,
   { labelledLines }: SectionStyle,
 ): string[] {
   const acceptorCount = duel.quorums.acceptors;
@@ -125,23 +125,24 @@ function describeNeededAcceptors(
             `${minAcceptorsFromStart} of ${acceptorCount} acceptors answer.`
         : 'No number of acceptors is enough to decide anything.',
     ),
-    ...(fewest === null || membersOf(fewest.alive).length >= minAcceptorsFromStart
+    ...(fewestAcceptorsRun === null ||
+    membersOf(fewestAcceptorsRun.liveAcceptors).length >= minAcceptorsFromStart
       ? []
       : [
           ...labelledLines(
             '',
             'Later fewer may be enough: ' +
-              `${plural(membersOf(fewest.alive).length, 'acceptor')}, ` +
-              `${formatAcceptorSet(fewest.alive)}, after:`,
+              `${plural(membersOf(fewestAcceptorsRun.liveAcceptors).length, 'acceptor')}, ` +
+              `${formatAcceptorSet(fewestAcceptorsRun.liveAcceptors)}, after:`,
           ),
-          ...numberSteps(fewest.steps),
+          ...numberSteps(fewestAcceptorsRun.steps),
         ]),
   ];
 }
 
 /** Reports a cycle in which leaders open ever higher ballots without deciding, if there is one. */
-function describeLivelock({ endless }: LivenessResult, { labelledLines }: SectionStyle): string[] {
-  return endless === null
+function describeLivelock({ livelock }: LivenessResult, { labelledLines }: SectionStyle): string[] {
+  return livelock === null
     ? labelledLines(
         'endless',
         `No run goes on for ever: leaders stop before they decide, or decide.`,
@@ -150,16 +151,16 @@ function describeLivelock({ endless }: LivenessResult, { labelledLines }: Sectio
         ...labelledLines(
           'endless',
           'No promise that something is ever decided, ' +
-            `${endless.leaders === 1 ? 'by one leader alone' : 'while leaders compete'}: no ` +
+            `${livelock.leaders === 1 ? 'by one leader alone' : 'while leaders compete'}: no ` +
             'message is lost, nobody crashes, a leader opens a ballot only when it was refused, ' +
-            `and these ${plural(endless.lasso.cycle.length, 'step')} come round for ever, in ever ` +
+            `and these ${plural(livelock.lasso.cycle.length, 'step')} come round for ever, in ever ` +
             'higher ballots:',
         ),
-        ...(endless.lasso.stem.length === 0
+        ...(livelock.lasso.stem.length === 0
           ? []
-          : ['        first', ...numberSteps(endless.lasso.stem)]),
+          : ['        first', ...numberSteps(livelock.lasso.stem)]),
         '        then, again and again',
-        ...numberSteps(endless.lasso.cycle, endless.lasso.stem.length + 1),
+        ...numberSteps(livelock.lasso.cycle, livelock.lasso.stem.length + 1),
       ];
 }
 
@@ -211,8 +212,8 @@ export function liveJson({ liveness, mutant }: LiveReport): object {
     undecidableRun,
     stuck,
     minAcceptorsFromStart,
-    fewest,
-    endless,
+    fewestAcceptorsRun,
+    livelock,
   } = liveness;
   const leaderSettings: Pick<Duel, 'retry' | 'leaders' | 'values'> = {
     leaders: duel.leaders,
@@ -236,24 +237,24 @@ export function liveJson({ liveness, mutant }: LiveReport): object {
       holds: stuck === null,
       ...(stuck && {
         leader: stuck.leader,
-        alive: membersOf(stuck.alive),
+        alive: membersOf(stuck.liveAcceptors),
         outcome: stuck.outcome,
         after: stepsJson(stuck.steps),
       }),
     },
     needed: {
       first: Number.isFinite(minAcceptorsFromStart) ? minAcceptorsFromStart : null,
-      ...(fewest && {
-        fewest: membersOf(fewest.alive).length,
-        alive: membersOf(fewest.alive),
-        leader: fewest.leader,
-        after: stepsJson(fewest.steps),
+      ...(fewestAcceptorsRun && {
+        fewest: membersOf(fewestAcceptorsRun.liveAcceptors).length,
+        alive: membersOf(fewestAcceptorsRun.liveAcceptors),
+        leader: fewestAcceptorsRun.leader,
+        after: stepsJson(fewestAcceptorsRun.steps),
       }),
     },
-    endless: endless && {
-      leaders: endless.leaders,
-      stem: stepsJson(endless.lasso.stem),
-      cycle: stepsJson(endless.lasso.cycle),
+    endless: livelock && {
+      leaders: livelock.leaders,
+      stem: stepsJson(livelock.lasso.stem),
+      cycle: stepsJson(livelock.lasso.cycle),
     },
   };
 }

@@ -82,9 +82,9 @@ const CLUSTER_RELATIONS = new Set([
  * Lists the facts about a counterexample's starting state that the standard cluster description
  * omits. They are the logical relations that only a particular protocol variant defines.
  */
-function extraRelations(system: System, { scope, before }: Counterexample): string[] {
+function extraRelations(system: System, { scope, stateBefore }: Counterexample): string[] {
   const trueAtoms = [...atomsOf(system, scope)].filter(
-    ({ relation, args }) => !CLUSTER_RELATIONS.has(relation) && before(relation, args),
+    ({ relation, args }) => !CLUSTER_RELATIONS.has(relation) && stateBefore(relation, args),
   );
   return trueAtoms.map(
     ({ relation, args }) =>
@@ -142,8 +142,11 @@ export function describeProofCounterexample(
       'no state of a cluster of up to 3 acceptors, 4 ballots and 2 values shows it: the one ' +
         'that Z3 has is larger, or its relations fit together in no cluster',
     ];
-  const { scope, quorums, before, after, falsifyingAssignment } = counterexample;
-  const [clusterBefore, clusterAfter] = [clusterOf(scope, before), clusterOf(scope, after)];
+  const { scope, quorums, stateBefore, stateAfter, falsifyingAssignment } = counterexample;
+  const [clusterBefore, clusterAfter] = [
+    clusterOf(scope, stateBefore),
+    clusterOf(scope, stateAfter),
+  ];
   const names = namesOf(system);
   const extraFacts = extraRelations(system, counterexample);
   const quantifiedClause = clause && splitUniversalPrefix(clause.formula);

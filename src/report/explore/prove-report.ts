@@ -44,7 +44,7 @@ function describeVerdict(proof: Proof): string {
   const unknownCount = results.filter(({ outcome }) => outcome === 'unknown').length;
   return unknownCount > 0
     ? `${unknownCount} of ${results.length} obligations are not decided`
-    : `all obligations hold, of some of its steps: ${system.partial ?? ''}`;
+    : `all obligations hold, of some of its steps: ${system.partialModelNote ?? ''}`;
 }
 
 const OUTCOME_LABELS = { holds: 'holds', fails: 'FAILS', unknown: 'unknown' } as const;
@@ -53,11 +53,11 @@ export const formatObligationResult = ({
   obligation,
   answer,
   outcome,
-  milliseconds,
+  elapsedMs,
   reason,
 }: ObligationResult): string =>
   `${OUTCOME_LABELS[outcome].padEnd(7)} ${answer.padEnd(7)} ` +
-  `${milliseconds.toFixed(0).padStart(6)} ms  ` +
+  `${elapsedMs.toFixed(0).padStart(6)} ms  ` +
   `${obligation.id}${reason === undefined ? '' : ` (${reason})`}`;
 
 /**
@@ -66,7 +66,7 @@ export const formatObligationResult = ({
 export function describeProof(proof: Proof, options: ProveTextOptions = {}): string[] {
   const { results, rule, solver, system, verdict } = proof;
   const paint = options.paint ?? ((word: Proof['verdict']): string => word);
-  const totalMs = results.reduce((sum, { milliseconds }) => sum + milliseconds, 0);
+  const totalMs = results.reduce((sum, { elapsedMs }) => sum + elapsedMs, 0);
   return [
     `${paint(verdict)}: ${describeVerdict(proof)}`,
     '',
@@ -74,11 +74,13 @@ export function describeProof(proof: Proof, options: ProveTextOptions = {}): str
     `  quorums      ${QUORUM_RULE_DESCRIPTIONS[rule]}`,
     `  obligations  ${count(results.length)}: ${system.clauses.length} clauses, ` +
       `${system.moves.length} ` +
-      `moves${system.refines === undefined ? '' : ', and the levels above'}; ` +
+      `moves${system.refinement === undefined ? '' : ', and the levels above'}; ` +
       `${(totalMs / 1000).toFixed(1)} s, ${solver}`,
-    ...(system.partial === undefined
+    ...(system.partialModelNote === undefined
       ? []
-      : [`  left out     ${system.partial}: what fails is real, what holds proves nothing`]),
+      : [
+          `  left out     ${system.partialModelNote}: what fails is real, what holds proves nothing`,
+        ]),
     '',
     ...results.map((result) => `  ${formatObligationResult(result)}`),
     ...failedObligations(proof).flatMap((result) => [
@@ -129,15 +131,9 @@ export function proofJson(proof: Proof): object {
     ...(system.profile !== undefined && { protocol: system.profile }),
     quorums: rule,
     solver,
-    ...(system.partial !== undefined && { partial: system.partial }),
+    ...(system.partialModelNote !== undefined && { partial: system.partialModelNote }),
     obligations: results.map(
-      ({
-        obligation: { id, kind, move, clause },
-        answer,
-        outcome,
-        milliseconds,
-        counterexample,
-      }) => ({
+      ({ obligation: { id, kind, move, clause }, answer, outcome, elapsedMs, counterexample }) => ({
         id,
         kind,
         ...(move && { move: move.name }),
@@ -147,13 +143,13 @@ export function proofJson(proof: Proof): object {
         }),
         answer,
         outcome,
-        milliseconds: Math.round(milliseconds),
+        milliseconds: Math.round(elapsedMs),
         ...(counterexample && {
           counterexample: {
-            before: clusterOf(counterexample.scope, counterexample.before),
+            before: clusterOf(counterexample.scope, counterexample.stateBefore),
             ...(move && {
               move: describeMove(system, move, counterexample),
-              after: clusterOf(counterexample.scope, counterexample.after),
+              after: clusterOf(counterexample.scope, counterexample.stateAfter),
             }),
           },
         }),

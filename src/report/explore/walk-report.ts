@@ -88,7 +88,7 @@ export function describeWalkVerdict({ protocol, options, result }: WalkReport): 
     );
   }
   const outcomeText =
-    violation === undefined ? 'nothing was broken' : wordingOf(protocol).safeDespiteViolations;
+    violation === undefined ? 'nothing was broken' : wordingOf(protocol).safeDespiteViolationsText;
   return `${outcomeText}; not exhaustive, so nothing is proved (${scope})`;
 }
 

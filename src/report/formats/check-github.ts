@@ -34,7 +34,7 @@ const summaryRow = (
   verdict: Verdict | 'not understood',
   ...lines: string[]
 ): SummaryRow => ({
-  weight: (VERDICTS as readonly string[]).indexOf(verdict),
+  priorityRank: (VERDICTS as readonly string[]).indexOf(verdict),
   text:
     `| ${escapeMarkdownCell(toPrintable(file))} | ${verdict} | ` +
     `${lines.map((line) => escapeMarkdownCell(toPrintable(line))).join('<br>')} |`,
@@ -67,7 +67,7 @@ export function githubReporter(): GithubReporter {
       return {
         annotations: listProblems(result).map((problem) =>
           createAnnotation(
-            problem.gravity,
+            problem.severityRank,
             placeOfProblem(result, problem),
             problem.id,
             problem.text.split('\n').map(toPrintable).join('\n'),
@@ -84,7 +84,9 @@ export function githubReporter(): GithubReporter {
       rows.push(fragment.row);
       traceCount++;
       mostSevereTraces.push(fragment);
-      mostSevereTraces.sort((a, b) => a.row.weight - b.row.weight).splice(MAX_TRACES_IN_NOTICE);
+      mostSevereTraces
+        .sort((a, b) => a.row.priorityRank - b.row.priorityRank)
+        .splice(MAX_TRACES_IN_NOTICE);
     },
   };
   return {
@@ -109,7 +111,7 @@ export function githubReporter(): GithubReporter {
       inputLines = inputRows(summary).map(formatEvidenceRow).map(toPrintable);
       if (inputLines.length > 0)
         rows.push({
-          weight: -1,
+          priorityRank: -1,
           text: `| input files | | ${inputLines.map(escapeMarkdownCell).join('<br>')} |`,
         });
       for (const skippedFile of skippedWithEvents(summary)) {

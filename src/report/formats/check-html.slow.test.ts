@@ -403,32 +403,29 @@ describe('HTML report size limits', () => {
     expect(page).toContain('<title>20,000 lines left out</title>');
   });
 
-  it.runIf(process.env.PAXCHECK_SLOW)(
-    'details only the most severe of many traces and counts the rest',
-    () => {
-      const deviationResult = resultById('rule-promise-monotone-broken');
-      const [deviatingResults, conformingResults] = [
-        Array.from({ length: 1500 }, () => deviationResult),
-        Array.from({ length: 1500 }, () => resultById('run-01')),
-      ];
-      expect([deviationResult.verdict, resultById('run-01').verdict]).toEqual([
-        'deviates',
-        'conforms',
-      ]);
-      const page = pageOfResults(...deviatingResults, ...conformingResults, forgottenVoteResult);
-      const pageElements = parseElements(page);
-      expect(elementsNamed(pageElements, 'h2')).toHaveLength(40);
-      expect(
-        elementsNamed(pageElements, 'h2').filter(({ text }) => text.startsWith('unsafe')),
-      ).toHaveLength(1);
-      expect(
-        elementsNamed(pageElements, 'tr').filter(({ text }) => text.includes('.ndjson')),
-      ).toHaveLength(2001);
-      expect(page).toContain('3,001 traces: 1 unsafe, 1500 deviates, 1500 conforms');
-      expect(page).toContain('1,000 more traces have no room here');
-      expect(page).toContain('Of 1,501 traces that do not conform, 40 are told in full');
-    },
-  );
+  it('details only the most severe of many traces and counts the rest', () => {
+    const deviationResult = resultById('rule-promise-monotone-broken');
+    const [deviatingResults, conformingResults] = [
+      Array.from({ length: 1500 }, () => deviationResult),
+      Array.from({ length: 1500 }, () => resultById('run-01')),
+    ];
+    expect([deviationResult.verdict, resultById('run-01').verdict]).toEqual([
+      'deviates',
+      'conforms',
+    ]);
+    const page = pageOfResults(...deviatingResults, ...conformingResults, forgottenVoteResult);
+    const pageElements = parseElements(page);
+    expect(elementsNamed(pageElements, 'h2')).toHaveLength(40);
+    expect(
+      elementsNamed(pageElements, 'h2').filter(({ text }) => text.startsWith('unsafe')),
+    ).toHaveLength(1);
+    expect(
+      elementsNamed(pageElements, 'tr').filter(({ text }) => text.includes('.ndjson')),
+    ).toHaveLength(2001);
+    expect(page).toContain('3,001 traces: 1 unsafe, 1500 deviates, 1500 conforms');
+    expect(page).toContain('1,000 more traces have no room here');
+    expect(page).toContain('Of 1,501 traces that do not conform, 40 are told in full');
+  });
 
   it('truncates huge values, titles and lists of findings', () => {
     const hugeText = 'v'.repeat(100_000);

@@ -37,7 +37,7 @@ interface Row {
   readonly id: string;
   readonly status: TraceStatus;
   readonly title: string;
-  readonly statement: string;
+  readonly verdictText: string;
   /**
    * The HTML that explains what the trace's verdict is based on. The summary table shows it if the
    * trace has no detailed section.
@@ -55,7 +55,7 @@ export function htmlReporter(version: string): CheckReporter {
   const add = (
     status: TraceStatus,
     title: string,
-    statement: string,
+    verdictText: string,
     renderSection: (id: string) => Html,
     renderEvidence = (): Html => EMPTY_HTML,
   ): void => {
@@ -68,7 +68,7 @@ export function htmlReporter(version: string): CheckReporter {
     const isDetailed = status !== 'conforms' && reserveSection(details, status);
     if (isDetailed) details.set(id, { status, section: renderSection(id) });
     if (isDetailed || earlierRowCount < MAX_ROWS)
-      rows.push({ id, status, title, statement, evidence: renderEvidence() });
+      rows.push({ id, status, title, verdictText, evidence: renderEvidence() });
   };
   return {
     fragments: null,
@@ -179,12 +179,18 @@ function summaryTable(
   traceCount: number,
   details: ReadonlyMap<string, unknown>,
 ): Html {
-  const row = ({ id, status, title, statement, evidence }: Row): Html => html`<tr><th scope="row">${
+  const row = ({
+    id,
+    status,
+    title,
+    verdictText,
+    evidence,
+  }: Row): Html => html`<tr><th scope="row">${
     details.has(id)
       ? html`<a href="#${id}">${title}</a>\
 `
       : title
-  }</th><td class="${cssClassOf(status)}">${status}</td><td>${statement}${details.has(id) ? EMPTY_HTML : evidence}</td></tr>
+  }</th><td class="${cssClassOf(status)}">${status}</td><td>${verdictText}${details.has(id) ? EMPTY_HTML : evidence}</td></tr>
 `;
   return html`<table><caption>What was checked, in the order of the files</caption>
 <thead><tr><th scope="col">trace</th><th scope="col">verdict</th><th scope="col">because</th></tr></thead>

@@ -53,7 +53,7 @@ function problemResult(
 ): SarifResult & { readonly relatedLocations: readonly object[]; readonly properties: object } {
   return {
     ruleId: problem.id,
-    level: SARIF_LEVELS[problem.gravity],
+    level: SARIF_LEVELS[problem.severityRank],
     message: { text: problem.text },
     locations: [sarifLocation(placeOfProblem(result, problem))],
     relatedLocations: relatedLocations(problem).slice(0, MAX_LOCATIONS),

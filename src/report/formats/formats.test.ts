@@ -114,7 +114,7 @@ describe('SARIF requirements of GitHub code scanning', () => {
 describe('GitHub step summary', () => {
   it('keeps the most important rows within the size limit and counts the omitted ones', () => {
     const rows = Array.from({ length: 20_000 }, (_, index) => ({
-      weight: index === 19_999 ? 0 : 3,
+      priorityRank: index === 19_999 ? 0 : 3,
       text: `| ${index} ${'é'.repeat(50)} |`,
     }));
     const text = summaryTable('trace', rows);

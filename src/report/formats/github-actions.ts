@@ -17,7 +17,7 @@ const escapeProperty = (rawText: string): string =>
   escapeData(rawText).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
 export interface Annotation {
-  readonly gravity: SeverityRank;
+  readonly severityRank: SeverityRank;
   readonly text: string;
 }
 
@@ -39,7 +39,7 @@ export function createAnnotation(
           ...(position.line === undefined ? [] : [`line=${position.line}`]),
         ];
   return {
-    gravity: severityRank,
+    severityRank,
     text:
       `::${LEVELS[severityRank]} ` +
       [...locationProperties, `title=${escapeProperty(title)}`].join(',') +
@@ -57,7 +57,7 @@ export function selectAnnotations(
 ): string[] {
   const annotationsBySeverity = annotations
     .map((item, index) => ({ ...item, index }))
-    .sort((a, b) => a.gravity - b.gravity || a.index - b.index);
+    .sort((a, b) => a.severityRank - b.severityRank || a.index - b.index);
   const omittedCount = annotationsBySeverity.length - MAX_ANNOTATIONS;
   const notice = [
     ...(omittedCount > 0 ? [`${omittedCount} more in the summary of this run`] : []),
@@ -84,7 +84,7 @@ export const MAX_SUMMARY_BYTES = 2 ** 20;
  * the rows with the lowest `priorityRank` are kept.
  */
 export interface SummaryRow {
-  readonly weight: number;
+  readonly priorityRank: number;
   readonly text: string;
 }
 
@@ -104,7 +104,7 @@ export function summaryTable(
   let remainingBytes = maxBytes - byteLength(headingLines.join('\n')) - FOOTER_RESERVE_BYTES;
   if (remainingBytes < 0) return '';
   const keptRows = new Set<SummaryRow>();
-  for (const row of [...rows].sort((a, b) => a.weight - b.weight)) {
+  for (const row of [...rows].sort((a, b) => a.priorityRank - b.priorityRank)) {
     remainingBytes -= byteLength(row.text) + 1;
     if (remainingBytes < 0) break;
     keptRows.add(row);

@@ -28,8 +28,8 @@ export interface SubjectFormat {
  * Returns true if a finding fails the test. Known issues never fail it, and harmless deviations
  * fail it only if `isStrict` is true.
  */
-const isFailingFinding = ({ gravity, issue }: SubjectFinding, isStrict: boolean): boolean =>
-  issue === undefined && (gravity === 0 || (gravity === 1 && isStrict));
+const isFailingFinding = ({ severityRank, issue }: SubjectFinding, isStrict: boolean): boolean =>
+  issue === undefined && (severityRank === 0 || (severityRank === 1 && isStrict));
 
 /**
  * Renders a JUnit test case. The test cases are not timed individually, so callers assign the
@@ -151,7 +151,7 @@ export function sarifFormat(version: string, file: string): SubjectFormat {
   return {
     report: ({ name, role, verdict, summary, findings }) => {
       const findingResults = findings.map((finding) =>
-        sarifResult(finding.id, finding.gravity, formatSubjectFinding(finding), name, {
+        sarifResult(finding.id, finding.severityRank, formatSubjectFinding(finding), name, {
           properties: { verdict, role },
           ...(finding.issue !== undefined && {
             suppressions: [{ kind: 'external', justification: finding.issue }],
@@ -189,10 +189,10 @@ export function githubFormat(): SubjectGithubFormat {
             `${issue === undefined ? '' : `; known: ${escapeMarkdownCell(issue)}`} |`,
         ),
       ];
-      for (const text of rowTexts) rows.push({ weight: 0, text });
+      for (const text of rowTexts) rows.push({ priorityRank: 0, text });
       const findingAnnotations = findings.map((finding) =>
         createAnnotation(
-          finding.issue === undefined ? finding.gravity : 2,
+          finding.issue === undefined ? finding.severityRank : 2,
           null,
           `${finding.id}: ${name}`,
           formatSubjectFinding(finding),
@@ -206,7 +206,7 @@ export function githubFormat(): SubjectGithubFormat {
     },
     failure({ name, role, code, message, lines }) {
       rows.push({
-        weight: 0,
+        priorityRank: 0,
         text:
           `| ${escapeMarkdownCell(name)} (${role}) | the adapter failed | ` +
           `${escapeMarkdownCell(`${code}: ${message}`)} |`,
@@ -276,16 +276,16 @@ class="wrong-word"`
 }
 
 function findingSection(
-  { id, gravity, title, lines, facts, issue }: SubjectFinding,
+  { id, severityRank, title, lines, labelledDetails, issue }: SubjectFinding,
   anchor: string,
 ): Html {
   return html`<section aria-labelledby="${anchor}"><h2 id="${anchor}">\
-<span class="${gravity === 0 ? 'wrong-word' : 'deviates'}">${id}</span>: ${title}</h2>
+<span class="${severityRank === 0 ? 'wrong-word' : 'deviates'}">${id}</span>: ${title}</h2>
 <pre class="scroll" tabindex="0">${lines.map(
     (line) => html`${line}
 `,
   )}</pre>
-<dl>${facts.map(([term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}${
+<dl>${labelledDetails.map(([term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}${
     issue === undefined ? EMPTY_HTML : html`<dt>known</dt><dd>${issue}</dd>`
   }</dl>
 </section>

@@ -5,11 +5,11 @@ import type { SeverityRank, Verdict } from '../../../model/rules/rules.js';
 export interface SubjectFinding {
   /** The ID of the violated rule or property. */
   readonly id: string;
-  readonly gravity: SeverityRank;
+  readonly severityRank: SeverityRank;
   readonly title: string;
   /** The steps that led to the violation, one per line. */
   readonly lines: readonly string[];
-  readonly facts: readonly (readonly [term: string, text: string])[];
+  readonly labelledDetails: readonly (readonly [term: string, text: string])[];
   /** The issue that tracks this violation, if it is a known, unfixed bug. */
   readonly issue?: string;
 }
@@ -50,10 +50,15 @@ export interface SubjectFailure {
   readonly lines: readonly string[];
 }
 
-export const formatSubjectFinding = ({ title, lines, facts, issue }: SubjectFinding): string =>
+export const formatSubjectFinding = ({
+  title,
+  lines,
+  labelledDetails,
+  issue,
+}: SubjectFinding): string =>
   [
     title,
     ...lines,
-    ...facts.map(([term, text]) => `${term.padEnd(9)} ${text}`),
+    ...labelledDetails.map(([term, text]) => `${term.padEnd(9)} ${text}`),
     ...(issue === undefined ? [] : [`known     ${issue}`]),
   ].join('\n');

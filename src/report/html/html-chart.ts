@@ -49,8 +49,8 @@ const lineLabel = (trace: Trace, line: number): string => {
 
 interface Layout {
   readonly textWidth: number;
-  readonly xOf: (node: string) => number;
-  readonly yOf: (row: number) => number;
+  readonly laneToX: (node: string) => number;
+  readonly rowToY: (row: number) => number;
   readonly width: number;
   readonly height: number;
 }
@@ -58,13 +58,14 @@ interface Layout {
 function computeLayout({ lanes, rows }: FindingChart, texts: readonly string[]): Layout {
   const textWidth =
     Math.ceil(Math.max(...texts.map((text) => text.length)) * CHARACTER_WIDTH_PX) + TEXT_MARGIN_PX;
-  const xOf = (node: string): number =>
+  const laneToX = (node: string): number =>
     textWidth + LANE_WIDTH_PX / 2 + lanes.indexOf(node) * LANE_WIDTH_PX;
-  const yOf = (row: number): number => HEADER_HEIGHT_PX + ROW_HEIGHT_PX / 2 + row * ROW_HEIGHT_PX;
+  const rowToY = (row: number): number =>
+    HEADER_HEIGHT_PX + ROW_HEIGHT_PX / 2 + row * ROW_HEIGHT_PX;
   return {
     textWidth,
-    xOf,
-    yOf,
+    laneToX,
+    rowToY,
     width: textWidth + lanes.length * LANE_WIDTH_PX,
     height: HEADER_HEIGHT_PX + rows.length * ROW_HEIGHT_PX,
   };
@@ -122,25 +123,25 @@ function describeRow(
   return `Line ${lineLabel(trace, line)} (${ROLE_DESCRIPTIONS[role]}): ${describeEvent(event)}${answerSuffix}.`;
 }
 
-function renderLane(node: string, { xOf, height }: Layout): Html {
+function renderLane(node: string, { laneToX, height }: Layout): Html {
   return html`<g class="lane"><title>${node}</title>\
-<line x1="${xOf(node)}" y1="${HEADER_HEIGHT_PX - 8}" x2="${xOf(node)}" y2="${height}"/>\
-<text x="${xOf(node)}" y="${HEADER_HEIGHT_PX - 16}" text-anchor="middle">${truncateText(node, MAX_NODE_CHARS)}</text></g>
+<line x1="${laneToX(node)}" y1="${HEADER_HEIGHT_PX - 8}" x2="${laneToX(node)}" y2="${height}"/>\
+<text x="${laneToX(node)}" y="${HEADER_HEIGHT_PX - 16}" text-anchor="middle">${truncateText(node, MAX_NODE_CHARS)}</text></g>
 `;
 }
 
 function renderRow(
-  { event, line, role, omittedBefore }: ChartRow,
+  { event, line, role, precedingOmittedEventCount }: ChartRow,
   text: string,
   rowIndex: number,
-  { xOf, yOf, width }: Layout,
+  { laneToX, rowToY, width }: Layout,
   id: string,
 ): Html {
-  const y = yOf(rowIndex);
+  const y = rowToY(rowIndex);
   const omissionLine =
-    omittedBefore > 0 && rowIndex > 0
+    precedingOmittedEventCount > 0 && rowIndex > 0
       ? html`<line class="gap" x1="0" y1="${y - ROW_HEIGHT_PX / 2}" x2="${width}" y2="${y - ROW_HEIGHT_PX / 2}">\
-<title>${plural(omittedBefore, 'line')} left out</title></line>`
+<title>${plural(precedingOmittedEventCount, 'line')} left out</title></line>`
       : EMPTY_HTML;
   const label = html`<text x="4" y="${y + 4}" xml:space="preserve">${text}</text>`;
   return html`<g id="${id}-l${line}" class="${role}"><rect x="0" y="${y - ROW_HEIGHT_PX / 2}" \
@@ -149,9 +150,9 @@ width="${width}" height="${ROW_HEIGHT_PX}"/>${omissionLine}${
       ? label
       : html`\
 <a href="#${id}-rule">${label}</a>`
-  }<circle cx="${xOf(event.at)}" cy="${y}" r="${role === 'context' ? 4 : 7}"/>${
+  }<circle cx="${laneToX(event.at)}" cy="${y}" r="${role === 'context' ? 4 : 7}"/>${
     role === 'wrong'
-      ? html`<path class="cross" d="M${xOf(event.at) - 3} ${y - 3}l6 6m0-6l-6 6"/>`
+      ? html`<path class="cross" d="M${laneToX(event.at) - 3} ${y - 3}l6 6m0-6l-6 6"/>`
       : EMPTY_HTML
   }</g>
 `;
@@ -163,9 +164,9 @@ function renderArrow(
   fromRow: number,
   to: ChartRow,
   toRow: number,
-  { xOf, yOf }: Layout,
+  { laneToX, rowToY }: Layout,
 ): Html {
   if (from.event.at === to.event.at) return EMPTY_HTML;
-  return html`<path class="arrow" d="${arrowPath({ x: xOf(from.event.at), y: yOf(fromRow) }, { x: xOf(to.event.at), y: yOf(toRow) })}"/>
+  return html`<path class="arrow" d="${arrowPath({ x: laneToX(from.event.at), y: rowToY(fromRow) }, { x: laneToX(to.event.at), y: rowToY(toRow) })}"/>
 `;
 }

@@ -28,12 +28,12 @@ export interface ProfileWording {
    */
   readonly valueLegend?: string;
   /** The phrase which reports that the protocol family's safety guarantee holds. */
-  readonly safe: string;
+  readonly safetyHoldsText: string;
   /**
    * The report phrase for random walks that violated some invariants but not the protocol's main
    * safety property.
    */
-  readonly safeDespiteViolations: string;
+  readonly safeDespiteViolationsText: string;
   /** The legend text for the red (unsafe) states in an exported state graph. */
   readonly unsafeStateLegend: string;
   /** Describes the safety failure of a counterexample that violates the named property. */
@@ -46,8 +46,8 @@ export interface ProfileWording {
 }
 
 const CONSENSUS_WORDING: ProfileWording = {
-  safe: 'agreement holds',
-  safeDespiteViolations: 'properties are broken, agreement was not',
+  safetyHoldsText: 'agreement holds',
+  safeDespiteViolationsText: 'properties are broken, agreement was not',
   unsafeStateLegend: 'agreement or validity is broken',
   describeFailure: () => 'breaks consensus',
   describeDecision: (value, names) => `a learner decides ${names.value(value)}`,
@@ -64,8 +64,8 @@ const WORDING: Readonly<Record<ModelProfileId, ProfileWording>> = {
     idSuffix: '-register',
     valueLegend:
       'f(v1) is the change of a ballot, applied to the value of ballot 1; v0 is the initial value',
-    safe: 'no update is lost',
-    safeDespiteViolations: 'properties are broken, and no update is lost',
+    safetyHoldsText: 'no update is lost',
+    safeDespiteViolationsText: 'properties are broken, and no update is lost',
     unsafeStateLegend: 'an update is lost, or applied twice',
     describeFailure: (violatedProperty) =>
       violatedProperty === 'AppliedOnce' ? 'applies a change twice' : 'loses an update',

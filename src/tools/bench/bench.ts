@@ -43,7 +43,7 @@ const MAX_REPEAT_SECONDS = 120;
 const QUICK_SAMPLES = 3;
 
 export interface PeerAvailability {
-  readonly present: readonly Peer[];
+  readonly availablePeers: readonly Peer[];
   /**
    * Maps the name of each unavailable model checker to a message that says what is missing and how
    * to install it.
@@ -54,7 +54,9 @@ export interface PeerAvailability {
 export function findInstalledPeers(peers: readonly Peer[]): PeerAvailability {
   const peerProblems = peers.map((peer) => [peer, peer.findMissingTools()] as const);
   return {
-    present: peerProblems.flatMap(([peer, problem]) => (problem === undefined ? [peer] : [])),
+    availablePeers: peerProblems.flatMap(([peer, problem]) =>
+      problem === undefined ? [peer] : [],
+    ),
     skipped: Object.fromEntries(
       peerProblems.flatMap(([{ name }, problem]) =>
         problem === undefined ? [] : [[name, problem]],
@@ -152,12 +154,14 @@ export async function runBenchmark(
   const tasks =
     only === 'micro'
       ? []
-      : await runTasks(tasksFor(options, availability.present, harness), runs, harness);
+      : await runTasks(tasksFor(options, availability.availablePeers, harness), runs, harness);
   const microResults =
     only === 'peers' || only === 'commands'
       ? []
       : runMicroBenchmarks(quick ? QUICK_SAMPLES : Math.max(runs, QUICK_SAMPLES), log);
-  const peers = Object.fromEntries(availability.present.map((peer) => [peer.name, peer.version()]));
+  const peers = Object.fromEntries(
+    availability.availablePeers.map((peer) => [peer.name, peer.version()]),
+  );
   return {
     format: 'paxcheck-bench',
     version: 1,

@@ -23,7 +23,7 @@ function describeResults(results: BenchResults, baseline: BenchResults | undefin
     describeMachine(machine),
     ...(warning === undefined ? [] : [warning]),
     ...Object.entries(peers).map(([name, version]) => `${name}: ${version}`),
-    ...describeSkipped({ present: [], skipped }),
+    ...describeSkipped({ availablePeers: [], skipped }),
     '',
     ...tasks.flatMap(describeTask),
     ...(micro.length === 0 ? [] : describeMicro(micro)),

@@ -163,7 +163,7 @@ describe('peer detection', () => {
       fakePeer('here'),
       fakePeer('away', 'no away here; on Debian: apt-get install away'),
     ]);
-    expect(availability.present.map(({ name }) => name)).toEqual(['here']);
+    expect(availability.availablePeers.map(({ name }) => name)).toEqual(['here']);
     expect(describeSkipped(availability)).toEqual([
       'skipped away: no away here; on Debian: apt-get install away',
     ]);

@@ -42,7 +42,7 @@ const hasGnuTime = (): boolean => {
 
 export class Stopwatch {
   readonly measuresMemory = hasGnuTime();
-  #running: ChildProcess | undefined;
+  #runningProcess: ChildProcess | undefined;
 
   /** Programs run in `folder` and are killed after `maxSeconds`. */
   constructor(
@@ -69,7 +69,7 @@ export class Stopwatch {
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    this.#running = child;
+    this.#runningProcess = child;
     let [output, stderrTail, hasTimedOut] = ['', '', false];
     child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));
     child.stderr
@@ -88,7 +88,7 @@ export class Stopwatch {
     });
     const seconds = (performance.now() - startTime) / 1000;
     clearTimeout(timer);
-    this.#running = undefined;
+    this.#runningProcess = undefined;
     return {
       seconds,
       ...(this.measuresMemory ? readUsageFile(usageFile) : { peakBytes: undefined }),
@@ -101,9 +101,9 @@ export class Stopwatch {
 
   /** Kills the running program, if there is one. */
   stop(): void {
-    if (this.#running?.pid === undefined) return;
+    if (this.#runningProcess?.pid === undefined) return;
     try {
-      process.kill(-this.#running.pid, 'SIGKILL');
+      process.kill(-this.#runningProcess.pid, 'SIGKILL');
     } catch {
       // The process has already exited.
     }

@@ -62,12 +62,12 @@ export function runLivenessCase(livenessCase: LivenessCase): RecordedLiveness {
     leader,
     retry: RETRY_POLICIES[retry],
   };
-  const { states, stuck, endless } = checkLiveness(duel);
+  const { states, stuck, livelock } = checkLiveness(duel);
   return {
     ...livenessCase,
     states,
     stuckAfter: stuck?.steps.length ?? null,
-    endless: endless && [endless.lasso.stem.length, endless.lasso.cycle.length],
+    endless: livelock && [livelock.lasso.stem.length, livelock.lasso.cycle.length],
   };
 }
 

@@ -11,7 +11,7 @@ import { currentTimingOrigin } from '../bench/machine.js';
 import { obligationsOf, smtOf, sortNamesFor } from '../../prove/obligations.js';
 import type { QuorumRule } from '../../prove/system/invariant.js';
 import type { Proof } from '../../prove/prove.js';
-import { prove, cachingSolver as remembering } from '../../prove/prove.js';
+import { prove, cachingSolver as withCache } from '../../prove/prove.js';
 import type { Solver } from '../../prove/formula/solver.js';
 import type { System } from '../../prove/system/system.js';
 import { registerSystemNamed, quorumRuleFor, systemNamed } from '../../prove/system/variants.js';
@@ -83,7 +83,7 @@ export async function proveMissing(
   solver: Solver,
   onProof: (records: readonly RecordedProof[], newRecord: RecordedProof) => void,
 ): Promise<void> {
-  const cachingSolver = remembering(solver);
+  const cachingSolver = withCache(solver);
   let records = existingRecords.filter((proof) =>
     PROOF_TARGETS.some((target) => isSameProofTarget(target, proof)),
   );
@@ -97,7 +97,7 @@ export async function proveMissing(
       systemFor(target),
       target.quorums,
       target.id === undefined ? solver : cachingSolver,
-      { counterexamples: 1, now: cpuMilliseconds },
+      { maxCounterexamples: 1, now: cpuMilliseconds },
     );
     const newRecord = toRecord(target, sha256, proof);
     records = PROOF_TARGETS.flatMap((candidate) =>
@@ -127,7 +127,7 @@ function toRecord(
     unknown: idsOf('unknown'),
     ...(target.id === undefined && {
       obligations: Object.fromEntries(
-        results.map(({ obligation, milliseconds }) => [obligation.id, Math.round(milliseconds)]),
+        results.map(({ obligation, elapsedMs }) => [obligation.id, Math.round(elapsedMs)]),
       ),
       taken: currentTimingOrigin(),
     }),

@@ -92,11 +92,7 @@ describe('the recorded results (spec/results.json)', () => {
     ).toEqual([undefined]);
   });
 
-  it.each(
-    livenessResults.filter(
-      ({ acceptors }) => acceptors < 3 || process.env.PAXCHECK_SLOW !== undefined,
-    ),
-  )(
+  it.each(livenessResults)(
     'match the current liveness checker: $mutant $retry (A=$acceptors, two leaders)',
     (livenessResult) => {
       const { acceptors, mutant, retry } = livenessResult;

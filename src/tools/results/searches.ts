@@ -7,6 +7,7 @@ import { LEASE_MUTANTS } from '../../../model/lease/mutants.js';
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { BALLOTS_OF_FAST_MUTANTS, FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
 import { BALLOTS_OF_LOG_MUTANTS, LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
+import { MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../../model/mutants/mutants.js';
@@ -54,9 +55,6 @@ interface Family {
   readonly bounds: (id: string) => readonly SearchBounds[];
   readonly explore: (id: string, bounds: SearchBounds) => SearchOutcome;
 }
-
-const findMutant = <M extends MutantSummary>(mutants: readonly M[], id: string): M =>
-  mutants.find((candidate) => candidate.id === id)!;
 
 /**
  * Additional bounds to explore, by mutant id. Mutant A24, which refuses a second value, violates
@@ -119,7 +117,7 @@ export const FAMILIES = {
     title: 'Registers',
     boundsLegend: 'acceptors, ballots',
     mutants: REGISTER_MUTANTS,
-    bounds: (id) => [[3, ballotsForRegisterMutant(findMutant(REGISTER_MUTANTS, id))]],
+    bounds: (id) => [[3, ballotsForRegisterMutant(MUTANT_CATALOGUES.register.find(id)!)]],
     explore: exploreWithEngine('register'),
   },
   multi: {
@@ -152,7 +150,7 @@ export const FAMILIES = {
     title: 'Fast ballots',
     boundsLegend: 'acceptors, ballots, values',
     mutants: FAST_MUTANTS,
-    bounds: (id) => [[findMutant(FAST_MUTANTS, id).acceptors, BALLOTS_OF_FAST_MUTANTS, 2]],
+    bounds: (id) => [[MUTANT_CATALOGUES.fast.find(id)!.acceptors, BALLOTS_OF_FAST_MUTANTS, 2]],
     explore: exploreWithEngine('fast'),
   },
   lease: {

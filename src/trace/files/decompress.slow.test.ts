@@ -5,7 +5,6 @@ import { TraceError } from '../parse/errors.js';
 import { decompressInput } from './decompress.js';
 import { canReadZstd } from './testing/zstd-command.js';
 
-const IS_SLOW = process.env.PAXCHECK_SLOW !== undefined;
 const TEXT = Array.from({ length: 500 }, (_, index) => `{"line":${index}}\n`).join('');
 
 /**
@@ -180,9 +179,11 @@ describe.skipIf(!canReadZstd)('zstd input (needs the zstd program or Node 22.15)
   });
 
   it('is rejected if truncated', async () => {
-    for (const archive of IS_SLOW
-      ? [ZSTD_LEVEL_3, ZSTD_LEVEL_19, Buffer.concat([ZSTD_NEWLINES, ZSTD_LEVEL_3])]
-      : [ZSTD_LEVEL_3]) {
+    for (const archive of [
+      ZSTD_LEVEL_3,
+      ZSTD_LEVEL_19,
+      Buffer.concat([ZSTD_NEWLINES, ZSTD_LEVEL_3]),
+    ]) {
       for (const end of [
         5,
         6,
@@ -206,7 +207,7 @@ describe.skipIf(!canReadZstd)('zstd input (needs the zstd program or Node 22.15)
     'with a corrupted byte is rejected or yields the original text ' +
       '(400 corruptions if slow, otherwise 15)',
     async () => {
-      const numRuns = IS_SLOW ? 400 : 15;
+      const numRuns = 400;
       let rejectedCount = 0;
       await fc.assert(
         fc.asyncProperty(

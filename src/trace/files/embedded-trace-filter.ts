@@ -70,7 +70,7 @@ export class EmbeddedTraceFilter {
     isPlain = true,
   ) {
     this.lastLineNumber = line;
-    this.extractor.continueAfter(header, isPlain);
+    this.extractor.restoreHeader(header, isPlain);
     this.splitter = new LineSplitter(
       {
         tryFastPath: () => 0,

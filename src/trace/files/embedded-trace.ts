@@ -154,7 +154,7 @@ function classifyInput(lines: readonly string[]): 'trace' | 'log' | 'other' {
     line.startsWith('{') ? (splitObjectAt(line, 0)?.members ?? []) : [],
   );
   if (members.some(isLoggerField) || secondLineMembers.some(isLoggerField)) return 'log';
-  const format = decodeJsonString(members.find(({ name }) => name === 'format')?.raw);
+  const format = decodeJsonString(members.find(({ name }) => name === 'format')?.rawValue);
   if (format?.startsWith('pax') === true) return format.startsWith('paxcheck-') ? 'other' : 'trace';
   return ['at', 'kind'].every((field) => members.some(({ name }) => name === field))
     ? 'other'

@@ -46,7 +46,7 @@ interface Section {
    */
   events: number;
   /** The lowest and highest event index (`i`) of each node. Empty if the events have no index. */
-  readonly indexes: Map<string, { first: number; last: number }>;
+  readonly indexRangeByNode: Map<string, { first: number; last: number }>;
 }
 
 /**
@@ -58,7 +58,7 @@ interface FileScan extends RotatedFile {
   readonly inheritedHeader: Header | undefined;
   /** The file's sections, of which there is at least one. */
   readonly sections: readonly Section[];
-  readonly newlines: number;
+  readonly newlineCount: number;
   readonly endsWithNewline: boolean;
   readonly skippedLines: number;
   readonly sha256: string;
@@ -175,7 +175,7 @@ async function scanFile(
     ...rotatedFile,
     inheritedHeader,
     sections: sections.length > 0 ? sections : [emptySection(undefined)],
-    newlines: newlineCount,
+    newlineCount,
     endsWithNewline,
     skippedLines: countSkippedLines?.() ?? 0,
     sha256: hash.digest('hex'),
@@ -185,7 +185,7 @@ async function scanFile(
 const emptySection = (header: Header | undefined): Section => ({
   header,
   events: 0,
-  indexes: new Map(),
+  indexRangeByNode: new Map(),
 });
 
 function scanLine(text: string, line: number, sections: Section[]): void {
@@ -200,8 +200,8 @@ function scanLine(text: string, line: number, sections: Section[]): void {
   const { at } = fields;
   const index = Number(fields.i);
   if (typeof at !== 'string' || !Number.isSafeInteger(index)) return;
-  const { first = index, last = index } = section.indexes.get(at) ?? {};
-  section.indexes.set(at, { first: Math.min(first, index), last: Math.max(last, index) });
+  const { first = index, last = index } = section.indexRangeByNode.get(at) ?? {};
+  section.indexRangeByNode.set(at, { first: Math.min(first, index), last: Math.max(last, index) });
 }
 
 function parseFields(text: string): Fields {
@@ -220,7 +220,7 @@ function parseFields(text: string): Fields {
  */
 interface Gap {
   readonly event: { readonly at: string; readonly i?: number } & Fields;
-  readonly fillers: number;
+  readonly placeholderCount: number;
 }
 
 /**
@@ -236,11 +236,11 @@ function findGaps(chain: readonly ChainedFile[]): Gap[][] {
     const gaps = chainedFile.continuesTrace
       ? gapsBefore(chainedFile, nextIndexes(chain, position), expectedIndexByNode)
       : [];
-    for (const { event, fillers } of gaps)
-      if (event.i !== undefined) expectedIndexByNode.set(event.at, event.i + fillers + 1);
+    for (const { event, placeholderCount } of gaps)
+      if (event.i !== undefined) expectedIndexByNode.set(event.at, event.i + placeholderCount + 1);
     if (!chainedFile.continuesTrace || chainedFile.sections.length > 1)
       expectedIndexByNode = new Map();
-    for (const [node, range] of chainedFile.sections.at(-1)!.indexes)
+    for (const [node, range] of chainedFile.sections.at(-1)!.indexRangeByNode)
       expectedIndexByNode.set(node, range.last + 1);
     return gaps;
   });
@@ -254,7 +254,7 @@ function nextIndexes(chain: readonly ChainedFile[], position: number): Map<strin
   const nextIndexByNode = new Map<string, number>();
   for (const { continuesTrace, sections } of chain.slice(position)) {
     if (!continuesTrace) break;
-    for (const [node, { first }] of sections[0]!.indexes)
+    for (const [node, { first }] of sections[0]!.indexRangeByNode)
       if (!nextIndexByNode.has(node)) nextIndexByNode.set(node, first);
     if (sections.length > 1) break;
   }
@@ -283,10 +283,10 @@ function gapsBefore(
     return [...new Set(affectedNodes)].flatMap((at): Gap[] => {
       const i = expectedIndexByNode.get(at) ?? 0;
       if (!nextIndexByNode.has(at))
-        return followsMissingFile ? [{ event: { at, i, kind: 'lost' }, fillers: 0 }] : [];
+        return followsMissingFile ? [{ event: { at, i, kind: 'lost' }, placeholderCount: 0 }] : [];
       const count = nextIndexByNode.get(at)! - i;
       return count > 0 && count <= MAX_FILLERS
-        ? [{ event: { at, i, kind: 'lost', count }, fillers: count - 1 }]
+        ? [{ event: { at, i, kind: 'lost', count }, placeholderCount: count - 1 }]
         : [];
     });
   }
@@ -301,7 +301,7 @@ function gapsBefore(
   const cause = followsMissingFile ? {} : { count: 0, 'x-gap': 'join' };
   return nodeIdsOf(nodes)
     .filter((node) => !hasConsecutiveIndex(node))
-    .map((at) => ({ event: { at, kind: 'lost', ...cause }, fillers: 0 }));
+    .map((at) => ({ event: { at, kind: 'lost', ...cause }, placeholderCount: 0 }));
 }
 
 const nodeIdsOf = (nodes: unknown): string[] =>
@@ -320,19 +320,22 @@ function createJoinedSource(chain: readonly ChainedFile[]): JoinedSource {
   const segments: Segment[] = [];
   let start = 1;
   chain.forEach((chainedFile, position) => {
-    const { file, newlines, endsWithNewline } = chainedFile;
-    const insertedLines = gaps[position]!.reduce((sum, { fillers }) => sum + 1 + fillers, 0);
+    const { file, newlineCount, endsWithNewline } = chainedFile;
+    const insertedLines = gaps[position]!.reduce(
+      (sum, { placeholderCount }) => sum + 1 + placeholderCount,
+      0,
+    );
     if (insertedLines > 0) segments.push({ start, file, line: 1, isInserted: true });
     start += insertedLines;
     segments.push({ start, file, line: droppedLineCount(chainedFile) + 1 });
-    start += newlines + Number(!endsWithNewline) - droppedLineCount(chainedFile);
+    start += newlineCount + Number(!endsWithNewline) - droppedLineCount(chainedFile);
   });
   async function* readJoinedFiles(): AsyncGenerator<Uint8Array> {
     for (const [position, chainedFile] of chain.entries()) {
       for (const gap of gaps[position]!) yield* gapLines(gap);
       const { input } = openTrace(chainedFile.file, chainedFile.inheritedHeader?.text);
       yield* withoutFirstLines(withoutByteOrderMark(input), droppedLineCount(chainedFile));
-      const isHeaderOnly = droppedLineCount(chainedFile) > chainedFile.newlines;
+      const isHeaderOnly = droppedLineCount(chainedFile) > chainedFile.newlineCount;
       if (!chainedFile.endsWithNewline && !isHeaderOnly && position < chain.length - 1)
         yield Uint8Array.of(NEWLINE);
     }
@@ -351,9 +354,9 @@ function createJoinedSource(chain: readonly ChainedFile[]): JoinedSource {
 
 const FILLERS_PER_CHUNK = 4096;
 
-function* gapLines({ event, fillers }: Gap): Generator<Uint8Array> {
+function* gapLines({ event, placeholderCount }: Gap): Generator<Uint8Array> {
   let text = `${JSON.stringify(event)}\n`;
-  for (let number = 1; number <= fillers; number++) {
+  for (let number = 1; number <= placeholderCount; number++) {
     text += `${JSON.stringify({ at: event.at, i: event.i! + number, kind: 'x-lost' })}\n`;
     if (number % FILLERS_PER_CHUNK > 0) continue;
     yield Buffer.from(text);

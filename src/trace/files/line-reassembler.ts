@@ -18,7 +18,7 @@ function parseFragment(line: string): LineFragment | null {
   // A line with text after its JSON object is not treated as a Docker record, because that text
   // would be lost.
   if (object === null || line.slice(object.end).trim() !== '') return null;
-  const fields = new Map(object.members.map(({ name, raw }) => [name, raw]));
+  const fields = new Map(object.members.map(({ name, rawValue }) => [name, rawValue]));
   const [text, streamName] = [
     decodeJsonString(fields.get('log')),
     decodeJsonString(fields.get('stream')),

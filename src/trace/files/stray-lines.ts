@@ -60,7 +60,7 @@ export class StrayLineDetector {
         this.lineNumber++;
         continue;
       }
-      if (!this.hasTypicalPrefix(chunk, start) && this.isStray(chunk, start)) return start;
+      if (!this.hasTypicalPrefix(chunk, start) && this.isNonTraceLine(chunk, start)) return start;
       start = chunk.indexOf(NEWLINE, start) + 1;
       if (start === 0) return -1;
       this.lineNumber++;
@@ -85,7 +85,7 @@ export class StrayLineDetector {
     return typicalPrefix.length > 0;
   }
 
-  private isStray(chunk: Buffer, start: number): boolean {
+  private isNonTraceLine(chunk: Buffer, start: number): boolean {
     if (chunk[start] !== BRACE) return !BLANK_BYTES.has(chunk[start]!);
     if (chunk[start + 1] !== QUOTE) return false;
     const key = chunk.toString('latin1', start + 2, start + CLASSIFIED_BYTES).split('"', 1)[0]!;

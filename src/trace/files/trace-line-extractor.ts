@@ -104,16 +104,16 @@ export class TraceLineExtractor {
    * True if the header had a line to itself, without a logger's prefix or fields. Events are then
    * expected in the same form.
    */
-  private isPlain = false;
+  private expectsUnwrappedEvents = false;
 
   /**
    * Registers a trace header that was read earlier, for example from a previous rotated file.
    * `isPlain` is true if events are expected on lines of their own, without a logger's prefix or
    * fields.
    */
-  continueAfter(header: string, isPlain: boolean): void {
+  restoreHeader(header: string, isPlain: boolean): void {
     this.extract(header);
-    this.isPlain &&= isPlain;
+    this.expectsUnwrappedEvents &&= isPlain;
   }
 
   /**
@@ -124,10 +124,10 @@ export class TraceLineExtractor {
     const hadHeader = this.hasHeader;
     const traceLines =
       line.includes(ZEROED_BYTES) || OBJECT_TAIL.test(line) ? [line] : this.findInText(line, 0);
-    if (!hadHeader && this.hasHeader) this.isPlain = traceLines[0] === line;
+    if (!hadHeader && this.hasHeader) this.expectsUnwrappedEvents = traceLines[0] === line;
     if (
       traceLines.length === 0 &&
-      this.isPlain &&
+      this.expectsUnwrappedEvents &&
       line.startsWith('{') &&
       this.isNonstandardEvent(line)
     )
@@ -168,7 +168,7 @@ export class TraceLineExtractor {
   }
 
   private findInObject(text: string, members: readonly RawMember[], depth: number): string[] {
-    const fields = new Map(members.map(({ name, raw }) => [name, raw]));
+    const fields = new Map(members.map(({ name, rawValue }) => [name, rawValue]));
     const format = decodeJsonString(fields.get('format'));
     if (format !== undefined && findClosestWord(format, [TRACE_FORMAT]) !== undefined) {
       this.hasHeader = true;
@@ -226,7 +226,7 @@ export class TraceLineExtractor {
     const members = splitObjectAt(line, 0)?.members ?? [];
     return (
       !members.some(isLoggerField) &&
-      members.some(({ raw }) => this.nodes.has(decodeJsonString(raw) ?? ''))
+      members.some(({ rawValue }) => this.nodes.has(decodeJsonString(rawValue) ?? ''))
     );
   }
 }
@@ -235,13 +235,15 @@ export class TraceLineExtractor {
  * Returns a member's raw value. journald writes a message with control characters, such as colour
  * codes, as a byte array, which is converted to a string.
  */
-const rawValueOf = ({ name, raw }: RawMember): string =>
-  name === 'MESSAGE' && /^\[[\d\s,]+\]$/.test(raw)
-    ? JSON.stringify(new TextDecoder().decode(Uint8Array.from(raw.slice(1, -1).split(','), Number)))
-    : raw;
+const rawValueOf = ({ name, rawValue }: RawMember): string =>
+  name === 'MESSAGE' && /^\[[\d\s,]+\]$/.test(rawValue)
+    ? JSON.stringify(
+        new TextDecoder().decode(Uint8Array.from(rawValue.slice(1, -1).split(','), Number)),
+      )
+    : rawValue;
 
 const serializeMembers = (members: readonly RawMember[]): string =>
-  `{${members.map(({ name, raw }) => `${JSON.stringify(name)}:${raw}`).join(',')}}`;
+  `{${members.map(({ name, rawValue }) => `${JSON.stringify(name)}:${rawValue}`).join(',')}}`;
 
 function parseNodeIds(rawJson = ''): ReadonlySet<string> {
   try {
@@ -257,8 +259,8 @@ function parseNodeIds(rawJson = ''): ReadonlySet<string> {
  */
 function headerMembers(members: readonly RawMember[]): RawMember[] {
   const sources = members.filter(({ name }) => name === 'source');
-  const isCodeLocation = ({ name, raw }: RawMember): boolean =>
-    name === 'source' && sources.length > 1 && !raw.includes('"implementation"');
+  const isCodeLocation = ({ name, rawValue }: RawMember): boolean =>
+    name === 'source' && sources.length > 1 && !rawValue.includes('"implementation"');
   return keepTraceMembers(members, (name) => HEADER_FIELDS.includes(name), [
     'linearized',
     'events',

@@ -5,7 +5,7 @@ export interface RawMember {
   /**
    * The undecoded value. Decoding it could hide errors such as duplicate keys or rounded numbers.
    */
-  readonly raw: string;
+  readonly rawValue: string;
 }
 
 export interface RawObject {
@@ -31,7 +31,7 @@ export function splitObjectAt(text: string, start: number): RawObject | null {
     if (end <= valueStart) return null;
     members.push({
       name: decodeJsonString(text.slice(offset, nameEnd)) ?? '',
-      raw: text.slice(valueStart, end),
+      rawValue: text.slice(valueStart, end),
     });
     offset = skipWhiteSpace(text, end);
     if (text[offset] === '}') return { members, end: offset + 1 };

@@ -29,10 +29,10 @@ describe('ballot order', () => {
   test.each(cases)(
     '%s ballots are totally ordered and compare equal exactly if their keys match (counters up to 2^80)',
     (_kind, rule, token) => {
-      const { compare, key, rejection } = orderOf(rule);
+      const { compare, key, findFormatError } = orderOf(rule);
       fc.assert(
         fc.property(token, token, token, (a, b, c) => {
-          expect(rejection(a)).toBeNull();
+          expect(findFormatError(a)).toBeNull();
           expect(Math.sign(compare(a, b))).toBe(0 - Math.sign(compare(b, a)));
           if (compare(a, b) <= 0 && compare(b, c) <= 0)
             expect(compare(a, c)).toBeLessThanOrEqual(0);
@@ -102,7 +102,7 @@ describe('ballot order', () => {
     [{ kind: 'list', order: ['1'] }, 1],
     [{ kind: 'list', order: ['n1'] }, [1, 'n1']],
   ])('the rule %j rejects %j with an expected form and a hint', (rule, token) => {
-    expect(orderOf(rule).rejection(token)).toMatchObject({
+    expect(orderOf(rule).findFormatError(token)).toMatchObject({
       expected: expect.any(String),
       hint: expect.any(String),
     });

@@ -15,7 +15,7 @@ export interface BallotOrder {
    * Returns null if the ballot is written in the form that the header declares. Otherwise returns
    * the expected form and a hint for the error message.
    */
-  readonly rejection: (
+  readonly findFormatError: (
     token: BallotToken,
   ) => { readonly expected: string; readonly hint: string } | null;
   /**
@@ -88,7 +88,7 @@ const PAIR_HINT =
   'for ballots of a counter and the id of a node, write "ballots":{"kind":"pair"} in the header';
 
 const INTEGER_ORDER: BallotOrder = {
-  rejection: (token) =>
+  findFormatError: (token) =>
     isInteger(token)
       ? null
       : { expected: EXPECTED_INTEGER, hint: Array.isArray(token) ? PAIR_HINT : INTEGER_HINT },
@@ -110,7 +110,7 @@ function pairOrder(owners: readonly string[]): BallotOrder {
     return [String(counter), owner];
   };
   return {
-    rejection(token) {
+    findFormatError(token) {
       if (!Array.isArray(token))
         return {
           expected: '[counter, owner]',
@@ -146,7 +146,7 @@ function listOrder(order: readonly string[]): BallotOrder {
   const positions = new Map(order.map((name, position) => [name, position]));
   const positionOf = (token: BallotToken): number => positions.get(token as string)!;
   return {
-    rejection: (token) =>
+    findFormatError: (token) =>
       typeof token === 'string' && positions.has(token)
         ? null
         : {

@@ -254,7 +254,7 @@ function checkBallot(
   { ballots }: TraceContext,
   position: SourcePosition,
 ): void {
-  const rejection = ballots.rejection(token);
+  const rejection = ballots.findFormatError(token);
   if (rejection !== null)
     throw traceError(
       'BALLOT_NOT_ALLOWED',

@@ -99,14 +99,14 @@ function Figure({ playback, cursor }: { readonly playback: Playback; readonly cu
             y2={bottom}
           />,
         ])}
-        {visiblePromiseBars(shownRows, 0, cursor, layout).map(({ violatingRow, path }) => (
-          <path class={violatingRow === null ? 'fence' : 'fence wrong'} d={path} />
+        {visiblePromiseBars(shownRows, 0, cursor, layout).map(({ violatingStepIndex, path }) => (
+          <path class={violatingStepIndex === null ? 'fence' : 'fence wrong'} d={path} />
         ))}
         {arrows.map(({ path }) => (
           <path class="arrow" d={path} />
         ))}
         {shownRows.map((row, rowIndex) => (
-          <Glyph row={row} x={layout.x(row.lane)} y={layout.y(rowIndex + 1)} names={names} />
+          <Glyph row={row} x={layout.x(row.laneIndex)} y={layout.y(rowIndex + 1)} names={names} />
         ))}
       </g>
       {shownRows.map(({ actionText, resultText, outcomes, violations }, rowIndex) => [

@@ -13,7 +13,7 @@ export const ROW_HEIGHT = 40;
 const GLYPH_CLEARANCE = 12;
 
 export interface DiagramLayout {
-  readonly lane: number;
+  readonly laneWidth: number;
   readonly x: (lane: number) => number;
   /**
    * Returns the y coordinate of the centre of a diagram row. Row 0 shows the initial state, and
@@ -23,15 +23,15 @@ export interface DiagramLayout {
 }
 
 export const createDiagramLayout = (laneWidth: number): DiagramLayout => ({
-  lane: laneWidth,
+  laneWidth,
   x: (laneIndex) => laneIndex * laneWidth + laneWidth / 2,
   y: (row) => row * ROW_HEIGHT + ROW_HEIGHT / 2,
 });
 
 export interface Arrow {
   /** The index of the step at which the message arrow starts. */
-  readonly from: number;
-  readonly to: number;
+  readonly fromStepIndex: number;
+  readonly toStepIndex: number;
   readonly path: string;
 }
 
@@ -52,29 +52,29 @@ export function visibleArrows(
     rowIndex < Math.min(rows.length, lastRow);
     rowIndex++
   ) {
-    for (const from of rows[rowIndex]!.causes)
+    for (const from of rows[rowIndex]!.causeStepIndexes)
       endpoints.set(`${from} ${rowIndex}`, [from, rowIndex]);
     for (const to of followersByRow[rowIndex]!) endpoints.set(`${rowIndex} ${to}`, [rowIndex, to]);
   }
   return [...endpoints.values()]
-    .filter(([from, to]) => rows[from]!.lane !== rows[to]!.lane)
+    .filter(([from, to]) => rows[from]!.laneIndex !== rows[to]!.laneIndex)
     .map(([from, to]) => {
       const [start, end] = [
-        { x: x(rows[from]!.lane), y: y(from + 1) },
-        { x: x(rows[to]!.lane), y: y(to + 1) },
+        { x: x(rows[from]!.laneIndex), y: y(from + 1) },
+        { x: x(rows[to]!.laneIndex), y: y(to + 1) },
       ];
-      return { from, to, path: arrowPath(start, end, GLYPH_CLEARANCE) };
+      return { fromStepIndex: from, toStepIndex: to, path: arrowPath(start, end, GLYPH_CLEARANCE) };
     });
 }
 
 export interface PromiseBar {
   /** The index of the step in which the acceptor made the promise. */
-  readonly promiseRow: number;
+  readonly promiseStepIndex: number;
   /**
    * The index of the step whose vote violates the promise, or null if no vote does. The diagram
    * draws a separate promise marker for each violating vote.
    */
-  readonly violatingRow: number | null;
+  readonly violatingStepIndex: number | null;
   readonly path: string;
 }
 
@@ -100,14 +100,16 @@ export function visiblePromiseBars(
   lastRow: number,
   { x, y }: DiagramLayout,
 ): PromiseBar[] {
-  const createBar = (rowIndex: number, violatingRow: number | null): PromiseBar => {
-    const [lane, top] = [x(rows[rowIndex]!.lane), y(rowIndex + 1) + BAR_OFFSET];
+  const createBar = (rowIndex: number, violatingStepIndex: number | null): PromiseBar => {
+    const [lane, top] = [x(rows[rowIndex]!.laneIndex), y(rowIndex + 1) + BAR_OFFSET];
     return {
-      promiseRow: rowIndex,
-      violatingRow,
+      promiseStepIndex: rowIndex,
+      violatingStepIndex,
       path:
         `M${lane - BAR_HALF_WIDTH} ${top}h${2 * BAR_HALF_WIDTH}` +
-        (violatingRow === null ? '' : `M${lane} ${top}V${y(violatingRow + 1) - GLYPH_CLEARANCE}`),
+        (violatingStepIndex === null
+          ? ''
+          : `M${lane} ${top}V${y(violatingStepIndex + 1) - GLYPH_CLEARANCE}`),
     };
   };
   const visibleRows = rows
@@ -141,7 +143,7 @@ function findViolatedPromise(rows: readonly PlaybackRow[], rowIndex: number): nu
     candidateRow >= 0 &&
     !(
       rows[candidateRow]!.shape === 'promise' &&
-      rows[candidateRow]!.lane === vote.lane &&
+      rows[candidateRow]!.laneIndex === vote.laneIndex &&
       rows[candidateRow]!.ballot! > vote.ballot!
     )
   )

@@ -13,11 +13,11 @@ import { scrollOffsetForRow, visibleRowRange } from './visible-rows.js';
  * node's lane in SVG units (in which a row is 40 units high).
  */
 interface Scale {
-  readonly row: number;
-  readonly lane: number;
+  readonly rowHeightRem: number;
+  readonly laneWidth: number;
 }
-const WIDE_SCALE: Scale = { row: 2.75, lane: 39 };
-const NARROW_SCALE: Scale = { row: 3, lane: 21 };
+const WIDE_SCALE: Scale = { rowHeightRem: 2.75, laneWidth: 39 };
+const NARROW_SCALE: Scale = { rowHeightRem: 3, laneWidth: 21 };
 /**
  * The preferred total width of all node lanes, in diagram units. The more lanes there are, the
  * narrower each lane becomes.
@@ -40,20 +40,23 @@ export interface TimelineProps {
 
 const pixelsPerRem = (): number =>
   Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
-const toRem = (diagramUnits: number, { row }: Scale): string =>
-  `${(diagramUnits / ROW_HEIGHT) * row}rem`;
+const toRem = (diagramUnits: number, { rowHeightRem }: Scale): string =>
+  `${(diagramUnits / ROW_HEIGHT) * rowHeightRem}rem`;
 const isNarrowScreen = (): boolean => matchMedia('(max-width: 47.99rem)').matches;
 /**
  * Returns the diagram scale for a number of node lanes. With many nodes, the lanes are narrowed to
  * leave room for the step descriptions.
  */
 function scaleFor(laneCount: number, isNarrow: boolean): Scale {
-  const { row, lane } = isNarrow ? NARROW_SCALE : WIDE_SCALE;
+  const { rowHeightRem, laneWidth } = isNarrow ? NARROW_SCALE : WIDE_SCALE;
   return {
-    row,
-    lane: Math.min(
-      lane,
-      Math.max(NARROW_SCALE.lane, Math.round(LANES_TOTAL_WIDTH / laneCount) - LANE_WIDTH_REDUCTION),
+    rowHeightRem,
+    laneWidth: Math.min(
+      laneWidth,
+      Math.max(
+        NARROW_SCALE.laneWidth,
+        Math.round(LANES_TOTAL_WIDTH / laneCount) - LANE_WIDTH_REDUCTION,
+      ),
     ),
   };
 }
@@ -90,17 +93,17 @@ export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
     const { scrollTop, clientHeight } = container.current!;
     container.current!.scrollTop = scrollOffsetForRow(
       cursor,
-      scale.row * pixelsPerRem(),
+      scale.rowHeightRem * pixelsPerRem(),
       scrollTop,
       clientHeight - LANE_HEADER_HEIGHT_REM * pixelsPerRem(),
     );
     measureViewport();
-  }, [cursor, playback, scale.row, viewport.height]);
-  const { lane } = scale;
-  const minWidth = `calc(${toRem(lane * playback.lanes.length, scale)} + ${MIN_TEXT_WIDTH_REM}rem)`;
+  }, [cursor, playback, scale.rowHeightRem, viewport.height]);
+  const { laneWidth } = scale;
+  const minWidth = `calc(${toRem(laneWidth * playback.lanes.length, scale)} + ${MIN_TEXT_WIDTH_REM}rem)`;
   const visibleRange = visibleRowRange(
     rowCount,
-    scale.row * pixelsPerRem(),
+    scale.rowHeightRem * pixelsPerRem(),
     viewport.top,
     viewport.height,
   );
@@ -118,15 +121,15 @@ export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
         {playback.lanes.map(({ id, role }) => (
           <span
             class={`lane-name ${role}${id.length > 4 ? ' long' : ''}`}
-            style={{ width: toRem(lane, scale) }}
+            style={{ width: toRem(laneWidth, scale) }}
             title={id}
           >
             {id}
           </span>
         ))}
       </div>
-      <div class="rows" style={{ height: `${rowCount * scale.row}rem`, minWidth }}>
-        <ol class="steps" style={{ right: toRem(lane * playback.lanes.length, scale) }}>
+      <div class="rows" style={{ height: `${rowCount * scale.rowHeightRem}rem`, minWidth }}>
+        <ol class="steps" style={{ right: toRem(laneWidth * playback.lanes.length, scale) }}>
           {Array.from({ length: visibleRange.end - visibleRange.first }, (_, index) => (
             <StepRow
               key={visibleRange.first + index}
@@ -142,8 +145,8 @@ export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
         <SpaceTimeDiagram
           playback={playback}
           cursor={cursor}
-          first={visibleRange.first}
-          end={visibleRange.end}
+          firstRow={visibleRange.first}
+          endRow={visibleRange.end}
           scale={scale}
         />
       </div>
@@ -169,7 +172,7 @@ function StepRow({
   return (
     <li
       class={`step ${timeClass}${hasViolation ? ' wrong' : ''}`}
-      style={{ top: `${rowIndex * scale.row}rem`, height: `${scale.row}rem` }}
+      style={{ top: `${rowIndex * scale.rowHeightRem}rem`, height: `${scale.rowHeightRem}rem` }}
       aria-setsize={rowCount}
       aria-posinset={rowIndex + 1}
     >
@@ -200,29 +203,29 @@ function StepRow({
 interface SpaceTimeDiagramProps {
   readonly playback: Playback;
   readonly cursor: number;
-  readonly first: number;
-  readonly end: number;
+  readonly firstRow: number;
+  readonly endRow: number;
   readonly scale: Scale;
 }
 
-function SpaceTimeDiagram({ playback, cursor, first, end, scale }: SpaceTimeDiagramProps) {
-  const { lane } = scale;
+function SpaceTimeDiagram({ playback, cursor, firstRow, endRow, scale }: SpaceTimeDiagramProps) {
+  const { laneWidth } = scale;
   const { rows, lanes, names } = playback;
-  const layout = createDiagramLayout(lane);
-  const [width, height] = [lanes.length * lane, (end - first) * ROW_HEIGHT];
-  const arrows = visibleArrows(rows, first, end - 1, layout);
+  const layout = createDiagramLayout(laneWidth);
+  const [width, height] = [lanes.length * laneWidth, (endRow - firstRow) * ROW_HEIGHT];
+  const arrows = visibleArrows(rows, firstRow, endRow - 1, layout);
   return (
     <svg
       class="diagram"
       aria-hidden="true"
-      viewBox={`0 ${first * ROW_HEIGHT} ${width} ${height}`}
+      viewBox={`0 ${firstRow * ROW_HEIGHT} ${width} ${height}`}
       style={{
-        top: `${first * scale.row}rem`,
+        top: `${firstRow * scale.rowHeightRem}rem`,
         width: toRem(width, scale),
         height: toRem(height, scale),
       }}
     >
-      {cursor >= first && cursor < end && (
+      {cursor >= firstRow && cursor < endRow && (
         <rect class="now" x={0} y={cursor * ROW_HEIGHT} width={width} height={ROW_HEIGHT} />
       )}
       {lanes.map(({ role }, index) => (
@@ -230,34 +233,34 @@ function SpaceTimeDiagram({ playback, cursor, first, end, scale }: SpaceTimeDiag
           class={`lane ${role}`}
           x1={layout.x(index)}
           x2={layout.x(index)}
-          y1={first * ROW_HEIGHT}
-          y2={end * ROW_HEIGHT}
+          y1={firstRow * ROW_HEIGHT}
+          y2={endRow * ROW_HEIGHT}
         />
       ))}
-      {visiblePromiseBars(rows, first, end - 1, layout).map(
-        ({ promiseRow: rowIndex, violatingRow, path }) => (
+      {visiblePromiseBars(rows, firstRow, endRow - 1, layout).map(
+        ({ promiseStepIndex: rowIndex, violatingStepIndex, path }) => (
           <path
-            key={`fence ${rowIndex} ${violatingRow}`}
+            key={`fence ${rowIndex} ${violatingStepIndex}`}
             class={
               `fence${rowIndex < cursor ? '' : ' future'}` +
-              (violatingRow !== null && violatingRow < cursor ? ' wrong' : '')
+              (violatingStepIndex !== null && violatingStepIndex < cursor ? ' wrong' : '')
             }
             d={path}
           />
         ),
       )}
-      {arrows.map(({ from, to, path }) => (
+      {arrows.map(({ fromStepIndex, toStepIndex, path }) => (
         <path
-          key={`${from} ${to}`}
-          class={`arrow${to < cursor ? '' : ' future'}${to === cursor - 1 ? ' here' : ''}`}
+          key={`${fromStepIndex} ${toStepIndex}`}
+          class={`arrow${toStepIndex < cursor ? '' : ' future'}${toStepIndex === cursor - 1 ? ' here' : ''}`}
           d={path}
         />
       ))}
-      {rows.slice(Math.max(0, first - 1), Math.max(0, end - 1)).map((row, index) => {
-        const rowIndex = Math.max(0, first - 1) + index;
+      {rows.slice(Math.max(0, firstRow - 1), Math.max(0, endRow - 1)).map((row, index) => {
+        const rowIndex = Math.max(0, firstRow - 1) + index;
         return (
           <g key={rowIndex} class={rowIndex < cursor ? 'past' : 'future'}>
-            <Glyph row={row} x={layout.x(row.lane)} y={layout.y(rowIndex + 1)} names={names} />
+            <Glyph row={row} x={layout.x(row.laneIndex)} y={layout.y(rowIndex + 1)} names={names} />
           </g>
         );
       })}

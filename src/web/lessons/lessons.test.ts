@@ -160,7 +160,7 @@ describe('lessons', () => {
         for (let cursor = 0; cursor < lessonRun.questionStep; cursor++) {
           const kinds = buildBallotTable(execution.protocol, [
             clusterAt(execution, cursor),
-          ]).rows.flatMap(({ outlooks }) => outlooks.map(({ kind }) => kind));
+          ]).rows.flatMap(({ valueOutlooks }) => valueOutlooks.map(({ kind }) => kind));
           expect([title, cursor, kinds]).toEqual([
             title,
             cursor,
@@ -177,8 +177,12 @@ describe('lessons', () => {
       const table = buildBallotTable(execution.protocol, [
         clusterAt(execution, lessonRun.answerCell.step - 1),
       ]);
-      const { cells, proposed } = table.rows[0]!;
-      expect([cells[0]!.kind, proposed, table.rows[1]!.proposed]).toEqual(['never', [0], [1]]);
+      const { cells, proposedValues } = table.rows[0]!;
+      expect([cells[0]!.kind, proposedValues, table.rows[1]!.proposedValues]).toEqual([
+        'never',
+        [0],
+        [1],
+      ]);
       expect(execution.steps[lessonRun.answerCell.step - 1]!.action).toEqual({
         kind: 'vote',
         acceptor: 0,
@@ -204,7 +208,7 @@ describe('lessons', () => {
       };
       const graph = buildDuelGraph(
         duel,
-        { leaders: [0, 1], alive: 0b111, patient: true, crashes: false },
+        { leaders: [0, 1], alive: 0b111, retriesOnlyWhenRefused: true, allowsCrashes: false },
         false,
       );
       const lasso = findLasso(graph)!;

@@ -40,7 +40,7 @@ export interface BallotRow {
    * The ballot that this table row shows, or the slot number if the table shows a replicated log.
    */
   readonly ballot: Ballot;
-  readonly proposed: readonly Value[];
+  readonly proposedValues: readonly Value[];
   readonly cells: readonly BallotCell[];
   readonly chosen: readonly Value[];
   /**
@@ -48,7 +48,7 @@ export interface BallotRow {
    * from now on. The list is empty if the acceptors' ballots are too far apart to compute this
    * cheaply.
    */
-  readonly outlooks: readonly ValueOutlook[];
+  readonly valueOutlooks: readonly ValueOutlook[];
 }
 
 export interface ValueOutlook {
@@ -154,7 +154,7 @@ export function buildBallotTable(protocol: Synod, states: readonly Cluster[]): B
     const ballot = lastBallot - Math.min(lastBallot, MAX_ROWS) + index + 1;
     return {
       ballot,
-      proposed: cluster.accepts
+      proposedValues: cluster.accepts
         .filter((proposal) => proposal.ballot === ballot)
         .map(({ value }) => value),
       cells: messageHistory.histories.map((history, acceptor): BallotCell => {
@@ -168,7 +168,7 @@ export function buildBallotTable(protocol: Synod, states: readonly Cluster[]): B
         };
       }),
       chosen: chosenVoteList.filter((vote) => vote.ballot === ballot).map(({ value }) => value),
-      outlooks: isSpreadTooLarge
+      valueOutlooks: isSpreadTooLarge
         ? []
         : candidateValues(ballot).map((value) => computeValueOutlook(ballot, value)),
     };
@@ -194,8 +194,8 @@ function buildSlotTable(protocol: Synod, states: readonly Cluster[]): BallotTabl
   );
   const rows = slotTables.map(({ rows: ballotRows, highestBallots }, slot): BallotRow => {
     const toLogValue = (value: Value): Value => slot * (protocol.values / protocol.slots!) + value;
-    const outlooks = ballotRows[0]!.outlooks.map(({ value }) => {
-      const valueOutlooks = ballotRows.map((row) => row.outlooks[value]!);
+    const valueOutlooks = ballotRows[0]!.valueOutlooks.map(({ value }) => {
+      const valueOutlooks = ballotRows.map((row) => row.valueOutlooks[value]!);
       const strongestOutlook = (['chosen', 'second', 'possible'] as const)
         .map((kind) => valueOutlooks.find((outlook) => outlook.kind === kind))
         .find((outlook) => outlook !== undefined);
@@ -215,10 +215,10 @@ function buildSlotTable(protocol: Synod, states: readonly Cluster[]): BallotTabl
     });
     return {
       ballot: slot + 1,
-      proposed: [],
+      proposedValues: [],
       cells,
       chosen: slotTables[slot]!.chosen.map(toLogValue),
-      outlooks,
+      valueOutlooks,
     };
   });
   const conflictingRow = rows.find(({ chosen }) => chosen.length > 1);

@@ -58,7 +58,7 @@ export function stepDetailsAt(
   if (row === undefined) return null;
   const { shape, ballot, value } = row;
   const acceptors = lanes.filter(({ role }) => role === 'acceptor').map(({ id }) => id);
-  const acceptor = acceptors.indexOf(lanes[row.lane]!.id);
+  const acceptor = acceptors.indexOf(lanes[row.laneIndex]!.id);
   const kind = shape === 'promise' || shape === 'accept' || shape === 'vote' ? shape : 'other';
   return {
     kind,

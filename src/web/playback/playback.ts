@@ -28,11 +28,11 @@ export interface PlaybackRow {
   /** Sentences that announce the values which become chosen or decided in this step. */
   readonly outcomes: readonly string[];
   readonly shape: GlyphShape;
-  readonly lane: number;
+  readonly laneIndex: number;
   readonly ballot: Ballot | null;
   readonly value: Value | null;
   /** The indexes of the earlier steps that sent the messages which caused this step. */
-  readonly causes: readonly number[];
+  readonly causeStepIndexes: readonly number[];
   /**
    * In a model run, the properties that are first violated at this step. In a trace, the rules that
    * this event violates.
@@ -63,8 +63,8 @@ export interface Playback {
 /** Returns, for each step of a run or trace, the indexes of the later steps that it caused. */
 export function followersOf(rows: readonly PlaybackRow[]): number[][] {
   const followers: number[][] = rows.map(() => []);
-  rows.forEach(({ causes }, rowIndex) =>
-    causes.forEach((cause) => followers[cause]!.push(rowIndex)),
+  rows.forEach(({ causeStepIndexes }, rowIndex) =>
+    causeStepIndexes.forEach((cause) => followers[cause]!.push(rowIndex)),
   );
   return followers;
 }

@@ -33,7 +33,7 @@ export function playbackOfRun(run: Run): Playback {
   const causeTracker = new CauseTracker();
   const rows = execution.steps.map((step, stepIndex): PlaybackRow => ({
     ...buildPlaybackRow(execution, step, run.config, names),
-    causes: causeTracker.record(execution.protocol, step, stepIndex),
+    causeStepIndexes: causeTracker.record(execution.protocol, step, stepIndex),
     violations: violationsByStep.get(stepIndex + 1) ?? [],
   }));
   const playback: Playback = {
@@ -70,7 +70,7 @@ function buildPlaybackRow(
   step: ExecutedStep,
   config: ClusterConfig,
   names: Names,
-): Omit<PlaybackRow, 'causes' | 'violations'> {
+): Omit<PlaybackRow, 'causeStepIndexes' | 'violations'> {
   const { action: runAction, transition, before } = step;
   const modelAction = runAction.kind === 'lose' ? runAction.delivery : runAction;
   const laneIndex =
@@ -78,7 +78,7 @@ function buildPlaybackRow(
       ? config.leaders + modelAction.acceptor
       : leaderOf(config, modelAction.ballot);
   const commonFields = {
-    lane: laneIndex,
+    laneIndex,
     ballot: 'ballot' in modelAction ? modelAction.ballot : null,
     value: 'value' in modelAction ? modelAction.value : null,
     shape: glyphShapeOf(runAction, transition),

@@ -40,7 +40,7 @@ export interface LoadedTrace {
 /** An entry of the trace selector: one trace, or one slot of a replicated log. */
 export interface TraceChoice {
   readonly title: string;
-  readonly show: () => LoadedTrace;
+  readonly loadTrace: () => LoadedTrace;
 }
 
 export type LoadResult =
@@ -63,7 +63,7 @@ export async function loadLogs(files: readonly LogFile[]): Promise<LoadResult> {
     const traceChoices: readonly TraceChoice[] = choices.map(
       ({ title, result, slot }, selectedIndex): TraceChoice => ({
         title,
-        show: () => ({
+        loadTrace: () => ({
           ...prepareForDisplay(result, slot),
           slot,
           choices: traceChoices,
@@ -75,7 +75,7 @@ export async function loadLogs(files: readonly LogFile[]): Promise<LoadResult> {
       0,
       choices.findIndex(({ hasProblem }) => hasProblem),
     );
-    return { kind: 'loaded', trace: traceChoices[initialIndex]!.show() };
+    return { kind: 'loaded', trace: traceChoices[initialIndex]!.loadTrace() };
   } catch (error) {
     if (error instanceof TraceError) return { kind: 'error', message: describeError(error) };
     throw error;

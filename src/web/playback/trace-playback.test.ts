@@ -159,13 +159,13 @@ describe("loading a user's trace", () => {
       1,
       'mutant-A1',
     ]);
-    const otherTrace = choices[2]!.show();
+    const otherTrace = choices[2]!.loadTrace();
     expect([otherTrace.selectedIndex, otherTrace.result.first!.rule, otherTrace.choices]).toEqual([
       2,
       'agreement',
       choices,
     ]);
-    expect(choices[0]!.show()).toMatchObject({ selectedIndex: 0, firstViolationStep: null });
+    expect(choices[0]!.loadTrace()).toMatchObject({ selectedIndex: 0, firstViolationStep: null });
   });
 
   it('does not mark warnings as violations, and labels deviations as such', async () => {
@@ -231,12 +231,12 @@ describe("loading a user's trace", () => {
           expect(playback.rows.findIndex(({ violations }) => violations.length > 0)).toBe(
             (firstViolationStep ?? 0) - 1,
           );
-        playback.rows.forEach(({ causes, lane }, at) => {
-          expect(causes.every((cause) => cause < at)).toBe(true);
-          expect(playback.lanes[lane]).toBeDefined();
+        playback.rows.forEach(({ causeStepIndexes, laneIndex }, at) => {
+          expect(causeStepIndexes.every((cause) => cause < at)).toBe(true);
+          expect(playback.lanes[laneIndex]).toBeDefined();
         });
         expect(followersOf(playback.rows).flat()).toHaveLength(
-          playback.rows.flatMap(({ causes }) => causes).length,
+          playback.rows.flatMap(({ causeStepIndexes }) => causeStepIndexes).length,
         );
         if (playback.rows.length > 0)
           expect(

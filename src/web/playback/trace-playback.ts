@@ -67,8 +67,8 @@ export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace)
   const laneByNode = new Map(lanes.map(({ id }, index) => [id, index]));
   const rows = trace.events.map((tracedEvent, eventIndex): PlaybackRow => ({
     ...buildPlaybackRow(tracedEvent, compiledTrace, trace),
-    lane: laneByNode.get(tracedEvent.event.at) ?? lanes.length - 1,
-    causes: causes[eventIndex]!,
+    laneIndex: laneByNode.get(tracedEvent.event.at) ?? lanes.length - 1,
+    causeStepIndexes: causes[eventIndex]!,
     violations: violationsByLine.get(tracedEvent.line) ?? [],
   }));
   const protocol = synod(
@@ -137,7 +137,7 @@ function buildPlaybackRow(
   { event, line }: TracedEvent,
   compiledTrace: CompiledTrace,
   trace: Trace,
-): Omit<PlaybackRow, 'lane' | 'causes' | 'violations'> {
+): Omit<PlaybackRow, 'laneIndex' | 'causeStepIndexes' | 'violations'> {
   const { ballot, value } = event as { readonly ballot?: BallotToken; readonly value?: unknown };
   const shape = SHAPE_BY_EVENT[event.kind] ?? 'other';
   const carriesValue = shape === 'accept' || shape === 'vote';
@@ -161,14 +161,14 @@ function buildPlaybackRow(
  */
 class TraceReplay {
   private context: CheckerContext<CompiledTrace>;
-  private position = 0;
+  private replayedEventCount = 0;
   private readonly stateCache = new Map<number, Cluster>();
 
   constructor(
-    private readonly compiled: CompiledTrace,
+    private readonly compiledTrace: CompiledTrace,
     private readonly start: Cluster,
   ) {
-    this.context = createCheckerContext(compiled);
+    this.context = createCheckerContext(compiledTrace);
   }
 
   /**
@@ -179,7 +179,7 @@ class TraceReplay {
     this.goTo(cursor);
     return traceOriginOf(
       this.context,
-      titleOfLine(this.compiled.trace, this.compiled.trace.events[cursor - 1]?.line),
+      titleOfLine(this.compiledTrace.trace, this.compiledTrace.trace.events[cursor - 1]?.line),
     );
   }
 
@@ -195,13 +195,17 @@ class TraceReplay {
   }
 
   private goTo(cursor: number): void {
-    if (cursor < this.position) {
-      this.context = createCheckerContext(this.compiled);
-      this.position = 0;
+    if (cursor < this.replayedEventCount) {
+      this.context = createCheckerContext(this.compiledTrace);
+      this.replayedEventCount = 0;
     }
-    const { events } = this.compiled.trace;
-    for (; this.position < cursor; this.position++)
-      checkEvent(this.context, events[this.position]!.event, events[this.position]!.line);
+    const { events } = this.compiledTrace.trace;
+    for (; this.replayedEventCount < cursor; this.replayedEventCount++)
+      checkEvent(
+        this.context,
+        events[this.replayedEventCount]!.event,
+        events[this.replayedEventCount]!.line,
+      );
   }
 }
 

@@ -75,7 +75,7 @@ function PropertyDetails({
   readonly cursor: number;
   readonly goToStep: (step: number) => void;
 }) {
-  const { property, firstStep, because } = verdict;
+  const { property, firstStep, violationReason } = verdict;
   const isViolated = firstStep !== null && property.kind !== 'possibility';
   return (
     <div class="told">
@@ -95,7 +95,7 @@ function PropertyDetails({
       </p>
       {isViolated && firstStep <= cursor && (
         <p class="bad-text">
-          Broken at step {firstStep}: {because}.
+          Broken at step {firstStep}: {violationReason}.
         </p>
       )}
       {isViolated && firstStep > cursor && (

@@ -79,10 +79,10 @@ export function traceOriginOf(
   context: CheckerContext<CompiledTrace>,
   title: string,
 ): TraceOrigin | string {
-  const { compiled, state } = context;
+  const { symbols, state } = context;
   const missingEventsMessage = describeMissingEvents(context);
   if (missingEventsMessage !== null) return missingEventsMessage;
-  const searchStart = continuationStartOf(compiled, {
+  const searchStart = continuationStartOf(symbols, {
     cluster: state.cluster,
     decided: [...state.chosen, ...state.decided],
   });
@@ -108,11 +108,13 @@ export function traceOriginOf(
  * round-robin.
  */
 function leadersOf(
-  { compiled, state }: CheckerContext<CompiledTrace>,
+  { symbols, state }: CheckerContext<CompiledTrace>,
   { ballots }: ContinuationStart,
 ): Pick<TraceOrigin, 'leaders' | 'ballotOwners'> {
-  const owners = ballots.map((ballot) => state.owners.find((owner) => owner.ballot === ballot)?.at);
-  const declaredLeaders = compiled.header.nodes
+  const owners = ballots.map(
+    (ballot) => state.ballotOwners.find((owner) => owner.ballot === ballot)?.at,
+  );
+  const declaredLeaders = symbols.header.nodes
     .filter(({ roles }) => roles.includes('leader'))
     .map(({ id }) => id);
   const allLeaders = [...new Set([...owners.flatMap((owner) => owner ?? []), ...declaredLeaders])];

@@ -11,7 +11,7 @@ export interface PropertyVerdict {
    * first satisfied.
    */
   readonly firstStep: number | null;
-  readonly because: string;
+  readonly violationReason: string;
 }
 
 const verdictCache = new WeakMap<Execution, readonly PropertyVerdict[]>();
@@ -36,14 +36,14 @@ function evaluateProperty(execution: Execution, property: Property): PropertyVer
       return {
         property,
         firstStep: 0,
-        because: isPossibility ? '' : property.because(protocol, start),
+        violationReason: isPossibility ? '' : property.because(protocol, start),
       };
   }
   for (const [index, step] of steps.entries()) {
     const reason = checkStep(execution, property, step);
-    if (reason !== null) return { property, firstStep: index + 1, because: reason };
+    if (reason !== null) return { property, firstStep: index + 1, violationReason: reason };
   }
-  return { property, firstStep: null, because: '' };
+  return { property, firstStep: null, violationReason: '' };
 }
 
 function checkStep(

@@ -7,7 +7,7 @@ import type { Playback } from '../playback/playback.js';
 import type { NextAction } from './flow.js';
 
 export interface StepControls {
-  readonly forward: () => void;
+  readonly advance: () => void;
   readonly isPlaying: boolean;
   readonly toggleAutoplay: () => void;
 }
@@ -18,7 +18,7 @@ interface ControlsProps {
   readonly stepCount: number;
   readonly cursor: number;
   /** The action of the main button, or null if there is nothing left to do. */
-  readonly next: NextAction | null;
+  readonly nextAction: NextAction | null;
   readonly stepControls: StepControls;
   readonly goToStep: (step: number) => void;
 }
@@ -33,8 +33,8 @@ export function Controls({
   playback,
   stepCount,
   cursor,
-  next,
-  stepControls: { forward, isPlaying, toggleAutoplay },
+  nextAction,
+  stepControls: { advance, isPlaying, toggleAutoplay },
   goToStep,
 }: ControlsProps) {
   const row = playback.rows[cursor - 1];
@@ -47,12 +47,14 @@ export function Controls({
   // The description of a decision event in a trace already names the decided value, so do not show
   // the outcome a second time.
   const outcomes =
-    next?.hint === undefined ? row?.outcomes.filter((outcome) => !sentence.includes(outcome)) : [];
+    nextAction?.hint === undefined
+      ? row?.outcomes.filter((outcome) => !sentence.includes(outcome))
+      : [];
   const lastClickTime = useRef(-Infinity);
   const onClick = ({ timeStamp, detail }: MouseEvent): void => {
     const isDoubleClick = detail > 1 && timeStamp - lastClickTime.current < DOUBLE_CLICK_MS;
     lastClickTime.current = timeStamp;
-    if (!isDoubleClick) forward();
+    if (!isDoubleClick) advance();
   };
   return (
     <div class="controls" role="group" aria-label="Steps">
@@ -63,7 +65,7 @@ export function Controls({
         <span class="count">
           {cursor}/{stepCount}
         </span>{' '}
-        {next?.hint ?? sentence}
+        {nextAction?.hint ?? sentence}
         {outcomes?.map((outcome) => (
           <strong key={outcome}> {outcome}.</strong>
         ))}
@@ -86,9 +88,9 @@ export function Controls({
       >
         {isPlaying ? '❚❚ Pause' : '▶▶ Play'}
       </button>
-      <button type="button" class="main" disabled={next === null} onClick={onClick}>
-        {next?.label ?? 'Step'}
-        {next?.label.startsWith('Back') ? '' : ' ▶'}
+      <button type="button" class="main" disabled={nextAction === null} onClick={onClick}>
+        {nextAction?.label ?? 'Step'}
+        {nextAction?.label.startsWith('Back') ? '' : ' ▶'}
       </button>
     </div>
   );

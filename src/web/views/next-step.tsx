@@ -9,17 +9,17 @@ import type { ActionChoice, ActorChoices } from '../run/choices.js';
 import { needsUnsentMessage, stateChangingChoices, formatFalseConjunct } from '../run/choices.js';
 
 interface NextStepPanelProps {
-  readonly groups: readonly ActorChoices[];
+  readonly choiceGroups: readonly ActorChoices[];
   readonly takeStep: (runAction: RunAction) => void;
-  readonly filterBox: RefObject<HTMLInputElement | null>;
+  readonly filterInputRef: RefObject<HTMLInputElement | null>;
 }
 
 const matchesFilter = (filter: string, actor: string, { label }: ActionChoice): boolean =>
   `${actor} ${label}`.toLowerCase().includes(filter.trim().toLowerCase());
 
-export function NextStepPanel({ groups, takeStep, filterBox }: NextStepPanelProps) {
+export function NextStepPanel({ choiceGroups, takeStep, filterInputRef }: NextStepPanelProps) {
   const [filter, setFilter] = useState('');
-  const filteredGroups = groups.map(({ actor, choices }) => ({
+  const filteredGroups = choiceGroups.map(({ actor, choices }) => ({
     actor,
     choices: choices.filter((choice) => matchesFilter(filter, actor, choice)),
   }));
@@ -31,7 +31,7 @@ export function NextStepPanel({ groups, takeStep, filterBox }: NextStepPanelProp
         <label class="filter">
           filter{' '}
           <input
-            ref={filterBox}
+            ref={filterInputRef}
             type="search"
             value={filter}
             onInput={({ currentTarget }) => setFilter(currentTarget.value)}

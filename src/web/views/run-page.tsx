@@ -33,7 +33,7 @@ interface RunPageProps {
   /** True if the user may pick the next step freely during a lesson. */
   readonly isFreePlay: boolean;
   readonly stepControls: StepControls;
-  readonly filterBox: RefObject<HTMLInputElement | null>;
+  readonly filterInputRef: RefObject<HTMLInputElement | null>;
   /**
    * A ref in which `RunPage` stores its handler for the digit key shortcuts, so that the app's
    * keyboard listener can call the handler.
@@ -47,7 +47,7 @@ export function RunPage({
   flow,
   isFreePlay,
   stepControls,
-  filterBox,
+  filterInputRef,
   digitKeyHandler,
 }: RunPageProps) {
   const { cursor, lesson, answerCell, furthestStep } = state;
@@ -101,7 +101,7 @@ export function RunPage({
         goToStep={goToStep}
         table={table}
         focus={focus}
-        namesViolation={!flow.hidesSpoilers}
+        showsViolatedRule={!flow.hidesSpoilers}
         answers={
           flow.isAtQuestion ? (
             <AnswerButtons lessonNumber={lesson!} run={flow.lessonRun!} dispatch={dispatch} />
@@ -110,14 +110,18 @@ export function RunPage({
         source={lesson === null || answerCell === null ? null : LESSONS[lesson - 1]!.source}
       >
         {canPickStep && (
-          <NextStepPanel groups={choiceGroups} takeStep={takeStep} filterBox={filterBox} />
+          <NextStepPanel
+            choiceGroups={choiceGroups}
+            takeStep={takeStep}
+            filterInputRef={filterInputRef}
+          />
         )}
       </RunView>
       <Controls
         playback={playback}
         stepCount={run.actions.length}
         cursor={cursor}
-        next={flow.next}
+        nextAction={flow.next}
         stepControls={stepControls}
         goToStep={goToStep}
       />

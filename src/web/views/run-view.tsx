@@ -25,7 +25,7 @@ interface RunViewProps {
   readonly table: BallotTable;
   readonly focus: TableFocus;
   /** True if the displayed verdict should name the violated rule. */
-  readonly namesViolation: boolean;
+  readonly showsViolatedRule: boolean;
   /**
    * The answer buttons of an unanswered lesson question. While the buttons are shown, they replace
    * the verdict, and the ballot table hides which values can still be chosen.
@@ -49,7 +49,7 @@ export const RunView = ({
   goToStep,
   table,
   focus,
-  namesViolation,
+  showsViolatedRule,
   answers = null,
   source,
   children,
@@ -66,7 +66,7 @@ export const RunView = ({
           playback={playback}
           cursor={cursor}
           note={focus.note}
-          namesViolation={namesViolation}
+          showsViolatedRule={showsViolatedRule}
         />
       )}
       {children !== false ? (
@@ -106,13 +106,13 @@ function VerdictBox({
   playback,
   cursor,
   note,
-  namesViolation,
-}: Pick<RunViewProps, 'table' | 'playback' | 'cursor' | 'namesViolation'> & {
+  showsViolatedRule,
+}: Pick<RunViewProps, 'table' | 'playback' | 'cursor' | 'showsViolatedRule'> & {
   readonly note: string;
 }) {
   const { chosen, lostUpdateBallot } = table;
   const { value } = playback.names;
-  const violation = namesViolation
+  const violation = showsViolatedRule
     ? violationsUpTo(playback, cursor).find(({ name }) => findRule(name) !== undefined)
     : undefined;
   const rule = violation && findRule(violation.name);

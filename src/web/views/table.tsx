@@ -30,7 +30,8 @@ export function BallotTableView({ table, focus, names }: TableProps) {
   const isUnsafe =
     names === REGISTER_NAMES ? table.lostUpdateBallot !== undefined : tableHasDisagreement(table);
   const isCompact =
-    table.rows.length * Math.max(2, table.rows[0]?.outlooks.length ?? 0) > MAX_DETAILED_OUTLOOKS;
+    table.rows.length * Math.max(2, table.rows[0]?.valueOutlooks.length ?? 0) >
+    MAX_DETAILED_OUTLOOKS;
   return (
     <section class="table-panel" aria-label="Ballot table" tabIndex={0}>
       <table
@@ -92,13 +93,13 @@ function BallotRowView({
       <th scope="row">
         {names.ballot(row.ballot)}
         <span class="at">
-          {row.proposed.length > 0 &&
+          {row.proposedValues.length > 0 &&
             (names === REGISTER_NAMES ? (
               <>
                 <span class="wide">makes </span>v{row.ballot}
               </>
             ) : (
-              `for ${row.proposed.map(names.value).join(', ')}`
+              `for ${row.proposedValues.map(names.value).join(', ')}`
             ))}
         </span>
       </th>
@@ -109,11 +110,11 @@ function BallotRowView({
           ballot={row.ballot}
           mark={focus.cells.get(cellKey(acceptor, row.ballot))}
           names={names}
-          hasSeveralProposals={row.proposed.length > 1 && cell.kind === 'voted'}
+          hasSeveralProposals={row.proposedValues.length > 1 && cell.kind === 'voted'}
         />
       ))}
       <td class="outlooks">
-        {row.outlooks.map((outlook) => (
+        {row.valueOutlooks.map((outlook) => (
           <OutlookView
             key={outlook.value}
             outlook={outlook}
@@ -147,7 +148,7 @@ function OutlookView({
   // If value names are long, an explanation that mentions another value does not fit in the table
   // cell, so it is shown in a tooltip instead.
   const isTooLong =
-    [...row.proposed, value].some((candidate) => names.value(candidate).length > 4) &&
+    [...row.proposedValues, value].some((candidate) => names.value(candidate).length > 4) &&
     outlookText.startsWith('no: ') &&
     outlookText !== TOO_LATE_TEXT;
   return (
@@ -164,7 +165,7 @@ const TOO_LATE_TEXT = 'no: too late';
 
 function describeOutlook(
   { value, kind, obstacle, losesUpdateOf }: ValueOutlook,
-  { proposed }: BallotRow,
+  { proposedValues }: BallotRow,
   { chosen, isLog }: BallotTable,
   names: Names,
 ): string {
@@ -180,7 +181,7 @@ function describeOutlook(
     case null:
       return 'yes';
     case 'otherProposed':
-      return `no: it is for ${proposed.map(names.value).join(', ')}`;
+      return `no: it is for ${proposedValues.map(names.value).join(', ')}`;
     case 'otherReported':
       return otherChosenValue === undefined
         ? 'no: another is reported'

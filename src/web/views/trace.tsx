@@ -27,7 +27,7 @@ interface TracePageProps {
   readonly cursor: number;
   readonly dispatch: (command: PageCommand) => void;
   readonly stepControls: StepControls;
-  readonly next: NextAction | null;
+  readonly nextAction: NextAction | null;
   /** The panel for opening other log files. */
   readonly children: ComponentChildren;
 }
@@ -44,7 +44,7 @@ export function TracePage({
   cursor,
   dispatch,
   stepControls,
-  next,
+  nextAction,
   children,
 }: TracePageProps) {
   const { playback, stepOfLine, result, slot, choices, selectedIndex, firstViolationStep } = trace;
@@ -77,7 +77,7 @@ export function TracePage({
               aria-label="what is shown"
               value={selectedIndex}
               onChange={({ currentTarget }) =>
-                showTrace(choices[Number(currentTarget.value)]!.show())
+                showTrace(choices[Number(currentTarget.value)]!.loadTrace())
               }
             >
               {choices.map(({ title }, index) => (
@@ -116,7 +116,7 @@ export function TracePage({
           playback={playback}
           cursor={cursor}
           stepControls={stepControls}
-          next={next}
+          nextAction={nextAction}
           dispatch={dispatch}
         />
       )}
@@ -162,7 +162,14 @@ interface TraceStepsProps extends Omit<TracePageProps, 'children'> {
   readonly playback: TracePlayback;
 }
 
-function TraceSteps({ trace, playback, cursor, stepControls, next, dispatch }: TraceStepsProps) {
+function TraceSteps({
+  trace,
+  playback,
+  cursor,
+  stepControls,
+  nextAction,
+  dispatch,
+}: TraceStepsProps) {
   const stepDetails = stepDetailsAt(playback, cursor);
   const states =
     cursor === 0
@@ -179,7 +186,7 @@ function TraceSteps({ trace, playback, cursor, stepControls, next, dispatch }: T
         goToStep={goToStep}
         table={buildBallotTable(playback.protocol, states)}
         focus={focus}
-        namesViolation
+        showsViolatedRule
       >
         <ContinueButtons
           key={cursor}
@@ -193,7 +200,7 @@ function TraceSteps({ trace, playback, cursor, stepControls, next, dispatch }: T
         playback={playback}
         stepCount={playback.rows.length}
         cursor={cursor}
-        next={next}
+        nextAction={nextAction}
         stepControls={stepControls}
         goToStep={goToStep}
       />

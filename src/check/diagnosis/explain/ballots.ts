@@ -36,17 +36,17 @@ const RANK_BELOW_ALL = 0.5;
  * mentions. If all proposals or all votes are logged, assuming such ballots makes no difference.
  */
 export function* unseenBallotOptions({
-  hides,
+  mayBeUnlogged,
   acceptors,
-  compiled,
+  compiledTrace,
 }: TraceFacts): Generator<UnseenBallots> {
   yield { gapCapacities: [], lowestBallot: 1 };
   if (
-    !hides.proposals ||
-    (!hides.votes && acceptors.every(({ crashIndices }) => crashIndices.length === 0))
+    !mayBeUnlogged.proposals ||
+    (!mayBeUnlogged.votes && acceptors.every(({ crashIndices }) => crashIndices.length === 0))
   )
     return;
-  const { ballots, header, tokenOf } = compiled;
+  const { ballots, header, tokenOf } = compiledTrace;
   const gapCapacities = Array.from({ length: ballots + 1 }, (_, gapIndex) =>
     countBallotsBetween(header, tokenOf(gapIndex), tokenOf(gapIndex + 1), -1n),
   );

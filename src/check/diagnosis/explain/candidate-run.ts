@@ -30,7 +30,7 @@ import type { AcceptorSet } from '../../../../model/quorum.js';
 export type Obligation =
   | {
       readonly kind: 'cast';
-      readonly decision: number;
+      readonly choicePoint: number;
       readonly ballot: Ballot;
       readonly acceptor: number;
       readonly vote: KnownVote;
@@ -38,16 +38,16 @@ export type Obligation =
     }
   | {
       readonly kind: 'decide';
-      readonly decision: number;
+      readonly choicePoint: number;
       readonly ballot: 0;
       readonly at: number;
       readonly value: Value;
       readonly loggedBallot: Ballot | undefined;
-      readonly counted: AcceptorSet | undefined;
+      readonly countedVoters: AcceptorSet | undefined;
     }
   | {
       readonly kind: 'found';
-      readonly decision: number;
+      readonly choicePoint: number;
       readonly ballot: Ballot;
       readonly value: Value;
       readonly step: number;
@@ -69,7 +69,7 @@ const tieBreakerOf = (obligation: Obligation): number =>
       : obligation.step;
 const compareObligations = (a: Obligation, b: Obligation): number =>
   OBLIGATION_PRIORITY[a.kind] - OBLIGATION_PRIORITY[b.kind] ||
-  b.decision - a.decision ||
+  b.choicePoint - a.choicePoint ||
   a.ballot - b.ballot ||
   tieBreakerOf(a) - tieBreakerOf(b);
 
@@ -79,14 +79,14 @@ const compareObligations = (a: Obligation, b: Obligation): number =>
  */
 interface HiddenPromise {
   readonly ballot: Ballot;
-  readonly highest: Ballot;
+  readonly maxReportedBallot: Ballot;
   readonly step: number;
-  readonly decision: number;
+  readonly choicePoint: number;
 }
 
 interface AssumedStep {
   readonly step: number;
-  readonly decision: number;
+  readonly choicePoint: number;
 }
 
 /**
@@ -99,16 +99,16 @@ export class CandidateRun {
   readonly order = new StepOrder();
   /** The step number of each logged event. */
   readonly eventSteps: readonly number[];
-  readonly values = new Map<Ballot, { readonly value: Value; readonly decision: number }>();
+  readonly values = new Map<Ballot, { readonly value: Value; readonly choicePoint: number }>();
   readonly proposals = new Map<Ballot, number>();
   readonly votes: readonly Map<Ballot, AssumedStep & Vote>[];
   readonly promises: readonly HiddenPromise[][];
-  readonly chosen: (Vote & { readonly decision: number })[] = [];
+  readonly chosenVotes: (Vote & { readonly choicePoint: number })[] = [];
   /**
    * The requirements that the logged events impose, in the order in which the search meets them.
    */
   private readonly loggedObligations: Obligation[] = [];
-  private metCount = 0;
+  private metObligationCount = 0;
   private readonly assumedObligations = new Set<Obligation>();
   /**
    * Non-null if the logged events contradict each other before the search has assumed any unlogged
@@ -143,15 +143,15 @@ export class CandidateRun {
     facts.acceptors.forEach(({ votes }, acceptor) =>
       votes.forEach((vote) => this.readVote(acceptor, vote)),
     );
-    for (const { at: eventIndex, value, ballot, counted } of facts.decisions)
+    for (const { eventIndex, value, ballot, counted: countedVoters } of facts.decisions)
       this.loggedObligations.push({
         kind: 'decide',
-        decision: 0,
+        choicePoint: 0,
         ballot: 0,
         at: eventIndex,
         value,
         loggedBallot: ballot,
-        counted,
+        countedVoters,
       });
     this.loggedObligations.sort(compareObligations);
   }
@@ -161,27 +161,27 @@ export class CandidateRun {
   }
 
   /** Adds a step just before the event with this index. */
-  private stepBefore(eventIndex: number): number {
+  private addStepBefore(eventIndex: number): number {
     const position = (this.insertedStepCounts.get(eventIndex) ?? 0) + 1;
     this.insertedStepCounts.set(eventIndex, position);
     return this.order.add(eventIndex * POSITIONS_PER_EVENT + position);
   }
 
   private readProposals(): void {
-    const { proposals, acceptors, hides, decisions } = this.facts;
+    const { proposals, acceptors, mayBeUnlogged, decisions } = this.facts;
     const firstMentions = new Map<
       Ballot,
-      Vote & { at: number; usedQuorum?: AcceptorSet | undefined }
+      Vote & { eventIndex: number; usedQuorum?: AcceptorSet | undefined }
     >();
     const votes = acceptors.flatMap((acceptorFacts) =>
       [...acceptorFacts.votes.values()].map(({ firstMentionIndex: eventIndex, ballot, value }) => ({
         ballot,
         value,
-        at: eventIndex,
+        eventIndex,
       })),
     );
-    const mentions = hides.proposals
-      ? [...proposals, ...votes].sort((a, b) => a.at - b.at)
+    const mentions = mayBeUnlogged.proposals
+      ? [...proposals, ...votes].sort((a, b) => a.eventIndex - b.eventIndex)
       : proposals;
     for (const mention of mentions)
       if (!firstMentions.has(mention.ballot)) firstMentions.set(mention.ballot, mention);
@@ -193,14 +193,16 @@ export class CandidateRun {
       ),
     ])
       this.recordInitialConflict(this.setValue(vote, 0));
-    for (const { ballot, value, at: eventIndex, usedQuorum } of firstMentions.values()) {
-      const step = hides.proposals ? this.stepBefore(eventIndex) : this.eventSteps[eventIndex]!;
+    for (const { ballot, value, eventIndex, usedQuorum } of firstMentions.values()) {
+      const step = mayBeUnlogged.proposals
+        ? this.addStepBefore(eventIndex)
+        : this.eventSteps[eventIndex]!;
       this.proposals.set(ballot, step);
-      if (hides.proposals || usedQuorum === undefined)
+      if (mayBeUnlogged.proposals || usedQuorum === undefined)
         this.addProposalObligation({ ballot, value }, step, this.allAcceptors, 0);
     }
-    for (const { ballot, value, at: eventIndex, usedQuorum } of proposals) {
-      if (hides.proposals)
+    for (const { ballot, value, eventIndex, usedQuorum } of proposals) {
+      if (mayBeUnlogged.proposals)
         this.recordInitialConflict(
           this.order.requireBefore(this.proposals.get(ballot)!, this.eventSteps[eventIndex]!, 0),
         );
@@ -213,31 +215,34 @@ export class CandidateRun {
     const crashIndex = this.facts.acceptors[acceptor]!.crashIndices.filter(
       (eventIndex) => eventIndex <= vote.firstMentionIndex,
     ).at(-1);
-    if (this.facts.hides.votes)
-      this.recordInitialConflict(this.castBefore(acceptor, vote, vote.firstMentionIndex, 0));
+    if (this.facts.mayBeUnlogged.votes)
+      this.recordInitialConflict(this.castVoteBefore(acceptor, vote, vote.firstMentionIndex, 0));
     else if (crashIndex === undefined)
       this.recordInitialConflict(
-        vote.isCast
-          ? this.cast(acceptor, vote, this.eventSteps[vote.firstMentionIndex]!, 0)
-          : this.castBefore(acceptor, vote, vote.firstMentionIndex, 0),
+        vote.isFirstMentionedByAccepted
+          ? this.castVote(acceptor, vote, this.eventSteps[vote.firstMentionIndex]!, 0)
+          : this.castVoteBefore(acceptor, vote, vote.firstMentionIndex, 0),
       );
-    else if (vote.isCast)
+    else if (vote.isFirstMentionedByAccepted)
       this.loggedObligations.push({
         kind: 'cast',
-        decision: 0,
+        choicePoint: 0,
         ballot: vote.ballot,
         acceptor,
         vote,
         crashIndex,
       });
-    else this.recordInitialConflict(this.castBefore(acceptor, vote, crashIndex, 0));
+    else this.recordInitialConflict(this.castVoteBefore(acceptor, vote, crashIndex, 0));
   }
 
-  mark(): { readonly order: ReturnType<StepOrder['mark']>; readonly undoLength: number } {
-    return { order: this.order.mark(), undoLength: this.undoLog.length };
+  createUndoCheckpoint(): {
+    readonly order: ReturnType<StepOrder['createUndoCheckpoint']>;
+    readonly undoLength: number;
+  } {
+    return { order: this.order.createUndoCheckpoint(), undoLength: this.undoLog.length };
   }
 
-  undo({ order, undoLength }: ReturnType<CandidateRun['mark']>): void {
+  undo({ order, undoLength }: ReturnType<CandidateRun['createUndoCheckpoint']>): void {
     while (this.undoLog.length > undoLength) this.undoLog.pop()!();
     this.order.undo(order);
   }
@@ -248,7 +253,7 @@ export class CandidateRun {
    * lowest ballot.
    */
   nextObligation(): Obligation | undefined {
-    const nextLoggedObligation = this.loggedObligations[this.metCount];
+    const nextLoggedObligation = this.loggedObligations[this.metObligationCount];
     if (nextLoggedObligation !== undefined && nextLoggedObligation.kind !== 'found')
       return nextLoggedObligation;
     let mostUrgentObligation: Obligation | undefined;
@@ -262,12 +267,12 @@ export class CandidateRun {
   }
 
   /** Marks the obligation returned by `nextObligation` as met. */
-  markMet(obligation: Obligation): void {
+  markObligationMet(obligation: Obligation): void {
     if (this.assumedObligations.delete(obligation))
       this.undoLog.push(() => this.assumedObligations.add(obligation));
     else {
-      this.metCount++;
-      this.undoLog.push(() => this.metCount--);
+      this.metObligationCount++;
+      this.undoLog.push(() => this.metObligationCount--);
     }
   }
 
@@ -280,7 +285,7 @@ export class CandidateRun {
     if (ballot === this.lowestBallot) return;
     const obligation: Obligation = {
       kind: 'found',
-      decision: choicePoint,
+      choicePoint,
       ballot,
       value,
       step,
@@ -301,12 +306,14 @@ export class CandidateRun {
   private setValue({ ballot, value }: Vote, choicePoint: number): ConflictSet | null {
     const existingAssignment = this.values.get(ballot);
     if (existingAssignment !== undefined)
-      return existingAssignment.value === value ? null : conflictWith(existingAssignment.decision);
-    const conflictingChosenVote = this.chosen.find(
+      return existingAssignment.value === value
+        ? null
+        : conflictWith(existingAssignment.choicePoint);
+    const conflictingChosenVote = this.chosenVotes.find(
       (chosenVote) => chosenVote.ballot < ballot && chosenVote.value !== value,
     );
-    if (conflictingChosenVote !== undefined) return conflictWith(conflictingChosenVote.decision);
-    this.values.set(ballot, { value, decision: choicePoint });
+    if (conflictingChosenVote !== undefined) return conflictWith(conflictingChosenVote.choicePoint);
+    this.values.set(ballot, { value, choicePoint });
     this.undoLog.push(() => this.values.delete(ballot));
     return null;
   }
@@ -315,7 +322,7 @@ export class CandidateRun {
   private propose(vote: Vote, choicePoint: number): ConflictSet | null {
     const valueConflict = this.setValue(vote, choicePoint);
     if (valueConflict !== null || this.proposals.has(vote.ballot)) return valueConflict;
-    if (!this.facts.hides.proposals) return EMPTY_CONFLICT_SET;
+    if (!this.facts.mayBeUnlogged.proposals) return EMPTY_CONFLICT_SET;
     const step = this.order.add();
     this.proposals.set(vote.ballot, step);
     this.undoLog.push(() => this.proposals.delete(vote.ballot));
@@ -324,15 +331,15 @@ export class CandidateRun {
   }
 
   /** Adds a vote that was cast at some point before the event with this index. */
-  castBefore(
+  castVoteBefore(
     acceptor: number,
     vote: Vote,
     eventIndex: number,
     choicePoint: number,
   ): ConflictSet | null {
-    const step = choicePoint === 0 ? this.stepBefore(eventIndex) : this.order.add();
+    const step = choicePoint === 0 ? this.addStepBefore(eventIndex) : this.order.add();
     return (
-      this.cast(acceptor, vote, step, choicePoint) ??
+      this.castVote(acceptor, vote, step, choicePoint) ??
       this.order.requireBefore(step, this.eventSteps[eventIndex]!, choicePoint)
     );
   }
@@ -341,19 +348,20 @@ export class CandidateRun {
   assumeVote(acceptor: number, vote: Vote, choicePoint: number): ConflictSet | null {
     const existingVote = this.votes[acceptor]!.get(vote.ballot);
     if (existingVote !== undefined)
-      return existingVote.value === vote.value ? null : conflictWith(existingVote.decision);
-    if (this.facts.hides.votes) return this.cast(acceptor, vote, this.order.add(), choicePoint);
+      return existingVote.value === vote.value ? null : conflictWith(existingVote.choicePoint);
+    if (this.facts.mayBeUnlogged.votes)
+      return this.castVote(acceptor, vote, this.order.add(), choicePoint);
     const lastCrashIndex = this.facts.acceptors[acceptor]!.crashIndices.at(-1);
     return lastCrashIndex === undefined
       ? EMPTY_CONFLICT_SET
-      : this.castBefore(acceptor, vote, lastCrashIndex, choicePoint);
+      : this.castVoteBefore(acceptor, vote, lastCrashIndex, choicePoint);
   }
 
   /**
    * Casts the vote at the given step and orders it before the acceptor's promises for higher
    * ballots. Returns a conflict if such a promise should have reported the vote and does not.
    */
-  cast(
+  castVote(
     acceptor: number,
     { ballot, value }: Vote,
     step: number,
@@ -365,20 +373,22 @@ export class CandidateRun {
     const vote = { ballot, value };
     if (promises.some((promise) => promiseRulesOutVote(promise, vote))) return EMPTY_CONFLICT_SET;
     const hiddenPromise = this.promises[acceptor]!.find(
-      (promise) => promiseForbidsVote(promise, vote) && ballot > promise.highest,
+      (promise) => promiseForbidsVote(promise, vote) && ballot > promise.maxReportedBallot,
     );
-    if (hiddenPromise !== undefined) return conflictWith(hiddenPromise.decision);
+    if (hiddenPromise !== undefined) return conflictWith(hiddenPromise.choicePoint);
     const forbiddingPromise = promises.find((promise) => promiseForbidsVote(promise, vote));
-    this.votes[acceptor]!.set(ballot, { ...vote, step, decision: choicePoint });
+    this.votes[acceptor]!.set(ballot, { ...vote, step, choicePoint });
     this.undoLog.push(() => this.votes[acceptor]!.delete(ballot));
     return this.requireOrder(choicePoint, [
       [this.proposals.get(ballot)!, step],
       ...(forbiddingPromise === undefined
         ? []
-        : [[step, this.eventSteps[forbiddingPromise.at]!] as const]),
+        : [[step, this.eventSteps[forbiddingPromise.eventIndex]!] as const]),
       ...loggedStates
-        .filter(({ highest }) => highest !== undefined && highest < ballot)
-        .map(({ at: eventIndex }) => [this.eventSteps[eventIndex]!, step] as const),
+        .filter(
+          ({ highestVoteBallot }) => highestVoteBallot !== undefined && highestVoteBallot < ballot,
+        )
+        .map(({ eventIndex }) => [this.eventSteps[eventIndex]!, step] as const),
       ...this.promises[acceptor]!.filter((promise) => promiseForbidsVote(promise, vote)).map(
         (promise) => [step, promise.step] as const,
       ),
@@ -397,16 +407,16 @@ export class CandidateRun {
     );
     const unreportedVotes = votes.filter((vote) => vote.ballot > highestReportedBallot);
     if (unreportedVotes.length > 0)
-      return conflictWith(Math.min(...unreportedVotes.map((vote) => vote.decision)));
+      return conflictWith(Math.min(...unreportedVotes.map((vote) => vote.choicePoint)));
     const hiddenPromises = this.promises[acceptor]!;
-    hiddenPromises.push({ ballot, highest: highestReportedBallot, step, decision: choicePoint });
+    hiddenPromises.push({ ballot, maxReportedBallot: highestReportedBallot, step, choicePoint });
     this.undoLog.push(() => hiddenPromises.pop());
     const statesWithLowerPromise = this.facts.acceptors[acceptor]!.loggedStates.filter(
-      ({ promised }) => promised !== undefined && promised < ballot,
+      ({ promisedBallot }) => promisedBallot !== undefined && promisedBallot < ballot,
     );
     return this.requireOrder(choicePoint, [
       ...statesWithLowerPromise.map(
-        ({ at: eventIndex }) => [this.eventSteps[eventIndex]!, step] as const,
+        ({ eventIndex }) => [this.eventSteps[eventIndex]!, step] as const,
       ),
       ...votes.map((vote) => [vote.step, step] as const),
     ]);
@@ -416,11 +426,11 @@ export class CandidateRun {
    * Records a chosen value, which every higher ballot must then propose. The other constraints
    * already imply this rule, but checking it directly prunes the search.
    */
-  choose(vote: Vote, choicePoint: number): ConflictSet | null {
-    for (const [ballot, { value, decision: assigningDecision }] of this.values)
+  recordChosenValue(vote: Vote, choicePoint: number): ConflictSet | null {
+    for (const [ballot, { value, choicePoint: assigningDecision }] of this.values)
       if (ballot > vote.ballot && value !== vote.value) return conflictWith(assigningDecision);
-    this.chosen.push({ ...vote, decision: choicePoint });
-    this.undoLog.push(() => this.chosen.pop());
+    this.chosenVotes.push({ ...vote, choicePoint });
+    this.undoLog.push(() => this.chosenVotes.pop());
     return null;
   }
 

@@ -51,14 +51,14 @@ export function* choicesFor(
   switch (obligation.kind) {
     case 'cast':
       yield (choicePoint) =>
-        candidateRun.cast(
+        candidateRun.castVote(
           obligation.acceptor,
           obligation.vote,
           candidateRun.eventSteps[obligation.vote.firstMentionIndex]!,
           choicePoint,
         );
       yield (choicePoint) =>
-        candidateRun.castBefore(
+        candidateRun.castVoteBefore(
           obligation.acceptor,
           obligation.vote,
           obligation.crashIndex,
@@ -95,7 +95,7 @@ export function* choicesFor(
  * or else the backtracking choices that conflict with it.
  */
 function probe(candidateRun: CandidateRun, action: () => ConflictSet | null): ConflictSet | null {
-  const mark = candidateRun.mark();
+  const mark = candidateRun.createUndoCheckpoint();
   const failure = action();
   candidateRun.undo(mark);
   return failure;
@@ -124,11 +124,11 @@ function ballotsForValue(
     // must be able to backtrack to the choices that assumed those ballots, so record them as
     // conflicts.
     if (assignment.value !== value || !Number.isInteger(ballot))
-      addConflicts(conflicts, conflictWith(assignment.decision));
+      addConflicts(conflicts, conflictWith(assignment.choicePoint));
     return assignment.value === value ? [ballot] : [];
   });
-  const { ballots: ballotCount } = facts.compiled;
-  const unassignedBallots = facts.hides.proposals
+  const { ballots: ballotCount } = facts.compiledTrace;
+  const unassignedBallots = facts.mayBeUnlogged.proposals
     ? [
         ...Array.from({ length: ballotCount }, (_, index) => index + 1).filter(
           (ballot) => !values.has(ballot),
@@ -149,9 +149,9 @@ function* decisionChoices(
   options: ChoiceOptions,
   conflicts: Set<number>,
 ): Generator<Choice> {
-  const { at, value, loggedBallot, counted } = obligation;
-  const { quorums } = candidateRun.facts.compiled;
-  const chosenBallots = candidateRun.chosen
+  const { at, value, loggedBallot, countedVoters } = obligation;
+  const { quorums } = candidateRun.facts.compiledTrace;
+  const chosenBallots = candidateRun.chosenVotes
     .filter((vote) => vote.value === value)
     .map(({ ballot }) => ballot);
   const candidateBallots =
@@ -171,7 +171,7 @@ function* decisionChoices(
     for (const reasons of voteConflicts) if (reasons !== null) addConflicts(conflicts, reasons);
     const countMissingVotes = (set: AcceptorSet): number =>
       membersOf(set).filter((acceptor) => !candidateRun.votes[acceptor]!.has(ballot)).length;
-    const candidateQuorums = (counted === undefined ? quorums.phase2 : [counted])
+    const candidateQuorums = (countedVoters === undefined ? quorums.phase2 : [countedVoters])
       .filter((set) => (set & eligibleAcceptors) === set)
       .sort((a, b) => countMissingVotes(a) - countMissingVotes(b));
     for (const set of candidateQuorums) {
@@ -184,7 +184,7 @@ function* decisionChoices(
         // recorded when the rules are relaxed.
         return options.ignoresPromises === true || options.allowsAnyValue === true
           ? null
-          : candidateRun.choose(vote, choicePoint);
+          : candidateRun.recordChosenValue(vote, choicePoint);
       };
     }
   }
@@ -202,7 +202,7 @@ function requireVoteBefore(
   choicePoint: number,
 ): ConflictSet | null {
   const eventStep = candidateRun.eventSteps[eventIndex]!;
-  if (!candidateRun.facts.hides.votes) {
+  if (!candidateRun.facts.mayBeUnlogged.votes) {
     const loggedVote = candidateRun.facts.acceptors[acceptor]!.votes.get(vote.ballot);
     return loggedVote?.value === vote.value
       ? candidateRun.order.requireBefore(
@@ -257,7 +257,7 @@ function reportableBallots(
  */
 interface ReceivedPromise {
   readonly acceptor: number;
-  readonly logged: LoggedPromise | null;
+  readonly loggedPromise: LoggedPromise | null;
 }
 
 const reportedBallotOf = ({ vote }: LoggedPromise): Ballot => vote?.ballot ?? 0;
@@ -286,10 +286,10 @@ function* justificationChoices(
     ? reportersFor(candidateRun, obligation, highestReportedBallot, isNewVote, conflicts)
     : [];
   if (needsReport && reporters.length === 0) return;
-  const { phase1, symmetric } = candidateRun.facts.compiled.quorums;
+  const { phase1, symmetric } = candidateRun.facts.compiledTrace.quorums;
   const hiddenPromisers = setOf(
     receivedPromises.flatMap((acceptorPromises, acceptor) =>
-      acceptorPromises[0]?.logged === null ? [acceptor] : [],
+      acceptorPromises[0]?.loggedPromise === null ? [acceptor] : [],
     ),
   );
   const quorums = phase1
@@ -340,7 +340,7 @@ function requireQuorumPromises(
     );
     if (failure !== null) return failure;
   }
-  if (reporter?.logged !== null) return null;
+  if (reporter?.loggedPromise !== null) return null;
   return (
     candidateRun.assumeVote(reporter.acceptor, report, choicePoint) ??
     candidateRun.order.requireBefore(
@@ -355,13 +355,13 @@ const requirePromise = (
   candidateRun: CandidateRun,
   obligation: ProposalObligation,
   highestReportedBallot: Ballot,
-  { acceptor, logged }: ReceivedPromise,
+  { acceptor, loggedPromise }: ReceivedPromise,
   choicePoint: number,
 ): ConflictSet | null =>
-  logged === null
+  loggedPromise === null
     ? candidateRun.assumePromise(acceptor, obligation, highestReportedBallot, choicePoint)
     : candidateRun.order.requireBefore(
-        candidateRun.eventSteps[logged.at]!,
+        candidateRun.eventSteps[loggedPromise.eventIndex]!,
         obligation.step,
         choicePoint,
       );
@@ -387,14 +387,14 @@ function promisesUpTo(
       probe(candidateRun, () =>
         candidateRun.order.requireBefore(
           obligation.step,
-          candidateRun.eventSteps[loggedPromise.at]!,
+          candidateRun.eventSteps[loggedPromise.eventIndex]!,
           0,
         ),
       )?.size === 0;
     const receivedPromises = [
       ...(loggedPromise === undefined ? [] : [loggedPromise]),
-      ...(precedesProposal || !candidateRun.facts.hides.promises ? [] : [null]),
-    ].map((promise): ReceivedPromise => ({ acceptor, logged: promise }));
+      ...(precedesProposal || !candidateRun.facts.mayBeUnlogged.promises ? [] : [null]),
+    ].map((promise): ReceivedPromise => ({ acceptor, loggedPromise: promise }));
     return filterFeasible(
       candidateRun,
       obligation,
@@ -423,13 +423,13 @@ function reportersFor(
             promise.ballot === obligation.ballot &&
             reportedBallotOf(promise) === highestReportedBallot,
         );
-    const mayBeHidden = candidateRun.facts.hides.promises && isVoteKnown !== isNewVote;
+    const mayBeHidden = candidateRun.facts.mayBeUnlogged.promises && isVoteKnown !== isNewVote;
     return filterFeasible(
       candidateRun,
       obligation,
       highestReportedBallot,
       [...(loggedPromise === undefined ? [] : [loggedPromise]), ...(mayBeHidden ? [null] : [])].map(
-        (promise): ReceivedPromise => ({ acceptor, logged: promise }),
+        (promise): ReceivedPromise => ({ acceptor, loggedPromise: promise }),
       ),
       conflicts,
       true,

@@ -20,8 +20,6 @@ import { linearize } from '../../ordering/linearize.js';
 import { MAX_EXPLANATION_STEPS } from '../../types/result.js';
 import { shrink } from '../../shrink.js';
 
-const isSlow = process.env.PAXCHECK_SLOW !== undefined;
-
 describe('StepOrder', () => {
   it(
     'stays topological and refuses exactly the edges that close a ' +
@@ -34,7 +32,7 @@ describe('StepOrder', () => {
           for (let step = 0; step < 8; step++) order.add();
           let edges: (readonly [number, number])[] = [];
           pairs.forEach(({ one, other, undo }, index) => {
-            const mark = order.mark();
+            const mark = order.createUndoCheckpoint();
             const isReachable = (
               from: number,
               to: number,
@@ -58,7 +56,7 @@ describe('StepOrder', () => {
             order.undo(mark);
             if (conflict === null) edges = edges.slice(0, -1);
           });
-          const sortedSteps = order.sorted();
+          const sortedSteps = order.sortedSteps();
           for (const [one, other] of edges)
             expect(sortedSteps.indexOf(one)).toBeLessThan(sortedSteps.indexOf(other));
         }),
@@ -124,9 +122,9 @@ function generateTrace(random: () => number, length: number): Trace {
 
 describe('traces of correct clusters with hidden events, crashes, decisions and late messages', () => {
   it.each([
-    [30, isSlow ? 6000 : 300],
-    [60, isSlow ? 4000 : 100],
-    [300, isSlow ? 200 : 10],
+    [30, 6000],
+    [60, 4000],
+    [300, 200],
   ])(
     'up to %i events: there is no safety finding, and the search finds a valid witness (%i traces)',
     (length, runs) => {

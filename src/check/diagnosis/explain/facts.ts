@@ -22,7 +22,7 @@ import { highestVoteAmong, isNoBallot, translateVotes } from '../../rules/symbol
  * unlogged events.
  */
 export interface LoggedPromise extends PromiseMessage {
-  readonly at: number;
+  readonly eventIndex: number;
 }
 
 /**
@@ -30,9 +30,9 @@ export interface LoggedPromise extends PromiseMessage {
  * event omits it.
  */
 export interface LoggedState {
-  readonly at: number;
-  readonly promised: Ballot | undefined;
-  readonly highest: Ballot | undefined;
+  readonly eventIndex: number;
+  readonly promisedBallot: Ballot | undefined;
+  readonly highestVoteBallot: Ballot | undefined;
 }
 
 /** A vote that the trace logs or reports. */
@@ -43,7 +43,7 @@ export interface KnownVote extends Vote {
    * True if the first event that mentions the vote is the `accepted` event itself, and false if it
    * only reports the vote.
    */
-  readonly isCast: boolean;
+  readonly isFirstMentionedByAccepted: boolean;
 }
 
 export interface AcceptorFacts {
@@ -55,17 +55,17 @@ export interface AcceptorFacts {
 }
 
 export interface LoggedProposal extends Vote {
-  readonly at: number;
+  readonly eventIndex: number;
   readonly node: string;
   readonly usedQuorum: AcceptorSet | undefined;
 }
 
 export interface LoggedDecision extends ReturnType<typeof translateDecision> {
-  readonly at: number;
+  readonly eventIndex: number;
 }
 
 export interface TraceFacts {
-  readonly compiled: CompiledTrace;
+  readonly compiledTrace: CompiledTrace;
   readonly lines: readonly TracedEvent[];
   readonly acceptors: readonly AcceptorFacts[];
   readonly proposals: readonly LoggedProposal[];
@@ -75,7 +75,7 @@ export interface TraceFacts {
    * event. Otherwise they are the same node's previous event and the event named by `cause`.
    */
   readonly predecessors: () => readonly (readonly number[])[];
-  readonly hides: {
+  readonly mayBeUnlogged: {
     readonly votes: boolean;
     readonly promises: boolean;
     readonly proposals: boolean;
@@ -114,17 +114,17 @@ export function extractFacts(
       );
     if (event.kind === 'accept') proposals.push(toLoggedProposal(compiledTrace, event, eventIndex));
     decisions.push(
-      ...decisionsIn(compiledTrace, event).map((decision) => ({ ...decision, at: eventIndex })),
+      ...decisionsIn(compiledTrace, event).map((decision) => ({ ...decision, eventIndex })),
     );
   });
   return {
-    compiled: compiledTrace,
+    compiledTrace,
     lines,
     acceptors,
     proposals,
     decisions: withoutRepeats(compiledTrace, lines, decisions),
     predecessors: () => computePredecessors(compiledTrace, lines),
-    hides: {
+    mayBeUnlogged: {
       votes: mayBeUnlogged('accepted'),
       promises: mayBeUnlogged('promise'),
       proposals: mayBeUnlogged('accept'),
@@ -139,7 +139,7 @@ const toLoggedProposal = (
 ): LoggedProposal => ({
   ballot: rankOf(ballot),
   value: valueOf(value),
-  at: eventIndex,
+  eventIndex,
   node,
   usedQuorum: quorum === undefined ? undefined : setOf(quorum.map((id) => acceptors.indexOf(id))),
 });
@@ -176,7 +176,7 @@ function withoutRepeats(
   decisions: readonly LoggedDecision[],
 ): LoggedDecision[] {
   const seenKeys = new Set<string>();
-  return decisions.filter(({ at: eventIndex, ballot, counted }) => {
+  return decisions.filter(({ eventIndex, ballot, counted }) => {
     const scope = isInOrder ? '' : lines[eventIndex]!.event.at;
     const keys = [scope, `${scope} ${ballot} ${counted}`];
     if (seenKeys.has(ballot === undefined && counted === undefined ? keys[0]! : keys[1]!))
@@ -194,10 +194,14 @@ function readAcceptorEvent(
   crashedNodes: Set<string>,
   hidesRestarts: boolean,
 ): void {
-  const recordVotes = (votes: readonly Vote[], isCast: boolean): void => {
+  const recordVotes = (votes: readonly Vote[], isFirstMentionedByAccepted: boolean): void => {
     for (const vote of votes)
       if (!acceptorFacts.votes.has(vote.ballot))
-        acceptorFacts.votes.set(vote.ballot, { ...vote, firstMentionIndex: eventIndex, isCast });
+        acceptorFacts.votes.set(vote.ballot, {
+          ...vote,
+          firstMentionIndex: eventIndex,
+          isFirstMentionedByAccepted,
+        });
   };
   switch (event.kind) {
     case 'promise': {
@@ -206,7 +210,7 @@ function readAcceptorEvent(
         kind: 'promise',
         ballot: compiledTrace.rankOf(event.ballot),
         vote: highestVoteAmong(votes),
-        at: eventIndex,
+        eventIndex,
       });
       recordVotes(votes, false);
       break;
@@ -255,14 +259,14 @@ function recordLoggedState(
   const loggedVotes = votes && translateVotes(compiledTrace, votes);
   recordVotes(loggedVotes ?? [], false);
   acceptorFacts.loggedStates.push({
-    at: eventIndex,
-    promised:
+    eventIndex,
+    promisedBallot:
       promised === undefined
         ? undefined
         : isNoBallot(promised)
           ? 0
           : compiledTrace.rankOf(promised),
-    highest: loggedVotes && (highestVoteAmong(loggedVotes)?.ballot ?? 0),
+    highestVoteBallot: loggedVotes && (highestVoteAmong(loggedVotes)?.ballot ?? 0),
   });
 }
 

@@ -42,10 +42,11 @@ export type ExplanationOutcome =
  * order between nodes was reconstructed.
  */
 export function needsExplanationSearch(facts: TraceFacts): boolean {
-  const { hides, acceptors, compiled: compiledTrace, proposals } = facts;
-  if (hides.votes || acceptors.some(({ crashIndices }) => crashIndices.length > 0)) return true;
+  const { mayBeUnlogged, acceptors, compiledTrace, proposals } = facts;
+  if (mayBeUnlogged.votes || acceptors.some(({ crashIndices }) => crashIndices.length > 0))
+    return true;
   return (
-    hides.promises &&
+    mayBeUnlogged.promises &&
     (!compiledTrace.isInOrder || proposals.some(({ usedQuorum }) => usedQuorum !== undefined))
   );
 }
@@ -69,7 +70,7 @@ export function findExplanation(
   if (events.length > MAX_EXPLAINED_EVENTS) return { kind: 'spent' };
   const facts = extractFacts(compiledTrace, events);
   for (const { gapCapacities, lowestBallot } of unseenBallotOptions(facts)) {
-    const { isExplained, steps, usedBudget } = searchHiddenSteps(
+    const { isExplained, candidateRun, usedBudget } = searchHiddenSteps(
       facts,
       lowestBallot,
       { ...leniency, gapCapacities },
@@ -79,8 +80,8 @@ export function findExplanation(
     if (isExplained === undefined) return { kind: 'spent' };
     if (!isExplained) continue;
     if (leniency.ignoresPromises === true || leniency.allowsAnyValue === true)
-      return { kind: 'explained', witness: buildWitness(steps) };
-    const witness = buildWitness(steps);
+      return { kind: 'explained', witness: buildWitness(candidateRun) };
+    const witness = buildWitness(candidateRun);
     return violationsInWitness(witness).length === 0
       ? { kind: 'explained', witness }
       : { kind: 'spent' };

@@ -16,12 +16,12 @@ export const EMPTY_CONFLICT_SET: ConflictSet = new Set();
 
 export class StepOrder {
   /** The number of steps visited so far, which is charged to the search budget. */
-  visitedCount = 0;
+  visitedStepCount = 0;
   private readonly successors: number[][] = [];
   private readonly predecessors: number[][] = [];
-  private readonly edgeDecisions: number[][] = [];
+  private readonly edgeChoicePoints: number[][] = [];
   private readonly positions: number[] = [];
-  private readonly edgeTrail: number[] = [];
+  private readonly edgeUndoLog: number[] = [];
   private lastPosition = 0;
 
   /** Adds a step and returns its number. Without a position, the step initially comes last. */
@@ -29,29 +29,29 @@ export class StepOrder {
     this.lastPosition = Math.max(this.lastPosition + 1, position ?? 0);
     this.successors.push([]);
     this.predecessors.push([]);
-    this.edgeDecisions.push([]);
+    this.edgeChoicePoints.push([]);
     return this.positions.push(position ?? this.lastPosition) - 1;
   }
 
   /** Returns all steps in a topological order. */
-  sorted(): number[] {
+  sortedSteps(): number[] {
     return this.positions
       .map((_, step) => step)
       .sort((a, b) => this.positions[a]! - this.positions[b]!);
   }
 
   /** Returns a checkpoint for `undo`. */
-  mark(): { readonly edges: number; readonly steps: number } {
-    return { edges: this.edgeTrail.length, steps: this.positions.length };
+  createUndoCheckpoint(): { readonly edges: number; readonly steps: number } {
+    return { edges: this.edgeUndoLog.length, steps: this.positions.length };
   }
 
-  undo({ edges, steps }: ReturnType<StepOrder['mark']>): void {
-    while (this.edgeTrail.length > edges) {
-      const from = this.edgeTrail.pop()!;
+  undo({ edges, steps }: ReturnType<StepOrder['createUndoCheckpoint']>): void {
+    while (this.edgeUndoLog.length > edges) {
+      const from = this.edgeUndoLog.pop()!;
       this.predecessors[this.successors[from]!.pop()!]!.pop();
-      this.edgeDecisions[from]!.pop();
+      this.edgeChoicePoints[from]!.pop();
     }
-    for (const list of [this.successors, this.predecessors, this.edgeDecisions, this.positions])
+    for (const list of [this.successors, this.predecessors, this.edgeChoicePoints, this.positions])
       list.length = steps;
   }
 
@@ -61,7 +61,7 @@ export class StepOrder {
    * edges.
    */
   requireBefore(earlierStep: number, laterStep: number, choicePoint: number): ConflictSet | null {
-    this.visitedCount++;
+    this.visitedStepCount++;
     if (earlierStep === laterStep) return EMPTY_CONFLICT_SET;
     if (this.positions[earlierStep]! > this.positions[laterStep]!) {
       const conflict = this.reorder(laterStep, earlierStep);
@@ -69,8 +69,8 @@ export class StepOrder {
     }
     this.successors[earlierStep]!.push(laterStep);
     this.predecessors[laterStep]!.push(earlierStep);
-    this.edgeDecisions[earlierStep]!.push(choicePoint);
-    this.edgeTrail.push(earlierStep);
+    this.edgeChoicePoints[earlierStep]!.push(choicePoint);
+    this.edgeUndoLog.push(earlierStep);
     return null;
   }
 
@@ -110,7 +110,7 @@ export class StepOrder {
   ): number[] {
     const reachedSteps = [from];
     for (let index = 0; index < reachedSteps.length; index++) {
-      this.visitedCount++;
+      this.visitedStepCount++;
       for (const step of adjacency[reachedSteps[index]!]!) {
         if (parents.has(step) || !isInRange(step)) continue;
         parents.set(step, reachedSteps[index]!);
@@ -127,7 +127,7 @@ export class StepOrder {
       parent >= 0;
       step = parent, parent = parents.get(step)!
     ) {
-      const choicePoint = this.edgeDecisions[parent]![this.successors[parent]!.indexOf(step)]!;
+      const choicePoint = this.edgeChoicePoints[parent]![this.successors[parent]!.indexOf(step)]!;
       if (choicePoint > 0) conflictSet.add(choicePoint);
     }
     return conflictSet;

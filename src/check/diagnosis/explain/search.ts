@@ -21,7 +21,7 @@ export interface HiddenStepSearchResult {
    * The candidate run. If the trace is explained, it includes all the unlogged steps that the
    * search assumed.
    */
-  readonly steps: CandidateRun;
+  readonly candidateRun: CandidateRun;
   /** The search effort used, counted in choices tried and steps visited. */
   readonly usedBudget: number;
 }
@@ -30,8 +30,8 @@ interface SearchFrame {
   readonly obligation: Obligation;
   readonly choices: Iterator<Choice>;
   readonly conflicts: Set<number>;
-  readonly mark: ReturnType<CandidateRun['mark']>;
-  readonly markBeforeFrame: ReturnType<CandidateRun['mark']>;
+  readonly undoCheckpoint: ReturnType<CandidateRun['createUndoCheckpoint']>;
+  readonly markBeforeFrame: ReturnType<CandidateRun['createUndoCheckpoint']>;
 }
 
 /**
@@ -44,25 +44,29 @@ export function searchHiddenSteps(
   options: ChoiceOptions,
   budget: number,
 ): HiddenStepSearchResult {
-  const steps = new CandidateRun(facts, lowestBallot);
-  if (steps.contradiction !== null) return { isExplained: false, steps, usedBudget: 0 };
+  const candidateRun = new CandidateRun(facts, lowestBallot);
+  if (candidateRun.contradiction !== null)
+    return { isExplained: false, candidateRun, usedBudget: 0 };
   const frames: SearchFrame[] = [];
-  const initialVisitedCount = steps.order.visitedCount;
+  const initialVisitedCount = candidateRun.order.visitedStepCount;
   let triedChoices = 0;
-  const usedBudget = (): number => steps.order.visitedCount - initialVisitedCount + triedChoices;
+  const usedBudget = (): number =>
+    candidateRun.order.visitedStepCount - initialVisitedCount + triedChoices;
   for (;;) {
-    const obligation = steps.nextObligation();
-    if (obligation === undefined) return { isExplained: true, steps, usedBudget: usedBudget() };
-    pushFrame(frames, steps, obligation, options);
+    const obligation = candidateRun.nextObligation();
+    if (obligation === undefined)
+      return { isExplained: true, candidateRun, usedBudget: usedBudget() };
+    pushFrame(frames, candidateRun, obligation, options);
     let isMet = false;
     while (!isMet) {
-      if (usedBudget() > budget) return { isExplained: undefined, steps, usedBudget: usedBudget() };
+      if (usedBudget() > budget)
+        return { isExplained: undefined, candidateRun, usedBudget: usedBudget() };
       triedChoices++;
       const frame = frames.at(-1)!;
       const choice = frame.choices.next();
       if (choice.done === true) {
-        if (!backjump(frames, steps))
-          return { isExplained: false, steps, usedBudget: usedBudget() };
+        if (!backjump(frames, candidateRun))
+          return { isExplained: false, candidateRun, usedBudget: usedBudget() };
         continue;
       }
       const failure = choice.value(frames.length);
@@ -70,7 +74,7 @@ export function searchHiddenSteps(
       if (failure === null) continue;
       for (const choicePoint of failure)
         if (choicePoint !== frames.length) frame.conflicts.add(choicePoint);
-      steps.undo(frame.mark);
+      candidateRun.undo(frame.undoCheckpoint);
     }
   }
 }
@@ -82,14 +86,14 @@ function pushFrame(
   options: ChoiceOptions,
 ): void {
   const conflicts = new Set<number>();
-  const markBeforeFrame = steps.mark();
-  steps.markMet(obligation);
+  const markBeforeFrame = steps.createUndoCheckpoint();
+  steps.markObligationMet(obligation);
   frames.push({
     obligation,
     choices: choicesFor(steps, obligation, options, conflicts),
     conflicts,
     markBeforeFrame,
-    mark: steps.mark(),
+    undoCheckpoint: steps.createUndoCheckpoint(),
   });
 }
 
@@ -102,13 +106,13 @@ function backjump(frames: SearchFrame[], steps: CandidateRun): boolean {
   steps.undo(markBeforeFrame);
   frames.pop();
   const reasons = new Set(
-    [...conflicts, obligation.decision].filter((choicePoint) => choicePoint > 0),
+    [...conflicts, obligation.choicePoint].filter((choicePoint) => choicePoint > 0),
   );
   const targetChoicePoint = Math.max(0, ...reasons);
   while (frames.length > targetChoicePoint) steps.undo(frames.pop()!.markBeforeFrame);
   if (targetChoicePoint === 0) return false;
   const targetFrame = frames.at(-1)!;
-  steps.undo(targetFrame.mark);
+  steps.undo(targetFrame.undoCheckpoint);
   for (const choicePoint of reasons)
     if (choicePoint !== targetChoicePoint) targetFrame.conflicts.add(choicePoint);
   return true;

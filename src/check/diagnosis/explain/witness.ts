@@ -58,13 +58,14 @@ export interface Witness {
  */
 export function buildWitness(steps: CandidateRun): Witness {
   const { facts } = steps;
-  const { compiled } = facts;
-  const traceBallots = Array.from({ length: compiled.ballots }, (_, index) => index + 1);
+  const { compiledTrace } = facts;
+  const traceBallots = Array.from({ length: compiledTrace.ballots }, (_, index) => index + 1);
   const ballots = [...new Set([...traceBallots, ...steps.values.keys()])].sort((a, b) => a - b);
   const rankOf = (ballot: Ballot): number => ballots.indexOf(ballot) + 1;
-  const translateEvent = (event: TraceEvent): TraceEvent => renumberEvent(compiled, rankOf, event);
+  const translateEvent = (event: TraceEvent): TraceEvent =>
+    renumberEvent(compiledTrace, rankOf, event);
   const header: TraceHeader = {
-    ...withCompleteLogging(compiled.header),
+    ...withCompleteLogging(compiledTrace.header),
     ballots: { kind: 'integer' },
     order: 'total',
     linearized: false,
@@ -78,11 +79,13 @@ export function buildWitness(steps: CandidateRun): Witness {
   const nameOf = (rank: Ballot): string =>
     rank > 0 && ballots[rank - 1] !== undefined && !Number.isInteger(ballots[rank - 1])
       ? 'of no line'
-      : compiled.names.ballot(ballots[rank - 1] ?? (rank === 0 ? 0 : compiled.ballots + 1));
+      : compiledTrace.names.ballot(
+          ballots[rank - 1] ?? (rank === 0 ? 0 : compiledTrace.ballots + 1),
+        );
   return {
-    trace: { file: compiled.trace.file, header, headerLine: 1, events, warnings: [] },
+    trace: { file: compiledTrace.trace.file, header, headerLine: 1, events, warnings: [] },
     translateEvent,
-    names: { ...compiled.names, ballot: nameOf },
+    names: { ...compiledTrace.names, ballot: nameOf },
   };
 }
 
@@ -93,14 +96,14 @@ function* witnessEvents(
   translateEvent: (event: TraceEvent) => TraceEvent,
 ): Generator<TraceEvent> {
   const { facts } = steps;
-  const { acceptors: acceptorIds, header } = facts.compiled;
+  const { acceptors: acceptorIds, header } = facts.compiledTrace;
   const eventsByStep = new Map(
     steps.eventSteps.map((step, index) => [step, facts.lines[index]!.event]),
   );
   const leaders = new Map(
     facts.lines.flatMap(({ event }) =>
       event.kind === 'prepare' || event.kind === 'accept'
-        ? [[facts.compiled.rankOf(event.ballot), event.at] as const]
+        ? [[facts.compiledTrace.rankOf(event.ballot), event.at] as const]
         : [],
     ),
   );
@@ -118,13 +121,13 @@ function* witnessEvents(
     ),
   );
   const proposals = groupByStep([...steps.proposals].map(([ballot, step]) => ({ ballot, step })));
-  for (const step of steps.order.sorted()) {
+  for (const step of steps.order.sortedSteps()) {
     const loggedEvent = eventsByStep.get(step);
-    for (const { acceptor, ballot, highest } of promises.get(step) ?? [])
+    for (const { acceptor, ballot, maxReportedBallot } of promises.get(step) ?? [])
       yield buildHiddenPromise(
         acceptorIds[acceptor]!,
         rankOf(ballot),
-        rankOf(highest),
+        rankOf(maxReportedBallot),
         castVotes[acceptor]!,
       );
     for (const { ballot } of loggedEvent === undefined ? (proposals.get(step) ?? []) : [])

@@ -39,13 +39,13 @@ export const fastProfile: CheckProfile = {
     const parts = joinParts(traces);
     if (incompleteKinds(parts.header).length === 0) return analyzeUnordered(parts, context);
     const decisionsByNode = new Map(
-      [...parts.byNode].map(([node, events]) => [node, onlyDecisions(events)]),
+      [...parts.eventsByNode].map(([node, events]) => [node, onlyDecisions(events)]),
     );
     const analysis = analyzeUnordered(
-      { ...parts, header: withoutCompleteKinds(parts.header), byNode: decisionsByNode },
+      { ...parts, header: withoutCompleteKinds(parts.header), eventsByNode: decisionsByNode },
       context,
     );
-    return markDecisionsOnly(analysis, context, [...parts.byNode.values()].flat().length);
+    return markDecisionsOnly(analysis, context, [...parts.eventsByNode.values()].flat().length);
   },
   orderedTraceOf: ({ trace }) => asLogged(trace),
 };

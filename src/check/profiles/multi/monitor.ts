@@ -45,7 +45,11 @@ export function createMultiPaxosMonitor(
   logOptions: StreamingCheckerOptions = {},
 ): Monitor {
   const { header, blindSpots } = context;
-  const checker = new StreamingChecker(header, { isEager: isLive, blindSpots, ...logOptions });
+  const checker = new StreamingChecker(header, {
+    reportsImmediately: isLive,
+    blindSpots,
+    ...logOptions,
+  });
   let bufferedEvents: TracedEvent[] | null = [];
   let fastPath: RepeatedLineFastPath | null = null;
   const bufferEvent = (event: TraceEvent, line: number): void => {
@@ -59,7 +63,7 @@ export function createMultiPaxosMonitor(
       const mayHaveViolation = checker.feed(event, line);
       if (checker.eventCount === MIN_FAST_PATH_EVENTS && !isLive)
         fastPath = new RepeatedLineFastPath(checker, bufferEvent);
-      fastPath?.learn(event, line);
+      fastPath?.registerTemplate(event, line);
       bufferEvent(event, line);
       return mayHaveViolation;
     },

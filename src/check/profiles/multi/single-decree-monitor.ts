@@ -53,7 +53,7 @@ export function createClassicDetector(
   { series }: MonitorOptions,
 ): Detector {
   const checker = new StreamingChecker(header, {
-    isEager: true,
+    reportsImmediately: true,
     blindSpots,
     ...(series && { sharedStore: stateCacheFor(series) }),
   });

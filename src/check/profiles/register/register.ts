@@ -67,8 +67,8 @@ function analyzeClientOnlyTrace(trace: Trace, context: CheckContext): Analysis {
 class RegisterRun {
   private readonly values: BallotValues;
   private readonly unattributedDecisions: ReturnType<typeof findUnattributedDecisions>;
-  private readonly uniformTraces: readonly Trace[];
-  private readonly compiled: CompiledTrace;
+  private readonly singleValueTraces: readonly Trace[];
+  private readonly compiledTrace: CompiledTrace;
   private readonly updates: RegisterUpdates;
 
   constructor(
@@ -88,17 +88,17 @@ class RegisterRun {
     );
     for (const event of this.unattributedDecisions.keys())
       this.values.unattributedDecisions.add(event);
-    this.uniformTraces = this.relabel(uniformLabel);
-    this.compiled = compileTrace({
-      ...this.uniformTraces[0]!,
-      events: this.uniformTraces.flatMap((trace) => trace.events),
+    this.singleValueTraces = this.relabel(uniformLabel);
+    this.compiledTrace = compileTrace({
+      ...this.singleValueTraces[0]!,
+      events: this.singleValueTraces.flatMap((trace) => trace.events),
     });
     const tokens = new Map(
-      events.flatMap(votesOf).map(({ ballot }) => [this.compiled.rankOf(ballot), ballot]),
+      events.flatMap(votesOf).map(({ ballot }) => [this.compiledTrace.rankOf(ballot), ballot]),
     );
     const haveSameValue = (a: Ballot, b: Ballot): boolean =>
       this.values.haveSameValue(tokens.get(a)!, tokens.get(b)!);
-    this.updates = new RegisterUpdates(this.compiled, events, haveSameValue);
+    this.updates = new RegisterUpdates(this.compiledTrace, events, haveSameValue);
   }
 
   private relabel(label: ValueLabeller): Trace[] {
@@ -107,18 +107,18 @@ class RegisterRun {
 
   analyze(): Analysis {
     const uniformAnalysis = withUnattributedDecisions(
-      analyzeRelabelled(this.uniformTraces, this.context),
+      analyzeRelabelled(this.singleValueTraces, this.context),
       this.unattributedDecisions,
     );
     const { lost, unresolved } = this.lostUpdates(uniformAnalysis);
-    const analysis = this.withImpact({ ...uniformAnalysis, unresolved }, lost);
+    const analysis = this.addSafetyImpact({ ...uniformAnalysis, unresolved }, lost);
     return {
-      ...withRegisterCoverage(analysis, this.updates.chosen.length),
+      ...withRegisterCoverage(analysis, this.updates.chosenBallots.length),
       extent: this.extentOf(analysis),
     };
   }
 
-  private withImpact(uniformAnalysis: Analysis, lostBallots: readonly Ballot[]): Analysis {
+  private addSafetyImpact(uniformAnalysis: Analysis, lostBallots: readonly Ballot[]): Analysis {
     const violation = uniformAnalysis.findings.find(isSafetyFinding);
     if (
       lostBallots.length === 0 &&
@@ -131,7 +131,7 @@ class RegisterRun {
       : this.updatesAtRisk(uniformAnalysis)) {
       const updateAnalysis = this.analyzeUpdate(update);
       if (updateAnalysis.impact === 'counterexample')
-        return { ...updateAnalysis, update: this.compiled.names.ballot(update) };
+        return { ...updateAnalysis, update: this.compiledTrace.names.ballot(update) };
       // If the trace does not show which promises a leader used, the leader may have missed the
       // update. If that would lose the update, the safety impact is unknown.
       isImpactUnknown ||=
@@ -149,21 +149,21 @@ class RegisterRun {
     lost: Ballot[];
     unresolved: UnresolvedFinding[];
   } {
-    const { chosen, finishes } = this.updates;
+    const { chosenBallots, derivesOnlyFromDecided } = this.updates;
     const lines = new Set(earlierUnresolvedFindings.map(({ finding }) => finding.line));
     const uncertainBallots = trace.events
       .filter(({ line }) => lines.has(line))
-      .flatMap(({ event }) => this.ranksIn(event));
+      .flatMap(({ event }) => this.ballotRanksOf(event));
     const unresolvedFindings = [...earlierUnresolvedFindings];
-    for (const update of this.updates.lost) {
-      const nextChosenBallot = chosen[chosen.indexOf(update) + 1]!;
+    for (const update of this.updates.ballotsWithLostUpdate) {
+      const nextChosenBallot = chosenBallots[chosenBallots.indexOf(update) + 1]!;
       if (uncertainBallots.some((ballot) => ballot >= update && ballot <= nextChosenBallot))
         continue;
-      const unloggedFinding = finishes
+      const unloggedFinding = derivesOnlyFromDecided
         ? resolveUnloggedDecision(
             [update, nextChosenBallot],
             trace,
-            this.compiled,
+            this.compiledTrace,
             this.context.blindSpots,
           )
         : undefined;
@@ -181,8 +181,8 @@ class RegisterRun {
     const updatesBefore = ({ line }: Finding): Ballot[] => {
       const highestBallot = trace.events
         .filter((tracedEvent) => tracedEvent.line <= line)
-        .reduce((ballot, { event }) => Math.max(ballot, ...this.ranksIn(event)), 0);
-      return this.updates.proposed
+        .reduce((ballot, { event }) => Math.max(ballot, ...this.ballotRanksOf(event)), 0);
+      return this.updates.proposedBallots
         .filter((ballot) => ballot <= highestBallot)
         .slice(-MAX_TRACKED_UPDATES)
         .reverse();
@@ -191,13 +191,13 @@ class RegisterRun {
     return [
       ...new Set([
         ...ballotsAtRisk.slice(0, 2 * MAX_TRACKED_UPDATES),
-        ...this.updates.proposed.slice(-MAX_TRACKED_UPDATES).reverse(),
+        ...this.updates.proposedBallots.slice(-MAX_TRACKED_UPDATES).reverse(),
       ]),
     ];
   }
 
-  private ranksIn(event: TraceEvent): Ballot[] {
-    return ballotsIn(event).map(this.compiled.rankOf);
+  private ballotRanksOf(event: TraceEvent): Ballot[] {
+    return ballotsIn(event).map(this.compiledTrace.rankOf);
   }
 
   /**
@@ -206,9 +206,9 @@ class RegisterRun {
    */
   private analyzeUpdate(update: Ballot, requireCertainty = false): Analysis {
     const ballotsWithUpdate = this.updates.ballotsContaining(update, Infinity, requireCertainty);
-    const name = this.compiled.names.ballot(update);
+    const name = this.compiledTrace.names.ballot(update);
     const label = (token: BallotToken, isFirst: boolean): string | null => {
-      const ballot = this.compiled.rankOf(token);
+      const ballot = this.compiledTrace.rankOf(token);
       if (ballot < update) return null;
       const hasUpdate = ballotsWithUpdate.has(ballot) && (isFirst || ballot !== update);
       return `${hasUpdate ? 'with' : 'without'} the update of ${name}`;
@@ -217,15 +217,15 @@ class RegisterRun {
   }
 
   private extentOf({ unresolved }: Analysis): NonNullable<Analysis['extent']> {
-    const { proposed } = this.updates;
+    const { proposedBallots } = this.updates;
     const { latestBallot } = this.context.blindSpots;
     const hasExcused = unresolved.some(({ resolution }) => resolution.excuse === 'early-slot');
     const excusedBallots = hasExcused
-      ? proposed.filter((ballot) => ballot <= this.compiled.rankOf(latestBallot!))
+      ? proposedBallots.filter((ballot) => ballot <= this.compiledTrace.rankOf(latestBallot!))
       : [];
     return {
       excused: Math.max(excusedBallots.length, Number(hasExcused)),
-      total: Math.max(proposed.length, Number(hasExcused)),
+      total: Math.max(proposedBallots.length, Number(hasExcused)),
     };
   }
 }

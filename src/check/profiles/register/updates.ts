@@ -30,17 +30,17 @@ interface AcceptorRecord {
    * Maps each ballot that the acceptor promised to the ballot of the highest vote that the promise
    * reported, or to undefined if that is unknown.
    */
-  readonly reports: Map<Ballot, Ballot | undefined>;
+  readonly reportedVoteByBallot: Map<Ballot, Ballot | undefined>;
   /** The highest ballots that the acceptor took part in, voted in, and knows to be decided. */
   highestBallot: Ballot;
-  highestVoted: Ballot;
-  decided: Ballot;
+  highestVotedBallot: Ballot;
+  highestDecidedBallot: Ballot;
 }
 
 /** Returns the ballot of the acceptor's highest vote below `ballot`. */
-const highestVoteBelow = ({ votes, highestVoted }: AcceptorRecord, ballot: Ballot): Ballot =>
-  highestVoted < ballot
-    ? highestVoted
+const highestVoteBelow = ({ votes, highestVotedBallot }: AcceptorRecord, ballot: Ballot): Ballot =>
+  highestVotedBallot < ballot
+    ? highestVotedBallot
     : [...votes.keys()].reduce(
         (highestSoFar, votedBallot) =>
           votedBallot < ballot ? Math.max(highestSoFar, votedBallot) : highestSoFar,
@@ -50,10 +50,10 @@ const highestVoteBelow = ({ votes, highestVoted }: AcceptorRecord, ballot: Ballo
 export class RegisterUpdates {
   private readonly acceptors: readonly AcceptorRecord[];
   /** Maps each ballot to the index of the first event that shows a proposal in it. */
-  private readonly proposedAt = new Map<Ballot, number>();
+  private readonly proposalIndexByBallot = new Map<Ballot, number>();
   private readonly quorumByBallot = new Map<Ballot, AcceptorSet>();
   private readonly voters = new Map<Ballot, AcceptorSet>();
-  private readonly decided = new Set<Ballot>();
+  private readonly decidedBallots = new Set<Ballot>();
   private readonly completeness: {
     readonly votes: boolean;
     readonly promises: boolean;
@@ -63,55 +63,59 @@ export class RegisterUpdates {
    * True if leaders derive new values only from decided values. A leader that finds an undecided
    * value first proposes that value again.
    */
-  readonly finishes: boolean;
+  readonly derivesOnlyFromDecided: boolean;
   /** The ballots that proposed a value, in ascending order. */
-  readonly proposed: readonly Ballot[];
+  readonly proposedBallots: readonly Ballot[];
   private readonly indexByBallot: ReadonlyMap<Ballot, number>;
 
   /** `events` must respect each node's order, and the total order if the trace has one. */
   constructor(
-    private readonly compiled: CompiledTrace,
+    private readonly compiledTrace: CompiledTrace,
     events: readonly TraceEvent[],
     private readonly haveSameValue: (a: Ballot, b: Ballot) => boolean,
   ) {
-    this.acceptors = compiled.acceptors.map((): AcceptorRecord => ({
+    this.acceptors = compiledTrace.acceptors.map((): AcceptorRecord => ({
       votes: new Map(),
-      reports: new Map(),
+      reportedVoteByBallot: new Map(),
       highestBallot: NO_BALLOT,
-      highestVoted: NO_BALLOT,
-      decided: NO_BALLOT,
+      highestVotedBallot: NO_BALLOT,
+      highestDecidedBallot: NO_BALLOT,
     }));
-    const { finishes = false, complete } = compiled.header;
-    this.finishes = finishes && complete.includes('decided');
+    const { finishes = false, complete } = compiledTrace.header;
+    this.derivesOnlyFromDecided = finishes && complete.includes('decided');
     this.completeness = {
-      votes: compiled.isComplete('accepted'),
-      promises: compiled.isComplete('promise'),
-      order: compiled.header.order === 'total' && compiled.isInOrder,
+      votes: compiledTrace.isComplete('accepted'),
+      promises: compiledTrace.isComplete('promise'),
+      order: compiledTrace.header.order === 'total' && compiledTrace.isInOrder,
     };
     for (const [at, event] of events.entries()) this.recordEvent(event, at);
-    this.proposed = distinct(this.proposedAt.keys());
-    this.indexByBallot = new Map(this.proposed.map((ballot, at) => [ballot, at]));
+    this.proposedBallots = distinct(this.proposalIndexByBallot.keys());
+    this.indexByBallot = new Map(this.proposedBallots.map((ballot, at) => [ballot, at]));
   }
 
   private recordEvent(event: TraceEvent, index: number): void {
-    const { rankOf, acceptors, quorums } = this.compiled;
+    const { rankOf, acceptors, quorums } = this.compiledTrace;
     const acceptor = acceptors.indexOf(event.at);
 
     if (event.kind === 'promise') {
       const ballot = rankOf(event.ballot);
       const record = this.acceptors[acceptor]!;
       // A leader cannot have used a promise that was sent after its proposal.
-      if (this.completeness.order && this.proposedAt.has(ballot) && !record.reports.has(ballot))
-        record.reports.set(ballot, Infinity);
-      const inferredReport = this.finishes
-        ? record.decided
+      if (
+        this.completeness.order &&
+        this.proposalIndexByBallot.has(ballot) &&
+        !record.reportedVoteByBallot.has(ballot)
+      )
+        record.reportedVoteByBallot.set(ballot, Infinity);
+      const inferredReport = this.derivesOnlyFromDecided
+        ? record.highestDecidedBallot
         : this.completeness.votes
           ? highestVoteBelow(record, ballot)
           : undefined;
-      if (!record.reports.has(ballot))
-        record.reports.set(
+      if (!record.reportedVoteByBallot.has(ballot))
+        record.reportedVoteByBallot.set(
           ballot,
-          event.votes === undefined || this.finishes
+          event.votes === undefined || this.derivesOnlyFromDecided
             ? inferredReport
             : Math.max(NO_BALLOT, ...event.votes.map((vote) => rankOf(vote.ballot))),
         );
@@ -126,33 +130,34 @@ export class RegisterUpdates {
     )
       return;
     const ballot = rankOf(event.ballot);
-    if (!this.proposedAt.has(ballot)) this.proposedAt.set(ballot, index);
+    if (!this.proposalIndexByBallot.has(ballot)) this.proposalIndexByBallot.set(ballot, index);
     if (event.kind === 'accept' && event.quorum !== undefined)
       this.quorumByBallot.set(
         ballot,
         event.quorum.reduce((set, id) => set | (1 << acceptors.indexOf(id)), 0),
       );
     if (event.kind === 'decided' || event.kind === 'chosen') {
-      this.decided.add(ballot);
+      this.decidedBallots.add(ballot);
       const record = this.acceptors[acceptor];
-      if (record !== undefined) record.decided = Math.max(record.decided, ballot);
+      if (record !== undefined)
+        record.highestDecidedBallot = Math.max(record.highestDecidedBallot, ballot);
     }
     if (event.kind !== 'accepted') return;
     const record = this.acceptors[acceptor]!;
     if (!record.votes.has(ballot))
       record.votes.set(ballot, { eventIndex: index, priorBallot: record.highestBallot });
-    [record.highestBallot, record.highestVoted] = [
+    [record.highestBallot, record.highestVotedBallot] = [
       Math.max(record.highestBallot, ballot),
-      Math.max(record.highestVoted, ballot),
+      Math.max(record.highestVotedBallot, ballot),
     ];
     const voters = (this.voters.get(ballot) ?? 0) | (1 << acceptor);
     this.voters.set(ballot, voters);
-    if (includesQuorum(quorums.phase2, voters)) this.decided.add(ballot);
+    if (includesQuorum(quorums.phase2, voters)) this.decidedBallots.add(ballot);
   }
 
   /** The ballots that were chosen or that some node considered chosen, in ascending order. */
-  get chosen(): Ballot[] {
-    return distinct(this.decided);
+  get chosenBallots(): Ballot[] {
+    return distinct(this.decidedBallots);
   }
 
   /**
@@ -168,10 +173,10 @@ export class RegisterUpdates {
     const ballotsWithoutUpdate = new Set([NO_BALLOT]);
     for (
       let index = this.indexByBallot.get(update)! + 1;
-      index < this.proposed.length && this.proposed[index]! <= upTo;
+      index < this.proposedBallots.length && this.proposedBallots[index]! <= upTo;
       index++
     ) {
-      const ballot = this.proposed[index]!;
+      const ballot = this.proposedBallots[index]!;
       (this.canDeriveFrom(ballot, ballotsWithUpdate) &&
       !(requireCertainty && this.canDeriveFrom(ballot, ballotsWithoutUpdate))
         ? ballotsWithUpdate
@@ -185,12 +190,12 @@ export class RegisterUpdates {
    * The chosen ballots whose update was lost: the next chosen value cannot have been derived from
    * it.
    */
-  get lost(): Ballot[] {
-    const { chosen } = this;
-    return chosen.filter(
+  get ballotsWithLostUpdate(): Ballot[] {
+    const { chosenBallots } = this;
+    return chosenBallots.filter(
       (ballot, index) =>
-        index + 1 < chosen.length &&
-        !this.ballotsContaining(ballot, chosen[index + 1]).has(chosen[index + 1]!),
+        index + 1 < chosenBallots.length &&
+        !this.ballotsContaining(ballot, chosenBallots[index + 1]).has(chosenBallots[index + 1]!),
     );
   }
 
@@ -203,15 +208,16 @@ export class RegisterUpdates {
     const quorum = this.quorumByBallot.get(ballot) ?? -1;
     for (const origin of origins) {
       if (origin >= ballot) continue;
-      if (this.finishes && origin !== NO_BALLOT && this.haveSameValue(origin, ballot)) return true;
+      if (this.derivesOnlyFromDecided && origin !== NO_BALLOT && this.haveSameValue(origin, ballot))
+        return true;
       let [acceptorsNotAboveOrigin, acceptorsReportingOrigin] = [0, 0];
       for (const [acceptor, record] of this.acceptors.entries()) {
         if (((quorum >>> acceptor) & 1) === 0) continue;
-        const report = record.reports.get(ballot);
+        const report = record.reportedVoteByBallot.get(ballot);
         if (report !== undefined) {
           if (report <= origin) acceptorsNotAboveOrigin |= 1 << acceptor;
           if (report === origin) acceptorsReportingOrigin |= 1 << acceptor;
-        } else if (record.reports.has(ballot) || !this.completeness.promises) {
+        } else if (record.reportedVoteByBallot.has(ballot) || !this.completeness.promises) {
           acceptorsNotAboveOrigin |= 1 << acceptor;
           const vote = record.votes.get(origin);
           if (
@@ -223,7 +229,7 @@ export class RegisterUpdates {
         }
       }
       if (
-        includesQuorum(this.compiled.quorums.phase1, acceptorsNotAboveOrigin) &&
+        includesQuorum(this.compiledTrace.quorums.phase1, acceptorsNotAboveOrigin) &&
         (acceptorsNotAboveOrigin & acceptorsReportingOrigin) !== 0
       )
         return true;
@@ -238,7 +244,7 @@ export class RegisterUpdates {
   private canPrecedePromise({ priorBallot, eventIndex }: CastVote, ballot: Ballot): boolean {
     return (
       priorBallot < ballot &&
-      (!this.completeness.order || eventIndex < this.proposedAt.get(ballot)!)
+      (!this.completeness.order || eventIndex < this.proposalIndexByBallot.get(ballot)!)
     );
   }
 }

@@ -34,16 +34,26 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
     node.lastPromise.ballot === ballot && node.lastPromise.to !== ''
       ? node.lastPromise.to
       : undefined;
-  const isFreshNode = node.log.length === 0 && node.promised === checkerState.initialBallot;
-  checkerState.checkRule(promiseIsHighest, { ballot, promised: node.promised }, event, () => ({
-    expected: 'no promise below an earlier one',
-    got: describePromise(),
-  }));
+  const isFreshNode = node.log.length === 0 && node.promisedBallot === checkerState.initialBallot;
+  checkerState.checkRule(
+    promiseIsHighest,
+    { ballot, promised: node.promisedBallot },
+    event,
+    () => ({
+      expected: 'no promise below an earlier one',
+      got: describePromise(),
+    }),
+  );
   if (to !== '')
-    checkerState.checkRule(onePromisePerBallot, { to, before: previousLeader }, event, () => ({
-      expected: `a promise to ${previousLeader ?? 'one leader'}, or none`,
-      got: `${describePromise()} to ${to}`,
-    }));
+    checkerState.checkRule(
+      onePromisePerBallot,
+      { leaderId: to, previousLeaderId: previousLeader },
+      event,
+      () => ({
+        expected: `a promise to ${previousLeader ?? 'one leader'}, or none`,
+        got: `${describePromise()} to ${to}`,
+      }),
+    );
   if (event.last !== undefined) {
     const isReportAccurate = checkerState.checkRule(
       promiseReportsLog,
@@ -60,15 +70,15 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
     // about its replicated log.
     if (
       !isReportAccurate &&
-      (checkerState.wasUnresolved || !checkerState.seenKinds.has('accepted'))
+      (checkerState.isLastFindingUnresolved || !checkerState.seenKinds.has('accepted'))
     )
       node.log = checkerState.logEndingAt(reportedEnd, node.log);
   }
-  if (ballot >= node.promised) {
-    node.promised = ballot;
+  if (ballot >= node.promisedBallot) {
+    node.promisedBallot = ballot;
     node.lastPromise = { ballot, to: previousLeader ?? to };
   }
-  checkerState.ballots.of(ballot).promises.set(`${event.at} ${to}`, {
+  checkerState.ballots.stateOf(ballot).promises.set(`${event.at} ${to}`, {
     node: event.at,
     to,
     last: reportedEnd,
@@ -79,25 +89,30 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
 export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEvent): void {
   const { stamp, rankOf } = checkerState.symbols;
   const node = checkerState.node(event.at);
-  const ballotState = checkerState.ballots.of(rankOf(event.ballot));
+  const ballotState = checkerState.ballots.stateOf(rankOf(event.ballot));
   const [upto, { ballot }] = [Number(event.upto), ballotState];
   const describeVote = (): string =>
     `a vote in ${checkerState.formatBallot(ballot)} for ${upto} entries`;
-  checkerState.checkRule(voteKeepsPromise, { ballot, promised: node.promised }, event, () => ({
-    expected: `no vote below ${checkerState.formatBallot(node.promised)}`,
-    got: describeVote(),
-  }));
-  node.promised = Math.max(node.promised, ballot);
+  checkerState.checkRule(
+    voteKeepsPromise,
+    { ballot, promised: node.promisedBallot },
+    event,
+    () => ({
+      expected: `no vote below ${checkerState.formatBallot(node.promisedBallot)}`,
+      got: describeVote(),
+    }),
+  );
+  node.promisedBallot = Math.max(node.promisedBallot, ballot);
   if (!checkerState.seenKinds.has('accept')) inferLeaderLog(checkerState, ballotState, upto);
   if (
     !checkerState.checkRule(
       voteHasAccept,
-      { upto, log: ballotState.log && { runs: [], length: ballotState.log.length } },
+      { votedLength: upto, log: ballotState.log && { runs: [], length: ballotState.log.length } },
       event,
       () => ({ expected: 'a vote for what the leader has', got: describeVote() }),
     )
   ) {
-    if (!checkerState.wasUnresolved) {
+    if (!checkerState.isLastFindingUnresolved) {
       recordUnknownEntries(checkerState, event, ballotState);
       return;
     }
@@ -117,7 +132,7 @@ export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEv
     : stamp === 'entry'
       ? 0
       : commonPrefixLength(...toComparableLogs(node.log, ballotState.log!));
-  checkerState.checkRule(voteKeepsLog, { length, kept: requiredLength }, event, () => ({
+  checkerState.checkRule(voteKeepsLog, { length, requiredLength }, event, () => ({
     expected: `a log of at least ${requiredLength} entries`,
     got: `${describeVote()}, with a log of ${length}`,
     because: [checkerState.chosen.line],
@@ -146,7 +161,11 @@ function recordUnknownEntries(
   const node = checkerState.node(event.at);
   const upto = Number(event.upto);
   node.log = {
-    ...checkerState.logs.ledBy(ballotState.ballot, logPrefix(ballotState.log ?? node.log, upto), 2),
+    ...checkerState.logs.createLeaderLog(
+      ballotState.ballot,
+      logPrefix(ballotState.log ?? node.log, upto),
+      2,
+    ),
     length: upto,
   };
   node.followedBallot = ballotState.ballot;
@@ -155,12 +174,12 @@ function recordUnknownEntries(
 
 export function onRestart(checkerState: WholeLogCheckerState, event: RestartEvent): void {
   const { symbols, logs } = checkerState;
-  const reportedLog = event.log && logs.fromEnds(event.log.map(symbols.endOf));
+  const reportedLog = event.log && logs.fromBallotEnds(event.log.map(symbols.endOf));
   const node = checkerState.node(event.at, reportedLog);
   const log = reportedLog ?? node.log;
   const recoveredBallot =
     event.promised === undefined
-      ? node.promised
+      ? node.promisedBallot
       : Array.isArray(event.promised) && event.promised.length === 0
         ? NO_BALLOT
         : symbols.rankOf(event.promised);
@@ -169,20 +188,20 @@ export function onRestart(checkerState: WholeLogCheckerState, event: RestartEven
     restartRemembersLog,
     {
       log: recoveredLog,
-      voted: votedLog,
+      votedLog,
       end: endOfSharedLog(log, symbols.stamp),
-      votedEnd: endOfSharedLog(node.votedPrefix, symbols.stamp),
+      votedLogEnd: endOfSharedLog(node.votedPrefix, symbols.stamp),
       promised: recoveredBallot,
-      before: node.promised,
+      promiseBeforeCrash: node.promisedBallot,
     },
     event,
     () => ({
       expected: 'what it had promised and voted for',
       got: 'less of it',
-      isDefinite: recoveredBallot < node.promised,
+      isDefinite: recoveredBallot < node.promisedBallot,
     }),
   );
   node.log = log;
   node.votedPrefix = logPrefix(node.votedPrefix, commonPrefixLength(votedLog, recoveredLog));
-  node.promised = recoveredBallot;
+  node.promisedBallot = recoveredBallot;
 }

@@ -27,23 +27,23 @@ it('finds the longest chosen log and the leaders that lack it, as a scan of all 
       const ledBallots = () => [...ballotStates.all].filter(({ log }) => log !== undefined);
       for (const [index, step] of stepList.entries()) {
         if ('ballot' in step) {
-          const ballotState = ballotStates.of(step.ballot);
+          const ballotState = ballotStates.stateOf(step.ballot);
           if (ballotState.log !== undefined) continue;
           const lowerBallots = ledBallots().filter(({ ballot }) => ballot < step.ballot);
           const lengths = lowerBallots.map(({ chosenLength }) => chosenLength);
-          expect(ballotStates.chosenBelow(step.ballot)?.log.length ?? 0).toBe(
+          expect(ballotStates.longestChosenLogBelow(step.ballot)?.log.length ?? 0).toBe(
             Math.max(0, ...lengths),
           );
-          const log = logs.ledBy(
+          const log = logs.createLeaderLog(
             step.ballot,
-            lowerBallots[step.from % lowerBallots.length]?.log ?? logs.empty,
+            lowerBallots[step.from % lowerBallots.length]?.log ?? logs.emptyLog,
           );
           ballotStates.startLeader(ballotState, 'n1', { ...log, length: log.length + step.writes });
         } else {
           const ballotState = ledBallots()[step.choose % ledBallots().length];
           if (ballotState === undefined || ballotState.log!.length <= ballotState.chosenLength)
             continue;
-          const log = ballotStates.choose(
+          const log = ballotStates.recordChosenLog(
             ballotState,
             Math.min(ballotState.log!.length, ballotState.chosenLength + step.more),
             index,

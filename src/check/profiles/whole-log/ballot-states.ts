@@ -1,6 +1,6 @@
 /** Tracks the state of each ballot of a whole-log protocol, and the longest chosen logs. */
 import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
-import { commonPrefixLength as inCommon } from '../../../../model/whole-log/whole-log.js';
+import { commonPrefixLength as modelCommonPrefixLength } from '../../../../model/whole-log/whole-log.js';
 import type { Ballot } from '../../../../model/types.js';
 import { NO_BALLOT } from '../../../../model/types.js';
 import type { SharedLog } from './shared-log.js';
@@ -25,14 +25,14 @@ export interface BallotState {
   /** The number of entries that a quorum has voted for. */
   chosenLength: number;
   /** The log of a second leader in the same ballot. It exists only after a violation. */
-  rivalLog?: SharedLog;
+  secondLeaderLog?: SharedLog;
   /**
    * These three fields cache the comparison of this ballot's log with the logs of higher ballots'
    * leaders. `comparedLeaderCount` counts the leaders considered so far. `mostDivergentLog` is the
    * log that shares the fewest entries with this ballot's log, and `commonPrefixLength` is that
    * number of entries.
    */
-  comparedLeaders: number;
+  comparedLeaderCount: number;
   commonPrefixLength: number;
   mostDivergentLog?: SharedLog;
 }
@@ -49,38 +49,38 @@ export interface ChosenLog {
 export class BallotStates {
   /** The highest ballot that has a leader. */
   highestLedBallot = NO_BALLOT;
-  private readonly byBallot = new Map<Ballot, BallotState>();
+  private readonly stateByBallot = new Map<Ballot, BallotState>();
   /** The ballots that have a leader, in the order of their first `accept`. */
-  private readonly ledBallots: BallotState[] = [];
+  private readonly ballotsWithLeader: BallotState[] = [];
   /** The longest chosen logs, sorted by ballot. Each is longer than those of all lower ballots. */
-  private readonly longestChosen: (ChosenLog & { readonly ballot: Ballot })[] = [];
+  private readonly longestChosenLogs: (ChosenLog & { readonly ballot: Ballot })[] = [];
 
-  of(ballot: Ballot): BallotState {
-    const ballotState = this.byBallot.get(ballot) ?? {
+  stateOf(ballot: Ballot): BallotState {
+    const ballotState = this.stateByBallot.get(ballot) ?? {
       ballot,
       promises: new Map<string, ReceivedPromise>(),
       votes: new Map<string, number>(),
       chosenLength: 0,
-      comparedLeaders: 0,
+      comparedLeaderCount: 0,
       commonPrefixLength: Infinity,
     };
-    this.byBallot.set(ballot, ballotState);
+    this.stateByBallot.set(ballot, ballotState);
     return ballotState;
   }
 
   get all(): IterableIterator<BallotState> {
-    return this.byBallot.values();
+    return this.stateByBallot.values();
   }
 
   /** Records a ballot's leader and initial log. `leader` is undefined if it is unknown. */
   startLeader(ballotState: BallotState, leader: string | undefined, log: SharedLog): void {
     ballotState.log = log;
     if (leader !== undefined) ballotState.leader = leader;
-    this.ledBallots.push(ballotState);
+    this.ballotsWithLeader.push(ballotState);
     // If this ballot is the highest so far, no earlier leader has a higher ballot, so none needs to
     // be compared with it.
     if (ballotState.ballot > this.highestLedBallot)
-      ballotState.comparedLeaders = this.ledBallots.length;
+      ballotState.comparedLeaderCount = this.ballotsWithLeader.length;
     this.highestLedBallot = Math.max(this.highestLedBallot, ballotState.ballot);
   }
 
@@ -89,29 +89,30 @@ export class BallotStates {
    * longest contains all the others, so a new leader's log needs only this one comparison. If they
    * disagree, a violation has already been reported.
    */
-  chosenBelow(ballot: Ballot): ChosenLog | undefined {
-    return this.longestChosen[this.countChosenBelow(ballot) - 1];
+  longestChosenLogBelow(ballot: Ballot): ChosenLog | undefined {
+    return this.longestChosenLogs[this.countChosenBelow(ballot) - 1];
   }
 
   /** Returns the number of entries in `longestChosenLogs` whose ballot is below `ballot`. */
   private countChosenBelow(ballot: Ballot): number {
-    let [low, high] = [0, this.longestChosen.length];
+    let [low, high] = [0, this.longestChosenLogs.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (this.longestChosen[middle]!.ballot < ballot) low = middle + 1;
+      if (this.longestChosenLogs[middle]!.ballot < ballot) low = middle + 1;
       else high = middle;
     }
     return low;
   }
 
-  choose(ballotState: BallotState, length: number, line: number): SharedLog {
+  recordChosenLog(ballotState: BallotState, length: number, line: number): SharedLog {
     ballotState.chosenLength = length;
     const log = logPrefix(ballotState.log!, length);
     const index = this.countChosenBelow(ballotState.ballot);
-    if ((this.longestChosen[index - 1]?.log.length ?? 0) >= length) return log;
+    if ((this.longestChosenLogs[index - 1]?.log.length ?? 0) >= length) return log;
     let end = index;
-    while (end < this.longestChosen.length && this.longestChosen[end]!.log.length <= length) end++;
-    this.longestChosen.splice(index, end - index, { ballot: ballotState.ballot, log, line });
+    while (end < this.longestChosenLogs.length && this.longestChosenLogs[end]!.log.length <= length)
+      end++;
+    this.longestChosenLogs.splice(index, end - index, { ballot: ballotState.ballot, log, line });
     return log;
   }
 
@@ -123,10 +124,16 @@ export class BallotStates {
   findLeaderLackingChosen(ballotState: BallotState): SharedLog | undefined {
     if (ballotState.ballot >= this.highestLedBallot) return undefined;
     const unboundedLog = { last: ballotState.log!.last, length: Infinity };
-    for (; ballotState.comparedLeaders < this.ledBallots.length; ballotState.comparedLeaders++) {
-      const { ballot, log } = this.ledBallots[ballotState.comparedLeaders]!;
+    for (
+      ;
+      ballotState.comparedLeaderCount < this.ballotsWithLeader.length;
+      ballotState.comparedLeaderCount++
+    ) {
+      const { ballot, log } = this.ballotsWithLeader[ballotState.comparedLeaderCount]!;
       const commonPrefixLength =
-        ballot > ballotState.ballot ? inCommon(...toComparableLogs(unboundedLog, log!)) : Infinity;
+        ballot > ballotState.ballot
+          ? modelCommonPrefixLength(...toComparableLogs(unboundedLog, log!))
+          : Infinity;
       if (commonPrefixLength < ballotState.commonPrefixLength) {
         ballotState.commonPrefixLength = commonPrefixLength;
         ballotState.mostDivergentLog = log!;

@@ -24,7 +24,7 @@ const IMPACT_RANK: Readonly<Record<WholeLogImpact['kind'], number>> = {
 
 interface FindingImpact {
   readonly finding: WholeLogFinding;
-  readonly cost: WholeLogImpact;
+  readonly safetyImpact: WholeLogImpact;
 }
 
 const PROMISE_RULES: ReadonlySet<string> = new Set([
@@ -44,7 +44,7 @@ export class WholeLogChecker {
   private readonly classifier: WholeLogClassifier;
   private readonly impactBudget: ImpactSearchBudget;
   private readonly impacts: FindingImpact[] = [];
-  private assessedCount = 0;
+  private assessedFindingCount = 0;
   /** For nodes that restarted without logging their recovered promise: the ballot that they had promised. */
   private readonly unreportedRestarts = new Map<string, number>();
   private longestLogLength = 0;
@@ -80,15 +80,15 @@ export class WholeLogChecker {
     if (event.kind === 'restart' && event.promised !== undefined)
       this.unreportedRestarts.delete(event.at);
     else if (event.kind === 'restart')
-      this.unreportedRestarts.set(event.at, checkerState.node(event.at).promised);
-    const finding = checkerState.findings[this.assessedCount];
+      this.unreportedRestarts.set(event.at, checkerState.node(event.at).promisedBallot);
+    const finding = checkerState.findings[this.assessedFindingCount];
     if (finding === undefined) return mayConfirm;
-    this.assessedCount = checkerState.findings.length;
+    this.assessedFindingCount = checkerState.findings.length;
     if (
       finding.severity !== 'consensus' &&
-      !this.impacts.some(({ cost }) => cost.kind === 'disagreement')
+      !this.impacts.some(({ safetyImpact }) => safetyImpact.kind === 'disagreement')
     )
-      this.impacts.push({ finding, cost: this.impactOf(finding, event) });
+      this.impacts.push({ finding, safetyImpact: this.impactOf(finding, event) });
     return true;
   }
 
@@ -97,7 +97,7 @@ export class WholeLogChecker {
     const safetyImpact = findImpactAt(this.checkerState, event, this.impactBudget);
     const mayHaveForgotten =
       PROMISE_RULES.has(rule) &&
-      this.unreportedRestarts.get(event.at) === this.checkerState.node(event.at).promised;
+      this.unreportedRestarts.get(event.at) === this.checkerState.node(event.at).promisedBallot;
     return safetyImpact.kind === 'none' && mayHaveForgotten ? AMNESIA_IMPACT : safetyImpact;
   }
 
@@ -106,7 +106,7 @@ export class WholeLogChecker {
    * `completeUpTo`; the lists of causes are minimized only for findings up to that line.
    */
   analyze(trace: Trace, completeUpTo = Infinity): Analysis {
-    const { seenKinds, exercised: exercisedSoFar } = this.checkerState;
+    const { seenKinds, ruleCoverage: exercisedSoFar } = this.checkerState;
     const { definite: findings, unresolved } = this.classifier.finish(
       confirmedFindings(this.checkerState),
     );
@@ -122,7 +122,7 @@ export class WholeLogChecker {
       .reduce<FindingImpact | undefined>(
         (worstSoFar, candidate) =>
           worstSoFar !== undefined &&
-          IMPACT_RANK[worstSoFar.cost.kind] >= IMPACT_RANK[candidate.cost.kind]
+          IMPACT_RANK[worstSoFar.safetyImpact.kind] >= IMPACT_RANK[candidate.safetyImpact.kind]
             ? worstSoFar
             : candidate,
         undefined,
@@ -155,7 +155,7 @@ export class WholeLogChecker {
 
       impact:
         consensusViolation === undefined
-          ? impactOfSearch(worstImpact?.cost.kind)
+          ? impactOfSearch(worstImpact?.safetyImpact.kind)
           : 'counterexample',
       unresolved: unresolved.map((entry) => ({
         ...entry,
@@ -175,7 +175,10 @@ export class WholeLogChecker {
 
       unexplained: new Map(),
       ...(worstImpact !== undefined && {
-        whole: { finding: reportedFindings.get(worstImpact.finding)!, cost: worstImpact.cost },
+        whole: {
+          finding: reportedFindings.get(worstImpact.finding)!,
+          cost: worstImpact.safetyImpact,
+        },
       }),
     };
   }

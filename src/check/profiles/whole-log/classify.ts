@@ -62,13 +62,13 @@ export class WholeLogClassifier {
    * The first finding of each group of findings that missing events may explain. Findings are
    * grouped by rule and by the events that may be missing.
    */
-  private readonly groups = new Map<string, UnresolvedWholeLogFinding>();
+  private readonly unresolvedFindingGroups = new Map<string, UnresolvedWholeLogFinding>();
   /**
    * For each finding that missing events cannot explain so far, a function that classifies it
    * again. These run at the end of the trace, when all places where events may be missing are
    * known.
    */
-  private readonly retries = new Map<WholeLogFinding, () => Resolution | undefined>();
+  private readonly reclassifiers = new Map<WholeLogFinding, () => Resolution | undefined>();
   /**
    * The places where events may have gone unlogged since the nodes' replicated logs were last known
    * with certainty. Events missing before the start of a log file are tracked separately.
@@ -77,7 +77,7 @@ export class WholeLogClassifier {
   /** The nodes that have lost log lines and have not voted for a leader's whole log since then. */
   private readonly nodesAfterGap = new Set<string>();
   private wereLogsFixed = false;
-  private readonly progress = new VoteProgress();
+  private readonly voteProgress = new VoteProgress();
   private readonly firstAccepts = new Map<BallotState, TracedEvent>();
   private readonly prepares = new Map<BallotState, TracedEvent>();
 
@@ -97,7 +97,7 @@ export class WholeLogClassifier {
     tracedEvent: TracedEvent,
     countedAcceptors: AcceptorSet,
   ): boolean {
-    if (!this.blindSpots.mayExist) return false;
+    if (!this.blindSpots.mayLackEvents) return false;
     const resolveAgain = this.prerequisiteTest(finding, tracedEvent, countedAcceptors);
     const prerequisiteResolution = resolveAgain();
     const isProvisional =
@@ -108,14 +108,14 @@ export class WholeLogClassifier {
       (isProvisional ? undefined : prerequisiteResolution) ??
       this.resolveByLogContents(finding, tracedEvent);
     if (resolution === undefined) {
-      if (this.retries.size <= this.checkerState.findings.length)
-        this.retries.set(finding, resolveAgain);
+      if (this.reclassifiers.size <= this.checkerState.findings.length)
+        this.reclassifiers.set(finding, resolveAgain);
       return false;
     }
     if (finding.missingKinds.length === 0) this.addPendingBlindSpots(resolution.blindSpots);
     const key = JSON.stringify([finding.rule, finding.missingKinds, resolution]);
-    const existingGroup = this.groups.get(key);
-    this.groups.set(key, {
+    const existingGroup = this.unresolvedFindingGroups.get(key);
+    this.unresolvedFindingGroups.set(key, {
       finding: existingGroup?.finding ?? finding,
       resolution,
       count: (existingGroup?.count ?? 0) + 1,
@@ -134,7 +134,7 @@ export class WholeLogClassifier {
     const { kind } = tracedEvent.event;
     const nodesWithHigherPromise = new Set(
       [...checkerState.nodes]
-        .filter(([, node]) => node.promised > (ballotState?.ballot ?? Infinity))
+        .filter(([, node]) => node.promisedBallot > (ballotState?.ballot ?? Infinity))
         .map(([id]) => id),
     );
     const hasEnded = (node: string): boolean =>
@@ -148,7 +148,7 @@ export class WholeLogClassifier {
           .filter(({ to }) => to === '' || to === tracedEvent.event.at)
           .map(({ node }) => node),
       ),
-      caughtUp: this.progress.caughtUp(),
+      caughtUp: this.voteProgress.caughtUpNodes(),
       hasLed: ballotState !== undefined && this.firstAccepts.has(ballotState),
       after: kind === 'accept' ? this.prepares.get(ballotState!) : undefined,
       fitsAfterEnd: (node: string) =>
@@ -163,7 +163,7 @@ export class WholeLogClassifier {
 
   private ballotStateOf({ event }: TracedEvent): BallotState | undefined {
     return 'ballot' in event
-      ? this.checkerState.ballots.of(this.checkerState.symbols.rankOf(event.ballot))
+      ? this.checkerState.ballots.stateOf(this.checkerState.symbols.rankOf(event.ballot))
       : undefined;
   }
 
@@ -214,7 +214,7 @@ export class WholeLogClassifier {
   }
 
   get areLogsUncertain(): boolean {
-    return this.blindSpots.mayExist && this.relevantBlindSpots().length > 0;
+    return this.blindSpots.mayLackEvents && this.relevantBlindSpots().length > 0;
   }
 
   private addPendingBlindSpots(newBlindSpots: readonly BlindSpot[]): void {
@@ -231,7 +231,7 @@ export class WholeLogClassifier {
   /** Updates the classifier's state. Call it after each event has been checked. */
   afterEvent(tracedEvent: TracedEvent): void {
     const { event } = tracedEvent;
-    this.progress.record(event);
+    this.voteProgress.record(event);
     if (event.kind === 'lost') {
       this.addPendingBlindSpots(this.blindSpots.describeGaps(event.at));
       this.nodesAfterGap.add(event.at);
@@ -244,7 +244,7 @@ export class WholeLogClassifier {
       return;
     const ballotState = this.ballotStateOf(tracedEvent)!;
     if (Number(event.upto) >= (ballotState.log?.length ?? 0)) this.nodesAfterGap.delete(event.at);
-    if (!this.fixesLogs(ballotState)) return;
+    if (!this.determinesAllNodeLogs(ballotState)) return;
     this.wereLogsFixed = true;
     this.pendingBlindSpots.clear();
   }
@@ -252,7 +252,7 @@ export class WholeLogClassifier {
   private recordFirstAccept(ballotState: BallotState, tracedEvent: TracedEvent): void {
     this.firstAccepts.set(ballotState, tracedEvent);
     const { symbols } = this.checkerState;
-    if (symbols.stamp === 'entry' || 'last' in tracedEvent.event || !this.blindSpots.mayExist)
+    if (symbols.stamp === 'entry' || 'last' in tracedEvent.event || !this.blindSpots.mayLackEvents)
       return;
     // The leader's event does not say which log it adopted, and an unlogged promise may have
     // reported a more up-to-date log than the logged promises did.
@@ -269,8 +269,8 @@ export class WholeLogClassifier {
     }
   }
 
-  private fixesLogs(ballotState: BallotState): boolean {
-    const { symbols, nodes, chosen, believedChosen } = this.checkerState;
+  private determinesAllNodeLogs(ballotState: BallotState): boolean {
+    const { symbols, nodes, chosen, claimedChosenLog } = this.checkerState;
     const firstAccept = this.firstAccepts.get(ballotState)?.event;
     if (firstAccept?.kind !== 'accept' || ballotState.log === undefined) return false;
     const hasNewEntries = (id: string): boolean =>
@@ -279,7 +279,7 @@ export class WholeLogClassifier {
       (ballotState.votes.get(id) ?? 0) > Number(firstAccept.upto);
     return (
       symbols.acceptors.every(hasNewEntries) &&
-      [chosen, believedChosen].every(({ log }) =>
+      [chosen, claimedChosenLog].every(({ log }) =>
         isLogPrefixOf(...toComparableLogs(log, ballotState.log!)),
       )
     );
@@ -295,7 +295,9 @@ export class WholeLogClassifier {
     unresolved: UnresolvedFinding[];
   } {
     const { seenKinds } = this.checkerState;
-    const unresolvedFindings: UnresolvedFinding[] = [...this.groups.values()].filter(
+    const unresolvedFindings: UnresolvedFinding[] = [
+      ...this.unresolvedFindingGroups.values(),
+    ].filter(
       ({ finding: { missingKinds } }) =>
         missingKinds.length === 0 || missingKinds.some((kind) => seenKinds.has(kind)),
     );
@@ -305,7 +307,7 @@ export class WholeLogClassifier {
       const comparesContents =
         LOG_CONTENT_RULES.has(finding.rule) && !this.checkerState.definiteFindings.has(finding);
       const resolution =
-        this.retries.get(finding)?.() ?? (comparesContents ? inheritedResolution : undefined);
+        this.reclassifiers.get(finding)?.() ?? (comparesContents ? inheritedResolution : undefined);
       if (resolution === undefined) definiteFindings.push(finding);
       else unresolvedFindings.push({ finding, resolution, count: 1 });
       if (resolution !== undefined)

@@ -19,7 +19,7 @@ import { checkLeaderLength } from './lengths.js';
 
 export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent): void {
   const { ballots, logs, symbols } = checkerState;
-  const ballotState = ballots.of(symbols.rankOf(event.ballot));
+  const ballotState = ballots.stateOf(symbols.rankOf(event.ballot));
   const node = checkerState.node(event.at);
   const upto = Number(event.upto);
   if (
@@ -35,8 +35,8 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
       }),
     )
   ) {
-    ballotState.rivalLog ??= {
-      ...logs.ledBy(ballotState.ballot, node.log, 1),
+    ballotState.secondLeaderLog ??= {
+      ...logs.createLeaderLog(ballotState.ballot, node.log, 1),
       length: Math.max(upto, node.log.length),
     };
     return;
@@ -45,12 +45,16 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
   ballotState.leader ??= event.at;
   const { length } = ballotState.log!;
   if (
-    !checkerState.checkRule(leaderOnlyAppends, { upto, length }, event, () => ({
+    !checkerState.checkRule(leaderOnlyAppends, { newLength: upto, length }, event, () => ({
       expected: `a log of at least ${length}`,
       got: `one of ${upto}`,
     }))
   )
-    ballotState.rivalLog ??= logs.ledBy(ballotState.ballot, logPrefix(ballotState.log!, upto), 1);
+    ballotState.secondLeaderLog ??= logs.createLeaderLog(
+      ballotState.ballot,
+      logPrefix(ballotState.log!, upto),
+      1,
+    );
   if (upto > length) ballotState.log = { ...ballotState.log!, length: upto };
   // The leader has written the entries to its own log, but they count as its vote only once it logs
   // an `accepted` or `chosen` event.
@@ -99,18 +103,18 @@ function checkFirstAccept(
   if (needsNoPromises(checkerState, ballotState)) {
     if (checkerState.startsAtFirstBallot()) checkerState.initialBallot = ballot;
     for (const id of checkerState.symbols.acceptors)
-      checkerState.node(id).promised = Math.max(
-        checkerState.node(id).promised,
+      checkerState.node(id).promisedBallot = Math.max(
+        checkerState.node(id).promisedBallot,
         checkerState.initialBallot,
       );
   } else checkElection(checkerState, event, usablePromises, adoptedLogEnd, description);
-  const previouslyChosenLog = ballots.chosenBelow(ballot);
+  const previouslyChosenLog = ballots.longestChosenLogBelow(ballot);
   const adoptedLog =
     [ownPromise, ...usablePromises].find(
       (promise) => compareEnds(promise.last, adoptedLogEnd) === 0,
     )?.log ?? checkerState.logEndingAt(adoptedLogEnd, node.log);
   const dropsChosenEntries = Number(event.upto) < (previouslyChosenLog?.log.length ?? 0);
-  const log = checkerState.logs.ledBy(
+  const log = checkerState.logs.createLeaderLog(
     ballot,
     dropsChosenEntries ? logPrefix(adoptedLog, Number(event.upto)) : adoptedLog,
   );
@@ -143,9 +147,9 @@ function checkElection(
 ): void {
   const election = {
     quorums: checkerState.symbols.quorums.phase1,
-    adopted: adoptedLogEnd,
-    promised: checkerState.setOf(usablePromises.map((promise) => promise.node)),
-    notAhead: checkerState.setOf(
+    adoptedLogEnd,
+    promisers: checkerState.acceptorSetOf(usablePromises.map((promise) => promise.node)),
+    promisersWithoutNewerLog: checkerState.acceptorSetOf(
       usablePromises
         .filter((promise) => compareEnds(promise.last, adoptedLogEnd) <= 0)
         .map((promise) => promise.node),
@@ -154,13 +158,13 @@ function checkElection(
   if (
     checkerState.checkRule(leaderHasQuorum, election, event, () => ({
       expected: 'promises of a quorum before it',
-      counted: election.promised,
+      countedAcceptors: election.promisers,
       got: description,
     }))
   ) {
     checkerState.checkRule(adoptsMostUpToDate, election, event, () => ({
       expected: 'the most up-to-date log that was reported',
-      counted: election.notAhead,
+      countedAcceptors: election.promisersWithoutNewerLog,
       got: `${description}, which goes on from another one`,
     }));
   }
@@ -191,9 +195,9 @@ function promisesUsableBy(
   const node = checkerState.node(at);
   const hasPromisedAnother =
     node.lastPromise.ballot === ballot && node.lastPromise.to !== at && node.lastPromise.to !== '';
-  if (!checkerState.isAcceptor(at) || node.promised > ballot || hasPromisedAnother)
+  if (!checkerState.isAcceptor(at) || node.promisedBallot > ballot || hasPromisedAnother)
     return usablePromises;
-  node.promised = ballot;
+  node.promisedBallot = ballot;
   node.lastPromise = { ballot, to: at };
   return usablePromises.some((promise) => promise.node === at)
     ? usablePromises
@@ -202,17 +206,17 @@ function promisesUsableBy(
 
 /** Returns the most up-to-date log that a ballot's leader must know of. */
 function bestKnownLog(
-  { symbols: { stamp }, logs, ballots, believedChosen }: WholeLogCheckerState,
+  { symbols: { stamp }, logs, ballots, claimedChosenLog }: WholeLogCheckerState,
   ballotState: BallotState,
 ): SharedLog {
   const reportedLogs = [...ballotState.promises.values()].map(({ log }) => log);
   const decidedLogs =
-    endOfSharedLog(believedChosen.log, stamp).ballot < ballotState.ballot
-      ? [believedChosen.log]
+    endOfSharedLog(claimedChosenLog.log, stamp).ballot < ballotState.ballot
+      ? [claimedChosenLog.log]
       : [];
   return [
     ...reportedLogs,
-    ballots.chosenBelow(ballotState.ballot)?.log ?? logs.empty,
+    ballots.longestChosenLogBelow(ballotState.ballot)?.log ?? logs.emptyLog,
     ...decidedLogs,
   ].reduce((bestSoFar, candidate) =>
     compareEnds(endOfSharedLog(candidate, stamp), endOfSharedLog(bestSoFar, stamp)) > 0
@@ -242,7 +246,10 @@ export function inferLeaderLog(
     ballots.startLeader(
       ballotState,
       leader,
-      logs.ledBy(ballotState.ballot, leaderLog ?? bestKnownLog(checkerState, ballotState)),
+      logs.createLeaderLog(
+        ballotState.ballot,
+        leaderLog ?? bestKnownLog(checkerState, ballotState),
+      ),
     );
   }
   if (upto > ballotState.log!.length) ballotState.log = { ...ballotState.log!, length: upto };

@@ -23,7 +23,7 @@ const votersOf = (
   { votes }: BallotState,
   upto: number,
 ): AcceptorSet =>
-  checkerState.setOf([...votes].filter(([, length]) => length >= upto).map(([id]) => id));
+  checkerState.acceptorSetOf([...votes].filter(([, length]) => length >= upto).map(([id]) => id));
 
 /** Records a vote, and checks agreement if it makes further entries chosen. */
 export function recordVote(
@@ -40,14 +40,14 @@ export function recordVote(
     allows(chosenHasVotes, {
       quorums: symbols.quorums.phase2,
       voters: votersOf(checkerState, ballotState, length),
-      copies: 0,
+      acceptorsWithCopy: 0,
     });
   const length = [...new Set(ballotState.votes.values())].sort((a, b) => b - a).find(isChosen) ?? 0;
   if (length <= ballotState.chosenLength) return;
-  const log = ballots.choose(ballotState, length, line);
+  const log = ballots.recordChosenLog(ballotState, length, line);
   const actualDescription = `${length} entries chosen in ${checkerState.formatBallot(ballotState.ballot)}`;
   const [newLog, earlierLog] = toComparableLogs(log, checkerState.chosen.log);
-  checkerState.checkRule(logsAgree, { one: newLog, other: earlierLog }, event, () => ({
+  checkerState.checkRule(logsAgree, { firstLog: newLog, secondLog: earlierLog }, event, () => ({
     expected: 'at most one log chosen',
     got: actualDescription,
     because: [checkerState.chosen.line],
@@ -68,7 +68,7 @@ export function recordVote(
  * entries. Used only to explain a violation.
  */
 const nodesHoldingLog = (checkerState: WholeLogCheckerState, log: SharedLog): AcceptorSet =>
-  checkerState.setOf(
+  checkerState.acceptorSetOf(
     [...checkerState.nodes]
       .filter(([, node]) => isLogPrefixOf(...toComparableLogs(log, node.log)))
       .map(([id]) => id),
@@ -87,7 +87,7 @@ function recordLeaderVote(
   const upto = Number(event.upto);
   const canHaveVoted =
     event.at === ballotState.leader &&
-    node.promised <= ballotState.ballot &&
+    node.promisedBallot <= ballotState.ballot &&
     upto <= ballotState.log!.length &&
     event.quorum?.includes(event.at) !== false;
   if (
@@ -106,27 +106,28 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
   const ballotState =
     event.ballot === undefined
       ? undefined
-      : checkerState.ballots.of(checkerState.symbols.rankOf(event.ballot));
+      : checkerState.ballots.stateOf(checkerState.symbols.rankOf(event.ballot));
   const log = logPrefix(ballotState?.log ?? checkerState.node(event.at).log, upto);
   if (ballotState !== undefined) {
     recordLeaderVote(checkerState, event, ballotState);
-    const namedQuorum = event.quorum === undefined ? -1 : checkerState.setOf(event.quorum);
+    const namedQuorum = event.quorum === undefined ? -1 : checkerState.acceptorSetOf(event.quorum);
     const context = {
       quorums: checkerState.symbols.quorums.phase2,
       voters: votersOf(checkerState, ballotState, upto) & namedQuorum,
-      get copies() {
+      get acceptorsWithCopy() {
         return nodesHoldingLog(checkerState, log);
       },
     };
     const hasVotes = checkerState.checkRule(chosenHasVotes, context, event, () => ({
       expected: 'votes of a quorum before it',
       // A leader has voted for its own entries, whether or not that is logged.
-      counted:
-        (context.voters | (ballotState.leader === undefined ? checkerState.setOf([event.at]) : 0)) &
+      countedAcceptors:
+        (context.voters |
+          (ballotState.leader === undefined ? checkerState.acceptorSetOf([event.at]) : 0)) &
         namedQuorum,
       got: `${upto} entries taken for chosen in ${checkerState.formatBallot(ballotState.ballot)}`,
     }));
-    if (hasVotes || checkerState.wasUnresolved || !checkerState.seenKinds.has('accepted'))
+    if (hasVotes || checkerState.isLastFindingUnresolved || !checkerState.seenKinds.has('accepted'))
       checkChosenLength(checkerState, event, ballotState.ballot);
   }
   recordBelievedChosen(checkerState, event, log);
@@ -150,10 +151,10 @@ function inferVote(
 
 export function onDecided(checkerState: WholeLogCheckerState, event: DecidedEvent): void {
   const upto = Number(event.upto);
-  const { chosen, believedChosen } = checkerState;
+  const { chosen, claimedChosenLog } = checkerState;
   // If the trace logs no votes, only the nodes' `chosen` and `decided` events show which entries
   // are chosen.
-  const knownChosenLog = checkerState.seenKinds.has('accepted') ? chosen.log : believedChosen.log;
+  const knownChosenLog = checkerState.seenKinds.has('accepted') ? chosen.log : claimedChosenLog.log;
   const node = checkerState.node(event.at);
   if (!checkerState.seenKinds.has('accepted') && knownChosenLog.length >= upto)
     inferVote(checkerState, node, logPrefix(knownChosenLog, upto));
@@ -183,12 +184,12 @@ function recordBelievedChosen(
   event: TraceEvent,
   log: SharedLog,
 ): void {
-  const [newLog, earlierLog] = toComparableLogs(log, checkerState.believedChosen.log);
-  checkerState.checkRule(logsAgree, { one: newLog, other: earlierLog }, event, () => ({
+  const [newLog, earlierLog] = toComparableLogs(log, checkerState.claimedChosenLog.log);
+  checkerState.checkRule(logsAgree, { firstLog: newLog, secondLog: earlierLog }, event, () => ({
     expected: 'what others took for decided',
     got: `${log.length} entries of another log`,
-    because: [checkerState.believedChosen.line],
+    because: [checkerState.claimedChosenLog.line],
   }));
-  if (log.length > checkerState.believedChosen.log.length)
-    checkerState.believedChosen = { log, line: checkerState.line };
+  if (log.length > checkerState.claimedChosenLog.log.length)
+    checkerState.claimedChosenLog = { log, line: checkerState.line };
 }

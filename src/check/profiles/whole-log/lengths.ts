@@ -14,9 +14,9 @@ import type { LoggedLength, WholeLogCheckerState } from './state.js';
 export function checkLeaderLength(checkerState: WholeLogCheckerState, event: AcceptEvent): void {
   const ballot = checkerState.symbols.rankOf(event.ballot);
   const leaderLength = { ballot, length: Number(event.upto), line: checkerState.line };
-  if (ballot > (checkerState.latestLeader?.ballot ?? -Infinity))
-    checkerState.latestLeader = leaderLength;
-  compareLengths(checkerState, event, checkerState.longestChosen, leaderLength);
+  if (ballot > (checkerState.latestLeaderLogLength?.ballot ?? -Infinity))
+    checkerState.latestLeaderLogLength = leaderLength;
+  compareLengths(checkerState, event, checkerState.longestChosenLength, leaderLength);
 }
 
 /**
@@ -29,9 +29,9 @@ export function checkChosenLength(
   ballot: number,
 ): void {
   const chosenLength = { ballot, length: Number(event.upto), line: checkerState.line };
-  if (chosenLength.length > (checkerState.longestChosen?.length ?? 0))
-    checkerState.longestChosen = chosenLength;
-  compareLengths(checkerState, event, chosenLength, checkerState.latestLeader);
+  if (chosenLength.length > (checkerState.longestChosenLength?.length ?? 0))
+    checkerState.longestChosenLength = chosenLength;
+  compareLengths(checkerState, event, chosenLength, checkerState.latestLeaderLogLength);
 }
 
 function compareLengths(

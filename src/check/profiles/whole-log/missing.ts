@@ -31,7 +31,7 @@ export class VoteProgress {
    * checker assumes that their votes from before the start of their log files cover no further
    * entries.
    */
-  caughtUp(): Set<string> {
+  caughtUpNodes(): Set<string> {
     return new Set(
       [...this.nodes]
         .filter(([, { increases }]) => increases > MAX_STALE_VOTES)

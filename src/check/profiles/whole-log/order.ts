@@ -19,9 +19,9 @@ import { compareEnds } from '../../../../model/whole-log/whole-log.js';
 /** The messages that a set of events has sent. */
 class SentMessages {
   readonly kinds = new Set<string>();
-  readonly prepared = new Set<string>();
+  readonly prepareKeys = new Set<string>();
   readonly promises = new Map<Ballot, PromiseEvent[]>();
-  readonly lengths = new Map<Ballot, number>();
+  readonly proposedLengthByBallot = new Map<Ballot, number>();
   readonly leaders = new Map<Ballot, string>();
   private readonly votes = new Map<Ballot, Map<string, number>>();
   decidedLength = 0;
@@ -29,14 +29,14 @@ class SentMessages {
 
   constructor(private readonly symbols: WholeLogSymbols) {}
 
-  setOf(nodes: readonly string[]): AcceptorSet {
+  acceptorSetOf(nodes: readonly string[]): AcceptorSet {
     return setOf(
       nodes.map((node) => this.symbols.acceptors.indexOf(node)).filter((index) => index >= 0),
     );
   }
 
   votersOf(ballot: Ballot, upto: number): AcceptorSet {
-    return this.setOf(
+    return this.acceptorSetOf(
       [...(this.votes.get(ballot) ?? [])]
         .filter(([, length]) => length >= upto)
         .map(([node]) => node),
@@ -46,12 +46,15 @@ class SentMessages {
   add({ event, ballot = 0, upto }: QueuedEvent): void {
     this.kinds.add(event.kind);
     if (ballot > 0) this.lowestBallot = Math.min(this.lowestBallot, ballot);
-    if (event.kind === 'prepare') this.prepared.add(`${ballot} ${event.at}`);
+    if (event.kind === 'prepare') this.prepareKeys.add(`${ballot} ${event.at}`);
     if (event.kind === 'promise')
       this.promises.set(ballot, [...(this.promises.get(ballot) ?? []), event]);
     if (event.kind === 'chosen') this.decidedLength = Math.max(this.decidedLength, upto);
     if (event.kind === 'accept') {
-      this.lengths.set(ballot, Math.max(this.lengths.get(ballot) ?? 0, upto));
+      this.proposedLengthByBallot.set(
+        ballot,
+        Math.max(this.proposedLengthByBallot.get(ballot) ?? 0, upto),
+      );
       if (!this.leaders.has(ballot)) this.leaders.set(ballot, event.at);
     }
     if (event.kind !== 'accepted') return;
@@ -91,10 +94,10 @@ class WholeLogMerger {
   private readonly queues: NodeQueue[];
   private readonly sentMessages: SentMessages;
   private readonly allMessages: SentMessages;
-  private readonly progress = new VoteProgress();
+  private readonly voteProgress = new VoteProgress();
 
   constructor(
-    { header, byNode }: JoinedParts,
+    { header, eventsByNode }: JoinedParts,
     private readonly blindSpots: BlindSpots,
   ) {
     const symbolTable = (this.symbols = new WholeLogSymbols(header));
@@ -111,7 +114,7 @@ class WholeLogMerger {
         upto: Number(upto),
       };
     };
-    this.queues = [...byNode.values()].map((events) => ({
+    this.queues = [...eventsByNode.values()].map((events) => ({
       events: events.map(toQueuedEvent),
       next: 0,
     }));
@@ -133,7 +136,7 @@ class WholeLogMerger {
       const head = headOf(queue);
       queue.next += 1;
       this.sentMessages.add(head);
-      this.progress.record(head.event);
+      this.voteProgress.record(head.event);
       yield head;
     }
   }
@@ -148,18 +151,22 @@ class WholeLogMerger {
   ): AcceptorSet {
     const supporters =
       event.kind === 'accept'
-        ? this.supporters(event, ballot, messages)
+        ? this.promisingAcceptors(event, ballot, messages)
         : messages.votersOf(ballot, upto);
-    const namedQuorum = 'quorum' in event ? messages.setOf(event.quorum) : -1;
-    return (supporters | messages.setOf([event.at])) & namedQuorum;
+    const namedQuorum = 'quorum' in event ? messages.acceptorSetOf(event.quorum) : -1;
+    return (supporters | messages.acceptorSetOf([event.at])) & namedQuorum;
   }
 
   /**
    * Returns the acceptors that promised this leader and did not report a more up-to-date log than
    * the one that the leader adopted.
    */
-  private supporters(accept: AcceptEvent, ballot: Ballot, messages: SentMessages): AcceptorSet {
-    const adoptedLogEnd = this.adoptedBy(accept, ballot);
+  private promisingAcceptors(
+    accept: AcceptEvent,
+    ballot: Ballot,
+    messages: SentMessages,
+  ): AcceptorSet {
+    const adoptedLogEnd = this.adoptedLogEndOf(accept, ballot);
     const isAhead = ({ last }: PromiseEvent): boolean =>
       adoptedLogEnd !== undefined &&
       last !== undefined &&
@@ -167,14 +174,14 @@ class WholeLogMerger {
     const promises = (messages.promises.get(ballot) ?? []).filter(
       (promise) => (promise.to ?? accept.at) === accept.at && !isAhead(promise),
     );
-    return messages.setOf(promises.map(({ at }) => at));
+    return messages.acceptorSetOf(promises.map(({ at }) => at));
   }
 
   /**
    * Returns the end of the log that the leader adopted, if an event states it. In Raft that is the
    * leader's own log.
    */
-  private adoptedBy({ at, last }: AcceptEvent, ballot: Ballot): LogEnd | undefined {
+  private adoptedLogEndOf({ at, last }: AcceptEvent, ballot: Ballot): LogEnd | undefined {
     const ownReport = this.allMessages.promises
       .get(ballot)
       ?.find((promise) => promise.at === at)?.last;
@@ -186,14 +193,14 @@ class WholeLogMerger {
    * Returns true if `messages` contain every message that the event depends on. A message kind that
    * never occurs in the trace is not required.
    */
-  private isSatisfied(head: QueuedEvent, messages: SentMessages): boolean {
+  private hasPrerequisites(head: QueuedEvent, messages: SentMessages): boolean {
     const { event, ballot = 0, upto } = head;
     const { allMessages, symbols } = this;
     switch (event.kind) {
       case 'promise':
         return (
-          messages.prepared.has(`${ballot} ${event.to}`) ||
-          !allMessages.prepared.has(`${ballot} ${event.to}`)
+          messages.prepareKeys.has(`${ballot} ${event.to}`) ||
+          !allMessages.prepareKeys.has(`${ballot} ${event.to}`)
         );
       case 'accept': {
         const needsNoPromises =
@@ -201,12 +208,15 @@ class WholeLogMerger {
           (ballot === allMessages.lowestBallot && !allMessages.promises.has(ballot));
         return (
           needsNoPromises ||
-          this.sentMessages.lengths.has(ballot) ||
+          this.sentMessages.proposedLengthByBallot.has(ballot) ||
           includesQuorum(symbols.quorums.phase1, this.countedAcceptors(head, messages))
         );
       }
       case 'accepted':
-        return !allMessages.kinds.has('accept') || (messages.lengths.get(ballot) ?? -1) >= upto;
+        return (
+          !allMessages.kinds.has('accept') ||
+          (messages.proposedLengthByBallot.get(ballot) ?? -1) >= upto
+        );
       case 'chosen':
         return (
           head.ballot === undefined ||
@@ -221,7 +231,7 @@ class WholeLogMerger {
   }
 
   private isReady(head: QueuedEvent): boolean {
-    return this.isSatisfied(head, this.sentMessages) && !this.awaitsPromise(head);
+    return this.hasPrerequisites(head, this.sentMessages) && !this.awaitsPromise(head);
   }
 
   /**
@@ -230,9 +240,10 @@ class WholeLogMerger {
    */
   private awaitsPromise(head: QueuedEvent): boolean {
     const { event, ballot = 0 } = head;
-    if (event.kind !== 'accept' || this.sentMessages.lengths.has(ballot)) return false;
+    if (event.kind !== 'accept' || this.sentMessages.proposedLengthByBallot.has(ballot))
+      return false;
     const isAmbiguous =
-      this.symbols.stamp === 'entry' && this.adoptedBy(event, ballot) === undefined;
+      this.symbols.stamp === 'entry' && this.adoptedLogEndOf(event, ballot) === undefined;
     return (
       (event.quorum !== undefined || isAmbiguous) &&
       this.countedAcceptors(head, this.sentMessages) !==
@@ -249,10 +260,10 @@ class WholeLogMerger {
   private pickForcedQueue(pendingQueues: readonly NodeQueue[]): NodeQueue {
     const sortedQueues = [...pendingQueues].sort((a, b) => compareCausally(headOf(a), headOf(b)));
     const unsatisfiableQueues = sortedQueues.filter(
-      (queue) => !this.isSatisfied(headOf(queue), this.allMessages),
+      (queue) => !this.hasPrerequisites(headOf(queue), this.allMessages),
     );
     const isUnresolved = (queue: NodeQueue): boolean =>
-      this.isUnresolved(headOf(queue), pendingQueues);
+      this.mayHaveUnloggedPrerequisite(headOf(queue), pendingQueues);
     const isVote = (queue: NodeQueue): boolean => headOf(queue).event.kind === 'accepted';
     // Promises and votes are replies to other messages, so one of them is reported as the violation
     // only if no other kind of event is blocked.
@@ -261,7 +272,7 @@ class WholeLogMerger {
     );
     return (
       unsatisfiableQueues.find(isUnresolved) ??
-      sortedQueues.find((queue) => this.isSatisfied(headOf(queue), this.sentMessages)) ??
+      sortedQueues.find((queue) => this.hasPrerequisites(headOf(queue), this.sentMessages)) ??
       sortedQueues.find((queue) => !isVote(queue) && isUnresolved(queue)) ??
       unsatisfiableQueues[0] ??
       sortedQueues.find(isUnresolved) ??
@@ -271,7 +282,10 @@ class WholeLogMerger {
     );
   }
 
-  private isUnresolved(head: QueuedEvent, pendingQueues: readonly NodeQueue[]): boolean {
+  private mayHaveUnloggedPrerequisite(
+    head: QueuedEvent,
+    pendingQueues: readonly NodeQueue[],
+  ): boolean {
     const { ballot = 0 } = head;
     const missingEvents = describeMissingEvents(head, this.symbols, {
       counted: this.countedAcceptors(head, this.sentMessages),
@@ -281,8 +295,8 @@ class WholeLogMerger {
           .map(({ at }) => at),
       ),
       leader: this.allMessages.leaders.get(ballot),
-      hasLed: this.sentMessages.lengths.has(ballot),
-      caughtUp: this.progress.caughtUp(),
+      hasLed: this.sentMessages.proposedLengthByBallot.has(ballot),
+      caughtUp: this.voteProgress.caughtUpNodes(),
       fitsAfterEnd: (node) => !pendingQueues.some((queue) => headOf(queue).event.at === node),
     });
     return resolveFinding(missingEvents, this.blindSpots) !== undefined;
@@ -290,14 +304,14 @@ class WholeLogMerger {
 }
 
 export function mergeWholeLogTraces(parts: JoinedParts, blindSpots: BlindSpots): Trace {
-  const { header, first, warnings } = parts;
+  const { header, firstHeaderPosition, warnings } = parts;
   const orderedEvents = [...new WholeLogMerger(parts, blindSpots).events()];
   return {
-    file: first.file,
+    file: firstHeaderPosition.file,
     header: { ...header, order: 'total', linearized: true },
     headerLine: 0,
     events: orderedEvents.map(({ event }, index) => ({ event, line: index + 1 })),
     warnings,
-    places: [first, ...orderedEvents.map(({ file, line }) => ({ file, line }))],
+    places: [firstHeaderPosition, ...orderedEvents.map(({ file, line }) => ({ file, line }))],
   };
 }

@@ -10,7 +10,7 @@ import {
 } from '../../../../model/whole-log/whole-log.js';
 import type { SharedLog } from './shared-log.js';
 import {
-  logPrefix as cut,
+  logPrefix as sharedPrefix,
   endOfSharedLog,
   toComparableLogs,
   SharedLogFactory,
@@ -36,13 +36,13 @@ it("gives shared logs the same ends and common prefixes as the model's plain log
       (leaders, firstIndex, secondIndex, upto, stamp) => {
         const logs = new SharedLogFactory();
         const logPairs: { readonly log: SharedLog; readonly plain: WholeLog }[] = [
-          { log: logs.empty, plain: EMPTY_LOG },
+          { log: logs.emptyLog, plain: EMPTY_LOG },
         ];
         for (const [index, { from, drop, writes }] of leaders.entries()) {
           const adoptedPair = logPairs[from % logPairs.length]!;
           const keptLength = Math.max(0, adoptedPair.log.length - drop);
           const [leaderLog, { runs }] = [
-            logs.ledBy(index + 1, cut(adoptedPair.log, keptLength)),
+            logs.createLeaderLog(index + 1, sharedPrefix(adoptedPair.log, keptLength)),
             logPrefix(adoptedPair.plain, keptLength),
           ];
           logPairs.push({
@@ -58,7 +58,7 @@ it("gives shared logs the same ends and common prefixes as the model's plain log
           logPairs[secondIndex % logPairs.length]!,
         ];
         const truncatedPair = {
-          log: cut(firstPair.log, upto),
+          log: sharedPrefix(firstPair.log, upto),
           plain: logPrefix(firstPair.plain, upto),
         };
         expect([
@@ -82,16 +82,16 @@ it("gives shared logs the same ends and common prefixes as the model's plain log
 
 it('interns a recovered log as the same segments that were written', () => {
   const logs = new SharedLogFactory();
-  const firstLog = { ...logs.ledBy(1, logs.empty), length: 3 };
-  const secondLog = { ...logs.ledBy(4, firstLog), length: 5 };
+  const firstLog = { ...logs.createLeaderLog(1, logs.emptyLog), length: 3 };
+  const secondLog = { ...logs.createLeaderLog(4, firstLog), length: 5 };
   expect(
-    logs.fromEnds([
+    logs.fromBallotEnds([
       { ballot: 1, length: 3 },
       { ballot: 4, length: 5 },
     ]),
   ).toEqual(secondLog);
   expect(
-    logs.fromEnds([
+    logs.fromBallotEnds([
       { ballot: 1, length: 3 },
       { ballot: 4, length: 5 },
     ]).last,

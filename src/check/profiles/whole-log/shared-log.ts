@@ -25,7 +25,7 @@ export interface LogSegment {
    * A jump pointer that reaches any ancestor in logarithmic time (Myers 1983, "An applicative
    * random-access stack").
    */
-  readonly jump: LogSegment;
+  readonly jumpPointer: LogSegment;
 }
 
 export interface SharedLog {
@@ -37,7 +37,8 @@ export interface SharedLog {
 export function logPrefix({ last, length }: SharedLog, upto: number): SharedLog {
   if (upto >= length) return { last, length };
   let segment = last;
-  while (segment.start > upto) segment = segment.jump.start > upto ? segment.jump : segment.parent;
+  while (segment.start > upto)
+    segment = segment.jumpPointer.start > upto ? segment.jumpPointer : segment.parent;
   return { last: segment, length: upto };
 }
 
@@ -54,7 +55,7 @@ export function endOfSharedLog({ last, length }: SharedLog, stamp: Stamp): LogEn
 export function ancestorAtDepth(startSegment: LogSegment, depth: number): LogSegment {
   let segment = startSegment;
   while (segment.depth > depth)
-    segment = segment.jump.depth >= depth ? segment.jump : segment.parent;
+    segment = segment.jumpPointer.depth >= depth ? segment.jumpPointer : segment.parent;
   return segment;
 }
 
@@ -64,7 +65,9 @@ export function lastCommonSegment(a: LogSegment, b: LogSegment): LogSegment {
   let [left, right] = [ancestorAtDepth(a, depth), ancestorAtDepth(b, depth)];
   while (left !== right)
     [left, right] =
-      left.jump === right.jump ? [left.parent, right.parent] : [left.jump, right.jump];
+      left.jumpPointer === right.jumpPointer
+        ? [left.parent, right.parent]
+        : [left.jumpPointer, right.jumpPointer];
   return left;
 }
 
@@ -97,7 +100,7 @@ export function toComparableLogs(a: SharedLog, b: SharedLog): readonly [WholeLog
 
 /** Interns segments, so that equal logs have the same last segment. */
 export class SharedLogFactory {
-  readonly empty: SharedLog;
+  readonly emptyLog: SharedLog;
   private readonly segmentsByKey = new Map<string, LogSegment>();
 
   constructor() {
@@ -105,16 +108,16 @@ export class SharedLogFactory {
       -readonly [Key in keyof LogSegment]: LogSegment[Key];
     };
     root.parent = root;
-    root.jump = root;
-    this.empty = { last: root, length: 0 };
+    root.jumpPointer = root;
+    this.emptyLog = { last: root, length: 0 };
   }
 
   /** Returns the initial log of a leader that adopts the given log. */
-  ledBy(ballot: Ballot, { last, length }: SharedLog, rivalIndex = 0): SharedLog {
+  createLeaderLog(ballot: Ballot, { last, length }: SharedLog, rivalIndex = 0): SharedLog {
     // Drop the last segment if its leader appended nothing.
     const parent = last.depth > 0 && last.start === length ? last.parent : last;
     const key = `${parent.id} ${ballot} ${rivalIndex} ${length}`;
-    const { jump } = parent;
+    const { jumpPointer } = parent;
     const segment = this.segmentsByKey.get(key) ?? {
       id: this.segmentsByKey.size + 1,
       ballot,
@@ -122,17 +125,20 @@ export class SharedLogFactory {
       start: length,
       parent,
       depth: parent.depth + 1,
-      jump: parent.depth - jump.depth === jump.depth - jump.jump.depth ? jump.jump : parent,
+      jumpPointer:
+        parent.depth - jumpPointer.depth === jumpPointer.depth - jumpPointer.jumpPointer.depth
+          ? jumpPointer.jumpPointer
+          : parent,
     };
     this.segmentsByKey.set(key, segment);
     return { last: segment, length };
   }
 
   /** Builds the log in which each ballot's entries end at the given length. */
-  fromEnds(ends: readonly LogEnd[]): SharedLog {
+  fromBallotEnds(ends: readonly LogEnd[]): SharedLog {
     return ends.reduce(
-      (log, { ballot, length }) => ({ ...this.ledBy(ballot, log), length }),
-      this.empty,
+      (log, { ballot, length }) => ({ ...this.createLeaderLog(ballot, log), length }),
+      this.emptyLog,
     );
   }
 }

@@ -36,7 +36,7 @@ export const MAX_ACTIVE_BALLOTS = 12;
 const promisedBelow = ({ symbols, nodes }: WholeLogCheckerState, ballot: Ballot): AcceptorSet =>
   setOf(
     symbols.acceptors.flatMap((id, index) =>
-      (nodes.get(id)?.promised ?? NO_BALLOT) < ballot ? [index] : [],
+      (nodes.get(id)?.promisedBallot ?? NO_BALLOT) < ballot ? [index] : [],
     ),
   );
 
@@ -160,17 +160,17 @@ export function takeSnapshot(
   checkerState: WholeLogCheckerState,
   currentBallot: Ballot | undefined,
 ): ClusterSnapshot | null {
-  const { symbols, believedChosen } = checkerState;
+  const { symbols, claimedChosenLog } = checkerState;
   const activeBallots = selectActiveBallots(checkerState, currentBallot);
   if (activeBallots.length > MAX_ACTIVE_BALLOTS) return null;
   const nodes = symbols.acceptors.map((id) => checkerState.node(id));
   const leaderLogs = activeBallots.flatMap(({ log }) => log ?? []);
-  const rivalLogs = activeBallots.flatMap(({ rivalLog }) => rivalLog ?? []);
+  const rivalLogs = activeBallots.flatMap(({ secondLeaderLog }) => secondLeaderLog ?? []);
   const candidates = activeBallots.flatMap(leaderCandidatesOf);
   const { ballots, toModelLog } = simplifyLogs([
     ...leaderLogs,
     ...rivalLogs,
-    believedChosen.log,
+    claimedChosenLog.log,
     ...nodes.map(({ log }) => log),
     ...candidates.flatMap(({ promises }) => promises.map(({ log }) => log)),
   ]);
@@ -178,7 +178,7 @@ export function takeSnapshot(
     ...new Set([
       ...ballots,
       ...activeBallots.map(({ ballot }) => ballot),
-      ...nodes.map(({ promised }) => promised),
+      ...nodes.map(({ promisedBallot }) => promisedBallot),
     ]),
   ]
     .filter((ballot) => ballot !== NO_BALLOT)
@@ -194,8 +194,8 @@ export function takeSnapshot(
     ...candidate,
     leader: numberOf(candidate.ballotState.ballot) + (index + 3) / 64,
   }));
-  const acceptors = nodes.map(({ promised, log, followedBallot }, index) => ({
-    promised: numberOf(promised),
+  const acceptors = nodes.map(({ promisedBallot, log, followedBallot }, index) => ({
+    promised: numberOf(promisedBallot),
     log: toNumberedLog(log),
     follows:
       symbols.stamp === 'entry' || !allBallots.includes(followedBallot)
@@ -213,15 +213,15 @@ export function takeSnapshot(
         : [],
     ),
   }));
-  const leaders = activeBallots.flatMap(({ ballot, log, rivalLog }): ModelLeader[] => [
+  const leaders = activeBallots.flatMap(({ ballot, log, secondLeaderLog }): ModelLeader[] => [
     ...(log === undefined ? [] : [{ ballot: numberOf(ballot), log: toNumberedLog(log) }]),
-    ...(rivalLog === undefined
+    ...(secondLeaderLog === undefined
       ? []
-      : [{ ballot: numberOf(ballot) + 1 / 16, log: toNumberedLog(rivalLog) }]),
+      : [{ ballot: numberOf(ballot) + 1 / 16, log: toNumberedLog(secondLeaderLog) }]),
   ]);
   return {
     rules: { stamp: symbols.stamp, quorums: symbols.quorums },
-    state: { acceptors, leaders, believed: [toNumberedLog(believedChosen.log)] },
+    state: { acceptors, leaders, believed: [toNumberedLog(claimedChosenLog.log)] },
     openBallots: [
       ...numberedCandidates.map(({ leader }) => leader),
       ...findUnnamedBallotGaps(checkerState, allBallots, activeBallots).map(

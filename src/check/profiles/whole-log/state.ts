@@ -22,7 +22,7 @@ import { logPrefix, endOfSharedLog, SharedLogFactory } from './shared-log.js';
 import { REQUIRED_KINDS, WholeLogSymbols } from './symbols.js';
 
 export interface NodeState {
-  promised: Ballot;
+  promisedBallot: Ballot;
   /** The node's last promise and the leader that received it. An empty `to` means any leader. */
   lastPromise: { readonly ballot: Ballot; readonly to: string };
   log: SharedLog;
@@ -54,7 +54,7 @@ type ViolationDetails = Pick<Finding, 'expected' | 'got'> & {
    * For a rule that requires a quorum: the acceptors whose promises or votes count toward that
    * quorum.
    */
-  readonly counted?: AcceptorSet;
+  readonly countedAcceptors?: AcceptorSet;
   /** True if the finding follows from logged fields alone, so that no missing event can explain it. */
   readonly isDefinite?: boolean;
 };
@@ -75,7 +75,7 @@ const MAX_FINDINGS = 100;
 export class WholeLogCheckerState {
   readonly symbols: WholeLogSymbols;
   readonly findings: WholeLogFinding[] = [];
-  readonly exercised: Record<string, number> = Object.fromEntries(
+  readonly ruleCoverage: Record<string, number> = Object.fromEntries(
     [...WHOLE_LOG_RULES.map(({ id }) => id), 'restart-remembers', 'agreement'].map((id) => [id, 0]),
   );
   readonly seenKinds = new Set<string>();
@@ -86,14 +86,14 @@ export class WholeLogCheckerState {
    * `chosen` is the longest log that a quorum has voted for. `claimedChosenLog` is the longest log
    * that some node considers chosen.
    */
-  chosen: ChosenLog = { log: this.logs.empty, line: 0 };
-  believedChosen: ChosenLog = this.chosen;
+  chosen: ChosenLog = { log: this.logs.emptyLog, line: 0 };
+  claimedChosenLog: ChosenLog = this.chosen;
   /**
    * Two log lengths as stated by events, which lengths.ts compares: the length of the longest
    * chosen log, and the length of the log that the highest ballot's leader started with.
    */
-  longestChosen: LoggedLength | undefined;
-  latestLeader: LoggedLength | undefined;
+  longestChosenLength: LoggedLength | undefined;
+  latestLeaderLogLength: LoggedLength | undefined;
   /**
    * The findings that follow from logged fields alone, so that no missing event can explain them.
    */
@@ -116,7 +116,7 @@ export class WholeLogCheckerState {
    * True if missing events may explain the most recent finding. The checker then continues as if
    * those events had happened.
    */
-  wasUnresolved = false;
+  isLastFindingUnresolved = false;
   /** Returns true for a node whose replicated log may have entries that no event has revealed. */
   isLogUnknown: (node: string) => boolean = () => false;
   /** Returns false if some node's log file may start after the first ballot. */
@@ -139,15 +139,21 @@ export class WholeLogCheckerState {
     const [rule] = Object.keys(guard) as [string];
     const isSatisfied = allows(guard, context);
     if (isSatisfied) {
-      this.exercised[rule]! += 1;
+      this.ruleCoverage[rule]! += 1;
       return true;
     }
     const { severity } = ruleNamed(rule);
-    const { expected, got, because = [], counted = 0, isDefinite = false } = describeViolation();
+    const {
+      expected,
+      got,
+      because = [],
+      countedAcceptors = 0,
+      isDefinite = false,
+    } = describeViolation();
     const missingKinds = isDefinite
       ? []
       : (REQUIRED_KINDS[rule] ?? []).filter((kind) => !this.seenKinds.has(kind));
-    if (missingKinds.length === 0) this.exercised[rule]! += 1;
+    if (missingKinds.length === 0) this.ruleCoverage[rule]! += 1;
     const finding: WholeLogFinding = {
       line: this.line,
       rule,
@@ -160,21 +166,25 @@ export class WholeLogCheckerState {
       missingKinds,
     };
     if (isDefinite) this.definiteFindings.add(finding);
-    this.wasUnresolved = !isDefinite && this.isUnresolved(finding, event, counted);
+    this.isLastFindingUnresolved =
+      !isDefinite && this.isUnresolved(finding, event, countedAcceptors);
     const isFirstDisagreement =
       severity === 'consensus' &&
       !this.findings.some((earlierFinding) => earlierFinding.severity === 'consensus');
-    if (!this.wasUnresolved && (this.findings.length < MAX_FINDINGS || isFirstDisagreement))
+    if (
+      !this.isLastFindingUnresolved &&
+      (this.findings.length < MAX_FINDINGS || isFirstDisagreement)
+    )
       this.findings.push(finding);
     return false;
   }
 
-  node(id: string, initialLog = this.logs.empty): NodeState {
+  node(id: string, initialLog = this.logs.emptyLog): NodeState {
     const nodeState = this.nodes.get(id) ?? {
-      promised: this.initialBallot,
+      promisedBallot: this.initialBallot,
       lastPromise: { ballot: NO_BALLOT, to: '' },
       log: initialLog,
-      votedPrefix: this.logs.empty,
+      votedPrefix: this.logs.emptyLog,
       followedBallot: NO_BALLOT,
       initialLog,
     };
@@ -182,7 +192,7 @@ export class WholeLogCheckerState {
     return nodeState;
   }
 
-  setOf(ids: Iterable<string>): AcceptorSet {
+  acceptorSetOf(ids: Iterable<string>): AcceptorSet {
     return setOf(
       [...new Set(ids)]
         .map((id) => this.symbols.acceptors.indexOf(id))
@@ -203,11 +213,12 @@ export class WholeLogCheckerState {
   logEndingAt(end: LogEnd, nodeLog: SharedLog): SharedLog {
     if (compareEnds(end, endOfSharedLog(nodeLog, this.symbols.stamp)) === 0) return nodeLog;
     if (end.ballot === NO_BALLOT) return logPrefix(nodeLog, end.length);
-    const leaderLog = this.ballots.of(end.ballot).log;
+    const leaderLog = this.ballots.stateOf(end.ballot).log;
     if (leaderLog !== undefined) return logPrefix(leaderLog, end.length);
-    const previouslyChosenLog = this.ballots.chosenBelow(end.ballot)?.log ?? this.logs.empty;
+    const previouslyChosenLog =
+      this.ballots.longestChosenLogBelow(end.ballot)?.log ?? this.logs.emptyLog;
     return {
-      ...this.logs.ledBy(end.ballot, logPrefix(previouslyChosenLog, end.length)),
+      ...this.logs.createLeaderLog(end.ballot, logPrefix(previouslyChosenLog, end.length)),
       length: end.length,
     };
   }

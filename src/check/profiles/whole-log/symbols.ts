@@ -42,7 +42,7 @@ export class WholeLogSymbols {
   readonly tokenOf = (rank: Ballot): BallotToken | undefined => this.tokens.get(Math.floor(rank));
 
   readonly rankOf = (token: BallotToken): Ballot => {
-    const rank = this.ranks.of(token);
+    const rank = this.ranks.rankOf(token);
     if (!this.tokens.has(rank)) this.tokens.set(rank, token);
     return rank;
   };

@@ -11,9 +11,6 @@ import { VerdictMerger } from './merger.js';
 import type { LineCounts } from './verdict-lines.js';
 import { ZERO_LINE_COUNTS, readVerdicts } from './verdict-lines.js';
 
-/** Slow tests start the CLI many times, which takes too long for `npm test`. */
-const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-
 let folder = '';
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'merge-test-'));
@@ -80,7 +77,7 @@ async function mergeLines(strict: boolean, ...lines: readonly string[]): Promise
   return merger;
 }
 
-describe.skipIf(!RUN_SLOW_TESTS)('paxcheck merge', () => {
+describe('paxcheck merge', () => {
   it('matches a single full check when given all shards, and otherwise names the missing ones', () => {
     const fullCheck = run(['check', 'logs']);
     const shards = [1, 2, 3].map((number) =>
@@ -174,13 +171,13 @@ describe.skipIf(!RUN_SLOW_TESTS)('paxcheck merge', () => {
 
 describe('merging verdict lines', () => {
   it('counts a duplicated trace once', async () => {
-    const { tally, duplicates } = await mergeLines(
+    const { tally, duplicateCount } = await mergeLines(
       false,
       verdict(),
       verdict({ file: 'copy' }),
       verdict({ sha256: fakeHash('b'), verdict: 'deviates' }),
     );
-    expect([tally, duplicates]).toEqual([
+    expect([tally, duplicateCount]).toEqual([
       {
         verdicts: { conforms: 1, deviates: 1, unsafe: 0, inconclusive: 0 },
         badFiles: 0,
@@ -219,11 +216,11 @@ describe('merging verdict lines', () => {
           verdict({ verdict: betterVerdict, checker: '2.0.0' }),
         ];
         for (const order of [lines, [...lines].reverse()]) {
-          const { tally, checkers } = await mergeLines(false, ...order);
+          const { tally, checkerVersions } = await mergeLines(false, ...order);
           expect([
             tally.verdicts[worseVerdict as 'unsafe'],
             tally.verdicts[betterVerdict as 'unsafe'],
-            checkers,
+            checkerVersions,
           ]).toEqual([1, 0, ['1.0.0', '2.0.0']]);
         }
       }
@@ -288,7 +285,7 @@ describe('merging verdict lines', () => {
           false,
           ...shardSummaries.map(([shard, totalTraces]) => summaryLine({ shard, of: totalTraces })),
         )
-      ).incomplete;
+      ).incompletenessReasons;
     expect(await shards(['1/2', 7], ['2/2', 7], ['1/2', 7])).toEqual([]);
     expect(await shards(['1/2', 7], ['2/2', 8])).toEqual([
       'the shards did not see the same files: 7 traces in 1/2, 8 traces in 2/2',
@@ -298,7 +295,7 @@ describe('merging verdict lines', () => {
       summaryLine({ shard: '1/2', of: 7 }),
       summaryLine({ shard: '2/2', of: 7, contents: fakeHash('1') }),
     );
-    expect(differentContents.incomplete).toEqual([
+    expect(differentContents.incompletenessReasons).toEqual([
       'the shards did not see the same files: 7 traces in 1/2, 7 others in 2/2',
     ]);
     expect(await shards(['3/4', 7], ['1/1', 5])).toEqual([
@@ -337,7 +334,7 @@ describe('merging verdict lines', () => {
         declaredLines === null ? null : { ...ZERO_LINE_COUNTS, lines: declaredLines },
         isTruncated,
       );
-      return merger.incomplete.length;
+      return merger.incompletenessReasons.length;
     };
     expect([
       findProblems(3, 3),
@@ -360,7 +357,7 @@ describe('merging verdict lines', () => {
         { ...ZERO_LINE_COUNTS, lines: 2, ...declaredLines },
         false,
       );
-      return merger.incomplete.slice(0, 1);
+      return merger.incompletenessReasons.slice(0, 1);
     };
     expect(findProblems({ conforms: 2 }, { conforms: 1, unsafe: 1 })).toEqual([
       'v has 0 unsafe where its summaries count 1: lines are lost, or were changed',
@@ -375,7 +372,8 @@ describe('merging verdict lines', () => {
 
   it('reports a mix of strict and non-strict jobs as incomplete', async () => {
     const findProblems = async (strict: boolean, ...jobs: boolean[]): Promise<readonly string[]> =>
-      (await mergeLines(strict, ...jobs.map((item) => summaryLine({ strict: item })))).incomplete;
+      (await mergeLines(strict, ...jobs.map((item) => summaryLine({ strict: item }))))
+        .incompletenessReasons;
     const expectedProblems = [
       '1 job ran without --strict: what a strict one says of the same traces is not known; run it again with --strict',
     ];

@@ -85,45 +85,53 @@ async function mergeFile({ file, input }: TraceSourceFile, merger: VerdictMerger
 
 /** Prints the reasons why the merged result may differ from that of a single job. */
 function printWarnings(merger: VerdictMerger): void {
-  for (const reason of merger.incomplete) console.error(`paxcheck: incomplete: ${reason}`);
+  for (const reason of merger.incompletenessReasons)
+    console.error(`paxcheck: incomplete: ${reason}`);
   for (const { file, reason, hasEvents } of merger.inputs.summary.skipped)
     if (hasEvents)
       console.error(toPrintable(`paxcheck: ${file} contains events but was skipped: ${reason}`));
-  if (merger.checkers.length > 1)
+  if (merger.checkerVersions.length > 1)
     console.error(
-      `paxcheck: warning: the verdicts are of different versions of paxcheck: ${merger.checkers.join(', ')}`,
+      `paxcheck: warning: the verdicts are of different versions of paxcheck: ${merger.checkerVersions.join(', ')}`,
     );
-  if (merger.duplicates > 0)
+  if (merger.duplicateCount > 0)
     console.error(
-      `paxcheck: ${plural(merger.duplicates, 'verdict')} of ` +
-        `${merger.duplicates === 1 ? 'a trace' : 'traces'} that had one already: each trace is ` +
+      `paxcheck: ${plural(merger.duplicateCount, 'verdict')} of ` +
+        `${merger.duplicateCount === 1 ? 'a trace' : 'traces'} that had one already: each trace is ` +
         'counted once',
     );
   if (merger.runsNotChecked) console.error(RUNS_NOT_CHECKED_WARNING);
 }
 
 function mergedJson(merger: VerdictMerger): object {
-  const { tally, strict, checkers, duplicates, incomplete, missing } = merger;
+  const {
+    tally,
+    strict,
+    checkerVersions,
+    duplicateCount,
+    incompletenessReasons,
+    missingShardNames,
+  } = merger;
   return {
     format: 'paxcheck-merge',
     version: 1,
     checker: VERSION,
-    checkers,
+    checkers: checkerVersions,
     strict,
     traces: countTraces(tally),
     verdicts: tally.verdicts,
     notUnderstood: tally.badFiles,
     untested: tally.untested,
-    duplicates,
-    complete: incomplete.length === 0,
-    incomplete,
-    missing,
+    duplicates: duplicateCount,
+    complete: incompletenessReasons.length === 0,
+    incomplete: incompletenessReasons,
+    missing: missingShardNames,
     inputs: merger.inputs.summary,
   };
 }
 
 function mergedExitCode(merger: VerdictMerger): number {
-  const { tally, strict, incomplete } = merger;
-  const code = exitCodeForTally(tally, strict, incomplete.length === 0);
+  const { tally, strict, incompletenessReasons } = merger;
+  const code = exitCodeForTally(tally, strict, incompletenessReasons.length === 0);
   return code === EXIT.conforms && countTraces(tally) === 0 ? EXIT.nothingTested : code;
 }

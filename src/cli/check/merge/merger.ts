@@ -10,7 +10,7 @@ import { showText } from '../../../trace/parse/show.js';
 import { InputLog } from '../input-log.js';
 import { formatShard } from '../shard.js';
 import type { TallyEntry, Tally } from '../tally.js';
-import { addToTally as addTo, emptyTally } from '../tally.js';
+import { addToTally as addVerdictToTally, emptyTally } from '../tally.js';
 import type { LineCounts, ErrorLine, SummaryLine, VerdictLine } from './verdict-lines.js';
 
 interface RecordedVerdict
@@ -33,7 +33,7 @@ export class VerdictMerger {
    * The number of duplicate verdicts, that is, verdicts for a trace that an earlier line already
    * covered.
    */
-  duplicates = 0;
+  duplicateCount = 0;
   /** True if the merge or any of the jobs ran with `--strict`. */
   strict: boolean;
   readonly inputs = new InputLog();
@@ -104,7 +104,7 @@ export class VerdictMerger {
   }
 
   /** The reasons why the merged verdicts may not cover all traces. */
-  get incomplete(): readonly string[] {
+  get incompletenessReasons(): readonly string[] {
     return [
       ...this.fileProblems,
       ...[...this.shards.keys()].flatMap((shardCount) => this.shardProblems(shardCount)),
@@ -133,11 +133,11 @@ export class VerdictMerger {
    * The shards that wrote no summary line, each formatted as `i/n`. At most 100 are listed for each
    * shard count n.
    */
-  get missing(): readonly string[] {
+  get missingShardNames(): readonly string[] {
     return [...this.shards.keys()].flatMap((shardCount) => this.missingShards(shardCount, 100));
   }
 
-  get checkers(): readonly string[] {
+  get checkerVersions(): readonly string[] {
     return [...this.versions.keys()].sort();
   }
 
@@ -155,9 +155,9 @@ export class VerdictMerger {
     for (const recordedVerdict of this.verdictByHash.values()) {
       if (
         !(recordedVerdict.isRun && badFiles > 0) &&
-        !this.isRefused(recordedVerdict.filesWithWarnings)
+        !this.areWarningsErrors(recordedVerdict.filesWithWarnings)
       )
-        addTo(tally, recordedVerdict);
+        addVerdictToTally(tally, recordedVerdict);
     }
     return tally;
   }
@@ -165,11 +165,11 @@ export class VerdictMerger {
   private get badFiles(): number {
     let badFileCount = this.errors.size;
     for (const { filesWithWarnings } of this.verdictByHash.values())
-      if (this.isRefused(filesWithWarnings)) badFileCount += filesWithWarnings;
+      if (this.areWarningsErrors(filesWithWarnings)) badFileCount += filesWithWarnings;
     return badFileCount;
   }
 
-  private isRefused(filesWithWarnings: number): boolean {
+  private areWarningsErrors(filesWithWarnings: number): boolean {
     return this.strict && filesWithWarnings > 0;
   }
 
@@ -184,7 +184,7 @@ export class VerdictMerger {
       this.verdictByHash.set(key, { ...verdictLine, checker, ...sourcePosition });
       return;
     }
-    this.duplicates++;
+    this.duplicateCount++;
     if (earlierVerdict.verdict === verdictLine.verdict) return;
     if (earlierVerdict.checker === checker) {
       throw traceError(

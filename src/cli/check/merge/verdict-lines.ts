@@ -169,7 +169,7 @@ function parseVerdict(data: JsonObject, sourcePosition: SourcePosition): Verdict
       data.first === undefined &&
       !hasGaps(data),
     hasViolation: data.first !== undefined,
-    isKey: readEvidenceField(data).map !== undefined && data.id !== undefined,
+    isPerKeyTrace: readEvidenceField(data).map !== undefined && data.id !== undefined,
     isRun: data.parts !== undefined,
     filesWithWarnings: new Set(
       requireField(data, 'warnings', sourcePosition, isList, 'a list').map(

@@ -76,7 +76,7 @@ function canonicalLoop(space: StateSpace, sampleStates: readonly TabulatedState[
     run: () => {
       for (const state of sampleStates) {
         rows.set(state.rows);
-        space.canonical.canonicalize(state.sentMessages, rows);
+        space.canonicalizer.canonicalize(state.sentMessages, rows);
       }
       return sampleStates.length;
     },
@@ -116,7 +116,7 @@ function successorLoops(): MicroBenchmark[] {
 
 function countBySweeping(space: StateSpace): number {
   const sweep = new Sweep(space, { properties: [] }, planSweepLayout(space, Infinity)!);
-  return sweep.combine([runToCompletion(sweep.run())]).result.distinct;
+  return sweep.combineThreadResults([runToCompletion(sweep.run())]).result.distinct;
 }
 
 function checkLoops(space: StateSpace, sampleStates: readonly TabulatedState[]): MicroBenchmark[] {

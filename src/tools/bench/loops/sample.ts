@@ -39,7 +39,7 @@ export function canonicalEntriesOf(
     sentMessages,
     entries: rows.map(
       (row, acceptor) =>
-        blocks.base[blocks.machineIdOf[acceptor]! * blocks.count + block]! +
+        blocks.blockStartIndices[blocks.machineIdOf[acceptor]! * blocks.count + block]! +
         rowOffsetInBlock(blocks, acceptor, block, row),
     ),
   };

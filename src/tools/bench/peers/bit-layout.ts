@@ -17,11 +17,11 @@ export const maskOfBits = (positions: readonly number[]): number =>
  * per ballot: one for a promise and one for a vote.
  */
 export class ColumnLayout {
-  readonly width: number;
+  readonly bitsPerAcceptor: number;
   readonly acceptors: readonly number[];
   readonly ballots: readonly number[];
   readonly values: readonly number[];
-  readonly majority: number;
+  readonly majoritySize: number;
   /**
    * Whether symmetry reduction is on: the acceptors' bit fields are kept sorted, and values are
    * numbered in order of first use.
@@ -31,18 +31,20 @@ export class ColumnLayout {
   /** Acceptors and ballots count from 0. Values count from 1, and 0 means none. */
   constructor({ acceptors, ballots, values, symmetry }: Workload) {
     this.hasFullSymmetry = symmetry === 'full';
-    this.width = 2 * ballots;
+    this.bitsPerAcceptor = 2 * ballots;
     this.acceptors = range(0, acceptors);
     this.ballots = range(0, ballots);
     this.values = range(1, values + 1);
-    this.majority = Math.floor(acceptors / 2) + 1;
+    this.majoritySize = Math.floor(acceptors / 2) + 1;
   }
 
-  start = (acceptor: number): number => acceptor * this.width;
-  promise = (acceptor: number, ballot: number): number => this.start(acceptor) + 2 * ballot;
-  vote = (acceptor: number, ballot: number): number => this.promise(acceptor, ballot) + 1;
+  start = (acceptor: number): number => acceptor * this.bitsPerAcceptor;
+  promiseBitPosition = (acceptor: number, ballot: number): number =>
+    this.start(acceptor) + 2 * ballot;
+  vote = (acceptor: number, ballot: number): number =>
+    this.promiseBitPosition(acceptor, ballot) + 1;
   /** Returns the mask of the acceptor's bit field from this bit position upwards. */
-  upFrom = (acceptor: number, position: number): number =>
+  maskFromPosition = (acceptor: number, position: number): number =>
     maskOfBits(range(position, this.start(acceptor + 1)));
 
   /**
@@ -54,7 +56,7 @@ export class ColumnLayout {
     ballot: number,
     lowestBallot: number,
   ): readonly [mask: number, bits: number] => {
-    const promise = maskOfBits([this.promise(acceptor, ballot)]);
+    const promise = maskOfBits([this.promiseBitPosition(acceptor, ballot)]);
     return [
       promise +
         maskOfBits(
@@ -68,7 +70,7 @@ export class ColumnLayout {
    * Returns the mask and expected bits for "the acceptor promised `ballot` and reports its vote in
    * `votedBallot`".
    */
-  reports = (
+  reportedVotePattern = (
     acceptor: number,
     ballot: number,
     votedBallot: number,

@@ -49,13 +49,9 @@ describe('generated peer models', () => {
   });
 
   // Stateright takes a minute to compile.
-  const peers: readonly Peer[] = process.env.PAXCHECK_SLOW
-    ? [rumur, spin, handWrittenC, stateright]
-    : [rumur, handWrittenC];
+  const peers: readonly Peer[] = [rumur, spin, handWrittenC, stateright];
   const installedPeers = peers.filter((peer) => peer.findMissingTools() === undefined);
-  const encodings: readonly ModelEncoding[] = process.env.PAXCHECK_SLOW
-    ? ['packed', 'faithful']
-    : ['packed'];
+  const encodings: readonly ModelEncoding[] = ['packed', 'faithful'];
   const cases = installedPeers.flatMap((peer) =>
     [synodWorkload, ...(peer.supportsAllProtocols ? [logWorkload, registerWorkload] : [])].flatMap(
       (bounds) =>

@@ -34,7 +34,8 @@ class RumurModelWriter {
     this.#columns.start(this.#columns.acceptors.length) + ballot;
   #valuePosition = (ballot: number): number =>
     this.#preparePosition(this.#columns.ballots.length) + 2 * ballot;
-  #valueIn = (ballot: number): string => `((w >> ${this.#valuePosition(ballot)}) & 3)`;
+  #ballotValueExpression = (ballot: number): string =>
+    `((w >> ${this.#valuePosition(ballot)}) & 3)`;
   #count = (positions: readonly number[]): string =>
     positions.map((position) => `((w >> ${position}) & 1)`).join(' + ');
 
@@ -45,29 +46,29 @@ class RumurModelWriter {
       // the bits in use.
       'type Word: 0..9223372036854775806;',
       'var s: Word;',
-      ...ballots.map((ballot) => this.#showsSafe(ballot)),
+      ...ballots.map((ballot) => this.#safeValueCondition(ballot)),
       this.#agreement(),
       ...(this.#columns.hasFullSymmetry
         ? [...acceptors.map((acceptor) => this.#sortColumns(acceptor)), this.#numberValues()]
         : []),
       'startstate begin s := 0; end;',
       ...ballots.flatMap((ballot) => [
-        this.#prepare(ballot),
+        this.#prepareRule(ballot),
         ...this.#acceptorRules(ballot),
-        ...this.#accepts(ballot),
+        ...this.#acceptRules(ballot),
       ]),
       'invariant "Agreement" agreement(s);',
       '',
     ].join('\n');
   }
 
-  #prepare(ballot: number): string {
+  #prepareRule(ballot: number): string {
     const prepareMask = maskOfBits([this.#preparePosition(ballot)]);
     return rule(`prepare ${ballot}`, matches('s', [prepareMask, 0]), `s + ${prepareMask}`);
   }
 
   #acceptorRules(ballot: number): string[] {
-    const { acceptors, promise, vote, upFrom } = this.#columns;
+    const { acceptors, promiseBitPosition, vote, maskFromPosition } = this.#columns;
     const prepareMask = maskOfBits([this.#preparePosition(ballot)]);
     const valueMask = maskOfBits([this.#valuePosition(ballot), this.#valuePosition(ballot) + 1]);
     const withBitSet = (acceptor: number, position: number): string =>
@@ -77,18 +78,21 @@ class RumurModelWriter {
     return acceptors.flatMap((acceptor) => [
       rule(
         `promise ${acceptor} ${ballot}`,
-        matches('s', [upFrom(acceptor, promise(acceptor, ballot)) + prepareMask, prepareMask]),
-        withBitSet(acceptor, promise(acceptor, ballot)),
+        matches('s', [
+          maskFromPosition(acceptor, promiseBitPosition(acceptor, ballot)) + prepareMask,
+          prepareMask,
+        ]),
+        withBitSet(acceptor, promiseBitPosition(acceptor, ballot)),
       ),
       rule(
         `vote ${acceptor} ${ballot}`,
-        `(${valueMask} & s) != 0 & ${matches('s', [upFrom(acceptor, vote(acceptor, ballot)), 0])}`,
+        `(${valueMask} & s) != 0 & ${matches('s', [maskFromPosition(acceptor, vote(acceptor, ballot)), 0])}`,
         withBitSet(acceptor, vote(acceptor, ballot)),
       ),
     ]);
   }
 
-  #accepts(ballot: number): string[] {
+  #acceptRules(ballot: number): string[] {
     const position = this.#valuePosition(ballot);
     const prepareMask = maskOfBits([this.#preparePosition(ballot)]);
     const isOpen = matches('s', [maskOfBits([position, position + 1]) + prepareMask, prepareMask]);
@@ -109,32 +113,33 @@ class RumurModelWriter {
    * Generates the condition under which a value is safe to propose: a quorum promised the ballot,
    * and either reports no vote or its highest reported vote is for that value.
    */
-  #showsSafe(ballot: number): string {
-    const { acceptors, majority, promise, reports, reportsNoneFrom } = this.#columns;
+  #safeValueCondition(ballot: number): string {
+    const { acceptors, majoritySize, promiseBitPosition, reportedVotePattern, reportsNoneFrom } =
+      this.#columns;
     const noneFrom = (lowestBallot: number): string[] =>
       acceptors.map(
         (acceptor) =>
           `if ${matches('w', reportsNoneFrom(acceptor, ballot, lowestBallot))} then n := n + 1; end;`,
       );
     const highestVoteCheck = (votedBallot: number): string[] => [
-      `if ${this.#valueIn(votedBallot)} = v then n := 0; hit := 0;`,
+      `if ${this.#ballotValueExpression(votedBallot)} = v then n := 0; hit := 0;`,
       ...noneFrom(votedBallot + 1),
       ...acceptors.map(
         (acceptor) =>
-          `if ${matches('w', reports(acceptor, ballot, votedBallot))} then hit := 1; end;`,
+          `if ${matches('w', reportedVotePattern(acceptor, ballot, votedBallot))} then hit := 1; end;`,
       ),
-      `if n >= ${majority} & hit = 1 then return true; end; end;`,
+      `if n >= ${majoritySize} & hit = 1 then return true; end; end;`,
     ];
     return routine(
       `showsSafe${ballot}(w: Word; v: Word): boolean`,
       ['n', 'hit'],
       [
         'if ' +
-          `${this.#count(acceptors.map((acceptor) => promise(acceptor, ballot)))} ` +
-          `< ${majority} then return false; end;`,
+          `${this.#count(acceptors.map((acceptor) => promiseBitPosition(acceptor, ballot)))} ` +
+          `< ${majoritySize} then return false; end;`,
         'n := 0;',
         ...noneFrom(0),
-        `if n >= ${majority} then return true; end;`,
+        `if n >= ${majoritySize} then return true; end;`,
         ...range(0, ballot).flatMap(highestVoteCheck),
         'return false;',
       ],
@@ -142,13 +147,13 @@ class RumurModelWriter {
   }
 
   #agreement(): string {
-    const { acceptors, ballots, majority, vote } = this.#columns;
+    const { acceptors, ballots, majoritySize, vote } = this.#columns;
     const isChosen = (ballot: number): string =>
-      `${this.#count(acceptors.map((acceptor) => vote(acceptor, ballot)))} >= ${majority}`;
+      `${this.#count(acceptors.map((acceptor) => vote(acceptor, ballot)))} >= ${majoritySize}`;
     const lines = ballots.map(
       (ballot) =>
-        `if ${isChosen(ballot)} then if chosen = 0 then chosen := ${this.#valueIn(ballot)}; ` +
-        `elsif chosen != ${this.#valueIn(ballot)} then return false; end; end;`,
+        `if ${isChosen(ballot)} then if chosen = 0 then chosen := ${this.#ballotValueExpression(ballot)}; ` +
+        `elsif chosen != ${this.#ballotValueExpression(ballot)} then return false; end; end;`,
     );
     return routine(
       'agreement(w: Word): boolean',
@@ -162,8 +167,9 @@ class RumurModelWriter {
    * given acceptor's field increased, so one pass to the right is enough.
    */
   #sortColumns(acceptor: number): string {
-    const { acceptors, start, width } = this.#columns;
-    const column = (index: number): string => `(w >> ${start(index)}) & ${2 ** width - 1}`;
+    const { acceptors, start, bitsPerAcceptor } = this.#columns;
+    const column = (index: number): string =>
+      `(w >> ${start(index)}) & ${2 ** bitsPerAcceptor - 1}`;
     const step = (index: number): string =>
       `x := ${column(index)}; y := ${column(index + 1)}; if x <= y then return w; end; w := w ` +
       `+ ((x - y) << ${start(index + 1)}) - ((x - y) << ${start(index)});`;
@@ -183,7 +189,7 @@ class RumurModelWriter {
           `1; end; w := w + (number${value} << ${this.#valuePosition(ballot)});`,
       );
       return (
-        `x := ${this.#valueIn(ballot)}; w := w - (x << ` +
+        `x := ${this.#ballotValueExpression(ballot)}; w := w - (x << ` +
         `${this.#valuePosition(ballot)}); if ${cases.join(' elsif ')} end;`
       );
     };

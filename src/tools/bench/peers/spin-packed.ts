@@ -25,16 +25,17 @@ class SpinModelWriter {
   }
 
   #valuePosition = (ballot: number): number => this.#columns.ballots.length + 2 * ballot;
-  #valueIn = (ballot: number): string => `((asked >> ${this.#valuePosition(ballot)}) & 3)`;
-  #isMajority = (count: string): string => `(${count} >= ${this.#columns.majority})`;
+  #ballotValueExpression = (ballot: number): string =>
+    `((asked >> ${this.#valuePosition(ballot)}) & 3)`;
+  #isMajority = (count: string): string => `(${count} >= ${this.#columns.majoritySize})`;
   #matchesBits = ([mask, expectedBits]: readonly [number, number]): string =>
     `(said & ${mask}) == ${expectedBits}`;
 
   text(): string {
     const options = this.#columns.ballots.flatMap((ballot) => [
-      this.#prepare(ballot),
+      this.#prepareAction(ballot),
       ...this.#acceptorActions(ballot),
-      ...this.#accepts(ballot),
+      ...this.#acceptActions(ballot),
     ]);
     const lines = options.map((option) => `  :: d_step { ${option} }`);
     return [
@@ -49,32 +50,32 @@ class SpinModelWriter {
     ].join('\n');
   }
 
-  #prepare = (ballot: number): string =>
+  #prepareAction = (ballot: number): string =>
     `!(asked & ${maskOfBits([ballot])}) -> asked = asked | ${maskOfBits([ballot])}`;
 
   #acceptorActions(ballot: number): string[] {
-    const { acceptors, promise, vote, upFrom } = this.#columns;
+    const { acceptors, promiseBitPosition, vote, maskFromPosition } = this.#columns;
     const valueMask = maskOfBits([this.#valuePosition(ballot), this.#valuePosition(ballot) + 1]);
     const sortColumns = (acceptor: number): string =>
       this.#columns.hasFullSymmetry ? `; c_code { settle(${acceptor}); }` : '';
     return acceptors.flatMap((acceptor) => [
       `(asked & ${maskOfBits([ballot])}) && !(said & ` +
-        `${upFrom(acceptor, promise(acceptor, ballot))}) -> said = said | ` +
-        `${maskOfBits([promise(acceptor, ballot)])}${sortColumns(acceptor)}`,
+        `${maskFromPosition(acceptor, promiseBitPosition(acceptor, ballot))}) -> said = said | ` +
+        `${maskOfBits([promiseBitPosition(acceptor, ballot)])}${sortColumns(acceptor)}`,
       `(asked & ${valueMask}) && !(said & ` +
-        `${upFrom(acceptor, vote(acceptor, ballot))}) -> said = said | ` +
+        `${maskFromPosition(acceptor, vote(acceptor, ballot))}) -> said = said | ` +
         `${maskOfBits([vote(acceptor, ballot)])}${sortColumns(acceptor)}; ` +
-        `assert(${this.#agreesWith(ballot)})`,
+        `assert(${this.#agreementAssertion(ballot)})`,
     ]);
   }
 
-  #accepts(ballot: number): string[] {
+  #acceptActions(ballot: number): string[] {
     const position = this.#valuePosition(ballot);
     const renumberCall = this.#columns.hasFullSymmetry ? '; c_code { numberValues(); }' : '';
     return this.#columns.values.map(
       (value) =>
         `(asked & ${maskOfBits([ballot, position, position + 1])}) == ` +
-        `${maskOfBits([ballot])} && ${this.#showsSafe(ballot, value)} -> ` +
+        `${maskOfBits([ballot])} && ${this.#safeValueCondition(ballot, value)} -> ` +
         `asked = asked | ${value * 2 ** position}${renumberCall}`,
     );
   }
@@ -83,10 +84,14 @@ class SpinModelWriter {
    * Generates the condition under which `value` is safe to propose: a quorum promised the ballot,
    * and either reports no vote or its highest reported vote is for `value`.
    */
-  #showsSafe(ballot: number, value: number): string {
-    const { acceptors, promise, reports, reportsNoneFrom } = this.#columns;
+  #safeValueCondition(ballot: number, value: number): string {
+    const { acceptors, promiseBitPosition, reportedVotePattern, reportsNoneFrom } = this.#columns;
     const quorum = this.#isMajority(
-      sum(acceptors.map((acceptor) => `(said & ${maskOfBits([promise(acceptor, ballot)])}) != 0`)),
+      sum(
+        acceptors.map(
+          (acceptor) => `(said & ${maskOfBits([promiseBitPosition(acceptor, ballot)])}) != 0`,
+        ),
+      ),
     );
     const noneFrom = (lowestBallot: number): string =>
       this.#isMajority(
@@ -97,10 +102,10 @@ class SpinModelWriter {
         ),
       );
     const highestVoteCondition = (otherBallot: number): string =>
-      `(${this.#valueIn(otherBallot)} == ${value} && ` +
+      `(${this.#ballotValueExpression(otherBallot)} == ${value} && ` +
       `${noneFrom(otherBallot + 1)} && (` +
       acceptors
-        .map((acceptor) => this.#matchesBits(reports(acceptor, ballot, otherBallot)))
+        .map((acceptor) => this.#matchesBits(reportedVotePattern(acceptor, ballot, otherBallot)))
         .join(' || ') +
       '))';
     return `${quorum} && (${[noneFrom(0), ...range(0, ballot).map(highestVoteCondition)].join(' || ')})`;
@@ -109,7 +114,7 @@ class SpinModelWriter {
   /**
    * Generates the agreement assertion that follows each vote. No other step can violate agreement.
    */
-  #agreesWith(ballot: number): string {
+  #agreementAssertion(ballot: number): string {
     const { acceptors, ballots, vote } = this.#columns;
     const chosenCondition = (otherBallot: number): string =>
       this.#isMajority(
@@ -121,7 +126,7 @@ class SpinModelWriter {
       .filter((otherBallot) => otherBallot !== ballot)
       .map(
         (otherBallot) =>
-          `(${this.#valueIn(ballot)} == ${this.#valueIn(otherBallot)} || !${chosenCondition(otherBallot)})`,
+          `(${this.#ballotValueExpression(ballot)} == ${this.#ballotValueExpression(otherBallot)} || !${chosenCondition(otherBallot)})`,
       );
     return otherBallotTerms.length === 0
       ? 'true'
@@ -133,13 +138,13 @@ class SpinModelWriter {
    * state. A step increases only one acceptor's bit field, so one pass re-sorts the fields.
    */
   #canonicalForm(): string {
-    const { acceptors, ballots, width } = this.#columns;
+    const { acceptors, ballots, bitsPerAcceptor } = this.#columns;
     return `c_code {
 static void settle(int a) {
   for (; a < ${acceptors.length - 1}; a++) {
-    int place = a * ${width}, x = now.said >> place & ${2 ** width - 1}, y = now.said >> (place + ${width}) & ${2 ** width - 1};
+    int place = a * ${bitsPerAcceptor}, x = now.said >> place & ${2 ** bitsPerAcceptor - 1}, y = now.said >> (place + ${bitsPerAcceptor}) & ${2 ** bitsPerAcceptor - 1};
     if (x <= y) return;
-    now.said ^= (x ^ y) << place ^ (x ^ y) << (place + ${width});
+    now.said ^= (x ^ y) << place ^ (x ^ y) << (place + ${bitsPerAcceptor});
   }
 }
 static void numberValues(void) {

@@ -21,7 +21,7 @@ import { SlotProjector } from '../slots/slot-traces.js';
 import { namedSlotsOf } from '../slots/projection.js';
 import { shrink } from '../../../shrink.js';
 
-const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 50 : 20;
+const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : 50;
 const EVENT_KINDS = configuredHeader('').complete;
 
 interface TestCase {
@@ -42,7 +42,7 @@ function generateRun({ seed, steps, slots, hidden, bug }: TestCase): {
     steps,
     slots,
     random,
-    isConfigured: true,
+    hasReconfiguration: true,
     ...(bug !== undefined && { bug }),
   });
   // The checker never infers an unlogged configuration. So when the test leaves events out of the

@@ -34,8 +34,8 @@ interface EpochRecord extends Configuration {
   readonly rule: QuorumRule | null;
   /** The number of epochs that were already known when this epoch was first logged. */
   readonly arrivalIndex: number;
-  readonly claims: EpochClaim[];
-  readonly adopters: Set<string>;
+  readonly loggedVersions: EpochClaim[];
+  readonly adoptingNodes: Set<string>;
   /**
    * True once the checker has reported that one of this epoch's slots was used before the epoch was
    * adopted.
@@ -53,7 +53,7 @@ export class Configurations {
   /**
    * The number of configuration conflicts beyond `MAX_CONFLICTS`, which are counted but not stored.
    */
-  unrecordedConflicts = 0;
+  unrecordedConflictCount = 0;
   /** True once some node has adopted a new epoch. */
   hasReconfiguration = false;
   private readonly acceptors: readonly string[];
@@ -94,8 +94,8 @@ export class Configurations {
         firstLoggedBy: undefined,
         rule: header.quorums,
         arrivalIndex: 0,
-        claims: [{ configuration: initialConfiguration, holders: new Set() }],
-        adopters: new Set(),
+        loggedVersions: [{ configuration: initialConfiguration, loggingNodes: new Set() }],
+        adoptingNodes: new Set(),
         hasReportedEarlyUse: false,
       },
     ];
@@ -111,7 +111,9 @@ export class Configurations {
    * Returns the configuration in force in a slot, by binary search. configurations.slow.test.ts compares
    * it with the definition in model/configuration.ts.
    */
-  inForce(slot: number): Configuration & Pick<EpochRecord, 'firstLoggedBy' | 'arrivalIndex'> {
+  configurationForSlot(
+    slot: number,
+  ): Configuration & Pick<EpochRecord, 'firstLoggedBy' | 'arrivalIndex'> {
     return this.epochAt(slot);
   }
 
@@ -157,7 +159,7 @@ export class Configurations {
         : [];
     const isConflicting =
       recordClaim(
-        epochRecord.claims,
+        epochRecord.loggedVersions,
         configuration,
         event.at,
         this.conflicts.length < MAX_CONFLICTS,
@@ -173,9 +175,9 @@ export class Configurations {
     this.checkConfiguration(
       checkerContext,
       {
-        announced: configuration,
-        first: isConflicting ? existingRecord : undefined,
-        others: neighbors,
+        announcedConfiguration: configuration,
+        firstConfigurationOfEpoch: isConflicting ? existingRecord : undefined,
+        otherConfigurations: neighbors,
         prematureSlot: earlyUse?.slot,
       },
       event.at,
@@ -183,7 +185,11 @@ export class Configurations {
       [isConflicting ? existingRecord.firstLoggedBy?.line : undefined, earlyUse?.line],
       () => [
         ...(isConflicting
-          ? findQuorumMixes(epochRecord.claims, this.previousQuorums(epochRecord), this.header)
+          ? findQuorumMixes(
+              epochRecord.loggedVersions,
+              this.previousQuorums(epochRecord),
+              this.header,
+            )
           : []),
         ...neighbors
           .filter(
@@ -208,14 +214,19 @@ export class Configurations {
     if (
       epochRecord.firstLoggedBy === undefined ||
       epochRecord.hasReportedEarlyUse ||
-      !checkerContext.compiled.isInOrder ||
+      !checkerContext.symbols.isInOrder ||
       !isComplete(checkerContext, 'configure')
     )
       return;
     epochRecord.hasReportedEarlyUse = true;
     this.checkConfiguration(
       checkerContext,
-      { announced: epochRecord, first: undefined, others: [], prematureSlot: slot },
+      {
+        announcedConfiguration: epochRecord,
+        firstConfigurationOfEpoch: undefined,
+        otherConfigurations: [],
+        prematureSlot: slot,
+      },
       epochRecord.firstLoggedBy.at,
       epochRecord.firstLoggedBy.line,
       [],
@@ -233,15 +244,15 @@ export class Configurations {
     at: string,
     isNewEpoch: boolean,
   ): SlotUse | undefined {
-    const isFirstAdoption = !epochRecord.adopters.has(at);
-    epochRecord.adopters.add(at);
+    const isFirstAdoption = !epochRecord.adoptingNodes.has(at);
+    epochRecord.adoptingNodes.add(at);
     if (!isFirstAdoption || epochRecord.epoch === 0 || !isComplete(checkerContext, 'configure'))
       return undefined;
     // Another node's use of a slot is known to precede this node's adoption of the configuration
     // only if the trace is in real-time order. This node's own proposals can be ordered against the
     // adoption in any trace.
     const uses = [
-      isNewEpoch && checkerContext.compiled.isInOrder ? this.slotUsage.highestUse : undefined,
+      isNewEpoch && checkerContext.symbols.isInOrder ? this.slotUsage.highestUse : undefined,
       this.slotUsage.highestProposalBy(at),
     ];
     const earlyUse = uses.find(
@@ -260,12 +271,12 @@ export class Configurations {
     quorumMixes: () => readonly QuorumMix[],
   ): void {
     const {
-      announced: configuration,
-      first: initialConfiguration,
+      announcedConfiguration: configuration,
+      firstConfigurationOfEpoch: initialConfiguration,
       prematureSlot: earlyUse,
     } = context;
     if (this.conflicts.length >= MAX_CONFLICTS) {
-      if (!allows(configurationOfSlot, context)) this.unrecordedConflicts += 1;
+      if (!allows(configurationOfSlot, context)) this.unrecordedConflictCount += 1;
       return;
     }
     const findingCount = checkerContext.findings.length;
@@ -366,13 +377,13 @@ export class Configurations {
       firstLoggedBy: { at: event.at, line },
       rule,
       arrivalIndex: this.epochs.length,
-      claims: [],
-      adopters: new Set(),
+      loggedVersions: [],
+      adoptingNodes: new Set(),
       hasReportedEarlyUse: false,
     };
     this.epochs.splice(index, 0, epochRecord);
     this.hasReconfiguration = true;
-    this.activate(epochRecord);
+    this.insertActiveEpoch(epochRecord);
     return epochRecord;
   }
 
@@ -380,7 +391,7 @@ export class Configurations {
    * Inserts an epoch into `activeEpochs`, unless it applies to no slot. That is the case if a
    * higher-numbered epoch starts at the same slot or an earlier one.
    */
-  private activate(epochRecord: EpochRecord): void {
+  private insertActiveEpoch(epochRecord: EpochRecord): void {
     const { activeEpochs } = this;
     const index = indexOfEpoch(activeEpochs, epochRecord.epoch);
     if (index < activeEpochs.length && activeEpochs[index]!.from <= epochRecord.from) return;

@@ -27,7 +27,7 @@ export interface ConfigurationConflict {
 /** One version of an epoch's configuration, and the nodes that logged it. */
 export interface EpochClaim {
   readonly configuration: Configuration;
-  readonly holders: Set<string>;
+  readonly loggingNodes: Set<string>;
 }
 
 /** Records a node's version of an epoch, and returns true if that version is new. */
@@ -40,9 +40,9 @@ export function recordClaim(
   const existingClaim = claims.find((claim) =>
     sameConfiguration(claim.configuration, configuration),
   );
-  existingClaim?.holders.add(node);
+  existingClaim?.loggingNodes.add(node);
   if (existingClaim === undefined && canStore)
-    claims.push({ configuration, holders: new Set([node]) });
+    claims.push({ configuration, loggingNodes: new Set([node]) });
   return existingClaim === undefined;
 }
 
@@ -69,14 +69,18 @@ export function findQuorumMixes(
   previousQuorums: Quorums,
   { nodes }: Pick<TraceHeader, 'nodes'>,
 ): QuorumMix[] {
-  const isLoggedByRole = ({ holders }: EpochClaim, roles: readonly Role[]): boolean =>
-    nodes.some((node) => holders.has(node.id) && node.roles.some((role) => roles.includes(role)));
-  const silentNodes = nodes.filter(({ id }) => claims.every(({ holders }) => !holders.has(id)));
+  const isLoggedByRole = ({ loggingNodes }: EpochClaim, roles: readonly Role[]): boolean =>
+    nodes.some(
+      (node) => loggingNodes.has(node.id) && node.roles.some((role) => roles.includes(role)),
+    );
+  const silentNodes = nodes.filter(({ id }) =>
+    claims.every(({ loggingNodes }) => !loggingNodes.has(id)),
+  );
   // A version of the configuration that no node has logged (`holders` is empty) is the one from the
   // trace header.
   const defaultClaim =
     claims.find(
-      (claim) => claim.holders.size === 0 || isLoggedByRole(claim, VOTE_COUNTING_ROLES),
+      (claim) => claim.loggingNodes.size === 0 || isLoggedByRole(claim, VOTE_COUNTING_ROLES),
     ) ?? claims[0];
   const hasRole = (claim: EpochClaim, roles: readonly Role[]): boolean =>
     isLoggedByRole(claim, roles) ||

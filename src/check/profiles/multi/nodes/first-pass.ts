@@ -27,19 +27,19 @@ const LINES_PER_FILE = 2 ** 40;
  * file share that file's range of numbers.
  */
 export class LineNumbers {
-  private readonly fileOf: readonly number[];
+  private readonly fileIndexByLog: readonly number[];
 
   constructor(private readonly files: readonly string[]) {
-    this.fileOf = files.map((file) => files.indexOf(file));
+    this.fileIndexByLog = files.map((file) => files.indexOf(file));
   }
 
-  readonly of = (logIndex: number, line: number): number =>
-    this.fileOf[logIndex]! * LINES_PER_FILE + line;
+  readonly globalLineOf = (logIndex: number, line: number): number =>
+    this.fileIndexByLog[logIndex]! * LINES_PER_FILE + line;
 
-  readonly ofPlace = ({ file, line }: Required<SourcePosition>): number =>
+  readonly globalLineOfPosition = ({ file, line }: Required<SourcePosition>): number =>
     this.files.indexOf(file) * LINES_PER_FILE + line;
 
-  readonly placeOf = (lineNumber: number): Required<SourcePosition> => ({
+  readonly sourcePositionOf = (lineNumber: number): Required<SourcePosition> => ({
     file: this.files[Math.floor(lineNumber / LINES_PER_FILE)]!,
     line: lineNumber % LINES_PER_FILE,
   });
@@ -70,12 +70,12 @@ export function mergedHeaderOf(nodeLogs: readonly NodeLog[]): TraceHeader {
 export interface MergeResult {
   readonly checker: StreamingChecker;
   /** The index of each node's last event. */
-  readonly lastIndices: ReadonlyMap<string, string>;
+  readonly lastEventIndexByNode: ReadonlyMap<string, string>;
   /**
    * The events that the merge had to place before their own cause (the event named in their `cause`
    * field), keyed by line number. Only the first few are stored.
    */
-  readonly tooEarly: ReadonlyMap<number, WaitChain>;
+  readonly eventsBeforeCause: ReadonlyMap<number, WaitChain>;
 }
 
 /**
@@ -104,7 +104,7 @@ export async function mergeNodeLogs(
   const rankOf = header.complete.includes('promise')
     ? null
     : (event: TraceEvent & { readonly ballot?: BallotToken }) =>
-        event.ballot === undefined ? 0 : ranks.of(event.ballot);
+        event.ballot === undefined ? 0 : ranks.rankOf(event.ballot);
   // The fast path skips events without parsing them, so it cannot be used when the caller needs the
   // merged events.
   const fastPath =
@@ -123,7 +123,7 @@ export async function mergeNodeLogs(
         ? (bytes, start, line) =>
             checker.eventCount < MIN_FAST_PATH_EVENTS
               ? null
-              : fastPath.skip(bytes, start, lineNumbers.of(logIndex, line))
+              : fastPath.skip(bytes, start, lineNumbers.globalLineOf(logIndex, line))
         : undefined;
     return new PartReader(trace.file, trace.headerLine, open(), lineSkipper);
   });
@@ -132,17 +132,17 @@ export async function mergeNodeLogs(
     feed: ({ event, line, isIgnored }, logIndex) => {
       if (isIgnored) return;
       orderConsumer?.event(event, { file: files[logIndex]!, line });
-      blindSpots.survey.see(event, lineNumbers.of(logIndex, line));
-      checker.feed(event, lineNumbers.of(logIndex, line));
-      fastPath?.learn(event, lineNumbers.of(logIndex, line));
+      blindSpots.survey.recordEvent(event, lineNumbers.globalLineOf(logIndex, line));
+      checker.feed(event, lineNumbers.globalLineOf(logIndex, line));
+      fastPath?.registerTemplate(event, lineNumbers.globalLineOf(logIndex, line));
     },
-    force: ({ line }, logIndex, cause) => {
+    onForcedMerge: ({ line }, logIndex, cause) => {
       if (cause !== null && eventsBeforeCause.size < MAX_REPORTED_EARLY_EVENTS)
-        eventsBeforeCause.set(lineNumbers.of(logIndex, line), describeWait(cause, files));
+        eventsBeforeCause.set(lineNumbers.globalLineOf(logIndex, line), describeWait(cause, files));
     },
     rankOf,
     compare: (a, b) => compareByBallotAndSlot(ranks, a, b),
-    lineOf: lineNumbers.of,
+    lineOf: lineNumbers.globalLineOf,
     ...(constraints !== undefined && { constraints }),
   });
   try {
@@ -156,8 +156,8 @@ export async function mergeNodeLogs(
     );
   }
   for (const [logIndex, { trace }] of nodeLogs.entries())
-    blindSpots.addPart(trace, [...readers[logIndex]!.queues.keys()]);
-  return { checker, lastIndices: merger.lastIndices(), tooEarly: eventsBeforeCause };
+    blindSpots.addLogFile(trace, [...readers[logIndex]!.queues.keys()]);
+  return { checker, lastEventIndexByNode: merger.lastEventIndices(), eventsBeforeCause };
 }
 
 type SortableEvent = TraceEvent & {
@@ -168,7 +168,9 @@ type SortableEvent = TraceEvent & {
 /** Compares two events by ballot, then by slot, where both have these fields. */
 function compareByBallotAndSlot(ranks: BallotRanks, a: SortableEvent, b: SortableEvent): number {
   const ballotOrder =
-    a.ballot === undefined || b.ballot === undefined ? 0 : ranks.of(a.ballot) - ranks.of(b.ballot);
+    a.ballot === undefined || b.ballot === undefined
+      ? 0
+      : ranks.rankOf(a.ballot) - ranks.rankOf(b.ballot);
   return (
     ballotOrder ||
     (a.slot === undefined || b.slot === undefined ? 0 : Number(a.slot) - Number(b.slot))

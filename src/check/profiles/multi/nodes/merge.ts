@@ -31,7 +31,7 @@ export interface MergeConsumer {
    * event's `cause` field names an event that has not been merged yet, the `cause` argument
    * describes that event.
    */
-  readonly force?: (line: PartLine, part: number, cause: AwaitedCause) => void;
+  readonly onForcedMerge?: (line: PartLine, part: number, cause: AwaitedCause) => void;
   /**
    * Returns a number by which an event's ballot can be sorted. The function is provided only if
    * promises are not logged. The merge then takes ready events in ballot order, lowest first.
@@ -76,23 +76,23 @@ interface NodeCursor {
    * The node's position in the flow of messages from leaders to acceptors to learners: 2 for
    * leaders, 1 for acceptors, 0 for all other nodes.
    */
-  readonly senderLevel: number;
+  readonly roleRank: number;
   /** The index of the node's next event. */
   nextIndex: number;
   /**
    * The index of the log that held the node's previous event, and most likely holds its next event.
    */
-  part: number;
+  logIndex: number;
 }
 
 export class NodeLogMerger {
   private readonly cursors: readonly NodeCursor[];
-  private readonly byNode: ReadonlyMap<string, NodeCursor>;
+  private readonly cursorByNode: ReadonlyMap<string, NodeCursor>;
   /**
    * The order in which the merge visits the nodes. Message receivers come before senders, so that
    * no node's log is read far ahead of the others.
    */
-  private readonly turnOrder: NodeCursor[];
+  private readonly nodeVisitOrder: NodeCursor[];
 
   constructor(
     private readonly parts: readonly BufferedPart[],
@@ -102,11 +102,11 @@ export class NodeLogMerger {
     this.cursors = nodes.map(({ id, roles }): NodeCursor => ({
       node: id,
       nextIndex: 0,
-      part: 0,
-      senderLevel: roles.includes('leader') ? 2 : Number(roles.includes('acceptor')),
+      logIndex: 0,
+      roleRank: roles.includes('leader') ? 2 : Number(roles.includes('acceptor')),
     }));
-    this.turnOrder = [...this.cursors].sort((a, b) => a.senderLevel - b.senderLevel);
-    this.byNode = new Map(this.cursors.map((cursor) => [cursor.node, cursor]));
+    this.nodeVisitOrder = [...this.cursors].sort((a, b) => a.roleRank - b.roleRank);
+    this.cursorByNode = new Map(this.cursors.map((cursor) => [cursor.node, cursor]));
   }
 
   /**
@@ -117,38 +117,40 @@ export class NodeLogMerger {
     // Read one event from each log to learn which nodes it contains.
     for (const part of this.parts) while (!part.isEnded && !part.read()) await part.load();
     for (;;) {
-      await this.fillHeads();
-      if (this.advance('all')) continue;
+      await this.readNextEvents();
+      if (this.mergeReadyEvents('all')) continue;
       if (await this.readAhead()) continue;
-      if (this.advance('most')) continue;
-      const blockedCursors = this.cursors.filter((cursor) => this.head(cursor) !== undefined);
+      if (this.mergeReadyEvents('most')) continue;
+      const blockedCursors = this.cursors.filter(
+        (cursor) => this.peekNextEvent(cursor) !== undefined,
+      );
       if (blockedCursors.length === 0) break;
-      this.force(blockedCursors);
+      this.breakDeadlock(blockedCursors);
     }
     for (const cursor of this.cursors) this.rejectLeftoverEvents(cursor);
   }
 
   /** Returns the node's next event, if it has been read. */
-  private head(cursor: NodeCursor): PartLine | undefined {
-    const lastPartHead = this.parts[cursor.part]!.head(cursor.node);
+  private peekNextEvent(cursor: NodeCursor): PartLine | undefined {
+    const lastPartHead = this.parts[cursor.logIndex]!.peekEvent(cursor.node);
     if (lastPartHead !== undefined && Number(lastPartHead.event.i) === cursor.nextIndex)
       return lastPartHead;
     for (let part = 0; part < this.parts.length; part++) {
-      const headLine = this.parts[part]!.head(cursor.node);
+      const headLine = this.parts[part]!.peekEvent(cursor.node);
       if (headLine === undefined) continue;
       const index = Number(headLine.event.i);
       if (index < cursor.nextIndex) throw this.duplicateIndexError(cursor, part, headLine);
       if (index !== cursor.nextIndex) continue;
-      cursor.part = part;
+      cursor.logIndex = part;
       return headLine;
     }
     return undefined;
   }
 
   /** Reads each node's next event from the logs that held its earlier events. */
-  private async fillHeads(): Promise<void> {
+  private async readNextEvents(): Promise<void> {
     for (const cursor of this.cursors) {
-      while (this.head(cursor) === undefined) {
+      while (this.peekNextEvent(cursor) === undefined) {
         const part = this.parts.find(
           (reader) =>
             !reader.isEnded &&
@@ -168,7 +170,7 @@ export class NodeLogMerger {
   private async readAhead(): Promise<boolean> {
     const unreadParts = this.parts.filter(({ isEnded }) => !isEnded);
     const mayHideHead = this.cursors.some(
-      (cursor) => this.head(cursor) === undefined && this.mayBeUnread(cursor, unreadParts),
+      (cursor) => this.peekNextEvent(cursor) === undefined && this.mayBeUnread(cursor, unreadParts),
     );
     const partsToRead = mayHideHead
       ? unreadParts
@@ -200,26 +202,24 @@ export class NodeLogMerger {
    * Merges some events whose prerequisites are met, and returns false if there are none. `level`
    * says how strictly the prerequisites are tested.
    */
-  private advance(level: ReadinessLevel): boolean {
+  private mergeReadyEvents(level: ReadinessLevel): boolean {
     if (this.consumer.rankOf !== null) {
       const readyCursors = this.cursors.filter((cursor) => this.isReady(cursor, level));
       if (readyCursors.length === 0) return false;
-      this.take(this.withLowestBallot(readyCursors));
+      this.mergeEvent(this.withLowestBallot(readyCursors));
       return true;
     }
-    const { turnOrder } = this;
+    const { nodeVisitOrder } = this;
     const tryNode = (candidate: NodeCursor): boolean => this.drainNode(candidate, level);
     // When prerequisites are tested less strictly, try leaders first. Merging a proposal before its
     // promises unblocks more events than merging a vote before its proposal.
-    const cursor = (level === 'all' ? turnOrder : [...turnOrder].reverse()).find(tryNode);
+    const cursor = (level === 'all' ? nodeVisitOrder : [...nodeVisitOrder].reverse()).find(tryNode);
     if (cursor === undefined) return false;
     // Move the node behind the other nodes with the same role, so that their events are merged
     // next.
-    turnOrder.splice(turnOrder.indexOf(cursor), 1);
-    const insertionIndex = turnOrder.findIndex(
-      ({ senderLevel }) => senderLevel > cursor.senderLevel,
-    );
-    turnOrder.splice(insertionIndex < 0 ? turnOrder.length : insertionIndex, 0, cursor);
+    nodeVisitOrder.splice(nodeVisitOrder.indexOf(cursor), 1);
+    const insertionIndex = nodeVisitOrder.findIndex(({ roleRank }) => roleRank > cursor.roleRank);
+    nodeVisitOrder.splice(insertionIndex < 0 ? nodeVisitOrder.length : insertionIndex, 0, cursor);
     return true;
   }
 
@@ -230,24 +230,25 @@ export class NodeLogMerger {
   private drainNode(cursor: NodeCursor, level: ReadinessLevel): boolean {
     const { nextIndex } = cursor;
     while (cursor.nextIndex < nextIndex + EVENTS_PER_TURN) {
-      if (this.isReady(cursor, level)) this.take(cursor);
-      else if (this.head(cursor) !== undefined || !this.parts[cursor.part]!.read()) break;
+      if (this.isReady(cursor, level)) this.mergeEvent(cursor);
+      else if (this.peekNextEvent(cursor) !== undefined || !this.parts[cursor.logIndex]!.read())
+        break;
     }
     return cursor.nextIndex > nextIndex;
   }
 
   /** Returns true if `index` is the index of the node's next event. */
   isNext(node: string, index: number): boolean {
-    return this.byNode.get(node)!.nextIndex === index;
+    return this.cursorByNode.get(node)!.nextIndex === index;
   }
 
   /** Advances past the node's next event, which the fast path has consumed. */
   skipNext(node: string): void {
-    this.byNode.get(node)!.nextIndex += 1;
+    this.cursorByNode.get(node)!.nextIndex += 1;
   }
 
   /** Returns the index of each node's last event. */
-  lastIndices(): Map<string, string> {
+  lastEventIndices(): Map<string, string> {
     return new Map(
       this.cursors
         .filter(({ nextIndex }) => nextIndex > 0)
@@ -256,51 +257,51 @@ export class NodeLogMerger {
   }
 
   private isReady(cursor: NodeCursor, level: ReadinessLevel): boolean {
-    const line = this.head(cursor);
+    const line = this.peekNextEvent(cursor);
     if (line === undefined || !this.isCauseTaken(line)) return false;
     const { constraints } = this.consumer;
     return (
-      (constraints === undefined || constraints.allows(this.lineNumberOf(cursor, line))) &&
+      (constraints === undefined || constraints.canMergeLine(this.lineNumberOf(cursor, line))) &&
       this.consumer.isReady(line.event, level)
     );
   }
 
   private isCauseTaken({ event: { cause } }: PartLine): boolean {
-    return cause === undefined || Number(cause.i) < this.byNode.get(cause.at)!.nextIndex;
+    return cause === undefined || Number(cause.i) < this.cursorByNode.get(cause.at)!.nextIndex;
   }
 
-  private lineNumberOf({ part }: NodeCursor, { line }: PartLine): number {
-    return this.consumer.lineOf(part, line);
+  private lineNumberOf({ logIndex }: NodeCursor, { line }: PartLine): number {
+    return this.consumer.lineOf(logIndex, line);
   }
 
   /**
    * Breaks a deadlock by taking an event that is not ready, or by dropping an ordering constraint.
    */
-  private force(blockedCursors: readonly NodeCursor[]): void {
+  private breakDeadlock(blockedCursors: readonly NodeCursor[]): void {
     const { constraints } = this.consumer;
     const rootBlockers =
       constraints === undefined ? this.findRootBlockers(blockedCursors) : blockedCursors;
     const safeCursor = rootBlockers.find((cursor) => this.isReady(cursor, 'safety'));
     if (safeCursor !== undefined) {
-      this.take(safeCursor);
+      this.mergeEvent(safeCursor);
       return;
     }
     const lines = blockedCursors.map((candidate) =>
-      this.lineNumberOf(candidate, this.head(candidate)!),
+      this.lineNumberOf(candidate, this.peekNextEvent(candidate)!),
     );
     const dueLine = constraints?.nextInSlotOrder(lines);
-    if (dueLine === undefined && constraints?.relax() === true) return;
+    if (dueLine === undefined && constraints?.dropLastConstraint() === true) return;
     const cursor =
       dueLine === undefined
         ? (constraints === undefined ? rootBlockers : this.findRootBlockers(blockedCursors))[0]!
         : blockedCursors[lines.indexOf(dueLine)]!;
-    const line = this.head(cursor)!;
-    this.consumer.force?.(
+    const line = this.peekNextEvent(cursor)!;
+    this.consumer.onForcedMerge?.(
       line,
-      cursor.part,
+      cursor.logIndex,
       this.isCauseTaken(line) ? null : this.describeAwaitedCause(line),
     );
-    this.take(cursor);
+    this.mergeEvent(cursor);
   }
 
   /**
@@ -308,10 +309,10 @@ export class NodeLogMerger {
    * likely to have caused the deadlock comes first.
    */
   private findRootBlockers(blockedCursors: readonly NodeCursor[]): NodeCursor[] {
-    const eventOf = (cursor: NodeCursor): TraceEvent => this.head(cursor)!.event;
+    const eventOf = (cursor: NodeCursor): TraceEvent => this.peekNextEvent(cursor)!.event;
     const waitsFor = (waitingCursor: NodeCursor, otherCursor: NodeCursor): boolean => {
       const event = eventOf(waitingCursor);
-      return this.parts[otherCursor.part]!.someAhead(
+      return this.parts[otherCursor.logIndex]!.hasUpcomingEvent(
         otherCursor.node,
         LOOKAHEAD_EVENTS,
         (laterEvent) => needsEvent(event, laterEvent),
@@ -332,28 +333,28 @@ export class NodeLogMerger {
   }
 
   private describeAwaitedCause({ event: { cause } }: PartLine): AwaitedCause {
-    const causeCursor = this.byNode.get(cause!.at)!;
-    const line = this.head(causeCursor);
+    const causeCursor = this.cursorByNode.get(cause!.at)!;
+    const line = this.peekNextEvent(causeCursor);
     return {
-      next: line && { line, part: causeCursor.part },
+      next: line && { line, part: causeCursor.logIndex },
       isNext: Number(cause!.i) === causeCursor.nextIndex,
     };
   }
 
   private withLowestBallot(candidates: readonly NodeCursor[]): NodeCursor {
     const rankOf = this.consumer.rankOf ?? (() => 0);
-    const rank = (cursor: NodeCursor): number => rankOf(this.head(cursor)!.event);
+    const rank = (cursor: NodeCursor): number => rankOf(this.peekNextEvent(cursor)!.event);
     return candidates.reduce((lowestCursor, cursor) =>
       rank(cursor) < rank(lowestCursor) ? cursor : lowestCursor,
     );
   }
 
-  private take(cursor: NodeCursor): void {
-    const line = this.head(cursor)!;
-    this.parts[cursor.part]!.take(cursor.node);
+  private mergeEvent(cursor: NodeCursor): void {
+    const line = this.peekNextEvent(cursor)!;
+    this.parts[cursor.logIndex]!.consumeEvent(cursor.node);
     cursor.nextIndex += 1;
-    this.consumer.constraints?.take(this.lineNumberOf(cursor, line));
-    this.consumer.feed(line, cursor.part);
+    this.consumer.constraints?.recordMergedLine(this.lineNumberOf(cursor, line));
+    this.consumer.feed(line, cursor.logIndex);
   }
 
   private duplicateIndexError(
@@ -377,7 +378,7 @@ export class NodeLogMerger {
 
   private rejectLeftoverEvents({ node, nextIndex }: NodeCursor): void {
     for (const reader of this.parts) {
-      const leftoverLine = reader.head(node);
+      const leftoverLine = reader.peekEvent(node);
       if (leftoverLine === undefined) continue;
       throw traceError(
         'INDEX_GAP',

@@ -143,8 +143,8 @@ function hasViolation({ header, byNode: eventsByNode }: NodeLogSet): boolean {
     ]);
     const { trace } = linearize({
       header: { ...header, order: 'total' },
-      first: { file: 'x', line: 1 },
-      byNode: new Map(slotEventsByNode.filter(([, events]) => events.length > 0)),
+      firstHeaderPosition: { file: 'x', line: 1 },
+      eventsByNode: new Map(slotEventsByNode.filter(([, events]) => events.length > 0)),
       lastIndexByNode: new Map(
         slotEventsByNode.map(([node]) => [node, String(eventsByNode.get(node)!.length - 1)]),
       ),

@@ -45,7 +45,7 @@ export async function analyzeNodeLogs(
   for (const { trace } of nodeLogs) assertSameRun(firstLog.trace, trace);
   const header = mergedHeaderOf(nodeLogs);
   const lineNumbers = new LineNumbers(nodeLogs.map(({ trace }) => trace.file));
-  const { checker, lastIndices, tooEarly } = await mergeNodeLogs(
+  const { checker, lastEventIndexByNode, eventsBeforeCause } = await mergeNodeLogs(
     nodeLogs,
     header,
     lineNumbers,
@@ -54,18 +54,18 @@ export async function analyzeNodeLogs(
   );
   const firstPass = finishFirstPass(checker, blindSpots);
   const implicitPromises = new Set<TraceEvent>();
-  const horizon =
-    blindSpots.mayExist && firstPass.suspectSlots.length > 0
+  const causalHorizon =
+    blindSpots.mayLackEvents && firstPass.suspectSlots.length > 0
       ? new CausalHorizon(header)
       : undefined;
   const eventsInSlot = await collectSlotEvents(nodeLogs, firstPass.examinedSlots, header, {
     implicitPromises,
     cumulativeVotes: checker.cumulativeVotes,
-    horizon,
+    causalHorizon,
   });
-  if (horizon !== undefined)
+  if (causalHorizon !== undefined)
     for (const nodeLog of nodeLogs)
-      await forEachEvent(nodeLog, ({ event }) => horizon.seeMessage(event));
+      await forEachEvent(nodeLog, ({ event }) => causalHorizon.recordLeaderMessage(event));
 
   const places: Required<SourcePosition>[] = [
     { file: firstLog.trace.file, line: firstLog.trace.headerLine },
@@ -75,12 +75,12 @@ export async function analyzeNodeLogs(
     const { trace, unexplained } = linearizeWithInferredFields(
       {
         header: slotHeader,
-        first: places[0]!,
-        byNode: eventsInSlot(slot, slotHeader),
-        lastIndexByNode: lastIndices,
+        firstHeaderPosition: places[0]!,
+        eventsByNode: eventsInSlot(slot, slotHeader),
+        lastIndexByNode: lastEventIndexByNode,
         warnings: [],
       },
-      { spots: blindSpots, slot, horizon },
+      { spots: blindSpots, slot, horizon: causalHorizon },
     );
     const offset = places.length - 1;
     places.push(...trace.places!.slice(1));
@@ -95,8 +95,8 @@ export async function analyzeNodeLogs(
     };
   });
   const prematureEvents = new Map(
-    [...tooEarly].map(([line, waitChain]) => [
-      places.push(lineNumbers.placeOf(line)) - 1,
+    [...eventsBeforeCause].map(([line, waitChain]) => [
+      places.push(lineNumbers.sourcePositionOf(line)) - 1,
       waitChain,
     ]),
   );
@@ -108,7 +108,7 @@ export async function analyzeNodeLogs(
   const analysis = analyzeReplicatedLog(
     firstPass,
     traceInfo,
-    { slots, horizon, tooEarly: prematureEvents },
+    { slots, causalHorizon, eventsBeforeCause: prematureEvents },
     context,
   );
   if (
@@ -149,7 +149,7 @@ function buildOrderConstraints(
     firstFindingPerSlot.slice(0, MAX_CONSTRAINED_SLOTS).flatMap(({ slot, line }): SlotOrder[] => {
       const trace = slots.find((entry) => entry.slot === slot)?.trace;
       const numberOf = (placeIndex: number): number =>
-        lineNumbers.ofPlace(trace!.places![placeIndex]!);
+        lineNumbers.globalLineOfPosition(trace!.places![placeIndex]!);
       return trace === undefined
         ? []
         : [
@@ -201,7 +201,7 @@ type EventsByNode = Map<string, PartEvent[]>;
 interface ProjectionInputs {
   readonly implicitPromises: Set<TraceEvent>;
   readonly cumulativeVotes: CumulativeVotes;
-  readonly horizon: CausalHorizon | undefined;
+  readonly causalHorizon: CausalHorizon | undefined;
 }
 
 /**
@@ -212,7 +212,7 @@ async function collectSlotEvents(
   nodeLogs: readonly NodeLog[],
   slots: readonly number[],
   header: TraceHeader,
-  { implicitPromises, cumulativeVotes, horizon }: ProjectionInputs,
+  { implicitPromises, cumulativeVotes, causalHorizon }: ProjectionInputs,
 ): Promise<(slot: number, slotHeader: TraceHeader) => EventsByNode> {
   const eventsBySlot = new Map(
     slots.map((slot): [number, SlotEvent<Required<SourcePosition>>[]] => [slot, []]),
@@ -221,7 +221,7 @@ async function collectSlotEvents(
   const nodes = new Set<string>();
   const collect = (event: TraceEvent, place: Required<SourcePosition>): void => {
     nodes.add(event.at);
-    horizon?.seeAnswer(event);
+    causalHorizon?.recordAnswer(event);
     const position: EventPosition = { timeline: event.at, order: Number(event.i) };
     const affectsNamedSlotsOnly = onlySlotOf(event) !== undefined || isElectionEvent(event);
     for (const slot of affectsNamedSlotsOnly ? namedSlotsOf(event) : slots) {
@@ -287,7 +287,7 @@ function expandCumulativeVotes(
     .flat()
     .flatMap(({ event }) => (event.kind === 'accept' ? [event] : []));
   const hasBallot = (ballot: BallotToken) => (proposal: { readonly ballot: BallotToken }) =>
-    ranks.of(proposal.ballot) === ranks.of(ballot);
+    ranks.rankOf(proposal.ballot) === ranks.rankOf(ballot);
   for (const [node, nodeEvents] of events) {
     const votedBallots = new Set<number>();
     events.set(
@@ -295,12 +295,12 @@ function expandCumulativeVotes(
       nodeEvents.flatMap((entry) => {
         const { event } = entry;
         if (event.kind !== 'accepted' || event.upto === undefined) return [entry];
-        if (votedBallots.has(ranks.of(event.ballot))) return [];
-        votedBallots.add(ranks.of(event.ballot));
+        if (votedBallots.has(ranks.rankOf(event.ballot))) return [];
+        votedBallots.add(ranks.rankOf(event.ballot));
         const impliedVotes = proposals
           .filter(hasBallot(event.ballot))
           .map(({ value }) =>
-            cumulativeVotes.isAscending(ranks.of(event.ballot))
+            cumulativeVotes.isAscending(ranks.rankOf(event.ballot))
               ? impliedVoteOf(event, value)
               : unknownVotesMarker(event),
           );
@@ -323,7 +323,7 @@ function relocateFindings(
   lineNumbers: LineNumbers,
   places: Required<SourcePosition>[],
 ): void {
-  const placeOf = (line: number): number => places.push(lineNumbers.placeOf(line)) - 1;
+  const placeOf = (line: number): number => places.push(lineNumbers.sourcePositionOf(line)) - 1;
   const relocatedFindings = new Map(
     checker.findings.map((finding) => [
       finding,

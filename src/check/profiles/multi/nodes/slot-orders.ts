@@ -56,7 +56,7 @@ export class OrderConstraints {
     });
   }
 
-  allows(line: number): boolean {
+  canMergeLine(line: number): boolean {
     return this.constraints.every(({ violatingLine, linesBefore, linesAfter, isPastViolation }) =>
       isPastViolation
         ? !linesAfter.has(line) || firstOf(linesAfter) === line
@@ -66,7 +66,7 @@ export class OrderConstraints {
     );
   }
 
-  take(line: number): void {
+  recordMergedLine(line: number): void {
     for (const constraint of this.constraints) {
       constraint.linesBefore.delete(line);
       constraint.linesAfter.delete(line);
@@ -88,12 +88,12 @@ export class OrderConstraints {
             : violatingLine,
     );
     return nextLines.find(
-      (line) => line !== undefined && lines.includes(line) && this.allows(line),
+      (line) => line !== undefined && lines.includes(line) && this.canMergeLine(line),
     );
   }
 
   /** Drops the constraint of the least important slot. Returns false if none is left. */
-  relax(): boolean {
+  dropLastConstraint(): boolean {
     return this.constraints.pop() !== undefined;
   }
 }

@@ -6,8 +6,8 @@ import type { Ballot } from '../../../../../model/types.js';
 
 /** Consecutive slots, with both ends included. */
 interface ProposedRange {
-  first: number;
-  last: number;
+  firstSlot: number;
+  lastSlot: number;
 }
 
 interface BallotProposals {
@@ -21,35 +21,45 @@ interface BallotProposals {
    * For each acceptor, the slots that the leader proposed only after the acceptor had sent a
    * cumulative vote reaching past them. That vote does not cover these slots.
    */
-  readonly lateSlots: Map<string, number[]>;
+  readonly slotsProposedAfterVote: Map<string, number[]>;
 }
 
 export class CumulativeVotes {
-  private readonly byBallot = new Map<Ballot, BallotProposals>();
+  private readonly proposalsByBallot = new Map<Ballot, BallotProposals>();
 
   /** Records that the ballot proposed a value in this slot. */
   propose(ballot: Ballot, slot: number): void {
-    let proposals = this.byBallot.get(ballot);
+    let proposals = this.proposalsByBallot.get(ballot);
     if (proposals === undefined)
-      this.byBallot.set(
+      this.proposalsByBallot.set(
         ballot,
-        (proposals = { ranges: [], isAscending: true, votedUpTo: new Map(), lateSlots: new Map() }),
+        (proposals = {
+          ranges: [],
+          isAscending: true,
+          votedUpTo: new Map(),
+          slotsProposedAfterVote: new Map(),
+        }),
       );
     const lastRange = proposals.ranges.at(-1);
-    if (lastRange !== undefined && slot >= lastRange.first && slot <= lastRange.last + 1)
-      lastRange.last = Math.max(lastRange.last, slot);
+    if (lastRange !== undefined && slot >= lastRange.firstSlot && slot <= lastRange.lastSlot + 1)
+      lastRange.lastSlot = Math.max(lastRange.lastSlot, slot);
     else {
-      if (lastRange !== undefined && slot < lastRange.first) proposals.isAscending = false;
-      proposals.ranges.push({ first: slot, last: slot });
+      if (lastRange !== undefined && slot < lastRange.firstSlot) proposals.isAscending = false;
+      proposals.ranges.push({ firstSlot: slot, lastSlot: slot });
     }
     for (const [acceptor, votedUpTo] of proposals.votedUpTo)
       if (slot <= votedUpTo)
-        proposals.lateSlots.set(acceptor, [...(proposals.lateSlots.get(acceptor) ?? []), slot]);
+        proposals.slotsProposedAfterVote.set(acceptor, [
+          ...(proposals.slotsProposedAfterVote.get(acceptor) ?? []),
+          slot,
+        ]);
   }
 
   /** Returns true if the ballot has proposed in this slot or a later one. */
-  reaches(ballot: Ballot, slot: number): boolean {
-    return this.byBallot.get(ballot)?.ranges.some(({ last }) => last >= slot) ?? false;
+  hasProposalAtOrAbove(ballot: Ballot, slot: number): boolean {
+    return (
+      this.proposalsByBallot.get(ballot)?.ranges.some(({ lastSlot }) => lastSlot >= slot) ?? false
+    );
   }
 
   /**
@@ -57,17 +67,17 @@ export class CumulativeVotes {
    * covers then do not depend on its timing.
    */
   isAscending(ballot: Ballot): boolean {
-    return this.byBallot.get(ballot)?.isAscending ?? true;
+    return this.proposalsByBallot.get(ballot)?.isAscending ?? true;
   }
 
   /** Yields the slots that an acceptor's cumulative vote newly covers. */
   *vote(acceptor: string, ballot: Ballot, upto: number): Generator<number> {
-    const proposals = this.byBallot.get(ballot);
+    const proposals = this.proposalsByBallot.get(ballot);
     if (proposals === undefined) return;
     const previousUpto = proposals.votedUpTo.get(acceptor) ?? -1;
-    const lateSlots = proposals.lateSlots.get(acceptor) ?? [];
+    const lateSlots = proposals.slotsProposedAfterVote.get(acceptor) ?? [];
     proposals.votedUpTo.set(acceptor, Math.max(previousUpto, upto));
-    proposals.lateSlots.set(
+    proposals.slotsProposedAfterVote.set(
       acceptor,
       lateSlots.filter((slot) => slot > upto),
     );
@@ -77,9 +87,13 @@ export class CumulativeVotes {
       index < proposals.ranges.length;
       index++
     ) {
-      const { first, last } = proposals.ranges[index]!;
-      if (proposals.isAscending && first > upto) return;
-      for (let slot = Math.max(first, previousUpto + 1); slot <= Math.min(last, upto); slot++)
+      const { firstSlot, lastSlot } = proposals.ranges[index]!;
+      if (proposals.isAscending && firstSlot > upto) return;
+      for (
+        let slot = Math.max(firstSlot, previousUpto + 1);
+        slot <= Math.min(lastSlot, upto);
+        slot++
+      )
         yield slot;
     }
   }
@@ -88,9 +102,9 @@ export class CumulativeVotes {
    * Drops the ranges of proposed slots that end at or below `upto`. No further votes are checked in
    * those slots.
    */
-  forget(upto: number): void {
-    for (const proposals of this.byBallot.values()) {
-      const remainingRanges = proposals.ranges.filter(({ last }) => last > upto);
+  dropSlotsUpTo(upto: number): void {
+    for (const proposals of this.proposalsByBallot.values()) {
+      const remainingRanges = proposals.ranges.filter(({ lastSlot }) => lastSlot > upto);
       proposals.ranges.splice(0, proposals.ranges.length, ...remainingRanges);
     }
   }
@@ -101,7 +115,7 @@ function firstRangeEndingAfter(ranges: readonly ProposedRange[], slot: number): 
   let [low, high] = [0, ranges.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (ranges[middle]!.last <= slot) low = middle + 1;
+    if (ranges[middle]!.lastSlot <= slot) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -40,7 +40,7 @@ export interface SlotEvent<Place> extends EventPosition {
 }
 
 interface ElectionEvent<Place> extends SlotEvent<Place> {
-  readonly original: TraceEvent;
+  readonly originalEvent: TraceEvent;
   readonly from: number;
   readonly floor: number;
   /**
@@ -65,19 +65,19 @@ export const isElectionEvent = (event: TraceEvent): event is PrepareEvent | Prom
   (event.kind === 'prepare' || event.kind === 'promise') && event.slot === undefined;
 
 export class Elections<Place> {
-  private readonly byBallot = new Map<number, Election<Place>>();
+  private readonly electionsByBallot = new Map<number, Election<Place>>();
   private readonly ranks: BallotRanks;
   private readonly highestPromiseByNode = new Map<string, number>();
   /**
    * The ballots involved in an out-of-order promise, in which an acceptor promised a ballot after
    * an equal or higher one. The elections of both ballots are always kept.
    */
-  private readonly irregularBallots = new Set<number>();
-  private runs: readonly (readonly Election<Place>[])[] | undefined;
+  private readonly outOfOrderBallots = new Set<number>();
+  private electionSequences: readonly (readonly Election<Place>[])[] | undefined;
 
   constructor(
     header: TraceHeader,
-    private readonly maxUnfiltered = MAX_UNFILTERED_ELECTIONS,
+    private readonly maxUnfilteredElections = MAX_UNFILTERED_ELECTIONS,
   ) {
     this.ranks = new BallotRanks(header);
   }
@@ -86,14 +86,14 @@ export class Elections<Place> {
    * Records a multi-slot prepare or promise. Each node's events must arrive in that node's order.
    */
   add(event: PrepareEvent | PromiseEvent, place: Place, position: EventPosition): void {
-    const ballot = this.ranks.of(event.ballot);
+    const ballot = this.ranks.rankOf(event.ballot);
     const { from = 0, floor = 0 } = event as SlotRangeFields;
-    let election = this.byBallot.get(ballot);
+    let election = this.electionsByBallot.get(ballot);
     if (election === undefined)
-      this.byBallot.set(ballot, (election = { ballot, events: [], signature: '' }));
+      this.electionsByBallot.set(ballot, (election = { ballot, events: [], signature: '' }));
     election.events.push({
       ...position,
-      original: event,
+      originalEvent: event,
       event: projectOntoSlot(event, firstUnnamedSlot(event, 0))!,
       place,
       from: Number(from),
@@ -107,10 +107,10 @@ export class Elections<Place> {
       `${event.kind === 'promise' && event.votes === undefined}` +
       '\n';
 
-    this.runs = undefined;
+    this.electionSequences = undefined;
     if (event.kind === 'prepare') return;
     const highestPromise = this.highestPromiseByNode.get(event.at) ?? 0;
-    if (ballot <= highestPromise) this.irregularBallots.add(ballot).add(highestPromise);
+    if (ballot <= highestPromise) this.outOfOrderBallots.add(ballot).add(highestPromise);
     this.highestPromiseByNode.set(event.at, Math.max(ballot, highestPromise));
   }
 
@@ -126,19 +126,21 @@ export class Elections<Place> {
     // If proposals or votes are not logged completely, an unlogged vote may have been cast in any
     // ballot, so no election can be left out.
     const needsAllElections =
-      this.byBallot.size <= this.maxUnfiltered ||
+      this.electionsByBallot.size <= this.maxUnfilteredElections ||
       !complete.includes('accept') ||
       !complete.includes('accepted') ||
       slotEvents.some(({ event }) => isUnknownVotesMarker(event));
     const selectedElections = needsAllElections
-      ? this.byBallot.values()
+      ? this.electionsByBallot.values()
       : this.selectElections(slot, slotEvents);
     const electionEvents: SlotEvent<Place>[] = [];
     for (const { events } of selectedElections) {
       for (const entry of events) {
         if (slot < entry.from || entry.namedSlots.includes(slot)) continue;
         electionEvents.push(
-          slot < entry.floor ? { ...entry, event: projectOntoSlot(entry.original, slot)! } : entry,
+          slot < entry.floor
+            ? { ...entry, event: projectOntoSlot(entry.originalEvent, slot)! }
+            : entry,
         );
       }
     }
@@ -151,14 +153,14 @@ export class Elections<Place> {
   ): ReadonlySet<Election<Place>> {
     const selectedElections = new Set<Election<Place>>();
     const select = (ballot: number): void => {
-      const election = this.byBallot.get(ballot);
+      const election = this.electionsByBallot.get(ballot);
       if (election !== undefined) selectedElections.add(election);
     };
-    this.irregularBallots.forEach(select);
+    this.outOfOrderBallots.forEach(select);
     for (const { event } of slotEvents)
-      for (const token of ballotsIn(event)) select(this.ranks.of(token));
-    this.runs ??= groupIntoRuns([...this.byBallot.values()]);
-    for (const run of this.runs) {
+      for (const token of ballotsIn(event)) select(this.ranks.rankOf(token));
+    this.electionSequences ??= groupIntoRuns([...this.electionsByBallot.values()]);
+    for (const run of this.electionSequences) {
       const boundaries = new Set([run.length]);
       for (const index of run[0]!.events.keys()) {
         boundaries

@@ -16,7 +16,7 @@ import type { CheckState } from '../../../rules/state.js';
 /** The phase 1 events of one ballot. */
 export interface BallotRecord {
   readonly ballot: Ballot;
-  readonly isOpened: boolean;
+  readonly hasPrepare: boolean;
   readonly owner: BallotOwner | undefined;
   /** The promises sent in this ballot, indexed by acceptor. */
   readonly promises: readonly (readonly PromiseMessage[])[];
@@ -28,8 +28,8 @@ export interface BallotRecord {
  */
 export interface BallotArchive {
   readonly record: BallotRecord;
-  readonly low: BallotArchive | null;
-  readonly high: BallotArchive | null;
+  readonly leftSubtree: BallotArchive | null;
+  readonly rightSubtree: BallotArchive | null;
 }
 
 /**
@@ -42,7 +42,7 @@ export function removeIdleBallots(
 ): readonly BallotRecord[] {
   if (
     state.prepares.length <= maxActiveBallots &&
-    state.owners.length <= maxActiveBallots &&
+    state.ballotOwners.length <= maxActiveBallots &&
     state.acceptors.every(({ history }) => history.promises.length <= maxActiveBallots)
   )
     return [];
@@ -53,20 +53,24 @@ export function removeIdleBallots(
 }
 
 /** Returns the ballots for which the state holds a prepare, an owner or a promise. */
-export const activeBallotsOf = ({ prepares, owners, acceptors }: CheckState): ReadonlySet<Ballot> =>
+export const activeBallotsOf = ({
+  prepares,
+  ballotOwners,
+  acceptors,
+}: CheckState): ReadonlySet<Ballot> =>
   new Set([
     ...prepares,
-    ...owners.map(({ ballot }) => ballot),
+    ...ballotOwners.map(({ ballot }) => ballot),
     ...acceptors.flatMap(({ history }) => history.promises.map(({ ballot }) => ballot)),
   ]);
 
 /** Restores an archived ballot into the state, which must hold nothing about that ballot. */
 export function restoreBallot(
   state: CheckState,
-  { ballot, isOpened, owner, promises: promisesByAcceptor }: BallotRecord,
+  { ballot, hasPrepare, owner, promises: promisesByAcceptor }: BallotRecord,
 ): void {
-  if (isOpened) state.prepares = [...state.prepares, ballot];
-  if (owner !== undefined) state.owners = [...state.owners, owner];
+  if (hasPrepare) state.prepares = [...state.prepares, ballot];
+  if (owner !== undefined) state.ballotOwners = [...state.ballotOwners, owner];
   for (const [acceptor, promises] of promisesByAcceptor.entries()) {
     const record = state.acceptors[acceptor]!;
     const { history } = record;
@@ -85,11 +89,11 @@ export function restoreBallot(
 
 /** Returns the record with its ballots renumbered. */
 export const renumberRecord = (
-  { ballot, isOpened, owner, promises }: BallotRecord,
+  { ballot, hasPrepare, owner, promises }: BallotRecord,
   renumber: (ballot: Ballot) => Ballot,
 ): BallotRecord => ({
   ballot: renumber(ballot),
-  isOpened,
+  hasPrepare,
   owner: owner && { ...owner, ballot: renumber(owner.ballot) },
   promises: promises.map((acceptorPromises) =>
     acceptorPromises.map((promise) => ({
@@ -113,8 +117,11 @@ export const ballotsInRecord = ({ ballot, promises }: BallotRecord): Ballot[] =>
  * ballot is also kept if an acceptor's promise for it reports a lower vote than all of that
  * acceptor's promises for higher ballots.
  */
-function findIdleBallots({ prepares, owners, acceptors }: CheckState, keepCount: number): Ballot[] {
-  const allBallots = new Set([...prepares, ...owners.map(({ ballot }) => ballot)]);
+function findIdleBallots(
+  { prepares, ballotOwners, acceptors }: CheckState,
+  keepCount: number,
+): Ballot[] {
+  const allBallots = new Set([...prepares, ...ballotOwners.map(({ ballot }) => ballot)]);
   const neededBallots = new Set<Ballot>();
   for (const {
     history: { promises },
@@ -135,12 +142,12 @@ function findIdleBallots({ prepares, owners, acceptors }: CheckState, keepCount:
 }
 
 const extractRecord = (
-  { prepares, owners, acceptors }: CheckState,
+  { prepares, ballotOwners, acceptors }: CheckState,
   ballot: Ballot,
 ): BallotRecord => ({
   ballot,
-  isOpened: prepares.includes(ballot),
-  owner: owners.find((owner) => owner.ballot === ballot),
+  hasPrepare: prepares.includes(ballot),
+  owner: ballotOwners.find((owner) => owner.ballot === ballot),
   promises: acceptors.map(({ history }) =>
     history.promises.filter((promise) => promise.ballot === ballot),
   ),
@@ -148,7 +155,7 @@ const extractRecord = (
 
 function dropBallots(state: CheckState, idleBallots: ReadonlySet<Ballot>): void {
   state.prepares = state.prepares.filter((ballot) => !idleBallots.has(ballot));
-  state.owners = state.owners.filter(({ ballot }) => !idleBallots.has(ballot));
+  state.ballotOwners = state.ballotOwners.filter(({ ballot }) => !idleBallots.has(ballot));
   for (const record of state.acceptors)
     record.history = {
       ...record.history,
@@ -162,7 +169,7 @@ export function findArchivedRecord(
 ): BallotRecord | undefined {
   let node = archive;
   while (node !== null && node.record.ballot !== ballot)
-    node = ballot < node.record.ballot ? node.low : node.high;
+    node = ballot < node.record.ballot ? node.leftSubtree : node.rightSubtree;
   return node?.record;
 }
 
@@ -175,16 +182,16 @@ const priorityOf = ({ record: { ballot } }: BallotArchive): number =>
 
 /** Returns the archive with this record added, replacing any record of the same ballot. */
 export function archiveRecord(node: BallotArchive | null, record: BallotRecord): BallotArchive {
-  if (node === null) return { record, low: null, high: null };
+  if (node === null) return { record, leftSubtree: null, rightSubtree: null };
   if (record.ballot === node.record.ballot) return { ...node, record };
   if (record.ballot < node.record.ballot) {
-    const lowSubtree = archiveRecord(node.low, record);
+    const lowSubtree = archiveRecord(node.leftSubtree, record);
     return priorityOf(lowSubtree) > priorityOf(node)
-      ? { ...lowSubtree, high: { ...node, low: lowSubtree.high } }
-      : { ...node, low: lowSubtree };
+      ? { ...lowSubtree, rightSubtree: { ...node, leftSubtree: lowSubtree.rightSubtree } }
+      : { ...node, leftSubtree: lowSubtree };
   }
-  const highSubtree = archiveRecord(node.high, record);
+  const highSubtree = archiveRecord(node.rightSubtree, record);
   return priorityOf(highSubtree) > priorityOf(node)
-    ? { ...highSubtree, low: { ...node, high: highSubtree.low } }
-    : { ...node, high: highSubtree };
+    ? { ...highSubtree, leftSubtree: { ...node, rightSubtree: highSubtree.leftSubtree } }
+    : { ...node, rightSubtree: highSubtree };
 }

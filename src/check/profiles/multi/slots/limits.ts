@@ -43,7 +43,7 @@ export interface StreamingCheckerOptions {
    * If true, possible violations are reported as the events arrive (see eager-slots.ts), instead of
    * only at the end of the trace.
    */
-  readonly isEager?: boolean;
+  readonly reportsImmediately?: boolean;
   /** A state store shared by consecutive single-decree runs of the same cluster. */
   readonly sharedStore?: SlotStateStore<CanonicalState>;
 }

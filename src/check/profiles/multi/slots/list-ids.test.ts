@@ -30,11 +30,11 @@ describe('ListIds', () => {
             shorter: () => baseList.slice(0, -1),
             changed: () => [...baseList.slice(0, -1), newItem],
           }[operation]();
-          ids.of(derivedList);
+          ids.idOf(derivedList);
           lists.push(derivedList);
         }
-        const idByJson = new Map(lists.map((list) => [JSON.stringify(list), ids.of(list)]));
-        for (const list of lists) expect(ids.of(list)).toBe(idByJson.get(JSON.stringify(list)));
+        const idByJson = new Map(lists.map((list) => [JSON.stringify(list), ids.idOf(list)]));
+        for (const list of lists) expect(ids.idOf(list)).toBe(idByJson.get(JSON.stringify(list)));
         expect(new Set(idByJson.values()).size).toBe(idByJson.size);
       }),
     );

@@ -10,10 +10,10 @@ export class ListIds {
   /**
    * The most recently interned lists. The next list to be interned usually extends one of these.
    */
-  private readonly recent: (readonly unknown[])[] = [];
+  private readonly recentLists: (readonly unknown[])[] = [];
 
   /** Returns the id of a list, which must never be mutated. */
-  readonly of = (list: readonly unknown[]): number => {
+  readonly idOf = (list: readonly unknown[]): number => {
     const cachedId = this.idByList.get(list);
     if (cachedId !== undefined) return cachedId;
     const prefix = this.longestRecentPrefix(list);
@@ -25,8 +25,8 @@ export class ListIds {
       id = childId;
     }
     this.idByList.set(list, id);
-    this.recent.unshift(list);
-    if (this.recent.length > MAX_RECENT_LISTS) this.recent.pop();
+    this.recentLists.unshift(list);
+    if (this.recentLists.length > MAX_RECENT_LISTS) this.recentLists.pop();
     return id;
   };
 
@@ -36,7 +36,7 @@ export class ListIds {
    */
   private longestRecentPrefix(list: readonly unknown[]): readonly unknown[] | undefined {
     let longestPrefix: readonly unknown[] | undefined;
-    for (const candidate of this.recent)
+    for (const candidate of this.recentLists)
       if (candidate.length > (longestPrefix?.length ?? 0) && beginsWith(list, candidate))
         longestPrefix = candidate;
     return longestPrefix;

@@ -37,7 +37,7 @@ it.each<[string, TraceHeader['ballots'], fc.Arbitrary<BallotToken>]>([
   fc.assert(
     fc.property(fc.array(token, { maxLength: 12 }), (tokens) => {
       const ranks = new BallotRanks({ ballots, nodes });
-      const assignedRanks = tokens.map((ballot) => ranks.of(ballot));
+      const assignedRanks = tokens.map((ballot) => ranks.rankOf(ballot));
       for (const [index, a] of tokens.entries())
         for (const [otherIndex, b] of tokens.entries()) {
           expect(
@@ -45,7 +45,7 @@ it.each<[string, TraceHeader['ballots'], fc.Arbitrary<BallotToken>]>([
             `${JSON.stringify(a)} and ${JSON.stringify(b)}`,
           ).toBe(Math.sign(order.compare(a, b)));
         }
-      expect(tokens.map((ballot) => ranks.of(ballot))).toEqual(assignedRanks);
+      expect(tokens.map((ballot) => ranks.rankOf(ballot))).toEqual(assignedRanks);
     }),
   );
 });

@@ -36,7 +36,7 @@ export class BallotRanks {
     this.order = ballotOrder(header);
   }
 
-  of(token: BallotToken): Ballot {
+  rankOf(token: BallotToken): Ballot {
     return this.order.ordinal(token) ?? this.rankOfLarge(token);
   }
 

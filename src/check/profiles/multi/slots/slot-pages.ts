@@ -15,7 +15,7 @@ interface Page {
    * For each slot, how many of the events that cover many slots (such as prepares and promises)
    * have been applied to it so far.
    */
-  readonly appliedCounts: Int32Array;
+  readonly appliedEventCounts: Int32Array;
   readonly firstValues: (string | undefined)[];
   readonly ballots: SlotBallots[];
 }
@@ -45,7 +45,7 @@ export class SlotPages {
   }
 
   appliedCountOf(slot: number): number {
-    return this.pageOf(slot)?.appliedCounts[slot % SLOTS_PER_PAGE] ?? 0;
+    return this.pageOf(slot)?.appliedEventCounts[slot % SLOTS_PER_PAGE] ?? 0;
   }
 
   ballotsOf(slot: number): SlotBallots {
@@ -57,7 +57,7 @@ export class SlotPages {
     if (page === undefined) {
       page = this.cachedPage = {
         states: new Int32Array(SLOTS_PER_PAGE),
-        appliedCounts: new Int32Array(SLOTS_PER_PAGE),
+        appliedEventCounts: new Int32Array(SLOTS_PER_PAGE),
         firstValues: new Array<string | undefined>(SLOTS_PER_PAGE).fill(undefined),
         ballots: new Array<SlotBallots>(SLOTS_PER_PAGE).fill(NO_BALLOTS),
       };
@@ -65,7 +65,7 @@ export class SlotPages {
       this.highestPage = Math.max(this.highestPage, this.cachedPageNumber);
     }
     page.states[slot % SLOTS_PER_PAGE] = state;
-    page.appliedCounts[slot % SLOTS_PER_PAGE] = appliedCount;
+    page.appliedEventCounts[slot % SLOTS_PER_PAGE] = appliedCount;
     page.ballots[slot % SLOTS_PER_PAGE] = ballots;
   }
 
@@ -134,7 +134,7 @@ export class SlotPages {
   }
 
   /** Drops the slots up to `upto`, and returns how many of those slots had events. */
-  forget(upto: number): number {
+  dropSlotsUpTo(upto: number): number {
     let droppedCount = 0;
     for (const [pageNumber, page] of this.pages) {
       const firstSlot = pageNumber * SLOTS_PER_PAGE;

@@ -40,7 +40,7 @@ interface CollectedSlot {
 
 export class SlotProjector {
   private readonly slots: readonly CollectedSlot[];
-  private readonly bySlot: ReadonlyMap<number, CollectedSlot>;
+  private readonly collectedSlots: ReadonlyMap<number, CollectedSlot>;
   private readonly elections: Elections<number>;
   private readonly ranks: BallotRanks;
   private order = 0;
@@ -57,7 +57,9 @@ export class SlotProjector {
     maxUnfiltered?: number,
   ) {
     this.slots = slots.map((slot) => ({ slot, events: [], proposals: [] }));
-    this.bySlot = new Map(this.slots.map((collectedSlot) => [collectedSlot.slot, collectedSlot]));
+    this.collectedSlots = new Map(
+      this.slots.map((collectedSlot) => [collectedSlot.slot, collectedSlot]),
+    );
     this.elections = new Elections(header, maxUnfiltered);
     this.ranks = new BallotRanks(header);
   }
@@ -67,7 +69,7 @@ export class SlotProjector {
     const slot = onlySlotOf(event);
     if (slot !== undefined || isElectionEvent(event)) {
       for (const namedSlot of namedSlotsOf(event))
-        this.add(this.bySlot.get(namedSlot), event, line);
+        this.add(this.collectedSlots.get(namedSlot), event, line);
       if (isElectionEvent(event))
         this.elections.add(event, line, { timeline: '', order: this.order });
     } else if (event.kind === 'accepted')
@@ -87,7 +89,7 @@ export class SlotProjector {
   }
 
   private recordProposal({ proposals }: CollectedSlot, ballot: BallotToken, value: unknown): void {
-    proposals.push({ rank: this.ranks.of(ballot), value, voters: new Set() });
+    proposals.push({ rank: this.ranks.rankOf(ballot), value, voters: new Set() });
   }
 
   private addCumulativeVote(
@@ -98,7 +100,7 @@ export class SlotProjector {
     if (!this.header.complete.includes('accept'))
       this.push(collectedSlot, unknownVotesMarker(event), line);
     if (Number(event.upto) < collectedSlot.slot) return;
-    const rank = this.ranks.of(event.ballot);
+    const rank = this.ranks.rankOf(event.ballot);
     for (const proposal of collectedSlot.proposals) {
       if (proposal.rank !== rank || proposal.voters.has(event.at)) continue;
       proposal.voters.add(event.at);

@@ -53,16 +53,16 @@ export interface CanonicalState {
   readonly activeBallots: ReadonlySet<Ballot>;
   /** The lowest ballot that the slot has seen, or Infinity if it has seen none. */
   readonly lowestBallot: Ballot;
-  readonly assumedLowest: Ballot;
+  readonly assumedLowestBallot: Ballot;
   readonly transitions: Map<number, SlotTransition>;
-  readonly rareTransitions: Map<string, SlotTransition>;
+  readonly stringKeyedTransitions: Map<string, SlotTransition>;
   /**
    * For merging per-node traces: caches whether an event's prerequisites are met in this state. The
    * key combines the event with the strictness of the test.
    */
-  readonly readiness: Map<TransitionKey, boolean>;
+  readonly readinessCache: Map<TransitionKey, boolean>;
   /** The variants of this state under other quorum systems, used after a reconfiguration. */
-  readonly underQuorums: Map<Quorums, CanonicalState>;
+  readonly variantsByQuorums: Map<Quorums, CanonicalState>;
 }
 
 /** The cached effect of an event on a canonical state. */
@@ -104,7 +104,7 @@ export interface TransitionOutcome {
 export interface SlotValues {
   /** Returns the index of a value among the slot's values, adding it if it is new. */
   readonly indexOf: (value: unknown) => number;
-  readonly allKeys: () => string[];
+  readonly allValueKeys: () => string[];
 }
 
 export class SlotStateCache {
@@ -117,7 +117,7 @@ export class SlotStateCache {
   private maxStates = MIN_STATES_BEFORE_EVICTION;
   private maxItems = MAX_STORED_ITEMS;
   private transitions: SlotTransition[] = [];
-  private readonly exercised = createExerciseCounts();
+  private readonly ruleCoverage = createExerciseCounts();
 
   /**
    * If `cachesTransitions` is false, the rules run for every event. `maxActiveBallots` is the
@@ -127,22 +127,22 @@ export class SlotStateCache {
   constructor(
     private readonly symbols: StreamingSymbols,
     private readonly keys: TransitionKeys,
-    private readonly initial: CheckState,
+    private readonly emptyCheckState: CheckState,
     private readonly cachesTransitions: boolean,
     private readonly maxActiveBallots = DEFAULT_MAX_ACTIVE_BALLOTS,
     sharedStore?: SlotStateStore<CanonicalState>,
   ) {
     this.store = sharedStore ?? new SlotStateStore();
     this.isShared = sharedStore !== undefined;
-    this.store.owner = this;
+    this.store.owningCache = this;
   }
 
-  byId(id: number): CanonicalState {
-    return this.store.byId[id]!;
+  stateById(id: number): CanonicalState {
+    return this.store.statesById[id]!;
   }
 
   get size(): number {
-    return this.store.byIdentity.size;
+    return this.store.statesByKey.size;
   }
 
   /** True if the cache is large enough that unused states should be evicted. */
@@ -151,14 +151,14 @@ export class SlotStateCache {
   }
 
   /** Evicts the states that no slot uses. */
-  evictUnused(isUsed: (id: number) => boolean): void {
+  evictUnusedStates(isUsed: (id: number) => boolean): void {
     this.clearTransitions();
     const { store } = this;
-    for (const [identity, { id, state }] of store.byIdentity) {
+    for (const [identity, { id, state }] of store.statesByKey) {
       if (id === 0 || isUsed(id)) continue;
-      store.byIdentity.delete(identity);
-      store.byId[id] = undefined;
-      store.itemCount -= state.weight;
+      store.statesByKey.delete(identity);
+      store.statesById[id] = undefined;
+      store.itemCount -= state.estimatedSize;
     }
     this.maxStates = Math.max(MIN_STATES_BEFORE_EVICTION, 2 * this.size);
     this.maxItems = Math.max(MAX_STORED_ITEMS, 2 * store.itemCount);
@@ -166,28 +166,32 @@ export class SlotStateCache {
 
   /** The state before the first event. Its id is 0. */
   get initialState(): CanonicalState {
-    return this.store.byId[0] ?? this.intern(this.initial, Infinity, 0);
+    return this.store.statesById[0] ?? this.intern(this.emptyCheckState, Infinity, 0);
   }
 
-  private intern(state: CheckState, lowestBallot: Ballot, assumedLowest: Ballot): CanonicalState {
+  private intern(
+    state: CheckState,
+    lowestBallot: Ballot,
+    assumedLowestBallot: Ballot,
+  ): CanonicalState {
     const { store } = this;
-    const identity = `${lowestBallot} ${assumedLowest} ${state.canonicalKey(store.lists.of)}`;
-    const existingState = store.byIdentity.get(identity);
+    const identity = `${lowestBallot} ${assumedLowestBallot} ${state.canonicalKey(store.listIds.idOf)}`;
+    const existingState = store.statesByKey.get(identity);
     if (existingState !== undefined) return existingState;
     const canonical: CanonicalState = {
-      id: store.byId.length,
+      id: store.statesById.length,
       state,
       activeBallots: activeBallotsOf(state),
       lowestBallot,
-      assumedLowest,
+      assumedLowestBallot,
       transitions: new Map(),
-      rareTransitions: new Map(),
-      readiness: new Map(),
-      underQuorums: new Map(),
+      stringKeyedTransitions: new Map(),
+      readinessCache: new Map(),
+      variantsByQuorums: new Map(),
     };
-    store.byId.push(canonical);
-    store.itemCount += state.weight;
-    store.byIdentity.set(identity, canonical);
+    store.statesById.push(canonical);
+    store.itemCount += state.estimatedSize;
+    store.statesByKey.set(identity, canonical);
     return canonical;
   }
 
@@ -195,15 +199,15 @@ export class SlotStateCache {
    * Returns the equivalent of `canonical` under another quorum system. The slot must not have been
    * used yet.
    */
-  underQuorums(canonical: CanonicalState, quorums: Quorums): CanonicalState {
-    const cachedState = canonical.underQuorums.get(quorums);
+  stateWithQuorums(canonical: CanonicalState, quorums: Quorums): CanonicalState {
+    const cachedState = canonical.variantsByQuorums.get(quorums);
     if (cachedState !== undefined) return cachedState;
     const stateVariant = this.intern(
       canonical.state.copy(quorums),
       canonical.lowestBallot,
-      canonical.assumedLowest,
+      canonical.assumedLowestBallot,
     );
-    canonical.underQuorums.set(quorums, stateVariant);
+    canonical.variantsByQuorums.set(quorums, stateVariant);
     return stateVariant;
   }
 
@@ -217,18 +221,18 @@ export class SlotStateCache {
     values: SlotValues,
     projectEvent: () => TraceEvent,
   ): TransitionOutcome {
-    if (this.store.owner !== this) throw new Error('another log has begun');
+    if (this.store.owningCache !== this) throw new Error('another log has begun');
     const ballots = this.symbols.ballotsOf(event);
-    const { canonical, slotBallots } = this.restoreArchived(slotState, ballots);
+    const { canonical, slotBallots } = this.restoreArchivedBallots(slotState, ballots);
     const transition = this.lookUpTransition(
       canonical,
-      this.keys.of(event, slotBallots.active, ballots, values.indexOf),
+      this.keys.keyOf(event, slotBallots.active, ballots, values.indexOf),
       () =>
         this.computeTransition(
           { canonical, slotBallots },
           projectEvent(),
           ballots,
-          values.allKeys(),
+          values.allValueKeys(),
         ),
     );
     return { transition, slotBallots: ballotsAfterTransition(transition, slotBallots, ballots) };
@@ -242,7 +246,7 @@ export class SlotStateCache {
     const cachedTransition =
       typeof key === 'number'
         ? sourceState.transitions.get(key)
-        : sourceState.rareTransitions.get(key);
+        : sourceState.stringKeyedTransitions.get(key);
     if (cachedTransition !== undefined) {
       cachedTransition.useCount += 1;
       return cachedTransition;
@@ -252,7 +256,7 @@ export class SlotStateCache {
     if (!this.cachesTransitions) {
       if (this.transitions.length > MAX_UNSUMMED_TRANSITIONS) this.sumCoverage();
     } else if (typeof key === 'number') sourceState.transitions.set(key, transition);
-    else sourceState.rareTransitions.set(key, transition);
+    else sourceState.stringKeyedTransitions.set(key, transition);
     return transition;
   }
 
@@ -268,15 +272,20 @@ export class SlotStateCache {
     computeReadiness: (state: CheckState) => boolean,
   ): boolean {
     const ballots = this.symbols.ballotsOf(event);
-    const restoredState = this.restoreArchived(slotState, ballots);
-    const eventKey = this.keys.of(event, restoredState.slotBallots.active, ballots, values.indexOf);
+    const restoredState = this.restoreArchivedBallots(slotState, ballots);
+    const eventKey = this.keys.keyOf(
+      event,
+      restoredState.slotBallots.active,
+      ballots,
+      values.indexOf,
+    );
     const key =
       typeof eventKey === 'number' ? readinessKey(eventKey, level) : `${level} ${eventKey}`;
-    let isReady = restoredState.canonical.readiness.get(key);
+    let isReady = restoredState.canonical.readinessCache.get(key);
     if (isReady === undefined)
-      restoredState.canonical.readiness.set(
+      restoredState.canonical.readinessCache.set(
         key,
-        (isReady = computeReadiness(this.loadState(restoredState, ballots, values.allKeys()))),
+        (isReady = computeReadiness(this.loadState(restoredState, ballots, values.allValueKeys()))),
       );
     return isReady;
   }
@@ -287,22 +296,22 @@ export class SlotStateCache {
     const { symbols } = this;
     const ballots = symbols.ballotsOf(event);
     const state = this.loadState(
-      this.restoreArchived(slotState, ballots),
+      this.restoreArchivedBallots(slotState, ballots),
       ballots,
-      values.allKeys(),
+      values.allValueKeys(),
     );
     return fillOmittedValues(
       {
         state,
-        values: values.allKeys(),
-        rankOf: (token) => localNumberOf(symbols.ballots, symbols.ranks.of(token)),
+        values: values.allValueKeys(),
+        rankOf: (token) => localNumberOf(symbols.ballots, symbols.ranks.rankOf(token)),
       },
       event,
     );
   }
 
   /** Returns the slot's state with any archived records of `ballots` restored. */
-  private restoreArchived(slotState: SlotState, ballots: readonly Ballot[]): SlotState {
+  private restoreArchivedBallots(slotState: SlotState, ballots: readonly Ballot[]): SlotState {
     const { canonical, slotBallots } = slotState;
     if (slotBallots.archive === null) return slotState;
     const neededRecords = ballots
@@ -342,13 +351,13 @@ export class SlotStateCache {
     symbols.valueKeys = [...values];
     symbols.ballots = slotBallots;
     symbols.lowestBallot = renumber(canonical.lowestBallot);
-    symbols.assumedLowest = renumber(canonical.assumedLowest);
+    symbols.assumedLowestBallot = renumber(canonical.assumedLowestBallot);
     const { state } = canonical;
     // A new ballot is usually higher than all existing ones, in which case the state needs no
     // renumbering.
     return currentBallots.active.every((ballot, index) => slotBallots[index] === ballot)
-      ? state.copy(state.quorums, this.initial.nodes)
-      : state.withRenumberedBallots(renumber, this.initial.nodes);
+      ? state.copy(state.quorums, this.emptyCheckState.nodes)
+      : state.withRenumberedBallots(renumber, this.emptyCheckState.nodes);
   }
 
   /**
@@ -360,7 +369,7 @@ export class SlotStateCache {
   private canonicalize(
     state: CheckState,
     hasArchiveChanged: boolean,
-    assumedLowest = this.symbols.assumedLowest,
+    assumedLowest = this.symbols.assumedLowestBallot,
   ): { readonly nextState: CanonicalState; readonly keptBallots: readonly Ballot[] } {
     const { lowestBallot } = this.symbols;
     const mentionedBallots = new Set([lowestBallot, assumedLowest, ...ballotsInState(state)]);
@@ -410,7 +419,7 @@ export class SlotStateCache {
     const suspectedRules = new Set<string>();
     checkDecreeEvent(
       {
-        compiled: symbols,
+        symbols,
         state,
         findings: [],
         exercised,
@@ -420,13 +429,13 @@ export class SlotStateCache {
       0,
     );
     const isCertain = suspectedRules.size > 0;
-    const isAssumptionRefuted = symbols.lowestBallot < symbols.assumedLowest;
+    const isAssumptionRefuted = symbols.lowestBallot < symbols.assumedLowestBallot;
     if (isAssumptionRefuted) suspectedRules.add('accept-has-quorum');
     const archivedRecords = removeIdleBallots(state, this.maxActiveBallots);
     const { nextState, keptBallots } = this.canonicalize(
       state,
       archivedRecords.length > 0,
-      isAssumptionRefuted ? 0 : symbols.assumedLowest,
+      isAssumptionRefuted ? 0 : symbols.assumedLowestBallot,
     );
     const isUnchanged =
       archivedRecords.length === 0 &&
@@ -454,11 +463,11 @@ export class SlotStateCache {
   clearTransitions(): void {
     this.sumCoverage();
     this.store.isRunSpecific = true;
-    for (const canonical of this.store.byIdentity.values()) {
+    for (const canonical of this.store.statesByKey.values()) {
       canonical.transitions.clear();
-      canonical.rareTransitions.clear();
-      canonical.readiness.clear();
-      canonical.underQuorums.clear();
+      canonical.stringKeyedTransitions.clear();
+      canonical.readinessCache.clear();
+      canonical.variantsByQuorums.clear();
     }
     this.transitions = [];
   }
@@ -467,11 +476,11 @@ export class SlotStateCache {
   sumCoverage(): ExerciseCounts {
     for (const transition of this.transitions) {
       for (const [rule, exerciseCount] of transition.exercised)
-        this.exercised[rule]! += exerciseCount * transition.useCount;
+        this.ruleCoverage[rule]! += exerciseCount * transition.useCount;
       transition.useCount = 0;
     }
     if (!this.cachesTransitions) this.transitions = [];
-    return { ...this.exercised };
+    return { ...this.ruleCoverage };
   }
 }
 
@@ -482,7 +491,7 @@ export class SlotStateCache {
 export const readinessKey = (eventKey: number, level: number): number => eventKey * 4 + level;
 
 /** An empty value table, for slots that no event has named yet. */
-export const NO_SLOT_VALUES: SlotValues = { indexOf: () => 0, allKeys: () => [] };
+export const NO_SLOT_VALUES: SlotValues = { indexOf: () => 0, allValueKeys: () => [] };
 
 /**
  * Returns the ballots that a slot holds after a state transition. `ballots` are the ballots of the

@@ -6,12 +6,12 @@ import { ListIds } from './list-ids.js';
  * share one store.
  */
 export class SlotStateStore<State> {
-  readonly byId: (State | undefined)[] = [];
-  readonly byIdentity = new Map<string, State>();
-  readonly lists = new ListIds();
+  readonly statesById: (State | undefined)[] = [];
+  readonly statesByKey = new Map<string, State>();
+  readonly listIds = new ListIds();
   itemCount = 0;
   /** The cache that currently uses this store. */
-  owner: object | undefined;
+  owningCache: object | undefined;
   /**
    * True if other runs cannot reuse the cached transitions. That is the case once this run has
    * changed which event kinds count as completely logged.
@@ -19,7 +19,7 @@ export class SlotStateStore<State> {
   isRunSpecific = false;
 
   get isFull(): boolean {
-    return this.byIdentity.size > MAX_SHARED_STATES || this.itemCount > MAX_STORED_ITEMS;
+    return this.statesByKey.size > MAX_SHARED_STATES || this.itemCount > MAX_STORED_ITEMS;
   }
 }
 

@@ -42,7 +42,7 @@ export class StreamingSymbols implements SymbolTable {
   valueKeys: string[] = [];
   ballots: readonly Ballot[] = [];
   lowestBallot: Ballot = Infinity;
-  assumedLowest: Ballot = 0;
+  assumedLowestBallot: Ballot = 0;
   readonly ranks: BallotRanks;
   readonly isInOrder: boolean;
   private readonly complete: ReadonlySet<string>;
@@ -80,10 +80,10 @@ export class StreamingSymbols implements SymbolTable {
     // Consecutive events usually have the same ballot.
     if (hasOneBallotAtMost && ballot === this.lastLookup.ballot) return this.lastLookup.ranks;
     if (hasOneBallotAtMost) {
-      this.lastLookup = { ballot, ranks: [this.ranks.of(ballot!)] };
+      this.lastLookup = { ballot, ranks: [this.ranks.rankOf(ballot!)] };
       return this.lastLookup.ranks;
     }
-    return ballotsIn(event).map((token) => this.ranks.of(token));
+    return ballotsIn(event).map((token) => this.ranks.rankOf(token));
   }
 
   get values(): number {
@@ -91,7 +91,7 @@ export class StreamingSymbols implements SymbolTable {
   }
 
   readonly rankOf = (token: BallotToken): Ballot => {
-    const rank = localNumberOf(this.ballots, this.ranks.of(token));
+    const rank = localNumberOf(this.ballots, this.ranks.rankOf(token));
     if (rank < this.lowestBallot) this.lowestBallot = rank;
     return rank;
   };
@@ -115,7 +115,7 @@ export class StreamingSymbols implements SymbolTable {
 
   readonly needsPhase1 = (ballot: Ballot): boolean => {
     if (this.alwaysNeedsPhase1 || ballot > this.lowestBallot) return true;
-    this.assumedLowest = Math.max(this.assumedLowest, ballot);
+    this.assumedLowestBallot = Math.max(this.assumedLowestBallot, ballot);
     return false;
   };
 }

@@ -90,7 +90,7 @@ export class TransitionKeys {
    * Returns the key of an event. `stateBallots` are the ballots of the slot's state, and `ballots`
    * those of the event. `indexOfValue` interns a value in the slot.
    */
-  of(
+  keyOf(
     event: TraceEvent,
     stateBallots: readonly Ballot[],
     ballots: readonly Ballot[],

@@ -30,7 +30,7 @@ export class UnnamedSlots {
   }
 
   /** The highest range of slots that no event has named yet. It has no upper end. */
-  get last(): SlotRange {
+  get lastRange(): SlotRange {
     return this.ranges.at(-1)!;
   }
 

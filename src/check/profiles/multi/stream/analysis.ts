@@ -38,12 +38,12 @@ import { resolveFinding } from '../../../evidence/resolution.js';
  */
 export interface SecondPass {
   readonly slots: readonly SlotTrace[];
-  readonly horizon?: CausalHorizon | undefined;
+  readonly causalHorizon?: CausalHorizon | undefined;
   /**
    * The events of per-node logs that had to be merged before the event named in their `cause`
    * field.
    */
-  readonly tooEarly?: Analysis['unexplained'];
+  readonly eventsBeforeCause?: Analysis['unexplained'];
 }
 
 export function analyzeReplicatedLog(
@@ -60,7 +60,7 @@ export function analyzeReplicatedLog(
   const headerAnalysis = readDecision(trace, options);
   const conflicts = assessConflicts(checker.configurations.conflicts, trace, options);
   if (headerAnalysis.impact === 'counterexample') options.explorations.left = 0;
-  const visibility = { spots: blindSpots, horizon: secondPass.horizon };
+  const visibility = { spots: blindSpots, horizon: secondPass.causalHorizon };
   const { analyses, explanation } = analyzeSlots(
     secondPass.slots,
     firstPass.searchedSlots,
@@ -269,7 +269,7 @@ const collectUnresolvedFindings = (
  * dismissed because the slot was already in use before the trace began.
  */
 function coverageWithoutExcused(
-  { exercised: ruleCoverage, equivalentSlots }: FirstPass,
+  { ruleCoverage, equivalentSlots }: FirstPass,
   analyses: readonly SlotAnalysis[],
 ): Analysis['exercised'] {
   const excusedAnalyses = analyses.filter(({ unresolved: unresolvedFindings }) =>
@@ -310,7 +310,7 @@ function collectUnexplained(
     ...analyses
       .filter(({ slot }) => checker.candidateViolations.has(slot))
       .flatMap((entry) => [...entry.unexplained]),
-    ...(secondPass.tooEarly ?? []),
+    ...(secondPass.eventsBeforeCause ?? []),
   ]);
 }
 
@@ -322,14 +322,15 @@ function countSlots(
   analyses: readonly SlotAnalysis[],
   firstFinding: Finding | undefined,
 ): SlotCounts {
-  const { checker, equivalentSlots, unexamined, searchedSlots } = firstPass;
+  const { checker, equivalentSlots, unexaminedCandidates, searchedSlots } = firstPass;
   const violatingSlots = analyses.filter(({ findings }) => findings.some(isSafetyFinding));
   const equivalentCount = violatingSlots.reduce(
     (sum, { slot }) => sum + (equivalentSlots.get(slot)?.length ?? 0),
     0,
   );
   const unexploredCount =
-    equivalentCount + unexamined.filter(({ isViolation }) => isViolation).length;
+    equivalentCount +
+    unexaminedCandidates.filter(({ isDefiniteViolation }) => isDefiniteViolation).length;
   // Find the slots that violated a rule in the merged order of all logs, but are valid when their
   // events are ordered separately. They count as violating slots only if the trace has no other
   // violation. Otherwise, that other violation may simply have distorted the merged order.
@@ -342,9 +343,9 @@ function countSlots(
   return {
     slots: checker.slotCount,
     wrongSlots: violatingSlots.length + unorderableSlots.length + unexploredCount,
-    unexplored: unexploredCount + checker.configurations.unrecordedConflicts,
+    unexplored: unexploredCount + checker.configurations.unrecordedConflictCount,
     unsearched: checker.hiddenEventSlots.countUnsearched(searchedSlots.size, checker.slotCount),
-    notJudged: checker.uncheckedEvents,
+    notJudged: checker.uncheckedEventCount,
     ...(checker.excludedSlots.count > 0 && { begunBefore: checker.excludedSlots.count }),
   };
 }
@@ -363,7 +364,7 @@ function hasNoValidOrder(
   const wasInvalid = ({ slot }: SlotAnalysis): boolean =>
     slot > latestSlot && checker.candidateViolations.get(slot)?.isCertain === true;
   return (
-    checker.partialEvents.lines === 0 &&
+    checker.partialEvents.partialEventCount === 0 &&
     analyses.some((entry) => wasInvalid(entry) && hasNoFinding(entry))
   );
 }
@@ -377,10 +378,12 @@ function evidenceGapsOf(
 ): EvidenceGap[] {
   const gaps = analyses.flatMap((entry) => entry.gaps).slice(0, 1);
   const unexaminedCount =
-    counts.unexplored + firstPass.unexamined.filter(({ isViolation }) => !isViolation).length;
+    counts.unexplored +
+    firstPass.unexaminedCandidates.filter(({ isDefiniteViolation }) => !isDefiniteViolation).length;
   if (unexaminedCount > 0) gaps.push({ kind: 'unexamined-slots', count: unexaminedCount });
   const incomparableSlot =
-    slots.find(({ trace }) => hasIncomparableValues(trace))?.slot ?? firstPass.uncomparedSlots[0];
+    slots.find(({ trace }) => hasIncomparableValues(trace))?.slot ??
+    firstPass.unexaminedReproposedSlots[0];
   if (incomparableSlot !== undefined)
     gaps.push({ kind: 'values-not-comparable', slot: incomparableSlot });
   if (counts.notJudged > 0) gaps.push({ kind: 'trimmed-slots', count: counts.notJudged });

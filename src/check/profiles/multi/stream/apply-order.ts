@@ -12,7 +12,7 @@ interface ApplyPosition extends ApplyProgress {
 }
 
 export class ApplyOrder {
-  private readonly byNode = new Map<string, ApplyPosition>();
+  private readonly progressByNode = new Map<string, ApplyPosition>();
   /**
    * Maps the index of an `applied-in-order` finding to the first slot that the node skipped. It has
    * an entry only if the skipped slots may hold no-ops whose votes were not logged.
@@ -31,7 +31,7 @@ export class ApplyOrder {
    */
   apply(at: string, slot: number, line: number): void {
     const { checkerContext } = this;
-    const previousPosition = this.byNode.get(at) ?? INITIAL_POSITION;
+    const previousPosition = this.progressByNode.get(at) ?? INITIAL_POSITION;
     const { next } = previousPosition;
     const maySkipSlots =
       next !== undefined &&
@@ -57,9 +57,9 @@ export class ApplyOrder {
       'applied-in-order',
       appliedInOrder,
       {
-        applied: applyProgress,
+        progress: applyProgress,
         slot,
-        mayPass: maySkipSlots,
+        maySkipSlots,
       },
       isExercised,
       line,
@@ -77,26 +77,32 @@ export class ApplyOrder {
     )
       this.possibleNoOpSkips.set(findingIndex, next!);
     const isAhead = applyProgress.mayRepeat || slot >= (next ?? 0);
-    this.byNode.set(at, isAhead ? { next: slot + 1, mayRepeat: false, line } : previousPosition);
+    this.progressByNode.set(
+      at,
+      isAhead ? { next: slot + 1, mayRepeat: false, line } : previousPosition,
+    );
   }
 
   /**
    * Forgets a node's next slot after some of its log lines were lost, because it may have applied
    * any slots in those lines.
    */
-  skipGap(at: string): void {
-    if (this.byNode.has(at)) this.byNode.set(at, INITIAL_POSITION);
+  recordLostLines(at: string): void {
+    if (this.progressByNode.has(at)) this.progressByNode.set(at, INITIAL_POSITION);
   }
 
   /** Records a restart, after which the state machine may start over. */
   restart(at: string): void {
-    this.byNode.set(at, { ...(this.byNode.get(at) ?? INITIAL_POSITION), mayRepeat: true });
+    this.progressByNode.set(at, {
+      ...(this.progressByNode.get(at) ?? INITIAL_POSITION),
+      mayRepeat: true,
+    });
   }
 
   /** Records that the state machine continues from a snapshot. */
   loadSnapshot(at: string, upto: number, line: number): void {
-    const { next = 0, mayRepeat } = this.byNode.get(at) ?? INITIAL_POSITION;
-    this.byNode.set(at, {
+    const { next = 0, mayRepeat } = this.progressByNode.get(at) ?? INITIAL_POSITION;
+    this.progressByNode.set(at, {
       next: mayRepeat ? upto + 1 : Math.max(next, upto + 1),
       mayRepeat: false,
       line,
@@ -107,7 +113,7 @@ export class ApplyOrder {
    * The lowest slot that some node has yet to apply to its state machine. Only nodes that apply
    * slots count; if there are none, the result is Infinity.
    */
-  get lowestUnapplied(): number {
-    return Math.min(Infinity, ...[...this.byNode.values()].map(({ next = 0 }) => next));
+  get lowestUnappliedSlot(): number {
+    return Math.min(Infinity, ...[...this.progressByNode.values()].map(({ next = 0 }) => next));
   }
 }

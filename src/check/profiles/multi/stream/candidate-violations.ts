@@ -17,12 +17,12 @@ export interface CandidateViolation {
    * True if the slot has a safety violation that missing events cannot explain. Such a slot is not
    * monitored any further.
    */
-  readonly isViolation: boolean;
+  readonly isDefiniteViolation: boolean;
   /**
    * A grouping id: two slots have the same id if they had the same possible violations in the same
    * states. It is 0 if missing events cannot explain the slot's latest possible violation.
    */
-  readonly history: number;
+  readonly violationHistoryId: number;
   /** False if the second pass may find no violation after all. */
   readonly isCertain: boolean;
   /**
@@ -52,7 +52,7 @@ export class CandidateViolations {
    * For each slot, its first possible violation of a safety rule, or else its first possible
    * violation of any rule.
    */
-  readonly bySlot = new Map<number, CandidateViolation>();
+  readonly candidateBySlot = new Map<number, CandidateViolation>();
   /**
    * Increases whenever a slot gets its first possible violation, or another possible violation of a
    * safety rule.
@@ -78,20 +78,20 @@ export class CandidateViolations {
   ): boolean {
     const rule = suspectedRules[0]!;
     const isSerious = isSafetySeverity(ruleNamed(rule).severity);
-    const previousCandidate = this.bySlot.get(slot);
+    const previousCandidate = this.candidateBySlot.get(slot);
     if (
       previousCandidate === undefined &&
-      this.bySlot.size >= LOG_LIMITS.candidateViolations &&
+      this.candidateBySlot.size >= LOG_LIMITS.candidateViolations &&
       !isSerious
     )
       return false;
     const mayBeUnresolved =
-      this.blindSpots?.mayExist === true &&
+      this.blindSpots?.mayLackEvents === true &&
       !suspectedRules.some((suspectedRule) => CONTRADICTION_RULES.has(suspectedRule));
     const isViolation = isSerious && !mayBeUnresolved;
-    const history = mayBeUnresolved
+    const violationHistoryId = mayBeUnresolved
       ? this.historyId(
-          `${previousCandidate?.history} ${nextState?.id} ${suspectedRules.join()} ${ballots.join()}`,
+          `${previousCandidate?.violationHistoryId} ${nextState?.id} ${suspectedRules.join()} ${ballots.join()}`,
         )
       : 0;
     const replacesPrevious =
@@ -99,10 +99,10 @@ export class CandidateViolations {
     const leadingCandidate = replacesPrevious
       ? { slot, line, rule, isSerious, isCertain, epochs: this.configurations.size }
       : previousCandidate;
-    this.bySlot.set(slot, {
+    this.candidateBySlot.set(slot, {
       ...leadingCandidate,
-      isViolation: isViolation || previousCandidate?.isViolation === true,
-      history,
+      isDefiniteViolation: isViolation || previousCandidate?.isDefiniteViolation === true,
+      violationHistoryId,
     });
     if (replacesPrevious || isSerious) this.changeCount += 1;
     return isViolation;
@@ -119,9 +119,12 @@ export class CandidateViolations {
    */
   reviewAfterReconfiguration(): void {
     if (!this.configurations.hasReconfiguration) return;
-    for (const [slot, candidate] of this.bySlot) {
-      if (candidate.isCertain && this.configurations.inForce(slot).arrivalIndex >= candidate.epochs)
-        this.bySlot.set(slot, { ...candidate, isCertain: false });
+    for (const [slot, candidate] of this.candidateBySlot) {
+      if (
+        candidate.isCertain &&
+        this.configurations.configurationForSlot(slot).arrivalIndex >= candidate.epochs
+      )
+        this.candidateBySlot.set(slot, { ...candidate, isCertain: false });
     }
   }
 }

@@ -34,8 +34,11 @@ describe('eager checking of a growing trace', () => {
             ...(bug !== undefined && { bug }),
           });
           const [selectiveChecker, exhaustiveChecker] = [
-            new StreamingChecker(logHeader('a run'), { isEager: true }),
-            new StreamingChecker(logHeader('a run'), { isEager: true, skipsFinishedSlots: false }),
+            new StreamingChecker(logHeader('a run'), { reportsImmediately: true }),
+            new StreamingChecker(logHeader('a run'), {
+              reportsImmediately: true,
+              skipsFinishedSlots: false,
+            }),
           ];
           for (const [at, event] of events.entries()) {
             for (const checker of [selectiveChecker, exhaustiveChecker])
@@ -59,7 +62,7 @@ describe('eager checking of a growing trace', () => {
     () => {
       const checker = new StreamingChecker(
         logHeader('', ['prepare', 'promise', 'accept', 'accepted', 'decided']),
-        { isEager: true },
+        { reportsImmediately: true },
       );
       let line = 1;
       const feed = (event: object): boolean => checker.feed(event as TraceEvent, ++line);

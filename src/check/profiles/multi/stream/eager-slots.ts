@@ -78,7 +78,7 @@ export class EagerSlotSelector {
     let areAllDecided = from <= this.firstUndecidedSlot;
     for (const slot of this.pages.slotsBetween(Math.max(from, this.firstUndecidedSlot), end)) {
       const stateId = this.pages.stateOf(slot);
-      if (stateId <= 0 || this.stateCache.byId(stateId - 1).state.chosen.length > 0) continue;
+      if (stateId <= 0 || this.stateCache.stateById(stateId - 1).state.chosen.length > 0) continue;
       if (areAllDecided) this.firstUndecidedSlot = slot;
       areAllDecided = false;
       yield slot;

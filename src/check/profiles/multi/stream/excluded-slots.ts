@@ -18,7 +18,7 @@ export class ExcludedSlots {
     this.firstCheckedSlot = Number(since);
   }
 
-  excludes(event: TraceEvent): boolean {
+  isExcluded(event: TraceEvent): boolean {
     const slot = Number(onlySlotOf(event) ?? Infinity);
     if (slot >= this.firstCheckedSlot) return false;
     if (this.seenSlots.stateOf(slot) === 0) this.count += 1;

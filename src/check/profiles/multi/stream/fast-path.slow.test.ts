@@ -12,17 +12,17 @@ import { RepeatedLineFastPath } from './fast-path.js';
 import { StreamingChecker } from './streaming-checker.js';
 import { finishFirstPass } from './selection.js';
 
-const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 5_000 : process.env.PAXCHECK_SLOW ? 200 : 50;
+const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 5_000 : 200;
 
 /** Returns the checker's observable state after the last event. */
 function snapshotOf(checker: StreamingChecker): unknown {
-  const { exercised, examinedSlots, suspectSlots } = finishFirstPass(checker);
+  const { ruleCoverage, examinedSlots, suspectSlots } = finishFirstPass(checker);
   const {
     eventCount,
 
     findings,
     candidateViolations,
-    uncheckedEvents,
+    uncheckedEventCount,
     slotCount,
     slotsWithAssumedValues,
     hidesPromises,
@@ -37,14 +37,14 @@ function snapshotOf(checker: StreamingChecker): unknown {
     checker.slots.settledValuesIn(slot),
   ]);
   return {
-    exercised,
+    exercised: ruleCoverage,
     looked: examinedSlots,
     wrong: suspectSlots,
     events: eventCount,
 
     findings,
     suspicions: candidateViolations,
-    notJudged: uncheckedEvents,
+    notJudged: uncheckedEventCount,
     slotCount,
     supposed: slotsWithAssumedValues,
     hidesPromises,
@@ -53,7 +53,7 @@ function snapshotOf(checker: StreamingChecker): unknown {
     disputes: conflicts.length,
     slots,
     upto: checker.cumulativeVotes,
-    applied: checker.applyOrder.lowestUnapplied,
+    applied: checker.applyOrder.lowestUnappliedSlot,
   };
 }
 
@@ -162,7 +162,7 @@ it(
               return {
                 event: (event, line) => {
                   checker.feed(event, line);
-                  fastPath.learn(event, line);
+                  fastPath.registerTemplate(event, line);
                   seenEvents.push({ event, line });
                 },
                 skip: (bytes, start, line) => {

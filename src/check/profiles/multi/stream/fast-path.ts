@@ -95,7 +95,7 @@ export class RepeatedLineFastPath {
   /**
    * Registers an event that the checker has processed, so that similar lines take the fast path.
    */
-  learn(event: TraceEvent, line: number): void {
+  registerTemplate(event: TraceEvent, line: number): void {
     const {
       symbols: { header, ranks },
       blindSpots,
@@ -116,11 +116,11 @@ export class RepeatedLineFastPath {
       (kind === 'accept' && Array.isArray(ballot) && ballot[1] !== at)
     )
       return;
-    this.lines.learnPrefix(this.bytes, this.start, event, () => ({
+    this.lines.cachePrefix(this.bytes, this.start, event, () => ({
       event,
       node,
       kind: EVENT_KIND_CODES[kind]!,
-      ballots: ballot === undefined ? [] : [ranks.of(ballot)],
+      ballots: ballot === undefined ? [] : [ranks.rankOf(ballot)],
       lastBallotChange: null,
     }));
   }
@@ -146,15 +146,15 @@ export class RepeatedLineFastPath {
     // Earlier events that cover many slots, such as promises, may not have been applied to this
     // slot yet.
     if (
-      page.appliedCounts[offset] !== multiSlotEvents.length &&
+      page.appliedEventCounts[offset] !== multiSlotEvents.length &&
       (configurations.hasReconfiguration || checker.slots.advance(slot) === undefined)
     )
       return false;
     if (page.states[offset]! < 0) return false;
-    const canonical = stateCache.byId(page.states[offset]! - 1);
+    const canonical = stateCache.stateById(page.states[offset]! - 1);
     if (
       configurations.hasReconfiguration &&
-      configurations.inForce(slot).quorums !== canonical.state.quorums
+      configurations.configurationForSlot(slot).quorums !== canonical.state.quorums
     )
       return false;
     const slotBallots = page.ballots[offset]!;
@@ -184,7 +184,7 @@ export class RepeatedLineFastPath {
     const transition = canonical.transitions.get(key);
     if (transition === undefined || transition.suspectedRules.length > 0) return false;
     if (nodeTurns !== null) {
-      if (canonical.readiness.get(readinessKey(key, 0)) !== true) return false;
+      if (canonical.readinessCache.get(readinessKey(key, 0)) !== true) return false;
       nodeTurns.skipNext(template.event.at);
     }
     transition.useCount += 1;
@@ -196,8 +196,11 @@ export class RepeatedLineFastPath {
   }
 
   private isNodeEligible({ event: { at, kind } }: EventTemplate): boolean {
-    const { downSince, restarts } = this.checker.nodes;
-    return (downSince.size === 0 || !downSince.has(at)) && (kind !== 'accept' || !restarts.has(at));
+    const { crashLineByNode, restarts } = this.checker.nodes;
+    return (
+      (crashLineByNode.size === 0 || !crashLineByNode.has(at)) &&
+      (kind !== 'accept' || !restarts.has(at))
+    );
   }
 
   /** Initializes a slot on its first event. Returns false if the slot was trimmed. */

@@ -26,7 +26,7 @@ export class BallotOwners {
     this.singleSlotBallots.add(ballot);
   }
 
-  of(
+  ownershipOf(
     { at, leader = at, ballot: token }: PrepareEvent & ReplayedPrepare,
     ballot: Ballot,
     from: number,
@@ -53,7 +53,7 @@ class RangeStartCounts {
       this.sums[index]! += 1;
   }
 
-  upTo(slot: number): number {
+  countUpTo(slot: number): number {
     let sum = 0;
     for (let index = this.countStartsUpTo(slot); index > 0; index -= index & -index)
       sum += this.sums[index]!;
@@ -83,7 +83,7 @@ interface AcceptorSummary {
    * How many restart and state events reported a promised ballot, and the lowest ballot that they
    * reported.
    */
-  claimCount: number;
+  promiseReportCount: number;
   lowestBallot: Ballot;
 }
 
@@ -94,7 +94,7 @@ export type CoverageCounts = readonly (readonly [rule: string, times: number])[]
  * them one by one. Events are added in reverse order, starting with the latest.
  */
 export class LaterEventSummary {
-  private readonly ownedPrepares: RangeStartCounts;
+  private readonly preparesByBallotOwner: RangeStartCounts;
   private readonly acceptorSummaries: ReadonlyMap<string, AcceptorSummary>;
   private readonly openedBallots = new Set<Ballot>();
   private lowestBallot: Ballot = Infinity;
@@ -112,16 +112,20 @@ export class LaterEventSummary {
    */
   constructor(
     private readonly symbols: StreamingSymbols,
-    private readonly knowsVotes: boolean,
-    private readonly isLast: boolean,
+    private readonly areVotesComplete: boolean,
+    private readonly isFinalCatchUp: boolean,
     events: readonly MultiSlotEvent[],
   ) {
     const startSlots = [...new Set(events.map(({ from }) => from))].sort((a, b) => a - b);
-    this.ownedPrepares = new RangeStartCounts(startSlots);
+    this.preparesByBallotOwner = new RangeStartCounts(startSlots);
     this.acceptorSummaries = new Map(
       symbols.acceptors.map((id): [string, AcceptorSummary] => [
         id,
-        { promises: new RangeStartCounts(startSlots), claimCount: 0, lowestBallot: Infinity },
+        {
+          promises: new RangeStartCounts(startSlots),
+          promiseReportCount: 0,
+          lowestBallot: Infinity,
+        },
       ]),
     );
   }
@@ -131,11 +135,11 @@ export class LaterEventSummary {
     for (const ballot of ballots) this.lowestBallot = Math.min(this.lowestBallot, ballot);
     switch (event.kind) {
       case 'crash':
-        if (!this.isLast) this.firstUnskippableSlot = 0;
+        if (!this.isFinalCatchUp) this.firstUnskippableSlot = 0;
         return;
       case 'prepare':
         this.openedBallots.add(ballots[0]!);
-        if (ownership === 'owned') this.ownedPrepares.add(from);
+        if (ownership === 'owned') this.preparesByBallotOwner.add(from);
         if (ownership === 'open')
           this.firstUnskippableSlot = Math.min(this.firstUnskippableSlot, from);
         return;
@@ -145,7 +149,7 @@ export class LaterEventSummary {
         return;
       case 'restart':
       case 'state':
-        if (!this.isLast) this.firstUnskippableSlot = 0;
+        if (!this.isFinalCatchUp) this.firstUnskippableSlot = 0;
         this.addRecoveredState(event, ballots);
         return;
       default:
@@ -162,7 +166,7 @@ export class LaterEventSummary {
     const losesState = event.kind === 'restart' && this.symbols.header.durable === 'none';
     if (event.votes !== undefined || losesState) this.firstUnskippableSlot = 0;
     if (event.promised === undefined) return;
-    summary.claimCount += 1;
+    summary.promiseReportCount += 1;
     summary.lowestBallot = Math.min(
       summary.lowestBallot,
       isNoBallot(event.promised) ? 0 : ballots[0]!,
@@ -173,14 +177,14 @@ export class LaterEventSummary {
    * Returns how often the summarized events exercise each rule in a slot that they cover but do not
    * mention explicitly. Returns null if they may cause a violation in that slot.
    */
-  coverageIn(
+  ruleCoverageInSlot(
     slot: number,
-    { canonical: { state, assumedLowest }, slotBallots: { active } }: SlotState,
+    { canonical: { state, assumedLowestBallot }, slotBallots: { active } }: SlotState,
   ): CoverageCounts | null {
     if (
       slot >= this.firstUnskippableSlot ||
       active.some((ballot) => this.openedBallots.has(ballot)) ||
-      this.lowestBallot < ballotOfLocalNumber(active, assumedLowest)
+      this.lowestBallot < ballotOfLocalNumber(active, assumedLowestBallot)
     )
       return null;
     let [coversSlotsCount, restartCount] = [0, 0];
@@ -192,18 +196,18 @@ export class LaterEventSummary {
     ] of state.acceptors.entries()) {
       const summary = this.acceptorSummaries.get(this.symbols.acceptors[acceptor]!)!;
       const hasVoted = votes.length > 0;
-      if (hasVoted && this.knowsVotes) coversSlotsCount += summary.promises.upTo(slot);
-      if (summary.claimCount === 0) continue;
+      if (hasVoted && this.areVotesComplete) coversSlotsCount += summary.promises.countUpTo(slot);
+      if (summary.promiseReportCount === 0) continue;
       const requiredBallot =
-        state.foundations.length > 0
+        state.justifications.length > 0
           ? active.at(-1)!
           : ballotOfLocalNumber(active, promises.at(-1)?.ballot ?? 0);
       if (summary.lowestBallot < requiredBallot) return null;
-      if (hasVoted || promises.length > 0) restartCount += summary.claimCount;
+      if (hasVoted || promises.length > 0) restartCount += summary.promiseReportCount;
     }
     if (coversSlotsCount > 0 && state.chosen.length === 0) return null;
     return [
-      ['ballot-owned', this.ownedPrepares.upTo(slot)],
+      ['ballot-owned', this.preparesByBallotOwner.countUpTo(slot)],
       ['promise-covers-slots', coversSlotsCount],
       ['restart-remembers', restartCount],
     ];

@@ -74,7 +74,7 @@ function classifySlotBySlot(trace: Trace): string {
 }
 
 describe('the search for unlogged events in Multi-Paxos slots', () => {
-  const runs = process.env.PAXCHECK_SLOW === 'all' ? 5_000 : process.env.PAXCHECK_SLOW ? 250 : 80;
+  const runs = process.env.PAXCHECK_SLOW === 'all' ? 5_000 : 250;
   const buggyRuns = process.env.PAXCHECK_SLOW === 'all' ? 500 : 60;
 
   it(`explains the traces of correct clusters, whichever event kinds are hidden (${runs} traces)`, () => {

@@ -43,7 +43,7 @@ function isReadyInState(
   event: TraceEvent,
   level: ReadinessLevel,
 ): boolean {
-  symbols.assumedLowest = 0;
+  symbols.assumedLowestBallot = 0;
   symbols.alwaysNeedsPhase1 = level === 'all';
   // Hold back a proposal or vote until a client has proposed its value. The value may be chosen
   // later, and a chosen value needs an earlier client proposal.
@@ -54,7 +54,7 @@ function isReadyInState(
   )
     return false;
   return isEventEnabled(
-    { compiled: symbols, state, findings: [], exercised: createExerciseCounts() },
+    { symbols, state, findings: [], exercised: createExerciseCounts() },
     event,
     level === 'safety' ? isSafetyRule : everyRule,
   );
@@ -63,7 +63,7 @@ function isReadyInState(
 function isProposed(symbols: StreamingSymbols, state: CheckState, value: unknown): boolean {
   if (!symbols.isComplete('propose')) return true;
   const valueIndex = symbols.valueOf(value);
-  return state.proposed.includes(valueIndex) || symbols.proposed(valueIndex).length > 0;
+  return state.requestedValues.includes(valueIndex) || symbols.proposed(valueIndex).length > 0;
 }
 
 /**
@@ -74,7 +74,7 @@ interface CheckerView {
   readonly cumulativeVotes: CumulativeVotes;
   readonly pages: SlotPages;
   readonly valuesOf: (slot: number) => SlotValues;
-  readonly floors: TrimmedPromiseGate;
+  readonly trimmedPromiseGate: TrimmedPromiseGate;
   /**
    * The range of slots above the highest slot that any event has mentioned. It has no upper end.
    */
@@ -94,10 +94,15 @@ export function isReadyInAllSlots(
   if (slot !== undefined) return isReadyInSlot(view, Number(slot), event, level);
   if (event.kind === 'accepted')
     return (
-      level !== 'all' || cumulativeVotes.reaches(symbols.ranks.of(event.ballot), Number(event.upto))
+      level !== 'all' ||
+      cumulativeVotes.hasProposalAtOrAbove(symbols.ranks.rankOf(event.ballot), Number(event.upto))
     );
   if (event.kind !== 'promise' && event.kind !== 'restart' && event.kind !== 'state') return true;
-  if (event.kind === 'promise' && symbols.isComplete('accepted') && !view.floors.isReady(event))
+  if (
+    event.kind === 'promise' &&
+    symbols.isComplete('accepted') &&
+    !view.trimmedPromiseGate.isReady(event)
+  )
     return false;
   const isReadyInNamedSlots = namedSlotsOf(event).every((namedSlot) =>
     isReadyInSlot(

@@ -20,10 +20,10 @@ export class ReadChecker {
    * The highest slot that a client has observed. Per-node traces have one entry per node; totally
    * ordered traces have a single entry under the empty string.
    */
-  private readonly observed = new Map<string, ObservedSlot>();
+  private readonly highestObservedSlots = new Map<string, ObservedSlot>();
   private readonly pendingReads = new Map<
     string,
-    { readonly line: number; readonly observed: ObservedSlot }
+    { readonly line: number; readonly highestObservedSlots: ObservedSlot }
   >();
 
   /** `isInOrder` is true if events of different nodes are in real-time order. */
@@ -43,7 +43,7 @@ export class ReadChecker {
     if (event.upto === undefined) {
       this.pendingReads.set(readKey, {
         line,
-        observed: this.observed.get(scope) ?? NOTHING_OBSERVED,
+        highestObservedSlots: this.highestObservedSlots.get(scope) ?? NOTHING_OBSERVED,
       });
       return;
     }
@@ -51,19 +51,19 @@ export class ReadChecker {
     const pendingRead = this.pendingReads.get(readKey);
     this.pendingReads.delete(readKey);
     if (pendingRead !== undefined) {
-      const { slot } = pendingRead.observed;
+      const { slot } = pendingRead.highestObservedSlots;
       checkRule(
         this.checkerContext,
         'read-is-fresh',
         readIsFresh,
-        { upto, acknowledgedSlot: slot },
+        { lastReadSlot: upto, acknowledgedSlot: slot },
         slot >= 0,
         line,
         () => ({
           at,
           got: `read: the state after slot ${upto}`,
           expected: `slot ${slot} as well`,
-          because: [pendingRead.observed.line, pendingRead.line],
+          because: [pendingRead.highestObservedSlots.line, pendingRead.line],
         }),
       );
     }
@@ -72,7 +72,7 @@ export class ReadChecker {
   }
 
   private recordObserved(scope: string, observedSlot: ObservedSlot): void {
-    if (observedSlot.slot > (this.observed.get(scope) ?? NOTHING_OBSERVED).slot)
-      this.observed.set(scope, observedSlot);
+    if (observedSlot.slot > (this.highestObservedSlots.get(scope) ?? NOTHING_OBSERVED).slot)
+      this.highestObservedSlots.set(scope, observedSlot);
   }
 }

@@ -10,7 +10,7 @@ import type { StreamingChecker } from './streaming-checker.js';
 
 export interface FirstPass {
   readonly checker: StreamingChecker;
-  readonly exercised: ExerciseCounts;
+  readonly ruleCoverage: ExerciseCounts;
   /**
    * The slots selected for the second pass because the first pass found a possible violation in
    * them.
@@ -29,12 +29,12 @@ export interface FirstPass {
    * The possible violations whose slots are not examined in the second pass and are not equivalent
    * to an examined slot.
    */
-  readonly unexamined: readonly CandidateViolation[];
+  readonly unexaminedCandidates: readonly CandidateViolation[];
   /**
    * The slots that were proposed in several ballots without logged values, and that the second pass
    * does not examine.
    */
-  readonly uncomparedSlots: readonly number[];
+  readonly unexaminedReproposedSlots: readonly number[];
 }
 
 /**
@@ -57,7 +57,7 @@ export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpo
     (a, b) => a.line - b.line,
   );
   const seriousCandidates = candidatesByLine.filter(({ isSerious }) => isSerious);
-  const violations = seriousCandidates.filter(({ isViolation }) => isViolation);
+  const violations = seriousCandidates.filter(({ isDefiniteViolation }) => isDefiniteViolation);
   const groups = groupEquivalentSlots(
     checker,
     candidatesByLine.filter(mayBeUnresolved),
@@ -87,7 +87,7 @@ export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpo
   const reproposedSlots = checker.slots.reproposedSlots();
   return {
     checker,
-    exercised: ruleCoverage,
+    ruleCoverage,
     suspectSlots,
     searchedSlots,
     examinedSlots: [
@@ -102,15 +102,19 @@ export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpo
         .slice(0, MAX_GROUPS)
         .map((group) => [group.at(-1)!.slot, group.filter(isLeftOut).map(({ slot }) => slot)]),
     ),
-    unexamined: [...violations, ...groups.slice(MAX_GROUPS).flat()].filter(isLeftOut),
-    uncomparedSlots: reproposedSlots
+    unexaminedCandidates: [...violations, ...groups.slice(MAX_GROUPS).flat()].filter(isLeftOut),
+    unexaminedReproposedSlots: reproposedSlots
       .slice(MAX_REPROPOSED_SLOTS)
       .filter((slot) => !searchedSlots.has(slot)),
   };
 }
 
-const mayBeUnresolved = ({ history, isViolation, rule }: CandidateViolation): boolean =>
-  history !== 0 && !isViolation && ruleNamed(rule).severity !== 'warning';
+const mayBeUnresolved = ({
+  violationHistoryId,
+  isDefiniteViolation,
+  rule,
+}: CandidateViolation): boolean =>
+  violationHistoryId !== 0 && !isDefiniteViolation && ruleNamed(rule).severity !== 'warning';
 
 /**
  * Groups slots that have the same findings and the same final state. Groups whose findings cannot
@@ -124,7 +128,7 @@ function groupEquivalentSlots(
   const latestSlot = blindSpots?.latestSlot ?? -1;
   const groups = new Map<string, CandidateViolation[]>();
   for (const candidate of candidates) {
-    const key = `${candidate.history} ${pages.stateOf(candidate.slot)} ${candidate.slot <= latestSlot}`;
+    const key = `${candidate.violationHistoryId} ${pages.stateOf(candidate.slot)} ${candidate.slot <= latestSlot}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [candidate]);
     else group.push(candidate);

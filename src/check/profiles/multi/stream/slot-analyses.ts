@@ -40,7 +40,7 @@ export function analyzeSlots(
     const analysis = analyzeDecision(trace, {
       ...options,
       visibility: { ...visibility, slot },
-      searches: searchedSlots.has(slot) && outcome === 'found',
+      shouldSearchHiddenEvents: searchedSlots.has(slot) && outcome === 'found',
       maxSteps: (options.maxSteps ?? MAX_EXPLANATION_STEPS) - steps,
       ...(unexplained !== undefined && { unexplained }),
     });

@@ -55,20 +55,20 @@ export class SlotTable {
   readonly pages = new SlotPages();
   readonly multiSlotEvents: MultiSlotEvent[] = [];
   readonly unnamedSlots: UnnamedSlots;
-  readonly candidates: CandidateViolations;
+  readonly candidateViolations: CandidateViolations;
   /** The slots in which some ballot's value was not logged and had to be assumed. */
   readonly slotsWithAssumedValues = new Set<number>();
   /**
    * The slots that have a decision, proposals in several ballots, and a value that was not logged
    * and had to be assumed.
    */
-  private readonly withSeveralBallots = new Set<number>();
+  private readonly slotsWithSeveralBallots = new Set<number>();
   /**
    * The number of slots that have events, including the slots that were dropped from memory after
    * trimming.
    */
   count = 0;
-  private trimmedCount = 0;
+  private trimmedSlotCount = 0;
   private readonly firstSlot: number;
   private readonly isSingleDecree: boolean;
   private readonly skipsFinishedSlots: boolean;
@@ -88,7 +88,7 @@ export class SlotTable {
     ];
     this.unnamedSlots = new UnnamedSlots(stateCache.initialState);
     if (firstSlot > 0) this.unnamedSlots.splitAt(firstSlot);
-    this.candidates = new CandidateViolations(configurations, blindSpots);
+    this.candidateViolations = new CandidateViolations(configurations, blindSpots);
   }
 
   /** Applies an event to a slot, after the multi-slot events that the slot has not seen yet. */
@@ -114,9 +114,9 @@ export class SlotTable {
     );
     if (
       transition.suspectedRules.length > 0 &&
-      this.candidates.add(slot, line, transition, slotBallots.active)
+      this.candidateViolations.add(slot, line, transition, slotBallots.active)
     )
-      this.abandon(slot);
+      this.stopMonitoring(slot);
     else
       this.pages.set(slot, transition.nextState.id + 1, this.multiSlotEvents.length, slotBallots);
     if (this.slotsWithAssumedValues.has(slot)) this.recordIfReproposed(slot);
@@ -125,10 +125,10 @@ export class SlotTable {
   private recordIfReproposed(slot: number): void {
     const stateId = this.pages.stateOf(slot);
     if (stateId <= 0) return;
-    const { accepts, tallies, chosenOrDecided } = this.stateCache.byId(stateId - 1).state;
+    const { accepts, tallies, chosenOrDecided } = this.stateCache.stateById(stateId - 1).state;
     const votes = [...accepts, ...tallies.map(({ vote }) => vote)];
     if (chosenOrDecided.length > 0 && votes.some(({ ballot }) => ballot !== votes[0]!.ballot))
-      this.withSeveralBallots.add(slot);
+      this.slotsWithSeveralBallots.add(slot);
   }
 
   /**
@@ -137,16 +137,16 @@ export class SlotTable {
    */
   reproposedSlots(): number[] {
     for (const slot of this.slotsWithAssumedValues) this.recordIfReproposed(slot);
-    return [...this.withSeveralBallots];
+    return [...this.slotsWithSeveralBallots];
   }
 
-  private abandon(slot: number): void {
+  private stopMonitoring(slot: number): void {
     this.pages.set(slot, ABANDONED_STATE, 0, NO_BALLOTS);
   }
 
   readonly valuesOf = (slot: number): SlotValues => ({
     indexOf: (value) => this.pages.internValue(slot, keyOfValue(value)),
-    allKeys: () => this.pages.valuesOf(slot),
+    allValueKeys: () => this.pages.valuesOf(slot),
   });
 
   /**
@@ -157,18 +157,18 @@ export class SlotTable {
     slot: number,
     canonical: CanonicalState,
   ): CanonicalState | undefined {
-    const { quorums, firstLoggedBy } = this.configurations.inForce(slot);
+    const { quorums, firstLoggedBy } = this.configurations.configurationForSlot(slot);
     if (canonical.state.quorums === quorums) return canonical;
     if (canonical.state.dependsOnQuorums) {
       this.configurations.reportEarlyUse(this.checkerContext, slot);
-      this.candidates.add(slot, firstLoggedBy?.line ?? 0, {
+      this.candidateViolations.add(slot, firstLoggedBy?.line ?? 0, {
         suspectedRules: ['configuration-of-slot'],
         isCertain: false,
       });
-      this.abandon(slot);
+      this.stopMonitoring(slot);
       return undefined;
     }
-    const reconfiguredState = this.stateCache.underQuorums(canonical, quorums);
+    const reconfiguredState = this.stateCache.stateWithQuorums(canonical, quorums);
     this.pages.set(
       slot,
       reconfiguredState.id + 1,
@@ -187,7 +187,7 @@ export class SlotTable {
     if (stateId === ABANDONED_STATE || slot < this.firstSlot) return undefined;
     if (stateId === 0) this.beginSlot(slot);
     let appliedCount = this.pages.appliedCountOf(slot);
-    const state = this.stateCache.byId(this.pages.stateOf(slot) - 1);
+    const state = this.stateCache.stateById(this.pages.stateOf(slot) - 1);
     let canonical = this.configurations.hasReconfiguration
       ? this.underCurrentConfiguration(slot, state)
       : state;
@@ -206,14 +206,14 @@ export class SlotTable {
       canonical = transition.nextState;
       if (
         transition.suspectedRules.length > 0 &&
-        this.candidates.add(
+        this.candidateViolations.add(
           slot,
           this.multiSlotEvents[appliedCount]!.line,
           transition,
           slotBallots.active,
         )
       ) {
-        this.abandon(slot);
+        this.stopMonitoring(slot);
         return undefined;
       }
     }
@@ -234,7 +234,7 @@ export class SlotTable {
    */
   beginSlot(slot: number): void {
     this.onNewSlot(slot);
-    if (++this.count - this.trimmedCount > LOG_LIMITS.slots)
+    if (++this.count - this.trimmedSlotCount > LOG_LIMITS.slots)
       throw new LimitError(
         'TOO_MANY_SLOTS',
         `more than ${LOG_LIMITS.slots} slots that were not trimmed`,
@@ -253,7 +253,7 @@ export class SlotTable {
     if (!this.stateCache.isFull) return;
     const usedIds = new Set(Array.from(this.unnamedSlots.states(), ({ id: stateId }) => stateId));
     for (const slot of this.pages.slots()) usedIds.add(this.pages.stateOf(slot) - 1);
-    this.stateCache.evictUnused((stateId) => usedIds.has(stateId));
+    this.stateCache.evictUnusedStates((stateId) => usedIds.has(stateId));
   }
 
   /**
@@ -318,7 +318,7 @@ export class SlotTable {
       .sort((a, b) => this.pages.appliedCountOf(b) - this.pages.appliedCountOf(a));
     if (laggingSlots.length === 0) return [];
     const summary = new LaterEventSummary(
-      this.checkerContext.compiled,
+      this.checkerContext.symbols,
       isComplete(this.checkerContext, 'accepted'),
       isLast,
       this.multiSlotEvents.slice(this.pages.appliedCountOf(laggingSlots.at(-1)!)),
@@ -327,8 +327,8 @@ export class SlotTable {
     return laggingSlots.filter((slot) => {
       while (eventIndex > this.pages.appliedCountOf(slot))
         summary.add(this.multiSlotEvents[--eventIndex]!);
-      const coverage = summary.coverageIn(slot, {
-        canonical: this.stateCache.byId(this.pages.stateOf(slot) - 1),
+      const coverage = summary.ruleCoverageInSlot(slot, {
+        canonical: this.stateCache.stateById(this.pages.stateOf(slot) - 1),
         slotBallots: this.pages.ballotsOf(slot),
       });
       for (const [rule, exerciseCount] of isLast ? (coverage ?? []) : [])
@@ -347,13 +347,13 @@ export class SlotTable {
     return state === 0
       ? []
       : this.stateCache
-          .byId(state - 1)
+          .stateById(state - 1)
           .state.chosenOrDecided.map((value) => this.pages.valuesOf(slot)[value]!);
   }
 
   /** Finishes and drops the slots up to `upto`, which every node has trimmed. */
-  forget(upto: number): void {
+  dropSlotsUpTo(upto: number): void {
     this.catchUp(upto, true);
-    this.trimmedCount += this.pages.forget(upto);
+    this.trimmedSlotCount += this.pages.dropSlotsUpTo(upto);
   }
 }

@@ -13,17 +13,18 @@ const MAX_SCANNED_SLOTS = 100_000;
 
 export class ProposedValues {
   /** The key of the no-op value, if the header names one. */
-  readonly noop: string | undefined;
-  private readonly proposed = new Set<string>();
+  readonly noopKey: string | undefined;
+  private readonly proposedValueKeys = new Set<string>();
 
   constructor({ noop }: Pick<TraceHeader, 'noop'>) {
-    this.noop = noop === undefined ? undefined : keyOfValue(noop);
+    this.noopKey = noop === undefined ? undefined : keyOfValue(noop);
   }
 
   /**
    * Returns true if a client proposed the value, or if it is the no-op, which needs no proposal.
    */
-  readonly wasProposed = (key: string): boolean => key === this.noop || this.proposed.has(key);
+  readonly wasProposed = (key: string): boolean =>
+    key === this.noopKey || this.proposedValueKeys.has(key);
 
   /**
    * Returns true if every slot in [from, to) decided a no-op. If `areVotesComplete` is false, a
@@ -37,14 +38,14 @@ export class ProposedValues {
     areVotesComplete: boolean,
     settledValuesIn: (slot: number) => readonly string[] | null,
   ): boolean {
-    const { noop } = this;
-    if (noop === undefined) return false;
+    const { noopKey } = this;
+    if (noopKey === undefined) return false;
     const end = areVotesComplete ? to : Math.min(to, from + MAX_SCANNED_SLOTS);
     for (let slot = Math.max(from, droppedUpTo + 1); slot < end; slot++) {
       const settledValues = settledValuesIn(slot);
       if (
         settledValues !== null &&
-        (settledValues.length === 0 ? areVotesComplete : !settledValues.includes(noop))
+        (settledValues.length === 0 ? areVotesComplete : !settledValues.includes(noopKey))
       )
         return false;
     }
@@ -53,8 +54,8 @@ export class ProposedValues {
 
   /** Records a client's proposal. Throws LimitError if there are too many. */
   propose(value: unknown): void {
-    this.proposed.add(keyOfValue(value));
-    if (this.proposed.size > LOG_LIMITS.proposedValues)
+    this.proposedValueKeys.add(keyOfValue(value));
+    if (this.proposedValueKeys.size > LOG_LIMITS.proposedValues)
       throw new LimitError(
         'TOO_MANY_PROPOSED',
         `more than ${LOG_LIMITS.proposedValues} different values proposed`,
@@ -75,12 +76,12 @@ export function* slotsWithUnproposedValues(
   for (const slot of pages.slots()) {
     const stateId = pages.stateOf(slot);
     if (stateId <= 0) continue;
-    const { accepts, chosenOrDecided, proposed } = stateCache.byId(stateId - 1).state;
+    const { accepts, chosenOrDecided, requestedValues } = stateCache.stateById(stateId - 1).state;
     if (
       !accepts.every(
         ({ value }) =>
           chosenOrDecided.includes(value) ||
-          proposed.includes(value) ||
+          requestedValues.includes(value) ||
           wasProposed(pages.valuesOf(slot)[value]!),
       )
     )

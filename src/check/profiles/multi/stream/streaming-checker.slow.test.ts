@@ -14,7 +14,7 @@ import type { StreamingCheckerOptions } from '../slots/limits.js';
 import { SlotProjector } from '../slots/slot-traces.js';
 import { namedSlotsOf } from '../slots/projection.js';
 
-const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 75 : 45;
+const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : 75;
 
 const EVENT_KINDS = logHeader('').complete;
 

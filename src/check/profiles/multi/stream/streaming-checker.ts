@@ -66,13 +66,13 @@ export class StreamingChecker {
   readonly configurations: Configurations;
   eventCount = 0;
 
-  uncheckedEvents = 0; // events skipped because their slot was trimmed
+  uncheckedEventCount = 0; // events skipped because their slot was trimmed
   readonly excludedSlots: ExcludedSlots;
   readonly blindSpots: BlindSpots | undefined;
   readonly symbols: StreamingSymbols;
   readonly values: ProposedValues;
   private readonly isSingleDecree: boolean; // if true, all events belong to slot 0
-  private readonly eagerSelector: EagerSlotSelector | undefined;
+  private readonly affectedSlotSelector: EagerSlotSelector | undefined;
   private readonly skipsFinishedSlots: boolean;
   private readonly ballotOwners = new BallotOwners();
   droppedUpTo = -1; // the highest slot dropped after trimming
@@ -80,14 +80,14 @@ export class StreamingChecker {
   readonly nodes = new NodeFacts();
   readonly checkerContext: CheckerContext<StreamingSymbols>;
   readonly applyOrder: ApplyOrder;
-  private readonly reads: ReadChecker;
+  private readonly readChecker: ReadChecker;
   readonly cumulativeVotes = new CumulativeVotes();
   /** The slots in which a rule may be violated. */
   readonly candidateViolations: ReadonlyMap<number, CandidateViolation>;
-  private readonly trims: TrimTracker;
-  private readonly floors: TrimmedPromiseGate;
+  private readonly trimTracker: TrimTracker;
+  private readonly trimmedPromiseGate: TrimmedPromiseGate;
   readonly hiddenEventSlots: HiddenEventSlots;
-  private readonly exercised = createExerciseCounts();
+  private readonly ruleCoverage = createExerciseCounts();
   readonly partialEvents = new OmissionCounter();
   /** True if promises were ignored because they may have reported unlogged votes. */
   hidesPromises = false;
@@ -97,7 +97,7 @@ export class StreamingChecker {
     header: TraceHeader,
     {
       cachesTransitions = true,
-      isEager = false,
+      reportsImmediately = false,
       skipsFinishedSlots = true,
       maxActiveBallots,
       sharedStore,
@@ -113,15 +113,15 @@ export class StreamingChecker {
     this.values = new ProposedValues(header);
     const { wasProposed } = this.values;
     this.symbols = new StreamingSymbols(header, wasProposed);
-    this.trims = new TrimTracker(this.symbols.acceptors);
+    this.trimTracker = new TrimTracker(this.symbols.acceptors);
     const state = new CheckState(this.symbols.quorums, this.nodes, null);
     this.checkerContext = {
-      compiled: this.symbols,
+      symbols: this.symbols,
       state,
       findings: this.findings,
-      exercised: this.exercised,
+      exercised: this.ruleCoverage,
     };
-    this.reads = new ReadChecker(this.checkerContext, this.symbols.isInOrder);
+    this.readChecker = new ReadChecker(this.checkerContext, this.symbols.isInOrder);
     this.configurations = new Configurations(header, this.symbols.quorums);
     const stateCache = new SlotStateCache(
       this.symbols,
@@ -141,14 +141,14 @@ export class StreamingChecker {
         skipsFinishedSlots,
         blindSpots,
       },
-      (slot) => this.eagerSelector?.beginSlot(slot),
+      (slot) => this.affectedSlotSelector?.beginSlot(slot),
     );
     const { slots } = this;
-    this.eagerSelector = isEager
+    this.affectedSlotSelector = reportsImmediately
       ? new EagerSlotSelector(this.symbols, slots.pages, stateCache)
       : undefined;
     this.hiddenEventSlots = new HiddenEventSlots(header, () => slots.pages.slots());
-    this.floors = new TrimmedPromiseGate(
+    this.trimmedPromiseGate = new TrimmedPromiseGate(
       (slot) => slots.pages.slots(slot),
       this.symbols.acceptors,
       (slot) => slots.advance(slot)?.state,
@@ -158,7 +158,7 @@ export class StreamingChecker {
         slots.settledValuesIn(slot),
       ),
     );
-    this.candidateViolations = slots.candidates.bySlot;
+    this.candidateViolations = slots.candidateViolations.candidateBySlot;
   }
 
   /** The slots in which some ballot's value was not logged and had to be assumed. */
@@ -176,17 +176,17 @@ export class StreamingChecker {
    * memory limit is exceeded.
    */
   feed(event: TraceEvent, line: number): boolean {
-    const findingCountBefore = this.findings.length + this.slots.candidates.changeCount;
+    const findingCountBefore = this.findings.length + this.slots.candidateViolations.changeCount;
     this.checkEvent(event, line);
-    this.eagerSelector?.recordBallots(event);
-    return this.findings.length + this.slots.candidates.changeCount > findingCountBefore;
+    this.affectedSlotSelector?.recordBallots(event);
+    return this.findings.length + this.slots.candidateViolations.changeCount > findingCountBefore;
   }
 
   private checkEvent(event: TraceEvent, line: number): void {
     this.eventCount += 1;
 
     this.hiddenEventSlots.record(event);
-    this.partialEvents.see(event);
+    this.partialEvents.recordEvent(event);
     if (event.kind === 'lost') {
       this.handleLostEvents(event, line);
       return;
@@ -199,21 +199,22 @@ export class StreamingChecker {
         this.slots.applyEvent(0, event, line);
       return;
     }
-    if (event.kind === 'read' || event.kind === 'returned') this.reads.checkEvent(event, line);
-    if (event.kind === 'read' || this.excludedSlots.excludes(event)) return;
+    if (event.kind === 'read' || event.kind === 'returned')
+      this.readChecker.checkEvent(event, line);
+    if (event.kind === 'read' || this.excludedSlots.isExcluded(event)) return;
     if (event.kind === 'promise' && this.ignoresHiddenReport(event)) return;
     const slot = onlySlotOf(event);
     if (slot !== undefined) {
       const slotNumber = Number(slot);
       if (slotNumber <= this.droppedUpTo || this.isTrimmed(event.at, slotNumber)) {
-        this.uncheckedEvents += 1;
+        this.uncheckedEventCount += 1;
         return;
       }
       if (event.kind === 'applied') this.applyOrder.apply(event.at, slotNumber, line);
       else if (event.kind === 'accept')
-        this.cumulativeVotes.propose(this.symbols.ranks.of(event.ballot), slotNumber);
+        this.cumulativeVotes.propose(this.symbols.ranks.rankOf(event.ballot), slotNumber);
       else if (event.kind === 'prepare')
-        this.ballotOwners.recordSingleSlotPrepare(this.symbols.ranks.of(event.ballot));
+        this.ballotOwners.recordSingleSlotPrepare(this.symbols.ranks.rankOf(event.ballot));
       this.slots.applyEvent(slotNumber, event, line);
       return;
     }
@@ -228,7 +229,7 @@ export class StreamingChecker {
         );
         break;
       case 'promise':
-        this.exercised['promise-covers-slots']! += Number(this.voters.has(event.at));
+        this.ruleCoverage['promise-covers-slots']! += Number(this.voters.has(event.at));
         this.applyMultiSlotEvent(event, line);
         break;
       case 'restart':
@@ -260,8 +261,8 @@ export class StreamingChecker {
     if (!this.configurations.adopt(this.checkerContext, event, line)) return;
     // The new configuration covers slots that were already dropped from memory. They cannot be
     // checked again with its quorums, so count this event as unchecked.
-    if (Number(event.from) <= this.droppedUpTo) this.uncheckedEvents += 1;
-    if (this.eagerSelector !== undefined) this.slots.catchUp();
+    if (Number(event.from) <= this.droppedUpTo) this.uncheckedEventCount += 1;
+    if (this.affectedSlotSelector !== undefined) this.slots.catchUp();
   }
 
   /**
@@ -272,7 +273,7 @@ export class StreamingChecker {
   private handleLostEvents(event: TraceEvent, line: number): void {
     const makesVotesIncomplete =
       isUnknownVotesMarker(event) && !this.nodes.lostKinds.has('accepted');
-    if (!isUnknownVotesMarker(event)) this.applyOrder.skipGap(event.at);
+    if (!isUnknownVotesMarker(event)) this.applyOrder.recordLostLines(event.at);
     if (makesVotesIncomplete) this.slots.catchUp();
     checkNodeEvent(this.checkerContext, event, line);
     if (makesVotesIncomplete) this.slots.stateCache.clearTransitions();
@@ -280,7 +281,7 @@ export class StreamingChecker {
 
   /** For per-node logs: returns true if this node and all acceptors have trimmed the slot. */
   isTrimmed(at: string, slot: number): boolean {
-    return this.trims.isTrimmed(at, slot);
+    return this.trimTracker.isTrimmed(at, slot);
   }
 
   /** For per-node logs: returns true if the messages that the event depends on have been merged. */
@@ -288,12 +289,12 @@ export class StreamingChecker {
     const {
       symbols,
       cumulativeVotes,
-      floors,
+      trimmedPromiseGate,
       slots: {
         pages,
         stateCache,
         valuesOf,
-        unnamedSlots: { last: lastRange },
+        unnamedSlots: { lastRange },
       },
     } = this;
     const canonicalStateOf = (slot: number): CanonicalState | undefined => this.slots.advance(slot);
@@ -305,7 +306,7 @@ export class StreamingChecker {
           cumulativeVotes,
           pages,
           valuesOf,
-          floors,
+          trimmedPromiseGate,
           lastRange,
           stateCache,
           canonicalStateOf,
@@ -321,20 +322,26 @@ export class StreamingChecker {
    * events may follow.
    */
   end(): ExerciseCounts {
-    const savedCoverage = { ...this.exercised };
+    const savedCoverage = { ...this.ruleCoverage };
     this.slots.catchUp(Infinity, true);
     for (const slot of isComplete(this.checkerContext, 'propose')
       ? slotsWithUnproposedValues(this.slots.pages, this.slots.stateCache, this.values)
       : [])
-      this.slots.candidates.add(slot, 0, { suspectedRules: ['validity'], isCertain: true });
-    this.slots.candidates.reviewAfterReconfiguration();
+      this.slots.candidateViolations.add(slot, 0, {
+        suspectedRules: ['validity'],
+        isCertain: true,
+      });
+    this.slots.candidateViolations.reviewAfterReconfiguration();
     const slotCoverage = this.slots.stateCache.sumCoverage();
     const totalCoverage = Object.fromEntries(
-      Object.keys(slotCoverage).map((rule) => [rule, slotCoverage[rule]! + this.exercised[rule]!]),
+      Object.keys(slotCoverage).map((rule) => [
+        rule,
+        slotCoverage[rule]! + this.ruleCoverage[rule]!,
+      ]),
     );
     // Restore the rule coverage from before this call. Otherwise the coverage of skipped slots
     // would be counted twice if the trace continues.
-    Object.assign(this.exercised, savedCoverage);
+    Object.assign(this.ruleCoverage, savedCoverage);
     return totalCoverage;
   }
 
@@ -388,34 +395,38 @@ export class StreamingChecker {
       from: Number(from),
       floor: Number(floor),
       ...(event.kind === 'prepare' && {
-        ownership: this.ballotOwners.of(event, this.symbols.ranks.of(event.ballot), Number(from)),
+        ownership: this.ballotOwners.ownershipOf(
+          event,
+          this.symbols.ranks.rankOf(event.ballot),
+          Number(from),
+        ),
       }),
     });
     slots.unnamedSlots.splitAt(Number(from));
     slots.unnamedSlots.splitAt(Number(floor));
-    const { last } = slots.unnamedSlots;
-    const lowestUnnamedSlot = firstUnnamedSlot(event, last.from);
+    const { lastRange } = slots.unnamedSlots;
+    const lowestUnnamedSlot = firstUnnamedSlot(event, lastRange.from);
     const outcome = slots.applyMultiSlotEvent(
       lowestUnnamedSlot,
-      last,
+      lastRange,
       slots.multiSlotEvents.length - 1,
       NO_SLOT_VALUES,
     );
-    last.appliedCount = slots.multiSlotEvents.length;
+    lastRange.appliedCount = slots.multiSlotEvents.length;
     if (outcome !== undefined) {
       const { transition, slotBallots } = outcome;
-      last.canonical = transition.nextState;
-      last.slotBallots = slotBallots;
+      lastRange.canonical = transition.nextState;
+      lastRange.slotBallots = slotBallots;
       // If the event violates a rule in all the slots that no event has named, report only the
       // lowest of those slots.
       if (transition.suspectedRules.length > 0)
-        slots.candidates.add(lowestUnnamedSlot, line, transition);
+        slots.candidateViolations.add(lowestUnnamedSlot, line, transition);
     }
     slots.evictIfFull();
-    if (this.eagerSelector === undefined) return;
+    if (this.affectedSlotSelector === undefined) return;
     if (!this.skipsFinishedSlots || this.configurations.hasReconfiguration) slots.catchUp();
     else
-      for (const slot of this.eagerSelector.affectedSlots(slots.multiSlotEvents.at(-1)!))
+      for (const slot of this.affectedSlotSelector.affectedSlots(slots.multiSlotEvents.at(-1)!))
         slots.advance(slot);
   }
 
@@ -424,7 +435,7 @@ export class StreamingChecker {
     // so votes count as incompletely logged from here on.
     if (!isComplete(this.checkerContext, 'accept') && isComplete(this.checkerContext, 'accepted'))
       this.handleLostEvents(unknownVotesMarker(event), line);
-    const votedBallot = this.symbols.ranks.of(event.ballot);
+    const votedBallot = this.symbols.ranks.rankOf(event.ballot);
     for (const slot of this.cumulativeVotes.vote(event.at, votedBallot, Number(event.upto))) {
       const canonical = this.slots.advance(slot);
       if (canonical === undefined) continue;
@@ -448,11 +459,14 @@ export class StreamingChecker {
    * trimmed it and every node with a state machine has applied it.
    */
   private trim(at: string, upto: number): void {
-    const trimmedByAll = Math.min(this.trims.trim(at, upto), this.applyOrder.lowestUnapplied - 1);
-    if (!this.symbols.isInOrder) this.trims.trimmedByAll = trimmedByAll;
+    const trimmedByAll = Math.min(
+      this.trimTracker.trim(at, upto),
+      this.applyOrder.lowestUnappliedSlot - 1,
+    );
+    if (!this.symbols.isInOrder) this.trimTracker.trimmedByAll = trimmedByAll;
     if (!this.symbols.isInOrder || trimmedByAll <= this.droppedUpTo) return;
-    this.slots.forget(trimmedByAll);
-    this.cumulativeVotes.forget(trimmedByAll);
+    this.slots.dropSlotsUpTo(trimmedByAll);
+    this.cumulativeVotes.dropSlotsUpTo(trimmedByAll);
     this.droppedUpTo = trimmedByAll;
   }
 }

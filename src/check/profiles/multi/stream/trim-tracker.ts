@@ -1,6 +1,6 @@
 /** Tracks how far each acceptor has trimmed its log. */
 export class TrimTracker {
-  private readonly byNode = new Map<string, number>();
+  private readonly trimmedSlotByNode = new Map<string, number>();
 
   /** For per-node logs: the highest slot that all acceptors have trimmed. */
   trimmedByAll = -1;
@@ -11,7 +11,7 @@ export class TrimTracker {
    * Returns true if node `at` and all acceptors have trimmed the slot in the events merged so far.
    */
   isTrimmed(at: string, slot: number): boolean {
-    return slot <= this.trimmedByAll && slot <= (this.byNode.get(at) ?? -1);
+    return slot <= this.trimmedByAll && slot <= (this.trimmedSlotByNode.get(at) ?? -1);
   }
 
   /**
@@ -19,7 +19,9 @@ export class TrimTracker {
    * -1.
    */
   trim(at: string, upto: number): number {
-    this.byNode.set(at, Math.max(upto, this.byNode.get(at) ?? -1));
-    return Math.min(...this.acceptors.map((acceptor) => this.byNode.get(acceptor) ?? -1));
+    this.trimmedSlotByNode.set(at, Math.max(upto, this.trimmedSlotByNode.get(at) ?? -1));
+    return Math.min(
+      ...this.acceptors.map((acceptor) => this.trimmedSlotByNode.get(acceptor) ?? -1),
+    );
   }
 }
