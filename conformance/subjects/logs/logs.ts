@@ -32,7 +32,7 @@ const replaceCompactionFloors = (
   receivedPromises.map((promises) =>
     promises.map((promise) => ({ ...promise, floor: floorOf(promise) })),
   );
-const floorsIn = (receivedPromises: PromisesByAcceptor): number[] =>
+const compactionFloorsOf = (receivedPromises: PromisesByAcceptor): number[] =>
   receivedPromises.flatMap(([promise]) => (promise === undefined ? [] : [promise.floor ?? 0]));
 
 type MisreadingLeader = readonly [id: string, title: string, takes: PromiseInterpreter];
@@ -51,7 +51,9 @@ const TRIM_MISREADING_LEADERS: readonly MisreadingLeader[] = [
     'log-lowest-floor',
     'goes by the lowest floor of all promises',
     (receivedPromises) =>
-      replaceCompactionFloors(receivedPromises, () => Math.min(...floorsIn(receivedPromises))),
+      replaceCompactionFloors(receivedPromises, () =>
+        Math.min(...compactionFloorsOf(receivedPromises)),
+      ),
   ],
   [
     'log-old-votes',

@@ -197,7 +197,7 @@ export class CheckState {
     return extendedList;
   };
 
-  /** The total length of the state's main lists, as an estimate of its size. */
+  /** Estimates the state's size by counting its recorded messages and ballots. */
   get estimatedSize(): number {
     const { prepares, ballotOwners, accepts, requestedValues } = this;
     return this.acceptors.reduce(

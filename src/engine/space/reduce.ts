@@ -88,8 +88,8 @@ export const withAllPrepares = ({ ballots }: Synod, cluster: Cluster): Cluster =
 });
 
 /**
- * The inputs and proposals that are still possible after a given set of proposals, and the cached
- * dominance results for that set.
+ * The inputs and proposals that are still possible after a given set of proposals, with a cache of
+ * the acceptor states that the reduction may replace by others under that set.
  */
 interface ProposalEnvironment {
   /** The mask of the inputs that an acceptor can receive. */

@@ -24,8 +24,8 @@ export class SlotUsage {
   }
 
   /**
-   * Records that an event used a slot. Unless `tracksProposals` is set, the call has an effect only
-   * for a slot above `highestSlot`.
+   * Records that an event refers to a slot. Only the highest slot is remembered, unless
+   * `tracksProposals` is set.
    */
   record(slot: number, event: TraceEvent, line: number): void {
     if (
