@@ -3,7 +3,7 @@
 // skips.
 //
 //   --find     Only reports whether Chromium is available. In CI, installs it first.
-//   --picture  Runs no tests; retakes the screenshot in README.md and spec/teaching.md.
+//   --picture  Runs no tests; retakes the screenshot in README.md and docs/guides/teaching.md.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';

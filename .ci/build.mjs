@@ -29,7 +29,7 @@ function copyAdapters() {
  * Declares `PromiseEvent.votes` as required in the published types, although the field can be
  * absent since version 1.1 of the trace format. The declaration is inaccurate on purpose: released
  * versions declared the field required, so programs that read it without a check would stop
- * compiling. spec/library.md warns users about this.
+ * compiling. docs/reference/library.md warns users about this.
  */
 function keepReleasedTypes() {
   const file = 'dist/src/trace/wire/wire.d.ts';

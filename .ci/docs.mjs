@@ -1,6 +1,6 @@
-// Keeps README.md and the pages in spec/ consistent with the product. Regenerates each code block
-// that follows a `file`, `output` or `run` marker. With --check, compares the blocks instead, and
-// runs every `npx paxcheck` line of the `sh` blocks on the files in spec/examples.
+// Keeps the manual consistent with the product. Regenerates each code block that follows a `file`,
+// `output` or `run` marker. With --check, compares the blocks instead, and runs every `npx paxcheck`
+// line of the `sh` blocks on the files in docs/examples. Arguments select pages; the default is all.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,12 +8,15 @@ import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const PAGES = [
-  'README.md',
-  ...readdirSync(`${root}spec`)
+const pagesIn = (folder) =>
+  readdirSync(root + folder, { recursive: true })
     .filter((name) => name.endsWith('.md'))
-    .map((name) => `spec/${name}`),
-];
+    .map((name) => `${folder}/${name}`);
+const requestedPages = process.argv.slice(2).filter((argument) => argument !== '--check');
+const PAGES =
+  requestedPages.length > 0
+    ? requestedPages
+    : ['README.md', ...pagesIn('docs'), ...pagesIn('spec')];
 /**
  * Higher exit codes mean bad input, adapter failure, nothing tested or wrong usage. No example may
  * end with one of those.
@@ -21,7 +24,7 @@ const PAGES = [
 const MAX_VERDICT_EXIT_CODE = 2;
 
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-docs-'));
-cpSync(`${root}spec/examples`, folder, { recursive: true });
+cpSync(`${root}docs/examples`, folder, { recursive: true });
 cpSync(`${root}conformance/adapters`, `${folder}/conformance/adapters`, {
   recursive: true,
   filter: (path) => !/[\\/](?:node_modules|build)$/.test(path),
@@ -78,7 +81,7 @@ for (const page of PAGES) {
     return `<!-- ${kind}:${argument} -->\n\n\`\`\`${language}\n${text}\n\`\`\`\n`;
   });
   if (currentText !== generatedText && process.argv.includes('--check'))
-    problems.push(`${page} does not show what is there today: node .ci/docs.mjs writes it`);
+    problems.push(`${page} has outdated generated blocks. Run: node .ci/docs.mjs ${page}`);
   else if (currentText !== generatedText) writeFileSync(root + page, generatedText);
 }
 

@@ -59,7 +59,7 @@ function mutantRequirements({ id, title, role, rule, breaks, machine }: Mutant):
     ],
     [
       bugs.includes(`\n| ${id} | ${title} |`),
-      `spec/bugs.md, in the table of its role: | ${id} | ${title} | ` +
+      `docs/reference/bugs.md, in the table of its role: | ${id} | ${title} | ` +
         `${rule === undefined ? '-' : `\`${rule}\``} |${driveColumn}`,
     ],
     [
@@ -161,7 +161,7 @@ describe(
       );
       expect(files).toEqual([
         'model/mutants/known-lengths.ts',
-        'spec/bugs.md',
+        'docs/reference/bugs.md',
         'spec/synod.md',
         'spec/invariants.md',
         'src/prove/system/variants-acceptor.ts',

@@ -123,7 +123,7 @@ describe('spec/synod.md and the model', () => {
 });
 
 /**
- * The recorded model checking results, as shown in spec/results.md. They say which properties each
+ * The recorded model checking results, as shown in docs/reference/measurements.md. They say which properties each
  * mutant violates with three acceptors.
  */
 const { searches } = JSON.parse(readSpec('results.json')) as {
@@ -181,7 +181,7 @@ describe('spec/invariants.md and the model', () => {
   );
 });
 
-describe('spec/bugs.md and the model', () => {
+describe('docs/reference/bugs.md and the model', () => {
   const rows = rowsOf(bugsText.slice(0, bugsText.indexOf('## Not modelled')));
   const entries = rows.filter(([id]) => /^[A-Z]\d+$/.test(id!));
   const entryOf = ({ id }: Mutant): string[] =>
@@ -316,7 +316,7 @@ function sequences(length: number, hasInternalStep: boolean): Action[][] {
   );
 }
 
-describe('the input sequences in spec/bugs.md (A=1 B=3 V=2)', () => {
+describe('the input sequences in docs/reference/bugs.md (A=1 B=3 V=2)', () => {
   const inputSequences = new Map(
     rowsOf(bugsText).flatMap((row) =>
       /^`[PAX!]/.test(row.at(-1)!) ? [[row[0]!, row.at(-1)!.replaceAll('`', '')] as const] : [],

@@ -1,6 +1,6 @@
 /**
  * The basic data types of the protocol: ballots, values, votes and messages. See
- * spec/vocabulary.md.
+ * docs/reference/glossary.md.
  */
 
 /**

@@ -1,7 +1,7 @@
 /**
  * The expected length of each mutant's shortest counterexample, for agreement and for weaker
  * invariants. The agreement lengths were found by exhaustive search in three independent programs.
- * The model checker is tested against these numbers. See spec/bugs.md.
+ * The model checker is tested against these numbers. See docs/reference/bugs.md.
  */
 export interface KnownLength {
   readonly id: string;

@@ -12,7 +12,7 @@ import type { Synod } from '../synod.js';
 import { synod } from '../synod.js';
 
 export interface Mutant {
-  /** The id used in spec/bugs.md. Ids are never reused. */
+  /** The id used in docs/reference/bugs.md. Ids are never reused. */
   readonly id: string;
   readonly role: 'acceptor' | 'leader' | 'quorum' | 'learner' | 'durability' | 'legitimate';
   readonly title: string;

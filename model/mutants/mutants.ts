@@ -1,5 +1,5 @@
 /**
- * The catalogue of single-decree mutants from spec/bugs.md, and of the safe variants that must
+ * The catalogue of single-decree mutants from docs/reference/bugs.md, and of the safe variants that must
  * never be reported as unsafe.
  */
 import type { AcceptorState } from '../acceptor.js';

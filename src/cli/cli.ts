@@ -7,84 +7,110 @@
 import { Command } from '@commander-js/extra-typings';
 import { VERSION } from './terminal/version.js';
 
-const EXIT_CODES_HELP = `
-Exit codes: 0 conforms (or deviates, without --strict), 1 unsafe, 2 inconclusive, 3 bad input,
-            4 the adapter failed, 5 nothing was tested, 64 wrong usage`;
+const GROUPS = {
+  start: 'Get started:',
+  logs: 'Check traces and log files:',
+  implementation: 'Test a running implementation:',
+  model: 'Model-check Paxos:',
+  teaching: 'Learn Paxos:',
+};
+
+interface CommandEntry {
+  /** The heading under which `paxcheck --help` lists the command. */
+  readonly group: string;
+  readonly summary: string;
+  readonly load: () => Promise<unknown>;
+}
 
 /**
  * The commands, in the order of `paxcheck --help`. Only the requested command is loaded, because
  * loading modules dominates start-up time.
  */
-export const COMMANDS: Readonly<
-  Record<string, { readonly summary: string; readonly load: () => Promise<unknown> }>
-> = {
+export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   tour: {
-    summary: 'the first minute: a model, a famous bug, two implementations',
+    group: GROUPS.start,
+    summary: 'Run a short demonstration (the default command)',
     load: async () => (await import('./tour.js')).tourCommand(),
   },
   init: {
-    summary: 'a test to start from, written into your project',
+    group: GROUPS.start,
+    summary: 'Add a trace logger, a test and a CI job to your project',
     load: async () => (await import('./init/init.js')).initCommand(),
   },
-  explore: {
-    summary: 'every run of a small cluster',
-    load: async () => (await import('./explore/explore.js')).exploreCommand(),
-  },
-  live: {
-    summary: 'whether a cluster gets anywhere, in ballots without end',
-    load: async () => (await import('./explore/live.js')).liveCommand(),
-  },
-  mutants: {
-    summary: 'the catalogue of known bugs, and what the explorer makes of each',
-    load: async () => (await import('./explore/mutants.js')).mutantsCommand(),
-  },
-  prove: {
-    summary: 'agreement for any number of acceptors, ballots and values, with Z3',
-    load: async () => (await import('./explore/prove.js')).proveCommand(),
-  },
-  explain: {
-    summary: 'why an invariant holds, and what each rule is for',
-    load: async () => (await import('./explore/explain.js')).explainCommand(),
-  },
   check: {
-    summary: 'logs of an implementation against the rules',
+    group: GROUPS.logs,
+    summary: 'Find safety violations in traces and log files',
     load: async () => (await import('./check/check.js')).checkCommand(),
   },
+  shrink: {
+    group: GROUPS.logs,
+    summary: 'Minimize a trace that violates a rule',
+    load: async () => (await import('./check/shrink.js')).shrinkCommand(),
+  },
   map: {
-    summary: 'logs in other words than ours: which lines are which events',
+    group: GROUPS.logs,
+    summary: 'List, draft and test maps from log formats to trace events',
     load: async () => (await import('./map.js')).mapCommand(),
   },
   merge: {
-    summary: 'the verdicts of several checks, as those of one',
+    group: GROUPS.logs,
+    summary: 'Combine the results of several "check --json" runs',
     load: async () => (await import('./check/merge/merge.js')).mergeCommand(),
   },
-  shrink: {
-    summary: 'the few lines of a log that are needed to break a rule',
-    load: async () => (await import('./check/shrink.js')).shrinkCommand(),
-  },
   convert: {
-    summary: 'traces for other tools, and runs of TLC, Apalache and Quint as traces',
+    group: GROUPS.logs,
+    summary: 'Convert traces to and from the formats of other tools',
     load: async () => (await import('./convert.js')).convertCommand(),
   },
+  traces: {
+    group: GROUPS.logs,
+    summary: 'Generate valid and invalid example traces',
+    load: async () => (await import('./traces.js')).tracesCommand(),
+  },
   drive: {
-    summary: 'an acceptor in any language, message by message',
+    group: GROUPS.implementation,
+    summary: 'Test an acceptor, leader, learner or cluster through an adapter',
     load: async () => (await import('./drive/drive.js')).driveCommand(),
   },
   learn: {
-    summary: "an acceptor's machine: as a file, as a picture, and what it can cost a cluster",
+    group: GROUPS.implementation,
+    summary: "Infer an acceptor's state machine and model-check it",
     load: async () => (await import('./drive/learn.js')).learnCommand(),
   },
   suite: {
-    summary: 'what drive would ask an acceptor, counted without one',
+    group: GROUPS.implementation,
+    summary: "Show the acceptor test suite's size and coverage",
     load: async () => (await import('./drive/suite.js')).suiteCommand(),
   },
+  explore: {
+    group: GROUPS.model,
+    summary: 'Check safety in every reachable state of a small cluster',
+    load: async () => (await import('./explore/explore.js')).exploreCommand(),
+  },
+  live: {
+    group: GROUPS.model,
+    summary: "Check the model's liveness with unbounded ballots",
+    load: async () => (await import('./explore/live.js')).liveCommand(),
+  },
+  prove: {
+    group: GROUPS.model,
+    summary: 'Prove safety for clusters of any size, with Z3',
+    load: async () => (await import('./explore/prove.js')).proveCommand(),
+  },
+  mutants: {
+    group: GROUPS.model,
+    summary: 'List known Paxos bugs and find their counterexamples',
+    load: async () => (await import('./explore/mutants.js')).mutantsCommand(),
+  },
   web: {
-    summary: 'the teaching page: every run of a small cluster, step by step',
+    group: GROUPS.teaching,
+    summary: 'Open the interactive lessons, or step through a trace',
     load: async () => (await import('./web.js')).webCommand(),
   },
-  traces: {
-    summary: 'write the corpus of accepted and rejected traces',
-    load: async () => (await import('./traces.js')).tracesCommand(),
+  explain: {
+    group: GROUPS.teaching,
+    summary: 'Explain an invariant and the rules that it depends on',
+    load: async () => (await import('./explore/explain.js')).explainCommand(),
   },
 };
 
@@ -94,22 +120,23 @@ export const COMMANDS: Readonly<
  */
 export async function createProgram(commandName: string | undefined): Promise<Command> {
   const rootCommand = new Command('paxcheck')
-    .description(
-      'A formal model and conformance test suite for Paxos. Without a command: the tour.',
-    )
-    .version(VERSION)
-    .addHelpText('after', EXIT_CODES_HELP)
+    .description('A model checker and conformance tester for Paxos.')
+    .version(VERSION, '-V, --version', 'Show the version')
+    .helpOption('-h, --help', 'Show this help')
+    .commandsGroup(GROUPS.start)
+    .helpCommand('help [command]', "Show a command's options and examples")
+    .configureHelp({ subcommandTerm: (command) => command.name() })
     .showSuggestionAfterError()
     .exitOverride();
-  for (const [name, { summary, load }] of Object.entries(COMMANDS)) {
+  for (const [name, { group, summary, load }] of Object.entries(COMMANDS)) {
     const isRequested =
       name === commandName ||
       (name === 'map' && commandName === 'maps') ||
       (commandName === undefined && name === 'tour');
-    const command = isRequested
-      ? ((await load()) as Command).exitOverride().addHelpText('after', EXIT_CODES_HELP)
-      : new Command(name).description(summary);
-    rootCommand.addCommand(command, { isDefault: name === 'tour' && commandName === undefined });
+    const command = isRequested ? ((await load()) as Command).exitOverride() : new Command(name);
+    rootCommand.addCommand(command.summary(summary).helpGroup(group), {
+      isDefault: name === 'tour' && commandName === undefined,
+    });
   }
   return rootCommand;
 }

@@ -37,7 +37,7 @@ Examples:
   paxcheck map try mine.yaml n1.log        which lines are which events; with --watch again whenever the map is saved
   paxcheck check --map mine.yaml *.log     then the logs are checked
 
-The format is in ${shippedPath('spec/maps.md')}.`;
+The format is in ${shippedPath('docs/reference/maps.md')}.`;
 
 export const mapCommand = () =>
   new Command('map')

@@ -15,16 +15,21 @@ import { hiddenEntries, ruleEntries } from '../corpus/rule-entries.js';
 import { wholeLogEntries } from '../corpus/whole-log-entries.js';
 import { writeTrace } from '../trace/write.js';
 import { plural } from '../base/base.js';
+import type { HelpPage } from './terminal/help.js';
+import { withHelp } from './terminal/help.js';
 import { UsageError } from './terminal/usage-error.js';
 
-const EXAMPLES = `
-Examples:
-  paxcheck traces --out corpus       write the corpus and its manifest
-  paxcheck traces --out corpus --json
-  paxcheck check corpus              check all of it
-
-manifest.json lists each trace with its bounds, the verdict expected, the first wrong line, the rule, and its sha256.
-A checker of your own is right if it gives the same verdicts and lines.`;
+const HELP: HelpPage = {
+  examples: [
+    ['Write the traces and their manifest', 'paxcheck traces --out traces'],
+    ['Check the traces that every checker must accept', 'paxcheck check traces/accepted'],
+  ],
+  notes: [
+    'The command deletes outdated .ndjson files in accepted/ and rejected/, and no other file. ' +
+      'manifest.json lists the bounds, expected verdict, first violation and SHA-256 of each trace. ' +
+      'A correct checker reports the same verdicts and lines.',
+  ],
+};
 
 export const corpusEntries = (): CorpusEntry[] => [
   ...coverageEntries(),
@@ -80,32 +85,30 @@ function writeCorpus(outputFolder: string, files: ReadonlyMap<string, string>): 
 }
 
 export const tracesCommand = () =>
-  new Command('traces')
-    .description('Write the corpus of accepted and rejected traces, from the model.')
-    .requiredOption(
-      '-o, --out <folder>',
-      'where to; files that are not of the corpus are left alone, except stale .ndjson files in its two folders',
-    )
-    .option('--json', 'one JSON object on stdout')
-    .addHelpText('after', EXAMPLES)
-    .action(({ out, json }) => {
-      const files = corpusFiles(corpusEntries());
-      try {
-        writeCorpus(out, files);
-      } catch (error) {
-        throw new UsageError(
-          `--out ${out}: cannot be written: ${error instanceof Error ? error.message : String(error)}`,
-          'name a folder that is yours to write',
-        );
-      }
-      console.log(
-        json
-          ? JSON.stringify({
-              format: 'paxcheck-traces',
-              version: 1,
-              folder: out,
-              traces: files.size - 1,
-            })
-          : `${plural(files.size - 1, 'trace')} and manifest.json written to ${out}`,
+  withHelp(
+    new Command('traces')
+      .description('Generate valid and invalid example traces, for testing other trace checkers.')
+      .requiredOption('-o, --out <folder>', 'Write the traces to this folder')
+      .option('--json', 'Print the result as one JSON object'),
+    HELP,
+  ).action(({ out, json }) => {
+    const files = corpusFiles(corpusEntries());
+    try {
+      writeCorpus(out, files);
+    } catch (error) {
+      throw new UsageError(
+        `Cannot write to ${out}: ${error instanceof Error ? error.message : String(error)}`,
+        'Pass a writable folder to --out.',
       );
-    });
+    }
+    console.log(
+      json
+        ? JSON.stringify({
+            format: 'paxcheck-traces',
+            version: 1,
+            folder: out,
+            traces: files.size - 1,
+          })
+        : `${plural(files.size - 1, 'trace')} and manifest.json written to ${out}`,
+    );
+  });

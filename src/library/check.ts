@@ -177,7 +177,7 @@ export function describeCheck(result: CheckResult, options: CheckTextOptions = {
   return reportLines(result, omitUndefined(options));
 }
 
-/** The object that `paxcheck check --json` prints for each trace. spec/json.md lists all fields. */
+/** The object that `paxcheck check --json` prints for each trace. docs/reference/json.md lists all fields. */
 export interface CheckJson {
   readonly format: 'paxcheck-verdict';
   readonly version: 1;

@@ -49,8 +49,8 @@ it.each(examples)('the example for $name produces the documented values', async 
   expect(await runExample(text)).toBeGreaterThan(0);
 });
 
-const page = ['library', 'whole-logs']
-  .map((name) => readFileSync(new URL(`../../spec/${name}.md`, import.meta.url), 'utf8'))
+const page = ['docs/reference/library.md', 'spec/whole-logs.md']
+  .map((name) => readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8'))
   .join('\n');
 const pageExamples = [...page.matchAll(/```ts\n(import [^]*?)```/g)].map(([, text]) => text!);
 

@@ -234,7 +234,7 @@ export function describeRun(protocol: Synod, run: Run, names?: Names): string[] 
   return runLines(protocol, run, names);
 }
 
-/** The object that `paxcheck explore --json` prints. spec/json.md lists all fields. */
+/** The object that `paxcheck explore --json` prints. docs/reference/json.md lists all fields. */
 export interface ExploreJson {
   readonly format: 'paxcheck-exploration';
   readonly version: 1;

@@ -68,7 +68,7 @@ export const acceptorPatternOf = ({ header }: MapFile): string | undefined =>
 type Path = readonly (string | number)[];
 
 const MAP_FORMAT_HINT =
-  'spec/maps.md describes the format; "paxcheck map ceph" shows one that works';
+  'docs/reference/maps.md describes the format; "paxcheck map ceph" shows one that works';
 
 /** Parses and compiles a map. Throws a TraceError with the map's line at the first error. */
 export function readMap(text: string, file: string): LogMap {

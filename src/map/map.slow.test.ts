@@ -428,9 +428,9 @@ test.each([
   ],
   ['json', 1, [['n1', 'accepted']]],
 ])(
-  'the %s example in spec/maps.md yields the documented events',
+  'the %s example in docs/reference/maps.md yields the documented events',
   async (language, exampleIndex, events) => {
-    const text = readFileSync(new URL('../../spec/maps.md', import.meta.url), 'utf8');
+    const text = readFileSync(new URL('../../docs/reference/maps.md', import.meta.url), 'utf8');
     const map = readMap(
       [...text.matchAll(/<!-- map -->\n\n```yaml\n([^]*?)```/g)][exampleIndex]![1]!,
       'maps.md',

@@ -1,6 +1,6 @@
 /**
  * Converts an implementation's existing log files to traces, using a log map: a set of rules that
- * turn log lines into events (parsed by map-file.ts; see spec/maps.md).
+ * turn log lines into events (parsed by map-file.ts; see docs/reference/maps.md).
  *
  * records.ts splits a log file into records, interpreter.ts turns the records into events,
  * mapping-pass.ts tracks state across files, and trace-lines.ts writes the trace. The built-in maps

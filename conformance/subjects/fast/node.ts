@@ -22,7 +22,7 @@ type Message =
   | { readonly kind: 'accept'; readonly ballot: number; readonly value: unknown }
   | ({ readonly kind: 'accepted' } & FastVote);
 
-/** The selectable bugs, by their ids in spec/bugs.md. `right` selects the correct node. */
+/** The selectable bugs, by their ids in docs/reference/bugs.md. `right` selects the correct node. */
 export type FastNodeBug = 'right' | 'F1' | 'F2' | 'F3';
 
 interface LeaderState {

@@ -57,7 +57,7 @@ function readMapFile(file: string): string {
       {
         expected: 'a map',
         got: showText(problem),
-        hint: 'spec/maps.md describes the format; "paxcheck map ceph" shows one that works',
+        hint: 'docs/reference/maps.md describes the format; "paxcheck map ceph" shows one that works',
       },
     );
   let text: string;

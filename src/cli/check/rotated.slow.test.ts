@@ -272,7 +272,7 @@ describe('a folder with a correct trace', () => {
       .map((id) => `mon.${id}.log`)
       .map((name): [string, Buffer] => [
         name,
-        readFileSync(new URL(`../../../spec/examples/${name}`, import.meta.url)),
+        readFileSync(new URL(`../../../docs/examples/${name}`, import.meta.url)),
       ]);
     const { lines } = await check({
       'run.ndjson': toNdjson(header({ order: 'per-node' }), ...withEventIndexes(FIRST_ROUND)),

@@ -22,7 +22,7 @@ Examples:
   paxcheck live --quorums 3,2 -a 4     flexible quorums
   paxcheck live --json                 for machines
 
-Ballots have no end here: states are taken up to the order of their ballots (${shippedPath('spec/liveness.md')} says why that is exact).
+Ballots have no end here: states are taken up to the order of their ballots (${shippedPath('docs/guides/liveness.md')} says why that is exact).
 Whether agreement holds is what "paxcheck explore" asks. Exit code 1: stuck.`;
 
 export const liveCommand = () =>

@@ -46,7 +46,7 @@ Examples:
   paxcheck prove --json                 for machines
 
 Needs Z3: npm install z3-solver. Exit code 0: proved; 1: an obligation fails; 2: one is not decided, or steps of
-the mutant are left out; 5: Z3 is not installed. What is proved, and what not: ${shippedPath('spec/proof.md')}.`;
+the mutant are left out; 5: Z3 is not installed. What is proved, and what not: ${shippedPath('docs/internals/proofs.md')}.`;
 
 const EXIT_CODE_BY_VERDICT: Readonly<Record<Proof['verdict'], number>> = {
   proved: EXIT.conforms,

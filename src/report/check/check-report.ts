@@ -1,5 +1,5 @@
 /**
- * Formats the result of checking a trace, as text and in the stable JSON format of spec/json.md.
+ * Formats the result of checking a trace, as text and in the stable JSON format of docs/reference/json.md.
  */
 import { severityRankOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';

@@ -1,4 +1,4 @@
-/** The `evidence` field of a verdict in JSON output; see spec/json.md. */
+/** The `evidence` field of a verdict in JSON output; see docs/reference/json.md. */
 import type { CheckResult } from '../../check/pipeline.js';
 import type { BlindSpot, Evidence, EvidenceGap } from '../../check/evidence/types.js';
 import {

@@ -188,7 +188,7 @@ function supportLines({
           ...truncateList(obligations).map((id) => `    ${id}`),
         ]),
     ...(kind === 'level' && name !== 'Consensus'
-      ? ['  npm run tla       the same by TLC, in small clusters: spec/results.md']
+      ? ['  npm run tla       the same by TLC, in small clusters: docs/reference/measurements.md']
       : []),
     ...(VERIFIED_BOUNDS === undefined || properties.length === 0
       ? []

@@ -1,5 +1,5 @@
 /**
- * Summarizes the result of `paxcheck explore` and formats it as JSON (see spec/json.md). The text
+ * Summarizes the result of `paxcheck explore` and formats it as JSON (see docs/reference/json.md). The text
  * format is in explore-text.ts.
  */
 import type { Exploration, PropertyResult } from '../../engine/engine.js';

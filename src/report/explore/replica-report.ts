@@ -1,6 +1,6 @@
 /**
  * Formats the result of exploring replicas that execute a log, as text and as JSON (see
- * spec/json.md).
+ * docs/reference/json.md).
  */
 import type { ProtocolStep } from '../../../model/protocol.js';
 import type { ReplicaMutant } from '../../../model/replica/mutants.js';

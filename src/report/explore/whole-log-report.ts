@@ -1,6 +1,6 @@
 /**
  * Formats the result of model-checking the whole-log protocol, in which a new leader adopts an
- * entire log as in Raft. The output is text or JSON (see spec/json.md).
+ * entire log as in Raft. The output is text or JSON (see docs/reference/json.md).
  */
 import { majorities } from '../../../model/quorum.js';
 import type { Verdict } from '../../../model/rules/rules.js';

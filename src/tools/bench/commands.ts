@@ -43,7 +43,7 @@ export const startupTasks = (builds: readonly PaxcheckBuild[]): BenchTask[] => [
     builds,
     'check',
     'a short log, and what its broken rule can cost',
-    (root) => ['check', join(root, 'spec/examples/run.ndjson')],
+    (root) => ['check', join(root, 'docs/examples/run.ndjson')],
     'unsafe',
     UNSAFE_EXIT_CODE,
   ),

@@ -1,4 +1,4 @@
-/** Formats the cells and tables of spec/results.md. */
+/** Formats the cells and tables of docs/reference/measurements.md. */
 import { count } from '../../base/base.js';
 import type { Comparison } from '../tla/comparison.js';
 import type { EngineOutcome } from '../tla/engine-query.js';

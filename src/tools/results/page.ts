@@ -1,5 +1,5 @@
 /**
- * Renders spec/results.md, which shows the model checking results for each set of bounds and which
+ * Renders docs/reference/measurements.md, which shows the model checking results for each set of bounds and which
  * other tools confirm those results.
  */
 import { MUTANTS } from '../../../model/mutants/mutants.js';

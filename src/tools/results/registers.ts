@@ -1,4 +1,4 @@
-/** Renders the section of spec/results.md on registers. */
+/** Renders the section of docs/reference/measurements.md on registers. */
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 import type { Comparison, RecordedComparisons } from '../tla/comparison.js';
 import { formatOutcome, markdownTable, formatTlcCell } from './cells.js';

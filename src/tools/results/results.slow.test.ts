@@ -26,7 +26,7 @@ const {
 };
 
 describe('the recorded results (spec/results.json)', () => {
-  it('match spec/results.md (npm run results writes it)', () => {
+  it('match docs/reference/measurements.md (npm run results writes it)', () => {
     expect(readSpecFile('results.md')).toBe(
       renderResultsPage({
         tlc: JSON.parse(readSpecFile('tla/results.json')) as RecordedComparisons,

@@ -1,5 +1,5 @@
 /**
- * `npm run results`: writes spec/results.md from the recorded results. With --record, it first runs
+ * `npm run results`: writes docs/reference/measurements.md from the recorded results. With --record, it first runs
  * the missing searches (searches.ts), proofs (proofs.ts) and liveness checks (liveness-cases.ts).
  * page.ts renders the page.
  */

@@ -46,7 +46,7 @@ interface SearchOutcome extends Pick<Exploration, 'distinct' | 'depth'> {
 }
 
 interface Family {
-  /** The family's heading in spec/results.md. */
+  /** The family's heading in docs/reference/measurements.md. */
   readonly title: string;
   /** The meaning of the numbers in the family's bounds. */
   readonly boundsLegend: string;

@@ -1,5 +1,5 @@
 /**
- * Renders the sections of spec/results.md on what `paxcheck explore` finds for mutants and safe
+ * Renders the sections of docs/reference/measurements.md on what `paxcheck explore` finds for mutants and safe
  * variants.
  */
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';

@@ -1,5 +1,5 @@
 /**
- * The queries that both TLC and the engine run: the bounds of spec/bugs.md, and every mutant in the
+ * The queries that both TLC and the engine run: the bounds of docs/reference/bugs.md, and every mutant in the
  * smallest cluster that exposes it.
  */
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';

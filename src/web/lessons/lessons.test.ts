@@ -99,7 +99,7 @@ describe('lessons', () => {
       if (unsafeStep === null) continue;
       const { config } = runOfLesson(lessonRunAt(lesson, run));
       // Model-checking a replicated log is too slow for this test, so compare with the
-      // counterexample lengths recorded in spec/bugs.md.
+      // counterexample lengths recorded in docs/reference/bugs.md.
       if (config.slots !== undefined) {
         expect([config.mutants, steps]).toEqual(
           config.mutants[0] === 'M7' ? [['M7'], 14] : [['M8'], 13],

@@ -1,7 +1,7 @@
 /**
  * The expected outcome of each lesson run. An entry gives the number of steps, the first violated
  * property, the step that violates it, and the step at which safety fails. The step counts match
- * spec/bugs.md.
+ * docs/reference/bugs.md.
  */
 export const LESSON_OUTCOMES: readonly (readonly [
   lesson: number,

@@ -1,0 +1,75 @@
+import { Command } from '@commander-js/extra-typings';
+import { describe, expect, it } from 'vitest';
+import { COMMANDS, createProgram } from './cli.js';
+import { withHelp } from './terminal/help.js';
+
+/** Returns the output of `command` for a help flag, in a terminal of 80 columns. */
+function helpOf(command: Command, flag: '--help' | '--help-all'): string {
+  let text = '';
+  command
+    .exitOverride()
+    .configureOutput({ writeOut: (chunk) => (text += chunk), getOutHelpWidth: () => 80 });
+  expect(() => command.parse([flag], { from: 'user' })).toThrow('(outputHelp)');
+  return text;
+}
+
+const load = async (name: string) => (await COMMANDS[name]!.load()) as Command;
+const linesOf = (text: string) => text.trimEnd().split('\n');
+const VERDICT_COMMANDS = [
+  'check',
+  'merge',
+  'drive',
+  'learn',
+  'explore',
+  'live',
+  'prove',
+  'mutants',
+];
+
+describe.each(Object.keys(COMMANDS))('paxcheck %s', (name) => {
+  it('--help fits 40 lines of 80 columns, with two or three examples', async () => {
+    const lines = linesOf(helpOf(await load(name), '--help'));
+    expect(lines.length).toBeLessThanOrEqual(40);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+    expect([2, 3]).toContain(lines.filter((line) => line.startsWith('  # ')).length);
+  });
+
+  it('--help-all lists every option on a line of its own', async () => {
+    const command = await load(name);
+    const text = helpOf(command, '--help-all');
+    for (const { long } of command.options.filter(({ hidden }) => !hidden))
+      expect(text).toMatch(new RegExp(`^  (-\\w, )?${long}\\b`, 'm'));
+  });
+
+  it('lists exit codes only if it gives a verdict', async () => {
+    const text = helpOf(await load(name), '--help');
+    expect(text.includes('Exit codes:')).toBe(VERDICT_COMMANDS.includes(name));
+  });
+});
+
+it('paxcheck --help lists every command under a purpose, in 40 lines', async () => {
+  const text = helpOf(await createProgram('--help'), '--help');
+  expect(linesOf(text).length).toBeLessThanOrEqual(40);
+  expect(text).not.toMatch(/^Commands:/m);
+  for (const name of Object.keys(COMMANDS)) expect(text).toMatch(new RegExp(`^  ${name} `, 'm'));
+});
+
+describe('a renamed option', () => {
+  const createCommand = () =>
+    withHelp(new Command('demo').option('--delay-bound, --departures <n>', 'Limit the delays'), {
+      examples: [],
+    });
+
+  it.each(['--delay-bound', '--departures'])('is accepted as %s', (flag) => {
+    expect(createCommand().parse([flag, '3'], { from: 'user' }).opts()).toEqual({
+      departures: '3',
+    });
+  });
+
+  it('shows its old name only in --help-all', () => {
+    expect(helpOf(createCommand() as Command, '--help')).not.toContain('--departures');
+    expect(helpOf(createCommand() as Command, '--help-all')).toMatch(
+      /--departures +Older name of --delay-bound/,
+    );
+  });
+});

@@ -1,0 +1,78 @@
+/** Gives a command a short `--help` and a complete `--help-all`. */
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import { CommanderError, Option } from '@commander-js/extra-typings';
+
+export interface HelpPage {
+  /** The long flags that `--help` lists. Default: all options. */
+  readonly commonOptions?: readonly string[];
+  /** `--help` shows the first three examples, and `--help-all` shows all of them. */
+  readonly examples: readonly (readonly [purpose: string, command: string])[];
+  /** Paragraphs that only `--help-all` shows. */
+  readonly notes?: readonly string[];
+  /** The meaning of each exit code. Only commands that give a verdict list them. */
+  readonly exitCodes?: string;
+}
+
+const SHORT_HELP_EXAMPLE_COUNT = 3;
+
+/**
+ * A renamed option is declared as `--new-name, --old-name <n>`. Commander stores the new name as the
+ * option's short flag, and still derives the property from the old name.
+ */
+const newNameOf = (option: Option): string | undefined =>
+  option.short?.startsWith('--') ? option.short : undefined;
+
+const optionTermOf = (option: Option): string =>
+  newNameOf(option) === undefined ? option.flags : option.flags.replace(/, --[\w-]+/, '');
+
+function withOldNames(options: readonly Option[]): Option[] {
+  return options.flatMap((option) => {
+    const newName = newNameOf(option);
+    return newName === undefined
+      ? [option]
+      : [option, new Option(option.long!, `Older name of ${newName}`)];
+  });
+}
+
+function formatFooter(command: CommandUnknownOpts, page: HelpPage, isComplete: boolean): string {
+  const helper = command.createHelp();
+  const wrap = (text: string): string => helper.boxWrap(text, helper.helpWidth ?? 80);
+  const examples = isComplete ? page.examples : page.examples.slice(0, SHORT_HELP_EXAMPLE_COUNT);
+  const sections = [
+    ['Examples:', ...examples.flatMap(([purpose, line]) => [`  # ${purpose}`, `  ${line}`])].join(
+      '\n',
+    ),
+    ...(isComplete ? (page.notes ?? []).map(wrap) : []),
+    ...(page.exitCodes === undefined ? [] : [wrap(`Exit codes: ${page.exitCodes}`)]),
+  ];
+  return `\n${sections.join('\n\n')}`;
+}
+
+/** Adds `page` and the `--help-all` option to `command`, and returns `command`. */
+export function withHelp<T extends CommandUnknownOpts>(command: T, page: HelpPage): T {
+  const { commonOptions } = page;
+  let isComplete = false;
+  const isCommon = (option: Option): boolean =>
+    commonOptions?.includes(newNameOf(option) ?? option.long ?? '') ?? true;
+  const helpOptions = [
+    new Option('-h, --help', 'Show the common options'),
+    new Option('--help-all', 'Show all options and more examples'),
+  ];
+  const listedOptions = command.options.filter((option) => !option.hidden);
+
+  command.addOption(new Option('--help-all').hideHelp());
+  command.on('option:help-all', () => {
+    isComplete = true;
+    command.outputHelp();
+    throw new CommanderError(0, 'commander.helpDisplayed', '(outputHelp)');
+  });
+  command.configureHelp({
+    optionTerm: optionTermOf,
+    visibleOptions: () => [
+      ...(isComplete ? withOldNames(listedOptions) : listedOptions.filter(isCommon)),
+      ...helpOptions,
+    ],
+  });
+  command.addHelpText('after', () => formatFooter(command, page, isComplete));
+  return command;
+}
