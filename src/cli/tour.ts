@@ -20,8 +20,10 @@ import { describeViolation } from '../report/explore/explore-text.js';
 import { count } from '../base/base.js';
 import { EXIT } from './terminal/exit-code.js';
 import { requireMutant } from './explore/exploration.js';
+import type { HelpPage } from './terminal/help.js';
+import { withHelp } from './terminal/help.js';
 import { createProgressLine } from './terminal/progress.js';
-import { formatExamples, shippedPath } from './terminal/shipped.js';
+import { shippedPath } from './terminal/shipped.js';
 import { paint, paintVerdict } from './terminal/terminal.js';
 
 const formatTitle = (text: string): string => `\n${paint('bold', text)}\n`;
@@ -30,39 +32,38 @@ const formatElapsed = (startMs: number): string =>
 
 function exploreReference(): Exploration {
   const protocol = synod(3, 3, 2);
-  console.log(formatTitle('1. Paxos itself'));
+  console.log(formatTitle('1. Model-check Paxos'));
   console.log(
-    `Every run of ${formatBounds(protocol)}: any order of messages, loss and duplication included.`,
+    `Checking every reachable state of ${formatBounds(protocol)}.\n` +
+      'Messages may be lost, duplicated or reordered.',
   );
   const startMs = performance.now();
   const exploration = explore(protocol, { symmetry: 'none' });
   const satisfiedCount = exploration.properties.filter(({ holds }) => holds).length;
   console.log(
     `  ${paintVerdict(exploration.verdict)}: ${count(exploration.distinct)} states, ` +
-      `${count(exploration.transitions)} steps, runs of up to ${exploration.depth - 1} actions; ` +
       `${satisfiedCount} of ${exploration.properties.length} properties hold ` +
       `(${formatElapsed(startMs)})`,
   );
-  console.log('  TLC finds the same number of states for the TLA+ text of Lamport.');
   return exploration;
 }
 
 function exploreBlogPostMutant(): Exploration {
   const blogPostMutant = requireMutant('A1');
   const protocolWithBallots = (ballots: number): Synod => synodWith(blogPostMutant, 3, ballots, 2);
-  console.log(formatTitle('2. Twenty lines from a blog post'));
+  console.log(formatTitle('2. Find a bug in an acceptor from a blog post'));
   console.log(
-    'Its acceptor stores a vote and does not raise its promise, so that a later, lower accept overwrites the vote.',
+    'This acceptor does not raise its promise when it votes, so a delayed accept\n' +
+      'message from a lower ballot can overwrite its vote.',
   );
   const twoBallotResult = explore(protocolWithBallots(2));
   console.log(
-    `  with 2 ballots  ${paintVerdict(twoBallotResult.verdict)}: safe within ` +
-      `those bounds: ${formatBounds(protocolWithBallots(2))}`,
+    `  with 2 ballots  ${paintVerdict(twoBallotResult.verdict)}: the bug needs a third ballot to cause harm`,
   );
   const threeBallotResult = explore(protocolWithBallots(3));
   const agreement = threeBallotResult.properties.find(({ name }) => name === 'Agreement')!;
   console.log(
-    `  with 3 ballots  ${paintVerdict(threeBallotResult.verdict)}: one of the shortest runs that choose two values:\n`,
+    `  with 3 ballots  ${paintVerdict(threeBallotResult.verdict)}: two values are chosen. Shortest counterexample:\n`,
   );
   console.log(
     describeViolation({ protocol: protocolWithBallots(3) }, agreement)
@@ -101,10 +102,13 @@ function explainLostVote({ transitions }: Run): string {
     ) + 1;
   if (lowerVote === undefined || lostVote === undefined) return '';
   const { acceptor, value } = PLAIN_NAMES;
-  return `See line ${lostVote.line}: ${acceptor(lostVote.acceptor)} \
-votes for ${value(lostVote.value)}. In line ${lowerVote.line} it votes for ${value(lowerVote.value)} \
-in a lower ballot, and forgets ${value(lostVote.value)};
-in line ${promiseLine} it tells the next leader of ${value(lowerVote.value)} only.`;
+  const name = acceptor(lostVote.acceptor);
+  return [
+    `In step ${lostVote.line}, ${name} votes for ${value(lostVote.value)}.`,
+    `In step ${lowerVote.line}, ${name} overwrites that vote with ${value(lowerVote.value)} from a lower ballot.`,
+    `In step ${promiseLine}, ${name} therefore reports the wrong vote to the next leader.`,
+  ].join('
+');
 }
 
 interface TourAcceptor {
@@ -166,20 +170,21 @@ function tourAcceptors(): TourAcceptor[] {
 }
 
 async function testTourAcceptors(): Promise<boolean> {
-  console.log(formatTitle('3. Real acceptors, message by message'));
+  console.log(formatTitle('3. Test running implementations'));
   console.log(
-    'Each runs as a process of its own and gets every short sequence of messages; its machine is learned from the',
+    'paxcheck starts each acceptor, sends it all short message sequences, infers its
+' +
+      'state machine from the replies, and model-checks a cluster of three copies.',
   );
-  console.log('answers, and a cluster of three of it explored.');
   let areVerdictsExpected = true;
   for (const { name, command, expectedVerdict, installCommand } of tourAcceptors()) {
     if (installCommand !== undefined) {
-      console.log(`  ${name.padEnd(28)}  skipped: not installed here; ${installCommand}`);
+      console.log(`  ${name.padEnd(28)}  skipped; to include it, run: ${installCommand}`);
       continue;
     }
     const startMs = performance.now();
     const progressLine = createProgressLine();
-    progressLine.update(() => `driving ${name}`);
+    progressLine.update(() => `testing ${name}`);
     const report = await driveCommandLine(command);
     progressLine.clear();
     console.log(
@@ -196,34 +201,34 @@ async function testTourAcceptors(): Promise<boolean> {
  */
 const COMMAND_PREFIX = import.meta.url.endsWith('.ts') ? 'npm start --' : 'npx paxcheck';
 
-const NEXT_STEPS_TEXT = `
-${formatExamples(
-  [`${COMMAND_PREFIX} explore --help`, 'small clusters, known bugs, flexible quorums'],
-  [`${COMMAND_PREFIX} mutants --run`, 'forty ways to get Paxos wrong, each with its shortest run'],
+const NEXT_STEPS: readonly (readonly [purpose: string, commandArguments: string])[] = [
   [
-    `${COMMAND_PREFIX} check ${shippedPath('traces/rejected/mutant-A1.ndjson')}`,
-    'the run above as a log: the first wrong line, and why',
+    'Check the counterexample above as a trace',
+    `check ${shippedPath('traces/rejected/mutant-A1.ndjson')}`,
   ],
-  [
-    `${COMMAND_PREFIX} drive -- node ${shippedPath('conformance/adapters/javascript/acceptor.mjs')}`,
-    'an adapter to start yours from',
-  ],
-)}
-${shippedPath('README.md')} has the rest; ${shippedPath('spec/synod.md')} every rule.`;
+  ['Add trace checking to your own project', 'init --dir ../my-service'],
+  ['Learn the Paxos invariants in your browser', 'web --open'],
+  ['List all commands', '--help'],
+];
+
+function printNextSteps(): void {
+  console.log(formatTitle('Next steps'));
+  for (const [purpose, commandArguments] of NEXT_STEPS)
+    console.log(`  # ${purpose}
+  ${COMMAND_PREFIX} ${commandArguments}`);
+  console.log(`
+The tutorial takes ten minutes: ${shippedPath('docs/tutorial.md')}`);
+}
 
 /** Runs the tour, and returns true if every verdict is the expected one. */
 async function runTour(): Promise<boolean> {
-  console.log(`${paint('bold', 'paxcheck')}: what can your Paxos do?`);
+  console.log(`${paint('bold', 'paxcheck')}: a model checker and conformance tester for Paxos`);
   const referenceExploration = exploreReference();
   const blogPostExploration = exploreBlogPostMutant();
   const areAcceptorsAsExpected = await testTourAcceptors();
-  console.log(formatTitle('What you saw'));
-  console.log(
-    '  Paxos is safe within those bounds; an acceptor that looks right is not; and real acceptors can be judged from',
-  );
-  console.log('  outside. Nothing is claimed beyond the bounds that are named.');
-  console.log(formatTitle('What to try next').trimEnd());
-  console.log(NEXT_STEPS_TEXT);
+  console.log('
+Each "conforms" verdict holds only within the bounds that were checked.');
+  printNextSteps();
   return (
     referenceExploration.verdict === 'conforms' &&
     blogPostExploration.verdict === 'unsafe' &&
@@ -231,9 +236,20 @@ async function runTour(): Promise<boolean> {
   );
 }
 
+const HELP: HelpPage = {
+  examples: [
+    ['Run the demonstration', 'paxcheck tour'],
+    ['Repeat its second part on its own', 'paxcheck explore --mutant A1'],
+  ],
+};
+
 export const tourCommand = () =>
-  new Command('tour')
-    .description('The first minute: a model, a famous bug, real acceptors.')
+  withHelp(
+    new Command('tour').description(
+      'Run a short demonstration: model-check Paxos, find a known bug and test three acceptors.',
+    ),
+    HELP,
+  )
     .action(async () => {
       try {
         process.exitCode = (await runTour()) ? EXIT.conforms : EXIT.unsafe;

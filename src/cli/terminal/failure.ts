@@ -6,26 +6,25 @@ import { TraceError, describeError } from '../../trace/parse/errors.js';
 import { EXIT } from './exit-code.js';
 import { UsageError } from './usage-error.js';
 
+function printError(error: Error & { readonly hint: string }, exitCode: number): number {
+  console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
+  return exitCode;
+}
+
 /** Prints the error to stderr and returns the exit code for it. */
 export function reportFailure(error: unknown): number {
   if (error instanceof TraceError) {
     console.error(describeError(error));
     return EXIT.badInput;
   }
-  if (error instanceof UsageError || error instanceof LimitError) {
-    console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
-    return error instanceof UsageError ? EXIT.usage : EXIT.inconclusive;
-  }
-  if (error instanceof CheckpointError) {
-    console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
-    return error.code === 'NOT_WRITABLE' ? EXIT.usage : EXIT.badInput;
-  }
-  if (error instanceof TempFolderError) {
-    console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
-    return error.isFull ? EXIT.inconclusive : EXIT.usage;
-  }
+  if (error instanceof UsageError) return printError(error, EXIT.usage);
+  if (error instanceof LimitError) return printError(error, EXIT.inconclusive);
+  if (error instanceof CheckpointError)
+    return printError(error, error.code === 'NOT_WRITABLE' ? EXIT.usage : EXIT.badInput);
+  if (error instanceof TempFolderError)
+    return printError(error, error.isFull ? EXIT.inconclusive : EXIT.usage);
   console.error(
-    'paxcheck: a fault of paxcheck itself, please report it: ' +
+    'paxcheck: An internal error occurred. Please report it, with this stack trace:\n' +
       (error instanceof Error ? (error.stack ?? error.message) : String(error)),
   );
   return EXIT.inconclusive;

@@ -67,8 +67,8 @@ export function quorumsFor(text: string, acceptors: number): Quorums {
     const [phase1Size, phase2Size] = [Number(sizes[1]), Number(sizes[2])];
     if (phase1Size < 1 || phase2Size < 1 || phase1Size > acceptors || phase2Size > acceptors)
       throw new UsageError(
-        `--quorums ${text}: sizes must be from 1 to ${acceptors}, the number of acceptors`,
-        'for example: --acceptors 4 --quorums 3,2',
+        `--quorums ${text}: each quorum size must be from 1 to ${acceptors}, the number of acceptors`,
+        'Use sizes such as --acceptors 4 --quorums 3,2.',
       );
     return flexible(acceptors, phase1Size, phase2Size);
   }
@@ -77,8 +77,8 @@ export function quorumsFor(text: string, acceptors: number): Quorums {
     return grid(Number(gridMatch[1]), Number(gridMatch[2]));
   throw new UsageError(
     `--quorums ${text}: expected majority, two sizes such as 3,2, or a grid such ` +
-      `as 2x2 with as many cells as acceptors (${acceptors})`,
-    'leave it out for majorities',
+      `as 2x2 with one cell per acceptor (${acceptors})`,
+    'Omit --quorums to use majorities.',
   );
 }
 
@@ -93,7 +93,7 @@ export const collectRepeated = (item: string, previousItems: string[]): string[]
  * omitted.
  */
 export function parseFileName(text: string): string {
-  if (text === '--') throw new InvalidArgumentError('Expected the name of a file before --.');
+  if (text === '--') throw new InvalidArgumentError('Expected a file name before --.');
   return text;
 }
 

@@ -62,7 +62,7 @@ function withUsageErrors<T>(file: string, action: () => T): T {
   } catch (error) {
     throw new UsageError(
       `${file} cannot be written (${(error as NodeJS.ErrnoException).code})`,
-      'name a file in a folder that exists',
+      'Choose a file in an existing, writable folder.',
     );
   }
 }

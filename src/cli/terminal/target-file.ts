@@ -53,7 +53,7 @@ export function assertNotAnInput(option: string, file: string, inputs: readonly 
   });
   if (isInput)
     throw new UsageError(
-      `${option} ${file}: that file is one of those that are read`,
-      'name another one, outside of the folders that are read: what is there would be lost',
+      `${option} ${file}: the output would overwrite an input file`,
+      'Choose an output file outside the input files and folders.',
     );
 }
