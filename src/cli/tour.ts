@@ -107,8 +107,7 @@ function explainLostVote({ transitions }: Run): string {
     `In step ${lostVote.line}, ${name} votes for ${value(lostVote.value)}.`,
     `In step ${lowerVote.line}, ${name} overwrites that vote with ${value(lowerVote.value)} from a lower ballot.`,
     `In step ${promiseLine}, ${name} therefore reports the wrong vote to the next leader.`,
-  ].join('
-');
+  ].join('\n');
 }
 
 interface TourAcceptor {
@@ -172,8 +171,7 @@ function tourAcceptors(): TourAcceptor[] {
 async function testTourAcceptors(): Promise<boolean> {
   console.log(formatTitle('3. Test running implementations'));
   console.log(
-    'paxcheck starts each acceptor, sends it all short message sequences, infers its
-' +
+    'paxcheck starts each acceptor, sends it all short message sequences, infers its\n' +
       'state machine from the replies, and model-checks a cluster of three copies.',
   );
   let areVerdictsExpected = true;
@@ -214,10 +212,8 @@ const NEXT_STEPS: readonly (readonly [purpose: string, commandArguments: string]
 function printNextSteps(): void {
   console.log(formatTitle('Next steps'));
   for (const [purpose, commandArguments] of NEXT_STEPS)
-    console.log(`  # ${purpose}
-  ${COMMAND_PREFIX} ${commandArguments}`);
-  console.log(`
-The tutorial takes ten minutes: ${shippedPath('docs/tutorial.md')}`);
+    console.log(`  # ${purpose}\n  ${COMMAND_PREFIX} ${commandArguments}`);
+  console.log(`\nThe tutorial takes ten minutes: ${shippedPath('docs/tutorial.md')}`);
 }
 
 /** Runs the tour, and returns true if every verdict is the expected one. */
