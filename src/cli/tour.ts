@@ -222,8 +222,7 @@ async function runTour(): Promise<boolean> {
   const referenceExploration = exploreReference();
   const blogPostExploration = exploreBlogPostMutant();
   const areAcceptorsAsExpected = await testTourAcceptors();
-  console.log('
-Each "conforms" verdict holds only within the bounds that were checked.');
+  console.log('\nEach "conforms" verdict holds only within the bounds that were checked.');
   printNextSteps();
   return (
     referenceExploration.verdict === 'conforms' &&
@@ -245,13 +244,12 @@ export const tourCommand = () =>
       'Run a short demonstration: model-check Paxos, find a known bug and test three acceptors.',
     ),
     HELP,
-  )
-    .action(async () => {
-      try {
-        process.exitCode = (await runTour()) ? EXIT.conforms : EXIT.unsafe;
-      } catch (error) {
-        if (!(error instanceof DriverError)) throw error;
-        console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
-        process.exitCode = EXIT.adapterFailed;
-      }
-    });
+  ).action(async () => {
+    try {
+      process.exitCode = (await runTour()) ? EXIT.conforms : EXIT.unsafe;
+    } catch (error) {
+      if (!(error instanceof DriverError)) throw error;
+      console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
+      process.exitCode = EXIT.adapterFailed;
+    }
+  });
