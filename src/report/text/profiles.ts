@@ -36,7 +36,7 @@ export interface ProfileWording {
   readonly safeDespiteViolationsText: string;
   /** The legend text for the red (unsafe) states in an exported state graph. */
   readonly unsafeStateLegend: string;
-  /** Describes the safety failure of a counterexample that violates the named property. */
+  /** Describes, as a clause, the safety failure of a counterexample that violates the named property. */
   readonly describeFailure: (violatedProperty?: string) => string;
   /**
    * Describes a learner's decision. For a replicated register, the `decision` parameter is a ballot
@@ -47,9 +47,12 @@ export interface ProfileWording {
 
 const CONSENSUS_WORDING: ProfileWording = {
   safetyHoldsText: 'agreement holds',
-  safeDespiteViolationsText: 'properties are broken, agreement was not',
-  unsafeStateLegend: 'agreement or validity is broken',
-  describeFailure: () => 'breaks consensus',
+  safeDespiteViolationsText: 'a lemma is violated, but no run violated agreement',
+  unsafeStateLegend: 'agreement or validity is violated',
+  describeFailure: (violatedProperty) =>
+    violatedProperty === 'Validity'
+      ? 'a value that nobody proposed is chosen'
+      : 'two different values are chosen or decided',
   describeDecision: (value, names) => `a learner decides ${names.value(value)}`,
 };
 
@@ -62,15 +65,14 @@ const WORDING: Readonly<Record<ModelProfileId, ProfileWording>> = {
     jsonName: 'register',
     protocolOption: 'register',
     idSuffix: '-register',
-    valueLegend:
-      'f(v1) is the change of a ballot, applied to the value of ballot 1; v0 is the initial value',
+    valueLegend: 'v0 is the initial value. f(v1) is an update applied to the value of ballot 1.',
     safetyHoldsText: 'no update is lost',
-    safeDespiteViolationsText: 'properties are broken, and no update is lost',
+    safeDespiteViolationsText: 'a lemma is violated, but no run lost an update',
     unsafeStateLegend: 'an update is lost, or applied twice',
     describeFailure: (violatedProperty) =>
-      violatedProperty === 'AppliedOnce' ? 'applies a change twice' : 'loses an update',
+      violatedProperty === 'AppliedOnce' ? 'an update is applied twice' : 'an update is lost',
     describeDecision: (ballot, names) =>
-      `a client can be given the value of ballot ${names.ballot(ballot)}`,
+      `a client can read the value of ballot ${names.ballot(ballot)}`,
   },
 };
 
@@ -97,16 +99,16 @@ export interface ProofWording {
 const PROOF_WORDING: Readonly<Record<ProvableProfileId, ProofWording>> = {
   synod: {
     subjectPrefix: '',
-    theorem: 'agreement and validity, for any number of acceptors, ballots and values',
+    theorem: 'agreement and validity hold for any number of acceptors, ballots and values',
   },
   register: {
-    subjectPrefix: 'a register, ',
+    subjectPrefix: 'register, ',
     theorem: 'no update is lost, for any number of acceptors and ballots',
   },
   multi: {
-    subjectPrefix: 'a log, seen from any of its slots, ',
+    subjectPrefix: 'one arbitrary slot of Multi-Paxos, ',
     theorem:
-      'agreement and validity in every slot, for any number of slots, acceptors, ballots and values',
+      'agreement and validity hold in every slot, for any number of slots, acceptors, ballots and values',
   },
 };
 

@@ -57,7 +57,7 @@ export function describeStep({ action, replies }: Transition, names: Names = PLA
     case 'crash':
       return `${acceptor(action.acceptor)} crashes and restarts`;
     case 'act':
-      return `${acceptor(action.acceptor)} goes on by itself${repliesText && `: ${repliesText}`}`;
+      return `${acceptor(action.acceptor)} takes an internal step${repliesText && `: ${repliesText}`}`;
     case 'learn':
       return (
         `${acceptor(action.acceptor)} learns that ` +

@@ -43,21 +43,21 @@ export function describeWholeLogSteps({
       case 'promise':
         return {
           text:
-            `${names.acceptor(action.acceptor)} promises ballot ${ballot}, its log ` +
+            `${names.acceptor(action.acceptor)} promises ballot ${ballot}; its log ` +
             describeLogEnd(stateBefore.acceptors[action.acceptor]!.log),
           outcomes: [],
         };
       case 'lead':
         return {
           text:
-            `the leader of ballot ${ballot} begins, promised by ` +
-            `${action.quorum.map(names.acceptor).join(', ')}, with the log of ` +
+            `the leader of ballot ${ballot} has promises from ` +
+            `${action.quorum.map(names.acceptor).join(', ')} and adopts the log of ` +
             names.acceptor(action.from),
           outcomes: [],
         };
       case 'append':
         return {
-          text: `the leader of ballot ${ballot} writes entry ${leader!.log.length}`,
+          text: `the leader of ballot ${ballot} appends entry ${leader!.log.length}`,
           outcomes: [],
         };
       case 'vote': {
@@ -71,9 +71,7 @@ export function describeWholeLogSteps({
         const conflictSuffix =
           conflictingLog === undefined
             ? ''
-            : ', and entry ' +
-              `${commonPrefixLength(conflictingLog, chosenLogAfter) + 1} was ` +
-              'chosen before with another content';
+            : `, but a different entry ${commonPrefixLength(conflictingLog, chosenLogAfter) + 1} was chosen earlier`;
         return {
           text: `${names.acceptor(action.acceptor)} votes in ballot ${ballot} for ${formatEntryCount(action.upto)}`,
           outcomes:
