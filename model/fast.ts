@@ -166,8 +166,8 @@ function createFastLeader(allows: (context: ProposalContext) => boolean): Leader
   const hasPromiseQuorum = (context: ProposalContext): boolean =>
     isPhase1Quorum(acceptorsThatPromised(context), context);
   const formula =
-    'for some quorum of promises of b: v is what can have been chosen in the highest ' +
-    'ballot that they report; or nothing can, and the leader is free';
+    'for some quorum of promises for b: v is the value that may have been chosen in the ' +
+    'highest reported ballot, or no value can have been chosen there';
   const mayAccept = {
     ...otherConjuncts,
     'accept-has-quorum': { ...quorumConjunct!, holds: hasPromiseQuorum },
@@ -216,8 +216,9 @@ export function fastPaxos(
   const machines = Array.from({ length: acceptors }, () => machine);
   const quorums = parts.quorums ?? majorities(acceptors);
   const name =
-    `${quorums.name}; in ${fast.ballots.length === 1 ? 'ballot' : 'ballots'} ` +
-    `${fast.ballots.join(', ')}, where clients propose, any ${sizeOf(fast.sets[0]!)}`;
+    `${quorums.name}; in fast ` +
+    `${fast.ballots.length === 1 ? 'ballot' : 'ballots'} ` +
+    `${fast.ballots.join(', ')}, any ${sizeOf(fast.sets[0]!)}`;
   return synod(acceptors, ballots, values + 1, {
     profile: 'fast',
     leader: fastLeader(values),
@@ -260,16 +261,15 @@ export function findAmbiguousQuorums({
 
 export const fastQuorumsIntersect: Guard<Quorums> = {
   'fast-quorums-intersect': {
-    formula:
-      'every quorum of phase 1 and any two quorums of a fast ballot have an acceptor in common',
+    formula: 'every phase 1 quorum and any two fast quorums have an acceptor in common',
     holds: (quorums) => findAmbiguousQuorums(quorums) === null,
     numbers: (quorums, names) => {
       const [phase1Quorum, firstFastQuorum, secondFastQuorum] = (
         findAmbiguousQuorums(quorums) ?? [0, 0, 0]
       ).map((set) => `{${membersOf(set).map(names.acceptor).join(', ')}}`);
       return (
-        `${phase1Quorum ?? ''} (phase 1) leaves open which of ${firstFastQuorum ?? ''} ` +
-        `and ${secondFastQuorum ?? ''} has chosen in a fast ballot`
+        `the phase 1 quorum ${phase1Quorum ?? ''} cannot determine whether the fast quorum ` +
+        `${firstFastQuorum ?? ''} or ${secondFastQuorum ?? ''} chose a value`
       );
     },
   },

@@ -50,6 +50,6 @@ export function blockedBy<C>(
 
 /** Returns a copy of the guard without the named conjunct. Mutants use it to drop a rule. */
 export function without<C>(guard: Guard<C>, name: string): Guard<C> {
-  if (!(name in guard)) throw new Error(`the guard has no conjunct ${name}`);
+  if (!(name in guard)) throw new Error(`The guard has no condition named "${name}".`);
   return Object.fromEntries(Object.entries(guard).filter(([key]) => key !== name));
 }

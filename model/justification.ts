@@ -114,18 +114,19 @@ export const hasJustification: Guard<{
 }> = {
   'accept-has-quorum': {
     formula:
-      'a quorum of phase 1 can have promised b before accept(b, v): it casts no ' +
-      'vote below b afterwards, and does not forget the promise',
+      'a phase 1 quorum could have promised b before accept(b, v); its members ' +
+      'cast no vote below b afterwards and do not forget the promise',
     holds: ({ justification, quorums }) =>
       includesQuorum(quorums.phase1, justification.possiblePromisers),
     numbers: ({ justification: { vote, possiblePromisers } }, names) =>
-      `only ${formatAcceptors(possiblePromisers, names)} can have promised ballot ` +
-      `${names.ballot(vote.ballot)} before ${names.value(vote.value)} was proposed in it`,
+      `only ${formatAcceptors(possiblePromisers, names)} could have ` +
+      `promised ballot ${names.ballot(vote.ballot)} before ` +
+      `${names.value(vote.value)} was proposed in that ballot`,
   },
   'accept-takes-highest-vote': {
     formula:
-      'for some quorum of phase 1 that can have promised b: v can be the value of the ' +
-      'highest vote that they reported, or they can have reported none',
+      'for some phase 1 quorum that could have promised b: its highest reported ' +
+      'vote could be for v, or it could have reported no vote',
     holds: ({ justification, quorums }) =>
       !includesQuorum(quorums.phase1, justification.possiblePromisers) ||
       justification.adoptionCases.some((adoptionCase) => isFeasible(adoptionCase, quorums)),
@@ -133,8 +134,8 @@ export const hasJustification: Guard<{
       adoptionCases
         .map(
           ({ highest, quiet }) =>
-            `${highest === 0 ? 'no vote' : `none above ballot ${names.ballot(highest)}`} can ` +
-            `have been reported by ${formatAcceptors(quiet, names)} only, when ` +
+            `only ${formatAcceptors(quiet, names)} could have reported ` +
+            `${highest === 0 ? 'no vote' : `no vote above ballot ${names.ballot(highest)}`} when ` +
             `${names.value(vote.value)} was proposed in ballot ${names.ballot(vote.ballot)}`,
         )
         .join('; '),

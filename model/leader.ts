@@ -189,16 +189,18 @@ export function acceptGuard(
     'ballot-opened': {
       formula: 'prepare(b) was sent',
       holds: ({ opened }) => opened,
-      numbers: ({ ballot }, names) => `no prepare of ballot ${names.ballot(ballot)} was sent`,
+      numbers: ({ ballot }, names) => `no prepare was sent for ballot ${names.ballot(ballot)}`,
     },
     'one-value-per-ballot': {
-      formula: 'for every accept(b, w) sent: w = v',
+      formula: 'no value other than v was proposed in ballot b',
       holds: ({ proposed, value }) => proposed.every((earlierValue) => earlierValue === value),
       numbers: ({ proposed, value, ballot }, names) =>
-        `in ballot ${names.ballot(ballot)}: ${proposed.map(names.value).join(', ')} = ${names.value(value)}`,
+        `ballot ${names.ballot(ballot)} already proposed ` +
+        `${proposed.map(names.value).join(', ')} and now proposes ` +
+        `${names.value(value)}`,
     },
     'accept-has-quorum': {
-      formula: 'a quorum of phase 1 promised b',
+      formula: 'a phase 1 quorum promised b',
       holds: (context) => isQuorum(acceptorsThatPromised(context), context.quorums),
       numbers: (context, names) =>
         `${acceptorsThatPromised(context).length} of ${context.heard.length} acceptors promised ` +
@@ -206,11 +208,13 @@ export function acceptGuard(
     },
     'accept-takes-highest-vote': {
       formula:
-        'for some quorum of promises of b: v is the value of the highest vote that they report, or they report none',
+        'for some quorum of promises for b: v is the value of the ' +
+        'highest reported vote, or no vote is reported',
       holds: (context) =>
         !isQuorum(acceptorsThatPromised(context), context.quorums) || adopts(context),
       numbers: (context, names) =>
-        `${names.value(context.value)} is proposed, reported are: ${formatReports(context, names)}`,
+        `${names.value(context.value)} was proposed, but the promises ` +
+        `reported ${formatReports(context, names)}`,
     },
   };
 }

@@ -38,8 +38,8 @@ export function registerLeaderWith(adopts: Adopts): Leader {
     someQuorumAdopts(context, quorumOfPhase1, adopts),
   );
   const formula =
-    'for some quorum of promises of b: the new value is made from that of the ' +
-    'highest vote that they report, or from the initial one';
+    'for some quorum of promises for b: the new value is derived from the highest ' +
+    'reported vote, or from the initial value if no vote is reported';
   return {
     ...referenceLeader,
     mayAccept: {

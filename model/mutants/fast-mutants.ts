@@ -52,7 +52,7 @@ const ALL_WITH_DRAFTS: readonly FastMutant[] = [
   fastMutant(
     'F1',
     'quorum',
-    'a majority is enough in a fast ballot, too',
+    'a simple majority is used as the quorum of a fast ballot',
     'quorums-intersect',
     3,
     (acceptors) => ({ fast: { ballots: [1], sets: majorities(acceptors).phase2 } }),
@@ -60,7 +60,7 @@ const ALL_WITH_DRAFTS: readonly FastMutant[] = [
   fastMutant(
     'F2',
     'leader',
-    'takes any value of a fast ballot, though one of them can have been chosen',
+    'the leader adopts any value from a fast ballot, even if another may have been chosen',
     'accept-takes-highest-vote',
     4,
     (acceptors, values) => ({
@@ -71,7 +71,7 @@ const ALL_WITH_DRAFTS: readonly FastMutant[] = [
   fastMutant(
     'F3',
     'acceptor',
-    'votes again in a fast ballot',
+    'the acceptor votes for a second value in a fast ballot',
     'one-vote-per-ballot',
     3,
     (acceptors, values) => {

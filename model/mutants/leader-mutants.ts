@@ -104,60 +104,65 @@ const leaderSkippingPhase1 = (shouldSkipPhase1: (ballot: Ballot) => boolean): Le
 };
 
 export const LEADER_MUTANTS: readonly Mutant[] = [
-  leaderMutant('P1', 'ignores the votes reported', 'accept-takes-highest-vote', {
+  leaderMutant('P1', 'the leader ignores the reported votes', 'accept-takes-highest-vote', {
     mayAccept: without(referenceLeader.mayAccept, 'accept-takes-highest-vote'),
   }),
   leaderMutant(
     'P2',
-    'looks at the first or the last promise only',
+    'the leader reads only the first or the last promise',
     'accept-takes-highest-vote',
     leaderAdopting(adoptsFromOnePromise),
   ),
   leaderMutant(
     'P3',
-    'takes any value reported',
+    'the leader adopts any reported vote instead of the highest',
     'accept-takes-highest-vote',
     leaderAdopting(adoptsAnyReported),
   ),
   leaderMutant(
     'P4',
-    'takes the value reported most often',
+    'the leader adopts the most frequently reported value',
     'accept-takes-highest-vote',
     leaderAdopting(adoptsMostFrequent),
   ),
   leaderMutant(
     'P6',
-    'compares ballots in a wrong order ("10" < "9")',
+    'the leader compares ballots as strings ("10" < "9")',
     'accept-takes-highest-vote',
     leaderAdopting(highestAsString),
   ),
-  leaderMutant('P8', 'counts promises of a lower ballot', 'accept-has-quorum', {
+  leaderMutant('P8', 'the leader counts promises for a lower ballot', 'accept-has-quorum', {
     hears: (messages, ballot) => messages.promises.filter((promise) => promise.ballot <= ballot),
   }),
   leaderMutant(
     'P9',
-    'skips phase 1 on a ballot that is not the lowest',
+    'the leader skips phase 1 in a ballot that is not the lowest',
     'accept-has-quorum',
     leaderSkippingPhase1(() => true),
   ),
-  leaderMutant('P10', 'reuses a ballot after a restart', 'one-value-per-ballot', {
+  leaderMutant('P10', 'the leader reuses a ballot after a restart', 'one-value-per-ballot', {
     mayAccept: without(referenceLeader.mayAccept, 'one-value-per-ballot'),
   }),
-  leaderMutant('P11', 'counts a nack as an empty promise', 'accept-takes-highest-vote', {
-    hearsNacks: true,
-    hears: (messages, ballot) => [
-      ...promisesForBallot(messages, ballot),
-      ...(messages.nacks.includes(ballot) ? [emptyPromise(ballot)] : []),
-    ],
-  }),
-  leaderMutant('P12', 'counts the same promise twice', 'accept-has-quorum', {
+  leaderMutant(
+    'P11',
+    'the leader counts a nack as a promise with no vote',
+    'accept-takes-highest-vote',
+    {
+      hearsNacks: true,
+      hears: (messages, ballot) => [
+        ...promisesForBallot(messages, ballot),
+        ...(messages.nacks.includes(ballot) ? [emptyPromise(ballot)] : []),
+      ],
+    },
+  ),
+  leaderMutant('P12', 'the leader counts the same promise twice', 'accept-has-quorum', {
     mayAccept: acceptGuard(duplicatesCount, (context) =>
       someQuorumAdopts(context, duplicatesCount, adoptsHighest),
     ),
   }),
   leaderMutant(
     'P14',
-    'a sentinel hides votes of the lowest ballot',
+    'the leader mistakes a vote in the lowest ballot for "no vote"',
     'accept-takes-highest-vote',
     leaderAdopting(ignoresLowestBallot),
   ),
@@ -169,7 +174,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     id: 'Q1',
     role: 'quorum',
-    title: 'floor(N/2) is enough for phase 1',
+    title: 'phase 1 needs only floor(N/2) acceptors',
     breaks: 'agreement',
     rule: 'quorums-intersect',
     quorums: (n) => flexible(n, Math.max(1, Math.floor(n / 2)), Math.floor(n / 2) + 1),
@@ -177,7 +182,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     id: 'Q3',
     role: 'quorum',
-    title: 'flexible quorums that do not meet',
+    title: 'the flexible quorums of phase 1 and phase 2 do not intersect',
     breaks: 'agreement',
     rule: 'quorums-intersect',
     quorums: (n) => flexible(n, Math.ceil(n / 2), Math.max(1, Math.floor(n / 2))),
@@ -260,16 +265,26 @@ const decidesStaleValue: Learner = (messages) =>
   ]);
 
 export const LEARNER_MUTANTS: readonly Mutant[] = [
-  learnerMutant('L1', 'one vote, or one vote counted twice, is a decision', oneVoteIsEnough),
-  learnerMutant('L2', 'adds up votes for a value across ballots', countsAcrossBallots),
+  learnerMutant(
+    'L1',
+    'the learner decides on a single vote, or counts one vote twice',
+    oneVoteIsEnough,
+  ),
+  learnerMutant('L2', 'the learner adds up votes for a value across ballots', countsAcrossBallots),
   learnerMutant(
     'L4',
-    'the same value in a majority of promises is a decision',
+    'the learner decides a value because a majority of promises report it',
     decidesFromPromises,
   ),
-  learnerMutant('L5', 'counts acknowledgements whatever their ballot', countsAnyAcknowledgement),
-  learnerMutant('L6', '"commit b" is applied to a stale local value', decidesStaleValue),
-  learnerMutant('L7', 'decides on the accept, before the votes', (messages) =>
-    distinct(messages.accepts.map((proposal) => proposal.value)),
+  learnerMutant(
+    'L5',
+    'the learner counts acknowledgements without checking their ballot',
+    countsAnyAcknowledgement,
+  ),
+  learnerMutant('L6', 'a node applies "commit b" to a stale local value', decidesStaleValue),
+  learnerMutant(
+    'L7',
+    'the learner decides on the accept message, without waiting for votes',
+    (messages) => distinct(messages.accepts.map((proposal) => proposal.value)),
   ),
 ];

@@ -127,7 +127,7 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
   logMutant(
     'M1',
     'acceptor',
-    'the promise is kept in the first slot only',
+    'the acceptor enforces its promise only in the first slot',
     'promise-kept',
     overrideAcceptorParts({
       promisedIn: ({ promised, votes }, slot) =>
@@ -137,7 +137,7 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
   logMutant(
     'M2',
     'acceptor',
-    'a promise reports the last slot only',
+    'the acceptor reports only the last slot in its promise',
     'promise-covers-slots',
     overrideAcceptorParts({
       report: (votes) =>
@@ -149,7 +149,7 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
   logMutant(
     'M3',
     'acceptor',
-    'a promise reports up to the first gap',
+    'the acceptor reports only the slots before its first gap',
     'promise-covers-slots',
     overrideAcceptorParts({
       report: (votes) =>
@@ -159,28 +159,28 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
   logMutant(
     'M4',
     'leader',
-    'adopts the log with the highest ballot, and no other',
+    'the leader adopts only the replicated log with the highest ballot',
     'accept-takes-highest-vote',
     takesOneLog(highestBallot),
   ),
   logMutant(
     'M5',
     'leader',
-    'adopts the longest log, and no other',
+    'the leader adopts only the longest replicated log',
     'accept-takes-highest-vote',
     takesOneLog(logLength),
   ),
   logMutant(
     'M7',
     'leader',
-    'fills a gap with a no-op although a vote is reported there',
+    'the leader proposes a no-op in a slot that has a reported vote',
     'accept-takes-highest-vote',
     withAdoptionRule(fillsGaps),
   ),
   logMutant(
     'M8',
     'acceptor',
-    'a slot that is known to be decided is left out of promises: trimmed, or executed',
+    'the acceptor omits decided slots from its promise after trimming or executing them',
     'promise-covers-slots',
     overrideAcceptorParts({
       trim: (votes, slot) => votes.map((vote, index) => (index === slot ? null : vote)),
@@ -189,28 +189,28 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
   logMutant(
     'M9',
     'leader',
-    'takes over what is reported in the first slot only',
+    'the leader adopts reported votes only in the first slot',
     'accept-takes-highest-vote',
     withAdoptionRule((context) => context.log!.slot > 0 || adoption.holds(context)),
   ),
   logMutant(
     'M13',
     'learner',
-    'votes that do not say which slot they are for count for the next one',
+    'votes carry no slot number and are counted for the next slot',
     'decision-has-quorum',
     (layout) => ({ learner: countsPreviousSlot(layout) }),
   ),
   {
     id: 'H10',
     role: 'legitimate',
-    title: 'acknowledges an accept in a slot that it has trimmed, and stores no vote',
+    title: 'the acceptor acknowledges an accept in a trimmed slot without storing the vote',
     breaks: 'nothing',
     parts: replaceAcceptor((layout) => trimmingAcceptor(layout, true)),
   },
   {
     id: 'H12',
     role: 'legitimate',
-    title: 'trims slots that it knows to be decided, and says from which slot on its promise tells',
+    title: 'the acceptor trims decided slots, and its promise names the first slot it covers',
     breaks: 'nothing',
     parts: replaceAcceptor(trimmingAcceptor),
   },

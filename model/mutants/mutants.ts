@@ -71,21 +71,37 @@ const safeVariant = (id: string, title: string, parts: Partial<Mutant>): Mutant 
 });
 
 export const LEGITIMATE_VARIANTS: readonly Mutant[] = [
-  safeVariant('H1', 'compares with max(promised, voted), never raises the promise on a vote', {
-    machine: () => H1,
-  }),
-  safeVariant('H3', 'promises an equal ballot again; each ballot has one owner', {
+  safeVariant(
+    'H1',
+    'the acceptor compares with max(promised, voted) and never ' +
+      'raises its promise when it votes',
+    {
+      machine: () => H1,
+    },
+  ),
+  safeVariant('H3', 'the acceptor promises the same ballot again; each ballot has one owner', {
     machine: () => H3,
   }),
-  safeVariant('H4', 'truthful promise to a lower ballot', { machine: () => H4 }),
-  safeVariant('H6', 'no phase 1 on the lowest ballot', { leader: LOWEST_BALLOT_WITHOUT_PHASE1 }),
-  safeVariant('H8', 'votes only when the ballot equals the promise', { machine: () => H8 }),
+  safeVariant('H4', 'the acceptor promises a lower ballot but reports its highest vote', {
+    machine: () => H4,
+  }),
+  safeVariant('H6', 'the leader skips phase 1 in the lowest ballot', {
+    leader: LOWEST_BALLOT_WITHOUT_PHASE1,
+  }),
+  safeVariant('H8', 'the acceptor votes only in the exact ballot that it promised', {
+    machine: () => H8,
+  }),
   safeVariant('H9', 'the same value is chosen in several ballots', {
     machine: () => referenceAcceptor,
   }),
-  safeVariant('H11', 'keeps its highest vote, votes below it, never raises the promise on a vote', {
-    machine: () => H11,
-  }),
+  safeVariant(
+    'H11',
+    'the acceptor may vote below its highest vote, but keeps that ' +
+      'vote and never raises its promise when it votes',
+    {
+      machine: () => H11,
+    },
+  ),
 ];
 
 const ALL_WITH_DRAFTS: readonly Mutant[] = [

@@ -64,28 +64,28 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
   reconfigurationMutant(
     'R1',
     'quorum',
-    'some nodes go by the old members, others by the new ones',
+    'some nodes use the old configuration while others use the new one',
     'configuration-of-slot',
     { configurationsForSlot: (_slot, _decidedBy, candidates) => candidates.slice(0, 2) },
   ),
   reconfigurationMutant(
     'R2',
     'leader',
-    'a new configuration is used before the old one has decided it',
+    'a new configuration is used before the old one has decided the change',
     'configuration-of-slot',
     { decidedValues: (_chosen, proposedValues) => proposedValues },
   ),
   reconfigurationMutant(
     'R3',
     'leader',
-    'a slot reserved under the old configuration is used in the lowest ballot without phase 1',
+    'two nodes skip phase 1 in the lowest ballot of a slot, one per configuration',
     'one-value-per-ballot',
     skipsPhase1(),
   ),
   reconfigurationMutant(
     'R4',
     'quorum',
-    'a new member counts in slots from before its time, without what was accepted there',
+    'a new member counts toward quorums in earlier slots without having their votes',
     'configuration-of-slot',
     {
       configurationsForSlot: (slot, decidedConfigurations) =>
@@ -97,7 +97,7 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
   reconfigurationMutant(
     'R5',
     'learner',
-    'votes of nodes that are no members count',
+    'votes from non-members count toward a quorum',
     'decision-has-quorum',
     {
       phase2Quorums: (members, acceptors) =>
@@ -107,7 +107,8 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
   reconfigurationMutant(
     'M12',
     'leader',
-    'exceeds the window: goes by the members that it knows in a slot whose members are not decided yet',
+    'the leader proposes beyond the reconfiguration window, in a ' +
+      'slot whose members are not yet decided',
     'configuration-of-slot',
     {
       configurationsForSlot: (slot, decidedConfigurations) =>

@@ -115,21 +115,21 @@ const REGISTER_ONLY_MUTANTS: readonly Mutant[] = [
   {
     id: 'C1',
     role: 'leader',
-    title: 'a change that is tried again is applied to a value that has it',
+    title: 'a retried update is applied twice',
     breaks: 'agreement',
     leader: { ...registerLeader, appliesAgain: true },
   },
   {
     id: 'C2',
     role: 'learner',
-    title: 'a read returns the highest value reported, and does not write it back',
+    title: 'a read returns the highest reported value without writing it back',
     breaks: 'agreement',
     learner: readsWithoutWriteBack,
   },
   {
     id: 'C3',
     role: 'acceptor',
-    title: 'the promise is forgotten once the value is committed, and an older ballot gets in',
+    title: 'the acceptor forgets its promise after a commit, so it votes in an older ballot',
     breaks: 'agreement',
     rule: 'promise-kept',
     machine: () => forgetsPromise,
@@ -137,7 +137,7 @@ const REGISTER_ONLY_MUTANTS: readonly Mutant[] = [
   {
     id: 'C4',
     role: 'leader',
-    title: 'the new value is made from any value reported',
+    title: 'the leader updates any reported value instead of the highest',
     breaks: 'agreement',
     rule: 'accept-takes-highest-vote',
     leader: registerLeaderWith(derivesFromAnyReported),
@@ -145,7 +145,7 @@ const REGISTER_ONLY_MUTANTS: readonly Mutant[] = [
   {
     id: 'C5',
     role: 'acceptor',
-    title: 'promises and votes expire by the clock',
+    title: "the acceptor's promises and votes expire after a timeout",
     breaks: 'agreement',
     rule: 'promise-reports-highest-vote',
     machine: () => expiringAcceptor,

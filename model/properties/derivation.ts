@@ -27,10 +27,10 @@ const ONE_VALUE_RULES = ['one-value-per-ballot', 'vote-has-proposal'] as const;
 export const DERIVATION: readonly DerivationStep[] = [
   {
     name: 'P1',
-    formula: 'a promised and voted nothing and gets accept(b, v) => a may vote for v in b',
+    formula: 'a has no promise or vote and receives accept(b, v) => a may vote for v in b',
     sentence:
-      'An acceptor that has done nothing yet votes for the first proposal ' +
-      'that it gets: one value proposed must be enough.',
+      'An acceptor with no promise or vote accepts the first proposal that ' +
+      'it receives, so a single proposal can be chosen.',
     source: 'PMS 2.2, P1',
     needs: ['needless-refusal'],
     properties: ['CanChoose', 'FreshBallotDecides'],
@@ -38,7 +38,7 @@ export const DERIVATION: readonly DerivationStep[] = [
   {
     name: 'P1a',
     formula: 'a votes for v in b <=> a promised no ballot above b',
-    sentence: 'An acceptor votes unless it has promised a higher ballot; this includes P1.',
+    sentence: 'An acceptor votes unless it has promised a higher ballot. This implies P1.',
     source: 'PMS 2.2, P1a',
     implies: 'P1',
     needs: ['promise-kept', 'restart-remembers'],
@@ -47,7 +47,7 @@ export const DERIVATION: readonly DerivationStep[] = [
   {
     name: 'P2',
     formula: 'ChosenAt(b, v) and ChosenAt(c, w) and b < c => v = w',
-    sentence: 'Whatever is chosen in a higher ballot has the value that is chosen already.',
+    sentence: 'Once a value is chosen, every value chosen in a higher ballot is the same.',
     source: 'PMS 2.2, P2',
     implies: 'Agreement',
     needs: [...SAFE_PROPOSAL_RULES, ...ONE_VALUE_RULES],
@@ -56,8 +56,7 @@ export const DERIVATION: readonly DerivationStep[] = [
   {
     name: 'P2a',
     formula: 'ChosenAt(b, v) and VotedFor(a, c, w) and b < c => v = w',
-    sentence:
-      'Nobody votes for another value in a higher ballot than one in which a value is chosen.',
+    sentence: 'Once a value is chosen, every vote in a higher ballot is for that value.',
     source: 'PMS 2.2, P2a',
     implies: 'P2',
     needs: [...SAFE_PROPOSAL_RULES, ...ONE_VALUE_RULES],
@@ -67,8 +66,8 @@ export const DERIVATION: readonly DerivationStep[] = [
     name: 'P2b',
     formula: 'ChosenAt(b, v) and 2a(c, w) in msgs and b < c => v = w',
     sentence:
-      'Nobody proposes another value in a higher ballot than one in which a value is chosen. ' +
-      'An acceptor that hears of it first cannot see to that; leaders can.',
+      'Once a value is chosen, every proposal in a higher ballot has that value. Leaders ' +
+      'must ensure this, because an acceptor may not know of the chosen value.',
     source: 'PMS 2.2, P2b',
     implies: 'P2a',
     needs: [...SAFE_PROPOSAL_RULES, 'vote-has-proposal', 'one-value-per-ballot'],
@@ -77,10 +76,12 @@ export const DERIVATION: readonly DerivationStep[] = [
   {
     name: 'P2c',
     formula:
-      '2a(b, v) in msgs => for some Q: nobody in Q voted below b, or v is the value of the highest vote below b in Q',
+      '2a(b, v) in msgs => for some quorum Q: no acceptor in Q voted below ' +
+      'b, or v is the value of the highest vote below b in Q',
     sentence:
-      'A leader proposes what a quorum lets it: any value where the quorum voted for none ' +
-      'below, otherwise that of the highest vote; and the quorum keeps to that.',
+      "A leader proposes the value of its quorum's highest vote in a " +
+      'lower ballot, or any value if there is no such vote. The quorum ' +
+      'casts no further votes in lower ballots.',
     source: 'PMS 2.2, P2c',
     implies: 'P2b',
     needs: [...SAFE_PROPOSAL_RULES],
@@ -114,22 +115,23 @@ export const LEVELS: readonly PropertyDescription[] = [
   {
     name: 'Consensus',
     formula: "chosen = {} and chosen' = {v}",
-    sentence: 'A value is chosen, once.',
+    sentence: 'At most one value is chosen, and the choice never changes.',
     source: 'Consensus.tla',
   },
   {
     name: 'Voting',
     formula: 'VoteFor(a, b, v) or IncreaseMaxBal(a, b)',
     sentence:
-      'Acceptors vote only where some quorum shows that it is safe; each ' +
-      'step is one of Consensus, or changes nothing there.',
+      'An acceptor votes for a value only if some quorum shows that the value is safe. ' +
+      'Each step is a Consensus step or leaves the Consensus state unchanged.',
     source: 'Voting.tla',
   },
   {
     name: 'Synod',
     formula: 'Phase1a(b) or Phase1b(a) or Phase2a(b, v) or Phase2b(a)',
     sentence:
-      'Messages show a leader what Voting lets it propose; each step is one of Voting, or changes nothing there.',
+      'A leader learns from messages which values are safe to propose. Each step ' +
+      'is a Voting step or leaves the Voting state unchanged.',
     source: 'Paxos.tla',
   },
 ];

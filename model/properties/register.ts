@@ -62,7 +62,7 @@ const describeLostUpdate = (
   lostPair === null
     ? ''
     : `the update of ballot ${names.ballot(lostPair[0])} is lost: the value of ` +
-      `ballot ${names.ballot(lostPair[1])} was made without it`;
+      `ballot ${names.ballot(lostPair[1])} does not include it`;
 
 const proposedBallots = ({ accepts }: Cluster): Ballot[] =>
   distinct(accepts.map(({ ballot }) => ballot));
@@ -86,15 +86,15 @@ const MadeFromProposal: StateInvariant = {
   name: 'MadeFromProposal',
   kind: 'state',
   symmetric: 'acceptors',
-  formula: '2a(c, p) in msgs => p = 0 or something was proposed in p',
-  sentence: 'A new value is made from one that there is.',
+  formula: '2a(c, p) in msgs => p = 0 or a value was proposed in p',
+  sentence: 'Every new value is derived from the initial value or from a proposed value.',
   source: 'CASPaxos.tla, Phase2a',
   holds: (_protocol, cluster) => findOrphanProposal(cluster) === undefined,
   because: (_protocol, cluster, names = PLAIN_NAMES) => {
     const { ballot, value: origin } = findOrphanProposal(cluster)!;
     return (
-      `the value of ballot ${names.ballot(ballot)} was made from that of ballot ` +
-      `${names.ballot(origin)}, in which nothing was proposed`
+      `the value of ballot ${names.ballot(ballot)} was derived from ballot ` +
+      `${names.ballot(origin)}, which proposed no value`
     );
   },
 };
@@ -116,16 +116,19 @@ const SafeOrigin: StateInvariant = {
   kind: 'state',
   symmetric: 'acceptors',
   formula: '2a(c, p) in msgs and p < b < c => nothing was or can be chosen in b',
-  sentence: 'A new value is made from the last one that was or can be chosen below it.',
-  source: 'Paxos.tla, MsgInv (2a), for one decision',
+  sentence:
+    'Every new value is derived from the latest value that was ' +
+    'or can be chosen in a lower ballot.',
+  source: 'Paxos.tla, MsgInv (2a), adapted to registers',
   holds: (protocol, cluster) => choosableBetween(protocol, cluster) === undefined,
   because: (protocol, cluster, names = PLAIN_NAMES) => {
     const [{ ballot, value: origin }, skippedBallot] = choosableBetween(protocol, cluster)!;
     const originText =
-      origin === NO_BALLOT ? 'the initial one' : `that of ballot ${names.ballot(origin)}`;
+      origin === NO_BALLOT ? 'the initial value' : `the value of ballot ${names.ballot(origin)}`;
     return (
-      `the value of ballot ${names.ballot(ballot)} was made from ${originText}, and another ` +
-      `was or can still be chosen in ballot ${names.ballot(skippedBallot)}`
+      `the value of ballot ${names.ballot(ballot)} was derived from ` +
+      `${originText}, but another value was or can still be chosen in ` +
+      `ballot ${names.ballot(skippedBallot)}`
     );
   },
 };
@@ -135,8 +138,8 @@ const ChosenIsKept: StateInvariant = {
   kind: 'state',
   symmetric: 'acceptors',
   formula: 'ChosenAt(b) and 2a(c, p) in msgs and b < c => c descends from b',
-  sentence: 'Whatever is proposed above a chosen ballot contains its update.',
-  source: 'PMS 2.2, P2b, for one decision',
+  sentence: "Every proposal above a chosen ballot includes that ballot's update.",
+  source: 'PMS 2.2, P2b, adapted to registers',
   holds: (protocol, cluster) =>
     lostUpdate(
       cluster.accepts,
@@ -163,9 +166,9 @@ const ReadIsChosen: StateInvariant = {
   name: 'ReadIsChosen',
   kind: 'state',
   symmetric: 'acceptors',
-  formula: 'a client is given the value of b => ChosenAt(b)',
-  sentence: 'Clients are given nothing that is not chosen.',
-  source: 'DecidedIsChosen, for one decision',
+  formula: 'a client receives the value of b => ChosenAt(b)',
+  sentence: 'Clients receive only chosen values.',
+  source: 'DecidedIsChosen, adapted to registers',
   holds: (protocol, cluster) => findUnchosenRead(protocol, cluster) === undefined,
   because: (protocol, cluster, names = PLAIN_NAMES) =>
     'a client can be given the value of ballot ' +
@@ -177,9 +180,9 @@ const NoLostUpdate: StateInvariant = {
   name: 'NoLostUpdate',
   kind: 'state',
   symmetric: 'acceptors',
-  formula: 'b and c are chosen, or clients were given their values, and b < c => c descends from b',
-  sentence: 'No update is lost: what is chosen was made from all that was chosen before it.',
-  source: 'PMS 2.2, P2, for one decision',
+  formula: 'b and c are chosen or returned to clients, and b < c => c descends from b',
+  sentence: 'No update is lost: every chosen value includes all updates chosen before it.',
+  source: 'PMS 2.2, P2, adapted to registers',
   holds: (protocol, cluster) =>
     lostUpdate(
       cluster.accepts,
@@ -221,8 +224,9 @@ const AppliedOnce: StateInvariant = {
   kind: 'state',
   symmetric: 'acceptors',
   formula:
-    'a client is told of c, and c descends from b and tried the change of b again => c did not apply it',
-  sentence: 'Each change of a client is applied at most once.',
+    'c is returned to a client, descends from b and retries the ' +
+    'update of b => c does not apply that update again',
+  sentence: 'Each client update is applied at most once.',
   source: 'RIFL (2015), exactly-once semantics',
   holds: (protocol, cluster) => findDoubleApplication(protocol, cluster) === undefined,
   because: (protocol, cluster, names = PLAIN_NAMES) => {
@@ -233,8 +237,9 @@ const AppliedOnce: StateInvariant = {
       observedBallot,
     );
     return (
-      `the value of ballot ${names.ballot(observedBallot)} has a change twice, if ballot ` +
-      `${names.ballot(secondApplyingBallot!)} tried that of ballot ${names.ballot(firstApplyingBallot!)} again`
+      `the value of ballot ${names.ballot(observedBallot)} includes an update ` +
+      `twice if ballot ${names.ballot(secondApplyingBallot!)} retried the update ` +
+      `of ballot ${names.ballot(firstApplyingBallot!)}`
     );
   },
 };
@@ -254,7 +259,7 @@ export const SetIsKept: StateInvariant = {
   kind: 'state',
   symmetric: 'acceptors',
   formula: 'ChosenAt(b, set) and ChosenAt(c, v) and b < c => v = set',
-  sentence: 'Once a write is chosen, nothing is chosen that was made without it.',
+  sentence: 'Once a write is chosen, every later chosen value includes it.',
   source: 'NoLostUpdate, for a register of one bit',
   holds: (protocol, cluster) =>
     findClearedBit(chosenVotes(messageHistoryOf(protocol, cluster))) === null,
@@ -262,9 +267,8 @@ export const SetIsKept: StateInvariant = {
     const [setVote, laterVote] = findClearedBit(chosenVotes(messageHistoryOf(protocol, cluster)))!;
     return (
       `the update of ballot ${names.ballot(setVote.ballot)} is lost: it wrote ` +
-      `${names.value(setVote.value)}, and the value of ballot ` +
-      `${names.ballot(laterVote.ballot)}, ${names.value(laterVote.value)}, was made ` +
-      'without it'
+      `${names.value(setVote.value)}, but ballot ${names.ballot(laterVote.ballot)} has ` +
+      `${names.value(laterVote.value)}, which does not include that write`
     );
   },
 };

@@ -55,7 +55,7 @@ export const CONSENSUS_INVARIANTS: readonly (PropertyDescription & {
   {
     name: 'AtMostOneChosen',
     formula: 'Cardinality(chosen) <= 1',
-    sentence: 'Never is more than one value chosen.',
+    sentence: 'At most one value is chosen.',
     source: 'Consensus.tla, Inv',
     holds: ({ chosen }) => chosen.length <= 1,
   },

@@ -71,7 +71,10 @@ export function votingStep(
   );
   if (changedAcceptors.length === 0) return { kind: 'stutters' };
   if (changedAcceptors.length > 1)
-    return impossible(null, effectMismatch('one acceptor changes', changedAcceptors.length, 1));
+    return impossible(
+      null,
+      effectMismatch('exactly one acceptor changes state', changedAcceptors.length, 1),
+    );
   const action = inferAction(stateBefore, stateAfter, changedAcceptors[0]!);
   if ('formula' in action) return impossible(null, action);
   const failures = guardedVoting(voting, stateBefore, action, blockedBy);
@@ -98,8 +101,8 @@ function inferAction(
     subtractVotes(stateBefore.votes[acceptor]!, stateAfter.votes[acceptor]!),
     subtractVotes(stateAfter.votes[acceptor]!, stateBefore.votes[acceptor]!),
   ];
-  if (lostVotes.length > 0) return effectMismatch('no vote is taken back', lostVotes.length, 0);
-  if (newVotes.length > 1) return effectMismatch('one vote at a time', newVotes.length, 1);
+  if (lostVotes.length > 0) return effectMismatch('no vote is withdrawn', lostVotes.length, 0);
+  if (newVotes.length > 1) return effectMismatch('at most one vote is added', newVotes.length, 1);
   const vote = newVotes[0];
   return vote === undefined
     ? { kind: 'increaseMaxBal', acceptor, ballot: stateAfter.maxBal[acceptor]! }
@@ -126,7 +129,7 @@ export function consensusStep(
   if (newState.chosen.length < oldState.chosen.length + newlyChosenValues.length)
     return impossible(
       null,
-      effectMismatch('what is chosen stays chosen', newState.chosen.length, oldState.chosen.length),
+      effectMismatch('a chosen value stays chosen', newState.chosen.length, oldState.chosen.length),
     );
   if (newlyChosenValues.length === 0) return { kind: 'stutters' };
   if (newlyChosenValues.length > 1)

@@ -161,7 +161,9 @@ export const mayVoteFor: Guard<VoteForContext> = {
     holds: ({ voting, state, ballot, value }) =>
       voting.quorums.phase1.some((quorum) => showsSafeAt(state, quorum, { ballot, value })),
     numbers: ({ state, ballot, value }, names) =>
-      `no quorum shows ${showVote({ ballot, value }, names)} safe: ${acceptorsOf(state)
+      `no quorum shows that ${showVote({ ballot, value }, names)} is ` +
+      'safe: ' +
+      `${acceptorsOf(state)
         .map((a) => formatAcceptor(state, a, names))
         .join('; ')}`,
   },
@@ -263,14 +265,14 @@ export const VOTING_INVARIANTS: readonly (PropertyDescription & {
   {
     name: 'VotesSafe',
     formula: 'VotedFor(a, b, v) => SafeAt(b, v)',
-    sentence: 'Every vote is for a safe value.',
+    sentence: 'Every vote is safe: no other value was or can be chosen in a lower ballot.',
     source: 'Voting.tla, VotesSafe',
     holds: (voting, state) => state.votes.flat().every((vote) => isSafeAt(voting, state, vote)),
   },
   {
     name: 'AtMostOneChosen',
     formula: 'Cardinality(chosen) <= 1',
-    sentence: 'Never is more than one value chosen.',
+    sentence: 'At most one value is chosen.',
     source: 'Voting.tla, the theorem that it refines Consensus',
     holds: (voting, state) => chosenByVotes(voting, state).length <= 1,
   },

@@ -10,19 +10,21 @@ export interface ReplicaMutant {
 export const REPLICA_MUTANTS: readonly ReplicaMutant[] = [
   {
     id: 'M10',
-    title: 'executes over a gap',
+    title: 'the replica executes a slot before an earlier, missing slot',
     parts: { mayExecute: ({ machine }, slot) => slot >= machine.next },
   },
   {
     id: 'M11',
-    title: 'executes twice: its effects survive a restart, and how far it was does not',
+    title:
+      'the replica executes a slot twice, because a restart keeps ' +
+      'the effects but loses the position',
     parts: {
       restored: ({ machine, snapshot }) => ({ effects: machine.effects, next: snapshot.next }),
     },
   },
   {
     id: 'M14',
-    title: 'a snapshot claims slots that are decided, and not executed yet',
+    title: 'a snapshot claims to cover slots that are decided but not yet executed',
     parts: {
       snapshotOf: ({ machine, known }) => ({
         ...machine,

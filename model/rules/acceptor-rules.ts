@@ -28,7 +28,7 @@ export interface PromiseContext {
  */
 export const promiseKept: Guard<VoteContext> = {
   'promise-kept': {
-    formula: 'b >= every ballot promised, or the vote was cast before',
+    formula: 'b >= every promised ballot, unless the vote repeats an earlier one',
     holds: ({ history, vote }) => vote.ballot >= highestPromise(history) || hasVote(history, vote),
     numbers: ({ history, vote }, names) =>
       `${names.ballot(vote.ballot)} >= ${names.ballot(highestPromise(history))}`,
@@ -50,7 +50,9 @@ export interface HiddenVoteContext extends VoteContext {
  */
 export const hiddenVoteWasPossible: Guard<HiddenVoteContext> = {
   'promise-kept': {
-    formula: 'every promise above b given before reports a vote not below b, or the vote is known',
+    formula:
+      'every earlier promise above b reports a vote in b or ' +
+      'higher, unless the vote repeats an earlier one',
     holds: ({ history, vote }) =>
       hasVote(history, vote) ||
       history.promises.every(
@@ -58,11 +60,13 @@ export const hiddenVoteWasPossible: Guard<HiddenVoteContext> = {
           promise.ballot <= vote.ballot || (promise.vote?.ballot ?? NO_BALLOT) >= vote.ballot,
       ),
     numbers: ({ history, vote }, names) =>
-      `${showVote(vote, names)} comes to light after a promise of ballot ` +
+      `the vote for ${showVote(vote, names)} first appears after a promise for ballot ` +
       `${names.ballot(highestPromise(history))} that does not report it`,
   },
   'proposed-in-time': {
-    formula: 'accept(b, v) was sent before every promise above b, or the vote is known',
+    formula:
+      'accept(b, v) was sent before every promise above b, unless ' +
+      'the vote repeats an earlier one',
     holds: ({ history, vote, cameLate }) => !cameLate || hasVote(history, vote),
     numbers: ({ vote }, names) =>
       `accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) was sent ` +
@@ -76,19 +80,20 @@ export const hiddenVoteWasPossible: Guard<HiddenVoteContext> = {
  */
 export const promiseReportsHighestVote: Guard<PromiseContext> = {
   'reported-vote-was-cast': {
-    formula: 'the vote reported was cast by this acceptor',
+    formula: 'the acceptor cast the vote that it reports',
     holds: ({ history, promise }) => promise.vote === null || hasVote(history, promise.vote),
     numbers: ({ history, promise }, names) =>
-      `${showVote(promise.vote, names)} is reported; cast: ${formatVotes(history, names)}`,
+      `the promise reports ${showVote(promise.vote, names)}; the ` +
+      `acceptor's votes: ${formatVotes(history, names)}`,
   },
   'no-higher-vote-was-cast': {
-    formula: 'no vote between the one reported and b was cast',
+    formula: 'the acceptor cast no vote between the reported ballot and b',
     holds: ({ history, promise }) =>
       (promise.vote?.ballot ?? NO_BALLOT) >=
       (highestVoteBelow(history, promise.ballot)?.ballot ?? NO_BALLOT),
     numbers: ({ history, promise }, names) =>
-      `${showVote(promise.vote, names)} is reported; the highest below ballot ` +
-      `${names.ballot(promise.ballot)}: ` +
+      `the promise reports ${showVote(promise.vote, names)}, but the acceptor's ` +
+      `highest vote below ballot ${names.ballot(promise.ballot)} is ` +
       showVote(highestVoteBelow(history, promise.ballot), names),
   },
 };
@@ -125,16 +130,18 @@ export const voteHasProposal: Guard<{
 /** An acceptor votes for at most one value in a ballot. */
 export const oneVotePerBallot: Guard<VoteContext> = {
   'one-vote-per-ballot': {
-    formula: 'for every vote cast in b for w: w = v',
+    formula: 'the acceptor voted for no value other than v in ballot b',
     holds: ({ history, vote }) =>
       history.votes.every(
         (castVote) => castVote.ballot !== vote.ballot || castVote.value === vote.value,
       ),
     numbers: ({ history, vote }, names) =>
-      `in ballot ${names.ballot(vote.ballot)}: ${history.votes
+      `in ballot ${names.ballot(vote.ballot)}, the acceptor voted for ` +
+      `${history.votes
         .filter((castVote) => castVote.ballot === vote.ballot)
         .map((castVote) => names.value(castVote.value))
-        .join(', ')} = ${names.value(vote.value)}`,
+        .join(', ')} ` +
+      `and now votes for ${names.value(vote.value)}`,
   },
 };
 
@@ -144,7 +151,7 @@ export const oneVotePerBallot: Guard<VoteContext> = {
  */
 export const promiseMonotone: Guard<PromiseContext> = {
   'promise-monotone': {
-    formula: 'b >= every ballot promised, or b was promised before',
+    formula: 'b >= every promised ballot, unless the promise repeats an earlier one',
     holds: ({ history, promise }) =>
       promise.ballot >= highestPromise(history) ||
       history.promises.some(({ ballot }) => ballot === promise.ballot),
@@ -159,7 +166,7 @@ export const promiseMonotone: Guard<PromiseContext> = {
  */
 export const voteMonotone: Guard<VoteContext> = {
   'vote-monotone': {
-    formula: 'b >= the ballot of every vote cast, or the vote was cast before',
+    formula: 'b >= the ballot of every earlier vote, unless the vote repeats an earlier one',
     holds: ({ history, vote }) =>
       vote.ballot >= (highestVote(history)?.ballot ?? NO_BALLOT) || hasVote(history, vote),
     numbers: ({ history, vote }, names) =>
@@ -185,24 +192,27 @@ export interface RestartContext {
  */
 export const restartRemembers: Guard<RestartContext> = {
   'promise-came-back': {
-    formula: 'promised after the restart >= every ballot promised',
+    formula: 'the recovered promise >= every promised ballot',
     holds: ({ history, promised }) => promised === undefined || promised >= highestPromise(history),
     numbers: ({ history, promised }, names) =>
       `${promised === undefined ? 'unknown' : names.ballot(promised)} >= ${names.ballot(highestPromise(history))}`,
   },
   'vote-came-back': {
     formula:
-      'the vote after the restart is the highest vote cast, or one that was stored and not announced before',
+      'the recovered vote is the highest vote cast, or a higher ' +
+      'one that was stored but not yet announced',
     holds: ({ history, vote }) =>
       vote === undefined ||
       (vote?.ballot ?? NO_BALLOT) > (highestVote(history)?.ballot ?? NO_BALLOT) ||
       sameVote(vote, highestVote(history)),
     numbers: ({ history, vote }, names) =>
-      `${vote === undefined ? 'unknown' : showVote(vote, names)} = ${showVote(highestVote(history), names)}`,
+      `recovered ${vote === undefined ? 'unknown' : showVote(vote, names)}, but the ` +
+      `highest vote was ${showVote(highestVote(history), names)}`,
   },
   'vote-was-stored': {
-    formula: 'the vote after the restart was cast before the crash',
+    formula: 'the recovered vote was cast before the crash',
     holds: ({ isPossible = true }) => isPossible,
-    numbers: ({ vote }, names) => `${showVote(vote ?? null, names)} was not proposed by then`,
+    numbers: ({ vote }, names) =>
+      `${showVote(vote ?? null, names)} had not been proposed before the crash`,
   },
 };

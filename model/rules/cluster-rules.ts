@@ -19,7 +19,7 @@ export const ballotOwned: Guard<{
     formula: 'the ballot has no other leader',
     holds: ({ node, owner }) => owner === undefined || owner === node,
     numbers: ({ ballot, node, owner }, names) =>
-      `the leader of ballot ${names.ballot(ballot)} is ${owner ?? 'unknown'}, and not ${node}`,
+      `the leader of ballot ${names.ballot(ballot)} is ${owner ?? 'unknown'}, not ${node}`,
   },
 };
 
@@ -30,7 +30,7 @@ export const promiseHasPrepare: Guard<{
   'promise-has-prepare': {
     formula: 'prepare(b) was sent',
     holds: ({ ballot, prepares }) => prepares.includes(ballot),
-    numbers: ({ ballot }, names) => `no prepare of ballot ${names.ballot(ballot)} was sent`,
+    numbers: ({ ballot }, names) => `no prepare was sent for ballot ${names.ballot(ballot)}`,
   },
 };
 
@@ -53,7 +53,8 @@ interface Decision {
 export const decisionHasQuorum: Guard<Decision> = {
   'decision-has-quorum': {
     formula:
-      'some quorum of phase 2 voted for v in one ballot; that ballot and those acceptors, if they are named',
+      'a phase 2 quorum voted for v in one ballot (using the ballot ' +
+      'and acceptors that the decision names, if any)',
     holds: ({ tallies, quorums, value, ballot, counted }) =>
       tallies.some(
         ({ vote, voters }) =>
@@ -84,7 +85,7 @@ const formatValues = (values: readonly Value[], names: Names): string =>
 export const countedIsQuorum: Guard<{ readonly counted: AcceptorSet; readonly quorums: Quorums }> =
   {
     'decision-has-quorum': {
-      formula: 'the acceptors counted are a quorum of phase 2',
+      formula: 'the counted acceptors form a phase 2 quorum',
       holds: ({ counted, quorums }) => includesQuorum(quorums.phase2, counted),
       numbers: ({ counted }, names) =>
         `counted: {${membersOf(counted).map(names.acceptor).join(', ')}}`,
@@ -101,10 +102,10 @@ export const decisionWasPossible: Guard<{
   readonly possible: readonly Tally[];
 }> = {
   'decision-has-quorum': {
-    formula: 'some quorum of phase 2 can have voted for v in one ballot, with all promises kept',
+    formula: 'a phase 2 quorum could have voted for v in one ballot without violating a promise',
     holds: ({ possible }) => possible.length > 0,
     numbers: ({ value, able }, names) =>
-      `can have voted for ${names.value(value)}: ` +
+      `acceptors that could have voted for ${names.value(value)}: ` +
       (able
         .map(
           ({ vote, voters }) =>
@@ -119,7 +120,8 @@ export const downIsSilent: Guard<{ readonly downSince: number | undefined }> = {
   'down-is-silent': {
     formula: 'the node did not crash, or has restarted',
     holds: ({ downSince }) => downSince === undefined,
-    numbers: ({ downSince }) => `it crashed in line ${downSince ?? '?'} and has not restarted`,
+    numbers: ({ downSince }) =>
+      `the node crashed at line ${downSince ?? '?'} and has not restarted`,
   },
 };
 
@@ -129,7 +131,7 @@ export const agreement: Guard<{
   readonly decided: readonly Value[];
 }> = {
   agreement: {
-    formula: 'v, w in chosen or decided => v = w',
+    formula: 'at most one value is chosen or decided',
     holds: ({ chosen, decided }) => distinct([...chosen, ...decided]).length <= 1,
     numbers: ({ chosen, decided }, names) =>
       `chosen: ${formatValues(distinct(chosen), names) || 'nothing'}; decided: ` +
@@ -143,22 +145,25 @@ export const decisionStable: Guard<{ readonly value: Value; readonly before: Val
       formula: 'this learner decided no other value before',
       holds: ({ value, before }) => before === undefined || before === value,
       numbers: ({ value, before }, names) =>
-        `it decided ${before === undefined ? 'nothing' : names.value(before)} before, and now ${names.value(value)}`,
+        'the learner decided ' +
+        `${before === undefined ? 'nothing' : names.value(before)} earlier and ` +
+        `now decides ${names.value(value)}`,
     },
   };
 
 export const validity: Guard<{ readonly value: Value; readonly proposed: readonly Value[] }> = {
   validity: {
-    formula: 'somebody proposed v',
+    formula: 'v was proposed',
     holds: ({ value, proposed }) => proposed.includes(value),
     numbers: ({ value, proposed }, names) =>
-      `${names.value(value)} is not among what was proposed: ${formatValues(distinct(proposed), names) || 'nothing'}`,
+      `${names.value(value)} is not among the proposed values: ` +
+      `${formatValues(distinct(proposed), names) || 'nothing'}`,
   },
 };
 
 export const quorumsIntersect: Guard<Quorums> = {
   'quorums-intersect': {
-    formula: 'every quorum of phase 1 meets every quorum of phase 2',
+    formula: 'every phase 1 quorum intersects every phase 2 quorum',
     holds: (quorums) => disjointQuorums(quorums) === null,
     numbers: (quorums, names) => {
       const [phase1Quorum, phase2Quorum] = (disjointQuorums(quorums) ?? [0, 0]).map(

@@ -28,9 +28,9 @@ export const trimmedIsChosen: Guard<{
   readonly chosen: readonly Value[];
 }> = {
   'trimmed-is-chosen': {
-    formula: 'the acceptor voted in no ballot of this slot, or a value is chosen in it',
+    formula: 'the acceptor never voted in this slot, or a value is chosen in the slot',
     holds: ({ hasVoted, chosen }) => !hasVoted || chosen.length > 0,
-    numbers: () => 'it voted in this slot, and nothing is chosen in it',
+    numbers: () => 'the acceptor voted in this slot, but no value is chosen in the slot',
   },
 };
 
@@ -58,16 +58,18 @@ export interface ApplyContext {
 /** A state machine applies the slots in order, each exactly once and without gaps. */
 export const appliedInOrder: Guard<ApplyContext> = {
   'not-again': {
-    formula: 'slot >= the one that comes next, or the node has restarted',
+    formula: 'the slot was not applied before, unless the node has restarted',
     holds: ({ progress, slot }) =>
       progress.next === undefined || progress.mayRepeat || slot >= progress.next,
-    numbers: ({ progress, slot }) => `slot ${slot}; next is slot ${progress.next ?? '?'}`,
+    numbers: ({ progress, slot }) =>
+      `the node applied slot ${slot}, but its next slot is ${progress.next ?? '?'}`,
   },
   'none-left-out': {
-    formula: 'slot <= the one that comes next, or what lies between is nothing to apply',
+    formula: 'no slot is skipped, except no-ops',
     holds: ({ progress, slot, maySkipSlots }) =>
       progress.next === undefined || slot <= progress.next || maySkipSlots,
-    numbers: ({ progress, slot }) => `slot ${slot}; next is slot ${progress.next ?? '?'}`,
+    numbers: ({ progress, slot }) =>
+      `the node applied slot ${slot}, but its next slot is ${progress.next ?? '?'}`,
   },
 };
 
@@ -80,11 +82,11 @@ export const readIsFresh: Guard<{
   readonly acknowledgedSlot: number;
 }> = {
   'read-is-fresh': {
-    formula:
-      'the state that is read has every slot of which a client was told before the read began',
+    formula: 'the read includes every slot that was acknowledged to a client before the read began',
     holds: ({ lastReadSlot, acknowledgedSlot }) => lastReadSlot >= acknowledgedSlot,
     numbers: ({ lastReadSlot, acknowledgedSlot }) =>
-      `the state after slot ${lastReadSlot}; a client was told of slot ${acknowledgedSlot}`,
+      `the read ends at slot ${lastReadSlot}, but slot ` +
+      `${acknowledgedSlot} was already acknowledged to a client`,
   },
 };
 
@@ -123,18 +125,18 @@ const formatConfiguration = (
  */
 export const configurationOfSlot: Guard<ConfigureContext> = {
   'same-everywhere': {
-    formula: 'whatever was said of the epoch before: the same members, quorums and first slot',
+    formula: 'every announcement of an epoch has the same members, quorums and first slot',
     holds: ({ announcedConfiguration, firstConfigurationOfEpoch }) =>
       firstConfigurationOfEpoch === undefined ||
       sameConfiguration(announcedConfiguration, firstConfigurationOfEpoch),
     numbers: ({ announcedConfiguration, firstConfigurationOfEpoch }, names) =>
-      `${formatConfiguration(announcedConfiguration, names)}; said before: ` +
+      `${formatConfiguration(announcedConfiguration, names)}; announced earlier: ` +
       (firstConfigurationOfEpoch === undefined
         ? 'nothing'
         : formatConfiguration(firstConfigurationOfEpoch, names)),
   },
   'epochs-in-order': {
-    formula: 'a lower epoch begins in no later slot, a higher one in no earlier slot',
+    formula: 'a higher epoch never starts at an earlier slot than a lower epoch',
     holds: ({ announcedConfiguration, otherConfigurations }) =>
       otherConfigurations.every(({ epoch, from }) =>
         epoch < announcedConfiguration.epoch
@@ -149,10 +151,11 @@ export const configurationOfSlot: Guard<ConfigureContext> = {
   },
   'known-before-use': {
     formula:
-      'no slot from the first on was used without it: nothing proposed, voted for, or decided ' +
-      'there before anybody had adopted it, nothing proposed there by this node before it did',
+      "no node proposed, voted or decided in the epoch's slots before some node adopted " +
+      'the epoch, and this node did not propose there before adopting it',
     holds: ({ prematureSlot }) => prematureSlot === undefined,
     numbers: ({ announcedConfiguration, prematureSlot }) =>
-      `in force from slot ${announcedConfiguration.from}; slot ${prematureSlot ?? '?'} was used before`,
+      `the configuration applies from slot ${announcedConfiguration.from}, ` +
+      `but slot ${prematureSlot ?? '?'} was already used`,
   },
 };

@@ -46,71 +46,106 @@ const rule = (severity: Severity, id: string, sentence: string): Rule => ({
 });
 
 const ALL_WITH_DRAFTS: readonly Rule[] = [
-  rule('safety', 'promise-kept', 'An acceptor casts no new vote below a ballot that it promised.'),
+  rule(
+    'safety',
+    'promise-kept',
+    'An acceptor must not cast a new vote below a ballot that it has promised.',
+  ),
   rule(
     'safety',
     'promise-reports-highest-vote',
-    'A promise reports the highest vote that its acceptor cast.',
+    "A promise must report the acceptor's highest-ballot vote.",
   ),
-  rule('deviation', 'promise-monotone', "An acceptor's promises do not go down."),
-  rule('deviation', 'promise-has-prepare', 'A promise answers a prepare that was sent.'),
+  rule(
+    'deviation',
+    'promise-monotone',
+    'An acceptor should not promise a ballot below one that it has already promised.',
+  ),
+  rule(
+    'deviation',
+    'promise-has-prepare',
+    'An acceptor should promise a ballot only after a prepare for that ballot was sent.',
+  ),
   rule(
     'safety',
     'vote-has-proposal',
-    'A vote is for a value that the leader of its ballot proposed.',
+    "An acceptor must vote only for a value that the ballot's leader proposed.",
   ),
-  rule('safety', 'one-vote-per-ballot', 'An acceptor votes for at most one value in a ballot.'),
-  rule('deviation', 'vote-monotone', "An acceptor's votes do not go down."),
+  rule('safety', 'one-vote-per-ballot', 'An acceptor must vote for at most one value per ballot.'),
+  rule(
+    'deviation',
+    'vote-monotone',
+    'An acceptor should not cast a new vote in a ballot below its highest vote.',
+  ),
   rule(
     'safety',
     'restart-remembers',
-    'After a restart an acceptor knows what it had promised and voted.',
+    'An acceptor must recover its promise and its vote after a restart.',
   ),
-  rule('deviation', 'down-is-silent', 'A node does nothing between its crash and its restart.'),
-  rule('safety', 'ballot-owned', 'A ballot has one leader.'),
-  rule('deviation', 'ballot-opened', 'A leader proposes in a ballot that it opened with prepare.'),
-  rule('safety', 'one-value-per-ballot', 'A leader proposes one value in a ballot.'),
+  rule(
+    'deviation',
+    'down-is-silent',
+    'A node should log no events between its crash and its restart.',
+  ),
+  rule('safety', 'ballot-owned', 'Each ballot must have only one leader.'),
+  rule(
+    'deviation',
+    'ballot-opened',
+    'A leader should send a prepare for a ballot before it proposes in that ballot.',
+  ),
+  rule('safety', 'one-value-per-ballot', 'A leader must propose at most one value per ballot.'),
   rule(
     'safety',
     'accept-has-quorum',
-    'A leader proposes after a quorum of phase 1 promised its ballot.',
+    'A leader must collect promises from a phase 1 quorum before it proposes.',
   ),
   rule(
     'safety',
     'accept-takes-highest-vote',
-    'A leader proposes the value of the highest vote that its quorum reports, if there is one.',
+    'A leader must adopt the value of the highest-ballot vote ' +
+      'that its quorum reports, if any.',
   ),
   rule(
     'safety',
     'decision-has-quorum',
-    'A value is decided after a quorum of phase 2 voted for it in one ballot.',
+    'A value may be decided only after a phase 2 quorum has voted for it in one ballot.',
   ),
-  rule('consensus', 'agreement', 'No two different values are chosen or decided.'),
-  rule('consensus', 'decision-stable', 'A learner does not change its mind.'),
-  rule('consensus', 'validity', 'Only a value that was proposed is decided.'),
+  rule('consensus', 'agreement', 'Two different values must never be chosen or decided.'),
+  rule('consensus', 'decision-stable', 'A learner must not change its decision.'),
+  rule('consensus', 'validity', 'Only a proposed value may be chosen or decided.'),
   rule(
     'safety',
     'promise-covers-slots',
-    'A promise for many slots reports every slot in which its acceptor voted, unless it was decided and trimmed.',
+    'A Multi-Paxos promise must report every slot in which the acceptor ' +
+      'voted, except decided slots that it has trimmed.',
   ),
-  rule('safety', 'applied-is-decided', 'A state machine applies only what is chosen in its slot.'),
+  rule(
+    'safety',
+    'applied-is-decided',
+    'A state machine must apply only the value that is chosen in each slot.',
+  ),
   rule(
     'consensus',
     'applied-in-order',
-    'A state machine applies the slots in their order, each once and none left out.',
+    'A state machine must apply slots in order, without repeating or skipping any.',
   ),
   rule(
     'safety',
     'configuration-of-slot',
-    'All nodes go by the same configuration in a slot, and know it before they use the slot.',
+    'All nodes must use the same configuration for a slot, and ' +
+      'must know it before they use the slot.',
   ),
   rule(
     'consensus',
     'read-is-fresh',
-    'A read finds every slot of which a client was told before the read began.',
+    'A read must include every slot that was acknowledged to a client before the read began.',
   ),
-  rule('safety', 'quorums-intersect', 'Every quorum of phase 1 meets every quorum of phase 2.'),
-  rule('warning', 'needless-refusal', 'An acceptor refuses only what it must refuse.'),
+  rule('safety', 'quorums-intersect', 'Every phase 1 quorum must intersect every phase 2 quorum.'),
+  rule(
+    'warning',
+    'needless-refusal',
+    'An acceptor should refuse a request only if its promise requires the refusal.',
+  ),
 ];
 
 /**
@@ -120,8 +155,8 @@ const ALL_WITH_DRAFTS: readonly Rule[] = [
 export const LINEARIZABILITY_RULE: Rule = rule(
   'consensus',
   'linearizable',
-  'Operations of clients take effect one after the other, each between its ' +
-    'beginning and its end, and find what the one before left.',
+  'Client operations must be linearizable: each appears to take ' +
+    'effect at one instant between its call and its return.',
 );
 
 export const RULES: readonly Rule[] = ALL_WITH_DRAFTS.filter(isFinished);
@@ -134,7 +169,7 @@ export function ruleNamed(id: string): Rule {
   const match = [...ALL_WITH_DRAFTS, LINEARIZABILITY_RULE, ...WHOLE_LOG_RULES].find(
     (candidate) => candidate.id === id,
   );
-  if (match === undefined) throw new Error(`no rule ${id}`);
+  if (match === undefined) throw new Error(`There is no rule named "${id}".`);
   return match;
 }
 

@@ -36,9 +36,9 @@ export const someRunExplains = (
   rule: string,
 ): Guard<{ readonly kinds: readonly string[]; readonly isExplained: boolean }> => ({
   [rule]: {
-    formula:
-      'some run that keeps all rules leaves these lines, with steps in between that are not in the log',
+    formula: 'some correct run produces these events, possibly with unlogged steps in between',
     holds: ({ isExplained }) => isExplained,
-    numbers: ({ kinds }) => `no choice of steps that may be missing (${kinds.join(', ')}) does`,
+    numbers: ({ kinds }) =>
+      `no combination of unlogged steps (${kinds.join(', ')}) explains these events`,
   },
 });

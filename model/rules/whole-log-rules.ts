@@ -7,23 +7,39 @@
 const rule = (id: string, sentence: string) => ({ id, severity: 'safety' as const, sentence });
 
 export const WHOLE_LOG_RULES = [
-  rule('promise-is-highest', 'An acceptor promises no ballot below one that it promised.'),
-  rule('one-promise-per-ballot', 'An acceptor promises a ballot to one leader.'),
-  rule('promise-reports-log', 'A promise reports where the log of its acceptor ends.'),
-  rule('leader-has-quorum', 'A leader begins after a quorum promised its ballot.'),
+  rule(
+    'promise-is-highest',
+    'An acceptor must not promise a ballot below one that it has already promised.',
+  ),
+  rule('one-promise-per-ballot', 'An acceptor must promise each ballot to only one leader.'),
+  rule(
+    'promise-reports-log',
+    "A promise must report the last ballot and the length of the acceptor's replicated log.",
+  ),
+  rule(
+    'leader-has-quorum',
+    'A leader must collect promises from a quorum before it leads a ballot.',
+  ),
   rule(
     'adopts-most-up-to-date',
-    'A leader goes on from a log that is as up to date as each that its quorum reports.',
+    "A new leader's replicated log must be at least as up to " +
+      'date as every log that its quorum reports.',
   ),
-  rule('leader-has-chosen', 'The log of a leader begins with all that was chosen before.'),
-  rule('one-leader-per-ballot', 'A ballot has one leader.'),
-  rule('leader-only-appends', 'The log of a ballot only grows.'),
-  rule('vote-keeps-promise', 'An acceptor casts no vote below a ballot that it promised.'),
-  rule('vote-has-accept', 'A vote is for entries that the leader of its ballot has.'),
-  rule('vote-keeps-log', 'A vote drops no entry that the log of its leader has, too.'),
+  rule(
+    'leader-has-chosen',
+    "A leader's replicated log must start with all entries chosen in lower ballots.",
+  ),
+  rule('one-leader-per-ballot', 'Each ballot must have only one leader.'),
+  rule('leader-only-appends', 'Within a ballot, the leader may only append to its replicated log.'),
+  rule('vote-keeps-promise', 'An acceptor must not vote below a ballot that it has promised.'),
+  rule('vote-has-accept', "An acceptor must vote only for entries that the ballot's leader has."),
+  rule(
+    'vote-keeps-log',
+    'When it votes, an acceptor must not truncate entries that the leader also has.',
+  ),
   rule(
     'chosen-has-votes',
-    'Entries are chosen after a quorum voted in one ballot for a log that has them.',
+    'Entries count as chosen only after a quorum has voted for them in one ballot.',
   ),
-  rule('decided-is-chosen', 'Only what is chosen is decided.'),
+  rule('decided-is-chosen', 'A node must decide only entries that are chosen.'),
 ];

@@ -20,33 +20,35 @@ export interface WholeLogMutant {
 export const WHOLE_LOG_MUTANTS: readonly WholeLogMutant[] = [
   {
     id: 'leader-has-quorum',
-    title: 'leads without the promises of a quorum',
+    title: 'a node leads without promises from a quorum',
     ballots: 2,
     length: 1,
   },
   {
     id: 'vote-keeps-promise',
     title:
-      'votes in a ballot below the one that it promised: a view that is not ' +
-      'durable, or a report that is older than the promise',
+      'the acceptor votes below its promise, because its view is not ' +
+      'durable or its report predates the promise',
     ballots: 2,
     length: 1,
   },
   {
     id: 'adopts-most-up-to-date',
-    title: 'goes on from any log that was reported',
+    title: 'the new leader adopts any reported log instead of the most up-to-date one',
     ballots: 2,
     length: 1,
   },
   {
     id: 'vote-keeps-log',
-    title: 'an old message cuts off what was voted for since',
+    title: 'a delayed message truncates entries that the acceptor has since voted for',
     ballots: 2,
     length: 2,
   },
   {
     id: 'chosen-has-votes',
-    title: 'counts copies of older entries as votes, as in figure 8 of the Raft paper',
+    title:
+      'the leader counts replicas of entries from older ballots as ' +
+      'votes (Figure 8 of the Raft paper)',
     ballots: 4,
     length: 1,
   },

@@ -90,14 +90,14 @@ export const arePrefixRelated = (firstLog: WholeLog, secondLog: WholeLog): boole
 export const formatLogEnd = ({ ballot, length }: LogEnd, names: Names): string =>
   length === 0
     ? `an empty log${ballot === NO_BALLOT ? '' : ` of ballot ${names.ballot(ballot)}`}`
-    : `${length} ${length === 1 ? 'entry' : 'entries'}, the last ballot ${names.ballot(ballot)}`;
+    : `${length} ${length === 1 ? 'entry' : 'entries'} ending in ballot ${names.ballot(ballot)}`;
 
 const formatAcceptors = (set: AcceptorSet, names: Names): string =>
   membersOf(set).map(names.acceptor).join(', ') || 'nobody';
 
 export const promiseIsHighest: Guard<{ readonly ballot: Ballot; readonly promised: Ballot }> = {
   'promise-is-highest': {
-    formula: 'b >= every ballot that a promised',
+    formula: 'b >= every ballot that the acceptor promised',
     holds: ({ ballot, promised }) => ballot >= promised,
     numbers: ({ ballot, promised }, names) =>
       `${names.ballot(ballot)} >= ${names.ballot(promised)}`,
@@ -110,10 +110,11 @@ export const onePromisePerBallot: Guard<{
   readonly previousLeaderId: string | undefined;
 }> = {
   'one-promise-per-ballot': {
-    formula: 'a promised b to nobody else',
+    formula: 'the acceptor promised b to no other leader',
     holds: ({ leaderId, previousLeaderId }) =>
       previousLeaderId === undefined || previousLeaderId === leaderId,
-    numbers: ({ previousLeaderId }) => `a promised it to ${previousLeaderId ?? 'nobody'}`,
+    numbers: ({ previousLeaderId }) =>
+      `the acceptor already promised this ballot to ${previousLeaderId ?? 'nobody'}`,
   },
 };
 
@@ -123,10 +124,11 @@ export const onePromisePerBallot: Guard<{
  */
 export const promiseReportsLog: Guard<{ readonly reported: LogEnd; readonly end: LogEnd }> = {
   'promise-reports-log': {
-    formula: 'the report is the end of its log',
+    formula: "the promise reports the end of the acceptor's replicated log",
     holds: ({ reported, end }) => compareEnds(reported, end) === 0,
     numbers: ({ reported, end }, names) =>
-      `reported: ${formatLogEnd(reported, names)}; it has ${formatLogEnd(end, names)}`,
+      `the promise reports ${formatLogEnd(reported, names)}, but ` +
+      `the acceptor has ${formatLogEnd(end, names)}`,
   },
 };
 
@@ -156,11 +158,14 @@ export const leaderHasQuorum: Guard<Election> = {
 export const adoptsMostUpToDate: Guard<Election> = {
   'adopts-most-up-to-date': {
     formula:
-      'for some quorum of promises of b: the log is at least as up to date as each that they report',
+      "for some quorum of promises for b: the leader's replicated log " +
+      'is at least as up to date as every reported log',
     holds: ({ quorums, promisersWithoutNewerLog }) =>
       includesQuorum(quorums, promisersWithoutNewerLog),
     numbers: ({ promisers, promisersWithoutNewerLog, adoptedLogEnd }, names) =>
-      `it goes on from ${formatLogEnd(adoptedLogEnd, names)}; ${formatAcceptors(promisers & ~promisersWithoutNewerLog, names)} reported more`,
+      `the leader adopted ${formatLogEnd(adoptedLogEnd, names)}, but ` +
+      `${formatAcceptors(promisers & ~promisersWithoutNewerLog, names)} reported a more ` +
+      'up-to-date log',
   },
 };
 
@@ -169,7 +174,7 @@ export const oneLeaderPerBallot: Guard<{
   readonly leader: string | undefined;
 }> = {
   'one-leader-per-ballot': {
-    formula: 'nobody else leads b',
+    formula: 'ballot b has no other leader',
     holds: ({ node, leader }) => leader === undefined || leader === node,
     numbers: ({ leader }) => `the leader is ${leader ?? 'nobody'}`,
   },
@@ -177,7 +182,7 @@ export const oneLeaderPerBallot: Guard<{
 
 export const leaderOnlyAppends: Guard<{ readonly newLength: number; readonly length: number }> = {
   'leader-only-appends': {
-    formula: 'the log of b only grows',
+    formula: 'the replicated log of ballot b only grows',
     holds: ({ newLength, length }) => newLength >= length,
     numbers: ({ newLength, length }) => `${newLength} >= ${length}`,
   },
@@ -185,7 +190,7 @@ export const leaderOnlyAppends: Guard<{ readonly newLength: number; readonly len
 
 export const voteKeepsPromise: Guard<{ readonly ballot: Ballot; readonly promised: Ballot }> = {
   'vote-keeps-promise': {
-    formula: 'b >= every ballot that a promised',
+    formula: 'b >= every ballot that the acceptor promised',
     holds: ({ ballot, promised }) => ballot >= promised,
     numbers: ({ ballot, promised }, names) =>
       `${names.ballot(ballot)} >= ${names.ballot(promised)}`,
@@ -197,9 +202,12 @@ export const voteHasAccept: Guard<{
   readonly log: WholeLog | undefined;
 }> = {
   'vote-has-accept': {
-    formula: 'the log of b is as long',
+    formula: 'the leader of b has all entries that the vote covers',
     holds: ({ votedLength, log }) => log !== undefined && votedLength <= log.length,
-    numbers: ({ log }) => (log === undefined ? 'nobody leads b' : `the leader has ${log.length}`),
+    numbers: ({ log }) =>
+      log === undefined
+        ? 'the ballot has no leader'
+        : `the leader's replicated log has length ${log.length}`,
   },
 };
 
@@ -209,7 +217,7 @@ export const voteHasAccept: Guard<{
  */
 export const voteKeepsLog: Guard<{ readonly length: number; readonly requiredLength: number }> = {
   'vote-keeps-log': {
-    formula: 'no entry is dropped that the log of b has, too',
+    formula: 'the acceptor keeps every entry that the leader of b also has',
     holds: ({ length, requiredLength }) => length >= requiredLength,
     numbers: ({ length, requiredLength }) => `${length} >= ${requiredLength}`,
   },
@@ -226,16 +234,17 @@ export const chosenHasVotes: Guard<{
   readonly acceptorsWithCopy: AcceptorSet;
 }> = {
   'chosen-has-votes': {
-    formula: 'a quorum voted in b for a log as long',
+    formula: 'a quorum voted for these entries in ballot b',
     holds: ({ quorums, voters }) => includesQuorum(quorums, voters),
     numbers: ({ voters, acceptorsWithCopy }, names) =>
-      `voted in b: ${formatAcceptors(voters, names)}; copies, also of older ballots: ${formatAcceptors(acceptorsWithCopy, names)}`,
+      `voted in this ballot: ${formatAcceptors(voters, names)}; hold a copy from ` +
+      `any ballot: ${formatAcceptors(acceptorsWithCopy, names)}`,
   },
 };
 
 export const decidedIsChosen: Guard<{ readonly log: WholeLog; readonly chosen: WholeLog }> = {
   'decided-is-chosen': {
-    formula: 'it is a beginning of a chosen log',
+    formula: 'the decided entries are a prefix of a chosen log',
     holds: ({ log, chosen }) => isLogPrefixOf(log, chosen),
     numbers: ({ log, chosen }) =>
       `${commonPrefixLength(log, chosen)} of ${log.length} entries are chosen`,
@@ -251,7 +260,7 @@ export const restartRemembersLog: Guard<{
   readonly promiseBeforeCrash: Ballot;
 }> = {
   'restart-remembers': {
-    formula: 'the promise and the log that it voted for are there',
+    formula: 'the acceptor recovers its promise and every entry that it voted for',
     // The log recovered after a restart must also keep its last ballot (its term, in Raft).
     // Otherwise the acceptor would report the log as less up to date than it is.
     holds: ({ log, votedLog, end, votedLogEnd, promised, promiseBeforeCrash }) =>
@@ -259,9 +268,10 @@ export const restartRemembersLog: Guard<{
       isLogPrefixOf(votedLog, log) &&
       (votedLogEnd.length === 0 || compareEnds(end, votedLogEnd) >= 0),
     numbers: ({ log, votedLog, end, votedLogEnd, promised, promiseBeforeCrash }, names) =>
-      `promised ${names.ballot(promiseBeforeCrash)}, back with ${names.ballot(promised)}; voted for ` +
-      `${formatLogEnd(votedLogEnd, names)}, back with ${commonPrefixLength(votedLog, log)} of them` +
-      (end.ballot < votedLogEnd.ballot ? `, the last ballot ${names.ballot(end.ballot)}` : ''),
+      `the acceptor promised ballot ${names.ballot(promiseBeforeCrash)} and recovered ` +
+      `${names.ballot(promised)}; it voted for ${formatLogEnd(votedLogEnd, names)} and ` +
+      `recovered ${commonPrefixLength(votedLog, log)} of them` +
+      (end.ballot < votedLogEnd.ballot ? `, ending in ballot ${names.ballot(end.ballot)}` : ''),
   },
 };
 
@@ -270,13 +280,15 @@ export const restartRemembersLog: Guard<{
  */
 export const logsAgree: Guard<{ readonly firstLog: WholeLog; readonly secondLog: WholeLog }> = {
   agreement: {
-    formula: 'of two chosen logs one is a beginning of the other',
+    formula: 'of any two chosen logs, one is a prefix of the other',
     holds: ({ firstLog, secondLog }) => arePrefixRelated(firstLog, secondLog),
     numbers: ({ firstLog, secondLog }, names) => {
       const entry = commonPrefixLength(firstLog, secondLog) + 1;
       return (
-        `entry ${entry} is of ballot ${names.ballot(ballotOfEntry(firstLog, entry))} in one, and ` +
-        `of ballot ${names.ballot(ballotOfEntry(secondLog, entry))} in the other`
+        `entry ${entry} comes from ballot ` +
+        `${names.ballot(ballotOfEntry(firstLog, entry))} in one chosen log ` +
+        `and from ballot ${names.ballot(ballotOfEntry(secondLog, entry))} in ` +
+        'the other'
       );
     },
   },
@@ -284,9 +296,10 @@ export const logsAgree: Guard<{ readonly firstLog: WholeLog; readonly secondLog:
 
 export const leaderHasChosen: Guard<{ readonly log: WholeLog; readonly chosen: WholeLog }> = {
   'leader-has-chosen': {
-    formula: 'the log of b begins with all that is chosen below b',
+    formula: 'the replicated log of ballot b starts with all entries chosen below b',
     holds: ({ log, chosen }) => isLogPrefixOf(chosen, log),
     numbers: ({ log, chosen }) =>
-      `it has ${commonPrefixLength(chosen, log)} of ${chosen.length} entries that are chosen`,
+      `the leader has only ${commonPrefixLength(chosen, log)} of ` +
+      `the ${chosen.length} chosen entries`,
   },
 };

@@ -87,7 +87,11 @@ const asTraceError = (error: unknown, headerPosition: SourcePosition, line: numb
     ? traceError(
         'LIMIT',
         { ...headerPosition, line },
-        { expected: 'a log that can be checked in memory', got: error.message, hint: error.hint },
+        {
+          expected: 'a trace small enough to check in memory',
+          got: error.message,
+          hint: error.hint,
+        },
       )
     : error;
 

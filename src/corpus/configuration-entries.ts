@@ -39,7 +39,9 @@ const rule = 'configuration-of-slot';
 const EXAMPLES: readonly Example[] = [
   {
     id: `rule-${rule}-kept`,
-    about: `keeps ${rule}: three acceptors become five, and decide before and after`,
+    about:
+      `satisfies ${rule}: the cluster grows from three acceptors to ` +
+      'five and decides before and after the change',
     expectedVerdict: 'conforms',
     events: [
       ...PHASE_1,
@@ -56,8 +58,8 @@ const EXAMPLES: readonly Example[] = [
     expectedVerdict: 'unsafe',
     firstViolation: { line: 14, rule },
     about:
-      `breaks ${rule}: p1 goes by a3, a4 and a5 from slot 2 on and p2 by a1, a2 and a3, so ` +
-      'that one may choose with a4 and a5 and the other with a1 and a2',
+      `violates ${rule}: from slot 2 on, p1 uses a3, a4 and a5 while p2 uses a1, a2 and ` +
+      'a3, so they can choose different values with disjoint quorums',
     events: [
       ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
@@ -69,7 +71,8 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'configuration-moves',
     about:
-      'two of three acceptors are replaced; those that are no members promise and vote, and count for nothing',
+      'two of three acceptors are replaced; non-members still ' +
+      'promise and vote, but do not count toward quorums',
     expectedVerdict: 'conforms',
     events: [
       ...PHASE_1,
@@ -84,8 +87,8 @@ const EXAMPLES: readonly Example[] = [
     expectedVerdict: 'unsafe',
     firstViolation: { line: 18, rule: 'decision-has-quorum' },
     about:
-      'slot 2 is decided by a1 and a2, who were a quorum before: a3 and ' +
-      'a4, or a4 and a5, may choose another value there',
+      'slot 2 is decided by a1 and a2, a quorum of the old configuration only, so ' +
+      'a3 and a4 (or a4 and a5) can choose another value there',
     events: [
       ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
@@ -98,8 +101,8 @@ const EXAMPLES: readonly Example[] = [
     expectedVerdict: 'unsafe',
     firstViolation: { line: 18, rule },
     about:
-      'p1 proposes in slot 2 before anybody knows who counts there: by the quorums of ' +
-      'old another leader may choose another value with a1 and a2',
+      'p1 proposes in slot 2 before any node knows its configuration, so another ' +
+      'leader can use the old quorum of a1 and a2 to choose another value',
     events: [
       ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
@@ -112,8 +115,8 @@ const EXAMPLES: readonly Example[] = [
     expectedVerdict: 'deviates',
     firstViolation: { line: 19, rule },
     about:
-      'p1 proposes in slot 2 before it knows that a4 counts there, too: any ' +
-      'two of three and any three of four have one in common',
+      'p1 proposes in slot 2 before it knows that a4 is a member there; this is ' +
+      'harmless because the old and new majorities intersect',
     events: [
       ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
@@ -152,7 +155,8 @@ function incompleteConfigureForm(entry: CorpusEntry): CorpusEntry {
   } = entry;
   const [id, about] = [
     `${entry.id}-unsaid`,
-    `${entry.about} (configure not complete: it may have been known)`,
+    `${entry.about} ("configure" is not declared complete, so ` +
+      'the node may have known the configuration)',
   ];
   return {
     ...otherFields,

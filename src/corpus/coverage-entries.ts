@@ -62,7 +62,7 @@ function coverageKeysOf(startState: Cluster, run: readonly Transition[]): string
 function shortestPathToDecision(protocol: Synod, startState: Cluster): Transition[] {
   for (const node of reachableNodes(protocol, startState))
     if (chosenValues(messageHistoryOf(protocol, node.cluster)).length > 0) return pathTo(node);
-  throw new Error('no run from here chooses a value');
+  throw new Error('No run from this state chooses a value.');
 }
 
 /**
@@ -95,8 +95,8 @@ export function coverageEntries(): CorpusEntry[] {
   return coveringRuns(protocol).map((run, index) => {
     const id = `run-${String(index + 1).padStart(2, '0')}`;
     const about =
-      `a correct run to a decision, number ${index + 1} of those that ` +
-      'together deliver every message in every acceptor state';
+      `correct run ${index + 1} of a set that together delivers ` +
+      'every message in every acceptor state';
     return {
       id,
       about,

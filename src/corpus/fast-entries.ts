@@ -75,7 +75,8 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'fast-chosen',
     about:
-      'three of four acceptors vote for the same value of a client, and it is chosen without a leader in between',
+      'three of four acceptors vote for the same client value, so it ' +
+      'is chosen without passing through a leader',
     expectedVerdict: 'conforms',
     events: [
       ...FAST_BALLOT_START,
@@ -90,7 +91,8 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'fast-collision',
     about:
-      'votes collide, so that nothing can be chosen in ballot 1: the leader of ballot 2 is free, and proposes z',
+      'the votes collide, so no value can be chosen in ballot 1 ' +
+      'and the leader of ballot 2 may propose z',
     expectedVerdict: 'conforms',
     events: [
       ...COLLISION,
@@ -109,7 +111,7 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'fast-again',
-    about: 'the leader of ballot 2 is free, and lets clients propose once more',
+    about: 'the leader of ballot 2 may propose any value, and lets clients propose again',
     expectedVerdict: 'conforms',
     events: [
       ...COLLISION,
@@ -127,7 +129,7 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'fast-accept-takes-highest-vote-kept',
-    about: 'a4 may have voted for x: the leader of ballot 2 proposes it',
+    about: 'a4 may have voted for x, so the leader of ballot 2 proposes x',
     expectedVerdict: 'conforms',
     events: [
       ...POSSIBLY_CHOSEN_X,
@@ -139,14 +141,16 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'fast-accept-takes-highest-vote-broken',
-    about: 'the leader of ballot 2 proposes y, though a4 can still make x chosen in ballot 1',
+    about:
+      'the leader of ballot 2 proposes y, although a vote from a4 ' +
+      'can still make x chosen in ballot 1',
     expectedVerdict: 'unsafe',
     firstViolation: { line: 12, rule: 'accept-takes-highest-vote' },
     events: [...POSSIBLY_CHOSEN_X, 'p2 accept 2 y'],
   },
   {
     id: 'fast-vote-has-proposal-kept',
-    about: 'acceptors vote for what they get from clients once the leader lets them',
+    about: 'acceptors vote for client values after the leader allows any value',
     expectedVerdict: 'conforms',
     events: [...FAST_BALLOT_START, 'a1 accepted 1 y', 'a2 accepted 1 x'],
   },
@@ -156,8 +160,8 @@ const EXAMPLES: readonly Example[] = [
     firstViolation: { line: 9, rule: 'vote-has-proposal' },
     acceptors: 3,
     about:
-      'a3 votes for the value of a client where the leader did not let them: a1 and a2 may ' +
-      'choose x, and the next leader hears x from one and y from the other',
+      'a3 votes for a client value that the leader did not allow; a1 and a2 can ' +
+      'choose x, while the next leader sees one vote for x and one for y',
     events: [
       'c1 propose x',
       'c1 propose y',
@@ -171,13 +175,13 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'fast-one-vote-per-ballot-kept',
-    about: 'an acceptor that has voted refuses the value of another client',
+    about: "an acceptor that has already voted refuses another client's value",
     expectedVerdict: 'conforms',
     events: [...FAST_BALLOT_START, 'a1 accepted 1 x', 'a1 nack 1 accept'],
   },
   {
     id: 'fast-one-vote-per-ballot-broken',
-    about: 'a1 and a2 vote for both values in ballot 1, so that each of them gets three votes',
+    about: 'a1 and a2 vote for both values in ballot 1, so each value gets three votes',
     expectedVerdict: 'unsafe',
     firstViolation: { line: 7, rule: 'one-vote-per-ballot' },
     events: [
@@ -190,7 +194,7 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'fast-decision-has-quorum-kept',
-    about: 'four of five acceptors have to vote for a value where clients propose',
+    about: 'a fast ballot needs votes from four of five acceptors',
     expectedVerdict: 'conforms',
     acceptors: 5,
     fastQuorums: quorumsOfSize(4),
@@ -210,7 +214,8 @@ const EXAMPLES: readonly Example[] = [
     acceptors: 5,
     fastQuorums: quorumsOfSize(4),
     about:
-      'l1 takes x for decided after three votes of five: a4 and a5 may vote for y, and then the next leader is free',
+      'l1 decides x after only three of five votes; a4 and a5 can vote ' +
+      'for y, which lets the next leader propose any value',
     events: [
       ...FAST_BALLOT_START,
       'a1 accepted 1 x',
@@ -226,8 +231,8 @@ const EXAMPLES: readonly Example[] = [
     acceptors: 3,
     fastQuorums: quorumsOfSize(2),
     about:
-      'a majority is enough where clients propose: of three acceptors two may ' +
-      'report x and y, and the third has made one of them chosen',
+      'the fast quorum is a simple majority, so two acceptors can report x ' +
+      'and y while the third has made one of them chosen',
     events: [...FAST_BALLOT_START, 'a1 accepted 1 x'],
   },
   {
@@ -235,19 +240,19 @@ const EXAMPLES: readonly Example[] = [
     expectedVerdict: 'deviates',
     firstViolation: { line: 6, rule: 'one-value-per-ballot' },
     acceptors: 3,
-    about: 'the leader lets clients propose, and then proposes x itself: as a client might have',
+    about: 'the leader lets clients propose and then proposes x itself, as any client could',
     events: [...FAST_BALLOT_START, 'a1 accepted 1 y', 'p1 accept 1 x'],
   },
   {
     id: 'fast-votes-hidden',
-    about: 'some votes may be missing, so that only decisions are judged',
+    about: 'votes may be missing, so only decisions are checked',
     expectedVerdict: 'inconclusive',
     complete: EVENT_KINDS.filter((kind) => kind !== 'accepted'),
     events: [...FAST_BALLOT_START, 'a1 accepted 1 x', 'l1 decided x'],
   },
   {
     id: 'fast-votes-hidden-broken',
-    about: 'some votes may be missing, and two learners disagree',
+    about: 'votes may be missing, and two learners decide different values',
     expectedVerdict: 'unsafe',
     firstViolation: { line: 7, rule: 'agreement' },
     complete: EVENT_KINDS.filter((kind) => kind !== 'accepted'),
@@ -344,7 +349,7 @@ function mutantEntry(mutant: FastMutant): CorpusEntry {
         1;
   return {
     id,
-    about: `${mutant.title}; Agreement breaks after ${transitions.length} actions`,
+    about: `${mutant.title}; Agreement is violated after ${transitions.length} actions`,
     lines: traceOfRun(protocol, { start, transitions }, { id, title: mutant.title }),
     bounds: { acceptors: mutant.acceptors, ballots: BALLOTS_OF_FAST_MUTANTS, values: 2 },
     expectedVerdict: 'unsafe',

@@ -25,8 +25,8 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     line: 4,
     verdict: 'unsafe',
     explanation:
-      'the leader of ballot 2 heard a2 or a3; both voted for y in ballot 1 before they ' +
-      'promised ballot 2, and it proposed x; y is chosen, and x can be',
+      'the leader of ballot 2 needed a promise from a2 or a3, which had both voted for y ' +
+      'in ballot 1, yet it proposed x; y is chosen, and x can be chosen too',
   },
   {
     id: 'hidden-votes-decide',
@@ -36,8 +36,8 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     line: 4,
     verdict: 'unsafe',
     explanation:
-      'a quorum voted for x in ballot 1, the only one that proposed it, and the ' +
-      'leader of ballot 3 heard one of them; y can be chosen after x',
+      'a quorum voted for x in ballot 1, the only ballot that proposed x, so the leader ' +
+      'of ballot 3 must have seen that vote; y can be chosen after x',
   },
   {
     id: 'hidden-promises-of-a-quorum-named',
@@ -51,8 +51,8 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     line: 4,
     verdict: 'unsafe',
     explanation:
-      'the leader of ballot 2 says that a2 promised it, and a2 votes in ballot 1 afterwards; so ' +
-      'may a3, which need not have promised, and then x is chosen, and y can be',
+      'the leader of ballot 2 counts a promise from a2, but a2 then votes in ' +
+      'ballot 1; if a3 does too, x is chosen and y can still be chosen',
   },
   {
     id: 'hidden-promises-forgotten',
@@ -70,8 +70,8 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     order: 'per-node',
     verdict: 'inconclusive',
     explanation:
-      'the leader of ballot 2 heard a1 or a2, before they voted in it, and ' +
-      'both say afterwards that they promised nothing; what else was ' +
-      'promised is not in the log, nor what that costs',
+      'the leader of ballot 2 needed a promise from a1 or a2, but ' +
+      'both later report having made none; the other promises are not ' +
+      'logged, so the safety impact is unknown',
   },
 ];

@@ -59,8 +59,8 @@ const LOG_EXAMPLES: readonly LogExample[] = [
     ],
     line: 14,
     explanation:
-      'a2 voted in slot 1, where y is chosen, and leaves the slot out, so that the ' +
-      'leader of ballot 2 may choose another value there with a3',
+      'a2 omits its vote for the chosen value y in slot 1, so the leader ' +
+      'of ballot 2 can choose another value there with a3',
   },
   {
     rule: 'applied-is-decided',
@@ -77,7 +77,8 @@ const LOG_EXAMPLES: readonly LogExample[] = [
     ],
     line: 8,
     explanation:
-      'one vote of three chooses nothing: a2 and a3 may still choose another value in the slot that l1 has applied',
+      'l1 applies a value after one vote of three, so a2 and a3 ' +
+      'can still choose another value in that slot',
   },
   {
     rule: 'applied-in-order',
@@ -112,8 +113,7 @@ const LOG_EXAMPLES: readonly LogExample[] = [
       { at: 'p1', kind: 'read', upto: 0 },
     ],
     line: 16,
-    explanation:
-      'p1 tells a client that y is decided, and answers the next one from a state without it',
+    explanation: 'p1 tells a client that y is decided, then serves a read from a state without y',
   },
 ];
 
@@ -122,7 +122,7 @@ function entryOf(
   satisfiesRule: boolean,
 ): CorpusEntry {
   const id = `rule-${rule}-${satisfiesRule ? 'kept' : 'broken'}`;
-  const about = satisfiesRule ? `keeps ${rule}` : `breaks ${rule}: ${explanation}`;
+  const about = satisfiesRule ? `satisfies ${rule}` : `violates ${rule}: ${explanation}`;
   const events = satisfiesRule ? validEvents : violatingEvents;
   const version = events.some(({ kind }) => kind === 'read') ? '1.1' : '1.0';
   const header: TraceHeader = {

@@ -125,7 +125,9 @@ function entryFor(mutant: Mutant): CorpusEntry | null {
   const firstViolation = findFirstViolation(protocol, violation.run);
   return {
     id,
-    about: `${mutant.title}; ${violation.name} breaks after ${violation.run.transitions.length} actions`,
+    about:
+      `${mutant.title}; ${violation.name} is violated after ` +
+      `${violation.run.transitions.length} actions`,
     lines: traceOfRun(protocol, violation.run, { id, title: mutant.title }),
     bounds: { acceptors, ballots, values },
     expectedVerdict: knownLength.length === null ? 'deviates' : EXPECTED_VERDICTS[mutant.breaks],

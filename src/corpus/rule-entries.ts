@@ -54,7 +54,7 @@ export function eventOf(text: string): TraceEvent {
         votes: parseVotes(eventArguments.slice(1)),
       };
     default:
-      throw new Error(`the corpus does not know ${text}`);
+      throw new Error(`The short event notation has no event "${text}".`);
   }
 }
 
@@ -96,8 +96,8 @@ function buildEntry(example: RuleExample, satisfiesRule: boolean): CorpusEntry {
   const id = `rule-${example.rule}-${satisfiesRule ? 'kept' : 'broken'}`;
   const texts = satisfiesRule ? example.keeps : example.breaks;
   const about = satisfiesRule
-    ? `keeps ${example.rule}`
-    : `breaks ${example.rule}: ${example.because}`;
+    ? `satisfies ${example.rule}`
+    : `violates ${example.rule}: ${example.because}`;
   const quorums = (satisfiesRule ? example.quorums?.keeps : example.quorums?.breaks) ?? MAJORITY;
   const lines: [TraceHeader, ...TraceEvent[]] = [
     headerOf(id, about, texts.length, quorums, example.complete ?? COMPLETE_KINDS),
@@ -154,7 +154,7 @@ export function hiddenEntry({
   verdict,
   explanation,
 }: HiddenExample): CorpusEntry {
-  const about = `breaks ${rule}, by steps that are not in the log: ${explanation}`;
+  const about = `violates ${rule} through unlogged steps: ${explanation}`;
   const events = lines.map((textOrEvent) =>
     typeof textOrEvent === 'string' ? eventOf(textOrEvent) : textOrEvent,
   );

@@ -38,8 +38,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 9,
     verdict: 'unsafe',
     because:
-      'a1 may still vote, so that x is chosen in ballot 1, while the ' +
-      'promises of ballot 2 leave its leader free to choose y',
+      'a1 can still vote and make x chosen in ballot 1, while the ' +
+      'promises for ballot 2 let its leader choose y',
   },
   {
     rule: 'promise-reports-highest-vote',
@@ -48,7 +48,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 9,
     verdict: 'unsafe',
     because:
-      'x is chosen, and a2 hides it from the leader of ballot 2, which may then choose y with a3',
+      'x is chosen, but a2 does not report its vote, so the leader ' +
+      'of ballot 2 can choose y with a3',
   },
   {
     rule: 'promise-monotone',
@@ -56,7 +57,9 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: ['p1 prepare 1', 'p2 prepare 2', 'a1 promise 2', 'a1 promise 1'],
     line: 5,
     verdict: 'deviates',
-    because: 'the promise is truthful, and the acceptor still casts no vote below ballot 2',
+    because:
+      'the promise reports the correct vote, and the acceptor ' +
+      'still casts no vote below ballot 2',
   },
   {
     rule: 'promise-has-prepare',
@@ -64,7 +67,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: ['p1 prepare 1', 'a1 promise 1', 'a1 promise 2'],
     line: 4,
     verdict: 'deviates',
-    because: 'a promise that nobody asked for only binds its acceptor',
+    because: 'an unrequested promise only restricts the acceptor that made it',
   },
   {
     rule: 'vote-has-proposal',
@@ -73,8 +76,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 7,
     verdict: 'unsafe',
     because:
-      'the votes that a2 and a3 invent choose y, while ballot 1 was for x and a ' +
-      'new leader that hears a1 only of its voters may choose x',
+      'a2 and a3 choose y although ballot 1 proposed x, so a new ' +
+      'leader that sees only the vote of a1 can choose x',
   },
   {
     rule: 'one-vote-per-ballot',
@@ -83,7 +86,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 5,
     verdict: 'unsafe',
     because:
-      'x is chosen by a1 and a2, and a1 may now pass its second vote of the ballot on to a new leader as its highest',
+      'a1 and a2 have chosen x, but a1 can now report its second ' +
+      'vote in that ballot to a new leader',
     complete: ['prepare', 'promise', 'accepted', 'nack', 'decided', 'crash', 'restart'],
   },
   {
@@ -109,8 +113,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 11,
     verdict: 'deviates',
     because:
-      'a3 promised nothing, and ballot 1 can reach no quorum any more; the vote ' +
-      'does no harm as long as a3 keeps its vote in ballot 2',
+      'a3 made no promise and ballot 1 can no longer reach a quorum, so the ' +
+      'vote is harmless as long as a3 keeps its vote in ballot 2',
   },
   {
     rule: 'restart-remembers',
@@ -125,7 +129,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: [...CHOSEN_1, 'a2 crash', 'a2 restart none', 'p2 prepare 2', 'a3 promise 2'],
     line: 9,
     verdict: 'unsafe',
-    because: 'x is chosen by a1 and a2, and a2 no longer knows: with a3 it lets ballot 2 choose y',
+    because:
+      'a1 and a2 have chosen x, but a2 has lost its vote, so a2 and a3 can choose y in ballot 2',
   },
   {
     rule: 'down-is-silent',
@@ -133,7 +138,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: [...CHOSEN_1, 'a2 crash', 'p2 prepare 2', 'a2 promise 2 1:x'],
     line: 10,
     verdict: 'deviates',
-    because: 'the log contradicts itself, but what a2 says is true',
+    because: 'a2 logs an event while it is crashed, but the event itself is valid',
   },
   {
     rule: 'ballot-owned',
@@ -141,7 +146,9 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: ['p1 prepare 1', 'p2 prepare 1', 'p2 prepare 2'],
     line: 3,
     verdict: 'deviates',
-    because: 'two leaders in one ballot are harmless until both propose in it, which neither did',
+    because:
+      'two leaders share a ballot, which is harmless here because ' +
+      'they do not both propose in it',
   },
   {
     rule: 'ballot-opened',
@@ -150,7 +157,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 3,
     verdict: 'deviates',
     because:
-      'nobody voted and nobody promised, so that nothing else can be chosen; promises are not logged here',
+      'no acceptor has promised or voted, so no other value can be ' +
+      'chosen; this trace does not log promises',
     complete: ['prepare', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'],
   },
   {
@@ -160,7 +168,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 6,
     verdict: 'unsafe',
     because:
-      'a1 and a2 may vote for x, and an acceptor that gets both proposals has no rule against the second',
+      'a1 and a2 can vote for x, and an acceptor that receives ' +
+      'both proposals can also vote for the second',
   },
   {
     rule: 'accept-has-quorum',
@@ -169,7 +178,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 10,
     verdict: 'unsafe',
     because:
-      'x is chosen, and a single promise does not tell the leader of ballot 2, which may choose y',
+      'x is chosen, but the single promise for ballot 2 does not ' +
+      'report it, so that ballot can choose y',
   },
   {
     rule: 'accept-takes-highest-vote',
@@ -177,7 +187,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: [...CHOSEN_1, 'p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2', 'p2 accept 2 y'],
     line: 11,
     verdict: 'unsafe',
-    because: 'x is chosen and was reported, and y is proposed all the same',
+    because: 'x is chosen and was reported, but the leader proposes y',
   },
   {
     rule: 'decision-has-quorum',
@@ -186,7 +196,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 10,
     verdict: 'unsafe',
     because:
-      'one vote is no quorum: the leader of ballot 2 is free to choose y after the learner decided x',
+      'the learner decides x after a single vote, so the leader of ballot 2 can still choose y',
   },
   {
     rule: 'agreement',
@@ -203,7 +213,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: [...CHOSEN_1, 'l1 decided x', 'l1 decided y'],
     line: 9,
     verdict: 'unsafe',
-    because: 'a learner changed its mind',
+    because: 'a learner changed its decision',
     complete: ['prepare'],
   },
   {
@@ -212,7 +222,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: ['c1 propose y', ...CHOSEN_1, 'l1 decided x'],
     line: 8,
     verdict: 'unsafe',
-    because: 'the value chosen is one that no client proposed',
+    because: 'no client proposed the chosen value',
     complete: [
       ...['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'],
       'propose',
@@ -224,7 +234,9 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     breaks: [...OPEN_1],
     line: 1,
     verdict: 'unsafe',
-    because: 'one promise and two votes need not meet in three acceptors',
+    because:
+      'with three acceptors, a phase 1 quorum of one and a phase 2 ' +
+      'quorum of two need not intersect',
     quorums: {
       keeps: { kind: 'flexible', phase1: 2, phase2: 2 },
       breaks: { kind: 'flexible', phase1: 1, phase2: 2 },
@@ -245,6 +257,6 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 8,
     verdict: 'conforms',
     because:
-      'nothing that a1 promised forbids ballot 2; a refusal costs time and nothing else, so that this is a warning',
+      'no promise of a1 forbids ballot 2; the refusal only delays progress, so it is a warning',
   },
 ];

@@ -66,7 +66,7 @@ export function multiForm(entry: CorpusEntry): CorpusEntry {
   return withLines(
     entry,
     'multi',
-    'in slot 1 of a log',
+    'in slot 1 of a replicated log',
     { profile: 'multi' },
     [...OTHER_SLOT, ...lines.map(moveEventToSlot)],
     (index) => index + OTHER_SLOT.length,
@@ -97,7 +97,7 @@ export function partialForm(entry: CorpusEntry, rule: string): CorpusEntry {
   return withLines(
     entry,
     'partial',
-    `${omittedKind} hidden`,
+    `${omittedKind} not logged`,
     { complete },
     remainingEvents,
     (index) => remainingEvents.indexOf(lines[index]!),
@@ -149,7 +149,7 @@ export function inNodeOrder(entry: CorpusEntry): CorpusEntry {
   return withLines(
     entry,
     'per-node',
-    'node by node, without a common clock',
+    'as per-node traces without a common clock',
     { order: 'per-node' },
     numberedEvents,
     (index) => eventsGroupedByNode.indexOf(lines[index]!),

@@ -49,7 +49,7 @@ function describeValue(actualValue: unknown): string {
   if (actualValue instanceof Promise) return 'a promise';
   if (typeof actualValue !== 'object' || actualValue === null) return showJson(actualValue);
   return Array.isArray(actualValue)
-    ? `a list of ${actualValue.length}`
+    ? `an array of length ${actualValue.length}`
     : 'an object' +
         (Object.keys(actualValue).length === 0
           ? ''
@@ -90,7 +90,7 @@ export const acceptAnyValue: Validator = () => null;
 
 export const integerInRange = (min: number, max = Infinity): Validator =>
   createValidator(
-    max === Infinity ? `a whole number, ${min} or more` : `a whole number from ${min} to ${max}`,
+    max === Infinity ? `an integer of at least ${min}` : `an integer from ${min} to ${max}`,
     (actualValue) =>
       Number.isSafeInteger(actualValue) &&
       (actualValue as number) >= min &&
@@ -99,7 +99,7 @@ export const integerInRange = (min: number, max = Infinity): Validator =>
 
 /** Validates an upper limit, which may be fractional or Infinity. */
 export const limitValidator = createValidator(
-  'a number, 0 or more',
+  'a non-negative number',
   (actualValue) => typeof actualValue === 'number' && actualValue >= 0,
 );
 
@@ -130,7 +130,7 @@ export const listOf =
     if (!Array.isArray(actualValue) || actualValue.length < min)
       return {
         path: '',
-        expected: min === 0 ? 'a list' : `a list of at least ${min}`,
+        expected: min === 0 ? 'an array' : `an array of length ${min} or more`,
         got: describeValue(actualValue),
         hint: missingAwaitHint(actualValue),
       };
@@ -197,19 +197,15 @@ export const strictOptions =
   (fields: FieldValidators): Validator =>
   (actualValue) => {
     if (!isObject(actualValue))
-      return { path: '', expected: 'an object with options', got: describeValue(actualValue) };
+      return { path: '', expected: 'an options object', got: describeValue(actualValue) };
     const names = Object.keys(fields);
     const unknownName = Object.keys(actualValue).find((name) => !names.includes(name));
     if (unknownName !== undefined)
       return {
         path: `.${unknownName}`,
-        expected: 'no such option',
+        expected: 'a known option name',
         got: describeValue(actualValue[unknownName]),
-        hint: didYouMean(
-          unknownName,
-          names,
-          `there ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}`,
-        ),
+        hint: didYouMean(unknownName, names, `valid options: ${names.join(', ')}`),
       };
     return firstProblem(
       names.map((name) => prefixPath(`.${name}`, optional(fields[name]!)(actualValue[name]))),

@@ -43,7 +43,7 @@ const resultValidator = describedObject(
     findings: listOf(createValidator('a finding', isObject)),
     verdict: stringValidator,
   },
-  'check, checkAll and a checker give one',
+  'use the value returned by check, checkAll or checker.result()',
 );
 
 function markResultValidated(result: CheckResult): CheckResult {
@@ -240,9 +240,9 @@ export async function shrink(run: Trace | readonly Trace[]): Promise<MinimizedTr
   if (traces.length > 1 && traces.some(({ header }) => header.order === 'total'))
     throw new ArgumentError(
       'shrink: run',
-      'one trace, or the logs of single nodes',
-      `${traces.length} traces, one of which has all nodes in it`,
-      'call it for each trace',
+      'one trace, or the per-node traces of one run',
+      `${traces.length} traces, including a totally ordered one`,
+      'call shrink separately for each totally ordered trace',
     );
   traces.forEach(assertValidTrace);
   return shrinkTrace((await mergeIntoTotalOrder(traces as readonly [Trace, ...Trace[]])).trace);

@@ -98,7 +98,7 @@ const nodeOptions = strictOptions({
   replay: describedObject(
     'a schedule',
     { actions: createValidator('actions', Array.isArray) },
-    'paxcheck drive --save writes one',
+    'create one with paxcheck drive --save',
   ),
   ...commonOptions,
 });
@@ -324,7 +324,7 @@ export function describeDrive(
   const reportValidator = describedObject(
     'a report',
     { format: oneOf(['paxcheck-drive', 'paxcheck-learn']), role: stringValidator },
-    'the functions that drive something give one',
+    'use the value returned by a drive function, such as driveAcceptor',
   );
   validateArguments('describeDrive', {
     report: [report, reportValidator],

@@ -100,15 +100,15 @@ export function clusterOf(parts: ClusterParts = {}): Synod {
   if (mutant !== undefined && (acceptor ?? leader) !== undefined)
     throw new ArgumentError(
       'clusterOf: parts.mutant',
-      'none, or neither acceptor nor leader',
+      'no mutant when acceptor or leader is given',
       mutant,
-      'a known bug brings its own',
+      'a mutant defines its own acceptor and leader',
     );
   if (quorums !== undefined && quorums.acceptors !== acceptors)
     throw new ArgumentError(
       'clusterOf: parts.quorums',
-      `quorums of ${acceptors} acceptors`,
-      `some of ${quorums.acceptors}`,
+      `quorums for ${acceptors} acceptors`,
+      `quorums for ${quorums.acceptors}`,
     );
   const overrides = omitUndefined({
     quorums,
@@ -191,9 +191,9 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
   if (engineOptions.reduce === true && customProperty !== undefined)
     throw new ArgumentError(
       'explore: options.reduce',
-      'none with a property of your own',
-      `true, and ${customProperty.name}`,
-      'what it leaves out may be what that property asks for',
+      'false when a custom property is checked',
+      `true with the custom property ${customProperty.name}`,
+      'the reduction may skip states that a custom property depends on',
     );
   return exploreWithSymmetryCheck(protocol, (preparedProtocol) =>
     exploreAll(
@@ -271,7 +271,7 @@ export function exploreJson(
   const explorationValidator = describedObject(
     'an exploration',
     { properties: listOf(createValidator('a property', isObject)), verdict: stringValidator },
-    'explore gives one',
+    'use the value returned by explore',
   );
   const secondsValidator = createValidator(
     'a number of seconds',

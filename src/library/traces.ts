@@ -32,7 +32,7 @@ const isIterable = (input: unknown): boolean =>
   (typeof input === 'object' &&
     input !== null &&
     (Symbol.iterator in input || Symbol.asyncIterator in input));
-const inputValidator = createValidator('text, bytes, or a stream of them', isIterable);
+const inputValidator = createValidator('a string, bytes, or a stream of either', isIterable);
 
 async function* toByteChunks(input: TraceInput): AsyncGenerator<Uint8Array> {
   const encoder = new TextEncoder();
@@ -40,10 +40,10 @@ async function* toByteChunks(input: TraceInput): AsyncGenerator<Uint8Array> {
     ? [input]
     : input) {
     validateArguments('readTraces', {
-      'a piece of input': [
+      'input chunk': [
         chunk,
         createValidator(
-          'text or bytes',
+          'a string or bytes',
           (actualValue) => typeof actualValue === 'string' || actualValue instanceof Uint8Array,
         ),
       ],

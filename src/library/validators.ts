@@ -19,12 +19,12 @@ import {
 export const acceptorValidator = describedObject(
   'an acceptor',
   { prepare: functionValidator, accept: functionValidator, restart: functionValidator },
-  'it has initial, prepare, accept and restart',
+  'an acceptor needs initial, prepare, accept and restart',
 );
 export const leaderValidator = describedObject(
   'a leader',
   { mayAccept: createValidator('guards', isObject), hears: functionValidator },
-  'referenceLeader of paxcheck/model is one',
+  'start from referenceLeader in paxcheck/model',
 );
 export const quorumsValidator = describedObject(
   'quorums',
@@ -33,7 +33,7 @@ export const quorumsValidator = describedObject(
     phase1: listOf(integerInRange(0)),
     phase2: listOf(integerInRange(0)),
   },
-  'majorities, flexible and grid of paxcheck/model make them',
+  'create them with majorities, flexible or grid from paxcheck/model',
 );
 
 const protocolFieldsValidator = objectWithFields({
@@ -50,7 +50,7 @@ export const protocolValidator: Validator = (actualValue) =>
   describedObject(
     'a protocol',
     { machines: createValidator('acceptors', Array.isArray) },
-    'clusterOf makes one',
+    'create one with clusterOf',
   )(actualValue) ?? protocolFieldsValidator(actualValue);
 
 export const runValidator = describedObject(
@@ -59,7 +59,7 @@ export const runValidator = describedObject(
     start: createValidator('a state', isObject),
     transitions: listOf(createValidator('a step', isObject)),
   },
-  'explore has one for each property that is broken',
+  'explore returns a run for each violated property',
 );
 
 export const traceValidator = describedObject(
@@ -71,7 +71,7 @@ export const traceValidator = describedObject(
       objectWithFields({ line: integerInRange(0), event: createValidator('an event', isObject) }),
     ),
   },
-  'readTraces reads them',
+  'read traces with readTraces',
 );
 
 /** The traces known to be valid, because the library parsed, built or already validated them. */

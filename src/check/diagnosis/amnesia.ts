@@ -6,6 +6,6 @@
 export const AMNESIA_IMPACT = {
   kind: 'unknown',
   reason:
-    'the acceptor fell below its promise after a restart, so it may have ' +
+    'the acceptor went below its promise after a restart, so it may have ' +
     'lost more state; log "promised" in each restart event',
 } as const;

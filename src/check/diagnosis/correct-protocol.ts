@@ -44,12 +44,12 @@ const correctAcceptor: AcceptorMachine<AcceptorState> = acceptorMachine({
   mayVote: {
     ...mayVote,
     'one-vote-per-ballot': {
-      formula: 'a voted for no other value in b',
+      formula: 'the acceptor voted for no value other than v in ballot b',
       holds: ({ state: { vote }, ballot, value }) =>
         vote?.ballot !== ballot || sameVote(vote, { ballot, value }),
       numbers: ({ state: { vote }, ballot, value }, names) =>
-        `in ballot ${names.ballot(ballot)}: ` +
-        `${vote === null ? 'nothing' : names.value(vote.value)} = ` +
+        `in ballot ${names.ballot(ballot)}, the acceptor voted for ` +
+        `${vote === null ? 'nothing' : names.value(vote.value)} and now votes for ` +
         names.value(value),
     },
   },
@@ -95,9 +95,9 @@ function createCorrectLeader({
           }),
       'put-forward': {
         formula:
-          'somebody put v forward, or it is the value of the highest vote that a quorum reports',
+          'a client requested v, or v is the value of the highest vote that a quorum reports',
         holds: (context) => !unrequestedValues.includes(context.value) || mustAdopt(context),
-        numbers: ({ value }, names) => `nobody put ${names.value(value)} forward`,
+        numbers: ({ value }, names) => `no client requested ${names.value(value)}`,
       },
     },
   };

@@ -74,7 +74,8 @@ export const IMPACT_SEVERITY: Readonly<Record<Consequence['kind'], number>> = {
  * Returns true if an impact is unknown because the state limit was reached, so that a higher limit
  * would help.
  */
-export const isStateLimitReason = (reason: string): boolean => /^more than \d+ states/.test(reason);
+export const isStateLimitReason = (reason: string): boolean =>
+  /reached its limit of \d+ states/.test(reason);
 
 /**
  * Returns up to three ballot lists for successive counterexample searches. The first list has the
@@ -289,15 +290,16 @@ function searchInStages(
     return {
       kind: 'unknown',
       reason:
-        `${acceptors} acceptors, ${ballots.length} ballots and ${values} values are more ` +
-        `than is explored (${MAX_ACCEPTORS}, ${MAX_BALLOTS}, ${MAX_VALUES})`,
+        `the counterexample search is limited to ${MAX_ACCEPTORS} acceptors, ` +
+        `${MAX_BALLOTS} ballots and ${MAX_VALUES} values, but this case has ` +
+        `${acceptors}, ${ballots.length} and ${values}`,
     };
   }
   const indicesOf = (subset: readonly Value[]): Value[] =>
     subset.flatMap((value) => (seenValues.includes(value) ? [seenValues.indexOf(value)] : []));
   let outcome: Consequence = {
     kind: 'unknown',
-    reason: `more than ${MAX_BALLOTS} ballots would have to be explored`,
+    reason: `the counterexample search is limited to ${MAX_BALLOTS} ballots, and this case needs more`,
   };
   const { isExhaustive, stages } = planSearchStages(compiledTrace, ballots, floor);
   for (const stage of fillsGaps ? stages : stages.slice(0, 2)) {
@@ -324,7 +326,9 @@ function searchInStages(
     ? outcome
     : {
         kind: 'unknown',
-        reason: `there is room for more ballots between those of the log than the ${MAX_BALLOTS} that are explored`,
+        reason:
+          `the counterexample search is limited to ${MAX_BALLOTS} ballots, ` +
+          'and more could fit between the logged ballots',
       };
 }
 
@@ -366,13 +370,13 @@ function exploreContinuation(
       };
   }
   if (!result.complete && isLate())
-    return { kind: 'unknown', reason: 'there was no time left to explore it' };
+    return { kind: 'unknown', reason: 'the counterexample search ran out of time' };
   if (!result.complete)
     return {
       kind: 'unknown',
       reason:
-        `more than ${maxStates} states with ${bounds.acceptors} acceptors, ` +
-        `${bounds.ballots} ballots, ${bounds.values} values`,
+        `the counterexample search reached its limit of ${maxStates} states ` +
+        `(${bounds.acceptors} acceptors, ${bounds.ballots} ballots, ${bounds.values} values)`,
     };
   return { kind: 'none', bounds };
 }
@@ -381,12 +385,12 @@ const noUnrequestedValueChosen = (unrequestedValues: readonly Value[]): Property
   name: 'ChoosesNothingMadeUp',
   kind: 'state',
   symmetric: true,
-  formula: 'v in chosen => v was put forward',
-  sentence: 'No value is chosen that nobody put forward.',
+  formula: 'v in chosen => a client requested v',
+  sentence: 'Only a value that a client requested is chosen.',
   source: 'PMS 2.1',
   holds: (protocol, cluster) =>
     !chosenValues(messageHistoryOf(protocol, cluster)).some((value) =>
       unrequestedValues.includes(value),
     ),
-  because: () => 'a value that nobody put forward is chosen',
+  because: () => 'a value is chosen that no client requested',
 });

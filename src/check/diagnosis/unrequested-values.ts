@@ -44,8 +44,8 @@ export function checkUnrequestedValues(checker: CheckerContext<CompiledTrace>): 
       { value: firstProposal.value, proposed: requestedValues(checker, firstProposal.value) },
       symbols.names,
     ),
-    expected: 'a value that somebody put forward',
-    got: `${event.kind}: ${symbols.names.value(firstProposal.value)}, which may yet be chosen`,
+    expected: 'a value that a client requested',
+    got: `${event.kind}: ${symbols.names.value(firstProposal.value)}, which can still be chosen`,
   };
   findings.push(finding);
   checker.onFinding?.(finding, [clientRequest(checker)]);

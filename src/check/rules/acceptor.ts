@@ -55,7 +55,7 @@ function onTrimmedPromise(checker: CheckerContext, event: PromiseEvent, line: nu
     line,
     () => ({
       at: event.at,
-      got: `promise of ballot ${symbols.names.ballot(ballot)} with a floor above this slot`,
+      got: `a promise for ballot ${symbols.names.ballot(ballot)} that treats this slot as trimmed`,
       expected: `a report of ${showVote(highestCastVote, symbols.names)}`,
       because: [voteLine(checker, acceptor, highestCastVote)],
       needs: () => quorumOfVotes(checker, undefined),
@@ -87,7 +87,8 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
     line,
     at,
     got: () =>
-      `promise of ballot ${names.ballot(promise.ballot)} that reports ${showVote(promise.vote, names)}`,
+      `a promise for ballot ${names.ballot(promise.ballot)} that ` +
+      `reports ${showVote(promise.vote, names)}`,
   };
   if (isComplete(checker, 'prepare')) {
     checkRule(
@@ -103,7 +104,7 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
       () => ({
         at,
         got: eventSite.got(),
-        expected: 'a prepare of this ballot before it',
+        expected: 'an earlier prepare for this ballot',
         needs: () => [leaderMessage(checker, 'prepare', ballot)],
       }),
     );
@@ -145,7 +146,7 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
     () => ({
       at,
       got: eventSite.got(),
-      expected: `a ballot not below ${names.ballot(highestPromise(history))}`,
+      expected: `ballot ${names.ballot(highestPromise(history))} or higher`,
       needs: () => [ownEvent('promise', at, ballot, firstPromiseAbove(checker, acceptor, ballot))],
       because: [highestPromiseLine(checker, acceptor)],
     }),
@@ -230,7 +231,7 @@ function checkReportedVotes(
         () => ({
           at: eventSite.at,
           got: eventSite.got(),
-          expected: 'only votes that were cast',
+          expected: 'a report of a vote that the acceptor cast',
           needs: () => earlierVotePrerequisite(checker, acceptor, vote),
         }),
       );
@@ -253,7 +254,7 @@ export function revealVote(
   if (hasVote(history, vote)) return;
   const revealedSite: EventSite = {
     ...eventSite,
-    got: () => `${eventSite.got()}, so that ${showVote(vote, symbols.names)} was cast`,
+    got: () => `${eventSite.got()}, which implies a vote for ${showVote(vote, symbols.names)}`,
   };
   checkRule(
     checker,
@@ -265,7 +266,7 @@ export function revealVote(
     () => ({
       at: eventSite.at,
       got: revealedSite.got(),
-      expected: 'a vote that the promises before allow',
+      expected: "a vote consistent with the acceptor's earlier promises",
       needs: () => earlierVotePrerequisite(checker, acceptor, vote),
       because: [highestPromiseLine(checker, acceptor)],
     }),
@@ -312,7 +313,7 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
         return {
           at,
           got: eventSite.got(),
-          expected: `a ballot not below ${names.ballot(highestCastVote?.ballot ?? 0)}`,
+          expected: `ballot ${names.ballot(highestCastVote?.ballot ?? 0)} or higher`,
           needs: () => earlierVotePrerequisite(checker, acceptor, vote),
           because: [voteLine(checker, acceptor, highestCastVote)],
         };
@@ -359,7 +360,7 @@ function checkVoteValue(
     () => ({
       at,
       got: describeEvent(),
-      expected: 'no other value than before in this ballot',
+      expected: "the same value as the acceptor's earlier vote in this ballot",
       because: [voteLine(checker, acceptor, vote)],
     }),
   );
@@ -378,7 +379,7 @@ function checkVoteValue(
       () => ({
         at,
         got: describeEvent(),
-        expected: 'an accept of this ballot and value before it',
+        expected: 'an earlier accept with this ballot and value',
         because: acceptLines(checker, vote.ballot),
         needs: () => proposalFor(checker, vote),
       }),
@@ -387,7 +388,9 @@ function checkVoteValue(
     checkProposal(checker, vote, {
       ...eventSite,
       got: () =>
-        `${describeEvent()}, so that accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) was sent`,
+        `${describeEvent()}, which implies that ` +
+        `accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) ` +
+        'was sent',
     });
   }
 }
@@ -406,14 +409,14 @@ export function onNack(checker: CheckerContext, event: NackEvent, line: number):
     hasVoted || blockedBy(guard, { state: acceptorState, ballot, value: 0 }).length > 0;
   const refusalGuard = {
     'needless-refusal': {
-      formula: 'the reference would refuse, too',
+      formula: 'the reference acceptor would also refuse',
       holds: () => mustRefuse,
-      numbers: () => `nothing promised forbids ballot ${symbols.names.ballot(ballot)}`,
+      numbers: () => `no promise forbids ballot ${symbols.names.ballot(ballot)}`,
     },
   };
   checkRule(checker, 'needless-refusal', refusalGuard, undefined, true, line, () => ({
     at: event.at,
     got: `a refusal of ${event.of}(${symbols.names.ballot(ballot)})`,
-    expected: `a ${event.of === 'prepare' ? 'promise' : 'vote'}, or silence`,
+    expected: `a ${event.of === 'prepare' ? 'promise' : 'vote'}, or no reply`,
   }));
 }

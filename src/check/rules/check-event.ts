@@ -15,9 +15,9 @@ import { ownEvent } from './prerequisites.js';
 import { isUnknownVotesMarker } from './hidden-votes.js';
 
 function onState(checker: CheckerContext, event: StateEvent, line: number): void {
-  checkRecoveredState(checker, event.at, event, line, 'says that it has');
+  checkRecoveredState(checker, event.at, event, line, 'a state with');
   for (const { value } of event.decided ?? [])
-    onDecided(checker, { at: event.at, kind: 'says that it decided', value }, line);
+    onDecided(checker, { at: event.at, kind: 'state with decision', value }, line);
 }
 
 function onLost({ state: { nodes } }: CheckerContext, event: LostEvent): void {
@@ -45,8 +45,8 @@ function checkNodeIsUp(checker: CheckerContext, { at, kind }: TraceEvent, line: 
       line,
       () => ({
         at,
-        got: `${kind} from a node that is down`,
-        expected: 'a restart before it',
+        got: `an event (${kind}) from a crashed node`,
+        expected: 'a restart event first',
         because: [crashLine],
         needs: () => [{ ...ownEvent('restart', at), after: crashLine }],
       }),

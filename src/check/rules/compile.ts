@@ -129,7 +129,7 @@ export function quorumsOf(rule: QuorumRule, ids: readonly string[]): Quorums {
         ...new Set(idSets.map((set) => setOf(set.map((id) => ids.indexOf(id))))),
       ];
       return {
-        name: 'the sets that are listed',
+        name: 'the listed quorum sets',
         acceptors: acceptorCount,
         symmetric: false,
         phase1: toAcceptorSets(rule.phase1),
@@ -153,7 +153,7 @@ export function fastQuorumsOf(
   const { name, phase1, phase2, symmetric } = quorumsOf(fastQuorums, acceptors);
   return {
     ...classicQuorums,
-    name: `${classicQuorums.name}; where clients propose ${name}`,
+    name: `${classicQuorums.name}; in fast ballots, ${name}`,
     symmetric: symmetric && classicQuorums.symmetric,
     fast: { ballots, phase1, sets: phase2 },
   };
@@ -169,26 +169,26 @@ export const acceptorsOf = (header: TraceHeader): string[] =>
 export const MAX_BALLOTS_PER_DECISION = { all: 100_000, voted: 10_000 } as const;
 
 const MULTI_PAXOS_LIMIT_HINT =
-  'log all proposals and votes, and say so ("accept" and "accepted" in ' +
-  '"complete"): then elections in which nothing was proposed there do not count; ' +
-  'or cut the log: spec/evidence.md, "Cutting a long log"';
+  'log all proposals and votes and list "accept" and "accepted" in ' +
+  '"complete", so that elections without a proposal are not counted; or ' +
+  'see "Splitting a long trace" in spec/evidence.md';
 
 function enforceBallotLimits(trace: Trace, ballots: number, votedBallots: number): void {
   if (ballots <= MAX_BALLOTS_PER_DECISION.all && votedBallots <= MAX_BALLOTS_PER_DECISION.voted)
     return;
   throw traceError('LIMIT', positionInTrace(trace, trace.headerLine), {
     expected:
-      `at most ${MAX_BALLOTS_PER_DECISION.all} ballots about one decision, ` +
-      `and ${MAX_BALLOTS_PER_DECISION.voted} with votes`,
+      `at most ${MAX_BALLOTS_PER_DECISION.all} ballots per decision, of which ` +
+      `at most ${MAX_BALLOTS_PER_DECISION.voted} have votes`,
     got:
       votedBallots > MAX_BALLOTS_PER_DECISION.voted
         ? `${votedBallots} with votes`
         : String(ballots),
     hint: traceProfileOf(trace.header).hasSlots
       ? MULTI_PAXOS_LIMIT_HINT
-      : 'if these are many decisions, log them as such: "profile": "multi", and a "slot" in ' +
-        'each event; otherwise leave out elections in which nothing was proposed, all but the ' +
-        'first and the last of those that follow each other: nothing depends on them',
+      : 'if the trace has many decisions, set "profile": "multi" and add ' +
+        '"slot" to each event; otherwise keep only the first and last of ' +
+        'each series of elections without a proposal',
   });
 }
 

@@ -201,8 +201,8 @@ function checkJustification(
       at,
       got: got(),
       expected:
-        `that a quorum can have promised ballot ${symbols.names.ballot(vote.ballot)} ` +
-        `before ${symbols.names.value(vote.value)} was proposed in it`,
+        `a quorum that could have promised ballot ${symbols.names.ballot(vote.ballot)} ` +
+        `before ${symbols.names.value(vote.value)} was proposed in that ballot`,
       because: [state.lineOf('accept', vote.ballot, vote.value)],
       needs: () => anyPhase2Event(checker),
     }));

@@ -81,8 +81,8 @@ function checkOwnership(
       at,
       got: `${site.got()} from ${node}`,
       expected: hasRestarted
-        ? `what it proposed in this ballot before, or a new ballot`
-        : `messages of this ballot only from ${owner ?? node}`,
+        ? 'the value that the leader proposed in this ballot before its restart, or a new ballot'
+        : `only ${owner ?? node} to send messages in this ballot`,
       because: [state.lineOf('owner', ballot)],
     }),
   );
@@ -360,16 +360,17 @@ function describeExpectedProposal(
   const { names } = symbols;
   if (id === 'one-value-per-ballot')
     return `only ${context.proposed.map(names.value).join(', ')} in this ballot`;
-  if (id === 'ballot-opened') return 'a prepare of this ballot before it';
+  if (id === 'ballot-opened') return 'an earlier prepare for this ballot';
   if (id === 'accept-has-quorum') {
     const trimmedAcceptors = symbols.acceptors.filter(
       (_, acceptor) => state.lineOf('floor', acceptor, context.ballot) !== undefined,
     );
     return (
-      `promises of ballot ${names.ballot(context.ballot)} from a quorum before it` +
+      `earlier promises for ballot ${names.ballot(context.ballot)} from a quorum` +
       (trimmedAcceptors.length === 0
         ? ''
-        : `; that of ${trimmedAcceptors.join(', ')} says nothing of this slot, which is below its floor`)
+        : ` (promises from ${trimmedAcceptors.join(', ')} do not ` +
+          'count, because they treat this slot as trimmed)')
     );
   }
   const safeValues = Array.from(

@@ -87,7 +87,7 @@ export function checkChosenAfterVote(
     if (symbols.isProposedLater?.(value) !== true)
       checkValidity(checker, value, {
         ...site,
-        got: () => `${site.got()}, so that ${symbols.names.value(value)} is chosen`,
+        got: () => `${site.got()}, which makes ${symbols.names.value(value)} chosen`,
       });
   }
   checkAgreement(checker, site);
@@ -173,7 +173,7 @@ export function onDecided(
         return {
           at,
           got: site.got(),
-          expected: 'votes of a quorum in one ballot before it',
+          expected: 'earlier votes from a quorum in one ballot',
           because: voteLines,
           needs: () => quorumOfVotes(checker, value, ballot, counted),
         };
@@ -190,7 +190,7 @@ export function onDecided(
       },
       true,
       line,
-      () => ({ at, got: site.got(), expected: 'a quorum of phase 2' }),
+      () => ({ at, got: site.got(), expected: 'a phase 2 quorum' }),
     );
   checkDecisionWasPossible(checker, { value, ballot, counted }, site);
   if (isComplete(checker, 'accept') && ballot !== undefined) {
@@ -208,7 +208,7 @@ export function onDecided(
       () => ({
         at,
         got: site.got(),
-        expected: 'an accept of this ballot and value before it',
+        expected: 'an earlier accept with this ballot and value',
         because: acceptLines(checker, ballot),
         needs: () => proposalFor(checker, { ballot, value }),
       }),
@@ -225,7 +225,9 @@ export function onDecided(
       {
         ...site,
         got: () =>
-          `${site.got()}, so that accept(${symbols.names.ballot(ballot)}, ${symbols.names.value(value)}) was sent`,
+          `${site.got()}, which implies that ` +
+          `accept(${symbols.names.ballot(ballot)}, ` +
+          `${symbols.names.value(value)}) was sent`,
       },
     );
   }
@@ -264,7 +266,7 @@ function checkDecisionWasPossible(
       return {
         at,
         got: got(),
-        expected: 'votes of a quorum that their promises allow',
+        expected: 'a quorum whose promises allowed it to vote for this value',
         because: [
           ...promises,
           ...proposals.map((accept) => state.lineOf('accept', accept.ballot, accept.value)),
@@ -305,7 +307,7 @@ export function onApplied(checker: CheckerContext, event: AppliedEvent, line: nu
       () => ({
         at: event.at,
         got: site.got(),
-        expected: 'only what is chosen',
+        expected: 'the value chosen in this slot',
         needs: () => (areVotesComplete ? quorumOfVotes(checker, value) : [anyDecision(checker)]),
         because: state.decisionsByNode.map(({ node }) => state.lineOf('decided', node)),
       }),
@@ -335,7 +337,7 @@ function recordDecision(
     () => ({
       at,
       got: site.got(),
-      expected: 'the value that it decided before',
+      expected: 'the value that this learner decided earlier',
       because: [state.lineOf('decided', at)],
     }),
   );
@@ -360,7 +362,7 @@ function checkValidity(
   checkRule(checker, 'validity', validity, { value, proposed: validValues }, true, line, () => ({
     at,
     got: got(),
-    expected: 'a value that somebody proposed',
+    expected: 'a proposed value',
     needs: () => [
       isComplete(checker, 'propose')
         ? clientRequest(checker)

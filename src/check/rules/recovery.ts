@@ -37,7 +37,7 @@ export function onRestart(checker: CheckerContext, event: RestartEvent, line: nu
     event.at,
     recoveredFields,
     line,
-    'back with',
+    'a restart with',
     (vote) => mayBeUnloggedVote(checker, acceptor, vote),
   );
   if (acceptor >= 0)

@@ -109,7 +109,10 @@ export function withHiddenEvents(
   const impactResult =
     explorations.left-- > 0
       ? searchImpactOfContradiction(contradiction, explorations)
-      : { kind: 'unknown' as const, reason: 'enough wrong lines were explored before' };
+      : {
+          kind: 'unknown' as const,
+          reason: 'earlier violations used up the allowed number of counterexample searches',
+        };
   return {
     ...analysis,
     impact: impactOfSearch(impactResult.kind),
@@ -227,13 +230,16 @@ export function contradictionFinding(
 
 const EXPECTED_BY_RULE: Readonly<Record<string, string>> = {
   'decision-has-quorum':
-    'votes of a quorum, in the log or not, that the other lines leave room for',
+    'votes from a quorum, logged or not, that are consistent with the other events',
   'accept-takes-highest-vote':
-    'what leaves every proposal promises, in the log or not, that allow its value',
-  'accept-has-quorum': 'what leaves every proposal promises of a quorum, in the log or not',
-  'promise-reports-highest-vote': 'a report of votes that fits with what the other lines prove',
-  'promise-kept': 'no vote that promises forbid which the other lines prove',
-  'restart-remembers': 'what fits with promises and votes that the other lines prove',
+    "an event consistent with every proposal adopting its quorum's " +
+    'highest vote, even allowing for unlogged promises',
+  'accept-has-quorum':
+    'an event consistent with every proposal having promises from a quorum, logged or not',
+  'promise-reports-highest-vote': 'a reported vote that is consistent with the other events',
+  'promise-kept': 'no vote below a promise that the other events imply',
+  'restart-remembers':
+    'an event consistent with the promises and votes that the other events imply',
 };
 
 /**
@@ -276,7 +282,7 @@ function describeEvent(compiledTrace: CompiledTrace, event: TraceEvent): string 
   switch (event.kind) {
     case 'promise':
       return (
-        `promise of ballot ${names.ballot(rankOf(event.ballot))} that reports ` +
+        `a promise for ballot ${names.ballot(rankOf(event.ballot))} that reports ` +
         showVote(highestVoteAmong(translateVotes(compiledTrace, event.votes ?? [])), names)
       );
     case 'accept':
@@ -289,7 +295,7 @@ function describeEvent(compiledTrace: CompiledTrace, event: TraceEvent): string 
     case 'applied':
       return `${event.kind}: ${names.value(valueOf(event.value))}`;
     default:
-      return `a line of kind ${event.kind}`;
+      return `an event of kind ${event.kind}`;
   }
 }
 
@@ -336,7 +342,7 @@ function searchImpactOfContradiction(
   limits: ImpactSearchLimits,
 ): Consequence {
   if (witness === undefined)
-    return { kind: 'unknown', reason: 'no run was found that explains the lines before it' };
+    return { kind: 'unknown', reason: 'the search found no run that explains the earlier events' };
   const events = [...witness.trace.events, { event: witness.translateEvent(line.event), line: 0 }];
   const compiledWitness = { ...compileTrace({ ...witness.trace, events }), names: witness.names };
   const checker = createCheckerContext(compiledWitness);
@@ -351,7 +357,8 @@ function searchImpactOfContradiction(
   return {
     kind: 'unknown',
     reason:
-      'after one of the runs that explain the lines before it nothing breaks agreement ' +
-      `(${acceptors} acceptors, ${ballots} ballots, ${values} values); there may be others`,
+      'one run that explains the earlier events leads to no ' +
+      `counterexample (${acceptors} acceptors, ${ballots} ballots, ` +
+      `${values} values), but other such runs were not searched`,
   };
 }

@@ -64,8 +64,9 @@ export class ImpactSearch {
     if (this.searchBudget.left-- <= 0) {
       const reason =
         this.worstViolation === undefined
-          ? 'it was not explored, as other wrong lines go first'
-          : `only the first ${DEFAULT_MAX_IMPACT_SEARCHES} wrong lines are explored`;
+          ? 'other violations used up the allowed number of counterexample searches'
+          : 'the counterexample search covers only the first ' +
+            `${DEFAULT_MAX_IMPACT_SEARCHES} violations`;
       return { kind: 'unknown', reason };
     }
     const impactResult = this.searchFrom(this.checker);

@@ -62,7 +62,7 @@ function checkHeader({
     at: undefined,
     blocked: failedConditions,
     because: [],
-    expected: 'quorums of phase 1 and phase 2 that have an acceptor in common',
+    expected: 'phase 1 and phase 2 quorums that intersect',
     got: compiledTrace.quorums.name,
   });
 }

@@ -78,7 +78,7 @@ export function buildWitness(steps: CandidateRun): Witness {
   );
   const nameOf = (rank: Ballot): string =>
     rank > 0 && ballots[rank - 1] !== undefined && !Number.isInteger(ballots[rank - 1])
-      ? 'of no line'
+      ? '(not logged)'
       : compiledTrace.names.ballot(
           ballots[rank - 1] ?? (rank === 0 ? 0 : compiledTrace.ballots + 1),
         );

@@ -20,8 +20,8 @@ export const multiProfile: CheckProfile = {
         expected: '"synod", or "order": "total"',
         got: showJson(header.profile),
         hint:
-          'per-node replicated logs are read by checkAll and by the commands of paxcheck ' +
-          '(check, shrink, convert), which take all files of a run',
+          'to check per-node Multi-Paxos traces, pass all traces of the run to ' +
+          'checkAll, or to the check, shrink or convert command',
       },
     );
   },

@@ -60,7 +60,7 @@ export function withLinearizability(
     at: response.event.at,
     blocked: [],
     because,
-    expected: 'what some order of the operations explains',
+    expected: 'a result that some sequential order of the operations explains',
     got: describeReturn(response.event),
   };
   const resolution = resolveMissingWrite(response, trace!, blindSpots);
@@ -110,14 +110,14 @@ function resolveMissingWrite(
 
 const describeReturn = (event: TraceEvent): string =>
   event.kind === 'failed'
-    ? 'that it had no effect'
+    ? 'a reply that the operation had no effect'
     : event.kind !== 'returned'
       ? event.kind
       : event.applied === false
-        ? 'not applied' +
+        ? 'a reply that the update was not applied' +
           (event.value === undefined
             ? ''
-            : `, for the value is ${shortenWithDigest(canonicalJson(event.value))}`)
+            : ` because the value is ${shortenWithDigest(canonicalJson(event.value))}`)
         : event.value === undefined
           ? 'done'
           : `the value ${shortenWithDigest(canonicalJson(event.value))}`;

@@ -20,9 +20,9 @@ import { asLogged } from '../../single-decree/infer-fields.js';
  */
 export type ValueLabeller = (ballot: BallotToken, isFirst: boolean) => string | null;
 
-const BALLOT_VALUE_LABEL = 'the value of its ballot';
+const BALLOT_VALUE_LABEL = "the ballot's value";
 const SECOND_VALUE_LABEL = 'another value in the same ballot';
-const UNPROPOSED_VALUE_LABEL = 'a value of no ballot';
+const UNPROPOSED_VALUE_LABEL = 'a value that no ballot proposed';
 
 /**
  * Replaces the values of all ballots by the same label. Only a second value within one ballot gets

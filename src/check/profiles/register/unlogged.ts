@@ -66,7 +66,7 @@ export function withUnattributedDecisions(
       const resolution = unattributedDecisions.get(event);
       if (resolution === undefined || !('value' in event)) return [];
       const actualDescription = `${event.kind}: ${shortenWithDigest(canonicalJson(event.value))}`;
-      const expected = 'a ballot that proposed this value before it';
+      const expected = 'an earlier proposal of this value';
       return [
         {
           finding: {
@@ -132,8 +132,10 @@ export function resolveUnloggedDecision(
   );
   if (resolution === undefined) return undefined;
   const { id: rule, severity } = ruleNamed('agreement');
-  const expected = `a value with the update of ballot ${compiledTrace.names.ballot(update)}`;
-  const actualDescription = `ballot ${compiledTrace.names.ballot(nextBallot)}, to which no acceptor is known to have reported that update`;
+  const expected = `a value that includes the update of ballot ${compiledTrace.names.ballot(update)}`;
+  const actualDescription =
+    `a proposal in ballot ${compiledTrace.names.ballot(nextBallot)}, ` +
+    'although no logged promise for that ballot reports the update';
   return {
     finding: {
       line: nextBallotEvent.line,

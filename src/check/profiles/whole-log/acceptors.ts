@@ -29,7 +29,7 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
       ? logEnd
       : endOf(event.last);
   const to = event.to ?? '';
-  const describePromise = (): string => `a promise of ${checkerState.formatBallot(ballot)}`;
+  const describePromise = (): string => `a promise for ${checkerState.formatBallot(ballot)}`;
   const previousLeader =
     node.lastPromise.ballot === ballot && node.lastPromise.to !== ''
       ? node.lastPromise.to
@@ -50,7 +50,7 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
       { leaderId: to, previousLeaderId: previousLeader },
       event,
       () => ({
-        expected: `a promise to ${previousLeader ?? 'one leader'}, or none`,
+        expected: `no promise for this ballot except to ${previousLeader ?? 'one leader'}`,
         got: `${describePromise()} to ${to}`,
       }),
     );
@@ -61,9 +61,10 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
       event,
       () => ({
         expected: isFreshNode
-          ? 'the end of its log (if it had one before this log began, a restart that says so comes first)'
-          : 'the end of its log',
-        got: `${describePromise()} with another one`,
+          ? "a report of the acceptor's current replicated log (if the acceptor had entries " +
+            'before the trace began, log a restart event with them first)'
+          : "a report of the acceptor's current replicated log",
+        got: `${describePromise()} that reports a different log`,
       }),
     );
     // If the node's votes may be unlogged, the log position that it reports is all that is known
@@ -109,7 +110,7 @@ export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEv
       voteHasAccept,
       { votedLength: upto, log: ballotState.log && { runs: [], length: ballotState.log.length } },
       event,
-      () => ({ expected: 'a vote for what the leader has', got: describeVote() }),
+      () => ({ expected: 'a vote only for entries that the leader has', got: describeVote() }),
     )
   ) {
     if (!checkerState.isLastFindingUnresolved) {
@@ -133,8 +134,8 @@ export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEv
       ? 0
       : commonPrefixLength(...toComparableLogs(node.log, ballotState.log!));
   checkerState.checkRule(voteKeepsLog, { length, requiredLength }, event, () => ({
-    expected: `a log of at least ${requiredLength} entries`,
-    got: `${describeVote()}, with a log of ${length}`,
+    expected: `a replicated log of length ${requiredLength} or more`,
+    got: `${describeVote()}, leaving a log of length ${length}`,
     because: [checkerState.chosen.line],
   }));
   node.log = logPrefix(log, length);
@@ -196,8 +197,8 @@ export function onRestart(checkerState: WholeLogCheckerState, event: RestartEven
     },
     event,
     () => ({
-      expected: 'what it had promised and voted for',
-      got: 'less of it',
+      expected: 'the promise and the entries from before the crash',
+      got: 'a restart with a lower promise or an older replicated log',
       isDefinite: recoveredBallot < node.promisedBallot,
     }),
   );

@@ -35,7 +35,7 @@ const PROMISE_RULES: ReadonlySet<string> = new Set([
 
 const IMPACT_WITH_UNKNOWN_LOGS: WholeLogImpact = {
   kind: 'unknown',
-  reason: 'earlier events may be missing, so the logs of the nodes are not known',
+  reason: "earlier events may be missing, so the nodes' replicated logs cannot be reconstructed",
 };
 
 export class WholeLogChecker {

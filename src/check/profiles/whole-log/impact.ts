@@ -27,14 +27,16 @@ export function findImpactAt(
   if (acceptors.length > MAX_ACCEPTORS)
     return {
       kind: 'unknown',
-      reason: `${acceptors.length} acceptors are more than is explored (${MAX_ACCEPTORS})`,
+      reason:
+        `the counterexample search is limited to ${MAX_ACCEPTORS} ` +
+        `acceptors, but this cluster has ${acceptors.length}`,
     };
   const { ballot } = event as { readonly ballot?: BallotToken };
   const snapshot = takeSnapshot(checkerState, ballot === undefined ? undefined : rankOf(ballot));
   if (snapshot === null)
     return {
       kind: 'unknown',
-      reason: `more than ${MAX_ACTIVE_BALLOTS} ballots are under way at once`,
+      reason: `the counterexample search is limited to ${MAX_ACTIVE_BALLOTS} concurrent ballots`,
     };
   const { rules, state, openBallots, names } = snapshot;
   if (hasDisagreement(rules, state))
@@ -43,7 +45,9 @@ export function findImpactAt(
   if (impactBudget.left-- <= 0)
     return {
       kind: 'unknown',
-      reason: `only the first ${DEFAULT_MAX_IMPACT_SEARCHES} wrong lines that may cost something are explored`,
+      reason:
+        'the counterexample search covers only the first ' +
+        `${DEFAULT_MAX_IMPACT_SEARCHES} safety violations`,
     };
   const counterexample = findDisagreement(
     rules,
@@ -56,8 +60,8 @@ export function findImpactAt(
     ? {
         kind: 'unknown',
         reason:
-          'no run was found that loses agreement, and perhaps there is one ' +
-          `(${MAX_MACRO_STEPS} elections and votes at most)`,
+          `the search found no counterexample within ${MAX_MACRO_STEPS} ` +
+          'elections and votes, but a longer one may exist',
       }
     : { kind: 'disagreement', run: counterexample, rules, names };
 }

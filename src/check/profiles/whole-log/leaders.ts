@@ -31,7 +31,7 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
         expected:
           `${ballotState.leader ?? 'one node'} as the leader of ` +
           checkerState.formatBallot(ballotState.ballot),
-        got: 'another one',
+        got: 'a second leader',
       }),
     )
   ) {
@@ -46,8 +46,8 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
   const { length } = ballotState.log!;
   if (
     !checkerState.checkRule(leaderOnlyAppends, { newLength: upto, length }, event, () => ({
-      expected: `a log of at least ${length}`,
-      got: `one of ${upto}`,
+      expected: `a replicated log of length ${length} or more`,
+      got: `a log of length ${upto}`,
     }))
   )
     ballotState.secondLeaderLog ??= logs.createLeaderLog(
@@ -121,7 +121,7 @@ function checkFirstAccept(
   if (previouslyChosenLog !== undefined) {
     const [chosenLog, leaderLog] = toComparableLogs(previouslyChosenLog.log, log);
     checkerState.checkRule(leaderHasChosen, { log: leaderLog, chosen: chosenLog }, event, () => ({
-      expected: 'a log with all that is chosen',
+      expected: 'a replicated log that contains all chosen entries',
       got: description,
       because: [previouslyChosenLog.line],
     }));
@@ -157,15 +157,15 @@ function checkElection(
   };
   if (
     checkerState.checkRule(leaderHasQuorum, election, event, () => ({
-      expected: 'promises of a quorum before it',
+      expected: 'earlier promises from a quorum',
       countedAcceptors: election.promisers,
       got: description,
     }))
   ) {
     checkerState.checkRule(adoptsMostUpToDate, election, event, () => ({
-      expected: 'the most up-to-date log that was reported',
+      expected: 'a log as up to date as every reported log',
       countedAcceptors: election.promisersWithoutNewerLog,
-      got: `${description}, which goes on from another one`,
+      got: `${description}, which extends a less up-to-date log`,
     }));
   }
 }

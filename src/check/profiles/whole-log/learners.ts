@@ -48,7 +48,7 @@ export function recordVote(
   const actualDescription = `${length} entries chosen in ${checkerState.formatBallot(ballotState.ballot)}`;
   const [newLog, earlierLog] = toComparableLogs(log, checkerState.chosen.log);
   checkerState.checkRule(logsAgree, { firstLog: newLog, secondLog: earlierLog }, event, () => ({
-    expected: 'at most one log chosen',
+    expected: 'no conflict with entries chosen earlier',
     got: actualDescription,
     because: [checkerState.chosen.line],
   }));
@@ -56,7 +56,7 @@ export function recordVote(
   if (lackingLeaderLog !== undefined) {
     const [chosenLog, leaderLog] = toComparableLogs(log, lackingLeaderLog);
     checkerState.checkRule(leaderHasChosen, { log: leaderLog, chosen: chosenLog }, event, () => ({
-      expected: 'nothing chosen that a later leader lacks',
+      expected: 'only chosen entries that every later leader has',
       got: actualDescription,
     }));
   }
@@ -119,13 +119,13 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
       },
     };
     const hasVotes = checkerState.checkRule(chosenHasVotes, context, event, () => ({
-      expected: 'votes of a quorum before it',
+      expected: 'earlier votes from a quorum',
       // A leader has voted for its own entries, whether or not that is logged.
       countedAcceptors:
         (context.voters |
           (ballotState.leader === undefined ? checkerState.acceptorSetOf([event.at]) : 0)) &
         namedQuorum,
-      got: `${upto} entries taken for chosen in ${checkerState.formatBallot(ballotState.ballot)}`,
+      got: `${upto} entries declared chosen in ${checkerState.formatBallot(ballotState.ballot)}`,
     }));
     if (hasVotes || checkerState.isLastFindingUnresolved || !checkerState.seenKinds.has('accepted'))
       checkChosenLength(checkerState, event, ballotState.ballot);
@@ -172,8 +172,8 @@ export function onDecided(checkerState: WholeLogCheckerState, event: DecidedEven
     { log: { ...decidedPrefix, length: upto }, chosen: chosenPrefix },
     event,
     () => ({
-      expected: 'what is chosen',
-      got: `${upto} entries taken for decided`,
+      expected: 'only chosen entries',
+      got: `${upto} entries declared decided`,
     }),
   );
   recordBelievedChosen(checkerState, event, log);
@@ -186,8 +186,8 @@ function recordBelievedChosen(
 ): void {
   const [newLog, earlierLog] = toComparableLogs(log, checkerState.claimedChosenLog.log);
   checkerState.checkRule(logsAgree, { firstLog: newLog, secondLog: earlierLog }, event, () => ({
-    expected: 'what others took for decided',
-    got: `${log.length} entries of another log`,
+    expected: 'the same entries that were decided earlier',
+    got: `a conflicting log of length ${log.length}`,
     because: [checkerState.claimedChosenLog.line],
   }));
   if (log.length > checkerState.claimedChosenLog.log.length)

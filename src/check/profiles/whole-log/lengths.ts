@@ -57,8 +57,12 @@ function compareLengths(
     chosen: { runs: [], length: chosenLength.length },
   };
   checkerState.checkRule(leaderHasChosen, context, event, () => ({
-    expected: `a log with the ${chosenLength.length} entries chosen in ${checkerState.formatBallot(chosenLength.ballot)}`,
-    got: `a log of ${leaderLength.length} entries in ${checkerState.formatBallot(leaderLength.ballot)}`,
+    expected:
+      `a replicated log that contains the ${chosenLength.length} entries ` +
+      `chosen in ${checkerState.formatBallot(chosenLength.ballot)}`,
+    got:
+      `a log of length ${leaderLength.length} in ` +
+      `${checkerState.formatBallot(leaderLength.ballot)}`,
     because: [chosenLength.line, leaderLength.line],
     isDefinite: true,
   }));

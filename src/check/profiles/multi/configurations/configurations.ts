@@ -293,10 +293,10 @@ export class Configurations {
         because,
         expected:
           initialConfiguration !== undefined
-            ? 'what was said of this epoch before'
+            ? 'the configuration announced earlier for this epoch'
             : earlyUse !== undefined
-              ? `this line before any use of slot ${earlyUse}`
-              : 'epochs that begin in their order',
+              ? `this configuration to be adopted before slot ${earlyUse} is used`
+              : 'epochs whose first slots are in ascending order',
       }),
     );
     for (const finding of checkerContext.findings.slice(findingCount))
@@ -315,7 +315,7 @@ export class Configurations {
     checkRule(checkerContext, 'quorums-intersect', quorumsIntersect, quorums, true, line, () => ({
       at,
       got: quorums.name,
-      expected: 'quorums of phase 1 and phase 2 that have an acceptor in common',
+      expected: 'phase 1 and phase 2 quorums that intersect',
     }));
     for (const finding of checkerContext.findings.slice(findingCount))
       this.conflicts.push({ finding, quorumMixes: () => [quorums] });
@@ -352,7 +352,7 @@ export class Configurations {
     if (this.quorumCount > LOG_LIMITS.quorums)
       throw new LimitError(
         'TOO_MANY_QUORUMS',
-        `configurations with more than ${LOG_LIMITS.quorums} different quorums`,
+        `more than ${LOG_LIMITS.quorums} different quorums across all configurations`,
         SPLIT_TRACE_HINT,
       );
     this.quorums.set(key, quorums);

@@ -152,7 +152,7 @@ export async function mergeNodeLogs(
     throw traceError(
       'LIMIT',
       { file: files[0]! },
-      { expected: 'logs that can be checked in memory', got: error.message, hint: error.hint },
+      { expected: 'traces small enough to check in memory', got: error.message, hint: error.hint },
     );
   }
   for (const [logIndex, { trace }] of nodeLogs.entries())

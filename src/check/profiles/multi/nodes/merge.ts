@@ -179,8 +179,8 @@ export class NodeLogMerger {
     if (this.parts.reduce((sum, { size }) => sum + size, 0) > MAX_BUFFERED_EVENTS)
       throw new LimitError(
         'TOO_MUCH_HELD',
-        `more than ${MAX_BUFFERED_EVENTS} events that wait for others`,
-        'write the events of each node in the order of their indices, and each node into a file of its own',
+        `more than ${MAX_BUFFERED_EVENTS} events waiting for earlier events`,
+        "write each node's events to a separate file, in index order",
       );
     for (const part of partsToRead) await part.pull();
     return true;
@@ -366,12 +366,12 @@ export class NodeLogMerger {
       'INDEX_TWICE',
       { file: this.parts[part]!.file, line, field: 'i' },
       {
-        expected: `event ${nextIndex} of ${showJson(node)} or a later one`,
+        expected: `event index ${nextIndex} or higher for node ${showJson(node)}`,
         got: showJson(event.i),
         hint:
-          'give each event of a node its own index, ascending in each file; name each file ' +
-          'once; if these are logs of two runs, check them separately or give them different ' +
-          '"id"s',
+          'give each event of a node a unique, ascending index, and pass ' +
+          'each file only once; if the files come from two runs, check them ' +
+          'separately or give each run its own "id"',
       },
     );
   }
@@ -384,11 +384,11 @@ export class NodeLogMerger {
         'INDEX_GAP',
         { file: reader.file, line: leftoverLine.line, field: 'i' },
         {
-          expected: `the event ${nextIndex} of ${showJson(node)}`,
+          expected: `event ${nextIndex} of node ${showJson(node)}`,
           got: `event ${showJson(leftoverLine.event.i)}`,
           hint:
-            'count the events of each node from 0 without gaps; if a file of this node was not ' +
-            'given, give it; if lines are lost, write an event of the kind "lost"',
+            "number each node's events from 0 without gaps, and pass all of the " +
+            'node\'s files; if events were lost, log a "lost" event',
         },
       );
     }

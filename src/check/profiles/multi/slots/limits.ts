@@ -16,8 +16,9 @@ export const LOG_LIMITS = {
 
 /** The hint shown when a trace exceeds one of the memory limits in `LOG_LIMITS`. */
 export const SPLIT_TRACE_HINT =
-  'cut the log, and let "since" in the header of the second part say from which ' +
-  'slot on it is whole: spec/evidence.md, "Cutting a long log"';
+  'split the trace in two, and set "since" in the second header to ' +
+  'the first slot that the second part fully covers (see ' +
+  '"Splitting a long trace" in spec/evidence.md)';
 
 export interface StreamingCheckerOptions {
   /**

@@ -58,8 +58,8 @@ export class BallotRanks {
     if (rank === lowerRank || rank > Number.MAX_SAFE_INTEGER || rank <= this.order.maxOrdinal)
       throw new LimitError(
         'TOO_MANY_BALLOTS',
-        'more ballots over 31 bits than can be ordered as they come',
-        'write ballots over 31 bits as pairs [counter, owner], or a trace for each slot',
+        'too many ballots larger than 31 bits to order in one pass',
+        'write large ballots as [counter, owner] pairs, or write one trace per slot',
       );
     this.largeBallots.splice(low, 0, { token, key, rank });
     this.rankByKey.set(key, rank);

@@ -221,7 +221,8 @@ export class SlotStateCache {
     values: SlotValues,
     projectEvent: () => TraceEvent,
   ): TransitionOutcome {
-    if (this.store.owningCache !== this) throw new Error('another log has begun');
+    if (this.store.owningCache !== this)
+      throw new Error('The state store is already in use by another trace.');
     const ballots = this.symbols.ballotsOf(event);
     const { canonical, slotBallots } = this.restoreArchivedBallots(slotState, ballots);
     const transition = this.lookUpTransition(

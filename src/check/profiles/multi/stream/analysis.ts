@@ -204,7 +204,7 @@ function assessConflict(
 ): AssessedConflict {
   const quorums = findDisjointQuorumRule(quorumMixes(), acceptorsOf(trace.header));
   if (quorums === null) {
-    const actualDescription = `${finding.got}; all quorums in question meet, so that this by itself costs nothing`;
+    const actualDescription = `${finding.got}; all the quorums involved intersect, so this alone has no safety impact`;
     return {
       impact: 'harmless',
       consequence: undefined,

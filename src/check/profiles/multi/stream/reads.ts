@@ -61,8 +61,8 @@ export class ReadChecker {
         line,
         () => ({
           at,
-          got: `read: the state after slot ${upto}`,
-          expected: `slot ${slot} as well`,
+          got: `a read that includes only the slots up to ${upto}`,
+          expected: `a read that includes slot ${slot}`,
           because: [pendingRead.highestObservedSlots.line, pendingRead.line],
         }),
       );

@@ -222,7 +222,7 @@ export class SlotTable {
     if (this.stateCache.size > LOG_LIMITS.slotStates)
       throw new LimitError(
         'TOO_MANY_SHAPES',
-        `decisions that went in more than ${LOG_LIMITS.slotStates} different ways`,
+        `more than ${LOG_LIMITS.slotStates} distinct slot histories`,
         SPLIT_TRACE_HINT,
       );
     return canonical;
@@ -237,8 +237,8 @@ export class SlotTable {
     if (++this.count - this.trimmedSlotCount > LOG_LIMITS.slots)
       throw new LimitError(
         'TOO_MANY_SLOTS',
-        `more than ${LOG_LIMITS.slots} slots that were not trimmed`,
-        `log what is trimmed, if the log has an order; or ${SPLIT_TRACE_HINT}`,
+        `more than ${LOG_LIMITS.slots} untrimmed slots`,
+        `log trimming events (this needs a totally ordered trace), or ${SPLIT_TRACE_HINT}`,
       );
     const { canonical, slotBallots, appliedCount } = this.unnamedSlots.advance(
       slot,

@@ -58,8 +58,8 @@ export class ProposedValues {
     if (this.proposedValueKeys.size > LOG_LIMITS.proposedValues)
       throw new LimitError(
         'TOO_MANY_PROPOSED',
-        `more than ${LOG_LIMITS.proposedValues} different values proposed`,
-        `give "propose" the slot, or ${SPLIT_TRACE_HINT}`,
+        `more than ${LOG_LIMITS.proposedValues} distinct proposed values`,
+        `add "slot" to each "propose" event, or ${SPLIT_TRACE_HINT}`,
       );
   }
 }

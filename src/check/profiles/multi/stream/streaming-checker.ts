@@ -386,7 +386,7 @@ export class StreamingChecker {
     if (slots.multiSlotEvents.length >= LOG_LIMITS.multiSlotEvents)
       throw new LimitError(
         'TOO_MANY_BROAD',
-        `more than ${LOG_LIMITS.multiSlotEvents} events that are of many slots`,
+        `more than ${LOG_LIMITS.multiSlotEvents} events that each cover many slots`,
         SPLIT_TRACE_HINT,
       );
     slots.multiSlotEvents.push({
