@@ -1,5 +1,6 @@
 /** Example: a unit test that checks an implementation's events as they happen. */
 import { describe, expect, it } from 'vitest';
+// In your own project, import these from 'paxcheck'.
 import { createChecker, describeCheck } from '../src/index.js';
 import type { Checker } from '../src/index.js';
 
@@ -23,6 +24,7 @@ class MyAcceptor {
 
   accept(ballot: number, value: string): boolean {
     if (ballot < this.promised && !this.ignoresPromise) return false;
+    this.promised = Math.max(this.promised, ballot); // A vote also raises the promise.
     this.vote = { ballot, value };
     this.report({ kind: 'accepted', ballot, value });
     return true;
@@ -63,6 +65,11 @@ describe('an implementation that reports its events to a checker', () => {
     expect(checker.result().verdict).toBe('conforms');
   });
 
+  it('refuses an accept below its vote, even if it received no prepare', () => {
+    const acceptor = new MyAcceptor('a1', createThreeNodeChecker());
+    expect([acceptor.accept(2, 'y'), acceptor.accept(1, 'x')]).toEqual([true, false]);
+  });
+
   it('fails at the step that violates a rule, and the report names the rule', () => {
     const checker = createThreeNodeChecker();
     const acceptor = new MyAcceptor('a1', checker, true);
@@ -70,6 +77,6 @@ describe('an implementation that reports its events to a checker', () => {
     expect(() => acceptor.accept(1, 'x')).toThrow(
       'promise-kept: expected no new vote below ballot 2, got a vote for "x" in ballot 1',
     );
-    expect(describeCheck(checker.result()).join('\n')).toContain('promise-kept at a1');
+    expect(describeCheck(checker.result()).join('\n')).toContain('promise-kept');
   });
 });

@@ -20,11 +20,9 @@ import { RULES } from './rules/rules.js';
 
 const readSpec = (name: string): string =>
   readFileSync(new URL(`../spec/${name}`, import.meta.url), 'utf8');
-const [bugs, invariants, synod] = ['bugs.md', 'invariants.md', 'synod.md'].map(readSpec) as [
-  string,
-  string,
-  string,
-];
+const [bugs, invariants, synod] = ['../docs/reference/bugs.md', 'invariants.md', 'synod.md'].map(
+  readSpec,
+) as [string, string, string];
 const { proofs, searches } = JSON.parse(readSpec('results.json')) as Record<
   'proofs' | 'searches',
   { id?: string }[]
@@ -69,7 +67,7 @@ function mutantRequirements({ id, title, role, rule, breaks, machine }: Mutant):
     [
       !isBug || new RegExp(`^- First to fail: .*\\b${id}\\b`, 'm').test(invariants),
       'spec/invariants.md, under "First to fail" of the property that "npm start ' +
-        `-- explore --mutant ${id}" finds broken first: ${id}`,
+        `-- explore --mutant ${id}" reports as violated first: ${id}`,
     ],
     [
       hasFormulas(id),

@@ -61,7 +61,7 @@ describe('a proposal whose promises were not logged (A=3)', () => {
       quorums,
     });
     expect(failedConjunct!.numbers).toBe(
-      'only {a3} can have promised ballot 3 before y was proposed in it',
+      'only {a3} could have promised ballot 3 before y was proposed in that ballot',
     );
   });
 });

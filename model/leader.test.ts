@@ -75,7 +75,7 @@ describe('the leader of ballot 3 (A=3 B=3 V=2)', () => {
       context([[promise(3, voteIn(1, x))], [promise(3, voteIn(2, y))], []]),
     );
     expect(failure?.numbers).toBe(
-      'x is proposed, reported are: a1: x in ballot 1; a2: y in ballot 2',
+      'x was proposed, but the promises reported a1: x in ballot 1; a2: y in ballot 2',
     );
   });
 

@@ -86,8 +86,7 @@ function quorumsBySlot(
   const name =
     `majorities of ${formatAcceptors(members.initialMembers)}, then of ` +
     `${formatAcceptors(members.newMembers)} ` +
-    `${windowSlots > 1 ? `from ${windowSlots} slots ` : ''}after a slot that ` +
-    `chooses ` +
+    `${windowSlots > 1 ? `from ${windowSlots} slots ` : ''}after a slot that chooses ` +
     PLAIN_NAMES.value(valuesInSlot(layout) - 1);
   const quorums: Quorums = {
     name,

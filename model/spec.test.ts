@@ -19,13 +19,15 @@ import { afterStep, localStep } from './synod.js';
 import { VOTING_INVARIANTS } from './refinement/voting.js';
 
 const root = new URL('..', import.meta.url);
-const readSpec = (name: string): string => readFileSync(new URL(`spec/${name}`, root), 'utf8');
-const [vocabulary, synodText, invariantsText, bugsText] = [
-  'vocabulary.md',
-  'synod.md',
-  'invariants.md',
-  'bugs.md',
-].map(readSpec) as [string, string, string, string];
+const read = (path: string): string => readFileSync(new URL(path, root), 'utf8');
+const BUGS_PAGE = 'docs/reference/bugs.md';
+const PAGES = ['docs/reference/glossary.md', 'spec/synod.md', 'spec/invariants.md', BUGS_PAGE];
+const [glossary, synodText, invariantsText, bugsText] = PAGES.map(read) as [
+  string,
+  string,
+  string,
+  string,
+];
 
 /** Returns the cells of every Markdown table row in the text. */
 const rowsOf = (text: string): string[][] =>
@@ -52,19 +54,22 @@ const sectionsOf = (text: string, level: string): Map<string, string> =>
 const paragraph = (section: string, index: number): string => section.split('\n\n')[index]!.trim();
 const field = (section: string, name: string): string =>
   new RegExp(`^- ${name}: ((?:.|\n(?!-|\n))*)`, 'm').exec(section)?.[1] ?? '';
-const namesIn = (list: string): string[] => (list === '-' ? [] : list.split(', '));
+const namesIn = (list: string): string[] => (list === '' ? [] : list.split(', '));
 /** Returns the documentation for `name`, or throws if it is missing. */
 function requireDocumented<T>(name: string, text: T | undefined): T {
   if (text === undefined)
     throw new Error(
-      `${name} is not written up yet: model/finished.test.ts says what to write where`,
+      `${name} is not documented yet. model/finished.test.ts lists the pages to edit.`,
     );
   return text;
 }
 
 describe('spec/synod.md and the model', () => {
   const sections = [
-    ...sectionsOf(synodText.slice(0, synodText.indexOf('## Rules that nothing')), '###'),
+    ...sectionsOf(
+      synodText.slice(0, synodText.indexOf('## Rules that safety does not need')),
+      '###',
+    ),
   ].map(([heading, text]) => ({
     number: /^S(\d+) /.exec(heading)?.[1],
     id: /`(.*)`/.exec(heading)![1]!,
@@ -89,7 +94,7 @@ describe('spec/synod.md and the model', () => {
         sections.find((section) => section.id === id),
       );
       expect([paragraph(text, 0), field(text, 'Severity')]).toEqual([sentence, severity]);
-      for (const name of ['Source', 'Broken', 'Mutants', 'Model'])
+      for (const name of ['Source', 'If violated', 'Model'])
         expect([id, name, field(text, name) !== '']).toEqual([id, name, true]);
     },
   );
@@ -126,7 +131,7 @@ describe('spec/synod.md and the model', () => {
  * The recorded model checking results, as shown in docs/reference/measurements.md. They say which properties each
  * mutant violates with three acceptors.
  */
-const { searches } = JSON.parse(readSpec('results.json')) as {
+const { searches } = JSON.parse(read('spec/results.json')) as {
   searches: { protocol: string; id?: string; breaks: Record<string, number | null> }[];
 };
 
@@ -135,7 +140,7 @@ describe('spec/invariants.md and the model', () => {
 
   it('have the same properties, in the same order', () => {
     const headings = [...sections.keys()];
-    expect(headings.slice(0, headings.indexOf('The two levels above'))).toEqual(
+    expect(headings.slice(0, headings.indexOf('Refinement'))).toEqual(
       PROPERTIES.map(({ name }) => name),
     );
   });
@@ -149,7 +154,7 @@ describe('spec/invariants.md and the model', () => {
   );
 
   it('list the same invariants for Voting and Consensus', () => {
-    const rows = rowsOf(sections.get('The two levels above')!)
+    const rows = rowsOf(sections.get('Refinement')!)
       .slice(1)
       .map(([level, name, formula, sentence]) => [level, name, formula, sentence]);
     const model = (
@@ -190,6 +195,17 @@ describe('docs/reference/bugs.md and the model', () => {
       entries.find((entry) => entry[0] === id),
     );
 
+  const isSingleDecreeBug = (id: string): boolean => MUTANTS.some((mutant) => mutant.id === id);
+
+  it('name the same single-decree bugs as applying to registers', () => {
+    const [, listedIds] = /also apply: (.*)\./.exec(sectionsOf(bugsText, '##').get('Registers')!)!;
+    expect(namesIn(listedIds!)).toEqual(
+      REGISTER_MUTANTS.filter(
+        ({ id, breaks }) => isSingleDecreeBug(id) && breaks === 'agreement',
+      ).map(({ id }) => id),
+    );
+  });
+
   it('have the same mutants and variants, under the same titles', () => {
     expect(entries.map(([id, title]) => [id, title]).sort()).toEqual(
       MUTANTS.map(({ id, title }) => [id, title]).sort(),
@@ -197,12 +213,12 @@ describe('docs/reference/bugs.md and the model', () => {
   });
 
   it.each([
-    ['bugs.md', '## In fast ballots', FAST_MUTANTS],
-    ['bugs.md', '## In logs of many decisions', LOG_MUTANTS],
-    ['bugs.md', '## In logs that decide about their members', RECONFIGURATION_MUTANTS],
-    ['registers.md', '## Known bugs', REGISTER_MUTANTS],
+    [BUGS_PAGE, '## Fast Paxos', FAST_MUTANTS],
+    [BUGS_PAGE, '## Multi-Paxos', LOG_MUTANTS],
+    [BUGS_PAGE, '## Reconfiguration', RECONFIGURATION_MUTANTS],
+    [BUGS_PAGE, '## Registers', REGISTER_MUTANTS.filter(({ id }) => !isSingleDecreeBug(id))],
   ])('%s lists each mutant with its title under %s', (file, heading, mutants) => {
-    const text = readSpec(file);
+    const text = read(file);
     const listedRows = rowsOf(text.slice(text.indexOf(`\n${heading}\n`)).split('\n## ')[1]!).filter(
       (cells) => cells.length === 2 && /^[A-Z]\d+$/.test(cells[0]!),
     );
@@ -223,7 +239,7 @@ describe('docs/reference/bugs.md and the model', () => {
   });
 
   it('agree on which bugs are not modelled', () => {
-    const unmodelledIds = rowsOf(sectionsOf(bugsText, '##').get('Not modelled yet')!)
+    const unmodelledIds = rowsOf(sectionsOf(bugsText, '##').get('Not modelled')!)
       .slice(1)
       .flatMap(([ids]) => ids!.match(/[A-Z]\d+/g)!);
     expect(unmodelledIds.filter((id) => mutantNamed(id) !== undefined)).toEqual([]);
@@ -370,7 +386,7 @@ describe('the input sequences in docs/reference/bugs.md (A=1 B=3 V=2)', () => {
 
 describe('the specification pages', () => {
   it('define each protocol term exactly once', () => {
-    const words = rowsOf(vocabulary).map(([word]) => word!);
+    const words = rowsOf(glossary).map(([word]) => word!);
     expect(words).toEqual(
       expect.arrayContaining(
         [
@@ -398,9 +414,10 @@ describe('the specification pages', () => {
   });
 
   it('link only to pages and model files that exist', () => {
-    for (const text of [vocabulary, synodText, invariantsText, bugsText]) {
-      for (const [, target] of text.matchAll(/\]\(([\w-]+\.md)\)/g))
-        expect([target, existsSync(new URL(`spec/${target}`, root))]).toEqual([target, true]);
+    for (const page of PAGES) {
+      const text = read(page);
+      for (const [, target] of text.matchAll(/\]\(([\w./-]+\.md)\)/g))
+        expect([target, existsSync(new URL(target!, new URL(page, root)))]).toEqual([target, true]);
       for (const [, file] of text.matchAll(/`(model\/[\w/-]+\.ts)`/g))
         expect([file, existsSync(new URL(file!, root))]).toEqual([file, true]);
     }

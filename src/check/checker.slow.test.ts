@@ -157,7 +157,7 @@ describe('the in-process checker', () => {
     const firstChecker = createNextChecker({});
     createNextChecker({});
     expect(() => firstChecker.add({ at: 'p1', kind: 'prepare', ballot: 1 })).toThrow(
-      'another log has begun',
+      'already in use by another trace',
     );
   });
 

@@ -246,7 +246,7 @@ describe('a missing prerequisite', () => {
       rule: 'accept-has-quorum',
       line: 9,
       because: [7, 8],
-      expected: expect.stringContaining('that of a2 says nothing of this slot') as unknown,
+      expected: expect.stringContaining('promises from a2 do not count') as unknown,
     });
     expect(shrink(trace)!.events.filter(({ kind }) => kind === 'promise')).toHaveLength(2);
   });

@@ -2,6 +2,7 @@
  * Minimizes a trace by delta debugging. The result is a sub-trace whose first violation has the
  * same rule and line as in the original trace.
  */
+import type { Trust } from './evidence/types.js';
 import { severityRankOf } from '../../model/rules/rules.js';
 import { minimizeList } from '../base/minimize.js';
 import type { SourcePosition } from '../trace/parse/errors.js';
@@ -87,14 +88,14 @@ const affectsSlotOf = ({ slot }: Finding, { event }: TracedEvent): boolean =>
  * events. Returns null if the trace has no violation. Per-node traces must first be merged into a
  * total order (`mergeIntoTotalOrder`).
  */
-export function shrink(originalTrace: Trace): MinimizedTrace | null {
+export function shrink(originalTrace: Trace, trust: Trust = 'log'): MinimizedTrace | null {
   const { relabelsValues } = checkProfileOf(originalTrace.header);
   // A register trace is first converted to a single-decree trace, which is then minimized. The
   // conversion replaces each register value by a label that says whether the value contains the
   // update that the finding reports as lost.
   const result = checkTrace(
     originalTrace,
-    'log',
+    trust,
     relabelsValues ? {} : { explorations: { left: 0 } },
   );
   if (relabelsValues && result.first === undefined) return null;

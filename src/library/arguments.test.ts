@@ -32,7 +32,7 @@ const alwaysFalseProperty = { name: 'Never', kind: 'state', holds: () => false }
 const INVALID_CALLS: readonly [call: () => unknown, message: string][] = [
   [
     () => check('run.ndjson' as never),
-    'check: trace: expected a trace, got "run.ndjson" (readTraces reads them)',
+    'check: trace: expected a trace, got "run.ndjson" (read traces with readTraces)',
   ],
   [
     () => check(Promise.resolve() as never),
@@ -40,44 +40,44 @@ const INVALID_CALLS: readonly [call: () => unknown, message: string][] = [
   ],
   [
     () => check(trace, { maxSteps: -1 }),
-    'check: options.maxSteps: expected a number, 0 or more, got -1',
+    'check: options.maxSteps: expected a non-negative number, got -1',
   ],
   [
     () => check(trace, { maxStep: 9 } as never),
-    'check: options.maxStep: expected no such option, got 9 (did you mean "maxSteps"?)',
+    'check: options.maxStep: expected a known option name, got 9 (did you mean "maxSteps"?)',
   ],
-  [() => checkAll({} as never), 'checkAll: traces: expected a list, got an object'],
+  [() => checkAll({} as never), 'checkAll: traces: expected an array, got an object'],
   [
     () => checkJson(undefined as never),
-    'checkJson: result: expected the result of a check, got nothing (check, checkAll and a checker give one)',
+    'checkJson: result: expected the result of a check, got nothing (use the value returned by check, checkAll or checker.result())',
   ],
   [
     () => clusterOf({ acceptors: 0 }),
-    'clusterOf: parts.acceptors: expected a whole number, 1 or more, got 0',
+    'clusterOf: parts.acceptors: expected an integer of at least 1, got 0',
   ],
   [
     () => clusterOf({ ballots: 2.5 }),
-    'clusterOf: parts.ballots: expected a whole number, 1 or more, got 2.5',
+    'clusterOf: parts.ballots: expected an integer of at least 1, got 2.5',
   ],
   [
     () => clusterOf({ acceptor: 3 } as never),
-    'clusterOf: parts.acceptor: expected an acceptor, got 3 (it has initial, prepare, accept and restart)',
+    'clusterOf: parts.acceptor: expected an acceptor, got 3 (an acceptor needs initial, prepare, accept and restart)',
   ],
   [
     () => clusterOf({ balots: 2 } as never),
-    'clusterOf: parts.balots: expected no such option, got 2 (did you mean "ballots"?)',
+    'clusterOf: parts.balots: expected a known option name, got 2 (did you mean "ballots"?)',
   ],
   [
     () => clusterOf({ acceptors: 5, quorums: majorities(3) }),
-    'clusterOf: parts.quorums: expected quorums of 5 acceptors, got some of 3',
+    'clusterOf: parts.quorums: expected quorums for 5 acceptors, got quorums for 3',
   ],
   [
     () => createChecker(['a1'] as never),
-    'createChecker: header: expected a header, such as { nodes: [{ id: "a1", roles: ["acceptor"] }] }, got a list of 1',
+    'createChecker: header: expected a header, such as { nodes: [{ id: "a1", roles: ["acceptor"] }] }, got an array of length 1',
   ],
   [
     () => describeCheck({} as never),
-    'describeCheck: result: expected the result of a check, got an object (check, checkAll and a checker give one)',
+    'describeCheck: result: expected the result of a check, got an object (use the value returned by check, checkAll or checker.result())',
   ],
   [
     () => describeEvent({ at: 'a1', kind: 'Accepted' } as never),
@@ -85,15 +85,15 @@ const INVALID_CALLS: readonly [call: () => unknown, message: string][] = [
   ],
   [
     () => describeRun(cluster, undefined as never),
-    'describeRun: run: expected a run, got nothing (explore has one for each property that is broken)',
+    'describeRun: run: expected a run, got nothing (explore returns a run for each violated property)',
   ],
   [
     () => explore({ acceptors: 3 } as never),
-    'explore: protocol: expected a protocol, got an object with "acceptors" (clusterOf makes one)',
+    'explore: protocol: expected a protocol, got an object with "acceptors" (create one with clusterOf)',
   ],
   [
     () => explore(synod(3, 0, 2)),
-    'explore: protocol.ballots: expected a whole number, 1 or more, got 0',
+    'explore: protocol.ballots: expected an integer of at least 1, got 0',
   ],
   [() => explore(synod(0, 2, 2)), 'explore: protocol.quorums'],
   [
@@ -102,7 +102,7 @@ const INVALID_CALLS: readonly [call: () => unknown, message: string][] = [
   ],
   [
     () => explore(cluster, { maxStates: '5' as never }),
-    'explore: options.maxStates: expected a number, 0 or more, got "5"',
+    'explore: options.maxStates: expected a non-negative number, got "5"',
   ],
   [
     () => explore(cluster, { symmetry: 'ful' as never }),
@@ -110,7 +110,7 @@ const INVALID_CALLS: readonly [call: () => unknown, message: string][] = [
   ],
   [
     () => explore(cluster, { properties: [alwaysFalseProperty], reduce: true }),
-    'explore: options.reduce: expected none with a property of your own, got true, and Never',
+    'explore: options.reduce: expected false when a custom property is checked, got true with the custom property Never',
   ],
   [
     () => exploreJson(cluster, exploration, { seconds: 'two' as never }),
@@ -122,15 +122,21 @@ const INVALID_CALLS: readonly [call: () => unknown, message: string][] = [
   ],
   [
     () => readTraces(undefined as never, 'x'),
-    'readTraces: input: expected text, bytes, or a stream of them, got nothing',
+    'readTraces: input: expected a string, bytes, or a stream of either, got nothing',
   ],
   [() => readTraces('', undefined as never), 'readTraces: file: expected a string, got nothing'],
   [
     () => readTraces([1] as never, 'x').next(),
-    'readTraces: a piece of input: expected text or bytes, got 1',
+    'readTraces: input chunk: expected a string or bytes, got 1',
   ],
-  [() => shrink([]), 'shrink: run: expected a list of at least 1, got a list of 0'],
-  [() => traceOfRun(cluster, [] as never), 'traceOfRun: run: expected a run, got a list of 0'],
+  [
+    () => shrink([]),
+    'shrink: run: expected an array of length 1 or more, got an array of length 0',
+  ],
+  [
+    () => traceOfRun(cluster, [] as never),
+    'traceOfRun: run: expected a run, got an array of length 0',
+  ],
   [
     () => writeTrace(header, [{ at: 'a1', kind: 'acepted' } as never]),
     'writeTrace: events[0].kind: expected',
@@ -142,7 +148,7 @@ const INVALID_CALLS: readonly [call: () => unknown, message: string][] = [
   [
     () =>
       drive.learnAcceptor({ createAcceptor: () => ({}) as never }, { ballots: 'three' as never }),
-    'learnAcceptor: options.ballots: expected a whole number, 0 or more, got "three"',
+    'learnAcceptor: options.ballots: expected an integer of at least 0, got "three"',
   ],
   [
     () => drive.driveLeader(import('node:fs') as never),
@@ -154,7 +160,7 @@ const INVALID_CALLS: readonly [call: () => unknown, message: string][] = [
   ],
   [
     () => drive.driveCluster({ createNode: () => ({}) as never }, { run: 5 } as never),
-    'driveCluster: options.run: expected no such option, got 5 (did you mean "runs"?)',
+    'driveCluster: options.run: expected a known option name, got 5 (did you mean "runs"?)',
   ],
   [
     () => drive.describeDrive({} as never),

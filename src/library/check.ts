@@ -159,7 +159,7 @@ export function createChecker(header: CheckerHeader, options: CheckOptions = {})
  * const checker = createChecker({ nodes: [{ id: 'a1', roles: ['acceptor'] }] });
  * checker.add({ at: 'a1', kind: 'promise', ballot: 2, votes: [] });
  * checker.add({ at: 'a1', kind: 'accepted', ballot: 1, value: 'x' });
- * describeCheck(checker.result())[1]; // => 'events:2: wrong: promise-kept at a1'
+ * describeCheck(checker.result()).join('\n').includes('promise-kept'); // => true
  * ```
  */
 export function describeCheck(result: CheckResult, options: CheckTextOptions = {}): string[] {

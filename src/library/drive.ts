@@ -314,7 +314,7 @@ export type AnyReport = AcceptorReport | LearnReport | RoleReport | ClusterRepor
  * const report = await driveLearner({
  *   createLearner: () => ({ deliver: (message) => (message.kind === 'accepted' ? { kind: 'decided', value: message.value } : undefined) }),
  * }, { name: 'hasty' });
- * describeDrive(report)[0]!.startsWith('unsafe: hasty'); // => true
+ * /^unsafe\W+hasty/i.test(describeDrive(report)[0]!); // => true
  * ```
  */
 export function describeDrive(

@@ -110,7 +110,10 @@ export function writeTrace(header: TraceHeader, events: Iterable<TraceEvent>): s
     header: [header, createValidator('a header', isObject)],
     events: [
       events,
-      createValidator('a list of events', (list) => isIterable(list) && typeof list !== 'string'),
+      createValidator(
+        'an iterable of events',
+        (list) => isIterable(list) && typeof list !== 'string',
+      ),
     ],
   });
   const eventList = [...events];

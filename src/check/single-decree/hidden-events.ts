@@ -82,17 +82,18 @@ export function withHiddenEvents(
   );
   const stepLimit = Math.min(maxSteps, Number.MAX_SAFE_INTEGER); // The limit must be finite, or the used budget could not be computed.
   const budget = { left: stepLimit };
-  const { kind } = findExplanation(compiledTrace, trace.events, budget);
+  const outcome = findExplanation(compiledTrace, trace.events, budget);
   const explanation = { steps: stepLimit - budget.left, hidden: hiddenKinds };
-  if (kind === 'explained')
+  if (outcome.kind === 'explained')
     return { ...analysis, explanation: { outcome: 'found', ...explanation } };
-  if (kind === 'spent')
+  if (outcome.kind === 'spent')
     return {
       ...analysis,
       gaps: [...analysis.gaps, { kind: 'search-limit' }],
       explanation: {
         outcome: 'spent',
         ...explanation,
+        ...(outcome.isRunRejected && { isRunRejected: true }),
         line: lastExplainedLine(compiledTrace, maxSteps),
       },
     };

@@ -141,10 +141,12 @@ export interface ClockSkew {
 
 export interface Explanation {
   /**
-   * `found`: a run explains the trace. `none`: no run does. `spent`: the search budget was
-   * exhausted.
+   * `found`: a run explains the trace. `none`: no run does. `spent`: the search gave no
+   * answer, because its budget was exhausted or `isRunRejected` is set.
    */
   readonly outcome: 'found' | 'none' | 'spent';
+  /** The search found a run, but the rule checks rejected that run, so it proves nothing. */
+  readonly isRunRejected?: true;
   /** The number of search steps used. */
   readonly steps: number;
   /** The event kinds that may be missing from the trace. */

@@ -29,7 +29,8 @@ export interface ExplanationBudget {
 export type ExplanationOutcome =
   | { readonly kind: 'explained'; readonly witness: Witness }
   | { readonly kind: 'contradiction' }
-  | { readonly kind: 'spent' };
+  /** No answer: the budget ran out or, with `isRunRejected`, the run found failed its re-check. */
+  | { readonly kind: 'spent'; readonly isRunRejected?: true };
 
 /**
  * Returns true if the event-by-event rules may miss a contradiction, so that the search for
@@ -84,7 +85,7 @@ export function findExplanation(
     const witness = buildWitness(candidateRun);
     return violationsInWitness(witness).length === 0
       ? { kind: 'explained', witness }
-      : { kind: 'spent' };
+      : { kind: 'spent', isRunRejected: true };
   }
   return { kind: 'contradiction' };
 }

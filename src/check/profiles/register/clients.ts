@@ -119,7 +119,7 @@ const describeReturn = (event: TraceEvent): string =>
             ? ''
             : ` because the value is ${shortenWithDigest(canonicalJson(event.value))}`)
         : event.value === undefined
-          ? 'done'
+          ? 'a reply that the operation succeeded'
           : `the value ${shortenWithDigest(canonicalJson(event.value))}`;
 
 /**
