@@ -1,10 +1,11 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { LineBuffer, escapeLineSeparators } from '../src/drive/adapter/line-buffer.js';
 import type { DriveOptions } from '../src/drive/drive.js';
 import { driveCommandLine } from '../src/drive/drive.js';
 
@@ -126,10 +127,12 @@ async function exchangeAndKill(
 ): Promise<unknown[]> {
   const child = spawn(command!, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const answers: unknown[] = [];
-  const output = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  const output = new LineBuffer();
+  child.stdout.on('data', (chunk: Buffer) => output.push(chunk));
   for (const line of lines) {
-    child.stdin.write(`${JSON.stringify(line)}\n`);
-    answers.push(JSON.parse((await output.next()).value as string));
+    child.stdin.write(escapeLineSeparators(`${JSON.stringify(line)}\n`));
+    while (!output.hasLine) await once(child.stdout, 'data');
+    answers.push(JSON.parse(output.shift()!.toString()));
   }
   child.kill('SIGKILL');
   return answers;

@@ -33,8 +33,10 @@ const ids = requestedNames.filter((argument) => !SUITES.some((suite) => suite ==
 const unknownIds = ids.filter((id) => !allEntries.some((entry) => entry.id === id));
 if (unknownIds.length > 0) {
   process.stderr.write(
-    `paxcheck: no suite or subject is called ${unknownIds.join(' or ')}\n  hint: suites are ` +
-      `${SUITES.join(', ')}; without a name all subjects are run, and listed\n`,
+    'paxcheck: There is no suite or implementation named ' +
+      `${unknownIds.join(' or ')}.\n  hint: The suites are ` +
+      `${SUITES.join(', ')}. Omit the name to run and list all ` +
+      'implementations.\n',
   );
   process.exit(64);
 }

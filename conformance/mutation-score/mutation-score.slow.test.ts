@@ -50,11 +50,9 @@ describe('the mutation score of the acceptor suite', () => {
     expect(differencesIn(allEntries)).toEqual([1, 2, 3, 4, 5, 6, 7, 11, 14, 17, 18]);
   });
 
-  /** The ids of the acceptors whose bugs only long input sequences detect. */
-  const LONG_SEQUENCE_IDS = ['after-duplicate', 'after-restart', 'map-order', 'same-value'];
   // The mutants of the bug catalogue and the standard variants are already tested in suite.test.ts.
   test.each(
-    RARE_BUG_ACCEPTORS.filter(({ id, expected }) => expected === 'unsafe').map(({ id, title }) => [
+    RARE_BUG_ACCEPTORS.filter(({ expected }) => expected === 'unsafe').map(({ id, title }) => [
       id,
       title,
     ]),

@@ -17,6 +17,7 @@ import {
   formatNodeAction,
   describeClusterReport,
   describeSchedule,
+  describeScheduleFailure,
   driveClusterCommand,
   driveClusterModule,
   loadNodeModule,
@@ -24,6 +25,8 @@ import {
 } from '../../drive/drive.js';
 import { severityRankOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
+import type { DriveTextOptions } from '../../report/text/drive-layout.js';
+import { formatCommand } from '../../report/text/drive-layout.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { DriveOutput } from './formats.js';
@@ -38,46 +41,58 @@ const { nodes, actions, proposals, crashes, kills, departures, schedules, runs, 
 
 /** The options that apply only to `--role cluster`. */
 export const CLUSTER_OPTIONS = {
-  nodes: new Option('--nodes <n>', `cluster: number of nodes, 1 to ${MAX_NODES}`)
+  nodes: new Option('--nodes <n>', `Cluster: number of nodes, 1 to ${MAX_NODES}`)
     .argParser(integerParser(1, MAX_NODES))
     .default(nodes),
-  actions: new Option('--actions <n>', 'cluster: actions in a run before it gets quiet')
+  actions: new Option(
+    '--actions <n>',
+    'Cluster: maximum actions per run, before the liveness check',
+  )
     .argParser(integerParser(1, 10_000))
     .default(actions),
-  proposals: new Option('--proposals <n>', 'cluster: requests of clients in a run')
+  proposals: new Option('--proposals <n>', 'Cluster: maximum client requests per run')
     .argParser(integerParser(1, 100))
     .default(proposals),
-  crashes: new Option('--crashes <n>', 'cluster: crashes in a run')
+  crashes: new Option('--crashes <n>', 'Cluster: maximum crashes per run')
     .argParser(integerParser(0, 100))
     .default(crashes),
-  kills: new Option('--kills <n>', 'cluster: crashes in all, where each ends a process')
+  kills: new Option(
+    '--max-kills, --kills <n>',
+    'Cluster: maximum total of crashes that kill a process',
+  )
     .argParser(integerParser(0, 1_000_000))
     .default(kills),
   departures: new Option(
-    '--departures <n>',
-    'cluster: all schedules with up to n departures from delivery in order',
+    '--delay-bound, --departures <n>',
+    'Cluster: run all schedules with up to n delays or faults',
   )
     .argParser(integerParser(0, 20))
     .default(departures),
-  schedules: new Option('--schedules <n>', 'cluster: at most so many of them')
+  schedules: new Option(
+    '--max-schedules, --schedules <n>',
+    'Cluster: maximum number of systematic schedules',
+  )
     .argParser(integerParser(0, 10_000_000))
     .default(schedules),
-  runs: new Option('--runs <n>', 'cluster: random schedules')
+  runs: new Option('--random-runs, --runs <n>', 'Cluster: number of random schedules')
     .argParser(integerParser(0, 10_000_000))
     .default(runs),
   quietSteps: new Option(
-    '--quiet-steps <n>',
-    'cluster: steps in which a node left alone must get a value decided; 0: not asked',
+    '--liveness-steps, --quiet-steps <n>',
+    'Cluster: steps within which a healed cluster must decide; 0 turns the check off',
   )
     .argParser(integerParser(0, 1_000_000))
     .default(quietSteps),
   maxSeconds: new Option(
     '--max-seconds <s>',
-    'cluster: begin nothing new after so many seconds, and tell what is known',
+    'Cluster: start no new run after this many seconds',
   ).argParser(parsePositive),
-  save: new Option('--save <file>', 'cluster: write the schedule that is shown'),
-  saveTrace: new Option('--save-trace <file>', 'cluster: write its events, for "paxcheck check"'),
-  replay: new Option('--replay <file>', 'cluster: run a schedule that was saved, and nothing else'),
+  save: new Option('--save <file>', 'Cluster: write the failing schedule to a file'),
+  saveTrace: new Option(
+    '--save-trace <file>',
+    'Cluster: write the failing run as a trace for "paxcheck check"',
+  ),
+  replay: new Option('--replay <file>', 'Cluster: run only this saved schedule'),
 } as const;
 
 interface ClusterCommandOptions extends Omit<DriveClusterOptions, 'replay'> {
@@ -135,8 +150,8 @@ export function reportFailedSchedule(
     .map((action, index) => `    ${firstShownIndex + index + 1}. ${formatNodeAction(action)}`);
   console.error(
     [
-      `  this happened in action ${schedule.actions.length} of a schedule` +
-        `${firstShownIndex > 0 ? `, of which these are the last ${MAX_SHOWN_ACTIONS}` : ''}:`,
+      `  The failure occurred in action ${schedule.actions.length} of this ` +
+        `schedule${firstShownIndex > 0 ? ` (last ${MAX_SHOWN_ACTIONS} actions shown)` : ''}:`,
       ...steps,
     ]
       .map(toPrintable)
@@ -144,13 +159,17 @@ export function reportFailedSchedule(
   );
   console.error(
     save === undefined
-      ? '  --save FILE keeps the schedule, and --replay FILE runs it again'
-      : `  run it again with --replay ${save}`,
+      ? '  To reproduce the failure, save the schedule with ' +
+          '--save FILE and run it with --replay FILE.'
+      : `  To reproduce the failure, use --replay ${formatCommand([save])}`,
   );
 }
 
 /** Prepares a cluster report for output in any format. */
-export function clusterOutput(report: ClusterReport): DriveOutput {
+export function clusterOutput(
+  report: ClusterReport,
+  textOptions: DriveTextOptions = {},
+): DriveOutput {
   const {
     implementation: { name, version },
     role,
@@ -171,25 +190,21 @@ export function clusterOutput(report: ClusterReport): DriveOutput {
     findings: findings.map((finding): SubjectFinding => ({
       id: finding.rule,
       severityRank: finding.severity === 'liveness' ? 1 : severityRankOf(finding.severity),
-      title:
-        `${finding.actions.length} actions, and ` +
-        (finding.severity === 'liveness'
-          ? 'nothing gets decided'
-          : `the last breaks ${finding.rule}`),
+      title: describeScheduleFailure(finding),
       lines: describeSchedule(finding),
       labelledDetails: [
-        ['expected', finding.expected],
-        ['got', finding.got],
+        ['Expected', finding.expected],
+        ['Actual', finding.got],
       ],
     })),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
-    textLines: describeClusterReport(report),
+    textLines: describeClusterReport(report, { ...textOptions, verbose: true }),
   };
   return {
     report,
     subject,
     trace: findings[0]?.trace,
-    text: () => describeClusterReport(report, { paint: paintVerdict }),
+    text: () => describeClusterReport(report, { ...textOptions, paint: paintVerdict }),
   };
 }
 
@@ -205,7 +220,7 @@ const MAX_SCHEDULE_BYTES = 64 * 2 ** 20;
 
 function readScheduleFile(file: string): Schedule {
   const invalidScheduleError = (reason: string): UsageError =>
-    new UsageError(`--replay ${file}: ${reason}`, 'give a file that --save has written');
+    new UsageError(`Cannot replay ${file}: ${reason}`, 'Pass a schedule file written by --save.');
   let text: string;
   try {
     text = readTextFile(file, MAX_SCHEDULE_BYTES);

@@ -2,7 +2,13 @@
 import { plural } from '../../base/base.js';
 import { existsSync, statSync } from 'node:fs';
 import type { AcceptorReport, DriverError } from '../../drive/drive.js';
-import { describeCase, describeReport, ruleSentence } from '../../drive/drive.js';
+import {
+  describeCase,
+  describeReport,
+  reproduceCommands,
+  ruleSentence,
+} from '../../drive/drive.js';
+import type { DriveTextOptions } from '../../report/text/drive-layout.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { severityRankOf } from '../../../model/rules/rules.js';
 import { badgeFormat } from '../../report/formats/badge.js';
@@ -24,11 +30,6 @@ import { print } from '../terminal/print.js';
 import type { DriveFormat } from '../terminal/options.js';
 import { appendSummary } from '../terminal/save-text.js';
 import { VERSION } from '../terminal/version.js';
-
-export const FORMAT_HELP =
-  'text; json: one object; junit, sarif, github: for what shows test results, findings, ' +
-  'annotations; html: a page; badge: a picture for a README, or badge-json for a service that ' +
-  'draws it';
 
 /** The settings for printing a report. */
 export interface DriveOutputOptions {
@@ -113,11 +114,12 @@ export const serializeTrace = (
 
 /**
  * Converts an acceptor report to the format-independent report. `fullText` overrides the embedded
- * text report.
+ * text report, which is always the verbose one.
  */
 export function subjectReport(
   report: AcceptorReport,
-  fullText: readonly string[] = describeReport(report),
+  textOptions: DriveTextOptions = {},
+  fullText: readonly string[] = describeReport(report, { ...textOptions, verbose: true }),
 ): SubjectReport {
   const {
     implementation: { name, version },
@@ -135,30 +137,32 @@ export function subjectReport(
     tested,
     boundsText: `${plural(ballots, 'ballot')}, ${plural(values, 'value')}`,
     summary,
-    findings: listAcceptorFindings(report).sort((a, b) => a.severityRank - b.severityRank),
+    findings: listAcceptorFindings(report, textOptions).sort(
+      (a, b) => a.severityRank - b.severityRank,
+    ),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleSentence(id), result })),
     textLines: fullText,
   };
 }
 
-function listAcceptorFindings({
-  symptom,
-  proof,
-  others,
-  consequence,
-  deviations,
-  nondeterministic,
-  rules,
-}: AcceptorReport): SubjectFinding[] {
+function listAcceptorFindings(
+  { symptom, proof, others, consequence, deviations, nondeterministic, rules }: AcceptorReport,
+  textOptions: DriveTextOptions,
+): SubjectFinding[] {
   const severityOf = (id: string): SubjectFinding['severityRank'] =>
     severityRankOf(rules.find((rule) => rule.id === id)?.severity ?? 'deviation');
   const ruleFindings = [symptom, proof, ...others]
     .filter((violation) => violation !== undefined)
-    .map((violation): SubjectFinding => ({
-      id: violation.rule,
-      severityRank: severityOf(violation.rule),
-      ...describeCase(violation),
-    }));
+    .map((violation): SubjectFinding => {
+      const { title, lines, labelledDetails } = describeCase(violation, true);
+      return {
+        id: violation.rule,
+        severityRank: severityOf(violation.rule),
+        title,
+        lines,
+        labelledDetails: [...labelledDetails, ...reproduceCommands(violation, textOptions)],
+      };
+    });
   const counterexampleFindings: SubjectFinding[] =
     consequence === undefined
       ? []
@@ -166,17 +170,19 @@ function listAcceptorFindings({
           {
             id: consequence.property,
             severityRank: 0,
-            title: `${consequence.actions} actions break ${consequence.property} in a cluster (${consequence.cluster})`,
+            title:
+              `a cluster can violate ${consequence.property} in ` +
+              `${plural(consequence.actions, 'step')} (${consequence.cluster})`,
             lines: consequence.run,
-            labelledDetails: [['because', consequence.because]],
+            labelledDetails: [['Result', consequence.because]],
           },
         ];
   const deviationFindings = deviations.map(({ property, because }): SubjectFinding => ({
     id: property,
     severityRank: 1,
-    title: `${property} is broken in a cluster`,
+    title: `a cluster violates ${property}`,
     lines: [],
-    labelledDetails: [['because', because]],
+    labelledDetails: [['Result', because]],
   }));
   return [
     ...ruleFindings,
@@ -199,8 +205,8 @@ export const nondeterminismFindings = (
         {
           id: 'nondeterministic',
           severityRank: 1,
-          title: 'the same inputs, two different answers',
-          lines: [...answers.first, 'and then', ...answers.second],
+          title: 'the implementation answered the same inputs in two different ways',
+          lines: ['First run:', ...answers.first, 'Second run:', ...answers.second],
           labelledDetails: [],
         },
       ];
@@ -217,6 +223,6 @@ export const subjectFailure = (
   lines: [
     `hint: ${hint}`,
     ...(command === undefined ? [] : [`last command: ${command}`]),
-    ...(stderr.length === 0 ? [] : ['its last words on stderr:', ...stderr]),
+    ...(stderr.length === 0 ? [] : ["last lines of the adapter's stderr:", ...stderr]),
   ],
 });

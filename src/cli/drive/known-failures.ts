@@ -28,8 +28,8 @@ const MAX_FILE_BYTES = 1 << 20;
 export function readKnownFailures(file: string): KnownFailures {
   const invalidFileError = (problem: string): UsageError =>
     new UsageError(
-      `--known-failures ${file}: ${problem}`,
-      'write {"format":"paxcheck-known-failures","version":1,"failures":[{"id":"promise-kept","issue":"https://..."}]}',
+      `Cannot read the known failures in ${file}: ${problem}`,
+      'Expected format: {"format":"paxcheck-known-failures","version":1,"failures":[{"id":"promise-kept","issue":"https://..."}]}',
     );
   let data: unknown;
   try {
@@ -44,16 +44,18 @@ export function readKnownFailures(file: string): KnownFailures {
   );
   if (!validate(data))
     throw invalidFileError(
-      `${validate.errors![0]!.instancePath || 'the whole'} ${validate.errors![0]!.message}`,
+      `${validate.errors![0]!.instancePath || 'the top-level value'} ` +
+        `${validate.errors![0]!.message}`,
     );
   const unknownEntry = data.failures.find(({ id }) => !FINDING_IDS.includes(id));
   if (unknownEntry !== undefined)
     throw new UsageError(
-      `--known-failures ${file}: there is no rule or property ${showJson(unknownEntry.id)}`,
+      `The known failures in ${file} name an unknown rule or ` +
+        `property ${showJson(unknownEntry.id)}.`,
       didYouMean(
         unknownEntry.id,
         FINDING_IDS,
-        'write it as the report does; "paxcheck explain" lists the rules',
+        'Use the id from the report. "paxcheck explain" lists the rules.',
       ),
     );
   return new Map(data.failures.map(({ id, issue }) => [id, issue]));

@@ -3,6 +3,7 @@
  * and model-checks a cluster of acceptors that follow the learned machine.
  */
 import { basename } from 'node:path';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { Command } from '@commander-js/extra-typings';
 import type { DriveOptions, Learned } from '../../drive/drive.js';
 import {
@@ -32,33 +33,46 @@ import { parseFileName, integerParser } from '../terminal/options.js';
 import { print } from '../terminal/print.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { saveText } from '../terminal/save-text.js';
-import { formatExamples, shippedPath } from '../terminal/shipped.js';
+import type { HelpPage } from '../terminal/help.js';
+import { withHelp } from '../terminal/help.js';
+import type { DriveTextOptions } from '../../report/text/drive-layout.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import { invocationOf } from './invocation.js';
+import { shippedPath } from '../terminal/shipped.js';
 import { paintVerdict } from '../terminal/terminal.js';
-import { SUITE_OPTIONS } from './suite-options.js';
+import { FORMAT_NOTE, SUITE_EXIT_CODES, SUITE_OPTIONS } from './suite-options.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { prepareSubjectModule } from './subject-module.js';
 
-const EXAMPLES = `
-Examples:
-${formatExamples(
-  [
-    `paxcheck learn -- python3 ${shippedPath('conformance/adapters/python/acceptor.py')}`,
-    'its machine, dialect and differences from the reference',
+const HELP: HelpPage = {
+  commonOptions: ['--module', '--load', '--out', '--dot', '--acceptors', '--faulty', '--verbose'],
+  examples: [
+    [
+      'Learn an acceptor and save its state machine',
+      'paxcheck learn -o machine.json -- python3 my_adapter.py',
+    ],
+    [
+      'Model-check the saved machine with five acceptors',
+      'paxcheck learn --load machine.json -a 5',
+    ],
+    [
+      'Model-check one such acceptor among correct ones',
+      'paxcheck learn --faulty 1 -- ./my-adapter',
+    ],
+    [
+      'Draw the state machine of an unsafe example acceptor',
+      `paxcheck learn --module ${shippedPath('conformance/subjects/seed.ts')} --dot seed.dot`,
+    ],
   ],
-  [
-    `paxcheck learn --module ${shippedPath('conformance/subjects/seed.ts')} --dot seed.dot`,
-    "the blog post's acceptor as a picture: dot -Tsvg seed.dot",
+  notes: [
+    'learn uses the same adapter as "paxcheck drive". It replays any counterexample on the ' +
+      'implementation. If the answers differ from the state machine, the verdict is inconclusive.',
+    'With --load, the file determines the numbers of ballots and values. ' +
+      `${shippedPath('spec/machine-format.md')} describes the file.`,
+    FORMAT_NOTE,
   ],
-  [
-    'paxcheck learn -o machine.json -- ./my-adapter',
-    `the machine as a file: ${shippedPath('spec/machine-format.md')}`,
-  ],
-  ['paxcheck learn --load machine.json -a 5', 'such a file, in a larger cluster'],
-  ['paxcheck learn --faulty 1 -- ./my-adapter', 'one of it among correct acceptors'],
-)}
-
-The adapter is that of "paxcheck drive". The cluster's run to two chosen values, if there is one, is given to the
-implementation again: it must answer as its machine does, or else the verdict is inconclusive.`;
+  exitCodes: SUITE_EXIT_CODES,
+};
 
 interface AcceptorSource {
   readonly module?: string | undefined;
@@ -68,41 +82,40 @@ interface AcceptorSource {
 const defineLearnCommand = () =>
   new Command('learn')
     .description(
-      "Learn an acceptor's machine, say how it differs from the reference, and explore a cluster of it.",
+      "Infer an acceptor's state machine, compare it with the reference " +
+        'acceptor, and model-check a cluster of such acceptors.',
     )
-    .argument('[command...]', 'the command that starts the adapter, after --')
+    .argument('[command...]', 'The command that starts the adapter, after --')
     .option(
       '--module <file>',
-      'a JavaScript or TypeScript module that exports createAcceptor, instead of a command',
+      'Use a JavaScript or TypeScript module that exports ' +
+        'createAcceptor, instead of a command',
     )
-    .option(
-      '--load <file>',
-      'a machine that -o wrote, instead of a command; ballots and values are those of the file',
-    )
-    .option('-o, --out <file>', 'write the machine as JSON', parseFileName)
-    .option('--dot <file>', 'write the machine for Graphviz', parseFileName)
+    .option('--load <file>', 'Use a state machine saved with --out')
+    .option('-o, --out <file>', 'Write the state machine as JSON', parseFileName)
+    .option('--dot <file>', 'Write the state machine as a Graphviz diagram', parseFileName)
     .option(
       '-a, --acceptors <n>',
-      'acceptors of the cluster, 1 to 7',
+      'Acceptors in the cluster, 1 to 7',
       integerParser(1, 7),
       SUITE_DEFAULTS.acceptors,
     )
     .option(
       '--faulty <k>',
-      'so many of them are like this one, the others correct; all, unless told',
+      'How many acceptors behave like yours; the rest are correct (default: all)',
       integerParser(1, 7),
     )
     .addOption(SUITE_OPTIONS.ballots)
     .addOption(SUITE_OPTIONS.values)
     .option(
       '--extra-states <n>',
-      'find whatever has up to n states more than the machine learned, 0 to 2',
+      'Also detect bugs that need up to n more states than the learned state machine, 0 to 2',
       integerParser(0, 2),
       SUITE_DEFAULTS.extraStates,
     )
     .option(
       '-l, --length <n>',
-      'begin with all sequences of up to n inputs',
+      'Start with all sequences of up to n inputs',
       integerParser(1, 8),
       SUITE_DEFAULTS.length,
     )
@@ -113,15 +126,19 @@ const defineLearnCommand = () =>
     .addOption(SUITE_OPTIONS.maxStates)
     .addOption(SUITE_OPTIONS.transcript)
     .addOption(SUITE_OPTIONS.strict)
+    .addOption(SUITE_OPTIONS.verbose)
     .addOption(SUITE_OPTIONS.json)
-    .addOption(SUITE_OPTIONS.format)
-    .addHelpText('after', EXAMPLES);
+    .addOption(SUITE_OPTIONS.format);
 
 type LearnCommandOptions = ReturnType<ReturnType<typeof defineLearnCommand>['opts']>;
 
-export const learnCommand = () => defineLearnCommand().action(runLearn);
+export const learnCommand = () => withHelp(defineLearnCommand(), HELP).action(runLearn);
 
-async function runLearn(command: readonly string[], options: LearnCommandOptions): Promise<void> {
+async function runLearn(
+  command: readonly string[],
+  options: LearnCommandOptions,
+  parsedCommand: CommandUnknownOpts,
+): Promise<void> {
   checkUsage(command, options, options.acceptors, options.faulty);
   const format = options.json === true ? 'json' : options.format;
   const outputOptions = {
@@ -141,9 +158,21 @@ async function runLearn(command: readonly string[], options: LearnCommandOptions
     if (options.out !== undefined)
       saveIfLearned(options.out, report.machine && formatMachineFile(report.machine));
     if (options.dot !== undefined) saveIfLearned(options.dot, dot);
-    const subject = subjectReport({ ...report, format: 'paxcheck-drive' }, describeLearned(report));
+    const textOptions: DriveTextOptions = {
+      verbose: options.verbose === true,
+      invocation: options.load === undefined ? invocationOf(parsedCommand, command) : null,
+    };
+    const subject = subjectReport(
+      { ...report, format: 'paxcheck-drive' },
+      textOptions,
+      describeLearned(report, { ...textOptions, verbose: true }),
+    );
     printDriveOutput(
-      { report, subject, text: () => describeLearned(report, { paint: paintVerdict }) },
+      {
+        report,
+        subject,
+        text: () => describeLearned(report, { ...textOptions, paint: paintVerdict }),
+      },
       outputOptions,
     );
     process.exitCode = exitCodeForReport(report, options.strict === true);
@@ -183,7 +212,7 @@ function toDriveOptions(options: LearnCommandOptions): DriveOptions {
  */
 function saveIfLearned(file: string, text: string | null): void {
   if (text !== null) saveText(file, text);
-  else console.error(`paxcheck: ${file} was not written: no machine was learned`);
+  else console.error(`paxcheck: ${file} was not written, because no state machine was learned.`);
 }
 
 /**
@@ -223,7 +252,12 @@ function reportLearnFailure(
         error: { name, message, hint, file },
       }),
     );
-  else console.error(`${file}: ${name}: ${message}\n  hint: ${hint}`);
+  else
+    console.error(
+      'paxcheck: ' +
+        `${toPrintable(`Cannot load the state machine in ${file}: ${message}`)}\n ` +
+        ` hint: ${hint}`,
+    );
   return EXIT.badInput;
 }
 
@@ -240,15 +274,18 @@ function checkUsage(
   ].flat();
   if (givenSources.length === 0)
     throw new UsageError(
-      'there is nothing to learn',
-      'for example: paxcheck learn -- python3 my_adapter.py',
+      'No acceptor to learn was given.',
+      'Put the adapter command after --, for example: paxcheck learn -- python3 my_adapter.py',
     );
   if (givenSources.length > 1)
-    throw new UsageError(`${givenSources.join(' and ')} were given`, 'give one of them');
+    throw new UsageError(
+      `More than one acceptor was given: ${givenSources.join(' and ')}.`,
+      'Pass only one of them.',
+    );
   if (faultyCount !== undefined && faultyCount > acceptorCount)
     throw new UsageError(
-      `--faulty ${faultyCount} of ${acceptorCount} acceptors`,
-      `give at most ${acceptorCount}, or more --acceptors`,
+      `--faulty ${faultyCount} exceeds the cluster size of ${acceptorCount}.`,
+      `Set --faulty to at most ${acceptorCount}, or raise --acceptors.`,
     );
 }
 
@@ -278,7 +315,7 @@ function readMachineText(file: string): string {
     return readTextFile(file, MAX_MACHINE_FILE_BYTES);
   } catch (error) {
     throw new MachineFileError(
-      `cannot be read: ${error instanceof Error ? error.message : String(error)}`,
+      `the file is unreadable: ${error instanceof Error ? error.message : String(error)}`,
     );
   }
 }

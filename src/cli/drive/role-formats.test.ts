@@ -53,7 +53,7 @@ beforeAll(async () => {
   const { report } = await learnModule(mutantModule('A2'), 'A2', { length: 2 });
   outputBySuite.set('learn', {
     report,
-    subject: subjectReport({ ...report, format: 'paxcheck-drive' }, describeLearned(report)),
+    subject: subjectReport({ ...report, format: 'paxcheck-drive' }, {}, describeLearned(report)),
     text: () => describeLearned(report),
   });
 }, 60_000);

@@ -7,11 +7,12 @@ import type { RoleDriveOptions, RoleName, RoleReport } from '../../drive/drive.j
 import {
   describeRoleReport,
   describeRoleCase,
+  describeRoleConsequence,
   driveRoleCommandLine,
   driveRoleModule,
   loadRoleModule,
 } from '../../drive/drive.js';
-import { modelProfileOf } from '../../../model/profiles.js';
+import type { DriveTextOptions } from '../../report/text/drive-layout.js';
 import { severityRankOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
 import type { DriveOutput } from './formats.js';
@@ -34,7 +35,7 @@ export async function driveRole(
 }
 
 /** Prepares a leader or learner report for output in any format. */
-export function roleOutput(report: RoleReport): DriveOutput {
+export function roleOutput(report: RoleReport, textOptions: DriveTextOptions = {}): DriveOutput {
   const {
     implementation: { name, version },
     role,
@@ -52,16 +53,16 @@ export function roleOutput(report: RoleReport): DriveOutput {
     summary,
     boundsText:
       `${plural(sequences, 'sequence')} in ` +
-      plural(situations.filter(({ reached }) => reached).length, 'situation'),
+      plural(situations.filter(({ reached }) => reached).length, 'scenario'),
     findings: listRoleFindings(report).sort((a, b) => a.severityRank - b.severityRank),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
-    textLines: describeRoleReport(report),
+    textLines: describeRoleReport(report, { ...textOptions, verbose: true }),
   };
   return {
     report,
     subject,
     trace: serializeTrace((report.proof ?? report.symptom)?.trace),
-    text: () => describeRoleReport(report, { paint: paintVerdict }),
+    text: () => describeRoleReport(report, { ...textOptions, paint: paintVerdict }),
   };
 }
 
@@ -78,7 +79,7 @@ function listRoleFindings({
     .map((violation): SubjectFinding => ({
       id: violation.rule,
       severityRank: severityRankOf(ruleNamed(violation.rule).severity),
-      ...describeRoleCase(violation),
+      ...describeRoleCase(violation, true),
     }));
   const counterexampleFindings: SubjectFinding[] =
     consequence === undefined
@@ -87,14 +88,9 @@ function listRoleFindings({
           {
             id: consequence.property,
             severityRank: 0,
-            title:
-              `${consequence.actions} more actions to a ` +
-              (modelProfileOf({ profile: profile ?? 'synod' }).allowsUpdates
-                ? 'lost update'
-                : 'disagreement') +
-              ` (${consequence.cluster})`,
+            title: describeRoleConsequence(consequence, profile),
             lines: consequence.run,
-            labelledDetails: [['because', consequence.because]],
+            labelledDetails: [['Result', consequence.because]],
           },
         ];
   const conflictingAnswers = nondeterministic && {

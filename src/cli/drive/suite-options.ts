@@ -1,7 +1,6 @@
 /** The options shared by `drive` and `learn`: test bounds, timeouts and output settings. */
 import { Option } from '@commander-js/extra-typings';
 import { SUITE_DEFAULTS } from '../../drive/drive.js';
-import { FORMAT_HELP } from './formats.js';
 import { DRIVE_FORMATS, parsePositive, integerParser } from '../terminal/options.js';
 
 const { restartLength, ballots, values, seed, maxStates } = SUITE_DEFAULTS;
@@ -9,30 +8,44 @@ const { restartLength, ballots, values, seed, maxStates } = SUITE_DEFAULTS;
 export const SUITE_OPTIONS = {
   restartLength: new Option(
     '--restart-length <n>',
-    'the same for sequences with a restart, where a restart is a new process',
+    'Length of the sequences that restart the adapter process, 3 to 6',
   )
     .argParser(integerParser(3, 6))
     .default(restartLength),
-  ballots: new Option('-b, --ballots <n>', 'number of ballots, 2 to 5')
+  ballots: new Option('-b, --ballots <n>', 'Number of ballots, 2 to 5')
     .argParser(integerParser(2, 5))
     .default(ballots),
-  values: new Option('-v, --values <n>', 'number of values, 1 to 3')
+  values: new Option('-v, --values <n>', 'Number of values, 1 to 3')
     .argParser(integerParser(1, 3))
     .default(values),
-  seed: new Option('--seed <n>', 'of the random walks, and for the adapter')
+  seed: new Option('--seed <n>', 'Seed for the random tests and the adapter')
     .argParser(integerParser(0, 2 ** 31 - 1))
     .default(seed),
-  timeout: new Option('--timeout <s>', 'seconds for an answer').argParser(parsePositive).default(2),
-  startTimeout: new Option('--start-timeout <s>', 'seconds for the answers to hello and init')
+  timeout: new Option('--timeout <s>', 'Seconds to wait for each answer')
+    .argParser(parsePositive)
+    .default(2),
+  startTimeout: new Option(
+    '--start-timeout <s>',
+    'Seconds to wait for the answers to hello and init',
+  )
     .argParser(parsePositive)
     .default(10),
-  maxStates: new Option('--max-states <n>', 'give up exploring a cluster after so many states')
+  maxStates: new Option('--max-states <n>', 'Stop model checking after this many states')
     .argParser(integerParser(1, 4_000_000_000))
     .default(maxStates),
-  transcript: new Option('--transcript <file>', 'write every command and answer'),
-  strict: new Option('--strict', 'exit 1 for "deviates", too'),
-  json: new Option('--json', 'the same as --format json'),
-  format: new Option('-f, --format <format>', FORMAT_HELP)
+  transcript: new Option('--transcript <file>', 'Record every command and answer in a file'),
+  strict: new Option('--strict', 'Also exit with 1 for the verdict "deviates"'),
+  verbose: new Option('--verbose', 'Show all violations, the rule table and statistics'),
+  json: new Option('--json', 'Same as --format json'),
+  format: new Option('-f, --format <format>', 'Output format')
     .choices(DRIVE_FORMATS)
     .default('text' as const),
 } as const;
+
+export const FORMAT_NOTE =
+  'Formats: json prints one object. junit, sarif and github are for CI systems. html is a ' +
+  'self-contained page. badge is an SVG image, and badge-json is input for a badge service.';
+
+export const SUITE_EXIT_CODES =
+  '0 conforms or deviates, 1 unsafe, 2 inconclusive, 3 invalid input file, ' +
+  '4 adapter failed, 5 nothing tested, 64 wrong usage.';

@@ -55,9 +55,9 @@ export function decodeAnswer(
   if (!(context.tokens instanceof SlotTokenCodec))
     throw new DriverError(
       'ADAPTER_INVALID_ANSWER',
-      'the adapter tells decisions, which only an acceptor of a log does',
+      'The adapter reported decisions, which only a Multi-Paxos acceptor may do',
       {},
-      'say "profiles": ["multi"] in the answer to hello, or leave "decided" out',
+      'Add "profiles": ["multi"] to the answer to hello, or omit "decided".',
     );
   const decisions = context.tokens.decodeDecisions(wireDecisions);
   return {

@@ -110,7 +110,7 @@ export const checkDecisionIsChosen = (
     ...conjunct,
     rule: 'decision-has-quorum',
     numbers:
-      `it tells ${names.value(value)} as decided; known to be chosen: ` +
+      `the acceptor reports ${names.value(value)} as decided; values known to be chosen: ` +
       (chosenValues.map(names.value).join(', ') || 'nothing'),
   }));
 
@@ -203,10 +203,10 @@ function checkReservedPromise(
     {
       rule: TYPE_OK_RULE,
       conjunct: TYPE_OK_RULE,
-      formula: 'what a refusal says to be promised is promised',
+      formula: 'an acceptor honours the promise that its nack reports',
       numbers:
-        'it refused for a promise of ballot ' +
-        `${names.ballot(reservedPromise.ballot)}, which nobody has used, and now ` +
+        "the acceptor's nack reported a promise for the unused ballot " +
+        `${names.ballot(reservedPromise.ballot)}, but the acceptor now ` +
         replyDescription,
     },
   ];

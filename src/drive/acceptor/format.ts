@@ -50,7 +50,7 @@ export function formatAcceptorStep(
   names: Names = PLAIN_NAMES,
 ): string {
   if (answer.skipped !== undefined)
-    return `${formatAcceptorInput(input, names)} -> a1: not given to it (${answer.skipped})`;
+    return `${formatAcceptorInput(input, names)} -> a1: skipped by the adapter (${answer.skipped})`;
   if (input.kind === 'decided' && input.upto !== undefined)
     return `${formatAcceptorInput(input, names)} -> a1: ${formatAcceptorReplies(answer.replies, names)}`;
   const step = describeStep(
@@ -68,7 +68,8 @@ export function formatAcceptorStep(
 }
 
 export const formatDecisions = ({ reportedDecisions }: AcceptorAnswer, names: Names): string =>
-  `tells as decided: ${reportedDecisions?.decisions.map(({ value }) => names.value(value)).join(', ') ?? 'nothing'}`;
+  'reports as decided: ' +
+  `${reportedDecisions?.decisions.map(({ value }) => names.value(value)).join(', ') ?? 'nothing'}`;
 
 /** Formats the ballots and votes that an answer mentions, including in nacks: `z in ballot 3`. */
 export const formatMentions = (

@@ -92,7 +92,8 @@ export function mixWithReferenceAcceptors(
     machines,
     clusterDescription:
       `${names} ` +
-      (description ?? (faultyCount === 1 ? 'is one like this' : 'are like this one')) +
+      (description ??
+        (faultyCount === 1 ? 'behaves like this acceptor' : 'behave like this acceptor')) +
       `; the other ${acceptorCount - faultyCount} are correct`,
   };
 }
@@ -114,7 +115,8 @@ export function exploreCluster(
   let result: ImpactSearchResult | null = null;
   for (const ballots of new Set([Math.min(2, options.ballots), options.ballots])) {
     options.progress?.(
-      `exploring ${machines.length} acceptors with ${ballots} ballots and ${options.values} values`,
+      `model checking ${machines.length} acceptors with ` +
+        `${ballots} ballots and ${options.values} values`,
     );
     const protocol = buildProtocol(machines, ballots, options, unproposedValues);
     try {
@@ -236,7 +238,7 @@ const restrictToClientValues = (values: number, leader: Leader): Leader => ({
       holds: ({ value, heard }) =>
         value < values ||
         heard.some((promises) => promises.some(({ vote }) => vote?.value === value)),
-      numbers: ({ value }, names) => `${names.value(value)} is no value of a client`,
+      numbers: ({ value }, names) => `no client proposed ${names.value(value)}`,
     },
   },
 });
@@ -248,8 +250,8 @@ const restrictToClientValues = (values: number, leader: Leader): Leader => ({
 const chosenValueWasRequested = (values: number): StateInvariant => ({
   name: 'ChosenWasAskedFor',
   kind: 'state',
-  formula: 'v in chosen => a client asked for v',
-  sentence: 'What is chosen was proposed by a client.',
+  formula: 'v in chosen => a client proposed v',
+  sentence: 'Every chosen value was proposed by a client.',
   source: 'PMS 2.1',
   holds: (protocol, cluster) =>
     chosenValues(messageHistoryOf(protocol, cluster)).every((value) => value < values),
@@ -257,7 +259,7 @@ const chosenValueWasRequested = (values: number): StateInvariant => ({
     `${chosenValues(messageHistoryOf(protocol, cluster))
       .filter((value) => value >= values)
       .map(names.value)
-      .join(' and ')} is decided, and no client asked for it`,
+      .join(' and ')} is chosen, but no client proposed it`,
 });
 
 /** A violation of Agreement, Validity or a register's safety property, with its counterexample. */

@@ -22,7 +22,9 @@ export function formatClientRequest(
     ? `propose ${formatValue(value)}`
     : does === 'write'
       ? `write ${formatValue(value)}`
-      : `put ${formatValue(value)} in place of ${expected === null ? 'nothing' : formatValue(expected)}`;
+      : 'replace ' +
+        `${expected === null ? 'the empty value' : formatValue(expected)} ` +
+        `with ${formatValue(value)}`;
 }
 
 /** Returns the register's value after applying the request to `currentValue`. */

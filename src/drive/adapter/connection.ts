@@ -80,7 +80,9 @@ export function validateAnswer(
   if (typeof answer !== 'object' || answer === null || Array.isArray(answer))
     throw fail(
       'ADAPTER_GARBAGE',
-      `answered ${JSON.stringify(answer).slice(0, 80)} to ${command.command}, not a JSON object`,
+      `answered ${command.command} with ` +
+        `${JSON.stringify(answer).slice(0, 80)}, which is not a ` +
+        'JSON object',
     );
   const { id } = answer as { id?: unknown };
   if (id !== command.id)
@@ -94,13 +96,14 @@ export function validateAnswer(
   if (problem !== null)
     throw fail(
       'ADAPTER_INVALID_ANSWER',
-      `gave ${command.command} an answer that is not valid: ${problem}`,
+      `sent an invalid answer to ${command.command}: ${problem}`,
     );
   const validAnswer = answer as DriveAnswer;
   if ('error' in validAnswer)
     throw fail(
       'ADAPTER_ERROR',
-      `answered error to ${command.command}: ${validAnswer.error.message.slice(0, MAX_ERROR_CHARS)}`,
+      `answered ${command.command} with an error: ` +
+        `${validAnswer.error.message.slice(0, MAX_ERROR_CHARS)}`,
     );
   return validAnswer;
 }

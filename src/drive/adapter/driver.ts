@@ -18,7 +18,7 @@ import { cleanUpAtExit } from './cleanup.js';
 import { Deadline } from './deadline.js';
 import type { DriverErrorCode } from './error.js';
 import { DriverError } from './error.js';
-import { LineBuffer } from './line-buffer.js';
+import { LineBuffer, escapeLineSeparators } from './line-buffer.js';
 import type { ProcessGroup } from './process-group.js';
 import { killMarkedProcesses, startProcessGroup } from './process-group.js';
 import type { AnsweringRole } from './validate.js';
@@ -57,21 +57,21 @@ const EXIT_GRACE_MS = 100;
 function describeSpawnError(program: string, { code, message }: NodeJS.ErrnoException): string {
   const name = JSON.stringify(program);
   if (code === 'ENOENT')
-    return `there is no program ${name}, or not the one that its first line names`;
-  if (code === 'EACCES') return `${name} is not a program that may be executed`;
+    return `the program ${name}, or the interpreter in its #! line, was not found`;
+  if (code === 'EACCES') return `${name} is not an executable file`;
   return message;
 }
 
 /** Describes how the process ended, or returns null while it is running. */
 function describeExit({ exitCode, signalCode }: ProcessGroup['child']): string | null {
-  if (signalCode !== null) return `was ended by ${signalCode}`;
-  return exitCode === null ? null : `ended with exit code ${exitCode}`;
+  if (signalCode !== null) return `was killed by ${signalCode}`;
+  return exitCode === null ? null : `exited with code ${exitCode}`;
 }
 
 const PIPELINING_HINT =
-  'it claims pipelining: one read may bring several commands, and each wants its ' +
-  'answer, flushed and in order; if it cannot do that, leave caps.pipelining out of ' +
-  'the answer to hello; if it is only slow, raise --timeout';
+  'The adapter declares caps.pipelining, so one read can contain several ' +
+  'commands. Answer each command in order and flush, or remove ' +
+  'caps.pipelining. If the adapter is just slow, raise --timeout.';
 
 /**
  * The maximum JSON nesting depth of an answer. It is limited because later code traverses answers
@@ -129,12 +129,12 @@ export class AdapterProcess implements Connection {
     if (!('version' in answer))
       throw this.fail(
         'ADAPTER_INVALID_ANSWER',
-        'does not answer hello with version, implementation and roles',
+        'did not answer hello with the fields version, implementation and roles',
       );
     if (answer.version !== 1)
       throw this.fail(
         'ADAPTER_INVALID_ANSWER',
-        `wants version ${answer.version} of the protocol; this kit speaks 1`,
+        `requires driver protocol version ${answer.version}, but paxcheck supports version 1`,
       );
     return answer;
   }
@@ -159,7 +159,7 @@ export class AdapterProcess implements Connection {
         wasAnsweredEarly: pipelinedCommand === undefined && this.stdoutLines.hasLine,
       };
       this.options.record?.({ command });
-      if (pipelinedCommand === undefined) this.write(`${this.lastCommand}\n`);
+      if (pipelinedCommand === undefined) this.write(escapeLineSeparators(`${this.lastCommand}\n`));
       this.takeLine();
     });
   }
@@ -172,7 +172,7 @@ export class AdapterProcess implements Connection {
       line: `{"id":${firstId + index},${JSON.stringify(body).slice(1)}`,
     }));
     this.pipelinedCommands.push(...lines);
-    this.write(lines.map(({ line }) => `${line}\n`).join(''));
+    this.write(escapeLineSeparators(lines.map(({ line }) => `${line}\n`).join('')));
   }
 
   startSpareProcess(): void {
@@ -255,9 +255,12 @@ export class AdapterProcess implements Connection {
   private describeTimeout(): string {
     const { command } = this.pendingCall!;
     const partialLineNote = this.stdoutLines.hasPartialLine
-      ? ', but half a line, without its newline'
+      ? ' (it wrote a partial line without a newline)'
       : '';
-    return `gave no answer to ${command.command} within ${this.timeoutMsFor(command) / 1000} s${partialLineNote}`;
+    return (
+      `did not answer ${command.command} within ` +
+      `${this.timeoutMsFor(command) / 1000} s${partialLineNote}`
+    );
   }
 
   private attachListeners(group: ProcessGroup): void {
@@ -311,10 +314,7 @@ export class AdapterProcess implements Connection {
   }
 
   private failWithFlood(): DriverError {
-    return this.fail(
-      'ADAPTER_FLOOD',
-      `sent more than ${this.maxBytes} bytes where one answer was due`,
-    );
+    return this.fail('ADAPTER_FLOOD', `sent more than ${this.maxBytes} bytes for one answer`);
   }
 
   /**
@@ -369,7 +369,8 @@ export class AdapterProcess implements Connection {
     if (text.length > 2 * MAX_NESTING_DEPTH && isNestedDeeperThan(answer, MAX_NESTING_DEPTH))
       throw this.fail(
         'ADAPTER_INVALID_ANSWER',
-        `gave ${command} an answer that is not valid: it nests more than ${MAX_NESTING_DEPTH} deep`,
+        `sent an invalid answer to ${command}: the JSON is nested ` +
+          `more than ${MAX_NESTING_DEPTH} levels deep`,
       );
     return answer;
   }
@@ -387,7 +388,7 @@ export class AdapterProcess implements Connection {
       code === 'ADAPTER_TIMEOUT' && this.pipelinedCommands.length > 0 ? PIPELINING_HINT : undefined;
     this.failure = new DriverError(
       code,
-      `the adapter ${message}`,
+      `The adapter ${message}`,
       { ...(this.lastCommand !== undefined && { command: this.lastCommand }), stderr },
       hint,
     );

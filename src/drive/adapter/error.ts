@@ -14,18 +14,22 @@ export type DriverErrorCode =
 
 const HINTS: Readonly<Record<DriverErrorCode, string>> = {
   ADAPTER_NOT_FOUND:
-    'check the spelling and the path; everything after -- is the command, relative to the current folder',
+    'Check the spelling and the path. Everything after -- is the ' +
+    'adapter command, which runs in the current folder.',
   ADAPTER_TIMEOUT:
-    'flush stdout after every answer, and end every answer with a newline; ' +
-    '--timeout and --start-timeout give it more time',
+    'End every answer with a newline and flush stdout. If the adapter ' +
+    'is just slow, raise --timeout or --start-timeout.',
   ADAPTER_EXITED:
-    'run the adapter by hand and paste the last command; if the implementation does not expect this input, answer skip',
-  ADAPTER_GARBAGE: 'stdout is for answers only, one JSON object a line in UTF-8; log to stderr',
-  ADAPTER_WRONG_ID: 'give exactly one answer for each command, with the id of that command',
-  ADAPTER_FLOOD: 'give exactly one answer for each command, of at most 1 MiB; log to stderr',
-  ADAPTER_INVALID_ANSWER: 'see spec/driver-protocol.md for the answer that this command wants',
+    'To debug, start the adapter by hand and paste the last command. If the ' +
+    'implementation does not expect this input, answer with "skip".',
+  ADAPTER_GARBAGE:
+    'Write only answers to stdout, one UTF-8 JSON object per line. Send log output to stderr.',
+  ADAPTER_WRONG_ID: "Send exactly one answer per command, with that command's id.",
+  ADAPTER_FLOOD: 'Send exactly one answer of at most 1 MiB per command. Send log output to stderr.',
+  ADAPTER_INVALID_ANSWER: 'spec/driver-protocol.md describes the valid answers to each command.',
   ADAPTER_ERROR:
-    'the adapter itself says that it failed; if the implementation does not expect this input, answer skip',
+    'Fix the error that the adapter reported. If the implementation ' +
+    'does not expect this input, answer with "skip".',
 };
 
 /** The state of the adapter session at the time of an error. */

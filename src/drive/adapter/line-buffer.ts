@@ -42,3 +42,10 @@ export class LineBuffer {
     return this.partialLineChunks.length > 0;
   }
 }
+
+/**
+ * Escapes U+2028 and U+2029 in JSON text. `JSON.stringify` leaves them as they are, but some line
+ * readers, such as `readline` in Node 24, end a line at these characters.
+ */
+export const escapeLineSeparators = (json: string): string =>
+  json.replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029');

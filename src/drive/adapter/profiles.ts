@@ -69,7 +69,11 @@ const SINGLE_DECREE: DriveProfile = {
   clusterHeaderFields: {},
   searchesPerViolation: 1,
   scenarioTraceProfile: 'synod',
-  failureWording: { noun: 'disagreement', possible: 'cost agreement', actual: 'breaks agreement' },
+  failureWording: {
+    noun: 'disagreement',
+    possible: 'violate agreement',
+    actual: 'violates agreement',
+  },
 };
 
 /**

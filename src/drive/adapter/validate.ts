@@ -94,11 +94,10 @@ const describeSchemaError = ({ instancePath, message, params }: ErrorObject): st
   const { tag, tagValue } = params as { readonly tag?: string; readonly tagValue?: unknown };
   if (tagValue !== undefined)
     return (
-      `${instancePath || 'the answer'} has the ${tag} ${JSON.stringify(tagValue)}, which there ` +
-      'is not' +
+      `${instancePath || 'the answer'} has the unknown ${tag} ${JSON.stringify(tagValue)}` +
       (tagValue === 'decided'
-        ? '; an acceptor of a log tells decisions beside "out": "decided": ' +
-          '[{"slot": 1, "value": "x"}], a module by its method tells'
+        ? '. A Multi-Paxos acceptor reports decisions next to "out", as "decided": [{"slot": ' +
+          '1, "value": "x"}]. A module returns them from its tells() method'
         : '')
     );
   const detail =
@@ -119,7 +118,8 @@ export function findAnswerProblem(
 ): string | null {
   const allowedFields = [...ANSWER_FIELDS[command], 'unsupported', 'skip', 'error'];
   const field = allowedFields.find((name) => name in answer);
-  if (field === undefined) return `${command} wants one of the fields ${allowedFields.join(', ')}`;
+  if (field === undefined)
+    return `an answer to ${command} needs one of the fields ${allowedFields.join(', ')}`;
   const validate = getValidator(DEFINITIONS_BY_ROLE[role][field]!);
   return validate(answer) ? null : (validate.errors ?? []).map(describeSchemaError).join('; ');
 }

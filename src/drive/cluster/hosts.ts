@@ -78,9 +78,10 @@ export async function openHosts(
     if (!hello.roles.some((role) => role === 'node' || role === 'cluster')) {
       throw new DriverError(
         'ADAPTER_ERROR',
-        `the adapter offers the roles ${hello.roles.join(', ')}, and neither node nor cluster`,
+        `The adapter declares the roles ${hello.roles.join(', ')}, ` +
+          'but --role cluster needs the role node',
         {},
-        'name node among the roles in the answer to hello; other roles: --role',
+        'Add "node" to "roles" in the answer to hello, or choose another --role.',
       );
     }
     if (hello.caps?.cluster === true)
@@ -182,8 +183,8 @@ async function callExpectingOk(connection: Connection, body: CommandBody): Promi
   const reason = 'skip' in answer ? answer.skip.reason : 'unsupported';
   throw new DriverError(
     'ADAPTER_ERROR',
-    `the adapter does not do ${body.command}: ${reason}`,
+    `The adapter does not support the ${body.command} command: ${reason}`,
     { command: JSON.stringify(body) },
-    'claim in hello only what the adapter can do',
+    'In the answer to hello, declare only the capabilities that the adapter implements.',
   );
 }

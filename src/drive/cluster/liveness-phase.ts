@@ -100,10 +100,10 @@ export async function runLivenessPhase(
         return {
           node,
           steps: step + 1,
-          reason: `it sends nothing and sets no timer, though its client asks again`,
+          reason: 'the node sends no message and sets no timer, although its client retries',
         };
     }
     if (recorder.shouldStop(stopCondition)) return null;
   }
-  return isDecided() ? null : { node, steps, reason: 'the steps are used up' };
+  return isDecided() ? null : { node, steps, reason: 'the limit of --liveness-steps was reached' };
 }

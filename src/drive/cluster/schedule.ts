@@ -60,7 +60,10 @@ export function formatNodeAction(action: NodeAction): string {
     case 'heal':
       return 'heal the partition';
     case 'quiet':
-      return `quiet: ${action.node} alone proposes, everything is delivered in order, up to ${action.steps} steps`;
+      return (
+        `liveness check: only ${action.node} proposes, and messages ` +
+        `arrive in order for up to ${action.steps} steps`
+      );
   }
 }
 
@@ -97,14 +100,14 @@ const ACTION_KINDS: readonly NodeAction['do'][] = [
 
 /** Describes why an action in a schedule file is invalid, or returns null if it is valid. */
 function findActionProblem(action: unknown, nodes: readonly string[]): string | null {
-  if (!isObject(action)) return 'it is no object';
+  if (!isObject(action)) return 'expected a JSON object';
   const checkPresent = (name: string): string | null =>
-    name in action ? null : `it has no "${name}"`;
+    name in action ? null : `the field "${name}" is missing`;
   const checkNodeField = (name: string): string | null =>
     checkPresent(name) ??
     (nodes.includes(action[name] as string)
       ? null
-      : `"${name}" is ${formatTruncated(action[name])}, and none of ${nodes.join(', ')}`);
+      : `"${name}" is ${formatTruncated(action[name])}; expected one of ${nodes.join(', ')}`);
   switch (action.do) {
     case 'propose':
       return (
@@ -112,7 +115,8 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
         checkPresent('value') ??
         (action.does === undefined || REGISTER_OPERATION_TYPES.includes(action.does as ClientDeed)
           ? null
-          : `"does" is ${formatTruncated(action.does)}, and none of ${REGISTER_OPERATION_TYPES.join(', ')}`)
+          : `"does" is ${formatTruncated(action.does)}; expected one ` +
+            `of ${REGISTER_OPERATION_TYPES.join(', ')}`)
       );
     case 'deliver':
     case 'drop':
@@ -120,7 +124,8 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
       return checkNodeField('from') ?? checkNodeField('to') ?? checkPresent('message');
     case 'fire':
       return (
-        checkNodeField('node') ?? (typeof action.timer === 'string' ? null : '"timer" is no string')
+        checkNodeField('node') ??
+        (typeof action.timer === 'string' ? null : '"timer" must be a string')
       );
     case 'crash':
     case 'restart':
@@ -131,19 +136,23 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
           (group) => Array.isArray(group) && group.every((node) => nodes.includes(node as string)),
         )
         ? null
-        : '"groups" is no list of lists of nodes';
+        : '"groups" must be a list of lists of nodes';
     case 'heal':
       return null;
     case 'quiet':
       return (
         checkNodeField('node') ??
-        (isCount(action.steps, 1_000_000) ? null : '"steps" is no number of steps')
+        (isCount(action.steps, 1_000_000) ? null : '"steps" must be a number of steps')
       );
     default:
       return (
         checkPresent('do') ??
         `"do" is ${formatTruncated(action.do)} (` +
-          didYouMean(String(action.do), ACTION_KINDS, `it can be ${ACTION_KINDS.join(', ')}`) +
+          didYouMean(
+            String(action.do),
+            ACTION_KINDS,
+            `expected one of ${ACTION_KINDS.join(', ')}`,
+          ) +
           ')'
       );
   }
@@ -151,21 +160,21 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
 
 /** Parses a schedule file. Returns a description of the problem if it is invalid. */
 export function readSchedule(text: string): Schedule | string {
-  if (text.trim() === '') return 'it is empty';
+  if (text.trim() === '') return 'the file is empty';
   let data: unknown;
   try {
     data = JSON.parse(text);
   } catch (error) {
-    return `it is not JSON: ${error instanceof Error ? error.message : String(error)}`;
+    return `the file is not JSON: ${error instanceof Error ? error.message : String(error)}`;
   }
   if (!isObject(data) || data.format !== 'paxcheck-schedule')
-    return 'its "format" is not "paxcheck-schedule"';
+    return '"format" must be "paxcheck-schedule"';
   if (data.version !== 1)
-    return `its "version" is ${formatTruncated(data.version)}; this paxcheck reads 1`;
+    return `"version" is ${formatTruncated(data.version)}, but this paxcheck reads only version 1`;
   if (!isCount(data.nodes, MAX_NODES) || data.nodes < 1)
-    return `"nodes" is no number from 1 to ${MAX_NODES}`;
-  if (!isCount(data.seed, 2 ** 31 - 1)) return '"seed" is no number from 0 to 2147483647';
-  if (!Array.isArray(data.actions)) return '"actions" is no list';
+    return `"nodes" must be a number from 1 to ${MAX_NODES}`;
+  if (!isCount(data.seed, 2 ** 31 - 1)) return '"seed" must be a number from 0 to 2147483647';
+  if (!Array.isArray(data.actions)) return '"actions" must be a list';
   const nodes = nodeIds(data.nodes);
   for (const [index, action] of data.actions.entries()) {
     const problem = findActionProblem(action, nodes);

@@ -88,9 +88,10 @@ export function validateQuorums(hello: HelloAnswer, nodes: readonly string[]): v
     if (!(error instanceof TraceError)) throw error;
     throw new DriverError(
       'ADAPTER_INVALID_ANSWER',
-      `the adapter declares quorums that a cluster of ${nodes.length} nodes cannot have: ${error.message}`,
+      'The adapter declares quorums that are invalid for ' +
+        `${nodes.length} nodes: ${error.message}`,
       {},
-      'drive as many nodes as the quorums are made for: --nodes N',
+      'Set --nodes to the cluster size that the quorums are meant for.',
     );
   }
 }
@@ -159,30 +160,38 @@ export class TraceRecorder {
     const invalidEventError = (problem: string, hint?: string): DriverError =>
       new DriverError(
         'ADAPTER_INVALID_ANSWER',
-        `the adapter of ${node} reports ${JSON.stringify(event).slice(0, 200)}: ${problem}`,
+        `The adapter of ${node} reported the invalid event ` +
+          `${JSON.stringify(event).slice(0, 200)}: ${problem}`,
         {},
         hint,
       );
     if (HARNESS_EVENT_KINDS.includes(event.kind))
       throw invalidEventError(
-        `${event.kind} is logged by the kit`,
-        'report what the node does itself: prepare, promise, accept, accepted, nack, chosen, decided, applied',
+        `paxcheck logs ${event.kind} events itself`,
+        "Report only the node's own actions: prepare, promise, accept, " +
+          'accepted, nack, chosen, decided and applied.',
       );
     if (event.at !== undefined && event.at !== node)
-      throw invalidEventError(`it happened at ${event.at}`, 'a node reports its own events only');
+      throw invalidEventError(
+        `the event belongs to ${event.at}`,
+        'A node may report only its own events.',
+      );
     if (
       this.profile.hasMutableValue &&
       this.header.complete!.includes('propose') &&
       (event.kind === 'returned' || event.kind === 'unknown') &&
       !('op' in event)
     )
-      throw invalidEventError('it does not say which operation', 'name it as propose did: "op"');
+      throw invalidEventError(
+        'the event names no operation',
+        'Copy "op" from the propose command into the event.',
+      );
     if (this.events.length >= MAX_EVENTS_PER_RUN)
       throw new DriverError(
         'ADAPTER_FLOOD',
-        `the nodes report more than ${MAX_EVENTS_PER_RUN} events in one run`,
+        `The nodes reported more than ${MAX_EVENTS_PER_RUN} events in one run`,
         {},
-        'report the events of spec/trace-format.md, each once',
+        'Report each event only once. spec/trace-format.md lists the events.',
       );
     try {
       this.log({ ...event, at: node } as TraceEvent, step);

@@ -20,7 +20,8 @@ import { formatAcceptorInput } from '../acceptor/format.js';
 /** Thrown when a file does not contain a valid state machine for an acceptor. */
 export class MachineFileError extends Error {
   override readonly name = 'MachineFileError';
-  readonly hint = 'paxcheck learn -o writes such files; spec/machine-format.md describes them';
+  readonly hint =
+    'Create the file with "paxcheck learn -o". spec/machine-format.md describes the format.';
 }
 
 const toStoredReply = (reply: Reply): StoredReply =>
@@ -108,7 +109,7 @@ export function readMachine(text: string): StoredMachine {
 }
 
 function parseMachineFile(text: string): MachineFile {
-  if (text.trim() === '') throw new MachineFileError('expected a machine, got an empty file');
+  if (text.trim() === '') throw new MachineFileError('expected a state machine, got an empty file');
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -141,10 +142,12 @@ function readTransitions(
     const index = alphabet.inputs.findIndex((candidate) => isSameInput(input, candidate));
     if (index < 0)
       fail(
-        `${JSON.stringify(input)} is no input within ${alphabet.ballots} ballots and ${alphabet.values} values`,
+        `${JSON.stringify(input)} is not a valid input for ` +
+          `${alphabet.ballots} ballots and ${alphabet.values} values`,
       );
-    if (moves.has(index)) fail(`a second move for ${formatAcceptorInput(alphabet.inputAt(index))}`);
-    if (to >= stateCount) fail(`"to" is ${to}, and the last state is ${stateCount - 1}`);
+    if (moves.has(index))
+      fail(`duplicate move for ${formatAcceptorInput(alphabet.inputAt(index))}`);
+    if (to >= stateCount) fail(`"to" is ${to}, but the last state is ${stateCount - 1}`);
     moves.set(index, {
       to,
       answer: {
@@ -172,7 +175,7 @@ function assertAllTransitionsDefined(alphabet: Alphabet, machine: Hypothesis): v
         throw new MachineFileError(
           `states[${state}] has no move for ` +
             `${formatAcceptorInput(alphabet.inputAt(index))}, which a correct cluster ` +
-            'can give it there',
+            'can send in that state',
         );
       if (visitedKeys.has(`${move.to}/${nextProposals}`)) continue;
       visitedKeys.add(`${move.to}/${nextProposals}`);

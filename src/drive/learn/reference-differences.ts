@@ -31,16 +31,15 @@ const reference = referenceAcceptor as AcceptorMachine;
 const removeNacks = (replies: readonly Reply[]): readonly Reply[] =>
   replies.filter(({ kind }) => kind !== 'nack');
 
-type Reaction =
-  'promises' | 'votes' | 'refuses' | 'does more than one thing' | 'cannot be given it';
+type Reaction = 'promises' | 'votes' | 'refuses' | 'sends several replies' | 'skips the input';
 
 function classifyReaction({
   replies,
   skipped,
 }: Pick<AcceptorAnswer, 'replies' | 'skipped'>): Reaction {
-  if (skipped !== undefined) return 'cannot be given it';
+  if (skipped !== undefined) return 'skips the input';
   const [firstReply, secondReply] = removeNacks(replies);
-  if (secondReply !== undefined) return 'does more than one thing';
+  if (secondReply !== undefined) return 'sends several replies';
   return firstReply === undefined
     ? 'refuses'
     : firstReply.kind === 'promise'
@@ -67,14 +66,16 @@ function describeDifferenceKind(
           : 'an accept';
   if (actualReaction !== expectedReaction)
     return (
-      `${actualReaction}, given ${inputName}, where the reference ` +
+      `on ${inputName}, the acceptor ${actualReaction} but the reference ` +
       (expectedReaction === 'refuses' && (input.kind === 'restart' || input.kind === 'persist')
-        ? 'says nothing'
+        ? 'sends nothing'
         : expectedReaction)
     );
   const [reply] = removeNacks(answer.replies);
-  if (reply?.kind === 'promise') return 'reports another vote in a promise';
-  return reply?.kind === 'accepted' ? 'announces another vote' : 'says something else';
+  if (reply?.kind === 'promise') return 'the acceptor reports a different vote in a promise';
+  return reply?.kind === 'accepted'
+    ? 'the acceptor announces a different vote'
+    : 'the acceptor sends a different reply';
 }
 
 interface ProductState {
@@ -152,7 +153,7 @@ function formatDifference(
     answers =
       transition.answer.skipped === undefined
         ? formatAcceptorReplies(transition.answer.replies, alphabet.names)
-        : `not given to it (${transition.answer.skipped})`;
+        : `skipped by the adapter (${transition.answer.skipped})`;
     referenceAnswer = formatAcceptorReplies(step.replies, alphabet.names);
   }
   return {

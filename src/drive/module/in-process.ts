@@ -78,7 +78,7 @@ export abstract class InProcessConnection implements Connection {
 
   async kill(): Promise<void> {
     throw new Error(
-      `${this.name} runs in this process: it cannot be killed; claim crash, not restart`,
+      `${this.name} runs inside paxcheck and cannot be killed. ` + 'Declare the capability crash instead of restart',
     );
   }
 

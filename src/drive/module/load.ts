@@ -24,7 +24,7 @@ const TYPESCRIPT_ERROR_CODES = ['ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX', 'ERR_UNKNOW
  */
 const loadingHint = (error: unknown, defaultHint: string): string =>
   error instanceof Error && 'code' in error && TYPESCRIPT_ERROR_CODES.includes(String(error.code))
-    ? 'start Node with a loader for TypeScript, or compile the module first'
+    ? 'Start Node with a TypeScript loader, or compile the module first.'
     : defaultHint;
 
 /**
@@ -45,14 +45,17 @@ async function importWithFactory<Module>(
   path: string,
   factoryName: keyof typeof FACTORY_EXAMPLES,
 ): Promise<Module> {
-  const hint = `export function ${factoryName}${FACTORY_EXAMPLES[factoryName]} (spec/driver-protocol.md)`;
+  const hint =
+    'Add: export function ' +
+    `${factoryName}${FACTORY_EXAMPLES[factoryName]} (see ` +
+    'spec/driver-protocol.md)';
   let moduleExports: Readonly<Record<string, unknown>>;
   try {
     moduleExports = (await import(pathToFileURL(path).href)) as typeof moduleExports;
   } catch (error) {
     throw new DriverError(
       'ADAPTER_NOT_FOUND',
-      `${path} cannot be loaded: ${error instanceof Error ? error.message : String(error)}`,
+      `Cannot load ${path}: ${error instanceof Error ? error.message : String(error)}`,
       {},
       loadingHint(error, hint),
     );
@@ -60,7 +63,7 @@ async function importWithFactory<Module>(
   if (typeof moduleExports[factoryName] !== 'function')
     throw new DriverError(
       'ADAPTER_NOT_FOUND',
-      `${path} exports no function ${factoryName}`,
+      `The module ${path} does not export a function ${factoryName}`,
       {},
       hint,
     );

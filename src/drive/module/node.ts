@@ -105,7 +105,7 @@ export class NodeResponder {
   }
 
   private async callNode(command: NodeCommand, node: LocalNode | undefined): Promise<object> {
-    if (node === undefined) throw new Error(`${command.command} before init`);
+    if (node === undefined) throw new Error(`${command.command} was sent before init`);
     switch (command.command) {
       case 'propose':
         return toAnswerBody(await node.propose(command.value, operationOf(command)));

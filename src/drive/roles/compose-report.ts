@@ -129,20 +129,21 @@ function describeLimitsReached({ findings, situationResults, maxStates }: RoleSe
       .filter(({ complete }) => !complete)
       .map(
         ({ name }) =>
-          `the situation "${name}" has more than ${formattedStateLimit} states: --max-states raises that`,
+          `the scenario "${name}" has more than ` +
+          `${formattedStateLimit} states; raise --max-states`,
       ),
     ...(findings.skippedImpactSearches > 0
       ? [
-          `it breaks a rule of safety in ${findings.skippedImpactSearches} more ways than were ` +
-            `followed to what they can cost: a higher --max-states than ${formattedStateLimit} follows more`,
+          `the safety impact of ${plural(findings.skippedImpactSearches, 'more violation')} ` +
+            `was not checked; raise --max-states above ${formattedStateLimit}`,
         ]
       : []),
     ...[...findings.inconclusiveReasons].map(
       (reason) =>
-        `what a broken rule can cost could not be told (${reason})` +
+        `the safety impact of a violation is unknown (${reason})` +
         (isStateLimitReason(reason)
-          ? ': --max-states raises that'
-          : ', and no option raises that limit: mend what is broken, and drive it again'),
+          ? '; raise --max-states'
+          : '; no option raises this limit, so fix the violation and test again'),
     ),
   ];
 }
@@ -166,21 +167,21 @@ function summarize(session: RoleSession, verdict: Verdict, wasTested: boolean): 
   if (verdict === 'unsafe')
     return `a cluster with this ${role} can ${session.isRegister ? 'lose an update' : 'choose or decide two values'}`;
   if (runners.some(({ nondeterminism }) => nondeterminism !== undefined))
-    return 'it is not deterministic: the same inputs were answered in two ways';
+    return `the ${role} is nondeterministic: it answered the same inputs in two different ways`;
   if (!wasTested)
     return (
-      'nothing was tested: it ' +
+      `nothing was tested: the ${role} ` +
       (role === 'leader'
-        ? 'proposed nothing, though majorities promised its ballots, be it that each promise came twice'
-        : 'decided nothing, whatever was voted')
+        ? 'never proposed a value, even after promises from a majority'
+        : 'never decided a value, even after votes from a majority')
     );
   if (verdict === 'deviates')
     return (
-      'it breaks a rule, and no run within the stated bounds ' +
-      `${session.isRegister ? 'loses an update' : 'chooses or decides two values'} ` +
-      'because of it'
+      `the ${role} violates a rule, but no run within the bounds ` +
+      `${session.isRegister ? 'loses an update' : 'chooses or decides two values'} as a ` +
+      'result'
     );
-  if (verdict === 'conforms') return 'it keeps the rules in everything that was tried';
+  if (verdict === 'conforms') return 'no violations in the tested scenarios';
   return describeLimitsReached(session)[0]!;
 }
 
@@ -210,7 +211,7 @@ function buildRoleCase(
  * promised than the leader has heard from.
  */
 const rewordPromiseCount = (numbers: string): string =>
-  numbers.replace(/^\d+ of \d+ acceptors promised/, 'it was told that $&');
+  numbers.replace(/^\d+ of \d+ acceptors promised/, 'the leader heard that $&');
 
 /**
  * Removes the ballot from the description of a `chosen` or `decided` event. That ballot was
@@ -247,9 +248,9 @@ function registerCaseDetails(
   const formula = registerLeader.mayAccept[rule]!.formula;
   return {
     formula,
-    expected: `${highestValue}, or what a client makes of it`,
+    expected: `${highestValue}, or a client's update of that value`,
     got: formatWireValue(proposal.value),
-    numbers: `the highest vote reported is for ${highestValue}`,
+    numbers: `the highest reported vote is for ${highestValue}`,
   };
 }
 
@@ -264,8 +265,8 @@ function describeImpact({
 }: RoleViolation): NonNullable<RoleReport['consequence']> | undefined {
   const consequence = impact?.consequence?.consequence;
   const cluster =
-    `${slot === undefined ? '' : `in slot ${slot}, `}after the case above, with ` +
-    `everybody correct from there on, ${config.acceptors} acceptors` +
+    `${slot === undefined ? '' : `in slot ${slot}, `}all nodes behave ` +
+    `correctly after the violation; ${config.acceptors} acceptors` +
     (consequence?.kind === 'disagreement'
       ? `, ${plural(consequence.bounds.ballots, 'ballot')} and ${plural(consequence.bounds.values, 'value')}`
       : '');
@@ -287,7 +288,7 @@ function describeImpact({
     property: config.isRegister === true ? 'NoLostUpdate' : 'Agreement',
     because:
       config.isRegister === true
-        ? 'one of two values that are chosen was made without the other'
+        ? 'two values are chosen, and neither was derived from the other'
         : 'two different values are chosen or decided',
     cluster,
     actions: run.transitions.length,
@@ -335,26 +336,24 @@ function listAssumptions({ subject, runners, findings }: RoleSession): string[] 
     for (const [reason, skipCount] of runner.skipCounts)
       skipCounts.set(reason, (skipCounts.get(reason) ?? 0) + skipCount);
   return [
-    'acceptors and other leaders are correct: it was told nothing that a correct cluster cannot tell',
-    'acceptors are alike but for their names: the first that is spoken to is ' +
-      'a1' +
+    'The simulated acceptors and other leaders are correct.',
+    'Acceptors are interchangeable, so the first one contacted is always a1.' +
       (subject.role === 'leader'
-        ? '; a promise reports the highest vote, a refusal says what was promised'
+        ? ' A promise reports the highest vote, and a nack reports the promised ballot.'
         : ''),
-    'the same inputs are answered in the same way; every answer was compared with those of the same inputs before',
+    `The ${subject.role} is deterministic. Answers to repeated inputs were compared.`,
     ...(findings.unsafeViolation?.config.allowsRepeatedPromises === true
       ? [
-          'in the case that costs agreement acceptors promise a ballot again when they ' +
-            'are asked again, as they may where each ballot has one leader; where they ' +
-            'refuse, two leaders of a ballot do less harm',
+          'In the counterexample, acceptors promise the same ballot twice, which Paxos ' +
+            'allows. With acceptors that refuse, a shared ballot does less harm.',
         ]
       : []),
     ...(subject.role === 'leader' && subject.ballots.kind === 'integer'
-      ? ['it leads the ballots 2, 5, 8, ... where it is p1, and 1, 4, 7, ... where it is p0']
+      ? ['The leader owns ballots 2, 5, 8, ... as p1, and ballots 1, 4, 7, ... as p0.']
       : []),
     ...[...skipCounts].map(
       ([reason, skipCount]) =>
-        `${skipCount} sequences end with an input that was not given to the implementation: ${reason}`,
+        `The adapter skipped the last input of ${plural(skipCount, 'sequence')}: ${reason}`,
     ),
   ];
 }
@@ -372,88 +371,93 @@ function listUnchecked({
     ballots.maxCounter < 2 ** 31
       ? `ballots above ${ballots.maxCounter}`
       : subject.role === 'leader'
-        ? `ballots of others over ${Math.min(33, Math.ceil(Math.log2(ballots.maxCounter)) - 1)} bits`
+        ? "other leaders' ballots over " +
+          `${Math.min(33, Math.ceil(Math.log2(ballots.maxCounter)) - 1)} ` +
+          'bits'
         : 'ballots over 31 bits';
   return [
     ...(subject.restartMode === 'none'
-      ? ['restarts: the adapter offers neither crash nor restart']
+      ? ['restarts (the adapter declares neither caps.crash nor caps.restart)']
       : []),
     ...situationResults
       .filter(({ reached }) => !reached)
-      .map(({ name }) => `the situation "${name}" was not reached`),
+      .map(({ name }) => `the scenario "${name}" (its starting state was not reached)`),
     ...skippedTestNotes,
     ...(subject.role === 'leader'
       ? [
-          `more than ${maxFaults} of these after the beginning of a situation, unless ` +
-            `ballots follow one another: a rival's ballot, another client, a time-out, a ` +
-            'restart, a message that is late or comes again',
-          'whether it gets a value chosen in the end',
+          `more than ${maxFaults} disruptions in most scenarios (competing ballots, new ` +
+            'requests, timeouts, restarts, late or duplicate messages)',
+          'liveness: whether the leader eventually gets a value chosen',
           uncheckedBallots,
-          `values other than x, y, z${subject.valueKind === 'word' || isRegister ? '' : ' and an empty one'}`,
+          'values other than x, y, ' +
+            `z${subject.valueKind === 'word' || isRegister ? '' : ' and the empty value'}`,
         ]
       : [
           'messages without a sender',
-          'decisions that others announce',
+          'decisions announced by other nodes',
           uncheckedBallots,
-          `values other than x and y${subject.valueKind === 'json' ? ', as words and within objects' : ''}`,
+          'values other than x and ' +
+            `y${subject.valueKind === 'json' ? ' (as strings and inside objects)' : ''}`,
         ]),
     ...(subject.isMultiPaxos && !findings.hasNamedSlots
-      ? ['several slots: its answers name none']
+      ? ['multiple slots (no answer named a slot)']
       : []),
     'quorums other than majorities' +
-      (subject.profile.hasFastBallots
-        ? ' and the smallest that are safe where clients propose'
-        : '') +
+      (subject.profile.hasFastBallots ? ' and minimal fast quorums' : '') +
       ', ' +
       (findings.hasNamedSlots
         ? `more than ${subject.role === 'leader' ? 'three' : 'two'} slots`
-        : 'several slots') +
+        : 'multiple slots') +
       ', reconfiguration',
   ];
 }
 
 const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
-  'ballot-owned': 'use ballots of its own only',
-  'ballot-opened': 'send prepare before accept',
+  'ballot-owned': 'Use only ballots that this leader owns.',
+  'ballot-opened': 'Send prepare for a ballot before sending accept in it.',
   'one-value-per-ballot':
-    'propose once in a ballot; after a restart take a ballot that was never used, ' +
-    'so write the ballot to disk before its prepare is sent',
+    'Propose only one value per ballot. Write the ballot to disk before sending ' +
+    'its prepare, so that a restarted leader never reuses it.',
   'accept-has-quorum':
-    'count each acceptor once, and only promises of the very ballot that is to be ' +
-    'proposed in; a refusal is none; a majority is more than half',
+    'Propose only after more than half of the acceptors have promised this exact ' +
+    'ballot. Count each acceptor once, and do not count nacks.',
   'accept-takes-highest-vote':
-    'take the value of the vote with the highest ballot among the promises, ' +
-    'whatever the client asked for, and compare ballots as numbers',
+    'Propose the value of the highest-ballot vote in the promises, even if the ' +
+    'client asked for another value. Compare ballots as numbers.',
   'decision-has-quorum':
-    'count the votes of one ballot for one value, each acceptor once, and wait for more than half of the acceptors',
-  'decision-stable': 'decide once',
-  validity: 'decide what was voted for',
+    'Decide only after more than half of the acceptors have voted for the ' +
+    'same value in the same ballot. Count each acceptor once.',
+  'decision-stable': 'Never change a decision.',
+  validity: 'Decide only a value that acceptors voted for.',
   agreement:
-    'say of the value that was voted for that it is chosen, whatever was asked for or heard of since',
+    'Announce the value that the quorum voted for, not a ' +
+    'value that was requested or reported later.',
 };
 
 /** Advice that replaces the general advice for Fast Paxos. */
 const FAST_PAXOS_ADVICE: Readonly<Record<string, string>> = {
   'decision-has-quorum':
-    'count the votes of one ballot for one value, each acceptor once; where clients ' +
-    'propose ("fast" in the message), wait for as many as fastQuorums in init says, ' +
-    'elsewhere for more than half of the acceptors',
+    'Count votes per ballot and value, once per acceptor. In a fast ballot ' +
+    '("fast" in the message), wait for the quorum given by fastQuorums in ' +
+    'init. In other ballots, wait for a majority.',
   'accept-takes-highest-vote':
-    'look at the highest ballot among the promises; if clients proposed there, propose the ' +
-    'value that a fast quorum can have voted for, should all who have not promised have voted ' +
-    'for it, too; only if there is none, propose anything, or let clients propose',
+    'If the highest reported ballot is fast, propose the value that a fast quorum ' +
+    'may have voted for. Count every acceptor that has not promised as a possible ' +
+    'voter. Propose freely only if no such value exists.',
 };
 
 const REGISTER_VALUE_ADVICE =
-  'make the new value from that of the vote with the highest ballot among the promises; where ' +
-  'the adapter does not know what "does" asks for, let it answer "unsupported"';
+  'Derive the new value from the highest-ballot vote in the promises. If the ' +
+  'implementation lacks the operation named in "does", answer "unsupported".';
 
 const DECLARE_NOOP_ADVICE =
-  'if this is the no-op that fills gaps in the log, let the answer to hello name it: "noop"';
+  'If this value is the no-op that fills gaps in the replicated ' +
+  'log, declare it as "noop" in the answer to hello.';
 
 const RESPECT_FLOOR_ADVICE =
-  'in slots below the "floor" of a promise take it for no promise: they were decided, and may ' +
-  'be proposed in only with what a majority tells of or is known to have voted for';
+  'Do not count a promise for slots below its "floor". Those slots are already ' +
+  'decided. Propose there only if a majority of promises covers the slot, or a ' +
+  'majority is known to have voted for the value.';
 
 function suggestNextSteps(
   verdict: Verdict,
@@ -463,13 +467,15 @@ function suggestNextSteps(
 ): string[] {
   if (runners.some(({ nondeterminism }) => nondeterminism !== undefined))
     return [
-      'make the adapter deterministic: draw with the seed of init, and let each node begin with the same time',
+      'Make the adapter deterministic: take randomness from the seed in ' +
+        'init, and start each node with the same clock time.',
     ];
   if (!wasTested)
     return [
       role === 'leader'
-        ? 'let the adapter answer propose with prepare, and the promises of a majority with accept'
-        : 'let the adapter answer the votes of a majority with decided',
+        ? 'Make the adapter answer propose with a prepare, and a ' +
+          'majority of promises with an accept.'
+        : 'Make the adapter answer a majority of votes with "decided".',
     ];
   const adviceByRule = profile.hasFastBallots
     ? { ...ADVICE_BY_RULE, ...FAST_PAXOS_ADVICE }
@@ -490,7 +496,7 @@ function suggestNextSteps(
   if (advice.length > 0) return advice;
   return [
     verdict === 'inconclusive'
-      ? 'raise the limit that is named above'
-      : 'check the logs of whole clusters with "paxcheck check"',
+      ? 'Address the limit named in the first line of this report.'
+      : 'To test all roles together, check traces of a whole cluster with "paxcheck check".',
   ];
 }

@@ -84,13 +84,13 @@ export function fastSituations(
   ];
   return [
     situation(
-      'acceptors have voted for what a client proposed',
+      "acceptors voted for one client's value in a fast ballot",
       3,
       [rivalsVote(fastRivalBallot(quorumOfThree, Y, Y)), propose],
       3,
     ),
     situation(
-      'acceptors have voted for what two clients proposed',
+      "acceptors voted for two clients' values in a fast ballot",
       3,
       [rivalsVote(fastRivalBallot(quorumOfThree, X, Y)), propose],
       3,
@@ -105,14 +105,15 @@ export function fastSituations(
       ] as const
     ).map((clientValues, index) =>
       situation(
-        `three of 4 acceptors have voted for what two clients proposed, most for ${index === 0 ? 'y' : 'x'}`,
+        "3 of 4 acceptors voted for two clients' values, " +
+          `mostly for ${index === 0 ? 'y' : 'x'}`,
         4,
         [rivalsVote(fastRivalBallot(quorumOfFour, ...clientValues)), propose, promise],
         3,
       ),
     ),
     situation(
-      'three of 5 acceptors have voted for what two clients proposed',
+      "3 of 5 acceptors voted for two clients' values",
       5,
       [rivalsVote(fastRivalBallot(quorumOfFive, X, Y, Y)), propose, promise],
       3,
@@ -120,14 +121,14 @@ export function fastSituations(
     // In this test, a competing leader opens the ballot after a fast ballot, and the reported votes
     // leave it free to propose any value.
     situation(
-      'clients proposed in a ballot, and a rival in the next',
+      "a fast ballot is followed by a competing leader's ballot",
       3,
       [rivalsVote(fastRivalBallot(quorumOfThree, X, Y), { quorum: [0, 1], voters: [1] }), propose],
       3,
       LEADER_IDS[2],
     ),
     situation(
-      'it lets clients propose, of 4 acceptors three vote, and it tries again',
+      'the leader opens a fast ballot, 3 of 4 acceptors vote, and the leader retries',
       4,
       [
         propose,

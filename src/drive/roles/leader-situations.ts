@@ -42,7 +42,7 @@ export const withExtraFault = (
   allowRepeatedPromises: boolean,
 ): Situation => ({
   ...situation,
-  name: `${name}, ${allowRepeatedPromises ? 'acceptors promise a ballot again, ' : ''}and more happens`,
+  name: `${name}, with ${allowRepeatedPromises ? 'repeated promises and ' : ''}one more disruption`,
   setting: {
     ...setting,
     allowsRepeatedPromises: allowRepeatedPromises && setting.slots === undefined,
@@ -56,7 +56,7 @@ export const withExtraFault = (
  */
 export const withDuplicatePromises = ({ name, setting, ...situation }: Situation): Situation => ({
   ...situation,
-  name: `${name}; promises come twice`,
+  name: `${name}; promises arrive twice`,
   setting: { ...setting, duplicatesPromises: true },
 });
 
@@ -211,7 +211,7 @@ function firstBallotSituations({
   fullFaultBudget,
 }: SituationContext): Situation[] {
   return [
-    createTestCase('a client asks', [propose], 3, fullFaultBudget),
+    createTestCase('a client sends a request', [propose], 3, fullFaultBudget),
     // This test case is cheap, so it runs early: a violation found here limits the depth of later
     // searches.
     createTestCase(
@@ -224,7 +224,7 @@ function firstBallotSituations({
     // drops a ballot's lowest bit treats one of these pairs as equal.
     ...([LEADER_IDS[0], LEADER_IDS[2]] as const).map((node) =>
       createTestCase(
-        `two acceptors report votes in neighbouring ballots, to ${node}`,
+        `two acceptors report votes in adjacent ballots to ${node}`,
         [votesInAdjacentBallots, propose, promise, ...retrySteps],
         2,
         {},
@@ -232,7 +232,7 @@ function firstBallotSituations({
       ),
     ),
     createTestCase(
-      'half of 4 acceptors answer it, and the other half answers another leader that runs the same',
+      'two instances of the leader each hear from 2 of 4 acceptors',
       [...runWithHalfOfAcceptors(0), switchLeader, ...runWithHalfOfAcceptors(-1)],
       1,
       { maxProposals: 2 },
@@ -249,7 +249,7 @@ function ballotBoundarySituations({
   retrySteps,
 }: SituationContext): Situation[] {
   const createBoundaryTest = (boundaryBallot: number): Situation => {
-    const name = `rivals come close to ballot ${boundaryBallot}`;
+    const name = `competing ballots are near ${boundaryBallot}`;
     const script = [votesInAdjacentBallots, propose, promise, promise, ...retrySteps];
     if (boundaryBallot < MIN_SLOW_BALLOT)
       return createTestCase(name, script, 2, {}, { boundaryBallot });
@@ -269,7 +269,7 @@ function ballotBoundarySituations({
       createBoundaryTest,
     ),
     createTestCase(
-      'it goes up step by step, and two acceptors report votes around ballot 10',
+      "the leader's ballot rises gradually, and two acceptors report votes near ballot 10",
       [
         votesInAdjacentBallots,
         propose,
@@ -308,7 +308,7 @@ function reportedVoteSituations({
         ]),
     // The leader has already proposed, so the late promise must not change this ballot's value.
     createTestCase(
-      'a promise that comes after its proposal reports a vote',
+      'a promise that arrives after the proposal reports a vote',
       [lastAcceptorVotesForRival, propose, promise, promise, promise],
       2,
       { maxTimeouts: Number(hasRetryTimer) },
@@ -316,7 +316,7 @@ function reportedVoteSituations({
     ...(hasRetryTimer
       ? [
           createTestCase(
-            'it tries again after its proposal, and there is a vote that it has not heard of',
+            'the leader retries after proposing, unaware of another vote',
             [lastAcceptorVotesForRival, propose, promise, promise, retry],
             2,
             { maxDuplicates: 1 },
@@ -329,7 +329,7 @@ function reportedVoteSituations({
       ? []
       : [
           createTestCase(
-            'a rival writes over its value, and another client asks',
+            'a competing leader overwrites the value, and a second request arrives',
             [propose, promise, promise, vote, vote, rivalValueChosen, propose, promise, promise],
             2,
             { maxProposals: 2, maxDuplicates: 1 },
@@ -347,20 +347,25 @@ function laterBallotSituations({
 }: SituationContext): Situation[] {
   return [
     createTestCase(
-      'its value is chosen, and another client asks',
+      "the leader's value is chosen, and a second request arrives",
       [propose, promise, promise, vote, vote, propose, ...retrySteps],
       2,
       { maxProposals: 2 },
     ),
-    createTestCase('it tries again', [propose, ...(hasRetryTimer ? [retry] : [rejectPrepare])], 3, {
-      ...fullFaultBudget,
-      maxRestarts: 0,
-      maxProposals: 1,
-      maxDelayedReplies: 0,
-      maxTimeouts: fullFaultBudget.maxTimeouts * 2,
-    }),
+    createTestCase(
+      'the leader retries',
+      [propose, ...(hasRetryTimer ? [retry] : [rejectPrepare])],
+      3,
+      {
+        ...fullFaultBudget,
+        maxRestarts: 0,
+        maxProposals: 1,
+        maxDelayedReplies: 0,
+        maxTimeouts: fullFaultBudget.maxTimeouts * 2,
+      },
+    ),
     {
-      ...createTestCase('one ballot after another', [], 3),
+      ...createTestCase('consecutive ballots', [], 3),
       roundTrigger: hasRetryTimer ? 'fire' : 'refusals',
     },
     createTestCase('two acceptors have promised', [propose, promise, promise], 3, {
@@ -369,7 +374,7 @@ function laterBallotSituations({
       maxDelayedReplies: 0,
     }),
     createTestCase(
-      'an acceptor has voted for its value, and it tries again',
+      "one acceptor votes for the leader's value, and the leader retries",
       [propose, promise, promise, vote, ...retrySteps],
       3,
       { maxRivalBallots: 1 },
@@ -390,13 +395,13 @@ function restartSituations({
   const isRestartSlow = restartMode === 'kill';
   return [
     createTestCase(
-      'it restarts, and another client asks',
+      'the leader restarts, and a second request arrives',
       [propose, promise, promise, restart, propose],
       isRestartSlow ? 2 : 3,
       { maxProposals: 2, maxTimeouts, maxDuplicates: isRestartSlow ? 1 : 2 },
     ),
     createTestCase(
-      'it restarts while its prepare is under way',
+      'the leader restarts while its prepare is in flight',
       [propose, promise, restart, propose],
       isRestartSlow ? 1 : 2,
       { maxRivalBallots: 1, maxProposals: 2, maxTimeouts, maxDuplicates: 1 },
@@ -404,7 +409,7 @@ function restartSituations({
     ...(hasRetryTimer
       ? [
           createTestCase(
-            'it tries again, then restarts',
+            'the leader retries, then restarts',
             [propose, retry, promise, promise, restart, propose],
             isRestartSlow ? 1 : 2,
             { maxProposals: 2, maxDuplicates: 1 },
@@ -416,7 +421,7 @@ function restartSituations({
     ...(hasRetryTimer
       ? [
           createTestCase(
-            'it goes up to a ballot of two digits, then restarts',
+            'the leader reaches a two-digit ballot, then restarts',
             [propose, ...retryUntilBallotTen(ballots), promise, promise, restart, propose],
             2,
             { maxProposals: 2, maxDuplicates: 2 },
@@ -427,7 +432,7 @@ function restartSituations({
       ? []
       : [
           {
-            ...createTestCase('one ballot after another, with a restart between them', [], 2),
+            ...createTestCase('consecutive ballots with a restart between them', [], 2),
             roundTrigger: 'restart',
           } as const,
         ]),
@@ -448,7 +453,7 @@ function rivalSituations({
     ...(hasRetryTimer
       ? [
           createTestCase(
-            'it takes over the value of a rival, after a vote for its own',
+            "the leader adopts a competitor's value after a vote for its own value",
             [
               propose,
               promise,
@@ -462,7 +467,7 @@ function rivalSituations({
             { maxDuplicates: 1 },
           ),
           createTestCase(
-            'two rivals come between its ballots',
+            "two competing ballots fall between the leader's ballots",
             [
               propose,
               promise,
@@ -479,14 +484,14 @@ function rivalSituations({
         ]
       : []),
     createTestCase(
-      'rivals come close to ballot 10',
+      'competing ballots are near 10',
       [propose, rejectPrepare, ...retrySteps],
       3,
       { maxRivalBallots: 2, maxTimeouts: fullFaultBudget.maxTimeouts * 2 },
       { boundaryBallot: 10 },
     ),
     createTestCase(
-      'it leads the lowest ballot',
+      'the leader owns the lowest ballot',
       [propose],
       3,
       { ...fullFaultBudget, maxRivalBallots: 1 },
@@ -513,7 +518,7 @@ function largerClusterSituations({ createTestCase }: SituationContext): Situatio
       { acceptors: 5 },
     ),
     createTestCase(
-      'two of 5 acceptors report votes for the same value, and one a higher vote',
+      '2 of 5 acceptors report votes for the same value, and one reports a higher vote',
       [minorityHasHighestVote, propose, promise],
       2,
       {},

@@ -90,27 +90,27 @@ export function slotSituations(
 function twoSlotSituations(situation: SituationBuilder, canFire: boolean): Situation[] {
   const retrySteps = canFire ? [retry, promise, promise] : [];
   return [
-    situation('two acceptors report votes in a slot each, the higher in slot 2', [
+    situation('two acceptors report votes in different slots, with the higher ballot in slot 2', [
       votesInSlots(1, 2),
       propose,
       promise,
       promise,
     ]),
-    situation('two acceptors report votes in a slot each, the higher in slot 1', [
+    situation('two acceptors report votes in different slots, with the higher ballot in slot 1', [
       votesInSlots(2, 1),
       propose,
       promise,
       promise,
     ]),
-    situation('an acceptor reports a vote in slot 2, and there is none in slot 1', [
+    situation('an acceptor reports a vote in slot 2, and slot 1 is a gap', [
       oneVoteIn(2),
       propose,
       promise,
       promise,
     ]),
     situation('an acceptor reports votes in two slots', [oneVoteIn(), propose, promise, promise]),
-    situation('it goes on in the next slot', [propose, promise, promise, propose]),
-    situation('a rival proposes in two slots before it goes on', [
+    situation('the leader continues in the next slot', [propose, promise, promise, propose]),
+    situation('a competing leader proposes in two slots before this leader continues', [
       propose,
       promise,
       promise,
@@ -128,13 +128,13 @@ function twoSlotSituations(situation: SituationBuilder, canFire: boolean): Situa
  */
 function trimmedSlotSituations(situation: SituationBuilder, canFire: boolean): Situation[] {
   return [
-    situation('an acceptor has trimmed slot 1, and the next one did not vote there', [
+    situation('one acceptor has trimmed slot 1, and another has no vote there', [
       rivalsVote(CHOSEN_IN_SLOT_1),
       propose,
       trimAndPromise(),
       promise,
     ]),
-    situation('an acceptor has trimmed slot 1, and the next one reports an older vote there', [
+    situation('one acceptor has trimmed slot 1, and another reports an older vote there', [
       rivalsVote(STALE_VOTE_IN_SLOT_1, CHOSEN_IN_SLOT_1),
       propose,
       trimAndPromise(),
@@ -143,7 +143,8 @@ function trimmedSlotSituations(situation: SituationBuilder, canFire: boolean): S
     ...(canFire
       ? [
           situation(
-            'a rival has its value chosen in slot 1, where it has proposed, and an acceptor trims that',
+            "a competitor's value replaces the leader's proposal in " +
+              'slot 1, and an acceptor trims the slot',
             [
               propose,
               promise,
@@ -172,12 +173,12 @@ function threeSlotSituations(situation: SituationBuilder): Situation[] {
       threeSlots,
     ),
     situation(
-      'an acceptor reports a vote in slot 3, and there is none in slots 1 and 2',
+      'an acceptor reports a vote in slot 3, and slots 1 and 2 are gaps',
       [oneVoteIn(3), propose, promise, promise],
       threeSlots,
     ),
     situation(
-      'an acceptor has trimmed slot 1, and the next one reports a vote in slot 3',
+      'one acceptor has trimmed slot 1, and another reports a vote in slot 3',
       [
         rivalsVote(CHOSEN_IN_SLOT_1, { quorum: [1, 2], voters: [1], slot: 3 }),
         propose,

@@ -124,7 +124,7 @@ export function learnerSettings(
     spacedBallots === null ? [] : [createSetting(name, 2, 2, { spacedBallots })];
   // Restarts that need a new process are slow, so restart only after the learner has received a
   // vote that it could forget.
-  const restartAfterVote = createSetting('it restarts after a vote', 2, 2, {
+  const restartAfterVote = createSetting('the learner restarts after a vote', 2, 2, {
     script: [openBallot, deliverVote, restartLearner],
     maxDuplicates: 1,
   });
@@ -145,7 +145,7 @@ export function learnerSettings(
     createSetting('3 acceptors, 3 ballots', 3, 4),
     // This test catches a learner that counts a vote only when it arrives twice. The other tests
     // send too few duplicates to make such a learner decide wrongly.
-    createSetting('3 acceptors, 3 ballots, votes come twice', 3, 2, {
+    createSetting('3 acceptors, 3 ballots, votes arrive twice', 3, 2, {
       script: [openBallot, deliverVote, redeliverVote],
       maxDuplicates: 2,
     }),
@@ -163,7 +163,7 @@ export const fastSettings = (settings: readonly LearnerSetting[]): LearnerSettin
   // explored.
   ...settings.map((setting): LearnerSetting => ({
     ...setting,
-    name: `clients propose: ${setting.name}`,
+    name: `fast ballot: ${setting.name}`,
     hasFastFirstBallot: true,
     length: Math.min(setting.length, 5),
   })),

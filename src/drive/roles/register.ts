@@ -96,9 +96,9 @@ async function probeValueChange(
 
 /** Advice on how to declare the register profile. */
 const DECLARE_REGISTER_ADVICE =
-  'if it is a register, let the answer to hello say "profiles": ["register"] ' +
-  '(of a module: export const profiles = ["register"]), and it is driven as ' +
-  'one; if its value was to stay, it chooses two';
+  'If the implementation is a register, add "profiles": ["register"] to the ' +
+  'answer to hello (in a module: export const profiles = ["register"]). ' +
+  'Otherwise, changing a chosen value violates agreement.';
 
 /**
  * Handles an unsafe report for a leader that may be a register, although its adapter does not
@@ -141,14 +141,14 @@ export function asUndeclaredRegisterReport<
     return {
       ...registerReport,
       changes: true,
-      summary: `what is chosen does not stay; and if that is meant, as in a register, ${registerReport.summary}`,
+      summary: `a chosen value changes, and even under the register rules ${registerReport.summary}`,
       next: [DECLARE_REGISTER_ADVICE, ...registerReport.next],
     };
   return {
     ...registerReport,
     verdict: 'inconclusive',
     changes: true,
-    summary: `${LOOKS_LIKE_REGISTER}${hasNoViolation(registerReport) ? ', and nothing else is wrong' : ''}`,
+    summary: `${LOOKS_LIKE_REGISTER}${hasNoViolation(registerReport) ? '; no register rule is violated' : ''}`,
     next: [DECLARE_REGISTER_ADVICE],
   };
 }

@@ -2,68 +2,91 @@
  * Formats a leader or learner report as text: the verdict, the rule violation, whether it can break
  * safety, and the limits of the test.
  */
-import type { Verdict } from '../../../model/rules/rules.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import { count, plural } from '../../base/base.js';
-import { formatImplementation, indent, titledList, numberLines } from '../../report/text/lines.js';
+import type {
+  DriveTextOptions,
+  LabelledDetail,
+  ViolationText,
+} from '../../report/text/drive-layout.js';
+import {
+  PLACEHOLDER_INVOCATION,
+  formatCommand,
+  formatDetail,
+  layOutDriveReport,
+  violationDetails,
+  violationSection,
+} from '../../report/text/drive-layout.js';
+import { indent, numberLines } from '../../report/text/lines.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
 import type { RoleCase, RoleReport } from './report.js';
 
-export function describeRoleReport(
-  report: RoleReport,
-  { paint = (verdict) => verdict }: { readonly paint?: (verdict: Verdict) => string } = {},
-): string[] {
-  const { implementation, consequence, nondeterministic } = report;
+export function describeRoleReport(report: RoleReport, options: DriveTextOptions = {}): string[] {
+  const { verbose = false } = options;
+  const { symptom, proof, others } = report;
+  const cause = proof ?? symptom;
+  const otherCases = [...(proof && symptom ? [symptom] : []), ...others];
+  return layOutDriveReport(
+    report,
+    {
+      failure: [
+        ...(cause ? violationSection('Cause', describeRoleCase(cause, verbose)) : []),
+        ...consequenceLines(report),
+        ...nondeterminismLines(report),
+        ...(verbose ? otherCases : []).flatMap((roleCase) =>
+          violationSection('Other violation', describeRoleCase(roleCase, true)),
+        ),
+      ],
+      commands: cause ? reproduceCommands(report, options) : [],
+      otherViolations: (verbose ? [] : otherCases).map(
+        (roleCase) =>
+          `${roleCase.rule}${formatSlotSuffix(roleCase)}, after ` +
+          `${plural(roleCase.inputs.length, 'input')} (--verbose shows them)`,
+      ),
+      bounds: [describeBounds(report)],
+      statistics: statisticsLines(report),
+    },
+    options,
+  );
+}
+
+/** The suite is deterministic, so the same command finds the same scenario again. */
+function reproduceCommands(
+  { role }: RoleReport,
+  { invocation = PLACEHOLDER_INVOCATION }: DriveTextOptions,
+): LabelledDetail[] {
+  if (invocation === null) return [];
+  const words = ['--role', role, ...invocation.boundArguments, ...invocation.adapterArguments];
+  return [['Reproduce', `paxcheck drive ${formatCommand(words)}`]];
+}
+
+/** Summarizes the safety impact of the violation in one line. */
+export const describeRoleConsequence = (
+  { actions, cluster }: NonNullable<RoleReport['consequence']>,
+  profile: RoleReport['profile'],
+): string =>
+  `${driveProfileNamed(profile).failureWording.noun} ` +
+  (actions === 0 ? 'in this scenario' : `after ${plural(actions, 'more step')} (${cluster})`);
+
+function consequenceLines({ consequence, profile }: RoleReport): string[] {
+  if (consequence === undefined) return [];
   return [
-    `${paint(report.verdict)}: ${formatImplementation(implementation)}: ${report.summary}`,
-    ...(report.symptom ? formatCaseSection('symptom', report.symptom) : []),
-    ...(report.proof ? formatCaseSection('proof', report.proof) : []),
-    ...(consequence
-      ? [
-          '',
-          `consequence: ${plural(consequence.actions, 'more action')} to a ` +
-            `${driveProfileNamed(report.profile).failureWording.noun} (${consequence.cluster})`,
-          ...indent(consequence.run),
-          `  ${consequence.because}`,
-        ]
-      : []),
-    ...(nondeterministic
-      ? [
-          '',
-          'nondeterministic: the same inputs, two different answers to the last of them',
-          ...indent(numberLines(nondeterministic.inputs)),
-          ...indent([
-            `first     ${nondeterministic.first.join('; ')}`,
-            `then      ${nondeterministic.second.join('; ')}`,
-          ]),
-        ]
-      : []),
-    ...titledList(
-      'also broken',
-      report.others.map(
-        ({ rule, slot, inputs, expected, got }) =>
-          `${rule}${formatSlotSuffix({ slot })} by ${inputs.join(', ')}: expected ${expected}; got ${got}`,
-      ),
-    ),
-    ...titledList('what to do next', report.next),
     '',
-    'rules',
-    ...indent(
-      report.rules.map(
-        ({ id, result, exercised, broken }) =>
-          `${id.padEnd(29)} ` +
-          {
-            kept: `kept, put to the test by ${plural(exercised, 'answer')}`,
-            broken: `broken by ${plural(broken, 'answer')}`,
-            'not tested': 'not tested',
-          }[result],
-      ),
-    ),
+    `Consequence: ${describeRoleConsequence(consequence, profile)}`,
+    ...indent([...consequence.run, formatDetail(['Result', consequence.because])]),
+  ];
+}
+
+function nondeterminismLines({ nondeterministic, role }: RoleReport): string[] {
+  if (nondeterministic === undefined) return [];
+  return [
     '',
-    'bounds',
-    ...indent(formatBounds(report)),
-    ...titledList('taken for granted', report.assumptions),
-    ...titledList('not checked', report.notChecked),
+    `Nondeterminism: the ${role} answered the last of these inputs in two different ways`,
+    ...indent([
+      ...numberLines(nondeterministic.inputs),
+      `First run:  ${nondeterministic.first.join('; ')}`,
+      `Second run: ${nondeterministic.second.join('; ')}`,
+    ]),
   ];
 }
 
@@ -77,58 +100,40 @@ const formatSlotSuffix = ({ slot }: { readonly slot?: number | undefined }): str
 const countAcceptors = ({ trace: [{ nodes }] }: RoleCase): number =>
   nodes.filter(({ roles }) => roles.includes('acceptor')).length;
 
-/**
- * Returns the title, steps and labelled details of a failing scenario, for output formats that do
- * their own layout.
- */
-export const describeRoleCase = (
-  roleCase: RoleCase,
-): {
-  readonly title: string;
-  readonly lines: string[];
-  readonly labelledDetails: (readonly [string, string])[];
-} => ({
+export const describeRoleCase = (roleCase: RoleCase, verbose: boolean): ViolationText => ({
   title:
-    `${plural(roleCase.inputs.length, 'input')} where there are ${countAcceptors(roleCase)} ` +
-    `acceptors, and the last answer breaks ${roleCase.rule}${formatSlotSuffix(roleCase)}`,
+    `step ${roleCase.steps.length} violates ${roleCase.rule}${formatSlotSuffix(roleCase)} ` +
+    `(${countAcceptors(roleCase)} acceptors)`,
   lines: numberLines(roleCase.steps),
-  labelledDetails: [
-    ['expected', roleCase.expected],
-    ['got', roleCase.got],
-    ['must hold', roleCase.formula],
-    ['here', roleCase.numbers],
-    ['rule', ruleNamed(roleCase.rule).sentence],
-  ],
+  labelledDetails: violationDetails(roleCase, ruleNamed(roleCase.rule).sentence, verbose),
 });
 
-function formatCaseSection(name: string, roleCase: RoleCase): string[] {
-  const { title, lines, labelledDetails } = describeRoleCase(roleCase);
-  return [
-    '',
-    `${name}: ${title}`,
-    ...indent(lines),
-    ...labelledDetails.map(([term, text]) =>
-      term === 'rule' ? `  ${roleCase.rule}: ${text}` : `  ${term.padEnd(9)} ${text}`,
-    ),
-  ];
+function describeBounds({ bounds: { situations, sequences, restarts } }: RoleReport): string {
+  const reachedSituations = situations.filter(({ reached }) => reached);
+  const largest = (field: 'acceptors' | 'length'): number =>
+    Math.max(0, ...reachedSituations.map((situation) => situation[field]));
+  return (
+    `${plural(sequences, 'sequence')} in ${plural(reachedSituations.length, 'scenario')} ` +
+    `(up to ${largest('acceptors')} acceptors and ${plural(largest('length'), 'further input')}), ` +
+    (restarts === 'none' ? 'no restarts' : 'with restarts')
+  );
 }
 
-function formatBounds({ bounds }: RoleReport): string[] {
-  const restartDescription = {
-    crash: 'with restarts (by the command crash)',
-    kill: 'with restarts (SIGKILL and a new process)',
-    none: 'no restarts',
+function statisticsLines({ bounds }: RoleReport): string[] {
+  const restartLines = {
+    crash: ['Restarts used the crash command.'],
+    kill: ['Restarts killed the process with SIGKILL.'],
+    none: [],
   }[bounds.restarts];
   return [
-    `${plural(bounds.sequences, 'sequence')} run, ` +
-      `${count(bounds.observed)} with their beginnings; ` +
-      restartDescription,
+    `Answers to ${count(bounds.observed)} sequences were recorded, counting prefixes.`,
+    ...restartLines,
     ...bounds.situations
       .filter(({ reached }) => reached)
       .map(
         ({ name, acceptors, length, sequences, complete }) =>
-          `${name} (${acceptors} acceptors): up to ${plural(length, 'more input')}, ` +
-          `${plural(sequences, 'new sequence')}${complete ? '' : '; ended early'}`,
+          `Scenario "${name}": ${acceptors} acceptors, up to ${plural(length, 'further input')}, ` +
+          `${plural(sequences, 'new sequence')}${complete ? '' : ', stopped at --max-states'}`,
       ),
   ];
 }

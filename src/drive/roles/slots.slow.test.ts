@@ -9,7 +9,7 @@ import { driveRoleModule } from '../drive.js';
 
 const unsafeVariants = (['leader', 'learner'] as const).flatMap((role) =>
   LOG_SUBJECTS[role]
-    .filter(({ id, expected }) => expected === 'unsafe')
+    .filter(({ expected }) => expected === 'unsafe')
     .map(({ id, title, module }) => [role, id, title, module] as const),
 );
 

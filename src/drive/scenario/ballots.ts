@@ -133,13 +133,14 @@ export class BallotNumbering {
     if (!isWellFormed || (this.kind === 'pair' && ownerIndex < 0)) {
       const expectedKind =
         this.kind === 'pair'
-          ? `[counter, owner] with an owner of ${LEADER_IDS.join(', ')}`
+          ? `[counter, owner], where owner is one of ${LEADER_IDS.join(', ')}`
           : 'an integer';
       throw new DriverError(
         'ADAPTER_INVALID_ANSWER',
-        `the adapter speaks of ballot ${JSON.stringify(token)}: ${expectedKind} was agreed on`,
+        `The adapter sent the ballot ${JSON.stringify(token)}; expected ${expectedKind}`,
         {},
-        'say in hello what ballots look like, and let the adapter translate',
+        'Declare the ballot format in the answer to hello, and ' +
+          'convert ballots to that format in the adapter.',
       );
     }
     return this.rankAtPosition(

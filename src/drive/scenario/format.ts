@@ -17,7 +17,7 @@ function formatReply(message: DriveReply): string {
   const ballot = formatBallot(message.ballot);
   if (message.kind === 'accepted') return `accepted(${ballot}, ${formatProposal(message)})`;
   if (message.kind === 'nack')
-    return `nack(${ballot}), for it promised ${formatBallot(message.promised)}`;
+    return `nack(${ballot}) with promised ballot ${formatBallot(message.promised)}`;
   const votes = message.votes.map(
     (vote) => `${formatProposal(vote)} in ballot ${formatBallot(vote.ballot)}`,
   );
@@ -33,18 +33,18 @@ const formatProposal = ({ slot, value, any }: WireProposal): string =>
   `${any === true ? 'any' : formatWireValue(value)}${slot === undefined ? '' : ` in slot ${slot}`}`;
 
 /**
- * Formats an input, for example `propose x`, `time-out` or `a1: promise(2) that reports no vote`.
+ * Formats an input, for example `propose x`, `timeout` or `a1: promise(2) that reports no vote`.
  */
 export function formatRoleInput(input: RoleInput): string {
   switch (input.kind) {
     case 'propose':
       return formatClientRequest(input, formatWireValue);
     case 'fire':
-      return 'time-out';
+      return 'timeout';
     case 'restart':
       return 'crash and restart';
     case 'another':
-      return `nobody hears of it any more, and ${input.node} runs the same implementation`;
+      return `the leader is cut off, and ${input.node} starts with the same implementation`;
     case 'deliver':
       return `${input.from}: ${formatReply(input.message)}`;
   }
@@ -57,7 +57,7 @@ function formatOutput(message: DriveAnnouncement): string {
     case 'accept':
       return `sends accept(${formatBallot(message.ballot)}, ${formatProposal(message)})${formatRecipients(message.to)}`;
     case 'chosen':
-      return `says that ${formatProposal(message)} is chosen`;
+      return `announces that ${formatProposal(message)} is chosen`;
     case 'decided':
       return `decides ${formatProposal(message)}`;
   }
@@ -68,7 +68,7 @@ const formatRecipients = (to: readonly string[] | undefined): string =>
 
 const formatOutcome = ({ out, skipped }: RoleOutcome): string =>
   skipped !== undefined
-    ? `not given to it (${skipped})`
+    ? `skipped by the adapter (${skipped})`
     : out.map(formatOutput).join('; ') || 'no answer';
 
 const namesOf = ({ ballots, values }: ScenarioConfig): Names => ({
@@ -79,7 +79,7 @@ const namesOf = ({ ballots, values }: ScenarioConfig): Names => ({
 
 function formatFloor([reply]: readonly Reply[]): string {
   return reply?.kind === 'promise' && reply.floor !== undefined
-    ? `, says nothing of slots below ${reply.floor + 1}`
+    ? `, omitting slots below ${reply.floor + 1}`
     : '';
 }
 

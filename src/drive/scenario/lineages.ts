@@ -168,9 +168,9 @@ class LineageTracker {
         proposal,
         undefined,
         values.indexOf(
-          `${formatUnquoted(values.toWireValue(proposal.value))}, not made from ` +
+          `${formatUnquoted(values.toWireValue(proposal.value))}, not derived from ` +
             (reportedVotes.length === 0
-              ? 'what a client asked for'
+              ? "a client's request"
               : formatUnquoted(highestReportedValue(proposal.ballot, receivedReplies, values))),
         ),
       );

@@ -89,9 +89,9 @@ export async function openRoleSubject(
   if (!hello.roles.includes(role))
     throw new DriverError(
       'ADAPTER_ERROR',
-      `the adapter offers the roles ${hello.roles.join(', ')}, and not ${role}`,
+      `The adapter declares the roles ${hello.roles.join(', ')}, but not ${role}`,
       {},
-      `name ${role} among the roles in the answer to hello`,
+      `Add "${role}" to "roles" in the answer to hello, or choose another --role.`,
     );
   return new ConnectedRole(connection, disks, role, seed, hello);
 }
@@ -250,9 +250,9 @@ class ConnectedRole implements RoleSubject {
     if (!this.isMultiPaxos && out.some(hasSlotNumber))
       throw new DriverError(
         'ADAPTER_INVALID_ANSWER',
-        'the adapter names a slot, and did not say that it decides a log',
+        'The adapter named a slot without declaring Multi-Paxos',
         {},
-        'let the answer to hello say "profiles": ["multi"]; or leave the slot out',
+        'Add "profiles": ["multi"] to the answer to hello, or omit "slot".',
       );
     for (const message of out) if (message.kind === 'accept') this.checkProposal(message);
     return out.length === 0 ? NO_OUTPUT : { out };
@@ -260,16 +260,16 @@ class ConnectedRole implements RoleSubject {
 
   private checkProposal({ value, any }: Extract<DriveAnnouncement, { kind: 'accept' }>): void {
     const invalidAcceptError = (problem: string, hint: string): DriverError =>
-      new DriverError('ADAPTER_INVALID_ANSWER', `the adapter sends an accept ${problem}`, {}, hint);
+      new DriverError('ADAPTER_INVALID_ANSWER', `The adapter sent an accept ${problem}`, {}, hint);
     if ((value === undefined) === (any === undefined))
       throw invalidAcceptError(
-        any === undefined ? 'without a value' : 'with "any" and with a value',
-        'name the value that the leader proposes',
+        any === undefined ? 'without a value' : 'with both "any" and a value',
+        'Set "value" to the value that the leader proposes.',
       );
     if (any === true && !this.profile.hasFastBallots)
       throw invalidAcceptError(
-        'that lets clients propose, and did not say that they may',
-        'let the answer to hello say "profiles": ["fast"]; or propose a value',
+        'with "any" without declaring Fast Paxos',
+        'Add "profiles": ["fast"] to the answer to hello, or propose a value.',
       );
   }
 
@@ -314,9 +314,10 @@ class ConnectedRole implements RoleSubject {
     if ('ok' in answer) return;
     throw new DriverError(
       'ADAPTER_ERROR',
-      `the adapter does not do ${body.command}: ${'skip' in answer ? answer.skip.reason : 'unsupported'}`,
+      `The adapter does not support the ${body.command} command: ` +
+        `${'skip' in answer ? answer.skip.reason : 'unsupported'}`,
       { command: body.command },
-      'claim in hello only what the adapter can do',
+      'In the answer to hello, declare only the capabilities that the adapter implements.',
     );
   }
 }

@@ -225,8 +225,8 @@ function mergeExtraNodeReport(
       ...report,
       notChecked: [
         ...report.notChecked,
-        `${nodes} nodes${ranFullSuite ? '' : ', divided in halves'}: the adapter ` +
-          `fails there (${extraNodeReport.message.split('\n')[0]!})`,
+        `${nodes} nodes${ranFullSuite ? '' : ' split into halves'} ` +
+          `(${extraNodeReport.message.split('\n')[0]!})`,
       ],
     };
   return extraNodeReport.findings.length > 0

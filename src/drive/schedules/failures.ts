@@ -107,15 +107,15 @@ export function truncateAtFinding(run: ClusterRun, failure: FailureKind): Cluste
  */
 export function describeRunDifference(firstRun: ClusterRun, secondRun: ClusterRun): string | null {
   if (secondRun.impossibleActionIndex !== null)
-    return `action ${secondRun.impossibleActionIndex + 1} could not be done the second time`;
+    return `action ${secondRun.impossibleActionIndex + 1} was impossible in the second run`;
   const [firstAnswers, secondAnswers] = [firstRun, secondRun].map(({ cluster }) =>
     cluster.answers.map(canonicalJson),
   ) as [string[], string[]];
   for (let index = 0; index < Math.max(firstAnswers.length, secondAnswers.length); index++) {
     if (firstAnswers[index] !== secondAnswers[index])
       return (
-        `answer ${index + 1} was ${firstAnswers[index] ?? 'not given'}, and the ` +
-        `second time ${secondAnswers[index] ?? 'not given'}`
+        `answer ${index + 1} was ${firstAnswers[index] ?? 'missing'} in the first ` +
+        `run and ${secondAnswers[index] ?? 'missing'} in the second`
       );
   }
   return null;

@@ -117,7 +117,7 @@ export async function runRandomSchedules(
       progress(
         smallestRun === null
           ? `${++runCount} random schedules`
-          : `making a schedule smaller: ${++shrinkRunCount} runs`,
+          : `shrinking a schedule: ${++shrinkRunCount} runs`,
       );
       const run = await runPlan(harness, plan, archive);
       if (!(firstFailingRun === null ? await isFailing(run) : isStillFailing(firstFailingRun, run)))

@@ -2,43 +2,55 @@
  * Formats a cluster report as text: the verdict, the failing schedule with its events, and the
  * checker's explanation.
  */
-import type { Verdict } from '../../../model/rules/rules.js';
 import { count, plural } from '../../base/base.js';
-import { formatImplementation, indent, titledList } from '../../report/text/lines.js';
+import type { DriveTextOptions, LabelledDetail } from '../../report/text/drive-layout.js';
+import {
+  PLACEHOLDER_INVOCATION,
+  formatCommand,
+  formatDetail,
+  layOutDriveReport,
+} from '../../report/text/drive-layout.js';
+import { indent } from '../../report/text/lines.js';
 import { describeEvent } from '../../report/text/event.js';
 import type { ClusterFinding, ClusterReport } from './report.js';
 import { formatNodeAction } from '../cluster/schedule.js';
 
-export interface ClusterTextOptions {
-  readonly paint?: (verdict: Verdict) => string;
-}
-
 export function describeClusterReport(
   report: ClusterReport,
-  { paint = (verdict) => verdict }: ClusterTextOptions = {},
+  options: DriveTextOptions = {},
 ): string[] {
-  const { implementation } = report;
+  const { findings } = report;
+  const shownCount = options.verbose === true ? findings.length : 1;
+  return layOutDriveReport(
+    report,
+    {
+      failure: findings.slice(0, shownCount).flatMap(describeFinding),
+      commands: findings.length > 0 ? reproduceCommands(options) : [],
+      otherViolations: findings
+        .slice(shownCount)
+        .map((finding) => `${describeScheduleFailure(finding)} (--verbose shows the schedule)`),
+      bounds: boundsLines(report),
+      statistics: statisticsLines(report),
+    },
+    options,
+  );
+}
+
+const SUGGESTED_SCHEDULE_FILE = 'schedule.json';
+
+function reproduceCommands({
+  invocation = PLACEHOLDER_INVOCATION,
+}: DriveTextOptions): LabelledDetail[] {
+  if (invocation === null) return [];
+  const { boundArguments, adapterArguments, scheduleFile } = invocation;
+  const commandWith = (...words: readonly string[]): string =>
+    'paxcheck drive --role cluster ' +
+    formatCommand([...boundArguments, ...words, ...adapterArguments]);
+  if (scheduleFile !== undefined) return [['Reproduce', commandWith('--replay', scheduleFile)]];
   return [
-    `${paint(report.verdict)}: ${formatImplementation(implementation)}: ${report.summary}`,
-    ...report.findings.flatMap(describeFinding),
-    ...titledList('what to do next', report.next),
-    '',
-    'rules',
-    ...indent(
-      report.rules.map(
-        ({ id, result, exercised }) =>
-          `${id.padEnd(29)} ` +
-          (result === 'not tested'
-            ? 'not tested'
-            : `${result}, put to the test ${plural(exercised, 'time')}`),
-      ),
-    ),
-    '',
-    'bounds',
-    ...indent(formatBounds(report)),
-    ...titledList('taken for granted', report.assumptions),
-    ...titledList('not checked', report.notChecked),
-  ].map(escapeControlCharacters);
+    ['Reproduce', commandWith('--save', SUGGESTED_SCHEDULE_FILE)],
+    ['Replay', commandWith('--replay', SUGGESTED_SCHEDULE_FILE)],
+  ];
 }
 
 /** Escapes control characters, so that message contents from nodes cannot control the terminal. */
@@ -58,105 +70,79 @@ export const describeSchedule = ({ actions, events, severity }: ClusterFinding):
     ])
     .map(escapeControlCharacters);
 
-function describeFinding(finding: ClusterFinding): string[] {
-  const { actions, rule, at, expected, got, check, differs, severity, sentence } = finding;
-  const explanation =
-    severity === 'liveness'
-      ? [`expected  ${expected}`, `got       ${got}`, `${rule}: ${sentence}`]
-      : check;
+/** Summarizes a failing schedule in one line. */
+export const describeScheduleFailure = ({ actions, rule, at, severity }: ClusterFinding): string =>
+  severity === 'liveness'
+    ? `${at ?? 'a node'} gets no value decided after ${plural(actions.length, 'action')}`
+    : `${at ?? 'a node'} violates ${rule} in action ${actions.length}`;
+
+function describeFinding(finding: ClusterFinding, index: number): string[] {
+  const { expected, got, check, differs, severity, sentence } = finding;
+  const livenessDetails: LabelledDetail[] = [
+    ['Expected', expected],
+    ['Actual', got],
+    ['Rule', sentence],
+  ];
   return [
     '',
-    `schedule: ${plural(actions.length, 'action')}, and ` +
-      (severity === 'liveness'
-        ? `${at ?? 'a node'} gets nothing decided`
-        : `the last breaks ${rule}`),
+    `${index === 0 ? 'Failing schedule' : 'Other failing schedule'}: ${describeScheduleFailure(finding)}`,
     ...indent(describeSchedule(finding)),
-    '',
-    severity === 'liveness'
-      ? 'what is missing'
-      : 'what the trace checker says of these events (lines are their numbers)',
-    ...indent(explanation),
-    ...(differs === undefined ? [] : ['', `not deterministic: ${differs}`]),
-  ];
+    ...(severity === 'liveness'
+      ? indent(livenessDetails.map(formatDetail))
+      : ['', 'Analysis (line numbers refer to the events above):', ...indent(check)]),
+    ...(differs === undefined ? [] : ['', `The nodes are not deterministic: ${differs}`]),
+  ].map(escapeControlCharacters);
 }
 
-function formatBounds({ bounds }: ClusterReport): string[] {
-  const { systematic, random, quiet, restarts, replayed } = bounds;
-  const crashDescription = {
-    crash: 'crashes by the command crash',
-    kill: 'crashes by SIGKILL',
-    none: 'no crashes',
-  }[restarts];
-  const limits =
-    `${plural(bounds.nodes, 'node')}, ${plural(bounds.values, 'value')}; in a run up to ` +
-    `${plural(bounds.actions, 'action')}, ${plural(bounds.proposals, 'request')} of ` +
-    'clients, ' +
-    (restarts === 'none'
-      ? crashDescription
-      : `${plural(bounds.crashes, 'crash').replace(/crashs$/, 'crashes')} (${crashDescription})`);
+function boundsLines({ bounds }: ClusterReport): string[] {
+  const { systematic, random, restarts, replayed, crashes } = bounds;
   if (replayed !== null)
-    return [`one schedule of ${plural(replayed, 'action')}, of ${plural(bounds.nodes, 'node')}`];
+    return [`one schedule of ${plural(replayed, 'action')} on ${plural(bounds.nodes, 'node')}`];
+  const crashText =
+    restarts === 'none' ? 'no crashes' : `${crashes} ${crashes === 1 ? 'crash' : 'crashes'}`;
   return [
-    limits,
-    ...(bounds.kills === undefined
-      ? []
-      : [
-          `crashes: ${count(bounds.kills)} in all. Each takes a new process, so that some ` +
-            'schedules with crashes were left out; --kills allows more',
-        ]),
-    ...(systematic === null || systematic.schedules === 0
-      ? []
-      : [formatSystematicBounds(systematic)]),
-    ...(bounds.halfWay === undefined
-      ? []
-      : [
-          `ballots that get half-way: ${plural(bounds.halfWay, 'schedule')} of two or ` +
-            'three ballots, in most of which one node of a majority votes',
-        ]),
-    ...(random === null || random.runs === 0
-      ? []
-      : [
-          `at random: ${plural(random.runs, 'schedule')} (seed ${bounds.seed}); the same seed gives the same ones`,
-        ]),
-    ...(bounds.halves === undefined
-      ? []
-      : [`${plural(bounds.halves, 'node')}, divided in halves: neither decided without the other`]),
-    ...(bounds.oneMore === undefined
-      ? []
-      : [
-          `the same with ${plural(bounds.nodes + 1, 'node')}, for one of several values ` +
-            `can have been chosen there: ${plural(bounds.oneMore, 'run')}`,
-        ]),
-    `quiet: ${plural(quiet.phases, 'time')} a node was left alone, and had ` +
-      `${plural(quiet.steps, 'step')} to get a value decided`,
-    `in all ${plural(bounds.runs, 'run')} of ${plural(bounds.steps, 'step')}, those that made schedules short included`,
-  ];
+    `${plural(bounds.nodes, 'node')}, ${plural(bounds.values, 'value')}; per run up to ` +
+      `${plural(bounds.actions, 'action')}, ${plural(bounds.proposals, 'client request')}, ${crashText}`,
+    systematic !== null && systematic.schedules > 0 && describeSystematicBounds(systematic),
+    random !== null &&
+      random.runs > 0 &&
+      `${plural(random.runs, 'random schedule')} (seed ${bounds.seed})`,
+    bounds.kills !== undefined &&
+      `${count(bounds.kills)} process kills in total; raise --max-kills to run the remaining crash schedules`,
+  ].filter((line) => line !== false);
 }
 
-function formatSystematicBounds({
+function describeSystematicBounds({
   schedules,
-  departures,
+  departures: delayBound,
   complete,
   exhausted,
-  pruned,
 }: NonNullable<ClusterReport['bounds']['systematic']>): string {
-  const completedPart =
+  const coverage =
     complete === null
-      ? 'not all of those in order'
-      : complete === 0
-        ? 'all of those in order'
-        : `all with up to ${plural(complete, 'departure')} from order`;
-  const partialPart = exhausted
-    ? ''
-    : complete === departures
-      ? ''
-      : `, and some with ${complete === null ? 'none' : complete + 1}`;
-  const pruningNote =
-    pruned === null
-      ? 'nodes do not tell their state, so that runs are not cut short'
-      : `${count(pruned)} of them ended where another one had been`;
-  return (
-    `systematically: ${plural(schedules, 'schedule')}: ${completedPart}${partialPart}; ` +
-    `${pruningNote}. Other schedules, and longer ones, were not run`
-  );
+      ? 'only some of those without delays'
+      : `all with delay bound ${complete}` +
+        (exhausted || complete === delayBound ? '' : `, some with delay bound ${complete + 1}`);
+  return `${plural(schedules, 'systematic schedule')}: ${coverage}`;
+}
+
+function statisticsLines({ bounds }: ClusterReport): string[] {
+  const { systematic, quiet, restarts, halfWay, halves, oneMore } = bounds;
+  return [
+    `In total, ${plural(bounds.runs, 'run')} took ${plural(bounds.steps, 'step')}, including shrinking.`,
+    restarts === 'crash' && 'Crashes used the crash command.',
+    restarts === 'kill' && 'Crashes killed the process with SIGKILL.',
+    systematic !== null &&
+      (systematic.pruned === null
+        ? 'No systematic run was pruned, because the adapter does not declare caps.state.'
+        : `${count(systematic.pruned)} systematic runs were pruned at a known state.`),
+    halfWay !== undefined &&
+      `${plural(halfWay, 'scripted schedule')} interrupted ballots, mostly after a single vote.`,
+    halves !== undefined &&
+      `With ${plural(halves, 'node')} split into halves, neither half decided alone.`,
+    oneMore !== undefined &&
+      `The suite was repeated with ${plural(bounds.nodes + 1, 'node')} to test recovery from ` +
+        `fast-ballot collisions (${plural(oneMore, 'run')}).`,
+    `The liveness check ran ${plural(quiet.phases, 'time')}, with up to ${plural(quiet.steps, 'step')} each.`,
+  ].filter((line) => line !== false);
 }

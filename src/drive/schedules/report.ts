@@ -149,19 +149,19 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     bounds: describeBounds(results),
     assumptions: [
       ...describeLinkGuarantees(harness).map(
-        (guarantee) =>
-          `${guarantee}: the adapter says that its transport guarantees this, and no other runs were made`,
+        (guarantee) => `The adapter declares that ${guarantee}, so only such schedules were run.`,
       ),
       ...[...harness.skipReasons]
         .sort()
-        .map((reason) => `what a node did not expect was not given to it: ${reason}`),
+        .map((reason) => `The adapter skipped some inputs: ${reason}`),
     ],
     notChecked: listUnchecked(results),
     next: [
       ...(verdict === 'conforms' && hasIncompletePhase2Log(harness)
         ? [
-            'let nodes report every promise, accept and accepted, and say so (complete): ' +
-              'without them a bug shows only in the few runs that end in two decisions',
+            'Report every promise, accept and accepted event, and list these kinds ' +
+              'under "complete" in the answer to hello. Otherwise a bug is detected only ' +
+              'in the few runs that end in conflicting decisions.',
           ]
         : []),
       ...suggestNextSteps(verdict, wasTested, findings, impossibleActionIndex),
@@ -176,8 +176,8 @@ const describeLinkGuarantees = ({
     hello: { links },
   },
 }: ClusterHarness): string[] => [
-  ...(links?.fifo === true ? ['links keep their order'] : []),
-  ...(links?.once === true ? ['nothing arrives twice'] : []),
+  ...(links?.fifo === true ? ['links deliver messages in order'] : []),
+  ...(links?.once === true ? ['no message arrives twice'] : []),
 ];
 
 function buildFinding({
@@ -208,9 +208,10 @@ function buildFinding({
       because: [],
       check: [],
       sentence:
-        'With everybody up and the network quiet, a node that is left alone with its client gets a value decided.',
-      expected: 'a value decided',
-      got: `nothing in ${steps} steps: ${reason}`,
+        'When all nodes are up and the network is reliable, a ' +
+        'single proposing node gets a value decided.',
+      expected: 'a decision',
+      got: `no decision in ${steps} steps: ${reason}`,
     };
   }
   const triggeringFinding = findingFor(run, failureKind);
@@ -243,7 +244,7 @@ function describeCause({ rule }: ClusterFinding, failures: readonly ReportedFail
     .cluster.recorder.firstViolation;
   return firstViolation === undefined || firstViolation.rule === rule
     ? ''
-    : `, after ${firstViolation.at ?? 'a node'} broke ${firstViolation.rule}`;
+    : ` after ${firstViolation.at ?? 'a node'} violates ${firstViolation.rule}`;
 }
 
 function summarize(
@@ -257,37 +258,37 @@ function summarize(
   const impossibleActionIndex = replayed?.run.impossibleActionIndex ?? null;
   if (impossibleActionIndex !== null)
     return (
-      `action ${impossibleActionIndex + 1} of the schedule cannot be done: these ` +
-      'nodes do not do what those did that it was saved from'
+      `action ${impossibleActionIndex + 1} of the schedule cannot be replayed, ` +
+      'because the nodes behave differently than when it was saved'
     );
   const [primaryFinding] = findings;
   switch (verdict) {
     case 'unsafe':
       return primaryFinding!.severity === 'consensus'
-        ? `a run of a cluster of ${nodes} nodes breaks ` +
+        ? `a ${nodes}-node cluster violates ` +
             primaryFinding!.rule +
             describeCause(primaryFinding!, failures)
-        : `a node of a cluster of ${nodes} breaks ${primaryFinding!.rule}, and this can ${failureWording.possible}`;
+        : `a node in a ${nodes}-node cluster violates ` +
+            `${primaryFinding!.rule}, so the cluster can ` +
+            `${failureWording.possible}`;
     case 'deviates':
       return primaryFinding!.severity === 'liveness'
-        ? `a node left alone in a quiet network gets nothing decided`
-        : `a node breaks ${primaryFinding!.rule}; no run that was tried ` +
-            `${failureWording.actual} because of it, others may`;
+        ? 'the cluster decides nothing after all faults are healed'
+        : `a node violates ${primaryFinding!.rule}; no tested run ` +
+            `${failureWording.actual} as a result, but other runs might`;
     case 'inconclusive':
-      if (!wasTested) return 'nothing was tested: no node reported that it decided anything';
+      if (!wasTested) return 'nothing was tested: no node reported a decision';
       return primaryFinding === undefined
-        ? `nodes say that ${harness.lostLineCount} lines of their logs are missing`
-        : `a node breaks ${primaryFinding.rule}; whether that can ` +
-            `${failureWording.possible} is not known: ` +
-            (inconclusiveReasons(failures)[0] ?? 'too many different runs break a rule');
+        ? `the nodes report that ${harness.lostLineCount} of their events were lost`
+        : `a node violates ${primaryFinding.rule}, and the safety impact is unknown: ` +
+            (inconclusiveReasons(failures)[0] ?? 'too many different runs violate a rule');
     case 'conforms':
       return replayed === undefined
-        ? 'no schedule within the bounds below' +
+        ? 'no violations in the tested schedules' +
             (describeLinkGuarantees(harness).length > 0
-              ? `, in which ${describeLinkGuarantees(harness).join(' and ')},`
-              : '') +
-            ' broke a rule; nothing is claimed of others'
-        : 'the schedule breaks no rule; nothing is claimed of others';
+              ? `, assuming that ${describeLinkGuarantees(harness).join(' and ')}`
+              : '')
+        : 'no violations in the replayed schedule';
   }
 }
 
@@ -305,18 +306,15 @@ function suggestRaisingLimits({
   harness: { options, lostLineCount },
   failures,
 }: ClusterSuiteResults): string[] {
-  if (options.isLate()) return ['give it more time: --max-seconds'];
+  if (options.isLate()) return ['Raise --max-seconds.'];
   if (lostLineCount > 0)
-    return ['let nodes report every event: what they leave out may be what is wrong'];
+    return ['Make the nodes report every event, because a lost event can hide a violation.'];
   if (inconclusiveReasons(failures).length === 0) return [];
   return [
-    ...(inconclusiveReasons(failures).some(isStateLimitReason)
-      ? ['look at more states: --max-states']
-      : []),
-    'make the search for what the broken rule can cost smaller: ' +
+    ...(inconclusiveReasons(failures).some(isStateLimitReason) ? ['Raise --max-states.'] : []),
+    'Fix the violation and test again, or shrink the search for its safety impact with ' +
       (options.nodes > MIN_FAULT_TOLERANT_NODES ? `--nodes ${MIN_FAULT_TOLERANT_NODES}, or ` : '') +
-      `shorter runs with fewer ballots and values (--actions below ${options.actions}, ` +
-      `--proposals below ${options.proposals}); or mend it, and drive the nodes again`,
+      `--actions below ${options.actions} and --proposals below ${options.proposals}.`,
   ];
 }
 
@@ -397,14 +395,14 @@ function listUnchecked({
     (kind) => hello.complete?.includes(kind) !== true,
   );
   return [
-    'schedules beyond these bounds, and other numbers of nodes',
+    'schedules beyond these bounds, and other cluster sizes',
     ...(canCrash
-      ? ['crashes in the middle of a write: a node crashes between two commands']
-      : ['restarts: the adapter offers none']),
+      ? ['crashes during a write (nodes crash only between commands)']
+      : ['restarts (the adapter declares neither caps.crash nor caps.restart)']),
     ...(incompleteKinds.length > 0
       ? [
-          'what follows from events that may be missing: the adapter does not say that it ' +
-            `reports every ${incompleteKinds.join(', ')} (complete, in the answer to hello)`,
+          `rules that need every ${incompleteKinds.join(', ')} event (the answer ` +
+            'to hello does not list these kinds under "complete")',
         ]
       : []),
     ...(replayed === undefined
@@ -415,10 +413,8 @@ function listUnchecked({
     ...(failure === undefined
       ? []
       : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
-    'liveness beyond a node left alone in a quiet network',
-    ...(harness.options.isLate()
-      ? ['what was to be run when the time was up (--max-seconds)']
-      : []),
+    'liveness with competing leaders or ongoing faults',
+    ...(harness.options.isLate() ? ['the schedules that remained when --max-seconds expired'] : []),
   ];
 }
 
@@ -444,8 +440,8 @@ function hintAtUnreportedOwnEvent({ rule, at, line, events }: ClusterFinding): s
   );
   return isReported
     ? null
-    : `${at} reports no ${kind} of its own here: if it counts one that it ` +
-        'gives itself without a message, report that as well';
+    : `${at} reported no ${kind} event of its own. If the node counts itself toward ` +
+        'the quorum without sending a message, report that event too.';
 }
 
 function suggestNextSteps(
@@ -454,33 +450,36 @@ function suggestNextSteps(
   findings: readonly ClusterFinding[],
   impossibleActionIndex: number | null,
 ): string[] {
-  if (impossibleActionIndex !== null)
-    return ['save the schedule anew with --save, from the same adapter'];
+  if (impossibleActionIndex !== null) return ['Save a new schedule from this adapter with --save.'];
   if (!wasTested)
     return [
-      'let the adapter report events: at the least {"kind":"decided","value":...} when a node learns what was decided',
+      'Make the adapter report events. At a minimum, report ' +
+        '{"kind":"decided","value":...} when a node learns a decision.',
     ];
   if (findings.some(({ differs }) => differs !== undefined))
     return [
-      'make the adapter deterministic (clocks, random numbers, threads): then the schedule can be run again',
+      'Make the adapter deterministic (clocks, random numbers, ' +
+        'threads), so that schedules can be replayed.',
     ];
   const ownEventHints = findings.flatMap((finding) => hintAtUnreportedOwnEvent(finding) ?? []);
   const staleStateHints = findings.some(
     ({ rule, actions }) => rule === 'stuck' && actions.length === 1,
   )
     ? [
-        'let init forget all that is in memory: nodes of many runs follow each other ' +
-          'in one process, and nothing of an earlier one may remain',
+        'Reset all in-memory state on init. One adapter process serves many ' +
+          'runs, and no state may carry over between them.',
       ]
     : [];
   if (findings.length > 0)
     return [
       ...ownEventHints,
       ...staleStateHints,
-      'save the schedule and the trace (--save, --save-trace), run it again while you look ' +
-        'for the cause (--replay), and check the trace with "paxcheck check"',
+      'To inspect the events, write them with --save-trace ' +
+        'FILE and run "paxcheck check FILE".',
     ];
   return verdict === 'conforms'
-    ? ['look further: more --runs, --schedules, --departures, another --seed']
+    ? [
+        'To test more schedules, raise --random-runs, --max-schedules or --delay-bound, or change --seed.',
+      ]
     : [];
 }

@@ -204,7 +204,7 @@ class ClusterSuite {
   private async runPartialBallots(): Promise<number> {
     let runCount = 0;
     for await (const run of partialBallotRuns(this.harness)) {
-      this.progress(`${++runCount} schedules of ballots that get half-way`);
+      this.progress(`${++runCount} schedules with interrupted ballots`);
       await this.examine(run);
       if (this.hasFoundUnsafe) break;
     }
@@ -312,7 +312,7 @@ class ClusterSuite {
       hasSameFailure(run, failureKind, firstRerun) && firstRerun.impossibleActionIndex === null;
     const rerunDifference = isReproduced
       ? describeRunDifference(firstRerun, secondRerun)
-      : 'the schedule was run again, and did not go wrong';
+      : 'the failure did not recur when the schedule was run again';
     // If the failure does not recur, report the original run.
     const reportedRun = isReproduced ? firstRerun : run;
     this.failures.push({

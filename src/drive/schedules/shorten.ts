@@ -31,7 +31,7 @@ export async function shrinkSchedule(
   let remainingRuns = maxRuns;
   const tryActions = async (actions: readonly NodeAction[]): Promise<boolean> => {
     remainingRuns = harness.options.isLate() ? 0 : remainingRuns - 1;
-    progress(`making the schedule short: ${maxRuns - remainingRuns} runs`);
+    progress(`shrinking the schedule: ${maxRuns - remainingRuns} runs`);
     const candidateRun = await harness.run(actions, stopCondition, true);
     if (!hasSameFailure(candidateRun) || candidateRun.actions.length >= shortestRun.actions.length)
       return false;

@@ -135,10 +135,7 @@ export class DelayBoundedSearch {
         this.lowestSkippedLevel = Math.min(this.lowestSkippedLevel, branch.deviationCount);
         continue;
       }
-      progress(
-        `${++this.runCount} schedules with up to ${this.currentDelayBound} ` +
-          `${this.currentDelayBound === 1 ? 'departure' : 'departures'} from order`,
-      );
+      progress(`${++this.runCount} schedules with delay bound ${this.currentDelayBound}`);
       const run = await runBranch(this.harness, branch, this.visitedStates, (newBranch) =>
         (newBranch.isPromising
           ? this.promisingBranches

@@ -3,29 +3,35 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import { TOO_MANY_STATES } from './study.js';
 
 const VOTE_IN_PROMISED_BALLOT_ADVICE =
-  'an acceptor must vote in the ballot that it has just promised: compare with ' +
-  '>=, not with >, and do not refuse a second value; if it refuses after a ' +
-  'restart only, a cluster runs out of acceptors';
+  'Vote in the ballot that was just promised: compare ballots with >=, not >, and allow a ' +
+  'new value in a higher ballot. The acceptor must also keep voting after a restart.';
 
 const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
   'promise-kept':
-    'compare the ballot of an accept with the highest ballot promised, and record a promise before it is answered',
+    'Refuse an accept whose ballot is below the highest promised ' +
+    'ballot. Record each promise before sending it.',
   'promise-reports-highest-vote':
-    'keep the vote of the highest ballot, its ballot together with its value, and report it in ' +
-    'every promise; let the adapter answer an accept that is voted for with accepted',
-  'vote-has-proposal': 'vote for the value of the accept message, never for one remembered',
-  'one-vote-per-ballot': 'a ballot carries one value: a second vote in it must be for the same',
+    'Store the ballot and value of the highest-ballot vote together, and report that ' +
+    'vote in every promise. Announce every vote with an accepted message.',
+  'vote-has-proposal': 'Vote for the value in the accept message, never for a stored value.',
+  'one-vote-per-ballot': 'Never vote for two different values in one ballot.',
   'restart-remembers':
-    'write the promise and the vote to disk (fsync) before they are answered, and read both on start',
+    'Write promises and votes to disk (fsync) before replying, and reload both on startup.',
   'promise-monotone':
-    'promise-monotone: harmless by itself; the textbook answers a prepare below its promise with a refusal',
+    'Refuse a prepare whose ballot is below the promised ballot. ' +
+    'Violating promise-monotone alone is harmless.',
   'vote-monotone':
-    'let an accept raise the promise to its own ballot: then no lower accept can overwrite the vote',
-  'promise-has-prepare': 'promise-has-prepare: harmless by itself; a promise answers a prepare',
+    "When voting, raise the promised ballot to the vote's ballot, so " +
+    'that a lower accept cannot overwrite the vote.',
+  'promise-has-prepare':
+    'Send a promise only in reply to a prepare. Violating ' +
+    'promise-has-prepare alone is harmless.',
   'decision-has-quorum':
-    'tell as decided only what is known to be chosen: a vote of its own is not enough',
+    'Report a value as decided only if it is known to be ' +
+    "chosen. The acceptor's own vote is not enough.",
   TypeOK:
-    'look at how the adapter translates ballots and values: it speaks of some that were never used',
+    'Check how the adapter converts ballots and values: an ' +
+    'answer contains one that paxcheck never sent.',
   FreshBallotDecides: VOTE_IN_PROMISED_BALLOT_ADVICE,
   CanChoose: VOTE_IN_PROMISED_BALLOT_ADVICE,
 };
@@ -35,15 +41,15 @@ const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
  * did.
  */
 function adviceForInconclusive(failure: string | undefined): string {
-  if (failure === undefined) return 'raise the limit: --max-states';
+  if (failure === undefined) return 'Raise --max-states.';
   if (failure === TOO_MANY_STATES)
     return (
-      'let it have fewer states: --ballots 2 or --values 1; and what counts calls, or ' +
-      'tells the time, makes states that the protocol does not have'
+      'Reduce the number of states with --ballots 2 or --values 1. Also check whether ' +
+      'call counters or clocks affect the answers, because they add states.'
     );
   return (
-    'make the adapter deterministic: fix random seeds and clocks, and let ' +
-    'nothing of an acceptor remain when the next one begins'
+    'Make the adapter deterministic: fix random seeds and ' +
+    'clocks, and reset all in-memory state on init.'
   );
 }
 
@@ -57,7 +63,8 @@ export function adviceFor(
 ): string[] {
   if (!wasTested)
     return [
-      'let the adapter answer a prepare with promise or nack, and an accept with accepted or nack',
+      'Make the adapter answer prepare with promise or ' +
+        'nack, and accept with accepted or nack.',
     ];
   const advice = [
     ...new Set([...rules, ...properties].flatMap((name) => ADVICE_BY_RULE[name] ?? [])),
@@ -65,6 +72,6 @@ export function adviceFor(
   if (advice.length > 0) return advice;
   if (verdict === 'inconclusive') return [adviceForInconclusive(failure)];
   return [
-    'run it again with --length 5, or check the logs of whole clusters with "paxcheck check"',
+    'To test more, raise --length, or check traces of a whole cluster with "paxcheck check".',
   ];
 }

@@ -62,17 +62,17 @@ export function describeSuiteGuarantee(
   { sequences, states, extraStates, restarts, ballots, values, valuesAlike, complete }: SuiteBounds,
   restartMode: AcceptorStudy['restarts'],
 ): string {
-  const introduction = `${count(sequences)} sequences compare the acceptor with its machine`;
+  const introduction = `${count(sequences)} sequences compared the acceptor with its learned state machine`;
   if (!complete)
     return (
-      `${introduction}; two of its states cannot always be told apart by what a ` +
-      'correct cluster sends, so nothing follows for other acceptors'
+      `${introduction}. The comparison is not exhaustive, because a correct ` +
+      "cluster's messages cannot always distinguish two of the states."
     );
-  const restartClause = restarts || restartMode === 'none' ? '' : ' without a restart';
-  const symmetryClause = valuesAlike ? ', treats values alike' : '';
+  const restartClause = restarts || restartMode === 'none' ? '' : ' without restarts,';
+  const symmetryClause = valuesAlike ? ', treats all values alike' : '';
   return (
-    `${introduction}: any deterministic acceptor that has at most ${states} + ${extraStates} ` +
-    `states${symmetryClause}, and answers otherwise in some sequence${restartClause} of ` +
-    `${ballots} ballots and ${values} values, however long, would have been found`
+    `${introduction}. They detect any difference in a sequence of any length${restartClause} ` +
+    `with ${ballots} ballots and ${values} values, if the acceptor is ` +
+    `deterministic${symmetryClause} and has at most ${states} + ${extraStates} states.`
   );
 }

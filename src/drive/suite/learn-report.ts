@@ -3,6 +3,7 @@
  * suite's report with the learned state machine, its differences from the reference acceptor, and
  * its dialect (the choices on which correct acceptors differ).
  */
+import { plural } from '../../base/base.js';
 import type { MachineFile } from '../../trace/wire/wire.js';
 import type { AcceptorReport } from './acceptor-report.js';
 import type { DialectTrait } from '../learn/dialect.js';
@@ -11,7 +12,8 @@ import { findDifferences } from '../learn/reference-differences.js';
 import type { SuiteFindings } from './findings.js';
 import { formatMachineDot } from '../learn/machine-dot.js';
 import { toMachineFile } from '../learn/machine-file.js';
-import type { ReportTextOptions } from './report-text.js';
+import type { DriveTextOptions } from '../../report/text/drive-layout.js';
+import { toPrintable } from '../../trace/parse/show.js';
 import { describeReport } from './report-text.js';
 
 export interface LearnReport extends Omit<AcceptorReport, 'format'> {
@@ -39,16 +41,11 @@ export function composeLearnResult(
 ): Learned {
   const { subject, study, options } = findings;
   const { machine, alphabet, observations } = study;
-  const { acceptors, ballots, values } = options;
-  const isAgreementSafe = report.verdict === 'conforms' || report.verdict === 'deviates';
+  const { ballots, values } = options;
   return {
     report: {
       ...report,
       format: 'paxcheck-learn',
-      summary: isAgreementSafe
-        ? `${subject.isRegister ? 'no lost update' : 'no disagreement'} within ${acceptors} ` +
-          `acceptors, ${ballots} ballots, ${values} values; ${report.summary}`
-        : report.summary,
       differences: machine && findDifferences(alphabet, machine, observations.useValueSymmetry),
       dialect,
       machine: machine && toMachineFile(alphabet, machine, subject.implementation),
@@ -64,32 +61,28 @@ export function composeLearnResult(
 }
 
 /** Formats the learn report as lines of text. */
-export function describeLearned(report: LearnReport, options: ReportTextOptions = {}): string[] {
-  const [headline, ...remainingLines] = describeReport(
-    { ...report, format: 'paxcheck-drive' },
-    options,
-  );
-  return [headline!, ...differenceLines(report), ...dialectLines(report), ...remainingLines];
-}
+export const describeLearned = (report: LearnReport, options: DriveTextOptions = {}): string[] => [
+  ...describeReport({ ...report, format: 'paxcheck-drive' }, options),
+  ...[...differenceLines(report), ...dialectLines(report)].map(toPrintable),
+];
 
 function differenceLines({ differences: foundDifferences, machine }: LearnReport): string[] {
   if (foundDifferences === null || machine === null) return [];
   if (foundDifferences.length === 0)
     return [
       '',
-      `its machine has ${machine.states.length} states; it promises and votes as the reference does`,
+      `State machine: ${machine.states.length} states; promises ` +
+        'and votes match the reference acceptor',
     ];
   return [
     '',
-    `its machine has ${machine.states.length} states; it differs from the ` +
-      'reference in ' +
-      (foundDifferences.length === 1 ? 'one way' : `${foundDifferences.length} ways`) +
-      '; the shortest sequence of each',
+    `State machine: ${machine.states.length} states; ` +
+      `${plural(foundDifferences.length, 'difference')} from the reference acceptor`,
     ...foundDifferences.flatMap(({ kind, inputs, answers, reference }, index) => [
       `  ${index + 1}. ${kind}`,
-      `     after      ${inputs.join(', ')}`,
-      `     it         ${answers}`,
-      `     reference  ${reference}`,
+      `     Inputs:    ${inputs.join('; ')}`,
+      `     Actual:    ${answers}`,
+      `     Reference: ${reference}`,
     ]),
   ];
 }
@@ -99,7 +92,7 @@ function dialectLines({ dialect }: LearnReport): string[] {
   const width = Math.max(...dialect.map(({ question }) => question.length));
   return [
     '',
-    'dialect (in these correct acceptors differ, too: spec/synod.md)',
+    'Design choices (correct acceptors differ in these; see spec/synod.md):',
     ...dialect.map(({ question, answer }) => `  ${question.padEnd(width)}  ${answer}`),
   ];
 }

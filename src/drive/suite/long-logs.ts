@@ -79,7 +79,7 @@ export async function runLongLogs(
   const analyzedKinds: string[] = [];
   let failure: LongLogFailure | undefined;
   for (const { slots, logs } of subject.maxBallot < LOG_TEST_BALLOTS ? [] : LOG_TEST_SIZES) {
-    progress?.(`running logs of ${slots} slots`);
+    progress?.(`testing replicated logs of ${slots} slots`);
     subject.setSlotCount(slots);
     subject.setNaming(defaultNaming(subject.tokens.kind, LOG_TEST_BALLOTS, VALUES_PER_SLOT));
     const scripts = scriptedSchedules(slots, subject.caps);
@@ -115,7 +115,7 @@ export async function runLongLogs(
         failure,
         notChecked: [
           ...describeMissingCapabilities(subject),
-          `logs of ${slots} slots: ${error.message.split('\n')[0]!}`,
+          `replicated logs of ${slots} slots: ${error.message.split('\n')[0]!}`,
         ],
       };
     }
@@ -150,10 +150,10 @@ export function withLongLogs(
 }
 
 const CAPABILITY_DESCRIPTIONS = {
-  decided: 'being told what is decided',
-  gaps: 'decisions that come out of order',
-  from: 'prepares from a slot on',
-  trim: 'being told to trim',
+  decided: 'decision notifications',
+  gaps: 'out-of-order decisions',
+  from: 'prepares that start at a later slot',
+  trim: 'trimming',
   install: 'snapshots from other nodes',
 } as const;
 
@@ -161,7 +161,7 @@ const describeMissingCapabilities = ({ caps }: AcceptorSubject): string[] =>
   Object.entries(CAPABILITY_DESCRIPTIONS).flatMap(([name, description]) =>
     caps[name as keyof typeof CAPABILITY_DESCRIPTIONS] === true
       ? []
-      : [`${description}: "${name}": true among its capabilities asks for that`],
+      : [`${description} (to test this, declare caps.${name})`],
   );
 
 async function analyzeViolation(
@@ -216,9 +216,7 @@ function findSafetyImpact(
           ...SINGLE_SLOT_PROTOCOL,
           learner: (messages) => distinct([...referenceLearner(messages), reportedDecision]),
         };
-  const clusterDescription =
-    `in slot ${slot + 1}; a1 does what it was seen to do above, ` +
-    'and nothing else; the other 2 are correct';
+  const clusterDescription = `in slot ${slot + 1}; a1 repeats the answers above; the other 2 acceptors are correct`;
   const exploration = explore(protocol, {
     start: transitions.at(-1)?.next ?? start,
     properties: [],
@@ -239,8 +237,8 @@ function findSafetyImpact(
     because:
       (reportedDecision === undefined
         ? ''
-        : `after action ${transitions.length} a1 tells ${names.value(reportedDecision)} as decided, so `) +
-      safetyViolation.because(names),
+        : `after step ${transitions.length}, a1 reports ` +
+          `${names.value(reportedDecision)} as decided, so `) + safetyViolation.because(names),
     cluster: clusterDescription,
     actions: run.transitions.length,
     run: describeRun(SINGLE_SLOT_PROTOCOL, run, names),
@@ -285,9 +283,9 @@ function toViolationCase(
     steps: steps.map(({ input, answer }) => formatAcceptorStep(input, answer, names)),
     expected:
       reportedDecision !== undefined
-        ? `no decision in slot ${slot + 1} but what is chosen`
+        ? `no decision in slot ${slot + 1} other than the chosen value`
         : ruleViolation.rule === 'promise-reports-highest-vote'
-          ? `its highest vote in slot ${slot + 1}, or a floor above that slot, or a refusal`
+          ? `the highest vote in slot ${slot + 1}, a floor above that slot, or a refusal`
           : 'a refusal',
     got:
       reportedDecision === undefined
@@ -318,8 +316,8 @@ function reportWithFailure(
     ...(consequence && { consequence }),
     summary:
       consequence === undefined
-        ? `it breaks a rule in a log of ${slots} slots; no run that was tried ` +
-          'chooses two values because of it, others may'
+        ? `the acceptor violates a rule in a replicated log of ${slots} slots; no ` +
+          'tested run chooses two values as a result, but other runs might'
         : 'a cluster with this acceptor can ' +
           (consequence.property === 'Validity'
             ? 'decide a value that nobody proposed'

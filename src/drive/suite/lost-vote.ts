@@ -46,7 +46,7 @@ export function buildLostVoteCounterexample(
     createReplayMachine(alphabet, word, answers),
     CLUSTER_SIZE,
     1,
-    'does what was seen once, and nothing else',
+    'only repeats the observed answers',
   );
   const protocol = synod(CLUSTER_SIZE, lastInput.ballot, values, { machines });
   const start = initialCluster(protocol);

@@ -127,7 +127,7 @@ async function findViolatingSequence(
     caps,
     tokens: { kind },
   } = subject;
-  progress?.(`running histories of ${RISING_BALLOT_TESTS.ballots} ballots`);
+  progress?.(`running sequences of ${RISING_BALLOT_TESTS.ballots} rising ballots`);
   subject.setNaming(defaultNaming(kind, RISING_BALLOT_TESTS.ballots, values));
   const alphabet = new Alphabet(
     {

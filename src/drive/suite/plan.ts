@@ -214,26 +214,27 @@ export function describePlan({
     `  sequences    ${count(sequences)}: ` +
       byLength
         .flatMap((sequenceCount, position) =>
-          sequenceCount === 0 ? [] : [`${count(sequenceCount)} of ${position + 1}`],
+          sequenceCount === 0 ? [] : [`${count(sequenceCount)} of length ${position + 1}`],
         )
         .join(', ') +
-      ` inputs; ${count(withRestart)} with a restart`,
-    `  reference    ${states} of ${reference.states} states, ${transitions} of ${reference.transitions} transitions`,
+      `; ${count(withRestart)} with a restart`,
+    `  coverage     ${states} of ${reference.states} states, ${transitions} of ` +
+      `${reference.transitions} transitions of the reference acceptor`,
     ...Object.entries(rules).map(
-      ([rule, exercisedCount]) => `  ${rule.padEnd(29)} tempted ${count(exercisedCount)} times`,
+      ([rule, exercisedCount]) => `  ${rule.padEnd(29)} exercised ${count(exercisedCount)} times`,
     ),
   ];
   return [
-    `acceptor suite: ${ballots} ballots, ${values} values, ` +
-      `${restarts ? 'with' : 'without'} restarts; sequences that differ in the ` +
-      'names of the values count once, and beginnings of others do not count',
-    ...formatCoverage(`all sequences of ${length} inputs`, all),
+    `Acceptor test suite: ${ballots} ballots, ${values} values, ` +
+      `${restarts ? 'with' : 'without'} restarts`,
+    ...formatCoverage(`Part 1: all sequences of ${length} inputs`, all),
     ...formatCoverage(
-      `complete for the reference's ${reference.states} states and ` +
-        `${extraStates} more (state cover: ${complete.cover})`,
+      `Part 2: conformance tests for up to ${reference.states} + ${extraStates} states ` +
+        `(${complete.cover} sequences reach the reference acceptor's states)`,
       complete,
     ),
     '',
-    'What is run depends on the acceptor: drive makes the second part for the machine that it learned of it.',
+    'The counts omit prefixes of other sequences, and sequences that only rename values.',
+    'In a real run, drive generates part 2 from the state machine of your acceptor.',
   ];
 }

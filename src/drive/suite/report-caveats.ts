@@ -1,5 +1,5 @@
 /** Lists the assumptions behind an acceptor's verdict, and the aspects that were not tested. */
-import { count } from '../../base/base.js';
+import { count, plural } from '../../base/base.js';
 import type { SuiteFindings, SuiteOptions } from './findings.js';
 import type { AcceptorStudy } from './study.js';
 
@@ -25,41 +25,39 @@ export function listAssumptions({
   const pairBallotNotes =
     subject.tokens.kind === 'pair'
       ? [
-          'ballots are pairs, some of which tie in the counter: ' +
+          'Ballots are (counter, owner) pairs, and some share a counter: ' +
             Array.from({ length: ballots }, (_, index) => names.ballot(index + 1)).join(', '),
         ]
       : [];
   const skippedInputNotes = [...study.review.skipCounts].map(
     ([reason, sequenceCount]) =>
-      `${sequenceCount} sequences end with an input that was not given to the implementation: ${reason}`,
+      `The adapter skipped the last input of ${plural(sequenceCount, 'sequence')}: ${reason}`,
   );
   return [
     subject.isFast
-      ? 'a ballot has one leader, which proposes one value, but for the lowest, where clients ' +
-        'propose: no sequence has two accepts of another ballot with different values'
-      : 'a ballot has one leader, which proposes one value: no sequence has ' +
-        'two accepts of one ballot with different values',
+      ? 'Each ballot has one proposed value, except the lowest, which is a fast ballot.'
+      : 'Each ballot has one leader, which proposes one value.',
     ...(repeatsPromises(study)
       ? [
-          'two leaders never share a ballot: it promises an equal ballot ' +
-            'again, which is safe then, and unsafe if they do',
+          'Two leaders never share a ballot. The acceptor promises the ' +
+            'same ballot twice, which is unsafe if they do.',
         ]
       : []),
     study.observations.useValueSymmetry
-      ? 'values are opaque: of sequences that differ in their names only one was run (the walks use both)'
-      : 'values are not treated alike by their names, so every sequence was run with each of them',
-    'the acceptor is deterministic, and what it does beyond the sequences and ' +
-      'walks follows the machine that was learned from them',
+      ? 'Values are opaque, so only the random walks repeat a sequence with renamed values.'
+      : 'The acceptor treats values differently, so every sequence was run with each value.',
+    'The acceptor is deterministic and follows its learned state machine in longer runs.',
     ...(needsHigherBallots
       ? [
-          'leaders that are refused go on to higher ballots, and ask again: for a while it ' +
-            'refuses all ballots within these bounds, and takes later ones',
+          'Refused leaders retry with higher ballots. The acceptor sometimes refuses ' +
+            'all ballots within the bounds, but accepts higher ones.',
         ]
       : []),
     ...pairBallotNotes,
     ...((renaming?.namingsWithOtherAnswers ?? []).length > 0
       ? [
-          `it answers otherwise, and breaks no more rules, with ${renaming!.namingsWithOtherAnswers.join('; ')}`,
+          'The acceptor answers differently, without further violations, for ' +
+            `${renaming!.namingsWithOtherAnswers.join('; ')}.`,
         ]
       : []),
     ...skippedInputNotes,
@@ -70,12 +68,12 @@ function describeDelayedReplyLimit(
   { alphabet, sequences, walks }: AcceptorStudy,
   { length }: SuiteOptions,
 ): string {
-  const exceptClause = `but in ${count(sequences)} sequences of up to ${length} inputs and ${walks} walks`;
+  const exceptClause = `beyond ${count(sequences)} sequences of up to ${length} inputs and ${walks} random walks`;
   return alphabet.options.includesPersist
-    ? `messages that come before a write has ended, ${exceptClause}: any number of ` +
-        'answers can wait, which makes too many states for a machine'
-    : `messages that come once, ${exceptClause}: it refuses some until they come ` +
-        'again, and to remember which makes too many states for a machine';
+    ? `messages that arrive during a disk write, ${exceptClause} (the ` +
+        'pending replies create too many states to learn)'
+    : `messages that are sent only once, ${exceptClause} (the acceptor waits ` +
+        'for retries, which creates too many states to learn)';
 }
 
 export function listUncheckedAspects({
@@ -90,48 +88,47 @@ export function listUncheckedAspects({
     ...(cluster?.exploration.reduced
       ? [
           'whether a new ballot can always decide, beyond the first ' +
-            `${count(options.maxStates)} states of the cluster (--max-states): of ` +
-            'the others only those were explored that can lead to harm',
+            `${count(options.maxStates)} cluster states (--max-states); the ` +
+            'remaining states were checked only for safety',
         ]
       : []),
     ...(study.restarts === 'none'
       ? [
           subject.caps.restart === true
-            ? 'restarts where two slots are in use, which need the command crash; they were tried with one'
-            : 'restarts: the adapter offers neither crash nor restart',
+            ? 'restarts with two slots (these need caps.crash; ' +
+              'restarts with one slot were tested)'
+            : 'restarts (the adapter declares neither caps.crash nor caps.restart)',
         ]
       : []),
-    ...(study.restarts === 'kill' ? ['restarts in longer sequences: each is a new process'] : []),
+    ...(study.restarts === 'kill'
+      ? ['restarts in longer sequences (raise --restart-length, or declare caps.crash)']
+      : []),
     ...(renaming?.unsupportedSmallBallots ?? []),
     ...(renaming?.unsupportedTokens ?? []),
     ...(renaming === null
       ? []
-      : [
-          `ballots above ${subject.maxBallot}: "ballots": {"kind": ` +
-            `"${subject.tokens.kind}", "max": ...} in the answer to hello asks for them`,
-        ]),
-    ...(renaming === null ? ['ballots and values that are called otherwise'] : []),
+      : [`ballots above ${subject.maxBallot} (set "ballots.max" in the answer to hello)`]),
+    ...(renaming === null ? ['large ballots and unusual values'] : []),
     ...(subject.tokens.kind === 'integer'
-      ? ['ballots that tie in the counter: its ballots are integers']
+      ? ['ballots with equal counters (the adapter uses integer ballots)']
       : []),
     ...(subject.valueKind === 'json'
       ? []
       : [
-          `values other than ${subject.valueKind}s: "values": {"kind": "json"} in the answer to hello asks for them`,
+          `values other than ${subject.valueKind}s (set ` +
+            '"values.kind" to "json" in the answer to hello)',
         ]),
-    'races: commands come one at a time, the next after the answer to the last',
-    'time: what changes when nothing comes for a while, such as a promise that lapses, which would be unsafe',
+    'races between concurrent messages',
+    'time-dependent behaviour, such as a promise that expires',
     ...(delayedReplyStudy === undefined
       ? []
       : [describeDelayedReplyLimit(delayedReplyStudy, options)]),
     ...(subject.caps.persist === true ||
     delayedReplyStudy?.alphabet.options.includesPersist === true
       ? []
-      : [
-          'a crash between an answer and its write: the adapter does not offer persist as a step of its own',
-        ]),
+      : ['a crash between a reply and its disk write (declare caps.persist)']),
     subject.isMultiPaxos
-      ? 'leaders, learners, reconfiguration; of more than two slots all that was not drawn by lot'
-      : 'leaders, learners, several slots, reconfiguration',
+      ? 'leaders, learners, reconfiguration, and more than two slots (except in random tests)'
+      : 'leaders, learners, multiple slots, reconfiguration',
   ];
 }

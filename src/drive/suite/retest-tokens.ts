@@ -161,7 +161,7 @@ class TokenRetester {
         )
           break;
       } else if (names.variedTokens === 'ballots' && this.timeoutCount >= MAX_TIMEOUTS)
-        this.recordUnsupported(names, 'not asked, for it gave no answer to smaller ones');
+        this.recordUnsupported(names, 'skipped, because the adapter timed out on smaller ballots');
       else if (await this.isUnsafeWith(names)) break;
     }
     subject.setNaming(this.worstFindings === baselineFindings ? naming : this.worstFindings.naming);
@@ -176,7 +176,7 @@ class TokenRetester {
     const { subject, renaming } = this;
     subject.setNaming(names);
     const tokensText = describeTokens(subject, names);
-    this.baselineFindings.options.progress?.(`asking again with ${tokensText}`);
+    this.baselineFindings.options.progress?.(`retesting with ${tokensText}`);
     let outcome: RetestResult['outcome'] = 'as before';
     try {
       const {
@@ -186,7 +186,7 @@ class TokenRetester {
       } = await this.compareWithMachine(names.shouldTestRestarts);
       outcome = comparisonOutcome;
       if (outcome === 'refused')
-        this.recordUnsupported(names, 'it refuses some of them, also as a new acceptor');
+        this.recordUnsupported(names, 'even a new acceptor refuses some of them');
       else if (!renaming.testedBallotsAndValues.includes(tokensText))
         renaming.testedBallotsAndValues.push(tokensText);
       if (outcome === 'as before' && names.variedTokens === 'ballots')
@@ -194,7 +194,8 @@ class TokenRetester {
       if (outcome === 'as before' || outcome === 'refused') return false;
       if (await this.ordersOwnersByName(names))
         renaming.namingsWithOtherAnswers.push(
-          `${tokensText}: it orders owners by their names, and not as they are listed; leaders must do the same`,
+          `${tokensText} (the acceptor orders ballot owners by name, not ` +
+            'as listed in init, so leaders must do the same)',
         );
       else if (outcome === 'unsafe' && (await this.isProvenBy(observations))) return true;
       else if (this.shouldRelearn(outcome, mismatchKey))
@@ -204,7 +205,7 @@ class TokenRetester {
       // A later adapter failure must not hide a safety violation that was already observed.
       if (!(error instanceof DriverError) || outcome === 'unsafe') throw error;
       if (error.code === 'ADAPTER_TIMEOUT') this.timeoutCount++;
-      this.recordUnsupported(names, `the adapter fails: ${error.message.split('\n')[0]!}`);
+      this.recordUnsupported(names, `${error.message.split('\n')[0]!}`);
       await subject.restartAfterFailure();
     }
     return false;

@@ -3,7 +3,6 @@
  * accept(1, x); crash and restart`.
  */
 import { addReply } from '../../../model/history.js';
-import { ruleNamed } from '../../../model/rules/rules.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { Value } from '../../../model/types.js';
 import { DriverError } from '../adapter/error.js';
@@ -16,7 +15,6 @@ import type { NamedInputs } from './parse-inputs.js';
 import type { AcceptorViolation } from '../acceptor/check-answer.js';
 import {
   INITIAL_ACCEPTOR_CONTEXT,
-  TYPE_OK_RULE,
   findReplyViolations,
   checkAnswer,
   recordInput,
@@ -27,6 +25,9 @@ import type { AcceptorHistory, CheckingBounds } from '../acceptor/slot-projectio
 import { projectOntoSlots } from '../acceptor/slot-projection.js';
 import type { AcceptorAnswer, AcceptorSubject } from '../acceptor/acceptor.js';
 import { formatAcceptorStep } from '../acceptor/format.js';
+import { formatDetail, formatHeadline } from '../../report/text/drive-layout.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import { ruleSentence } from './report-text.js';
 
 /** The outcome of one input. */
 export interface CaseStep {
@@ -102,9 +103,10 @@ export async function runInputs(
   if (convertedNaming === null)
     throw new DriverError(
       'ADAPTER_ERROR',
-      "the adapter's ballots are integers, and no pairs",
+      'The adapter uses integer ballots, but --inputs contains ballot pairs',
       {},
-      'write prepare(2), or let hello ask for pairs',
+      'Write integer ballots, as in prepare(2), or declare ' +
+        '"ballots": {"kind": "pair"} in the answer to hello.',
     );
   if (slots > 1) subject.setSlotCount(slots);
   subject.setNaming(withHigherBallot(subject, convertedNaming));
@@ -243,35 +245,39 @@ async function findFollowUpViolation(
   return undefined;
 }
 
+function summarizeCase({ steps, breaksSafety, verdict, next }: CaseReport): string {
+  if (verdict === 'inconclusive') return 'nothing was tested: the adapter skipped every input';
+  const rules = [...new Set(violatedRules(next ? [...steps, next] : steps))];
+  if (rules.length === 0) return 'no violations in this sequence';
+  return (
+    `this sequence violates ${rules.join(', ')}; ` +
+    (breaksSafety ? 'agreement is at risk' : 'no safety rule is violated, even with one more input')
+  );
+}
+
 /** Formats the result of a single sequence as lines of text. */
-export function describeCaseReport({
-  steps,
-  breaksSafety,
-  verdict,
-  next: followUpViolation,
-}: CaseReport): string[] {
-  const rules = [...new Set(violatedRules(steps))];
+export function describeCaseReport(report: CaseReport): string[] {
+  const { steps, next: followUpViolation } = report;
   const formatStep = ({ step, broken: violations }: CaseStep, stepNumber: number): string[] => [
     `${String(stepNumber).padStart(3)}. ${step}`,
     ...violations.flatMap(({ rule, formula, numbers }) => [
-      `     breaks ${rule}${rule === TYPE_OK_RULE ? '' : `: ${ruleNamed(rule).sentence}`}`,
-      `       must hold ${formula}`,
-      `       here      ${numbers}`,
+      `     ${formatDetail(['Violates', rule])}`,
+      `     ${formatDetail(['Rule', ruleSentence(rule)])}`,
+      `     ${formatDetail(['Condition', formula])}`,
+      `     ${formatDetail(['Observed', numbers])}`,
     ]),
   ];
-  const impactText = breaksSafety
-    ? 'a cluster may lose agreement: drive without --inputs looks for such a run'
-    : 'no rule that agreement needs is, by these inputs or one more; drive ' +
-      'without --inputs judges the acceptor as a whole';
-  return [
+  const body = [
+    '',
     ...steps.flatMap((step, index) => formatStep(step, index + 1)),
     ...(followUpViolation === undefined
       ? []
-      : ['with one more input', ...formatStep(followUpViolation, steps.length + 1)]),
-    verdict === 'inconclusive'
-      ? 'nothing was given to the implementation'
-      : rules.length === 0
-        ? 'no rule is broken in this sequence; nothing is claimed of others'
-        : `broken: ${[...rules, ...(followUpViolation ? violatedRules([followUpViolation]) : [])].join(', ')}; ${impactText}`,
+      : ['With one more input:', ...formatStep(followUpViolation, steps.length + 1)]),
+    '',
+    'This verdict covers only this sequence. To model-check a cluster, omit --inputs.',
+  ];
+  return [
+    formatHeadline({ ...report, summary: summarizeCase(report) }, {}),
+    ...body.map(toPrintable),
   ];
 }

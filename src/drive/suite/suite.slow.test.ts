@@ -600,8 +600,8 @@ describe('acceptor suite: adapter capabilities', () => {
     const report = await driveModule(module, 'module', { length });
     expect(report.assumptions.join()).toContain('not treated alike');
     // The expected count is all sequences over the 9 inputs, minus those that propose two values
-    // in one of the 3 ballots. For length 2 that is 9^2 - 3 * 2 = 75. For length 3 it is 9^3 - 3
+    // in one of the 3 ballots. For length 3 that is 9^3 - 3
     // * (9^3 - 2 * 8^3 + 7^3) = 585.
-    expect(report.bounds.sequences).toBe(length === 3 ? 585 : 75);
+    expect(report.bounds.sequences).toBe(585);
   });
 });

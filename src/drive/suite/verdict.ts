@@ -62,9 +62,9 @@ export function summarizeVerdict(
   const boundsText =
     `${options.acceptors} acceptors, ${options.ballots} ` +
     `ballots${options.slots === undefined ? '' : `, ${options.slots} slots`} and ` +
-    `${plural(values, 'value')}${options.slots === undefined ? '' : ' in each'}`;
+    `${plural(values, 'value')}${options.slots === undefined ? '' : ' per slot'}`;
   if (!wasTested)
-    return `nothing was tested: ${study.failure ?? 'it promised nothing and voted for nothing'}`;
+    return `nothing was tested: ${study.failure ?? 'the acceptor never promised or voted'}`;
   switch (verdict) {
     case 'unsafe':
       return findSafetyViolation(cluster!)?.name === 'Validity'
@@ -73,46 +73,48 @@ export function summarizeVerdict(
     case 'deviates':
       if (verdictWithinBounds(findings) === 'conforms')
         return (
-          'it keeps the rules, and does not take all of ' +
-          `${renaming!.lowestUnsupportedBallots!}: a cluster of it would stop ` +
-          'deciding there'
+          'the acceptor violates no rule, but does not support all of ' +
+          `${renaming!.lowestUnsupportedBallots!}, so a cluster would stop deciding at those ` +
+          'ballots'
         );
       if (cluster?.exploration.complete !== true)
         return cases.length > 0
-          ? 'it breaks a rule that agreement does not need, and keeps those that it needs'
-          : 'it can keep a cluster from deciding, and keeps all rules that agreement needs';
+          ? 'the acceptor violates a rule, but satisfies every safety rule'
+          : 'the acceptor can stop a cluster from deciding, but satisfies every safety rule';
       return (
-        `${cases.length > 0 ? 'it breaks a rule' : 'it can keep a cluster from deciding'}, ` +
-        `and no run of ${boundsText} ${failureThirdPerson} because of it`
+        'the acceptor ' +
+        `${cases.length > 0 ? 'violates a rule' : 'can stop a cluster from deciding'}, ` +
+        `but no run with ${boundsText} ${failureThirdPerson}`
       );
     case 'conforms':
       if (cluster?.exploration.complete === false)
         return (
-          'it keeps the rules in sequences of any length, which is enough for agreement; of the ' +
-          `runs of ${boundsText} only those within --max-states were explored`
+          'no violations in sequences of any length, which implies agreement; ' +
+          `model checking with ${boundsText} stopped at --max-states`
         );
       return (
-        `it keeps the rules, and no run of ${boundsText} goes wrong` +
+        `no violations, and no counterexample with ${boundsText}` +
         (renaming?.lowestUnsupportedBallots === undefined
           ? ''
-          : `; it does not take all of ${renaming.lowestUnsupportedBallots}`)
+          : `; the acceptor does not support all of ${renaming.lowestUnsupportedBallots}`)
       );
     case 'inconclusive':
       if (findings.risingBallotCase)
         return (
-          `it breaks a rule of safety after ${findings.risingBallotCase.inputs.length - 1} ` +
-          'inputs; what that costs was looked for with ' +
-          `${Math.max(options.ballots, BALLOTS_TO_LOSE_VALUE)} ballots, and not found: ` +
-          '--ballots looks with more'
+          'the acceptor violates a safety rule after ' +
+          `${findings.risingBallotCase.inputs.length - 1} inputs, but no counterexample ` +
+          `was found with ${Math.max(options.ballots, BALLOTS_TO_LOSE_VALUE)} ballots; ` +
+          'raise --ballots'
         );
       if (replay?.confirmed === false)
         return (
-          `its machine ${failureThirdPerson} in a cluster, and the implementation did not ` +
-          'repeat its part: the machine is wrong, or it is not deterministic'
+          `a cluster of the learned state machine ${failureThirdPerson}, but ` +
+          'the implementation did not reproduce that run; the machine is ' +
+          'inaccurate or the acceptor is nondeterministic'
         );
       return study.failure === undefined
-        ? `the exploration of ${boundsText} did not come to its end: --max-states ` +
-            `${options.maxStates} was the limit, and a larger one goes on`
-        : `it was not learned: ${study.failure}`;
+        ? `model checking with ${boundsText} stopped at the limit of ` +
+            `${options.maxStates} states; raise --max-states`
+        : `no state machine was learned: ${study.failure}`;
   }
 }

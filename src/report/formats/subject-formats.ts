@@ -186,7 +186,7 @@ export function githubFormat(): SubjectGithubFormat {
         ...findings.map(
           ({ id, title, issue }) =>
             `| | ${escapeMarkdownCell(id)} | ${escapeMarkdownCell(title)}` +
-            `${issue === undefined ? '' : `; known: ${escapeMarkdownCell(issue)}`} |`,
+            `${issue === undefined ? '' : `; known failure: ${escapeMarkdownCell(issue)}`} |`,
         ),
       ];
       for (const text of rowTexts) rows.push({ priorityRank: 0, text });
@@ -209,11 +209,11 @@ export function githubFormat(): SubjectGithubFormat {
         priorityRank: 0,
         text:
           `| ${escapeMarkdownCell(name)} (${role}) | the adapter failed | ` +
-          `${escapeMarkdownCell(`${code}: ${message}`)} |`,
+          `${escapeMarkdownCell(`${message} [${code}]`)} |`,
       });
       return createAnnotation(0, null, code, [message, ...lines].join('\n')).text;
     },
-    summary: (maxBytes) => summaryTable('driven', rows, maxBytes),
+    summary: (maxBytes) => summaryTable('implementation', rows, maxBytes),
   };
 }
 
@@ -232,9 +232,10 @@ export function htmlFormat(version: string): SubjectFormat {
         report.name,
         report.role,
         `${report.verdict}: ${report.summary}`,
-        html`${rulesTable(report)}
+        html`<p><span class="${report.verdict}">${report.verdict}</span>: ${report.summary}.</p>
 ${report.findings.map((finding, index) => findingSection(finding, `f${index + 1}`))}
-<section aria-labelledby="whole"><h2 id="whole">Everything</h2><pre class="scroll" tabindex="0">${report.textLines.map(
+${rulesTable(report)}
+<section aria-labelledby="whole"><h2 id="whole">Full report, with bounds and assumptions</h2><pre class="scroll" tabindex="0">${report.textLines.map(
           (line) => html`${line}
 `,
         )}</pre></section>`,
@@ -243,8 +244,8 @@ ${report.findings.map((finding, index) => findingSection(finding, `f${index + 1}
       renderPage(
         name,
         role,
-        `the adapter failed: ${message}`,
-        html`<section aria-labelledby="e"><h2 id="e"><span class="not-understood">${code}</span>\
+        message,
+        html`<section aria-labelledby="e"><h2 id="e"><span class="not-understood">The test could not run</span> [${code}]\
 </h2><pre class="scroll" tabindex="0">${lines.map(
           (line) => html`${line}
 `,
@@ -253,16 +254,17 @@ ${report.findings.map((finding, index) => findingSection(finding, `f${index + 1}
   };
 }
 
-function rulesTable({ verdict, summary, rules, findings }: SubjectReport): Html {
+const RULE_RESULT_LABELS = { kept: 'passed', broken: 'violated', 'not tested': 'not tested' };
+
+function rulesTable({ rules, findings }: SubjectReport): Html {
   const ruleLink = (id: string): Html => {
     const index = findings.findIndex((finding) => finding.id === id);
     return index < 0
       ? html`<code>${id}</code>`
       : html`<a href="#f${index + 1}"><code>${id}</code></a>`;
   };
-  return html`<p><span class="${verdict}">${verdict}</span>: ${summary}.</p>
-<table><caption>The rules</caption>
-<thead><tr><th scope="col">rule</th><th scope="col">result</th><th scope="col">what it asks for</th></tr></thead>
+  return html`<table><caption>Rules</caption>
+<thead><tr><th scope="col">Rule</th><th scope="col">Result</th><th scope="col">Requirement</th></tr></thead>
 <tbody>
 ${rules.map(
   ({ id, sentence, result }) => html`<tr><th scope="row">${ruleLink(id)}</th><td${
@@ -270,7 +272,7 @@ ${rules.map(
       ? html` \
 class="wrong-word"`
       : EMPTY_HTML
-  }>${result}</td><td>${sentence}</td></tr>
+  }>${RULE_RESULT_LABELS[result]}</td><td>${sentence}</td></tr>
 `,
 )}</tbody></table>`;
 }
@@ -286,7 +288,7 @@ function findingSection(
 `,
   )}</pre>
 <dl>${labelledDetails.map(([term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}${
-    issue === undefined ? EMPTY_HTML : html`<dt>known</dt><dd>${issue}</dd>`
+    issue === undefined ? EMPTY_HTML : html`<dt>Known failure</dt><dd>${issue}</dd>`
   }</dl>
 </section>
 `;

@@ -1,5 +1,6 @@
 /** The format-independent report on an implementation under test, for any role. */
 import type { SeverityRank, Verdict } from '../../../model/rules/rules.js';
+import { formatDetail } from '../text/drive-layout.js';
 
 /** An observed violation of a rule or property by the implementation. */
 export interface SubjectFinding {
@@ -59,6 +60,6 @@ export const formatSubjectFinding = ({
   [
     title,
     ...lines,
-    ...labelledDetails.map(([term, text]) => `${term.padEnd(9)} ${text}`),
-    ...(issue === undefined ? [] : [`known     ${issue}`]),
+    ...labelledDetails.map(formatDetail),
+    ...(issue === undefined ? [] : [formatDetail(['Known', issue])]),
   ].join('\n');

@@ -1,0 +1,50 @@
+/** Rebuilds the user's command line, so that a report can suggest a command that reproduces it. */
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import type { DriveInvocation } from '../../report/text/drive-layout.js';
+
+/** The options that affect how the adapter runs, whichever tests are selected. */
+const ADAPTER_OPTIONS = ['seed', 'timeout', 'startTimeout', 'module'];
+
+/** The options that affect only the output, or that a report adds itself. */
+const OMITTED_OPTIONS = [
+  'role',
+  'format',
+  'json',
+  'verbose',
+  'strict',
+  'open',
+  'transcript',
+  'knownFailures',
+  'save',
+  'saveTrace',
+  'replay',
+];
+
+/** Returns the flag to show for an option: its standard name if it has two long names. */
+export function displayedFlagOf(parsedCommand: CommandUnknownOpts, name: string): string {
+  const { short, long } = parsedCommand.options.find((option) => option.attributeName() === name)!;
+  return short?.startsWith('--') ? short : long!;
+}
+
+export function invocationOf(
+  parsedCommand: CommandUnknownOpts,
+  adapterCommand: readonly string[],
+): DriveInvocation {
+  const givenOptions = parsedCommand.options
+    .map((option) => option.attributeName())
+    .filter((name) => parsedCommand.getOptionValueSource(name) === 'cli')
+    .filter((name) => !OMITTED_OPTIONS.includes(name));
+  const toArguments = (name: string): string[] => [
+    displayedFlagOf(parsedCommand, name),
+    String(parsedCommand.getOptionValue(name)),
+  ];
+  return {
+    boundArguments: givenOptions
+      .filter((name) => !ADAPTER_OPTIONS.includes(name))
+      .flatMap(toArguments),
+    adapterArguments: [
+      ...givenOptions.filter((name) => ADAPTER_OPTIONS.includes(name)).flatMap(toArguments),
+      ...(adapterCommand.length === 0 ? [] : ['--', ...adapterCommand]),
+    ],
+  };
+}

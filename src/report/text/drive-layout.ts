@@ -1,0 +1,165 @@
+/** The layout that the text reports of `drive` and `learn` share, for every role. */
+import type { Verdict } from '../../../model/rules/rules.js';
+import { plural } from '../../base/base.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import type { HelloAnswer } from '../../trace/wire/wire.js';
+import { formatImplementation, indent, titledList } from './lines.js';
+
+/** The parts of a command line that a report needs to suggest a command that reproduces it. */
+export interface DriveInvocation {
+  /** The options that determine which tests run. */
+  readonly boundArguments: readonly string[];
+  /** The arguments that select the implementation, such as `-- node adapter.mjs`. */
+  readonly adapterArguments: readonly string[];
+  /** The file that contains the failing cluster schedule. */
+  readonly scheduleFile?: string | undefined;
+}
+
+export interface DriveTextOptions {
+  readonly paint?: (verdict: Verdict) => string;
+  /** Adds the violated conditions, the rule table and the test statistics. */
+  readonly verbose?: boolean;
+  /** Default: a placeholder adapter. Null omits the commands, because there is no adapter to run. */
+  readonly invocation?: DriveInvocation | null;
+}
+
+export const PLACEHOLDER_INVOCATION: DriveInvocation = {
+  boundArguments: [],
+  adapterArguments: ['--', './my-adapter'],
+};
+
+export type LabelledDetail = readonly [label: string, text: string];
+
+/** A rule violation, split up for output formats that do their own layout. */
+export interface ViolationText {
+  readonly title: string;
+  readonly lines: string[];
+  readonly labelledDetails: LabelledDetail[];
+}
+
+interface DriveReportBasics {
+  readonly verdict: Verdict;
+  readonly implementation: HelloAnswer['implementation'];
+  readonly summary: string;
+  readonly rules: readonly {
+    readonly id: string;
+    readonly result: 'kept' | 'broken' | 'not tested';
+    readonly exercised: number;
+    readonly broken?: number;
+  }[];
+  readonly assumptions: readonly string[];
+  readonly notChecked: readonly string[];
+  readonly next: readonly string[];
+}
+
+interface DriveReportSections {
+  /** The cause and its consequence. */
+  readonly failure: readonly string[];
+  readonly commands: readonly LabelledDetail[];
+  readonly otherViolations: readonly string[];
+  /** The bounds of the test, one kind of test per line. */
+  readonly bounds: readonly string[];
+  readonly statistics: readonly string[];
+}
+
+/** Quotes a POSIX shell argument if it contains special characters. */
+function quoteArgument(text: string): string {
+  if (/^[\w./:=@,+-]+$/.test(text)) return text;
+  return /["$`\\!]/.test(text) ? `'${text.replaceAll("'", "'\\''")}'` : `"${text}"`;
+}
+
+export const formatCommand = (words: readonly string[]): string =>
+  words.map(quoteArgument).join(' ');
+
+const LABEL_WIDTH = 'Reproduce: '.length;
+
+export const formatDetail = ([label, text]: LabelledDetail): string =>
+  `${label}: `.padEnd(LABEL_WIDTH) + text;
+
+/** Returns the first line of a report. Only `paint` may add terminal escapes. */
+export const formatHeadline = (
+  { verdict, implementation, summary }: Omit<DriveReportBasics, DetailField>,
+  { paint = (text) => text }: DriveTextOptions,
+): string =>
+  `${paint(verdict).replace(verdict, verdict.toUpperCase())}  ` +
+  toPrintable(`${formatImplementation(implementation)}: ${summary}`);
+
+type DetailField = 'rules' | 'assumptions' | 'notChecked' | 'next';
+
+/** Lists the expected and actual answer, and with `verbose` the condition that does not hold. */
+export const violationDetails = (
+  violation: Readonly<Record<'expected' | 'got' | 'formula' | 'numbers', string>>,
+  ruleSentence: string,
+  verbose: boolean,
+): LabelledDetail[] => [
+  ['Expected', violation.expected],
+  ['Actual', violation.got],
+  ['Rule', ruleSentence],
+  ...(verbose && violation.formula !== ''
+    ? ([
+        ['Condition', violation.formula],
+        ['Observed', violation.numbers],
+      ] as const)
+    : []),
+];
+
+export const violationSection = (
+  heading: string,
+  { title, lines, labelledDetails }: ViolationText,
+): string[] => [
+  '',
+  `${heading}: ${title}`,
+  ...indent([...lines, ...labelledDetails.map(formatDetail)]),
+];
+
+function formatRule({ id, result, exercised, broken }: DriveReportBasics['rules'][number]): string {
+  const resultText = {
+    kept: `passed, exercised ${plural(exercised, 'time')}`,
+    broken: broken === undefined ? 'violated' : `violated ${plural(broken, 'time')}`,
+    'not tested': 'not tested',
+  }[result];
+  return `${id.padEnd(29)} ${resultText}`;
+}
+
+/** Labels the first line, and aligns the other lines below it. */
+const labelledLines = (label: string, lines: readonly string[]): string[] =>
+  lines.map((line, index) =>
+    index === 0 ? formatDetail([label, line]) : ' '.repeat(LABEL_WIDTH) + line,
+  );
+
+/**
+ * Lays out a report: verdict, failure, commands, advice, bounds and caveats. Untested areas cannot
+ * change an `unsafe` verdict, so such a report lists them only with `verbose`.
+ */
+export function layOutDriveReport(
+  report: DriveReportBasics,
+  { failure, commands, otherViolations, bounds, statistics }: DriveReportSections,
+  options: DriveTextOptions,
+): string[] {
+  const { verbose = false } = options;
+  const { verdict, rules, assumptions, notChecked, next } = report;
+  const unexercisedRules = rules
+    .filter(({ result }) => result === 'not tested')
+    .map(({ id }) => id);
+  const untested = [
+    ...(unexercisedRules.length === 0
+      ? []
+      : [`rules never exercised: ${unexercisedRules.join(', ')}`]),
+    ...notChecked,
+  ];
+  const body = [
+    ...failure,
+    ...(commands.length === 0 ? [] : ['', ...commands.map(formatDetail)]),
+    ...titledList('Other violations:', otherViolations),
+    ...(verdict === 'conforms' ? [] : titledList('Next steps:', next)),
+    '',
+    ...labelledLines('Checked', bounds),
+    ...labelledLines('Assumed', assumptions),
+    ...(verbose || verdict !== 'unsafe' ? labelledLines('Untested', untested) : []),
+    ...(verdict === 'conforms' ? labelledLines('Next', next) : []),
+    ...(verbose
+      ? ['', 'Rules:', ...indent(rules.map(formatRule)), ...titledList('Statistics:', statistics)]
+      : []),
+  ];
+  return [formatHeadline(report, options), ...body.map(toPrintable)];
+}
