@@ -77,7 +77,7 @@ async function takeScreenshot(executablePath, page) {
     deviceScaleFactor: 1,
   });
   await tab.goto(`${pathToFileURL(page).href}#lesson=9&at=17&present`);
-  await tab.getByRole('button', { name: 'Answer' }).first().click();
+  await tab.getByRole('button', { name: 'Show answer' }).first().click();
   await tab.mouse.move(0, 0);
   await tab.screenshot({ path: SCREENSHOT_PATH });
   await browser.close();

@@ -89,7 +89,7 @@ worker-src blob:; connect-src 'none'; base-uri 'none'; form-action 'none'">
 <title>Paxos, step by step</title>
 </head>
 <body>
-<div id="page"><noscript>This page needs JavaScript; it asks nobody for anything.</noscript></div>
+<div id="page"><noscript>This page needs JavaScript. It makes no network requests.</noscript></div>
 <script id="code">${script}</script>
 </body>
 </html>
@@ -106,7 +106,7 @@ const CHECKER = ['playback/trace-file.ts', 'views/trace.tsx', 'views/report.tsx'
  * The size budgets, in gzipped bytes. Both exclude the lessons, and `core` also excludes the trace
  * checker. See "Page size" in docs/internals/performance.md.
  */
-const LIMITS = { core: 81_000, withoutLessons: 194_000 };
+const LIMITS = { core: 85_000, withoutLessons: 202_000 };
 
 /** Writes the page to `file` and returns its HTML. */
 export async function buildPage(file) {

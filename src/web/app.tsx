@@ -215,8 +215,8 @@ function useLogLoader(embeddedLogs: EmbeddedLogs | null, onLoaded: (command: Pag
       onLoaded({
         kind: 'warn',
         notice:
-          `${describeFiles(files)}: ${totalBytes} bytes; at most ` +
-          `${MAX_UPLOAD_BYTES} fit here. paxcheck check reads logs of any length.`,
+          `Cannot open ${describeFiles(files)}: the size is ${totalBytes} bytes, and this page's ` +
+          `limit is ${MAX_UPLOAD_BYTES}. Use "paxcheck check" for larger files.`,
       });
       return;
     }

@@ -58,7 +58,7 @@ const readPage = (page: Page): Promise<PageSnapshot> =>
         valueLetters(row, '.outlook.chosen .value'),
       ),
       verdict: texts('.verdict').join(),
-      violatedInvariant: document.querySelector('.rule .dim')?.textContent ?? null,
+      violatedInvariant: document.querySelector('.rule strong')?.textContent ?? null,
       enabledChoices: texts('.now-list .choice.new > button:first-child').map((label) =>
         label.replace(/^[1-9] /, ''),
       ),
@@ -110,7 +110,7 @@ function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
       cells.map(({ kind, values }) => (kind === 'voted' ? valueLetters(values) : kind)),
     ),
     promisedBallots: cluster.acceptors.map(({ history }) =>
-      maxBal(history) > 0 ? `at ${PLAIN_NAMES.ballot(maxBal(history))}` : '',
+      maxBal(history) > 0 ? `only ≥${PLAIN_NAMES.ballot(maxBal(history))}` : '',
     ),
     chosenValuesByBallot: table.rows.map(({ chosen }) => valueLetters(chosen)),
     verdict:
@@ -180,7 +180,7 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
         ]);
         // Until the lesson's answer is revealed, the page must show neither future steps nor the
         // violated invariant.
-        expect(await page.locator('.step.future, .rule').count()).toBe(0);
+        expect(await page.locator('.step.future, .rule, .invariant').count()).toBe(0);
         if (step === lessonRun.questionStep)
           expect(
             await page
@@ -196,6 +196,9 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
       expect(await page.locator('.told-answer').count()).toBe(0);
       await pressForward();
       await page.locator('.told-answer').waitFor();
+      expect(await page.locator('.invariant strong').innerText()).toBe(
+        LESSONS[lesson - 1]!.invariant,
+      );
       expect((await readPage(page)).violatedInvariant === null).toBe(firstViolation === null);
       if (lessonRun.answerCell.step !== steps)
         await page.getByRole('button', { name: `See step ${lessonRun.answerCell.step}` }).click();
@@ -212,7 +215,7 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
       await page.keyboard.press('Home');
       await page.keyboard.press('n');
       await waitForStep(page, position === 0 ? await currentStep(page) : position, steps);
-      await page.getByRole('button', { name: 'Put the rule back' }).click();
+      await page.getByRole('button', { name: 'Fix the bug' }).click();
       await page.getByRole('button', { name: 'Back to the lesson' }).waitFor();
       await page.keyboard.press('End');
       const { violatedInvariant, verdict } = await readPage(page);
@@ -224,14 +227,14 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
     await loadFresh('');
     for (let pressCount = 0; pressCount < 8; pressCount++) await page.keyboard.press('ArrowRight');
     await page.getByRole('heading', { name: LESSONS[1]!.title }).waitFor();
-    await page.getByRole('button', { name: 'Your turn' }).click();
+    await page.getByRole('button', { name: 'Pick steps' }).click();
     // Press key 2 to take a step that leaves the lesson's scripted run. Key 1 would take the next
     // scripted step.
     await page.keyboard.press('2');
-    await page.getByText('This run is your own now').waitFor();
+    await page.getByText('You have left the lesson').waitFor();
     await page.getByRole('button', { name: 'Back to the lesson' }).first().click();
     await waitForStep(page, 0, 8);
-    await page.getByRole('button', { name: 'Your turn' }).click();
+    await page.getByRole('button', { name: 'Pick steps' }).click();
   });
 
   it('prompts the user at the question, and reveals nothing before it', async () => {
@@ -241,8 +244,10 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
     expect(await page.locator('.now-line').innerText()).toBe(
       '4/6 Pick an answer, or see what happens.',
     );
+    await loadFresh('lesson=9&at=10');
+    expect(await page.locator('.cell.concealed').innerText()).toBe('?');
     await loadFresh('lesson=9&at=17');
-    expect(await page.locator('.controls .main').innerText()).toBe('The answer ▶');
+    expect(await page.locator('.controls .main').innerText()).toBe('Show answer ▶');
   });
 
   it('takes one step for a double click, and stops at a question while a key is held', async () => {
@@ -315,14 +320,14 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
   it('shows the valid prefix of a stale or corrupt link, and explains why it stops', async () => {
     const validHash = 'cluster=3,2,3,2&run=prepare1,prepare1~a1,prepare1~a2,accept1x';
     const cases: readonly (readonly [hash: string, steps: number, notice: RegExp])[] = [
-      [`${validHash}&state=00000000`, 4, /ends in another state/],
+      [`${validHash}&state=00000000`, 4, /ends in a different state/],
       [validHash.replace('prepare1~a2,', ''), 2, /step 3 cannot be taken/],
       [
         validHash.replace('accept1x', '%3Cscript%3Ewindow.hit=1%3C/script%3E'),
         3,
-        /cannot be read from step 4 on/,
+        /cannot read step 4 of/,
       ],
-      [`${validHash},${'prepare1~a1,'.repeat(2000)}`, 400, /cannot be read from step 401 on/],
+      [`${validHash},${'prepare1~a1,'.repeat(2000)}`, 400, /cannot read step 401 of/],
       ['cluster=9,9,99999,-4&run=prepare7,prepare7~a9', 1, /no such ballot, value or acceptor/],
     ];
     for (const [hash, steps, notice] of cases) {
@@ -407,13 +412,13 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
     await page.getByRole('button', { name: 'Lab' }).click();
     const [file] = await Promise.all([
       page.waitForEvent('download'),
-      page.getByRole('button', { name: 'The page, one file' }).click(),
+      page.getByRole('button', { name: 'Save this page' }).click(),
     ]);
     const copyPath = join(mkdtempSync(join(tmpdir(), 'paxcheck-copy-')), 'page.html');
     await file.saveAs(copyPath);
     const copiedPage = await openPage(browser);
     await copiedPage.page.goto(`${pathToFileURL(copyPath).href}#lesson=4&at=12&present`);
-    await copiedPage.page.getByText('What would you do as p1?').waitFor();
+    await copiedPage.page.getByText('What should p1 do?').waitFor();
     expect([await copiedPage.page.locator('header').isVisible(), copiedPage.errors]).toEqual([
       false,
       [],

@@ -80,6 +80,7 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
         };
         const viewportBox = { top: 0, left: 0, right: innerWidth, bottom: innerHeight };
         checkInside('the large button', boundingBox('.controls .main'), viewportBox);
+        checkInside('the headline', boundingBox('.ask h1'), viewportBox);
         checkInside('the question', boundingBox('.words'), viewportBox);
         checkInside('the step', boundingBox('.step.now'), boundingBox('.timeline')!);
         checkInside('the table', boundingBox('.ballots'), boundingBox('.scene')!, 4);
@@ -89,7 +90,7 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
           if (scrollHeight > clientHeight + 3) reportProblem(`${selector} is cut`);
         }
         for (const element of document.querySelectorAll<HTMLElement>(
-          '.step.now .what, .because, .cell .value',
+          '.ask h1, .step.now .what, .because, .cell .value',
         ))
           if (element.offsetWidth > 0 && element.scrollWidth > element.clientWidth + 1)
             reportProblem(`${element.textContent} is cut`);

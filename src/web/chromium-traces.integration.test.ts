@@ -86,7 +86,7 @@ describe.skipIf(PAGE_PATH === undefined)('traces in Chromium (npm run test:page)
       const notice = page.getByRole('alert');
       expect([name, await notice.innerText()]).toEqual([
         name,
-        expect.stringMatching(/Error [A-Z0-9_]+: [\s\S]*hint: /),
+        expect.stringMatching(/(\[[A-Z0-9_]+\]|is not recognised\.)[\s\S]*hint: /),
       ]);
       expect([name, (await notice.innerText()).length < 3000]).toEqual([name, true]);
       expect([name, await page.locator('.log').count()]).toEqual([name, 0]);
@@ -104,7 +104,7 @@ describe.skipIf(PAGE_PATH === undefined)('traces in Chromium (npm run test:page)
     expect(await page.locator('img, #page script').count()).toBe(0);
     await page.getByRole('button', { name: 'Close', exact: true }).click();
     for (const key of ['Home', 'End', 'n', 'ArrowLeft']) await page.keyboard.press(key);
-    await page.getByRole('button', { name: 'Close the log' }).click();
+    await page.getByRole('button', { name: 'Close trace' }).click();
   });
 
   it('keeps long names and values inside their cells', async () => {
@@ -132,7 +132,7 @@ describe.skipIf(PAGE_PATH === undefined)('traces in Chromium (npm run test:page)
       expect([width, overflowingElements]).toEqual([width, []]);
     }
     await page.setViewportSize({ width: 1280, height: 900 });
-    await page.getByRole('button', { name: 'Close the log' }).click();
+    await page.getByRole('button', { name: 'Close trace' }).click();
   });
 
   it('opens a trace of 100,000 steps at its first violation and renders only the visible rows', async () => {
@@ -191,8 +191,8 @@ describe.skipIf(PAGE_PATH === undefined)('traces in Chromium (npm run test:page)
 
   it("continues from a trace's first violation, finds its safety impact, and returns to the trace", async () => {
     await openTrace(page, 'mutant-A1.ndjson', readTrace('rejected/mutant-A1.ndjson'));
-    await page.getByRole('button', { name: 'Go on from here' }).click();
-    expect(await page.locator('.own').innerText()).toContain('goes on from line 15 of mutant-A1');
+    await page.getByRole('button', { name: 'Continue from here' }).click();
+    expect(await page.locator('.own').innerText()).toContain('continues from line 15 of mutant-A1');
     await page.getByRole('button', { name: 'Lab' }).click();
     await page.getByRole('button', { name: 'Search', exact: true }).click();
     await page.getByRole('button', { name: 'Show the run' }).click();
@@ -201,28 +201,28 @@ describe.skipIf(PAGE_PATH === undefined)('traces in Chromium (npm run test:page)
     await page.keyboard.press('Home');
     await page.keyboard.press('1');
     expect(await page.locator('.count').innerText()).toBe('1/1');
-    await page.getByRole('button', { name: 'Back to the log' }).click();
+    await page.getByRole('button', { name: 'Back to the trace' }).click();
     expect(await page.locator('.count').innerText()).toBe('14/19');
-    await page.getByRole('button', { name: 'Close the log' }).click();
+    await page.getByRole('button', { name: 'Close trace' }).click();
     await openTrace(page, 'mutant-A1.ndjson', readTrace('rejected/mutant-A1.ndjson'));
-    await page.getByRole('button', { name: 'See what it costs' }).click();
+    await page.getByRole('button', { name: 'Show impact' }).click();
     expect(await page.locator('.own').innerText()).toContain(
-      'Broken before: promise-reports-highest-vote',
+      'Rules already violated: promise-reports-highest-vote',
     );
     await page.keyboard.press('End');
     await page.getByText('Two values are chosen').waitFor();
-    await page.getByRole('button', { name: 'Back to the log' }).click();
-    await page.getByRole('button', { name: 'Close the log' }).click();
+    await page.getByRole('button', { name: 'Back to the trace' }).click();
+    await page.getByRole('button', { name: 'Close trace' }).click();
     await openTrace(
       page,
       'own.ndjson',
       readTrace('rejected/mutant-A1.ndjson').replace(/"complete":\[[^\]]*\]/, '"complete":[]'),
     );
-    await page.getByRole('button', { name: 'Go on from here' }).click();
+    await page.getByRole('button', { name: 'Continue from here' }).click();
     expect(await page.locator('.go-on').innerText()).toContain(
-      'The log may leave out lines of the kind promise, accept, accepted',
+      'the trace may omit promise, accept, accepted events',
     );
-    await page.getByRole('button', { name: 'Close the log' }).click();
+    await page.getByRole('button', { name: 'Close trace' }).click();
   });
 
   it('opens the log files of several nodes together, and shows a line in full', async () => {
@@ -248,13 +248,13 @@ describe.skipIf(PAGE_PATH === undefined)('traces in Chromium (npm run test:page)
     await page.getByRole('button', { name: 'Lab' }).click();
     await page.setInputFiles('input[type=file]', files);
     expect(await page.locator('.log').innerText()).toMatch(
-      /a\d\.ndjson:\d+ breaks promise-reports-highest-vote/,
+      /a\d\.ndjson:\d+ violates promise-reports-highest-vote/,
     );
-    await page.getByRole('button', { name: 'The line in full' }).click();
+    await page.getByRole('button', { name: 'Show full line' }).click();
     expect(await page.getByRole('alert').innerText()).toMatch(/^a\d\.ndjson, line \d+:/);
     await page.keyboard.press('Home');
     await page.getByRole('button', { name: 'Close', exact: true }).click();
-    await page.getByRole('button', { name: 'Close the log' }).click();
+    await page.getByRole('button', { name: 'Close trace' }).click();
   });
 
   it('shows a decision once, and offers no further impact if the trace already has two decisions', async () => {
@@ -262,7 +262,7 @@ describe.skipIf(PAGE_PATH === undefined)('traces in Chromium (npm run test:page)
     await page.locator('.log').waitFor();
     expect(await page.locator('.now-line').innerText()).toBe('5/5 line 8: l2 decided "y".');
     expect(await page.locator('.log').innerText()).not.toContain('more step');
-    await page.getByRole('button', { name: 'Close the log' }).click();
+    await page.getByRole('button', { name: 'Close trace' }).click();
   });
 
   it('has run no injected script and made no network request', async () => {

@@ -43,7 +43,7 @@ const VIEWS: readonly ViewCase[] = [
         await page.screenshot({
           path: `${SCREENSHOT_DIR}question-${lesson + 1}-${runIndex + 1}.png`,
         });
-        await page.getByRole('button', { name: 'The answer', exact: true }).click();
+        await page.getByRole('button', { name: 'Show answer', exact: true }).click();
       },
     })),
   ),
@@ -58,7 +58,7 @@ const VIEWS: readonly ViewCase[] = [
     name: 'an-answer',
     hash: 'lesson=1&at=4',
     openView: async (page) => {
-      await page.getByRole('button', { name: 'with one vote' }).click();
+      await page.getByRole('button', { name: 'After one vote' }).click();
       await page.keyboard.press('End');
     },
   },
@@ -66,14 +66,14 @@ const VIEWS: readonly ViewCase[] = [
     name: 'challenge',
     hash: '',
     openView: async (page) => {
-      await page.getByRole('button', { name: 'your own run' }).click();
-      await page.getByLabel('the rule that is dropped').selectOption('A2');
+      await page.getByRole('button', { name: 'Playground' }).click();
+      await page.getByLabel('Bug to add').selectOption('A2');
     },
   },
   {
     name: 'your-turn',
     hash: 'lesson=6&at=8',
-    openView: (page) => page.getByRole('button', { name: 'Your turn' }).click(),
+    openView: (page) => page.getByRole('button', { name: 'Pick steps' }).click(),
   },
   {
     name: 'cluster',
@@ -87,7 +87,7 @@ const VIEWS: readonly ViewCase[] = [
     name: 'help',
     hash: MUTANT_RUN_HASH,
     openView: async (page) => {
-      const helpHeading = page.getByRole('heading', { name: 'Keys and signs' });
+      const helpHeading = page.getByRole('heading', { name: 'Keyboard shortcuts and symbols' });
       // A key press is lost if the page has not registered its listener yet, so press the key until
       // the help panel appears.
       while (!(await helpHeading.isVisible())) {
@@ -131,7 +131,7 @@ const VIEWS: readonly ViewCase[] = [
     hash: '',
     openView: async (page) => {
       await openTrace(page, 'mutant-A1.ndjson', readTrace('rejected/mutant-A1.ndjson'));
-      await page.getByRole('button', { name: 'Go on from here' }).click();
+      await page.getByRole('button', { name: 'Continue from here' }).click();
       await page.keyboard.press('1');
     },
   },

@@ -13,9 +13,10 @@ function readEmbeddedLogs(): EmbeddedLogs | null {
   const files = JSON.parse(element.textContent) as readonly {
     readonly name: string;
     readonly base64: string;
+    readonly strict?: true;
   }[];
-  return files.map(({ name, base64 }) => ({
-    name,
+  return files.map(({ base64, ...file }) => ({
+    ...file,
     bytes: Uint8Array.from(atob(base64), (character) => character.charCodeAt(0)),
   }));
 }

@@ -110,7 +110,7 @@ describe('next-step choices', () => {
       allChoices
         .find(({ label }) => label === 'accept(2, x)')!
         .falseConjuncts.map(formatFalseConjunct),
-    ).toEqual(['a quorum of phase 1 promised b: 1 of 3 acceptors promised ballot 2; needed: 2']);
+    ).toEqual(['a phase 1 quorum promised b: 1 of 3 acceptors promised ballot 2; needed: 2']);
     expect(stateChangingChoices(groups).map(({ key, label }) => `${key} ${label}`)).toEqual([
       '1 prepare(3)',
       '2 prepare(1) → a2',
@@ -179,22 +179,22 @@ describe('ballot table', () => {
         PLAIN_NAMES,
       );
     expect(tableHighlightsAt(13).note).toBe(
-      'a2 reports x in ballot 1, but below ballot 3 its highest vote is y in ballot 2.',
+      'a2 reports x in ballot 1, but its highest vote below ballot 3 is y in ballot 2.',
     );
     expect([...tableHighlightsAt(13).cells]).toEqual([
       ['1 1', 'deciding'],
       ['1 2', 'wrong'],
     ]);
     expect(tableHighlightsAt(15).note).toContain(
-      'Counted: the promises of a2, a3. The highest vote that they report is x in ballot 1. x is not safe: in ballot 2',
+      'The leader has promises from a2, a3. The highest reported vote is x in ballot 1. Proposing x is unsafe: another value was or can still be chosen in ballot 2',
     );
     expect([...tableHighlightsAt(15).unsafeBallots]).toEqual([2]);
     expect(tableHighlightsAt(11).note).toContain(
-      'Before this vote the cell read never: a2 was at ballot 2 already',
+      'This vote is too late: a2 had already joined ballot 2',
     );
     expect(tableHighlightsAt(10).note).toBe('');
     expect(tableHighlightsAt(8).note).toContain(
-      'They report no vote: any value may be proposed. y is safe in ballot 2.',
+      'They report no vote, so any value may be proposed. Proposing y is safe in ballot 2.',
     );
     expect(stepDetailsAt(playbackOfRun(BLOG_POST_RUN), 0)).toBeNull();
   });
@@ -227,7 +227,7 @@ describe('registers', () => {
     expect([chosen, lostBallot, tableAt(run, 12).lostUpdateBallot]).toEqual([[1, 2], 1, undefined]);
     expect(runOutcomeAt(playbackOfRun(run), 13)).toEqual({
       isUnsafe: true,
-      text: 'The update of ballot 1 is lost: the value of ballot 2 was made without it.',
+      text: 'The update of ballot 1 is lost: the value of ballot 2 does not include it.',
     });
     expect(runOutcomeAt(playbackOfRun(run), 12)).toEqual({
       isUnsafe: false,
@@ -258,8 +258,8 @@ describe('registers', () => {
     const { rows } = playbackOfRun(run);
     expect(rows[11]).toMatchObject({
       actionText: 'a2 learns',
-      resultText: 'goes on without its promise',
-      sentence: 'a2 learns that its vote was chosen, goes on without its promise',
+      resultText: 'continues without its promise',
+      sentence: 'a2 learns that its vote was chosen, continues without its promise',
     });
     const noteAt = (shownRun: Run, cursor: number) =>
       tableFocusOf(
@@ -268,7 +268,7 @@ describe('registers', () => {
         REGISTER_NAMES,
       ).note;
     expect(noteAt(run, 9)).toBe(
-      'Counted: the promises of a1, a2. They report no vote: the new value is made from v0. f(v0) is safe in ballot 2.',
+      'The leader has promises from a1, a2. They report no vote, so the new value is computed from v0. Proposing f(v0) is safe in ballot 2.',
     );
     const noQuorumRun: Run = {
       config: normalizeConfig({ ...run.config, ballots: 2, mutants: ['P8'] }),
@@ -277,7 +277,7 @@ describe('registers', () => {
         .map((text) => parseRunAction(text)!),
     };
     expect(noteAt(noQuorumRun, 7)).toContain(
-      'f(v0) is not safe: in ballot 1 another value was chosen, or still can be.',
+      'Proposing f(v0) is unsafe: another value was or can still be chosen in ballot 1.',
     );
   });
 
@@ -373,7 +373,7 @@ describe('playback', () => {
     ]);
     expect(rows[12]).toMatchObject({
       actionText: 'prepare(3) → a2',
-      resultText: 'promises 3, had x in 1',
+      resultText: 'promises 3, voted x in 1',
       violations: ['PromiseReportsHighestVote'],
       shape: 'promise',
       laneIndex: 3,
@@ -428,11 +428,11 @@ describe('playback', () => {
       'crash',
     ]);
     expect(rows.slice(2).map(({ resultText }) => resultText)).toEqual([
-      'is lost; it can be sent again',
+      'is lost, but can be resent',
       'promises 2, no vote',
-      'refuses',
-      'back without its promise',
-      'back with all that it had',
+      'rejects the request',
+      'restarts without its promise',
+      'restarts with its state intact',
     ]);
   });
 });
@@ -460,13 +460,13 @@ describe('configuration', () => {
 
   it('names the conjuncts that a mutant drops', () => {
     expect(describeMutantChange(mutantNamed('A2')!)).toContain(
-      'Drops the conjunct ballot-not-below-promise. Breaks promise-kept: ',
+      'Skips the check ballot-not-below-promise. Violates promise-kept: ',
     );
     expect(describeMutantChange(mutantNamed('P1')!)).toContain(
-      'Drops the conjunct accept-takes-highest-vote. ',
+      'Skips the check accept-takes-highest-vote. ',
     );
     expect(describeMutantChange(mutantNamed('A1')!)).toMatch(
-      /^Breaks promise-reports-highest-vote/,
+      /^Violates promise-reports-highest-vote/,
     );
     expect(describeMutantChange(mutantNamed('A23')!)).toBe(
       'Agreement holds, but the cluster can get stuck.',
@@ -555,7 +555,7 @@ describe('page state', () => {
     expect(currentRun(correctState).actions).toHaveLength(14);
     expect([
       correctState.cursor,
-      correctState.notice?.startsWith('In this cluster step 15 of the run cannot be taken'),
+      correctState.notice?.startsWith('Step 15 is no longer possible'),
     ]).toEqual([14, true]);
     expect(reducePageState(correctState, { kind: 'warn', notice: null }).notice).toBeNull();
     expect(reducePageState(openedState, { kind: 'nextBreak' }).cursor).toBe(13);
@@ -603,13 +603,13 @@ describe('lesson flow', () => {
       state = reducePageState(state, nextAction.command);
     }
     expect(
-      ['See what happens', 'The answer', 'Next lesson'].map(
+      ['See what happens', 'Show answer', 'Next lesson'].map(
         (label) => labels.filter((candidate) => candidate === label).length,
       ),
     ).toEqual([16, 16, 15]);
     // After the last lesson, the page opens a challenge in which the user must exploit one mutant.
     expect([labels.at(-1), state.lesson, currentRun(state).config.mutants.length]).toEqual([
-      'Now you',
+      'Try a challenge',
       null,
       1,
     ]);
@@ -626,7 +626,7 @@ describe('lesson flow', () => {
       refusedState.cursor,
       lessonFlowOf(refusedState).triedAnswer?.label,
       lessonFlowOf(refusedState).hidesSpoilers,
-    ]).toEqual([11, 'refuse', true]);
+    ]).toEqual([11, 'Reject it', true]);
     const endState = reducePageState(refusedState, { kind: 'go', to: Infinity });
     expect(lessonFlowOf(endState).next).toMatchObject({
       label: 'Back to the question',
@@ -651,7 +651,7 @@ describe('lesson flow', () => {
     expect(
       lessonFlowOf(stateFromHash(`#${hashOfState(refusedState, lessonFlowOf(refusedState))!}`)!)
         .triedAnswer?.label,
-    ).toBe('refuse');
+    ).toBe('Reject it');
   });
 
   it('round-trips a link to any lesson step, and still reads the long link form', () => {
@@ -666,7 +666,7 @@ describe('lesson flow', () => {
       longLinkState.lesson,
       longLinkState.cursor,
       lessonFlowOf(longLinkState).lessonRun?.label,
-    ]).toEqual([6, 1, 'a crash']);
+    ]).toEqual([6, 1, 'Crash']);
     expect(stateFromHash('#lesson=17')).toBeNull();
     expect(stateFromHash('#lesson=77&cluster=3,2,2,2')!.lesson).toBeNull();
   });

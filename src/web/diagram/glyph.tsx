@@ -7,6 +7,7 @@ import { REGISTER_NAMES } from '../../../model/register.js';
 import type { Ballot, Names, Value } from '../../../model/types.js';
 import { LOG_NAMES } from '../run/config.js';
 import type { PlaybackRow } from '../playback/playback.js';
+import { MAX_LABEL_LENGTH } from '../run/value-labels.js';
 
 const VALUE_SYMBOLS = ['◆', '★', '▲', '✚'];
 
@@ -52,18 +53,11 @@ export function Glyph({
   const { shape, value, ballot } = row;
   const colourClass = value === null ? '' : `v${valueStyleIndex(value, ballot, names)}`;
   const renderLabel = (text: string): JSX.Element => (
-    <text x={x} y={y + 4.5}>
+    <text x={x} y={y + (text.length > 2 ? 3 : 4.5)} class={text.length > 2 ? 'tight' : ''}>
       {text}
     </text>
   );
-  const labelText =
-    value === null
-      ? ballot === null
-        ? ''
-        : names.ballot(ballot)
-      : names === REGISTER_NAMES
-        ? `v${ballot}`
-        : names.value(value);
+  const labelText = value === null ? ballotLabel(ballot, names) : valueLabel(value, ballot, names);
   const cross = <path d={`M${x - 6} ${y - 6}l12 12m0-12l-12 12`} />;
   switch (shape) {
     case 'prepare':
@@ -71,14 +65,14 @@ export function Glyph({
       return (
         <g class={`glyph ring ${shape}`}>
           <circle cx={x} cy={y} r={GLYPH_RADIUS} />
-          {renderLabel(abbreviate(labelText))}
+          {renderLabel(labelText)}
         </g>
       );
     case 'accept':
       return (
         <g class={`glyph solid ${colourClass}`}>
           <circle cx={x} cy={y} r={GLYPH_RADIUS} />
-          {renderLabel(abbreviate(labelText))}
+          {renderLabel(labelText)}
         </g>
       );
     case 'vote':
@@ -90,7 +84,7 @@ export function Glyph({
             width={2 * GLYPH_RADIUS - 2}
             height={2 * GLYPH_RADIUS - 2}
           />
-          {renderLabel(abbreviate(labelText))}
+          {renderLabel(labelText)}
         </g>
       );
     case 'refusal':
@@ -123,9 +117,16 @@ export function Glyph({
   }
 }
 
-/**
- * Abbreviates a label of more than two characters to its first character, skipping an opening
- * quote.
- */
-const abbreviate = (text: string): string =>
-  text.length <= 2 ? text : `${text.replace('"', '').slice(0, 1)}…`;
+/** Returns the text inside a value's symbol. A no-op is drawn as ∅ with its slot number. */
+function valueLabel(value: Value, ballot: Ballot | null, names: Names): string {
+  if (names === REGISTER_NAMES) return `v${ballot}`;
+  return names === LOG_NAMES ? names.value(value).replace('noop', '∅') : names.value(value);
+}
+
+/** Returns the text inside a ballot's symbol: the first number of a compound ballot, or its end. */
+function ballotLabel(ballot: Ballot | null, names: Names): string {
+  const text = ballot === null ? '' : names.ballot(ballot);
+  if (text.length <= MAX_LABEL_LENGTH) return text;
+  const round = /\d+/.exec(text)?.[0] ?? text;
+  return round.length <= MAX_LABEL_LENGTH ? round : `…${round.slice(1 - MAX_LABEL_LENGTH)}`;
+}

@@ -15,6 +15,7 @@ export const DIAGRAM_STYLE = `.diagram .now { fill: var(--now); }
 .diagram .arrow.future { stroke-dasharray: 2 4; }
 .diagram .arrow.here { stroke: var(--link); stroke-width: 2.6; }
 .diagram text { font: 700 13px system-ui, sans-serif; text-anchor: middle; fill: var(--ink); }
+.diagram text.tight { font-size: 9px; letter-spacing: -.4px; }
 .glyph circle, .glyph rect { stroke-width: 2.2; }
 .glyph.ring circle { fill: var(--paper); stroke: var(--ink); }
 .glyph.ring.prepare circle { stroke-dasharray: 3 2; }

@@ -35,7 +35,7 @@ min-height: 0; border: 0; border-radius: 0; background: none; text-align: left; 
 .step .number { flex: none; width: 1.7em; text-align: right; color: var(--dim); font-variant-numeric: tabular-nums; }
 .step .what { flex: 1; min-width: 0; display: -webkit-box; -webkit-box-orient: vertical; \
 -webkit-line-clamp: 2; overflow: hidden; line-height: 1.3; }
-.step .head { font-weight: 600; display: block; }
+.step .head { font-weight: 600; display: block; overflow: hidden; text-overflow: ellipsis; }
 .step .detail { color: var(--dim); }
 .step.future .head { color: var(--dim); font-weight: 400; }
 .step .flag { flex: none; font-weight: 700; color: var(--good); }
@@ -52,7 +52,7 @@ ${DIAGRAM_STYLE}
 .ballots th, .ballots td { text-align: center; padding: .25rem .3rem; border-radius: .3rem; vertical-align: top; }
 .ballots th { font-weight: 700; overflow-wrap: break-word; }
 .at { display: block; font-weight: 400; font-size: .8125rem; color: var(--dim); white-space: nowrap; min-height: 1.9em; }
-thead .at { min-height: 0; }
+thead .at { min-height: 0; overflow: hidden; text-overflow: ellipsis; }
 tbody .at { white-space: normal; }
 .ballots .cell { padding-left: 0; padding-right: 0; }
 .cell .value { margin: 0; padding: 0 .25em; max-width: 100%; }
@@ -63,10 +63,12 @@ tbody .at { white-space: normal; }
 .many tbody .at, .many .mark, .many .because { display: none; }
 .many .outlook { display: inline-flex; margin-right: .15rem; max-width: none; }
 .many .outlook .value { max-width: 2.95rem; padding: 0 .2em; }
-/* Register values need no symbol. */
-.register .value > span { display: none; }
+/* Longer value names need no symbol. */
+.register .value > span, .long-names .value > span { display: none; }
 .cell.never { background: repeating-linear-gradient(135deg, var(--soft) 0 6px, var(--paper) 6px 12px); }
-.cell.open { color: var(--dim); border-style: dashed; }
+.value-key { list-style: none; margin: .2rem 0 0; padding: 0; font-size: .8125rem; overflow-wrap: anywhere; }
+.value-key li { display: inline-block; margin: .1rem 1rem 0 0; }
+.cell.open, .cell.concealed { color: var(--dim); border-style: dashed; }
 .cell .mark { display: block; font-size: .8125rem; min-height: 1.2em; white-space: nowrap; color: var(--ink); }
 .cell.mark-here, .cell.mark-deciding { border-color: var(--link); box-shadow: 0 0 0 2px var(--link); }
 .cell.mark-counted { border-color: var(--link); background: var(--counted); }

@@ -12,9 +12,8 @@ html.present { font-size: clamp(10px, min(1.6vw, 2.85vh), 54px); }
 header { display: flex; align-items: center; gap: .8rem; }
 .blank #page { visibility: hidden; }
 .brand { white-space: nowrap; }
-.numbers { display: flex; gap: .15rem; }
-.numbers button { min-width: 2rem; padding: 0 .3rem; border-color: transparent; }
-.numbers button[aria-current] { background: var(--link); color: var(--paper); font-weight: 700; }
+.lesson-picker { position: relative; }
+.lesson-picker select { font-weight: 600; }
 .head-buttons { margin-left: auto; display: flex; gap: .5rem; }
 .stage { display: flex; flex-direction: column; gap: .5rem; min-height: 0; }
 
@@ -28,9 +27,10 @@ border-left: .35rem solid var(--line); background: var(--soft); border-radius: .
 .go-on { display: flex; flex-wrap: wrap; gap: .5rem; }
 .ask h1 { font-size: 1.3rem; line-height: 1.3; }
 .ask .runs { grid-row: 1; grid-column: 2; min-height: 2rem; }
-.ask select { max-width: 22rem; }
+.ask select { max-width: 30rem; text-overflow: ellipsis; }
 .words { display: grid; grid-column: 1 / -1; min-height: 3.3rem; font-size: 1.125rem; line-height: 1.45; }
 .words p { grid-area: 1 / 1; margin: 0; text-wrap: pretty; }
+.invariant { grid-column: 1 / -1; margin: 0; }
 .question { font-weight: 600; }
 
 .scene { flex: 1 1 0; min-height: 0; display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 1.06fr); gap: .9rem; }
@@ -61,6 +61,7 @@ display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: .35rem 1re
 .ballots .outlooks { text-align: left; padding: .15rem 0 .15rem .6rem; vertical-align: middle; }
 .outlook { display: flex; align-items: center; gap: .35em; white-space: nowrap; line-height: 1.45; }
 .outlook .value { flex: none; margin: .06rem 0; line-height: 1.3; max-width: 42%; }
+.slots .outlook .value { max-width: none; }
 .because { overflow: hidden; text-overflow: ellipsis; }
 .outlook.chosen .value { background: currentColor; -webkit-text-fill-color: var(--on); }
 .outlook.chosen .because, .outlook.second .because { font-weight: 700; }
@@ -105,25 +106,26 @@ padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline
 .now-line strong, .beside .next-panel .panel-head { display: none; }
   .narrow { display: block; }
   header { gap: .4rem; }
-  .lesson-picker { flex: 1 1 0; min-width: 0; }
-  .lesson-picker select { width: 100%; }
+  /* The headline shows the title, so the closed list shows only the lesson's number. */
+  .lesson-picker { flex: 1 1 0; min-width: 0; border: 1px solid var(--dim); border-radius: .4rem; padding: .22rem .6rem; white-space: nowrap; }
+  .lesson-picker:focus-within { outline: 3px solid var(--link); }
+  .lesson-picker select { position: absolute; inset: 0; width: 100%; opacity: 0; }
   .scene { display: flex; flex-direction: column; gap: .4rem; }
   .figure { flex: 1 1 0; min-height: 7rem; }
   .rows { margin-bottom: 3rem; }
   .beside { flex: 0 1 auto; }
-  .many .outlook .value > span, .slots .outlook .value > span { display: none; }
+  .many .outlook .value > span { display: none; }
   .many .outlook .value { max-width: 1.5rem; }
   .beside.closed { flex-wrap: nowrap; }
   .ask { padding: .3rem .6rem; }
-  .ask:not(.log) h1 { position: absolute; clip-path: inset(50%); }
-  .ask .runs { min-height: 0; }
-  .log h1 { grid-column: 1 / -1; font-size: 1rem; white-space: nowrap; overflow: hidden; text-overflow: ellipsis; }
-  .log .runs { grid-column: 1 / -1; grid-row: auto; }
-  .log .words { max-height: 4.05em; }
+  .ask h1 { grid-column: 1 / -1; font-size: 1rem; overflow-wrap: anywhere; }
+  .ask .runs { min-height: 0; grid-column: 1 / -1; grid-row: auto; gap: .3rem; }
+  .invariant { font-size: .8125rem; line-height: 1.25; }
+  .log .words { max-height: 5.4em; font-size: .875rem; }
   .go-on { gap: .3rem; }
   .go-on button { font-size: .75rem; padding: 0 .4rem; }
-  .ask .runs > * { min-height: 1.7rem; padding: 0 .5rem; }
-  .ask select { max-width: 8rem; }
+  .ask .runs > * { min-height: 1.7rem; padding: 0 .35rem; font-size: .8125rem; }
+  .ask select { max-width: 15rem; }
   .words { font-size: .9375rem; line-height: 1.35; min-height: 4.05em; }
   .verdict { font-size: 1rem; min-height: 1.9rem; }
   .answers { flex-wrap: nowrap; gap: .3rem; }
@@ -135,7 +137,9 @@ padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline
   .outlook .value { padding: 0 .25em; max-width: 100%; }
   .outlook.second .value { outline: 3px solid var(--bad); }
   .register .outlooks { white-space: normal; }
-  .register .outlook { max-width: none; }
+  .register .outlook, .long-names .outlook { max-width: none; }
+  .ballots.long-names .of-values { width: 6.6rem; }
+  .long-names .outlooks { white-space: normal; }
   .cell { height: 2.3rem; }
   .now-line { font-size: .8125rem; max-height: 3.75em; }
   .controls { height: 3.1rem; }

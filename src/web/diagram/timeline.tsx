@@ -191,7 +191,7 @@ function StepRow({
           <span class="flag">
             {hasViolation ? '✗' : '✓'}
             <span class="hidden">
-              {[...row.outcomes, ...row.violations.map((name) => `breaks ${name}`)].join(', ')}
+              {[...row.outcomes, ...row.violations.map((name) => `violates ${name}`)].join(', ')}
             </span>
           </span>
         )}

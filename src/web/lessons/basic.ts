@@ -7,37 +7,46 @@ import type { Lesson } from './lesson.js';
 export const BASIC_LESSONS: readonly Lesson[] = [
   {
     title: 'When is a value chosen?',
+    invariant: 'Agreement',
     introduction:
-      'p1 is a proposer, or leader. It asks the acceptors a1 to a3 for x, in ballot 1 (others say: round 1).',
-    question: 'p1 has sent accept(1, x), and it is on its way to the acceptors. When is x chosen?',
+      'The leader (proposer) p1 wants the acceptors a1, a2 and a3 to choose x. Each attempt ' +
+      'is a numbered ballot.',
+    question:
+      'p1 has sent accept(1, x), which asks the acceptors to vote for x in ballot 1. When ' +
+      'is x chosen?',
     answer:
-      'With the second vote: a majority of the three has voted for x in one ballot. ' +
-      'Nobody in the cluster knows it yet. Chosen is a fact about votes; a learner ' +
-      'finds out later, from the accepted messages.',
+      'x is chosen at the second vote, when a majority of the acceptors has voted for x in ' +
+      'the same ballot. No node knows this yet. A learner finds out later by counting the ' +
+      'accepted messages.',
     source: {
       section: '2.2',
-      text: 'A value is chosen when a majority of the acceptors has accepted it in one proposal: a number and a value.',
+      text:
+        'A value is chosen when a majority of the acceptors has accepted the same proposal (a ' +
+        'ballot number and a value).',
     },
     runs: [
       {
-        label: 'the run',
+        label: 'Example',
         config: { ballots: 2 },
         actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2',
         questionStep: 4,
         answerOptions: [
           {
-            label: 'now',
+            label: 'Now',
             actions: 'prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
             explanation:
-              'Not by being proposed: nobody had voted for x, and so ballot 2 could choose y.',
+              'Proposing a value does not choose it. No acceptor had voted for x, so ballot 2 was ' +
+              'free to choose y.',
           },
           {
-            label: 'with one vote',
+            label: 'After one vote',
             actions:
               'accept1x~a1 prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
-            explanation: 'One vote did not hold it: y is chosen, and x never will be.',
+            explanation:
+              'One vote is not enough. The two other acceptors chose y in ballot 2, so x can never ' +
+              'be chosen.',
           },
-          { label: 'with two' },
+          { label: 'After two' },
         ],
         answerCell: { step: 6, acceptor: 1, ballot: 1 },
       },
@@ -45,64 +54,75 @@ export const BASIC_LESSONS: readonly Lesson[] = [
   },
   {
     title: 'Must quorums overlap?',
-    introduction: 'In this cluster one acceptor is enough, for a promise and for a vote.',
+    invariant: 'QuorumsIntersect',
+    introduction:
+      'A quorum is a set of acceptors whose replies let a leader proceed. In this cluster, ' +
+      'any single acceptor is a quorum.',
     question:
-      'x is chosen, by a1 alone. Now p2 opens ballot 2, and asks a2 and nobody else. What will it hear?',
+      "a1's vote has chosen x. Now p2 starts ballot 2 and asks only a2. Will p2 find out about x?",
     answer:
-      'Nothing of x, for a2 never heard of it. So y is chosen, too. Two majorities ' +
-      'always share an acceptor, and that one would have told.',
+      'No. a2 never saw x, so p2 proposes y, and y is chosen too. Majority quorums prevent ' +
+      'this: any two majorities share an acceptor, and that acceptor would report its vote ' +
+      'for x.',
     source: {
       section: '2.2',
-      text: 'Any two majorities have at least one acceptor in common; on this everything else is built.',
+      text:
+        'Any two majorities have at least one acceptor in common. The safety of Paxos depends ' +
+        'on this overlap.',
     },
     runs: [
       {
-        label: 'the run',
+        label: 'Example',
         config: { ballots: 2, quorums: [1, 1] },
         actions:
           'prepare1 prepare1~a1 accept1x accept1x~a1 prepare2 prepare2~a2 accept2y accept2y~a2',
         questionStep: 4,
         answerOptions: [
           {
-            label: 'that x is chosen',
+            label: 'Yes',
             actions: 'prepare2 prepare2~a1 accept2x accept2x~a2',
-            explanation: 'Only a1 could say so. Had p2 asked a1, it would have proposed x.',
+            explanation:
+              'Only a1 knows about x. In this run p2 asks a1 instead of a2, so p2 finds the vote ' +
+              'and proposes x.',
           },
-          { label: 'nothing of x' },
+          { label: 'No' },
         ],
         answerCell: { step: 6, acceptor: 1, ballot: 1 },
       },
     ],
   },
   {
-    title: 'May a leader change its mind?',
-    introduction: 'p1 leads ballot 1, and proposes x. It does not write down that it did.',
+    title: 'Can a leader switch values?',
+    invariant: 'OneValuePerBallot',
+    introduction: 'p1 proposes x in ballot 1, but does not save that proposal to disk.',
     question:
-      'p1 has forgotten its x, and now wants y. Every acceptor keeps its rules. May p1 propose y in ballot 1?',
+      'p1 has forgotten that it proposed x, and now wants y. All acceptors are correct. May ' +
+      'p1 propose y in ballot 1?',
     answer:
-      'No. An acceptor that promised ballot 1 votes in it whenever it is asked, ' +
-      'and so both get chosen. A ballot must stand for one value: a leader ' +
-      'remembers its ballots, or never uses a number again.',
+      'No. An acceptor that promised ballot 1 votes for every proposal in that ballot, so ' +
+      'both x and y are chosen. A leader must either remember its proposal or never reuse a ' +
+      'ballot number.',
     source: {
       section: '2.2, 2.5',
       text:
-        'Different proposals have different numbers; a proposer keeps the ' +
-        'highest number that it has used in stable storage.',
+        'Different proposals must have different numbers. A proposer keeps the highest number ' +
+        'that it has used in stable storage.',
     },
     runs: [
       {
-        label: 'the run',
+        label: 'Example',
         config: { leaders: 1, ballots: 2, mutants: ['P10'] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1y accept1x~a1 accept1y~a2 accept1y~a1 accept1x~a2',
         questionStep: 4,
         answerOptions: [
-          { label: 'yes' },
+          { label: 'Yes' },
           {
-            label: 'in a new ballot',
+            label: 'No, it needs a new ballot',
             actions: 'prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2',
             explanation:
-              'A new ballot asks first. Nobody reported a vote for x, and so y could be chosen, and nothing else.',
+              'Correct. In ballot 2, p1 first asks for promises. No promise reports a vote for x, ' +
+              'so p1 can safely propose y.',
           },
         ],
         answerCell: { step: 7, acceptor: 1, ballot: 1 },
@@ -110,24 +130,26 @@ export const BASIC_LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'Can two leaders block each other?',
+    title: 'Can leaders block each other?',
+    invariant: 'FreshBallotDecides',
     introduction:
-      'p1 and p2 both want to lead. Everybody keeps every rule, and no message is lost.',
+      'p1 and p2 both try to lead. Every node follows the protocol, and no message is lost.',
     question:
-      'All three acceptors have refused x, for they had promised ballot 2 by then. What would you do as p1?',
+      'All three acceptors rejected x because they had already promised ballot 2. What ' +
+      'should p1 do?',
     answer:
-      'If both try again at once, this may never end: step 21 is step 5 again, ' +
-      'with higher ballots. Here p2 falls silent, and x is chosen. Real systems ' +
-      'elect one leader, or wait a random time.',
+      'p1 should wait. If both leaders retry at once, they can block each other forever (a ' +
+      'livelock): step 21 repeats step 5 with higher ballots. Here x is chosen only because ' +
+      'p2 stops. Real systems elect one leader or wait a random time.',
     source: {
       section: '2.4',
       text:
-        'Two proposers can go on with higher and higher numbers, none of which is ever ' +
-        'chosen; so a distinguished proposer must be the only one that tries.',
+        'Two proposers can keep issuing higher proposals, none of which is chosen. To ' +
+        'guarantee progress, only one proposer may issue proposals.',
     },
     runs: [
       {
-        label: 'the duel, and its end',
+        label: 'Example',
         config: { ballots: 4 },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 prepare1~a3 prepare2 accept1x prepare2~a1 ' +
@@ -136,11 +158,12 @@ export const BASIC_LESSONS: readonly Lesson[] = [
           'accept2y~a3 prepare4 accept3x accept3x~a1 accept3x~a2',
         questionStep: 12,
         answerOptions: [
-          { label: 'try again at once' },
+          { label: 'Retry at once' },
           {
-            label: 'wait a while',
+            label: 'Wait',
             actions: 'accept2y accept2y~a1 accept2y~a2',
-            explanation: 'p2 had the time that it needed: y is chosen.',
+            explanation:
+              'Correct. While p1 waits, p2 has time to finish ballot 2, and y is chosen.',
           },
         ],
         answerCell: { step: 8, acceptor: 0, ballot: 1 },
@@ -149,22 +172,24 @@ export const BASIC_LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'Must a leader listen?',
-    introduction:
-      'x is going to be chosen in ballot 1. Then p2 opens ballot 2, and would rather have y.',
-    question: 'a1 and a2 report their votes for x. What would you propose as p2?',
+    title: 'Can a leader ignore votes?',
+    invariant: 'SafeAt',
+    introduction: 'First p1 gets x chosen in ballot 1. Then p2, which prefers y, starts ballot 2.',
+    question:
+      'The promises from a1 and a2 both report a vote for x. Which value should p2 propose?',
     answer:
-      'Only x: for all it knows, x is chosen, and here it is. This leader does ' +
-      'not listen. It proposes y, and a second value is chosen.',
+      'p2 must propose x, because a reported value may already be chosen. This faulty ' +
+      'leader ignores the reported votes and proposes y, so two different values are ' +
+      'chosen.',
     source: {
       section: '2.2, P2c',
       text:
-        'The value of a proposal is that of the highest-numbered proposal that its quorum ' +
-        'has accepted below it; only if there is none may it be any value.',
+        'A proposer must use the value of the highest-numbered proposal that its quorum ' +
+        'reports. It may pick its own value only if none is reported.',
     },
     runs: [
       {
-        label: 'the run',
+        label: 'Example',
         config: { ballots: 2, mutants: ['P1'] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 prepare2 ' +
@@ -175,7 +200,9 @@ export const BASIC_LESSONS: readonly Lesson[] = [
           {
             label: 'x',
             actions: 'accept2x accept2x~a1 accept2x~a2',
-            explanation: 'x is chosen once more, in ballot 2. The same value twice does no harm.',
+            explanation:
+              'Correct. x is chosen again in ballot 2. Choosing the same value twice does not ' +
+              'violate agreement.',
           },
         ],
         answerCell: { step: 10, acceptor: 0, ballot: 1 },
@@ -183,59 +210,64 @@ export const BASIC_LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'What is a promise worth?',
+    title: 'Why must a promise be kept?',
+    invariant: 'PromiseKept',
     introduction:
-      'accept(1, x) is slow. Meanwhile p2 opens ballot 2, hears of no vote, and proposes y.',
+      "The network delays p1's accept(1, x). Meanwhile p2 starts ballot 2, finds no earlier " +
+      'votes, and proposes y.',
     question:
-      'Now the old accept(1, x) arrives at a1, which has promised ballot 2. What would you do as a1?',
+      'a1 has promised ballot 2. Now the delayed accept(1, x) reaches a1. What should a1 do?',
     answer:
-      'Refuse. p2 proposed y only because a1 had promised to vote in no lower ' +
-      'ballot. Here a1 votes all the same, and both values get chosen.',
+      'a1 must reject it. p2 proposed y because a1 and a2 had promised not to vote in any ' +
+      'lower ballot. These faulty acceptors vote for x anyway, so both x and y are chosen.',
     source: {
       section: '2.2, P1a and 2.5',
       text:
-        'An acceptor accepts a proposal only if it has not responded to a prepare with a higher ' +
-        'number; and it must remember that, even if it fails and restarts.',
+        'An acceptor accepts a proposal only if it has not promised a higher number. It must ' +
+        'remember that promise even after a crash.',
     },
     runs: [
       {
-        label: 'an old message',
+        label: 'Late message',
         config: { ballots: 2, mutants: ['A2'] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 prepare2~a2 ' +
           'accept2y accept1x~a1 accept1x~a2 accept2y~a1 accept2y~a2',
         questionStep: 8,
         answerOptions: [
-          { label: 'vote for x' },
+          { label: 'Vote for x' },
           {
-            label: 'refuse',
+            label: 'Reject it',
             actions: 'accept1x~a1 accept2y~a1 accept2y~a2',
-            explanation: 'y is chosen, and x never will be: p2 could rely on the promise.',
+            explanation: 'Correct. a1 keeps its promise, so y is chosen and x can never be chosen.',
           },
         ],
         answerCell: { step: 9, acceptor: 0, ballot: 1 },
       },
       {
-        label: 'a crash',
+        label: 'Crash',
         config: { ballots: 2, mutants: ['D1'] },
         actions:
           'prepare1 prepare1~a3 prepare2 prepare2~a1 prepare2~a2 accept2y crash~a1 ' +
           'prepare1~a1 accept1x accept1x~a1 accept1x~a3 accept2y~a1 accept2y~a2',
         questionStep: 7,
         answerOptions: [
-          { label: 'promise ballot 1' },
+          { label: 'Promise ballot 1' },
           {
-            label: 'refuse',
+            label: 'Reject it',
             actions: 'prepare1~a1 accept2y~a1 accept2y~a2',
-            explanation: 'So it does with its promise on disk: y is chosen, and x never will be.',
+            explanation:
+              'a1 rejects prepare(1) only if it saved its promise to disk, as in this run. Then y ' +
+              'is the only value chosen.',
           },
         ],
         introduction:
-          'a1 promises ballot 2, and p2 proposes y. Then a1 crashes, and its promise was not on disk.',
-        question: 'The old prepare(1) arrives at a1. What will it answer now?',
+          'a1 promises ballot 2, and p2 proposes y. Then a1 crashes before it has saved the ' +
+          'promise to disk.',
+        question: 'a1 has restarted. Now a delayed prepare(1) reaches a1. What will a1 do?',
         answer:
-          'It promises ballot 1, as if ballot 2 had never been, and votes for x there. Nobody ' +
-          'broke a rule on purpose: the promise was lost, and both values get chosen.',
+          'a1 has forgotten ballot 2, so it promises ballot 1 and votes for x. Both x and y are ' +
+          'then chosen. An acceptor must save each promise to disk before it replies.',
         answerCell: { step: 10, acceptor: 0, ballot: 1 },
       },
     ],

@@ -6,32 +6,36 @@ import type { Lesson } from './lesson.js';
 
 export const ADVANCED_LESSONS: readonly Lesson[] = [
   {
-    title: 'What if an acceptor forgets?',
+    title: 'What if a crash loses a vote?',
+    invariant: 'PromiseReportsHighestVote',
     introduction:
-      'x is going to be chosen by a1 and a2. Then a1 crashes, and its vote was not on disk.',
+      'The votes of a1 and a2 choose x. Then a1 crashes before it has saved its vote to disk.',
     question:
-      'p2 has heard from a3, which never voted. With a1 it has a majority. What will a1 say?',
+      'p2 has a promise from a3, which never voted. A promise from a1 will complete the ' +
+      'majority. What will a1 report?',
     answer:
-      'That it never voted. So p2 is free to propose y, and a second value is ' +
-      'chosen. An acceptor writes its vote to disk before it answers.',
+      'a1 reports no vote, because the crash erased it. p2 therefore proposes y, and a ' +
+      'second value is chosen. An acceptor must save each vote to disk before it replies.',
     source: {
       section: '2.5',
-      text: 'An acceptor records its intended response in stable storage before it sends the response.',
+      text: 'An acceptor records its response in stable storage before sending it.',
     },
     runs: [
       {
-        label: 'the run',
+        label: 'Example',
         config: { ballots: 2, mutants: ['D2'] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 crash~a1 ' +
           'prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a2 accept2y~a1',
         questionStep: 9,
         answerOptions: [
-          { label: 'that it never voted' },
+          { label: 'No vote' },
           {
-            label: 'its vote for x',
+            label: 'Its vote for x',
             actions: 'prepare2~a1 accept2x accept2x~a2 accept2x~a1',
-            explanation: 'So it does with its vote on disk. p2 must propose x, and x stays chosen.',
+            explanation:
+              'a1 reports the vote only if it saved the vote to disk, as in this run. Then p2 must ' +
+              'propose x, and agreement holds.',
           },
         ],
         answerCell: { step: 10, acceptor: 0, ballot: 1 },
@@ -39,20 +43,26 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'Two votes are reported: which one counts?',
-    introduction: 'a3 votes for x in ballot 1. Then ballot 2 goes by without a3, and for y.',
+    title: 'Which reported vote counts?',
+    invariant: 'SafeAt',
+    introduction:
+      'a3 votes for x in ballot 1. Then a1 and a2 vote for y in ballot 2, which a3 never sees.',
     question:
-      'a1 reports y in ballot 2, a3 reports x in ballot 1. What would you propose as the leader of ballot 3?',
+      'a1 reports a vote for y in ballot 2. a3 reports a vote for x in ballot 1. Which ' +
+      'value should p1 propose in ballot 3?',
     answer:
-      'y, from the higher ballot: it could be proposed there only because x had no chance ' +
-      'in ballot 1 any more. This leader takes x, and makes it two.',
+      'p1 must propose y, the vote from the highest ballot. Ballot 2 could propose y only ' +
+      'because x could no longer be chosen in ballot 1. This faulty leader proposes x, so ' +
+      'two values are chosen.',
     source: {
       section: '2.2, P2c',
-      text: 'It is the highest-numbered proposal accepted by the quorum that fixes the value, not any accepted one.',
+      text:
+        'Among the proposals that the quorum reports, the highest-numbered one determines the ' +
+        'value.',
     },
     runs: [
       {
-        label: 'the run',
+        label: 'Example',
         config: { mutants: ['P3'] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a3 prepare2 ' +
@@ -64,7 +74,7 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
           {
             label: 'y',
             actions: 'accept3y accept3y~a2 accept3y~a1',
-            explanation: 'y was chosen in ballot 2 already, and so it stays.',
+            explanation: 'Correct. y was already chosen in ballot 2, and ballot 3 chooses y again.',
           },
         ],
         answerCell: { step: 15, acceptor: 0, ballot: 2 },
@@ -72,25 +82,27 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'An acceptor from a blog post',
+    title: 'Is a vote also a promise?',
+    invariant: 'PromiseReportsHighestVote',
     introduction:
-      'Its code compares every prepare and every accept with its promise. It looks right.',
+      'This acceptor code comes from a blog post. It checks every prepare and accept ' +
+      'against its promise, but it has a bug.',
     question:
-      'y is chosen. a2 has promised ballot 1 and voted in ballot 2. Now the ' +
-      'old accept(1, x) arrives. What would you do as a2?',
+      'a2 promised ballot 1 and then voted for y in ballot 2. Now the delayed accept(1, x) ' +
+      'arrives. What should a2 do?',
     answer:
-      'Refuse: who votes in ballot 2 is past ballot 1. This code raises its promise only ' +
-      'for a prepare. So x overwrites y, a2 tells ballot 3 of x alone, and x is chosen, ' +
-      'too. With two ballots nobody would notice; it takes three.',
+      "a2 must reject it: voting in ballot 2 should have raised a2's promise to 2. This " +
+      "code raises the promise only on a prepare, so x overwrites a2's vote for y. Ballot 3 " +
+      'then sees only x and chooses it. The bug needs three ballots to appear.',
     source: {
       section: '2.2, phase 1(b)',
       text:
-        'A response to a prepare holds the highest-numbered proposal that the ' +
-        'acceptor has accepted; the one accepted last will not do.',
+        'A promise reports the highest-numbered proposal that the acceptor has accepted, ' +
+        'which may not be the most recent one.',
     },
     runs: [
       {
-        label: 'the run',
+        label: 'Example',
         config: { mutants: ['A1'] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 ' +
@@ -98,35 +110,41 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
           'prepare3~a2 prepare3~a3 accept3x accept3x~a1 accept3x~a3',
         questionStep: 10,
         answerOptions: [
-          { label: 'vote for x' },
+          { label: 'Vote for x' },
           {
-            label: 'refuse',
+            label: 'Reject it',
             actions:
               'accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3y accept3y~a1 accept3y~a3',
-            explanation: 'a2 can tell ballot 3 of y, its highest vote, and y stays chosen.',
+            explanation:
+              'Correct. a2 keeps its vote for y and reports that vote in ballot 3, so y remains the ' +
+              'only chosen value.',
           },
         ],
         answerCell: { step: 11, acceptor: 1, ballot: 1 },
+        concealsAnswerCell: true,
       },
     ],
   },
   {
-    title: 'Do votes add up?',
-    introduction: 'Leaders come and go, and each ballot gets a single vote.',
+    title: 'Do votes add up across ballots?',
+    invariant: 'DecidedIsChosen',
+    introduction: 'The leaders keep interrupting each other, so each ballot gets only one vote.',
     question:
-      'a3 voted for x in ballot 1, and a2 in ballot 3. That makes two of three acceptors. Is x chosen?',
+      'a3 voted for x in ballot 1, and a2 voted for x in ballot 3. That is two of the three ' +
+      'acceptors. Is x chosen?',
     answer:
-      'No: in no row of the table is there a majority. This learner adds up votes of different ' +
-      'ballots and decides x. Ballot 4 is still free to go for y, and does.',
+      'No. A majority must vote in the same ballot (one row of the table). This faulty ' +
+      'learner adds up votes from different ballots and decides x. Ballot 4 can still ' +
+      'propose y, and the learner then decides y too.',
     source: {
       section: '2.3',
       text:
-        'To learn that a value is chosen, a learner must find out that a proposal, ' +
-        'one number with one value, was accepted by a majority.',
+        'To learn that a value is chosen, a learner must find that a majority accepted the ' +
+        'same proposal (one number and one value).',
     },
     runs: [
       {
-        label: 'the run',
+        label: 'Example',
         config: { ballots: 4, mutants: ['L2'] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a3 prepare2 prepare2~a1 ' +
@@ -134,11 +152,12 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
           'prepare3~a2 accept3x accept3x~a2 prepare4~a1 accept4y accept4y~a2',
         questionStep: 17,
         answerOptions: [
-          { label: 'yes' },
+          { label: 'Yes' },
           {
-            label: 'no',
+            label: 'No',
             actions: 'accept3x~a1',
-            explanation: 'Only with this vote is x chosen: two in the same ballot.',
+            explanation:
+              'Correct. x is chosen only now that a1 has also voted, because ballot 3 then has two votes.',
           },
         ],
         answerCell: { step: 17, acceptor: 1, ballot: 3 },
@@ -147,20 +166,25 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
   },
   {
     title: 'How small can a quorum be?',
-    introduction: 'Four acceptors: a leader needs three promises, but only two votes.',
-    question: 'x is chosen by a1 and a2. Can ballot 2 choose y, with the votes of a3 and a4?',
+    invariant: 'QuorumsIntersect',
+    introduction:
+      'This cluster has four acceptors. A leader needs three promises (phase 1), but only ' +
+      'two votes (phase 2).',
+    question:
+      'The votes of a1 and a2 have chosen x. Can ballot 2 choose y with the votes of a3 and a4?',
     answer:
-      'No. Any three who promise include a1 or a2, and that one reports x. A quorum of promises ' +
-      'must meet every quorum of votes; two quorums of votes need not meet.',
+      'No. Any three promises include one from a1 or a2, which reports x. Every phase 1 ' +
+      'quorum must overlap every phase 2 quorum, but two phase 2 quorums do not need to ' +
+      'overlap.',
     source: {
       section: '2.2',
       text:
-        'It speaks of majorities. That only quorums of promises must meet quorums of votes was ' +
-        'found later: Flexible Paxos, Howard, Malkhi and Spiegelman, 2016.',
+        'The paper uses majorities. Flexible Paxos (Howard, Malkhi and Spiegelman, 2016) ' +
+        'showed that only quorums of different phases must overlap.',
     },
     runs: [
       {
-        label: '3 promises, 2 votes',
+        label: '4 acceptors',
         config: { acceptors: 4, ballots: 2, quorums: [3, 2] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 prepare1~a3 accept1x accept1x~a1 accept1x~a2 ' +
@@ -168,56 +192,60 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
         questionStep: 7,
         answerOptions: [
           {
-            label: 'yes',
+            label: 'Yes',
             actions:
               'prepare2 prepare2~a3 prepare2~a4 prepare2~a1 accept2x accept2x~a3 accept2x~a4',
             explanation:
-              'Two promises are not enough, and the third, of a1, tells of x. So ballot 2 is for x.',
+              'The promises of a3 and a4 are not enough. The third promise, from a1, reports x, so ' +
+              'p2 must propose x.',
           },
-          { label: 'no' },
+          { label: 'No' },
         ],
         answerCell: { step: 9, acceptor: 1, ballot: 1 },
       },
       {
-        label: '2 promises, 1 vote',
+        label: '3 acceptors',
         config: { ballots: 2, quorums: [2, 1] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a2 prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a1',
         questionStep: 5,
         answerOptions: [
-          { label: 'of a1 and a3' },
+          { label: 'a1 and a3' },
           {
-            label: 'of a2 and a3',
+            label: 'a2 and a3',
             actions: 'prepare2 prepare2~a2 prepare2~a3 accept2x accept2x~a3',
-            explanation: 'a2 tells of x, and so p2 must propose x.',
+            explanation: 'a2 reports its vote for x, so p2 must propose x.',
           },
         ],
-        introduction: 'Three acceptors: a leader needs two promises, and a single vote.',
-        question: 'x is chosen by a2 alone. Whose promises would let p2 propose y?',
+        introduction:
+          'This cluster has three acceptors. A leader needs two promises (phase 1), but only ' +
+          'one vote (phase 2).',
+        question:
+          "The single vote of a2 has chosen x. Which two acceptors' promises would let p2 propose y?",
         answer:
-          'Those of a1 and a3: two promises and one vote need not meet. Nobody tells p2 of x, and y is chosen, too.',
+          'The promises of a1 and a3. That phase 1 quorum excludes a2, the only acceptor that ' +
+          'voted for x. p2 never finds out about x, so y is chosen too.',
         answerCell: { step: 10, acceptor: 0, ballot: 2 },
       },
     ],
   },
   {
-    title: 'Safe, but is it of any use?',
+    title: 'Is safety enough?',
+    invariant: 'FreshBallotDecides',
     introduction:
-      'This acceptor votes only if the ballot is above its promise. The rule says: not below it.',
-    question:
-      'a1 and a2 have promised ballot 1. Now accept(1, x) comes to them. What will they do?',
+      'These acceptors vote only if ballot > promise. The correct condition is ballot >= promise.',
+    question: 'a1 and a2 have promised ballot 1. Now they receive accept(1, x). What will they do?',
     answer:
-      'They refuse, for 1 > 1 is false. Two values will never be chosen here, and neither will ' +
-      'one. To be safe is half of it: something good must be possible, too.',
+      'They reject it, because 1 > 1 is false. The cluster is safe, since it never chooses ' +
+      'two values, but here it cannot choose even one. A consensus protocol also needs ' +
+      'liveness: it must be able to make progress.',
     source: {
       section: '2.2, phase 2(b)',
-      text:
-        'An acceptor that receives an accept for the number that it has promised ' +
-        'accepts it; it refuses only if it has responded to a higher one.',
+      text: 'An acceptor accepts a proposal unless it has already promised a higher number.',
     },
     runs: [
       {
-        label: 'the run',
+        label: 'Example',
         config: { ballots: 2, mutants: ['A23'] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 accept1x~a3 ' +
@@ -225,11 +253,12 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
         questionStep: 4,
         answerOptions: [
           {
-            label: 'vote for x',
+            label: 'Vote for x',
             actions: 'accept1x~a2 accept1x~a1',
-            explanation: 'With >= in place of > they do, and x is chosen.',
+            explanation:
+              'They vote only if the code uses >= instead of >, as in this run. Then x is chosen.',
           },
-          { label: 'refuse' },
+          { label: 'Reject it' },
         ],
         answerCell: { step: 5, acceptor: 0, ballot: 1 },
       },

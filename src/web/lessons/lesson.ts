@@ -52,6 +52,11 @@ export interface LessonRun {
   readonly answerOptions: readonly AnswerOption[];
   readonly answerCell: AnswerCell;
   /**
+   * Set if the ballot table would give away the answer. The table then conceals the answer cell and
+   * its acceptor's promise until the user moves past the question.
+   */
+  readonly concealsAnswerCell?: true;
+  /**
    * An introduction that replaces the lesson's default introduction for this run. The `question`
    * and `answer` fields override the lesson's defaults in the same way.
    */
@@ -65,8 +70,24 @@ export interface LessonRun {
   readonly cycle?: readonly [from: number, to: number];
 }
 
+/** The names of the model's invariants that lessons teach. */
+type TaughtInvariant =
+  | 'Agreement'
+  | 'DecidedIsChosen'
+  | 'FreshBallotDecides'
+  | 'NoLostUpdate'
+  | 'OneValuePerBallot'
+  | 'PromiseKept'
+  | 'PromiseReportsHighestVote'
+  | 'QuorumsIntersect'
+  | 'ReadIsChosen'
+  | 'SafeAt';
+
 export interface Lesson {
+  /** The headline, which must fit on one line of a phone. */
   readonly title: string;
+  /** The invariant that the lesson teaches. The page shows it with the answer. */
+  readonly invariant: TaughtInvariant;
   /** The text that introduces the lesson's scenario without revealing the answer. */
   readonly introduction: string;
   /** The question that the user considers before the answer is shown. */

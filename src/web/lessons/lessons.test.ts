@@ -25,7 +25,7 @@ import { findLasso } from '../../engine/liveness/lasso.js';
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import type { Duel } from '../../../model/liveness/dueling-leaders.js';
 import { serializeRunAction } from '../run/run-action.js';
-import { hasDisagreement, buildBallotTable } from '../playback/ballot-table.js';
+import { concealCell, hasDisagreement, buildBallotTable } from '../playback/ballot-table.js';
 import { propertyVerdicts } from '../run/verdicts.js';
 
 const lessonRunAt = (lesson: number, run: number) => LESSONS[lesson - 1]!.runs[run - 1]!;
@@ -93,6 +93,30 @@ describe('lessons', () => {
       ).toBe(unsafeStep);
     },
   );
+
+  it.each(LESSON_OUTCOMES)(
+    'lesson %i, run %i: names an invariant of its protocol, which a faulty run violates',
+    (lesson, run, _steps, firstViolation) => {
+      const { invariant } = LESSONS[lesson - 1]!;
+      const verdict = propertyVerdicts(executeRun(runOfLesson(lessonRunAt(lesson, run)))).find(
+        ({ property }) => property.name === invariant,
+      );
+      expect(propertyNamed(invariant)?.kind).toMatch(/^(state|step)$/);
+      expect(verdict!.firstStep !== null).toBe(firstViolation !== null);
+    },
+  );
+
+  it("lesson 9 conceals that a2's vote in ballot 2 rules out ballot 1", () => {
+    const lessonRun = lessonRunAt(9, 1);
+    const execution = executeRun(runOfLesson(lessonRun));
+    const { rows, highestBallots } = concealCell(
+      buildBallotTable(execution.protocol, [clusterAt(execution, lessonRun.questionStep)]),
+      lessonRun.answerCell,
+    );
+    expect(lessonRun.concealsAnswerCell).toBe(true);
+    expect(rows[0]!.cells.map(({ kind }) => kind)).toEqual(['never', 'concealed', 'never']);
+    expect(highestBallots).toEqual([2, 0, 2]);
+  });
 
   it('each unsafe run is as short as the shortest counterexample (exhaustive search)', () => {
     for (const [lesson, run, steps, , , unsafeStep] of LESSON_OUTCOMES) {
@@ -313,7 +337,7 @@ describe('lessons', () => {
       outcome: { isUnsafe: false, text: 'Chosen: x1 in ballot 1, x3 in ballot 1.' },
     });
     expect(viewAt(15, 2, 14)).toMatchObject({
-      votes: ['  ', 'x2 n2 n2', ' x3 '],
+      votes: ['  ', 'x2 noop2 noop2', ' x3 '],
       isSplit: true,
       outcome: { isUnsafe: true },
     });

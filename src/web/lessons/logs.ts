@@ -7,19 +7,23 @@ import type { Lesson } from './lesson.js';
 
 export const LOG_LESSONS: readonly Lesson[] = [
   {
-    title: 'What belongs in a gap?',
+    title: 'How is a gap in the log filled?',
+    invariant: 'SafeAt',
     introduction:
-      'A log has a decision in each slot, and one promise for all. p1 proposes x1, x2 and x3; x2 reaches nobody.',
+      'Multi-Paxos chooses one command for each slot of a replicated log. p1 proposes x1, ' +
+      'x2 and x3, but x2 is lost.',
     question:
-      'p2 hears of votes in slots 1 and 3, and of none in slot 2. What should it propose in slot 2?',
+      'The promises to p2 report votes in slots 1 and 3, but none in slot 2. What should p2 ' +
+      'propose in slot 2?',
     answer:
-      'A no-op, n2. Nobody can execute x3 before slot 2 is decided, and the promises say that ' +
-      'nothing was chosen there. For slots 1 and 3 p2 must propose what was reported.',
+      'p2 should propose a no-op (noop2), a command that does nothing. The promises show ' +
+      'that nothing was chosen in slot 2, and x3 cannot run until that slot is filled. In ' +
+      'slots 1 and 3, p2 must propose the reported commands.',
     source: {
       section: '3',
       text:
-        'The new leader fills the gap with a command that changes nothing, ' +
-        'so that the commands after it can be executed.',
+        'A new leader fills each gap with a no-op command, so that the commands after the gap ' +
+        'can be executed.',
     },
     runs: [
       {
@@ -31,70 +35,78 @@ export const LOG_LESSONS: readonly Lesson[] = [
           'prepare2~a3 accept2w accept2w~a2 accept2w~a3',
         questionStep: 13,
         answerOptions: [
-          { label: 'a no-op' },
+          { label: 'A no-op' },
           {
-            label: 'nothing',
+            label: 'Nothing',
             actions: 'accept2x accept2x~a2 accept2x~a3 accept2u accept2u~a2 accept2u~a3',
             explanation:
-              'x1 can be executed. x3 is chosen, but has to wait for slot 2, for as long as nobody fills it.',
+              'x1 can be executed. x3 is chosen too, but it cannot be executed while slot 2 stays empty.',
           },
         ],
         answerCell: { step: 16, acceptor: 2, ballot: 2 },
       },
       {
-        label: 'x2 comes first',
+        label: 'x2 arrives',
         config: { slots: 3, ballots: 2, mutants: ['M7'] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1z accept1u accept1z~a1 accept1z~a2 ' +
           'accept1u~a2 prepare2 prepare2~a2 prepare2~a3 accept2w accept2w~a2 accept2w~a3',
         questionStep: 11,
         answerOptions: [
-          { label: 'a no-op' },
+          { label: 'A no-op' },
           {
             label: 'x2',
             actions: 'accept2z accept2z~a2 accept2z~a3',
-            explanation: 'x2 was chosen there already, and so it stays.',
+            explanation: 'Correct. x2 was already chosen in slot 2, and ballot 2 chooses x2 again.',
           },
         ],
-        introduction: 'Now p1 begins with slot 2: x2 gets two votes, and x3 one.',
-        question: 'a2 reports x2 and x3, and a3 reports no vote. What should p2 propose in slot 2?',
+        introduction:
+          'This time p1 starts with slot 2. Command x2 gets two votes, and command x3 gets one.',
+        question:
+          'a2 reports votes for x2 and x3, and a3 reports no vote. What should p2 propose in slot 2?',
         answer:
-          'x2, for a vote for it is reported. This p2 takes the slot for a gap, and fills it: ' +
-          'x2 and the no-op are both chosen. Some nodes execute x2, and others do not.',
+          'p2 must propose x2, because a2 reported a vote for it. This faulty leader treats ' +
+          'slot 2 as a gap and proposes a no-op. Both are chosen, so some replicas execute x2 ' +
+          'and others do not.',
         answerCell: { step: 12, acceptor: 1, ballot: 2 },
       },
     ],
   },
   {
-    title: 'When may a slot be trimmed?',
-    introduction: 'A log grows, and so acceptors trim it. x1 is going to be chosen in slot 1.',
+    title: 'Is a trimmed slot empty?',
+    invariant: 'PromiseReportsHighestVote',
+    introduction:
+      'Acceptors trim (compact) old slots of the replicated log to save space. First, p1 ' +
+      'gets x1 chosen in slot 1.',
     question:
-      'a2 knows that x1 is chosen, and has trimmed slot 1. Now p2 asks for its votes. What should a2 say of slot 1?',
+      "a2 has learned that x1 is chosen and has trimmed slot 1. Now p2 asks for a2's votes. " +
+      'What should a2 report for slot 1?',
     answer:
-      'Its vote for x1, or that the slot was trimmed. This a2 says that it ' +
-      'never voted there: p2 takes slot 1 for empty, and a no-op is chosen, ' +
-      'too. A slot that is trimmed is not an empty one.',
+      'a2 must report either its vote for x1 or that slot 1 was trimmed. This faulty ' +
+      'acceptor reports no vote. p2 then treats slot 1 as empty, and a no-op is chosen in ' +
+      'the same slot as x1.',
     source: {
       section: '2.2, phase 1(b)',
       text:
-        'A promise tells of the highest-numbered proposal that the acceptor ' +
-        'has accepted; in a log, of that in each slot.',
+        'A promise reports the highest-numbered proposal that the acceptor has accepted. In a ' +
+        'replicated log, this applies to every slot.',
     },
     runs: [
       {
-        label: 'the run',
+        label: 'Example',
         config: { slots: 2, ballots: 2, mutants: ['M8'] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 learnx~a2 ' +
           'prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
         questionStep: 8,
         answerOptions: [
-          { label: 'no vote' },
+          { label: 'No vote' },
           {
-            label: 'its vote for x1',
+            label: 'Its vote for x1',
             actions: 'prepare2~a2 prepare2~a3 accept2x accept2x~a2 accept2x~a3',
             explanation:
-              'So it does if it keeps the vote. p2 must propose x1, and it stays chosen.',
+              'Correct. Because a2 reports its vote, p2 must propose x1, and x1 remains the only ' +
+              'value chosen in slot 1.',
           },
         ],
         answerCell: { step: 9, acceptor: 1, ballot: 1 },

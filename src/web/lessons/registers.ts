@@ -6,43 +6,47 @@ import type { Lesson } from './lesson.js';
 
 export const REGISTER_LESSONS: readonly Lesson[] = [
   {
-    title: 'Must a read write?',
+    title: 'Must a read also write?',
+    invariant: 'ReadIsChosen',
     introduction:
-      'A register has one value that changes: each ballot makes the next from ' +
-      'the last. p1 makes v1 of v0, and a1 votes for it.',
+      'A register holds a value that changes. p1 updates the initial value v0 to v1, ' +
+      'written f(v0). Only a1 votes for v1.',
     question:
-      'p2 only wants to read. a1 reports v1, and a2 reports nothing. What would you tell the client as p2?',
+      'p2 is serving a read. a1 reports v1, and a2 reports no vote. What should p2 return ' +
+      'to its client?',
     answer:
-      'v1, but not before it is chosen. This p2 told v1 and left it at that. Nobody told p3 ' +
-      'of it, and so v3 is made without it: the client saw an update that is lost. A read ' +
-      'writes what it found, unless a majority has it already.',
+      'p2 must get v1 chosen before returning it. This faulty p2 returns v1 at once. p3 ' +
+      'never sees v1 and computes v3 from v0, so an update that a client has read is lost. ' +
+      'A read may skip the write only if a majority already has the value.',
     source: {
       section: '2.3',
-      text: 'Whoever needs to know whether a value is chosen can have a proposer issue a proposal: then one is.',
+      text:
+        'A learner that needs to know whether a value is chosen can ask a proposer to issue a ' +
+        'proposal.',
     },
     runs: [
       {
-        label: 'the run',
+        label: 'Example',
         config: { isRegister: true, leaders: 3, mutants: ['C2'] },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 prepare2 prepare2~a1 ' +
           'prepare2~a2 prepare3 prepare3~a2 prepare3~a3 accept3x accept3x~a2 accept3x~a3',
         questionStep: 8,
         answerOptions: [
-          { label: 'v1' },
+          { label: 'v1 now' },
           {
             label: 'v0',
             actions: 'accept1x~a3',
             explanation:
-              'Now a3 votes for v1, too, and it is chosen. For all that p2 ' +
-              'knew, it was so before: then v0 was out of date.',
+              'a3 votes for v1 too, so v1 is chosen. p2 cannot tell whether that happened before ' +
+              'the read, so returning v0 could be a stale read.',
           },
           {
-            label: 'v1, once written',
+            label: 'v1, after writing it',
             actions: 'accept2y accept2y~a1 accept2y~a2',
             explanation:
-              'p2 writes what it found, and changes nothing: v2 is v1 again. It is ' +
-              'chosen, and all that comes later is made from it.',
+              'Correct. p2 writes v1 back unchanged, as v2. Once v2 is chosen, every later value ' +
+              'builds on it.',
           },
         ],
         answerCell: { step: 14, acceptor: 0, ballot: 1 },
@@ -50,35 +54,38 @@ export const REGISTER_LESSONS: readonly Lesson[] = [
     ],
   },
   {
-    title: 'May a promise be forgotten?',
+    title: 'Can a promise be deleted?',
+    invariant: 'NoLostUpdate',
     introduction:
-      'p1 makes v1, and one acceptor votes for it. p2 hears nothing of that, and makes its own v2 of v0.',
+      'p1 updates the register from v0 to v1, and only a3 votes for v1. p2 does not see ' +
+      'that vote and updates v0 to v2.',
     question:
-      'v2 is chosen, and a2 knows it. Its value is safe with the data. May a2 delete its promise, to save space?',
+      'v2 is chosen. Once a2 has learned this and stored v2, may a2 delete its promise to ' +
+      'save space?',
     answer:
-      'No. The old accept(1) comes late, and nothing keeps a2 from voting for it. So v1 is ' +
-      'chosen, too, and p1 tells its client that all went well; but v2 was made without it. ' +
-      'A promise stays as long as an older message can come.',
+      'No. Without the promise, a2 votes for a delayed accept from ballot 1. v1 is then ' +
+      'chosen and p1 reports success, but v2 does not include that update. An acceptor must ' +
+      'keep its promise while older messages can still arrive.',
     source: {
       section: '2.2',
-      text: 'An acceptor must remember the highest number to which it has promised itself, whatever else it forgets.',
+      text: 'An acceptor must always remember the highest number that it has promised.',
     },
     runs: [
       {
-        label: 'the run',
+        label: 'Example',
         config: { isRegister: true, ballots: 2, mutants: ['C3'] },
         actions:
           'prepare1 prepare1~a1 prepare1~a3 accept1x accept1x~a3 prepare2 prepare2~a1 ' +
           'prepare2~a2 accept2x accept2x~a1 accept2x~a2 learn~a2 accept1x~a2',
         questionStep: 11,
         answerOptions: [
-          { label: 'yes' },
+          { label: 'Yes' },
           {
-            label: 'no',
+            label: 'No',
             actions: 'accept1x~a2',
             explanation:
-              'The old accept(1) comes late, and a2 refuses it. Only v2 is ' +
-              'chosen, and p1 knows that it has to try again.',
+              'Correct. a2 rejects the delayed accept from ballot 1. Only v2 is chosen, and p1 ' +
+              'knows that it must retry its update.',
           },
         ],
         answerCell: { step: 13, acceptor: 1, ballot: 1 },

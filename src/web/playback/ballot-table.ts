@@ -18,9 +18,10 @@ import type { Ballot, Value } from '../../../model/types.js';
 export interface BallotCell {
   /**
    * The acceptor's status in the ballot: it has `voted`, it can `never` vote because it has moved
-   * on to a higher ballot, or it can still vote (`open`).
+   * on to a higher ballot, or it can still vote (`open`). A `concealed` cell would give away a
+   * lesson's answer.
    */
-  readonly kind: 'voted' | 'never' | 'open';
+  readonly kind: 'voted' | 'never' | 'open' | 'concealed';
   /**
    * The values that the acceptor voted for in this ballot. There is more than one only if a
    * protocol rule was violated.
@@ -237,6 +238,28 @@ function buildSlotTable(protocol: Synod, states: readonly Cluster[]): BallotTabl
  */
 export const hasDisagreement = ({ chosen, isLog, rows }: BallotTable): boolean =>
   isLog === true ? rows.some((row) => row.chosen.length > 1) : chosen.length > 1;
+
+/**
+ * Conceals that an acceptor can no longer vote in a ballot: both the cell and the acceptor's highest
+ * ballot. Returns the table unchanged if the acceptor has voted in that ballot or still can.
+ */
+export function concealCell(
+  table: BallotTable,
+  { acceptor, ballot }: { readonly acceptor: number; readonly ballot: Ballot },
+): BallotTable {
+  const target = table.rows.find((row) => row.ballot === ballot)?.cells[acceptor];
+  if (target?.kind !== 'never') return table;
+  return {
+    ...table,
+    highestBallots: table.highestBallots.map((highest, index) =>
+      index === acceptor ? 0 : highest,
+    ),
+    rows: table.rows.map((row) => ({
+      ...row,
+      cells: row.cells.map((cell) => (cell === target ? { ...cell, kind: 'concealed' } : cell)),
+    })),
+  };
+}
 
 export const cellKey = (acceptor: number, ballot: Ballot): string => `${acceptor} ${ballot}`;
 

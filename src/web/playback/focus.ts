@@ -117,9 +117,8 @@ function explainVote(
   const { history } = before.acceptors[acceptor]!;
   if (!cannotVoteAt(history, ballot)) return '';
   return (
-    `Before this vote the cell read never: ${names.acceptor(acceptor)} was at ballot ` +
-    `${names.ballot(maxBal(history))} already, and the leaders of higher ballots may rely on ` +
-    'that.'
+    `This vote is too late: ${names.acceptor(acceptor)} had already joined ballot ` +
+    `${names.ballot(maxBal(history))}, so it should reject all lower ballots.`
   );
 }
 
@@ -175,21 +174,20 @@ function explainAccept(
     null;
   const promisesSentence =
     promiserNames === ''
-      ? 'No promise was counted.'
-      : `Counted: the promises of ${promiserNames}. ` +
+      ? 'The leader has no promises.'
+      : `The leader has promises from ${promiserNames}. ` +
         (highestVote === null
-          ? 'They report no vote: ' +
+          ? 'They report no vote, so ' +
             (names === REGISTER_NAMES
-              ? 'the new value is made from v0'
+              ? 'the new value is computed from v0'
               : 'any value may be proposed') +
             '.'
-          : `The highest vote that they report is ${showVote(highestVote, names)}.`);
+          : `The highest reported vote is ${showVote(highestVote, names)}.`);
   const safetySentence =
     unsafeBallots.size === 0
-      ? `${value} is safe in ballot ${names.ballot(vote.ballot)}.`
-      : `${value} is not safe: in ballot ` +
-        `${[...unsafeBallots].map(names.ballot).join(', ')} another value was ` +
-        'chosen, or still can be.';
+      ? `Proposing ${value} is safe in ballot ${names.ballot(vote.ballot)}.`
+      : `Proposing ${value} is unsafe: another value was or can still be chosen in ballot ` +
+        `${[...unsafeBallots].map(names.ballot).join(', ')}.`;
   return `${promisesSentence} ${safetySentence}`;
 }
 
@@ -217,13 +215,14 @@ function focusOnPromise(
   if (newPromise.vote !== null) cells.set(cellKey(acceptor, newPromise.vote.ballot), 'deciding');
   const isAccurate = sameVote(actualVote, newPromise.vote);
   if (!isAccurate && actualVote !== null) cells.set(cellKey(acceptor, actualVote.ballot), 'wrong');
+  const belowBallot = `below ballot ${names.ballot(ballot)}`;
   const actualVoteText =
-    actualVote === null ? 'it has no vote' : `its highest vote is ${showVote(actualVote, names)}`;
-  const note =
-    `${names.acceptor(acceptor)} ` +
-    (isAccurate
-      ? 'says what the table shows:'
-      : `reports ${showVote(newPromise.vote, names)}, but`) +
-    ` below ballot ${names.ballot(ballot)} ${actualVoteText}.`;
+    actualVote === null
+      ? `it has no vote ${belowBallot}`
+      : `its highest vote ${belowBallot} is ${showVote(actualVote, names)}`;
+  const reportText = isAccurate
+    ? 'correctly reports that'
+    : `reports ${showVote(newPromise.vote, names)}, but`;
+  const note = `${names.acceptor(acceptor)} ${reportText} ${actualVoteText}.`;
   return { cells, unsafeBallots: new Set(), note };
 }

@@ -5,6 +5,7 @@
 import { safetyPropertyNames } from '../../../model/properties/invariants.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import type { Ballot, Names, Value } from '../../../model/types.js';
+import { isAlias } from '../run/value-labels.js';
 
 /**
  * The kind of symbol that the diagram draws for a step. Prepares and promises are rings, accepts
@@ -40,7 +41,7 @@ export interface PlaybackRow {
   readonly violations: readonly string[];
 }
 
-export const NO_MESSAGES_TEXT = 'nothing is said yet';
+export const NO_MESSAGES_TEXT = 'No messages sent yet';
 
 /**
  * A model run or a trace, prepared for display. `clusterAt(n)` returns the cluster state after n
@@ -49,6 +50,8 @@ export const NO_MESSAGES_TEXT = 'nothing is said yet';
 export interface Playback {
   readonly protocol: Synod;
   readonly names: Names;
+  /** Returns a value as its trace wrote it. Set only if `names.value` returns short labels. */
+  readonly fullValueOf?: ((value: Value) => string) | undefined;
   readonly lanes: readonly Lane[];
   readonly rows: readonly PlaybackRow[];
   /** The description of the initial state. */
@@ -58,6 +61,12 @@ export interface Playback {
    */
   readonly initialViolations: readonly string[];
   readonly clusterAt: (cursor: number) => Cluster;
+}
+
+/** Returns the full text of a value that the page shows as a letter, and otherwise null. */
+export function aliasedValueText({ names, fullValueOf }: Playback, value: Value): string | null {
+  const text = fullValueOf?.(value);
+  return text !== undefined && isAlias(names.value(value), text) ? text : null;
 }
 
 /** Returns, for each step of a run or trace, the indexes of the later steps that it caused. */

@@ -11,26 +11,29 @@ import type { ProfileId } from '../../trace/wire/profiles.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 
+/** The maximum number of events per trace that the page keeps in memory. */
+export const MAX_PAGE_EVENTS = 300_000;
+
 const PAGE_PROFILES: Readonly<Partial<Record<ProfileId, CheckProfile>>> = {
   synod: synodProfile,
   multi: multiProfile,
   register: registerProfile,
 };
 
-/** Returns the profile that checks a trace. Throws TraceError if the page does not support it. */
-export function pageProfileOf(header: TraceHeader): CheckProfile {
+/** Returns the profile that checks a trace. Throws a TraceError about `file` if the page cannot. */
+export function pageProfileOf(header: TraceHeader, file = ''): CheckProfile {
   const profile = PAGE_PROFILES[header.profile];
   if (profile !== undefined) return profile;
   const unsupportedFeature = traceProfileOf(header).adoptsWholeLogs
-    ? 'logs that are adopted as a whole'
-    : 'ballots in which clients propose';
+    ? 'a whole-log protocol such as Raft'
+    : 'Fast Paxos';
   throw traceError(
     'UNSUPPORTED',
-    { file: '', field: 'profile' },
+    { file, field: 'profile' },
     {
-      expected: 'decisions, slot by slot',
+      expected: 'single-decree Paxos, Multi-Paxos or a register',
       got: unsupportedFeature,
-      hint: '"paxcheck check" judges them',
+      hint: 'this page cannot show that protocol; run "paxcheck check" on the trace instead',
     },
   );
 }

@@ -36,17 +36,15 @@ export function playbackOfRun(run: Run): Playback {
     causeStepIndexes: causeTracker.record(execution.protocol, step, stepIndex),
     violations: violationsByStep.get(stepIndex + 1) ?? [],
   }));
+  const { origin } = run.config;
   const playback: Playback = {
     protocol: execution.protocol,
     names,
+    fullValueOf: origin && ((value) => origin.displayNames.fullValues[value]!),
     lanes: lanesOf(run.config, names),
     rows,
-    startText:
-      run.config.origin === undefined ? NO_MESSAGES_TEXT : `as after ${run.config.origin.title}`,
-    initialViolations: [
-      ...(run.config.origin?.violatedRules ?? []),
-      ...(violationsByStep.get(0) ?? []),
-    ],
+    startText: origin === undefined ? NO_MESSAGES_TEXT : `State after ${origin.title}`,
+    initialViolations: [...(origin?.violatedRules ?? []), ...(violationsByStep.get(0) ?? [])],
     clusterAt: (cursor) => clusterAt(execution, cursor),
   };
   playbackCache.set(run, playback);
@@ -84,7 +82,7 @@ function buildPlaybackRow(
     shape: glyphShapeOf(runAction, transition),
   };
   if (transition === null) {
-    const resultText = 'is lost; it can be sent again';
+    const resultText = 'is lost, but can be resent';
     return {
       ...commonFields,
       actionText: formatRunAction(modelAction, names),
@@ -114,7 +112,7 @@ function buildPlaybackRow(
     ...commonFields,
     actionText: formatRunAction(runAction, names),
     resultText,
-    sentence: `${description!.text.replaceAll(' -> ', ' → ')}${stateLossText === '' ? '' : `, ${stateLossText}`}`,
+    sentence: `${description!.text.replaceAll(' -> ', ' → ').replace(/^the /, 'The ')}${stateLossText === '' ? '' : `, ${stateLossText}`}`,
     outcomes: description!.outcomes,
   };
 }
@@ -137,19 +135,19 @@ function describeStateLoss(
   );
   if (runAction.kind === 'crash') return describeRestart(stateBefore, stateAfter, names);
   const lossText = describeLostState(stateBefore, stateAfter, names);
-  return lossText ? `goes on ${lossText}` : '';
+  return lossText ? `continues ${lossText}` : '';
 }
 
 /** Describes the result of a step in a few words. */
 function describeResult(transition: Transition, names: Names): string {
   const { action } = transition;
-  if (action.kind === 'prepare') return 'opens the ballot';
+  if (action.kind === 'prepare') return 'starts the ballot';
   if (action.kind === 'accept') return `proposes ${names.value(action.value)}`;
-  if (action.kind === 'learn') return 'knows that it is chosen';
+  if (action.kind === 'learn') return 'learns the chosen value';
   // In a replicated log, one promise reports several votes, so only the text of the first vote
   // keeps the "promises" prefix.
   const texts = transition.replies.map((reply, index) =>
-    describeReply(reply, names).replace(index > 0 ? /^promises .*, had/ : '', ''),
+    describeReply(reply, names).replace(index > 0 ? /^promises .*, voted/ : '', ''),
   );
   // To save space, the text for consecutive votes from the same ballot names that ballot only once.
   return (
@@ -159,7 +157,7 @@ function describeResult(transition: Transition, names: Names): string {
           ? text.replace(/ in \S+$/, '')
           : text,
       )
-      .join(',') || 'no answer'
+      .join(',') || 'no reply'
   );
 }
 
@@ -171,12 +169,12 @@ function describeReply(reply: Reply, { ballot, value }: Names): string {
         `promises ${ballot(reply.ballot)}, ` +
         (reply.vote === null
           ? 'no vote'
-          : `had ${value(reply.vote.value)} in ${ballot(reply.vote.ballot)}`)
+          : `voted ${value(reply.vote.value)} in ${ballot(reply.vote.ballot)}`)
       );
     case 'accepted':
       return `votes for ${value(reply.value)} in ${ballot(reply.ballot)}`;
     case 'nack':
-      return 'refuses';
+      return 'rejects the request';
   }
 }
 

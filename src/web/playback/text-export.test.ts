@@ -21,9 +21,9 @@ describe('exporting a run as text', () => {
     expect(lines.slice(0, 5)).toEqual([
       'Three acceptors.',
       '',
-      '| step | message | what comes of it |',
+      '| step | message | result |',
       '| --: | --- | --- |',
-      '| 1 | prepare(1) | opens the ballot |',
+      '| 1 | prepare(1) | starts the ballot |',
     ]);
     expect(lines.slice(-4)).toEqual([
       '| 10 | accept(2, y) → a1 | votes for y in 2; y is chosen in ballot 2 |',

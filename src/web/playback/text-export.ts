@@ -5,6 +5,7 @@ import { lostUpdate, observedBallots } from '../../../model/properties/register.
 import { slotOf } from '../../../model/slots.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import type { Playback } from './playback.js';
+import { aliasedValueText } from './playback.js';
 
 export interface RunOutcome {
   /** True if two values are chosen or an update is lost. */
@@ -13,7 +14,8 @@ export interface RunOutcome {
 }
 
 /** Summarizes in one sentence which values are chosen after `cursor` steps. */
-export function runOutcomeAt({ protocol, names, clusterAt }: Playback, cursor: number): RunOutcome {
+export function runOutcomeAt(playback: Playback, cursor: number): RunOutcome {
+  const { protocol, names, clusterAt } = playback;
   const cluster = clusterAt(cursor);
   const votes = chosenVotes(messageHistoryOf(protocol, cluster));
   const acknowledgedBallots = modelProfileOf(protocol).allowsUpdates
@@ -25,14 +27,18 @@ export function runOutcomeAt({ protocol, names, clusterAt }: Playback, cursor: n
       isUnsafe: true,
       text:
         `The update of ballot ${lostUpdateBallots[0]} is lost: the value of ` +
-        `ballot ${lostUpdateBallots[1]} was made without it.`,
+        `ballot ${lostUpdateBallots[1]} does not include it.`,
     };
   const isUnsafe =
     !modelProfileOf(protocol).allowsUpdates &&
     distinct(votes.map(({ value }) => value)).length >
       distinct(votes.map(({ value }) => slotOf(protocol, value))).length;
+  const describeValue = (value: number): string => {
+    const fullText = aliasedValueText(playback, value);
+    return names.value(value) + (fullText === null ? '' : ` (${fullText})`);
+  };
   const chosenList = votes
-    .map(({ value, ballot }) => `${names.value(value)} in ballot ${names.ballot(ballot)}`)
+    .map(({ value, ballot }) => `${describeValue(value)} in ballot ${names.ballot(ballot)}`)
     .join(', ');
   return {
     isUnsafe,
@@ -48,7 +54,7 @@ export function runOutcomeAt({ protocol, names, clusterAt }: Playback, cursor: n
 /** The supported export formats. The LaTeX output needs no packages. */
 export type MarkupFormat = 'Markdown' | 'LaTeX';
 
-const COLUMN_TITLES = ['step', 'message', 'what comes of it'];
+const COLUMN_TITLES = ['step', 'message', 'result'];
 
 const LATEX_ESCAPES: Readonly<Record<string, string>> = {
   '\\': '\\textbackslash{}',

@@ -9,11 +9,13 @@ import type { TracePlayback } from './trace-playback.js';
 import { playbackOfTrace } from './trace-playback.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { checkNodeLogsWith, checkTraceWith, toNodeLogs } from '../../check/pipeline.js';
-import { pageProfileOf } from './profiles.js';
+import { MAX_PAGE_EVENTS, pageProfileOf } from './profiles.js';
 
 export interface LogFile {
   readonly name: string;
   readonly bytes: Uint8Array;
+  /** Set by `paxcheck web --strict`: assume that every non-client event was logged. */
+  readonly strict?: true;
 }
 
 export interface LoadedTrace {
@@ -47,9 +49,6 @@ export type LoadResult =
   | { readonly kind: 'loaded'; readonly trace: LoadedTrace }
   | { readonly kind: 'error'; readonly message: string };
 
-/** The maximum number of events per trace that the page keeps in memory. */
-const MAX_EVENTS = 300_000;
-
 /**
  * Parses and checks the log files, and selects the first non-conforming trace for display, or the
  * first trace if all conform. A parse error is returned as a message that names the line and field.
@@ -58,7 +57,10 @@ export async function loadLogs(files: readonly LogFile[]): Promise<LoadResult> {
   try {
     const traces = files.flatMap(({ bytes, name }) => parseTraces(bytes, name));
     rejectRepeatedHeader(traces.filter(({ header }) => header.order === 'total'));
-    const results = await checkTraces(traces);
+    const results = await checkTraces(
+      traces,
+      files.some(({ strict }) => strict) ? 'strict' : 'log',
+    );
     const choices = results.flatMap((result) => selectorEntries(result, results.length > 1));
     const traceChoices: readonly TraceChoice[] = choices.map(
       ({ title, result, slot }, selectedIndex): TraceChoice => ({
@@ -103,11 +105,11 @@ function rejectRepeatedHeader(traces: readonly Trace[]): void {
         'HEADER_AGAIN',
         { file, line },
         {
-          expected: `another header than that of ${previousTrace.file}`,
-          got: 'the same',
+          expected: `a header that differs from the header of ${previousTrace.file}`,
+          got: 'an identical header',
           hint:
-            'if this is one log that was rotated, put its files into one, with the first header ' +
-            'only; if these are several runs, give each an "id" of its own',
+            'if the files are parts of one rotated log file, concatenate them and keep only the ' +
+            'first header; if they are separate runs, give each header a different "id"',
         },
       );
     }
@@ -116,13 +118,16 @@ function rejectRepeatedHeader(traces: readonly Trace[]): void {
 }
 
 /** Checks each totally ordered trace alone, and merges per-node traces that share a run ID. */
-async function checkTraces(traces: readonly Trace[]): Promise<CheckResult[]> {
+async function checkTraces(
+  traces: readonly Trace[],
+  trust: 'log' | 'strict',
+): Promise<CheckResult[]> {
   const totalOrderResults = traces
     .filter(({ header }) => header.order === 'total')
-    .map((trace) => checkTraceWith(pageProfileOf(trace.header), trace, 'log'));
+    .map((trace) => checkTraceWith(pageProfileOf(trace.header), trace, trust));
   const runs = groupParts(traces.filter(({ header }) => header.order !== 'total'));
   const perNodeResults = runs.map((run) =>
-    checkNodeLogsWith(pageProfileOf(run[0].header), toNodeLogs(run), 'log'),
+    checkNodeLogsWith(pageProfileOf(run[0].header), toNodeLogs(run), trust),
   );
   return [...totalOrderResults, ...(await Promise.all(perNodeResults))];
 }
@@ -151,7 +156,7 @@ function selectorEntries(result: CheckResult, isOneOfMany: boolean): SelectorEnt
   if (!isMultiPaxos(result.trace.header) || slots.length === 0)
     return [{ title: traceTitle, result, slot: undefined, hasProblem }];
   return slots.slice(0, MAX_SLOTS).map((slot): SelectorEntry => ({
-    title: `slot ${slot}${violatingSlots.has(slot) ? ' (wrong)' : ''}, ${traceTitle}`,
+    title: `slot ${slot}${violatingSlots.has(slot) ? ' (violation)' : ''}, ${traceTitle}`,
     result,
     slot,
     hasProblem,
@@ -166,8 +171,8 @@ function parseTraces(bytes: Uint8Array, name: string): Trace[] {
   const reader = new TraceReader(name, (context, position) => {
     // Reject an unsupported protocol family as soon as the trace header is read, before any error
     // in the events is reported.
-    pageProfileOf(context.header);
-    return collectTrace(context, position, MAX_EVENTS, (trace) => traces.push(trace));
+    pageProfileOf(context.header, name);
+    return collectTrace(context, position, MAX_PAGE_EVENTS, (trace) => traces.push(trace));
   });
   reader.push(bytes);
   reader.end();

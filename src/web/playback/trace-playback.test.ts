@@ -21,7 +21,8 @@ import type { Run } from '../run/run.js';
 import { clusterAt, executeRun } from '../run/run.js';
 import { playbackOfRun } from './run-playback.js';
 import { findShortestRun } from '../run/shortest.js';
-import { followersOf } from './playback.js';
+import type { Playback } from './playback.js';
+import { aliasedValueText, followersOf } from './playback.js';
 import { buildBallotTable } from './ballot-table.js';
 import type { LoadedTrace } from './trace-file.js';
 import { loadLogs } from './trace-file.js';
@@ -68,14 +69,14 @@ describe("loading a user's trace", () => {
     });
     expect(await loadLogs([file('1.ndjson', 1), file('2.ndjson', 2)])).toMatchObject({
       kind: 'error',
-      message: expect.stringContaining('put its files into one'),
+      message: expect.stringContaining('concatenate them'),
     });
     expect((await loadLogs([file('1.ndjson', 1), file('copy.ndjson', 1)])).kind).toBe('loaded');
   });
 
   it.each([
-    [{ profile: 'whole-log', stamp: 'entry' }, 'logs that are adopted as a whole'],
-    [{ profile: 'fast', fastQuorums: { kind: 'majority' } }, 'ballots in which clients propose'],
+    [{ profile: 'whole-log', stamp: 'entry' }, 'a whole-log protocol such as Raft'],
+    [{ profile: 'fast', fastQuorums: { kind: 'majority' } }, 'Fast Paxos'],
   ])(
     'rejects an unsupported profile before reading its events (%j)',
     async (fields, unsupportedFeature) => {
@@ -94,7 +95,7 @@ describe("loading a user's trace", () => {
       expect(await loadText(`${JSON.stringify(header)}\n{}\n`)).toEqual({
         kind: 'error',
         message: expect.stringContaining(
-          `UNSUPPORTED: field "profile": expected decisions, slot by slot, got ${unsupportedFeature}`,
+          `own.ndjson: This input is not supported. [UNSUPPORTED]\n  field "profile": expected single-decree Paxos, Multi-Paxos or a register, got ${unsupportedFeature}`,
         ),
       });
     },
@@ -132,7 +133,9 @@ describe("loading a user's trace", () => {
   it('shows each violating slot of a replicated log separately', async () => {
     const trace = await loadCorpusTrace('rejected/rule-agreement-broken-multi.ndjson');
     const { first } = trace.result;
-    expect(trace.choices.map(({ title }) => title)[0]).toBe(`slot ${first!.slot} (wrong), unsafe`);
+    expect(trace.choices.map(({ title }) => title)[0]).toBe(
+      `slot ${first!.slot} (violation), unsafe`,
+    );
     expect(trace.selectedIndex).toBe(0);
     expect(trace.firstViolationStep).toBe(trace.stepOfLine(first!.line));
     expect(trace.playback!.rows[trace.firstViolationStep! - 1]!.violations).toEqual(['agreement']);
@@ -179,7 +182,7 @@ describe("loading a user's trace", () => {
       (await loadCorpusTrace('accepted/rule-needless-refusal-broken-multi.ndjson')).choices
         .map(({ title }) => title)
         .join(),
-    ).not.toContain('wrong');
+    ).not.toContain('violation');
     expect(await violationsIn('rejected/rule-vote-monotone-broken.ndjson')).toEqual([
       'vote-monotone (a deviation)',
     ]);
@@ -194,6 +197,28 @@ describe("loading a user's trace", () => {
     const { rows, names } = (result.kind === 'loaded' ? result.trace.playback : null)!;
     expect(JSON.stringify([rows, names.value(0), names.value(1)])).not.toContain('\u202e');
     expect(rows[10]!.outcomes).toEqual(['l2 decided "\\u202eevil"']);
+  });
+
+  it('labels long values with letters, and keeps the labels in a run that continues the trace', async () => {
+    const result = await loadText(
+      new TextDecoder()
+        .decode(bytesOf('rejected/mutant-A1.ndjson'))
+        .replaceAll('"x"', '"set key=1"')
+        .replaceAll('"y"', '"set key=2"'),
+    );
+    if (result.kind === 'error') throw new Error(result.message);
+    const playback = result.trace.playback!;
+    const keyOf = (shown: Playback): string[] =>
+      [0, 1].map((value) => `${shown.names.value(value)} ${aliasedValueText(shown, value)}`).sort();
+    expect(keyOf(playback)).toEqual(['A "set key=1"', 'B "set key=2"']);
+    expect(playback.rows[13]!.actionText).toMatch(/ promise 3, vote 1 A$/);
+    for (const origin of [
+      playback.originAt(14) as TraceOrigin,
+      impactRunOf(result.trace.result.consequence!, 'line 15', playback.labelValue)!.origin,
+    ])
+      expect(keyOf(playbackOfRun({ config: configFromOrigin(origin), actions: [] }))).toEqual(
+        keyOf(playback),
+      );
   });
 
   it('shows the same state whether a step is reached forwards or backwards', async () => {
@@ -216,7 +241,7 @@ describe("loading a user's trace", () => {
         const loadResult = await loadLogs([{ bytes: bytesOf(`${folder}/${file}`), name: file }]);
         if (loadResult.kind === 'error') {
           // Some corpus traces belong to protocol families that the page does not support.
-          expect(loadResult.message).toContain('UNSUPPORTED: field "profile"');
+          expect(loadResult.message).toContain('[UNSUPPORTED]\n  field "profile"');
           continue;
         }
         const { playback, result, firstViolationStep, stepOfLine } = loadResult.trace;
@@ -260,11 +285,11 @@ describe("loading a user's trace", () => {
       await loadLogs([{ bytes: Uint8Array.from([0x1f, 0x8b, 8, 0, 0]), name: 'run.ndjson.gz' }]),
       await loadLogs([{ bytes: Uint8Array.from([0xff, 0xfe, 0x0a]), name: 'bytes' }]),
     ].map((result) => (result.kind === 'error' ? result.message : 'none'));
-    expect(messages[0]).toContain('own.ndjson:1: TraceSchemaError EMPTY_FILE');
+    expect(messages[0]).toMatch(/^own\.ndjson:1: .* \[EMPTY_FILE\]/);
     expect(messages[3]).toMatch(
-      /own\.ndjson:\d+: TraceSchemaError BAD_VALUE: field "ballot": expected .*, got null/,
+      /own\.ndjson:\d+: .* \[BAD_VALUE\]\s+field "ballot": expected .*, got null/,
     );
-    expect(messages[4]).toContain('TraceSyntaxError TRACE_CUT');
+    expect(messages[4]).toContain('[TRACE_CUT]');
     for (const message of messages) expect(message).toContain('hint: ');
   });
 });
@@ -482,7 +507,12 @@ describe('continuing from a trace', () => {
     expect([origin.title, origin.leaders, origin.displayNames]).toEqual([
       'line 15 of mutant-A1',
       ['p1', 'p2'],
-      { acceptors: ['a1', 'a2', 'a3'], ballots: ['1', '2', '3', '4'], values: ['x', 'y'] },
+      {
+        acceptors: ['a1', 'a2', 'a3'],
+        ballots: ['1', '2', '3', '4'],
+        values: ['x', 'y'],
+        fullValues: ['"x"', '"y"'],
+      },
     ]);
     expect(origin.start.acceptors.map(({ history }) => history.votes)).toEqual(
       trace.playback!.clusterAt(14).acceptors.map(({ history }) => history.votes),
@@ -492,7 +522,7 @@ describe('continuing from a trace', () => {
       actions: [parseRunAction('prepare4')!],
     });
     expect([playback.startText, playback.rows[0]!.actionText]).toEqual([
-      'as after line 15 of mutant-A1',
+      'State after line 15 of mutant-A1',
       'prepare(4)',
     ]);
     expect(originAt(trace, 0).start.accepts).toEqual([]);
@@ -524,7 +554,7 @@ describe('continuing from a trace', () => {
     };
     expect(
       await loadRunOrigin(text.replace(/"complete":\[[^\]]*\]/, '"complete":["accept"]')),
-    ).toContain('may leave out lines of the kind promise, accepted');
+    ).toContain('may omit promise, accepted events');
     const after = (kind: string): string => {
       const extraEvents = Array.from({ length: 12 }, (_, at) =>
         JSON.stringify({
@@ -538,7 +568,7 @@ describe('continuing from a trace', () => {
         .replace(/,"events":\d+/, '')
         .replace(/\n(?=\{"at")/, `\n${extraEvents.join('\n')}\n`);
     };
-    expect(await loadRunOrigin(after('accept'))).toContain('Too much is under way');
+    expect(await loadRunOrigin(after('accept'))).toContain('the state is too large');
     // When a model run continues from a trace, ballots that no acceptor answered are dropped, so
     // they do not count towards the model's ballot limit.
     expect(await loadRunOrigin(after('prepare'))).toMatchObject({ bounds: { acceptors: 3 } });

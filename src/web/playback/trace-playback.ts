@@ -16,10 +16,13 @@ import { describeEvent, describeEventWithSource } from '../../report/text/event.
 import { formatLineReference } from '../../report/check/places.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import { positionInTrace } from '../../trace/trace.js';
-import { toPrintable } from '../../trace/parse/show.js';
+import { shortenWithDigest, toPrintable } from '../../trace/parse/show.js';
+import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import type { TraceOrigin } from '../run/origin.js';
 import { traceOriginOf } from '../run/origin.js';
+import type { ValueLabeler } from '../run/value-labels.js';
+import { createValueLabeler, isAlias } from '../run/value-labels.js';
 import type { Lane, PlaybackRow, GlyphShape, Playback } from './playback.js';
 import { NO_MESSAGES_TEXT, violationsUpTo } from './playback.js';
 
@@ -37,6 +40,8 @@ const SHAPE_BY_EVENT: Readonly<Partial<Record<TraceEvent['kind'], GlyphShape>>> 
 };
 
 export interface TracePlayback extends Playback {
+  /** Labels values, so that a run which continues from the trace can use the same labels. */
+  readonly labelValue: ValueLabeler;
   /**
    * Returns the file location and complete JSON of the event at step `cursor`. Elsewhere the page
    * shows only a summary of the event.
@@ -55,7 +60,11 @@ export interface TracePlayback extends Playback {
  */
 export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace): TracePlayback {
   const compiledTrace = compileTrace(trace);
-  const names = displayNames(compiledTrace);
+  const fullValueOf = (value: number): string => toPrintable(compiledTrace.names.value(value));
+  const labelValue = createValueLabeler(
+    Array.from({ length: compiledTrace.values }, (_, value) => fullValueOf(value)),
+  );
+  const names: Names = { ...compiledTrace.names, value: (value) => labelValue(fullValueOf(value)) };
   const lanes = lanesOf(trace);
   const causes = findSingleDecreeCauses(compiledTrace);
   const violationsByLine = new Map<number, string[]>();
@@ -66,7 +75,7 @@ export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace)
     ]);
   const laneByNode = new Map(lanes.map(({ id }, index) => [id, index]));
   const rows = trace.events.map((tracedEvent, eventIndex): PlaybackRow => ({
-    ...buildPlaybackRow(tracedEvent, compiledTrace, trace),
+    ...buildPlaybackRow(tracedEvent, compiledTrace, trace, labelValue),
     laneIndex: laneByNode.get(tracedEvent.event.at) ?? lanes.length - 1,
     causeStepIndexes: causes[eventIndex]!,
     violations: violationsByLine.get(tracedEvent.line) ?? [],
@@ -81,6 +90,7 @@ export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace)
   const basePlayback: Omit<Playback, 'clusterAt'> = {
     protocol,
     names,
+    fullValueOf,
     lanes,
     rows,
     startText: NO_MESSAGES_TEXT,
@@ -88,10 +98,11 @@ export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace)
   };
   return {
     ...basePlayback,
+    labelValue,
     clusterAt: (cursor) => replay.clusterAt(cursor),
     lineAt: (cursor) => fullLineText(trace, cursor),
     originAt: (cursor) => {
-      const origin = replay.originAt(cursor);
+      const origin = replay.originAt(cursor, labelValue);
       return typeof origin === 'string'
         ? origin
         : {
@@ -114,12 +125,6 @@ function fullLineText(trace: Trace, cursor: number): string {
   return `${file}, line ${line}:\n${toPrintable(JSON.stringify(tracedEvent?.event ?? trace.header))}`;
 }
 
-/** Returns the trace's display names, without the quotes around values that are a single word. */
-const displayNames = ({ names }: CompiledTrace): Names => ({
-  ...names,
-  value: (value) => toPrintable(names.value(value)).replace(/^"(\w+)"$/, '$1'),
-});
-
 function lanesOf({ header, events }: Trace): Lane[] {
   const activeNodes = new Set(events.map(({ event }) => event.at));
   const roleOf = (roles: readonly string[]): Lane['role'] =>
@@ -133,16 +138,42 @@ function lanesOf({ header, events }: Trace): Lane[] {
     .slice(0, MAX_LANES);
 }
 
+/**
+ * Describes an event with letters in place of long values, because the step list would cut off the
+ * part in which the values differ.
+ */
+function describeWithAliases(event: TraceEvent, labelValue: ValueLabeler): string {
+  const aliases: string[] = [];
+  const withAlias = <Holder extends object>(holder: Holder): Holder => {
+    if (!('value' in holder) || holder.value === undefined) return holder;
+    const text = toPrintable(shortenWithDigest(canonicalJson(holder.value)));
+    const label = labelValue(text);
+    if (!isAlias(label, text)) return holder;
+    aliases.push(label);
+    return { ...holder, value: label };
+  };
+  const { votes } = event as { readonly votes?: readonly object[] };
+  const aliasedEvent = {
+    ...withAlias(event),
+    ...(Array.isArray(votes) && { votes: votes.map(withAlias) }),
+  };
+  return aliases.reduce(
+    (description, alias) => description.replace(`"${alias}"`, alias),
+    toPrintable(describeEvent(aliasedEvent as TraceEvent)),
+  );
+}
+
 function buildPlaybackRow(
   { event, line }: TracedEvent,
   compiledTrace: CompiledTrace,
   trace: Trace,
+  labelValue: ValueLabeler,
 ): Omit<PlaybackRow, 'laneIndex' | 'causeStepIndexes' | 'violations'> {
   const { ballot, value } = event as { readonly ballot?: BallotToken; readonly value?: unknown };
   const shape = SHAPE_BY_EVENT[event.kind] ?? 'other';
   const carriesValue = shape === 'accept' || shape === 'vote';
   return {
-    actionText: toPrintable(describeEvent(event)),
+    actionText: describeWithAliases(event, labelValue),
     resultText: formatLineReference(trace, line),
     sentence: `${formatLineReference(trace, line)}: ${toPrintable(describeEventWithSource(event))}`,
     outcomes:
@@ -175,11 +206,12 @@ class TraceReplay {
    * Returns the cluster state after `cursor` events as the starting point for a model run. If the
    * model cannot continue from that state, it returns a message that explains why.
    */
-  originAt(cursor: number): TraceOrigin | string {
+  originAt(cursor: number, labelValue: ValueLabeler): TraceOrigin | string {
     this.goTo(cursor);
     return traceOriginOf(
       this.context,
       titleOfLine(this.compiledTrace.trace, this.compiledTrace.trace.events[cursor - 1]?.line),
+      labelValue,
     );
   }
 

@@ -31,12 +31,12 @@ const COMPONENTS: readonly {
 }[] = [
   {
     component: 'acceptors',
-    title: 'acceptors',
-    correctLabel: 'keep every rule, and forget nothing in a crash',
+    title: 'Acceptors',
+    correctLabel: 'Correct, and lose no state in a crash',
   },
-  { component: 'leaders', title: 'leaders', correctLabel: 'keep every rule' },
-  { component: 'quorums', title: 'quorums', correctLabel: 'as chosen above' },
-  { component: 'learners', title: 'learners', correctLabel: 'decide what is chosen' },
+  { component: 'leaders', title: 'Leaders', correctLabel: 'Correct' },
+  { component: 'quorums', title: 'Quorums', correctLabel: 'As selected above' },
+  { component: 'learners', title: 'Learners', correctLabel: 'Correct' },
 ];
 
 export function ConfigView({ config, configure }: ConfigProps) {
@@ -50,7 +50,7 @@ export function ConfigView({ config, configure }: ConfigProps) {
       <summary>
         <span class="summary-title">Cluster</span> {describeCluster(config)}
         {ruleViolations.length === 0 ? (
-          <span class="good-text"> ✓ every rule kept</span>
+          <span class="good-text"> ✓ no bugs</span>
         ) : (
           <span class="bad-text"> ✗ {ruleViolations.join('; ')}</span>
         )}
@@ -78,7 +78,7 @@ export function ConfigView({ config, configure }: ConfigProps) {
 
 const ProtocolSelect = ({ config, configure }: ConfigProps) => (
   <label>
-    protocol{' '}
+    Protocol{' '}
     <select
       value={config.isRegister ? 'register' : (config.slots ?? '')}
       onChange={({ currentTarget: { value } }) =>
@@ -89,11 +89,11 @@ const ProtocolSelect = ({ config, configure }: ConfigProps) => (
         })
       }
     >
-      <option value="">one decision</option>
-      <option value="register">a register: its value changes</option>
+      <option value="">Single-decree Paxos</option>
+      <option value="register">Register (a value that changes)</option>
       {[2, 3].map((slots) => (
         <option key={slots} value={slots}>
-          a log of {slots} slots
+          Multi-Paxos with {slots} slots
         </option>
       ))}
     </select>
@@ -105,13 +105,13 @@ function SizeSelects({ config, configure }: ConfigProps) {
   return (
     <>
       <NumberSelect
-        label="acceptors"
+        label="Acceptors"
         value={acceptors}
         options={range([Math.min(3, acceptors), CONFIG_LIMITS.acceptors[1]])}
         onSelect={(count) => configure({ ...config, acceptors: count })}
       />
       <NumberSelect
-        label="leaders"
+        label="Leaders"
         value={config.leaders}
         options={range(CONFIG_LIMITS.leaders)}
         onSelect={(leaders) =>
@@ -119,14 +119,14 @@ function SizeSelects({ config, configure }: ConfigProps) {
         }
       />
       <NumberSelect
-        label="ballots"
+        label="Ballots"
         value={config.ballots}
         options={range(CONFIG_LIMITS.ballots)}
         onSelect={(ballots) => configure({ ...config, ballots })}
       />
       {!config.isRegister && config.slots === undefined && (
         <NumberSelect
-          label="values"
+          label="Values"
           value={config.values}
           options={range(CONFIG_LIMITS.values)}
           onSelect={(values) => configure({ ...config, values })}
@@ -141,7 +141,7 @@ function QuorumSelects({ config, configure }: ConfigProps) {
   return (
     <>
       <label>
-        quorums{' '}
+        Quorums{' '}
         <select
           value={quorums === 'majority' ? 'majority' : 'flexible'}
           onChange={({ currentTarget }) =>
@@ -151,13 +151,13 @@ function QuorumSelects({ config, configure }: ConfigProps) {
             })
           }
         >
-          <option value="majority">majorities</option>
-          <option value="flexible">of chosen sizes</option>
+          <option value="majority">Majorities</option>
+          <option value="flexible">Custom sizes</option>
         </select>
       </label>
       {quorums !== 'majority' && (
         <NumberSelect
-          label="for phase 1"
+          label="Phase 1 size"
           value={quorums[0]}
           options={range([1, acceptors])}
           onSelect={(size) => configure({ ...config, quorums: [size, quorums[1]] })}
@@ -165,7 +165,7 @@ function QuorumSelects({ config, configure }: ConfigProps) {
       )}
       {quorums !== 'majority' && (
         <NumberSelect
-          label="for phase 2"
+          label="Phase 2 size"
           value={quorums[1]}
           options={range([1, acceptors])}
           onSelect={(size) => configure({ ...config, quorums: [quorums[0], size] })}
@@ -215,7 +215,7 @@ function MutantSelect({ title, correctLabel, selected, mutants, onSelect }: Muta
   );
   return (
     <label class="mutant">
-      the {title}{' '}
+      {title}{' '}
       <select
         value={selected?.id ?? ''}
         onChange={({ currentTarget }) =>
@@ -224,19 +224,19 @@ function MutantSelect({ title, correctLabel, selected, mutants, onSelect }: Muta
       >
         <option value="">{correctLabel}</option>
         {mutants.some(({ role }) => role !== 'durability' && role !== 'legitimate') && (
-          <optgroup label="a broken rule">
+          <optgroup label="Logic bugs">
             {mutants
               .filter(({ role }) => role !== 'durability' && role !== 'legitimate')
               .map(renderOption)}
           </optgroup>
         )}
         {mutants.some(({ role }) => role === 'durability') && (
-          <optgroup label="a crash with loss">
+          <optgroup label="State lost in a crash">
             {mutants.filter(({ role }) => role === 'durability').map(renderOption)}
           </optgroup>
         )}
         {mutants.some(({ role }) => role === 'legitimate') && (
-          <optgroup label="different, and safe">
+          <optgroup label="Safe variants">
             {mutants.filter(({ role }) => role === 'legitimate').map(renderOption)}
           </optgroup>
         )}

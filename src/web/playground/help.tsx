@@ -5,17 +5,17 @@ import { KEY_BINDINGS } from '../views/keys.js';
 import type { GlyphShape } from '../playback/playback.js';
 
 const GLYPH_LEGEND: readonly (readonly [shape: GlyphShape, meaning: string])[] = [
-  ['prepare', 'a leader sends prepare; in it the ballot'],
+  ['prepare', 'A leader sends a prepare. The number is the ballot.'],
   [
     'promise',
-    'an acceptor promises the ballot; below it a fence, for no vote in a lower ' +
-      'ballot may come after it: to one that does a red line leads down',
+    'An acceptor promises a ballot. The bar marks its promise to reject lower ballots. A ' +
+      'red line points to any vote that violates the promise.',
   ],
-  ['accept', 'a leader sends accept; in it the value'],
-  ['vote', 'an acceptor votes for the value'],
-  ['refusal', 'an acceptor refuses'],
-  ['loss', 'a message is lost on its way'],
-  ['crash', 'an acceptor crashes, and restarts'],
+  ['accept', 'A leader sends an accept, which proposes the value shown.'],
+  ['vote', 'An acceptor votes for the value shown.'],
+  ['refusal', 'An acceptor rejects a request.'],
+  ['loss', 'The network loses a message.'],
+  ['crash', 'An acceptor crashes and restarts.'],
 ];
 
 const LegendGlyph = ({ shape }: { readonly shape: GlyphShape }) => (
@@ -32,7 +32,7 @@ const LegendGlyph = ({ shape }: { readonly shape: GlyphShape }) => (
 
 export const HelpView = () => (
   <section class="panel help" aria-labelledby="help-title">
-    <h2 id="help-title">Keys and signs</h2>
+    <h2 id="help-title">Keyboard shortcuts and symbols</h2>
     <div class="help-columns">
       <dl>
         {KEY_BINDINGS.map(({ key, description }) => [
@@ -44,7 +44,7 @@ export const HelpView = () => (
         <dt>
           <kbd>1</kbd> to <kbd>9</kbd>
         </dt>
-        <dd>take the step with that number</dd>
+        <dd>Pick the answer or step with that number</dd>
       </dl>
       <dl class="signs">
         {GLYPH_LEGEND.map(([shape, meaning]) => [
@@ -56,9 +56,11 @@ export const HelpView = () => (
       </dl>
     </div>
     <p>
-      A cell of the ballot table reads <em>voted</em> (the value), <em>never</em> (the acceptor has
-      gone past the ballot without a vote in it) or <em>open</em>. Messages are never used up: one
-      that was lost can be sent again, one that was delivered can arrive again.
+      Each cell of the ballot table shows an acceptor's vote in one ballot. <em>Open</em> means that
+      the acceptor can still vote in that ballot. <em>Never</em> means that it has moved on to a
+      higher ballot without voting. <em>Only ≥3</em> means that the acceptor must reject ballots
+      below 3.
     </p>
+    <p>A lost message can be resent, and a delivered message can arrive again.</p>
   </section>
 );

@@ -19,10 +19,10 @@ function statusAt(
   const hasOccurred = firstStep !== null && firstStep <= cursor;
   if (property.kind === 'possibility')
     return hasOccurred
-      ? { symbol: '✓', label: 'shown', kind: 'good' }
+      ? { symbol: '✓', label: 'reached', kind: 'good' }
       : { symbol: '…', label: 'not yet', kind: 'open' };
   return hasOccurred
-    ? { symbol: '✗', label: 'broken', kind: 'bad' }
+    ? { symbol: '✗', label: 'violated', kind: 'bad' }
     : { symbol: '✓', label: 'holds', kind: 'good' };
 }
 
@@ -83,7 +83,7 @@ function PropertyDetails({
         <h3>{property.name}</h3>
         {isViolated && firstStep !== cursor && (
           <button type="button" onClick={() => goToStep(firstStep)}>
-            Go to step {firstStep}, where it breaks
+            Go to the violation at step {firstStep}
           </button>
         )}
       </div>
@@ -95,11 +95,11 @@ function PropertyDetails({
       </p>
       {isViolated && firstStep <= cursor && (
         <p class="bad-text">
-          Broken at step {firstStep}: {violationReason}.
+          Violated at step {firstStep}: {violationReason}.
         </p>
       )}
       {isViolated && firstStep > cursor && (
-        <p>Nothing is wrong up to here; a later step of this run breaks it.</p>
+        <p>The invariant holds so far, but a later step of this run violates it.</p>
       )}
     </div>
   );

@@ -55,7 +55,7 @@ export function LabDrawer({ state, dispatch, hidesSpoilers, close, children }: L
   return (
     <Drawer title="Lab" close={close}>
       {hidesSpoilers ? (
-        <p>The rules of this cluster are shown with the answer.</p>
+        <p>The cluster settings and invariants stay hidden until you reveal the lesson's answer.</p>
       ) : (
         <ConfigView
           config={run.config}

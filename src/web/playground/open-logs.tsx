@@ -9,14 +9,14 @@ export function OpenLogsView({
   const [text, setText] = useState('');
   return (
     <section class="panel" aria-labelledby="open-title">
-      <h2 id="open-title">Your own logs</h2>
+      <h2 id="open-title">Open your own trace</h2>
       <p>
-        Open files in the format <code>paxos-trace</code>, all of a run at once, drop them on the
-        page, or paste their lines. They are checked here, and sent nowhere.
+        Select all <code>paxos-trace</code> files of one run, drop them on the page, or paste their
+        contents. The check runs in your browser, and nothing is uploaded.
       </p>
       <div class="fields">
         <label>
-          open{' '}
+          Files{' '}
           <input
             type="file"
             multiple
@@ -25,7 +25,7 @@ export function OpenLogsView({
           />
         </label>
         <label class="paste">
-          paste{' '}
+          Paste{' '}
           <textarea
             rows={1}
             value={text}
@@ -35,9 +35,9 @@ export function OpenLogsView({
         <button
           type="button"
           disabled={text.trim() === ''}
-          onClick={() => readFiles([new File([`${text.trim()}\n`], 'pasted lines')])}
+          onClick={() => readFiles([new File([`${text.trim()}\n`], 'pasted trace')])}
         >
-          Check what was pasted
+          Check pasted trace
         </button>
       </div>
     </section>

@@ -108,20 +108,20 @@ export function SearchView({ run, cursor, blockedActions, showRun }: SearchProps
   );
   return (
     <section class="panel half" aria-labelledby="search-title">
-      <h2 id="search-title">Shortest run to …</h2>
+      <h2 id="search-title">Find the shortest run</h2>
       <div class="fields">
         <label>
-          goal{' '}
+          Goal{' '}
           <select
             value={keyOfGoal(goal)}
             onChange={({ currentTarget }) => setGoalKey(currentTarget.value)}
           >
             {goals.slice(0, 3).map(renderOption)}
-            <optgroup label="this invariant broken">
+            <optgroup label="Violate one invariant">
               {goals.filter(({ kind }) => kind === 'property').map(renderOption)}
             </optgroup>
             {blockedActions.length > 0 && (
-              <optgroup label="this event, which cannot happen now">
+              <optgroup label="Enable a step that is not possible now">
                 {goals.filter(({ kind }) => kind === 'enabled').map(renderOption)}
               </optgroup>
             )}
@@ -133,7 +133,7 @@ export function SearchView({ run, cursor, blockedActions, showRun }: SearchProps
             checked={isFromHere}
             onChange={({ currentTarget }) => setFromHere(currentTarget.checked)}
           />{' '}
-          from the step that is shown
+          Start from the current step
         </label>
         <button
           type="button"
@@ -149,8 +149,8 @@ export function SearchView({ run, cursor, blockedActions, showRun }: SearchProps
       <div class="outcome" role="status">
         {request === null ? (
           <p class="dim">
-            All runs of this cluster are looked at, the short ones first: what is found is a
-            shortest one, and “no run” means that there is none.
+            The model checker tries every run of this cluster, shortest first. If the search
+            finishes without a result, no run reaches the goal.
           </p>
         ) : (
           <OutcomeText status={status} request={request} />
@@ -197,37 +197,37 @@ function OutcomeText({
     case 'busy':
       return (
         <p>
-          Looking for {goalDescription}: {plural(status.states, 'state')} seen, runs of{' '}
-          {status.length} steps.
+          Searching for {goalDescription}. Explored {plural(status.states, 'state')} and runs of up
+          to {status.length} steps.
         </p>
       );
     case 'failed':
       return <p class="bad-text">The search failed: {status.message}.</p>;
     case 'impossible':
-      return <p class="bad-text">This cannot be searched: {status.reason}.</p>;
+      return <p class="bad-text">The search cannot start: {status.reason}.</p>;
     case 'never':
       return (
         <p class="good-text">
-          No run leads to {goalDescription}, within {describeCluster(request.run.config)}
-          {request.from > 0 ? `, from step ${request.from} on` : ''}. All{' '}
-          {plural(status.states, 'state')} were seen, up to names.
+          No run{request.from > 0 ? ` from step ${request.from}` : ''} leads to {goalDescription}{' '}
+          with {describeCluster(request.run.config)}. The search explored all{' '}
+          {plural(status.states, 'state')}, counting symmetric states once.
         </p>
       );
     case 'limit':
       return (
         <p>
-          Not found within {plural(status.states, 'state')}: no run of up to {status.length} steps
-          leads to {goalDescription}; longer ones were not all seen.
+          The search stopped at its limit of {plural(status.states, 'state')}. No run of up to{' '}
+          {status.length} steps leads to {goalDescription}, but a longer run might.
         </p>
       );
     case 'found':
       return (
         <p>
           {status.actions.length === 0
-            ? `${goalDescription}: it is so already.`
+            ? `The run has already reached ${goalDescription}.`
             : `The shortest run to ${goalDescription} has ${status.actions.length} ` +
-              `steps${request.from > 0 ? ` from step ${request.from} on` : ''}.`}{' '}
-          {plural(status.states, 'state')} seen, up to names.
+              `steps${request.from > 0 ? ` after step ${request.from}` : ''}.`}{' '}
+          The search explored {plural(status.states, 'state')}, counting symmetric states once.
         </p>
       );
   }

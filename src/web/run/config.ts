@@ -228,12 +228,12 @@ export const describeCluster = ({
   (isRegister
     ? 'a register'
     : slots !== undefined
-      ? `a log of ${slots} slots`
+      ? `a replicated log of ${slots} slots`
       : `${values} values`) +
   ', ' +
   (quorums === 'majority'
-    ? 'majorities'
-    : `any ${quorums[0]} for phase 1, any ${quorums[1]} for phase 2`);
+    ? 'majority quorums'
+    : `quorums of ${quorums[0]} in phase 1 and ${quorums[1]} in phase 2`);
 
 /**
  * Returns the index of the leader that owns a ballot. Ballots are assigned round-robin, unless the
@@ -245,10 +245,11 @@ export const leaderOf = ({ leaders, origin }: ClusterConfig, ballot: number): nu
 export const leaderName = ({ origin }: ClusterConfig, leader: number): string =>
   origin?.leaders[leader] ?? `p${leader + 1}`;
 
-/** Display names for a replicated log: `x2` is the command for slot 2, and `n2` is its no-op. */
+/** Display names for a replicated log: `x2` is the command for slot 2, and `noop2` is its no-op. */
 export const LOG_NAMES: Names = {
   ...PLAIN_NAMES,
-  value: (value) => `${'xn'[value % VALUES_PER_SLOT]}${Math.floor(value / VALUES_PER_SLOT) + 1}`,
+  value: (value) =>
+    `${value % VALUES_PER_SLOT === 0 ? 'x' : 'noop'}${Math.floor(value / VALUES_PER_SLOT) + 1}`,
 };
 
 export const namesOfConfig = ({ origin, isRegister, slots }: ClusterConfig): Names =>

@@ -26,13 +26,13 @@ export const describeGoal = (goal: SearchGoal, names?: Names): string => {
     case 'disagreement':
       return names === REGISTER_NAMES ? 'a lost update' : 'two chosen values';
     case 'decision':
-      return 'a decision';
+      return 'a chosen value';
     case 'broken':
-      return 'any invariant broken';
+      return 'a violation of any invariant';
     case 'property':
-      return `${goal.name} broken`;
+      return `a violation of ${goal.name}`;
     case 'enabled':
-      return `${formatRunAction(goal.action, names)} possible`;
+      return `a state that allows ${formatRunAction(goal.action, names)}`;
   }
 };
 

@@ -69,21 +69,21 @@ describe('run links', () => {
     const parsedLink = readLink(editLink(SAMPLE_LINK, 'prepare1~a2,', ''))!;
     expect(parsedLink.run.actions.map(serializeRunAction)).toEqual(['prepare1', 'prepare1~a1']);
     expect(parsedLink.problem).toContain(
-      'step 3 cannot be taken (a quorum of phase 1 promised b: 1 of 3 acceptors promised ballot 1; needed: 2)',
+      'step 3 cannot be taken (a phase 1 quorum promised b: 1 of 3 acceptors promised ballot 1; needed: 2)',
     );
-    expect(parsedLink.problem).toContain('Its first 2 steps are shown.');
+    expect(parsedLink.problem).toContain('The first 2 steps are shown.');
   });
 
   it('detects an unparsable step, a step outside the cluster, and a different final state', () => {
     expect(readLink(editLink(SAMPLE_LINK, 'accept1x,', 'acept1x,'))!.problem).toContain(
-      'cannot be read from step 4 on ("acept1x")',
+      'cannot read step 4 of this link ("acept1x")',
     );
     expect(readLink(editLink(SAMPLE_LINK, 'prepare1~a2', 'prepare1~a4'))!).toMatchObject({
       cursor: 2,
       problem: expect.stringContaining('no such ballot, value or acceptor'),
     });
     expect(readLink(editLink(SAMPLE_LINK, /state=......../, 'state=00000000'))!.problem).toContain(
-      'ends in another state',
+      'ends in a different state',
     );
     expect(readLink(editLink(SAMPLE_LINK, /&state=......../, ''))!.problem).toBeNull();
   });
@@ -109,7 +109,7 @@ describe('run links', () => {
     )!;
     expect([
       parsedLink.run.actions.length,
-      parsedLink.problem?.startsWith('The link cannot be read from step 401 on'),
+      parsedLink.problem?.startsWith('The page cannot read step 401 of this link'),
     ]).toEqual([400, true]);
   });
 });

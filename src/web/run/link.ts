@@ -136,23 +136,23 @@ function describeLinkProblem(
 ): string | null {
   const shownSentence =
     actions.length === 0
-      ? 'None of its steps is shown.'
-      : `Its first ${actions.length === 1 ? 'step is' : `${actions.length} steps are`} shown.`;
+      ? 'No steps are shown.'
+      : `The first ${actions.length === 1 ? 'step is' : `${actions.length} steps are`} shown.`;
   if (invalidStep !== null)
     return (
-      'The run in this link is not possible in this version: step ' +
-      `${invalidStep.stepIndex + 1} cannot be taken (${invalidStep.reason}). ${shownSentence}`
+      `This link's run is invalid: step ${invalidStep.stepIndex + 1} cannot be taken ` +
+      `(${invalidStep.reason}). ${shownSentence}`
     );
   if (unparsedToken !== null)
     return (
-      `The link cannot be read from step ${actions.length + 1} on ` +
+      `The page cannot read step ${actions.length + 1} of this link ` +
       `(${JSON.stringify(unparsedToken.slice(0, 40))}). ${shownSentence}`
     );
   const expectedChecksum = fields.get('state');
   if (expectedChecksum !== null && expectedChecksum !== checksum)
     return (
-      'The run in this link ends in another state than when the link was ' +
-      'made. Its steps are possible, and are shown.'
+      "This link's run now ends in a different state than when the link was saved. All its " +
+      'steps are still valid and are shown.'
     );
   return null;
 }

@@ -18,8 +18,8 @@ export function describeMutantChange({ machine, leader, rule, breaks }: Mutant):
     ),
   ];
   const droppedSentence =
-    droppedConjuncts.length > 0 ? `Drops the conjunct ${droppedConjuncts.join(', ')}. ` : '';
-  if (rule !== undefined) return `${droppedSentence}Breaks ${rule}: ${ruleNamed(rule).sentence}`;
+    droppedConjuncts.length > 0 ? `Skips the check ${droppedConjuncts.join(', ')}. ` : '';
+  if (rule !== undefined) return `${droppedSentence}Violates ${rule}: ${ruleNamed(rule).sentence}`;
   return (
     droppedSentence +
     (breaks === 'progress'

@@ -15,6 +15,8 @@ import type { ContinuationStart } from '../../check/diagnosis/impact-search.js';
 import { continuationStartOf } from '../../check/diagnosis/impact-search.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
+import type { ValueLabeler } from './value-labels.js';
+import { createValueLabeler } from './value-labels.js';
 
 /**
  * The starting point of a model run that continues from a trace. It is plain data, so that it can
@@ -37,6 +39,8 @@ export interface TraceOrigin {
     readonly acceptors: readonly string[];
     readonly ballots: readonly string[];
     readonly values: readonly string[];
+    /** The values as the trace wrote them; `values` holds their short labels. */
+    readonly fullValues: readonly string[];
   };
   readonly leaders: readonly string[];
   /** The index of the leader that owns each ballot, starting at ballot 1. */
@@ -65,9 +69,9 @@ function describeMissingEvents(context: CheckerContext<CompiledTrace>): string |
   const missingKinds = REQUIRED_EVENT_KINDS.filter((kind) => !isComplete(context, kind));
   if (missingKinds.length === 0) return null;
   return (
-    `The log may leave out lines of the kind ${missingKinds.join(', ')}, so that nobody ` +
-    'knows for certain what its nodes had at this line. If none is missing, say so in its ' +
-    `header: "complete": ${JSON.stringify(REQUIRED_EVENT_KINDS)}.`
+    `Cannot continue from this line: the trace may omit ${missingKinds.join(', ')} events, so ` +
+    "the nodes' state is unknown. If the trace omits none, add " +
+    `"complete": ${JSON.stringify(REQUIRED_EVENT_KINDS)} to its header.`
   );
 }
 
@@ -78,6 +82,7 @@ function describeMissingEvents(context: CheckerContext<CompiledTrace>): string |
 export function traceOriginOf(
   context: CheckerContext<CompiledTrace>,
   title: string,
+  labelValue: ValueLabeler,
 ): TraceOrigin | string {
   const { symbols, state } = context;
   const missingEventsMessage = describeMissingEvents(context);
@@ -88,8 +93,8 @@ export function traceOriginOf(
   });
   if (searchStart === null)
     return (
-      'Too much is under way at this line: a run can go on with up to 5 acceptors, 6 ' +
-      'ballots in which something can still happen, and 3 values.'
+      'Cannot continue from this line: the state is too large. The limits are 5 acceptors, ' +
+      '6 active ballots and 3 values.'
     );
   const { start, decided, bounds, quorums } = searchStart;
   return {
@@ -98,7 +103,7 @@ export function traceOriginOf(
     decided,
     bounds,
     quorums,
-    displayNames: listDisplayNames(bounds, searchStart.names),
+    displayNames: listDisplayNames(bounds, searchStart.names, labelValue),
     ...leadersOf(context, searchStart),
   };
 }
@@ -135,6 +140,7 @@ function leadersOf(
 export function impactRunOf(
   { finding, consequence }: NonNullable<CheckResult['consequence']>,
   title: string,
+  labelValue: ValueLabeler = createValueLabeler([]),
 ): { readonly origin: TraceOrigin; readonly actions: readonly Action[] } | null {
   if (consequence.kind !== 'disagreement' || consequence.run.transitions.length === 0) return null;
   const { run, protocol, names, bounds } = consequence;
@@ -145,7 +151,7 @@ export function impactRunOf(
     decided: [],
     bounds,
     quorums: protocol.quorums,
-    displayNames: listDisplayNames(bounds, names),
+    displayNames: listDisplayNames(bounds, names, labelValue),
     leaders: ['leader'],
     ballotOwners: Array.from({ length: bounds.ballots }, () => 0),
   };
@@ -156,15 +162,18 @@ export function impactRunOf(
  * Lists the display names of all acceptors, ballots and values. Lists are needed because the
  * functions that generate the names cannot be sent to a web worker.
  */
-function listDisplayNames(bounds: SearchBounds, names: Names): TraceOrigin['displayNames'] {
+function listDisplayNames(
+  bounds: SearchBounds,
+  names: Names,
+  labelValue: ValueLabeler,
+): TraceOrigin['displayNames'] {
   const list = (length: number, name: (index: number) => string): string[] =>
     Array.from({ length }, (_, index) => name(index));
+  const fullValues = list(bounds.values, (index) => toPrintable(names.value(index)));
   return {
     acceptors: list(bounds.acceptors, names.acceptor),
     ballots: list(bounds.ballots, (index) => names.ballot(index + 1)),
-    values: list(bounds.values, (index) => stripQuotes(names.value(index))),
+    values: fullValues.map(labelValue),
+    fullValues,
   };
 }
-
-/** Removes the quotes around a string value. */
-const stripQuotes = (text: string): string => toPrintable(text).replace(/^"(.+)"$/, '$1');

@@ -16,11 +16,11 @@ const hasReferenceVariables = (state: unknown): state is ReferenceVariables =>
  */
 export function describeRestart(stateBefore: unknown, stateAfter: unknown, names: Names): string {
   if (JSON.stringify(stateBefore) === JSON.stringify(stateAfter))
-    return 'back with all that it had';
+    return 'restarts with its state intact';
   const lossText = describeLostState(stateBefore, stateAfter, names);
   return lossText === null
-    ? 'back with less than it had'
-    : `back ${lossText || 'without what it had begun'}`;
+    ? 'restarts with some state lost'
+    : `restarts ${lossText || 'without its unfinished work'}`;
 }
 
 /**
@@ -39,14 +39,14 @@ export function describeLostState(
       : [
           stateAfter.promised === NO_BALLOT
             ? 'without its promise'
-            : `with promise ${names.ballot(stateAfter.promised)} in place of ${names.ballot(stateBefore.promised)}`,
+            : `with promise ${names.ballot(stateAfter.promised)} instead of ${names.ballot(stateBefore.promised)}`,
         ]),
     ...(showVote(stateBefore.vote) === showVote(stateAfter.vote)
       ? []
       : [
           stateAfter.vote === null
             ? 'without its vote'
-            : `with ${showVote(stateAfter.vote, names)} in place of ${showVote(stateBefore.vote, names)}`,
+            : `with ${showVote(stateAfter.vote, names)} instead of ${showVote(stateBefore.vote, names)}`,
         ]),
   ].join(' and ');
 }

@@ -37,7 +37,7 @@ export function formatRunAction(runAction: RunAction, names: Names = PLAIN_NAMES
     case 'crash':
       return `crash ${names.acceptor(runAction.acceptor)}`;
     case 'act':
-      return `${names.acceptor(runAction.acceptor)} goes on`;
+      return `${names.acceptor(runAction.acceptor)} continues`;
     case 'learn':
       return (
         `${names.acceptor(runAction.acceptor)} ` +

@@ -106,7 +106,7 @@ describe('searching for the shortest run', () => {
         'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2',
       ),
     ).toMatchObject({ kind: 'never' });
-    expect(describeGoal({ kind: 'enabled', action })).toBe('accept(2, y) → a3 possible');
+    expect(describeGoal({ kind: 'enabled', action })).toBe('a state that allows accept(2, y) → a3');
   });
 
   it('finds a lost update in a register whose acceptors forget their promises', () => {

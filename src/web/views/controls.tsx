@@ -41,8 +41,8 @@ export function Controls({
   const sentence =
     row === undefined
       ? stepCount === 0
-        ? 'Pick what happens first.'
-        : 'Press Step, or the → key.'
+        ? 'Pick the first step.'
+        : 'Press Step or the → key.'
       : `${row.sentence}.`;
   // The description of a decision event in a trace already names the decided value, so do not show
   // the outcome a second time.
@@ -76,7 +76,7 @@ export function Controls({
         min={0}
         max={stepCount}
         value={cursor}
-        aria-label="step"
+        aria-label="Current step"
         onInput={({ currentTarget }) => goToStep(Number(currentTarget.value))}
       />
       <button

@@ -25,7 +25,7 @@ export function CustomRunPanel({
   const { origin, mutants, isRegister } = run.config;
   return (
     <section class="ask own" aria-labelledby="own-title">
-      <h1 id="own-title">Your own run</h1>
+      <h1 id="own-title">Playground</h1>
       <div class="words" aria-live="polite">
         <p>{describeChallenge(run, state.cursor)}</p>
       </div>
@@ -39,19 +39,19 @@ export function CustomRunPanel({
         )}
         {origin !== undefined ? (
           <button type="button" onClick={() => dispatch({ kind: 'goBack' })}>
-            Back to the log
+            Back to the trace
           </button>
         ) : (
           <>
             {!isRegister && (
               <select
-                aria-label="the rule that is dropped"
+                aria-label="Bug to add"
                 value={shortestCounterexampleLength(run.config) === null ? '' : mutants[0]}
                 onChange={({ currentTarget: { value } }) =>
                   dispatch(openRun(value === '' ? undefined : runOfChallenge(value)))
                 }
               >
-                <option value="">{mutants.length === 0 ? 'drop a rule' : 'every rule kept'}</option>
+                <option value="">{mutants.length === 0 ? 'Add a bug' : 'No bug'}</option>
                 {CHALLENGE_MUTANT_IDS.map((id) => (
                   <option key={id} value={id}>
                     {shortMutantTitle(id)}
@@ -64,7 +64,7 @@ export function CustomRunPanel({
               disabled={run.actions.length === 0}
               onClick={() => dispatch({ kind: 'clear' })}
             >
-              Start again
+              Start over
             </button>
           </>
         )}
@@ -73,17 +73,16 @@ export function CustomRunPanel({
   );
 }
 
-const shortMutantTitle = (id: string): string => mutantNamed(id)!.title.replace(/:.*/, '');
+const shortMutantTitle = (id: string): string => mutantNamed(id)!.title.replace(/(:|, so ).*/, '');
 
 function describeChallenge(run: Run, cursor: number): string {
   const { origin, mutants, isRegister } = run.config;
   if (origin !== undefined)
     return (
-      `This run goes on from ${origin.title}, with everybody correct from there ` +
-      'on.' +
+      `This run continues from ${origin.title}. From here on, every node follows the protocol.` +
       ((origin.violatedRules ?? []).length === 0
         ? ''
-        : ` Broken before: ${[...new Set(origin.violatedRules)].join(', ')}.`)
+        : ` Rules already violated: ${[...new Set(origin.violatedRules)].join(', ')}.`)
     );
   const [stepCount, shortestLength] = [
     stepsToDisagreement(run, cursor),
@@ -91,22 +90,21 @@ function describeChallenge(run: Run, cursor: number): string {
   ];
   if (stepCount !== null && shortestLength !== null)
     return (
-      `Two values are chosen, in ${stepCount} steps. ` +
+      `Two values are chosen after ${stepCount} steps. ` +
       (stepCount <= shortestLength
         ? 'No run is shorter.'
-        : `The shortest run has ${shortestLength}: can you find it?`)
+        : `The shortest run has ${shortestLength} steps. Can you find it?`)
     );
   if (shortestLength !== null)
     return (
-      `One rule is dropped: ${shortMutantTitle(mutants[0]!)}. Can you get two ` +
+      `This cluster has a bug: ${shortMutantTitle(mutants[0]!)}. Can you get two ` +
       `values chosen? The shortest run has ${shortestLength} steps.`
     );
   return (
-    'Pick what happens next. Messages may come late, twice or never: can you ' +
+    'Pick each step yourself. Messages can be delayed, duplicated or lost. ' +
     (isRegister
-      ? 'lose an update? If not, drop a rule in the lab'
-      : 'get two values chosen? If not, drop a rule') +
-    '.'
+      ? 'Can you lose an update? If not, add a bug in the Lab.'
+      : 'Can you get two values chosen? If not, add a bug.')
   );
 }
 
@@ -120,13 +118,13 @@ const BranchSwitcher = ({
   readonly switchBranch: (offset: number) => void;
 }) => (
   <span class="branches">
-    <button type="button" onClick={() => switchBranch(-1)} aria-label="the branch before">
+    <button type="button" onClick={() => switchBranch(-1)} aria-label="Previous branch">
       [
     </button>
     <span>
-      branch {branch + 1} of {branchCount}
+      Branch {branch + 1} of {branchCount}
     </span>
-    <button type="button" onClick={() => switchBranch(1)} aria-label="the branch after">
+    <button type="button" onClick={() => switchBranch(1)} aria-label="Next branch">
       ]
     </button>
   </span>

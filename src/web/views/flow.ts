@@ -142,14 +142,14 @@ function nextActionOf(
     };
   if (answerCell === null)
     return {
-      label: 'The answer',
+      label: 'Show answer',
       command: { kind: 'reveal', answerCell: lessonRun.answerCell },
       isPausePoint: true,
     };
   return lesson < LESSONS.length
     ? { label: 'Next lesson', command: openLesson(lesson + 1), isPausePoint: true }
     : {
-        label: 'Now you',
+        label: 'Try a challenge',
         command: openRun(runOfChallenge(CHALLENGE_MUTANT_IDS[0])),
         isPausePoint: true,
       };

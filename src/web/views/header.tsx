@@ -38,7 +38,7 @@ export function Header({
       <div class="head-buttons">
         {lesson !== null && (
           <button type="button" aria-pressed={isFreePlay} onClick={() => setFreePlay(!isFreePlay)}>
-            Your turn
+            Pick steps
           </button>
         )}
         <button type="button" class="wide" onClick={startPresenting}>
@@ -61,7 +61,7 @@ interface LessonPickerProps {
   readonly onSelectCustomRun: () => void;
 }
 
-/** Renders a button for each lesson on wide screens, and a drop-down list on narrow ones. */
+/** Renders a drop-down list of the lesson titles, and a button that opens the playground. */
 const LessonPicker = ({
   lessonNumber,
   isCustomRun,
@@ -69,30 +69,12 @@ const LessonPicker = ({
   onSelectCustomRun,
 }: LessonPickerProps) => (
   <>
-    <nav class="numbers wide" aria-label="lessons">
-      {LESSONS.map(({ title }, index) => (
-        <button
-          type="button"
-          key={title}
-          title={title}
-          aria-label={`${index + 1}. ${title}`}
-          {...(lessonNumber === index + 1 && { 'aria-current': 'page' as const })}
-          onClick={() => onSelectLesson(index + 1)}
-        >
-          {index + 1}
-        </button>
-      ))}
-      <button
-        type="button"
-        {...(isCustomRun && { 'aria-current': 'page' as const })}
-        onClick={onSelectCustomRun}
-      >
-        your own run
-      </button>
-    </nav>
-    <label class="lesson-picker narrow">
-      <span class="hidden">lesson</span>
+    <nav class="lesson-picker" aria-label="Lessons">
+      <span class="narrow" aria-hidden="true">
+        {lessonNumber === null ? 'Lessons' : `Lesson ${lessonNumber} of ${LESSONS.length}`} ▾
+      </span>
       <select
+        aria-label="Lesson"
         value={lessonNumber ?? (isCustomRun ? '' : 'trace')}
         onChange={({ currentTarget }) =>
           currentTarget.value === ''
@@ -102,16 +84,19 @@ const LessonPicker = ({
       >
         {LESSONS.map(({ title }, index) => (
           <option key={title} value={index + 1}>
-            {index + 1}. {title}
+            Lesson {index + 1}: {title}
           </option>
         ))}
-        <option value="">your own run</option>
+        <option value="">Playground</option>
         {!isCustomRun && lessonNumber === null && (
           <option value="trace" disabled>
-            a log
+            Your trace
           </option>
         )}
       </select>
-    </label>
+    </nav>
+    <button type="button" class="wide" aria-pressed={isCustomRun} onClick={onSelectCustomRun}>
+      Playground
+    </button>
   </>
 );

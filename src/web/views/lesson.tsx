@@ -1,4 +1,5 @@
 /** The lesson panel, which shows the introduction, the question and the answer in turn. */
+import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { LessonRun, AnswerOption } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
 import type { LessonFlow } from './flow.js';
@@ -7,7 +8,8 @@ import type { PageCommand, PageState } from './page-state.js';
 import { stepCountOf, currentRun } from './page-state.js';
 
 const PAXOS_INTRODUCTION =
-  'Paxos lets a group of computers agree on one value, and never on two, though messages get lost and computers crash.';
+  'Paxos lets a group of computers agree on a single value, even if messages are lost ' +
+  'and computers crash.';
 
 interface LessonProps {
   readonly state: PageState;
@@ -18,7 +20,7 @@ interface LessonProps {
 
 export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps) {
   const { furthestStep, answerCell } = state;
-  const { title, runs } = LESSONS[lessonNumber - 1]!;
+  const { title, invariant, runs } = LESSONS[lessonNumber - 1]!;
   const { lessonRun, triedAnswer } = flow;
   const hasReachedQuestion = lessonRun !== null && furthestStep >= lessonRun.questionStep;
   return (
@@ -32,6 +34,11 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
       <div class="words" aria-live="polite">
         <LessonText state={state} lessonNumber={lessonNumber} flow={flow} />
       </div>
+      {answerCell !== null && (
+        <p class="invariant">
+          Invariant <strong>{invariant}</strong>: {propertyNamed(invariant)!.sentence}
+        </p>
+      )}
       <div class="runs">
         {runs.length > 1 &&
           runs.map((candidateRun) => (
@@ -67,7 +74,7 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
               class="wide"
               onClick={() => dispatch({ kind: 'reveal', answerCell: lessonRun.answerCell })}
             >
-              The answer
+              Show answer
             </button>
           )
         )}
@@ -84,18 +91,20 @@ function LessonText({
   const { cursor, furthestStep, answerCell, notice } = state;
   const lesson = LESSONS[lessonNumber - 1]!;
   if (lessonRun === null)
-    return <p>This run is your own now: pick what happens next, or go back to the lesson.</p>;
+    return <p>You have left the lesson's run. Pick the next step, or go back to the lesson.</p>;
   if (triedAnswer !== null)
     return (
       <p>
         {cursor < stepCountOf(state)
-          ? `You say: ${triedAnswer.label}. Step on: what comes of it?`
+          ? `You answered "${triedAnswer.label}". Press Step to see what happens.`
           : triedAnswer.explanation}
       </p>
     );
   if (isRuleRestored)
     return (
-      <p>{notice ?? 'The rule is back, for the same messages. Step on: where does it end now?'}</p>
+      <p>
+        {notice ?? 'The bug is fixed. Step through the same messages to see how the run ends now.'}
+      </p>
     );
   if (answerCell !== null) return <p class="told-answer">{lessonRun.answer ?? lesson.answer}</p>;
   const texts = [
@@ -145,7 +154,7 @@ function AnswerFollowUpButtons({
     <>
       {state.cursor === cycle?.[1] && (
         <button type="button" onClick={() => dispatch({ kind: 'go', to: cycle[0] })}>
-          Round again
+          Repeat the cycle
         </button>
       )}
       {state.cursor !== answerCell.step && (
@@ -158,7 +167,7 @@ function AnswerFollowUpButtons({
           type="button"
           onClick={() => dispatch({ kind: 'configure', config: correctConfig })}
         >
-          Put the rule back
+          Fix the bug
         </button>
       )}
     </>
@@ -182,7 +191,7 @@ export function AnswerButtons({ lessonNumber, run, dispatch }: AnswerButtonsProp
     dispatch(openAnswer(lessonNumber, run, answer));
   };
   return (
-    <div class="verdict answers" role="group" aria-label="What do you say?">
+    <div class="verdict answers" role="group" aria-label="Possible answers">
       {run.answerOptions.map((answer, index) => (
         <button
           type="button"

@@ -1,5 +1,5 @@
 /**
- * The "What next?" panel. It shows enabled actions as buttons, and blocked actions with the guard
+ * The "Next step" panel. It shows enabled actions as buttons, and blocked actions with the guard
  * conditions that are false.
  */
 import type { RefObject } from 'preact';
@@ -27,9 +27,9 @@ export function NextStepPanel({ choiceGroups, takeStep, filterInputRef }: NextSt
   return (
     <section class="panel next-panel" aria-labelledby="next-title">
       <div class="panel-head">
-        <h2 id="next-title">What next?</h2>
+        <h2 id="next-title">Next step</h2>
         <label class="filter">
-          filter{' '}
+          Filter{' '}
           <input
             ref={filterInputRef}
             type="search"
@@ -38,12 +38,12 @@ export function NextStepPanel({ choiceGroups, takeStep, filterInputRef }: NextSt
           />
         </label>
       </div>
-      <div class="next scroll" role="region" aria-label="What can happen next" tabIndex={0}>
+      <div class="next scroll" role="region" aria-label="Possible next steps" tabIndex={0}>
         <ul class="now-list">
           {enabledChoices.map((choice) => (
             <EnabledChoice key={choice.label} choice={choice} takeStep={takeStep} />
           ))}
-          {enabledChoices.length === 0 && <li>Nothing can happen that changes anything.</li>}
+          {enabledChoices.length === 0 && <li>No available step changes the state.</li>}
         </ul>
         {filteredGroups.map(({ actor, choices }) => (
           <UnavailableChoices
@@ -84,7 +84,7 @@ function EnabledChoice({
   );
 }
 
-/** Lists a node's actions that would be refused, would change nothing, or are blocked. */
+/** Lists a node's actions that Would be rejected, would change nothing, or are blocked. */
 function UnavailableChoices({
   actor,
   choices,
@@ -109,7 +109,7 @@ function UnavailableChoices({
               {label}
             </button>
             <span class="why">
-              would be refused
+              Would be rejected
               {falseConjuncts.length > 0 && (
                 <>
                   : <code>{falseConjuncts.map(formatFalseConjunct).join('; ')}</code>
@@ -130,7 +130,7 @@ function UnavailableChoices({
         ))}
         {choicesOfKind('again').length > 0 && (
           <li class="again">
-            <span class="why">again (a duplicate changes nothing):</span>
+            <span class="why">Send a duplicate (changes nothing):</span>
             {choicesOfKind('again').map(({ action, label }) => (
               <button type="button" key={label} onClick={() => takeStep(action)}>
                 {label}
@@ -159,7 +159,7 @@ function UnsentChoices({ choices }: { readonly choices: readonly ActionChoice[] 
   ];
   return (
     <p class="unsent">
-      not yet, for <code>{conjuncts.join('; ')}</code> is false:{' '}
+      Not possible until <code>{conjuncts.join('; ')}</code> holds:{' '}
       {choices.map(({ label }) => label).join(', ')}
     </p>
   );

@@ -237,7 +237,7 @@ function takeStep(state: PageState, runAction: RunAction): PageState {
   const run = currentRun(state);
   const actions = [...run.actions.slice(0, cursor), runAction];
   if (actions.length > MAX_STEPS)
-    return { ...state, notice: `A run on this page has at most ${MAX_STEPS} steps.` };
+    return { ...state, notice: `A run on this page can have at most ${MAX_STEPS} steps.` };
   const extendedRun = { ...run, actions };
   const searchOrder = [branch, ...branches.keys()];
   const matchingBranch = searchOrder.find(
@@ -284,16 +284,13 @@ function switchBranch(state: PageState, offset: number): PageState {
 /** Changes the cluster configuration, keeping the prefix of the run that is still valid. */
 function configure(state: PageState, config: ClusterConfig): PageState {
   const requestedRun = withoutUnsupportedSteps({ config, actions: currentRun(state).actions });
-  const { actions } = requestedRun;
   const run = validPrefix(requestedRun);
   const { invalidStep } = executeRun(requestedRun);
   const notice =
     invalidStep === null
       ? null
-      : `In this cluster step ${invalidStep.stepIndex + 1} of the run cannot be ` +
-        `taken (${invalidStep.reason}); the ` +
-        `${actions.length - invalidStep.stepIndex} steps from there on were left ` +
-        'out.';
+      : `Step ${invalidStep.stepIndex + 1} is no longer possible (${invalidStep.reason}). ` +
+        'The run now ends before that step.';
   return {
     ...INITIAL_PAGE_STATE,
     branches: [run],

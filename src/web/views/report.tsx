@@ -22,11 +22,11 @@ export function ReportView({ trace: { result, playback }, goToLine }: ReportProp
     else goToLine(Number(line));
   };
   return (
-    <section class="panel report" aria-label="What the checker says">
+    <section class="panel report" aria-label="Trace check report">
       {playback === null && (
         <p>
-          Drawn are logs of one decision, and of many those decisions in which something is wrong,
-          or had to be searched for.
+          This trace has no diagram. For Multi-Paxos, the page draws only the slots that have a
+          violation or needed a search.
         </p>
       )}
       <div

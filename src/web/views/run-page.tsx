@@ -24,7 +24,7 @@ import { clusterAt, executeRun } from '../run/run.js';
 import { RunView } from './run-view.js';
 import { playbackOfRun } from '../playback/run-playback.js';
 import { withoutSpoilers } from '../playback/playback.js';
-import { cellKey, buildBallotTable } from '../playback/ballot-table.js';
+import { cellKey, concealCell, buildBallotTable } from '../playback/ballot-table.js';
 
 interface RunPageProps {
   readonly state: PageState;
@@ -66,6 +66,11 @@ export function RunPage({
       ),
     [execution, cursor],
   );
+  const { lessonRun } = flow;
+  const visibleTable =
+    flow.hidesSpoilers && lessonRun?.concealsAnswerCell && furthestStep <= lessonRun.questionStep
+      ? concealCell(table, lessonRun.answerCell)
+      : table;
   const stepDetails = stepDetailsAt(playback, cursor);
   const focus = withAnswerHighlight(
     stepDetails === null ? NO_FOCUS : tableFocusOf(execution.protocol, stepDetails, playback.names),
@@ -99,7 +104,7 @@ export function RunPage({
         playback={playback}
         cursor={cursor}
         goToStep={goToStep}
-        table={table}
+        table={visibleTable}
         focus={focus}
         showsViolatedRule={!flow.hidesSpoilers}
         answers={
@@ -107,7 +112,7 @@ export function RunPage({
             <AnswerButtons lessonNumber={lesson!} run={flow.lessonRun!} dispatch={dispatch} />
           ) : null
         }
-        source={lesson === null || answerCell === null ? null : LESSONS[lesson - 1]!.source}
+        answeredLesson={lesson === null || answerCell === null ? undefined : LESSONS[lesson - 1]}
       >
         {canPickStep && (
           <NextStepPanel

@@ -31,11 +31,8 @@ interface RunViewProps {
    * the verdict, and the ballot table hides which values can still be chosen.
    */
   readonly answers?: ComponentChildren;
-  /**
-   * The section of "Paxos Made Simple" that supports the lesson's answer, once the answer is
-   * revealed.
-   */
-  readonly source?: Lesson['source'] | null;
+  /** The current lesson, once its answer is revealed. */
+  readonly answeredLesson?: Lesson | undefined;
   /**
    * The content below the ballot table. If it is false, the view shows the lesson's citation or the
    * legend of diagram symbols instead.
@@ -51,7 +48,7 @@ export const RunView = ({
   focus,
   showsViolatedRule,
   answers = null,
-  source,
+  answeredLesson,
   children,
 }: RunViewProps) => (
   <div class={answers !== null ? 'scene asking' : 'scene'}>
@@ -59,7 +56,7 @@ export const RunView = ({
       <Timeline playback={playback} cursor={cursor} goToStep={goToStep} />
     </section>
     <div class={children === false ? 'beside closed' : 'beside'}>
-      <BallotTableView table={table} focus={focus} names={playback.names} />
+      <BallotTableView table={table} focus={focus} playback={playback} />
       {answers ?? (
         <VerdictBox
           table={table}
@@ -67,13 +64,15 @@ export const RunView = ({
           cursor={cursor}
           note={focus.note}
           showsViolatedRule={showsViolatedRule}
+          answeredLesson={answeredLesson}
         />
       )}
       {children !== false ? (
         children
-      ) : source ? (
+      ) : answeredLesson ? (
         <p class="signs-line source">
-          Paxos Made Simple, {source.section}, in other words: {source.text}
+          Paxos Made Simple, section {answeredLesson.source.section} (paraphrased):{' '}
+          {answeredLesson.source.text}
         </p>
       ) : (
         <GlyphLegend names={table.isLog ? playback.names : namesOf(playback.protocol)} />
@@ -83,12 +82,14 @@ export const RunView = ({
 );
 
 const SINGLE_DECREE_NOTE =
-  'A row for each ballot, a cell for each acceptor: open, as long as it can vote there.';
+  'Each cell shows an acceptor\'s vote in one ballot. "open" means that it can still ' +
+  'vote there, and "never" means that it has moved on to a higher ballot.';
 const LOG_NOTE =
-  'A row for each slot of the log, a cell for each acceptor: its last vote ' +
-  'there. x2 is the command for slot 2, and n2 a no-op.';
+  "Each cell shows an acceptor's latest vote in one slot. x2 is the command for slot 2, " +
+  'and noop2 is a no-op for slot 2.';
 const REGISTER_NOTE =
-  'v0 is the initial value, and f(v0) what a leader makes of it: each ballot changes the value in its own way.';
+  'v0 is the initial value. Ballot 1 writes v1, ballot 2 writes v2, and so on. f(v0) ' +
+  'means a value computed from v0.';
 
 /**
  * Looks up a model property or trace rule by name. The lookup deliberately fails for harmless
@@ -107,7 +108,8 @@ function VerdictBox({
   cursor,
   note,
   showsViolatedRule,
-}: Pick<RunViewProps, 'table' | 'playback' | 'cursor' | 'showsViolatedRule'> & {
+  answeredLesson,
+}: Pick<RunViewProps, 'table' | 'playback' | 'cursor' | 'showsViolatedRule' | 'answeredLesson'> & {
   readonly note: string;
 }) {
   const { chosen, lostUpdateBallot } = table;
@@ -144,11 +146,12 @@ function VerdictBox({
         <p class="rule">
           ✗{' '}
           {violation!.step > 0
-            ? `A rule was broken at step ${violation!.step}`
+            ? `Step ${violation!.step} violates`
             : playback.startText === NO_MESSAGES_TEXT
-              ? 'A rule is broken from the start'
-              : 'A rule was broken before this run began'}
-          : {rule.sentence} <span class="dim">{violation!.name}</span>
+              ? 'This cluster violates'
+              : 'The trace already violates'}{' '}
+          <strong>{violation!.name}</strong>
+          {violation!.name === answeredLesson?.invariant ? '.' : `: ${rule.sentence}`}
         </p>
       )}
       <p class="note">
@@ -171,15 +174,15 @@ const LEGEND_ENTRIES: readonly (readonly [
   messageName: string,
   meaning: string,
 ])[] = [
-  ['prepare', 'prepare', 'a leader opens ballot 1'],
-  ['promise', 'promise', 'an acceptor joins it, and tells its last vote'],
+  ['prepare', 'prepare', 'a leader starts ballot 1'],
+  ['promise', 'promise', 'an acceptor joins and reports its last vote'],
   ['accept', 'accept', 'the leader proposes '],
-  ['vote', 'accepted', 'an acceptor says that it votes for '],
+  ['vote', 'accepted', 'a vote for '],
 ];
 
 /** Renders the legend of the four message kinds. */
 const GlyphLegend = ({ names }: { readonly names: Names }) => (
-  <ul class="signs-line" aria-label="Signs">
+  <ul class="signs-line" aria-label="Legend">
     {LEGEND_ENTRIES.map(([shape, messageName, meaning]) => (
       <li key={shape}>
         <svg class="diagram" aria-hidden="true" viewBox="0 0 28 28">

@@ -40,7 +40,7 @@ export function ShareView({ playback, cursor, run }: ShareProps) {
   const isSelfContainedRun = run !== null && run.config.origin === undefined;
   const title =
     run === null
-      ? 'A run of Paxos, from a log.'
+      ? 'A run of Paxos, read from a trace.'
       : 'A run of Paxos with ' +
         [
           describeCluster(run.config),
@@ -49,7 +49,7 @@ export function ShareView({ playback, cursor, run }: ShareProps) {
         '.';
   return (
     <section class="panel" aria-labelledby="share-title">
-      <h2 id="share-title">Take it with you</h2>
+      <h2 id="share-title">Share and export</h2>
       {isSelfContainedRun && <PageLinkButtons copy={copy} />}
       <div class="fields">
         <button
@@ -57,7 +57,7 @@ export function ShareView({ playback, cursor, run }: ShareProps) {
           disabled={cursor === 0}
           onClick={() => download(renderFigureSvg(playback, cursor), 'run.svg', 'image/svg+xml')}
         >
-          Figure (SVG)
+          Save figure (SVG)
         </button>
         {(['Markdown', 'LaTeX'] as const).map((markup) => (
           <button
@@ -65,10 +65,10 @@ export function ShareView({ playback, cursor, run }: ShareProps) {
             key={markup}
             disabled={cursor === 0}
             onClick={() =>
-              void copy(formatRunTable(playback, cursor, title, markup), `The steps as ${markup}`)
+              void copy(formatRunTable(playback, cursor, title, markup), `${markup} table`)
             }
           >
-            Text ({markup})
+            Copy steps ({markup})
           </button>
         ))}
         {isSelfContainedRun && (
@@ -83,7 +83,7 @@ export function ShareView({ playback, cursor, run }: ShareProps) {
               )
             }
           >
-            Log for paxcheck check
+            Save as a trace
           </button>
         )}
       </div>
@@ -91,7 +91,7 @@ export function ShareView({ playback, cursor, run }: ShareProps) {
         <DriveCommandExport
           run={run}
           cursor={cursor}
-          copy={(inputs) => void copy(driveCommandFor(inputs), 'The command')}
+          copy={(inputs) => void copy(driveCommandFor(inputs), 'Command')}
         />
       )}
       <p class="said-line" role="status">
@@ -108,30 +108,26 @@ function PageLinkButtons({
   readonly copy: (text: string, label: string, statusSuffix: string) => Promise<void>;
 }) {
   const localUrlWarning = isLocalUrl(location)
-    ? ' Only this machine can open this address. For others, put page.html (The page, one file) ' +
-      'on any web server or beside your slides: what follows # works there, too.'
+    ? ' This address works only on your computer. To share it, press "Save this page" and ' +
+      'put page.html on a web server or beside your slides. The part after # works there ' +
+      'too.'
     : '';
   return (
     <div class="fields">
-      <button
-        type="button"
-        onClick={() => void copy(shareLink(location), 'The link to this step', localUrlWarning)}
-      >
-        Link to this step
+      <button type="button" onClick={() => void copy(shareLink(location), 'Link', localUrlWarning)}>
+        Copy link to this step
       </button>
       <button
         type="button"
-        onClick={() =>
-          void copy(iframeSnippet(location), 'A frame for slides, or for a page,', localUrlWarning)
-        }
+        onClick={() => void copy(iframeSnippet(location), 'Embed code', localUrlWarning)}
       >
-        Frame for slides
+        Copy embed code
       </button>
       <button
         type="button"
         onClick={() => download(serializePage(document), 'page.html', 'text/html')}
       >
-        The page, one file
+        Save this page
       </button>
     </div>
   );
@@ -152,7 +148,7 @@ function DriveCommandExport({
   return (
     <div class="fields">
       <label>
-        what{' '}
+        Replay the inputs of{' '}
         <select
           value={acceptor}
           onChange={({ currentTarget }) => setAcceptor(Number(currentTarget.value))}
@@ -163,10 +159,10 @@ function DriveCommandExport({
             </option>
           ))}
         </select>{' '}
-        was sent, for your own acceptor:
+        on your own acceptor:
       </label>
       <button type="button" disabled={inputs === null} onClick={() => copy(inputs!)}>
-        Command for paxcheck drive
+        Copy paxcheck drive command
       </button>
     </div>
   );

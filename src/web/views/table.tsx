@@ -2,6 +2,8 @@
 import { REGISTER_NAMES } from '../../../model/register.js';
 import type { Names } from '../../../model/types.js';
 import type { TableFocus } from '../playback/focus.js';
+import type { Playback } from '../playback/playback.js';
+import { aliasedValueText } from '../playback/playback.js';
 import { ValueChip } from '../diagram/glyph.js';
 import type { BallotRow, BallotTable, BallotCell, ValueOutlook } from '../playback/ballot-table.js';
 import { cellKey, hasDisagreement as tableHasDisagreement } from '../playback/ballot-table.js';
@@ -11,7 +13,7 @@ const MARK_LABELS = {
   here: 'now',
   counted: 'counted',
   deciding: 'reported',
-  wrong: 'left out',
+  wrong: 'omitted',
 } as const;
 
 /**
@@ -23,10 +25,13 @@ const MAX_DETAILED_OUTLOOKS = 8;
 interface TableProps {
   readonly table: BallotTable;
   readonly focus: TableFocus;
-  readonly names: Names;
+  readonly playback: Playback;
 }
 
-export function BallotTableView({ table, focus, names }: TableProps) {
+export function BallotTableView({ table, focus, playback }: TableProps) {
+  const { names } = playback;
+  const values = valuesIn(table);
+  const hasLongNames = values.some((value) => names.value(value).length > 2);
   const isUnsafe =
     names === REGISTER_NAMES ? table.lostUpdateBallot !== undefined : tableHasDisagreement(table);
   const isCompact =
@@ -37,7 +42,7 @@ export function BallotTableView({ table, focus, names }: TableProps) {
       <table
         class={
           `ballots${isCompact ? ' many' : ''}${table.isLog ? ' slots' : ''}` +
-          (names === REGISTER_NAMES ? ' register' : '')
+          (names === REGISTER_NAMES ? ' register' : hasLongNames ? ' long-names' : '')
         }
       >
         <thead>
@@ -49,12 +54,12 @@ export function BallotTableView({ table, focus, names }: TableProps) {
               <th scope="col" key={acceptor}>
                 {names.acceptor(acceptor)}
                 <span class="at">
-                  {highestBallot === 0 ? '' : `at ${names.ballot(highestBallot)}`}
+                  {highestBallot === 0 ? '' : `only ≥${names.ballot(highestBallot)}`}
                 </span>
               </th>
             ))}
             <th scope="col" class="of-values">
-              can be chosen<span class="at">if all keep the rules</span>
+              can be chosen<span class="at">if nodes are correct</span>
             </th>
           </tr>
         </thead>
@@ -71,7 +76,40 @@ export function BallotTableView({ table, focus, names }: TableProps) {
           ))}
         </tbody>
       </table>
+      <ValueKey values={values} playback={playback} />
     </section>
+  );
+}
+
+/** Returns the values that appear anywhere in the table, in ascending order. */
+function valuesIn({ rows }: BallotTable): number[] {
+  const values = rows.flatMap(({ proposedValues, cells, valueOutlooks }) => [
+    ...proposedValues,
+    ...cells.flatMap((cell) => cell.values),
+    ...valueOutlooks.map(({ value }) => value),
+  ]);
+  return [...new Set(values)].sort((a, b) => a - b);
+}
+
+/** Lists the full text of each value that the table and the diagram show as a letter. */
+function ValueKey({
+  values,
+  playback,
+}: {
+  readonly values: readonly number[];
+  readonly playback: Playback;
+}) {
+  const aliasedValues = values.filter((value) => aliasedValueText(playback, value) !== null);
+  if (aliasedValues.length === 0) return null;
+  return (
+    <ul class="value-key" aria-label="Full values">
+      {aliasedValues.map((value) => (
+        <li key={value}>
+          <ValueChip value={value} ballot={0} names={playback.names} /> ={' '}
+          {aliasedValueText(playback, value)}
+        </li>
+      ))}
+    </ul>
   );
 }
 
@@ -96,7 +134,7 @@ function BallotRowView({
           {row.proposedValues.length > 0 &&
             (names === REGISTER_NAMES ? (
               <>
-                <span class="wide">makes </span>v{row.ballot}
+                <span class="wide">writes </span>v{row.ballot}
               </>
             ) : (
               `for ${row.proposedValues.map(names.value).join(', ')}`
@@ -148,7 +186,7 @@ function OutlookView({
   // If value names are long, an explanation that mentions another value does not fit in the table
   // cell, so it is shown in a tooltip instead.
   const isTooLong =
-    [...row.proposedValues, value].some((candidate) => names.value(candidate).length > 4) &&
+    [...row.proposedValues, value].some((candidate) => names.value(candidate).length > 2) &&
     outlookText.startsWith('no: ') &&
     outlookText !== TOO_LATE_TEXT;
   return (
@@ -171,7 +209,7 @@ function describeOutlook(
 ): string {
   if (kind === 'chosen') return 'is chosen';
   if (kind === 'second')
-    return losesUpdateOf === undefined ? 'can be, too!' : `loses v${losesUpdateOf}!`;
+    return losesUpdateOf === undefined ? 'yes: unsafe!' : `loses v${losesUpdateOf}!`;
   // For a replicated log, a table row covers all ballots of a slot. The reason why a value cannot
   // be chosen differs between ballots, so the row gives no reason.
   if (isLog && obstacle !== null) return 'no';
@@ -181,10 +219,10 @@ function describeOutlook(
     case null:
       return 'yes';
     case 'otherProposed':
-      return `no: it is for ${proposedValues.map(names.value).join(', ')}`;
+      return `no: ${proposedValues.map(names.value).join(', ')} proposed`;
     case 'otherReported':
       return otherChosenValue === undefined
-        ? 'no: another is reported'
+        ? 'no: other vote'
         : `no: ${names.value(otherChosenValue)} is chosen`;
     case 'tooFewVotes':
     case 'tooFewPromises':
@@ -210,14 +248,16 @@ function CellView({ cell, ballot, mark, names, hasSeveralProposals }: CellProps)
         ? cell.values.map((value) => (
             <ValueChip key={value} value={value} ballot={ballot} names={names} />
           ))
-        : cell.kind}
+        : cell.kind === 'concealed'
+          ? '?'
+          : cell.kind}
       <span class="mark">
         {mark !== undefined
           ? MARK_LABELS[mark]
           : cell.violatesPromise
             ? 'too late'
             : cell.voteBallot !== undefined
-              ? `in ${cell.voteBallot}`
+              ? `ballot ${cell.voteBallot}`
               : ''}
       </span>
     </td>

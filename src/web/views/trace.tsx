@@ -7,6 +7,8 @@ import { useMemo, useState } from 'preact/hooks';
 import { plural } from '../../base/base.js';
 import { describeVerdict } from '../../report/check/check-report.js';
 import { traceOfFinding } from '../../report/check/event-lookup.js';
+import { findObservedFailure } from '../../report/check/safety-failure.js';
+import { findCause } from '../../report/check/summary.js';
 import type { StepControls } from './controls.js';
 import { Controls } from './controls.js';
 import { Drawer } from './drawer.js';
@@ -61,12 +63,15 @@ export function TracePage({
     dispatch({ kind: 'load', trace: otherTrace });
   return (
     <>
-      <section class={`ask log ${CSS_CLASS_BY_VERDICT[result.verdict]}`} aria-label="The log">
+      <section class={`ask log ${CSS_CLASS_BY_VERDICT[result.verdict]}`} aria-label="Trace">
         <h1>
-          {slot !== undefined && `Slot ${slot} `}
-          <span class="dim">{result.trace.header.id ?? result.trace.file}</span> {result.verdict}
+          {result.verdict.toUpperCase()}{' '}
+          <span class="dim">
+            {result.trace.header.id ?? result.trace.file}
+            {slot !== undefined && `, slot ${slot}`}
+          </span>
         </h1>
-        <div class="words" role="region" aria-label="What is wrong" tabIndex={0}>
+        <div class="words" role="region" aria-label="Verdict" tabIndex={0}>
           <p>
             <VerdictSummary trace={trace} />
           </p>
@@ -74,7 +79,7 @@ export function TracePage({
         <div class="runs">
           {choices.length > 1 && (
             <select
-              aria-label="what is shown"
+              aria-label="Trace or slot to show"
               value={selectedIndex}
               onChange={({ currentTarget }) =>
                 showTrace(choices[Number(currentTarget.value)]!.loadTrace())
@@ -93,7 +98,7 @@ export function TracePage({
               disabled={cursor === firstViolationStep}
               onClick={() => goToStep(firstViolationStep)}
             >
-              First wrong line
+              First violation
             </button>
           )}
           <button
@@ -104,7 +109,7 @@ export function TracePage({
             Report
           </button>
           <button type="button" onClick={close}>
-            Close the log
+            Close trace
           </button>
         </div>
       </section>
@@ -136,16 +141,18 @@ export function TracePage({
  * safety impact.
  */
 function VerdictSummary({ trace: { result } }: { readonly trace: LoadedTrace }) {
-  const { first, consequence } = result;
+  const { consequence } = result;
+  const cause = findCause(result);
   const statement = describeVerdict(result);
   const impactText =
+    findObservedFailure(result) === undefined &&
     consequence?.consequence.kind === 'disagreement' &&
     consequence.consequence.run.transitions.length > 0
-      ? 'With everybody correct from there on, ' +
+      ? 'Even if every node is correct from there on, ' +
         `${plural(consequence.consequence.run.transitions.length, 'more step')} ` +
         (consequence.consequence.breaks === 'agreement'
-          ? 'choose two values'
-          : 'choose a value that nobody put forward') +
+          ? 'can choose two values'
+          : 'can choose a value that was never proposed') +
         '.'
       : '';
   return (
@@ -153,7 +160,7 @@ function VerdictSummary({ trace: { result } }: { readonly trace: LoadedTrace }) 
       <strong>
         {statement.replace(/^[a-z](?=[a-z]* )/, (firstLetter) => firstLetter.toUpperCase())}.
       </strong>
-      {first !== undefined && ` Expected: ${first.expected}. Got: ${first.got}. ${impactText}`}
+      {cause !== undefined && ` Expected: ${cause.expected}. Actual: ${cause.got}. ${impactText}`}
     </>
   );
 }
@@ -227,8 +234,9 @@ function ContinueButtons({
         : impactRunOf(
             consequence,
             titleOfLine(traceOfFinding(result, consequence.finding), consequence.finding.line),
+            playback.labelValue,
           ),
-    [consequence],
+    [consequence, playback],
   );
   const continueFromCursor = (): void => {
     const origin = playback.originAt(cursor);
@@ -236,25 +244,25 @@ function ContinueButtons({
     else dispatch({ kind: 'goOn', origin });
   };
   return (
-    <section class="go-on" aria-label="From here">
+    <section class="go-on" aria-label="Explore from this line">
       {impactRun !== null && (
         <button type="button" onClick={() => dispatch({ kind: 'goOn', ...impactRun })}>
-          See what it costs
+          Show impact
         </button>
       )}
       <button
         type="button"
         disabled={errorMessage !== ''}
         onClick={continueFromCursor}
-        title="What could have happened after this line, with everybody correct?"
+        title="Pick the steps after this line yourself, with every node following the protocol"
       >
-        Go on from here
+        Continue from here
       </button>
       <button
         type="button"
         onClick={() => dispatch({ kind: 'warn', notice: playback.lineAt(cursor) })}
       >
-        The line in full
+        Show full line
       </button>
       <p role="status">{errorMessage}</p>
     </section>
