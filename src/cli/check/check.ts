@@ -13,105 +13,100 @@ import type { FollowOptions } from './follow.js';
 import { followTraceFile, createInterruptSignal, printLiveResult } from './follow.js';
 import type { OutputFormat } from '../terminal/options.js';
 import { OUTPUT_FORMATS, MAX_THREADS, integerParser } from '../terminal/options.js';
-import { recognisedSources, traceSources, sourcesByMap } from './discovery.js';
+import { discoverSources } from './discovery.js';
 import { detectMap } from './detect-format.js';
+import type { HelpPage } from '../terminal/help.js';
+import { withHelp } from '../terminal/help.js';
+import { toPrintableJson } from '../../report/text/terminal.js';
 import { OrderFile } from './order-file.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { parseShardOption } from './shard.js';
 import { shippedPath } from '../terminal/shipped.js';
 import { textWidth, wantsColour } from '../terminal/terminal.js';
-import type { CheckSource } from './sources.js';
 import { addToTally, toTallyEntry, emptyTally, exitCodeForTally, formatTally } from './tally.js';
 import { assertNotAnInput } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
 
-const EXAMPLES = `
-Examples:
-  paxcheck check run.ndjson                       one file; it may hold several traces
-  paxcheck check logs/                            all traces below a folder, whatever their files are called
-  paxcheck check mon.*.log                        logs of a system that is known (paxcheck map); of another one with --map FILE
-  paxcheck check n1.ndjson n2.ndjson n3.ndjson    logs of single nodes ("order": "per-node"), without a common clock
-  myserver --trace - | paxcheck check -           standard input
-  paxcheck check --follow run.ndjson              while it is being written, until Ctrl-C
-  paxcheck check --json logs/ > verdicts          one JSON object a line, one line a trace
-  paxcheck check --json --shard 2/4 logs/         the second of four jobs over the same folder; for "paxcheck merge"
-  paxcheck check -f html logs/ > report.html      a page with charts, for people
-  paxcheck check -f github logs/                  annotations of a GitHub workflow, and a summary of the run
-
-The format is in ${shippedPath('spec/trace-format.md')}; the shortest useful log is a header and a line for each promise and vote.`;
+const HELP: HelpPage = {
+  commonOptions: ['--map', '--strict', '--verbose', '--format', '--follow'],
+  examples: [
+    ['Check every trace in a folder that your tests wrote', 'paxcheck check --strict traces/'],
+    ['Check the log files of a supported system, such as Ceph', 'paxcheck check mon.*.log'],
+    ['Write a report with sequence charts', 'paxcheck check -f html traces/ > report.html'],
+    ['Check one trace per node', 'paxcheck check n1.ndjson n2.ndjson n3.ndjson'],
+    ['Read a trace from standard input', 'myserver --trace - | paxcheck check -'],
+    ['Check a trace while it grows, until Ctrl-C', 'paxcheck check --follow run.ndjson'],
+    ['Run the second of four parallel jobs', 'paxcheck check --json --shard 2/4 traces/ > 2.json'],
+    ['Annotate a GitHub Actions run', 'paxcheck check -f github traces/'],
+  ],
+  notes: [
+    'The text report lists failures first, shows one trace for each violated rule, and collapses ' +
+      'the conforming traces. --verbose prints every trace in full as soon as it is checked.',
+    '--strict assumes that every non-client event was logged, so a missing event is a violation. ' +
+      'It also exits with code 1 for any violation, and treats unknown event kinds as errors.',
+    'A map converts the lines of an existing log format to trace events. By default, paxcheck ' +
+      'detects the formats of its built-in maps, which "paxcheck map" lists. "--map none" reads ' +
+      'every file as a trace.',
+    `The trace format is specified in ${shippedPath('spec/trace-format.md')}.`,
+  ],
+  exitCodes:
+    '0 conforms or deviates, 1 unsafe (with --strict, any violation), 2 inconclusive, ' +
+    '3 invalid input, 5 no safety rule exercised, 64 usage error',
+};
 
 const defineCheckCommand = () =>
   new Command('check')
     .description(
-      'Check logs against the rules of Paxos: the first wrong line, the rule it breaks, and what that can cost.',
+      'Check traces or log files against the rules of Paxos. The report shows the first ' +
+        'violation and its consequence for safety.',
     )
-    .argument('<files...>', 'trace files, folders, or - for standard input')
-    .option(
-      '--map <map>',
-      'logs in other words: a file that says which lines are which events, or the name of one ' +
-        'that comes along (paxcheck map); none: traces only (default: the one that fits)',
-    )
-    .option(
-      '--strict',
-      'take logs for complete: what a node did and is not there did not happen; exit ' +
-        '1 for "deviates", too; unknown kinds of event are errors',
-    )
+    .argument('<paths...>', 'Traces, log files, folders, or - for standard input')
+    .option('--map <map>', 'Read log files with this map file or built-in map (default: detect)')
+    .option('--strict', 'Assume every non-client event was logged, and fail on any violation')
     .option(
       '--linearize <file>',
-      'of logs with "order": "per-node": write the order in which they were checked, ' +
-        'as a trace with "order": "total" and "linearized": true',
+      'Merge per-node traces in the order in which they were checked, and write the result to this file',
     )
-    .option('--quiet', 'only what does not conform, and the summary')
-    .option('--verbose', 'list the rules that a trace did not exercise')
-    .option('--json', 'the same as --format json')
+    .option('--quiet', 'Omit conforming traces from the text report')
+    .option('--verbose', 'Show every trace, violation and untested rule')
+    .option('--json', 'Same as --format json')
     .addOption(
-      new Option(
-        '-f, --format <format>',
-        'text; json: one object a line for each trace or file not understood; junit, sarif, ' +
-          'github: for what shows test results, findings, annotations; html: a page with charts',
-      )
+      new Option('-f, --format <format>', 'Set the report format')
         .choices(OUTPUT_FORMATS)
         .default('text' as const),
     )
-    .option(
-      '--follow',
-      'what is still being written, one trace or logs that a map reads: ' +
-        'tell what is wrong when it is there, until Ctrl-C',
-    )
-    .option(
-      '--shard <i/n>',
-      'check the i-th of n shares of the traces only; every trace is in one of them, by its content',
-    )
+    .option('--follow', 'Keep reading as the files grow, and report each violation at once')
+    .option('--shard <i/n>', 'Split the traces into n shards by content, and check only shard i')
     .option(
       '--max-errors <n>',
-      'tell at most so many errors of a trace that do not follow from each other (default 10)',
+      'Report at most n independent violations per trace (default: 10)',
       integerParser(1, 1000),
     )
     .option(
       '-t, --threads <n>',
-      'threads, over files or over the traces of one (default: all cores, one where there is little to do)',
+      'Use n threads (default: all cores, or one for a small input)',
       integerParser(1, MAX_THREADS),
-    )
-    .addHelpText('after', EXAMPLES);
+    );
 
 type CheckCommandOptions = ReturnType<ReturnType<typeof defineCheckCommand>['opts']>;
 
 export const checkCommand = () =>
-  defineCheckCommand().action(async (files, options) => {
+  withHelp(defineCheckCommand(), HELP).action(async (files, options) => {
     const format = options.json ? 'json' : options.format;
     const strict = options.strict === true;
     if (options.follow !== true) return checkFiles(files, options, format, strict);
     for (const option of ['linearize', 'shard', 'threads', 'quiet', 'verbose'] as const)
       if (options[option] !== undefined)
         throw new UsageError(
-          `--follow and --${option}: what is followed is checked by one thread, and all of it is told`,
-          'leave one of them out',
+          `--follow cannot be combined with --${option}.`,
+          `remove --follow or --${option}`,
         );
     return checkLive(files, options.map, {
       json: format === 'json',
       format,
       strict,
       width: textWidth(),
+      map: options.map,
       ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }),
     });
   });
@@ -135,48 +130,36 @@ async function checkFiles(
       colour: wantsColour(),
       width: textWidth(),
       shard,
+      map: options.map,
+      isLive: files.includes('-'),
       ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }),
     },
     createProgressLine(format !== 'text'),
     orderOutput,
   );
   try {
-    await run.check(await sourcesFor(files, options.map), options.threads);
+    await run.check(discoverSources(files, options.map), options.threads);
     finishReport(run.reporter);
     if (format === 'text') console.log(run.summary);
-    else if (format === 'json') console.log(JSON.stringify(run.summaryJson));
+    else if (format === 'json') console.log(toPrintableJson(run.summaryJson));
     else if (shard !== null) console.error(run.summary);
     process.exitCode = exitCodeForTally(run.tally, strict);
     // Save the `--linearize` output last, so that the findings are reported even if saving fails.
     if (run.tally.badFiles === 0) orderOutput?.save();
     else if (orderOutput !== undefined)
       console.error(
-        `paxcheck: ${options.linearize} is not written: not all that was given was understood`,
+        `paxcheck: ${options.linearize} was not written, because some input files are invalid.`,
       );
   } finally {
     orderOutput?.remove();
   }
 }
 
-/**
- * Returns the inputs to check for the given paths. `map` is the `--map` option, which names the
- * rules that translate log lines into trace events. If `map` is `none`, every file is read as a
- * trace. If it is absent, each file's format is detected.
- */
-async function sourcesFor(
-  files: readonly string[],
-  map: string | undefined,
-): Promise<AsyncGenerator<CheckSource>> {
-  if (map === 'none') return traceSources(files);
-  if (map === undefined) return recognisedSources(files);
-  return sourcesByMap(files, (await import('./mapped.js')).loadMap(map));
-}
-
 function createOrderFile(file: string, inputs: readonly string[]): OrderFile {
   if (file === '-')
     throw new UsageError(
-      '--linearize -: the report goes to standard output',
-      'name a file; /dev/stdout is one on most systems',
+      '--linearize cannot write to "-", because the report goes to standard output.',
+      'give a file name, or /dev/stdout to print both',
     );
   assertNotAnInput('--linearize', file, inputs);
   return new OrderFile(file);
@@ -193,13 +176,13 @@ async function checkLive(
 ): Promise<void> {
   if (files.includes('-'))
     throw new UsageError(
-      '--follow and -: a pipe is followed without it',
-      'leave it out: the lines of a pipe are checked as they come',
+      '--follow cannot read standard input.',
+      'remove --follow; paxcheck checks standard input as it arrives',
     );
   if (options.format !== 'text' && options.format !== 'json')
     throw new UsageError(
-      `--follow and --format ${options.format}: it tells what it finds as it comes`,
-      'leave one of them out',
+      `--follow cannot be combined with --format ${options.format}.`,
+      'use --format text or --format json, which can report each violation at once',
     );
   const map =
     mapName === 'none'
@@ -210,8 +193,8 @@ async function checkLive(
   const [file, ...extraFiles] = files;
   if (map === undefined && extraFiles.length > 0)
     throw new UsageError(
-      '--follow takes one file, if it is a trace',
-      'logs that a map reads are followed together',
+      '--follow can read only one trace file.',
+      'give one trace file, or several log files with --map',
     );
   const tally = emptyTally();
   for (const result of await (map === undefined

@@ -2,7 +2,10 @@
  * Implements `paxcheck check --follow` for a trace file that is still being written, reporting
  * violations as they appear.
  */
-import { checkJson, describeCheck } from '../../report/check/check-report.js';
+import { checkJson } from '../../report/check/check-report.js';
+import { formatTraceReport } from '../../report/check/summary-text.js';
+import { toPrintableJson } from '../../report/text/terminal.js';
+import { nextCommandsFor } from '../terminal/next-commands.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { openTrace } from '../../trace/files/files.js';
 import { followFile } from '../../trace/files/live-file.js';
@@ -23,6 +26,8 @@ export interface FollowOptions extends CheckOptions {
   readonly json: boolean;
   readonly strict: boolean;
   readonly width: number;
+  /** The value of `--map`, which the suggested commands repeat. */
+  readonly map?: string | undefined;
 }
 
 /** The state of the trace that is currently being written. */
@@ -61,7 +66,7 @@ export async function followTraceFile(
         {
           expected: '"total"',
           got: '"per-node"',
-          hint: 'logs of single nodes are checked when all of them are there',
+          hint: '--follow cannot read per-node traces; check them without --follow after the run ends',
         },
       );
     if (currentTrace !== undefined) {
@@ -76,7 +81,13 @@ export async function followTraceFile(
     const liveTrace: LiveTrace = {
       header,
       headerLine: headerLocation.line,
-      check: new TraceCheck(checkProfileOf(header), header, trustOf(options), checkOptionsOf(options), { isLive: true }),
+      check: new TraceCheck(
+        checkProfileOf(header),
+        header,
+        trustOf(options),
+        checkOptionsOf(options),
+        { isLive: true },
+      ),
       lastLine: headerLocation.line,
       mayHaveNewViolation: false,
       reportedFindings: '',
@@ -130,12 +141,14 @@ async function reportNewFindings(
   printLiveResult(result, options);
 }
 
-export function printLiveResult(result: CheckResult, { json, width }: FollowOptions): void {
-  console.log(
-    json
-      ? JSON.stringify(checkJson(result))
-      : describeCheck(result, { paint: paintVerdict, width }).join('\n'),
-  );
+export function printLiveResult(result: CheckResult, options: FollowOptions): void {
+  if (options.json) {
+    console.log(toPrintableJson(checkJson(result)));
+    return;
+  }
+  const textOptions = { paint: paintVerdict, width: options.width };
+  const lines = formatTraceReport(result, textOptions, nextCommandsFor(result, options));
+  console.log(`${lines.join('\n')}\n`);
 }
 
 async function currentCheckResult(

@@ -1,12 +1,15 @@
 /** Creates the reporter for each output format of `paxcheck check`. */
+import type { CheckResult } from '../../check/pipeline.js';
+import type { NextCommand } from '../../report/check/summary-text.js';
 import type { GithubReporter } from '../../report/formats/check-github.js';
 import { githubReporter } from '../../report/formats/check-github.js';
 import { htmlReporter } from '../../report/formats/check-html.js';
 import { junitReporter } from '../../report/formats/check-junit.js';
-import { jsonReporter, textReporter } from '../../report/formats/check-streaming.js';
-import type { Print } from '../../report/formats/check-streaming.js';
-import type { CheckReporter } from '../../report/formats/check-reporter.js';
+import { jsonReporter } from '../../report/formats/check-json.js';
+import { textReporter } from '../../report/formats/check-text.js';
+import type { CheckReporter, Print } from '../../report/formats/check-reporter.js';
 import { sarifReporter } from '../../report/formats/check-sarif.js';
+import { nextCommandsFor } from '../terminal/next-commands.js';
 import type { OutputFormat } from '../terminal/options.js';
 import { appendSummary } from '../terminal/save-text.js';
 import { paintVerdict } from '../terminal/terminal.js';
@@ -21,16 +24,29 @@ export interface ReportSettings {
   readonly colour: boolean;
   /** The line width of text output, in columns. */
   readonly width: number;
+  /** The value of `--map`, which the suggested commands repeat. */
+  readonly map?: string | undefined;
+  /** True if the input is standard input, which may never end. */
+  readonly isLive?: boolean;
 }
 
 export function reporterFor(
-  { format, strict, quiet, verbose, colour, width }: ReportSettings,
+  { format, strict, quiet, verbose, colour, width, map, isLive = false }: ReportSettings,
   print: Print,
 ): CheckReporter {
+  const nextCommands = (result: CheckResult): NextCommand[] =>
+    nextCommandsFor(result, { map, strict });
   switch (format) {
     case 'text':
       return textReporter(
-        { quiet, verbose, width, paint: (verdict) => paintVerdict(verdict, colour) },
+        {
+          quiet,
+          verbose,
+          width,
+          isLive,
+          paint: (verdict) => paintVerdict(verdict, colour),
+          nextCommands,
+        },
         print,
       );
     case 'json':
@@ -42,7 +58,7 @@ export function reporterFor(
     case 'github':
       return githubReporter();
     case 'html':
-      return htmlReporter(VERSION);
+      return htmlReporter(VERSION, nextCommands);
   }
 }
 

@@ -3,7 +3,7 @@
  * per-node logs into runs.
  */
 import { count as formatCount, plural } from '../../base/base.js';
-import { listStrictErrors } from '../../report/check/problems.js';
+import { formatStrictError, listStrictErrors } from '../../report/check/problems.js';
 import type { TraceIdentity } from '../../report/check/check-report.js';
 import type { CheckReporter } from '../../report/formats/check-reporter.js';
 import type { InputSummary, ReadFile } from '../../report/formats/inputs.js';
@@ -42,15 +42,14 @@ import type { CheckResult } from '../../check/pipeline.js';
 import { checkNodeLogs } from '../../check/pipeline.js';
 
 export const describeSkippedLines = (file: string, lines: number): string =>
-  `paxcheck: ${showText(file)}: a trace within a log: ${plural(lines, 'line')} ` +
-  `passed over that ${lines === 1 ? 'has' : 'have'} no event`;
+  `paxcheck: Skipped ${plural(lines, 'line')} without an event in ${showText(file)}.`;
 
 /**
  * The warning printed when an input error prevents checking per-node logs. `paxcheck merge` prints
  * the same warning.
  */
 export const RUNS_NOT_CHECKED_WARNING =
-  'paxcheck: the logs of single nodes are not checked: one that was not understood may be a part of their run';
+  'paxcheck: The per-node traces were not checked, because an invalid file may belong to the same run.';
 
 const toReadFileEntry = (file: string, passedOver: number): ReadFile =>
   passedOver > 0 ? { file, as: 'wrapped-trace', passedOver } : { file, as: 'trace' };
@@ -301,7 +300,7 @@ export class CheckRun {
           : `${earlierHeaderLocation.file}:`;
       const message =
         `the header of ${locationPrefix}${earlierHeaderLocation.line} is repeated without ` +
-        'an "id", so what follows is checked as a separate run';
+        'an "id", so the following events are checked as a separate run';
       this.inputs.add({ notes: [{ ...headerLocation, message, hint: error.hint }] });
     }
   }
@@ -324,8 +323,8 @@ export class CheckRun {
     this.progressLine.clear();
     this.reporter.strictError(trace);
     if (this.task.format === 'json') return;
-    for (const { place, code, message } of listStrictErrors(trace))
-      console.error(`${place.file}:${place.line}: ${code}: ${message}`);
+    for (const strictError of listStrictErrors(trace))
+      console.error(formatStrictError(strictError));
   }
 
   private reportRelocatedError(error: TraceError): void {
@@ -412,6 +411,10 @@ export class CheckRun {
 
   private updateProgress(file: string): void {
     this.progressCount++;
-    this.progressLine.update(() => `${plural(this.progressCount, 'trace')} checked, now ${file}`);
+    this.progressLine.update(() => {
+      const { unsafe } = this.tally.verdicts;
+      const failures = unsafe === 0 ? '' : `, ${formatCount(unsafe)} unsafe`;
+      return `${plural(this.progressCount, 'trace')} read${failures}; checking ${showText(file)}`;
+    });
   }
 }

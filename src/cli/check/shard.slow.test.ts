@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { bytesOf, storedTraces } from '../../corpus/testing/stored-node.js';
-import { jsonReporter } from '../../report/formats/check-streaming.js';
+import { jsonReporter } from '../../report/formats/check-json.js';
 import type { FileOutcome, CheckTask } from './check-file.js';
 import { checkFile } from './check-file.js';
 import type { Shard } from './shard.js';

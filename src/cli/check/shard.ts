@@ -22,8 +22,8 @@ export function parseShardOption(text: string): Shard {
   const shard = parseShard(text);
   if (shard === null)
     throw new UsageError(
-      `--shard ${text}: expected i/n, the i-th of n shards, i from 1 to n`,
-      'for example --shard 1/4 up to --shard 4/4, in four jobs over the same files',
+      `--shard must have the form i/n, with i from 1 to n, but is "${text}".`,
+      'for four jobs, pass --shard 1/4 to --shard 4/4 and give each job the same files',
     );
   return shard;
 }

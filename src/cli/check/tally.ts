@@ -95,7 +95,7 @@ export function formatTally(tally: Tally, totalTraces = countTraces(tally)): str
     .map(([verdict, traceCount]) => `${traceCount} ${paintVerdict(verdict)}`);
   const { badFiles, untested, skippedWithEvents } = tally;
   if (badFiles > 0) parts.push(`${plural(badFiles, 'file')} not understood`);
-  if (untested > 0) parts.push(`${untested} put no rule to the test`);
+  if (untested > 0) parts.push(`${untested} exercised no safety rule`);
   const skippedNote =
     skippedWithEvents > 0
       ? `; ${plural(skippedWithEvents, 'file')} with events skipped, so the check is incomplete`

@@ -177,7 +177,7 @@ class WorkerPool {
         this.fail(jobs, error instanceof Error ? (error.stack ?? error.message) : String(error)),
       );
       thread.on('messageerror', (error) => this.fail(jobs, error.message));
-      thread.on('exit', (code) => this.fail(jobs, `it ended with code ${code}`));
+      thread.on('exit', (code) => this.fail(jobs, `the thread exited with code ${code}`));
     }
   }
 
@@ -279,9 +279,9 @@ class WorkerPool {
   private fail(jobs: ReadonlyMap<number, SourceEntry>, reason: string): void {
     if (this.isTerminating) return;
     const [entry] = jobs.values();
-    const file = entry === undefined ? 'no file' : (entry.source as { file: string }).file;
+    const file = entry === undefined ? 'an unknown file' : (entry.source as { file: string }).file;
     this.failure ??= new Error(
-      `a thread failed while it checked ${file}, or a file after it: ${reason}`,
+      `A worker thread failed while checking ${file} or a later file: ${reason}`,
     );
     this.resumeWaitingReader();
   }

@@ -28,44 +28,41 @@ const forgottenVoteResult = check(traceWithLocations('rule-promise-reports-highe
 const reportLines = describeCheck(forgottenVoteResult);
 
 describe('text report of a finding', () => {
-  it('shows the contradicted events and the source locations that logged them', () => {
-    expect(reportLines).toContain('    see       line 7: a2 accepted 1 "x" (acceptor.go:107)');
-    expect(reportLines).toContain('    logged    acceptor.go:109');
+  it('shows the cause, the related events and the source locations that logged them', () => {
+    expect(reportLines[2]).toBe('Cause: test.ndjson:9 [promise-reports-highest-vote] at a2');
+    expect(reportLines).toContain('    line 7  a2 voted for "x" in ballot 1 (acceptor.go:107)');
+    expect(reportLines).toContain('  > line 9  a2 promised ballot 2 and reported no vote (acceptor.go:109)');
   });
 
-  it("shows the node's preceding events without repeating a line", () => {
-    expect(reportLines).toContain('    before    line 4: a2 promise 1, no vote (acceptor.go:104)');
-    expect(reportLines.filter((line) => line.includes('line 7: '))).toHaveLength(1);
+  it("shows the node's preceding events only if verbose, without repeating a line", () => {
+    const verboseLines = describeCheck(forgottenVoteResult, { verbose: true });
+    const precedingLine = '    line 4  a2 promised ballot 1 and reported no vote (acceptor.go:104)';
+    expect(reportLines).not.toContain(precedingLine);
+    expect(verboseLines).toContain(precedingLine);
+    expect(verboseLines.filter((line) => line.includes('line 7 '))).toHaveLength(1);
   });
 
   it('shows only the line number of an event that was not retained', () => {
     const { trace } = forgottenVoteResult;
     const lines = describeCheck({ ...forgottenVoteResult, trace: { ...trace, events: [] } });
-    expect(lines).toContain('    see       line 7');
-    expect(lines.join('\n')).not.toContain('before');
+    expect(lines).toContain('    line 7  (see the file)');
   });
 
-  it('lists 12 related lines and counts the rest', () => {
-    const [finding] = forgottenVoteResult.findings;
-    const resultWithManyRelatedLines: CheckResult = {
-      ...forgottenVoteResult,
-      findings: [{ ...finding!, because: Array.from({ length: 40 }, (_, index) => index + 100) }],
+  it('lists 6 related events, or 12 if verbose, and counts the rest', () => {
+    const first = {
+      ...forgottenVoteResult.first!,
+      because: Array.from({ length: 40 }, (_, index) => index + 100),
     };
-    expect(
-      describeCheck(resultWithManyRelatedLines).filter((line) => line.startsWith('    see ')),
-    ).toHaveLength(13);
-    expect(describeCheck(resultWithManyRelatedLines)).toContain(
-      '    see       28 more lines, up to line 139',
-    );
+    const result: CheckResult = { ...forgottenVoteResult, first, findings: [first] };
+    expect(describeCheck(result)).toContain('    and 34 more related events; --json lists all');
+    expect(describeCheck(result, { verbose: true })).toContain('    and 28 more related events; --json lists all');
   });
 
   it('wraps to the given width, except for heading lines', () => {
-    const wrappedLines = describeCheck(forgottenVoteResult, { width: 50 });
-    expect(wrappedLines.slice(0, 2)).toEqual(reportLines.slice(0, 2));
-    for (const line of wrappedLines.slice(2)) expect(line.length).toBeLessThanOrEqual(50);
-    expect(wrappedLines.slice(2).join(' ').replace(/ +/g, ' ')).toBe(
-      reportLines.slice(2).join(' ').replace(/ +/g, ' '),
-    );
+    const wrappedLines = describeCheck(forgottenVoteResult, { width: 60 });
+    expect(wrappedLines.slice(0, 3)).toEqual(reportLines.slice(0, 3));
+    for (const line of wrappedLines.slice(3)) expect(line.length).toBeLessThanOrEqual(60);
+    expect(wrappedLines.join(' ').replace(/ +/g, ' ')).toBe(reportLines.join(' ').replace(/ +/g, ' '));
   });
 
   it('escapes terminal control characters that come from the trace', () => {

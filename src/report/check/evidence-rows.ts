@@ -14,15 +14,30 @@ import {
   formatList,
   describeUntestedRule,
 } from './evidence.js';
+import { unknownImpactReason } from './impact.js';
+import { commonFolder, inputFilesOf } from './places.js';
+import { findObservedFailure } from './safety-failure.js';
+
+/** The label that reports print before each kind of row. */
+export const ROW_LABELS = {
+  read: 'Read',
+  checked: 'Checked',
+  impact: 'Impact',
+  gap: 'Gap',
+  assumed: 'Assumed',
+  unseen: 'Caveat',
+  untested: 'Untested',
+  skipped: 'Skipped',
+  note: 'Note',
+} as const;
 
 export interface EvidenceRow extends EvidenceNote {
   /**
-   * The label printed before this line of the report. `gap` marks missing evidence that prevents a
+   * The kind of row. `gap` marks missing evidence that prevents a
    * `conforms` verdict. `unseen` marks a part of the run that the log files do not show but that
    * does not change the verdict.
    */
-  readonly label:
-    'read' | 'checked' | 'gap' | 'assumed' | 'unseen' | 'untested' | 'skipped' | 'note';
+  readonly label: keyof typeof ROW_LABELS;
 }
 
 /**
@@ -54,7 +69,7 @@ export const formatFileList = (files: readonly string[]): string =>
  * of the run that the logs do not show. If several rows suggest the same fix, only the first one
  * shows it.
  */
-export function limitationRows(result: CheckResult): EvidenceRow[] {
+function limitationRows(result: CheckResult): EvidenceRow[] {
   const { gaps = [], assumptions = [], blindSpots = [] } = result.evidence ?? {};
   const gapNotes = gaps.map((gap) => describeGap(gap, result));
   const unmentionedBlindSpotNotes = blindSpotNotes(blindSpots, result).filter(
@@ -75,36 +90,76 @@ export function limitationRows(result: CheckResult): EvidenceRow[] {
   );
 }
 
-/**
- * Returns two report rows: one lists the files that were read, and one says how many rules were
- * exercised.
- */
-export function scopeRows(result: CheckResult): EvidenceRow[] {
-  const { files = [result.trace.file], map } = result.evidence ?? {};
-  const mapSuffix = map === undefined ? '' : ` (map "${map}")`;
+/** Explains an unknown safety impact, and suggests the register profile where it would fit. */
+function diagnosisRows(result: CheckResult): EvidenceRow[] {
+  const reason =
+    findObservedFailure(result) === undefined ? unknownImpactReason(result) : undefined;
   return [
-    { label: 'read', text: `${formatFileList(files)}${mapSuffix}` },
-    { label: 'checked', text: describeCoverage(result) },
+    ...(reason === undefined
+      ? []
+      : [{ label: 'impact' as const, text: `unknown, because ${reason}` }]),
+    ...(result.changes === true ? [REGISTER_ROW] : []),
   ];
 }
 
+const REGISTER_ROW: EvidenceRow = {
+  label: 'note',
+  text: 'the trace would be valid for a register, whose value may change',
+  remedy: 'if the system is a register, declare "profile": "register" in the header',
+};
+
+function untestedRows(rules: readonly string[], result: CheckResult): EvidenceRow[] {
+  const text = rules.map((rule) => describeUntestedRule(rule, result)).join(', ');
+  return rules.length === 0 ? [] : [{ label: 'untested', text }];
+}
+
+const mapSuffix = ({ evidence }: CheckResult): string =>
+  evidence?.map === undefined ? '' : ` (map "${evidence.map}")`;
+
+/** Returns every row about the evidence behind a verdict. */
+export const evidenceRows = (result: CheckResult): EvidenceRow[] => [
+  ...diagnosisRows(result),
+  { label: 'read', text: `${formatFileList(inputFilesOf(result))}${mapSuffix(result)}` },
+  { label: 'checked', text: describeCoverage(result) },
+  ...limitationRows(result),
+  ...untestedRows(result.notTested, result),
+];
+
 /**
- * Returns every report row about the evidence behind a verdict, for output formats that have room
- * for all details.
+ * Returns the limitations that the brief report shows. A test harness observes the whole run, so
+ * only the rows that affect its verdict matter. Untested rules appear only for a conforming trace,
+ * and only if more logging would have exercised them.
  */
-export function evidenceRows(result: CheckResult): EvidenceRow[] {
-  const untestedRules = result.notTested.map((rule) => describeUntestedRule(rule, result));
+export function briefLimitationRows(result: CheckResult): EvidenceRow[] {
+  const { verdict, evidence, lacking } = result;
+  const isRelevant = ({ label }: EvidenceRow): boolean =>
+    evidence?.trust !== 'harness' ||
+    (verdict === 'conforms' && label === 'assumed') ||
+    (verdict === 'inconclusive' && label === 'gap');
   return [
-    ...scopeRows(result),
-    ...limitationRows(result),
-    ...labelNotes(
-      'untested',
-      untestedRules.length === 0 ? [] : [{ text: untestedRules.join(', ') }],
-    ),
+    ...diagnosisRows(result),
+    ...limitationRows(result).filter(isRelevant),
+    ...untestedRows(verdict === 'conforms' ? lacking.map(({ rule }) => rule) : [], result),
   ];
+}
+
+/** Returns the rows of the brief report: the limitations, then the input and the coverage. */
+export function briefEvidenceRows(result: CheckResult): EvidenceRow[] {
+  const limitations = briefLimitationRows(result);
+  if (result.evidence?.trust === 'harness') return limitations;
+  const files = inputFilesOf(result);
+  const folder = commonFolder(files);
+  const input =
+    files.length === 1 ? files[0]! : `${plural(files.length, 'file')}${folder && ` in ${folder}`}`;
+  // The headline of a conforming trace already gives the coverage.
+  const coverageRows: EvidenceRow[] =
+    result.verdict === 'conforms' ? [] : [{ label: 'checked', text: describeCoverage(result) }];
+  const readRow: EvidenceRow = { label: 'read', text: `${input}${mapSuffix(result)}` };
+  return [...limitations, readRow, ...coverageRows];
 }
 
 export const formatNote = ({ text, remedy }: EvidenceNote): string =>
   remedy === undefined ? text : `${text}. To fix: ${remedy}`;
 
-export const formatEvidenceRow = (row: EvidenceRow): string => `${row.label}: ${formatNote(row)}`;
+export const formatEvidenceRow = (row: EvidenceRow): string =>
+  `${ROW_LABELS[row.label]}: ${formatNote(row)}`;

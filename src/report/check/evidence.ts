@@ -60,7 +60,7 @@ export function formatList(items: readonly string[], limit = MAX_LISTED_ITEMS): 
 }
 
 const formatNodeLogs = (nodes: readonly string[]): string =>
-  `the ${nodes.length === 1 ? 'log' : 'logs'} of ${formatList(nodes)}`;
+  `the ${nodes.length === 1 ? 'log file' : 'log files'} of ${formatList(nodes)}`;
 
 const slotSuffix = (slot: number | undefined): string =>
   slot === undefined ? '' : ` in slot ${slot}`;
@@ -88,13 +88,15 @@ function missingEventsRemedy(kinds: readonly string[], result: CheckResult): str
   const absentNodes = absentMembers(result);
   if (absentNodes.length > 0) return `supply ${formatNodeLogs(absentNodes)}`;
   const advice = `log every ${kinds.length === 0 ? '' : `${formatList(kinds)} `}event`;
-  return isWholeLog(result.trace.header) ? advice : `${advice} and declare that in "complete"`;
+  return isWholeLog(result.trace.header)
+    ? advice
+    : `${advice}, and list each logged kind under "complete" in the header`;
 }
 
 function neverLoggedNote(kinds: readonly string[], result: CheckResult): EvidenceNote {
   const absentNodes = absentMembers(result);
   return {
-    text: `the input has no ${formatList(kinds)} events, although they are declared complete`,
+    text: `the input has no ${formatList(kinds)} events, although the header or map declares that all of them are logged`,
     remedy:
       absentNodes.length > 0
         ? `supply ${formatNodeLogs(absentNodes)}`
@@ -155,10 +157,12 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
     };
   },
   'open-end': (_, { result, nodes }) => ({
-    text: `${formatNodeLogs(nodes)} may end early`,
+    text: `${formatNodeLogs(nodes)} may end before the run did`,
     remedy:
-      'copy the logs after the cluster is quiet, then ' +
-      (result.evidence?.map === undefined ? 'give "events" in each header or ' : '') +
+      'copy the log files while the cluster is idle, then ' +
+      (result.evidence?.map === undefined
+        ? 'set "events" (the event count) in each header or '
+        : '') +
       'pass --strict',
   }),
   gap: ({ cause }, { nodes, blindSpots }) => {
@@ -267,7 +271,7 @@ export const describeAssumption = dispatchByKind<Assumption, CheckResult>({
       `causal order, so they were reordered, keeping each node's own order`,
     remedy: REMEDY_DECLARE_PER_NODE,
   }),
-  'map-limit': ({ text }) => ({ text: `limit of the map: ${text}` }),
+  'map-limit': ({ text }) => ({ text: `the map has a limitation: ${text}` }),
 });
 
 function unresolvedNote(gap: UnresolvedPrerequisite, result: CheckResult): EvidenceNote {
@@ -286,7 +290,12 @@ function unresolvedNote(gap: UnresolvedPrerequisite, result: CheckResult): Evide
 }
 
 function searchLimitNote(result: CheckResult): EvidenceNote {
-  const { steps = 0, line, hidden = [], slot } = result.explanation ?? {};
+  const { steps = 0, line, hidden = [], slot, isRunRejected } = result.explanation ?? {};
+  if (isRunRejected === true)
+    return {
+      text: 'the search for unlogged events found a run, but that run failed the rule checks',
+      remedy: missingEventsRemedy(hidden, result),
+    };
   const progress =
     line === undefined
       ? ''
@@ -329,7 +338,7 @@ function clockSkewNote({ trace, clocks }: CheckResult): EvidenceNote {
 export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
   unresolved: unresolvedNote,
   'lost-events': (gap) => ({
-    text: `${plural(gap.count, 'line')} of the log ${gap.count === 1 ? 'is' : 'are'} missing`,
+    text: `${plural(gap.count, 'line')} of the trace ${gap.count === 1 ? 'is' : 'are'} missing`,
     remedy: INTERRUPTION_NOTES.lost.remedy,
   }),
   'unreadable-records': (gap) => ({
@@ -368,7 +377,7 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
   }),
   'unexamined-slots': (gap) => ({
     text:
-      `there were too many suspicious slots, so ${count(gap.count)} of them ` +
+      `too many slots have possible violations, so ${count(gap.count)} of them ` +
       `${gap.count === 1 ? 'was' : 'were'} not examined`,
     remedy: `resolve the other reported problems, or ${REMEDY_SHORTEN_TRACE}`,
   }),
@@ -388,10 +397,10 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
 export function describeUntestedRule(rule: string, result: CheckResult): string {
   const kinds = result.lacking.find((entry) => entry.rule === rule)?.kinds.join(' and ') ?? '';
   if (kinds === '') return rule;
-  if (isWholeLog(result.trace.header)) return `${rule} (needs lines of the kind ${kinds})`;
+  if (isWholeLog(result.trace.header)) return `${rule} (needs ${kinds} events)`;
   return absentMembers(result).length > 0
     ? `${rule} (needs every ${kinds} event)`
-    : `${rule} (needs ${kinds} in "complete")`;
+    : `${rule} (needs ${kinds} under "complete" in the header)`;
 }
 
 /** Summarises coverage, as in "16 of 25 rules exercised (23 events, 7 slots)". */

@@ -5,57 +5,81 @@
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Consequence } from '../../check/diagnosis/impact-search.js';
 import type { Finding } from '../../check/rules/finding.js';
+import type { WholeLogImpact } from '../../check/types/result.js';
 import { plural } from '../../base/base.js';
-import { describeRun } from '../text/run.js';
-import { describeWholeLogImpact, wholeLogImpactJson } from './whole-log-impact.js';
+import type { StepDescription } from '../text/run.js';
+import { describeRun, describeRunSteps, formatNumberedSteps } from '../text/run.js';
+import { describeWholeLogSteps } from '../text/whole-log-run.js';
 
-export const formatImpactBounds = ({
-  acceptors,
-  ballots,
-  values,
-}: {
-  acceptors: number;
-  ballots: number;
-  values: number;
-}): string =>
-  `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, ${plural(values, 'value')}`;
+export interface ConsequenceSummary {
+  readonly heading: string;
+  readonly facts: readonly string[];
+  /** The steps of a counterexample that continues the trace. */
+  readonly steps: readonly StepDescription[];
+}
 
 /** Returns the finding whose safety impact was analysed, if any. */
 export const findingWithImpact = ({ consequence, whole }: CheckResult): Finding | undefined =>
   (consequence ?? whole)?.finding;
 
-/**
- * Returns the report lines that say whether a finding can lead to a safety failure. Returns no
- * lines if that analysis was done for a different finding.
- */
-export function describeImpact({ consequence, whole }: CheckResult, finding: Finding): string[] {
-  if (finding === consequence?.finding) return describeSingleDecreeImpact(consequence.consequence);
-  return finding === whole?.finding ? describeWholeLogImpact(whole.cost) : [];
+const impactOf = ({ consequence, whole }: CheckResult): Consequence | WholeLogImpact | undefined =>
+  consequence?.consequence ?? whole?.cost;
+
+/** Returns the reason why the safety impact is unknown, or undefined if the impact is known. */
+export function unknownImpactReason(result: CheckResult): string | undefined {
+  const impact = impactOf(result);
+  return impact?.kind === 'unknown' ? impact.reason : undefined;
 }
 
-function describeSingleDecreeImpact(consequence: Consequence): string[] {
-  switch (consequence.kind) {
-    case 'none':
-      return [
-        '    cost      none: from here, with everybody correct, no run chooses ' +
-          `two values (${formatImpactBounds(consequence.bounds)})`,
-      ];
-    case 'unknown':
-      return [`    cost      not known: ${consequence.reason}`];
-    case 'disagreement': {
-      const { breaks, run, protocol, names, bounds } = consequence;
-      const outcome = breaks === 'agreement' ? 'two values' : 'a value that nobody put forward';
-      if (run.transitions.length === 0)
-        return ['    cost      two values are chosen or decided already'];
-      return [
-        `    cost      ${breaks}: with everybody correct from here on, ` +
-          `${plural(run.transitions.length, 'more action')} ` +
-          `${run.transitions.length === 1 ? 'chooses' : 'choose'} ${outcome} ` +
-          `(${formatImpactBounds(bounds)}):`,
-        ...describeRun(protocol, run, names).map((line) => `      ${line}`),
-      ];
-    }
+/** Names the safety failure that a rule violation can lead to. */
+export function describePossibleFailure({
+  consequence,
+  whole,
+  register,
+  update,
+}: CheckResult): string {
+  if (update !== undefined) return `the update of ballot ${update} can be lost`;
+  if (register === true) return 'an update can be lost';
+  if (whole !== undefined) return 'two conflicting replicated logs can be chosen';
+  const impact = consequence?.consequence;
+  return impact?.kind === 'disagreement' && impact.breaks === 'validity'
+    ? 'a value that was never proposed can be chosen'
+    : 'two values can be chosen';
+}
+
+function boundsSuffix(impact: Consequence | WholeLogImpact): string {
+  if (!('bounds' in impact)) return '';
+  const { acceptors, ballots, values } = impact.bounds;
+  const limits = [
+    plural(acceptors, 'acceptor'),
+    plural(ballots, 'ballot'),
+    plural(values, 'value'),
+  ];
+  return ` (search bounds: ${limits.join(', ')})`;
+}
+
+/** Describes what a violation can lead to. Returns an empty list if that is unknown or was not searched. */
+export function summarizeImpact(result: CheckResult): ConsequenceSummary[] {
+  const impact = impactOf(result);
+  if (impact === undefined || impact.kind === 'unknown') return [];
+  if (impact.kind === 'none') {
+    const fact = `If all nodes follow the rules from here on, no run violates agreement${boundsSuffix(impact)}.`;
+    return [{ heading: 'No consequence found', facts: [fact], steps: [] }];
   }
+  const steps =
+    'protocol' in impact
+      ? describeRunSteps(impact.protocol, impact.run, impact.names)
+      : describeWholeLogSteps(impact);
+  if (steps.length === 0) {
+    const fact = 'Two conflicting values are already chosen or decided at this point.';
+    return [{ heading: 'Consequence', facts: [fact], steps }];
+  }
+  const fact =
+    `Even if all nodes follow the rules from here on, ${describePossibleFailure(result)} ` +
+    `in ${plural(steps.length, 'step')}${boundsSuffix(impact)}:`;
+  return [
+    { heading: 'Consequence, possible but not observed in this trace', facts: [fact], steps },
+  ];
 }
 
 export const impactJson = ({ consequence, whole }: CheckResult): object =>
@@ -75,5 +99,23 @@ function singleDecreeImpactJson(consequence: Consequence): object {
     length: run.transitions.length,
     actions: run.transitions.map(({ action }) => action),
     text: describeRun(protocol, run, names),
+  };
+}
+
+function wholeLogImpactJson(impact: WholeLogImpact): object {
+  if (impact.kind !== 'disagreement') return impact;
+  const { run, names } = impact;
+  const { acceptors, leaders } = run.transitions.at(-1)?.next ?? run.start;
+  const actions = run.transitions.map(({ action }) => ({
+    ...action,
+    ballot: names.ballot(action.ballot),
+  }));
+  return {
+    kind: impact.kind,
+    breaks: 'agreement',
+    bounds: { acceptors: acceptors.length, ballots: leaders.length },
+    length: actions.length,
+    actions,
+    text: formatNumberedSteps(describeWholeLogSteps(impact)),
   };
 }

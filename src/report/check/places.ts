@@ -6,10 +6,11 @@ import type { CheckResult } from '../../check/pipeline.js';
 import type { WaitChain } from '../../check/ordering/linearize.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
+import { plural } from '../../base/base.js';
 import { positionInTrace } from '../../trace/trace.js';
 import { eventAt } from './event-lookup.js';
 
-const isMapped = ({ header }: Trace): boolean =>
+export const isMapped = ({ header }: Trace): boolean =>
   (header as { readonly 'x-mapped'?: boolean })['x-mapped'] === true;
 
 /**
@@ -28,6 +29,51 @@ export function formatPlace(trace: Trace, line: number): string {
  */
 export const formatLineReference = (trace: Trace, line: number): string =>
   trace.places === undefined && !isMapped(trace) ? `line ${line}` : formatPlace(trace, line);
+
+/** Returns the length of the folder prefix that all paths share, including its last separator. */
+function commonFolderLength([first = '', ...others]: readonly string[]): number {
+  let folder = first.replace(/[^/\\]*$/, '');
+  while (!others.every((path) => path.startsWith(folder)))
+    folder = folder.replace(/[^/\\]*[/\\]$/, '');
+  return folder.length;
+}
+
+/** The prefix that all locations of a trace share: their folder, or their file and its colon. */
+const sharedPrefixByTrace = new WeakMap<Trace, string>();
+
+function findSharedPrefix(trace: Trace): string {
+  const files = [
+    ...new Set(trace.events.map(({ line }) => formatPlace(trace, line).replace(/\d+$/, ''))),
+  ];
+  return files.length === 1 && files[0]!.endsWith(':') ? files[0]! : commonFolder(files);
+}
+
+/** Like `formatLineReference`, but without the folder or file that all events of the trace share. */
+export function formatShortPlace(trace: Trace, line: number): string {
+  if (trace.places === undefined && !isMapped(trace)) return `line ${line}`;
+  const place = formatPlace(trace, line);
+  if (eventAt(trace, line) === undefined) return place;
+  if (!sharedPrefixByTrace.has(trace)) sharedPrefixByTrace.set(trace, findSharedPrefix(trace));
+  const prefix = sharedPrefixByTrace.get(trace)!;
+  return `${prefix.endsWith(':') ? 'line ' : ''}${place.slice(prefix.length)}`;
+}
+
+export const inputFilesOf = ({ trace, evidence }: CheckResult): readonly string[] =>
+  evidence?.files ?? [trace.file];
+
+/** Returns the folder that contains all the files, or an empty string for the current folder. */
+export const commonFolder = (files: readonly string[]): string =>
+  files[0]?.slice(0, commonFolderLength(files)) ?? '';
+
+/** Names a trace by its `id`, or else by its file. */
+export function formatTraceName(result: CheckResult): string {
+  const { id } = result.trace.header;
+  if (id !== undefined) return id;
+  const { file, line } = headerPlace(result);
+  const otherFileCount = inputFilesOf(result).length - 1;
+  const place = line === 1 ? file : `${file}:${line}`;
+  return otherFileCount > 0 ? `${place} and ${plural(otherFileCount, 'more file')}` : place;
+}
 
 /**
  * Returns the file and line number that the user should open to see a trace line. If a map

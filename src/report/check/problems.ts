@@ -6,14 +6,20 @@
 import type { SeverityRank } from '../../../model/rules/rules.js';
 import { severityRankOf } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
+import type { Finding } from '../../check/rules/finding.js';
 import type { EvidenceGap } from '../../check/evidence/types.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
-import { describeFindingDetails, findingLabel, describeVerdict } from './check-report.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import { escapeWorkflowCommands } from '../text/terminal.js';
+import { describeVerdict } from './check-report.js';
 import { describeGap } from './evidence.js';
 import { MAX_EVIDENCE_ROWS, formatNote } from './evidence-rows.js';
 import { traceOfFinding } from './event-lookup.js';
 import { headerPlace, inputPlace } from './places.js';
+import { summarizeTrace } from './summary.js';
+import { violationLines } from './summary-text.js';
+import { summarizeViolation } from './violation.js';
 
 export interface Problem {
   /**
@@ -35,14 +41,25 @@ export interface Problem {
  * so tools that show only problems do not present it as a pass.
  */
 export function listProblems(result: CheckResult): Problem[] {
+  const { verdict, outcome, blocks } = summarizeTrace(result, true);
+  const describeFinding = (finding: Finding): string => {
+    const block = blocks.find(
+      (candidate) => 'finding' in candidate && candidate.finding === finding,
+    );
+    const violation =
+      block !== undefined && 'finding' in block ? block : summarizeViolation(result, finding, true);
+    return [
+      ...(block === blocks[0] && block !== undefined
+        ? [`${verdict.toUpperCase()}: ${outcome}`]
+        : []),
+      ...violationLines(violation),
+    ].join('\n');
+  };
   const findingProblems = result.findings.map((finding): Problem => ({
     id: finding.rule,
     severityRank: finding.unresolved === true ? 1 : severityRankOf(finding.severity),
     line: finding.line,
-    text:
-      (finding.unresolved === true ? `${findingLabel(finding)}\n` : '') +
-      (finding.slot === undefined ? '' : `slot      ${finding.slot}\n`) +
-      describeFindingDetails(result, finding),
+    text: describeFinding(finding),
     relatedLines: finding.because,
     trace: traceOfFinding(result, finding),
   }));
@@ -75,7 +92,7 @@ function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
   const text = formatNote(describeGap(gap, result));
   const problem = headerProblem(result, text);
   if (gap.kind === 'unresolved') {
-    const detail = `${text}\nexpected  ${gap.expected}\ngot       ${gap.got}`;
+    const detail = `${text}\nExpected: ${gap.expected}\nActual:   ${gap.got}`;
     return { ...problem, line: gap.line, text: detail, trace: traceOfFinding(result, gap) };
   }
   if (gap.kind === 'no-valid-order') {
@@ -114,6 +131,9 @@ export const listStrictErrors = ({ file, warnings }: Trace): StrictError[] =>
     message: `${warning.message} (an error under --strict)`,
   }));
 
+export const formatStrictError = ({ place, code, message }: StrictError): string =>
+  escapeWorkflowCommands(toPrintable(`${place.file}:${place.line}: ${message} [${code}]`));
+
 /** Returns the JSON verdict for a trace that `--strict` rejects, located at its first warning. */
 export function strictErrorJson(trace: Trace): object {
   const [{ place, code, message }] = listStrictErrors(trace) as [StrictError, ...StrictError[]];
@@ -122,7 +142,12 @@ export function strictErrorJson(trace: Trace): object {
     version: 1,
     ...place,
     ...(trace.header.id !== undefined && { id: trace.header.id }),
-    error: { name: 'TraceWarning', code, message, hint: 'without --strict such lines are ignored' },
+    error: {
+      name: 'TraceWarning',
+      code,
+      message,
+      hint: 'correct the line, or omit --strict to ignore it',
+    },
     warnings: trace.warnings,
   };
 }

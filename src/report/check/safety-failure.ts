@@ -1,8 +1,10 @@
-/**
- * Describes safety violations, as text and as JSON fields. The wording depends on whether the trace
- * is of a register or of single-decree consensus.
- */
+/** Names the safety failure that a trace contains, or that its violation can lead to. */
 import type { CheckResult } from '../../check/pipeline.js';
+import type { Finding } from '../../check/rules/finding.js';
+import { isWholeLog } from '../../trace/wire/profiles.js';
+import { findConflictingValues } from './agreement.js';
+import { findingWithImpact, describePossibleFailure } from './impact.js';
+import { slotSuffix } from './violation.js';
 
 /**
  * The hint shown when a trace fails as single-decree Paxos but would be valid for a replicated
@@ -10,24 +12,40 @@ import type { CheckResult } from '../../check/pipeline.js';
  */
 export const LOOKS_LIKE_REGISTER = 'this looks like a register: its value changed after a decision';
 
-/** Describes the safety failure that a rule violation can lead to. */
-export function describePossibleFailure({ consequence, update }: CheckResult): string {
-  if (update !== undefined) return `the update of ballot ${update} can be lost`;
-  return consequence?.consequence.kind === 'disagreement' &&
-    consequence.consequence.breaks === 'validity'
-    ? 'a value that nobody put forward can be chosen'
-    : 'this can cost agreement';
+/** Returns the safety failure that the trace itself contains, preferring an agreement violation. */
+export function findObservedFailure({ findings }: CheckResult): Finding | undefined {
+  const failures = findings.filter(({ severity }) => severity === 'consensus');
+  return failures.find(({ rule }) => rule === 'agreement') ?? failures[0];
 }
 
-/** Describes a safety failure that the trace itself contains. */
-export const describeObservedFailure = ({ register, update }: CheckResult, rule: string): string =>
-  rule === 'linearizable'
-    ? 'clients saw what no register does'
-    : register !== true
-      ? 'consensus is broken'
-      : update === undefined
-        ? 'an update is lost'
-        : `the update of ballot ${update} is lost`;
+const FAILURE_BY_RULE: Readonly<Record<string, string>> = {
+  linearizable: 'the client history is not linearizable',
+  validity: 'a value that was never proposed was chosen or decided',
+  'decision-stable': 'a learner changed its decision',
+  'applied-in-order': 'a state machine applied slots out of order',
+  'read-is-fresh': 'a client observed a stale read',
+};
+
+function describeObservedFailure(result: CheckResult, failure: Finding): string {
+  const { register, update, trace } = result;
+  if (failure.rule !== 'agreement')
+    return FAILURE_BY_RULE[failure.rule] ?? `${failure.rule} was violated`;
+  if (register === true)
+    return update === undefined ? 'an update was lost' : `the update of ballot ${update} was lost`;
+  if (isWholeLog(trace.header)) return 'two conflicting replicated logs were chosen or decided';
+  const values = findConflictingValues(result, failure);
+  return values.length > 0 && values.every(({ isChosen }) => isChosen)
+    ? 'two values chosen'
+    : 'two values chosen or decided';
+}
+
+/** Says why a trace is unsafe, as in "two values chosen in slot 1". */
+export function describeSafetyFailure(result: CheckResult): string {
+  const failure = findObservedFailure(result);
+  return failure === undefined
+    ? `${describePossibleFailure(result)}${slotSuffix(findingWithImpact(result)?.slot)}`
+    : `${describeObservedFailure(result, failure)}${slotSuffix(failure.slot)}`;
+}
 
 export const registerJson = ({ register, update, changes }: CheckResult): object => ({
   ...(register === true && { register, ...(update !== undefined && { update }) }),

@@ -124,7 +124,7 @@ export function githubReporter(): GithubReporter {
       return selectAnnotations(annotations, [
         ...mostSevereTraces.map(({ evidence }) => evidence),
         ...(omittedCount > 0
-          ? [`The summary has the evidence of ${plural(omittedCount, 'more trace')}.`]
+          ? [`The job summary gives the evidence for ${plural(omittedCount, 'more trace')}.`]
           : []),
         ...inputLines,
       ]).join('\n');

@@ -148,11 +148,8 @@ describe('HTML report', () => {
     const verdicts = cells.filter((text) =>
       /^(unsafe|deviates|inconclusive|conforms|not understood)$/.test(text),
     );
-    expect(verdicts).toEqual([
-      ...results.map(({ verdict }) => verdict as string),
-      'not understood',
-      'not understood',
-    ]);
+    expect([verdicts[0], verdicts.at(-1)]).toEqual(['unsafe', 'conforms']);
+    expect(verdicts.sort()).toEqual([...results.map(({ verdict }) => verdict as string), 'not understood', 'not understood'].sort());
   });
 
   it('has unique IDs, and every link points to one of them', () => {
@@ -194,7 +191,7 @@ describe('a finding in the HTML report', () => {
   it('shows the rule, the false conjunct with its numbers, and the expected and actual behaviour', () => {
     const { blocked, expected, got } = forgottenVoteFinding!;
     for (const item of [
-      'A promise reports the highest vote that its acceptor cast.',
+      "A promise must report the acceptor's highest-ballot vote.",
       blocked[0]!.formula,
       blocked[0]!.numbers,
       expected,
@@ -225,7 +222,7 @@ describe('a finding in the HTML report', () => {
       elementsNamed(pageElements, 'path').filter(({ attributes }) => attributes.class === 'arrow'),
     ).toHaveLength(3);
     expect(elementsNamed(pageElements, 'desc')[0]!.text).toContain(
-      'Line 9 (the wrong line): a2 promise 2, no vote, an answer to line 8.',
+      'Line 9 (violating event): a2 promise 2, no vote, a reply to line 8.',
     );
   });
 
@@ -251,6 +248,12 @@ describe('a finding in the HTML report', () => {
     expect(steps.at(-1)).toMatch(/⇒ "another value" is chosen in ballot 2$/);
   });
 
+  it('names validity, not agreement, as the consequence of a validity violation', () => {
+    const validityPage = pageOfResults(resultById('rule-validity-broken'));
+    expect(validityPage).toContain('a value that was never proposed was chosen');
+    expect(validityPage).not.toMatch(/two values/i);
+  });
+
   it('has no chart for a header finding, and explains a missing chart if events were not retained', () => {
     expect(pageOfResults(resultById('rule-quorums-intersect-broken'))).not.toContain('<svg');
     const pageWithoutEvents = pageOfResults({
@@ -259,7 +262,7 @@ describe('a finding in the HTML report', () => {
     });
     parseElements(pageWithoutEvents);
     expect(pageWithoutEvents).not.toContain('<svg');
-    expect(pageWithoutEvents).toContain('The lines of this log were not kept');
+    expect(pageWithoutEvents).toContain('the checker did not keep these events');
   });
 });
 
@@ -284,10 +287,10 @@ it('a finding in a replicated log shows the chart and node states of its slot', 
     trace: { events: [] },
     first: { rule: 'promise-reports-highest-vote', slot: 4, line: 14, because: [12] },
   });
-  expect(describeCheck(result)).toContain('    see       line 12: a2 accepted 1 "x"');
+  expect(describeCheck(result)).toContain('    line 12  a2 voted for "x" in ballot 1');
   const pageElements = parseElements(pageOfResults(result));
-  expect(elementsNamed(pageElements, 'h3').map(({ text }) => text)).toContain(
-    'line 14: wrong: promise-reports-highest-vote at a2 in slot 4',
+  expect(elementsNamed(pageElements, 'h3').map(({ text }) => text)).toContainEqual(
+    expect.stringMatching(/^Cause: .*:14 \[promise-reports-highest-vote\] at a2 in slot 4$/),
   );
   expect(
     elementsNamed(pageElements, 'g').flatMap(({ attributes }) =>
@@ -314,7 +317,7 @@ it('a trace from several files identifies each line by file and line number', ()
   });
   const pageElements = parseElements(pageOfResults(checkNodeTraces(parts)));
   expect(elementsNamed(pageElements, 'h3').map(({ text }) => text)).toContain(
-    'a2.ndjson:4: wrong: promise-reports-highest-vote at a2',
+    'Cause: a2.ndjson:4 [promise-reports-highest-vote] at a2',
   );
   expect(
     elementsNamed(pageElements, 'text')
@@ -400,7 +403,7 @@ describe('HTML report size limits', () => {
     expect(result.first).toMatchObject({ line: 20_009, because: [7] });
     const page = pageOfResults(result);
     expect(page.length).toBeLessThan(2 * pageOfResults(forgottenVoteResult).length);
-    expect(page).toContain('<title>20,000 lines left out</title>');
+    expect(page).toContain('<title>20,000 events omitted</title>');
   });
 
   it('details only the most severe of many traces and counts the rest', () => {
@@ -417,14 +420,14 @@ describe('HTML report size limits', () => {
     const pageElements = parseElements(page);
     expect(elementsNamed(pageElements, 'h2')).toHaveLength(40);
     expect(
-      elementsNamed(pageElements, 'h2').filter(({ text }) => text.startsWith('unsafe')),
+      elementsNamed(pageElements, 'h2').filter(({ text }) => text.startsWith('UNSAFE')),
     ).toHaveLength(1);
     expect(
       elementsNamed(pageElements, 'tr').filter(({ text }) => text.includes('.ndjson')),
     ).toHaveLength(2001);
     expect(page).toContain('3,001 traces: 1 unsafe, 1500 deviates, 1500 conforms');
-    expect(page).toContain('1,000 more traces have no room here');
-    expect(page).toContain('Of 1,501 traces that do not conform, 40 are told in full');
+    expect(page).toContain('The tables omit 1,000 traces');
+    expect(page).toContain('the 40 most severe of 1,501 traces that do not conform');
   });
 
   it('truncates huge values, titles and lists of findings', () => {
@@ -448,7 +451,7 @@ describe('HTML report size limits', () => {
     });
     parseElements(page);
     expect(page.length).toBeLessThan(150_000);
-    expect(page).toContain('4,995 more findings left out here');
-    expect(page).toContain('4,990 more warnings left out here');
+    expect(page).toContain('4,995 more violations not shown');
+    expect(page).toContain('4,990 more warnings not shown');
   });
 });

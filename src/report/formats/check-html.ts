@@ -10,6 +10,9 @@ import type { CheckReporter } from './check-reporter.js';
 import { listStrictErrors } from '../check/problems.js';
 import { describeVerdict, formatTraceTitle } from '../check/check-report.js';
 import { evidenceRows } from '../check/evidence-rows.js';
+import { findObservedFailure } from '../check/safety-failure.js';
+import { causeKeyOf } from '../check/summary.js';
+import type { NextCommand } from '../check/summary-text.js';
 import { inputRows } from './input-rows.js';
 import { evidenceList } from '../html/html-evidence.js';
 import { renderHtmlPage } from '../html/html-page.js';
@@ -36,6 +39,10 @@ type TraceStatus = (typeof STATUSES_BY_SEVERITY)[number];
 interface Row {
   readonly id: string;
   readonly status: TraceStatus;
+  /** Equal for traces with the same cause. */
+  readonly causeKey: string;
+  /** Lower for a trace that shows its cause better. */
+  readonly rank: number;
   readonly title: string;
   readonly verdictText: string;
   /**
@@ -45,20 +52,33 @@ interface Row {
   readonly evidence: Html;
 }
 
+const errorRow = (
+  title: string,
+  { code, message }: { readonly code: string; readonly message: string },
+): Omit<Row, 'id' | 'evidence'> => ({
+  status: 'not understood',
+  causeKey: code,
+  rank: 0,
+  title,
+  verdictText: message,
+});
+
 /** Creates the HTML reporter. `version` is the paxcheck version that the page names. */
-export function htmlReporter(version: string): CheckReporter {
+export function htmlReporter(
+  version: string,
+  nextCommands?: (result: CheckResult) => readonly NextCommand[],
+): CheckReporter {
   const rows: Row[] = [];
   const counts = new Map<TraceStatus, number>();
   const details = new Map<string, { readonly status: TraceStatus; readonly section: Html }>();
   let traceCount = 0;
   let inputsSection = EMPTY_HTML;
   const add = (
-    status: TraceStatus,
-    title: string,
-    verdictText: string,
+    row: Omit<Row, 'id' | 'evidence'>,
     renderSection: (id: string) => Html,
     renderEvidence = (): Html => EMPTY_HTML,
   ): void => {
+    const { status } = row;
     const id = `t${++traceCount}`;
     const earlierRowCount =
       status === 'conforms'
@@ -68,30 +88,36 @@ export function htmlReporter(version: string): CheckReporter {
     const isDetailed = status !== 'conforms' && reserveSection(details, status);
     if (isDetailed) details.set(id, { status, section: renderSection(id) });
     if (isDetailed || earlierRowCount < MAX_ROWS)
-      rows.push({ id, status, title, verdictText, evidence: renderEvidence() });
+      rows.push({ ...row, id, evidence: renderEvidence() });
   };
   return {
     fragments: null,
     result: (result) =>
       add(
-        result.verdict,
-        formatTraceTitle(result),
-        describeVerdict(result),
-        (id) => traceSection(result, id),
+        {
+          status: result.verdict,
+          causeKey: causeKeyOf(result),
+          rank: findObservedFailure(result) === undefined ? 1 : 0,
+          title: formatTraceTitle(result),
+          verdictText: describeVerdict(result),
+        },
+        (id) => traceSection(result, id, nextCommands?.(result)),
         () => collapsedEvidence(result),
       ),
     error: (error) =>
       add(
-        'not understood',
-        [error.location.file, error.location.line].filter((part) => part !== undefined).join(':'),
-        error.message,
+        errorRow(
+          [error.location.file, error.location.line].filter((part) => part !== undefined).join(':'),
+          error,
+        ),
         (id) => errorSection(error, id),
       ),
     strictError: (trace) =>
       add(
-        'not understood',
-        `${trace.file}:${positionInTrace(trace, trace.headerLine).line}`,
-        listStrictErrors(trace)[0]!.message,
+        errorRow(
+          `${trace.file}:${positionInTrace(trace, trace.headerLine).line}`,
+          listStrictErrors(trace)[0]!,
+        ),
         (id) => strictErrorSection(trace, id),
       ),
     inputs: (summary) => {
@@ -155,50 +181,80 @@ function renderPage(
     counts.has(status) ? [`${counts.get(status)!} ${status}`] : [],
   );
   const problemCount = traceCount - (counts.get('conforms') ?? 0);
+  const passes = rows.filter(({ status }) => status === 'conforms');
+  const groups = groupByCause(rows.filter(({ status }) => status !== 'conforms'));
   return renderHtmlPage({
     version,
     title: `paxcheck: ${statusCounts.join(', ') || 'no trace'}`,
-    heading: 'paxcheck: what the logs show',
+    heading: 'paxcheck report',
     summary:
-      `${plural(traceCount, 'trace')}: ${statusCounts.join(', ') || 'nothing was checked'}. A ` +
-      'log proves something about its own run, and nothing about others.',
-    main: html`${summaryTable(rows, traceCount, details)}
-${inputsSection}
-${[...details.values()].map(({ section }) => section)}
+      `${plural(traceCount, 'trace')}: ${statusCounts.join(', ') || 'nothing was checked'}. ` +
+      'Each verdict applies only to the run that the trace records.',
+    main: html`${groups.length > 1 ? summaryTable('Traces that do not conform, grouped by cause', groups.flat(), details) : EMPTY_HTML}
+${groups.map((group) => groupSection(group, details, groups.length === 1))}
 ${
   problemCount > details.size
-    ? html`<p class="left-out">Of ${plural(problemCount, 'trace')} that do not conform, ${details.size} \
-are told in full, the gravest; check the others by themselves, or use --format json.</p>`
+    ? html`<p class="left-out">This page has details for the ${details.size} most severe of \
+${plural(problemCount, 'trace')} that do not conform. Check the others separately, or use --format json.</p>`
     : EMPTY_HTML
-}`,
+}
+${
+  passes.length === 0
+    ? EMPTY_HTML
+    : html`<details class="group"${problemCount === 0 ? html` open="open"` : EMPTY_HTML}>\
+<summary>${plural(counts.get('conforms')!, 'conforming trace')}</summary>${summaryTable('Conforming traces', passes, details)}</details>`
+}
+${
+  traceCount > rows.length
+    ? html`<p class="left-out">The tables omit ${plural(traceCount - rows.length, 'trace')}; --format json lists all.</p>`
+    : EMPTY_HTML
+}
+${inputsSection}`,
   });
 }
 
+/** Groups the traces by cause. The most severe group, and its clearest trace, come first. */
+function groupByCause(rows: readonly Row[]): Row[][] {
+  const severityOf = ({ status }: Row): number => STATUSES_BY_SEVERITY.indexOf(status);
+  const groups = new Map<string, Row[]>();
+  for (const row of [...rows].sort((a, b) => severityOf(a) - severityOf(b) || a.rank - b.rank)) {
+    if (!groups.has(row.causeKey)) groups.set(row.causeKey, []);
+    groups.get(row.causeKey)!.push(row);
+  }
+  return [...groups.values()];
+}
+
+/** Shows the first trace of a group, and collapses the others. */
+function groupSection(
+  group: readonly Row[],
+  details: ReadonlyMap<string, { readonly section: Html }>,
+  needsTable: boolean,
+): Html {
+  const [firstSection = EMPTY_HTML, ...otherSections] = group.flatMap(
+    ({ id }) => details.get(id)?.section ?? [],
+  );
+  const table =
+    needsTable && group.length > 1
+      ? summaryTable('All traces with this cause', group, details)
+      : EMPTY_HTML;
+  return html`${firstSection}${table}${
+    otherSections.length === 0
+      ? EMPTY_HTML
+      : html`<details class="group"><summary>Details of ${plural(otherSections.length, 'more trace')} with the same cause</summary>${otherSections}</details>`
+  }`;
+}
+
 function summaryTable(
+  caption: string,
   rows: readonly Row[],
-  traceCount: number,
   details: ReadonlyMap<string, unknown>,
 ): Html {
-  const row = ({
-    id,
-    status,
-    title,
-    verdictText,
-    evidence,
-  }: Row): Html => html`<tr><th scope="row">${
-    details.has(id)
-      ? html`<a href="#${id}">${title}</a>\
-`
-      : title
-  }</th><td class="${cssClassOf(status)}">${status}</td><td>${verdictText}${details.has(id) ? EMPTY_HTML : evidence}</td></tr>
+  const row = ({ id, status, title, verdictText, evidence }: Row): Html =>
+    html`<tr><th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th>\
+<td class="${cssClassOf(status)}">${status}</td><td>${verdictText}${details.has(id) ? EMPTY_HTML : evidence}</td></tr>
 `;
-  return html`<table><caption>What was checked, in the order of the files</caption>
-<thead><tr><th scope="col">trace</th><th scope="col">verdict</th><th scope="col">because</th></tr></thead>
+  return html`<table class="traces"><caption>${caption}</caption>
+<thead><tr><th scope="col">Trace</th><th scope="col">Verdict</th><th scope="col">Reason</th></tr></thead>
 <tbody>
-${rows.map(row)}</tbody></table>
-${
-  traceCount > rows.length
-    ? html`<p class="left-out">${plural(traceCount - rows.length, 'more trace')} have no room here; --format json has all.</p>`
-    : EMPTY_HTML
-}`;
+${rows.map(row)}</tbody></table>`;
 }

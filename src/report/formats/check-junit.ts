@@ -7,7 +7,7 @@ import { describeError } from '../../trace/parse/errors.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
 import { positionInTrace } from '../../trace/trace.js';
-import { listStrictErrors } from '../check/problems.js';
+import { formatStrictError, listStrictErrors } from '../check/problems.js';
 import type { CheckReporter, FragmentReporter } from './check-reporter.js';
 import { reportInFragments } from './check-reporter.js';
 import { describeCheck, describeVerdict } from '../check/check-report.js';
@@ -96,9 +96,7 @@ export function junitReporter(isStrict: boolean): CheckReporter {
     strictError: (trace) => {
       counts.errors++;
       const strictErrors = listStrictErrors(trace);
-      const fullText = strictErrors
-        .map(({ place, code, message }) => `${place.file}:${place.line}: ${code}: ${message}`)
-        .join('\n');
+      const fullText = strictErrors.map(formatStrictError).join('\n');
       addTestCase(
         trace.file,
         testCaseName(trace),

@@ -9,6 +9,8 @@ import type { Trace } from '../../trace/trace.js';
 import type { TraceIdentity } from '../check/check-report.js';
 import type { InputSummary } from './inputs.js';
 
+export type Print = (text: string) => void;
+
 /**
  * Splits reporting into two steps: a worker thread renders one trace's part of the report as plain
  * data, and the main thread adds that fragment to the report.

@@ -40,7 +40,7 @@ function relatedLocations({ trace, line, relatedLines }: Problem): object[] {
       const event = eventAt(trace, earlierLine);
       const eventSuffix = event === undefined ? '' : `: ${describeEvent(event)}`;
       return [
-        relatedLocation(inputPlace(trace, earlierLine), `contradicts it${eventSuffix}`),
+        relatedLocation(inputPlace(trace, earlierLine), `related event${eventSuffix}`),
         ...sourceLocations(earlierLine, `logged here${eventSuffix}`),
       ];
     }),
@@ -128,7 +128,7 @@ export function sarifReporter(version: string): CheckReporter {
         });
     },
     end: () => {
-      const text = `The evidence of ${plural(omittedCount, 'more trace')} is omitted; --format json has all.`;
+      const text = `The evidence of ${plural(omittedCount, 'more trace')} is omitted; --format json lists all.`;
       const omissionNotices =
         omittedCount === 0 ? [] : [{ level: SARIF_LEVELS[2], message: { text } }];
       return formatSarif(version, results, [...notifications, ...omissionNotices]);

@@ -12,7 +12,11 @@ export const MAX_ANNOTATIONS = 9;
 const LEVELS = ['error', 'warning', 'notice'] as const;
 
 const escapeData = (rawText: string): string =>
-  rawText.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
+  rawText
+    .replaceAll('%', '%25')
+    .replaceAll('\r', '%0D')
+    .replaceAll('\n', '%0A')
+    .replaceAll('##[', '##\\u005b');
 const escapeProperty = (rawText: string): string =>
   escapeData(rawText).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
@@ -60,7 +64,7 @@ export function selectAnnotations(
     .sort((a, b) => a.severityRank - b.severityRank || a.index - b.index);
   const omittedCount = annotationsBySeverity.length - MAX_ANNOTATIONS;
   const notice = [
-    ...(omittedCount > 0 ? [`${omittedCount} more in the summary of this run`] : []),
+    ...(omittedCount > 0 ? [`The job summary lists ${omittedCount} more.`] : []),
     ...closingLines,
   ];
   return [
@@ -113,8 +117,8 @@ export function summaryTable(
     ...headingLines,
     ...rows.filter((row) => keptRows.has(row)).map(({ text }) => text),
     '',
-    `${count(rows.length - keptRows.size)} more rows have no room here: ` +
-      'the log of this step, or another format, has all.',
+    `${count(rows.length - keptRows.size)} more rows are omitted, because ` +
+      'GitHub limits the size of a summary. --format json lists all.',
     '',
   ].join('\n');
 }

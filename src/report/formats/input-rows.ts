@@ -10,7 +10,7 @@ function describeReadMode(file: ReadFile): string {
     case 'trace':
       return 'as traces';
     case 'wrapped-trace':
-      return 'as traces within program logs';
+      return 'as traces embedded in log files';
     case 'mapped':
       return `through the map "${file.map}"`;
     case 'history':

@@ -6,6 +6,7 @@ import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { LINEARIZABILITY_RULE, severityRankOf, RULES } from '../../../model/rules/rules.js';
 import type { SeverityRank, Severity } from '../../../model/rules/rules.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
+import { toPrintableJson } from '../text/terminal.js';
 import { count } from '../../base/base.js';
 import { pathToUri } from './uri.js';
 
@@ -32,11 +33,10 @@ export interface SarifResult {
 }
 
 const IMPACT_BY_SEVERITY: Readonly<Record<Severity, string>> = {
-  consensus: 'Where it is broken two values were chosen, or something like it happened.',
-  safety:
-    'Where it is broken agreement may be lost; the message says whether it can be in this case.',
-  deviation: 'To break it is harmless by itself.',
-  warning: 'To break it is allowed, and worth a look.',
+  consensus: 'A violation is a safety failure that occurred in the trace.',
+  safety: 'A violation can lead to two different values being chosen.',
+  deviation: 'A violation is harmless by itself.',
+  warning: 'A violation is safe, but may indicate a bug.',
 };
 
 const ruleDescriptor = (id: string, sentence: string, help: string, level: string): object => ({
@@ -53,7 +53,7 @@ const RULE_DESCRIPTORS = new Map(
     ruleDescriptor(
       id,
       sentence,
-      `${sentence} ${IMPACT_BY_SEVERITY[severity]} spec/synod.md, which comes with paxcheck, has the rule in full.`,
+      `${sentence} ${IMPACT_BY_SEVERITY[severity]} See spec/synod.md in the paxcheck package for the full rule.`,
       SARIF_LEVELS[severityRankOf(severity)],
     ),
   ]),
@@ -68,11 +68,11 @@ function fallbackDescriptor({ ruleId, level }: SarifResult): object {
     (ruleId === LINEARIZABILITY_RULE.id
       ? LINEARIZABILITY_RULE
       : PROPERTIES.find(({ name }) => name === ruleId)
-    )?.sentence ?? `${ruleId}: nothing can be said of the subject before this is mended.`;
+    )?.sentence ?? `paxcheck cannot give a verdict until this problem is fixed [${ruleId}].`;
   return ruleDescriptor(
     ruleId,
     sentence,
-    `${sentence} The message says what was expected, and what was found.`,
+    `${sentence} The message gives the expected and the actual behaviour.`,
     level,
   );
 }
@@ -102,8 +102,8 @@ const omittedResultsNotice = (omittedCount: number): SarifNotification => ({
   level: 'warning',
   message: {
     text:
-      `${count(omittedCount)} more results are left out, the least grave first: code ` +
-      `scanning takes ${count(MAX_RESULTS)}. All are in the other formats.`,
+      `${count(omittedCount)} less severe results are omitted, because code ` +
+      `scanning accepts at most ${count(MAX_RESULTS)}. --format json lists all.`,
   },
 });
 
@@ -130,7 +130,7 @@ export function formatSarif(
     ...notes,
   ];
   return replaceEscapedSurrogates(
-    JSON.stringify({
+    toPrintableJson({
       $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
       version: '2.1.0',
       runs: [

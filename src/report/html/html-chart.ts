@@ -4,7 +4,7 @@
  */
 import { plural } from '../../base/base.js';
 import type { Trace } from '../../trace/trace.js';
-import { positionInTrace } from '../../trace/trace.js';
+import { formatShortPlace } from '../check/places.js';
 import { arrowPath } from './arrow.js';
 import { describeEvent } from '../text/event.js';
 import { truncateText } from '../text/lines.js';
@@ -20,7 +20,7 @@ const TEXT_MARGIN_PX = 12;
 const CHARACTER_WIDTH_PX = 7.4;
 const MAX_EVENT_CHARS = 60;
 const MAX_NODE_CHARS = 9;
-const MAX_FILE_CHARS = 20;
+const MAX_PLACE_CHARS = 24;
 
 const truncateStart = (text: string, maxLength: number): string =>
   text.length <= maxLength ? text : `…${text.slice(1 - maxLength)}`;
@@ -31,8 +31,8 @@ const ROLE_SYMBOLS: Readonly<Record<ChartRow['role'], string>> = {
   context: '·',
 };
 const ROLE_DESCRIPTIONS: Readonly<Record<ChartRow['role'], string>> = {
-  wrong: 'the wrong line',
-  core: 'contradicted by the wrong line',
+  wrong: 'violating event',
+  core: 'related event',
   context: 'context',
 };
 
@@ -41,10 +41,8 @@ const ROLE_DESCRIPTIONS: Readonly<Record<ChartRow['role'], string>> = {
  * trace spans several files.
  */
 const lineLabel = (trace: Trace, line: number): string => {
-  const position = positionInTrace(trace, line);
-  return trace.places === undefined
-    ? String(position.line)
-    : `${truncateStart(position.file, MAX_FILE_CHARS)}:${position.line}`;
+  const place = formatShortPlace(trace, line);
+  return truncateStart(place.replace(/^line (?=\d+$)/, ''), MAX_PLACE_CHARS);
 };
 
 interface Layout {
@@ -90,8 +88,8 @@ export function renderChart(trace: Trace, chart: FindingChart, id: string): Html
   return html`<figure><div class="scroll" role="region" tabindex="0" aria-label="chart of line ${lineLabel(trace, violatingRow.line)}">
 <svg xmlns="http://www.w3.org/2000/svg" role="graphics-document document" aria-labelledby="${id}-title \
 ${id}-desc" width="${layout.width}" height="${layout.height}" viewBox="0 0 ${layout.width} ${layout.height}">
-<title id="${id}-title">What led to line ${lineLabel(trace, violatingRow.line)}: ${describeEvent(violatingRow.event)}</title>
-<desc id="${id}-desc">${rows.length} lines of ${lanes.join(', ')}, the earliest at the top. \
+<title id="${id}-title">Events that led to line ${lineLabel(trace, violatingRow.line)}: ${describeEvent(violatingRow.event)}</title>
+<desc id="${id}-desc">${plural(rows.length, 'event')} of ${lanes.join(', ')}, the earliest at the top. \
 ${rows.map((row) => `${describeRow(trace, rows, row)} `)}</desc>
 ${lanes.map((node) => renderLane(node, layout))}
 ${rows.map((row, rowIndex) => renderRow(row, texts[rowIndex]!, rowIndex, layout, id))}
@@ -101,11 +99,11 @@ ${rows.flatMap((row, rowIndex) =>
   ),
 )}
 </svg></div>
-<figcaption>${ROLE_SYMBOLS.wrong} the wrong line, ${ROLE_SYMBOLS.core} \
-lines that it contradicts, ${ROLE_SYMBOLS.context} what else these nodes did, and what they answer. \
-Arrows lead from a message to its answer; dashes mean that lines are left out.${
+<figcaption>${ROLE_SYMBOLS.wrong} marks the violating event, ${ROLE_SYMBOLS.core} \
+the related events, and ${ROLE_SYMBOLS.context} other events. \
+Arrows lead from a message to its reply. A dashed line marks omitted events.${
     chart.omittedRelatedLines > 0
-      ? ` Of the lines that it contradicts, ${chart.omittedRelatedLines} more are not shown.`
+      ? ` The chart omits ${plural(chart.omittedRelatedLines, 'related event')}.`
       : ''
   }</figcaption></figure>`;
 }
@@ -118,7 +116,7 @@ function describeRow(
   const answerSuffix =
     answeredRows.length === 0
       ? ''
-      : ', an answer to line ' +
+      : ', a reply to line ' +
         answeredRows.map((answeredIndex) => lineLabel(trace, rows[answeredIndex]!.line)).join(', ');
   return `Line ${lineLabel(trace, line)} (${ROLE_DESCRIPTIONS[role]}): ${describeEvent(event)}${answerSuffix}.`;
 }
@@ -141,7 +139,7 @@ function renderRow(
   const omissionLine =
     precedingOmittedEventCount > 0 && rowIndex > 0
       ? html`<line class="gap" x1="0" y1="${y - ROW_HEIGHT_PX / 2}" x2="${width}" y2="${y - ROW_HEIGHT_PX / 2}">\
-<title>${plural(precedingOmittedEventCount, 'line')} left out</title></line>`
+<title>${plural(precedingOmittedEventCount, 'event')} omitted</title></line>`
       : EMPTY_HTML;
   const label = html`<text x="4" y="${y + 4}" xml:space="preserve">${text}</text>`;
   return html`<g id="${id}-l${line}" class="${role}"><rect x="0" y="${y - ROW_HEIGHT_PX / 2}" \

@@ -3,11 +3,12 @@
  * read and any missing data.
  */
 import type { EvidenceRow } from '../check/evidence-rows.js';
+import { ROW_LABELS } from '../check/evidence-rows.js';
 import type { Html } from './html.js';
 import { html, EMPTY_HTML } from './html.js';
 
 export const evidenceList = (rows: readonly EvidenceRow[]): Html =>
   html`<dl>${rows.map(
     ({ label, text, remedy }) =>
-      html`<dt>${label}</dt><dd>${text}${remedy === undefined ? EMPTY_HTML : html`<br/><b>To fix:</b> ${remedy}`}</dd>`,
+      html`<dt>${ROW_LABELS[label]}</dt><dd>${text}${remedy === undefined ? EMPTY_HTML : html`<br/><b>To fix:</b> ${remedy}`}</dd>`,
   )}</dl>`;

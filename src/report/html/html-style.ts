@@ -45,7 +45,7 @@ export const REPORT_STYLE = `${PALETTE}
 body { margin: 0 auto; padding: 1rem; max-width: 70rem; background: var(--paper); color: var(--ink); \
 font: 1rem/1.5 system-ui, sans-serif; overflow-wrap: anywhere; }
 h1, h2, h3, h4 { line-height: 1.25; }
-h2 { margin-top: 3rem; border-top: 1px solid var(--line); padding-top: 1rem; }
+h2 { border-top: 1px solid var(--line); padding-top: 1rem; }
 a { color: var(--link); }
 a:focus-visible, .scroll:focus-visible { outline: 3px solid var(--link); outline-offset: 2px; }
 code, dd.code, .said, svg text { font-family: ui-monospace, monospace; font-size: .875rem; }
@@ -53,7 +53,19 @@ table { border-collapse: collapse; width: 100%; margin: 1rem 0; }
 caption { text-align: left; color: var(--dim); padding: .25rem 0; }
 th, td { text-align: left; vertical-align: top; padding: .3rem .6rem .3rem 0; border-bottom: 1px solid var(--line); font-weight: normal; }
 thead th { font-weight: bold; }
-td[class] { white-space: nowrap; }
+td[class], thead th { white-space: nowrap; }
+th[scope="row"] { min-width: 5rem; }
+h1 { font-size: 1.25rem; margin: 0; }
+header p { margin: .25rem 0; }
+h2 { font-size: 1.4rem; margin: 1.25rem 0 .5rem; }
+h3 { font-size: 1.05rem; margin: 1.25rem 0 .5rem; }
+dl { margin: .5rem 0; }
+summary { cursor: pointer; }
+details.group { margin: 1.5rem 0; }
+details.group > summary { font-weight: bold; }
+.traces th[scope="row"] { width: 38%; }
 ${TRACE_SECTION_STYLE}@media (max-width: 40rem) { dl { grid-template-columns: 1fr; gap: 0; } \
-dd { margin: 0 0 .6rem; } body { padding: .6rem; } }
+dd { margin: 0 0 .6rem; } body { padding: .6rem; } h2 { font-size: 1.15rem; } .traces thead { display: none; } \
+.traces tr { display: block; padding: .4rem 0; border-bottom: 1px solid var(--line); } \
+.traces th[scope="row"], .traces td { display: block; width: auto; padding: 0; border: 0; } }
 `;

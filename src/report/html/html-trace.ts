@@ -5,15 +5,17 @@ import { plural } from '../../base/base.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
 import { listStrictErrors } from '../check/problems.js';
-import { describeVerdict, formatTraceTitle } from '../check/check-report.js';
+import { describeOtherFindings, summarizeTrace } from '../check/summary.js';
+import type { NextCommand } from '../check/summary-text.js';
+import type { ViolationSummary } from '../check/violation.js';
+import { summarizeViolation } from '../check/violation.js';
 import { evidenceRows } from '../check/evidence-rows.js';
 import { formatLineReference, describeWaitChain } from '../check/places.js';
 import { evidenceList } from './html-evidence.js';
-import { findingSection } from './html-finding.js';
+import { consequenceSection, violationFigures, violationSection } from './html-finding.js';
 import type { HtmlContent, Html } from './html.js';
 import { html, EMPTY_HTML } from './html.js';
 import type { StateChange } from '../check/state-changes.js';
-import { findingWithImpact } from '../check/impact.js';
 import { stateChangesAt } from '../check/state-changes.js';
 import { traceOfFinding } from '../check/event-lookup.js';
 
@@ -31,38 +33,66 @@ ${content}
 
 const omissionNote = (omittedCount: number, noun: string): Html =>
   omittedCount > 0
-    ? html`<p class="left-out">${plural(omittedCount, noun)} left out here; --format json has all.</p>`
+    ? html`<p class="left-out">${plural(omittedCount, noun)} not shown; --format json lists all.</p>`
     : EMPTY_HTML;
 
 /**
  * Renders the HTML section of one checked trace. `id` is the prefix of all element IDs in the
- * section.
+ * section. The charts follow the consequence, so that the cause and the consequence stay together.
  */
-export function traceSection(result: CheckResult, id: string): Html {
-  const { trace, verdict, findings } = result;
-  const impactFinding = findingWithImpact(result);
-  // The findings that determine the verdict are selected first, so that the limit on displayed
-  // findings never hides them.
-  const isDecisive = (finding: Finding): boolean =>
-    finding === result.first || finding === impactFinding;
-  const selectedFindings = [
-    ...findings.filter(isDecisive),
-    ...findings.filter((finding) => !isDecisive(finding)),
-  ].slice(0, MAX_FINDINGS);
-  const shownFindings = findings.filter((finding) => selectedFindings.includes(finding));
-  const changes = stateChangesByFinding(result, shownFindings);
+export function traceSection(
+  result: CheckResult,
+  id: string,
+  nextCommands: readonly NextCommand[] = [],
+): Html {
+  const summary = summarizeTrace(result, true);
+  const { verdict, name, outcome, blocks, otherFindings } = summary;
+  const mainFindings = blocks.flatMap((block) => ('finding' in block ? block.finding : []));
+  const listedFindings = otherFindings.slice(0, MAX_FINDINGS - mainFindings.length);
+  const findings = [...mainFindings, ...listedFindings];
+  const changes = stateChangesByFinding(result, findings);
+  const render = (violation: ViolationSummary): { text: Html; figures: Html } => {
+    const { finding } = violation;
+    const findingId = `${id}-f${findings.indexOf(finding) + 1}`;
+    const { figures, chartedLines } = violationFigures(
+      result,
+      finding,
+      changes.get(finding),
+      findingId,
+    );
+    return { text: violationSection(violation, findingId, chartedLines), figures };
+  };
+  const main = blocks.map((block) =>
+    'finding' in block ? render(block) : { text: consequenceSection(block), figures: EMPTY_HTML },
+  );
+  const others = listedFindings.map((finding) =>
+    render(summarizeViolation(result, finding, true)),
+  );
+  const { title } = result.trace.header;
   return section(
     id,
-    html`<span class="${verdict}">${verdict}</span>: ${formatTraceTitle(result)}`,
-    html`<p>${describeVerdict(result)}.</p>
-${trace.header.title === undefined ? EMPTY_HTML : html`<p>${trace.header.title}</p>`}
-${renderWarnings(trace)}
+    html`<span class="${verdict}">${verdict.toUpperCase()}</span> ${name}: ${outcome}`,
+    html`${title === undefined ? EMPTY_HTML : html`<p class="left-out">${title}</p>`}
+${main.map(({ text }) => text)}${renderCommands(nextCommands)}${main.map(({ figures }) => figures)}
+${
+  others.length === 0
+    ? EMPTY_HTML
+    : html`<details><summary>${describeOtherFindings(summary)}</summary>${others.map(({ text, figures }) => [text, figures])}
+${omissionNote(otherFindings.length - others.length, 'more violation')}</details>`
+}
+${renderWarnings(result.trace)}
 ${renderUnexplainedEvents(result)}
-${shownFindings.map((finding, index) => findingSection(result, finding, changes.get(finding), `${id}-f${index + 1}`))}
-${omissionNote(findings.length - shownFindings.length, 'more finding')}
 <h3>Evidence</h3>${evidenceList(evidenceRows(result))}`,
   );
 }
+
+const renderCommands = (commands: readonly NextCommand[]): Html =>
+  commands.length === 0
+    ? EMPTY_HTML
+    : html`<h3>Next commands</h3><dl>${commands.map(
+        ([label, command]) => html`<dt>${label}</dt><dd><code>${command}</code></dd>`,
+      )}</dl>
+`;
 
 /**
  * Returns the node states before and after each finding's event. To compute them, each trace (or
@@ -104,37 +134,37 @@ function renderUnexplainedEvents({ trace, unexplained, findings }: CheckResult):
     ([line]) => !findings.some((finding) => finding.line === line),
   );
   if (lines.length === 0) return EMPTY_HTML;
-  return html`<h3>Lines without a place</h3><ul>${lines
+  return html`<h3>Events that fit no interleaving</h3><ul>${lines
     .slice(0, MAX_LISTED_ITEMS)
     .map(
       ([line, waitChain]) =>
         html`<li>${formatLineReference(trace, line)}: ${describeWaitChain(waitChain)}</li>`,
-    )}</ul>${omissionNote(lines.length - MAX_LISTED_ITEMS, 'more line')}`;
+    )}</ul>${omissionNote(lines.length - MAX_LISTED_ITEMS, 'more event')}`;
 }
 
 /** Renders the section for a file that could not be parsed as a trace. */
 export const errorSection = (
-  { location: { file, line, column }, name, code, expected, got, hint, message }: TraceError,
+  { location: { file, line, column }, code, expected, got, hint, message }: TraceError,
   id: string,
 ): Html =>
   section(
     id,
-    html`<span class="not-understood">not understood</span>: ${[file, line, column].filter((part) => part !== undefined).join(':')}`,
+    html`<span class="not-understood">NOT UNDERSTOOD</span> ${[file, line, column].filter((part) => part !== undefined).join(':')}`,
     html`<p>${message}.</p>
-<dl><dt>error</dt><dd><code>${name} ${code}</code></dd><dt>expected</dt><dd>${expected}</dd><dt>\
-got</dt><dd>${got}</dd><dt>hint</dt><dd>${hint}</dd></dl>`,
+<dl><dt>Expected</dt><dd>${expected}</dd><dt>Actual</dt><dd>${got}</dd>
+<dt>To fix</dt><dd>${hint}</dd><dt>Code</dt><dd><code>${code}</code></dd></dl>`,
   );
 
 /** Renders the section for a trace that `--strict` rejects. */
 export const strictErrorSection = (trace: Trace, id: string): Html =>
   section(
     id,
-    html`<span class="not-understood">not understood</span>: ${trace.file}:${trace.headerLine}`,
+    html`<span class="not-understood">NOT UNDERSTOOD</span> ${trace.file}:${trace.headerLine}`,
     html`<ul>${listStrictErrors(trace)
       .slice(0, MAX_LISTED_ITEMS)
       .map(
         ({ place, code, message }) =>
-          html`<li>${place.file}:${place.line}: <code>${code}</code>: ${message}</li>`,
+          html`<li>${place.file}:${place.line}: ${message} <code>[${code}]</code></li>`,
       )}</ul>
 ${omissionNote(trace.warnings.length - MAX_LISTED_ITEMS, 'more error')}`,
   );

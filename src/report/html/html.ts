@@ -29,10 +29,11 @@ const truncate = (text: string): string =>
     : `${text.slice(0, MAX_TEXT_CHARS)}… (${text.length - MAX_TEXT_CHARS} more characters)`;
 
 const escape = (text: string): string =>
-  replaceLoneSurrogates(toPrintable(truncate(text))).replace(
-    /[&<>"']/g,
-    (character) => ENTITIES[character]!,
-  );
+  replaceLoneSurrogates(toPrintable(truncate(text)))
+    .replace(/[&<>"']/g, (character) => ENTITIES[character]!)
+    // GitHub Actions would execute these as workflow commands if the page were printed in a job.
+    .replaceAll('##[', '##&#91;')
+    .replace(/^(\s*)::/, '$1&#58;:');
 
 function renderContent(content: HtmlContent): string {
   if (content instanceof Markup) return content.text;

@@ -14,10 +14,10 @@ import type {
 /** The maximum number of acceptors or votes that a description lists individually. */
 const MAX_LISTED_ITEMS = 5;
 
-const formatBallot = (token: BallotToken | []): string =>
+export const formatBallot = (token: BallotToken | []): string =>
   Array.isArray(token) ? JSON.stringify(token) : String(token);
 
-const formatValue = (value: unknown): string => shortenWithDigest(canonicalJson(value));
+export const formatValue = (value: unknown): string => shortenWithDigest(canonicalJson(value));
 
 function formatList<T>(items: readonly T[], formatItem: (item: T) => string): string {
   const omittedCount = items.length - MAX_LISTED_ITEMS;
@@ -157,7 +157,77 @@ function describeAction(event: TraceEvent): string {
 
 /** Describes an event and its node, without the source location. */
 export const describeEvent = (event: TraceEvent): string =>
-  `${event.at} ${describeAction(event)}${'x-in-part' in event ? ', which the log tells only in part' : ''}`;
+  `${event.at} ${describeAction(event)}${partialSuffix(event)}`;
+
+const partialSuffix = (event: TraceEvent): string =>
+  'x-in-part' in event ? ' (partly inferred)' : '';
+
+/** Names the value of an event, or its number of entries in a whole-log protocol. */
+function narrateValue({
+  value,
+  upto,
+}: {
+  readonly value?: unknown;
+  readonly upto?: Index;
+}): string {
+  if (value !== undefined) return ` ${formatValue(value)}`;
+  return upto === undefined ? '' : ` the entries up to ${upto}`;
+}
+
+const inBallot = (ballot: BallotToken | undefined): string =>
+  ballot === undefined ? '' : ` in ballot ${formatBallot(ballot)}`;
+
+const narrateVotes = (votes: readonly ReportedVote[]): string =>
+  votes.length === 0
+    ? 'no vote'
+    : formatList(
+        votes,
+        (vote) =>
+          `${narrateValue(vote).trim() || 'a vote'}${inBallot(vote.ballot)}${slotSuffix(vote.slot)}`,
+      );
+
+function narrateAction(event: TraceEvent): string {
+  switch (event.kind) {
+    case 'prepare':
+      return `sent prepare for ballot ${formatBallot(event.ballot)}${fromSlotSuffix(event.from)}`;
+    case 'promise': {
+      const { ballot, to, from, last, votes } = event;
+      const report = last === undefined ? votes && narrateVotes(votes) : formatLogEnd(last);
+      return (
+        `promised ballot ${formatBallot(ballot)}${to === undefined ? '' : ` to ${to}`}` +
+        `${fromSlotSuffix(from)}${report === undefined ? '' : ` and reported ${report}`}`
+      );
+    }
+    case 'accept':
+      return (
+        `proposed${event.any === undefined ? narrateValue(event) : ' any value'}${inBallot(event.ballot)}` +
+        (event.quorum === undefined ? '' : ` with the promises${quorumSuffix(event.quorum)}`)
+      );
+    case 'accepted':
+      return `voted${narrateValue(event) && ` for${narrateValue(event)}`}${inBallot(event.ballot)}`;
+    case 'nack':
+      return `rejected the ${event.of} of ballot ${formatBallot(event.ballot)}${stateSuffix(event)}`;
+    case 'chosen':
+    case 'decided':
+      return (
+        `${event.kind === 'chosen' ? 'counted a quorum for' : 'decided'}` +
+        `${narrateValue(event) || ' a value'}${inBallot(event.ballot)}` +
+        (event.quorum === undefined ? '' : ` with the votes${quorumSuffix(event.quorum)}`)
+      );
+    case 'crash':
+      return 'crashed';
+    case 'restart':
+      return `restarted${stateSuffix(event)}`;
+    case 'propose':
+      return `invoked ${describeOperation(event)}`;
+    default:
+      return describeAction(event).replace(/ in slot \d+$/, '');
+  }
+}
+
+/** Describes an event as a sentence, as in `a1 promised ballot 2 and reported no vote`. */
+export const narrateEvent = (event: TraceEvent): string =>
+  `${event.at} ${narrateAction(event)}${slotSuffix('slot' in event ? event.slot : undefined)}${partialSuffix(event)}`;
 
 /**
  * Returns the line of the program's log from which the event was converted, or undefined if the

@@ -7,16 +7,16 @@ const LINE_PREFIX = /^ *(?:[a-z]+ {2,}|\d+\. |=> )?/;
 
 /**
  * Wraps a line at spaces to at most `width` columns. Continuation lines are indented past the
- * line's label or number. A word longer than the width is not split.
+ * line's label or number, or by `prefixLength` if it is given. A word longer than the width is not split.
  */
-export function wrapLine(line: string, width: number): string[] {
+export function wrapLine(line: string, width: number, prefixLength?: number): string[] {
   const prefix = LINE_PREFIX.exec(line)![0];
   const hangingIndent = Math.min(
-    prefix.trim() === '' ? prefix.length + 2 : prefix.length,
+    prefixLength ?? (prefix.trim() === '' ? prefix.length + 2 : prefix.length),
     width >> 1,
   );
   const wrappedLines: string[] = [];
-  let [remainingText, textStart] = [line, prefix.length];
+  let [remainingText, textStart] = [line, prefixLength ?? prefix.length];
   while (remainingText.length > width) {
     const lastFittingSpace = remainingText.lastIndexOf(' ', width);
     const breakIndex =
@@ -39,4 +39,16 @@ export function wrapLine(line: string, width: number): string[] {
  * user's logs and are often printed in CI.
  */
 export const escapeWorkflowCommands = (line: string): string =>
-  line.replace(/^(\s*)::/, '$1\\u003a:').replaceAll('##[', '##\\u005b');
+  line.replace(/^(\s*)::/gm, '$1\\u003a:').replaceAll('##[', '##\\u005b');
+
+/**
+ * Serializes JSON that is safe to print: C1 control characters and `##[` are written as escapes,
+ * which leave the parsed value unchanged.
+ */
+export const toPrintableJson = (value: unknown): string =>
+  escapeWorkflowCommands(
+    JSON.stringify(value).replace(
+      /[\u007f-\u009f\u2028\u2029]/g,
+      (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    ),
+  );

@@ -105,7 +105,7 @@ describe('paxcheck merge', () => {
       2,
       expect.objectContaining({ format: 'paxcheck-merge', complete: false, missing: ['2/3'] }),
     ]);
-    expect(partialMerge.stderr).toContain('no summary of shard 2/3: the job may have died');
+    expect(partialMerge.stderr).toContain('no summary for shard 2/3; the job may have crashed');
   });
 
   it('exits with 2 for a verdict file that is truncated or lacks its summary', () => {
@@ -299,11 +299,11 @@ describe('merging verdict lines', () => {
       'the shards did not see the same files: 7 traces in 1/2, 7 others in 2/2',
     ]);
     expect(await shards(['3/4', 7], ['1/1', 5])).toEqual([
-      'no summary of shards 1/4, 2/4, 4/4: the jobs may have died',
+      'there is no summary for shards 1/4, 2/4, 4/4; the jobs may have crashed',
     ]);
     expect(await shards(['2/900000000', 7])).toEqual([
       expect.stringMatching(
-        /^no summary of shards 1\/900000000, 3\/900000000, .* and 899,999,991 more/,
+        /^there is no summary for shards 1\/900000000, 3\/900000000, .* and 899,999,991 more/,
       ),
     ]);
   });
@@ -360,13 +360,13 @@ describe('merging verdict lines', () => {
       return merger.incompletenessReasons.slice(0, 1);
     };
     expect(findProblems({ conforms: 2 }, { conforms: 1, unsafe: 1 })).toEqual([
-      'v has 0 unsafe where its summaries count 1: lines are lost, or were changed',
+      'v has 0 unsafe results, but its summary declares 1; lines were lost or changed',
     ]);
     expect(findProblems({ conforms: 2 }, { conforms: 1, notUnderstood: 1 })).toEqual([
-      'v has 2 that conform where its summaries count 1: lines are lost, or were changed',
+      'v has 2 conforming results, but its summary declares 1; lines were lost or changed',
     ]);
     expect(findProblems({ conforms: 1, deviates: 1 }, { conforms: 1, deviates: 1 })).toEqual([
-      'there is no summary line',
+      'the input has no summary line',
     ]);
   });
 
@@ -375,7 +375,7 @@ describe('merging verdict lines', () => {
       (await mergeLines(strict, ...jobs.map((item) => summaryLine({ strict: item }))))
         .incompletenessReasons;
     const expectedProblems = [
-      '1 job ran without --strict: what a strict one says of the same traces is not known; run it again with --strict',
+      '1 job ran without --strict, which can change a verdict; run it again with --strict',
     ];
     expect([
       await findProblems(false, true, false),

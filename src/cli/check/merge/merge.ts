@@ -12,52 +12,55 @@ import { exitCodeForTally, formatTally, countTraces } from '../tally.js';
 import type { LineCounts } from './verdict-lines.js';
 import { ZERO_LINE_COUNTS, addLineCounts, readVerdicts } from './verdict-lines.js';
 import { openInputFiles } from '../../terminal/input-files.js';
+import type { HelpPage } from '../../terminal/help.js';
+import { withHelp } from '../../terminal/help.js';
+import { toPrintableJson } from '../../../report/text/terminal.js';
 import { VERSION } from '../../terminal/version.js';
 
-const EXAMPLES = `
-Examples:
-  paxcheck check --json --shard 1/4 logs/ > 1.ndjson    the first of four jobs, wherever they run
-  paxcheck merge 1.ndjson 2.ndjson 3.ndjson 4.ndjson    what one job would have said of all of logs/
-  paxcheck merge verdicts/                              every file of verdicts below a folder; it may be compressed
-  cat verdicts/* | paxcheck merge -f json -             standard input; one JSON object
+const HELP: HelpPage = {
+  examples: [
+    ['Run the first of two jobs', 'paxcheck check --json --shard 1/2 traces/ > 1.json'],
+    ['Combine the results of both jobs', 'paxcheck merge 1.json 2.json'],
+    ['Combine all result files in a folder', 'paxcheck merge verdicts/'],
+    ['Read standard input and print JSON', 'cat verdicts/* | paxcheck merge --json -'],
+  ],
+  notes: [
+    'Result files may be compressed. A trace that several jobs checked counts once. If a job did ' +
+      'not finish, its summary line is missing and the merged result cannot pass.',
+  ],
+  exitCodes:
+    '0 conforms or deviates, 1 unsafe (with --strict, any violation), 2 inconclusive or ' +
+    'incomplete, 3 invalid input, 5 no safety rule exercised, 64 usage error',
+};
 
-A trace that several jobs have judged is counted once. A job that did not come to its end leaves no summary line: then
-nothing passes.`;
-
-export const mergeCommand = () =>
+const defineMergeCommand = () =>
   new Command('merge')
     .description(
-      'Put the verdicts of several "paxcheck check --json" together: the ' +
-        'summary and the exit code of one check of everything.',
+      'Combine the results of several "paxcheck check --json" runs into one summary and exit code.',
     )
-    .argument(
-      '<files...>',
-      'what "paxcheck check --json" wrote: files, folders, or - for standard input',
-    )
-    .option(
-      '--strict',
-      'exit 1 for "deviates", too; nothing passes if a job ran without --strict: it takes more for complete',
-    )
-    .option('--json', 'the same as --format json')
+    .argument('<paths...>', 'Result files, folders, or - for standard input')
+    .option('--strict', 'Fail on any violation, and require that every job ran with --strict')
+    .option('--json', 'Same as --format json')
     .addOption(
-      new Option('-f, --format <format>', 'text; json: one object')
+      new Option('-f, --format <format>', 'Set the report format')
         .choices(['text', 'json'] as const)
         .default('text' as const),
-    )
-    .addHelpText('after', EXAMPLES)
-    .action(async (files, options) => {
-      const merger = new VerdictMerger(options.strict === true);
-      for (const path of files)
-        for await (const source of openInputFiles(path, VERDICT_FILES))
-          await mergeFile(source, merger);
-      printWarnings(merger);
-      console.log(
-        options.json || options.format === 'json'
-          ? JSON.stringify(mergedJson(merger))
-          : formatTally(merger.tally),
-      );
-      process.exitCode = mergedExitCode(merger);
-    });
+    );
+
+export const mergeCommand = () =>
+  withHelp(defineMergeCommand(), HELP).action(async (files, options) => {
+    const merger = new VerdictMerger(options.strict === true);
+    for (const path of files)
+      for await (const source of openInputFiles(path, VERDICT_FILES))
+        await mergeFile(source, merger);
+    printWarnings(merger);
+    console.log(
+      options.json || options.format === 'json'
+        ? toPrintableJson(mergedJson(merger))
+        : formatTally(merger.tally),
+    );
+    process.exitCode = mergedExitCode(merger);
+  });
 
 async function mergeFile({ file, input }: TraceSourceFile, merger: VerdictMerger): Promise<void> {
   let actualCounts = ZERO_LINE_COUNTS;
@@ -92,13 +95,11 @@ function printWarnings(merger: VerdictMerger): void {
       console.error(toPrintable(`paxcheck: ${file} contains events but was skipped: ${reason}`));
   if (merger.checkerVersions.length > 1)
     console.error(
-      `paxcheck: warning: the verdicts are of different versions of paxcheck: ${merger.checkerVersions.join(', ')}`,
+      `paxcheck: warning: the verdicts come from different versions of paxcheck: ${merger.checkerVersions.join(', ')}`,
     );
   if (merger.duplicateCount > 0)
     console.error(
-      `paxcheck: ${plural(merger.duplicateCount, 'verdict')} of ` +
-        `${merger.duplicateCount === 1 ? 'a trace' : 'traces'} that had one already: each trace is ` +
-        'counted once',
+      `paxcheck: Ignored ${plural(merger.duplicateCount, 'duplicate verdict')}; each trace counts once.`,
     );
   if (merger.runsNotChecked) console.error(RUNS_NOT_CHECKED_WARNING);
 }

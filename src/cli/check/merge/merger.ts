@@ -23,9 +23,9 @@ const LINE_KINDS = ['unsafe', 'inconclusive', 'deviates', 'conforms', 'notUnders
 const LINE_KIND_LABELS: Readonly<Record<(typeof LINE_KINDS)[number], string>> = {
   unsafe: 'unsafe',
   inconclusive: 'inconclusive',
-  deviates: 'that deviate',
-  conforms: 'that conform',
-  notUnderstood: 'not understood',
+  deviates: 'deviating',
+  conforms: 'conforming',
+  notUnderstood: 'error',
 };
 
 export class VerdictMerger {
@@ -81,13 +81,14 @@ export class VerdictMerger {
     isTruncated: boolean,
   ): void {
     const name = showText(file);
-    if (isTruncated) this.fileProblems.push(`${name} ends within a line: the job may have died`);
+    if (isTruncated)
+      this.fileProblems.push(`${name} ends in the middle of a line; the job may have crashed`);
     else if (declaredCounts === null)
-      this.fileProblems.push(`${name} has no summary line: the job may have died`);
+      this.fileProblems.push(`${name} has no summary line; the job may have crashed`);
     else if (declaredCounts.lines !== actualCounts.lines)
       this.fileProblems.push(
-        `${name} has ${plural(actualCounts.lines, 'line')} where its summaries count ` +
-          `${count(declaredCounts.lines)}: a job may have died, or lines are lost`,
+        `${name} has ${plural(actualCounts.lines, 'line')}, but its summary declares ` +
+          `${count(declaredCounts.lines)}; a job may have crashed, or lines were lost`,
       );
     else {
       // The file has as many lines as its summaries declare. Compare the counts per verdict too,
@@ -97,8 +98,8 @@ export class VerdictMerger {
       );
       if (kind !== undefined)
         this.fileProblems.push(
-          `${name} has ${count(actualCounts[kind])} ${LINE_KIND_LABELS[kind]} where its ` +
-            `summaries count ${count(declaredCounts[kind])}: lines are lost, or were changed`,
+          `${name} has ${plural(actualCounts[kind], `${LINE_KIND_LABELS[kind]} result`)}, but its ` +
+            `summary declares ${count(declaredCounts[kind])}; lines were lost or changed`,
         );
     }
   }
@@ -110,7 +111,7 @@ export class VerdictMerger {
       ...[...this.shards.keys()].flatMap((shardCount) => this.shardProblems(shardCount)),
       ...this.strictnessWarnings,
       ...(this.jobCount === 0 && this.fileProblems.length === 0
-        ? ['there is no summary line']
+        ? ['the input has no summary line']
         : []),
     ];
   }
@@ -122,8 +123,8 @@ export class VerdictMerger {
   private get strictnessWarnings(): readonly string[] {
     return this.strict && this.nonStrictJobCount > 0
       ? [
-          `${plural(this.nonStrictJobCount, 'job')} ran without --strict: what a ` +
-            'strict one says of the same traces is not known; run ' +
+          `${plural(this.nonStrictJobCount, 'job')} ran without --strict, which can ` +
+            'change a verdict; run ' +
             `${this.nonStrictJobCount === 1 ? 'it' : 'them'} again with --strict`,
         ]
       : [];
@@ -197,8 +198,8 @@ export class VerdictMerger {
             'with the same sha256',
           got: `"${verdictLine.verdict}"`,
           hint:
-            'the same version says the same of the same trace: one of the files was ' +
-            'changed, or a job ran with other options; check the trace again',
+            'a result file was changed, or the jobs ran with different options; ' +
+            'check the trace again',
         },
       );
     }
@@ -241,20 +242,20 @@ export class VerdictMerger {
     return [
       ...(missingCount > 0
         ? [
-            `no summary of ${missingCount === 1 ? 'shard' : 'shards'} ` +
+            `there is no summary for ${missingCount === 1 ? 'shard' : 'shards'} ` +
               listedShards.join(', ') +
-              `${unlistedCount > 0 ? ` and ${count(unlistedCount)} more` : ''}: the ` +
-              `${missingCount === 1 ? 'job' : 'jobs'} may have died`,
+              `${unlistedCount > 0 ? ` and ${count(unlistedCount)} more` : ''}; the ` +
+              `${missingCount === 1 ? 'job' : 'jobs'} may have crashed`,
           ]
         : []),
       ...(traces.size > 1
         ? [
-            `the shards did not see the same files: ${traceSets
+            `the shards did not read the same files: ${traceSets
               .slice(0, 8)
               .map(
                 ({ traceCount, shard }, index) =>
                   (index > 0 && traceCount === traceSets[0]!.traceCount
-                    ? `${count(traceCount)} others`
+                    ? `${count(traceCount)} different traces`
                     : plural(traceCount, 'trace')) + ` in ${shard}`,
               )
               .join(', ')}`,

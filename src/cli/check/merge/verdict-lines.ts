@@ -122,8 +122,7 @@ export async function* readVerdicts(
   for (const line of lines) yield toNumberedLine(line);
 }
 
-const INVALID_LINE_HINT =
-  'give it the lines that "paxcheck check --json" of this version has written, and nothing else';
+const INVALID_LINE_HINT = 'pass only the unmodified output of "paxcheck check --json"';
 
 function parseOutputLine(line: Line, file: string): VerdictLine | ErrorLine | SummaryLine {
   const sourcePosition = { file, line: line.number };
@@ -203,17 +202,13 @@ function parseSummary(data: JsonObject, sourcePosition: SourcePosition): Summary
     shard:
       data.shard === undefined
         ? null
-        : parseShard(requireField(data, 'shard', sourcePosition, isShard, 'i/n, i from 1 to n')),
+        : parseShard(
+            requireField(data, 'shard', sourcePosition, isShard, 'i/n, with i from 1 to n'),
+          ),
     strict: requireField(data, 'strict', sourcePosition, isBoolean, 'true or false'),
     declaredCounts: {
       ...pickVerdictCounts(
-        requireField(
-          data,
-          'verdicts',
-          sourcePosition,
-          isVerdicts,
-          'how many times there was each verdict',
-        ),
+        requireField(data, 'verdicts', sourcePosition, isVerdicts, 'a count for each verdict'),
       ),
       lines: requireField(data, 'lines', sourcePosition, isCount, 'a number of lines'),
       notUnderstood: requireField(
@@ -276,7 +271,7 @@ const requireString = (
   name: string,
   sourcePosition: SourcePosition,
   pattern = /^[^]+$/,
-  expected = 'a text',
+  expected = 'a string',
 ): string =>
   requireField(
     data,

@@ -1,0 +1,73 @@
+/** Builds the commands that a report suggests for a trace with a violation. */
+import { readdirSync, statSync } from 'node:fs';
+import type { CheckResult } from '../../check/pipeline.js';
+import { commonFolder, headerPlace, inputFilesOf, isMapped } from '../../report/check/places.js';
+import type { NextCommand } from '../../report/check/summary-text.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import { isFastPaxos, isWholeLog } from '../../trace/wire/profiles.js';
+
+function quoteArgument(text: string): string {
+  if (/^[\w./:@+=,-]+$/.test(text)) return text;
+  if (process.platform === 'win32') return `"${text.replaceAll('"', '""')}"`;
+  return `'${text.replaceAll("'", `'\\''`)}'`;
+}
+
+/** Returns the command that started paxcheck, because a project's copy is not on the PATH. */
+function programName(): string {
+  const { npm_lifecycle_event: event, npm_lifecycle_script: script = '' } = process.env;
+  if (event === 'npx' && /^"?paxcheck\b/.test(script)) return 'npx paxcheck';
+  return event === 'start' && process.env.npm_package_name === 'paxcheck'
+    ? 'npm start --'
+    : 'paxcheck';
+}
+
+/** Replaces the files by their folder if the folder contains nothing else. */
+function shortestPaths(files: readonly string[]): readonly string[] {
+  const folder = commonFolder(files);
+  if (files.length < 2 || folder === '') return files;
+  try {
+    return readdirSync(folder).every((name) => files.includes(folder + name)) ? [folder] : files;
+  } catch {
+    return files;
+  }
+}
+
+/** Returns the options that select the trace, if its files may contain other traces. */
+function selectionOptions(result: CheckResult): string[] {
+  const { id } = result.trace.header;
+  const { line } = headerPlace(result);
+  const mayFollowOtherTraces = line > 1 || isMapped(result.trace);
+  if (!mayFollowOtherTraces) return [];
+  if (id !== undefined) return ['--id', id];
+  return line > 1 ? ['--line', String(line)] : [];
+}
+
+export function nextCommandsFor(
+  result: CheckResult,
+  { map, strict }: { readonly map?: string | undefined; readonly strict: boolean },
+): NextCommand[] {
+  if (result.first === undefined) return [];
+  const files = inputFilesOf(result);
+  if (!files.every(isRegularFile)) return [];
+  const words = [
+    ...(strict ? ['--strict'] : []),
+    ...(map === undefined ? [] : ['--map', map]),
+    ...selectionOptions(result),
+    ...shortestPaths(files).map((path) => (path.startsWith('-') ? `./${path}` : path)),
+  ];
+  // The report would escape such characters, and the escaped command would name other files.
+  if (words.some((word) => toPrintable(word) !== word || word.includes('##['))) return [];
+  const command = (name: string): string =>
+    [programName(), name, ...words.map(quoteArgument)].join(' ');
+  const commands: NextCommand[] = [];
+  if (result.findings.some(({ unresolved }) => unresolved !== true))
+    commands.push(['Minimize', command('shrink')]);
+  const { header } = result.trace;
+  // The teaching page cannot play these two profiles.
+  if (!isWholeLog(header) && !isFastPaxos(header)) commands.push(['View', command('web')]);
+  return commands;
+}
+
+/** Returns false for standard input and pipes, which a second command cannot read again. */
+const isRegularFile = (path: string): boolean =>
+  statSync(path, { throwIfNoEntry: false })?.isFile() === true;

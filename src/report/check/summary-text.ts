@@ -1,0 +1,134 @@
+/** Lays out the summary of one trace as text. */
+import type { Verdict } from '../../../model/rules/rules.js';
+import { plural } from '../../base/base.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import { formatNumberedSteps } from '../text/run.js';
+import { escapeWorkflowCommands, wrapLine } from '../text/terminal.js';
+import type { EvidenceRow } from './evidence-rows.js';
+import { ROW_LABELS, briefEvidenceRows, evidenceRows } from './evidence-rows.js';
+import type { ConsequenceSummary } from './impact.js';
+import { describeOtherFindings, summarizeTrace } from './summary.js';
+import type { CitedEvent, ViolationSummary } from './violation.js';
+import { summarizeViolation } from './violation.js';
+
+export interface CheckTextOptions {
+  /** If true, the report shows every violation, every file and the rules that were not exercised. */
+  readonly verbose?: boolean;
+  readonly paint?: (verdict: Verdict) => string;
+  /**
+   * The column at which lines wrap; unlimited by default. Headings and commands never wrap, so
+   * that tools can parse them.
+   */
+  readonly width?: number;
+}
+
+/** A command that the user can run next, and its purpose. */
+export type NextCommand = readonly [label: string, command: string];
+
+const LABEL_WIDTH = 10;
+
+const formatLabel = (label: string): string => `${label}: `.padEnd(LABEL_WIDTH);
+
+const unwrapped = (line: string): string => escapeWorkflowCommands(toPrintable(line));
+
+/** Wraps `text` after `prefix`. Escaping comes last, because wrapping starts new lines. */
+export const wrapAfter = (prefix: string, text: string, width = Infinity): string[] =>
+  wrapLine(toPrintable(`${prefix}${text}`.trimEnd()), width, prefix.length).map(
+    escapeWorkflowCommands,
+  );
+
+export function formatHeadline(
+  verdict: Verdict,
+  text: string,
+  { paint }: CheckTextOptions,
+): string {
+  const label = (paint?.(verdict) ?? verdict).replace(verdict, verdict.toUpperCase());
+  return `${label}  ${unwrapped(text)}`;
+}
+
+export const evidenceRowLines = (
+  { label, text, remedy }: EvidenceRow,
+  width?: number,
+): string[] => [
+  ...wrapAfter(formatLabel(ROW_LABELS[label]), text, width),
+  ...(remedy === undefined ? [] : wrapAfter('  To fix: ', remedy, width)),
+];
+
+/** Joins the non-empty paragraphs with blank lines. */
+export const joinParagraphs = (paragraphs: readonly (readonly string[])[]): string[] =>
+  paragraphs
+    .filter((lines) => lines.length > 0)
+    .flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
+
+function citedEventLines(events: readonly CitedEvent[], width?: number): string[] {
+  const placeWidth = Math.max(...events.map(({ place }) => place.length));
+  return events.flatMap(({ place, text, isViolating, logLine }) => [
+    ...wrapAfter(`  ${isViolating ? '>' : ' '} ${place.padEnd(placeWidth)}  `, text, width),
+    ...(logLine === undefined ? [] : wrapAfter('      Log line: ', logLine, width)),
+  ]);
+}
+
+export function violationLines(violation: ViolationSummary, width?: number): string[] {
+  const { label, place, finding, scope, ruleSentence, facts, events, omittedEventCount } =
+    violation;
+  return [
+    unwrapped(`${label}: ${place} [${finding.rule}]${scope}`),
+    ...wrapAfter('  ', ruleSentence, width),
+    ...facts.flatMap(([name, text]) => wrapAfter(`  ${formatLabel(name)}`, text, width)),
+    ...citedEventLines(events, width),
+    ...(omittedEventCount > 0
+      ? [`    and ${plural(omittedEventCount, 'more related event')}; --json lists all`]
+      : []),
+  ];
+}
+
+const consequenceLines = (
+  { heading, facts, steps }: ConsequenceSummary,
+  width?: number,
+): string[] => [
+  `${heading}:`,
+  ...facts.flatMap((fact) => wrapAfter('  ', fact, width)),
+  ...formatNumberedSteps(steps).flatMap((step) => {
+    const [prefix] = /^ *(?:\d+\. |=> )?/.exec(step)!;
+    return wrapAfter(`    ${prefix}`, step.slice(prefix.length), width);
+  }),
+];
+
+/** Returns the text report of one trace, as lines. */
+export function formatTraceReport(
+  result: CheckResult,
+  options: CheckTextOptions,
+  nextCommands: readonly NextCommand[] = [],
+): string[] {
+  const { verbose = false, width } = options;
+  const summary = summarizeTrace(result, verbose);
+  const { verdict, name, outcome, blocks, otherFindings } = summary;
+  const headline = formatHeadline(verdict, `${name}: ${outcome}`, options);
+  // A trace without a cause has only warnings, which the brief report would otherwise never show.
+  const listedFindings = verbose
+    ? otherFindings
+    : otherFindings.slice(0, blocks.length > 0 ? 0 : 1);
+  const hidden = { ...summary, otherFindings: otherFindings.slice(listedFindings.length) };
+  const paragraphs = [
+    ...blocks,
+    ...listedFindings.map((finding) => summarizeViolation(result, finding, verbose)),
+  ].map((block) =>
+    'finding' in block ? violationLines(block, width) : consequenceLines(block, width),
+  );
+  const footer = [
+    ...(hidden.otherFindings.length === 0
+      ? []
+      : wrapAfter(formatLabel('Hidden'), `${describeOtherFindings(hidden)}; use --verbose`, width)),
+    ...result.trace.warnings.flatMap(({ file = result.trace.file, line, message }) =>
+      wrapAfter(formatLabel('Warning'), `${file}:${line}: ${message}`, width),
+    ),
+    ...(verbose ? evidenceRows : briefEvidenceRows)(result).flatMap((row) =>
+      evidenceRowLines(row, width),
+    ),
+    ...nextCommands.map(([label, command]) => unwrapped(`${formatLabel(label)}${command}`)),
+  ];
+  return paragraphs.length === 0
+    ? [headline, ...footer]
+    : joinParagraphs([[headline], ...paragraphs, footer]);
+}

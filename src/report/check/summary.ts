@@ -1,0 +1,132 @@
+/**
+ * Decides what a report says about one trace, and in which order. The text, JUnit and HTML formats
+ * render this summary; the JSON, SARIF and GitHub formats quote its parts.
+ */
+import type { Verdict } from '../../../model/rules/rules.js';
+import { plural } from '../../base/base.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import type { Finding } from '../../check/rules/finding.js';
+import { isSafetyFinding } from '../../check/rules/finding.js';
+import { findConflictingValues } from './agreement.js';
+import { describeCoverage, formatList } from './evidence.js';
+import type { ConsequenceSummary } from './impact.js';
+import { findingWithImpact, summarizeImpact, unknownImpactReason } from './impact.js';
+import { formatTraceName } from './places.js';
+import { describeSafetyFailure, findObservedFailure } from './safety-failure.js';
+import type { ViolationSummary } from './violation.js';
+import { findingLabel, slotSuffix, summarizeViolation } from './violation.js';
+
+export interface TraceSummary {
+  readonly verdict: Verdict;
+  readonly name: string;
+  /** The rest of the headline, as in "two values chosen in slot 1". */
+  readonly outcome: string;
+  /** The cause first, then the violations and consequences that lead to the verdict. */
+  readonly blocks: readonly (ViolationSummary | ConsequenceSummary)[];
+  /** The findings that `blocks` does not show, and which only a verbose report lists. */
+  readonly otherFindings: readonly Finding[];
+}
+
+export function describeOutcome(result: CheckResult): string {
+  const { verdict, first, log, evidence } = result;
+  const hasGaps = (evidence?.gaps.length ?? 0) > 0;
+  if (verdict === 'unsafe') return describeSafetyFailure(result);
+  if (verdict === 'conforms') {
+    const unsearchedCount = log?.unsearched ?? 0;
+    const caveat =
+      `; in ${plural(unsearchedCount, 'slot')}, unlogged events were inferred ` +
+      'one at a time, without a search for a complete run';
+    return `no violations; ${describeCoverage(result)}${unsearchedCount === 0 ? '' : caveat}`;
+  }
+  if (first === undefined)
+    return hasGaps
+      ? 'no definite violation, but the evidence is incomplete'
+      : 'the trace exercises no safety rule, so nothing was checked';
+  return `${first.rule} violated${slotSuffix(first.slot)}; ${describeSeverity(result)}`;
+}
+
+/** Says how serious the violation of a trace is, if the trace is not known to be unsafe. */
+export function describeSeverity(result: CheckResult): string {
+  if (result.verdict === 'deviates') return 'no safety impact found';
+  return unknownImpactReason(result) !== undefined || (result.evidence?.gaps.length ?? 0) === 0
+    ? 'safety impact unknown'
+    : 'missing evidence may hide other violations';
+}
+
+/** Returns the earliest violation that explains the verdict. */
+export function findCause({ first, findings }: CheckResult): Finding | undefined {
+  if (first?.severity !== 'consensus') return first;
+  // One event can violate a rule and complete a safety failure. The rule is the better explanation.
+  return (
+    findings.find(({ line, severity }) => line === first.line && severity === 'safety') ?? first
+  );
+}
+
+/**
+ * Returns the violation that leads to the reported consequence. This is not the cause if the cause
+ * is harmless or concerns another slot.
+ */
+function findDecisiveViolation(result: CheckResult, cause: Finding): Finding | undefined {
+  const failure = findObservedFailure(result);
+  if (failure === undefined) return findingWithImpact(result);
+  if (failure.slot === undefined || cause.slot === undefined || failure.slot === cause.slot)
+    return undefined;
+  const earliest = result.findings.find(
+    (finding) => finding.slot === failure.slot && isSafetyFinding(finding),
+  );
+  return earliest === failure ? undefined : earliest;
+}
+
+function summarizeFailure(
+  result: CheckResult,
+  failure: Finding,
+  cause: Finding,
+  verbose: boolean,
+): TraceSummary['blocks'] {
+  const heading = 'Consequence, observed in this trace';
+  const facts = findConflictingValues(result, failure).map(({ text }) => text);
+  if (facts.length > 0) return [{ heading, facts, steps: [] }];
+  return failure === cause ? [] : [summarizeViolation(result, failure, verbose, heading)];
+}
+
+export function summarizeTrace(result: CheckResult, verbose: boolean): TraceSummary {
+  const { verdict, findings } = result;
+  const headline = { verdict, name: formatTraceName(result), outcome: describeOutcome(result) };
+  const cause = findCause(result);
+  if (cause === undefined) return { ...headline, blocks: [], otherFindings: findings };
+  const failure = findObservedFailure(result);
+  const decisive = findDecisiveViolation(result, cause);
+  // A safety failure without an earlier violation has no known cause.
+  const isExplanation = cause.unresolved !== true && cause.severity !== 'consensus';
+  const blocks = [
+    summarizeViolation(result, cause, verbose, isExplanation ? 'Cause' : findingLabel(cause)),
+    ...(decisive === undefined || decisive.line === cause.line
+      ? []
+      : [summarizeViolation(result, decisive, verbose, 'Later violation')]),
+    ...(failure === undefined
+      ? summarizeImpact(result)
+      : summarizeFailure(result, failure, cause, verbose)),
+  ];
+  const shown = blocks.flatMap((block) => ('finding' in block ? block.finding : []));
+  const otherFindings = findings.filter(
+    (finding) => !shown.includes(finding) && (verbose || finding !== failure),
+  );
+  return { ...headline, blocks, otherFindings };
+}
+
+/** Counts findings and names their rules, as in "2 more violations (agreement)". */
+export function describeOtherFindings({ blocks, otherFindings }: TraceSummary): string {
+  const noun = otherFindings.every(({ severity }) => severity === 'warning')
+    ? 'warning'
+    : 'violation';
+  const rules = formatList([...new Set(otherFindings.map(({ rule }) => rule))]);
+  return `${plural(otherFindings.length, blocks.length > 0 ? `more ${noun}` : noun)} (${rules})`;
+}
+
+/** Returns a key that is equal for traces with the same cause, which reports show together. */
+export function causeKeyOf(result: CheckResult): string {
+  const { verdict, evidence } = result;
+  if (verdict === 'conforms') return verdict;
+  const gapKinds = [...new Set(evidence?.gaps.map(({ kind }) => kind))].sort();
+  return findCause(result)?.rule ?? `gaps: ${gapKinds.join()}`;
+}

@@ -1,0 +1,125 @@
+/** Summarises one violation: the rule, the expected and actual behaviour, and the events that show it. */
+import { ruleNamed } from '../../../model/rules/rules.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import type { Finding } from '../../check/rules/finding.js';
+import { showText } from '../../trace/parse/show.js';
+import type { Trace } from '../../trace/trace.js';
+import { narrateEvent, originalLogLine } from '../text/event.js';
+import { contextEvents, eventAt, traceOfFinding } from './event-lookup.js';
+import { describeWaitChain, formatPlace, formatShortPlace, isMapped } from './places.js';
+
+export interface CitedEvent {
+  readonly line: number;
+  readonly place: string;
+  readonly text: string;
+  readonly isViolating: boolean;
+  /** The line of the log file that a map converted to this event. */
+  readonly logLine?: string;
+}
+
+export interface ViolationSummary {
+  readonly finding: Finding;
+  /** The violation's role in the report, such as "Cause". */
+  readonly label: string;
+  readonly place: string;
+  /** The node and slot, as in " at n3 in slot 1". */
+  readonly scope: string;
+  readonly ruleSentence: string;
+  readonly facts: readonly (readonly [label: string, text: string])[];
+  /** The violating event and the events that show the violation, in trace order. */
+  readonly events: readonly CitedEvent[];
+  readonly omittedEventCount: number;
+}
+
+const MAX_RELATED_EVENTS = { brief: 6, verbose: 12 };
+const MAX_CONTEXT_EVENTS = 3;
+
+export const slotSuffix = (slot: number | undefined): string =>
+  slot === undefined ? '' : ` in slot ${slot}`;
+
+function citeEvent(trace: Trace, line: number, finding: Finding, verbose: boolean): CitedEvent {
+  const event = eventAt(trace, line);
+  const logLine = originalLogLine(event);
+  const place = formatShortPlace(trace, line);
+  const isViolating = line === finding.line;
+  const source =
+    event?.loc === undefined || isMapped(trace) ? '' : ` (${showText(event.loc)})`;
+  const lateness = finding.later?.includes(line) === true ? ' (too late)' : '';
+  return {
+    line,
+    place,
+    isViolating,
+    text: `${event === undefined ? '(see the file)' : narrateEvent(event)}${source}${lateness}`,
+    ...(logLine !== undefined && (verbose || isViolating) && { logLine }),
+  };
+}
+
+function citeEvents(
+  trace: Trace,
+  finding: Finding,
+  verbose: boolean,
+): Pick<ViolationSummary, 'events' | 'omittedEventCount'> {
+  const { line, because, later = [] } = finding;
+  const limit = verbose ? MAX_RELATED_EVENTS.verbose : MAX_RELATED_EVENTS.brief;
+  const related = [...because.slice(0, limit), ...later.slice(0, limit)];
+  // A restart just before a violation often explains it, so even the brief report shows one.
+  const context = contextEvents(trace, finding, MAX_CONTEXT_EVENTS).filter(
+    ({ event }) => verbose || event.kind === 'restart',
+  );
+  const lines = new Set([...related, ...context.map((entry) => entry.line)]);
+  if (eventAt(trace, line) !== undefined) lines.add(line);
+  return {
+    events: [...lines]
+      .sort((a, b) => a - b)
+      .map((cited) => citeEvent(trace, cited, finding, verbose)),
+    omittedEventCount: because.length + later.length - related.length,
+  };
+}
+
+function listFacts(
+  { unexplained }: CheckResult,
+  { line, expected, got, blocked, unresolved }: Finding,
+  verbose: boolean,
+): ViolationSummary['facts'] {
+  const facts: [string, string][] = [
+    ['Expected', expected],
+    ['Actual', got],
+  ];
+  for (const { formula, numbers } of blocked) {
+    if (verbose) facts.push(['Requires', formula]);
+    // A bare comparison such as "1 >= 2" makes sense only below its formula.
+    if (verbose ? numbers !== '' : /[a-z] [a-z]/.test(numbers)) facts.push(['Details', numbers]);
+  }
+  const waitChain = unexplained.get(line);
+  if (waitChain !== undefined && (verbose || waitChain.length > 0))
+    facts.push(['Order', describeWaitChain(waitChain)]);
+  if (unresolved === true)
+    facts.push(['Unproven', 'events that were not logged could make this event valid']);
+  return facts;
+}
+
+/** Returns the label of a finding that is not the cause of the verdict. */
+export function findingLabel({ severity, unresolved }: Finding): string {
+  if (unresolved === true) return 'Probable cause';
+  if (severity === 'warning') return 'Warning';
+  return severity === 'deviation' ? 'Deviation' : 'Violation';
+}
+
+export function summarizeViolation(
+  result: CheckResult,
+  finding: Finding,
+  verbose: boolean,
+  label = findingLabel(finding),
+): ViolationSummary {
+  const trace = traceOfFinding(result, finding);
+  const { line, rule, at, slot } = finding;
+  return {
+    finding,
+    label,
+    place: formatPlace(trace, line),
+    scope: `${at === undefined ? '' : ` at ${at}`}${slotSuffix(slot)}`,
+    ruleSentence: ruleNamed(rule).sentence,
+    facts: listFacts(result, finding, verbose),
+    ...citeEvents(trace, finding, verbose),
+  };
+}
