@@ -1,12 +1,12 @@
 /** Explanations of system error codes, for messages about the temporary folder. */
 const REASONS: Readonly<Record<string, string>> = {
-  ENOENT: 'it does not exist',
-  ENOTDIR: 'it is no folder',
-  EACCES: 'it may not be written to',
-  EPERM: 'it may not be written to',
-  EROFS: 'it is read-only',
-  ENOSPC: 'it is full',
-  EDQUOT: 'it is full',
+  ENOENT: 'the folder does not exist',
+  ENOTDIR: 'the path is not a folder',
+  EACCES: 'permission denied',
+  EPERM: 'permission denied',
+  EROFS: 'the file system is read-only',
+  ENOSPC: 'the disk is full',
+  EDQUOT: 'the disk is full',
 };
 
 /**
@@ -23,11 +23,11 @@ export class TempFolderError extends Error {
    * `code` is the system error code. `text` is shown if the code has no explanation in `REASONS`.
    */
   constructor(folder: string, code: string, text = code) {
-    super(`temporary files cannot be written in ${folder}: ${REASONS[code] ?? text}`);
+    super(`Temporary files cannot be written in ${folder}: ${REASONS[code] ?? text}`);
     this.isFull = code === 'ENOSPC' || code === 'EDQUOT';
     this.hint = this.isFull
-      ? 'make room there, or name another folder in the environment variable TMPDIR'
-      : 'name a folder that can be written to in the environment variable TMPDIR';
+      ? 'free some disk space, or set the environment variable TMPDIR to another folder'
+      : 'set the environment variable TMPDIR to a writable folder';
   }
 }
 

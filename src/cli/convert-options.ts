@@ -24,7 +24,7 @@ function parseAcceptors(text: string): string[] {
   const names = splitNames(text);
   if (names.includes('') || new Set(names).size < names.length)
     throw new UsageError(
-      `--acceptors ${text}: expected different names with commas between them`,
+      `--acceptors expects distinct names separated by commas, but got ${text}.`,
       'for example: --acceptors a1,a2,a3',
     );
   return names;
@@ -37,8 +37,9 @@ function parseQuorums(text: string): QuorumRule {
     return { kind: 'flexible', phase1: Number(sizes[1]), phase2: Number(sizes[2]) };
   if (!/^\{[^{}]+\}(,\s*\{[^{}]+\})*$/.test(text))
     throw new UsageError(
-      `--quorums ${text}: expected majority, two sizes such as 3,2, or sets such as {a1,a2},{a2,a3}`,
-      'leave it out for majorities',
+      '--quorums expects "majority", two sizes such as 3,2, or ' +
+        `sets such as {a1,a2},{a2,a3}, but got ${text}.`,
+      'omit --quorums to use the default',
     );
   const sets = [...text.matchAll(/\{([^{}]+)\}/g)].map(([, members]) => splitNames(members!));
   return { kind: 'sets', phase1: sets, phase2: sets };

@@ -17,8 +17,8 @@ export function saveTraceSpec(file: string, trace: Trace, recordsFile: string | 
   // A TLA+ module must have the same name as its file.
   if (!file.endsWith('.tla') || !/^[A-Za-z]\w*$/.test(moduleName))
     throw new UsageError(
-      `--spec ${file}: expected a file such as TraceSpec.tla, named with letters, digits and _`,
-      'TLA+ wants a module in a file of the same name',
+      `--spec expects a file name such as TraceSpec.tla, made of letters, digits and _, but got ${file}.`,
+      'a TLA+ module must have the same name as its file',
     );
   const recordsName = basename(recordsFile ?? '');
   saveText(

@@ -5,7 +5,7 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { inferOmittedFields } from '../check/single-decree/infer-fields.js';
 import { isMultiPaxos } from '../trace/wire/profiles.js';
-import { mergeIntoTotalOrder } from '../check/run-in-order.js';
+import { checkTrace } from '../check/pipeline.js';
 import { parseJsonDocument, readDocumentText } from '../convert/document.js';
 import { fromTlcConsole, isTlcConsoleOutput } from '../convert/from-tlc-console.js';
 import { fromItf, isItf } from '../convert/from-itf.js';
@@ -18,13 +18,26 @@ import { formatShiviz } from '../convert/to-shiviz.js';
 import { formatTlaRecords } from '../convert/to-tla.js';
 import { exportHeaderOf } from '../convert/convert.js';
 import { MODEL_CHECKER_RUN_FILES, peekText, TRACE_FILES } from '../trace/files/folder.js';
-import { groupParts } from '../trace/parts.js';
+import { toPrintable } from '../trace/parse/show.js';
 import type { Trace } from '../trace/trace.js';
-import { readTraces } from '../trace/trace.js';
 import { isFastPaxos } from '../trace/wire/profiles.js';
-import { traceLines } from '../trace/write.js';
+import { numberedLines, traceLines } from '../trace/write.js';
+import { detectFormat, isFile, leadingText } from './check/detect-format.js';
+import type { InputOptions } from './check/runs/input-options.js';
+import {
+  INPUT_PATHS_DESCRIPTION,
+  INPUTS_NOTE,
+  idOption,
+  lineOption,
+  mapOption,
+} from './check/runs/input-options.js';
+import { loadAllRuns } from './check/runs/load-runs.js';
+import { Run } from './check/runs/run.js';
+import { LineRelocator } from './check/rotated.js';
 import { parseClusterOptions } from './convert-options.js';
 import { saveTraceSpec } from './convert-spec.js';
+import type { HelpPage } from './terminal/help.js';
+import { withHelp } from './terminal/help.js';
 import { openInputFiles } from './terminal/input-files.js';
 import { integerParser } from './terminal/options.js';
 import { printChunks } from './terminal/print.js';
@@ -32,22 +45,38 @@ import { inChunks, savePieces } from './terminal/save-text.js';
 import { assertNotAnInput } from './terminal/target-file.js';
 import { UsageError } from './terminal/usage-error.js';
 
-const EXAMPLES = `
-Examples:
-  paxcheck convert --to itf -o run.itf.json run.ndjson           for the ITF trace viewer, and other tools of Apalache and Quint
-  paxcheck convert --to tla --spec TraceSpec.tla -o trace.ndjson run.ndjson
-                                                                 records, and a specification that TLC tests them against
-  paxcheck convert --to shiviz run.ndjson                        a log with vector clocks; paste it into ShiViz
-  paxcheck convert --to mermaid run.ndjson                       a sequence diagram; Mermaid shows a few hundred lines
-  paxcheck convert --to mermaid n1.ndjson n2.ndjson n3.ndjson    a run that was logged node by node, in an order that explains it
-  paxcheck convert --to itf --slot 7 n1.ndjson n2.ndjson n3.ndjson
-                                                                 one decision of a log of many; \
-shiviz and mermaid can show all of a short one
-  paxcheck convert --to paxos-trace out.itf.json | paxcheck check -
-  paxcheck convert --from tlc --to paxos-trace --quorums 3,2 dump.json
-
-Runs in itf and tlc are those of a specification in the form of Lamport's Paxos.tla, with the variables msgs and maxBal. What --to itf
-wrote is read back as it was.`;
+const HELP: HelpPage = {
+  commonOptions: ['--to', '--output', '--slot', '--map', '--id'],
+  examples: [
+    ['Draw a sequence diagram', 'paxcheck convert --to mermaid TestFailover/'],
+    [
+      'Export one slot for the ITF trace viewer',
+      'paxcheck convert --to itf --slot 1 -o run.itf.json run.ndjson',
+    ],
+    [
+      'Check a counterexample from TLC, Apalache or Quint',
+      'paxcheck convert --to paxos-trace out.itf.json | paxcheck check -',
+    ],
+    [
+      'Export records and a TLA+ module that validates them',
+      'paxcheck convert --to tla --spec TraceSpec.tla -o records.ndjson run.ndjson',
+    ],
+    [
+      'Import a TLC counterexample with flexible quorums',
+      'paxcheck convert --from tlc --to paxos-trace --quorums 3,2 dump.json',
+    ],
+  ],
+  notes: [
+    "Output formats: paxos-trace is paxcheck's trace format. itf is the Informal Trace Format of " +
+      'Apalache and Quint. tla is one JSON record per event, for TLC. shiviz is a log file with ' +
+      'vector clocks, for ShiViz. mermaid is a sequence diagram of up to a few hundred events.',
+    INPUTS_NOTE,
+    "An imported counterexample must come from a specification like Lamport's Paxos.tla, with " +
+      'the variables msgs and maxBal. A file written by --to itf is imported without loss.',
+    '--quorums takes "majority", the phase 1 and phase 2 sizes (3,2), or sets ({a1,a2},{a2,a3}). ' +
+      "The default is the specification's constant Quorum, or majorities if there is none.",
+  ],
+};
 
 const INPUT_FORMATS = ['paxos-trace', 'tlc', 'itf'] as const;
 const OUTPUT_FORMATS = ['paxos-trace', 'itf', 'tla', 'shiviz', 'mermaid'] as const;
@@ -67,64 +96,65 @@ const WRITERS: Readonly<Record<OutputFormat, (trace: Trace) => Iterable<string>>
 };
 
 export const convertCommand = () =>
-  new Command('convert')
-    .description(
-      'Convert a trace for other tools, or a run that a model checker of TLA+ found into a trace.',
-    )
-    .argument(
-      '<files...>',
-      'the file, or - for standard input; logs of single nodes: all those of the run',
-    )
-    .addOption(
-      new Option(
-        '--from <format>',
-        'default: itf or tlc, whichever it is, for .json and for what TLC prints; paxos-trace for anything else',
-      ).choices(INPUT_FORMATS),
-    )
-    .addOption(
-      new Option('--to <format>', 'what to write').choices(OUTPUT_FORMATS).makeOptionMandatory(),
-    )
-    .option('-o, --output <file>', 'where to write it (default: standard output)')
-    .option(
-      '--spec <file>',
-      'with --to tla: write the specification there (FILE.tla, with FILE.cfg beside it)',
-    )
-    .option(
-      '-l, --line <n>',
-      'the line of the header, if the file has several traces',
-      integerParser(1, 2 ** 31),
-    )
-    .option(
-      '--slot <n>',
-      'of a log of many decisions: the one to convert; itf and tla need it',
-      integerParser(0, Number.MAX_SAFE_INTEGER),
-    )
-    .option('--acceptors <names>', 'of a run in itf or tlc, if it does not tell: a1,a2,a3')
-    .option(
-      '--quorums <rule>',
-      'of a run in itf or tlc: majority, two sizes such as 3,2 (phase 1, phase 2), or ' +
-        '{a1,a2},{a2,a3} (default: its constant Quorum, or majority)',
-    )
-    .addHelpText('after', EXAMPLES)
-    .action(async (files, { from, to, output, spec, line, slot, acceptors, quorums }) => {
-      if (spec !== undefined && to !== 'tla')
-        throw new UsageError(
-          '--spec is the specification for the records of --to tla',
-          'leave it out, or add --to tla',
-        );
-      if (output !== undefined) assertNotAnInput('--output', output, files);
-      const trace = selectSlot(
-        await readInputTrace(files, from, line, parseClusterOptions(acceptors, quorums)),
-        to,
-        slot,
-      );
-      for (const { file = trace.file, line: warningLine, code, message } of trace.warnings)
-        console.error(`${file}:${warningLine}: ${code}: ${message}`);
-      if (spec !== undefined) saveTraceSpec(spec, trace, output);
-      const pieces = WRITERS[to](trace);
-      if (output !== undefined) savePieces(output, pieces);
-      else await printChunks(inChunks(pieces));
-    });
+  withHelp(
+    new Command('convert')
+      .description('Export a trace to another tool, or import a TLA+ counterexample as a trace.')
+      .argument('<files...>', INPUT_PATHS_DESCRIPTION)
+      .addOption(
+        new Option('--to <format>', 'Write this format')
+          .choices(OUTPUT_FORMATS)
+          .makeOptionMandatory(),
+      )
+      .addOption(
+        new Option('--from <format>', 'Read this format instead of detecting it').choices(
+          INPUT_FORMATS,
+        ),
+      )
+      .option('-o, --output <file>', 'Write to this file (default: standard output)')
+      .option(
+        '--slot <n>',
+        'Convert only this slot of a Multi-Paxos trace; required for itf and tla',
+        integerParser(0, Number.MAX_SAFE_INTEGER),
+      )
+      .addOption(mapOption())
+      .addOption(idOption())
+      .addOption(lineOption())
+      .option('--spec <file>', 'With --to tla, also write a TLA+ module and its .cfg file')
+      .option('--acceptors <names>', 'Name the acceptors of an imported run, such as a1,a2,a3')
+      .option('--quorums <rule>', 'Set the quorums of an imported run'),
+    HELP,
+  ).action(async (files, { from, to, output, spec, slot, acceptors, quorums, ...inputOptions }) => {
+    if (spec !== undefined && to !== 'tla')
+      throw new UsageError('--spec works only with --to tla.', 'remove --spec, or use --to tla');
+    if (output !== undefined) assertNotAnInput('--output', output, files);
+    const run = await readRun(files, from, inputOptions, parseClusterOptions(acceptors, quorums));
+    const trace = selectSlot(await toOrderedTrace(run), to, slot);
+    if (spec !== undefined) saveTraceSpec(spec, trace, output);
+    const pieces =
+      to === 'paxos-trace' && slot === undefined
+        ? await linesWithSameVerdict(run, trace)
+        : WRITERS[to](trace);
+    if (output !== undefined) savePieces(output, pieces);
+    else await printChunks(inChunks(pieces));
+  });
+
+/**
+ * Returns the lines of the ordered trace, or the run's original traces if ordering the events and
+ * inferring omitted fields would change the verdict.
+ */
+async function linesWithSameVerdict(run: Run, orderedTrace: Trace): Promise<Iterable<string>> {
+  const isUnchanged = orderedTrace.events === run.traces[0].events;
+  if (isUnchanged) return WRITERS['paxos-trace'](orderedTrace);
+  const { verdict } = await run.check();
+  const header = exportHeaderOf(orderedTrace);
+  if (checkTrace({ ...orderedTrace, header }, 'log').verdict === verdict)
+    return WRITERS['paxos-trace'](orderedTrace);
+  console.error(
+    'paxcheck: The events are written as they were logged, because ordering them or inferring ' +
+      `omitted fields would change the verdict "${verdict}".`,
+  );
+  return run.traces.flatMap((trace) => [...numberedLines(trace)].map(({ text }) => text));
+}
 
 /** The output formats that can show a whole replicated log. The others need a single slot. */
 const MULTI_SLOT_FORMATS: ReadonlySet<OutputFormat> = new Set(['paxos-trace', 'shiviz', 'mermaid']);
@@ -137,18 +167,18 @@ function selectSlot(trace: Trace, outputFormat: OutputFormat, slot: number | und
   const isSingleDecree = !isMultiPaxos(trace.header);
   if (isFastPaxos(trace.header) && !MULTI_SLOT_FORMATS.has(outputFormat))
     throw new UsageError(
-      `in this log clients propose in some ballots, and --to ${outputFormat} has ballots of one value only`,
-      'paxcheck check judges it; --to mermaid and --to shiviz show it',
+      `--to ${outputFormat} cannot represent Fast Paxos, in which one ballot may have several values.`,
+      'use --to mermaid or --to shiviz',
     );
   if (isSingleDecree && slot !== undefined)
     throw new UsageError(
-      '--slot is for logs of many decisions',
-      'leave it out: this trace is about a single one',
+      '--slot applies only to Multi-Paxos traces.',
+      'remove --slot; this trace has no slots',
     );
   if (!isSingleDecree && slot === undefined && !MULTI_SLOT_FORMATS.has(outputFormat))
     throw new UsageError(
-      `this is a log of many decisions, and --to ${outputFormat} shows one`,
-      'name it: --slot 7',
+      `--to ${outputFormat} exports one slot, but this is a Multi-Paxos trace.`,
+      'select a slot, for example with --slot 7',
     );
   if (slot === undefined) return trace;
   return outputFormat === 'shiviz' || outputFormat === 'mermaid'
@@ -158,42 +188,46 @@ function selectSlot(trace: Trace, outputFormat: OutputFormat, slot: number | und
 
 /**
  * Returns true if the file looks like TLC or ITF output. The content is checked as well as the
- * name, because a trace may also end in .json.
+ * name, because a trace or a log file may also end in .json.
  */
-function looksLikeModelCheckerRun(path: string): boolean {
+async function looksLikeModelCheckerRun(path: string): Promise<boolean> {
   const text = peekText(path);
-  return (
-    isTlcConsoleOutput(text) ||
-    (/\.json(\.gz|\.zst)?$/i.test(path) && !TRACE_FILES.matchesStart(text))
-  );
+  if (isTlcConsoleOutput(text)) return true;
+  if (!/\.json(\.gz|\.zst)?$/i.test(path) || TRACE_FILES.matchesStart(text)) return false;
+  if (!isFile(path)) return true;
+  // An exported ITF file quotes a trace header, which format detection would find.
+  if (/"#meta"\s*:/.test(await leadingText(path))) return true;
+  const format = await detectFormat(path);
+  return format.as === 'unknown' || format.as === 'unreadable';
 }
 
-/** Reads the single trace that the files contain, importing it from TLC or ITF if necessary. */
-async function readInputTrace(
+/** Reads the single run that the files contain, importing it from TLC or ITF if necessary. */
+async function readRun(
   paths: readonly string[],
   inputFormat: InputFormat | undefined,
-  line: number | undefined,
+  inputOptions: InputOptions,
   clusterOptions: ImportOptions,
-): Promise<Trace> {
+): Promise<Run> {
   const isModelCheckerRun =
     inputFormat === undefined
-      ? paths.every(looksLikeModelCheckerRun)
+      ? inputOptions.map === undefined &&
+        (await Promise.all(paths.map(looksLikeModelCheckerRun))).every(Boolean)
       : inputFormat !== 'paxos-trace';
   if (!isModelCheckerRun) {
     if (clusterOptions.acceptors !== undefined || clusterOptions.quorums !== undefined)
       throw new UsageError(
-        '--acceptors and --quorums are for runs in itf or tlc',
-        'the header of a trace says who the acceptors are, and what a quorum is',
+        '--acceptors and --quorums apply only to ITF and TLC input.',
+        'remove them; a trace declares its acceptors and quorums in its header',
       );
-    return selectOnlyRun(await readTraceFiles(paths, line), paths);
+    return selectOnlyRun(await loadAllRuns(paths, inputOptions));
   }
   const [path, ...extraPaths] = paths;
   if (path === undefined || extraPaths.length > 0)
     throw new UsageError(
-      `${paths.length} files: a run in itf or tlc is one file`,
-      'convert them one by one',
+      `ITF or TLC input must be one file, but ${paths.length} were given.`,
+      'convert the files one at a time',
     );
-  return toOrderedTrace([await importRun(path, inputFormat, clusterOptions)]);
+  return new Run([await importRun(path, inputFormat, clusterOptions)], new LineRelocator(), false);
 }
 
 async function importRun(
@@ -210,59 +244,34 @@ async function importRun(
       ? fromItf(document, file, clusterOptions)
       : fromTlc(document, file, clusterOptions);
   }
-  throw new UsageError(`${path} holds no file`, 'name the file itself');
+  throw new UsageError(
+    `${toPrintable(path)} contains no file.`,
+    'give the path of the ITF or TLC file',
+  );
 }
 
-async function readTraceFiles(
-  paths: readonly string[],
-  line: number | undefined,
-): Promise<Trace[]> {
-  const traces: Trace[] = [];
-  for (const path of paths) {
-    for await (const { file, input } of openInputFiles(path)) {
-      for await (const trace of readTraces(input, file))
-        if (line === undefined || trace.headerLine === line) traces.push(trace);
-    }
-  }
-  return traces;
-}
+const MAX_LISTED_RUNS = 5;
 
-/**
- * Returns the only run among the traces, merging per-node logs that belong together. Throws
- * UsageError if there is none or more than one.
- */
-function selectOnlyRun(traces: readonly Trace[], paths: readonly string[]): Promise<Trace> {
-  const isTotallyOrdered = ({ header }: Trace): boolean => header.order === 'total';
-  const runs = [
-    ...traces.filter(isTotallyOrdered).map((trace): [Trace, ...Trace[]] => [trace]),
-    ...groupParts(traces.filter((trace) => !isTotallyOrdered(trace))),
-  ];
-  const [run, secondRun] = runs;
-  if (run === undefined)
-    throw new UsageError(
-      `no trace of ${paths.join(', ')} has its header in that line`,
-      'paxcheck check names the header of each trace by file and line',
-    );
-  if (secondRun !== undefined)
-    throw new UsageError(
-      `${runs.length} traces, and one is converted: the headers are in ${runs
-        .slice(0, 5)
-        .map(([{ file, headerLine }]) => `${file}:${headerLine}`)
-        .join(', ')}${runs.length > 5 ? ', ...' : ''}`,
-      'name one file, and with --line the line of the header',
-    );
-  return toOrderedTrace(run);
+/** Returns the only run. Throws UsageError if there are several. */
+function selectOnlyRun(runs: readonly Run[]): Run {
+  if (runs.length === 1) return runs[0]!;
+  const names = runs.slice(0, MAX_LISTED_RUNS).map(({ name }) => name);
+  throw new UsageError(
+    `Only one run can be converted, but the input has ${runs.length}: ` +
+      [...names, ...(runs.length > names.length ? ['...'] : [])].join(', '),
+    'give only the files of one run, or select a run with --id or --line',
+  );
 }
 
 /**
- * Returns the run as a totally ordered trace. For per-node logs, searches for an interleaving in
+ * Returns the run as a totally ordered trace. For per-node traces, searches for an interleaving in
  * which every event is valid.
  */
-async function toOrderedTrace(run: readonly [Trace, ...Trace[]]): Promise<Trace> {
-  const { trace, isExplained } = await mergeIntoTotalOrder(run);
+async function toOrderedTrace(run: Run): Promise<Trace> {
+  const { trace, isExplained } = await run.merge();
   if (!isExplained)
     console.error(
-      'paxcheck: no order explains all of these logs; paxcheck check says which lines are in the way',
+      'paxcheck: No interleaving of these traces makes every event valid. Run "paxcheck check" to see which events are affected.',
     );
   return isMultiPaxos(trace.header) ? trace : inferOmittedFields(trace);
 }

@@ -1,35 +1,59 @@
 /** `paxcheck web`: serves the teaching page on the loopback interface. */
+import { fileURLToPath } from 'node:url';
 import { Command } from '@commander-js/extra-typings';
-import { integerParser } from './terminal/options.js';
+import { count } from '../base/base.js';
+import {
+  INPUT_PATHS_DESCRIPTION,
+  INPUTS_NOTE,
+  idOption,
+  lineOption,
+  mapOption,
+  strictOption,
+} from './check/runs/input-options.js';
+import { loadAllRuns } from './check/runs/load-runs.js';
+import { MAX_PAGE_BYTES, MAX_PAGE_EVENTS, toPageTraces } from './check/runs/page-traces.js';
 import { findBuiltPage, loadPageHtml, serveUntilInterrupted } from './terminal/browser.js';
-import { MAX_TRACE_BYTES, loadExtractedTrace } from './terminal/web-server.js';
+import type { HelpPage } from './terminal/help.js';
+import { withHelp } from './terminal/help.js';
+import { integerParser } from './terminal/options.js';
 
-const EXAMPLES = `
-Examples:
-  paxcheck web                     the page, at an address that is printed
-  paxcheck web --open              and in the browser
-  paxcheck web run.ndjson          with this trace, at its first wrong line
-  paxcheck web n1.ndjson n2.ndjson with the logs of single nodes, put together
-  paxcheck web --port 8080         at this port, or not at all
-
-Only this machine can reach it, and the page itself asks nobody for anything. It is one file, and works without the server too:`;
+function helpPage(): HelpPage {
+  const page = findBuiltPage();
+  return {
+    examples: [
+      ['Open the lessons in the browser', 'paxcheck web --open'],
+      ['Step through the traces of a failed test', 'paxcheck web --open TestFailover/'],
+      ['Serve one trace on port 8080', 'paxcheck web --port 8080 run.ndjson'],
+    ],
+    notes: [
+      INPUTS_NOTE,
+      'The page shows single-decree Paxos, Multi-Paxos and register traces, but not Fast Paxos or ' +
+        `whole-log traces. Its limits are ${count(MAX_PAGE_EVENTS)} events per trace and ` +
+        `${MAX_PAGE_BYTES / 2 ** 20} MiB in total.`,
+      'The server accepts connections only from this machine, and the page makes no network ' +
+        'requests. The page is one HTML file that also works without the server: ' +
+        (page === undefined ? 'dist/src/web/page.html (run "npm run build")' : fileURLToPath(page)),
+    ],
+  };
+}
 
 export const webCommand = () =>
-  new Command('web')
-    .description('Serve the teaching page: every run of a small cluster, step by step.')
-    .argument(
-      '[traces...]',
-      `traces to open in it, all files of a run at once, each of at most ${MAX_TRACE_BYTES / 2 ** 20} MiB`,
-    )
-    .option('-p, --port <n>', 'port (default: one that is free)', integerParser(1, 65_535))
-    .option('--open', 'open it in the browser')
-    .addHelpText(
-      'after',
-      () =>
-        `${EXAMPLES}\n  ${findBuiltPage()?.pathname ?? 'dist/src/web/page.html, after npm run build'}`,
-    )
-    .action(async (traces, { port = 0, open }) => {
-      const page = loadPageHtml();
-      const traceFiles = await Promise.all(traces.map(loadExtractedTrace));
-      await serveUntilInterrupted(page, traceFiles, { port, open: open === true });
-    });
+  withHelp(
+    new Command('web')
+      .description('Serve the teaching page, which has Paxos lessons and a trace viewer.')
+      .argument('[files...]', INPUT_PATHS_DESCRIPTION)
+      .option('--open', 'Open the page in the browser')
+      .option(
+        '-p, --port <n>',
+        'Listen on this port (default: any free port)',
+        integerParser(1, 65_535),
+      )
+      .addOption(mapOption())
+      .addOption(strictOption())
+      .addOption(idOption())
+      .addOption(lineOption()),
+    helpPage(),
+  ).action(async (files, { port = 0, open, ...inputOptions }) => {
+    const traces = files.length === 0 ? [] : toPageTraces(await loadAllRuns(files, inputOptions));
+    await serveUntilInterrupted(loadPageHtml(), traces, { port, open: open === true });
+  });

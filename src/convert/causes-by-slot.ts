@@ -30,9 +30,9 @@ export function findCauses(trace: Trace, maxWork = MAX_EVENT_SLOT_PRODUCT): numb
       'LIMIT',
       { file, line: headerLine },
       {
-        expected: `a log whose events times its slots are at most ${maxWork}`,
-        got: `${events.length} events of ${slots.length} slots`,
-        hint: 'choose one of its slots: --slot',
+        expected: `a trace whose event count times its slot count is at most ${maxWork}`,
+        got: `${events.length} events in ${slots.length} slots`,
+        hint: 'select one slot with --slot',
       },
     );
   }

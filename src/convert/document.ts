@@ -11,12 +11,13 @@ export const MAX_DOCUMENT_BYTES = 2 ** 26;
 
 const HINTS: Readonly<Record<ScanCode, string>> = {
   INVALID_JSON:
-    'the file should be one JSON document as the tool wrote it; a trace of lines is read with --from paxos-trace',
-  TOO_DEEP: 'no state of a Paxos specification is nested so deeply: is it the right file?',
-  FORBIDDEN_KEY: 'rename the key: it would change how the object behaves in some languages',
-  DUPLICATE_KEY: 'remove one of them: parsers differ in which of the two they keep',
+    'the file must be one unmodified JSON document from the model ' +
+    'checker. To read a paxcheck trace, use --from paxos-trace',
+  TOO_DEEP: 'check that this is the right file; a Paxos state is not nested this deeply',
+  FORBIDDEN_KEY: 'rename the key, because it has a special meaning in JavaScript',
+  DUPLICATE_KEY: 'remove the duplicate key, because JSON parsers disagree on which value to keep',
   NUMBER_TOO_LARGE:
-    'write it as a string, or in ITF as {"#bigint": "..."}: a double cannot hold it',
+    'write the number as a string, or in ITF as {"#bigint": "..."}, to avoid rounding',
 };
 
 /**
@@ -37,9 +38,9 @@ async function readAllBytes(
         'LIMIT',
         { file },
         {
-          expected: `at most ${maxBytes} bytes in a file that is converted`,
+          expected: `at most ${maxBytes} bytes in an imported file`,
           got: 'more',
-          hint: 'shorten the run: a counterexample has few states',
+          hint: 'import a shorter counterexample',
         },
       );
     chunks.push(chunk);

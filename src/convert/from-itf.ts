@@ -25,7 +25,9 @@ function statesIn(document: unknown, file: string): readonly JsonObject[] {
       {
         expected: 'an ITF trace: an object with an array "states"',
         got: showJson(isItf(document) ? states : document),
-        hint: 'Apalache writes one with --output-traces, Quint with --out-itf; --from tlc reads the JSON of TLC',
+        hint:
+          'write an ITF file with --output-traces in Apalache or ' +
+          "--out-itf in Quint. For TLC's JSON output, use --from tlc",
       },
     );
   }
@@ -37,7 +39,7 @@ function statesIn(document: unknown, file: string): readonly JsonObject[] {
       {
         expected: 'a state: an object with the variables',
         got: showJson(state),
-        hint: 'write the file again with the tool that it is from',
+        hint: 'generate the file again with the original tool',
       },
     );
   });
@@ -61,7 +63,7 @@ function recoverExportedTrace(
     throw traceError(
       'BAD_VALUE',
       { file, field: '#meta.paxos-trace' },
-      { expected: 'the header of a trace', got: showJson(header), hint: 'export the trace again' },
+      { expected: 'a trace header', got: showJson(header), hint: 'export the trace again' },
     );
   const context = validateHeader(header, { file });
   // The first ITF state is normally the initial state and has no event. It does have one if another

@@ -45,10 +45,11 @@ export interface StatesFile {
 const MAX_STATES = 1_000_000;
 
 const SHAPE_HINT =
-  "the specification must be in the form of Lamport's Paxos.tla: a variable msgs, a set " +
-  'of records [type |-> "1a", bal], ["1b", acc, bal, mbal, mval], ["2a", bal, val], ' +
-  '["2b", acc, bal, val] or of variants such as Msg1a({ bal }), and maxBal, a function of ' +
-  'the acceptors; give others an ALIAS of that form';
+  "the specification must have the variables of Lamport's Paxos.tla. msgs " +
+  'is a set of records [type |-> "1a", bal], ["1b", acc, bal, mbal, ' +
+  'mval], ["2a", bal, val] and ["2b", acc, bal, val], or of variants such ' +
+  'as Msg1a({ bal }). maxBal maps each acceptor to a ballot. For another ' +
+  'specification, define an ALIAS with these variables';
 
 function invalidStateError(
   { file }: StatesFile,
@@ -123,7 +124,7 @@ function readBallot(message: Message, name: string, { statesFile, path }: Messag
     throw invalidStateError(
       statesFile,
       `${path}.${name}`,
-      'a ballot: an integer from 0 on',
+      'a ballot: a non-negative integer',
       message[name],
     );
   return Number(digits) <= 0x7fffffff ? Number(digits) : digits;
@@ -157,7 +158,7 @@ function readReportedVotes(message: Message, location: MessageLocation): Reporte
     throw invalidStateError(
       statesFile,
       `${path}.mbal`,
-      'the ballot of the vote reported, -1 for none',
+      'the ballot of the reported vote, or -1 for no vote',
       message.mbal,
     );
   return digits.startsWith('-')
@@ -239,9 +240,9 @@ function* newMessagesOf(
       throw invalidStateError(
         statesFile,
         path,
-        `a set that only grows: ${showJson(removedMessage[1])} was in it before`,
+        `a set that only grows and still contains ${showJson(removedMessage[1])}`,
         [...currentMessages.values()],
-        'messages that were sent stay sent in Paxos.tla; a message that is lost is one that nobody acts on',
+        'never remove a message from msgs; Paxos.tla models a lost message as one that no node handles',
       );
     const newMessages = [...currentMessages]
       .filter(([key]) => !previousMessages.has(key))
@@ -256,7 +257,8 @@ function* newMessagesOf(
   }
 }
 
-const ACCEPTORS_HINT = 'name all acceptors, also those that said nothing: --acceptors a1,a2,a3';
+const ACCEPTORS_HINT =
+  'list all acceptors, including those that sent no message, as in --acceptors a1,a2,a3';
 
 /**
  * Returns the acceptor names from the first available source: the user's option, the domain of
@@ -278,7 +280,7 @@ function acceptorsOf(
     throw invalidStateError(
       statesFile,
       field,
-      'a function from the acceptors to their ballots',
+      'a function from acceptors to ballots',
       maxBal,
       ACCEPTORS_HINT,
     );
@@ -312,7 +314,7 @@ function quorumsOf(statesFile: StatesFile, givenQuorums: QuorumRule | undefined)
       `${statesFile.jsonPathOfState(0)}.Quorum`,
       'a set of sets of acceptors',
       Quorum,
-      'say which acceptors suffice: --quorums majority',
+      'specify the quorums, as in --quorums majority',
     );
   return { kind: 'sets', phase1: sets, phase2: sets };
 }
@@ -330,7 +332,7 @@ export function traceOfStates(statesFile: StatesFile, options: ImportOptions): T
       'at least one state',
       undefined,
     );
-  checkLimit(states.length, MAX_STATES, 'states', file, 'shorten the run');
+  checkLimit(states.length, MAX_STATES, 'states', file, 'import a shorter counterexample');
   const acceptors = acceptorsOf(statesFile, options.acceptors);
   checkLimit(acceptors.length, MAX_ACCEPTORS, 'acceptors', file, 'use a smaller cluster');
   const leader = unusedLeaderName(acceptors);

@@ -119,7 +119,7 @@ export function fromTlcConsole(text: string, file: string, options: ImportOption
           {
             expected: 'variables and their values, as TLC prints them',
             got: unexpectedText === '' ? 'the end of the state' : showText(unexpectedText.trim()),
-            hint: 'give all that TLC has printed; from 1.8 on it also writes JSON: -dumpTrace json FILE',
+            hint: 'provide the complete output of TLC. TLC 1.8 or later can also write JSON with -dumpTrace json FILE',
           },
         );
       return new TlaValueParser(

@@ -21,8 +21,8 @@ const unknownFormatError = (
       expected: expectedText,
       got: showJson(actualValue),
       hint:
-        'TLC 1.8 or later writes the file with -dumpTrace json FILE, and what any version ' +
-        'prints is read as well; --from itf reads the traces of Apalache and Quint',
+        'provide the console output of TLC, or the file from -dumpTrace json ' +
+        'FILE (TLC 1.8 or later). For Apalache and Quint, use --from itf',
     },
   );
 
@@ -38,7 +38,7 @@ export function fromTlc(document: unknown, file: string, options: ImportOptions 
     throw unknownFormatError(
       file,
       'state',
-      'a trace of TLC: an object with an array "state"',
+      'a TLC trace: an object with an array "state"',
       isObject(counterexample) ? states : document,
     );
   const numberedStates = states.map((entry: unknown, index): readonly [number, JsonObject] => {

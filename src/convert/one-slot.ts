@@ -42,9 +42,9 @@ export function projectSlotForExport(trace: Trace, slot: number): Trace {
       'NOT_IN_PROFILE',
       { file: trace.file, line: trimmedPromise.line, field: 'floor' },
       {
-        expected: `promises that say what was voted in slot ${slot}`,
-        got: `one of ${trimmedPromise.event.at} that begins above it`,
-        hint: 'name a slot that was not trimmed: --slot; or show this one with --to shiviz or --to mermaid',
+        expected: `promises that report the votes in slot ${slot}`,
+        got: `a promise from ${trimmedPromise.event.at}, which had trimmed that slot`,
+        hint: 'select an untrimmed slot with --slot, or use --to shiviz or --to mermaid',
       },
     );
   }

@@ -153,9 +153,11 @@ function outputTooLargeError(
   maxCharacters: number,
 ): TraceError {
   const details = {
-    expected: `states of at most ${maxCharacters} characters`,
-    got: `more after ${stateCount} of them`,
-    hint: 'shorten the trace: paxcheck shrink keeps what is wrong; the other formats grow as the trace does',
+    expected: `at most ${maxCharacters} characters of ITF output`,
+    got: `more after ${stateCount} states`,
+    hint:
+      'minimize the trace with "paxcheck shrink", or use another ' +
+      'format. ITF repeats the whole state after every event',
   };
   return traceError('LIMIT', { file, line: headerLine }, details);
 }

@@ -59,8 +59,7 @@ export function joinParts(traces: readonly Trace[]): JoinedParts {
   const [firstTrace] = traces as [Trace, ...Trace[]];
   if (!traceProfileOf(firstTrace.header).canJoinInMemory) {
     const hint =
-      'logs of many decisions without an order between nodes are read by the commands of ' +
-      'paxcheck (check, shrink, convert), which take all files of a run';
+      'pass all per-node traces of the run to "paxcheck check", "paxcheck shrink" or "paxcheck convert"';
     throw traceError(
       'UNSUPPORTED',
       { file: firstTrace.file, line: firstTrace.headerLine, field: 'profile' },
@@ -121,11 +120,9 @@ export function assertSameRun(firstTrace: Trace, otherTrace: Trace): void {
       'HEADERS_DIFFER',
       { file: otherTrace.file, line: otherTrace.headerLine, field },
       {
-        expected: `the same as in ${firstTrace.file}:${firstTrace.headerLine}, ${showJson(firstValue)}`,
+        expected: `${showJson(firstValue)}, as in ${firstTrace.file}:${firstTrace.headerLine}`,
         got: showJson(otherValue),
-        hint:
-          'parts of one run have the same header; give runs that have ' +
-          'nothing to do with each other different "id"s',
+        hint: 'use the same header in all files of a run, and give unrelated runs different "id" fields',
       },
     );
   }
@@ -140,20 +137,21 @@ function sortAndCheckIndices(node: string, lines: IndexedLine[]): void {
     const previousLine = lines[expectedIndex - 1];
     if (previousLine !== undefined && BigInt(index) === BigInt(previousLine.index)) {
       throw traceError('INDEX_TWICE', location, {
-        expected: `another index than in ${previousLine.file}:${previousLine.line}`,
+        expected: `an index that differs from the one at ${previousLine.file}:${previousLine.line}`,
         got: showJson(index),
         hint:
-          'give each event of a node its own index; name each file once; if these are logs of ' +
-          'two runs, check them separately or give them different "id"s',
+          'give each event of a node a unique index, and pass each ' +
+          'file only once. If the files come from two runs, check ' +
+          'them separately or give them different "id" fields',
       });
     }
     if (BigInt(index) !== BigInt(expectedIndex)) {
       throw traceError('INDEX_GAP', location, {
-        expected: `the event ${expectedIndex} of ${showJson(node)}`,
+        expected: `event ${expectedIndex} of ${showJson(node)}`,
         got: `event ${showJson(index)}`,
         hint:
-          'count the events of each node from 0 without gaps; if a file of this node was not ' +
-          'given, give it; if lines are lost, write an event of the kind "lost"',
+          'number the events of each node from 0 without gaps, and pass all ' +
+          'files of the node. If lines were lost, add a "lost" event',
       });
     }
   }

@@ -1,10 +1,12 @@
 /** Reads the traces in a file one after another, as a stream of bytes. */
+import { plural } from '../base/base.js';
 import type { SourcePosition } from './parse/errors.js';
-import { traceError } from './parse/errors.js';
+import { TraceError, traceError } from './parse/errors.js';
 import type { Line, LineSkipper } from './parse/lines.js';
 import { LineSplitter, MAX_LINE_BYTES } from './parse/lines.js';
 import type { JsonObject } from './parse/parse.js';
-import { CONVERT_HINT, MAP_HINT, parseLine } from './parse/parse.js';
+import { CONVERT_HINT, isPlainText, parseLine } from './parse/parse.js';
+import { resemblesTraceLine, unrecognisedFormatError } from './parse/unrecognised.js';
 import { FastPathReader } from './fast-path-reader.js';
 import { showJson } from './parse/show.js';
 import {
@@ -15,6 +17,7 @@ import {
 } from './wire/kinds.js';
 import type { TraceContext } from './wire/validate.js';
 import {
+  LATEST_VERSION,
   TRACE_FORMAT,
   isKnownVersion,
   validateEvent,
@@ -216,18 +219,31 @@ export class TraceReader {
     closeTrace(this.trace, this.isLive);
   }
 
+  private parseFirstLine(line: Line): JsonObject {
+    try {
+      return parseLine(line, this.file);
+    } catch (error) {
+      if (!(error instanceof TraceError) || !isPlainText(line.text)) throw error;
+      if (resemblesTraceLine(line.text)) throw error;
+      throw unrecognisedFormatError(error.code, error.location, line.text);
+    }
+  }
+
   private readLine(line: Line): void {
-    const data = parseLine(line, this.file);
+    const data = this.trace === undefined ? this.parseFirstLine(line) : parseLine(line, this.file);
     const position = { file: this.file, line: line.number };
     if ('format' in data) {
       if (this.trace !== undefined) closeTrace(this.trace);
       this.trace = undefined;
       this.trace = openTrace(data, position, this.openConsumer);
     } else if (this.trace === undefined) {
+      const isModelCheckerRun = 'states' in data || 'state' in data;
+      if (!isModelCheckerRun && !resemblesTraceLine(line.text))
+        throw unrecognisedFormatError('NO_HEADER', position, line.text);
       throw traceError('NO_HEADER', position, {
         expected: 'a header as the first line',
         got: showJson(data),
-        hint: 'states' in data || 'state' in data ? CONVERT_HINT : HEADER_HINT,
+        hint: isModelCheckerRun ? CONVERT_HINT : HEADER_HINT,
       });
     } else {
       addEventLine(this.trace, data, position);
@@ -290,10 +306,11 @@ export const readTraces = (
   );
 
 const USE_SLOTS_HINT =
-  'if these are many decisions, log them as such: "profile": "multi", and a "slot" ' +
-  'in each event; of these "paxcheck check" reads any number';
+  'if the trace has many decisions, use "profile": "multi" and add a "slot" ' +
+  'to each event. "paxcheck check" reads such traces at any length';
 const USE_FILES_HINT =
-  'name the files for "paxcheck check", not a pipe: of these it reads logs of any length';
+  'pass the files to "paxcheck check" by name, not through a ' +
+  'pipe. It then has no limit on the number of events';
 
 /** Returns a consumer that collects a trace's events in memory and passes the trace to `onDone`. */
 export function collectTrace(
@@ -328,9 +345,8 @@ export function collectTrace(
 }
 
 const HEADER_HINT =
-  'begin with a line ' +
-  `{"format":"${TRACE_FORMAT}","version":"${TRACE_VERSION}",...}: ` +
-  `spec/trace-format.md has an example; ${MAP_HINT}`;
+  `start the file with a header line, {"format":"${TRACE_FORMAT}","version":"${TRACE_VERSION}",...}. ` +
+  'spec/trace-format.md has an example';
 
 interface KindOccurrences {
   readonly line: number;
@@ -360,7 +376,9 @@ function openTrace(
   const { version, complete } = context.header;
   const warnings: TraceWarning[] = [];
   if (!isKnownVersion(version)) {
-    const message = `the trace is of version ${showJson(version)}, this is a reader of "1.1": it may miss something`;
+    const message =
+      `The trace has format version ${showJson(version)}, but this paxcheck supports ` +
+      `versions up to "${LATEST_VERSION}". Newer features are not checked.`;
     warnings.push({ line: position.line, code: 'NEWER_VERSION', message });
   }
   for (const kind of complete) {
@@ -369,7 +387,7 @@ function openTrace(
     warnings.push({
       line: position.line,
       code: 'UNKNOWN_KIND',
-      message: `"complete" names ${describeUnknownKind(kind)}`,
+      message: `The header field "complete" lists ${describeUnknownKind(kind)}.`,
     });
   }
   return {
@@ -398,7 +416,7 @@ function addEventLine(
     };
     throw traceError('EVENTS_AFTER_END', position, {
       ...details,
-      hint: 'correct "events" in the header, or leave it out',
+      hint: 'correct or remove the "events" count in the header',
     });
   }
   trace.lineCount += 1;
@@ -464,14 +482,12 @@ function closeTrace(
     throw traceError(
       'EVENTS_MISSING',
       { ...position, line: lastLine },
-      { ...details, hint: 'the file seems to be cut after this line: copy it again' },
+      { ...details, hint: 'the file seems to be truncated after this line; copy it again' },
     );
   }
   const unknownKindWarnings = [...unknownKinds].map(
     ([kind, { line, count: occurrenceCount }]): TraceWarning => {
-      const message =
-        (occurrenceCount === 1 ? 'ignored' : `ignored here and ${occurrenceCount - 1} more times`) +
-        `: ${describeUnknownKind(kind)}`;
+      const message = `Ignored ${plural(occurrenceCount, 'line')} with ${describeUnknownKind(kind)}.`;
       return { line, code: 'UNKNOWN_KIND', message };
     },
   );

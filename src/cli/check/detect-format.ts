@@ -84,15 +84,18 @@ export async function detectMap(files: readonly string[]): Promise<LogMap | unde
   return isSameMap && !formats.some(({ as }) => as === 'history') ? maps[0] : undefined;
 }
 
-export async function timestampOf(file: string): Promise<Timestamp | undefined> {
+/** Returns the start of a file's decompressed text, or an empty string if it is unreadable. */
+export async function leadingText(file: string): Promise<string> {
   try {
-    const prefixBytes = await readPrefix(openLogFile(file).input, HEADER_SEARCH_BYTES);
-    return firstTimestamp(new TextDecoder().decode(prefixBytes));
+    return new TextDecoder().decode(await readPrefix(openLogFile(file).input, HEADER_SEARCH_BYTES));
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
-    return undefined;
+    return '';
   }
 }
+
+export const timestampOf = async (file: string): Promise<Timestamp | undefined> =>
+  firstTimestamp(await leadingText(file));
 
 /**
  * Builds a pattern for a JSON member at any level of escaping, as when a logger embeds an event in

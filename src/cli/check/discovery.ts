@@ -25,6 +25,19 @@ import {
 } from './detect-format.js';
 import type { CheckSource } from './sources.js';
 
+/**
+ * Returns the inputs at these paths. `map` is the `--map` option: a map file, a built-in map's name,
+ * or `none` to read every file as a trace. If it is absent, each file's format is detected.
+ */
+export async function* discoverSources(
+  paths: readonly string[],
+  map: string | undefined,
+): AsyncGenerator<CheckSource> {
+  if (map === 'none') yield* traceSources(paths);
+  else if (map === undefined) yield* recognisedSources(paths);
+  else yield* sourcesByMap(paths, (await import('./mapped.js')).loadMap(map));
+}
+
 /** Returns the sources at these paths, reading every file as a trace (`--map none`). */
 export const traceSources = (paths: readonly string[]): AsyncGenerator<CheckSource> =>
   new SourceDiscovery(true).sources(paths);
@@ -142,9 +155,13 @@ class SourceDiscovery {
   private async describeSkippedFile({ file, format }: InputFile): Promise<SkippedFile> {
     const hasEvents = await hasTraceEvents(file);
     if (format.as === 'unreadable') return { file, reason: format.reason, hasEvents };
-    if (hasEvents) return { file, reason: 'no trace header precedes its events', hasEvents };
+    if (hasEvents) return { file, reason: 'the file has events but no trace header', hasEvents };
     if (!this.tracesOnly)
-      return { file, reason: 'not a trace, a history or a log of a built-in map', hasEvents };
+      return {
+        file,
+        reason: 'not a trace, a Jepsen history or a log file that matches a built-in map',
+        hasEvents,
+      };
     return (await detectFormat(file)).as === 'unknown'
       ? { file, reason: 'not a trace', hasEvents }
       : { file, reason: 'not a trace, and --map none reads only traces', hasEvents: true };
@@ -173,8 +190,8 @@ const unsupportedCompression = (file: string): InputFailure =>
       'FILE_NOT_READABLE',
       { file },
       {
-        expected: 'a log that is uncompressed, or compressed with gzip or zstd',
-        got: 'another kind of compression',
+        expected: 'a file that is uncompressed, or compressed with gzip or zstd',
+        got: 'another compression format',
         hint: 'decompress the file, or move it out of the folder if it holds no events',
       },
     ),

@@ -6,6 +6,7 @@ import { Buffer } from 'node:buffer';
 import type { CheckResult } from '../../check/pipeline.js';
 import { openLogFile } from '../../trace/files/files.js';
 import { countNewlines } from '../../trace/files/markers.js';
+import { TraceError } from '../../trace/parse/errors.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
 type EventWithLogLine = TraceEvent & { 'x-line'?: string };
@@ -34,7 +35,11 @@ export async function withLogLines(result: CheckResult): Promise<CheckResult> {
       files.set(file, lines.set(Number(line), [...(lines.get(Number(line)) ?? []), event]));
     }
   }
-  for (const [file, lines] of files) await attachLinesFromFile(file, lines);
+  for (const [file, lines] of files)
+    await attachLinesFromFile(file, lines).catch((error: unknown) => {
+      // A trace from `shrink` or `convert` may be checked where its log files do not exist.
+      if (!(error instanceof TraceError)) throw error;
+    });
   return result;
 }
 

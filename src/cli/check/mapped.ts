@@ -20,7 +20,7 @@ import { groupRotatedLogs } from '../../trace/files/rotation.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { didYouMean } from '../../trace/parse/spelling.js';
-import { toPrintable, showText } from '../../trace/parse/show.js';
+import { toPrintable, showArgument, showText } from '../../trace/parse/show.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { isFile, timestampOf } from './detect-format.js';
 import type { CheckSource } from './sources.js';
@@ -39,12 +39,8 @@ export function loadMap(name: string): LogMap {
     return readMap(readMapFile(name), name);
   if (map === undefined)
     throw new UsageError(
-      `there is no file ${toPrintable(name)}, and no map of that name`,
-      didYouMean(
-        name,
-        builtInMapNames(),
-        `the maps that come along are ${builtInMapNames().join(', ')}`,
-      ),
+      `There is no map file or built-in map named ${toPrintable(name)}.`,
+      didYouMean(name, builtInMapNames(), `the built-in maps are ${builtInMapNames().join(', ')}`),
     );
   return map;
 }
@@ -55,9 +51,9 @@ function readMapFile(file: string): string {
       'FILE_NOT_READABLE',
       { file },
       {
-        expected: 'a map',
+        expected: 'a map file',
         got: showText(problem),
-        hint: 'docs/reference/maps.md describes the format; "paxcheck map ceph" shows one that works',
+        hint: 'docs/reference/maps.md describes the map format, and "paxcheck map ceph" prints an example',
       },
     );
   let text: string;
@@ -138,16 +134,17 @@ function noEventsError(
 ): TraceError {
   const advice = [
     ...[...unreadableCountByReason].map(
-      ([reason, count]) => `${plural(count, 'unreadable record')}: ${reason}`,
+      ([reason, count]) => `${plural(count, 'unreadable record')}: ${reason}.`,
     ),
     (source.requires ?? source.about)?.trim(),
-    `"paxcheck map try ${requestedName} ${files[0]}" shows which lines match`,
+    'To see which lines match, run: paxcheck map try ' +
+      `${showArgument(requestedName)} ${showArgument(files[0]!)}`,
   ];
   return traceError(
     'EMPTY_FILE',
     { file: describeFiles(files) },
     {
-      expected: `lines that the map "${name}" knows`,
+      expected: `lines that match the map "${name}"`,
       got: `none in ${plural(recordCount, 'line')}`,
       hint: advice.filter((sentence) => sentence !== undefined).join(' '),
     },

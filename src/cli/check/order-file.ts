@@ -98,8 +98,8 @@ export class OrderFile implements OrderedEventConsumer {
   save(): void {
     if (this.traceCount === 0)
       throw new UsageError(
-        'there is no order to write: none of the traces has "order": "per-node"',
-        'leave --linearize out; the lines of the others are in real order already',
+        'There is nothing to linearize, because no trace has "order": "per-node".',
+        'remove --linearize; these traces are already totally ordered',
       );
     this.withUsageErrors(() => {
       if (this.isDeviceOrPipe) this.copyToTarget();
@@ -171,8 +171,8 @@ export class OrderFile implements OrderedEventConsumer {
 
   private notWritableError(code: string): UsageError {
     return new UsageError(
-      `--linearize ${this.file}: that file cannot be written (${code})`,
-      'name a file in a folder that exists and is yours to write',
+      `The --linearize file ${this.file} cannot be written (${code}).`,
+      'choose a file in an existing, writable folder',
     );
   }
 }

@@ -25,13 +25,13 @@ export const repeatedHeaderError = (
     { file, line, field: 'id' },
     {
       expected:
-        'another id than that of the trace in line ' +
+        'an id that differs from the id of the trace on line ' +
         `${repeats}${earlierFile === file ? '' : ` of ${showText(earlierFile)}`}`,
       got: showJson(id),
       hint:
-        'if the program was restarted, it is one run: write the header once, and a ' +
-        'line {"at":"a1","kind":"restart"} for each node that came back; if these ' +
-        'are two runs, give each an "id" of its own',
+        'if the program restarted during one run, write the header only ' +
+        'once and log {"at":"a1","kind":"restart"} for each restarted ' +
+        'node. If these are two runs, give them different ids',
     },
   );
 

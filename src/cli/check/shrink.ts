@@ -3,55 +3,64 @@ import { Command } from '@commander-js/extra-typings';
 import { plural } from '../../base/base.js';
 import { checkTrace } from '../../check/pipeline.js';
 import type { MinimizedTrace } from '../../check/shrink.js';
-import { mergeIntoTotalOrder } from '../../check/run-in-order.js';
 import { shrink } from '../../check/shrink.js';
-import { groupParts } from '../../trace/parts.js';
+import { formatPlace } from '../../report/check/places.js';
+import { toPrintable } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
-import { readTraces } from '../../trace/trace.js';
 import { writeTrace } from '../../trace/write.js';
-import { openInputFiles } from '../terminal/input-files.js';
-import { integerParser } from '../terminal/options.js';
+import type { HelpPage } from '../terminal/help.js';
+import { withHelp } from '../terminal/help.js';
 import { saveText } from '../terminal/save-text.js';
 import { assertNotAnInput } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
+import type { InputOptions } from './runs/input-options.js';
+import {
+  INPUT_PATHS_DESCRIPTION,
+  INPUTS_NOTE,
+  idOption,
+  lineOption,
+  mapOption,
+  strictOption,
+} from './runs/input-options.js';
+import { describePaths, loadRuns } from './runs/load-runs.js';
 
-const EXAMPLES = `
-Examples:
-  paxcheck shrink run.ndjson > small.ndjson        the first trace of the file in which something is wrong
-  paxcheck shrink run.ndjson --line 1042           the trace whose header is in line 1042
-  paxcheck shrink n1.ndjson n2.ndjson n3.ndjson    a run that was logged node by node
-  paxcheck shrink run.ndjson | paxcheck check -    what is wrong, in few lines`;
+const HELP: HelpPage = {
+  examples: [
+    ['Minimize the traces of a failed test', 'paxcheck shrink TestFailover/ -o small.ndjson'],
+    ['Check the minimized trace', 'paxcheck shrink run.ndjson | paxcheck check -'],
+    ['Minimize one register of a Jepsen history', 'paxcheck shrink --id 7 history.edn'],
+  ],
+  notes: [
+    INPUTS_NOTE,
+    'If the input has several runs, the command minimizes the first run with a violation. It ' +
+      'ignores a possible violation that missing events could explain; use --strict if no events ' +
+      'are missing. The minimized trace violates the same rule, but may have a smaller safety impact.',
+  ],
+};
 
 export const shrinkCommand = () =>
-  new Command('shrink')
-    .description(
-      'Leave out of a log whatever the first wrong line can do without: the same ' +
-        'line breaks the same rule, in as few lines as possible.',
-    )
-    .argument(
-      '<files...>',
-      'trace files, folders, or - for standard input; logs of single nodes: all those of the run',
-    )
-    .option(
-      '-l, --line <n>',
-      'the line of the header, if the file has several traces',
-      integerParser(1, 2 ** 31),
-    )
-    .option('-o, --output <file>', 'where to write it (default: standard output)')
-    .addHelpText('after', EXAMPLES)
-    .action(async (files, { line, output }) => {
-      if (output !== undefined) assertNotAnInput('--output', output, files);
-      const minimizedTrace = await shrinkFirstViolation(files, line);
-      const text = writeTrace(minimizedTrace.header, minimizedTrace.events);
-      if (output === undefined) process.stdout.write(text);
-      else saveText(output, text);
-      console.error(
-        `${plural(minimizedTrace.events.length, 'event')} of ${minimizedTrace.whole} ` +
-          `${minimizedTrace.events.length === 1 ? 'is' : 'are'} left; ` +
-          `${minimizedTrace.place.file}:${minimizedTrace.place.line} breaks ` +
-          `${minimizedTrace.finding.rule}${describeReducedImpact(minimizedTrace)}`,
-      );
-    });
+  withHelp(
+    new Command('shrink')
+      .description('Minimize a trace: keep only the events needed to reproduce its violation.')
+      .argument('<files...>', INPUT_PATHS_DESCRIPTION)
+      .option('-o, --output <file>', 'Write to this file (default: standard output)')
+      .addOption(mapOption())
+      .addOption(strictOption())
+      .addOption(idOption())
+      .addOption(lineOption()),
+    HELP,
+  ).action(async (files, { output, ...inputOptions }) => {
+    if (output !== undefined) assertNotAnInput('--output', output, files);
+    const { original, minimized } = await shrinkFirstViolation(files, inputOptions);
+    const text = writeTrace(minimized.header, minimized.events);
+    if (output === undefined) process.stdout.write(text);
+    else saveText(output, text);
+    console.error(
+      `Kept ${minimized.events.length} of ${plural(minimized.whole, 'event')}. ` +
+        `${toPrintable(formatPlace(original, minimized.finding.line))} violates ` +
+        `${minimized.finding.rule}.${describeReducedImpact(minimized)}`,
+    );
+  });
 
 /**
  * Returns a caveat if the minimized trace is not unsafe by itself. Removing events can reduce a
@@ -70,7 +79,8 @@ function describeReducedImpact({ header, events, place }: MinimizedTrace): strin
   );
   return verdict === 'unsafe'
     ? ''
-    : `; by themselves these lines are "${verdict}": for what it costs in the whole log, see paxcheck check`;
+    : `\nThe minimized trace alone has the verdict "${verdict}". ` +
+        'For the full safety impact, run "paxcheck check" on the original files.';
 }
 
 /**
@@ -82,40 +92,35 @@ const hasDisjointQuorums = (trace: Trace): boolean =>
 
 async function shrinkFirstViolation(
   paths: readonly string[],
-  line: number | undefined,
-): Promise<MinimizedTrace> {
-  const nodeLogs: Trace[] = [];
-  let disjointQuorumLocation: string | undefined;
-  let traceCount = 0;
-  for (const path of paths) {
-    for await (const { file, input } of openInputFiles(path)) {
-      for await (const trace of readTraces(input, file)) {
-        if (line !== undefined && trace.headerLine !== line) continue;
-        traceCount++;
-        if (trace.header.order === 'per-node') nodeLogs.push(trace);
-        const minimizedTrace = trace.header.order === 'total' ? shrink(trace) : null;
-        if (minimizedTrace !== null) return minimizedTrace;
-        if (hasDisjointQuorums(trace)) disjointQuorumLocation ??= `${file}:${trace.headerLine}`;
-      }
+  options: InputOptions,
+): Promise<{ original: Trace; minimized: MinimizedTrace }> {
+  let disjointQuorumRun: string | undefined;
+  let unresolvedRun: string | undefined;
+  for await (const run of loadRuns(paths, options)) {
+    if (hasDisjointQuorums(run.traces[0])) disjointQuorumRun ??= run.name;
+    // The minimized trace declares that no events are missing, so it needs a definite violation.
+    const { findings } = await run.check();
+    if (findings.every(({ unresolved }) => unresolved === true)) {
+      if (findings.length > 0) unresolvedRun ??= run.name;
+      continue;
     }
+    const { trace } = await run.merge();
+    const minimized = shrink(trace, run.trust);
+    if (minimized !== null) return { original: trace, minimized };
   }
-  for (const group of groupParts(nodeLogs)) {
-    const minimizedTrace = shrink((await mergeIntoTotalOrder(group)).trace);
-    if (minimizedTrace !== null) return minimizedTrace;
-  }
-  if (traceCount === 0)
+  if (disjointQuorumRun !== undefined)
     throw new UsageError(
-      `no trace of ${paths.join(', ')} has its header in line ${line}`,
-      'paxcheck check names the header of each trace by file and line',
+      `There is nothing to shrink. The header at ${disjointQuorumRun} violates ` +
+        'quorums-intersect, even without any events.',
+      'run "paxcheck check" on the same files for a counterexample',
     );
-  if (disjointQuorumLocation !== undefined)
+  if (unresolvedRun !== undefined)
     throw new UsageError(
-      `${disjointQuorumLocation}: the quorums of this header break quorums-intersect, ` +
-        'whatever the lines after it say: there is nothing to shrink',
-      'paxcheck check shows a run in which two values are chosen',
+      `There is nothing to shrink. Missing events could explain every possible violation in ${unresolvedRun}.`,
+      'add --strict if every non-client event was logged',
     );
   throw new UsageError(
-    `no line of ${paths.join(', ')} breaks a rule: there is nothing to shrink`,
-    'paxcheck check says what was tested',
+    `There is nothing to shrink. No event in ${describePaths(paths)} violates a rule.`,
+    'run "paxcheck check" on the same files to see which rules were exercised',
   );
 }

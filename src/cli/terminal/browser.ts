@@ -20,8 +20,8 @@ export function loadPageHtml(): string {
   const file = findBuiltPage() ?? buildPage();
   if (file === undefined)
     throw new UsageError(
-      'the page was not built yet',
-      'from source: npm run build; the package has it',
+      'The teaching page has not been built.',
+      'run "npm run build" in the paxcheck checkout',
     );
   return readFileSync(file, 'utf8');
 }
@@ -33,7 +33,7 @@ export function loadPageHtml(): string {
 function buildPage(): URL | undefined {
   const buildScript = new URL('../../../.ci/page.mjs', import.meta.url);
   if (!existsSync(buildScript)) return undefined;
-  console.error('paxcheck: building the page, this once ...');
+  console.error('paxcheck: Building the teaching page (first run only)...');
   spawnSync(process.execPath, [fileURLToPath(buildScript), fileURLToPath(PAGE_LOCATIONS.at(-1)!)], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
@@ -54,7 +54,9 @@ function openInBrowser(address: string): void {
   const [command, ...args] = BROWSER_COMMANDS[process.platform] ?? ['xdg-open'];
   const child = spawn(command, [...args, address], { stdio: 'ignore', detached: true });
   child.on('error', () =>
-    console.error(`paxcheck: no browser could be started (${command}); open the address yourself`),
+    console.error(
+      `paxcheck: Could not start a browser with ${command}. Open the printed address manually.`,
+    ),
   );
   child.unref();
 }
@@ -66,7 +68,7 @@ export async function serveUntilInterrupted(
   { port = 0, open = true, print = console.log as (text: string) => void } = {},
 ): Promise<void> {
   const { address, closed, close } = await servePage(page, traces, port);
-  print(`${address}\nCtrl-C ends it.`);
+  print(`${address}\nPress Ctrl-C to stop the server.`);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, close);
   if (open) openInBrowser(address);
   await closed;
@@ -78,7 +80,7 @@ export async function serveUntilInterrupted(
  */
 export async function showRunInBrowser(name: string, trace: string | undefined): Promise<void> {
   const print = (text: string): void => console.error(text);
-  if (trace === undefined) print('paxcheck: --open: there is no run to show');
+  if (trace === undefined) print('paxcheck: There is no counterexample for --open to show.');
   else
     await serveUntilInterrupted(loadPageHtml(), [{ name, bytes: Buffer.from(trace) }], { print });
 }

@@ -3,12 +3,11 @@ import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import { openTraces } from '../../trace/files/files.js';
 import type { SkippedFile, InputFileKind } from '../../trace/files/folder.js';
-import { TRACE_FILES } from '../../trace/files/folder.js';
 
 /** Opens a file or folder like `openTraces`, and reports skipped files on standard error. */
 export const openInputFiles = (
   path: string,
-  fileFilter: InputFileKind = TRACE_FILES,
+  fileFilter: InputFileKind,
 ): AsyncGenerator<TraceSourceFile> =>
   openTraces(path, { fileKind: fileFilter, onSkippedFiles: reportSkippedFiles });
 
@@ -18,9 +17,9 @@ const MAX_LISTED_FILES = 20;
  * Prints the first few skipped files to standard error. A few are enough to show the user what kind
  * of file was skipped.
  */
-function reportSkippedFiles(files: readonly SkippedFile[]): void {
+export function reportSkippedFiles(files: readonly SkippedFile[]): void {
   for (const { file, reason } of files.slice(0, MAX_LISTED_FILES))
-    console.error(`paxcheck: ${toPrintable(file)}: not read: ${reason}`);
+    console.error(`paxcheck: skipped ${toPrintable(file)}: ${reason}`);
   if (files.length > MAX_LISTED_FILES)
-    console.error(`paxcheck: and ${files.length - MAX_LISTED_FILES} more files that are not read`);
+    console.error(`paxcheck: skipped ${files.length - MAX_LISTED_FILES} more files`);
 }

@@ -3,65 +3,19 @@
  * requests with a foreign Host header.
  */
 import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { basename } from 'node:path';
-import { openTrace } from '../../trace/files/files.js';
-import { TraceError } from '../../trace/parse/errors.js';
 import { UsageError } from './usage-error.js';
 
 const HOST = '127.0.0.1';
 const LOOPBACK_NAMES = [HOST, 'localhost', '[::1]'];
 
-/** The size limit for a trace, which is embedded in the page. */
-export const MAX_TRACE_BYTES = 64 * 2 ** 20;
-
 export interface EmbeddedTrace {
   readonly name: string;
-  /** The raw bytes of the trace file. The web page checks whether they are valid text. */
   readonly bytes: Buffer;
-}
-
-/** Reads a file unchanged. Throws UsageError if it is unreadable or too large to embed. */
-export function loadTrace(file: string): EmbeddedTrace {
-  try {
-    const { size } = statSync(file);
-    if (size > MAX_TRACE_BYTES)
-      throw new UsageError(
-        `${file} has ${size} bytes; the page takes at most ${MAX_TRACE_BYTES}`,
-        'paxcheck shrink keeps the lines that matter',
-      );
-    return { name: basename(file), bytes: readFileSync(file) };
-  } catch (error) {
-    if (error instanceof UsageError) throw error;
-    throw new UsageError(
-      `${file} cannot be read (${(error as NodeJS.ErrnoException).code ?? 'unknown reason'})`,
-      'name a file with a trace',
-    );
-  }
-}
-
-/**
- * Reads a trace for the page, decompressed and extracted from any surrounding log lines. On a trace
- * error it returns the raw file, so that the page reports the error.
- */
-export async function loadExtractedTrace(file: string): Promise<EmbeddedTrace> {
-  const rawFile = loadTrace(file);
-  const chunks: Uint8Array[] = [];
-  let bytesRead = 0;
-  try {
-    for await (const chunk of openTrace(file).input) {
-      bytesRead += chunk.length;
-      if (bytesRead > MAX_TRACE_BYTES) return rawFile;
-      chunks.push(chunk);
-    }
-  } catch (error) {
-    if (error instanceof TraceError) return rawFile;
-    throw error;
-  }
-  return { ...rawFile, bytes: Buffer.concat(chunks) };
+  /** Set if the page must check the trace as `check --strict` does. */
+  readonly strict?: true;
 }
 
 export interface PageServer {
@@ -89,8 +43,8 @@ export async function servePage(
     server.once('error', (error: NodeJS.ErrnoException) =>
       reject(
         new UsageError(
-          `port ${port} cannot be had (${error.code ?? error.message})`,
-          'leave out --port for one that is free',
+          `Port ${port} is not available (${error.code ?? error.message}).`,
+          'omit --port to use any free port',
         ),
       ),
     );
@@ -115,7 +69,11 @@ const embedTraces = (page: string, traces: readonly EmbeddedTrace[]): string =>
     () =>
       '<script type="application/json" id="given">' +
       JSON.stringify(
-        traces.map(({ name, bytes }) => ({ name, base64: bytes.toString('base64') })),
+        traces.map(({ name, bytes, strict }) => ({
+          name,
+          base64: bytes.toString('base64'),
+          strict,
+        })),
       ).replaceAll('<', '\\u003c') +
       '</script>\n<script id="code">',
   );
@@ -152,12 +110,13 @@ function findRejectionResponse(
 ): { readonly status: number; readonly text: string } | null {
   // Prevents DNS rebinding: a foreign site whose name resolves to this machine would send that name
   // as the Host.
-  if (!isAllowedHost) return { status: 403, text: 'This page is for this machine only.' };
+  if (!isAllowedHost)
+    return { status: 403, text: 'This server accepts requests only from this machine.' };
   if (method !== 'GET' && method !== 'HEAD')
-    return { status: 405, text: 'There is nothing to change here.' };
+    return { status: 405, text: 'This server accepts only GET and HEAD requests.' };
   return url === '/' || url === '/index.html'
     ? null
-    : { status: 404, text: 'There is only one page here: /' };
+    : { status: 404, text: 'Not found. The teaching page is at /' };
 }
 
 const SECURITY_HEADERS = {

@@ -107,7 +107,7 @@ async function* gunzip(input: AsyncIterable<Uint8Array>, file: string): AsyncGen
   );
   // Node treats a zero byte after a gzip member as padding and silently drops everything after it.
   if (decompressor.bytesWritten < nonZeroEndOffset)
-    throw damagedArchiveError('gzip', file, 'bytes that do not belong to it after its end');
+    throw damagedArchiveError('gzip', file, 'extra bytes after the end of the compressed data');
 }
 
 async function* unzstd(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<Uint8Array> {
@@ -161,7 +161,7 @@ async function* decompressWithProgram(
       throw damagedArchiveError(
         'zstd',
         file,
-        stderrText.trim() || `the program ended with ${code}`,
+        stderrText.trim() || `the zstd program exited with ${code}`,
       );
   } finally {
     program.kill('SIGKILL');
@@ -170,17 +170,17 @@ async function* decompressWithProgram(
 
 function damagedArchiveError(format: string, file: string, problemDescription: string): TraceError {
   const details = {
-    expected: `a whole file compressed with ${format}`,
+    expected: `a complete ${format} file`,
     got: showText(problemDescription),
-    hint: `copy the file again; ${format} -t says whether it is whole, and ${format} -dc gives what is there of it`,
+    hint: `copy the file again. "${format} -t" tests the file, and "${format} -dc" recovers its readable part`,
   };
   return traceError('DAMAGED_ARCHIVE', { file }, details);
 }
 
 function zstdUnavailableError(file: string): TraceError {
   const details = {
-    expected: 'text, or Node 22.15 or the program zstd to read what is compressed with zstd',
-    got: 'neither of them',
+    expected: 'Node 22.15 or later, or the zstd program, to read this zstd file',
+    got: 'neither',
     hint: 'install zstd, or decompress the file elsewhere',
   };
   return traceError('INVALID_UTF8', { file }, details);

@@ -127,7 +127,7 @@ export class EmbeddedTraceFilter {
     throw traceError(
       'RECORD_DROPPED',
       { file: this.file, line },
-      { expected: 'every record of the log', got, hint },
+      { expected: 'a log file without dropped records', got, hint },
     );
   }
 

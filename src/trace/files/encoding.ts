@@ -46,8 +46,8 @@ export async function* asUtf8(
         { file },
         {
           expected: 'text',
-          got: 'UTF-16 that is cut or damaged',
-          hint: 'write it again, as UTF-8 if you can choose: in PowerShell with Out-File -Encoding utf8',
+          got: 'truncated or damaged UTF-16',
+          hint: 'write the file again, preferably as UTF-8. In PowerShell, use Out-File -Encoding utf8',
         },
       );
     }
@@ -62,11 +62,11 @@ export async function* asUtf8(
  * meant for users.
  */
 export function readTextFile(file: string, maxBytes: number): string {
-  if (statSync(file).size > maxBytes) throw new RangeError(`it has more than ${maxBytes} bytes`);
+  if (statSync(file).size > maxBytes) throw new RangeError(`a file of more than ${maxBytes} bytes`);
   const bytes = readFileSync(file);
   try {
     return new TextDecoder(detectEncoding(bytes), { fatal: true }).decode(bytes);
   } catch {
-    throw new TypeError('it is neither UTF-8 nor UTF-16: save it as UTF-8');
+    throw new TypeError('a file that is neither UTF-8 nor UTF-16; save it as UTF-8');
   }
 }

@@ -4,6 +4,7 @@
  */
 import { createReadStream, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { plural } from '../../base/base.js';
 import { TraceError, traceError } from '../parse/errors.js';
 import { showText } from '../parse/show.js';
 import { asUtf8 } from './encoding.js';
@@ -146,9 +147,12 @@ export const noFilesError = (folder: string, skippedFileCount: number): TraceErr
     'NO_FILES',
     { file: folder },
     {
-      expected: 'a folder with files to read',
-      got: skippedFileCount === 0 ? 'an empty one' : `${skippedFileCount} others`,
-      hint: 'name the file itself: then there is a message that says what is wrong with it',
+      expected: 'a folder with at least one input file',
+      got:
+        skippedFileCount === 0
+          ? 'an empty folder'
+          : `${plural(skippedFileCount, 'file')} in other formats`,
+      hint: 'check the folder path, or pass a file directly to see why paxcheck cannot read it',
     },
   );
 
@@ -174,15 +178,16 @@ async function* openDecoded(
 }
 
 const HINTS_BY_ERROR_CODE: Readonly<Record<string, string>> = {
-  ENOENT: 'check the path; it is relative to the current folder',
-  EACCES: 'give yourself the right to read it',
-  EPERM: 'give yourself the right to read it',
+  ENOENT: 'check the path; a relative path starts at the current folder',
+  EACCES: 'grant read permission on this path',
+  EPERM: 'grant read permission on this path',
 };
 
 export function notReadableError(file: string, error: unknown): TraceError {
   const { code = '', message } = error as NodeJS.ErrnoException;
   const hint =
-    HINTS_BY_ERROR_CODE[code] ?? 'check that it is a file or a folder on a disk that works';
+    HINTS_BY_ERROR_CODE[code] ??
+    'check that the path is a file or folder, and that its disk is available';
   return traceError(
     'FILE_NOT_READABLE',
     { file },

@@ -59,12 +59,15 @@ export async function listFolder(folder: string): Promise<FolderListing> {
       const file = join(parentFolder, entry.name);
       if (entry.isDirectory()) await walk(file);
       else if (entry.isFile()) files.push(file);
-      else if (!entry.isSymbolicLink()) skippedFiles.push({ file, reason: 'no file' });
+      else if (!entry.isSymbolicLink()) skippedFiles.push({ file, reason: 'not a regular file' });
       else {
         const target = await realpath(file).catch(() => null);
-        if (target === null) skippedFiles.push({ file, reason: 'a link to nothing' });
+        if (target === null) skippedFiles.push({ file, reason: 'a broken symbolic link' });
         else if (!`${target}${sep}`.startsWith(root))
-          skippedFiles.push({ file, reason: 'a link to another folder: name it to have it read' });
+          skippedFiles.push({
+            file,
+            reason: 'a symbolic link that leaves the folder; pass it as an argument to read it',
+          });
       }
     }
   };
@@ -87,7 +90,7 @@ export async function findFilesOfKind(
         ((isNamedAsLog(file) || mayBeJson(file)) &&
           fileKind.matchesStart(await readSample(openText(file))));
       if (isMatch) files.push(file);
-      else skippedFiles.push({ file, reason: `it does not begin like ${fileKind.description}` });
+      else skippedFiles.push({ file, reason: `not ${fileKind.description}` });
     } catch (error) {
       skippedFiles.push({ file, reason: (error as Error).message });
     }
@@ -202,7 +205,7 @@ export const TRACE_FILES: InputFileKind = {
 const VERDICT_FORMATS = ['paxcheck-verdict', 'paxcheck-summary'];
 
 export const VERDICT_FILES: InputFileKind = {
-  description: 'what "paxcheck check --json" writes',
+  description: 'output of "paxcheck check --json"',
   matchesStart: (text) =>
     startsWithDocument(text, VERDICT_FORMATS, ({ format }) =>
       VERDICT_FORMATS.includes(format as string),
@@ -214,6 +217,6 @@ export const VERDICT_FILES: InputFileKind = {
  * not be treated as a log file with an embedded trace.
  */
 export const MODEL_CHECKER_RUN_FILES: InputFileKind = {
-  description: 'a run of a model checker',
+  description: 'output of a model checker',
   matchesStart: () => false,
 };

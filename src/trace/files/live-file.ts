@@ -31,15 +31,14 @@ export async function* followFile(
       if ((await handle.stat()).size < offset)
         throw unreadableError(
           file,
-          'it became shorter',
-          'follow a file that is only added to; start again if it was written anew',
+          'a file that became shorter',
+          '--follow needs an append-only file. If the file was rewritten, run the command again',
         );
       if (!(await isSameFile(file, handle)))
         throw unreadableError(
           file,
-          'another file of that name, or none',
-          'what was followed was moved away, as logs are that are rotated: ' +
-            'check it where it is now, and follow the new file',
+          'a file that was replaced or removed',
+          'the file may have been rotated. Check the old file under its new name, and follow the new file',
         );
       await onIdle();
       await sleep(pollIntervalMs, undefined, { signal: stopSignal }).catch(() => undefined);
@@ -65,7 +64,7 @@ async function openFile(file: string): Promise<FileHandle> {
     throw unreadableError(
       file,
       showText((error as Error).message),
-      'check the path; the file must be there before it is followed',
+      'check the path; the file must exist before --follow starts',
     );
   }
 }
@@ -74,5 +73,5 @@ const unreadableError = (file: string, problemDescription: string, hint: string)
   traceError(
     'FILE_NOT_READABLE',
     { file },
-    { expected: 'a file that can be read and grows', got: problemDescription, hint },
+    { expected: 'a readable, append-only file', got: problemDescription, hint },
   );

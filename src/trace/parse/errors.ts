@@ -3,7 +3,7 @@
  * finding, never as one of these errors. The error codes are part of the format and are listed in
  * spec/trace-format.md.
  */
-import { showText } from './show.js';
+import { toPrintable } from './show.js';
 
 export const TRACE_ERROR_CODES = {
   TraceError: ['FILE_NOT_READABLE', 'NO_FILES'],
@@ -128,12 +128,66 @@ export function traceError(
   return new ERROR_CLASSES[name](code, location, details);
 }
 
+/** The first sentence of each error. Maps, histories and imports share these codes with traces. */
+const SUMMARIES: Readonly<Record<TraceErrorCode, string>> = {
+  FILE_NOT_READABLE: 'The file cannot be read',
+  NO_FILES: 'The folder contains no file in a known format',
+  INVALID_UTF8: 'The file cannot be read as text',
+  LINE_TOO_LONG: 'The line is too long',
+  TRACE_CUT: 'The file ends in the middle of a line',
+  INVALID_JSON: 'The syntax is invalid',
+  NOT_AN_OBJECT: 'The input is not an object',
+  TOO_DEEP: 'A value is nested too deeply',
+  FORBIDDEN_KEY: 'An object has a forbidden key',
+  DUPLICATE_KEY: 'An object has the same key twice',
+  NUMBER_TOO_LARGE: 'A number is too large',
+  DAMAGED_ARCHIVE: 'The compressed file is damaged',
+  RECORD_DROPPED: 'The logging system dropped a record',
+  UNKNOWN_VERSION: 'The format version is not supported',
+  UNSUPPORTED: 'This input is not supported',
+  EMPTY_FILE: 'The input contains no events',
+  NO_HEADER: 'The header is missing',
+  UNKNOWN_FORMAT: 'The file is not in the expected format',
+  MISSING_FIELD: 'A required field is missing',
+  UNKNOWN_FIELD: 'A field is unknown',
+  BAD_VALUE: 'A value is invalid',
+  NOT_IN_PROFILE: "The trace's profile does not allow this line",
+  NO_ACCEPTOR: 'No node is an acceptor',
+  LIMIT: 'The input exceeds a limit',
+  DUPLICATE_NODE: 'Two nodes have the same id',
+  DUPLICATE_MEMBER: 'A list has the same entry twice',
+  QUORUM_SIZE: 'A quorum has an invalid size',
+  UNKNOWN_NODE: 'The header does not declare this node',
+  WRONG_ROLE: 'The node lacks the required role',
+  BALLOT_NOT_ALLOWED: 'The ballot does not match the header',
+  EVENTS_MISSING: 'The trace has fewer events than its header declares',
+  EVENTS_AFTER_END: 'The trace has more events than its header declares',
+  TOO_MANY_EVENTS: 'The input has too many events',
+  HEADERS_DIFFER: 'The files of one run have different headers',
+  HEADER_AGAIN: 'The header is repeated',
+  INDEX_TWICE: 'Two events of a node have the same index',
+  INDEX_GAP: 'An event of a node is missing',
+};
+
 /**
- * Formats an error as two lines: `log.ndjson:17: TraceSchemaError BALLOT_NOT_ALLOWED: field
- * "ballot": expected ..., got ...`, then the hint.
+ * The `expected` text that marks an error about a file in an unknown format. Such an error keeps
+ * the parser's code for programs, but the code would mislead people.
  */
-export function describeError(error: TraceError): string {
-  const { file, line, column } = error.location;
-  const position = [showText(file), line, column].filter((part) => part !== undefined).join(':');
-  return `${position}: ${error.name} ${error.code}: ${error.message}\n  hint: ${error.hint}`;
+export const EXPECTED_KNOWN_FORMAT = 'a trace or a log file in a known format';
+
+const formatPosition = ({ file, line, column }: TraceLocation): string =>
+  [toPrintable(file), line, column].filter((part) => part !== undefined).join(':');
+
+/** Formats an error as three lines: position, summary and code; expected and actual; the hint. */
+export function describeError({ code, location, expected, message, hint }: TraceError): string {
+  const summary =
+    expected === EXPECTED_KNOWN_FORMAT
+      ? 'The format of this file is not recognised.'
+      : `${SUMMARIES[code]}. [${code}]`;
+  return `${formatPosition(location)}: ${summary}\n  ${message}\n  hint: ${hint}`;
 }
+
+/** Formats a parser warning as one line. */
+export const describeWarning = (
+  warning: SourcePosition & { readonly code: string; readonly message: string },
+): string => `${formatPosition(warning)}: ${warning.message} [${warning.code}]`;

@@ -194,6 +194,6 @@ function lineTooLongError(
   return traceError('LINE_TOO_LONG', position, {
     expected: `at most ${maxBytes} bytes in a line`,
     got: 'more',
-    hint: 'write one event per line, and large values as a digest',
+    hint: 'write one event per line, and replace large values with their hashes',
   });
 }

@@ -13,35 +13,38 @@ const HINTS: Readonly<Record<ScanCode, string>> = {
   INVALID_JSON:
     'write each event as one line of JSON: double quotes, no comments, no ' +
     'trailing commas, no NaN, no line breaks inside',
-  TOO_DEEP: 'write a deep value as a string or as a digest',
-  FORBIDDEN_KEY: 'rename the key: it would change how the object behaves in some languages',
-  DUPLICATE_KEY: 'remove one of them: parsers differ in which of the two they keep',
-  NUMBER_TOO_LARGE: 'write it as a string, "9007199254740993": a double cannot hold it',
+  TOO_DEEP: 'replace the deeply nested value with a string or a hash',
+  FORBIDDEN_KEY: 'rename the key, because it has a special meaning in JavaScript',
+  DUPLICATE_KEY: 'remove the duplicate key, because JSON parsers disagree on which value to keep',
+  NUMBER_TOO_LARGE: 'write the number as a string, such as "9007199254740993", to avoid rounding',
 };
 
 /** The hint for input that looks like a model checker's run. */
 export const CONVERT_HINT =
-  'if this is a run of Apalache, Quint or TLC: paxcheck convert --to paxos-trace FILE | paxcheck check -';
+  'to check a counterexample from Apalache, Quint or TLC, run: ' +
+  'paxcheck convert --to paxos-trace FILE | paxcheck check -';
 
-/** The hint for input that looks like a system's ordinary log file. */
-export const MAP_HINT =
-  'for a log in other words, "paxcheck map new FILE" begins a map that says which lines are which events';
+const MULTILINE_JSON_HINT = `write one JSON object per line; jq -c ".[]" FILE converts an array to that form. Or, ${CONVERT_HINT}`;
 
-const MULTILINE_JSON_HINT =
-  'write each object on one line, without brackets or commas around it: jq ' +
-  `-c ".[]" FILE does that to an array; ${CONVERT_HINT}`;
+/** Matches a first line that starts a JSON document of several lines. */
+const MULTILINE_JSON_START = /^\s*[{[]\s*$/;
+
+/**
+ * Returns true if the first line of a file is plain text, rather than JSON that may be damaged or
+ * spread over several lines. A line with zero bytes counts as damaged.
+ */
+export const isPlainText = (text: string): boolean =>
+  !/^\s*(?:\{|\[\s*\{)|\0/.test(text) && !MULTILINE_JSON_START.test(text);
 
 /** Returns the hint for a scan error, using the whole line to recognize common causes. */
-function hintFor({ number, text }: Line, code: ScanCode): string {
+function hintFor({ text }: Line, code: ScanCode): string {
   if (code === 'INVALID_JSON' && text.includes('\0'))
     return (
-      'the line has zero bytes in it, as a disk leaves them where it lost data: remove the ' +
-      'line, and say in the header which kinds are no longer complete'
+      'the line contains zero bytes, which usually means that the disk lost data. Remove ' +
+      'the line, and remove the affected event kinds from "complete" in the header'
     );
   if (code === 'INVALID_JSON' && /\r[^\r]/.test(text))
-    return 'lines end with a carriage return alone: write them with LF, or CR LF; tr "\\r" "\\n" < FILE does it';
-  if (code === 'INVALID_JSON' && number === 1 && /^\s*[^\s{]/.test(text))
-    return `begin with a header in JSON, as spec/trace-format.md has it; ${MAP_HINT}`;
+    return 'the lines end with CR alone. Convert them to LF with: tr "\\r" "\\n" < FILE';
   return HINTS[code];
 }
 
@@ -52,7 +55,7 @@ function hintFor({ number, text }: Line, code: ScanCode): string {
  */
 export function parseLine(line: Line, file: string): JsonObject {
   const { number, text, isTerminated } = line;
-  const isMultilineJson = number === 1 && /^\s*[{[]\s*$/.test(text);
+  const isMultilineJson = number === 1 && MULTILINE_JSON_START.test(text);
   scanJson(text, (code, offset, expected, end) => {
     const isTruncated = code === 'INVALID_JSON' && offset === text.length && !isTerminated;
     const details: ErrorDetails = {
@@ -78,7 +81,7 @@ export function parseLine(line: Line, file: string): JsonObject {
     {
       expected: 'a JSON object',
       got: showJson(data),
-      hint: 'write each event as an object on a line of its own; text that is not JSON does not belong into a trace',
+      hint: 'write each event as one JSON object on its own line',
     },
   );
 }

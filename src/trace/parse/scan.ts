@@ -48,7 +48,7 @@ function scanValue(cursor: Cursor, depth: number): void {
       throw cursor.createError(
         'TOO_DEEP',
         cursor.offset,
-        `at most ${MAX_JSON_DEPTH} objects and arrays within each other`,
+        `at most ${MAX_JSON_DEPTH} levels of nested objects and arrays`,
       );
     if (nextCharacter === '{') scanObject(cursor, depth + 1);
     else scanArray(cursor, depth + 1);
@@ -127,7 +127,7 @@ function scanString(cursor: Cursor): void {
       throw cursor.createError(
         'INVALID_JSON',
         cursor.offset,
-        'control characters in a string as \\u and four digits',
+        'a control character to be escaped as \\u and four hex digits',
       );
     if (character === '\\') scanEscape(cursor);
   }
@@ -142,7 +142,7 @@ function scanEscape(cursor: Cursor): void {
     throw cursor.createError(
       'INVALID_JSON',
       isTruncated ? cursor.text.length : cursor.offset,
-      'after a backslash one of "\\/bfnrt or u and four digits',
+      'a valid escape: a backslash and one of "\\/bfnrt, or \\u and four hex digits',
     );
   }
   cursor.offset = ESCAPE.lastIndex - 1;

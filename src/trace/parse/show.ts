@@ -74,3 +74,9 @@ export function showPath(path: FieldPath): string {
   );
   return showText(steps.join('').replace(/^\./, ''));
 }
+
+/** Formats a path as one argument of a suggested shell command. */
+export function showArgument(text: string): string {
+  if (/^[\w@%+=:,./-]+$/.test(text)) return text;
+  return `'${toPrintable(text).replaceAll("'", String.raw`'\''`)}'`;
+}

@@ -6,7 +6,7 @@ import { traceError } from './errors.js';
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 export const TRUNCATED_FILE_HINT =
-  'the file seems to be cut in the middle of a line: copy it again, or remove its last line';
+  'the file seems to be truncated. Copy it again, or remove its last line';
 
 /**
  * Decodes a line and strips the byte order mark from line 1. Throws TraceSyntaxError INVALID_UTF8,
@@ -43,8 +43,7 @@ function invalidUtf8Error(
       hint: TRUNCATED_FILE_HINT,
     });
   }
-  const hint =
-    'write the log as UTF-8; bytes that are not text go into a value as base64 or hexadecimal digits';
+  const hint = 'write the file as UTF-8, and encode binary values as base64 or hexadecimal';
   return traceError('INVALID_UTF8', position, { expected: 'UTF-8', got: actualDescription, hint });
 }
 
@@ -86,14 +85,14 @@ const UNSUPPORTED_FORMATS: readonly {
   {
     magic: [0x1f, 0x8b],
     got: 'a file compressed with gzip',
-    hint: 'decompress it first: gzip -dc',
+    hint: 'decompress the file with gzip -dc',
   },
   {
     magic: [0x28, 0xb5, 0x2f, 0xfd],
     got: 'a file compressed with zstd',
     hint:
-      'decompress it first: zstd -dc; where that program is installed, or ' +
-      'Node is 22.15 or later, the file is read as it is',
+      'decompress the file with zstd -dc. The paxcheck command reads zstd ' +
+      'directly if that program or Node 22.15 or later is installed',
   },
   ...[
     [0xff, 0xfe],
@@ -103,7 +102,7 @@ const UNSUPPORTED_FORMATS: readonly {
   ].map((magic) => ({
     magic,
     got: 'a file in UTF-16',
-    hint: 'convert it first: iconv -f UTF-16 -t UTF-8, or in PowerShell: Out-File -Encoding utf8',
+    hint: 'convert the file with iconv -f UTF-16 -t UTF-8, or in PowerShell with Out-File -Encoding utf8',
   })),
 ];
 

@@ -82,10 +82,10 @@ function counterAsNumber(counter: Index): number | null {
 
 const EXPECTED_INTEGER = 'an integer from 0 to 2147483647, or a larger one as a decimal string';
 const INTEGER_HINT =
-  'write the integer as a number or, over 31 bits, as a string of digits ' +
-  'without leading zeros; the header may declare other ballots';
+  'write the ballot as a number or, above 31 bits, as a string of digits without ' +
+  'leading zeros. For other kinds of ballot, change "ballots" in the header';
 const PAIR_HINT =
-  'for ballots of a counter and the id of a node, write "ballots":{"kind":"pair"} in the header';
+  'for ballots that consist of a counter and a node id, write "ballots":{"kind":"pair"} in the header';
 
 const INTEGER_ORDER: BallotOrder = {
   findFormatError: (token) =>
@@ -120,7 +120,7 @@ function pairOrder(owners: readonly string[]): BallotOrder {
         ? null
         : {
             expected: `${showChoice(owners)} as the owner`,
-            hint: 'add the owner to "owners" of the ballots or, if that is absent, to the nodes of the header',
+            hint: 'add the owner to "ballots.owners" in the header, or to "nodes" if there is no owner list',
           };
     },
     key(token) {
@@ -151,7 +151,7 @@ function listOrder(order: readonly string[]): BallotOrder {
         ? null
         : {
             expected: showChoice(order),
-            hint: 'add the ballot at its place to the list in the header',
+            hint: 'add the ballot to "ballots.order" in the header, which lists ballots from lowest to highest',
           },
     key: (token) => token as string,
     compare: (a, b) => positionOf(a) - positionOf(b),

@@ -16,8 +16,8 @@ export function checkFastQuorums(
   if (isRequired === (fastQuorums !== undefined)) return;
   if (fastQuorums !== undefined) throw fastOnlyFieldError('fastQuorums', profile, position);
   const hint =
-    'say how many acceptors suffice where clients propose, as for "quorums": of ' +
-    '4 acceptors {"kind":"flexible","phase1":3,"phase2":3}';
+    'add "fastQuorums" in the same form as "quorums". For 4 ' +
+    'acceptors, write {"kind":"flexible","phase1":3,"phase2":3}';
   throw traceError(
     'MISSING_FIELD',
     { ...position, field: 'fastQuorums' },
@@ -32,7 +32,7 @@ const fastOnlyFieldError = (field: string, profile: string, position: SourcePosi
     {
       expected: `no such field in the profile ${showJson(profile)}`,
       got: 'one',
-      hint: 'it is for ballots in which clients propose: "profile": "fast"',
+      hint: 'this field is for Fast Paxos; remove it, or write "profile": "fast" in the header',
     },
   );
 
@@ -66,26 +66,26 @@ export function checkFastEvent(event: TraceEvent, position: SourcePosition): voi
       'BAD_VALUE',
       { ...position, field: 'any' },
       {
-        expected: 'no such field beside a value',
+        expected: 'either "value" or "any", not both',
         got: 'true',
-        hint: 'a leader proposes a value, or lets clients propose: leave one of the two out',
+        hint: 'keep "value" if the leader proposes a value, or "any" if it lets clients propose',
       },
     );
   if (any === undefined && value === undefined && KINDS_WITH_VALUE.has(kind))
     throw missingFieldError(
       'value',
       kind === 'accept'
-        ? 'say what was proposed, or "any": true if clients may propose'
-        : 'say which value: a fast ballot may have several',
+        ? 'add the proposed "value", or "any": true if clients may propose'
+        : 'add "value", because a fast ballot may have several values',
     );
   if (event.kind === 'promise' && event.votes === undefined)
-    throw missingFieldError('votes', 'say which vote was reported; []: none');
+    throw missingFieldError('votes', 'add "votes" with the reported vote, or [] for no vote');
   const { votes = [] } = event as { readonly votes?: readonly { readonly value?: unknown }[] };
   const valuelessVoteIndex = votes.findIndex((vote) => vote.value === undefined);
   if (valuelessVoteIndex >= 0)
     throw missingFieldError(
       `votes[${valuelessVoteIndex}].value`,
-      'say which value: a fast ballot may have several',
+      'add "value", because a fast ballot may have several values',
     );
 }
 

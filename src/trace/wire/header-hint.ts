@@ -42,10 +42,10 @@ export function incompleteHeaderHint(partialHeader: JsonObject): string {
   const missingFields = Object.keys(MINIMAL_HEADER).filter((field) => !(field in partialHeader));
   const text = JSON.stringify(completeHeader(partialHeader));
   return (
-    `it lacks ${missingFields.join(', ')}. ` +
+    `the header lacks ${missingFields.join(', ')}. ` +
     (text.length > MAX_SUGGESTED_HEADER_LENGTH
-      ? 'spec/trace-format.md has a table of the fields'
-      : `This one works:\n${printableJson(text)}`)
+      ? 'spec/trace-format.md lists the fields'
+      : `This header is valid:\n${printableJson(text)}`)
   );
 }
 

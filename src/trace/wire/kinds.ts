@@ -16,9 +16,8 @@ export const isUnknownKind = (kind: string): boolean =>
   !isExtensionKind(kind) && !(EVENT_KINDS as readonly string[]).includes(kind);
 
 export const describeUnknownKind = (kind: string): string =>
-  `${showJson(kind)}, which is no kind of event ` +
-  `(${didYouMean(kind, EVENT_KINDS, `the kinds are ${EVENT_KINDS.join(', ')}`)}` +
-  ')';
+  `the unknown event kind ${showJson(kind)} ` +
+  `(${didYouMean(kind, EVENT_KINDS, `the known kinds are ${EVENT_KINDS.join(', ')}`)})`;
 
 /** Reduces a kind to its letters, in lower case and normalized form. */
 const lettersOf = (kind: string): string =>
@@ -56,8 +55,10 @@ export function rejectMisspelledKind(
   const knownKind = findIntendedKind(kind, isKnownVersion);
   if (knownKind === undefined) return;
   throw traceError('BAD_VALUE', location, {
-    expected: 'a kind of event as the format writes it',
+    expected: 'a known event kind',
     got: showJson(kind),
-    hint: `did you mean ${showJson(knownKind)}? a kind of your own begins with "x-", and is ignored`,
+    hint:
+      `did you mean ${showJson(knownKind)}? A custom event kind ` +
+      'must start with "x-", and paxcheck ignores it',
   });
 }

@@ -31,9 +31,9 @@ export function nodesOf(
   for (const [index, node] of nodes.entries()) {
     if (roles.has(node.id)) {
       const details = {
-        expected: 'an id of its own',
+        expected: 'a unique node id',
         got: showJson(node.id),
-        hint: 'write each node once, with all of its roles',
+        hint: 'list each node once, with all of its roles',
       };
       throw traceError('DUPLICATE_NODE', { ...position, field: `nodes[${index}].id` }, details);
     }
@@ -52,12 +52,12 @@ function checkAcceptorCount(acceptorCount: number, location: TraceLocation): voi
   if (acceptorCount === 0)
     throw traceError('NO_ACCEPTOR', location, {
       ...details,
-      hint: 'give the nodes that vote "roles": ["acceptor"]',
+      hint: 'add "acceptor" to the "roles" of each node that votes',
     });
   if (acceptorCount > MAX_ACCEPTORS)
     throw traceError('LIMIT', location, {
       ...details,
-      hint: 'give this role to the nodes that vote, and to no others',
+      hint: 'give the role "acceptor" only to nodes that vote',
     });
 }
 
@@ -65,7 +65,7 @@ function checkAcceptorCount(acceptorCount: number, location: TraceLocation): voi
 export function checkNode(id: string, { roles }: DeclaredNodes, location: TraceLocation): void {
   if (roles.has(id)) return;
   const details = {
-    expected: `a node of the header: ${showChoice([...roles.keys()])}`,
+    expected: `a node that the header declares: ${showChoice([...roles.keys()])}`,
     got: showJson(id),
   };
   const hint = didYouMean(id, roles.keys(), 'add the node to "nodes" in the header');
@@ -79,7 +79,7 @@ export function checkAcceptor(id: string, nodes: DeclaredNodes, location: TraceL
   const details = {
     expected: `an acceptor: ${showChoice(nodes.acceptors)}`,
     got: showJson(id),
-    hint: 'give the node the role "acceptor" in the header, or leave it out',
+    hint: 'give the node the role "acceptor" in the header, or remove it from this field',
   };
   throw traceError('WRONG_ROLE', location, details);
 }
@@ -100,7 +100,7 @@ export function checkMembers(
       throw traceError('DUPLICATE_MEMBER', location, {
         expected: 'each node once',
         got: showJson(id),
-        hint: 'remove one of them: nobody counts twice',
+        hint: 'remove the duplicate node',
       });
     seenIds.add(id);
   }

@@ -35,7 +35,7 @@ export function checkConfiguration(
     throw traceError('WRONG_ROLE', location, {
       expected: `a member: ${showChoice(members)}`,
       got: showJson(id),
-      hint: 'add it to "members", or leave it out: only members count in a configuration',
+      hint: 'add the node to "members", or remove it from the quorums of this configuration',
     });
   });
 }
@@ -77,7 +77,7 @@ function checkSizes(
     const details = {
       expected: `1 to ${maxSize} (${maxSizeDescription})`,
       got: String(quorums[phase]),
-      hint: 'a quorum has at least one member, and all acceptors together are a quorum',
+      hint: 'choose a quorum size within this range',
     };
     throw traceError('QUORUM_SIZE', { ...position, field: `${field}.${phase}` }, details);
   }
@@ -137,5 +137,5 @@ const emptyListError = (path: FieldPath, expected: string, position: SourcePosit
   traceError(
     'QUORUM_SIZE',
     { ...position, field: showPath(path) },
-    { expected, got: '[]', hint: 'name the smallest sets that suffice' },
+    { expected, got: '[]', hint: 'list the minimal quorums, each as a non-empty set of acceptors' },
   );

@@ -20,7 +20,7 @@ export function rejectRegisterFields(
     {
       expected: `no such field in the profile ${showJson(profile)}`,
       got: 'one',
-      hint: 'operations other than writes are for the profile "register"',
+      hint: 'reads and compare-and-set operations need "profile": "register" in the header',
     },
   );
 }

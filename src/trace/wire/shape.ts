@@ -70,7 +70,7 @@ function toTraceError(
       hint: didYouMean(
         additionalProperty,
         fields,
-        'remove it, or let its name start with "x-": such fields are ignored',
+        'remove the field, or prefix its name with "x-" so that paxcheck ignores it',
       ),
     });
   }
@@ -102,12 +102,12 @@ const pathOf = (pointer: string): FieldPath =>
       /^\d+$/.test(step) ? Number(step) : step.replaceAll('~1', '/').replaceAll('~0', '~'),
     );
 
-const MISSING_HINT = 'add it; spec/trace-format.md has a table of the fields';
+const MISSING_HINT = 'add the field; spec/trace-format.md lists the fields';
 
 const invalidChoiceDetails = (choices: readonly string[], actualValue: unknown): ErrorDetails => ({
   expected: showChoice(choices),
   got: showJson(actualValue),
-  hint: didYouMean(actualValue, choices, 'write one of these'),
+  hint: didYouMean(actualValue, choices, 'use one of the expected values'),
 });
 
 function describeExpectedValue({
@@ -124,12 +124,12 @@ function describeExpectedValue({
 
 function hintFor(actualValue: unknown, { description = '' }: SchemaDefinition): string {
   if (actualValue === null)
-    return 'leave the field out if it was not logged, write [] for none: null is not used';
+    return 'do not use null. Omit the field if it was not logged, or write [] for "none"';
   if (
     typeof actualValue === 'number' &&
     actualValue > 0x7fffffff &&
     description.includes('decimal string')
   )
     return `write integers over 31 bits as strings: "${actualValue}"`;
-  return 'correct the value; spec/trace-format.md has a table of the fields';
+  return 'correct the value; spec/trace-format.md lists the fields';
 }

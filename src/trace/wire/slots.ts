@@ -48,12 +48,13 @@ interface NestedLists {
  */
 export function checkSlotlessEvent(event: TraceEvent & SlotFields, position: SourcePosition): void {
   const hint =
-    'the profile "synod" is about a single decision: leave this out, or declare the profile "multi"';
+    'the profile "synod" (single-decree Paxos) has no slots. For ' +
+    'Multi-Paxos, write "profile": "multi" in the header';
   if (SLOT_ONLY_KINDS.has(event.kind)) {
     throw traceError(
       'NOT_IN_PROFILE',
       { ...position, field: 'kind' },
-      { expected: 'a kind of event of the profile "synod"', got: showJson(event.kind), hint },
+      { expected: 'an event kind of the profile "synod"', got: showJson(event.kind), hint },
     );
   }
   for (const [part, path] of slotBearingObjectsOf(event)) {
@@ -81,7 +82,7 @@ export function checkSlottedEvent(event: TraceEvent & SlotFields, position: Sour
   if (!hasSlot && SLOT_KINDS.has(event.kind) && event.upto === undefined)
     throw missingFieldError(
       ['slot'],
-      'say which slot it is about; a Paxos that decides once has "profile":"synod" in the header, and no slots',
+      'add "slot" to the event. For single-decree Paxos, write "profile":"synod" in the header instead',
       position,
     );
   if (hasSlot)
@@ -89,26 +90,21 @@ export function checkSlottedEvent(event: TraceEvent & SlotFields, position: Sour
       event,
       ['from', 'floor', 'upto'],
       [],
-      'a slot alone: the event is about this one',
+      'no slot range in an event that has a "slot"',
       position,
     );
   for (const [part, path] of parts.slice(1)) {
-    if (hasSlot) rejectFields(part, ['slot'], path, 'no slot: the event has one', position);
+    if (hasSlot)
+      rejectFields(part, ['slot'], path, 'no slot here, because the event has a "slot"', position);
     else if (part.slot === undefined)
       throw missingFieldError(
         [...path, 'slot'],
-        'say which slot it is about, or give the event a slot',
+        'add "slot" to this entry or to the event',
         position,
       );
   }
   if (event.kind === 'accepted' && event.upto !== undefined)
-    rejectFields(
-      event,
-      ['value'],
-      [],
-      'no value: with "upto" the vote is for what the ballot proposed',
-      position,
-    );
+    rejectFields(event, ['value'], [], 'no "value" together with "upto"', position);
   checkDecisionValue(event, position);
 }
 
@@ -130,7 +126,7 @@ function checkDecisionValue(event: TraceEvent & SlotFields, position: SourcePosi
   )
     throw missingFieldError(
       ['value'],
-      'say what was decided, or at least in which ballot',
+      'add the decided "value", or at least its "ballot"',
       position,
     );
 }
@@ -149,7 +145,7 @@ export function checkSafeInteger(
     {
       expected: 'a number of at most 9007199254740991 (2^53 - 1)',
       got: showJson(index),
-      hint: 'number slots and epochs from a lower one on',
+      hint: 'start numbering slots and epochs at a lower number',
     },
   );
 }
@@ -166,7 +162,11 @@ function rejectFields(
     throw traceError(
       'BAD_VALUE',
       { ...position, field: showPath([...path, forbiddenField]) },
-      { expected, got: showJson(part[forbiddenField]), hint: 'leave one of the two out' },
+      {
+        expected,
+        got: showJson(part[forbiddenField]),
+        hint: 'remove one of the two conflicting fields',
+      },
     );
 }
 

@@ -32,10 +32,11 @@ import type {
 
 export const TRACE_FORMAT = 'paxos-trace';
 export const TRACE_VERSION = '1.0';
+export const LATEST_VERSION = '1.3';
 
 /** Returns true if this reader supports every feature of the format version. */
 export const isKnownVersion = (version: string): boolean =>
-  [TRACE_VERSION, '1.1', '1.2', '1.3'].includes(version);
+  [TRACE_VERSION, '1.1', '1.2', LATEST_VERSION].includes(version);
 
 /** A validated header with the derived data that is needed to validate events. */
 export interface TraceContext extends DeclaredNodes {
@@ -70,7 +71,8 @@ function checkFormat({ format }: JsonObject, position: SourcePosition): void {
   const hint = didYouMean(
     format,
     [TRACE_FORMAT],
-    'only the header of a trace has a field "format"',
+    'only a trace header may have a "format" field. For JSON log files ' +
+      'in another format, draft a map with "paxcheck map new"',
   );
   throw traceError(
     'UNKNOWN_FORMAT',
@@ -85,24 +87,21 @@ function checkFormat({ format }: JsonObject, position: SourcePosition): void {
  */
 function checkVersion({ version }: JsonObject, position: SourcePosition): void {
   if (version === undefined || (typeof version === 'string' && /^1\.[0-9]+$/.test(version))) return;
-  const hint =
-    `write "version": "${TRACE_VERSION}" if that is what it is, or ` +
-    'use a version of paxcheck that knows this one';
+  const hint = `write "version": "${TRACE_VERSION}" if the trace uses that format, or upgrade paxcheck`;
   throw traceError(
     'UNKNOWN_VERSION',
     { ...position, field: 'version' },
-    { expected: '"1.0", or a later minor version of 1', got: showJson(version), hint },
+    { expected: '"1.0" or a later 1.x version', got: showJson(version), hint },
   );
 }
 
 function checkOrder({ order, linearized }: TraceHeader, position: SourcePosition): void {
   if (order === 'total' || linearized !== true) return;
-  const hint =
-    'an order was found or it was not: leave "linearized" out, or write the lines in that order, with "order": "total"';
+  const hint = 'remove "linearized", or sort the events into one order and write "order": "total"';
   throw traceError(
     'BAD_VALUE',
     { ...position, field: 'linearized' },
-    { expected: 'none, or false, with "order": "per-node"', got: 'true', hint },
+    { expected: 'false or no such field, because "order" is "per-node"', got: 'true', hint },
   );
 }
 
@@ -114,8 +113,8 @@ function checkSince({ profile, since }: TraceHeader, position: SourcePosition): 
       { ...position, field: 'since' },
       {
         expected: `no such field in the profile ${showJson(profile)}`,
-        got: 'one',
-        hint: 'a single decision has no slots: if lines are missing, write an event of the kind "lost"',
+        got: 'the field',
+        hint: '"since" applies only to traces with slots. To mark missing lines, add a "lost" event',
       },
     );
   checkSafeInteger(since, ['since'], position);
@@ -131,7 +130,7 @@ function checkBallotRule(rule: BallotRule, nodes: DeclaredNodes, position: Sourc
       const details = {
         expected: 'each ballot once',
         got: showJson(name),
-        hint: 'remove one of them: a ballot has one place in the order',
+        hint: 'remove the duplicate ballot from the list',
       };
       throw traceError(
         'DUPLICATE_MEMBER',
@@ -205,9 +204,9 @@ function checkIndex({ i }: TraceEvent, { header }: TraceContext, position: Sourc
     'MISSING_FIELD',
     { ...position, field: 'i' },
     {
-      expected: 'the index of the event among those of its node',
+      expected: 'the index of this event within its node',
       got: 'none',
-      hint: 'number the events of each node from 0; it is required with "order": "per-node"',
+      hint: 'add "i", counting from 0 for each node; "order": "per-node" requires it',
     },
   );
 }
@@ -228,8 +227,8 @@ function checkRole(
     expected: `${kind} at a node with the role ${showChoice(allowedRoles)}`,
     got: `${showJson(at)} with ${actualRoles.size === 0 ? 'none' : [...actualRoles].map(showJson).join(', ')}`,
     hint:
-      'add the role to the node in the header, or correct "at": it is the ' +
-      'node that did this, not the one that it was sent to',
+      'add the role to the node in the header, or correct "at". "at" ' +
+      'names the node that acted, not the receiver of the message',
   };
   throw traceError('WRONG_ROLE', { ...position, field: 'at' }, details);
 }

@@ -35,8 +35,8 @@ export function rejectWholeLogFields(
       : undefined);
   if (wholeLogField === undefined) return;
   const hint =
-    'if nodes adopt the log of another one as a whole, as in Raft, Viewstamped Replication or ' +
-    `Sequence Paxos, write "profile": "${WHOLE_LOG_PROFILE}" into the header`;
+    'for a whole-log protocol (Raft, Viewstamped Replication or Sequence ' +
+    `Paxos), write "profile": "${WHOLE_LOG_PROFILE}" in the header`;
   throw traceError(
     'NOT_IN_PROFILE',
     { ...position, field: wholeLogField },
@@ -62,7 +62,9 @@ export function checkStamp(
       {
         expected: `no such field in the profile ${showJson(profile)}`,
         got: 'one',
-        hint: `it is for logs that are adopted as a whole: "profile": "${WHOLE_LOG_PROFILE}"`,
+        hint:
+          'this field is for whole-log protocols such as Raft. Remove it, ' +
+          `or write "profile": "${WHOLE_LOG_PROFILE}" in the header`,
       },
     );
   throw traceError(
@@ -72,9 +74,9 @@ export function checkStamp(
       expected: '"entry" or "history"',
       got: 'no such field',
       hint:
-        '"entry" for Raft, where a log is of a term with its first entry ' +
-        'there; "history" for Viewstamped Replication, Sequence Paxos and ' +
-        'others that adopt a log by a message of its own',
+        'write "entry" for Raft, where the last entry determines the ballot of a ' +
+        'replicated log. Write "history" for Viewstamped Replication and Sequence ' +
+        'Paxos, where a node adopts the log of the leader in a separate step',
     },
   );
 }
@@ -102,9 +104,9 @@ export function checkWholeLogEvent(event: TraceEvent, position: SourcePosition):
       'NOT_IN_PROFILE',
       { ...position, field: 'kind' },
       {
-        expected: `a kind of event of the profile "${WHOLE_LOG_PROFILE}"`,
+        expected: `an event kind of the profile "${WHOLE_LOG_PROFILE}"`,
         got: showJson(event.kind),
-        hint: 'leave it out',
+        hint: 'remove the event',
       },
     );
   const field = FORBIDDEN_FIELDS.find((name) => Object.hasOwn(event, name));
@@ -116,9 +118,8 @@ export function checkWholeLogEvent(event: TraceEvent, position: SourcePosition):
         expected: `no such field in the profile "${WHOLE_LOG_PROFILE}"`,
         got: 'one',
         hint:
-          'say how long the log is: "upto", and in a promise "last": [ballot, ' +
-          'length]; if each slot is decided by itself, as in Multi-Paxos, ' +
-          'write "profile": "multi" into the header',
+          'give the length of the replicated log with "upto", or in a promise with "last": ' +
+          '[ballot, length]. For Multi-Paxos, write "profile": "multi" in the header',
       },
     );
   if (KINDS_WITH_LOG_LENGTH.has(event.kind) && !Object.hasOwn(event, 'upto'))
@@ -128,7 +129,7 @@ export function checkWholeLogEvent(event: TraceEvent, position: SourcePosition):
       {
         expected: 'a length',
         got: 'no such field',
-        hint: 'say up to which entry the log reaches, counted from 1; 0: it is empty',
+        hint: 'add "upto", the length of the replicated log (0 if it is empty)',
       },
     );
 }
