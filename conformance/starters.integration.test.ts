@@ -3,6 +3,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
@@ -11,10 +12,10 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test, vi } from 'vitest';
 import { bundled } from '../.ci/bundled.mjs';
 import { initProject as writeStarter } from '../src/cli/init/init.js';
-import { paxosTrace } from './starters/typescript/paxos-trace.js';
+import { paxosTrace, traceFolder } from './starters/typescript/paxos-trace.js';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -98,7 +99,7 @@ async function initProject({
   language,
   files,
   run,
-}: Project): Promise<{ test: string; command: string }> {
+}: Project): Promise<{ test: string; command: string; traces: string }> {
   const dir = mkdtempSync(join(tempDir, `${language}-`));
   for (const [file, text] of Object.entries(files)) {
     mkdirSync(join(dir, file, '..'), { recursive: true });
@@ -107,8 +108,18 @@ async function initProject({
   if (language === 'typescript') symlinkSync(join(ROOT, 'node_modules'), join(dir, 'node_modules'));
   const outcome = await writeStarter({ dir, what: 'logs' });
   expect(outcome.language).toBe(language);
-  const nextCommands = run === undefined ? outcome.next : [...outcome.next.slice(0, -1), run];
-  return { test: outcome.written[1]!, command: nextCommands.join(' && ') };
+  // Both the paxcheck command and the trace folder have a space in their paths.
+  const traces = join(dir, 'shared traces');
+  const paxcheckMain = join(dir, 'pax check.mjs');
+  writeFileSync(paxcheckMain, `import ${JSON.stringify(bundled('src/cli/main.js'))};`);
+  const commands = [
+    ...outcome.next.slice(0, -1),
+    // The JavaScript case keeps the PAXCHECK command that init suggests.
+    ...(language === 'javascript' ? [] : [`export PAXCHECK='node "${paxcheckMain}"'`]),
+    `export PAXCHECK_TRACES="${traces}"`,
+    run ?? outcome.next.at(-1),
+  ];
+  return { test: outcome.written[1]!, command: commands.join(' && '), traces };
 }
 
 /**
@@ -126,7 +137,7 @@ describe('the starter that paxcheck init writes, run with the suggested commands
     test.skipIf(runShell(tool).status !== 0)(
       `${language}: passes, and fails with a report if an acceptor forgets its votes (needs: ${install})`,
       async () => {
-        const { test: file, command } = await initProject(project);
+        const { test: file, command, traces } = await initProject(project);
         expect(existsSync(file)).toBe(true);
         expect(runShell(command)).toMatchObject({ status: 0 });
         const text = readFileSync(file, 'utf8');
@@ -134,7 +145,8 @@ describe('the starter that paxcheck init writes, run with the suggested commands
         writeFileSync(file, text.replace(VOTE_FILTER_PATTERN, '$1 + 9'));
         const { status, output } = runShell(command);
         expect(status).not.toBe(0);
-        expect(output).toContain('wrong: promise-covers-slots at n2 in slot 1');
+        expect(output).toContain('[promise-covers-slots] at n2 in slot 1');
+        expect(readdirSync(traces).sort()).toEqual(['init-sample', 'init-sample-2']);
       },
     );
   }
@@ -142,14 +154,14 @@ describe('the starter that paxcheck init writes, run with the suggested commands
 
 test('traces of several tests in one folder are checked as separate runs', () => {
   const folder = mkdtempSync(join(tempDir, 'runs-'));
-  for (const name of ['one', 'two']) {
-    mkdirSync(join(folder, name));
-    paxosTrace(join(folder, name), 'n1', ['n1', 'n2', 'n3'])({
+  vi.stubEnv('PAXCHECK_TRACES', folder);
+  for (const name of ['same/name', 'same/name'])
+    paxosTrace(traceFolder(name), 'n1', ['n1', 'n2', 'n3'])({
       kind: 'prepare',
       ballot: 1,
       from: 1,
     });
-  }
+  vi.unstubAllEnvs();
   const { output } = runShell(`node "${bundled('src/cli/main.js')}" check "${folder}"`);
   expect(output).toContain('\n2 traces: ');
 });

@@ -1,10 +1,6 @@
 /** Three nodes log a change of leader, and paxcheck judges the logs. Put your own nodes in the place of `Node` and `lead`. */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import { paxosTrace } from './paxos-trace.mjs';
+import { check, paxosTrace, traceFolder } from './paxos-trace.mjs';
 
 /** Stands in for a node of yours. What matters are its calls of `log`: put the same ones into your code. */
 class Node {
@@ -49,15 +45,8 @@ function propose(leader, ballot, slot, value, reached) {
   for (const node of reached) node.accept(ballot, slot, value);
 }
 
-/** Fails with the report of paxcheck, unless the logs in the folder keep all rules. --strict: what is not in them did not happen. */
-function check(folder) {
-  const command = process.env.PAXCHECK ?? 'npx --no paxcheck';
-  const { status, stdout, stderr } = spawnSync(`${command} check --strict "${folder}"`, { shell: true, encoding: 'utf8' });
-  if (status !== 0) throw new Error(stdout + stderr);
-}
-
 test('a new leader keeps what was chosen', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'paxos-'));
+  const folder = traceFolder('init-sample'); // CI ignores this name: use another one for your own nodes
   const ids = ['n1', 'n2', 'n3'];
   const nodes = ids.map((id) => new Node(paxosTrace(folder, id, ids)));
   const [n1, n2, n3] = nodes;

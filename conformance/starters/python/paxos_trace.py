@@ -1,5 +1,10 @@
 """Logs what the nodes of a Paxos do, for `paxcheck check`: a file for each node, a line for each thing that it did."""
+import itertools
 import json
+import os
+import re
+import subprocess
+import tempfile
 import threading
 from pathlib import Path
 
@@ -33,3 +38,26 @@ class PaxosTrace:
         with self.path.open("a", encoding="utf-8", newline="\n") as file:
             file.write(json.dumps(line) + "\n")
         self.count += 1
+
+
+def trace_folder(name: str) -> Path:
+    """Creates an empty folder for one test's trace, under $PAXCHECK_TRACES or in a temporary folder. A repeated name gets a number."""
+    root = Path(os.environ.get("PAXCHECK_TRACES") or tempfile.mkdtemp(prefix="paxos-"))
+    root.mkdir(parents=True, exist_ok=True)
+    name = re.sub(r"[^\w-]", "_", name)
+    folder, numbers = root / name, itertools.count(2)
+    while True:
+        try:
+            folder.mkdir()
+            return folder
+        except FileExistsError:
+            folder = root / f"{name}-{next(numbers)}"
+
+
+def check(folder: Path) -> None:
+    """Fails with paxcheck's report unless the trace conforms. --strict assumes that every event was logged."""
+    __tracebackhide__ = True
+    command = os.environ.get("PAXCHECK", "npx --no paxcheck")
+    result = subprocess.run(f'{command} check --strict "{folder}"', shell=True, capture_output=True, encoding="utf-8", check=False)
+    if result.returncode != 0:
+        raise AssertionError(f"paxcheck exited with code {result.returncode}\n{result.stdout}{result.stderr}")

@@ -2,12 +2,8 @@
  * Three nodes log a leader change, and paxcheck checks the trace. Replace `Node` and `lead` with
  * your own implementation.
  */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'vitest';
-import { paxosTrace } from './paxos-trace.js';
+import { check, paxosTrace, traceFolder } from './paxos-trace.js';
 import type { Log } from './paxos-trace.js';
 
 type Vote = { slot: number; ballot: number; value: string };
@@ -75,21 +71,8 @@ function propose(
   for (const node of recipients) node.accept(ballot, slot, value);
 }
 
-/**
- * Throws with paxcheck's report unless the trace conforms. --strict assumes that every event was
- * logged.
- */
-function check(folder: string): void {
-  const command = process.env.PAXCHECK ?? 'npx --no paxcheck';
-  const { status, stdout, stderr } = spawnSync(`${command} check --strict "${folder}"`, {
-    shell: true,
-    encoding: 'utf8',
-  });
-  if (status !== 0) throw new Error(stdout + stderr);
-}
-
 test('a new leader preserves the chosen values', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'paxos-'));
+  const folder = traceFolder('init-sample'); // CI ignores this name: use another one for your own nodes
   const ids = ['n1', 'n2', 'n3'];
   const nodes = ids.map((id) => new Node(paxosTrace(folder, id, ids)));
   const [n1, n2, n3] = nodes as [Node, Node, Node];

@@ -1,5 +1,7 @@
 /** Writes Paxos events for `paxcheck check`: one file per node, one JSON line per event. */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 export type Log = (event: { kind: string; [field: string]: unknown }) => void;
@@ -32,4 +34,37 @@ export function paxosTrace(folder: string, node: string, nodes: readonly string[
     });
   }
   return (event) => write({ at: node, i: nextIndex, ...event });
+}
+
+/**
+ * Creates an empty folder for one test's trace, under $PAXCHECK_TRACES or in a temporary folder. A
+ * repeated name gets a number.
+ */
+export function traceFolder(name: string): string {
+  const sharedRoot = process.env.PAXCHECK_TRACES ?? '';
+  const root = sharedRoot === '' ? mkdtempSync(join(tmpdir(), 'paxos-')) : sharedRoot;
+  mkdirSync(root, { recursive: true });
+  const base = join(root, name.replace(/[^\w-]/g, '_'));
+  for (let number = 1; ; number++) {
+    const folder = number === 1 ? base : `${base}-${number}`;
+    try {
+      mkdirSync(folder);
+      return folder;
+    } catch (error) {
+      if (!existsSync(folder)) throw error;
+    }
+  }
+}
+
+/**
+ * Throws with paxcheck's report unless the trace conforms. --strict assumes that every event was
+ * logged.
+ */
+export function check(folder: string): void {
+  const command = process.env.PAXCHECK ?? 'npx --no paxcheck';
+  const { status, stdout, stderr } = spawnSync(`${command} check --strict "${folder}"`, {
+    shell: true,
+    encoding: 'utf8',
+  });
+  if (status !== 0) throw new Error(stdout + stderr);
 }

@@ -1,20 +1,26 @@
 /**
- * Generates a CI job that runs the sample test written by `paxcheck init`: a workflow for GitHub,
- * or a fragment of .gitlab-ci.yml for GitLab.
+ * Generates the CI job of `paxcheck init`: a workflow for GitHub, or a fragment of .gitlab-ci.yml for
+ * GitLab.
  */
-import { hasAnyFile, dependenciesOf } from './project.js';
+import { posix } from 'node:path';
+import { stringify } from 'yaml';
+import type { Starter } from './languages.js';
+import { quoteForSh } from './paxcheck-command.js';
+import { hasAnyFile, readProjectFile } from './project.js';
 import type { CiService } from './project.js';
 
 export interface CiJob {
   readonly language: string;
   /** The project's folder. */
   readonly folder: string;
+  /** The project's folder, relative to the root of the repository. */
   readonly relativePath: string;
-  /** The shell commands that run the generated sample test (see `Starter.run`). */
-  readonly run: readonly string[];
-  /** The URL from which npm installs paxcheck. */
-  readonly url: string;
+  readonly starter: Starter;
+  /** The shell command that installs paxcheck. */
+  readonly install: string;
 }
+
+const yamlScalar = (text: string): string => stringify(text, { lineWidth: 0 }).trimEnd();
 
 /**
  * The workflow steps that install each language's tools. GitHub's runners already have a C
@@ -23,37 +29,67 @@ export interface CiJob {
 const GITHUB_TOOLS: Readonly<Record<string, (relativePath: string) => string>> = {
   python: () => "      - uses: actions/setup-python@v6\n        with: { python-version: '3.x' }\n",
   go: (relativePath) =>
-    '      - uses: actions/setup-go@v6\n        with: { go-version-file: ' +
-    `${relativePath === '.' ? '' : `${relativePath}/`}go.mod }\n`,
+    '      - uses: actions/setup-go@v6\n        with:\n' +
+    `          go-version-file: ${yamlScalar(posix.join(relativePath, 'go.mod'))}\n`,
   java: () =>
     "      - uses: actions/setup-java@v5\n        with: { distribution: temurin, java-version: '21' }\n",
 };
 
-/**
- * The Debian packages that each language needs in the GitLab job, whose Node Docker image is based
- * on Debian.
- */
-const DEBIAN_TOOLS: Readonly<Record<string, string>> = {
-  python: 'python3-pytest',
-  go: 'golang',
-  rust: 'cargo',
-  java: 'default-jdk maven',
+const aptInstall = (packages: string): string =>
+  `apt-get update && apt-get install --yes ${packages}`;
+
+/** The commands that install each language's tools in GitLab's Debian-based Node image. */
+const GITLAB_TOOLS: Readonly<Record<string, readonly string[]>> = {
+  python: [aptInstall('python3-venv'), 'python3 -m venv /tmp/venv && . /tmp/venv/bin/activate'],
+  go: [aptInstall('golang')],
+  rust: [aptInstall('cargo')],
+  java: [aptInstall('default-jdk maven')],
 };
 
-/**
- * Returns the shell commands of the CI job. If paxcheck is a dependency of the project, the job
- * installs the project's dependencies; otherwise it installs paxcheck from `url`.
- */
-function jobCommands({ folder, run, url }: CiJob, ...tools: string[]): string[] {
-  const installCommand = hasAnyFile(folder, ['package-lock.json']) ? 'npm ci' : 'npm install';
+function pipInstallCommand(folder: string): string {
+  const isPackage =
+    hasAnyFile(folder, ['setup.py']) ||
+    /^\[build-system\]/m.test(readProjectFile(folder, 'pyproject.toml') ?? '');
   return [
-    ...tools,
-    dependenciesOf(folder).has('paxcheck') ? installCommand : `npm install --no-save "${url}"`,
-    ...run.map((line) => line.replace(/^paxcheck /, 'npx --no paxcheck ')),
-  ];
+    'pip install pytest',
+    ...['requirements.txt', 'requirements-dev.txt']
+      .filter((file) => hasAnyFile(folder, [file]))
+      .map((file) => `-r ${file}`),
+    ...(isPackage ? ['-e .'] : []),
+  ].join(' ');
 }
 
-const githubWorkflow = (job: CiJob): string => `name: paxcheck
+/**
+ * Runs all tests and checks their traces. The sample's trace is removed first; otherwise the job
+ * would pass although no test of the user's own code wrote a trace.
+ */
+const traceCheckCommands = (allTests: readonly string[], checkOptions: string): string[] => [
+  'export PAXCHECK_TRACES="$(mktemp -d)"',
+  ...allTests,
+  '# Ignore the sample test. The check fails if no other test wrote a trace.',
+  'rm -rf "$PAXCHECK_TRACES"/init-sample*',
+  `paxcheck check ${checkOptions} "$PAXCHECK_TRACES"`,
+];
+
+function jobCommands(
+  { language, folder, starter, install }: CiJob,
+  checkOptions: string,
+): string[] {
+  const { allTests, run } = starter;
+  return [
+    // pip runs first, because setuptools mistakes node_modules for a Python package.
+    ...(language === 'python' ? [pipInstallCommand(folder)] : []),
+    install,
+    ...(allTests === undefined ? run : traceCheckCommands(allTests, checkOptions)),
+  ].map((line) => line.replace(/^paxcheck /, 'npx --no paxcheck '));
+}
+
+function githubWorkflow(job: CiJob): string {
+  const { language, relativePath } = job;
+  const script = jobCommands(job, '--strict --format github').map((line) => `          ${line}\n`);
+  const workingDirectory =
+    relativePath === '.' ? '' : `        working-directory: ${yamlScalar(relativePath)}\n`;
+  return `name: paxcheck
 on: [push, pull_request]
 permissions: { contents: read }
 jobs:
@@ -63,22 +99,17 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: 24 }
-${GITHUB_TOOLS[job.language]?.(job.relativePath) ?? ''}      - run: |
-${jobCommands(
-  job,
-  ...(job.language === 'python' ? ['pip install pytest  # and what your nodes need'] : []),
-)
-  .map((line) => `          ${line}\n`)
-  .join('')}${job.relativePath === '.' ? '' : `        working-directory: ${job.relativePath}\n`}`;
+${GITHUB_TOOLS[language]?.(relativePath) ?? ''}      - run: |
+${script.join('')}${workingDirectory}`;
+}
 
 function gitlabJob(job: CiJob): string {
-  const tools = DEBIAN_TOOLS[job.language];
-  const lines = jobCommands(
-    job,
-    ...(tools === undefined ? [] : [`apt-get update && apt-get install --yes ${tools}`]),
-    ...(job.relativePath === '.' ? [] : [`cd ${job.relativePath}`]),
-  );
-  return `paxcheck:\n  image: node:24-trixie\n  script:\n${lines.map((line) => `    - ${line}\n`).join('')}`;
+  const script = [
+    ...(GITLAB_TOOLS[job.language] ?? []),
+    ...(job.relativePath === '.' ? [] : [`cd ${quoteForSh(`./${job.relativePath}`)}`]),
+    ...jobCommands(job, '--strict'),
+  ].map((line) => (line.startsWith('#') ? `    ${line}\n` : `    - ${yamlScalar(line)}\n`));
+  return `paxcheck:\n  image: node:24-trixie\n  script:\n${script.join('')}`;
 }
 
 export const CI_JOB_GENERATORS: Readonly<Record<CiService, (job: CiJob) => string>> = {

@@ -1,12 +1,14 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { packagePath } from '../terminal/shipped.js';
+import { ciInstallFor, publicUrl } from './ci-install.js';
 import { initProject } from './init.js';
 import { LANGUAGES } from './languages.js';
-import { publicUrl } from './paxcheck-command.js';
+import { quoteForSh, setPaxcheckVariable } from './paxcheck-command.js';
 
 const tempFolder = mkdtempSync(join(tmpdir(), 'init-test-'));
 afterAll(() => rmSync(tempFolder, { recursive: true }));
@@ -121,6 +123,10 @@ describe('paxcheck init detects the language and the test folder', () => {
       { 'package.json': '{"dependencies":{"paxcheck":"1"}}', 'go.mod': '' },
       ['go', 'paxostrace/trace.go', 'paxostrace/trace_test.go', 'go test ./paxostrace'],
     ],
+    [
+      { 'package.json': '{"devDependencies":{"paxcheck":"1"}}', 'node.py': '' },
+      ['python', 'paxos_trace.py', 'test_paxos_trace.py', 'pytest test_paxos_trace.py'],
+    ],
   ])('for a project with %j', async (files, expected) => {
     expect(await runInit(files)).toEqual(expected);
   });
@@ -136,9 +142,9 @@ describe('paxcheck init detects the language and the test folder', () => {
   });
 
   it.each([
-    [{}, /nothing in .* tells which language/],
-    [{ 'Cargo.toml': '[workspace]' }, /nothing in .* tells/],
-    [{ 'go.mod': '', 'pyproject.toml': '' }, /python and go$/],
+    [{}, /^Cannot detect the language/],
+    [{ 'Cargo.toml': '[workspace]' }, /^Cannot detect the language/],
+    [{ 'go.mod': '', 'pyproject.toml': '' }, /several languages: python, go\.$/],
   ])('rejects %j and suggests --language', async (files, message) => {
     await expect(initProject({ dir: createProject(files), what: 'logs' })).rejects.toMatchObject({
       message: expect.stringMatching(message),
@@ -150,7 +156,7 @@ describe('paxcheck init detects the language and the test folder', () => {
     await expect(
       initProject({ dir: createProject({}), what: 'logs', language: 'c' }),
     ).rejects.toMatchObject({
-      hint: expect.stringContaining('--what acceptor'),
+      hint: expect.stringContaining('--template acceptor'),
     });
   });
 });
@@ -187,19 +193,22 @@ describe('the output of paxcheck init', () => {
 });
 
 describe('the generated CI job', () => {
-  it('is a workflow at the root of a GitHub repository that runs the suggested command', async () => {
+  it('is a workflow at the root of a GitHub repository that runs all tests and checks their traces', async () => {
     const root = createProject({
       '.git/config': 'url = git@github.com:me/mine.git',
       'services/log/go.mod': '',
     });
-    const { written, next } = await initProject({ dir: join(root, 'services/log'), what: 'logs' });
+    const { written } = await initProject({ dir: join(root, 'services/log'), what: 'logs' });
     expect(written.map((path) => relative(root, path))).toContain(
       join('.github', 'workflows', 'paxcheck.yml'),
     );
     const { jobs } = parse(readFileSync(join(root, '.github/workflows/paxcheck.yml'), 'utf8'));
     const { run, 'working-directory': folder } = jobs.paxcheck.steps.at(-1);
     expect(folder).toBe('services/log');
-    expect(run.trim().split('\n').at(-1)).toBe(next.at(-1));
+    expect(run).toContain('\ngo test -count=1 ./...\n');
+    expect(run).toMatch(
+      /\nnpx --no paxcheck check --strict --format github "\$PAXCHECK_TRACES"\n$/,
+    );
     expect(jobs.paxcheck.steps).toContainEqual({
       uses: 'actions/setup-go@v6',
       with: { 'go-version-file': 'services/log/go.mod' },
@@ -218,9 +227,40 @@ describe('the generated CI job', () => {
     expect(parse(gitlab!)).toEqual({
       paxcheck: {
         image: 'node:24-trixie',
-        script: ['npm ci', 'npx vitest run paxos-trace.test.ts'],
+        script: [
+          'npm ci',
+          'export PAXCHECK_TRACES="$(mktemp -d)"',
+          'npx vitest run',
+          'rm -rf "$PAXCHECK_TRACES"/init-sample*',
+          'npx --no paxcheck check --strict "$PAXCHECK_TRACES"',
+        ],
       },
     });
+  });
+
+  it('quotes a project folder with special characters', async () => {
+    const root = createProject({ '.git/config': '', 'my svc: #1/go.mod': '' });
+    const dir = join(root, 'my svc: #1');
+    const { gitlab } = await initProject({ dir, what: 'logs', ci: 'gitlab' });
+    expect(parse(gitlab!).paxcheck.script).toContain('cd "./my svc: #1"');
+    await initProject({ dir, what: 'logs', ci: 'github' });
+    const { jobs } = parse(readFileSync(join(root, '.github/workflows/paxcheck.yml'), 'utf8'));
+    expect(jobs.paxcheck.steps.at(-1)['working-directory']).toBe('my svc: #1');
+  });
+
+  it.each([
+    ['file:paxcheck-0.1.0.tgz', true],
+    ['git+https://git.example.org/paxcheck.git', true],
+    ['file:../paxcheck', false],
+    ['git+file:///srv/paxcheck', false],
+  ])('uses the dependency %s only if CI can reach it', (source, isReachable) => {
+    const dir = createProject({
+      '.git/config': '',
+      'package.json': JSON.stringify({ devDependencies: { paxcheck: source } }),
+    });
+    expect(ciInstallFor(dir, 'git+https://host.example/p.git').command).toBe(
+      isReachable ? 'npm install' : 'npm install --no-save git+https://host.example/p.git',
+    );
   });
 
   it.each(
@@ -242,6 +282,10 @@ describe('the generated CI job', () => {
       'ssh://git@git.example.com:2222/me/paxcheck.git',
       'git+https://git.example.com/me/paxcheck.git',
     ],
+    [
+      'https://git.example.org:8443/t/paxcheck.git',
+      'git+https://git.example.org:8443/t/paxcheck.git',
+    ],
     ['/srv/paxcheck', undefined],
     ['../paxcheck.git', undefined],
     ['', undefined],
@@ -249,6 +293,14 @@ describe('the generated CI job', () => {
     expect(publicUrl(remote)).toBe(expected);
   });
 });
+
+it.skipIf(process.platform === 'win32').each(['/a b/c', "/it's", '/$HOME/"x"!'])(
+  'the path %s survives the suggested PAXCHECK command',
+  (path) => {
+    const script = `${setPaxcheckVariable(`printf %s ${quoteForSh(path)}`)}; sh -c "$PAXCHECK"`;
+    expect(execFileSync('sh', ['-c', script], { encoding: 'utf8' })).toBe(path);
+  },
+);
 
 it('the npm package includes the starters', () => {
   expect(readFileSync(packagePath('package.json'), 'utf8')).toContain('"conformance/starters"');

@@ -2,69 +2,83 @@
  * `paxcheck init`: writes a small working test into the user's Paxos project.
  *
  * project.ts inspects the project folder, languages.ts defines the files for each language, ci.ts
- * generates the CI job, and paxcheck-command.ts determines how to invoke paxcheck there.
+ * and ci-install.ts generate the CI job, and
+ * paxcheck-command.ts determines how to invoke paxcheck there.
  */
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, normalize, relative, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { Command, Option } from '@commander-js/extra-typings';
+import type { HelpPage } from '../terminal/help.js';
+import { withHelp } from '../terminal/help.js';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
 import { UsageError } from '../terminal/usage-error.js';
+import { ciInstallFor } from './ci-install.js';
 import { CI_JOB_GENERATORS } from './ci.js';
 import { STARTER_KINDS, LANGUAGES, languagesFor, detectLanguages } from './languages.js';
 import type { StarterKind, Starter } from './languages.js';
-import { paxcheckCommandFor, packageUrl, quotePath } from './paxcheck-command.js';
+import { paxcheckCommandFor, quotePath, setPaxcheckVariable } from './paxcheck-command.js';
 import { CI_SERVICES, repositoryOf, detectCiService } from './project.js';
 import type { CiService } from './project.js';
 
-const EXAMPLES = `
-Examples:
-  paxcheck init                                     a logger, a test that hands its logs to "paxcheck check", and a job for CI
-  paxcheck init --language go --dir ../my-service
-  paxcheck init --what acceptor                     an acceptor for "paxcheck drive", to put yours in its place
-  paxcheck init --ci gitlab
-
-Languages: ${languagesFor('logs').join(', ')}; for an acceptor c, too. No file that is there is changed.`;
+const HELP: HelpPage = {
+  examples: [
+    ['Add a trace logger and a sample test to this project', 'paxcheck init'],
+    [
+      'Set up a Go project in another folder, with a GitHub workflow',
+      'paxcheck init --language go --dir ../my-service --ci github',
+    ],
+    [
+      'Add a sample acceptor with an adapter for "paxcheck drive"',
+      'paxcheck init --template acceptor',
+    ],
+    ['Print a job for .gitlab-ci.yml', 'paxcheck init --ci gitlab'],
+  ],
+  notes: [
+    'The "logs" template is a trace logger and a sample test. The "acceptor" template is a sample ' +
+      'acceptor with an adapter for "paxcheck drive". C has only the "acceptor" template.',
+    '--ci github writes .github/workflows/paxcheck.yml, and --ci gitlab prints a job. With the "logs" ' +
+      "template, the job runs all of the project's tests and checks their traces. The job fails if " +
+      'no test other than the sample wrote a trace.',
+    'The generated code reads two environment variables. PAXCHECK is the command that runs paxcheck ' +
+      '(default: npx --no paxcheck). PAXCHECK_TRACES is the folder that collects the traces of all ' +
+      'tests (default: a temporary folder).',
+  ],
+};
 
 export const initCommand = () =>
-  new Command('init')
-    .description(
-      'Write a test to start from into your project: your nodes log what they do, and paxcheck judges it.',
-    )
-    .addOption(
-      new Option('-l, --language <language>', 'default: what the files there tell').choices(
-        Object.keys(LANGUAGES),
-      ),
-    )
-    .addOption(
-      new Option(
-        '--what <kind>',
-        'logs: a logger and a test; acceptor: an adapter for "paxcheck drive"',
+  withHelp(
+    new Command('init')
+      .description(
+        'Add a trace logger, a sample test and a CI job to your project. Existing files are never changed.',
       )
-        .choices(STARTER_KINDS)
-        .default('logs' as const),
-    )
-    .addOption(
-      new Option(
-        '--ci <service>',
-        'github: a workflow; gitlab: prints a job; none (default: what the repository tells)',
-      ).choices([...CI_SERVICES, 'none'] as const),
-    )
-    .option('-d, --dir <folder>', 'the folder of the project', '.')
-    .option('--json', 'one JSON object on stdout')
-    .addHelpText('after', EXAMPLES)
-    .action(async ({ json = false, ...options }) => {
-      const result = await initProject(options, !json);
-      if (json) print(JSON.stringify({ format: 'paxcheck-init', version: 1, ...result }));
-      else printResult(result);
-      if (result.missesUrl === true)
-        console.error(
-          'paxcheck: nothing here tells where others get paxcheck from: write ' +
-            `that into the job, in the place of ${URL_PLACEHOLDER}`,
-        );
-    });
+      .addOption(
+        new Option(
+          '-l, --language <language>',
+          "The project's language; detected if omitted",
+        ).choices(Object.keys(LANGUAGES)),
+      )
+      .addOption(
+        new Option('--template, --what <kind>', 'Write a trace logger or a sample acceptor')
+          .choices(STARTER_KINDS)
+          .default('logs' as const),
+      )
+      .addOption(
+        new Option(
+          '--ci <service>',
+          'Generate a job for this CI service; detected if omitted',
+        ).choices([...CI_SERVICES, 'none'] as const),
+      )
+      .option('-d, --dir <folder>', "The project's folder", '.')
+      .option('--json', 'Print the result as one JSON object'),
+    HELP,
+  ).action(async ({ json = false, ...options }) => {
+    const result = await initProject(options, !json);
+    if (json) print(JSON.stringify({ format: 'paxcheck-init', version: 1, ...result }));
+    else printResult(result);
+  });
 
 interface InitOptions {
   readonly language?: string | undefined;
@@ -83,11 +97,13 @@ interface InitResult {
   readonly next: readonly string[];
   /** The job to add to .gitlab-ci.yml. */
   readonly gitlab?: string;
-  /** True if the job contains a placeholder for the URL to install paxcheck from. */
+  /** True if CI cannot download paxcheck, so that the job installs `archive`. */
   readonly missesUrl?: true;
+  /** The paxcheck archive that the user must commit. One of the `next` commands creates it. */
+  readonly archive?: string;
 }
 
-const URL_PLACEHOLDER = 'git+<url of the repository of paxcheck>';
+const GITHUB_WORKFLOW = '.github/workflows/paxcheck.yml';
 
 /**
  * Writes the template files (a sample test or adapter) that the project does not have yet. Throws
@@ -99,8 +115,8 @@ export async function initProject(
 ): Promise<InitResult> {
   if (!statSync(dir, { throwIfNoEntry: false })?.isDirectory())
     throw new UsageError(
-      `--dir ${dir}: there is no such folder`,
-      'name the folder of your project',
+      `The folder ${dir} does not exist.`,
+      "Pass your project's folder to --dir.",
     );
   const language = requestedLanguage ?? (await chooseLanguage(dir, what, canPrompt));
   const starter = selectStarter(language, what, dir);
@@ -112,18 +128,14 @@ export async function initProject(
 
   const { root, relativePath } = repositoryOf(dir);
   const ciService = ci ?? detectCiService(root) ?? 'none';
+  const { command: install, archive } = ciInstallFor(dir);
   const job =
     ciService === 'none'
-      ? ''
-      : CI_JOB_GENERATORS[ciService]({
-          language,
-          folder: dir,
-          relativePath,
-          run: starter.run,
-          url: packageUrl() ?? URL_PLACEHOLDER,
-        });
-  if (ciService === 'github')
-    files.push({ path: relative('', join(root, '.github/workflows/paxcheck.yml')), text: job });
+      ? undefined
+      : CI_JOB_GENERATORS[ciService]({ language, folder: dir, relativePath, starter, install });
+  const neededArchive = job === undefined ? undefined : archive;
+  if (ciService === 'github' && job !== undefined)
+    files.push({ path: relative('', join(root, GITHUB_WORKFLOW)), text: job });
 
   const writtenPaths = files
     .filter(({ path, text }) => writeIfAbsent(path, text))
@@ -136,9 +148,15 @@ export async function initProject(
     what,
     written: writtenPaths,
     kept: existingPaths,
-    next: listNextCommands(starter, what, dir),
-    ...(ciService === 'gitlab' && { gitlab: job }),
-    ...(job.includes(URL_PLACEHOLDER) && { missesUrl: true }),
+    next: [
+      ...(resolve(dir) === resolve('.') ? [] : [`cd ${quotePath(dir)}`]),
+      ...(neededArchive === undefined || existsSync(join(dir, neededArchive.file))
+        ? []
+        : [neededArchive.create]),
+      ...listRunCommands(starter, what, dir),
+    ],
+    ...(ciService === 'gitlab' && job !== undefined && { gitlab: job }),
+    ...(neededArchive !== undefined && { missesUrl: true, archive: neededArchive.file }),
   };
 }
 
@@ -156,19 +174,19 @@ async function chooseLanguage(
   const supportedLanguages = languagesFor(kind).join(', ');
   if (detectedLanguages.length === 0)
     throw new UsageError(
-      `nothing in ${resolve(folder)} tells which language your Paxos is written in`,
-      `name the folder of your project with --dir, or the language with --language: ${supportedLanguages}`,
+      `Cannot detect the language of the project in ${resolve(folder)}.`,
+      `Pass your project's folder to --dir, or one of these to --language: ${supportedLanguages}.`,
     );
   const answer =
     canPrompt && process.stdin.isTTY && process.stdout.isTTY
       ? await promptUser(
-          `In which language is your Paxos written: ${detectedLanguages.join(', ')}? `,
+          `Which language does your Paxos implementation use (${detectedLanguages.join(', ')})? `,
         )
       : '';
   if (detectedLanguages.includes(answer)) return answer;
   throw new UsageError(
-    `${resolve(folder)} has projects in ${detectedLanguages.join(' and ')}`,
-    `say which of them with --language, such as --language ${detectedLanguages[0]!}`,
+    `The project in ${resolve(folder)} uses several languages: ${detectedLanguages.join(', ')}.`,
+    `Choose one, for example with --language ${detectedLanguages[0]!}.`,
   );
 }
 
@@ -194,8 +212,8 @@ function selectStarter(language: string, kind: StarterKind, folder: string): Sta
   if (kind === 'acceptor') return acceptor;
   if (logs === undefined)
     throw new UsageError(
-      `there is no logger for ${language} to start from, but for ${languagesFor('logs').join(', ')}`,
-      `paxcheck init --language ${language} --what acceptor writes an acceptor for "paxcheck drive"`,
+      `There is no trace logger for ${language}. Loggers exist for ${languagesFor('logs').join(', ')}.`,
+      `To write a sample acceptor instead, run: paxcheck init --language ${language} --template acceptor`,
     );
   return logs(folder);
 }
@@ -210,24 +228,17 @@ function writeIfAbsent(path: string, text: string): boolean {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST') return false;
     throw new UsageError(
-      `${path} cannot be written (${String(code)})`,
-      'name a folder that is yours to write with --dir',
+      `Cannot write ${path} (${String(code)}).`,
+      'Pass a writable folder to --dir.',
     );
   }
 }
 
-/** Returns the commands that the user should run next, from the current folder. */
-function listNextCommands({ run }: Starter, kind: StarterKind, folder: string): string[] {
+/** Returns the commands that run the sample, from the project's folder. */
+function listRunCommands({ run }: Starter, kind: StarterKind, folder: string): string[] {
   const { command, isInstalled } = paxcheckCommandFor(folder);
   return [
-    ...(resolve(folder) === resolve('.') ? [] : [`cd ${quotePath(folder)}`]),
-    ...(kind === 'logs' && !isInstalled
-      ? [
-          process.platform === 'win32'
-            ? `$env:PAXCHECK = '${command}'`
-            : `export PAXCHECK='${command}'`,
-        ]
-      : []),
+    ...(kind === 'logs' && !isInstalled ? [setPaxcheckVariable(command)] : []),
     ...run.map((line) => addTypeScriptLoader(line.replace(/^paxcheck(?= )/, () => command))),
   ];
 }
@@ -245,20 +256,21 @@ function addTypeScriptLoader(line: string): string {
     : line.replace(/ node (?=\S+\.mts$)/, () => ` node --import ${quotePath(loaderPath)} `);
 }
 
-function printResult({
-  what,
-  written: writtenPaths,
-  kept: existingPaths,
-  next,
-  gitlab,
-}: InitResult): void {
-  for (const path of writtenPaths) print(`written  ${path}`);
-  for (const path of existingPaths) print(`kept     ${path}: it was there already`);
-  if (gitlab !== undefined) print(`\nFor .gitlab-ci.yml:\n\n${gitlab.trimEnd()}`);
-  print(`\nNext:\n${next.map((line) => `  ${line}`).join('\n')}`);
-  print(
-    what === 'logs'
-      ? 'In this test three nodes log a change of leader, and paxcheck judges it. Put your own in their place.'
-      : 'This acceptor conforms. Put your own in its place.',
-  );
+const NEXT_STEP: Readonly<Record<StarterKind, string>> = {
+  logs: 'The sample test traces a leader change among three nodes and checks the trace.\nCopy its logging calls into your own nodes, and trace one of your own tests.',
+  acceptor: 'The sample acceptor passes. Replace its logic with calls to your own acceptor.',
+};
+
+function printResult({ what, written, kept, next, gitlab, archive }: InitResult): void {
+  for (const path of written) print(`Created  ${path}`);
+  for (const path of kept) print(`Kept     ${path} (already exists)`);
+  if (gitlab !== undefined) print(`\nAdd this job to .gitlab-ci.yml:\n\n${gitlab.trimEnd()}`);
+  print(`\nRun next:\n${next.map((line) => `  ${line}`).join('\n')}`);
+  print(`\n${NEXT_STEP[what]}`);
+  const hasNewJob =
+    gitlab !== undefined || written.some((path) => path.endsWith(normalize(GITHUB_WORKFLOW)));
+  if (hasNewJob && what === 'logs')
+    print('The CI job fails until one of your own tests writes a trace.');
+  if (archive !== undefined)
+    print(`Commit ${archive}: the CI job installs paxcheck from that archive.`);
 }

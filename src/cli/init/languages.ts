@@ -3,7 +3,14 @@
  * language: how to detect a project, which files to copy, and how to run them.
  */
 import { join } from 'node:path';
-import { hasAnyFile, hasFile, dependenciesOf, testFolder, readProjectFile } from './project.js';
+import {
+  hasAnyFile,
+  hasFile,
+  hasTestScript,
+  dependenciesOf,
+  testFolder,
+  readProjectFile,
+} from './project.js';
 
 export const STARTER_KINDS = ['logs', 'acceptor'] as const;
 export type StarterKind = (typeof STARTER_KINDS)[number];
@@ -21,13 +28,15 @@ export interface Starter {
    * invocation.
    */
   readonly run: readonly string[];
+  /** Shell commands that run all of the project's tests in CI. Adapters have none. */
+  readonly allTests?: readonly string[];
 }
 
 export interface Language {
   readonly isUsedIn: (folder: string) => boolean;
   /**
    * A less reliable way to detect that a project uses this language. It is tried only if `isUsedIn`
-   * matches no language.
+   * matches no language, or only a package.json that installs nothing but paxcheck.
    */
   readonly mayBeUsedIn?: (folder: string) => boolean;
   /**
@@ -43,26 +52,39 @@ const adapterStarter = (file: string, targetPath: string, ...run: string[]): Sta
   run,
 });
 
-/**
- * Returns a starter (a set of template files) that copies a trace logger and its test into the
- * project's test folder.
- */
-function starterInTestFolder(
+/** Returns the path of `file` in the project's test folder. */
+const inTestFolder = (folder: string, testFilePattern: RegExp, file: string): string =>
+  join(testFolder(folder, testFilePattern), file).replaceAll('\\', '/');
+
+function pythonStarter(folder: string): Starter {
+  const pathOf = (file: string): string =>
+    inTestFolder(folder, /(^|[/\\])test_[^/\\]*\.py$|_test\.py$/, file);
+  const testPath = pathOf('test_paxos_trace.py');
+  return {
+    files: [
+      ['starters/python/paxos_trace.py', pathOf('paxos_trace.py')],
+      // The template is not named test_*.py, so that pytest never collects it from node_modules.
+      ['starters/python/sample.py', testPath],
+    ],
+    run: [`pytest ${testPath}`],
+    allTests: ['python3 -m pytest'],
+  };
+}
+
+const SCRIPT_TEST_PATTERN = /\.(test|spec)\.[cm]?[jt]sx?$/;
+
+/** Returns the starter for JavaScript or TypeScript. `runner` is the command that runs test files. */
+function scriptStarter(
   folder: string,
-  testFilePattern: RegExp,
   starterName: string,
   [logger, test]: readonly [string, string],
-  run: string,
-  adaptText?: Starter['adaptText'],
+  runner: string,
 ): Starter {
-  const targetPathOf = (file: string): string =>
-    join(testFolder(folder, testFilePattern), file).replaceAll('\\', '/');
+  const pathOf = (file: string): string => inTestFolder(folder, SCRIPT_TEST_PATTERN, file);
   return {
-    files: [logger, test].map(
-      (file) => [`starters/${starterName}/${file}`, targetPathOf(file)] as const,
-    ),
-    run: [`${run} ${targetPathOf(test)}`],
-    ...(adaptText !== undefined && { adaptText }),
+    files: [logger, test].map((file) => [`starters/${starterName}/${file}`, pathOf(file)] as const),
+    run: [`${runner} ${pathOf(test)}`],
+    allTests: [hasTestScript(folder) ? 'npm test' : runner],
   };
 }
 
@@ -73,46 +95,48 @@ function starterInTestFolder(
 const starterWithSameLayout = (
   starterName: string,
   files: readonly string[],
-  ...run: string[]
+  sampleTest: string,
+  allTests: string,
 ): Starter => ({
   files: files.map((file) => [`starters/${starterName}/${file}`, file] as const),
-  run,
+  run: [sampleTest],
+  allTests: [allTests],
 });
-
-const SCRIPT_TEST_PATTERN = /\.(test|spec)\.[cm]?[jt]sx?$/;
 
 function typescriptStarter(folder: string): Starter {
   const packages = dependenciesOf(folder);
   const files = ['paxos-trace.ts', 'paxos-trace.test.ts'] as const;
   if (packages.has('vitest') || !packages.has('jest')) {
-    const starter = starterInTestFolder(
-      folder,
-      SCRIPT_TEST_PATTERN,
-      'typescript',
-      files,
-      'npx vitest run',
-    );
+    const starter = scriptStarter(folder, 'typescript', files, 'npx vitest run');
     return packages.has('vitest')
       ? starter
       : { ...starter, run: ['npm install --save-dev vitest', ...starter.run] };
   }
   // Adapt the Vitest template for Jest. Jest's compilers do not resolve a .js import to a .ts file,
   // so the extension is dropped.
-  return starterInTestFolder(folder, SCRIPT_TEST_PATTERN, 'typescript', files, 'npx jest', (text) =>
-    text.replace("'vitest'", "'@jest/globals'").replaceAll("'./paxos-trace.js'", "'./paxos-trace'"),
-  );
+  return {
+    ...scriptStarter(folder, 'typescript', files, 'npx jest'),
+    adaptText: (text) =>
+      text
+        .replace("'vitest'", "'@jest/globals'")
+        .replaceAll("'./paxos-trace.js'", "'./paxos-trace'"),
+  };
 }
 
-function javaTestCommand(folder: string): string {
+function javaStarter(folder: string): Starter {
   const tool =
     [
       ['mvnw', './mvnw'],
       ['pom.xml', 'mvn'],
       ['gradlew', './gradlew'],
     ].find(([file]) => hasAnyFile(folder, [file!]))?.[1] ?? 'gradle';
-  return tool.endsWith('mvn') || tool.endsWith('mvnw')
-    ? `${tool} test -Dtest=PaxosTraceTest`
-    : `${tool} test --tests PaxosTraceTest`;
+  const testFilter = tool.includes('mvn') ? '-Dtest=PaxosTraceTest' : '--tests PaxosTraceTest';
+  return starterWithSameLayout(
+    'java',
+    ['src/main/java/paxostrace/PaxosTrace.java', 'src/test/java/paxostrace/PaxosTraceTest.java'],
+    `${tool} test ${testFilter}`,
+    `${tool} test`,
+  );
 }
 
 const hasTypeScript = (folder: string): boolean =>
@@ -133,14 +157,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         'Pipfile',
       ]),
     mayBeUsedIn: (folder) => hasFile(folder, /\.py$/),
-    logs: (folder) =>
-      starterInTestFolder(
-        folder,
-        /(^|[/\\])test_[^/\\]*\.py$|_test\.py$/,
-        'python',
-        ['paxos_trace.py', 'test_paxos_trace.py'],
-        'pytest',
-      ),
+    logs: pythonStarter,
     acceptor: adapterStarter(
       'python/acceptor.py',
       'paxcheck/acceptor.py',
@@ -154,6 +171,8 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         'go',
         ['paxostrace/trace.go', 'paxostrace/trace_test.go'],
         'go test ./paxostrace',
+        // A cached test result would write no trace.
+        'go test -count=1 ./...',
       ),
     acceptor: adapterStarter(
       'go/acceptor.go',
@@ -170,6 +189,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         'rust',
         ['src/paxos_trace.rs', 'tests/paxos_trace.rs'],
         'cargo test --test paxos_trace',
+        'cargo test',
       ),
     acceptor: adapterStarter(
       'rust/acceptor.rs',
@@ -182,15 +202,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     isUsedIn: (folder) =>
       hasAnyFile(folder, ['build.gradle', 'build.gradle.kts']) ||
       /^(?![^]*<packaging>\s*pom\s*<)[^]/.test(readProjectFile(folder, 'pom.xml') ?? ''),
-    logs: (folder) =>
-      starterWithSameLayout(
-        'java',
-        [
-          'src/main/java/paxostrace/PaxosTrace.java',
-          'src/test/java/paxostrace/PaxosTraceTest.java',
-        ],
-        javaTestCommand(folder),
-      ),
+    logs: javaStarter,
     acceptor: adapterStarter(
       'java/Acceptor.java',
       'paxcheck/Acceptor.java',
@@ -210,9 +222,8 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   javascript: {
     isUsedIn: (folder) => hasAnyFile(folder, ['package.json']),
     logs: (folder) =>
-      starterInTestFolder(
+      scriptStarter(
         folder,
-        SCRIPT_TEST_PATTERN,
         'javascript',
         ['paxos-trace.mjs', 'paxos-trace-test.mjs'],
         'node --test',
@@ -244,8 +255,16 @@ export const languagesFor = (kind: StarterKind): string[] =>
  */
 export function detectLanguages(folder: string, kind: StarterKind): string[] {
   const detectedLanguages = languagesFor(kind).filter((name) => LANGUAGES[name]!.isUsedIn(folder));
-  if (detectedLanguages.length === 0)
-    return languagesFor(kind).filter((name) => LANGUAGES[name]!.mayBeUsedIn?.(folder) === true);
+  const installsOnlyPaxcheck =
+    detectedLanguages.join() === 'javascript' &&
+    [...dependenciesOf(folder).keys()].join() === 'paxcheck' &&
+    !hasTestScript(folder);
+  if (detectedLanguages.length === 0 || installsOnlyPaxcheck) {
+    const guesses = languagesFor(kind).filter(
+      (name) => LANGUAGES[name]!.mayBeUsedIn?.(folder) === true,
+    );
+    if (guesses.length > 0) return guesses;
+  }
   return detectedLanguages.length > 1
     ? detectedLanguages.filter((name) => name !== 'javascript')
     : detectedLanguages;

@@ -1,5 +1,4 @@
-/** Determines how to invoke paxcheck from the user's project, both locally and in CI. */
-import { spawnSync } from 'node:child_process';
+/** Determines how to invoke paxcheck from the user's project, and quotes shell arguments. */
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { packagePath } from '../terminal/shipped.js';
@@ -13,9 +12,25 @@ function isInstalled(folder: string): boolean {
   );
 }
 
-/** Quotes a path for the shell if it contains special characters. */
-export const quotePath = (path: string): string =>
-  /^[\w./\\:@+-]+$/.test(path) ? path : JSON.stringify(path);
+const singleQuote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
+
+/** Quotes one argument for a POSIX shell. Prefers double quotes, which nest inside `PAXCHECK='…'`. */
+export function quoteForSh(text: string): string {
+  if (/^[\w./:@+-]+$/.test(text)) return text;
+  return /["$`\\!]/.test(text) ? singleQuote(text) : `"${text}"`;
+}
+
+/** Quotes a path for the user's shell if it contains special characters. */
+export function quotePath(path: string): string {
+  if (process.platform !== 'win32') return quoteForSh(path);
+  return /^[\w./\\:@+-]+$/.test(path) ? path : `"${path}"`;
+}
+
+/** Returns the shell command that tells the starters how to run paxcheck. */
+export const setPaxcheckVariable = (command: string): string =>
+  process.platform === 'win32'
+    ? `$env:PAXCHECK = '${command.replaceAll("'", "''")}'`
+    : `export PAXCHECK=${singleQuote(command)}`;
 
 /** Returns a shell command that starts paxcheck from this folder. */
 export function paxcheckCommandFor(folder: string): { command: string; isInstalled: boolean } {
@@ -28,30 +43,4 @@ export function paxcheckCommandFor(folder: string): { command: string; isInstall
       : `node ${quotePath(compiledMain)}`,
     isInstalled: false,
   };
-}
-
-/**
- * Returns the URL from which npm can install paxcheck, which is the git remote `origin` of this
- * checkout. Returns undefined if that remote is missing or is not a network URL.
- */
-export function packageUrl(): string | undefined {
-  if (!existsSync(packagePath('.git'))) return undefined;
-  const { status, stdout } = spawnSync(
-    'git',
-    ['-C', packagePath('.'), 'remote', 'get-url', 'origin'],
-    { encoding: 'utf8' },
-  );
-  return status === 0 ? publicUrl(stdout.trim()) : undefined;
-}
-
-/**
- * Converts a git remote to an npm URL without user name or password, because the URL is written
- * into shared files.
- */
-export function publicUrl(remote: string): string | undefined {
-  const [, host, path] =
-    /^(?:https?:\/\/|ssh:\/\/)?(?:[^@/]*@)?([\w.-]+\.[a-z]+)(?::\d+)?[:/]([\w./~-]+)$/i.exec(
-      remote,
-    ) ?? [];
-  return host === undefined ? undefined : `git+https://${host}/${path!}`;
 }

@@ -28,18 +28,33 @@ export function hasFile(folder: string, namePattern: RegExp): boolean {
   ].some((files) => files.some((file) => file.isFile() && namePattern.test(file.name)));
 }
 
-/** Returns the names of the dependencies and devDependencies in package.json. */
-export function dependenciesOf(folder: string): ReadonlySet<string> {
-  const names = new Set<string>();
+interface PackageJson {
+  readonly dependencies?: Readonly<Record<string, string>>;
+  readonly devDependencies?: Readonly<Record<string, string>>;
+  readonly scripts?: { readonly test?: string };
+}
+
+function readPackageJson(folder: string): PackageJson {
   try {
-    const { dependencies, devDependencies } = JSON.parse(
-      readProjectFile(folder, 'package.json') ?? '{}',
-    ) as { dependencies?: object; devDependencies?: object };
-    for (const name of Object.keys({ ...dependencies, ...devDependencies })) names.add(name);
+    return (
+      (JSON.parse(readProjectFile(folder, 'package.json') ?? '{}') as PackageJson | null) ?? {}
+    );
   } catch {
     // Ignore an invalid package.json; npm will report it.
+    return {};
   }
-  return names;
+}
+
+/** Returns the version or source of each dependency and devDependency in package.json. */
+export function dependenciesOf(folder: string): ReadonlyMap<string, string> {
+  const { dependencies, devDependencies } = readPackageJson(folder);
+  return new Map(Object.entries({ ...dependencies, ...devDependencies }));
+}
+
+/** Returns true if package.json has a test script other than the placeholder of `npm init`. */
+export function hasTestScript(folder: string): boolean {
+  const script = readPackageJson(folder).scripts?.test;
+  return typeof script === 'string' && !script.includes('no test specified');
 }
 
 /**

@@ -4,8 +4,12 @@ package paxostrace
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
+	"runtime"
 	"sync"
 )
 
@@ -71,4 +75,51 @@ func (log *Log) write(line Fields) {
 		panic(err)
 	}
 	log.count++
+}
+
+// Folder creates an empty folder for one test's trace, under $PAXCHECK_TRACES or in a temporary folder. A repeated name gets a number.
+func Folder(name string) string {
+	root := os.Getenv("PAXCHECK_TRACES")
+	var err error
+	if root == "" {
+		root, err = os.MkdirTemp("", "paxos-")
+	} else {
+		err = os.MkdirAll(root, 0o755)
+	}
+	if err != nil {
+		panic(err)
+	}
+	base := filepath.Join(root, regexp.MustCompile(`[^\w-]`).ReplaceAllString(name, "_"))
+	for folder, number := base, 2; ; number++ {
+		if err := os.Mkdir(folder, 0o755); err == nil {
+			return folder
+		} else if !os.IsExist(err) {
+			panic(err)
+		}
+		folder = fmt.Sprintf("%s-%d", base, number)
+	}
+}
+
+// T is the part of *testing.T that Check needs, so that production code does not import testing.
+type T interface {
+	Helper()
+	Fatalf(format string, args ...any)
+}
+
+// Check fails the test with paxcheck's report unless the trace conforms. --strict assumes that every event was logged.
+func Check(t T, folder string) {
+	t.Helper()
+	command := os.Getenv("PAXCHECK")
+	if command == "" {
+		command = "npx --no paxcheck"
+	}
+	process := exec.Command("sh", "-c", command+` check --strict "$0"`, folder)
+	if runtime.GOOS == "windows" {
+		// Only cmd finds npx.cmd. The variable keeps the quotes from being escaped.
+		process = exec.Command("cmd", "/C", "%PAXCHECK_LINE%")
+		process.Env = append(os.Environ(), "PAXCHECK_LINE="+command+` check --strict "`+folder+`"`)
+	}
+	if report, err := process.CombinedOutput(); err != nil {
+		t.Fatalf("paxcheck failed (%v)\n%s", err, report)
+	}
 }

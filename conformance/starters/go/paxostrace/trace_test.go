@@ -1,11 +1,6 @@
 package paxostrace
 
-import (
-	"os"
-	"os/exec"
-	"strings"
-	"testing"
-)
+import "testing"
 
 type vote struct {
 	Slot   int    `json:"slot"`
@@ -67,25 +62,9 @@ func propose(leader *node, ballot, slot int, value string, reached ...*node) {
 	}
 }
 
-// check fails with the report of paxcheck, unless the logs in the folder keep all rules. --strict: what is not in them did not happen.
-func check(t *testing.T, folder string) {
-	t.Helper()
-	command := os.Getenv("PAXCHECK")
-	if command == "" {
-		command = "npx --no paxcheck"
-	}
-	words := append(strings.Fields(command), "check", "--strict", folder)
-	if report, err := exec.Command(words[0], words[1:]...).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, report)
-	}
-}
-
 // Three nodes log a change of leader, and paxcheck judges the logs. Put your own nodes in the place of node and lead.
 func TestNewLeaderKeepsWhatWasChosen(t *testing.T) {
-	folder, err := os.MkdirTemp("", "paxos-") // stays, so that you can look into the logs
-	if err != nil {
-		t.Fatal(err)
-	}
+	folder := Folder("init-sample") // CI ignores this name: use another one for your own nodes
 	ids, nodes := []string{"n1", "n2", "n3"}, []*node{}
 	for _, id := range ids {
 		nodes = append(nodes, &node{Log: Open(folder, id, ids), votes: map[int]vote{}})
@@ -106,5 +85,5 @@ func TestNewLeaderKeepsWhatWasChosen(t *testing.T) {
 			n.Event("applied", Fields{"slot": index + 1, "value": value})
 		}
 	}
-	check(t, folder)
+	Check(t, folder)
 }

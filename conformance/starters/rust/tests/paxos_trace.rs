@@ -1,12 +1,10 @@
 //! Three nodes log a change of leader, and paxcheck judges the logs. Put your own nodes in the place of `Node` and `lead`.
 use std::collections::BTreeMap;
-use std::path::Path;
-use std::process::Command;
 
 // Your own code can use it, too, once lib.rs has `pub mod paxos_trace;`. Then write here `use my_crate::paxos_trace;`.
 #[path = "../src/paxos_trace.rs"]
 mod paxos_trace;
-use paxos_trace::{text, PaxosTrace};
+use paxos_trace::{check, text, trace_folder, PaxosTrace};
 
 /// Stands in for a node of yours. What matters are its calls of `log`: put the same ones into your code.
 struct Node {
@@ -55,20 +53,9 @@ fn propose(nodes: &mut [Node], leader: usize, ballot: u64, slot: u64, value: &st
     }
 }
 
-/// Fails with the report of paxcheck, unless the logs in the folder keep all rules. --strict: what is not in them did not happen.
-fn check(folder: &Path) {
-    let command = std::env::var("PAXCHECK").unwrap_or("npx --no paxcheck".to_string());
-    let mut words = command.split_whitespace();
-    let output = Command::new(words.next().unwrap()).args(words).args(["check", "--strict"]).arg(folder).output().expect("PAXCHECK is a command");
-    let report = [output.stdout, output.stderr].concat();
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&report));
-}
-
 #[test]
 fn a_new_leader_keeps_what_was_chosen() {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("a_new_leader"); // stays, so that you can look into the logs
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir(&folder).unwrap();
+    let folder = trace_folder("init-sample"); // CI ignores this name: use another one for your own nodes
     let ids = ["n1", "n2", "n3"];
     let mut nodes = ids.map(|id| Node { trace: PaxosTrace::open(&folder, id, &ids), promised: 0, votes: BTreeMap::new() });
 

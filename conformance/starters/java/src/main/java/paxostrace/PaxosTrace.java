@@ -2,6 +2,8 @@ package paxostrace;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -50,6 +52,33 @@ public final class PaxosTrace {
     Map<String, Object> all = new LinkedHashMap<>();
     for (int index = 0; index < pairs.length; index += 2) all.put((String) pairs[index], pairs[index + 1]);
     return all;
+  }
+
+  /** Creates an empty folder for one test's trace, under $PAXCHECK_TRACES or in a temporary folder. A repeated name gets a number. */
+  public static Path folder(String name) throws IOException {
+    String shared = System.getenv().getOrDefault("PAXCHECK_TRACES", "");
+    Path root = shared.isEmpty() ? Files.createTempDirectory("paxos-") : Files.createDirectories(Path.of(shared));
+    String base = name.replaceAll("[^\\w-]", "_");
+    for (int number = 1; ; number++) {
+      try {
+        return Files.createDirectory(root.resolve(number == 1 ? base : base + "-" + number));
+      } catch (FileAlreadyExistsException taken) {
+        // Try the next number.
+      }
+    }
+  }
+
+  /** Fails with paxcheck's report unless the trace conforms. --strict assumes that every event was logged. */
+  public static void check(Path folder) throws IOException, InterruptedException {
+    String command = System.getenv().getOrDefault("PAXCHECK", "npx --no paxcheck");
+    ProcessBuilder builder = new ProcessBuilder("sh", "-c", command + " check --strict \"$0\"", folder.toString());
+    if (System.getProperty("os.name").startsWith("Windows")) {
+      // Only cmd finds npx.cmd. The variable keeps the quotes from being escaped.
+      builder.command("cmd", "/C", "%PAXCHECK_LINE%").environment().put("PAXCHECK_LINE", command + " check --strict \"" + folder + "\"");
+    }
+    Process process = builder.redirectErrorStream(true).start();
+    String report = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.waitFor() != 0) throw new AssertionError(report);
   }
 
   private void write(Map<String, Object> line) {

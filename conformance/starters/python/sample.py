@@ -1,13 +1,9 @@
 """Three nodes log a change of leader, and paxcheck judges the logs. Put your own nodes in the place of `Node` and `lead`."""
-import os
-import subprocess
 import sys
 from pathlib import Path
 
-import pytest
-
 sys.path.insert(0, str(Path(__file__).parent))  # whatever the import mode of pytest is
-from paxos_trace import PaxosTrace  # noqa: E402
+from paxos_trace import PaxosTrace, check, trace_folder  # noqa: E402
 
 
 class Node:
@@ -48,17 +44,10 @@ def propose(leader, ballot, slot, value, reached):
         node.accept(ballot, slot, value)
 
 
-def check(folder):
-    """Fails with the report of paxcheck, unless the logs in the folder keep all rules. --strict: what is not in them did not happen."""
-    command = os.environ.get("PAXCHECK", "npx --no paxcheck")
-    result = subprocess.run(f'{command} check --strict "{folder}"', shell=True, capture_output=True, encoding="utf-8")
-    if result.returncode != 0:
-        pytest.fail(result.stdout + result.stderr, pytrace=False)
-
-
-def test_a_new_leader_keeps_what_was_chosen(tmp_path):
+def test_a_new_leader_keeps_what_was_chosen():
+    folder = trace_folder("init-sample")  # CI ignores this name: use another one for your own nodes
     ids = ["n1", "n2", "n3"]
-    n1, n2, n3 = nodes = [Node(PaxosTrace(tmp_path, each, ids)) for each in ids]
+    n1, n2, n3 = nodes = [Node(PaxosTrace(folder, each, ids)) for each in ids]
 
     lead(n1, 1, 1, [n1, n2])
     propose(n1, 1, 1, "x", [n1, n2])
@@ -71,4 +60,4 @@ def test_a_new_leader_keeps_what_was_chosen(tmp_path):
     for node in nodes:
         for slot, value in chosen.items():
             node.apply(slot, value)
-    check(tmp_path)
+    check(folder)
