@@ -29,7 +29,7 @@ export function ensureInstalled(
   const missingPrograms = (): string[] => programs.filter((program) => !isInstalled(program));
   if (missingPrograms().length === 0) return undefined;
   if (process.getuid?.() !== 0 || !isInstalled('apt-get'))
-    return `no ${missingPrograms().join(', ')}; on Debian: apt-get install ${packages.join(' ')}`;
+    return `missing programs: ${missingPrograms().join(', ')}. On Debian, run: apt-get install ${packages.join(' ')}`;
   const failure = install(packages);
   return missingPrograms().length === 0
     ? undefined

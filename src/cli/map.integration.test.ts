@@ -23,7 +23,7 @@ test('paxcheck map try reports a log that seems to start mid-run, and suggests a
       { cwd: folder, encoding: 'utf8' },
     );
     expect(stdout).toMatch(
-      /^n2\.log:1: n2 proposes in ballot 2, and no line before says that it prepared it\.\n.*"since" in the header/m,
+      /^n2\.log:1: n2 proposes in ballot 2, but no earlier line shows its prepare\.\n.*"since" in the header/m,
     );
   } finally {
     rmSync(folder, { recursive: true });

@@ -55,11 +55,11 @@ export function validateMappedEvent(
       'BAD_VALUE',
       { ...position, field: 'ballot' },
       {
-        expected: `a whole number in ${kind}`,
+        expected: `an integer in the ${kind} event`,
         got: showJson(invalidBallot),
         hint:
-          'write "ballots: numbers" in the map to order such ballots by the numbers in ' +
-          'them, the first one first; or capture the number alone',
+          'Capture only the number, or set "ballots: numbers" in the map to order ' +
+          'ballots by the numbers in them, from left to right.',
       },
     );
   const invalidSlot = [
@@ -75,11 +75,11 @@ export function validateMappedEvent(
       'BAD_VALUE',
       { ...position, field: 'slot' },
       {
-        expected: `a whole number in ${kind}`,
+        expected: `an integer in the ${kind} event`,
         got: showJson(invalidSlot),
         hint:
-          'capture the number alone, such as %{int:slot}; a log of one decision is of the ' +
-          'profile synod, and one of many keys has a trace for each ("trace")',
+          'Capture only the number, as in %{int:slot}. For single-decree Paxos, use the ' +
+          'profile synod, and set "trace" if each key has its own decision.',
       },
     );
 }

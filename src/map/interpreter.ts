@@ -199,7 +199,7 @@ export class MapInterpreter {
           'UNSUPPORTED',
           { file: this.file, line: record.line },
           {
-            expected: `no line that ${this.map.name} refuses`,
+            expected: `a line that the map ${this.map.name} supports`,
             got: showJson(record.text),
             hint: rule.refuse,
           },

@@ -68,7 +68,7 @@ export const acceptorPatternOf = ({ header }: MapFile): string | undefined =>
 type Path = readonly (string | number)[];
 
 const MAP_FORMAT_HINT =
-  'docs/reference/maps.md describes the format; "paxcheck map ceph" shows one that works';
+  'See docs/reference/maps.md for the syntax, or run "paxcheck map sanlock" for an example.';
 
 /** Parses and compiles a map. Throws a TraceError with the map's line at the first error. */
 export function readMap(text: string, file: string): LogMap {
@@ -100,9 +100,9 @@ class MapCompiler {
     if (isWholeLog({ profile }) && stamp === undefined)
       throw this.createError(
         ['header'],
-        'a stamp: entry for Raft, history for others',
+        'a "stamp" field: "entry" for Raft, or "history" for other whole-log protocols',
         'none',
-        'spec/whole-logs.md says what it is',
+        'spec/whole-logs.md explains "stamp".',
       );
     const compile = (path: Path, text: string | undefined): RegExp | undefined =>
       text === undefined ? undefined : this.compileRegExp(path, text, patterns);
@@ -129,7 +129,11 @@ class MapCompiler {
   private validateSchema(data: unknown): MapFile {
     const validate = new Ajv2020({ validateSchema: false, strict: false }).compile<MapFile>(schema);
     if (validate(data)) return data;
-    const { instancePath, params, message = 'something else' } = validate.errors!.at(-1)!;
+    const {
+      instancePath,
+      params,
+      message = 'must match the map schema',
+    } = validate.errors!.at(-1)!;
     const path = instancePath
       .split('/')
       .slice(1)
@@ -158,7 +162,7 @@ class MapCompiler {
     throw this.createError(
       path,
       allowedValues === undefined
-        ? `what ${message}`
+        ? `a value that ${message}`
         : allowedValues.map((value) => showJson(value)).join(' or '),
       showJson(this.document.getIn(path) ?? data),
       MAP_FORMAT_HINT,
@@ -177,9 +181,9 @@ class MapCompiler {
     if (sample !== undefined && !pattern.test(sample))
       throw this.createError(
         [...path, 'sample'],
-        'a line that the pattern finds',
+        'a sample that matches the pattern',
         showJson(sample),
-        `the pattern is ${showJson(match)}`,
+        `Correct the sample or the pattern, which is ${showJson(match)}.`,
       );
     for (const [eventIndex, event] of (events ?? []).entries())
       this.validateEventTemplate(
@@ -217,14 +221,14 @@ class MapCompiler {
         [...path, 'each'],
         'the name of one of the "lists" of this rule',
         showJson(listName),
-        `add a pattern for one member, such as lists: { ${listName}: '%{name:node}' }`,
+        `Add a pattern for one member, such as lists: { ${listName}: '%{name:node}' }.`,
       );
     if (epoch === undefined && from !== undefined)
       throw this.createError(
         path,
         '"epoch" together with "from"',
         'no epoch',
-        'add it, or remove "from"',
+        'Add "epoch", or remove "from".',
       );
     const hasMajorities = (quorums?.kind ?? 'majority') === 'majority';
     if (
@@ -234,8 +238,8 @@ class MapCompiler {
       throw this.createError(
         [...path, 'epoch'],
         'a map with the profile multi, majority quorums and no "trace"',
-        'another map',
-        'remove "epoch": the members are then all nodes that any line lists',
+        '"epoch" in a different kind of map',
+        'Remove "epoch". The members are then all nodes that any line lists.',
       );
   }
 
@@ -252,7 +256,7 @@ class MapCompiler {
         [...path, 'kind'],
         `one of ${EVENT_KINDS.join(', ')}`,
         showJson(event.kind),
-        didYouMean(kind, EVENT_KINDS, 'spec/trace-format.md says what each kind stands for'),
+        didYouMean(kind, EVENT_KINDS, 'spec/trace-format.md defines the event kinds.'),
       );
     for (const { each: listName } of [
       event as { readonly each?: string },
@@ -261,9 +265,9 @@ class MapCompiler {
       if (listName !== undefined && !lists.includes(listName))
         throw this.createError(
           path,
-          'in "each" the name of one of the "lists" of this line',
+          '"each" to name one of the "lists" of this rule',
           showJson(listName),
-          `add a pattern for its items, such as lists: { ${listName}: '%{int:slot}' }`,
+          `Add a pattern for one list item, such as lists: { ${listName}: '%{int:slot}' }.`,
         );
     }
     const unknownField = Object.keys(event).find(
@@ -276,9 +280,9 @@ class MapCompiler {
     if (unknownField !== undefined)
       throw this.createError(
         [...path, unknownField],
-        `fields of ${kind}: ${fields.join(', ')}`,
+        `a field of the ${kind} event (${fields.join(', ')})`,
         showJson(unknownField),
-        didYouMean(unknownField, fields, 'remove it'),
+        didYouMean(unknownField, fields, 'Remove the field.'),
       );
     const positionField = isWholeLog({ profile })
       ? KINDS_WITH_LOG_LENGTH.has(kind) && 'upto'
@@ -291,10 +295,10 @@ class MapCompiler {
     if (missingField !== undefined)
       throw this.createError(
         path,
-        `${requiredFields.join(', ')}: ${kind} needs ${requiredFields.length === 1 ? 'it' : 'them'}`,
+        `${requiredFields.join(' and ')} in the ${kind} event`,
         `no ${missingField}`,
-        `add it, such as ${missingField}: '{${missingField}}', with a pattern that ` +
-          `captures {${missingField}} in this line or one before`,
+        `Add ${missingField}: '{${missingField}}' to the event, and make a pattern ` +
+          `capture {${missingField}} in this log line or an earlier one.`,
       );
   }
 
@@ -308,7 +312,7 @@ class MapCompiler {
     } catch (error) {
       throw this.createError(
         path,
-        'a regular expression of JavaScript, with %{...} for named patterns',
+        'a JavaScript regular expression, with %{...} for named patterns',
         showText((error as Error).message),
         MAP_FORMAT_HINT,
       );

@@ -326,20 +326,20 @@ describe('errors in maps', () => {
       6,
       /lists: \{ slots:/,
     ],
-    ['a pattern that is none', `${HEADER}lines:\n  - match: 'x('`, 5, /spec\/maps.md/],
+    ['a pattern that is none', `${HEADER}lines:\n  - match: 'x('`, 5, /docs\/reference\/maps.md/],
     [
       'a named pattern that is none',
       `${HEADER}lines:\n  - match: '%{number:n}'`,
       5,
-      /spec\/maps.md/,
+      /docs\/reference\/maps.md/,
     ],
     [
       'a sample that the pattern does not find',
       `${HEADER}lines:\n  - match: x\n    sample: y`,
       6,
-      /the pattern is "x"/,
+      /the pattern, which is "x"/,
     ],
-    ['no YAML', `${HEADER}lines: [`, 4, /spec\/maps.md/],
+    ['no YAML', `${HEADER}lines: [`, 4, /docs\/reference\/maps.md/],
   ])("reports %s with the map's line and a hint", (_, text, line, hint) => {
     expect(() => mapOf(text)).toThrow(
       expect.objectContaining({
@@ -416,32 +416,15 @@ describe('built-in maps', () => {
     ).toBeUndefined());
 });
 
-test.each([
-  [
-    'text',
-    0,
-    [
-      ['n1', 'prepare'],
-      ['n1', 'accept'],
-      ['n1', 'accepted'],
-    ],
-  ],
-  ['json', 1, [['n1', 'accepted']]],
-])(
-  'the %s example in docs/reference/maps.md yields the documented events',
-  async (language, exampleIndex, events) => {
-    const text = readFileSync(new URL('../../docs/reference/maps.md', import.meta.url), 'utf8');
-    const map = readMap(
-      [...text.matchAll(/<!-- map -->\n\n```yaml\n([^]*?)```/g)][exampleIndex]![1]!,
-      'maps.md',
-    );
-    const log = new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``).exec(text)![1]!;
-    const [trace] = await collectAll(
-      readTraces(asTraceFile(await mapLogs(map, openLogs({ log })), map), 'log'),
-    );
-    expect(trace!.events.map(({ event: { kind, at } }) => [at, kind])).toEqual(events);
-  },
-);
+test('the example in docs/reference/maps.md yields the documented vote', async () => {
+  const text = readFileSync(new URL('../../docs/reference/maps.md', import.meta.url), 'utf8');
+  const map = readMap(/<!-- map -->\n\n```yaml\n([^]*?)```/.exec(text)![1]!, 'maps.md');
+  const log = /```json\n([^]*?)```/.exec(text)![1]!;
+  const [trace] = await collectAll(
+    readTraces(asTraceFile(await mapLogs(map, openLogs({ log })), map), 'log'),
+  );
+  expect(trace!.events.map(({ event: { kind, at } }) => [at, kind])).toEqual([['n1', 'accepted']]);
+});
 
 test('reads every line once even if matching all of them takes more than a second', async () => {
   const map = mapOf(

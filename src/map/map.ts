@@ -79,9 +79,9 @@ export async function mapLogs(
         'TOO_MANY_EVENTS',
         { file },
         {
-          expected: `logs of at most ${MAX_EVENTS} events`,
+          expected: `log files with at most ${MAX_EVENTS} events`,
           got: 'more',
-          hint: 'try the map with the beginning of a log; "paxcheck check --map" reads logs of any length',
+          hint: 'Try the map on the start of the log file. "paxcheck check --map" can read longer log files.',
         },
       );
   }
@@ -120,9 +120,9 @@ export function interpretRecords(
         'BAD_VALUE',
         { file, line: record.line },
         {
-          expected: `what ${map.name} can count with`,
+          expected: `an integer for the arithmetic in the map ${map.name}`,
           got: showText(error.message),
-          hint: 'capture the number alone',
+          hint: 'Capture only the number, as in %{int:slot}.',
         },
       );
     }
@@ -159,11 +159,11 @@ function matchWithTimeout(
       'LIMIT',
       { file, line },
       {
-        expected: `a line that the patterns of ${map.name} are done with in a second`,
+        expected: `a line that the map ${map.name} can match within one second`,
         got: showJson(text.slice(0, 80)),
         hint:
-          'a pattern in which something repeated is repeated, such as (a+)+, ' +
-          'goes over the line again and again: write it without',
+          'Nested repetition, such as (a+)+, causes catastrophic backtracking. ' +
+          'Rewrite the pattern without it.',
       },
     );
   }
@@ -186,9 +186,9 @@ export function sortRecords(
       'BAD_VALUE',
       { file, line: recordWithoutKey.line },
       {
-        expected: `something in "${sort}", by which the map sorts`,
-        got: 'nothing',
-        hint: 'leave "sort" out if the log is in order',
+        expected: `a value in the map's sort field "${sort}"`,
+        got: 'no value',
+        hint: 'Remove "sort" from the map if the log file is already in order.',
       },
     );
   const ranks = new Map(

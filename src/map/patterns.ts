@@ -37,11 +37,12 @@ function expand(
   namedPatterns: Readonly<Record<string, string>>,
   depth: number,
 ): string {
-  if (depth > MAX_DEPTH) throw new SyntaxError('patterns that name each other without end');
+  if (depth > MAX_DEPTH)
+    throw new SyntaxError('named patterns that refer to each other in a cycle');
   return text.replace(REFERENCE, (reference, name: string, capture: string | undefined) => {
     if (!Object.hasOwn(namedPatterns, name))
       throw new SyntaxError(
-        `${reference}: there is no pattern "${name}"; there are ${Object.keys(namedPatterns).join(', ')}`,
+        `${reference}: there is no pattern "${name}". The named patterns are ${Object.keys(namedPatterns).join(', ')}`,
       );
     const expandedPattern = expand(namedPatterns[name]!, namedPatterns, depth + 1);
     return capture === undefined ? `(?:${expandedPattern})` : `(?<${capture}>${expandedPattern})`;

@@ -209,7 +209,7 @@ async function readCsvRecords(
       {
         expected: `a column "${source.text}"`,
         got: `the columns ${Object.keys(firstRow).join(', ')}`,
-        hint: 'the first line must name the columns',
+        hint: 'The first row must name the columns. Set "text" in the map to the message column.',
       },
     );
   }
@@ -257,7 +257,7 @@ function parseRows(text: string, file: string): readonly Row[] {
       {
         expected: 'CSV',
         got: message,
-        hint: 'a cell with quotes or line breaks in it stands in quotes, and each quote in it is doubled',
+        hint: 'Put quotes around each cell that contains quotes or line breaks, and double the quotes inside it.',
       },
     );
   }

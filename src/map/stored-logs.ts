@@ -108,9 +108,9 @@ export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Prom
           'TOO_MANY_EVENTS',
           { file },
           {
-            expected: `logs of at most ${MAX_SORTED_EVENTS} events, for a map with "sort"`,
+            expected: `at most ${MAX_SORTED_EVENTS} events, because the map uses "sort"`,
             got: 'more',
-            hint: 'sort the logs, and leave "sort" out of the map: then they may have any length',
+            hint: 'Sort the log files yourself, and remove "sort" from the map.',
           },
         );
     }

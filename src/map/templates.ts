@@ -89,7 +89,7 @@ function evaluateSum(name: string, addend: string, layers: CaptureLayers): strin
   const [left, right] = [name, addend.slice(1)].map((part) => {
     const text = /^[0-9]/.test(part) ? part : requireCapture(part, layers);
     if (!/^-?[0-9]+$/.test(text))
-      throw new RangeError(`{${name}${addend}}: "${text}" is no whole number`);
+      throw new RangeError(`{${name}${addend}}: "${text}" is not an integer`);
     return BigInt(text);
   }) as [bigint, bigint];
   return String(addend.startsWith('-') ? left - right : left + right);

@@ -63,7 +63,7 @@ export class EdnStepReader {
     }
     this.unparsedText = bufferedText.slice(consumedOffset);
     if (this.unparsedText.length > MAX_STEP_LENGTH)
-      throw this.invalidStepError(`something of more than ${MAX_STEP_LENGTH} characters`);
+      throw this.invalidStepError(`an entry of more than ${MAX_STEP_LENGTH} characters`);
     return steps;
   }
 
@@ -79,9 +79,9 @@ export class EdnStepReader {
         'TRACE_CUT',
         { file: this.file, line: this.line },
         {
-          expected: 'a whole history',
-          got: 'one that ends in the middle',
-          hint: 'copy the file again; if the test was stopped while it wrote, delete what follows the last whole step',
+          expected: 'a complete history',
+          got: 'a truncated history',
+          hint: 'Copy the file again. If the test was interrupted, delete the text after the last complete entry.',
         },
       );
     return steps;
@@ -95,7 +95,7 @@ export class EdnStepReader {
     if (!isStep(value)) throw this.invalidStepError(showJson(value));
     const { ':process': process, ':type': type, ':f': f, ':value': stepValue = null } = value;
     if (typeof process !== 'number' && typeof process !== 'string')
-      throw this.invalidStepError('one without :process');
+      throw this.invalidStepError('an entry without :process');
     return typeof process === 'number'
       ? [
           {
@@ -114,9 +114,9 @@ export class EdnStepReader {
       'BAD_VALUE',
       { file: this.file, line: this.line },
       {
-        expected: 'a step of a history, such as {:process 0, :type :invoke, :f :read, :value nil}',
+        expected: 'a history entry, such as {:process 0, :type :invoke, :f :read, :value nil}',
         got: actual,
-        hint: 'a history is a map for each step, or a vector of them: history.edn, as Jepsen writes it',
+        hint: 'Pass the history.edn that Jepsen writes. It holds one EDN map per entry, optionally inside a vector.',
       },
     );
   }

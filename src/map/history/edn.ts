@@ -67,14 +67,14 @@ export class EdnReader {
     const nextCharacter = this.peek();
     if (nextCharacter === '') throw new EdnTruncatedError();
     if (depth > MAX_DEPTH)
-      throw new EdnSyntaxError(`collections in each other, more than ${MAX_DEPTH}`, this.offset);
+      throw new EdnSyntaxError(`collections nested more than ${MAX_DEPTH} deep`, this.offset);
     if (nextCharacter === '"') return this.readString();
     if (nextCharacter === '#') return this.readTagged(depth);
     if (nextCharacter === '{') return itemsToObject(this.readItems('}', depth), this.offset);
     if (nextCharacter in CLOSING_BRACKETS)
       return this.readItems(CLOSING_BRACKETS[nextCharacter]!, depth);
     if (nextCharacter === ')' || nextCharacter === ']' || nextCharacter === '}')
-      throw new EdnSyntaxError(`a ${nextCharacter} that closes nothing`, this.offset);
+      throw new EdnSyntaxError(`an unmatched ${nextCharacter}`, this.offset);
     return parseAtom(this.readMatch(TOKEN));
   }
 

@@ -44,9 +44,9 @@ export async function readJepsenHistory(
         'TOO_MANY_EVENTS',
         { file },
         {
-          expected: `a history of at most ${MAX_STEPS} steps`,
+          expected: `a history of at most ${MAX_STEPS} entries`,
           got: 'more',
-          hint: 'check a part of its registers at a time',
+          hint: 'Split the history by register, and check each part separately.',
         },
       );
   }
@@ -85,7 +85,7 @@ function groupByRegister(
         {
           expected: `an :invoke of process ${process} before its :ok`,
           got: 'none',
-          hint: 'a history is judged from its beginning on',
+          hint: 'Pass the complete history, including its start.',
         },
       );
     if (type === ':invoke') pendingByProcess.set(process, operation!);

@@ -70,8 +70,8 @@ export function operationOf(step: HistoryStep, isKeyed: boolean, file: string): 
       : [];
     if (microOperations.length > 1 || !TRANSACTION_OPERATION_TYPES.has(operationType))
       throw createError(
-        'a transaction of a single :r or :w',
-        'what transactions of several operations see is judged by Elle (https://github.com/jepsen-io/elle)',
+        'a transaction with a single :r or :w',
+        'To check transactions with several operations, use Elle (https://github.com/jepsen-io/elle).',
       );
     return {
       key: formatKey(key),
@@ -82,17 +82,20 @@ export function operationOf(step: HistoryStep, isKeyed: boolean, file: string): 
   const operationType = OPERATION_TYPES.get(step.f);
   if (operationType === undefined)
     throw createError(
-      'an operation of a register: :read, :write or :cas',
-      'other objects than registers are not judged',
+      'a register operation: :read, :write or :cas',
+      'paxcheck can check only histories of registers.',
     );
   if (isKeyed && !isPair(step.value))
     throw createError(
       '[key value], as in the reads of this history',
-      'all registers of a history have keys, or it has a single one',
+      'Either every operation in a history has a key, or none does.',
     );
   const value: unknown = isKeyed ? (step.value as readonly unknown[])[1] : step.value;
   if (operationType === 'compare-and-set' && !isPair(value))
-    throw createError('[expected new]', 'a :cas puts the second value in place of the first');
+    throw createError(
+      '[expected new]',
+      'A :cas needs two values: the expected value and the new value.',
+    );
   return {
     key: isKeyed ? formatKey((step.value as readonly unknown[])[0]) : '',
     request: createRequest(operationType, value),

@@ -2,14 +2,14 @@ format: paxcheck-map
 version: 1
 name: cassandra-text
 about: >
-  Lightweight transactions of Apache Cassandra 2.1 to 4.0 as cqlsh shows them after TRACING ON. Save what it prints, all sessions about one key; several files
-  are one run. "cassandra" reads the same from exported rows.
+  Lightweight transactions of Apache Cassandra 2.1 to 4.0, as cqlsh prints them after TRACING ON.
+  Save the output of every session that uses the key. For exported rows, use the map "cassandra".
 blind:
-  - transactions that were not traced
-  - promises do not say what they report
+  - Transactions that ran without tracing are not checked.
+  - Promises do not log the votes that they report.
 header:
   profile: register
-  finishes: true # an update that was accepted, and not committed, is proposed again before another one
+  finishes: true # a leader first re-proposes any update that was accepted but not committed
   order: total
   complete: [promise, accepted, decided]
 prefix: '\| %{time:moment} \| +%{ip:at} \|'

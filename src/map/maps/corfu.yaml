@@ -2,12 +2,12 @@ format: paxcheck-map
 version: 1
 name: corfu
 about: >
-  Layout servers of CorfuDB 0.2 and later, which agree on one layout an epoch, with org.corfudb.infrastructure at level debug (logback.xml, or
-  --log-level=DEBUG). Give the logs of all layout servers, one file a server.
+  Layout servers of CorfuDB 0.2 and later, which agree on one layout per epoch. Set org.corfudb.infrastructure
+  to level debug (logback.xml or --log-level=DEBUG). Supply one log file per layout server.
 blind:
-  - what clients prepare and propose, and what promises report; a promise is taken to report the last vote
-  - the epoch of a promise is the last one that the server was sealed to
-  - layouts that were forced, which need no votes
+  - The clients' prepares and proposals are not logged. Each promise is assumed to report the server's last vote.
+  - A promise is assumed to belong to the epoch that the server was last sealed to.
+  - Forced layouts need no votes and are not checked.
 header:
   profile: multi
   complete: [promise, accepted]

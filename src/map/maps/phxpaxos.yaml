@@ -2,12 +2,12 @@ format: paxcheck-map
 version: 1
 name: phxpaxos
 about: >
-  PhxPaxos 1.0 and later, with Options::eLogLevel = LogLevel::LogLevel_Verbose, or a pLogFunc that keeps all levels. Give the logs of all nodes. Each group is
-  a trace of its own.
+  PhxPaxos 1.0 and later, with Options::eLogLevel = LogLevel::LogLevel_Verbose or a pLogFunc that keeps all levels.
+  Supply the log files of all nodes. Each group is checked as a separate trace.
 blind:
-  - values are known by their size and a checksum; where a node has lost the checksum before, by their ballot alone
-  - changes of the membership are not followed, so the nodes are those of the whole log
-  - restarts, and what a node learned from a checkpoint
+  - Values are identified by size and checksum, or only by ballot if a node has lost the previous checksum.
+  - Membership changes are ignored. Every node in the log files counts as a member.
+  - Restarts and values learned from a checkpoint are not checked.
 header:
   profile: multi
   complete: [prepare, promise, accept, accepted]
@@ -18,7 +18,7 @@ trace: 'group {group}'
 patterns:
   state: 'Persist .*InstanceID %{int:slot} PromiseID %{int:proposal} PromiseNodeID %{int:proposer} AccectpedID'
 lines:
-  # who this is, which slot its leader is in, and what its acceptor is about to write
+  # These rules capture the node's id, its leader's current slot, and the request that its acceptor is handling.
   - match: 'My\.nodeid %{int:at}'
     sample: 'Showy(0): PN8phxpaxos8InstanceE::OnReceivePaxosMsg Now.InstanceID 7 Msg.InstanceID 7 MsgType 1 Msg.from_nodeid 1 My.nodeid 2 Seen.LatestInstanceID 7'
   - match: 'Prepare START Now\.InstanceID %{int:mine} MyNodeID %{int:at} State\.ProposalID %{int:number}'
@@ -29,7 +29,7 @@ lines:
     sample: 'Imp(0): PN8phxpaxos8InstanceE::ReceiveMsgForLearner [Learned] New paxos instance has started, Now.Proposer.InstanceID 8 Now.Acceptor.InstanceID 8 Now.Learner.InstanceID 8'
   - match: '(?<asked>OnPrepare|OnAccept) START'
     sample: 'Imp(0): PN8phxpaxos8AcceptorE::OnPrepare START Msg.InstanceID 7 Msg.from_nodeid 1 Msg.ProposalID 4'
-  # a promise holds in the slots that follow, too: their leader skips phase 1
+  # A promise also covers all later slots, where the leader skips phase 1.
   - match: 'Proposer\w*::Prepare END OK'
     sample: 'Imp(0): PN8phxpaxos8ProposerE::Prepare END OK'
     events: [{ kind: prepare, ballot: '{number}.{at}', from: '{mine}' }]
@@ -45,7 +45,7 @@ lines:
   - match: '%{state} .* ValueLen %{int:size} Checksum (?<sum>[1-9][0-9]*)'
     sample: 'Showy(0): PN8phxpaxos13AcceptorStateE::Persist GroupIdx 0 InstanceID 7 PromiseID 4 PromiseNodeID 1 AccectpedID 4 AcceptedNodeID 1 ValueLen 20 Checksum 915'
     events: [{ kind: accepted, ballot: '{proposal}.{proposer}', slot: '{slot}', value: '{size} bytes, checksum {sum}' }]
-  - match: '%{state}' # the checksum before this one is lost
+  - match: '%{state}' # the node has lost the previous checksum
     events: [{ kind: accepted, ballot: '{proposal}.{proposer}', slot: '{slot}' }]
   - match: 'LearnValue OK, InstanceID %{int:slot} ValueLen %{int:size} checksum (?<sum>[1-9][0-9]*)'
     sample: 'DEBUG(0): PN8phxpaxos12LearnerStateE::LearnValue OK, InstanceID 7 ValueLen 20 checksum 915'

@@ -2,11 +2,11 @@ format: paxcheck-map
 version: 1
 name: sanlock
 about: >
-  Leases of sanlock 3.6 and later (oVirt, lvmlockd, libvirt), which hosts agree on with Disk Paxos, with "logfile_priority = 7" in /etc/sanlock/sanlock.conf, or
-  what "sanlock client log_dump" prints. Give the logs of all hosts that use the lease, one file a host. Each lease is a trace of its own.
+  Disk Paxos leases of sanlock 3.6 and later (oVirt, lvmlockd, libvirt). Set "logfile_priority = 7" in /etc/sanlock/sanlock.conf,
+  or save the output of "sanlock client log_dump". Supply one log file per host. Each lease is checked as a separate trace.
 blind:
-  - what a host reads from the disks, so whether it took over the right value is seen only where another owner was agreed on
-  - leases whose first use by a host is not in its log, for then the log does not name them
+  - Disk reads are not checked, so adopting the wrong value is detected only if hosts decide on different owners.
+  - A host's log names a lease only on first use. Without that line, the host's events for the lease are not checked.
 header:
   profile: multi
   complete: [prepare, accept]

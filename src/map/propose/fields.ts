@@ -1,8 +1,9 @@
 /**
- * Guesses the structure of a JSON or CSV log file: which field holds the message, which field names
- * the node, and which other fields occur with each message.
+ * Guesses the structure of a JSON or CSV log file: which field holds the message, and which field
+ * names the node.
  */
 import type { LogRecord } from '../records.js';
+import { guessStep } from './vocabulary.js';
 
 type Fields = LogRecord['fields'];
 
@@ -12,11 +13,6 @@ export interface LogFieldRoles {
   readonly messageField: string;
   /** The field that names the node. */
   readonly nodeField: string | undefined;
-  /**
-   * Returns the fields that accompany a message, excluding those that loggers add to every line.
-   */
-  readonly fieldsOfMessage: (text: string) => readonly string[];
-  readonly isNumber: (field: string) => boolean;
 }
 
 interface ColumnStatistics {
@@ -84,6 +80,10 @@ const MESSAGE_FIELD_NAME = /^(?:event|msg|message|kind|type|action|op|what|step)
 const NODE_FIELD_NAME =
   /^(?:at|host(?:name)?|node(?:_?id)?|server|replica|member|instance|pod|self|me)$/i;
 
+const ARRAY_ITEM = /\.[0-9]+(?:\.|$)/;
+/** An IPv4 address after `maskNumbers`. */
+const MASKED_ADDRESS = /^\/?0\.0\.0\.0(?::0)?$/;
+
 const lastSegment = (field: string): string => field.slice(field.lastIndexOf('.') + 1);
 /** Replaces numbers by 0, so that messages that differ only in numbers compare equal. */
 const maskNumbers = (text: string): string => text.replace(/[0-9]+/g, '0');
@@ -101,7 +101,10 @@ export function guessFieldRoles(records: readonly LogRecord[]): LogFieldRoles | 
     string,
     ColumnStatistics,
   ]): boolean =>
-    isCommon(field) && !isNumber && values.size > 1 && values.size < MAX_DISTINCT_VALUES;
+    isCommon(field) &&
+    !isNumber &&
+    values.size > 1 &&
+    (values.size < MAX_DISTINCT_VALUES || hasSteps(values));
   const categoricalColumns = [...columns]
     .filter(isCategorical)
     .sort((a, b) => messageColumnScore(b) - messageColumnScore(a));
@@ -113,25 +116,11 @@ export function guessFieldRoles(records: readonly LogRecord[]): LogFieldRoles | 
     [...columns.keys()].find(
       (field) => isCommon(field) && NODE_FIELD_NAME.test(lastSegment(field)),
     );
-  return {
-    messageField,
-    nodeField,
-    fieldsOfMessage: (message) =>
-      [
-        ...new Set(
-          [
-            ...(columns.get(messageField)?.fieldSetsByValue.get(maskNumbers(message)) ?? []),
-          ].flatMap((fields) => fields.split('\n')),
-        ),
-      ].filter(
-        (field) =>
-          field !== '' &&
-          field !== messageField &&
-          field !== nodeField &&
-          isEventField(field, columns.get(field)!),
-      ),
-    isNumber: (field) => columns.get(field)?.isNumber === true,
-  };
+  const addressField = [...columns].find(
+    ([field, { values }]) =>
+      isCommon(field) && [...values].every((text) => MASKED_ADDRESS.test(text)),
+  )?.[0];
+  return { messageField, nodeField: nodeField ?? addressField };
 }
 
 /** Returns the record's fields without those whose value is the empty string. */
@@ -141,29 +130,38 @@ const withoutEmptyCells = (fields: Fields): Fields =>
 /** Matches the names of fields that loggers add to every line. */
 const LOGGER_FIELD_NAME =
   /^(?:time|timestamp|ts|when|date|level|lvl|severity|pid|tid|thread|logger|caller|svc|service|app|v)$/i;
-const isEventField = (field: string, { values, isNumber }: ColumnStatistics): boolean =>
-  !LOGGER_FIELD_NAME.test(lastSegment(field)) &&
-  (isNumber || values.size > 1 || !NODE_FIELD_NAME.test(lastSegment(field)));
+
+/** Returns true for fields that cannot be an event's ballot, slot or value, including array items. */
+export const isLoggerField = (field: string): boolean =>
+  LOGGER_FIELD_NAME.test(lastSegment(field)) || ARRAY_ITEM.test(field);
+
+const hasSteps = (values: ReadonlySet<string>): boolean =>
+  [...values].some((text) => guessStep(text) !== undefined);
 
 /**
  * Scores how likely a column is to hold the log message. The score is higher if the column has a
- * typical name, and if each of its values always occurs with the same set of fields.
+ * typical name, if it has Paxos keywords, and if each of its values always occurs with the same set
+ * of fields.
  */
-function messageColumnScore([field, { fieldSetsByValue }]: readonly [
+function messageColumnScore([field, { values, fieldSetsByValue }]: readonly [
   string,
   ColumnStatistics,
 ]): number {
   const fixedFieldsShare =
     [...fieldSetsByValue.values()].filter((fieldSets) => fieldSets.size === 1).length /
     fieldSetsByValue.size;
-  return fixedFieldsShare + (MESSAGE_FIELD_NAME.test(lastSegment(field)) ? 1 : 0);
+  return (
+    fixedFieldsShare +
+    (MESSAGE_FIELD_NAME.test(lastSegment(field)) ? 1 : 0) +
+    (hasSteps(values) ? 2 : 0)
+  );
 }
 
 function columnsOf(rows: readonly Fields[]): Map<string, ColumnStatistics> {
   const columns = new Map<string, ColumnStatistics>();
   for (const row of rows) {
     // Ignore array items, whose number varies from record to record.
-    const names = Object.keys(row).filter((field) => !/\.[0-9]+(?:\.|$)/.test(field));
+    const names = Object.keys(row).filter((field) => !ARRAY_ITEM.test(field));
     const fieldSet = names.join('\n');
     for (const field of names) {
       const text = maskNumbers(row[field]!);

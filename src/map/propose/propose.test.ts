@@ -1,134 +1,196 @@
 import { describe, expect, it } from 'vitest';
+import type { LogFile } from '../map.js';
+import { mapLogs } from '../map.js';
 import { readMap } from '../map-file.js';
-import { guessRecordStart, guessFieldRoles, guessInputFormat } from './fields.js';
-import { draftMap, MessagePatternCounter, guessNodeNames } from './propose.js';
-import type { LogRecord } from '../records.js';
+import { DRAFT_WARNING } from './draft.js';
+import { guessInputFormat, guessRecordStart } from './fields.js';
+import { guessNodeNames } from './prefix.js';
+import { proposeMap } from './propose.js';
 
-const draftFor = (records: readonly LogRecord[]): string => {
-  const fieldRoles = guessFieldRoles(records);
-  const counter = new MessagePatternCounter();
-  for (const record of records)
-    counter.add(
-      fieldRoles === null
-        ? record
-        : { ...record, text: record.fields[fieldRoles.messageField] ?? '' },
-    );
-  return draftMap(counter.sortedPatterns, {
-    fields: fieldRoles,
-    input: fieldRoles === null ? 'lines' : 'json',
-  });
-};
-const eventsIn = (text: string): unknown[] =>
-  readMap(text, 'proposed').source.lines.flatMap(({ events = [] }) => events);
+type Logs = Readonly<Record<string, readonly string[]>>;
+
+async function* yieldOne<T>(item: T): AsyncGenerator<T> {
+  yield item;
+}
+async function* open(logs: Logs): AsyncGenerator<LogFile> {
+  for (const [file, lines] of Object.entries(logs))
+    yield { file, input: yieldOne(Buffer.from(lines.join('\n'))) };
+}
+const draftFor = async (logs: Logs): Promise<string> => (await proposeMap(() => open(logs)))!;
+const sourceFor = async (logs: Logs) => readMap(await draftFor(logs), 'draft').source;
+const jsonLines = (...rows: object[]): string[] => rows.map((row) => JSON.stringify(row));
+
+/** Drafts a map from `logs` and applies it to `otherLogs`. An event reads `at kind ballot slot value`. */
+async function eventsOf(logs: Logs, otherLogs = logs): Promise<string[]> {
+  const { traces } = await mapLogs(readMap(await draftFor(logs), 'draft'), open(otherLogs));
+  return [...traces.values()].flat().map(({ at, kind, ballot, slot, from, value }) =>
+    [at, kind, ballot, slot ?? from, value]
+      .filter((part) => part !== undefined)
+      .map(String)
+      .join(' '),
+  );
+}
 
 describe('drafting a map', () => {
-  it('turns text messages with Paxos vocabulary into events with captures', () => {
-    const lines = [
-      '12:00:01 DEBUG accepted term 3 index 7',
-      '12:00:02 DEBUG accepted term 4 index 8',
-      '12:00:02 INFO GET /health',
-    ];
-    expect(eventsIn(draftFor(lines.map((text, line) => ({ line, text, fields: {} }))))).toEqual([
-      { kind: 'accepted', ballot: '{term}', slot: '{index}' },
+  it.each([
+    ['12:00:01 DEBUG ', '23:59:58 DEBUG '],
+    [
+      '2026-01-02T03:04:05.678+0000 7fba3a625640 10 srv.a@0(voting).log(c 1..5) ',
+      '2027-11-12T13:14:15.000+0000 7f25d629c6c0  5 srv.b@1(idle).log(c 7..9) ',
+    ],
+    ['2026-01-02 03:04:05 1647 [17342]: s1:r2 ', '2027-11-12 13:14:15 9 [8]: s3:r44 '],
+    ['Jan  2 03:04:05 alpha store[812]: ', 'Nov 12 13:14:15 beta store[9]: '],
+    [
+      'I0102 03:04:05.678901 0x7f00aa 10.0.0.1:7000 log.go:12] ',
+      'I1112 13:14:15.000001 0x55bb 10.9.9.9:81 log.go:14] ',
+    ],
+    [
+      'INFO [worker 3] 9f1c2d3e-1111-4222-8333-444455556666 paxos - ',
+      'WARN [main] 00000000-1111-4222-8333-444455556666 paxos - ',
+    ],
+  ])('neither captures nor hard-codes the prefix %j', async (prefix, otherPrefix) => {
+    expect(
+      await eventsOf(
+        { 'n1.log': [`${prefix}accepted pn 100 v 12`] },
+        { 'srv.b.log.1': [`${otherPrefix}accepted pn 201 v 13`] },
+      ),
+    ).toEqual(['srv.b accepted 201 13']);
+  });
+
+  it('generalises times, addresses and pointers inside a message, and never uses them as fields', async () => {
+    expect(
+      await eventsOf(
+        {
+          n1: [
+            'accepted 0x7f01 at 2026-01-02 03:04:05 for 10.0.0.1:80 value "10.0.0.1" term=3 index=7',
+          ],
+        },
+        { n1: ['accepted 0xabc at 2027-11-12 13:14:15 for 10.2.2.2:99 value "x" term=4 index=8'] },
+      ),
+    ).toEqual(['n1 accepted 4 8 "x"']);
+    expect(
+      await eventsOf({ n1: ['accepted for 10.0.0.1 value=10.0.0.2:80 term=3 index=7'] }),
+    ).toEqual(['n1 accepted 3 7']);
+  });
+
+  it('takes events from sent messages, and only the ballot from received ones', async () => {
+    expect(
+      await eventsOf({
+        n1: ['received accept ballot=3 slot=1', 'voted slot=1', 'rejected accept ballot=2 slot=1'],
+      }),
+    ).toEqual(['n1 accepted 3 1']);
+  });
+
+  it('reads an acceptance without a slot as a promise, and skips negations that it has not seen', async () => {
+    const lines = ['[7] accepting pn 100', '[7] accepting value for 6 pn 100'];
+    expect(await eventsOf({ n1: lines }, { n1: [...lines, '[7] NOT accepting pn 99'] })).toEqual([
+      'n1 promise 100',
+      'n1 accepted 100 6',
     ]);
   });
 
-  it('finds the message field, the node field and a two-field ballot in JSON', () => {
-    const commonFields = (host: string, event: string) => ({
-      level: 'debug',
-      time: '2026-01-01T00:00:00Z',
-      host,
-      event,
-    });
-    const rows: Record<string, string>[] = [
-      {
-        ...commonFields('n1', 'vote.accepted'),
-        'era.n': '3',
-        'era.by': 'n1',
-        row: '7',
-        digest: 'a1',
-      },
-      {
-        ...commonFields('n2', 'vote.accepted'),
-        'era.n': '3',
-        'era.by': 'n1',
-        row: '7',
-        digest: 'a1',
-      },
-      { ...commonFields('n2', 'http.request'), path: '/' },
-      { ...commonFields('n1', 'row.decided'), row: '7', digest: 'a1' },
-    ];
-    const text = draftFor(rows.map((fields, line) => ({ line, text: '', fields })));
-    expect(readMap(text, 'proposed').source).toMatchObject({
+  it('tells a step from a refusal that starts with the same words', async () => {
+    expect(await eventsOf({ n1: ['prepare ballot=2 sent', 'prepare ballot=1 rejected'] })).toEqual([
+      'n1 prepare 2',
+    ]);
+  });
+
+  it('recognises by its numbers that a label such as "ballot" counts the slots', async () => {
+    const lines = [1, 2, 3].flatMap((slot) => [
+      `ballot ${slot} phase1 mbal=${slot}001`,
+      `done lver ${slot}`,
+    ]);
+    expect(await eventsOf({ n1: lines })).toEqual([
+      'n1 prepare 1001 1',
+      'n1 prepare 2001 2',
+      'n1 prepare 3001 3',
+    ]);
+  });
+
+  it('marks every rule as a guess, and passes a warning to the reports', async () => {
+    const logs = { n1: ['prepare term 3', 'accepted term 3 index 7'] };
+    const draft = await draftFor(logs);
+    expect(draft.match(/# CONFIRM: .*\n {2}- match/g)).toHaveLength(2);
+    expect(draft).toContain('# MISSING: No value was found');
+    const { traceSummaryOf } = await mapLogs(readMap(draft, 'draft'), open(logs));
+    expect(traceSummaryOf('').provenance.limits).toEqual([DRAFT_WARNING]);
+  });
+
+  it('escapes terminal control characters, and still matches coloured lines', async () => {
+    const logs = {
+      n1: [
+        '\x1b[32mINFO\x1b[0m accepted \x07\x9b\u202e \x1b[34mterm\x1b[0m=3 index=7',
+        'INFO title \x1b]0;owned\x07 \x9b2J',
+      ],
+    };
+    expect((await draftFor(logs)).replaceAll('\n', '')).toMatch(/^[ -~]*$/);
+    expect(await eventsOf(logs)).toEqual(['n1 accepted 3 7']);
+  });
+
+  it('finds the message field, the node field and a two-field ballot in JSON', async () => {
+    const common = { level: 'debug', time: '2026-01-01T00:00:00Z', row: 7, digest: 'a1' };
+    const log = jsonLines(
+      { ...common, host: 'n1', event: 'vote.accepted', era: { n: 3, by: 'n1' } },
+      { ...common, host: 'n2', event: 'vote.accepted', era: { n: 3, by: 'n1' } },
+      { host: 'n2', event: 'http.request', path: '/' },
+      { ...common, host: 'n1', event: 'row.decided' },
+    );
+    expect(await sourceFor({ log })).toMatchObject({
       input: 'json',
       text: 'event',
       ballots: 'numbers',
     });
-    expect(eventsIn(text)).toEqual([
-      {
-        at: '{host}',
-        kind: 'accepted',
-        ballot: '{era.n}.{era.by}',
-        slot: '{row}',
-        value: '{digest}',
-      },
-      { at: '{host}', kind: 'decided', slot: '{row}', value: '{digest}' },
+    expect(await eventsOf({ log })).toEqual([
+      'n1 accepted 3.n1 7 a1',
+      'n2 accepted 3.n1 7 a1',
+      'n1 decided 7 a1',
     ]);
   });
 
-  it('handles lists of any length and ballots that name their owner', () => {
-    const lines = [
+  it('handles lists of any length and ballots that name their leader', async () => {
+    const n1 = [
       'INFO accepted slots [2, 3] ballot=3.2',
       'INFO accepted slots [4] ballot=3.2',
       'INFO prepare ballot=4.n1 fromSlot=5',
       'INFO received prepare, ballot=4.n1',
     ];
-    const text = draftFor(lines.map((line, index) => ({ line: index, text: line, fields: {} })));
-    expect(readMap(text, 'proposed').source).toMatchObject({
-      ballots: 'numbers',
-      lines: [{ lists: { slots: '%{int:slot}' } }, {}, { events: [] }],
-    });
-    expect(eventsIn(text)).toEqual([
-      { each: 'slots', kind: 'accepted', ballot: '{ballot}', slot: '{slot}' },
-      { kind: 'prepare', ballot: '{ballot}', from: '{fromslot}' },
+    expect(await eventsOf({ n1 })).toEqual([
+      'n1 accepted 3.2 2',
+      'n1 accepted 3.2 3',
+      'n1 accepted 3.2 4',
+      'n1 prepare 4.n1 5',
     ]);
   });
 
-  it('finds node names, ballots with owners and quoted values in a log file shared by several nodes', () => {
-    const lines = [
+  it('finds node names and quoted values in a log file shared by several nodes', async () => {
+    const log = [
       "2026-01-01 10:00:00,123 paxos a: accepted slot 1 'x' in 1.a",
       "2026-01-01 10:00:00,124 paxos b: accepted slot 1 'x' in 1.a",
       '2026-01-01 10:00:00,125 paxos b: promised 2.b',
     ];
-    const counter = new MessagePatternCounter(guessNodeNames(lines));
-    for (const [line, text] of lines.entries()) counter.add({ line, text, fields: {} }, 'server');
-    const text = draftMap(counter.sortedPatterns, { fields: null, input: 'lines' });
-    expect(readMap(text, 'proposed').source.file).toBeUndefined();
-    expect(text).toContain('paxos %{name:at}: accepted');
-    expect(eventsIn(text)).toEqual([
-      { kind: 'accepted', ballot: '{in}', slot: '{slot}', value: '{quoted}' },
-      { kind: 'promise', ballot: '{promised}' },
+    expect(await eventsOf({ log })).toEqual([
+      "a accepted 1.a 1 'x'",
+      "b accepted 1.a 1 'x'",
+      'b promise 2.b',
     ]);
   });
 
   it('does not take leading words for nodes unless two of them log the same message', () => {
-    expect(guessNodeNames(['server: started', 'http: GET /health', 'store: opened'])).toEqual([]);
+    expect(guessNodeNames(['server: prepare 1', 'store: commit 2', 'http: GET /health'])).toEqual(
+      [],
+    );
   });
 
-  it('drafts one single-decree trace per key', () => {
-    const rows: Record<string, string>[] = [
-      { op: 'accepted', key: 'a', ballot: '3', node: 'n1' },
-      { op: 'propose', key: 'b', ballot: '3', node: 'n2', 'value.to': '1' },
-    ];
-    const text = draftFor(rows.map((fields, line) => ({ line, text: '', fields })));
-    expect(readMap(text, 'proposed').source).toMatchObject({
+  it('drafts one single-decree trace per key', async () => {
+    const log = jsonLines(
+      { op: 'accepted', key: 'a', ballot: 3, node: 'n1' },
+      { op: 'propose', key: 'b', ballot: 3, node: 'n2', value: { to: 1 } },
+    );
+    expect(await sourceFor({ log })).toMatchObject({
       header: { profile: 'synod' },
       trace: '{key}',
     });
-    expect(eventsIn(text)).toEqual([
-      { at: '{node}', kind: 'accepted', ballot: '{ballot}' },
-      { at: '{node}', kind: 'accept', ballot: '{ballot}', value: '{value}' },
-    ]);
+    expect(await eventsOf({ log })).toEqual(['n1 accepted 3', 'n2 accept 3 {"to":1}']);
   });
 
   it('guesses the input format and the start of multi-line records', () => {
@@ -141,9 +203,12 @@ describe('drafting a map', () => {
     ]).toEqual(['^\\S', undefined]);
   });
 
-  it('gives a starting point when no message has Paxos vocabulary', () => {
-    const text = draftFor([{ line: 1, text: 'zork 5 at 7', fields: {} }]);
-    expect(text).toContain('kinds prepare, promise, accept, accepted, decided');
-    expect(readMap(text, 'proposed').lines).toHaveLength(1);
+  it('drafts rules without events when no message is a Paxos step', async () => {
+    const logs = { n1: ['zork 5 at 7', 'built from commit abc, version 3'] };
+    expect(await draftFor(logs)).toContain('No message was recognised as a Paxos step');
+    expect((await sourceFor(logs)).lines.map(({ events }) => events)).toEqual([
+      undefined,
+      undefined,
+    ]);
   });
 });

@@ -1,0 +1,196 @@
+/** Writes a draft map as YAML, with a CONFIRM comment on every guess. */
+import { toPrintable } from '../../trace/parse/show.js';
+import type { LogFieldRoles } from './fields.js';
+import { nodePrefixPattern } from './prefix.js';
+import type { DraftRule, DraftRules } from './rules.js';
+import { draftRules, STEP_KINDS, STEP_MEANINGS } from './rules.js';
+import type { MessageShape } from './shapes.js';
+import { DRAFT_PATTERNS } from './tokens.js';
+
+/** The guessed format of the log files. */
+export interface LogFormat {
+  readonly input: 'lines' | 'json' | 'csv';
+  readonly fields: LogFieldRoles | null;
+  readonly begin: string | undefined;
+  /** The node names in the lines' prefixes. Empty if the file name identifies the node. */
+  readonly nodes: readonly string[];
+}
+
+/** Stands in the draft's `blind` list, which every report repeats. */
+export const DRAFT_WARNING =
+  'This map is an unreviewed draft, so the verdict may be wrong. Review its CONFIRM comments.';
+
+const NODE_IN_FILE_NAME = '^(?<at>.+?)(?:\\.(?:log|txt|out|csv|json|ndjson|jsonl)\\b.*)?$';
+/** Keeps "accepting 3" from matching inside "not accepting 3" or "we are accepting 3". */
+const START_AFTER_PUNCTUATION = '(?<![A-Za-z] |\\w)';
+const START_AFTER_WORD = '(?<!\\b(?:not|Not|NOT) |\\w)';
+const BALLOT_ORDERS = {
+  numbers: 'Ballots are ordered by the numbers in them, from left to right.',
+  timeuuid: 'Ballots are version 1 UUIDs, ordered by their time.',
+};
+const MAX_LISTED_SHAPES = 12;
+const MAX_COMMENT_SAMPLE_LENGTH = 120;
+
+/** Quotes a YAML string. Control characters from the log file become escape sequences. */
+const quote = (text: string): string =>
+  toPrintable(text) === text && !/[\n\t]/.test(text)
+    ? `'${text.replaceAll("'", "''")}'`
+    : toPrintable(JSON.stringify(text));
+const comment = (text: string): string => `# ${toPrintable(text.replace(/\s+/g, ' '))}`;
+const confirm = (text: string): string => comment(`CONFIRM: ${text}`);
+const formatName = (name: string): string => (/^\w+$/.test(name) ? name : quote(name));
+const formatObject = (object: Readonly<Record<string, string>>): string =>
+  `{ ${Object.entries(object)
+    .map(([name, text]) => `${formatName(name)}: ${formatName(text)}`)
+    .join(', ')} }`;
+
+function headerLines({ rules, hasSlots, trace, ballots }: DraftRules): string[] {
+  const isMulti = hasSlots || rules.length === 0;
+  const singleDecree =
+    trace === undefined
+      ? 'The logs hold one decision. Use "register" for a value that changes.'
+      : 'Each key is one single-decree Paxos instance.';
+  return [
+    confirm(
+      isMulti
+        ? 'The logs hold one replicated log. If they hold several, add "trace".'
+        : singleDecree,
+    ),
+    comment('In "complete", list the event kinds that are always logged.'),
+    `header: { profile: ${isMulti ? 'multi' : 'synod'}, complete: [] }`,
+    ...(trace === undefined ? [] : [`trace: ${quote(trace)}`]),
+    ...(ballots === 'integer' ? [] : [confirm(BALLOT_ORDERS[ballots]), `ballots: ${ballots}`]),
+  ];
+}
+
+function formatLines({ input, fields, begin }: LogFormat): string[] {
+  return [
+    ...(fields === null
+      ? []
+      : [
+          `input: ${input}`,
+          confirm('This field holds the message.'),
+          `text: ${quote(fields.messageField)}`,
+        ]),
+    ...(begin === undefined
+      ? []
+      : [confirm('An indented line continues the record before it.'), `begin: ${quote(begin)}`]),
+  ];
+}
+
+function nodeLines({ fields, nodes }: LogFormat): string[] {
+  if (fields?.nodeField !== undefined)
+    return [confirm(`The field "${fields.nodeField}" names the node that logged the record.`)];
+  return nodes.length === 0
+    ? [
+        confirm('Each node has its own log file, named after the node.'),
+        `file: ${quote(NODE_IN_FILE_NAME)}`,
+      ]
+    : [
+        confirm(`Each line names the node that logged it: ${nodes.join(', ')}.`),
+        `prefix: ${quote(nodePrefixPattern(nodes))}`,
+        'scope: [at]',
+      ];
+}
+
+function ruleLines(
+  { shapes, match, lists, event, guesses }: DraftRule,
+  nodeField: string | undefined,
+): string[] {
+  const at = nodeField === undefined ? {} : { at: `{${nodeField}}` };
+  return [
+    '',
+    ...guesses.map((guess) => `  ${confirm(guess)}`),
+    `  - match: ${quote(`%{start}${match}`)}`,
+    `    sample: ${quote(shapes[0]!.sample)}`,
+    ...(lists === undefined ? [] : [`    lists: ${formatObject(lists)}`]),
+    ...(event === undefined ? [] : [`    events: [${formatObject({ ...at, ...event })}]`]),
+  ];
+}
+
+/** Rules without events, as a starting point when no message looks like a protocol step. */
+const placeholderRules = (shapes: readonly MessageShape[]): DraftRule[] =>
+  shapes.slice(0, MAX_LISTED_SHAPES).map((shape) => ({
+    shapes: [shape],
+    match: shape.tokens.map(({ pattern }) => pattern).join(''),
+    guesses: [],
+  }));
+
+function missingPartLines(rules: readonly DraftRule[]): string[] {
+  const events = rules.flatMap(({ event }) => (event === undefined ? [] : [event]));
+  if (events.length === 0)
+    return [
+      comment('No message was recognised as a Paxos step. The rules below have no events yet.'),
+      comment('Check the log level. Then capture fields, as in %{int:slot}, and add events:'),
+      "#   events: [{ kind: accepted, ballot: '{ballot}', slot: '{slot}', value: '{value}' }]",
+      comment(`The main kinds are ${STEP_KINDS.join(', ')}.`),
+    ];
+  return [
+    ...STEP_KINDS.filter((kind) => !events.some((event) => event.kind === kind)).map((kind) =>
+      comment(`MISSING: No line was found in which a node ${STEP_MEANINGS[kind]} (${kind}).`),
+    ),
+    ...(events.some((event) => 'value' in event)
+      ? []
+      : [
+          comment(
+            'MISSING: No value was found. Without "value" or "sameAs", proposals cannot be compared.',
+          ),
+        ]),
+  ];
+}
+
+function unusedShapeLines(shapes: readonly MessageShape[], rules: readonly DraftRule[]): string[] {
+  const usedShapes = new Set(rules.flatMap((rule) => rule.shapes));
+  const unusedShapes = shapes.filter((shape) => !usedShapes.has(shape));
+  const list = (title: string, listed: readonly MessageShape[]): string[] =>
+    listed.length === 0
+      ? []
+      : ['', comment(title), ...listed.slice(0, MAX_LISTED_SHAPES).map(describeShape)];
+  return [
+    ...list(
+      'Unused messages with Paxos keywords, most frequent first:',
+      unusedShapes.filter(({ step }) => step !== undefined),
+    ),
+    ...list(
+      'Other unused messages:',
+      unusedShapes.filter(({ step }) => step === undefined),
+    ),
+  ];
+}
+
+function describeShape({ count, sample, variables }: MessageShape): string {
+  const fields = variables
+    .filter(({ tokenIndex }) => tokenIndex === undefined)
+    .map(({ label }) => label);
+  const fieldList = fields.length === 0 ? '' : ` (fields: ${fields.join(', ')})`;
+  return comment(`${count} x ${sample.slice(0, MAX_COMMENT_SAMPLE_LENGTH)}${fieldList}`);
+}
+
+/** Returns a draft map in YAML. `shapes` must be sorted by descending frequency. */
+export function draftMap(shapes: readonly MessageShape[], format: LogFormat): string {
+  const draft = draftRules(shapes);
+  const rules = draft.rules.length > 0 ? draft.rules : placeholderRules(shapes);
+  const followsWord = rules.some((rule) => rule.shapes.some((shape) => shape.followsWord));
+  const settings = [...headerLines(draft), ...formatLines(format), ...nodeLines(format)];
+  const lines = rules.flatMap((rule) => ruleLines(rule, format.fields?.nodeField)).slice(1);
+  const usedPatterns = Object.entries(DRAFT_PATTERNS).filter(([name]) =>
+    [...settings, ...lines].some((line) => line.includes(`%{${name}`)),
+  );
+  return [
+    comment('A draft from "paxcheck map new". Each CONFIRM comment marks a guess.'),
+    comment('Compare each guess with the source code and the output of "paxcheck map try".'),
+    ...missingPartLines(rules),
+    'format: paxcheck-map',
+    'version: 1',
+    'name: draft',
+    'blind: # Reports repeat this warning. Delete it when you have confirmed every guess.',
+    `  - ${DRAFT_WARNING}`,
+    ...settings,
+    'patterns:',
+    `  start: ${quote(followsWord ? START_AFTER_WORD : START_AFTER_PUNCTUATION)} # the start of a message, after any prefix`,
+    ...usedPatterns.map(([name, pattern]) => `  ${name}: ${quote(pattern)}`),
+    'lines:',
+    ...lines,
+    ...unusedShapeLines(shapes, rules),
+  ].join('\n');
+}

@@ -1,0 +1,118 @@
+/** Separates a log line's message from its prefix: time, level, thread, logger and node name. */
+import { escapeLiteral, withoutColours } from './tokens.js';
+import { guessStep } from './vocabulary.js';
+
+const LEVEL = /^(?:trace|debug|info|notice|warn(?:ing)?|error|fatal):?$/i;
+const UPPER_CASE_LEVEL = /^(?:level=\w+|\W*(?:TRACE|DEBUG|INFO|NOTICE|WARN(?:ING)?|ERROR)\W*)$/;
+const CALENDAR_WORD =
+  /^(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|UTC|[AP]M),?$/;
+/** The `program[pid]:` that ends a syslog prefix. */
+const PROCESS_TAG = /\[[0-9]+\]:$/;
+const LOGGER_ASSIGNMENT = /^(?:time|timestamp|ts|pid|tid|thread|logger|caller)=/;
+/** A word or `label=`. Names with digits, such as `n1` or a hexadecimal thread id, are excluded. */
+const MESSAGE_WORD = /^(?:[A-Za-z][A-Za-z_'-]*(?:[:,]*$|=)|(?:phase|p)[12][ab]?\b)/i;
+/** The name in `Accept(`, `Accept{` or `Proposer::Accept`. */
+const CALL_NAME = /^(\w+)[({]|::(\w+)$/;
+const MAX_PREFIX_CHUNKS = 8;
+
+interface Chunk {
+  readonly text: string;
+  readonly offset: number;
+}
+
+/** Splits at white space outside brackets, so that `[worker 3]` stays in one piece. */
+function chunksOf(line: string): Chunk[] {
+  const chunks: Chunk[] = [];
+  let start: number | undefined;
+  let depth = 0;
+  for (const { 0: piece, index } of line.matchAll(/\S+/g)) {
+    start ??= index;
+    for (const character of withoutColours(piece)) {
+      if ('([{'.includes(character)) depth++;
+      else if (')]}'.includes(character) && depth > 0) depth--;
+    }
+    if (depth > 0) continue;
+    chunks.push({ text: withoutColours(line.slice(start, index + piece.length)), offset: start });
+    start = undefined;
+  }
+  if (start !== undefined) chunks.push({ text: withoutColours(line.slice(start)), offset: start });
+  return chunks;
+}
+
+/** Drops the chunks up to the log level or process tag, whichever comes later. */
+function afterLevel(chunks: readonly Chunk[]): readonly Chunk[] {
+  const leading = chunks.slice(0, MAX_PREFIX_CHUNKS);
+  const end = Math.max(
+    leading.findIndex(({ text }) => UPPER_CASE_LEVEL.test(text)),
+    leading.findIndex(({ text }) => PROCESS_TAG.test(text)),
+  );
+  return chunks.slice(end + 1);
+}
+
+function startsMessage(text: string, nextText = ''): boolean {
+  if ([LEVEL, CALENDAR_WORD, LOGGER_ASSIGNMENT].some((pattern) => pattern.test(text))) return false;
+  const isLoggerName = /^[-|]$/.test(nextText) && guessStep(text) === undefined;
+  if (MESSAGE_WORD.test(text)) return !isLoggerName;
+  const [, callName, methodName] = CALL_NAME.exec(text) ?? [];
+  return guessStep(callName ?? methodName ?? '') !== undefined;
+}
+
+/** Returns the name in `n1`, `n1:`, `a:` or `[a]`. */
+const nodeNameIn = (text: string): string | undefined =>
+  /^(?:\[([A-Za-z][\w-]*)\]:?|([A-Za-z][\w-]*):|([A-Za-z]+-?[0-9]+))$/
+    .exec(text)
+    ?.slice(1)
+    .find(Boolean);
+
+/** Returns the chunks that can hold a node name: the first two after the time and level. */
+const nodeChunksOf = (chunks: readonly Chunk[]): Chunk[] =>
+  afterLevel(chunks)
+    .filter(({ text }) => /^\[?[A-Za-z]/.test(text))
+    .slice(0, 2);
+
+/** Returns the offset at which the message starts. `nodes` are the names that a prefix may hold. */
+export function messageOffsetOf(line: string, nodes: readonly string[] = []): number {
+  const allChunks = chunksOf(line);
+  const nodeChunk = nodeChunksOf(allChunks).find(({ text }) =>
+    nodes.includes(nodeNameIn(text) ?? ''),
+  );
+  const chunks = afterLevel(allChunks).filter(({ offset }) => offset > (nodeChunk?.offset ?? -1));
+  const first = chunks.find(({ text }, index) => startsMessage(text, chunks[index + 1]?.text));
+  return (first ?? chunks.at(-1))?.offset ?? line.length;
+}
+
+const MAX_NODES = 9;
+
+/**
+ * Guesses the node names in a log file that several nodes write to. Most protocol messages must
+ * follow such a name, and at least two of the names must log the same message.
+ */
+export function guessNodeNames(lines: readonly string[]): string[] {
+  const stepLines = lines.filter((line) => guessStep(withoutColours(line)) !== undefined);
+  const nodesByMessage = new Map<string, Set<string>>();
+  let namedLineCount = 0;
+  for (const line of stepLines) {
+    const chunk = nodeChunksOf(chunksOf(line)).find(
+      ({ text }) => nodeNameIn(text) !== undefined && guessStep(text) === undefined,
+    );
+    if (chunk === undefined) continue;
+    namedLineCount++;
+    const message = line.slice(chunk.offset).replace(/^\S+|[0-9]+(?:\.\w+)?/g, '0');
+    const names = nodesByMessage.get(message) ?? new Set();
+    nodesByMessage.set(message, names.add(nodeNameIn(chunk.text)!));
+  }
+  const nameSets = [...nodesByMessage.values()];
+  const nodes = [...new Set(nameSets.flatMap((names) => [...names]))];
+  const isPlausible =
+    nodes.length <= MAX_NODES &&
+    namedLineCount > stepLines.length / 2 &&
+    nameSets.some((names) => names.size > 1);
+  return isPlausible ? nodes : [];
+}
+
+/** Returns a `prefix` pattern that captures the first node name of a line as `at`. */
+export function nodePrefixPattern(nodes: readonly string[]): string {
+  const names = new Set(nodes.map((node) => escapeLiteral(node).replace(/[0-9]+/g, '[0-9]+')));
+  const end = nodes.every((node) => /[0-9]$/.test(node)) ? '\\b' : '[\\]:]';
+  return `(?:^|[\\s[]|%{colour})(?<at>${[...names].join('|')})${end}`;
+}

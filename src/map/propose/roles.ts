@@ -1,0 +1,177 @@
+/** Guesses which variables of a message are its ballot, slot and value. */
+import type { MessageShape, Variable } from './shapes.js';
+import type { DataType } from './tokens.js';
+import { dataTypeOf } from './tokens.js';
+import type { Role } from './vocabulary.js';
+import { CONFIDENCE, labelConfidence } from './vocabulary.js';
+
+export interface RoleGuess {
+  readonly variable: Variable;
+  readonly confidence: number;
+  /** Completes the sentence "The ballot ...", for the user who reviews the draft. */
+  readonly reason: string;
+  /** The field with the leader's id, if the ballot is a JSON object. */
+  readonly owner?: string | undefined;
+}
+
+export type Roles = Partial<Record<Role, RoleGuess>>;
+
+/** The types that each role can have, in the order in which the roles are assigned. */
+const TYPES_BY_ROLE: readonly (readonly [Role, readonly DataType[]])[] = [
+  ['ballot', ['int', 'pair', 'timeuuid']],
+  ['from', ['int']],
+  ['slot', ['int', 'list']],
+  ['key', ['int', 'quoted', 'text']],
+  ['value', ['int', 'quoted', 'text']],
+];
+const OWNER_FIELD = /\.(?:by|node|owner|leader|proposer|id|host|who)$/i;
+/** Two variables hold the same quantity if this share of one's values also occurs in the other. */
+const MIN_SHARED_VALUES = 0.6;
+/** Fewer values than this can coincide by chance. */
+const MIN_VALUES_TO_COMPARE = 3;
+
+/** After this many variables, a vague label such as `v` probably belongs to application data. */
+const MAX_VAGUE_POSITION = 3;
+
+const sharedFraction = (values: ReadonlySet<string>, others: ReadonlySet<string>): number =>
+  [...values].filter((value) => others.has(value)).length / values.size;
+
+const valuesOf = (variables: readonly Variable[]): Set<string> =>
+  new Set(variables.flatMap(({ values }) => [...values]));
+
+/** `term.n` is a ballot and `cmd.key` is part of a value, so the parent's name also counts. */
+function confidenceOf({ label }: Variable, role: Role): number {
+  const [name = '', parent = ''] = label.split('.').reverse();
+  const inheritsRole = role === 'value' || (role === 'ballot' && !OWNER_FIELD.test(label));
+  return Math.max(labelConfidence(name, role), inheritsRole ? labelConfidence(parent, role) : 0);
+}
+
+export class RoleGuesser {
+  private readonly slotValues: ReadonlySet<string>;
+  private readonly ballotValues: ReadonlySet<string>;
+  /** Labels that suggest a ballot, although their values show that they number the slots. */
+  private readonly slotLabels = new Set<string>();
+
+  constructor(shapes: readonly MessageShape[]) {
+    const variables = shapes.flatMap((shape) => shape.variables);
+    const stepShapes = shapes.filter(({ step }) => step !== undefined);
+    const labelledAs = (role: Role, from: readonly Variable[], minimum: number): Variable[] =>
+      from.filter(
+        (variable) => variable.type !== 'noise' && confidenceOf(variable, role) >= minimum,
+      );
+    const stepVariables = stepShapes.flatMap((shape) => shape.variables);
+    this.slotValues = valuesOf([
+      ...labelledAs('slot', variables, CONFIDENCE.ambiguous),
+      ...labelledAs('slot', stepVariables, CONFIDENCE.vague),
+    ]);
+    for (const shape of stepShapes)
+      if (labelledAs('slot', shape.variables, CONFIDENCE.clear).length === 0)
+        this.findSlotLabel(labelledAs('ballot', shape.variables, CONFIDENCE.ambiguous));
+    this.ballotValues = valuesOf(
+      labelledAs('ballot', stepVariables, CONFIDENCE.clear).filter(
+        ({ label }) => !this.slotLabels.has(label),
+      ),
+    );
+  }
+
+  rolesOf({ variables }: MessageShape): Roles {
+    const roles: Roles = {};
+    let unassigned = variables;
+    for (const [role, types] of TYPES_BY_ROLE) {
+      const [best, runnerUp] = unassigned
+        .filter(({ type }) => types.includes(type))
+        .flatMap((variable) => this.guess(variable, role, variables) ?? [])
+        .sort((a, b) => b.confidence - a.confidence);
+      if (best === undefined) continue;
+      const isTie = runnerUp?.confidence === best.confidence && runnerUp.reason !== best.reason;
+      roles[role] = isTie
+        ? { ...best, reason: `${best.reason}, or else it ${runnerUp.reason}` }
+        : best;
+      unassigned = unassigned.filter((variable) => variable !== best.variable);
+    }
+    return roles;
+  }
+
+  /**
+   * A message has one ballot. If two of its labels suggest a ballot, and only one of them has the
+   * values of the slots, that label numbers the slots.
+   */
+  private findSlotLabel(ballots: readonly Variable[]): void {
+    const slotLike = ballots.filter(({ values }) => this.areSlots(values));
+    const others = ballots.filter(
+      ({ values }) => sharedFraction(values, this.slotValues) < MIN_SHARED_VALUES,
+    );
+    const [first] = slotLike;
+    if (
+      first !== undefined &&
+      others.length > 0 &&
+      others.every(({ label }) => label !== first.label)
+    )
+      this.slotLabels.add(first.label);
+  }
+
+  private areSlots(values: ReadonlySet<string>): boolean {
+    return (
+      values.size >= MIN_VALUES_TO_COMPARE &&
+      sharedFraction(values, this.slotValues) >= MIN_SHARED_VALUES
+    );
+  }
+
+  private guess(
+    variable: Variable,
+    role: Role,
+    siblings: readonly Variable[],
+  ): RoleGuess | undefined {
+    const { label, tokenIndex } = variable;
+    if (this.slotLabels.has(label)) {
+      const reason = `follows "${label}", but has the same numbers as the slots in other lines`;
+      return role === 'slot' ? { variable, confidence: CONFIDENCE.ambiguous, reason } : undefined;
+    }
+    const confidence = confidenceOf(variable, role);
+    if (confidence === 0) {
+      const reason = this.reasonWithoutLabel(variable, role, siblings);
+      return reason === undefined
+        ? undefined
+        : { variable, confidence: CONFIDENCE.unlabelled, reason };
+    }
+    if (tokenIndex !== undefined) {
+      const isLate = siblings.indexOf(variable) >= MAX_VAGUE_POSITION;
+      if (confidence === CONFIDENCE.vague && isLate) return undefined;
+      return { variable, confidence, reason: `follows "${label}"` };
+    }
+    const parent = label.slice(0, label.lastIndexOf('.') + 1);
+    const owner = siblings.find(
+      (sibling) =>
+        parent !== '' && sibling.label.startsWith(parent) && OWNER_FIELD.test(sibling.label),
+    )?.label;
+    return {
+      variable,
+      confidence,
+      reason: `is the field "${label}"`,
+      ...(role === 'ballot' && { owner }),
+    };
+  }
+
+  private reasonWithoutLabel(
+    variable: Variable,
+    role: Role,
+    siblings: readonly Variable[],
+  ): string | undefined {
+    const { type, values, tokenIndex } = variable;
+    if (tokenIndex === undefined) return undefined;
+    if (role === 'value') {
+      const isNoise = [...values].some((text) => dataTypeOf(text.slice(1, -1)) === 'noise');
+      return type === 'quoted' && !isNoise ? 'is the quoted text' : undefined;
+    }
+    if (role === 'slot')
+      return variable === siblings[0] && this.areSlots(values)
+        ? 'has no label, but has the same numbers as the slots in other lines'
+        : undefined;
+    if (role !== 'ballot') return undefined;
+    if (type !== 'int' && sharedFraction(values, this.ballotValues) >= MIN_SHARED_VALUES)
+      return 'has no label, but also occurs as a ballot in other lines';
+    return type === 'pair' && [...values].every((text) => /\.[A-Za-z]/.test(text))
+      ? 'has no label, but looks like a number with a node name'
+      : undefined;
+  }
+}

@@ -1,0 +1,280 @@
+/** Selects the messages that best stand for each protocol step, and drafts a map rule for each. */
+import { compilePattern } from '../patterns.js';
+import type { RoleGuess, Roles } from './roles.js';
+import { RoleGuesser } from './roles.js';
+import type { MessageShape } from './shapes.js';
+import { fixedTextOf } from './shapes.js';
+import { DRAFT_PATTERNS } from './tokens.js';
+import type { Role, StepKind } from './vocabulary.js';
+import { CONFIDENCE, guessStep } from './vocabulary.js';
+
+interface Candidate {
+  readonly shape: MessageShape;
+  readonly kind: StepKind;
+  readonly isReceived: boolean;
+  readonly roles: Roles;
+}
+
+export interface DraftRule {
+  readonly shapes: MessageShape[];
+  readonly match: string;
+  readonly lists?: Readonly<Record<string, string>>;
+  /** Undefined if the rule only captures the ballot for later lines. */
+  readonly event?: Readonly<Record<string, string>>;
+  /** Sentences that state each guess for the user to confirm. */
+  readonly guesses: readonly string[];
+}
+
+export interface DraftRules {
+  readonly rules: readonly DraftRule[];
+  readonly hasSlots: boolean;
+  /** The template of the trace key, if every event has a key and none has a slot. */
+  readonly trace: string | undefined;
+  readonly ballots: 'integer' | 'numbers' | 'timeuuid';
+}
+
+export const STEP_MEANINGS: Readonly<Record<StepKind, string>> = {
+  prepare: 'starts a ballot as leader',
+  promise: 'promises a ballot as acceptor',
+  accept: 'proposes a value as leader',
+  accepted: 'votes as acceptor',
+  decided: 'learns the chosen value',
+};
+export const STEP_KINDS = Object.keys(STEP_MEANINGS) as readonly StepKind[];
+const MAX_RULES_PER_STEP = 3;
+/** An event is useless without its slot, so a labelled slot outweighs all other evidence. */
+const SLOT_BONUS = 10;
+
+const isPhaseOne = (kind: StepKind): boolean => kind === 'prepare' || kind === 'promise';
+
+/** A line that starts with addresses or pointers usually comes from the network layer. */
+function scoreOf(candidate: Candidate): number {
+  const startsWithNoise = candidate.shape.variables[0]?.type === 'noise';
+  return Math.max(0, evidenceOf(candidate) - (startsWithNoise ? 0.5 : 0));
+}
+
+function evidenceOf({ kind, roles: { ballot, slot, value } }: Candidate): number {
+  if (isPhaseOne(kind)) return ballot?.confidence ?? 0;
+  const slotConfidence = slot?.confidence ?? 0;
+  const bonus = slotConfidence > CONFIDENCE.unlabelled ? SLOT_BONUS : 0;
+  const score = bonus + slotConfidence + (ballot?.confidence ?? 0);
+  return score === 0 && kind === 'decided' && value !== undefined ? 1 : score;
+}
+
+function bestOf(candidates: readonly Candidate[]): Candidate[] {
+  const bestScore = candidates.reduce((best, candidate) => Math.max(best, scoreOf(candidate)), 1);
+  return candidates.filter((candidate) => scoreOf(candidate) === bestScore);
+}
+
+/** Some systems say that an acceptor "accepts" a ballot when it promises it. Such lines lack a slot. */
+function withSlotlessVotesAsPromises(candidates: readonly Candidate[]): readonly Candidate[] {
+  const sent = candidates.filter(({ isReceived }) => !isReceived);
+  if (
+    sent.some(({ kind, roles }) => kind === 'promise' && roles.ballot !== undefined) ||
+    !sent.some(({ kind, roles }) => kind === 'accepted' && roles.slot !== undefined)
+  )
+    return candidates;
+  return candidates.map((candidate) =>
+    candidate.kind === 'accepted' && (candidate.roles.slot ?? candidate.roles.value) === undefined
+      ? { ...candidate, kind: 'promise' }
+      : candidate,
+  );
+}
+
+/** Integers cannot be ordered among UUIDs, so a system with UUID ballots has no integer ballots. */
+function withComparableBallots(candidates: readonly Candidate[]): readonly Candidate[] {
+  const typeOf = ({ roles }: Candidate): string | undefined => roles.ballot?.variable.type;
+  return candidates.some((candidate) => typeOf(candidate) === 'timeuuid')
+    ? candidates.filter((candidate) => (typeOf(candidate) ?? 'timeuuid') === 'timeuuid')
+    : candidates;
+}
+
+/** A received message is the sender's action, except that a node learns a value by receiving it. */
+function selectEvents(candidates: readonly Candidate[]): Candidate[] {
+  return STEP_KINDS.flatMap((kind) =>
+    (kind === 'decided' ? [false, true] : [false]).flatMap((isReceived) =>
+      bestOf(candidates.filter((other) => other.kind === kind && other.isReceived === isReceived)),
+    ),
+  );
+}
+
+const isCaptured = (guess: RoleGuess | undefined): boolean =>
+  guess?.variable.tokenIndex !== undefined;
+
+class RuleDrafter {
+  /** The names of all JSON fields and CSV columns. A capture must not hide one of them. */
+  private readonly fieldNames: ReadonlySet<string>;
+
+  constructor(
+    private readonly shapes: readonly MessageShape[],
+    private readonly hasSlots: boolean,
+    private readonly hasKeys: boolean,
+  ) {
+    this.fieldNames = new Set(
+      shapes.flatMap(({ variables }) =>
+        variables.filter(({ tokenIndex }) => tokenIndex === undefined).map(({ label }) => label),
+      ),
+    );
+  }
+
+  nameOf(role: Role, guess?: RoleGuess): string {
+    if (guess !== undefined && !isCaptured(guess))
+      return role === 'value' ? guess.variable.label.replace(/\.[^.]*$/, '') : guess.variable.label;
+    const name = guess?.variable.type === 'list' ? 'slots' : role;
+    return this.fieldNames.has(name) ? `${name}_in_message` : name;
+  }
+
+  eventRule(candidate: Candidate): DraftRule {
+    const { shape, kind, roles } = candidate;
+    const event: Record<string, string> = { kind };
+    const guesses = [
+      `"${shape.step!.keyword}"${kind === shape.step!.kind ? '' : ' without a slot'} means that this node ${STEP_MEANINGS[kind]}.`,
+    ];
+    const usedRoles = this.eventRolesOf(candidate);
+    for (const role of usedRoles) {
+      const guess = roles[role];
+      event[role] =
+        `{${this.nameOf(role, guess)}}${guess?.owner === undefined ? '' : `.{${guess.owner}}`}`;
+      guesses.push(
+        `The ${role === 'from' ? 'first slot' : role} ${guess?.reason ?? 'is not in this line; the last captured one is used'}.`,
+      );
+    }
+    if (this.hasSlots && usedRoles.length === 1 && isPhaseOne(kind))
+      guesses.push(`The ${kind} covers all slots. Otherwise add "slot" or "from".`);
+    const match = this.patternOf(candidate, this.hasKeys ? [...usedRoles, 'key'] : usedRoles);
+    if (!usedRoles.includes('slot') || roles.slot?.variable.type !== 'list')
+      return { shapes: [shape], match, event, guesses };
+    const list = this.nameOf('slot', roles.slot);
+    const lists = { [list]: '%{int:slot}' };
+    return {
+      shapes: [shape],
+      match,
+      lists,
+      event: { each: list, ...event, slot: '{slot}' },
+      guesses,
+    };
+  }
+
+  ballotRule(candidate: Candidate): DraftRule {
+    return {
+      shapes: [candidate.shape],
+      match: this.patternOf(candidate, ['ballot']),
+      guesses: [
+        'This line logs a received message, so it is not an event.',
+        `The ballot ${candidate.roles.ballot!.reason}, and applies to later lines that have none.`,
+      ],
+    };
+  }
+
+  private eventRolesOf({ kind, roles }: Candidate): Role[] {
+    const ifGuessed = (...wanted: Role[]): Role[] => wanted.filter((role) => role in roles);
+    if (isPhaseOne(kind))
+      return ['ballot', ...(this.hasSlots ? ifGuessed('from', 'slot').slice(0, 1) : [])];
+    return [
+      ...(kind === 'decided' ? ifGuessed('ballot') : ['ballot' as const]),
+      ...(this.hasSlots ? ['slot' as const] : []),
+      ...ifGuessed('value'),
+    ];
+  }
+
+  /**
+   * Returns the shortest start of the message that has the keyword and all captures, and matches no
+   * message of another step. The rest of a message often holds data that differs between runs.
+   */
+  private patternOf({ shape, roles }: Candidate, usedRoles: readonly Role[]): string {
+    const { tokens, step } = shape;
+    const parts = tokens.map(({ pattern }) => pattern);
+    let length = 1;
+    for (const role of usedRoles) {
+      const index = roles[role]?.variable.tokenIndex;
+      if (index === undefined) continue;
+      parts[index] = parts[index]!.replace('}', `:${this.nameOf(role, roles[role])}}`);
+      length = Math.max(length, index + 1);
+    }
+    const otherSamples = this.shapes
+      .filter(
+        (other) => other.step?.kind !== step!.kind || other.step.isReceived !== step!.isReceived,
+      )
+      .map(({ sample }) => sample);
+    for (; length <= tokens.length; length++) {
+      if (guessStep(fixedTextOf(tokens.slice(0, length)))?.keyword !== step!.keyword) continue;
+      const end = /\w$/.test(parts[length - 1]!) ? '\\b' : '';
+      const pattern = parts.slice(0, length).join('') + end;
+      const expression = compilePattern(`^${pattern}`, DRAFT_PATTERNS);
+      if (!otherSamples.some((sample) => expression.test(sample))) return pattern;
+    }
+    return `${parts.join('')}\\s*$`;
+  }
+}
+
+/** Merges rules with equal patterns, and keeps the most frequent rules of each step. */
+function mergeRules(rules: readonly DraftRule[]): DraftRule[] {
+  const merged: DraftRule[] = [];
+  for (const rule of rules) {
+    const twin = merged.find(({ match }) => match === rule.match);
+    const sameStep = merged.filter(({ event }) => event?.kind === rule.event?.kind);
+    if (twin !== undefined) twin.shapes.push(...rule.shapes);
+    else if (sameStep.length < MAX_RULES_PER_STEP) merged.push(rule);
+  }
+  return merged;
+}
+
+/** Drafting a rule compares it with every shape, so only the most frequent shapes are considered. */
+const MAX_STEP_SHAPES = 500;
+
+/** `shapes` must be sorted by descending frequency. */
+export function draftRules(shapes: readonly MessageShape[]): DraftRules {
+  const guesser = new RoleGuesser(shapes);
+  const candidates = withSlotlessVotesAsPromises(
+    shapes
+      .flatMap((shape) =>
+        shape.step === undefined || shape.step.kind === 'nack'
+          ? []
+          : [{ shape, ...shape.step, kind: shape.step.kind, roles: guesser.rolesOf(shape) }],
+      )
+      .slice(0, MAX_STEP_SHAPES),
+  );
+  const selected = selectEvents(withComparableBallots(candidates));
+  const hasSlots = selected.some(({ roles }) => (roles.slot ?? roles.from) !== undefined);
+  const ballotSources = candidates.filter(
+    ({ isReceived, roles: { ballot } }) =>
+      isReceived && isCaptured(ballot) && ballot!.confidence === CONFIDENCE.clear,
+  );
+  const isAvailable = (role: Role, { roles }: Candidate, sources: readonly Candidate[]): boolean =>
+    role in roles || sources.some((source) => isCaptured(source.roles[role]));
+  // Without any ballot, a word such as "commit" is unlikely to concern Paxos.
+  const hasBallots = candidates.some(({ roles }) => 'ballot' in roles);
+  const events = selected.filter(
+    (candidate) =>
+      (candidate.kind === 'decided'
+        ? hasBallots
+        : isAvailable('ballot', candidate, [...selected, ...ballotSources])) &&
+      (!hasSlots || isPhaseOne(candidate.kind) || isAvailable('slot', candidate, selected)),
+  );
+  const hasKeys = !hasSlots && events.length > 0 && events.every(({ roles }) => 'key' in roles);
+  const drafter = new RuleDrafter(shapes, hasSlots, hasKeys);
+  const borrowsBallot = events.some(
+    ({ kind, roles }) => kind !== 'decided' && !('ballot' in roles),
+  );
+  const ballots = events.flatMap(({ roles }) => roles.ballot ?? []);
+  return {
+    rules: mergeRules([
+      ...events.map((candidate) => drafter.eventRule(candidate)),
+      ...(borrowsBallot ? ballotSources : [])
+        .filter((candidate) => !events.includes(candidate))
+        .map((candidate) => drafter.ballotRule(candidate)),
+    ]),
+    hasSlots,
+    trace: hasKeys ? `{${drafter.nameOf('key', events[0]!.roles.key)}}` : undefined,
+    ballots: ballotOrderOf(
+      ballots.length > 0 ? ballots : ballotSources.map(({ roles }) => roles.ballot!),
+    ),
+  };
+}
+
+function ballotOrderOf(ballots: readonly RoleGuess[]): DraftRules['ballots'] {
+  if (ballots.some(({ variable }) => variable.type === 'timeuuid')) return 'timeuuid';
+  return ballots.some(({ variable, owner }) => variable.type === 'pair' || owner !== undefined)
+    ? 'numbers'
+    : 'integer';
+}

@@ -1,0 +1,85 @@
+/** The words that consensus implementations commonly use for protocol steps and their fields. */
+
+export type StepKind = 'prepare' | 'promise' | 'accept' | 'accepted' | 'decided';
+
+export interface Step {
+  /** `nack` stands for every refused, failed or negated step. */
+  readonly kind: StepKind | 'nack';
+  /** The words of the message that suggest the kind. */
+  readonly keyword: string;
+  /** True if the node logs another node's message instead of its own action. */
+  readonly isReceived: boolean;
+}
+
+const REFUSAL =
+  /reject|refus|\bnack|stale|too old|ignor|abort|\bfail|\b(?:not|cannot|nothing|uncommitted)\b|n't\b/i;
+const RECEIPT = /\b(?:receiv|recv|handl|got\b|incoming|on (?:prepare|promise|accept|commit))/i;
+
+/** The keyword that occurs first in a message wins. At the same position, the first entry wins. */
+const KEYWORDS: readonly (readonly [RegExp, StepKind])[] = [
+  [/\b(?:promis|pledg|grant|prepare (?:ok|ack|reply|response)|(?:phase ?|p)1b)\w*/i, 'promise'],
+  [
+    /\b(?:prepar|phase ?1|p1a|collect\b|new (?:ballot|term|view|epoch|round)|campaign|elect)\w*/i,
+    'prepare',
+  ],
+  [/\b(?:commit|chosen|decid|learn|seal|finali[sz])\w*/i, 'decided'],
+  [
+    /\b(?:accept(?:ed|ing| ok| ack| reply| response)|vot(?:e|ing)|logged|ack(?:ed)?\b|(?:phase ?|p)2b)\w*/i,
+    'accepted',
+  ],
+  [/\b(?:propos|accept|phase ?2|p2a|begin|offer)\w*/i, 'accept'],
+];
+
+/** Splits snake_case and camelCase, so that `\b` finds the words inside identifiers. */
+const splitIdentifiers = (text: string): string =>
+  text.replace(/_|(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase();
+
+/** A compound label such as `last_committed:` names a variable, not an action. */
+const COMPOUND_LABEL = /\b[A-Za-z]+(?:_[A-Za-z]+)+ ?[:=] ?(?=[0-9])/g;
+
+/** "last committed" describes state, not an action. */
+const STATE_PHRASE = /\b(?:last|latest|first|already) \w+ed\b/g;
+
+export function guessStep(message: string): Step | undefined {
+  const text = splitIdentifiers(message.replace(COMPOUND_LABEL, '')).replace(STATE_PHRASE, '');
+  const [first] = KEYWORDS.flatMap(([pattern, kind]) => {
+    const match = pattern.exec(text);
+    return match === null ? [] : [{ kind, keyword: match[0], offset: match.index }];
+  }).sort((a, b) => a.offset - b.offset);
+  if (first === undefined) return undefined;
+  return {
+    kind: REFUSAL.test(text) ? 'nack' : first.kind,
+    keyword: first.keyword,
+    isReceived: RECEIPT.test(text),
+  };
+}
+
+/** `from` is the first slot that a prepare or promise covers. `key` identifies a whole trace. */
+export type Role = 'ballot' | 'slot' | 'from' | 'value' | 'key';
+
+/** How strongly the evidence suggests a role. */
+export const CONFIDENCE = { unlabelled: 1, vague: 2, ambiguous: 3, clear: 4 } as const;
+
+const LABELS: readonly (readonly [RegExp, Role, confidence: number])[] = [
+  [/^(?:from|since|first|start) (?:slot|index|instance)$/, 'from', CONFIDENCE.clear],
+  [/\b(?:ballot|m?bal|bid|pn|proposal|term)$/, 'ballot', CONFIDENCE.clear],
+  [/\b(?:view|epoch|era|round|rank)$|^[bn]$/, 'ballot', CONFIDENCE.ambiguous],
+  [/\b(?:slots?|index|idx|instances?|inst|iid|decree|lsn|zxid)$/, 'slot', CONFIDENCE.clear],
+  [/\b(?:position|pos|seq|row|entry|version|l?ver)$/, 'slot', CONFIDENCE.ambiguous],
+  [/^(?:for|on|v)$/, 'slot', CONFIDENCE.vague],
+  [/\b(?:value|val|digest|hash|checksum|crc|cmd|command|payload)$/, 'value', CONFIDENCE.clear],
+  [/^(?:v|content|data|text)$/, 'value', CONFIDENCE.vague],
+  [/^(?:key|row key|register|resource|object)$/, 'key', CONFIDENCE.clear],
+];
+
+/** A label such as `prevLogIndex` describes other state, not the step that is being logged. */
+const OTHER_STATE = /\b(?:last|latest|prev|previous|old|max|min|next|seen)\b/;
+
+/** Returns how strongly a label such as `mbal` or `InstanceID` suggests the role, or 0. */
+export function labelConfidence(label: string, role: Role): number {
+  const words = splitIdentifiers(label).replace(/ (?:id|no|num|number)$/, '');
+  if (OTHER_STATE.test(words)) return 0;
+  const entries = LABELS.filter(([pattern]) => pattern.test(words));
+  if (role === 'slot' && entries[0]?.[1] === 'from') return 0;
+  return entries.find((entry) => entry[1] === role)?.[2] ?? 0;
+}
