@@ -88,12 +88,12 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
   it('locates the violation in its file, and writes the event order', () => {
     const { code, stdout } = runWithTextOutput();
     expect(code).toBe(1);
-    expect(stdout).toContain('a1.ndjson:4: wrong: promise-reports-highest-vote at a1');
-    expect(stdout).toContain('see       a1.ndjson:3');
+    expect(stdout).toContain('Cause: a1.ndjson:4 [promise-reports-highest-vote] at a1');
+    expect(stdout).toContain('    a1.ndjson:3  a1 voted');
     const orderedCheck = runCli(['check', 'order.txt']);
     expect([orderedCheck.code, orderedCheck.stdout]).toEqual([
       1,
-      expect.stringContaining('wrong: promise-reports-highest-vote at a1'),
+      expect.stringContaining('[promise-reports-highest-vote] at a1'),
     ]);
     rmSync(join(folder, 'order.txt'));
   });
@@ -101,14 +101,11 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
   it('wraps piped output at 80 columns, except for the headline of each trace and finding', () => {
     const { stdout } = runWithTextOutput();
     const [title, ...remainingLines] = stdout.trimEnd().split('\n');
-    expect(title!.length).toBeGreaterThan(80);
-    expect(title).toMatch(
-      /^a1\.ndjson:1 and 3 more files: unsafe: .*, and this can cost agreement$/,
-    );
+    expect(title).toBe('UNSAFE  a1.ndjson and 3 more files: two values can be chosen');
     for (const line of remainingLines.filter((text) => text.startsWith(' ')))
       expect(line.length).toBeLessThanOrEqual(80);
     expect(stdout).toContain(
-      'see       a1.ndjson:3: a1 accepted 1 "x"\n    before    a1.ndjson:2: a1 promise 1, no vote\n',
+      '    a1.ndjson:3  a1 voted for "x" in ballot 1\n  > a1.ndjson:4  a1 promised ballot 2 and reported no vote\n',
     );
   });
 
@@ -205,7 +202,7 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
     expect([code, stdout]).toEqual([
       1,
       expect.stringMatching(
-        /^<!DOCTYPE html>[^]*a1\.ndjson:4: <span class="wrong-word">wrong<\/span>: promise-reports-highest-vote at a1[^]*<\/html>\n$/,
+        /^<!DOCTYPE html>[^]*Cause: a1\.ndjson:4 <code>\[promise-reports-highest-vote\]<\/code> at a1[^]*<\/html>\n$/,
       ),
     ]);
   });
@@ -242,7 +239,7 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
     const { code, stdout } = runCli(['check', 'a1.ndjson', 'a2.ndjson', 'p2.ndjson']);
     expect([code, stdout.replace(/\s+/g, ' ')]).toEqual([
       2,
-      expect.stringContaining('supply the log of p1'),
+      expect.stringContaining('supply the log file of p1'),
     ]);
   });
 
@@ -261,7 +258,7 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
     rmSync(join(folder, 'cut.txt'));
     expect([code, stdout]).toEqual([3, expect.stringContaining('0 traces: 1 file not understood')]);
     expect(stderr).toContain('TRACE_CUT');
-    expect(stderr).toContain('the logs of single nodes are not checked');
+    expect(stderr).toContain('The per-node traces were not checked');
   });
 
   it('rejects the same file given twice, and --linearize without per-node logs', () => {

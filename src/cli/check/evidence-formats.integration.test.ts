@@ -69,15 +69,15 @@ describe.each(['text', 'json', 'junit', 'sarif', 'github', 'html'])('--format %s
     expect(status).toBe(2);
     for (const output of outputs) {
       for (const phrase of [
-        'logs/n3.ndjson',
+        format === 'text' ? '2 files in logs/' : 'logs/n3.ndjson',
         'logs/notes.txt',
         'rules exercised',
         '3 slots',
         'cannot check vote-has-proposal',
-        'supply the log of n1',
+        'supply the log file of n1',
       ])
         expect(output).toContain(phrase);
-      expect(output).not.toMatch(/in (\\?"|&quot;)complete/);
+      expect(output).not.toMatch(/under (\\?"|&quot;)complete/);
     }
   });
 
@@ -85,6 +85,6 @@ describe.each(['text', 'json', 'junit', 'sarif', 'github', 'html'])('--format %s
     const { status, outputs } = check(format, 'logs', 'n1.ndjson');
     expect(status).toBe(0);
     for (const output of outputs)
-      expect(output).toContain('copy the logs after the cluster is quiet');
+      expect(output).toContain('copy the log files while the cluster is idle');
   });
 });

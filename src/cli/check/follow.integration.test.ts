@@ -123,7 +123,7 @@ describe('checking a log that is still being written', () => {
     const { code, stdout } = await runningCheck.end();
     expect([code, stdout]).toEqual([
       1,
-      expect.stringContaining('promise-covers-slots at a2 in slot 1'),
+      expect.stringContaining('[promise-covers-slots] at a2 in slot 1'),
     ]);
     expect(readdirSync(folder).filter((name) => name.startsWith('paxcheck-'))).toEqual([]);
   });

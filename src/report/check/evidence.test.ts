@@ -6,7 +6,7 @@ import { ruleEntries } from '../../corpus/rule-entries.js';
 import { githubReporter } from '../formats/check-github.js';
 import { htmlReporter } from '../formats/check-html.js';
 import { junitReporter } from '../formats/check-junit.js';
-import { textReporter } from '../formats/check-streaming.js';
+import { textReporter } from '../formats/check-text.js';
 import { sarifReporter } from '../formats/check-sarif.js';
 import { parseXmlElements } from '../formats/testing/xml-elements.js';
 import type { CheckReporter } from '../formats/check-reporter.js';
@@ -122,10 +122,12 @@ function renderAllFormats(result: CheckResult, inputs = INPUTS, width = Infinity
     return reporter.end();
   };
   const printedText: string[] = [];
-  render(textReporter({ quiet: false, verbose: true, width }, (text) => printedText.push(text)));
+  const lastText = render(
+    textReporter({ quiet: false, verbose: true, width }, (text) => printedText.push(text)),
+  );
   const github = githubReporter();
   return {
-    text: printedText.join('\n'),
+    text: [...printedText, lastText].join('\n'),
     junit: render(junitReporter(false)),
     sarif: render(sarifReporter('1.2.3')),
     annotations: render(github),
@@ -153,20 +155,21 @@ describe('evidence wording', () => {
     for (const report of Object.values(
       renderAllFormats({ ...resultWithAllEvidence, lacking: missingEventKindsByRule }),
     )) {
-      expect(report).toContain('supply the log of n1');
+      expect(report).toContain('supply the log file of n1');
       expect(report).not.toMatch(/("|&quot;)complete/);
     }
   });
 });
 
 describe('the text report', () => {
-  it('has one line for a pass with nothing assumed, and names the files if there are several', () => {
+  it('has two lines for a pass with nothing assumed, and counts the files if there are several', () => {
     expect(describeCheck(overrideEvidence(passingResult, {}))).toEqual([
-      'run.ndjson:1 (rule-promise-kept-kept): conforms: no violations; 7 of 25 rules exercised (9 events)',
+      'CONFORMS  rule-promise-kept-kept: no violations; 7 of 25 rules exercised (9 events)',
+      'Read:     run.ndjson',
     ]);
-    expect(describeCheck(overrideEvidence(passingResult, { files: ['a', 'b'] })).slice(1)).toEqual([
-      '    read      2 files: a and b',
-    ]);
+    expect(
+      describeCheck(overrideEvidence(passingResult, { files: ['logs/a', 'logs/b'] })).slice(1),
+    ).toEqual(['Read:     2 files in logs/']);
   });
 
   it('groups the nodes that share a blind spot', () => {
@@ -175,12 +178,13 @@ describe('the text report', () => {
       node: `n${index}`,
     }));
     expect(describeCheck(overrideEvidence(passingResult, { blindSpots })).slice(1)).toEqual([
-      '    unseen    the logs of n0, n1, n2, n3, n4, n5, n6, n7 and 2 more may end early',
-      expect.stringMatching(/^ {4}fix {7}copy the logs after the cluster is quiet/),
+      'Caveat:   the log files of n0, n1, n2, n3, n4, n5, n6, n7 and 2 more may end before the run did',
+      expect.stringMatching(/^ {2}To fix: copy the log files while the cluster is idle/),
+      'Read:     run.ndjson',
     ]);
   });
 
-  it('opens an inconclusive report with the first evidence gap, and does not repeat that gap', () => {
+  it('opens an inconclusive report with the first evidence gap and its fix', () => {
     const result = inconclusiveResult({
       gaps: [unresolvedGap(absentMember)],
       blindSpots: [absentMember],
@@ -190,8 +194,10 @@ describe('the text report', () => {
         'events that it needs may be missing: the input has no events from n1',
     );
     expect(describeCheck(result).slice(1)).toEqual([
-      '    fix       supply the log of n1',
-      '    checked   7 of 25 rules exercised (9 events)',
+      `Gap:      ${describeVerdict(result)}`,
+      '  To fix: supply the log file of n1',
+      'Read:     run.ndjson',
+      'Checked:  7 of 25 rules exercised (9 events)',
     ]);
   });
 
@@ -200,7 +206,9 @@ describe('the text report', () => {
     expect(
       describeCheck(overrideEvidence(unsafeResult, { ...evidence, trust: 'harness' })),
     ).toEqual(describeCheck(overrideEvidence(unsafeResult, { trust: 'harness' })));
-    expect(describeCheck(overrideEvidence(unsafeResult, evidence))).toContain('evidence:');
+    expect(describeCheck(overrideEvidence(unsafeResult, evidence))).toContainEqual(
+      expect.stringMatching(/^Assumed:/),
+    );
   });
 });
 
@@ -213,8 +221,8 @@ describe('evidence in every report format', () => {
         '7 of 25 rules exercised',
         'cannot check vote-has-proposal at line 7',
         'values of equal size are equal',
-        'the log of n2 may end early',
-        'copy the logs after the cluster is quiet',
+        'the log file of n2 may end before the run did',
+        'copy the log files while the cluster is idle',
         'one-vote-per-ballot',
         'n2.log (continues n2.log.1)',
         'notes.txt: not a trace',
@@ -242,8 +250,8 @@ describe('evidence in every report format', () => {
       findings,
       first: findings[0],
     });
-    for (const report of Object.values(reports)) expect(report).toContain('probable cause');
-    expect(summary).toContain('line 9 probably breaks');
+    for (const report of Object.values(reports)) expect(report).toContain('Probable cause');
+    expect(summary).toContain('line 9 probably violates');
   });
 
   it('raises an alert for each gap and for a skipped file with events', () => {
@@ -314,7 +322,7 @@ describe('evidence in JSON output', () => {
       file: 'run.ndjson',
       line: 7,
       text: describeVerdict(resultWithAllEvidence),
-      remedy: 'supply the log of n1',
+      remedy: 'supply the log file of n1',
     });
   });
 

@@ -42,8 +42,7 @@ function citeEvent(trace: Trace, line: number, finding: Finding, verbose: boolea
   const logLine = originalLogLine(event);
   const place = formatShortPlace(trace, line);
   const isViolating = line === finding.line;
-  const source =
-    event?.loc === undefined || isMapped(trace) ? '' : ` (${showText(event.loc)})`;
+  const source = event?.loc === undefined || isMapped(trace) ? '' : ` (${showText(event.loc)})`;
   const lateness = finding.later?.includes(line) === true ? ' (too late)' : '';
   return {
     line,
@@ -88,7 +87,9 @@ function listFacts(
   for (const { formula, numbers } of blocked) {
     if (verbose) facts.push(['Requires', formula]);
     // A bare comparison such as "1 >= 2" makes sense only below its formula.
-    if (verbose ? numbers !== '' : /[a-z] [a-z]/.test(numbers)) facts.push(['Details', numbers]);
+    if (/[a-z] [a-z]/.test(numbers)) facts.push(['Details', numbers]);
+    else if (verbose && numbers !== '')
+      facts.push(['Details', `the condition fails for: ${numbers}`]);
   }
   const waitChain = unexplained.get(line);
   if (waitChain !== undefined && (verbose || waitChain.length > 0))

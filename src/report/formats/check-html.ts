@@ -10,10 +10,11 @@ import type { CheckReporter } from './check-reporter.js';
 import { listStrictErrors } from '../check/problems.js';
 import { describeVerdict, formatTraceTitle } from '../check/check-report.js';
 import { evidenceRows } from '../check/evidence-rows.js';
+import { formatTraceName, inputFilesOf } from '../check/places.js';
 import { findObservedFailure } from '../check/safety-failure.js';
 import { causeKeyOf } from '../check/summary.js';
 import type { NextCommand } from '../check/summary-text.js';
-import { inputRows } from './input-rows.js';
+import { omissionRows, readRows } from './input-rows.js';
 import { evidenceList } from '../html/html-evidence.js';
 import { renderHtmlPage } from '../html/html-page.js';
 import { errorSection, strictErrorSection, traceSection } from '../html/html-trace.js';
@@ -98,7 +99,8 @@ export function htmlReporter(
           status: result.verdict,
           causeKey: causeKeyOf(result),
           rank: findObservedFailure(result) === undefined ? 1 : 0,
-          title: formatTraceTitle(result),
+          title:
+            inputFilesOf(result).length > 1 ? formatTraceName(result) : formatTraceTitle(result),
           verdictText: describeVerdict(result),
         },
         (id) => traceSection(result, id, nextCommands?.(result)),
@@ -121,9 +123,10 @@ export function htmlReporter(
         (id) => strictErrorSection(trace, id),
       ),
     inputs: (summary) => {
-      const fileRows = inputRows(summary);
-      if (fileRows.length > 0)
-        inputsSection = html`<section aria-labelledby="inputs"><h2 id="inputs">Input files</h2>${evidenceList(fileRows)}</section>`;
+      const [read, omitted] = [readRows(summary), omissionRows(summary)];
+      if (read.length + omitted.length > 0)
+        inputsSection = html`<section aria-labelledby="inputs"><h2 id="inputs">Input files</h2>\
+${evidenceList(omitted)}<details><summary>${plural(summary.read.length, 'file')} read</summary>${evidenceList(read)}</details></section>`;
     },
     end: () => renderPage(version, rows, counts, details, inputsSection).text.trimEnd(),
   };

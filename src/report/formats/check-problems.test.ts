@@ -166,9 +166,9 @@ describe('warnings under --strict are errors in every format', () => {
     expect(xml).toContain(
       `<testcase classname="test.ndjson" name="${header.id} (line 1)"><error ` +
         'type="UNKNOWN_KIND" message="ignored: &quot;vote&quot; &amp; &lt;more&gt; ' +
-        '(an error under --strict)">test.ndjson:3: UNKNOWN_KIND',
+        '(an error under --strict)">test.ndjson:3: ignored',
     );
-    expect(xml).toContain('other.ndjson:4: UNKNOWN_KIND');
+    expect(xml).toContain('other.ndjson:4: ignored: "w" (an error under --strict) [UNKNOWN_KIND]');
   });
 
   it('JSON reports one object, located at the first warning, that lists all warnings', () => {
@@ -211,7 +211,7 @@ describe('source locations', () => {
       { ...sarifLocationAt('src/acceptor.go', 88), message: { text: 'logged here' } },
       {
         ...sarifLocationAt('test.ndjson', 7),
-        message: { text: 'contradicts it: a2 accepted 1 "x"' },
+        message: { text: 'related event: a2 accepted 1 "x"' },
       },
       {
         ...sarifLocationAt('file:///C:/paxos/vote.go', 7),
@@ -229,17 +229,17 @@ describe('source locations', () => {
   ])('SARIF puts %s in the message but not in a location', (loc) => {
     const [result] = sarifResults((reporter) => reporter.result(checkWithLocations(() => loc)));
     expect(result!.relatedLocations).toHaveLength(1);
-    expect(result!.message.text).toContain(`logged    ${loc}`);
-    expect(result!.message.text).toContain(`see       line 7: a2 accepted 1 "x" (${loc})`);
+    expect(result!.message.text).toContain(`reported no vote (${loc})`);
+    expect(result!.message.text).toContain(`line 7  a2 voted for "x" in ballot 1 (${loc})`);
   });
 
   it('GitHub and JUnit include the source location in the message text', () => {
     const result = checkWithLocations((line) => `acceptor.go:${line}`);
     expect(githubOutput((reporter) => reporter.result(result))[0][0]).toContain(
-      'logged    acceptor.go:9%0A',
+      'reported no vote (acceptor.go:9)',
     );
     const reporter = junitReporter(false);
     reporter.result(result);
-    expect(reporter.end()).toContain('logged    acceptor.go:9\n');
+    expect(reporter.end()).toContain('reported no vote (acceptor.go:9)\n');
   });
 });

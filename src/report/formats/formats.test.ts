@@ -91,7 +91,7 @@ describe('SARIF requirements of GitHub code scanning', () => {
     const { results, invocations } = parseSarifRun(formatSarif('1', tooManyResults));
     expect([results.length, results[0]!.level]).toEqual([25_000, 'error']);
     expect(invocations![0]!.toolExecutionNotifications[0]!.message.text).toContain(
-      '1 more results',
+      'omits 1 less severe result,',
     );
     expect(parseSarifRun(formatSarif('1', tooManyResults.slice(1)))).not.toHaveProperty(
       'invocations',

@@ -7,7 +7,7 @@ import { LINEARIZABILITY_RULE, severityRankOf, RULES } from '../../../model/rule
 import type { SeverityRank, Severity } from '../../../model/rules/rules.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import { toPrintableJson } from '../text/terminal.js';
-import { count } from '../../base/base.js';
+import { count, plural } from '../../base/base.js';
 import { pathToUri } from './uri.js';
 
 export const SARIF_LEVELS: Readonly<Record<SeverityRank, string>> = ['error', 'warning', 'note'];
@@ -102,7 +102,7 @@ const omittedResultsNotice = (omittedCount: number): SarifNotification => ({
   level: 'warning',
   message: {
     text:
-      `${count(omittedCount)} less severe results are omitted, because code ` +
+      `This report omits ${plural(omittedCount, 'less severe result')}, because code ` +
       `scanning accepts at most ${count(MAX_RESULTS)}. --format json lists all.`,
   },
 });

@@ -61,6 +61,7 @@ h2 { font-size: 1.4rem; margin: 1.25rem 0 .5rem; }
 h3 { font-size: 1.05rem; margin: 1.25rem 0 .5rem; }
 dl { margin: .5rem 0; }
 summary { cursor: pointer; }
+figure .scroll { width: fit-content; max-width: 100%; }
 details.group { margin: 1.5rem 0; }
 details.group > summary { font-weight: bold; }
 .traces th[scope="row"] { width: 38%; }

@@ -65,15 +65,14 @@ export function traceSection(
   const main = blocks.map((block) =>
     'finding' in block ? render(block) : { text: consequenceSection(block), figures: EMPTY_HTML },
   );
-  const others = listedFindings.map((finding) =>
-    render(summarizeViolation(result, finding, true)),
-  );
+  const others = listedFindings.map((finding) => render(summarizeViolation(result, finding, true)));
   const { title } = result.trace.header;
   return section(
     id,
     html`<span class="${verdict}">${verdict.toUpperCase()}</span> ${name}: ${outcome}`,
     html`${title === undefined ? EMPTY_HTML : html`<p class="left-out">${title}</p>`}
-${main.map(({ text }) => text)}${renderCommands(nextCommands)}${main.map(({ figures }) => figures)}
+${main.map(({ text }) => text)}${renderCommands(nextCommands)}
+${mainFindings.some(({ at }) => at !== undefined) ? html`<h3>Sequence of events</h3>` : EMPTY_HTML}${main.map(({ figures }) => figures)}
 ${
   others.length === 0
     ? EMPTY_HTML

@@ -111,7 +111,7 @@ describe('paxcheck merge', () => {
   it('exits with 2 for a verdict file that is truncated or lacks its summary', () => {
     const { stdout } = run(['check', '--json', 'logs/0.ndjson']);
     for (const [text, reason] of [
-      [stdout.slice(0, 100), 'ends within a line'],
+      [stdout.slice(0, 100), 'ends in the middle of a line'],
       [stdout.split('\n')[0]!, 'has no summary line'],
       ['', 'has no summary line'],
     ] as const) {
@@ -288,7 +288,7 @@ describe('merging verdict lines', () => {
       ).incompletenessReasons;
     expect(await shards(['1/2', 7], ['2/2', 7], ['1/2', 7])).toEqual([]);
     expect(await shards(['1/2', 7], ['2/2', 8])).toEqual([
-      'the shards did not see the same files: 7 traces in 1/2, 8 traces in 2/2',
+      'the shards did not read the same files: 7 traces in 1/2, 8 traces in 2/2',
     ]);
     const differentContents = await mergeLines(
       false,
@@ -296,7 +296,7 @@ describe('merging verdict lines', () => {
       summaryLine({ shard: '2/2', of: 7, contents: fakeHash('1') }),
     );
     expect(differentContents.incompletenessReasons).toEqual([
-      'the shards did not see the same files: 7 traces in 1/2, 7 others in 2/2',
+      'the shards did not read the same files: 7 traces in 1/2, 7 different traces in 2/2',
     ]);
     expect(await shards(['3/4', 7], ['1/1', 5])).toEqual([
       'there is no summary for shards 1/4, 2/4, 4/4; the jobs may have crashed',

@@ -1,0 +1,147 @@
+import { describe, expect, it } from 'vitest';
+import type { CheckResult } from '../../check/pipeline.js';
+import { check } from '../../check/testing/harness.js';
+import { ruleEntries } from '../../corpus/rule-entries.js';
+import type { TraceEvent } from '../../trace/wire/wire.js';
+import { githubReporter } from './check-github.js';
+import { htmlReporter } from './check-html.js';
+import { jsonReporter } from './check-json.js';
+import { junitReporter } from './check-junit.js';
+import type { CheckReporter, Print } from './check-reporter.js';
+import { sarifReporter } from './check-sarif.js';
+import type { TextReporterOptions } from './check-text.js';
+import { textReporter } from './check-text.js';
+
+const entries = ruleEntries();
+
+function checkExample(exampleId: string, id: string, moreEvents: TraceEvent[] = []): CheckResult {
+  const [{ events: _, ...header }, ...events] = entries.find(
+    (entry) => entry.id === exampleId,
+  )!.lines;
+  return check({
+    file: 'run.ndjson',
+    header: { ...header, id },
+    headerLine: 1,
+    warnings: [],
+    events: [...events, ...moreEvents].map((event, index) => ({ line: index + 2, event })),
+  });
+}
+
+const FORGOTTEN_VOTE = 'rule-promise-reports-highest-vote-broken';
+const possibleFailure = checkExample(FORGOTTEN_VOTE, 'possible');
+const observedFailure = checkExample(FORGOTTEN_VOTE, 'observed', [
+  { at: 'a3', kind: 'promise', ballot: 2, votes: [] },
+  { at: 'c1', kind: 'propose', value: 'z' },
+  { at: 'p2', kind: 'accept', ballot: 2, value: 'z' },
+  { at: 'a2', kind: 'accepted', ballot: 2, value: 'z' },
+  { at: 'a3', kind: 'accepted', ballot: 2, value: 'z' },
+]);
+const pass = checkExample('rule-promise-kept-kept', 'pass');
+
+function render(
+  createReporter: (print: Print) => CheckReporter,
+  results: readonly CheckResult[],
+): string {
+  const printed: string[] = [];
+  const reporter = createReporter((text) => printed.push(text));
+  for (const result of results) reporter.result(result);
+  return [...printed, reporter.end()].join('\n');
+}
+
+const renderText = (
+  results: readonly CheckResult[],
+  options: Partial<TextReporterOptions> = {},
+): string =>
+  render((print) => textReporter({ quiet: false, width: 80, ...options }, print), results);
+
+describe('the text report', () => {
+  it('shows the observed failure after its cause, and no hypothetical run', () => {
+    const text = renderText([observedFailure]);
+    expect(text).toMatch(/^UNSAFE {2}observed: two values chosen\n\nCause: run.ndjson:9 /);
+    expect(text).toContain(
+      'Consequence, observed in this trace:\n' +
+        '  "x" chosen in ballot 1 (line 6, line 7)\n' +
+        '  "z" chosen in ballot 2 (line 13, line 14)\n',
+    );
+    expect(text).not.toContain('possible');
+  });
+
+  it('shows a counterexample if the trace contains no failure', () => {
+    expect(renderText([possibleFailure])).toMatch(
+      /Consequence, possible but not observed[^]* 1\. /,
+    );
+  });
+
+  it('puts failures first, shows the clearest trace of a cause, and collapses the passes', () => {
+    const headlines = renderText([pass, possibleFailure, pass, observedFailure])
+      .split('\n')
+      .filter((line) => /UNSAFE|CONFORMS|^Same|^Cause/.test(line));
+    expect(headlines).toEqual([
+      'UNSAFE  observed: two values chosen',
+      'Cause: run.ndjson:9 [promise-reports-highest-vote] at a2',
+      'Same cause [promise-reports-highest-vote] in 1 more trace (use --verbose for details):',
+      '  UNSAFE  possible: two values can be chosen',
+      expect.stringMatching(/^CONFORMS {2}2 traces: no violations; /),
+    ]);
+  });
+
+  it('does not grow with the number of traces', () => {
+    const countLines = (copies: number): number =>
+      renderText(Array.from({ length: copies }, () => [pass, observedFailure]).flat()).split('\n')
+        .length;
+    expect(countLines(200)).toBe(countLines(12));
+    expect(countLines(12)).toBeLessThan(60);
+  });
+
+  it('discloses the assumptions of collapsed passes', () => {
+    const assumingPass: CheckResult = {
+      ...pass,
+      evidence: { ...pass.evidence!, assumptions: [{ kind: 'equal-sizes' }] },
+    };
+    expect(renderText([pass, assumingPass])).toContain('Assumed:  values of equal size are equal');
+  });
+
+  it.each([{ verbose: true }, { isLive: true }])('prints a failure at once with %j', (options) => {
+    const printed: string[] = [];
+    textReporter({ quiet: false, ...options }, (text) => printed.push(text)).result(
+      observedFailure,
+    );
+    expect(printed).toEqual([expect.stringMatching(/^UNSAFE/)]);
+  });
+});
+
+describe('text from a log file', () => {
+  const logText = `${'::warning::a ##[error]b '.repeat(4)}\u009b2J\n::stop`;
+  const { trace } = possibleFailure;
+  const result = check({
+    ...trace,
+    file: logText,
+    header: { ...trace.header, id: logText },
+    warnings: [{ line: 2, code: 'UNKNOWN_KIND', message: logText }],
+    events: trace.events.map(({ line, event }) => ({
+      line,
+      event: { ...event, loc: logText, 'x-line': logText },
+    })),
+  });
+  const UNSAFE_OUTPUT = /^\s*::|##\[|\u009b/m;
+
+  it('never becomes a workflow command, however the text report wraps', () => {
+    for (let width = 40; width <= 100; width++)
+      for (const verbose of [false, true])
+        expect(renderText([result, result], { width, verbose })).not.toMatch(UNSAFE_OUTPUT);
+  });
+
+  it.each([
+    ['json', jsonReporter],
+    ['junit', () => junitReporter(false)],
+    ['sarif', () => sarifReporter('1')],
+    ['html', () => htmlReporter('1')],
+  ])('never becomes a workflow command or a terminal escape in %s', (_, createReporter) => {
+    expect(render(createReporter, [result])).not.toMatch(UNSAFE_OUTPUT);
+  });
+
+  it('never adds a workflow command to the GitHub annotations', () => {
+    const text = render(githubReporter, [result]).replace(/^::(error|notice) /gm, '');
+    expect(text).not.toMatch(UNSAFE_OUTPUT);
+  });
+});
