@@ -221,13 +221,13 @@ describe('a single refusal that mentions an impossible vote', () => {
     expect(report.nondeterministic?.first).not.toEqual(report.nondeterministic?.second);
     expect(
       [...report.nondeterministic!.first, ...report.nondeterministic!.second].join(),
-    ).toContain('speaks of z in ballot 3');
+    ).toContain('mentions z in ballot 3');
   });
 });
 
 describe('pair ballots with equal counters', () => {
   const distinctBallotsAssumption =
-    'two leaders never share a ballot: it promises an equal ballot again, which is safe then, and unsafe if they do';
+    'Two leaders never share a ballot. The acceptor promises the same ballot twice, which is unsafe if they do.';
 
   test('if two leaders share a ballot, promising it twice is unsafe and promising it once is not', async () => {
     // To an acceptor that compares only counters, [1, "p1"] and [1, "p2"] are one ballot with two
@@ -251,7 +251,7 @@ describe('pair ballots with equal counters', () => {
     expect(promiseTwiceReport.bounds.safeAtAnyLength).toBe(true);
     expect(promiseTwiceReport.assumptions).toContain(distinctBallotsAssumption);
     expect(promiseTwiceReport.assumptions).toContain(
-      'ballots are pairs, some of which tie in the counter: [1,p1], [1,p2], [2,p1]',
+      'Ballots are (counter, owner) pairs, and some share a counter: [1,p1], [1,p2], [2,p1]',
     );
     const promiseOnceReport = await driveModule(mutantModule('H9', { ballotKind: 'pair' }), 'H9', {
       length: 2,

@@ -91,7 +91,7 @@ for await (const text of createInterface({ input: process.stdin })) {
   const answer = answerTo(command);
   if (command.command === 'deliver') deliveryCount++;
   const misbehaviour = MISBEHAVIOURS[values.as];
-  if (misbehaviour === undefined) throw new Error(`no way to misbehave is called ${values.as}`);
+  if (misbehaviour === undefined) throw new Error(`Unknown misbehaviour: ${values.as}`);
   if (command.command === 'deliver') await misbehaviour(answer);
   else write(toJsonLine(answer));
 }

@@ -28,7 +28,7 @@ const OWN_STEP_BY_MUTANT: Readonly<Record<string, InternalStepTiming>> = { D4: '
  */
 export function mutantModule(id: string, options: ModelAcceptorOptions = {}): AcceptorModule {
   const mutant = mutantNamed(id);
-  if (mutant?.machine === undefined) throw new Error(`${id} is no acceptor of the catalogue`);
+  if (mutant?.machine === undefined) throw new Error(`${id} is not the id of an acceptor mutant`);
   return modelAcceptor(mutant.machine(0, 3), {
     name: `${id}: ${mutant.title}`,
     ownStep: OWN_STEP_BY_MUTANT[id] ?? 'at-once',

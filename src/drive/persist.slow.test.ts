@@ -99,7 +99,7 @@ describe('acceptors with a separate persist step', () => {
         consequence: {
           property: 'Agreement',
           actions: 15,
-          cluster: 'a1 is one like this; the other 2 are correct',
+          cluster: 'a1 behaves like this acceptor; the other 2 are correct',
         },
       });
       expect(report.consequence?.run.join('\n')).toContain('crashes and restarts');

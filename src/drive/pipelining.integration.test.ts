@@ -172,7 +172,7 @@ name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
         lockStep.lines.length === 2 + 2 * 2 * (1 + INPUTS.length),
       );
       if (lockStep.error?.code === 'ADAPTER_TIMEOUT')
-        expect(pipelinedResult.error?.hint).toContain('claims pipelining');
+        expect(pipelinedResult.error?.hint).toContain('declares caps.pipelining');
       expect(lockStep.error?.hint ?? '').not.toContain('pipelining');
     },
   );
@@ -188,7 +188,7 @@ name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
       expect(pipelinedResult.lines).toEqual(lockStep.lines);
       expect(pipelinedResult.error).toMatchObject({
         code: 'ADAPTER_WRONG_ID',
-        message: 'the adapter answered with id 6 to command 5 (deliver)',
+        message: 'The adapter answered with id 6 to command 5 (deliver)',
         command: lockStep.error!.command,
       });
       expect(lockStep.error).toMatchObject({ code: 'ADAPTER_TIMEOUT' });
@@ -216,7 +216,7 @@ name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
         await new Promise((resolve) => setTimeout(resolve, 200));
         await expect(subject.sendInput(prepare(2))).rejects.toMatchObject({
           code: 'ADAPTER_WRONG_ID',
-          message: 'the adapter answered command 4 (deliver) before it was sent',
+          message: 'The adapter answered command 4 (deliver) before it was sent',
         });
       } finally {
         await driver.close();

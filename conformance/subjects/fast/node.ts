@@ -215,7 +215,7 @@ export function fastNode(bug: FastNodeBug): NodeModule {
   const disks = createMemoryStore();
   return {
     implementation: {
-      name: bug === 'right' ? 'a node of Fast Paxos' : `a node of Fast Paxos that is wrong: ${bug}`,
+      name: bug === 'right' ? 'Fast Paxos node' : `buggy Fast Paxos node ${bug}`,
       language: 'TypeScript',
     },
     capabilities: { crash: true, restart: true, state: true, timers: true },

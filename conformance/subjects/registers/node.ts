@@ -98,7 +98,7 @@ class RegisterNode extends OneVoteNode<Message> {
 
   propose(value: unknown, operation: ClientOperation = {}): Effects {
     if (this.bug === 'busy' && this.leaderState !== null)
-      return { skip: { reason: 'it works on another request' } };
+      return { skip: { reason: 'the node is busy with another request' } };
     return this.runStep(() => {
       this.waitingRequests.push({ value, ...operation });
       this.startNextRequest();
@@ -270,7 +270,7 @@ export function registerModule(
   const disks = store ?? createMemoryStore();
   return {
     implementation: {
-      name: bug === 'right' ? 'a register' : `a register that is wrong: ${bug}`,
+      name: bug === 'right' ? 'a register' : `buggy register ${bug}`,
       language: 'TypeScript',
     },
     capabilities: { crash: true, restart: true, state: true, timers: true },
@@ -288,6 +288,6 @@ export const { createNode, implementation, capabilities, complete, profiles } = 
 if (isEntryScript(import.meta.url)) {
   const { values } = parseArgs({ options: { as: { type: 'string', default: 'right' } } });
   const bug = REGISTER_BUGS.find((name) => name === values.as);
-  if (bug === undefined) throw new Error(`no register is wrong in the way ${values.as}`);
+  if (bug === undefined) throw new Error(`Unknown register bug: ${values.as}`);
   await serveNodes(registerModule(bug, fileStore), 'node');
 }

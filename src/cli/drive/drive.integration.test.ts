@@ -33,7 +33,7 @@ function moduleFile(name: string, deliverBody: string): string {
 describe('paxcheck drive', () => {
   test(
     'exits with 1 for the seed acceptor, printing the verdict ' +
-      'first, then the symptom and the counterexample',
+      'first, then the cause, the counterexample and a command',
     () => {
       const { status, stdout } = runDrive(
         '--length',
@@ -43,20 +43,36 @@ describe('paxcheck drive', () => {
       );
       expect(status).toBe(1);
       expect(stdout).toMatch(
-        /^unsafe: the blog post's acceptor \(JavaScript\): a cluster with this acceptor can choose two values\n/,
+        /^UNSAFE {2}the blog post's acceptor \(JavaScript\): a cluster with this acceptor can choose two values\n/,
       );
       expect(stdout).toContain(
-        'symptom: 2 deliveries, and the last answer breaks vote-monotone\n  1. accept(2, y) -> ' +
+        'Cause: the answer to input 3 violates promise-reports-highest-vote\n  1. accept(2, y) -> ' +
           'a1: votes for y in ballot 2\n  2. accept(1, x) -> a1: votes for x in ballot 1\n',
       );
-      expect(stdout).toContain('consequence: 17 actions break Agreement');
+      expect(stdout).toContain('Consequence: a cluster can violate Agreement in 17 steps');
       // Several counterexamples are equally short, so either value may be chosen first.
       expect(stdout).toMatch(
         /=> ([xy]) is chosen in ballot 2\n[^]*\n {2}17\. .*\n {6}=> (?!\1)[xy] is chosen in ballot 3\n/,
       );
-      expect(stdout).toMatch(/restart-remembers +not tested/);
+      expect(stdout).toContain('vote-monotone, with the inputs accept(2, y); accept(1, x)');
+      expect(stdout).toMatch(
+        /\nReproduce: paxcheck drive --inputs "accept\(2, y\); accept\(1, x\); prepare\(3\)" --module .*seed\.js/,
+      );
+      expect(stdout).not.toContain('Rules:');
     },
   );
+
+  test('--verbose adds the other violations in full, the rule table and the statistics', () => {
+    const { stdout } = runDrive(
+      '--verbose',
+      '--length',
+      '3',
+      '--module',
+      bundled('conformance/subjects/seed.js'),
+    );
+    expect(stdout).toContain('Other violation: the answer to input 2 violates vote-monotone');
+    expect(stdout).toMatch(/\nRules:\n[^]*restart-remembers +not tested[^]*\nStatistics:\n/);
+  });
 
   test('exits with 0 for a correct adapter, prints one object for --json and records a --transcript', () => {
     const file = join(tempFolder, 'transcript.ndjson');
@@ -102,7 +118,7 @@ describe('paxcheck drive', () => {
     );
     expect(runDrive('--length', '2', '--module', file)).toMatchObject({
       status: 0,
-      stdout: expect.stringMatching(/^deviates/),
+      stdout: expect.stringMatching(/^DEVIATES/),
     });
     expect(runDrive('--length', '2', '--strict', '--module', file).status).toBe(1);
   });
@@ -125,7 +141,9 @@ describe('paxcheck drive', () => {
     expect(textRun).toMatchObject({
       status: 4,
       stdout: '',
-      stderr: expect.stringMatching(/ADAPTER_EXITED: .* exit code 9[^]*no config/),
+      stderr: expect.stringMatching(
+        /The adapter exited with code 9.*\[ADAPTER_EXITED\][^]*no config/,
+      ),
     });
     const jsonRun = runDrive('--json', '--', 'no-such-program-anywhere');
     expect(jsonRun.status).toBe(4);
@@ -144,17 +162,26 @@ describe('paxcheck drive', () => {
   });
 
   test.each([
-    [['--role', 'proposer', '--', 'x'], /--role proposer: there is no such role/],
-    [['--role', 'learner', '--inputs', 'prepare(1)', '--', 'x'], /--role learner with --inputs/],
-    [['--role', 'cluster', '--length', '3', '--', 'x'], /--length is for acceptors/],
-    [['--quiet-steps', '3', '--', 'x'], /--quiet-steps is for clusters/],
+    [['--role', 'proposer', '--', 'x'], /Unknown role "proposer"/],
+    [
+      ['--role', 'learner', '--inputs', 'prepare(1)', '--', 'x'],
+      /--inputs cannot be used with --role learner/,
+    ],
+    [
+      ['--role', 'cluster', '--length', '3', '--', 'x'],
+      /--length does not apply to --role cluster/,
+    ],
+    [['--quiet-steps', '3', '--', 'x'], /--liveness-steps applies only to --role cluster/],
     [
       ['--role', 'node', '--replay', 'package.json', '--', 'x'],
-      /--replay package.json: its "format" is not/,
+      /Cannot replay package.json: "format" must be/,
     ],
-    [['--role', 'node', '--replay', 'no-such-file', '--', 'x'], /--replay no-such-file: ENOENT/],
-    [[], /nothing to drive/],
-    [['--module', 'x.ts', '--', 'y'], /both --module and a command/],
+    [
+      ['--role', 'node', '--replay', 'no-such-file', '--', 'x'],
+      /Cannot replay no-such-file: ENOENT/,
+    ],
+    [[], /No implementation to test/],
+    [['--module', 'x.ts', '--', 'y'], /Both --module and an adapter command/],
     [['--length', '99', '--', 'x'], /whole number from 1 to 8/],
     [['--nonsense', '--', 'x'], /unknown option/],
   ])('rejects the arguments %j', async (args, message) => {
@@ -168,7 +195,7 @@ describe('paxcheck drive', () => {
     expect(runDrive('--role', 'proposer', '--', 'x')).toMatchObject({
       status: 64,
       stdout: '',
-      stderr: expect.stringContaining('no such role'),
+      stderr: expect.stringContaining('Unknown role'),
     });
   });
 });

@@ -54,7 +54,9 @@ describe('junit', () => {
     expect(xmlAttributes(xml, 'testcase').length).toBe(Number(/tests="(\d+)"/.exec(suite!)![1]));
     expect(xmlAttributes(xml, 'skipped').length).toBe(Number(/skipped="(\d+)"/.exec(suite!)![1]));
     const [verdictFailure] = parseXmlElements(xml).filter(({ name }) => name === 'failure');
-    expect(unescapeXml(verdictFailure!.text)).toBe(describeReport(seedReport).join('\n'));
+    expect(unescapeXml(verdictFailure!.text)).toBe(
+      describeReport(seedReport, { verbose: true }).join('\n'),
+    );
   });
 
   it('passes a conforming acceptor, and reports an adapter failure as an error', () => {
@@ -84,7 +86,7 @@ describe('sarif', () => {
       'Agreement error',
     ]);
     expect(results[0]!.message.text).toContain(
-      '3 deliveries, and the last answer breaks promise-reports-highest-vote',
+      'the answer to input 3 violates promise-reports-highest-vote',
     );
     expect(parseSarifResults(sarif.report(subjectReport(correctReport)))).toEqual([]);
     expect(parseSarifResults(sarif.failure(failure))[0]!.ruleId).toBe('ADAPTER_EXITED');
@@ -201,7 +203,7 @@ describe('known failures', () => {
       readKnownFailures(writeListFile(knownFailuresJson('promise-kept', 'vote-monotonic'))),
     ).toThrow(
       expect.objectContaining({
-        message: expect.stringContaining('no rule or property "vote-monotonic"') as string,
+        message: expect.stringContaining('unknown rule or property "vote-monotonic"') as string,
         hint: 'did you mean "vote-monotone"?',
       }) as Error,
     );
@@ -218,6 +220,6 @@ describe('known failures', () => {
     ['no issue', '{"format":"paxcheck-known-failures","version":1,"failures":[{"id":"x"}]}'],
     ['a list', '[]'],
   ])('are rejected if the file is invalid: %s', (_, text) => {
-    expect(() => readKnownFailures(writeListFile(text))).toThrow(/--known-failures/);
+    expect(() => readKnownFailures(writeListFile(text))).toThrow(/Cannot read the known failures/);
   });
 });

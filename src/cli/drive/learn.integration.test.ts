@@ -34,9 +34,9 @@ describe('paxcheck learn', () => {
       bundled('conformance/subjects/seed.js'),
     );
     expect(status).toBe(1);
-    expect(stdout).toContain('it differs from the reference in 2 ways');
+    expect(stdout).toContain('2 differences from the reference acceptor');
     expect(stdout).toContain(
-      '\n  replayed on the implementation: confirmed (3 new acceptors, 11 inputs)\n',
+      '\n  Confirmed by replaying this run on the implementation (3 acceptors, 11 inputs).\n',
     );
     expect(readFileSync(dot, 'utf8')).toMatch(/^digraph acceptor/);
     const reloadedRun = runLearn('--json', '--length', '2', '--load', machine);
@@ -59,7 +59,9 @@ describe('paxcheck learn', () => {
     expect(runLearn('--load', file)).toMatchObject({
       status: 3,
       stdout: '',
-      stderr: expect.stringMatching(/bad\.json: MachineFileError: .*required property/),
+      stderr: expect.stringMatching(
+        /Cannot load the state machine in .*bad\.json: .*required property/,
+      ),
     });
     const jsonRun = runLearn('--json', '--', 'no-such-program-anywhere');
     expect(jsonRun.status).toBe(4);
@@ -82,8 +84,8 @@ describe('paxcheck learn', () => {
   });
 
   test.each([
-    [[], /nothing to learn/],
-    [['--module', 'x.ts', '--load', 'y.json'], /--module and --load were given/],
+    [[], /No acceptor to learn/],
+    [['--module', 'x.ts', '--load', 'y.json'], /was given: --module and --load/],
     [['--faulty', '4', '--', 'x'], /--faulty 4 of 3 acceptors/],
     [['--extra-states', '3', '--', 'x'], /whole number from 0 to 2/],
   ])('rejects the arguments %j', async (args, message) => {

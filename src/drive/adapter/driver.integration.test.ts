@@ -86,11 +86,11 @@ async function runSession(
 
 describe('adapter failures are reported as adapter errors, not as violations', () => {
   const cases: [faultName: string, code: string, message: RegExp, options?: DriverOptions][] = [
-    ['silent', 'ADAPTER_TIMEOUT', /no answer to hello within 0.6 s/, { startTimeout: 600 }],
-    ['slow', 'ADAPTER_TIMEOUT', /no answer to deliver within 0.5 s$/, { timeout: 500 }],
-    ['hang', 'ADAPTER_TIMEOUT', /no answer to deliver/, { timeout: 500 }],
-    ['partial-line', 'ADAPTER_TIMEOUT', /half a line/, { timeout: 500 }],
-    ['dying', 'ADAPTER_EXITED', /ended with exit code 3/],
+    ['silent', 'ADAPTER_TIMEOUT', /did not answer hello within 0.6 s/, { startTimeout: 600 }],
+    ['slow', 'ADAPTER_TIMEOUT', /did not answer deliver within 0.5 s$/, { timeout: 500 }],
+    ['hang', 'ADAPTER_TIMEOUT', /did not answer deliver/, { timeout: 500 }],
+    ['partial-line', 'ADAPTER_TIMEOUT', /partial line/, { timeout: 500 }],
+    ['dying', 'ADAPTER_EXITED', /exited with code 3/],
     ['closed-output', 'ADAPTER_EXITED', /closed its output/],
     ['garbage', 'ADAPTER_GARBAGE', /not JSON: "\[info\] prepare received"/],
     ['invalid-utf8', 'ADAPTER_GARBAGE', /not UTF-8/],
@@ -140,17 +140,17 @@ describe('adapter failures are reported as adapter errors, not as violations', (
     [
       'a name that nothing has',
       resolvePath('no-such-program'),
-      /there is no program ".*no-such-program"/,
+      /the program ".*no-such-program".* was not found/,
     ],
     [
       'a folder',
       resolvePath('../../../conformance/adapters'),
-      /"\S*adapters" is not a program that may be executed/,
+      /"\S*adapters" is not an executable file/,
     ],
     [
       'a file that may not be executed',
       resolvePath('driver.ts'),
-      /"\S*driver.ts" is not a program/,
+      /"\S*driver.ts" is not an executable file/,
     ],
     ['no name at all', '', /cannot be starte[^]*empty/],
   ])('reports ADAPTER_NOT_FOUND if the command is %s', async (_, program, message) => {
@@ -206,7 +206,7 @@ describe('adapter failures are reported as adapter errors, not as violations', (
     ]);
     expect(error).toMatchObject({
       code: 'ADAPTER_INVALID_ANSWER',
-      message: expect.stringContaining('nests more than 64 deep'),
+      message: expect.stringContaining('nested more than 64 levels deep'),
     });
   });
 
@@ -218,7 +218,7 @@ describe('adapter failures are reported as adapter errors, not as violations', (
     ];
     expect(await runSession(adapterRunningAfterHello('process.exit(0)'))).toMatchObject({
       code: 'ADAPTER_EXITED',
-      message: expect.stringContaining('exit code 0'),
+      message: expect.stringContaining('exited with code 0'),
     });
     expect(
       await runSession(['sh', '-c', `read command; exec 0<&-; echo '${HELLO}'; exec sleep 60`]),
@@ -321,7 +321,7 @@ describe('cleanup of adapter processes and temporary folders', () => {
     let stderr = '';
     driveProcess.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
     expect(await new Promise((resolve) => driveProcess.once('close', resolve))).toBe(4);
-    expect(stderr).toContain('answered error to hello: \\u001b[2Jmmm');
+    expect(stderr).toContain('answered hello with an error: \\u001b[2Jmmm');
     expect(stderr.length).toBeLessThan(10_000);
     rmSync(tempDir, { recursive: true });
   });
@@ -337,8 +337,10 @@ describe('cleanup of adapter processes and temporary folders', () => {
       let stderr = '';
       driveProcess.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
       expect(await new Promise((resolve) => driveProcess.once('close', resolve))).toBe(4);
-      expect(stderr).toMatch(/ADAPTER_TIMEOUT: the adapter does not work yet.*\n {2}hint: /);
-      expect(stderr).toContain('last command  {"id":3,"command":"deliver"');
+      expect(stderr).toMatch(
+        /The adapter did not answer deliver .*in the first test.*\[ADAPTER_TIMEOUT\]\n {2}hint: /,
+      );
+      expect(stderr).toContain('last command: {"id":3,"command":"deliver"');
       expect(processesWith(marker)).toEqual([]);
       expect(leftoverFolders(tempDir)).toEqual([]);
       rmSync(tempDir, { recursive: true });

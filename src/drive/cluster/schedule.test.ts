@@ -20,7 +20,7 @@ const ACTION_EXAMPLES: readonly [NodeAction, string][] = [
   [{ do: 'heal' }, 'heal the partition'],
   [
     { do: 'quiet', node: 'n2', steps: 9 },
-    'quiet: n2 alone proposes, everything is delivered in order, up to 9 steps',
+    'liveness check: only n2 proposes, and messages arrive in order for up to 9 steps',
   ],
 ];
 
@@ -34,25 +34,25 @@ describe('schedule files', () => {
   });
 
   test.each<[string, string, string]>([
-    ['no JSON', '{', 'it is not JSON'],
-    ['nothing', '\n', 'it is empty'],
-    ['another format', '{"format":"paxos-trace"}', 'its "format" is not "paxcheck-schedule"'],
-    ['no object', '[]', 'its "format" is not "paxcheck-schedule"'],
+    ['no JSON', '{', 'the file is not JSON'],
+    ['nothing', '\n', 'the file is empty'],
+    ['another format', '{"format":"paxos-trace"}', '"format" must be "paxcheck-schedule"'],
+    ['no object', '[]', '"format" must be "paxcheck-schedule"'],
     ['another version', '{"format":"paxcheck-schedule","version":2}', 'its "version" is 2'],
     [
       'too many nodes',
       '{"format":"paxcheck-schedule","version":1,"nodes":99,"seed":1,"actions":[]}',
-      '"nodes" is no number from 1 to 7',
+      '"nodes" must be a number from 1 to 7',
     ],
     [
       'no seed',
       '{"format":"paxcheck-schedule","version":1,"nodes":3,"actions":[]}',
-      '"seed" is no number',
+      '"seed" must be a number',
     ],
     [
       'no actions',
       '{"format":"paxcheck-schedule","version":1,"nodes":3,"seed":1}',
-      '"actions" is no list',
+      '"actions" must be a list',
     ],
     [
       'an unknown action',
@@ -60,22 +60,22 @@ describe('schedule files', () => {
       'action 2: "do" is "explode"',
     ],
     ['an action in capitals', scheduleJson([{ do: 'HEAL' }]), 'did you mean "heal"?'],
-    ['no action', scheduleJson([null]), 'action 1: it is no object'],
+    ['no action', scheduleJson([null]), 'action 1: expected a JSON object'],
     [
       'an unknown node',
       scheduleJson([{ do: 'crash', node: 'n4' }]),
-      'action 1: "node" is "n4", and none of n1, n2, n3',
+      'action 1: "node" is "n4"; expected one of n1, n2, n3',
     ],
     [
       'an action without "do"',
       scheduleJson([{ do: 'heal' }, { from: 'n1', to: 'n1', message: {} }]),
-      'action 2: it has no "do"',
+      'action 2: the field "do" is missing',
     ],
-    ['a crash of nobody', scheduleJson([{ do: 'crash' }]), 'action 1: it has no "node"'],
+    ['a crash of nobody', scheduleJson([{ do: 'crash' }]), 'action 1: the field "node" is missing'],
     [
       'no message',
       scheduleJson([{ do: 'deliver', from: 'n1', to: 'n2' }]),
-      'action 1: it has no "message"',
+      'action 1: the field "message" is missing',
     ],
     [
       'groups of nobody',

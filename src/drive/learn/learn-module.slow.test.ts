@@ -51,14 +51,26 @@ describe('comparing a learned machine with the reference acceptor', () => {
   });
 
   test.each<[string, string, readonly string[]]>([
-    ['A7', 'reports another vote in a promise', ['accept(1, x)', 'prepare(2)']],
-    ['A2', 'votes, given an accept, where the reference refuses', ['prepare(2)', 'accept(1, x)']],
-    ['A23', 'refuses, given an accept, where the reference votes', ['prepare(1)', 'accept(1, x)']],
-    ['A25', 'announces another vote', ['accept(1, x)', 'accept(2, y)']],
-    ['H3', 'promises, given a prepare, where the reference refuses', ['prepare(1)', 'prepare(1)']],
+    ['A7', 'the acceptor reports a different vote in a promise', ['accept(1, x)', 'prepare(2)']],
+    [
+      'A2',
+      'on an accept, the acceptor votes but the reference refuses',
+      ['prepare(2)', 'accept(1, x)'],
+    ],
+    [
+      'A23',
+      'on an accept, the acceptor refuses but the reference votes',
+      ['prepare(1)', 'accept(1, x)'],
+    ],
+    ['A25', 'the acceptor announces a different vote', ['accept(1, x)', 'accept(2, y)']],
+    [
+      'H3',
+      'on a prepare, the acceptor promises but the reference refuses',
+      ['prepare(1)', 'prepare(1)'],
+    ],
     [
       'D3',
-      'promises, given a prepare, where the reference refuses',
+      'on a prepare, the acceptor promises but the reference refuses',
       ['prepare(1)', 'crash and restart', 'prepare(1)'],
     ],
   ])('mutant %s: %s', (id, kind, inputs) => {
@@ -84,13 +96,13 @@ describe('paxcheck learn: dialect probes', () => {
     async () => {
       const { dialect } = (await learn(mutantModule('H8'), { maxStates: 1, length: 2 })).report;
       expect(dialect.find(({ id }) => id === 'duplicate-accept')).toMatchObject({
-        answer: 'acknowledged again',
+        answer: 'acknowledges again',
         inputs: ['prepare(1)', 'accept(1, x)', 'accept(1, x)'],
       });
       expect(traitsById({ dialect } as unknown as LearnReport)).toMatchObject({
-        'accept-unprepared': 'refused: a nack',
+        'accept-unprepared': 'refuses: nack',
         report: 'one vote',
-        'vote-raises-promise': 'not to be seen: it refuses what comes before',
+        'vote-raises-promise': 'unknown: the acceptor refuses the earlier inputs',
       });
     },
   );
@@ -102,25 +114,25 @@ describe('paxcheck learn: dialect probes', () => {
       ),
     );
     expect(traitsById(referenceReport!)).toMatchObject({
-      'equal-prepare': 'a nack',
-      'accept-above': 'voted for',
-      'duplicate-accept': 'acknowledged again',
-      'nack-ballot': 'without the ballot promised',
+      'equal-prepare': 'nack',
+      'accept-above': 'votes',
+      'duplicate-accept': 'acknowledges again',
+      'nack-ballot': 'omits the promised ballot',
       report: 'one vote',
       ballots: 'integers',
-      restarts: 'by the command crash',
+      restarts: 'simulated with the crash command',
     });
-    expect(traitsById(secondResult!)['equal-prepare']).toBe('promised again');
+    expect(traitsById(secondResult!)['equal-prepare']).toBe('promises again');
     expect(traitsById(lowPromiseReport!)['vote-raises-promise']).toBe(
-      'promised: a vote does not raise the promise',
+      'promises: a vote does not raise the promise',
     );
     expect(
       traitsById(
         (await learn(mutantModule('H8', { ballotKind: 'pair' }), { maxStates: 1 })).report,
       ),
     ).toMatchObject({
-      'accept-above': 'refused: a nack',
-      ballots: 'pairs of a counter and an owner',
+      'accept-above': 'refuses: nack',
+      ballots: '(counter, owner) pairs',
     });
   });
 });
@@ -138,13 +150,13 @@ describe('paxcheck learn: verdicts', () => {
       },
     });
     expect(describeLearned(report)).toContain(
-      '  replayed on the implementation: confirmed (3 new acceptors, 11 inputs)',
+      '  Confirmed by replaying this run on the implementation (3 acceptors, 11 inputs).',
     );
     const singleFaultReport = (await learn(seed, { faulty: 1 })).report;
     expect(singleFaultReport).toMatchObject({
       verdict: 'unsafe',
       consequence: {
-        cluster: 'a1 is one like this; the other 2 are correct',
+        cluster: 'a1 behaves like this acceptor; the other 2 are correct',
         replay: { confirmed: true, acceptors: 1 },
       },
       bounds: { cluster: { acceptors: 3, faulty: 1 } },
@@ -161,7 +173,9 @@ describe('paxcheck learn: verdicts', () => {
     expect(report).toMatchObject({
       verdict: 'conforms',
       differences: [],
-      summary: expect.stringMatching(/^no disagreement within 3 acceptors, 3 ballots, 2 values; /),
+      summary: expect.stringMatching(
+        /^no violations, and no counterexample with 3 acceptors, 3 ballots and 2 values/,
+      ),
     });
     expect(dot).toMatch(
       /^digraph acceptor \{\n[^]*s4 \[label="promised 1, x in ballot 1"\];[^]*\n\}\n$/,
@@ -216,7 +230,7 @@ describe('paxcheck learn: verdicts', () => {
     });
     expect(switchedReport).toMatchObject({
       verdict: 'inconclusive',
-      summary: expect.stringContaining('did not repeat'),
+      summary: expect.stringContaining('did not reproduce'),
       consequence: {
         replay: { confirmed: false, parted: { expected: 'accepted(1, x)', got: 'a refusal' } },
       },
@@ -228,7 +242,7 @@ describe('paxcheck learn: verdicts', () => {
       await driveModule(initiallyFaultyModule(faultyCount).module, 'A2', { length: 3 }),
     ).toMatchObject({
       verdict: 'inconclusive',
-      summary: expect.stringContaining('not deterministic'),
+      summary: expect.stringContaining('nondeterministic'),
     });
   });
 });
@@ -269,7 +283,7 @@ describe('machine files', () => {
         corruptedText((file) => {
           file.states[0]!.moves[0]!.input = { kind: 'PREPARE' as 'prepare', ballot: 1 };
         }),
-        /moves\/0\/input has the kind "PREPARE"/,
+        /moves\/0\/input has the unknown kind "PREPARE"/,
       ],
       ['{"__proto__":1}', /required property/],
       [
@@ -282,7 +296,7 @@ describe('machine files', () => {
         corruptedText((file) => {
           file.states[1]!.moves[0]!.to = 10;
         }),
-        /states\[1\]\.moves\[0\]: "to" is 10, and the last state is 9/,
+        /states\[1\]\.moves\[0\]: "to" is 10, but the last state is 9/,
       ],
       [
         corruptedText((file) => {
@@ -294,7 +308,7 @@ describe('machine files', () => {
         corruptedText((file) => {
           file.states[1]!.moves.push(file.states[1]!.moves[0]!);
         }),
-        /states\[1\]\.moves\[10\]: a second move for prepare\(1\)/,
+        /states\[1\]\.moves\[10\]: duplicate move for prepare\(1\)/,
       ],
       [
         corruptedText((file) => {
@@ -306,7 +320,7 @@ describe('machine files', () => {
         corruptedText((file) => {
           file.ballots = 2;
         }),
-        /no input within 2 ballots/,
+        /not a valid input for 2 ballots/,
       ],
       [
         corruptedText((file) => {

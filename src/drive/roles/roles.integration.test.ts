@@ -194,7 +194,7 @@ describe('leader suite: common implementation mistakes and quirks', () => {
     const { verdict, proof, consequence } = await driveLeader(halvingLeader, 1);
     expect([verdict, consequence?.property]).toEqual(['unsafe', 'Agreement']);
     expect(proof?.steps).toContain(
-      'nobody hears of it any more, and p2 runs the same implementation',
+      'the leader is cut off, and p2 starts with the same implementation',
     );
   });
 
@@ -251,9 +251,9 @@ describe('leader suite: common implementation mistakes and quirks', () => {
       1,
     );
     expect(report).toMatchObject({ verdict: 'conforms', tested: true });
-    expect(report.bounds.situations.every(({ name }) => name.includes('promises come twice'))).toBe(
-      true,
-    );
+    expect(
+      report.bounds.situations.every(({ name }) => name.includes('promises arrive twice')),
+    ).toBe(true);
   });
 
   test('states the assumption if a case needs acceptors to promise a ballot again', async () => {
@@ -261,10 +261,10 @@ describe('leader suite: common implementation mistakes and quirks', () => {
       UNSAFE_STATEFUL_LEADERS.find(({ id }) => id === 'counting')!.module(),
       2,
     );
-    expect([verdict, assumptions.some((line) => line.includes('promise a ballot again'))]).toEqual([
-      'unsafe',
-      true,
-    ]);
+    expect([
+      verdict,
+      assumptions.some((line) => line.includes('promise the same ballot twice')),
+    ]).toEqual(['unsafe', true]);
   });
 
   test('reports the state limit that ended a search early and the option that raises it', async () => {
@@ -274,7 +274,7 @@ describe('leader suite: common implementation mistakes and quirks', () => {
     });
     expect(report).toMatchObject({
       verdict: 'inconclusive',
-      summary: 'the situation "a client asks" has more than 3 states: --max-states raises that',
+      summary: 'the scenario "a client sends a request" has more than 3 states; raise --max-states',
     });
   });
 });
@@ -327,7 +327,7 @@ describe.skipIf(!RUN_ALL_SLOW_TESTS)(
       expect(report.rules.find(({ id }) => id === 'decision-has-quorum')?.result).toBe(
         'not tested',
       );
-      expect(report.notChecked.join()).toContain('restarts: the adapter offers neither');
+      expect(report.notChecked.join()).toContain('restarts (the adapter declares neither');
     });
   },
 );

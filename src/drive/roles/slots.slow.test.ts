@@ -77,7 +77,7 @@ describe('Multi-Paxos leaders and learners', () => {
       'a1: promise(3) from slot 2 on that reports no vote',
       'a2: promise(3) that reports no vote',
     ]);
-    expect(symptom!.expected).toContain('a1 says nothing of this slot, which is below its floor');
+    expect(symptom!.expected).toContain('promises from a1 do not count');
     expect(consequence!.run.join()).toMatch(/-> a2: .*-> a3: /);
   });
 
@@ -143,7 +143,7 @@ describe('Multi-Paxos leaders and learners', () => {
     );
     expect(report).toMatchObject({
       verdict: 'conforms',
-      notChecked: expect.arrayContaining(['several slots: its answers name none']) as string[],
+      notChecked: expect.arrayContaining(['multiple slots (no answer named a slot)']) as string[],
     });
   });
 

@@ -27,7 +27,9 @@ describe('Fast Paxos clusters', () => {
         'quorums-intersect',
       ]),
     );
-    expect(describeClusterReport(report).join('\n')).toContain('the same with 4 nodes');
+    expect(describeClusterReport(report, { verbose: true }).join('\n')).toContain(
+      'repeated with 4 nodes',
+    );
   }, 120_000);
 
   it.each<[FastNodeBug, string, DriveClusterOptions]>([

@@ -55,13 +55,13 @@ const guaranteeCases = [
     'links that keep their order',
     { fifo: true },
     (count: number, lastCount: number) => count < lastCount,
-    'links keep their order',
+    'links deliver messages in order',
   ],
   [
     'nothing that arrives twice',
     { once: true },
     (count: number, lastCount: number) => count === lastCount,
-    'nothing arrives twice',
+    'no message arrives twice',
   ],
 ] as const;
 test.each(

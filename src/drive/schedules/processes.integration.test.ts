@@ -134,7 +134,7 @@ describe('clusters of processes', () => {
       bounds: { systematic: { schedules: 200 } },
     });
     expect(describeClusterReport(report).join('\n')).toContain(
-      `crashes: ${report.bounds.kills} in all.`,
+      `${report.bounds.kills} process kills in total`,
     );
     const unlimitedReport = await driveClusterCommand(JAVASCRIPT_ADAPTER, {
       ...longTimeouts,

@@ -76,20 +76,22 @@ export const describeScheduleFailure = ({ actions, rule, at, severity }: Cluster
     ? `${at ?? 'a node'} gets no value decided after ${plural(actions.length, 'action')}`
     : `${at ?? 'a node'} violates ${rule} in action ${actions.length}`;
 
-function describeFinding(finding: ClusterFinding, index: number): string[] {
+function describeFinding(finding: ClusterFinding): string[] {
   const { expected, got, check, differs, severity, sentence } = finding;
   const livenessDetails: LabelledDetail[] = [
     ['Expected', expected],
     ['Actual', got],
     ['Rule', sentence],
   ];
+  const failure = describeScheduleFailure(finding);
+  const explanation =
+    severity === 'liveness'
+      ? ['', `Cause: ${failure}`, ...indent(livenessDetails.map(formatDetail)), '', 'Schedule:']
+      : // The trace checker's first line is its own headline.
+        [...check.slice(1), '', `Schedule (line numbers above are event numbers): ${failure}`];
   return [
-    '',
-    `${index === 0 ? 'Failing schedule' : 'Other failing schedule'}: ${describeScheduleFailure(finding)}`,
+    ...explanation,
     ...indent(describeSchedule(finding)),
-    ...(severity === 'liveness'
-      ? indent(livenessDetails.map(formatDetail))
-      : ['', 'Analysis (line numbers refer to the events above):', ...indent(check)]),
     ...(differs === undefined ? [] : ['', `The nodes are not deterministic: ${differs}`]),
   ].map(escapeControlCharacters);
 }

@@ -154,7 +154,7 @@ describe('cluster suite: nodes with a bug', () => {
     const [finding] = report.findings;
     expect(finding!.actions.length).toBeLessThanOrEqual(14);
     expect(finding).not.toHaveProperty('differs');
-    expect(finding!.check.join('\n')).toContain(`wrong: ${rule} at ${finding!.at}`);
+    expect(finding!.check.join('\n')).toContain(`[${rule}] at ${finding!.at}`);
     expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
     // The last action must be the one that causes the violating event.
     expect(finding!.events[finding!.line! - 1]!.action).toBe(finding!.actions.length - 1);
@@ -165,7 +165,7 @@ describe('cluster suite: nodes with a bug', () => {
     expect(report).toMatchObject({
       verdict: 'unsafe',
       findings: [{ rule: 'agreement', severity: 'consensus' }],
-      summary: expect.stringMatching(/breaks agreement, after n\d broke /),
+      summary: expect.stringMatching(/violates agreement after n\d violates /),
     });
     expect(
       await driveNodes(nodeModule('shares-ballots'), { replay: scheduleOf(report) }),
@@ -265,7 +265,7 @@ describe('cluster suite: nodes with a bug', () => {
         verdict: 'deviates',
         tested: true,
         findings: [
-          { rule: 'stuck', severity: 'liveness', verdict: 'deviates', expected: 'a value decided' },
+          { rule: 'stuck', severity: 'liveness', verdict: 'deviates', expected: 'a decision' },
         ],
       });
       expect(report.findings[0]!.actions.at(-1)).toMatchObject({ do: 'quiet' });
@@ -305,7 +305,7 @@ describe('cluster suite: nodes with a bug', () => {
         findings: [{ rule, severity: 'consensus' }],
       });
       expect(report.notChecked.join('\n')).toContain(
-        'does not say that it reports every promise, accept, accepted',
+        'rules that need every promise, accept, accepted',
       );
     },
   );
@@ -414,7 +414,7 @@ describe('cluster suite: reproducibility', () => {
     });
     expect(impossibleReplay).toMatchObject({
       verdict: 'inconclusive',
-      summary: expect.stringContaining('cannot be done'),
+      summary: expect.stringContaining('cannot be replayed'),
     });
   });
 
@@ -461,7 +461,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
     const quorums = { kind: 'flexible', phase1: 4, phase2: 2 } as const;
     await expect(driveNodes({ ...nodeModule('right'), quorums })).rejects.toMatchObject({
       code: 'ADAPTER_INVALID_ANSWER',
-      message: expect.stringMatching(/a cluster of 3 nodes cannot have: .*phase1.*got 4/),
+      message: expect.stringMatching(/invalid for 3 nodes: .*phase1.*got 4/),
       hint: expect.stringContaining('--nodes'),
     });
     // These nodes use majorities regardless of the declared quorums.
@@ -497,11 +497,11 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
     const report = await driveNodes({ ...module, createNode }, { schedules: 100, runs: 0 });
     expect(report.findings[0]).toMatchObject({ rule: 'decision-has-quorum' });
     expect(report.next).toContain(
-      `${report.findings[0]!.at} reports no accepted of its own here: if it counts one ` +
-        'that it gives itself without a message, report that as well',
+      `${report.findings[0]!.at} reported no accepted event of its own. If the node counts itself ` +
+        'toward the quorum without sending a message, report that event too.',
     );
     expect((await driveNodes(nodeModule('minority'))).next.join('\n')).not.toContain(
-      'promise of its own',
+      'promise event of its own',
     );
   });
 
@@ -600,7 +600,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
     expect(report).toMatchObject({
       verdict: 'inconclusive',
       findings: [{ rule: 'accept-has-quorum' }],
-      summary: expect.stringContaining('is not known: 7 acceptors'),
+      summary: expect.stringContaining('is unknown: the counterexample search is limited to'),
     });
     expect(report.next.join()).toContain('--nodes 3');
   });
@@ -621,9 +621,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
         runs: 2,
       },
     );
-    expect(report.assumptions).toEqual([
-      'what a node did not expect was not given to it: no leader yet',
-    ]);
+    expect(report.assumptions).toEqual(['The adapter skipped some inputs: no leader yet']);
   });
 
   test('finds two decided values in one slot of a replicated log', async () => {
@@ -663,19 +661,19 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
       'a message to nobody',
       { propose: () => ({ out: [{ to: 'n9', message: 1 }] }) },
       'ADAPTER_INVALID_ANSWER',
-      /there is no such node/,
+      /to the unknown node/,
     ],
     [
       'an event of another node',
       { propose: () => ({ events: [{ kind: 'decided', at: 'n7', value: 1 }] }) },
       'ADAPTER_INVALID_ANSWER',
-      /it happened at n7/,
+      /belongs to n7/,
     ],
     [
       'an event that the kit logs',
       { propose: () => ({ events: [{ kind: 'propose', value: 1 }] }) },
       'ADAPTER_INVALID_ANSWER',
-      /logged by the kit/,
+      /paxcheck logs \w+ events itself/,
     ],
     [
       'no event of the format',
@@ -702,7 +700,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
         propose: () => ({ out: [{ to: 'n1', message: 0 }] }),
       },
       'ADAPTER_FLOOD',
-      /on their way/,
+      /messages in flight/,
     ],
     [
       'timers without end',
@@ -734,14 +732,14 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
     async () => {
       const text = describeClusterReport(await driveNodes(nodeModule('own-value'))).join('\n');
       expect(text).toMatch(
-        /^unsafe: a node that is wrong: own-value \(TypeScript\): a node of a cluster of 3 breaks accept-takes-highest-vote, and this can cost agreement\n/,
+        /^UNSAFE {2}buggy node own-value \(TypeScript\): a node in a 3-node cluster violates accept-takes-highest-vote, so the cluster can violate agreement\n/,
       );
       expect(text).toMatch(/\n {2}1\. propose "[xyz]" at n\d\n/);
       expect(text).toMatch(/\n {7}event \d+: n\d promise \d+, no vote\n/);
       expect(text).toMatch(
-        /wrong: accept-takes-highest-vote at n\d\n[^]*expected [^]*got [^]*cost {6}agreement/,
+        /Cause: .*\[accept-takes-highest-vote\] at n\d\n[^]*Expected: [^]*Actual: [^]*Consequence[^]*two values can be chosen/,
       );
-      expect(text).toMatch(/Other schedules, and longer ones, were not run/);
+      expect(text).toMatch(/\nChecked: +3 nodes[^]*systematic schedules?: /);
     },
   );
 

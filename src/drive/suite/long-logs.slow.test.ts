@@ -91,7 +91,7 @@ describe('long replicated logs', () => {
     });
     expect([verdict, notChecked.at(-1)]).toEqual([
       'conforms',
-      expect.stringMatching(/^logs of 40 slots: .*the log is full/),
+      expect.stringMatching(/^replicated logs of 40 slots: .*the log is full/),
     ]);
   });
 });

@@ -126,7 +126,7 @@ describe('retesting with other tokens: correct acceptors', () => {
         'ballots 9007199254740989, 9007199254740990, 9007199254740991',
       ]),
     );
-    expect(report.notChecked.join()).toContain('ballots that tie in the counter');
+    expect(report.notChecked.join()).toContain('ballots with equal counters');
   });
 
   test('are tested up to their declared maximum ballot, even 2^64, and with their declared value kind', async () => {
@@ -149,7 +149,7 @@ describe('retesting with other tokens: correct acceptors', () => {
     );
     expect(report).toMatchObject({
       verdict: 'conforms',
-      assumptions: expect.not.arrayContaining([expect.stringContaining('otherwise')]),
+      assumptions: expect.not.arrayContaining([expect.stringContaining('answers differently')]),
     });
     expect(report.bounds.otherNames).toEqual(
       expect.arrayContaining([
@@ -177,7 +177,7 @@ describe('retesting with other tokens: correct acceptors', () => {
       () => undefined,
       1000,
       'deviates',
-      /ballots 999, 1000, 9999: it refuses some of them/,
+      /ballots 999, 1000, 9999: even a new acceptor refuses some of them/,
     ],
     [
       'fails for ballots above 1000',
@@ -186,7 +186,7 @@ describe('retesting with other tokens: correct acceptors', () => {
       },
       1000,
       'deviates',
-      /ballots 999, 1000, 9999: the adapter fails: .*RangeError: no such ballot/,
+      /ballots 999, 1000, 9999: The adapter .*RangeError: no such ballot/,
     ],
     [
       'fails for ballots above 31 bits',
@@ -195,7 +195,7 @@ describe('retesting with other tokens: correct acceptors', () => {
       },
       2 ** 31 - 1,
       'conforms',
-      /ballots 2147483647, 2147483648, 2147483649: the adapter fails/,
+      /ballots 2147483647, 2147483648, 2147483649: The adapter /,
     ],
   ])(
     'an acceptor that %s has that limit reported, is still tested with other values, and gets %4$s',
@@ -215,7 +215,7 @@ describe('retesting with other tokens: correct acceptors', () => {
       const report = await drive(module);
       expect(report.verdict).toBe(verdict);
       expect(report.summary).toContain(
-        `does not take all of ballots ${maxBallot === 1000 ? 999 : maxBallot}, `,
+        `does not support all of ballots ${maxBallot === 1000 ? 999 : maxBallot}, `,
       );
       expect(report.notChecked.join('\n')).toMatch(expectedNote);
       expect(report.bounds.otherNames).toContain('values "a"*5000, "a"*5001');

@@ -113,6 +113,6 @@ describe('running a single input sequence', () => {
   });
 
   it('fails if the adapter does not support one of the inputs', async () => {
-    await expect(runOnSeedAcceptor('restart')).rejects.toThrow('does not offer restart');
+    await expect(runOnSeedAcceptor('restart')).rejects.toThrow('does not support restart');
   });
 });

@@ -263,8 +263,8 @@ export function describeCaseReport(report: CaseReport): string[] {
     ...violations.flatMap(({ rule, formula, numbers }) => [
       `     ${formatDetail(['Violates', rule])}`,
       `     ${formatDetail(['Rule', ruleSentence(rule)])}`,
-      `     ${formatDetail(['Condition', formula])}`,
-      `     ${formatDetail(['Observed', numbers])}`,
+      `     ${formatDetail(['Requires', formula])}`,
+      `     ${formatDetail(['Details', numbers])}`,
     ]),
   ];
   const body = [

@@ -191,7 +191,7 @@ describe('acceptor suite: different forms of refusal', () => {
   )('%s conforms: %s (3 acceptors, 2 ballots)', async (_id, _title, module) => {
     const report = await driveModule(module(), 'module', { length: 3, ballots: 2 });
     expect(report).toMatchObject({ verdict: 'conforms', others: [], deviations: [] });
-    expect(report.assumptions.join()).toContain('leaders that are refused go on to higher ballots');
+    expect(report.assumptions.join()).toContain('Refused leaders retry with higher ballots');
   });
 
   test('allows an acceptor that promises a rival leader only on its second request', async () => {
@@ -201,7 +201,7 @@ describe('acceptor suite: different forms of refusal', () => {
       values: 1,
     });
     expect(report).toMatchObject({ verdict: 'conforms', others: [], deviations: [] });
-    expect(report.assumptions.join()).toContain('and ask again');
+    expect(report.assumptions.join()).toContain('retry with higher ballots');
   });
 
   test('allows an acceptor that repeats its earlier answer to a duplicate message [promise-monotone]', async () => {
@@ -226,7 +226,7 @@ describe('acceptor suite: any number of replies can wait for a write', () => {
   test('learns a conforming acceptor with each write completed immediately, and reports that limit', async () => {
     const report = await driveModule(groupCommit('at once'), 'module', { length: 3, ballots: 2 });
     expect(report).toMatchObject({ verdict: 'conforms', others: [], deviations: [] });
-    expect(report.notChecked.join()).toContain('messages that come before a write has ended');
+    expect(report.notChecked.join()).toContain('messages that arrive during a disk write');
   });
 
   test('reports an acceptor that ignores its pending writes as unsafe [promise-reports-highest-vote]', async () => {
@@ -262,7 +262,7 @@ describe('acceptor suite: ignoring the first copies of each message creates too 
       { length: 3, extraStates: 0, values: 1 },
     );
     expect(report).toMatchObject({ verdict: 'conforms', others: [], deviations: [] });
-    expect(report.notChecked.join()).toContain('messages that come once');
+    expect(report.notChecked.join()).toContain('messages that are sent only once');
   });
 
   test("includes both copies of each message in an unsafe acceptor's violating sequence", async () => {
@@ -342,7 +342,7 @@ describe('acceptor suite: acceptors that cannot be tested', () => {
     await expect(pendingReport).rejects.toMatchObject({
       name: 'DriverError',
       code: 'ADAPTER_ERROR',
-      message: expect.stringMatching(/does not work yet.*no such table/s),
+      message: expect.stringMatching(/no such table.*in the first test/s),
     });
   });
 
@@ -407,7 +407,9 @@ describe('acceptor suite: safety impact of violations', () => {
     expect(twoBugReport.consequence?.breaks.map(({ rule }) => rule)).toEqual([
       'promise-reports-highest-vote',
     ]);
-    expect(describeReport(twoBugReport).join('\n')).toContain('it needs no breach of promise-kept');
+    expect(describeReport(twoBugReport).join('\n')).toContain(
+      'This run does not violate promise-kept',
+    );
     const oneBugReport = await driveModule(
       promiseIgnoringAcceptor((vote) => (vote === undefined ? [] : [vote])),
       'one',
@@ -429,7 +431,7 @@ describe('acceptor suite: safety impact of violations', () => {
       symptom: { inputs: ['prepare(1)'] },
       consequence: { property: 'Validity', actions: 6, replay: { confirmed: true } },
     });
-    expect(report.consequence?.because).toBe('"none yet" is decided, and no client asked for it');
+    expect(report.consequence?.because).toBe('"none yet" is chosen, but no client proposed it');
   });
 });
 
@@ -484,7 +486,7 @@ describe('acceptor suite: nondeterminism', () => {
         symptom: { inputs: ['prepare(2)', 'accept(1, x)'] },
       });
       expect(report.nondeterministic).toBeDefined();
-      expect(report.consequence?.cluster).toContain('seen once');
+      expect(report.consequence?.cluster).toContain('only repeats the observed answers');
     },
   );
 });
@@ -510,7 +512,9 @@ describe('acceptor suite: the faulty example acceptor in seed.ts', () => {
 
   test('has a report that includes the command for rerunning the violating sequence', async () => {
     const lines = describeReport(await driveModule(seed, 'seed', { length: 2 })).join('\n');
-    expect(lines).toContain('paxcheck drive --inputs "accept(2, y); accept(1, x)" -- ./my-adapter');
+    expect(lines).toContain(
+      'paxcheck drive --inputs "accept(2, y); accept(1, x); prepare(3)" -- ./my-adapter',
+    );
   });
 
   test('produces the same transcript for the same random seed, and a different one for another', async () => {
@@ -553,7 +557,7 @@ describe('acceptor suite: adapter capabilities', () => {
       symptom: { inputs: ['accept([1,p2], y)', 'accept([1,p1], x)'] },
     });
     expect(pairBallotReport.assumptions.join()).toContain(
-      'tie in the counter: [1,p1], [1,p2], [2,p1]',
+      'share a counter: [1,p1], [1,p2], [2,p1]',
     );
   });
 
@@ -575,7 +579,7 @@ describe('acceptor suite: adapter capabilities', () => {
       verdict: 'unsafe',
       symptom: {
         rule: 'restart-remembers',
-        got: 'what it says came back: {"promised":0,"vote":null}',
+        got: 'recovered state {"promised":0,"vote":null}',
       },
     });
     expect(report.symptom?.inputs).toHaveLength(2);
@@ -598,7 +602,7 @@ describe('acceptor suite: adapter capabilities', () => {
     };
     const length = 3;
     const report = await driveModule(module, 'module', { length });
-    expect(report.assumptions.join()).toContain('not treated alike');
+    expect(report.assumptions.join()).toContain('treats values differently');
     // The expected count is all sequences over the 9 inputs, minus those that propose two values
     // in one of the 3 ballots. For length 3 that is 9^3 - 3
     // * (9^3 - 2 * 8^3 + 7^3) = 585.

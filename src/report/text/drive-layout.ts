@@ -97,8 +97,8 @@ export const violationDetails = (
   ['Rule', ruleSentence],
   ...(verbose && violation.formula !== ''
     ? ([
-        ['Condition', violation.formula],
-        ['Observed', violation.numbers],
+        ['Requires', violation.formula],
+        ['Details', violation.numbers],
       ] as const)
     : []),
 ];
