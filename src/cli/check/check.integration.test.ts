@@ -269,7 +269,7 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
     const { stdout } = runCli(['shrink', 'a1.ndjson']);
     expect(runCli(['check', '-', '--linearize', 'x'], stdout)).toMatchObject({
       code: 64,
-      stderr: expect.stringContaining('there is no order to write') as unknown,
+      stderr: expect.stringContaining('There is nothing to linearize') as unknown,
     });
   });
 });
@@ -279,7 +279,7 @@ describe('paxcheck shrink', () => {
     const { code, stdout, stderr } = runCli(['shrink', '.']);
     expect(code).toBe(0);
     expect(stderr).toMatch(
-      /^\d events? of 8 are left; a1.ndjson:4 breaks promise-reports-highest-vote/m,
+      /^Kept \d of 8 events\. a1.ndjson:4 violates promise-reports-highest-vote/m,
     );
     expect(runCli(['check', '-'], stdout)).toMatchObject({ code: 1 });
   });
@@ -288,14 +288,14 @@ describe('paxcheck shrink', () => {
     expect(runCli(['shrink', 'p2.ndjson'])).toMatchObject({
       code: 64,
       stdout: '',
-      stderr: expect.stringContaining('there is nothing to shrink') as unknown,
+      stderr: expect.stringContaining('There is nothing to shrink') as unknown,
     });
     // Run the remaining cases in this process for speed. The case that starts the CLI already
     // covers the exit code.
     const shrink = (file: string, ...options: string[]): Promise<unknown> =>
       shrinkCommand().parseAsync([join(folder, file), ...options], { from: 'user' });
     await expect(shrink('a1.ndjson', '--line', '7')).rejects.toThrow(
-      /^no trace of \S*a1.ndjson has its header in line 7$/,
+      /^No trace in the input has its header on line 7\.$/,
     );
     await expect(shrink('none.ndjson')).rejects.toBeInstanceOf(TraceError);
     await expect(

@@ -61,7 +61,7 @@ describe('the text report', () => {
     expect(text).toContain(
       'Consequence, observed in this trace:\n' +
         '  "x" chosen in ballot 1 (line 6, line 7)\n' +
-        '  "z" chosen in ballot 2 (line 13, line 14)\n',
+        '  "z" chosen in ballot 2 (line 14, line 15)\n',
     );
     expect(text).not.toContain('possible');
   });

@@ -1,6 +1,7 @@
 /** Builds GitHub Actions annotations and the Markdown step summary. */
 import type { SeverityRank } from '../../../model/rules/rules.js';
 import { count } from '../../base/base.js';
+import { toPrintable } from '../../trace/parse/show.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 
 /**
@@ -16,7 +17,8 @@ const escapeData = (rawText: string): string =>
     .replaceAll('%', '%25')
     .replaceAll('\r', '%0D')
     .replaceAll('\n', '%0A')
-    .replaceAll('##[', '##\\u005b');
+    .replaceAll('##[', '##\\u005b')
+    .replace(/[\u007f-\u009f]/g, toPrintable);
 const escapeProperty = (rawText: string): string =>
   escapeData(rawText).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
