@@ -16,7 +16,7 @@ import { explore } from '../engine/engine.js';
 import { PLAIN_NAMES } from '../../model/types.js';
 import type { Run } from '../engine/counterexample/run.js';
 import { formatBounds } from '../report/explore/explore-report.js';
-import { describeViolation } from '../report/explore/explore-text.js';
+import { describeRun } from '../report/text/run.js';
 import { count } from '../base/base.js';
 import { EXIT } from './terminal/exit-code.js';
 import { requireMutant } from './explore/exploration.js';
@@ -66,8 +66,8 @@ function exploreBlogPostMutant(): Exploration {
     `  with 3 ballots  ${paintVerdict(threeBallotResult.verdict)}: two values are chosen. Shortest counterexample:\n`,
   );
   console.log(
-    describeViolation({ protocol: protocolWithBallots(3) }, agreement)
-      .slice(3)
+    describeRun(protocolWithBallots(3), agreement.run!)
+      .map((line) => `  ${line}`)
       .join('\n'),
   );
   console.log(`\n${explainLostVote(agreement.run!)}`);

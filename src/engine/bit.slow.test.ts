@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { bitRegister } from '../../model/bit-register.js';
 import { synodWith } from '../../model/mutants/mutant.js';
-import type { Mutant } from '../../model/mutants/mutant.js';
 import {
   REGISTER_MUTANTS,
   ballotsForRegisterMutant,

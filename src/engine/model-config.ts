@@ -55,7 +55,7 @@ export const mutantsOf = (protocol?: ProtocolFamily): readonly Mutant[] =>
 /** Returns the mutant with this id, or throws if the catalogue has none. */
 function requireMutant<M extends Mutant>(catalogue: MutantCatalogue<M>, id: string): M {
   const mutant = catalogue.find(id);
-  if (mutant === undefined) throw new Error(`there is no mutant ${id}`);
+  if (mutant === undefined) throw new Error(`There is no mutant ${id}.`);
   return mutant;
 }
 

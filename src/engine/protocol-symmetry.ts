@@ -44,10 +44,10 @@ export function assertSymmetries<S, A>(
     )?.name;
     const difference =
       differingProperty ??
-      (successorKeys(state) === successorKeys(image) ? undefined : 'what can happen next');
+      (successorKeys(state) === successorKeys(image) ? undefined : 'the set of successor states');
     if (difference !== undefined)
       throw new Error(
-        `exchanges[${index}] exchanges names that are told apart: ${difference} differs ` +
+        `exchanges[${index}] is not a symmetry: ${difference} differs ` +
           `between ${JSON.stringify(state)} and ${JSON.stringify(image)}`,
       );
   }
@@ -57,8 +57,8 @@ export function assertSymmetries<S, A>(
 export function assertPlainData(state: unknown): void {
   if (!isPlainData(state))
     throw new Error(
-      'a state is plain data (numbers, text, lists, objects), so that states ' +
-        `can be compared: not ${describeNonPlainPart(state)}`,
+      'A state must be plain data (numbers, strings, arrays and objects), ' +
+        `not ${describeNonPlainPart(state)}.`,
     );
 }
 

@@ -115,7 +115,7 @@ describe('a custom protocol', () => {
           ],
         }),
       ),
-    ).toThrow('exchanges[0] exchanges names that are told apart: FirstSaysNo');
+    ).toThrow('exchanges[0] is not a symmetry: FirstSaysNo');
     const asymmetricPoll = createPoll(2, {
       exchanges,
       properties: [],
@@ -124,7 +124,7 @@ describe('a custom protocol', () => {
           .next(state)
           .filter(({ action }) => action.node === 0 || action.kind === 'yes'),
     });
-    expect(() => exploreProtocol(asymmetricPoll)).toThrow('what can happen next');
+    expect(() => exploreProtocol(asymmetricPoll)).toThrow('the set of successor states');
   });
 
   it('is rejected if its states contain a Set, which JSON cannot compare', () => {

@@ -106,8 +106,8 @@ class StateRegistry {
     if (id >= this.maxStates)
       throw new LimitError(
         'GRAPH_TOO_LARGE',
-        `the graph has more than ${this.maxStates} states`,
-        'use fewer acceptors, ballots or values, or merge states up to renaming (full symmetry)',
+        `The state graph exceeds the limit of ${this.maxStates} states.`,
+        'Use fewer acceptors, ballots or values, or use full symmetry reduction.',
       );
     this.idByStateKey.set(keyText, id);
     this.add(id, level, stateFromKey(this.space, key));

@@ -23,8 +23,8 @@ export function exploreExecution({
   const mutant = REPLICA_MUTANTS.find((candidate) => candidate.id === id);
   if (id !== undefined && mutant === undefined)
     throw new UsageError(
-      `there is no mutant ${id} of nodes that execute a log`,
-      `one of ${REPLICA_MUTANTS.map((candidate) => candidate.id).join(' ')}`,
+      `The execution protocol has no mutant ${id}.`,
+      `Use one of: ${REPLICA_MUTANTS.map((candidate) => candidate.id).join(', ')}.`,
     );
   const report = {
     bounds: { nodes, slots },
@@ -34,7 +34,7 @@ export function exploreExecution({
   console.log(
     options.json
       ? JSON.stringify(replicaJson(report))
-      : describeReplicas(report, paintVerdict).join('\n'),
+      : describeReplicas(report, { paint: paintVerdict, verbose: options.verbose }).join('\n'),
   );
   process.exitCode = exitCodeOf(report.exploration.verdict, options.strict);
 }

@@ -13,21 +13,22 @@ import {
   explainTopic,
   topicExplanationJson,
 } from '../../report/explore/explain-report.js';
-import { describeViolation } from '../../report/explore/explore-text.js';
+import { violationLines } from '../../report/explore/violation-text.js';
+import type { HelpPage } from '../terminal/help.js';
+import { withHelp } from '../terminal/help.js';
 import { EXIT } from '../terminal/exit-code.js';
 import { UsageError } from '../terminal/usage-error.js';
 
-const EXAMPLES = `
-Examples:
-  paxcheck explain               everything that can be explained
-  paxcheck explain SafeAt        formula, source, the rules behind it, the checks that support it
-  paxcheck explain P2b           a step of the derivation in "Paxos Made Simple"
-  paxcheck explain P1a --run     with the shortest run that breaks it without each rule, searched for now
-  paxcheck explain Voting        a level of refinement
-  paxcheck explain SafeAt --json`;
+const HELP: HelpPage = {
+  examples: [
+    ['List the topics', 'paxcheck explain'],
+    ['Explain an invariant', 'paxcheck explain SafeAt'],
+    ['Show what fails without each rule behind P1a', 'paxcheck explain P1a --counterexamples'],
+  ],
+};
 
 const SECTION_TITLES = {
-  level: 'Levels of refinement',
+  level: 'Refinement levels',
   step: 'Steps of the derivation in "Paxos Made Simple"',
   property: 'Properties',
 } as const;
@@ -70,59 +71,57 @@ function counterexampleLines(
     '',
     `Without ${id} (${mutant.id}):`,
     ...(firstViolation === undefined
-      ? ['  nothing breaks within the bounds']
-      : describeViolation({ protocol }, firstViolation).map((line) => `  ${line}`)),
+      ? ['  No property is violated within the bounds.']
+      : violationLines(protocol, firstViolation).map((line) => line && `  ${line}`)),
   ];
 }
 
 export const explainCommand = () =>
-  new Command('explain')
-    .description(
-      'Say why an invariant holds: formula, source, the rules it rests on, ' +
-        'what it costs to drop them, which checks support it.',
-    )
-    .argument(
-      '[invariant]',
-      'a property, a step of the paper (P1 to P2c), or a level (Consensus, Voting, Synod); without it, the list',
-    )
-    .option('--run', 'search for the shortest run without each rule, and show it')
-    .option('--json', 'one JSON object on stdout')
-    .addHelpText('after', EXAMPLES)
-    .action((name, options) => {
-      process.exitCode = EXIT.conforms;
-      if (name === undefined) {
-        const topicSummaries = listExplainTopics().map(({ name: topicName, kind, sentence }) => ({
-          name: topicName,
-          kind,
-          sentence,
-        }));
-        console.log(
-          options.json
-            ? JSON.stringify({
-                format: 'paxcheck-explanations',
-                version: 1,
-                explanations: topicSummaries,
-              })
-            : listLines().join('\n'),
-        );
-        return;
-      }
-      const explanation = explainTopic(name);
-      if (explanation === undefined)
-        throw new UsageError(
-          `there is nothing called ${name} to explain`,
-          `one of ${listExplainTopics()
-            .map((topic) => topic.name)
-            .join(' ')}`,
-        );
+  withHelp(
+    new Command('explain')
+      .description('Explain an invariant: its formula, the rules it depends on, and its proofs.')
+      .argument(
+        '[invariant]',
+        'A property, a step of "Paxos Made Simple" (P1 to P2c), or a refinement level (Consensus, Voting, Synod)',
+      )
+      .option('--counterexamples, --run', 'Show the shortest counterexample without each rule')
+      .option('--json', 'Print the result as one JSON object'),
+    HELP,
+  ).action((name, options) => {
+    process.exitCode = EXIT.conforms;
+    if (name === undefined) {
+      const topicSummaries = listExplainTopics().map(({ name: topicName, kind, sentence }) => ({
+        name: topicName,
+        kind,
+        sentence,
+      }));
       console.log(
         options.json
-          ? JSON.stringify(topicExplanationJson(explanation))
-          : [
-              ...describeTopicExplanation(explanation),
-              ...(options.run
-                ? explanation.rules.flatMap((rule) => counterexampleLines(explanation, rule))
-                : []),
-            ].join('\n'),
+          ? JSON.stringify({
+              format: 'paxcheck-explanations',
+              version: 1,
+              explanations: topicSummaries,
+            })
+          : listLines().join('\n'),
       );
-    });
+      return;
+    }
+    const explanation = explainTopic(name);
+    if (explanation === undefined)
+      throw new UsageError(
+        `There is no topic named ${name}.`,
+        `Use one of: ${listExplainTopics()
+          .map((topic) => topic.name)
+          .join(', ')}.`,
+      );
+    console.log(
+      options.json
+        ? JSON.stringify(topicExplanationJson(explanation))
+        : [
+            ...describeTopicExplanation(explanation),
+            ...(options.run
+              ? explanation.rules.flatMap((rule) => counterexampleLines(explanation, rule))
+              : []),
+          ].join('\n'),
+    );
+  });

@@ -9,7 +9,6 @@ import {
   propertyNamed,
 } from '../../../model/properties/invariants.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
-import { modelProfileOf } from '../../../model/profiles.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { ModelConfig, ProtocolFamily } from '../../engine/model-config.js';
 import { mutantsOf, buildProtocol } from '../../engine/model-config.js';
@@ -19,7 +18,7 @@ import { exploreConfig } from '../../engine/threads/threads-node.js';
 import { walk } from '../../engine/random-walk.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
 import type { WalkReport } from '../../report/explore/walk-report.js';
-import { count, plural } from '../../base/base.js';
+import { count } from '../../base/base.js';
 import { MAX_THREADS, quorumsFor } from '../terminal/options.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { UsageError } from '../terminal/usage-error.js';
@@ -33,15 +32,16 @@ export function requireMutant(id: string, protocol?: ProtocolFamily): Mutant {
   const caseInsensitiveMatch = protocolMutants.find(
     (candidate) => candidate.id.toLowerCase() === id.toLowerCase(),
   );
-  const existsInOtherProtocol = PROTOCOL_NAMES.some(
+  const owningProtocol = PROTOCOL_NAMES.find(
     (name) => protocolRowOf(name).findMutant(id) !== undefined,
   );
+  const listCommand = `paxcheck mutants${protocol === undefined ? '' : ` --protocol ${protocol}`}`;
   throw new UsageError(
-    `there is no mutant ${id}${existsInOtherProtocol ? ` ${protocolRowOf(protocol).errorMessagePhrase}` : ''}`,
+    `${protocolRowOf(protocol).errorMessagePhrase} has no mutant ${id}.`,
     caseInsensitiveMatch
-      ? `did you mean ${caseInsensitiveMatch.id}?`
-      : `one of ${protocolMutants.map((candidate) => candidate.id).join(' ')}; "paxcheck ` +
-          `mutants${protocol === undefined ? '' : ` -p ${protocol}`}" says what they are`,
+      ? `Did you mean ${caseInsensitiveMatch.id}?`
+      : (owningProtocol === undefined ? '' : `${id} belongs to --protocol ${owningProtocol}. `) +
+          `Run "${listCommand}" to list the mutants.`,
   );
 }
 
@@ -60,10 +60,11 @@ function selectProperties(
       (protocol !== undefined || REGISTER_PROPERTIES.includes(property));
     if (property === undefined || isOfOtherProtocol)
       throw new UsageError(
-        `there is no invariant ${name}${isOfOtherProtocol ? ` ${protocolRowOf(protocol).errorMessagePhrase}` : ''}`,
-        (isOfOtherProtocol && !modelProfileOf({ profile }).hasDerivedValues
-          ? 'it is one of registers: --protocol register; here '
-          : '') + `one of ${protocolProperties.map((candidate) => candidate.name).join(', ')}`,
+        `${protocolRowOf(protocol).errorMessagePhrase} has no invariant ${name}.`,
+        (isOfOtherProtocol && REGISTER_PROPERTIES.includes(property)
+          ? `${name} needs --protocol register. `
+          : '') +
+          `Use one of: ${protocolProperties.map((candidate) => candidate.name).join(', ')}.`,
       );
     return property;
   });
@@ -134,8 +135,8 @@ function formatProgress(
   const statesPerSecond = Math.round((states / Math.max(1, elapsedMs)) * 1000);
   const extentText =
     done === undefined
-      ? `runs of ${plural(length ?? 0, 'action')}, ${count(queue ?? 0)} to expand`
-      : `${Math.floor(done * 100)}% of all there can be${formatTimeLeft(done, elapsedMs)}`;
+      ? `run length ${length ?? 0}, ${count(queue ?? 0)} queued`
+      : `${Math.floor(done * 100)}% done${formatTimeLeft(done, elapsedMs)}`;
   return `${count(states)} states, ${count(statesPerSecond)}/s, ${extentText}, ${Math.round(usedBytes / 2 ** 20)} MB`;
 }
 

@@ -27,13 +27,10 @@ describe('paxcheck explore rejects conflicting options with exit code 64', () =>
     [['--resume'], '--resume needs --checkpoint'],
     [['--checkpoint-seconds', '1'], '--checkpoint-seconds needs --checkpoint'],
     [['--depth', '5'], '--depth needs --random'],
-    [['--random', '5', '--threads', '2'], '--random does not go together with --threads'],
-    [['--graph', 'g', '--trace', './g'], '--graph and --trace name the same file'],
-    [
-      ['--protocol', 'whole-log', '--slots', '2'],
-      '--slots has no meaning for logs that are adopted as a whole',
-    ],
-    [['--entries', '2'], '--entries is for logs that are adopted as a whole'],
+    [['--random', '5', '--threads', '2'], '--random cannot be combined with --threads'],
+    [['--graph', 'g', '--trace', './g'], '--graph and --save-trace name the same file'],
+    [['--protocol', 'whole-log', '--slots', '2'], '--slots does not apply to --protocol whole-log'],
+    [['--entries', '2'], '--log-length needs --protocol whole-log'],
     [
       ['--reduce', '--invariant', 'FreshBallotDecides'],
       'FreshBallotDecides cannot be checked with --reduce',
@@ -44,6 +41,28 @@ describe('paxcheck explore rejects conflicting options with exit code 64', () =>
       stdout: '',
       stderr: expect.stringContaining(message) as unknown,
     });
+  });
+});
+
+describe('the text report of paxcheck explore', () => {
+  it('leads with the verdict, bounds, bug and counterexample, and ends with working commands', async () => {
+    const { code, stdout } = await explore(['-m', 'A7', '-b', '2']);
+    expect(code).toBe(1);
+    expect(stdout).toMatch(
+      /^UNSAFE {2}mutant A7: two different values[^]*Bounds: [^]*Bug: [^]*Violated: Agreement[^]*Shortest counterexample, 12 steps:[^]*3 other violations; use --verbose/,
+    );
+    expect(stdout).toContain('paxcheck explore --mutant A7 --ballots 2 --open\n');
+    expect(stdout).not.toContain('SafeAt');
+  });
+
+  it('lists every property with --verbose', async () => {
+    const { stdout } = await explore(['-m', 'A7', '-b', '2', '--verbose']);
+    expect(stdout).toMatch(/SafeAt +violated after 9 steps/);
+  });
+
+  it('names a skipped property without --verbose', async () => {
+    const { stdout } = await explore(['-b', '2', '--reduce']);
+    expect(stdout).toMatch(/Skipped: +FreshBallotDecides/);
   });
 });
 

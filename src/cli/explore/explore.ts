@@ -41,166 +41,179 @@ import {
   parsePositive,
   integerParser,
 } from '../terminal/options.js';
-import { paintVerdict } from '../terminal/terminal.js';
+import type { HelpPage } from '../terminal/help.js';
+import { withHelp } from '../terminal/help.js';
+import { textOptionsFor } from './text-options.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { exploreWholeLog, isWholeLogMutant } from './whole-log.js';
 
-const EXAMPLES = `
-Examples:
-  paxcheck explore                                     3 acceptors, 3 ballots, 2 values
-  paxcheck explore --mutant A1                         the blog post's acceptor: a run that chooses two values
-  paxcheck explore --mutant A1 --ballots 2             the same acceptor, safe within two ballots
-  paxcheck explore --acceptors 4 --quorums 3,2         flexible quorums
-  paxcheck explore --symmetry none --json              counts as TLC has them, for machines
-  paxcheck explore --mutant A7 --trace bug.ndjson      the counterexample as a trace for "paxcheck check"
-  paxcheck explore --mutant A1 --open                  that run step by step, in the browser
-  paxcheck explore -a 5 -b 4 --reduce --memory 8G      a large cluster, its invariants only
-  paxcheck explore --random 100000 -a 5 -b 5           random runs where no search can finish
-  paxcheck explore -a 2 -b 1 --graph cluster.dot       a picture of every state, for Graphviz
-  paxcheck explore --protocol register --mutant C3     how lightweight transactions lose an update
-  paxcheck explore --slots 2 --ballots 2               a log (Multi-Paxos): two decisions, one promise for both
-  paxcheck explore --mutant M8                         a log that trims what others still need
-  paxcheck explore --mutant M11                        a node that executes a command twice
-  paxcheck explore --protocol reconfiguration          a log that decides about its own members
-  paxcheck explore --protocol whole-log                logs that are adopted as a whole, as in Raft
-  paxcheck explore --mutant chosen-has-votes           figure 8 of the Raft paper: copies of older entries counted as votes
-  paxcheck explore -a 5 -b 4 --checkpoint saved        with --resume the same command goes on where it was killed
-
-Counts and depth are as TLC counts them. --symmetry full merges states that differ only in the names of acceptors or values.`;
+const HELP: HelpPage = {
+  commonOptions: [
+    '--protocol',
+    '--acceptors',
+    '--ballots',
+    '--values',
+    '--quorums',
+    '--mutant',
+    '--max-seconds',
+    '--save-trace',
+    '--open',
+    '--verbose',
+    '--json',
+  ],
+  examples: [
+    ['Check single-decree Paxos with 3 acceptors, 3 ballots and 2 values', 'paxcheck explore'],
+    ['Find the shortest counterexample for a known bug', 'paxcheck explore --mutant A1'],
+    ['Check flexible quorums', 'paxcheck explore --acceptors 4 --quorums 3,2'],
+    ['Check Multi-Paxos with two slots', 'paxcheck explore --slots 2 --ballots 2'],
+    ['Reproduce figure 8 of the Raft paper', 'paxcheck explore --mutant chosen-has-votes'],
+    ['Find a lost update in a register', 'paxcheck explore --protocol register --mutant C3'],
+    ['Check a large cluster', 'paxcheck explore -a 5 -b 4 --reduce --max-memory 8G'],
+    ['Sample a cluster that is too large to search', 'paxcheck explore -a 5 -b 5 --random 100000'],
+    [
+      'Save progress, and resume after a restart',
+      'paxcheck explore -a 5 -b 4 --checkpoint saved --resume',
+    ],
+    ['Draw the state graph for Graphviz', 'paxcheck explore -a 2 -b 1 --graph cluster.dot'],
+  ],
+  notes: [
+    `${PROTOCOLS_HELP} whole-log is a protocol whose leader adopts a whole replicated log, as in Raft. ` +
+      'execution models state machines that execute a replicated log and take snapshots.',
+    'With --stamp entry, a log has the ballot of its last entry, as in Raft. With --stamp history, ' +
+      "a log takes a leader's ballot once it contains that leader's whole initial log, as in Viewstamped Replication.",
+    'Agreement and Validity are always checked, even with --invariant. The search stops at the first ' +
+      'violation of either, unless you pass --continue.',
+    'Symmetry reduction merges states that differ only in the names of acceptors or values. ' +
+      'State counts and depths match those of TLC.',
+  ],
+  exitCodes:
+    '0 conforms or deviates, 1 unsafe, 2 inconclusive, 3 unusable checkpoint, 64 usage error.',
+};
 
 const DEFAULT_SLOTS = 2;
 
 const defineExploreCommand = () =>
-  new Command('explore')
-    .description('Explore every run of a small cluster, and say which invariants hold.')
-    .addOption(
-      new Option(
-        '-p, --protocol <name>',
-        `${PROTOCOLS_HELP}, as in lightweight transactions; whole-log: logs that are adopted as ` +
-          'a whole (Raft); execution: nodes that execute a log, and take snapshots',
+  withHelp(
+    new Command('explore')
+      .description('Model-check the safety of a small Paxos cluster.')
+      .addOption(
+        new Option('-p, --protocol <name>', 'Select the protocol')
+          .choices([...PROTOCOL_NAMES, 'whole-log', 'execution'] as const)
+          .default('synod' as const),
       )
-        .choices([...PROTOCOL_NAMES, 'whole-log', 'execution'] as const)
-        .default('synod' as const),
-    )
-    .option('--slots <n>', 'of a log (default: 2)', integerParser(1, 9))
-    .option(
-      '--window <n>',
-      'of a reconfiguration: new members count so many slots after the one that chooses them (default: 1)',
-      integerParser(1, MAX_EXHAUSTIVE_SLOTS - 1),
-    )
-    .option(
-      '-a, --acceptors <n>',
-      'number of acceptors (default: 3; 2 for reconfiguration)',
-      integerParser(1, 9),
-    )
-    .option(
-      '-b, --ballots <n>',
-      'number of ballots (default: 3, or what the mutant needs)',
-      integerParser(1, 9),
-    )
-    .option(
-      '-v, --values <n>',
-      'number of values that clients propose, in a log in each slot (default: 2)',
-      integerParser(1, 6),
-    )
-    .option(
-      '--entries <n>',
-      'of a whole-log: how long logs get (default: 1, or what the mutant needs)',
-      integerParser(1, 4),
-    )
-    .addOption(
-      new Option(
-        '--stamp <kind>',
-        'of a whole-log: when a log is of a ballot, with its first entry (Raft) or ' +
-          'with all that its leader began with (default: entry)',
-      ).choices(['entry', 'history'] as const),
-    )
-    .option(
-      '--quorums <rule>',
-      'majority, two sizes such as 3,2 for phases 1 and 2, or a grid such as 2x2',
-      'majority',
-    )
-    .option(
-      '-m, --mutant <id>',
-      'a known bug or variant in place of the reference ("paxcheck mutants" lists them)',
-    )
-    .option(
-      '-i, --invariant <name>',
-      'check this one only (repeatable); Agreement and Validity decide the verdict ' +
-        'in any case, and the search ends where one of them breaks',
-      collectRepeated,
-      [] as string[],
-    )
-    .addOption(
-      new Option('-s, --symmetry <kind>', 'merge states up to renaming')
-        .choices(['none', 'acceptors', 'values', 'full'] as const)
-        .default('full' as const),
-    )
-    .option('--exhaust', 'go on after agreement is broken, to the end of the space')
-    .option(
-      '-t, --threads <n>',
-      'threads (default: all cores, one for small bounds)',
-      integerParser(1, MAX_THREADS),
-    )
-    .option(
-      '--reduce',
-      'leave out steps that no invariant can depend on; counts are of the reduced space',
-    )
-    .option(
-      '--memory <size>',
-      'give up when states take so much, such as 512M or 4G (default: three quarters of the machine)',
-      parseMemorySize,
-    )
-    .option(
-      '--max-states <n>',
-      'give up after about so many states (inconclusive)',
-      integerParser(1, 4_000_000_000),
-    )
-    .option('--max-seconds <s>', 'give up after so much time (inconclusive)', parsePositive)
-    .option('--checkpoint <dir>', 'save the search there now and then')
-    .option(
-      '--checkpoint-seconds <s>',
-      'how often, at the end of a level (default: 30)',
-      parseNonNegative,
-    )
-    .option('--resume', 'go on from the checkpoint, if there is one')
-    .option(
-      '--graph <file>',
-      'write the state graph as well: .dot or .gv for Graphviz, otherwise NDJSON',
-    )
-    .option(
-      '--random <n>',
-      'so many random runs in place of the search: not exhaustive, never a proof',
-      integerParser(1, 1_000_000_000),
-    )
-    .option(
-      '--depth <d>',
-      'actions in a random run, at most (default: 100)',
-      integerParser(1, 1_000_000),
-    )
-    .option('--seed <s>', 'of the random runs (default: 1)', integerParser(0, 4_294_967_295))
-    .option('--trace <file>', 'write the run that breaks it as a trace')
-    .option('--open', 'show that run step by step, in the browser, until Ctrl-C')
-    .option('--strict', 'exit 1 for "deviates", too')
-    .option('--json', 'one JSON object on stdout')
-    .addHelpText('after', EXAMPLES);
+      .option(
+        '--slots <n>',
+        'Set the number of Multi-Paxos slots (default: 2)',
+        integerParser(1, 9),
+      )
+      .option(
+        '--window <n>',
+        'Apply a membership change n slots after it is chosen (default: 1)',
+        integerParser(1, MAX_EXHAUSTIVE_SLOTS - 1),
+      )
+      .option(
+        '-a, --acceptors <n>',
+        'Set the number of acceptors (default: 3; 2 for reconfiguration and execution)',
+        integerParser(1, 9),
+      )
+      .option(
+        '-b, --ballots <n>',
+        'Set the number of ballots (default: 2 to 4, depending on the protocol and mutant)',
+        integerParser(1, 9),
+      )
+      .option(
+        '-v, --values <n>',
+        'Set the number of values per slot (default: 2)',
+        integerParser(1, 6),
+      )
+      .option(
+        '--log-length, --entries <n>',
+        'Limit the length of whole-log logs (default: 1, or as the mutant needs)',
+        integerParser(1, 4),
+      )
+      .addOption(
+        new Option(
+          '--stamp <kind>',
+          'Select how a whole-log log gets its ballot (default: entry)',
+        ).choices(['entry', 'history'] as const),
+      )
+      .option(
+        '--quorums <rule>',
+        'Use majority, phase 1 and 2 sizes (3,2) or a grid (2x2)',
+        'majority',
+      )
+      .option('-m, --mutant <id>', 'Check a known bug or variant; see paxcheck mutants')
+      .option(
+        '-i, --invariant <name>',
+        'Check only this invariant and the safety properties (repeatable)',
+        collectRepeated,
+        [] as string[],
+      )
+      .addOption(
+        new Option('-s, --symmetry <kind>', 'Select the symmetry reduction')
+          .choices(['none', 'acceptors', 'values', 'full'] as const)
+          .default('full' as const),
+      )
+      .option('--continue, --exhaust', 'Continue the search after a safety violation')
+      .option(
+        '-t, --threads <n>',
+        'Use n threads (default: all cores, or one for a small model)',
+        integerParser(1, MAX_THREADS),
+      )
+      .option('--reduce', 'Skip steps that cannot affect any invariant')
+      .option(
+        '--max-memory, --memory <size>',
+        'Stop when states use this much memory, such as 512M or 4G (default: 75% of RAM)',
+        parseMemorySize,
+      )
+      .option('--max-states <n>', 'Stop after about n states', integerParser(1, 4_000_000_000))
+      .option('--max-seconds <s>', 'Stop after this many seconds', parsePositive)
+      .option('--checkpoint <dir>', 'Save the search periodically in this folder')
+      .option(
+        '--checkpoint-seconds <s>',
+        'Wait at least this long between checkpoints (default: 30)',
+        parseNonNegative,
+      )
+      .option('--resume', 'Resume from the checkpoint, if one exists')
+      .option(
+        '--graph <file>',
+        'Write the state graph: Graphviz for .dot and .gv, otherwise NDJSON',
+      )
+      .option(
+        '--random <n>',
+        'Simulate n random runs instead of searching exhaustively',
+        integerParser(1, 1_000_000_000),
+      )
+      .option(
+        '--depth <d>',
+        'Limit each random run to d steps (default: 100)',
+        integerParser(1, 1_000_000),
+      )
+      .option('--seed <s>', 'Seed the random runs (default: 1)', integerParser(0, 4_294_967_295))
+      .option('--save-trace, --trace <file>', 'Write the counterexample as a trace')
+      .option('--open', 'Step through the counterexample in the browser')
+      .option('--strict', 'Also exit with 1 for the verdict "deviates"')
+      .option('--verbose', 'Show search statistics and every property')
+      .option('--json', 'Print the result as one JSON object'),
+    HELP,
+  );
 
 export const exploreCommand = () =>
   defineExploreCommand().action(
     async ({ protocol: requestedProtocol, entries, stamp, ...otherOptions }) => {
       if (otherOptions.trace !== undefined) assertWritable(otherOptions.trace);
       if (requestedProtocol === 'whole-log' || isWholeLogMutant(otherOptions.mutant)) {
-        rejectOptionsExcept(WHOLE_LOG_OPTIONS, otherOptions, 'logs that are adopted as a whole');
+        rejectOptionsExcept(WHOLE_LOG_OPTIONS, otherOptions, 'whole-log');
         exploreWholeLog({ ...otherOptions, entries, stamp });
         return;
       }
       if (entries !== undefined || stamp !== undefined)
         throw new UsageError(
-          `${entries === undefined ? '--stamp' : '--entries'} is for logs that are adopted as a whole`,
-          'leave it out, or explore these: --protocol whole-log',
+          `${entries === undefined ? '--stamp' : '--log-length'} needs --protocol whole-log.`,
+          'Add --protocol whole-log, or remove the option.',
         );
       if (requestedProtocol === 'execution' || isExecutionMutant(otherOptions.mutant)) {
-        rejectOptionsExcept(EXECUTION_OPTIONS, otherOptions, 'nodes that execute a log');
+        rejectOptionsExcept(EXECUTION_OPTIONS, otherOptions, 'execution');
         exploreExecution(otherOptions);
         return;
       }
@@ -267,10 +280,7 @@ async function explorePaxos(options: PaxosOptions): Promise<void> {
   console.log(
     options.json
       ? JSON.stringify(exploreJson(report, requestedInvariants))
-      : describeExploration(report, {
-          paint: paintVerdict,
-          ...(requestedInvariants && { selectedInvariants: requestedInvariants }),
-        }).join('\n'),
+      : describeExploration(report, textOptionsFor(options, canOpen(report))).join('\n'),
   );
   process.exitCode = exitCodeOf(report.exploration.verdict, options.strict);
   if (options.open === true)
@@ -282,27 +292,27 @@ async function explorePaxos(options: PaxosOptions): Promise<void> {
 async function reportRandomWalks(
   report: WalkReport,
   requestedInvariants: readonly string[] | undefined,
-  { trace, json, strict, open }: PaxosOptions,
+  options: PaxosOptions,
 ): Promise<void> {
+  const { trace, json, strict, open } = options;
   const violation = walkViolationOf(report.result, requestedInvariants);
   if (trace !== undefined) saveCounterexample(serializeCounterexample(report, violation), trace);
   console.log(
     json
       ? JSON.stringify(walkJson(report, requestedInvariants))
-      : describeWalk(report, {
-          paint: paintVerdict,
-          ...(requestedInvariants && { selectedInvariants: requestedInvariants }),
-        }).join('\n'),
+      : describeWalk(report, textOptionsFor(options, canOpen(report))).join('\n'),
   );
   process.exitCode = exitCodeOf(report.result.verdict, strict);
   if (open === true) await showInPage(serializeCounterexample(report, violation));
 }
 
+const canOpen = ({ protocol }: ExploredModel): boolean => !modelProfileOf(protocol).hasFastBallots;
+
 const showInPage = async (trace: string | undefined): Promise<void> =>
   (await import('../terminal/browser.js')).showRunInBrowser('run.ndjson', trace);
 
 /**
- * Throws UsageError if the `--trace` file cannot be written. Checking up front makes a bad path
+ * Throws UsageError if the `--save-trace` file cannot be written. Checking up front makes a bad path
  * fail before a long search instead of after it.
  */
 function assertWritable(file: string): void {
@@ -311,8 +321,8 @@ function assertWritable(file: string): void {
     if (existsSync(file)) accessSync(file, constants.W_OK);
   } catch {
     throw new UsageError(
-      `--trace ${file}: that file cannot be written`,
-      'name a file in a folder that exists and is yours to write',
+      `Cannot write the trace to ${file}.`,
+      'Pass --save-trace a file in an existing, writable folder.',
     );
   }
 }

@@ -80,8 +80,8 @@ function withUsageErrors<T>(file: string, action: () => T): T {
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error;
     throw new UsageError(
-      `--graph ${file}: that file cannot be written (${String(error.code)})`,
-      'name a file in a folder that exists and is yours to write',
+      `Cannot write the graph to ${file} (${String(error.code)}).`,
+      'Pass --graph a file in an existing, writable folder.',
     );
   }
 }

@@ -13,7 +13,7 @@ describe('paxcheck live', () => {
     const { status, stdout } = runLive('-a', '2');
     expect(status).toBe(0);
     expect(stdout).toMatch(
-      /holds +A decision stays possible[^]*holds +From every state[^]*these 12 steps come round for ever[^]*live: /,
+      /^LIVE [^]*Holds: +A decision is reachable[^]*Holds: +From every state[^]*Livelock: [^]*Steps\s+5\s+to\s+16\s+repeat/,
     );
   });
 
@@ -35,7 +35,7 @@ describe('paxcheck live', () => {
     const { status, stderr } = runLive('--mutant', 'A8');
     expect(status).toBe(64);
     expect(stderr).toContain(
-      'A8 cannot be asked this: its rules do more with ballots than compare them',
+      'Cannot check the liveness of A8, because its rules depend on ballot numbers, not only on their order',
     );
     expect(stderr).toContain('paxcheck explore');
   });

@@ -10,87 +10,85 @@ import { describeLiveness, isLive, liveJson } from '../../report/explore/live-re
 import { EXIT } from '../terminal/exit-code.js';
 import { requireMutant, modelConfigFor } from './exploration.js';
 import { integerParser } from '../terminal/options.js';
-import { shippedPath } from '../terminal/shipped.js';
+import type { HelpPage } from '../terminal/help.js';
+import { withHelp } from '../terminal/help.js';
 import { paint, textWidth } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
 
-const EXAMPLES = `
-Examples:
-  paxcheck live                        3 acceptors, 2 leaders: what is promised, and how leaders can compete for ever
-  paxcheck live --mutant A23           an acceptor that is safe, and with which nothing is ever decided
-  paxcheck live --retry never          leaders that give up when they are refused
-  paxcheck live --quorums 3,2 -a 4     flexible quorums
-  paxcheck live --json                 for machines
-
-Ballots have no end here: states are taken up to the order of their ballots (${shippedPath('docs/guides/liveness.md')} says why that is exact).
-Whether agreement holds is what "paxcheck explore" asks. Exit code 1: stuck.`;
+const HELP: HelpPage = {
+  examples: [
+    ['Check 3 acceptors and 2 competing leaders', 'paxcheck live'],
+    ['Check an acceptor that is safe but never votes', 'paxcheck live --mutant A23'],
+    ['Check leaders that give up after a refusal', 'paxcheck live --retry never'],
+    ['Check flexible quorums', 'paxcheck live --acceptors 4 --quorums 3,2'],
+  ],
+  notes: [
+    'With --retry higher, a refused leader starts a ballot above all existing ballots. With own, ' +
+      'the new ballot only exceeds its previous ballot. With never, the leader gives up.',
+    'This command does not check safety; use paxcheck explore for that.',
+  ],
+  exitCodes: '0 live, 1 stuck, 2 state limit reached, 64 usage error.',
+};
 
 export const liveCommand = () =>
-  new Command('live')
-    .description(
-      'Whether a decision stays possible, when it is certain, and how a run can go on for ever without one.',
-    )
-    .option('-a, --acceptors <n>', 'number of acceptors', integerParser(1, 4), 3)
-    .option('-l, --leaders <n>', 'leaders that compete', integerParser(1, 3), 2)
-    .option(
-      '--quorums <rule>',
-      'majority, two sizes such as 3,2 for phases 1 and 2, or a grid such as 2x2',
-      'majority',
-    )
-    .option(
-      '-m, --mutant <id>',
-      'a known bug or variant in place of the reference ("paxcheck mutants" lists them)',
-    )
-    .addOption(
-      new Option(
-        '--retry <how>',
-        'what a refused leader does: open a ballot above all that there are, above its own only, or never again',
+  withHelp(
+    new Command('live')
+      .description("Check the model's liveness with unbounded ballots.")
+      .option('-a, --acceptors <n>', 'Set the number of acceptors', integerParser(1, 4), 3)
+      .option('-l, --leaders <n>', 'Set the number of competing leaders', integerParser(1, 3), 2)
+      .option(
+        '--quorums <rule>',
+        'Use majority, phase 1 and 2 sizes (3,2) or a grid (2x2)',
+        'majority',
       )
-        .choices(['higher', 'own', 'never'] as const)
-        .default('higher' as const),
-    )
-    .option('--json', 'one JSON object on stdout')
-    .addHelpText('after', EXAMPLES)
-    .action(({ acceptors, leaders, quorums, mutant: id, retry, json }) => {
-      const mutant = id === undefined ? undefined : requireMutant(id);
-      const values = 2;
-      const protocol = buildProtocol(
-        modelConfigFor({
-          mutant: mutant?.id,
-          acceptors,
-          ballots: 1,
-          values,
-          quorums,
-          invariant: [],
-          symmetry: 'none',
-        }),
-      );
-      const unsupportedReason =
-        mutant?.role === 'learner'
-          ? 'what learners believe does not matter here'
-          : whyUnsupportedForLiveness(protocol);
-      if (unsupportedReason !== undefined)
-        throw new UsageError(
-          `${mutant?.id ?? 'the reference'} cannot be asked this: ${unsupportedReason}`,
-          'use "paxcheck explore", whose FreshBallotDecides asks whether a new ballot decides, within bounds',
-        );
-      const duel: Duel = {
-        leaders,
+      .option('-m, --mutant <id>', 'Check a known bug or variant; see paxcheck mutants')
+      .addOption(
+        new Option('--retry <how>', 'Select how a refused leader retries')
+          .choices(['higher', 'own', 'never'] as const)
+          .default('higher' as const),
+      )
+      .option('--json', 'Print the result as one JSON object'),
+    HELP,
+  ).action(({ acceptors, leaders, quorums, mutant: id, retry, json }) => {
+    const mutant = id === undefined ? undefined : requireMutant(id);
+    const values = 2;
+    const protocol = buildProtocol(
+      modelConfigFor({
+        mutant: mutant?.id,
+        acceptors,
+        ballots: 1,
         values,
-        quorums: protocol.quorums,
-        machine: protocol.machines[0] as AcceptorMachine<AcceptorState>,
-        leader: protocol.leader,
-        retry: RETRY_POLICIES[retry],
-      };
-      const report = { liveness: checkLiveness(duel), mutant: mutant?.id };
-      console.log(
-        json
-          ? JSON.stringify(liveJson(report))
-          : describeLiveness(
-              report,
-              (text, isGood) => paint(isGood ? 'green' : 'red', text),
-              textWidth(),
-            ).join('\n'),
+        quorums,
+        invariant: [],
+        symmetry: 'none',
+      }),
+    );
+    const unsupportedReason =
+      mutant?.role === 'learner'
+        ? 'the liveness model has no learners'
+        : whyUnsupportedForLiveness(protocol);
+    if (unsupportedReason !== undefined)
+      throw new UsageError(
+        `Cannot check the liveness of ${mutant?.id ?? 'the reference model'}, because ${unsupportedReason}.`,
+        'Use "paxcheck explore" instead. Its FreshBallotDecides property checks progress with bounded ballots.',
       );
-      process.exitCode = isLive(report.liveness) ? EXIT.conforms : EXIT.unsafe;
-    });
+    const duel: Duel = {
+      leaders,
+      values,
+      quorums: protocol.quorums,
+      machine: protocol.machines[0] as AcceptorMachine<AcceptorState>,
+      leader: protocol.leader,
+      retry: RETRY_POLICIES[retry],
+    };
+    const report = { liveness: checkLiveness(duel), mutant };
+    console.log(
+      json
+        ? JSON.stringify(liveJson(report))
+        : describeLiveness(
+            report,
+            (verdict) => paint(['bold', verdict === 'live' ? 'green' : 'red'], verdict),
+            textWidth(),
+          ).join('\n'),
+    );
+    process.exitCode = isLive(report.liveness) ? EXIT.conforms : EXIT.unsafe;
+  });

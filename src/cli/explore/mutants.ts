@@ -4,6 +4,7 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
+import { plural } from '../../base/base.js';
 import type { Exploration } from '../../engine/engine.js';
 import { explore } from '../../engine/engine.js';
 import { mainViolationOf } from '../../report/explore/explore-report.js';
@@ -13,22 +14,30 @@ import { mutantsOf, buildProtocol } from '../../engine/model-config.js';
 import { requireMutant } from './exploration.js';
 import type { ModelBounds } from './protocols.js';
 import { PROTOCOL_NAMES, PROTOCOLS_HELP, protocolRowOf, toEngineProtocol } from './protocols.js';
+import type { HelpPage } from '../terminal/help.js';
+import { withHelp } from '../terminal/help.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { paintVerdict } from '../terminal/terminal.js';
 
-const EXAMPLES = `
-Examples:
-  paxcheck mutants                 the list
-  paxcheck mutants --run           explore each in the smallest cluster that shows it
-  paxcheck mutants --run A1 P3     only these
-  paxcheck mutants -p multi        those of a log
-  paxcheck mutants -p register     those of a value that changes
-  paxcheck mutants -p fast         those of ballots in which clients propose
-  paxcheck mutants -p reconfiguration    those of a log that decides about its members
-  paxcheck mutants --json          for machines
+const HELP: HelpPage = {
+  examples: [
+    ['List the mutants of single-decree Paxos', 'paxcheck mutants'],
+    ['List the mutants of Multi-Paxos', 'paxcheck mutants --protocol multi'],
+    ['Model-check two mutants', 'paxcheck mutants --run A1 P3'],
+  ],
+  notes: [
+    'A mutant is the reference model with one change. Most mutants are known bugs. Mutants with ' +
+      'the role "legitimate" are safe variants that correct implementations use.',
+    PROTOCOLS_HELP,
+  ],
+  exitCodes:
+    '0 all verdicts are as expected, 1 a mutant got an unexpected verdict, 64 usage error.',
+};
 
-A mutant is the reference with one decision made differently. Those of role "legitimate" are what correct
-implementations do, and must not be called unsafe. Exit code 1 if one is not judged as the catalogue says.`;
+/** Says where to find the mutants that a listing of one protocol omits. */
+const LIST_FOOTER = `
+Each protocol has its own mutants. Select one with --protocol:
+  ${PROTOCOL_NAMES.join(', ')}`;
 
 interface MutantRow {
   readonly mutant: Mutant;
@@ -83,7 +92,7 @@ function formatRow({ mutant, bounds, exploration }: MutantRow): string {
   const violationText =
     violation?.run === undefined
       ? ''
-      : ` ${violation.name} after ${violation.run.transitions.length}`;
+      : ` (violates ${violation.name} in ${plural(violation.run.transitions.length, 'step')})`;
   return (
     `${prefix} ${Object.values(bounds).join('x').padEnd(6)} ` +
     `${paintVerdict(exploration.verdict)}${violationText}: ${mutant.title}`
@@ -105,53 +114,59 @@ const rowJson = ({ mutant, bounds, exploration }: MutantRow): object => {
 };
 
 export const mutantsCommand = () =>
-  new Command('mutants')
-    .description(
-      'List the known bugs; with --run, explore each in the smallest cluster that shows it.',
-    )
-    .argument('[ids...]', 'only these')
-    .addOption(
-      new Option('-p, --protocol <name>', PROTOCOLS_HELP)
-        .choices(PROTOCOL_NAMES)
-        .default('synod' as const),
-    )
-    .option('--run', 'explore them')
-    .option('--json', 'one JSON object on stdout')
-    .addHelpText('after', EXAMPLES)
-    .action((ids, options) => {
-      const protocol = toEngineProtocol(options.protocol);
-      const mutants =
-        ids.length > 0 ? ids.map((id) => requireMutant(id, protocol)) : mutantsOf(protocol);
-      const progressLine = createProgressLine(options.json);
-      const rows = mutants.map((mutant, index) => {
-        progressLine.update(() => `${index + 1} of ${mutants.length}: ${mutant.id}`);
-        const row = options.run
-          ? exploreMutant(mutant, protocol)
-          : {
-              mutant,
-              protocol,
-              bounds: protocolRowOf(protocol).mutantBounds(mutant),
-              exploration: undefined,
-            };
-        if (options.run && !options.json) {
-          progressLine.clear();
-          console.log(formatRow(row));
-        }
-        return row;
-      });
-      progressLine.clear();
-      const unexpectedIds = rows.filter((row) => !isAsExpected(row)).map(({ mutant }) => mutant.id);
-      if (options.json)
-        console.log(
-          JSON.stringify({
-            format: 'paxcheck-mutants',
-            version: 1,
-            mutants: rows.map(rowJson),
-            unexpected: unexpectedIds,
-          }),
-        );
-      else if (!options.run) console.log(rows.map(formatRow).join('\n'));
-      if (unexpectedIds.length > 0)
-        console.error(`paxcheck: not as the catalogue says: ${unexpectedIds.join(', ')}`);
-      process.exitCode = unexpectedIds.length > 0 ? EXIT.unsafe : EXIT.conforms;
+  withHelp(
+    new Command('mutants')
+      .description('List or model-check the mutants (known bugs and safe variants) of a protocol.')
+      .argument('[ids...]', 'The mutants to include (default: all)')
+      .addOption(
+        new Option('-p, --protocol <name>', 'Select the protocol')
+          .choices(PROTOCOL_NAMES)
+          .default('synod' as const),
+      )
+      .option('--run', 'Model-check each mutant in the smallest cluster that exposes it')
+      .option('--json', 'Print the result as one JSON object'),
+    HELP,
+  ).action((ids, options) => {
+    const protocol = toEngineProtocol(options.protocol);
+    const mutants =
+      ids.length > 0 ? ids.map((id) => requireMutant(id, protocol)) : mutantsOf(protocol);
+    const progressLine = createProgressLine(options.json);
+    if (options.run && !options.json) {
+      const boundNames = Object.keys(protocolRowOf(protocol).mutantBounds(mutants[0]!));
+      console.log(`Bounds are written as ${boundNames.join(' x ')}.\n`);
+    }
+    const rows = mutants.map((mutant, index) => {
+      progressLine.update(() => `${index + 1} of ${mutants.length}: ${mutant.id}`);
+      const row = options.run
+        ? exploreMutant(mutant, protocol)
+        : {
+            mutant,
+            protocol,
+            bounds: protocolRowOf(protocol).mutantBounds(mutant),
+            exploration: undefined,
+          };
+      if (options.run && !options.json) {
+        progressLine.clear();
+        console.log(formatRow(row));
+      }
+      return row;
     });
+    progressLine.clear();
+    const unexpectedIds = rows.filter((row) => !isAsExpected(row)).map(({ mutant }) => mutant.id);
+    if (options.json)
+      console.log(
+        JSON.stringify({
+          format: 'paxcheck-mutants',
+          version: 1,
+          mutants: rows.map(rowJson),
+          unexpected: unexpectedIds,
+        }),
+      );
+    else if (!options.run)
+      console.log([...rows.map(formatRow), ...(ids.length === 0 ? [LIST_FOOTER] : [])].join('\n'));
+    if (unexpectedIds.length > 0)
+      console.error(
+        `paxcheck: These mutants got an unexpected verdict: ${unexpectedIds.join(', ')}.`,
+      );
+    process.exitCode = unexpectedIds.length > 0 ? EXIT.unsafe : EXIT.conforms;
+  });

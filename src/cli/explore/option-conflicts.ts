@@ -41,13 +41,13 @@ export function rejectConflictingOptions(options: CombinedOptions): void {
     options,
     ['resume', 'checkpointSeconds'],
     'checkpoint',
-    'name the folder that the search is saved in: --checkpoint <dir>',
+    'Add --checkpoint with the folder that holds the saved search.',
   );
   requireOption(
     options,
     ['depth', 'seed'],
     'random',
-    'it is for random runs: --random <n>; a search is limited by --max-states, --max-seconds or --memory',
+    'Add --random with a number of runs. To limit an exhaustive search, use --max-states, --max-seconds or --max-memory.',
   );
   rejectOptionsForProtocol(options);
   const optionsIgnoredByRandom = (
@@ -55,20 +55,23 @@ export function rejectConflictingOptions(options: CombinedOptions): void {
   ).filter((name) => options[name] !== undefined);
   if (options.random !== undefined && optionsIgnoredByRandom.length > 0)
     throw new UsageError(
-      `--random does not go together with ${optionsIgnoredByRandom.map(flagOf).join(', ')}`,
-      'random runs are taken one after the other and keep no states; leave out one or the other',
+      `--random cannot be combined with ${optionsIgnoredByRandom.map(flagOf).join(', ')}.`,
+      'Remove one of the options. Random runs use one thread and store no states.',
     );
   if (
     options.graph !== undefined &&
     options.trace !== undefined &&
     resolve(options.graph) === resolve(options.trace)
   )
-    throw new UsageError('--graph and --trace name the same file', 'give each a file of its own');
+    throw new UsageError(
+      '--graph and --save-trace name the same file.',
+      'Use two different files.',
+    );
   const unreducibleInvariant = options.invariant.find((name) => IRREDUCIBLE_PROPERTIES.has(name));
   if (options.reduce && unreducibleInvariant !== undefined)
     throw new UsageError(
-      `${unreducibleInvariant} cannot be checked with --reduce`,
-      'leave out --reduce, or that invariant',
+      `${unreducibleInvariant} cannot be checked with --reduce.`,
+      `Remove --reduce or --invariant ${unreducibleInvariant}.`,
     );
 }
 
@@ -81,7 +84,7 @@ function requireOption(
 ): void {
   const givenOption = names.find((name) => options[name] !== undefined);
   if (givenOption !== undefined && options[requiredOption] === undefined)
-    throw new UsageError(`${flagOf(givenOption)} needs ${flagOf(requiredOption)}`, hint);
+    throw new UsageError(`${flagOf(givenOption)} needs ${flagOf(requiredOption)}.`, hint);
 }
 
 /** Throws UsageError for options that the selected protocol does not support. */
@@ -90,45 +93,45 @@ function rejectOptionsForProtocol(options: CombinedOptions): void {
   const { hasDerivedValues, hasFastBallots } = modelProfileOf({ profile });
   if (hasDerivedValues && options.values !== undefined)
     throw new UsageError(
-      '--values has no meaning for a register',
-      'leave it out: each ballot makes a value of its own from an earlier one',
+      '--values does not apply to a register.',
+      'Remove --values. Each ballot derives a new value from an earlier value.',
     );
   if (hasDerivedValues && options.slots !== undefined)
     throw new UsageError(
-      '--slots has no meaning for a register',
-      'leave it out, or explore a log: --protocol multi',
+      '--slots does not apply to a register.',
+      'Remove --slots, or use --protocol multi.',
     );
   if ((options.slots ?? 0) > MAX_EXHAUSTIVE_SLOTS)
     requireOption(
       options,
       ['slots'],
       'random',
-      `no search of more than ${MAX_EXHAUSTIVE_SLOTS} slots comes to an end; take random runs: --random 100`,
+      `An exhaustive search supports at most ${MAX_EXHAUSTIVE_SLOTS} slots. Use fewer slots, or add --random 100.`,
     );
   if (!hasWindow && options.window !== undefined)
     throw new UsageError(
-      '--window is for logs that decide about their members',
-      'leave it out, or explore these: --protocol reconfiguration',
+      '--window needs --protocol reconfiguration.',
+      'Add --protocol reconfiguration, or remove --window.',
     );
   if (hasFastBallots && (options.slots ?? 1) > 1)
     throw new UsageError(
-      '--slots has no meaning for fast ballots, which are explored for one decision',
-      'leave it out, or explore a log: --protocol multi',
+      '--slots does not apply to Fast Paxos, whose model has one slot.',
+      'Remove --slots, or use --protocol multi.',
     );
   if (hasFastBallots && options.open === true)
     throw new UsageError(
-      '--open: the page has no ballots in which clients propose',
-      'leave it out: the report shows the run, and --trace writes it as a log',
+      '--open cannot show Fast Paxos counterexamples.',
+      'Remove --open. The report lists the steps, and --save-trace writes them to a file.',
     );
   if (hasFastBallots && options.quorums !== 'majority')
     throw new UsageError(
-      '--quorums has no meaning for fast ballots',
-      'leave it out: they need larger quorums than the others, and have the smallest that are safe',
+      '--quorums does not apply to Fast Paxos.',
+      'Remove --quorums. Fast ballots use the smallest safe fast quorums.',
     );
   if (hasWindow && options.quorums !== 'majority')
     throw new UsageError(
-      '--quorums has no meaning where members change',
-      'leave it out: they are majorities of the members',
+      '--quorums does not apply to reconfiguration.',
+      'Remove --quorums. Each quorum is a majority of the current members.',
     );
 }
 
@@ -142,6 +145,7 @@ export const WHOLE_LOG_OPTIONS: ReadonlySet<string> = new Set([
   'trace',
   'json',
   'strict',
+  'verbose',
 ]);
 export const EXECUTION_OPTIONS: ReadonlySet<string> = new Set([
   'acceptors',
@@ -150,30 +154,44 @@ export const EXECUTION_OPTIONS: ReadonlySet<string> = new Set([
   'maxStates',
   'json',
   'strict',
+  'verbose',
 ]);
 /**
  * The default values of options, as strings. An option that has its default value is treated as
  * absent from the command line.
  */
 const OPTION_DEFAULTS: Readonly<Record<string, string>> = {
+  protocol: 'synod',
   quorums: 'majority',
   symmetry: 'full',
   invariant: '',
 };
 
+export const isGiven = (name: string, value: unknown): boolean =>
+  value !== undefined && [value].join() !== OPTION_DEFAULTS[name];
+
+const RENAMED_FLAGS: Readonly<Record<string, string>> = {
+  entries: '--log-length',
+  exhaust: '--continue',
+  memory: '--max-memory',
+  trace: '--save-trace',
+};
+
+/** Returns the current flag of an `explore` option. */
+export const exploreFlagOf = (name: string): string => RENAMED_FLAGS[name] ?? flagOf(name);
+
 /** Throws UsageError if an option outside `allowedOptions` was given. */
 export function rejectOptionsExcept(
   allowedOptions: ReadonlySet<string>,
   options: object,
-  protocolDescription: string,
+  protocolName: string,
 ): void {
   const unsupportedOption = Object.entries(options).find(
-    ([name, value]) =>
-      !allowedOptions.has(name) && value !== undefined && String(value) !== OPTION_DEFAULTS[name],
+    ([name, value]) => !allowedOptions.has(name) && isGiven(name, value),
   );
   if (unsupportedOption !== undefined)
     throw new UsageError(
-      `${flagOf(unsupportedOption[0])} has no meaning for ${protocolDescription}`,
-      `leave it out; there are ${[...allowedOptions].map(flagOf).join(', ')}`,
+      `${exploreFlagOf(unsupportedOption[0])} does not apply to --protocol ${protocolName}.`,
+      `Remove the option. This protocol supports ${[...allowedOptions].map(exploreFlagOf).join(', ')}.`,
     );
 }

@@ -17,8 +17,8 @@ export type ProtocolName = 'synod' | ProtocolFamily;
 /** The protocols that the main model checker supports, in the order of the help text. */
 export const PROTOCOL_NAMES = ['synod', 'register', 'multi', 'reconfiguration', 'fast'] as const;
 export const PROTOCOLS_HELP =
-  'synod: one decision; multi: a log (Multi-Paxos); reconfiguration: a log that decides about ' +
-  'its members; fast: clients propose in ballot 1 (Fast Paxos); register: a value that changes';
+  'Protocols: synod is single-decree Paxos. multi is Multi-Paxos. reconfiguration is Multi-Paxos ' +
+  'with membership changes. fast is Fast Paxos. register is a read-modify-write register, as in CASPaxos.';
 
 /**
  * The size of a model. `paxcheck mutants` prints these fields in declaration order, separated by
@@ -34,7 +34,7 @@ export interface ModelBounds {
 interface ProtocolRow {
   /** The model's protocol family, which determines its properties and capabilities. */
   readonly profile: ModelProfileId;
-  /** The phrase that names the protocol in error messages. */
+  /** The protocol's name at the start of an error message. */
   readonly errorMessagePhrase: string;
   /**
    * True if the protocol supports `--window`, the number of slots after which a membership change
@@ -56,7 +56,7 @@ const DEFAULT_BALLOTS = 3;
 const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   synod: {
     profile: 'synod',
-    errorMessagePhrase: 'of one decision',
+    errorMessagePhrase: 'Single-decree Paxos',
     hasWindow: false,
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) =>
@@ -73,7 +73,7 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   },
   register: {
     profile: 'register',
-    errorMessagePhrase: 'of registers',
+    errorMessagePhrase: 'The register protocol',
     hasWindow: false,
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) =>
@@ -83,7 +83,7 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   },
   multi: {
     profile: 'multi',
-    errorMessagePhrase: 'of logs',
+    errorMessagePhrase: 'Multi-Paxos',
     hasWindow: false,
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : BALLOTS_OF_LOG_MUTANTS),
@@ -92,7 +92,7 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   },
   reconfiguration: {
     profile: 'multi',
-    errorMessagePhrase: 'of logs that decide about their members',
+    errorMessagePhrase: 'The reconfiguration protocol',
     hasWindow: true,
     defaultAcceptors: BOUNDS_OF_RECONFIGURATION.acceptors,
     defaultBallots: () => BOUNDS_OF_RECONFIGURATION.ballots,
@@ -101,7 +101,7 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   },
   fast: {
     profile: 'fast',
-    errorMessagePhrase: 'of fast ballots',
+    errorMessagePhrase: 'Fast Paxos',
     hasWindow: false,
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : BALLOTS_OF_FAST_MUTANTS),

@@ -21,9 +21,11 @@ describe('paxcheck prove', () => {
   test('exits with 1 for a mutant, showing the failed obligation and a state, and writes SMT-LIB files', () => {
     const { status, stdout } = paxcheck('prove', '--mutant', 'A7', '--smt2', folder);
     expect(status).toBe(1);
-    expect(stdout.split('\n')[0]).toBe('fails: 1 of 112 obligations fail');
-    expect(stdout).toContain('consecution: promise, reports no vote: NoVoteAboveReport fails');
-    expect(stdout).toMatch(/a1 +stores promise of no ballot|a1 +stores promise/);
+    expect(stdout.split('\n')[0]).toBe('FAILS  mutant A7: 1 of 112 proof obligations failed');
+    expect(stdout).toContain(
+      'Failed obligation "consecution: promise, reports no vote: NoVoteAboveReport"',
+    );
+    expect(stdout).toMatch(/a1 +stores (no )?promise/);
     expect(stdout).toContain('paxcheck explore --mutant A7 -a 1 -b 2');
     const files = readdirSync(folder);
     expect(files).toHaveLength(112);
@@ -41,10 +43,10 @@ describe('paxcheck prove', () => {
     const mutant = paxcheck('prove', '-p', 'register', '-m', 'C4');
     expect([mutant.status, mutant.stdout]).toEqual([
       1,
-      expect.stringContaining('a register, C4: the new value is made from any value reported'),
+      expect.stringContaining('FAILS  register, mutant C4: '),
     ]);
     expect(mutant.stdout).toMatch(
-      /accept\(3, f\(v1\)\)[^]*breaks SafeOrigin[^]*paxcheck explore --protocol register --mutant C4 -b 3/,
+      /accept\(3, f\(v1\)\)[^]*Violates SafeOrigin[^]*paxcheck explore --protocol register --mutant C4 -b 3/,
     );
   });
 
@@ -52,7 +54,7 @@ describe('paxcheck prove', () => {
     expect(paxcheck('prove', '--mutants', '--mutant', 'A7').status).toBe(64);
     expect(paxcheck('prove', '-p', 'register', '--mutant', 'P3')).toMatchObject({
       status: 64,
-      stderr: expect.stringContaining('there is no mutant P3 of registers') as string,
+      stderr: expect.stringContaining('The register protocol has no mutant P3') as string,
     });
     expect(paxcheck('prove', '--mutant', 'A99').status).toBe(64);
   });
@@ -66,7 +68,7 @@ describe('paxcheck explain', () => {
     });
     const { status, stdout } = paxcheck('explain', 'PromiseKept', '--run');
     expect(status).toBe(0);
-    expect(stdout).toContain('Without promise-kept (A2):\n  PromiseKept is broken');
+    expect(stdout).toContain('Without promise-kept (A2):\n  Violated: PromiseKept');
     expect(paxcheck('explain', 'Paxos').status).toBe(64);
   });
 });

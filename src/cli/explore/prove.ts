@@ -29,24 +29,27 @@ import { toEngineProtocol } from './protocols.js';
 import { parsePositive } from '../terminal/options.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { saveText } from '../terminal/save-text.js';
-import { shippedPath } from '../terminal/shipped.js';
+import type { HelpPage } from '../terminal/help.js';
+import { withHelp } from '../terminal/help.js';
 import { paint } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
 
-const EXAMPLES = `
-Examples:
-  paxcheck prove                        the reference, with majorities; and that it refines Voting, and Voting Consensus
-  paxcheck prove --quorums flexible     quorums of phase 1 meet those of phase 2, and need not meet each other
-  paxcheck prove --quorums any          the counterexample where they need not meet
-  paxcheck prove --mutant A2            which obligations fail, and a state in which they do
-  paxcheck prove --mutants              the whole catalogue, a line each
-  paxcheck prove --protocol register    a value that changes: no update is lost; also with the options above
-  paxcheck prove --protocol multi       a log of any number of slots
-  paxcheck prove --smt2 obligations     a file for each obligation, for cvc5 and others
-  paxcheck prove --json                 for machines
-
-Needs Z3: npm install z3-solver. Exit code 0: proved; 1: an obligation fails; 2: one is not decided, or steps of
-the mutant are left out; 5: Z3 is not installed. What is proved, and what not: ${shippedPath('docs/internals/proofs.md')}.`;
+const HELP: HelpPage = {
+  examples: [
+    ['Prove single-decree Paxos safe (first run: npm install z3-solver)', 'paxcheck prove'],
+    ['Prove Flexible Paxos safe', 'paxcheck prove --quorums flexible'],
+    ['Show the proof obligations that a known bug fails', 'paxcheck prove --mutant A2'],
+    ['Prove Multi-Paxos safe for any number of slots', 'paxcheck prove --protocol multi'],
+    ['Write the obligations for another solver, such as cvc5', 'paxcheck prove --smt2 obligations'],
+  ],
+  notes: [
+    'Protocols: synod is single-decree Paxos. multi is Multi-Paxos. register is a read-modify-write register.',
+    'With --quorums majority, any two quorums intersect. With flexible, every phase 1 quorum ' +
+      'intersects every phase 2 quorum. With any, quorums need not intersect, so the proof fails.',
+  ],
+  exitCodes:
+    '0 proved, 1 an obligation fails, 2 inconclusive, 5 Z3 is not installed, 64 usage error.',
+};
 
 const EXIT_CODE_BY_VERDICT: Readonly<Record<Proof['verdict'], number>> = {
   proved: EXIT.conforms,
@@ -60,68 +63,65 @@ const paintProof = (verdict: Proof['verdict']): string =>
   paint(['bold', VERDICT_STYLE[verdict]], verdict);
 
 export const proveCommand = () =>
-  new Command('prove')
-    .description('Prove agreement for any number of acceptors, ballots and values, with Z3.')
-    .addOption(
-      new Option(
-        '-p, --protocol <name>',
-        'synod: one decision; multi: a log; register: a value that changes',
+  withHelp(
+    new Command('prove')
+      .description('Prove agreement for any number of acceptors, ballots and values, with Z3.')
+      .addOption(
+        new Option('-p, --protocol <name>', 'Select the protocol')
+          .choices(['synod', 'multi', 'register'] as const)
+          .default('synod' as const),
       )
-        .choices(['synod', 'multi', 'register'] as const)
-        .default('synod' as const),
-    )
-    .addOption(
-      new Option(
-        '--quorums <rule>',
-        'majority: any two meet; flexible: those of phase 1 meet those of phase 2; any: they need not',
-      ).choices(['majority', 'flexible', 'any'] as const),
-    )
-    .option(
-      '-m, --mutant <id>',
-      'a known bug or variant in place of the reference ("paxcheck mutants" lists them)',
-    )
-    .option('--mutants', 'every mutant of the catalogue')
-    .option('--smt2 <dir>', 'write each obligation as a file of SMT-LIB 2')
-    .option('--max-seconds <s>', 'for one obligation (default: 20)', parsePositive)
-    .option('--json', 'one JSON object on stdout')
-    .addHelpText('after', EXAMPLES)
-    .action(async (options) => {
-      if (options.mutants && (options.mutant !== undefined || options.smt2 !== undefined))
-        throw new UsageError(
-          '--mutants goes together with neither --mutant nor --smt2',
-          'leave out one or the other',
-        );
-      const protocol = toEngineProtocol(options.protocol);
-      if (
-        modelProfileOf({ profile: options.protocol }).hasSlots &&
-        (options.mutant !== undefined || options.mutants)
+      .addOption(
+        new Option('--quorums <rule>', 'Select the quorum assumption').choices([
+          'majority',
+          'flexible',
+          'any',
+        ] as const),
       )
-        throw new UsageError(
-          'what mutants of a log change crosses slots, and is not in the formulas',
-          'paxcheck mutants -p multi --run explores them',
-        );
-      const mutant =
-        options.mutant === undefined ? undefined : requireMutant(options.mutant, protocol);
-      if (mutant !== undefined && protocol === undefined && !hasFormulas(mutant.id))
-        throw new UsageError(
-          `${mutant.id} is a draft, and has no formulas yet`,
-          `use "paxcheck explore --mutant ${mutant.id}", or write them into ` +
-            'src/prove/system/variants-acceptor.ts or variants-leader.ts',
-        );
-      const quorumRule = quorumRuleFor(mutant?.id, options.quorums);
-      const system = buildTransitionSystem(protocol, mutant?.id, quorumRule);
-      if (options.smt2 !== undefined) writeObligations(system, quorumRule, options.smt2);
-      const solver = await tryLoadSolver();
-      if (solver === null) return;
-      const timeoutMs = (options.maxSeconds ?? 20) * 1000;
-      try {
-        process.exitCode = options.mutants
-          ? await proveAll(solver, protocol, options.quorums, timeoutMs, options.json)
-          : await proveOne(solver, system, quorumRule, timeoutMs, options.json);
-      } finally {
-        solver.close();
-      }
-    });
+      .option('-m, --mutant <id>', 'Check a known bug or variant; see paxcheck mutants')
+      .option('--all-mutants, --mutants', 'Attempt the proof for every mutant')
+      .option('--smt2 <dir>', 'Write each obligation as an SMT-LIB 2 file')
+      .option('--max-seconds <s>', 'Limit the time per obligation (default: 20)', parsePositive)
+      .option('--verbose', 'List every proof obligation')
+      .option('--json', 'Print the result as one JSON object'),
+    HELP,
+  ).action(async (options) => {
+    if (options.mutants && (options.mutant !== undefined || options.smt2 !== undefined))
+      throw new UsageError(
+        '--all-mutants cannot be combined with --mutant or --smt2.',
+        'Remove one of the options.',
+      );
+    const protocol = toEngineProtocol(options.protocol);
+    if (
+      modelProfileOf({ profile: options.protocol }).hasSlots &&
+      (options.mutant !== undefined || options.mutants)
+    )
+      throw new UsageError(
+        'The Multi-Paxos proof models one slot, so it cannot express Multi-Paxos mutants.',
+        'Model-check them with "paxcheck mutants --protocol multi --run".',
+      );
+    const mutant =
+      options.mutant === undefined ? undefined : requireMutant(options.mutant, protocol);
+    if (mutant !== undefined && protocol === undefined && !hasFormulas(mutant.id))
+      throw new UsageError(
+        `${mutant.id} is a draft and has no proof formulas yet.`,
+        `Use "paxcheck explore --mutant ${mutant.id}", or add the formulas to ` +
+          'src/prove/system/variants-acceptor.ts or variants-leader.ts.',
+      );
+    const quorumRule = quorumRuleFor(mutant?.id, options.quorums);
+    const system = buildTransitionSystem(protocol, mutant?.id, quorumRule);
+    if (options.smt2 !== undefined) writeObligations(system, quorumRule, options.smt2);
+    const solver = await tryLoadSolver();
+    if (solver === null) return;
+    const timeoutMs = (options.maxSeconds ?? 20) * 1000;
+    try {
+      process.exitCode = options.mutants
+        ? await proveAll(solver, protocol, options.quorums, timeoutMs, options.json)
+        : await proveOne(solver, system, quorumRule, timeoutMs, options);
+    } finally {
+      solver.close();
+    }
+  });
 
 /** The protocol to prove; undefined means single-decree Paxos. */
 type ProvedProtocol = System['profile'];
@@ -163,7 +163,7 @@ async function proveOne(
   system: System,
   quorumRule: QuorumRule,
   timeoutMs: number,
-  json: true | undefined,
+  { json, verbose }: { readonly json?: true; readonly verbose?: true },
 ): Promise<number> {
   const progressLine = createProgressLine(json);
   const proof = await prove(system, quorumRule, solver, {
@@ -175,7 +175,7 @@ async function proveOne(
   console.log(
     json
       ? JSON.stringify(proofJson(proof))
-      : describeProof(proof, { paint: paintProof }).join('\n'),
+      : describeProof(proof, { paint: paintProof, verbose }).join('\n'),
   );
   return EXIT_CODE_BY_VERDICT[proof.verdict];
 }
@@ -231,7 +231,9 @@ async function proveAll(
       }),
     );
   if (unexpectedIds.length > 0)
-    console.error(`paxcheck: not as the catalogue says: ${unexpectedIds.join(', ')}`);
+    console.error(
+      `paxcheck: These mutants got an unexpected verdict: ${unexpectedIds.join(', ')}.`,
+    );
   return unexpectedIds.length > 0 ? EXIT.unsafe : EXIT.conforms;
 }
 
@@ -239,7 +241,8 @@ function mutantLine({ id, title }: Mutant, { results, verdict }: Proof): string 
   const failedClauses = results
     .filter(({ outcome }) => outcome === 'fails')
     .map(({ obligation }) => obligation.clause?.name ?? obligation.id);
-  const failedText = failedClauses.length === 0 ? '' : ` ${[...new Set(failedClauses)].join(', ')}`;
+  const failedText =
+    failedClauses.length === 0 ? '' : ` (${[...new Set(failedClauses)].join(', ')})`;
   return `${id.padEnd(4)} ${paintProof(verdict)}${failedText}: ${title}`;
 }
 
@@ -248,8 +251,8 @@ function writeObligations(system: System, quorumRule: QuorumRule, folder: string
     mkdirSync(folder, { recursive: true });
   } catch (error) {
     throw new UsageError(
-      `--smt2 ${folder}: not a folder that can be written (${(error as NodeJS.ErrnoException).code})`,
-      'name one that is yours to write',
+      `Cannot write to the folder ${folder} (${(error as NodeJS.ErrnoException).code}).`,
+      'Pass a writable folder to --smt2.',
     );
   }
   obligationsOf(system).forEach((obligation, index) => {

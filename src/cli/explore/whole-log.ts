@@ -18,9 +18,9 @@ import {
 } from '../../report/explore/whole-log-report.js';
 import { exitCodeOf } from '../terminal/exit-code.js';
 import { createProgressLine } from '../terminal/progress.js';
-import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { saveCounterexample } from './save-run.js';
+import { textOptionsFor } from './text-options.js';
 
 export interface WholeLogOptions {
   readonly stamp?: Stamp | undefined;
@@ -32,6 +32,7 @@ export interface WholeLogOptions {
   readonly trace?: string | undefined;
   readonly json?: true | undefined;
   readonly strict?: true | undefined;
+  readonly verbose?: true | undefined;
 }
 
 /**
@@ -48,8 +49,8 @@ function requireWholeLogMutant(id: string): WholeLogMutant {
   const mutant = mutantNamed(id);
   if (mutant === undefined)
     throw new UsageError(
-      `there is no mutant ${id} of logs that are adopted as a whole`,
-      `one of ${WHOLE_LOG_MUTANTS.map((candidate) => candidate.id).join(', ')}: rules that nobody keeps then`,
+      `The whole-log protocol has no mutant ${id}.`,
+      `Name a rule to disable: ${WHOLE_LOG_MUTANTS.map((candidate) => candidate.id).join(', ')}.`,
     );
   return mutant;
 }
@@ -71,17 +72,18 @@ export function exploreGenericProtocol<S, A>(
   return { exploration, seconds: Math.round(performance.now() - startMs) / 1000 };
 }
 
-export function exploreWholeLog({
-  stamp = 'entry',
-  acceptors = 3,
-  ballots,
-  entries,
-  mutant: id,
-  maxStates,
-  trace,
-  json,
-  strict,
-}: WholeLogOptions): void {
+export function exploreWholeLog(options: WholeLogOptions): void {
+  const {
+    stamp = 'entry',
+    acceptors = 3,
+    ballots,
+    entries,
+    mutant: id,
+    maxStates,
+    trace,
+    json,
+    strict,
+  } = options;
   const mutant = id === undefined ? undefined : requireWholeLogMutant(id);
   const bounds = {
     stamp,
@@ -105,7 +107,7 @@ export function exploreWholeLog({
   console.log(
     json
       ? JSON.stringify(wholeLogJson(report))
-      : describeWholeLogExploration(report, paintVerdict).join('\n'),
+      : describeWholeLogExploration(report, textOptionsFor(options)).join('\n'),
   );
   process.exitCode = exitCodeOf(report.exploration.verdict, strict);
 }

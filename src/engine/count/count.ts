@@ -272,7 +272,7 @@ export function combinePartialCounts(
         0n,
       );
       if (sum % permutationTotal !== 0n)
-        throw new Error('states up to the exchange of acceptors were not counted right');
+        throw new Error('The state count after symmetry reduction is inconsistent.');
       return Number(sum / permutationTotal);
     });
   return toOutcome(

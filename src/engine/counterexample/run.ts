@@ -45,7 +45,8 @@ export function buildCounterexample(
     const successor = successorsOf(space, state.sentMessages, state.rows).find(
       (candidate) => canonicalKeyOf(space, candidate)?.join() === targetKey.join(),
     );
-    if (successor === undefined) throw new Error(`the way to ${targetKey.join()} is lost`);
+    if (successor === undefined)
+      throw new Error(`Cannot reconstruct the path to state ${targetKey.join()}.`);
     actions.push(successor.action);
     state = successor;
   }
@@ -74,7 +75,7 @@ function findViolatingStep(
     );
     if (input >= 0) return inputAction(space, acceptor, input);
   }
-  throw new Error(`the step that breaks ${property} is lost`);
+  throw new Error(`Cannot reconstruct the step that violates ${property}.`);
 }
 
 /** Applies the actions in order to the model. */

@@ -24,7 +24,7 @@ export function shortenCounterexample(
 ): readonly Action[] {
   const violationLength = lengthToViolation(protocol, start, actions, property);
   if (violationLength === null)
-    throw new Error(`the tables say that ${property.name} is broken, and the model does not`);
+    throw new Error(`The transition tables violate ${property.name}, but the model does not.`);
   const violatingPrefix = (candidate: readonly Action[]): readonly Action[] | null => {
     const length = lengthToViolation(protocol, start, candidate, property);
     return length === null ? null : candidate.slice(0, length);

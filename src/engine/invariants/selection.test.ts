@@ -95,7 +95,7 @@ describe('custom properties', () => {
   it('cannot reuse the name of another property', () => {
     expect(() =>
       explore(protocol, { properties: [{ ...neverProposesSecondValue, name: 'Agreement' }] }),
-    ).toThrow('two properties are called Agreement');
+    ).toThrow('Two properties are named Agreement');
   });
 
   it('can be named after an Object.prototype member', () => {

@@ -43,7 +43,7 @@ export function withBuiltInProperties(
       allProperties.findIndex((otherProperty) => otherProperty.name === name) !== index,
   );
   if (duplicateProperty !== undefined)
-    throw new Error(`two properties are called ${duplicateProperty.name}: give yours another name`);
+    throw new Error(`Two properties are named ${duplicateProperty.name}. Rename your property.`);
   return allProperties;
 }
 

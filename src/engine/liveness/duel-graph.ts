@@ -60,8 +60,8 @@ export function buildDuelGraph(
         if (states.length === MAX_STATES)
           throw new LimitError(
             'DUEL_TOO_LARGE',
-            `the duel has more than ${MAX_STATES} states up to renaming`,
-            'use fewer acceptors or leaders',
+            `The liveness model exceeds the limit of ${MAX_STATES} states.`,
+            'Use fewer acceptors or leaders.',
           );
         ids.set(key, states.push(state) - 1);
         parentEdge.push(edges.length);

@@ -35,20 +35,20 @@ export function whyUnsupportedForLiveness({
 }: Synod): string | undefined {
   const machine = machines[0]!;
   if (machines.some((otherMachine) => otherMachine !== machine))
-    return 'its acceptors are not alike';
+    return 'its acceptors are not identical';
   if (
     machine.act !== undefined ||
     Object.keys(machine.initial as object)
       .sort()
       .join() !== 'promised,vote'
   )
-    return 'its acceptors remember more than a promise and a vote';
+    return 'its acceptors store more than a promise and a vote';
   if (
     leader.hearsNacks === true ||
     !acceptorComparesOnly(machine as AcceptorMachine<AcceptorState>, values) ||
     !leaderComparesOnly(leader, quorums, values)
   )
-    return 'its rules do more with ballots than compare them';
+    return 'its rules depend on ballot numbers, not only on their order';
   return undefined;
 }
 

@@ -242,8 +242,8 @@ export class RowInterner {
     if (this.acceptorStates.length >= MAX_ROWS)
       throw new LimitError(
         'ACCEPTOR_TOO_LARGE',
-        `the acceptor has more than ${MAX_ROWS} local states within these bounds`,
-        'use fewer ballots or values',
+        `The acceptor has more than ${MAX_ROWS} local states within these bounds.`,
+        'Use fewer ballots or values.',
       );
     this.ids.set(state, history, this.acceptorStates.length);
     this.stateIdByRow.push(state);

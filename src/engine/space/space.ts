@@ -84,8 +84,8 @@ export function buildStateSpace(
   if (start === null)
     throw new LimitError(
       'START_NOT_REACHABLE',
-      'the state to start from cannot be reached by these acceptors within these bounds',
-      'raise the number of ballots or values',
+      'The start state is unreachable for these acceptors within these bounds.',
+      'Use more ballots or values.',
     );
   const canonicalizer = new Canonicalizer(protocol, inputs, tables, symmetry);
   const startRows = Array.from(start.rows, (row, acceptor) =>

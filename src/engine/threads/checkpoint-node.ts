@@ -73,8 +73,8 @@ export interface Checkpoint {
 const damagedError = (dir: string, problem: string): CheckpointError =>
   new CheckpointError(
     'DAMAGED',
-    `the checkpoint in ${dir} is damaged: ${problem}`,
-    'it cannot be resumed from; remove that folder and start again without --resume',
+    `The checkpoint in ${dir} is damaged: ${problem}.`,
+    'Delete that folder and run the command again without --resume.',
   );
 
 /**
@@ -91,8 +91,8 @@ export function prepareCheckpointFolder(dir: string): void {
   } catch (error) {
     throw new CheckpointError(
       'NOT_WRITABLE',
-      `${dir} is not a folder that can be written (${(error as NodeJS.ErrnoException).code})`,
-      'name another one with --checkpoint, in a folder that exists',
+      `Cannot write to the folder ${dir} (${(error as NodeJS.ErrnoException).code}).`,
+      'Pass --checkpoint a writable folder whose parent exists.',
     );
   }
 }
@@ -210,13 +210,12 @@ function parseManifest(dir: string, text: string): Checkpoint {
   } catch {
     throw damagedError(dir, `${MANIFEST} is not JSON`);
   }
-  if (data?.format !== FORMAT)
-    throw damagedError(dir, `${MANIFEST} is not a checkpoint of paxcheck`);
+  if (data?.format !== FORMAT) throw damagedError(dir, `${MANIFEST} is not a paxcheck checkpoint`);
   if (data.version !== VERSION)
     throw new CheckpointError(
       'OTHER_SEARCH',
-      `the checkpoint in ${dir} has version ${String(data.version)}; this paxcheck reads version ${VERSION}`,
-      'resume it with the paxcheck that wrote it, or start again',
+      `The checkpoint in ${dir} has version ${String(data.version)}, but this paxcheck reads version ${VERSION}.`,
+      'Resume with the paxcheck version that wrote the checkpoint, or run without --resume.',
     );
   if (data.checkpoint === undefined || checksum(data.checkpoint) !== data.sha256)
     throw damagedError(dir, `the checksum of ${MANIFEST} is wrong`);
@@ -224,8 +223,8 @@ function parseManifest(dir: string, text: string): Checkpoint {
   if (checkpoint.byteOrder !== endianness())
     throw new CheckpointError(
       'OTHER_SEARCH',
-      `the checkpoint in ${dir} comes from a machine with another byte order`,
-      'resume it there',
+      `The checkpoint in ${dir} comes from a machine with a different byte order.`,
+      'Resume on the original machine, or run without --resume.',
     );
   return checkpoint;
 }

@@ -79,7 +79,7 @@ describe('a checkpointed search', () => {
     ).rejects.toMatchObject({
       name: 'CheckpointError',
       code: 'OTHER_SEARCH',
-      message: expect.stringContaining('another search: ballots was 3, and is 2 now') as string,
+      message: expect.stringContaining('different search: ballots was 3 but is now 2') as string,
     });
   });
 

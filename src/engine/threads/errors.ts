@@ -15,6 +15,6 @@ export class PeerThreadError extends Error {
   override readonly name = 'CrewError';
 
   constructor() {
-    super('another thread has failed');
+    super('Another thread failed.');
   }
 }

@@ -147,8 +147,8 @@ export class SearchCoordinator {
     if (checkpoint !== null && JSON.stringify(checkpoint.recipe) !== JSON.stringify(this.config)) {
       throw new CheckpointError(
         'OTHER_SEARCH',
-        `the checkpoint in ${dir} is of another search: ${describeDifferences(checkpoint.recipe, this.config)}`,
-        'resume with the same bounds and options that it was started with, or name another folder',
+        `The checkpoint in ${dir} belongs to a different search: ${describeDifferences(checkpoint.recipe, this.config)}.`,
+        'Resume with the original bounds and options, or pass another folder to --checkpoint.',
       );
     }
     return checkpoint;
@@ -212,7 +212,7 @@ export class SearchCoordinator {
         this.plan.space.layout.words,
       );
     } catch (error) {
-      this.options.warn?.(`the search could not be saved: ${(error as Error).message}`);
+      this.options.warn?.(`Cannot save the checkpoint: ${(error as Error).message}`);
     }
   }
 
@@ -236,7 +236,7 @@ function describeDifferences(savedConfig: ModelConfig, requestedConfig: ModelCon
     .filter((name) => format(savedConfig[name]) !== format(requestedConfig[name]))
     .map(
       (name) =>
-        `${name} was ${format(savedConfig[name])}, and is ${format(requestedConfig[name])} now`,
+        `${name} was ${format(savedConfig[name])} but is now ${format(requestedConfig[name])}`,
     )
     .join('; ');
 }

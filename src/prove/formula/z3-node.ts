@@ -10,9 +10,9 @@ import { countAssertions } from './solver.js';
 export class SolverMissing extends Error {
   override readonly name = 'SolverMissing';
   readonly hint =
-    'npm install z3-solver (35 MB), or write the obligations for another solver: --smt2 <dir>';
+    'Run "npm install z3-solver" (35 MB), or use --smt2 to write the obligations for another solver.';
   constructor() {
-    super('Z3 is not installed, so nothing was proved');
+    super('Z3 is not installed, so nothing was proved.');
   }
 }
 

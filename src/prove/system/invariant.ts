@@ -62,13 +62,13 @@ export const MESSAGE_CLAUSES: readonly Clause[] = [
   {
     name: 'ProposalHasBallot',
     property: 'TypeOK',
-    sentence: 'Nothing is proposed in no ballot.',
+    sentence: 'Every proposal has a ballot.',
     formula: all([V], not(proposed(NONE, V))),
   },
   {
     name: 'OneProposalPerBallot',
     property: 'OneValuePerBallot',
-    sentence: 'In a ballot one value is proposed.',
+    sentence: 'At most one value is proposed in each ballot.',
     formula: all([B, V, W], implies(and(proposed(B, V), proposed(B, W)), equal(V, W))),
   },
   {
@@ -81,26 +81,27 @@ export const MESSAGE_CLAUSES: readonly Clause[] = [
     name: 'SafeAt',
     property: 'SafeAt',
     sentence:
-      'What a leader proposes is safe: in every quorum of phase 2 somebody has ' +
-      'left each lower ballot without a vote for another value.',
+      'Every proposal is safe: for each lower ballot, every phase 2 quorum has a member ' +
+      'that promised a higher ballot without voting there for another value.',
     formula: all([B, V], implies(proposed(B, V), safeAt(B, V))),
   },
   {
     name: 'PromiseLeaves',
     property: 'PromiseKept',
-    sentence: 'Who promised a ballot has left all lower ones.',
+    sentence: 'An acceptor that promised a ballot has abandoned all lower ballots.',
     formula: all([A, B, C], implies(and(promised(A, B), below(C, B)), left(A, C))),
   },
   {
     name: 'ReportIsPromise',
     property: 'PromiseReportsHighestVote',
-    sentence: 'What a promise of a ballot reports is said in a promise of that ballot.',
+    sentence: 'An acceptor reports a vote to a ballot only if it promised that ballot.',
     formula: all([A, B, C], implies(quiet(A, B, C), promised(A, B))),
   },
   {
     name: 'NoVoteAboveReport',
     property: 'PromiseReportsHighestVote',
-    sentence: 'Between the vote that a promise reports and the ballot promised no vote was cast.',
+    sentence:
+      'An acceptor cast no vote between the vote that it reported and the ballot that it promised.',
     formula: all(
       [A, B, C, D, V],
       implies(and(quiet(A, B, C), below(C, D), below(D, B)), not(voted(A, D, V))),
@@ -119,38 +120,37 @@ export const ACCEPTOR_CLAUSES: readonly Clause[] = [
   {
     name: 'PromiseStored',
     property: 'PromiseKept',
-    sentence:
-      'The ballot that an acceptor stores as its promise covers every promise that it gave.',
+    sentence: 'The stored promise is at least as high as every promise that the acceptor sent.',
     formula: all([A, B], implies(left(A, B), barred(A, B))),
   },
   {
     name: 'PromiseIsOneBallot',
     property: 'PromiseKept',
-    sentence: 'What is below a ballot barred by the stored promise is barred, too.',
+    sentence: 'If the stored promise rejects a ballot, it also rejects all lower ballots.',
     formula: all([A, B, C], implies(and(barred(A, B), below(C, B)), barred(A, C))),
   },
   {
     name: 'VoteRaisesPromise',
     property: 'PromiseReportsHighestVote',
-    sentence: 'The stored promise is not below a vote cast.',
+    sentence: 'The stored promise is at least as high as every vote that the acceptor cast.',
     formula: all([A, B, C, V], implies(and(voted(A, B, V), below(C, B)), barred(A, C))),
   },
   {
     name: 'NoVoteStored',
     property: 'PromiseReportsHighestVote',
-    sentence: 'Who stores no vote has cast none.',
+    sentence: 'An acceptor that stores no vote has never voted.',
     formula: all([A, B, V], implies(never(A), not(voted(A, B, V)))),
   },
   {
     name: 'StoredWasCast',
     property: 'PromiseReportsHighestVote',
-    sentence: 'The vote stored was cast.',
+    sentence: 'An acceptor stores only a vote that it cast.',
     formula: all([A, B, V], implies(stored(A, B, V), voted(A, B, V))),
   },
   {
     name: 'StoredIsHighest',
     property: 'PromiseReportsHighestVote',
-    sentence: 'No vote was cast above the one stored.',
+    sentence: 'An acceptor stores its highest vote.',
     formula: all([A, B, C, V, W], implies(and(stored(A, B, V), below(B, C)), not(voted(A, C, W)))),
   },
 ];
@@ -185,15 +185,15 @@ function higherHasValue(
 }
 
 const PAPER_GOALS: readonly Clause[] = [
-  higherHasValue('P2', 'What is chosen in a higher ballot has the value that is chosen.', chosenAt),
+  higherHasValue('P2', 'Once a value is chosen, higher ballots choose only that value.', chosenAt),
   higherHasValue(
     'P2a',
-    'What is voted for in a higher ballot has the value that is chosen.',
+    'Once a value is chosen, every vote in a higher ballot is for that value.',
     (c, w) => some([acceptor('E')], voted(acceptor('E'), c, w)),
   ),
   higherHasValue(
     'P2b',
-    'What is proposed in a higher ballot has the value that is chosen.',
+    'Once a value is chosen, every higher ballot proposes that value.',
     proposed,
   ),
 ];
@@ -226,13 +226,13 @@ export function goalsFor(decides: (v: Term) => Formula): readonly Clause[] {
     {
       name: 'DecidedIsChosen',
       property: 'DecidedIsChosen',
-      sentence: 'What a learner decides is chosen.',
+      sentence: 'A learner decides only a chosen value.',
       formula: all([V], implies(decides(V), chosen(V))),
     },
     {
       name: 'Validity',
       property: 'Validity',
-      sentence: 'What is chosen or decided was proposed.',
+      sentence: 'Every chosen or decided value was proposed.',
       formula: all([V], implies(isChosenOrDecided(V), some([B], proposed(B, V)))),
     },
     ...PAPER_GOALS,
@@ -248,13 +248,13 @@ export function goalsFor(decides: (v: Term) => Formula): readonly Clause[] {
 const QUORUMS_INTERSECT: Clause = {
   name: 'QuorumsIntersect',
   property: 'QuorumsIntersect',
-  sentence: 'Every quorum of phase 1 meets every quorum of phase 2.',
+  sentence: 'Every phase 1 quorum intersects every phase 2 quorum.',
   formula: all([Q, R], some([A], and(member1(A, Q), member2(A, R)))),
 };
 
 const QUORUMS_NOT_EMPTY: Clause = {
   name: 'QuorumsNotEmpty',
-  sentence: 'Somebody is in every quorum.',
+  sentence: 'No quorum is empty.',
   formula: and(all([Q], some([A], member1(A, Q))), all([R], some([A], member2(A, R)))),
 };
 

@@ -44,7 +44,7 @@ const choose: Move = {
 
 const atMostOne = (predicate: (v: Term) => Formula): Clause => ({
   name: 'AtMostOneChosen',
-  sentence: 'Never is more than one value chosen.',
+  sentence: 'At most one value is chosen.',
   formula: all([V, W], implies(and(predicate(V), predicate(W)), equal(V, W))),
 });
 
@@ -123,12 +123,12 @@ const voteFor: Move = {
 const VOTING_CLAUSES: readonly Clause[] = [
   {
     name: 'VoteHasBallot',
-    sentence: 'Nobody votes in no ballot.',
+    sentence: 'Every vote has a ballot.',
     formula: all([V], not(someVoted(NONE, V))),
   },
   {
     name: 'MaxBallotIsOneBallot',
-    sentence: 'Who is above a ballot is above all lower ones.',
+    sentence: 'An acceptor that has passed a ballot has also passed all lower ballots.',
     formula: all(
       [A, B, C],
       implies(and(hasPassedBallot(A, B), below(C, B)), hasPassedBallot(A, C)),
@@ -136,7 +136,7 @@ const VOTING_CLAUSES: readonly Clause[] = [
   },
   {
     name: 'SomebodyVoted',
-    sentence: 'Somebody voted for a value in a ballot if an acceptor did.',
+    sentence: 'The helper relation records every vote of every acceptor.',
     formula: and(
       all([A, B, V], implies(voted(A, B, V), someVoted(B, V))),
       all([B, V], implies(someVoted(B, V), some([X], voted(X, B, V)))),
@@ -217,6 +217,6 @@ export const refinesVoting = (rule: QuorumRule): Refinement => ({
  */
 export const REPORT_IS_LOWER: Clause = {
   name: 'ReportIsLower',
-  sentence: 'The vote that a promise reports is of a lower ballot.',
+  sentence: 'A promise reports only a vote from a lower ballot.',
   formula: all([A, B, C, V], implies(reported(A, B, C, V), below(C, B))),
 };

@@ -107,13 +107,14 @@ const LINEAGE_CLAUSES: readonly Clause[] = [
   {
     name: 'ContainsItself',
     property: 'MadeFromProposal',
-    sentence: 'A proposal contains its own update, and so does the one that it was made from.',
+    sentence: 'A proposal contains its own update, and so does the proposal that it derives from.',
     formula: all([B, V], implies(proposed(B, V), and(contains(B, B), originExists(V)))),
   },
   {
     name: 'SafeOrigin',
     property: 'SafeOrigin',
-    sentence: 'A new value is made from the last one that was or can be chosen below it.',
+    sentence:
+      'A new value derives from the latest value that was or can be chosen in a lower ballot.',
     formula: all([B, C, V], implies(and(proposed(B, V), below(V, C), below(C, B)), passedOver(C))),
   },
   {
@@ -133,7 +134,7 @@ const LINEAGE_CLAUSES: readonly Clause[] = [
 const APPLIED_ONCE: Clause = {
   name: 'AppliedOnce',
   property: 'AppliedOnce',
-  sentence: 'Each change of a client is applied at most once.',
+  sentence: 'Each client update is applied at most once.',
   formula: all([B], not(twice(B))),
 };
 
@@ -170,13 +171,13 @@ function registerGoals(decides: (b: Term) => Formula): readonly Clause[] {
     {
       name: 'MadeFromProposal',
       property: 'MadeFromProposal',
-      sentence: 'A new value is made from one that there is.',
+      sentence: 'A new value derives from the initial value or from a proposed value.',
       formula: all([B, V], implies(proposed(B, V), originExists(V))),
     },
     {
       name: 'OriginIsLastChosen',
       property: 'SafeOrigin',
-      sentence: 'Nothing is chosen between a value and the one that it was made from.',
+      sentence: 'No value is chosen between a value and the value that it derives from.',
       formula: all(
         [B, C, V],
         implies(and(proposed(B, V), below(C, B), isChosen(C)), not(below(V, C))),
@@ -185,7 +186,7 @@ function registerGoals(decides: (b: Term) => Formula): readonly Clause[] {
     {
       name: 'ChosenIsKept',
       property: 'ChosenIsKept',
-      sentence: 'Whatever is proposed above a chosen ballot contains its update.',
+      sentence: 'Every proposal above a chosen ballot contains the update of that ballot.',
       formula: all(
         [B, C, W],
         implies(and(isChosen(B), below(B, C), proposed(C, W)), contains(C, B)),
@@ -194,19 +195,19 @@ function registerGoals(decides: (b: Term) => Formula): readonly Clause[] {
     {
       name: 'ReadIsChosen',
       property: 'ReadIsChosen',
-      sentence: 'Clients are given nothing that is not chosen.',
+      sentence: 'Clients read only chosen values.',
       formula: all([B], implies(decides(B), isChosen(B))),
     },
     {
       name: 'AppliedOnce',
       property: 'AppliedOnce',
-      sentence: 'No client is told of a value that has its change twice.',
+      sentence: 'No client receives a value that contains its update twice.',
       formula: all([B], implies(isObserved(B), not(twice(B)))),
     },
     {
       name: 'NoLostUpdate',
       property: 'NoLostUpdate',
-      sentence: 'No update is lost: what is chosen was made from all that was chosen before it.',
+      sentence: 'No update is lost: every chosen value derives from all values chosen before it.',
       formula: all([B, C], implies(and(isObserved(B), isObserved(C), below(B, C)), contains(C, B))),
     },
   ];

@@ -231,7 +231,7 @@ export const ACCEPTOR_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> =
       ...INVARIANT,
       {
         name: 'CheckedWasProposed',
-        sentence: 'What waits for its vote was proposed.',
+        sentence: 'Every pending vote is for a proposed value.',
         formula: all([A, B, V], implies(pendingVote(A, B, V), proposed(B, V))),
       },
     ],
@@ -364,7 +364,7 @@ export const DURABILITY_FORMULAS: Readonly<Record<string, Partial<SystemParts>>>
       },
       {
         name: 'DiskPromiseIsOneBallot',
-        sentence: 'What is below a ballot barred by the promise on disk is barred there, too.',
+        sentence: 'If the promise on disk rejects a ballot, it also rejects all lower ballots.',
         formula: all([A, B, C], implies(and(diskBarred(A, B), below(C, B)), diskBarred(A, C))),
       },
       {
@@ -432,12 +432,12 @@ const STORED_VOTE_CLAUSES: readonly Clause[] = [
   {
     name: 'StoredNotBelowVotes',
     property: 'PromiseReportsHighestVote',
-    sentence: 'The stored vote is not below a vote cast.',
+    sentence: 'The stored vote is at least as high as every vote that the acceptor cast.',
     formula: all([A, B, C, V], implies(and(voted(A, B, V), below(C, B)), belowStoredVote(A, C))),
   },
   {
     name: 'UnderIsBelowStored',
-    sentence: 'What is under the stored vote is below its ballot.',
+    sentence: 'Every ballot marked as below the stored vote is lower than the ballot of that vote.',
     formula: all([A, B, C, V], implies(and(stored(A, B, V), belowStoredVote(A, C)), below(C, B))),
   },
 ];

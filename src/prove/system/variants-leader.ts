@@ -242,7 +242,7 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
       ...INVARIANT,
       {
         name: 'RefusedIsBarred',
-        sentence: 'Who refused a ballot promised it or a higher one.',
+        sentence: 'An acceptor that refused a ballot has promised that ballot or a higher one.',
         formula: all([A, B, C], implies(and(hasSentNack(A, B), below(C, B)), barred(A, C))),
       },
     ],

@@ -22,12 +22,12 @@ import { REGISTER_FORMULAS } from './variants-register.js';
  * that are modelled.
  */
 const PARTIAL_MODEL_NOTES: Readonly<Record<string, string>> = {
-  P4: 'formulas do not count: only the case of at most two votes reported is here',
-  P6: 'ballots written with two digits, of which there are 91',
-  P8: 'promises of two ballots at a time',
-  L2: 'votes of two ballots at a time',
+  P4: 'the case of at most two reported votes',
+  P6: 'ballots of up to two digits',
+  P8: 'promises from two ballots at a time',
+  L2: 'votes from two ballots at a time',
   L4: 'reports of votes in two ballots at a time',
-  L5: 'acknowledgements of two ballots at a time',
+  L5: 'acknowledgements from two ballots at a time',
 };
 
 const PARTS_BY_MUTANT: Readonly<Record<string, Partial<SystemParts>>> = {
@@ -71,7 +71,7 @@ export function systemNamed(id: string | undefined, rule: QuorumRule): System {
   const parts = decisionRule === undefined ? PARTS_BY_MUTANT[id] : { decisionRule };
   if (parts === undefined)
     throw new Error(
-      `${id} has no formulas: write what it changes into src/prove/system/variants-acceptor.ts or variants-leader.ts`,
+      `${id} has no proof formulas. Add them to src/prove/system/variants-acceptor.ts or variants-leader.ts`,
     );
   return systemOf(id, parts, rule, PARTIAL_MODEL_NOTES[id]);
 }
@@ -86,7 +86,7 @@ export function registerSystemNamed(id: string | undefined, rule: QuorumRule): S
   const parts = REGISTER_FORMULAS[id] ?? PARTS_BY_MUTANT[id];
   if (parts === undefined)
     throw new Error(
-      `${id} has no formulas for registers: write what it changes into src/prove/system/variants-register.ts`,
+      `${id} has no proof formulas for registers. Add them to src/prove/system/variants-register.ts`,
     );
   return registerOf(id, parts, rule, PARTIAL_MODEL_NOTES[id]);
 }

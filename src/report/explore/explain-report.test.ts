@@ -83,7 +83,7 @@ describe('explain', () => {
       supportingRule.shortestMutant?.run.length,
     ]).toEqual(['A2', 8]);
     expect(describeTopicExplanation(explainTopic('promisekept')!).join('\n')).toContain(
-      'Agreement is lost after 8 actions, in 1 acceptor and 2 ballots',
+      'violates Agreement after 8 steps (1 acceptor, 2 ballots)',
     );
   });
 

@@ -160,12 +160,12 @@ export function explainTopic(name: string): TopicExplanation | undefined {
 function ruleLines({ id, sentence, shortestMutant }: SupportingRule): string[] {
   const impact =
     shortestMutant === undefined
-      ? 'no mutant of the catalogue breaks agreement for want of it alone'
-      : `without it (${shortestMutant.mutant.id}: ${shortestMutant.mutant.title}) ` +
-        `${shortestMutant.run.property ?? 'Agreement'} is lost after ` +
-        `${plural(shortestMutant.run.length!, 'action')}, in ` +
-        `${plural(shortestMutant.run.acceptors, 'acceptor')} and ` +
-        plural(shortestMutant.run.ballots, 'ballot');
+      ? 'No built-in mutant violates agreement by omitting only this rule.'
+      : `Mutant ${shortestMutant.mutant.id} omits this rule and violates ` +
+        `${shortestMutant.run.property ?? 'Agreement'} after ` +
+        `${plural(shortestMutant.run.length!, 'step')} (` +
+        `${plural(shortestMutant.run.acceptors, 'acceptor')}, ` +
+        `${plural(shortestMutant.run.ballots, 'ballot')}). Bug: ${shortestMutant.mutant.title}`;
   return [`  ${id}: ${sentence}`, `    ${impact}`];
 }
 
@@ -183,22 +183,22 @@ function supportLines({
     ...(obligations.length === 0
       ? []
       : [
-          `  paxcheck prove    ${plural(obligations.length, 'obligation')}, ` +
+          `  paxcheck prove    ${plural(obligations.length, 'proof obligation')} ` +
             'for any number of acceptors, ballots and values:',
           ...truncateList(obligations).map((id) => `    ${id}`),
         ]),
     ...(kind === 'level' && name !== 'Consensus'
-      ? ['  npm run tla       the same by TLC, in small clusters: docs/reference/measurements.md']
+      ? ['  npm run tla       checks the same refinement with TLC on small clusters']
       : []),
     ...(VERIFIED_BOUNDS === undefined || properties.length === 0
       ? []
       : [
-          '  paxcheck explore  ' +
-            `${properties.join(', ')}${isInvariant ? ' in all states' : ''} of ` +
+          '  paxcheck explore  checks ' +
+            `${properties.join(', ')}${isInvariant ? ' in every state' : ''} with ` +
             `${plural(VERIFIED_BOUNDS.acceptors, 'acceptor')}, ` +
             `${plural(VERIFIED_BOUNDS.ballots, 'ballot')} and ` +
             plural(VERIFIED_BOUNDS.values, 'value') +
-            (name === 'P2c' ? ', as what follows from it' : ''),
+            (name === 'P2c' ? ' (consequences of P2c)' : ''),
         ]),
   ];
 }
@@ -225,15 +225,15 @@ export function describeTopicExplanation(explanation: TopicExplanation): string[
       ? []
       : [
           '',
-          'Its invariants:',
+          'Invariants:',
           ...explanation.invariants.map(({ name, sentence }) => `  ${name}: ${sentence}`),
         ]),
     ...(explanation.rules.length === 0
       ? []
-      : ['', 'Rests on:', ...explanation.rules.flatMap(ruleLines)]),
+      : ['', 'Depends on these rules:', ...explanation.rules.flatMap(ruleLines)]),
     ...(explanation.obligations.length + explanation.checkedProperties.length === 0
       ? []
-      : ['', 'Supported by:', ...supportLines(explanation)]),
+      : ['', 'Verified by:', ...supportLines(explanation)]),
   ];
 }
 

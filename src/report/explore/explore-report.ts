@@ -3,14 +3,15 @@
  * format is in explore-text.ts.
  */
 import type { Exploration, PropertyResult } from '../../engine/engine.js';
-import type { StopReason } from '../../engine/bfs/search.js';
+import type { ActionCounts, StopReason } from '../../engine/bfs/search.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { CONSENSUS, safetyPropertyNames } from '../../../model/properties/invariants.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { Synod } from '../../../model/synod.js';
-import { plural } from '../../base/base.js';
+import { count, plural } from '../../base/base.js';
 import { traceOfExploredRun } from '../../trace/from-explored.js';
 import { wordingOf } from '../text/profiles.js';
+import { fieldLines, mutantLines } from './layout.js';
 
 export interface ExploreReport {
   readonly protocol: Synod;
@@ -37,15 +38,17 @@ export function formatBounds(protocol: Synod): string {
     ? []
     : slots === undefined
       ? [values]
-      : [plural(slots, 'slot'), `${values} in each`];
+      : [plural(slots, 'slot'), `${values} per slot`];
   return [plural(machines.length, 'acceptor'), plural(ballots, 'ballot'), ...valueBounds].join(
     ', ',
   );
 }
 
-/** Names the protocol variant that was checked: a mutant, or else the reference. */
-export const describeVariant = (mutant: Pick<Mutant, 'id' | 'title'> | undefined): string =>
-  mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`;
+export const formatActionCounts = (actions: ActionCounts): string =>
+  Object.entries(actions)
+    .filter(([, actionCount]) => actionCount > 0)
+    .map(([kind, actionCount]) => `${kind} ${count(actionCount)}`)
+    .join(', ') || 'none';
 
 /**
  * Returns the opening lines of a text report: the protocol variant, the cluster size and quorums,
@@ -57,9 +60,9 @@ export function describeSetup({
 }: Pick<ExploreReport, 'protocol' | 'mutant'>): string[] {
   const { valueLegend } = wordingOf(protocol);
   return [
-    `  subject  ${describeVariant(mutant)}`,
-    `  cluster  ${formatBounds(protocol)}; quorums: ${protocol.quorums.name}`,
-    ...(valueLegend === undefined ? [] : [`  values   ${valueLegend}`]),
+    ...fieldLines('Bounds', `${formatBounds(protocol)}; quorums: ${protocol.quorums.name}`),
+    ...(valueLegend === undefined ? [] : fieldLines('Values', valueLegend)),
+    ...mutantLines(mutant),
   ];
 }
 
@@ -82,37 +85,48 @@ export function protocolJson(protocol: Synod): object {
   return { protocol: protocol.quorums.inForce === undefined ? jsonName : 'reconfiguration' };
 }
 
-/** Returns the sentence that follows the verdict, stating the claim and its bounds. */
-export function describeExplorationVerdict({ exploration, protocol }: ExploreReport): string {
-  const bounds = formatBounds(protocol);
-  const violation = mainViolationOf(exploration);
+/** Returns the clause that follows the verdict in the headline. */
+export function describeOutcome({ exploration, protocol }: ExploreReport): string {
+  const { safetyHoldsText, describeFailure } = wordingOf(protocol);
+  const violatedNames = exploration.properties.flatMap(({ name, holds }) =>
+    holds === false ? [name] : [],
+  );
   switch (exploration.verdict) {
     case 'conforms':
-      return `safe within those bounds: ${bounds}; every reachable state was seen, nothing is claimed beyond them`;
+      return 'safe within these bounds';
     case 'deviates':
-      return `${wordingOf(protocol).safetyHoldsText} within those bounds: ${bounds}; but other properties do not hold`;
+      return `${safetyHoldsText} within these bounds, but the model violates ${violatedNames.join(', ')}`;
     case 'unsafe':
-      return (
-        `a run of ${violation?.run?.transitions.length ?? '?'} actions ` +
-        `${wordingOf(protocol).describeFailure(violation?.name)} within those bounds: ` +
-        bounds
-      );
+      return describeFailure(mainViolationOf(exploration)?.name);
     case 'inconclusive':
-      return (
-        `${LIMIT_DESCRIPTIONS[exploration.limit ?? 'interrupt']}: every run of at most ` +
-        `${exploration.exploredLength} ` +
-        `actions${exploration.reduced?.prepares ? ' after the prepares' : ''} within ${bounds} ` +
-        'was seen, longer ones were not'
-      );
+      return LIMIT_DESCRIPTIONS[exploration.limit ?? 'interrupt'];
   }
 }
 
-const LIMIT_DESCRIPTIONS: Readonly<Record<StopReason, string>> = {
-  states: 'the limit on states ended the search',
-  memory: 'the limit on memory ended the search',
-  time: 'the limit on time ended the search',
+/** Returns the sentences that say how much of the state space was searched. */
+export function describeCoverage({
+  complete,
+  limit,
+  exploredLength,
+  reduced,
+}: Exploration): string {
+  if (complete) return COMPLETE_SEARCH_TEXT;
+  if (limit === null) return 'The search stopped at the first safety violation.';
+  return (
+    `The search covered all runs of up to ${plural(exploredLength, 'step')}` +
+    `${reduced?.prepares ? ' after the prepares' : ''}, but no longer runs.`
+  );
+}
+
+export const COMPLETE_SEARCH_TEXT =
+  'The search covered every reachable state. Larger bounds were not checked.';
+
+export const LIMIT_DESCRIPTIONS: Readonly<Record<StopReason, string>> = {
+  states: 'the search reached the state limit (--max-states)',
+  memory: 'the search reached the memory limit (--max-memory)',
+  time: 'the search reached the time limit (--max-seconds)',
   interrupt: 'the search was interrupted',
-  levels: 'runs of more than 254 actions are not explored',
+  levels: 'the search reached the fixed limit of 254 steps per run',
 };
 
 /**
@@ -197,7 +211,7 @@ export function exploreJson(report: ExploreReport, selectedInvariants?: readonly
     format: 'paxcheck-exploration',
     version: 1,
     verdict: exploration.verdict,
-    statement: describeExplorationVerdict(report),
+    statement: `${describeOutcome(report)} (${formatBounds(protocol)}). ${describeCoverage(exploration)}`,
     ...protocolJson(protocol),
     bounds: boundsJson(protocol),
     ...(mutant && { mutant: mutant.id }),

@@ -1,152 +1,139 @@
 /** Formats the result of `paxcheck explore` as text. */
-import { propertyNamed } from '../../../model/properties/invariants.js';
-import type { Verdict } from '../../../model/rules/rules.js';
 import type { Exploration, PropertyResult } from '../../engine/engine.js';
 import type { AppliedReductions } from '../../engine/space/reduce.js';
 import { IRREDUCIBLE_PROPERTIES } from '../../engine/space/reduce.js';
-import type { ActionCounts } from '../../engine/bfs/search.js';
 import { count, plural } from '../../base/base.js';
 import type { ExploreReport } from './explore-report.js';
 import {
+  describeCoverage,
+  describeOutcome,
   describeSetup,
-  untakenActionKinds,
-  outDegreeStatistics,
-  describeExplorationVerdict,
+  formatActionCounts,
   mainViolationOf,
+  outDegreeStatistics,
+  untakenActionKinds,
 } from './explore-report.js';
-import { describeRun } from '../text/run.js';
+import { fieldLines, headlineLines, modelName, propertyTableLines } from './layout.js';
+import type { ExploreTextOptions } from './violation-text.js';
+import {
+  counterexampleCommandLines,
+  hiddenViolationLines,
+  violationLines,
+} from './violation-text.js';
 
-export interface ExploreTextOptions {
-  readonly paint?: (verdict: Verdict) => string;
-  /** The invariants that the user selected, or undefined for all. */
-  readonly selectedInvariants?: readonly string[];
-}
+const isSkipped = ({ name, holds }: PropertyResult, { reduced }: Exploration): boolean =>
+  holds === null && reduced !== null && IRREDUCIBLE_PROPERTIES.has(name);
 
-function describePropertyResult(
-  { name, holds, run, kind }: PropertyResult,
-  { exploredLength, reduced, complete }: Exploration,
-): string {
-  if (holds === null && reduced !== null && IRREDUCIBLE_PROPERTIES.has(name))
-    return 'not checked: it cannot be with --reduce';
-  if (holds === null && complete) return 'not shown';
+function describePropertyResult(property: PropertyResult, exploration: Exploration): string {
+  const { holds, run, kind } = property;
+  const { exploredLength, reduced, complete } = exploration;
+  if (isSkipped(property, exploration)) return 'not checked with --reduce';
+  if (holds === null && complete) return 'unknown';
   if (holds === null)
     return (
-      `not ${kind === 'possibility' ? 'seen' : 'broken'} in runs of up to ` +
-      `${plural(exploredLength, 'action')}${reduced?.prepares ? ' after the prepares' : ''}; ` +
-      'the search ended there'
+      `not ${kind === 'possibility' ? 'reached' : 'violated'} within ` +
+      `${plural(exploredLength, 'step')}${reduced?.prepares ? ' after the prepares' : ''}`
     );
-  if (holds) return kind === 'possibility' ? 'possible' : 'holds';
+  if (holds) return kind === 'possibility' ? 'reachable' : 'holds';
   return run === undefined
-    ? 'impossible'
-    : `broken after ${plural(run.transitions.length, 'action')}`;
+    ? 'unreachable'
+    : `violated after ${plural(run.transitions.length, 'step')}`;
 }
-
-const formatActionCounts = (actions: ActionCounts): string =>
-  Object.entries(actions)
-    .filter(([, actionCount]) => actionCount > 0)
-    .map(([kind, actionCount]) => `${kind} ${count(actionCount)}`)
-    .join(', ') || 'none';
 
 function describeReductions({ prepares, steps }: AppliedReductions): string {
-  const reductions = [
-    ...(prepares ? ['all prepares are sent first'] : []),
+  if (!prepares && !steps) return '--reduce found no reduction that is sound for this model.';
+  return [
+    ...(prepares ? ['All prepare messages are sent first.'] : []),
     ...(steps
-      ? [
-          'steps that help nobody to break an invariant are left out',
-          'acceptors that nobody can tell apart are one',
-        ]
+      ? ['Steps that cannot cause a violation are skipped. Equivalent acceptor states are merged.']
       : []),
-  ];
-  return reductions.length === 0
-    ? 'nothing, for nothing could be proved to be needless'
-    : `${reductions.join('; ')}: states and steps are counted in what remains`;
+    'The counts refer to the reduced state space.',
+  ].join(' ');
 }
 
-function describeSymmetry({ exploration: { merged } }: ExploreReport): string {
+function describeSymmetry({ merged }: Exploration): string {
   const kinds = [...(merged.acceptors ? ['acceptors'] : []), ...(merged.values ? ['values'] : [])];
   return kinds.length === 0
-    ? 'states counted one by one'
-    : `states counted up to renaming of ${kinds.join(' and ')}`;
+    ? 'without symmetry reduction'
+    : `after symmetry reduction of ${kinds.join(' and ')}`;
+}
+
+function counterexampleTitle(
+  { run }: PropertyResult,
+  { reduced, limit, exploredLength }: Exploration,
+): string {
+  if (reduced) return 'Counterexample (a shorter one may exist without --reduce)';
+  return limit === null || run!.transitions.length <= exploredLength
+    ? 'Shortest counterexample'
+    : 'Counterexample (a shorter one may exist, because the search stopped early)';
+}
+
+/** Lists the limits of the result: reductions, and properties or actions that were not checked. */
+function caveatLines(exploration: Exploration): string[] {
+  const { properties, reduced, glimpsed } = exploration;
+  const untakenActions = untakenActionKinds(exploration);
+  return [
+    ...(reduced === null ? [] : fieldLines('Reduced', describeReductions(reduced))),
+    ...properties
+      .filter((property) => isSkipped(property, exploration))
+      .flatMap(({ name }) => fieldLines('Skipped', `${name} cannot be checked with --reduce.`)),
+    ...(glimpsed > 0
+      ? fieldLines(
+          'Note',
+          `The search also checked ${plural(glimpsed, 'state')} out of breadth-first order and ` +
+            'did not count them. Use --max-seconds to keep the search in breadth-first order.',
+        )
+      : []),
+    ...(untakenActions.length > 0
+      ? fieldLines(
+          'Warning',
+          `These actions never occurred, so they were not tested: ${untakenActions.join(', ')}.`,
+        )
+      : []),
+  ];
+}
+
+function verboseLines({ exploration, seconds, threads = 1 }: ExploreReport): string[] {
+  const { depth, transitions, frontier, actions, bytes, properties } = exploration;
+  const degree = outDegreeStatistics(exploration);
+  return [
+    ...fieldLines(
+      'Graph',
+      `depth ${depth}, ${plural(transitions, 'transition')}, ${degree.least} to ${degree.most} ` +
+        `per state (mean ${degree.mean})` +
+        (frontier > 0 ? `, ${plural(frontier, 'state')} not expanded` : ''),
+    ),
+    ...fieldLines('Actions', formatActionCounts(actions)),
+    ...fieldLines(
+      'Used',
+      `${seconds.toFixed(2)} s, ${plural(threads, 'thread')}, ` +
+        `${(bytes / 2 ** 20).toFixed(1)} MB for states`,
+    ),
+    ...propertyTableLines(properties, (property) => describePropertyResult(property, exploration)),
+  ];
 }
 
 export function describeExploration(
   report: ExploreReport,
   options: ExploreTextOptions = {},
 ): string[] {
-  const { exploration, seconds } = report;
-  const paint = options.paint ?? ((verdict: Verdict): string => verdict);
-  const violation = mainViolationOf(exploration, options.selectedInvariants);
-  const untakenActions = untakenActionKinds(exploration);
-  const degree = outDegreeStatistics(exploration);
-  const width = Math.max(...exploration.properties.map(({ name }) => name.length));
+  const { exploration, protocol, mutant } = report;
+  const { verdict, distinct, properties } = exploration;
+  const selectedViolation = mainViolationOf(exploration, options.selectedInvariants);
+  const violation = selectedViolation ?? mainViolationOf(exploration);
   return [
-    `${paint(exploration.verdict)}: ${describeExplorationVerdict(report)}`,
-    '',
+    ...headlineLines(verdict, `${modelName(mutant)}: ${describeOutcome(report)}`, options.paint),
     ...describeSetup(report),
-    `  states   ${count(exploration.distinct)} distinct, depth ${exploration.depth}, ` +
-      `${count(exploration.transitions)} transitions, ${seconds.toFixed(2)} s; ` +
-      describeSymmetry(report),
-    ...(exploration.reduced === null
+    ...(violation === undefined
       ? []
-      : [`  reduced  ${describeReductions(exploration.reduced)}`]),
-    `  steps    ${formatActionCounts(exploration.actions)}; out of a state ` +
-      `${degree.least} to ${degree.most}, ${degree.mean} on average`,
-    `  memory   ${(exploration.bytes / 2 ** 20).toFixed(1)} MB for states, which are ` +
-      `counted exactly; ${plural(report.threads ?? 1, 'thread')}`,
-    ...(exploration.frontier > 0
-      ? [
-          `  open     ${count(exploration.frontier)} ` +
-            `state${exploration.frontier === 1 ? ' was' : 's were'} found but not ` +
-            'expanded',
-        ]
-      : []),
-    ...(exploration.glimpsed > 0
-      ? [
-          `  besides  ${count(exploration.glimpsed)} states were met out of ` +
-            'order until then: what broke in them is told, but they are not ' +
-            'counted here; with --max-seconds all is in order',
-        ]
-      : []),
-    ...(untakenActions.length > 0
-      ? [
-          `  warning  never taken: ${untakenActions.join(', ')}; what was never exercised proves nothing`,
-        ]
-      : []),
-    '',
-    ...exploration.properties.map(
-      (property) =>
-        `  ${property.name.padEnd(width)}  ${describePropertyResult(property, exploration)}`,
+      : [...violationLines(protocol, violation, counterexampleTitle(violation, exploration)), '']),
+    ...fieldLines(
+      'Checked',
+      `${count(distinct)} states ${describeSymmetry(exploration)}. ${describeCoverage(exploration)}`,
     ),
-    ...(violation?.run === undefined ? [] : ['', ...describeViolation(report, violation)]),
-  ];
-}
-
-function describeMinimality(length: number, exploration: Exploration | undefined): string {
-  if (exploration?.reduced) return 'run (without --reduce there may be a shorter one)';
-  const isShortest =
-    exploration === undefined || exploration.limit === null || length <= exploration.exploredLength;
-  return isShortest
-    ? 'shortest run'
-    : 'run (the exploration did not come to its end: there may be a shorter one)';
-}
-
-/** Describes a violated property and lists the steps of its counterexample. */
-export function describeViolation(
-  {
-    protocol,
-    exploration,
-  }: Pick<ExploreReport, 'protocol'> & Partial<Pick<ExploreReport, 'exploration'>>,
-  violation: PropertyResult,
-): string[] {
-  const run = violation.run!;
-  const definition = propertyNamed(violation.name)?.sentence ?? '';
-  const length = run.transitions.length;
-  return [
-    `${violation.name} is broken: ${violation.because ?? ''}`,
-    `  ${violation.name}: ${definition}`,
-    length === 0
-      ? '  in the initial state'
-      : `  a ${describeMinimality(length, exploration)}, ${plural(length, 'action')}:`,
-    ...describeRun(protocol, run).map((line) => `  ${line}`),
+    ...caveatLines(exploration),
+    ...hiddenViolationLines(properties, violation, options.verbose),
+    ...(selectedViolation?.run?.transitions.length ? counterexampleCommandLines(options) : []),
+    ...(options.verbose === true ? verboseLines(report) : []),
   ];
 }

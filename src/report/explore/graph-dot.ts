@@ -91,7 +91,7 @@ function colourAttributes(protocol: Synod, state: GraphState): string {
 }
 
 function stateLine(protocol: Synod, state: GraphState): string {
-  const violationSuffix = state.broken.length > 0 ? `; broken: ${state.broken.join(', ')}` : '';
+  const violationSuffix = state.broken.length > 0 ? `; violated: ${state.broken.join(', ')}` : '';
   // The tooltip holds the full cluster state, including the acceptor variables that the graph
   // node's label omits.
   const tooltip = `state ${state.id}, level ${state.level}${violationSuffix}; ${JSON.stringify(state.cluster)}`;
@@ -119,15 +119,15 @@ function* rankStatements(states: readonly GraphState[]): Generator<string> {
 export function* graphDot(graph: StateGraph, { mutant }: GraphMetadata = {}): Generator<string> {
   const { protocol, states, edges } = graph;
   const title =
-    `${mutant ?? 'the reference'}: ${formatBounds(protocol)}; quorums: ` +
+    `${mutant ?? 'reference model'}: ${formatBounds(protocol)}; quorums: ` +
     `${protocol.quorums.name}; ${states.length} states, ${edges.length} steps`;
   yield (
-    `// ${title}\n// labels call acceptors a1, a2, ... and values x, y, ...; ` +
-    `in the JSON of the tooltips ${graphNote(graph)}\n`
+    `// ${title}\n// Labels name the acceptors a1, a2, ... and the values x, y, ...\n` +
+    `// The tooltips contain JSON. ${graphNote(graph)}\n`
   );
   const { valueLegend, unsafeStateLegend } = wordingOf(protocol);
   if (valueLegend !== undefined) yield `// ${valueLegend}\n`;
-  yield `// red: ${unsafeStateLegend}; yellow: another invariant is; green: a value is chosen\n`;
+  yield `// red: ${unsafeStateLegend}; yellow: another invariant is violated; green: a value is chosen\n`;
   yield (
     `digraph paxcheck {\n  label=${quoteDotString(title)};\n  rankdir=TB;\n  node ` +
     '[shape=box, style="rounded,filled", fillcolor=white, fontname="monospace", ' +

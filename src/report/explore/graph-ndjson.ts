@@ -12,18 +12,18 @@ export interface GraphMetadata {
 }
 
 const NUMBERING_NOTE =
-  'acceptors and values are numbered from 0, ballots from 1; state 0 is the ' +
-  'first; level is the length of a shortest run to the state';
+  'Acceptors and values are numbered from 0, and ballots from 1. State 0 is the initial state. ' +
+  "A state's level is the length of the shortest run that reaches it.";
 const SYMMETRY_NOTE =
-  'states that differ only in names are one state: an action bears the names of the ' +
-  'state in "from", and "to" is what it leads to, up to renaming';
+  'Symmetry reduction merges states that differ only in names. An action uses the names of ' +
+  'its "from" state, and reaches its "to" state up to renaming.';
 
 /**
  * Returns a note for the exported graph file. It explains how acceptors, values and ballots are
  * numbered, and whether symmetry reduction merged states.
  */
 export const graphNote = ({ merged }: Pick<StateGraph, 'merged'>): string =>
-  merged.acceptors || merged.values ? `${NUMBERING_NOTE}; ${SYMMETRY_NOTE}` : NUMBERING_NOTE;
+  merged.acceptors || merged.values ? `${NUMBERING_NOTE} ${SYMMETRY_NOTE}` : NUMBERING_NOTE;
 
 /**
  * Yields the newline-terminated lines of the export. A state has a `broken` field only if it

@@ -1,16 +1,17 @@
 /** Formats the result of `paxcheck live`, as text and as JSON. */
 import type { Duel, DuelAction } from '../../../model/liveness/dueling-leaders.js';
+import type { Mutant } from '../../../model/mutants/mutant.js';
 import { membersOf } from '../../../model/quorum.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
 import type { DuelEdge } from '../../engine/liveness/duel-graph.js';
 import type { LivenessResult } from '../../engine/liveness/liveness.js';
 import { count, plural } from '../../base/base.js';
-import { wrapLine } from '../text/terminal.js';
+import { fieldLines, headlineLines, modelName, mutantLines } from './layout.js';
 
 export interface LiveReport {
   readonly liveness: LivenessResult;
-  /** The mutant's ID, or undefined for the reference protocol. */
-  readonly mutant: string | undefined;
+  /** The mutant, or undefined for the reference protocol. */
+  readonly mutant: Mutant | undefined;
 }
 
 export const isLive = ({ undecidableRun, stuck }: LivenessResult): boolean =>
@@ -27,174 +28,155 @@ export function describeLivenessStep(
 ): string {
   switch (action.kind) {
     case 'prepare':
-      return `${leaderName(action.leader)} opens a new ballot`;
+      return `${leaderName(action.leader)} starts a new ballot`;
     case 'promise':
       return (
-        `prepare of ${leaderName(action.leader)} -> ` +
+        `prepare from ${leaderName(action.leader)} -> ` +
         `${PLAIN_NAMES.acceptor(action.acceptor)}: ` +
-        (action.refused ? 'refused' : 'promised')
+        (action.refused ? 'refuses' : 'promises')
       );
     case 'accept':
       return `${leaderName(action.leader)} proposes ${value(action.value)}`;
     case 'vote':
       return (
-        `accept of ${leaderName(action.leader)} -> ${PLAIN_NAMES.acceptor(action.acceptor)}: ` +
-        (action.refused ? 'refused' : `votes for ${value(action.value)}`)
+        `accept from ${leaderName(action.leader)} -> ${PLAIN_NAMES.acceptor(action.acceptor)}: ` +
+        (action.refused ? 'refuses' : `votes for ${value(action.value)}`)
       );
     case 'crash':
-      return `${PLAIN_NAMES.acceptor(action.acceptor)} crashes and comes back`;
+      return `${PLAIN_NAMES.acceptor(action.acceptor)} crashes and restarts`;
   }
 }
 
 const numberSteps = (steps: readonly DuelEdge[], firstNumber = 1): string[] =>
   steps.map(
     ({ action }, index) =>
-      `      ${String(index + firstNumber).padStart(3)}. ${describeLivenessStep(action)}`,
+      `          ${String(index + firstNumber).padStart(2)}. ${describeLivenessStep(action)}`,
   );
 
-/** The formatting functions that the sections of the text report share. */
-interface SectionStyle {
-  readonly paint: (text: string, isGood: boolean) => string;
-  /** Wraps `text` into lines and puts `label` in the left margin of the first line. */
-  readonly labelledLines: (label: string, text: string) => string[];
+/** Reports whether a decision remains reachable from every state. */
+function decidabilityLines({ undecidableRun }: LivenessResult, width: number): string[] {
+  if (undecidableRun === null)
+    return fieldLines(
+      'Holds',
+      'A decision is reachable from every state, even after message loss and acceptor restarts.',
+      width,
+    );
+  return [
+    ...fieldLines(
+      'Violated',
+      `A decision must stay reachable, but no run decides ${describeStart(undecidableRun.steps)}`,
+      width,
+    ),
+    ...numberSteps(undecidableRun.steps),
+  ];
 }
 
-/** Reports whether a decision remains reachable from every state. */
-function describeDecidability(
-  { undecidableRun }: LivenessResult,
-  { paint, labelledLines }: SectionStyle,
-): string[] {
-  return undecidableRun === null
-    ? labelledLines(
-        paint('holds', true),
-        `A decision stays possible: from every state, messages lost and acceptors crashed and back, some run decides.`,
-      )
-    : [
-        ...labelledLines(
-          paint('broken', false),
-          'A decision does not stay possible: ' +
-            (undecidableRun.steps.length === 0
-              ? 'from the start no run decides.'
-              : 'after these steps no run decides.'),
-        ),
-        ...numberSteps(undecidableRun.steps),
-      ];
-}
+const describeStart = (steps: readonly DuelEdge[]): string =>
+  steps.length === 0 ? 'from the initial state.' : 'after these steps:';
 
 /**
  * Reports whether a leader that has no competitors always reaches a decision, provided that a
  * quorum of acceptors responds in each phase.
  */
-function describeSoleLeader(
-  { stuck, situations }: LivenessResult,
-  { paint, labelledLines }: SectionStyle,
-): string[] {
-  return stuck === null
-    ? labelledLines(
-        paint('holds', true),
-        'From every state, if one leader is left alone and all it needs is a quorum of each ' +
-          `phase that answers, every run decides, whatever the order (${count(situations)} ` +
-          'situations). Partitions that heal and acceptors that come back are among them.',
-      )
-    : [
-        ...labelledLines(
-          paint('broken', false),
-          `${leaderName(stuck.leader)} left alone with ${formatAcceptorSet(stuck.liveAcceptors)}, which ` +
-            'are enough, ' +
-            (stuck.outcome === 'never' ? 'never decides' : 'does not always decide') +
-            (stuck.steps.length === 0 ? ', from the start.' : ', after:'),
-        ),
-        ...numberSteps(stuck.steps),
-      ];
+function soleLeaderLines({ stuck, situations }: LivenessResult, width: number): string[] {
+  if (stuck === null)
+    return fieldLines(
+      'Holds',
+      'From every state, a single leader decides if a quorum responds in each phase. ' +
+        `This covers healed partitions and restarted acceptors (${plural(situations, 'case')}).`,
+      width,
+    );
+  return [
+    ...fieldLines(
+      'Violated',
+      'A single leader must decide if a quorum responds. With the quorum ' +
+        `${formatAcceptorSet(stuck.liveAcceptors)}, leader ${leaderName(stuck.leader)} ` +
+        `${stuck.outcome === 'never' ? 'never decides' : 'can fail to decide'} ${describeStart(stuck.steps)}`,
+      width,
+    ),
+    ...numberSteps(stuck.steps),
+  ];
 }
 
 /**
  * Reports the minimum number of acceptors that must respond for a value to be decided, both from
  * the initial state and from later states.
  */
-function describeNeededAcceptors(
+function neededAcceptorLines(
   { duel, minAcceptorsFromStart, fewestAcceptorsRun }: LivenessResult,
-  { labelledLines }: SectionStyle,
+  width: number,
 ): string[] {
-  const acceptorCount = duel.quorums.acceptors;
-  return [
-    ...labelledLines(
-      'needed',
-      Number.isFinite(minAcceptorsFromStart)
-        ? 'From the start, nothing is decided while fewer than ' +
-            `${minAcceptorsFromStart} of ${acceptorCount} acceptors answer.`
-        : 'No number of acceptors is enough to decide anything.',
-    ),
-    ...(fewestAcceptorsRun === null ||
+  const fromStart = Number.isFinite(minAcceptorsFromStart)
+    ? `From the initial state, a decision needs responses from ${minAcceptorsFromStart} of ${duel.quorums.acceptors} acceptors.`
+    : 'No value is decided, even if all acceptors respond.';
+  if (
+    fewestAcceptorsRun === null ||
     membersOf(fewestAcceptorsRun.liveAcceptors).length >= minAcceptorsFromStart
-      ? []
-      : [
-          ...labelledLines(
-            '',
-            'Later fewer may be enough: ' +
-              `${plural(membersOf(fewestAcceptorsRun.liveAcceptors).length, 'acceptor')}, ` +
-              `${formatAcceptorSet(fewestAcceptorsRun.liveAcceptors)}, after:`,
-          ),
-          ...numberSteps(fewestAcceptorsRun.steps),
-        ]),
+  )
+    return fieldLines('Quorum', fromStart, width);
+  const { liveAcceptors, steps } = fewestAcceptorsRun;
+  return [
+    ...fieldLines(
+      'Quorum',
+      `${fromStart} Responses from ${formatAcceptorSet(liveAcceptors)} are enough after these steps:`,
+      width,
+    ),
+    ...numberSteps(steps),
   ];
 }
 
 /** Reports a cycle in which leaders open ever higher ballots without deciding, if there is one. */
-function describeLivelock({ livelock }: LivenessResult, { labelledLines }: SectionStyle): string[] {
-  return livelock === null
-    ? labelledLines(
-        'endless',
-        `No run goes on for ever: leaders stop before they decide, or decide.`,
-      )
-    : [
-        ...labelledLines(
-          'endless',
-          'No promise that something is ever decided, ' +
-            `${livelock.leaders === 1 ? 'by one leader alone' : 'while leaders compete'}: no ` +
-            'message is lost, nobody crashes, a leader opens a ballot only when it was refused, ' +
-            `and these ${plural(livelock.lasso.cycle.length, 'step')} come round for ever, in ever ` +
-            'higher ballots:',
-        ),
-        ...(livelock.lasso.stem.length === 0
-          ? []
-          : ['        first', ...numberSteps(livelock.lasso.stem)]),
-        '        then, again and again',
-        ...numberSteps(livelock.lasso.cycle, livelock.lasso.stem.length + 1),
-      ];
+function livelockLines({ livelock }: LivenessResult, width: number): string[] {
+  if (livelock === null)
+    return fieldLines('Livelock', 'None. In every run, the leaders decide or give up.', width);
+  const { stem, cycle } = livelock.lasso;
+  return [
+    ...fieldLines(
+      'Livelock',
+      (livelock.leaders === 1
+        ? 'A single leader can retry forever'
+        : 'As in any Paxos, competing leaders can preempt each other forever') +
+        `, even without message loss or crashes. Steps ${stem.length + 1} to ` +
+        `${stem.length + cycle.length} repeat with higher ballots:`,
+      width,
+    ),
+    ...numberSteps([...stem, ...cycle]),
+  ];
 }
 
 /** Returns the text report of a liveness check, wrapped to `width` columns. */
 export function describeLiveness(
   { liveness, mutant }: LiveReport,
-  paint: (text: string, isGood: boolean) => string,
+  paint: (verdict: 'live' | 'stuck') => string,
   width: number,
 ): string[] {
-  const { duel, states } = liveness;
-  const labelledLines = (label: string, text: string): string[] =>
-    wrapLine(text, width - 8).map(
-      (line, index) => `${index === 0 ? label.padEnd(8) : ' '.repeat(8)}${line}`,
-    );
-  const style = { paint, labelledLines };
+  const { duel, states, undecidableRun } = liveness;
+  const propertySections = [decidabilityLines(liveness, width), soleLeaderLines(liveness, width)];
+  const failuresFirst =
+    undecidableRun === null && !isLive(liveness)
+      ? [...propertySections].reverse()
+      : propertySections;
   return [
-    ...wrapLine(
-      `${duel.quorums.acceptors} acceptors, ${duel.leaders} leaders, ` +
-        `${duel.quorums.name}${mutant === undefined ? '' : `, mutant ${mutant}`}; ballots ` +
-        `without end, of which only the order matters: ${count(states)} states up to renaming`,
+    ...(isLive(liveness)
+      ? headlineLines(
+          'live',
+          `${modelName(mutant)}: a single leader with a quorum always decides`,
+          paint,
+        )
+      : headlineLines('stuck', `${modelName(mutant)}: the cluster can fail to decide`, paint)),
+    ...fieldLines(
+      'Bounds',
+      `${plural(duel.quorums.acceptors, 'acceptor')}, ${plural(duel.leaders, 'leader')}, ` +
+        `unbounded ballots; quorums: ${duel.quorums.name}`,
       width,
     ),
-    '',
-    ...describeDecidability(liveness, style),
-    ...describeSoleLeader(liveness, style),
-    ...describeNeededAcceptors(liveness, style),
-    ...describeLivelock(liveness, style),
-    '',
-    ...wrapLine(
-      isLive(liveness)
-        ? `${paint('live', true)}: what a cluster can promise. With no more than ` +
-            'one leader at work in the end, and a quorum that answers, a value is ' +
-            'decided; without these, it need not be.'
-        : `${paint('stuck', false)}: this cluster may be safe, and it gets nowhere.`,
+    ...mutantLines(mutant),
+    ...failuresFirst.flat(),
+    ...neededAcceptorLines(liveness, width),
+    ...livelockLines(liveness, width),
+    ...fieldLines(
+      'Checked',
+      `${count(states)} states after symmetry reduction. Safety was not checked; use paxcheck explore.`,
       width,
     ),
   ];
@@ -224,7 +206,7 @@ export function liveJson({ liveness, mutant }: LiveReport): object {
     format: 'paxcheck-live',
     version: 1,
     verdict: isLive(liveness) ? 'live' : 'stuck',
-    ...(mutant !== undefined && { mutant }),
+    ...(mutant !== undefined && { mutant: mutant.id }),
     bounds: { acceptors: duel.quorums.acceptors, quorums: duel.quorums.name, ...leaderSettings },
     states,
     steps,

@@ -59,8 +59,8 @@ function describeAcceptor({ state, history }: Acceptor, names: Names): string {
     ...history.votes.map((castVote) => `voted for ${showVote(castVote, names)}`),
   ];
   return (
-    `stores promise ${promised === 0 ? 'of no ballot' : promised} and ` +
-    `${showVote(vote, names)}; said: ${replies.join('; ') || 'nothing'}`
+    `stores ${promised === 0 ? 'no promise' : `promise ${promised}`} and ` +
+    `${showVote(vote, names)}; replies sent: ${replies.join('; ') || 'none'}`
   );
 }
 
@@ -139,8 +139,8 @@ export function describeProofCounterexample(
 ): string[] {
   if (!counterexample)
     return [
-      'no state of a cluster of up to 3 acceptors, 4 ballots and 2 values shows it: the one ' +
-        'that Z3 has is larger, or its relations fit together in no cluster',
+      'No counterexample exists within 3 acceptors, 4 ballots and 2 values.',
+      "Z3's counterexample is larger, or does not correspond to a state of the model.",
     ];
   const { scope, quorums, stateBefore, stateAfter, falsifyingAssignment } = counterexample;
   const [clusterBefore, clusterAfter] = [
@@ -166,21 +166,21 @@ export function describeProofCounterexample(
           )
           .join(', ');
   return [
-    `a state of ${plural(elementsOf(scope, 'acceptor').length, 'acceptor')} (quorums: ` +
+    `State with ${plural(elementsOf(scope, 'acceptor').length, 'acceptor')} (quorums: ` +
       `${quorums.name}) that ` +
-      `${move === null ? 'the invariant allows' : 'satisfies every clause'}:`,
+      'satisfies the invariant:',
     ...clusterLines(clusterBefore, names).map((line) => `  ${line}`),
     ...(extraFacts.length > 0 ? [`  also  ${extraFacts.join(', ')}`] : []),
     ...(move === null
       ? []
       : [
-          `move ${describeMove(system, move, counterexample)}`,
+          `Transition ${describeMove(system, move, counterexample)}`,
           ...changedLines(clusterBefore, clusterAfter, names).map((line) => `  ${line}`),
         ]),
     ...(quantifiedClause === null
       ? []
       : [
-          `breaks ${clause!.name}: ${clause!.sentence}`,
+          `Violates ${clause!.name}: ${clause!.sentence}`,
           `  ${show(quantifiedClause.of)}${witness && `   [${witness}]`}`,
         ]),
   ];

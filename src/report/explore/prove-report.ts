@@ -4,23 +4,25 @@ import type { Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
 import { ballotsForRegisterMutant } from '../../../model/mutants/register-mutants.js';
 import { modelProfileOf } from '../../../model/profiles.js';
-import { count } from '../../base/base.js';
+import { plural } from '../../base/base.js';
 import type { ObligationResult, Proof } from '../../prove/prove.js';
 import type { QuorumRule } from '../../prove/system/invariant.js';
 import { clusterOf } from '../../prove/system/structure.js';
 import type { System } from '../../prove/system/system.js';
 import { proofWordingOf } from '../text/profiles.js';
-import { describeVariant } from './explore-report.js';
+import { commandLine, fieldLines, headlineLines, modelName, mutantLines } from './layout.js';
 import { describeProofCounterexample, describeMove } from './prove-counterexample.js';
 
 export interface ProveTextOptions {
   readonly paint?: (verdict: Proof['verdict']) => string;
+  /** Lists every obligation, instead of only those that are not proved. */
+  readonly verbose?: boolean | undefined;
 }
 
-export const QUORUM_RULE_DESCRIPTIONS: Readonly<Record<QuorumRule, string>> = {
-  majority: 'any two meet (majorities)',
-  flexible: 'every one of phase 1 meets every one of phase 2 (flexible)',
-  any: 'any sets of acceptors that are not empty',
+const QUORUM_RULE_DESCRIPTIONS: Readonly<Record<QuorumRule, string>> = {
+  majority: 'Any two quorums intersect, as majorities do.',
+  flexible: 'Every phase 1 quorum intersects every phase 2 quorum.',
+  any: 'Quorums are non-empty, but need not intersect.',
 };
 
 /**
@@ -31,7 +33,7 @@ const mutantOf = (system: System): Mutant | undefined =>
   MUTANT_CATALOGUES[modelProfileOf(system).hasDerivedValues ? 'register' : 'synod'].find(system.id);
 
 const describeSubject = ({ system }: Proof): string =>
-  `${proofWordingOf(system).subjectPrefix}${describeVariant(mutantOf(system))}`;
+  `${proofWordingOf(system).subjectPrefix}${modelName(mutantOf(system))}`;
 
 const failedObligations = ({ results }: Proof): ObligationResult[] =>
   results.filter(({ outcome }) => outcome === 'fails');
@@ -40,16 +42,16 @@ function describeVerdict(proof: Proof): string {
   const { system, results, verdict } = proof;
   if (verdict === 'proved') return proofWordingOf(system).theorem;
   if (verdict === 'fails')
-    return `${failedObligations(proof).length} of ${results.length} obligations fail`;
+    return `${failedObligations(proof).length} of ${results.length} proof obligations failed`;
   const unknownCount = results.filter(({ outcome }) => outcome === 'unknown').length;
   return unknownCount > 0
-    ? `${unknownCount} of ${results.length} obligations are not decided`
-    : `all obligations hold, of some of its steps: ${system.partialModelNote ?? ''}`;
+    ? `Z3 could not decide ${unknownCount} of ${results.length} proof obligations`
+    : 'all proof obligations hold, but the formulas cover only part of this mutant';
 }
 
 const OUTCOME_LABELS = { holds: 'holds', fails: 'FAILS', unknown: 'unknown' } as const;
 
-export const formatObligationResult = ({
+const formatObligationResult = ({
   obligation,
   answer,
   outcome,
@@ -60,36 +62,39 @@ export const formatObligationResult = ({
   `${elapsedMs.toFixed(0).padStart(6)} ms  ` +
   `${obligation.id}${reason === undefined ? '' : ` (${reason})`}`;
 
-/**
- * Returns the text report of a proof: the verdict, every obligation, and then the counterexamples.
- */
-export function describeProof(proof: Proof, options: ProveTextOptions = {}): string[] {
+/** Returns the text report of a proof: the verdict, the counterexamples and the next command. */
+export function describeProof(
+  proof: Proof,
+  { paint, verbose = false }: ProveTextOptions = {},
+): string[] {
   const { results, rule, solver, system, verdict } = proof;
-  const paint = options.paint ?? ((word: Proof['verdict']): string => word);
-  const totalMs = results.reduce((sum, { elapsedMs }) => sum + elapsedMs, 0);
+  const listedResults = results.filter(({ outcome }) => verbose || outcome === 'unknown');
   return [
-    `${paint(verdict)}: ${describeVerdict(proof)}`,
-    '',
-    `  subject      ${describeSubject(proof)}`,
-    `  quorums      ${QUORUM_RULE_DESCRIPTIONS[rule]}`,
-    `  obligations  ${count(results.length)}: ${system.clauses.length} clauses, ` +
-      `${system.moves.length} ` +
-      `moves${system.refinement === undefined ? '' : ', and the levels above'}; ` +
-      `${(totalMs / 1000).toFixed(1)} s, ${solver}`,
+    ...headlineLines(verdict, `${describeSubject(proof)}: ${describeVerdict(proof)}`, paint),
+    ...fieldLines('Assumed', QUORUM_RULE_DESCRIPTIONS[rule]),
+    ...mutantLines(mutantOf(system)),
     ...(system.partialModelNote === undefined
       ? []
-      : [
-          `  left out     ${system.partialModelNote}: what fails is real, what holds proves nothing`,
-        ]),
-    '',
-    ...results.map((result) => `  ${formatObligationResult(result)}`),
+      : fieldLines(
+          'Partial',
+          `The formulas cover only ${system.partialModelNote}. A failed obligation is real, but success proves nothing.`,
+        )),
     ...failedObligations(proof).flatMap((result) => [
       '',
-      `${result.obligation.id} fails`,
+      `Failed obligation "${result.obligation.id}"`,
       ...(result.counterexample === undefined
         ? []
         : describeProofCounterexample(system, result).map((line) => `  ${line}`)),
     ]),
+    ...(verdict === 'fails' ? [''] : []),
+    ...fieldLines(
+      'Checked',
+      `${plural(results.length, 'proof obligation')} with ${solver}: ` +
+        `${plural(system.clauses.length, 'invariant clause')}, ${plural(system.moves.length, 'transition')}` +
+        (system.refinement === undefined ? '' : ', and the refinement of Voting and Consensus') +
+        (verbose ? '.' : '. Use --verbose to list them.'),
+    ),
+    ...listedResults.map((result) => `  ${formatObligationResult(result)}`),
     ...counterexampleHint(proof),
   ];
 }
@@ -101,19 +106,20 @@ export function describeProof(proof: Proof, options: ProveTextOptions = {}): str
 function counterexampleHint({ system, verdict }: Proof): string[] {
   if (verdict !== 'fails') return [];
   const mutant = mutantOf(system);
-  if (modelProfileOf(system).hasDerivedValues && mutant !== undefined)
-    return [
-      '',
-      'The shortest run that does harm: paxcheck explore --protocol register ' +
-        `--mutant ${mutant.id} -b ${ballotsForRegisterMutant(mutant)}`,
-    ];
   const run = knownCounterexample(system.id);
+  const exploreOptions =
+    modelProfileOf(system).hasDerivedValues && mutant !== undefined
+      ? `--protocol register --mutant ${mutant.id} -b ${ballotsForRegisterMutant(mutant)}`
+      : run && `--mutant ${system.id} -a ${run.acceptors} -b ${run.ballots}`;
   return [
-    '',
-    run === undefined
-      ? 'No run need lead to such a state: the proof fails, which is not yet a disagreement.'
-      : `The shortest run that breaks ${run.property ?? 'Agreement'} has ${run.length} actions: ` +
-        `paxcheck explore --mutant ${system.id} -a ${run.acceptors} -b ${run.ballots}`,
+    ...fieldLines(
+      'Note',
+      'A failed obligation may start from an unreachable state, so it does not show a safety ' +
+        'violation. The model checker searches for a reachable counterexample.',
+    ),
+    ...(exploreOptions === undefined
+      ? []
+      : [commandLine('Next', `paxcheck explore ${exploreOptions}`)]),
   ];
 }
 

@@ -5,12 +5,13 @@
 import type { ProtocolStep } from '../../../model/protocol.js';
 import type { ReplicaMutant } from '../../../model/replica/mutants.js';
 import type { ReplicaAction, Replicas } from '../../../model/replica/replica.js';
-import type { Verdict } from '../../../model/rules/rules.js';
-import { count, plural } from '../../base/base.js';
+import { plural } from '../../base/base.js';
 import type { ProtocolExploration } from '../../engine/protocol.js';
 import { indent, numberLines } from '../text/lines.js';
-import { describeVariant } from './explore-report.js';
-import { explorationCountsJson } from './whole-log-report.js';
+import { LIMIT_DESCRIPTIONS } from './explore-report.js';
+import { fieldLines, headlineLines, modelName, mutantLines } from './layout.js';
+import type { ExploreTextOptions } from './violation-text.js';
+import { explorationCountsJson, searchLines } from './whole-log-report.js';
 
 export interface ReplicaReport {
   readonly bounds: { readonly nodes: number; readonly slots: number };
@@ -25,14 +26,14 @@ function describeStep({ action, next }: ProtocolStep<Replicas, ReplicaAction>): 
   if (action.kind === 'choose') return `a value is chosen in slot ${action.slot}`;
   const { machine, snapshot } = next.nodes[action.node]!;
   const node = `n${action.node + 1}`;
-  const state = `executed: ${machine.effects.join(', ') || 'nothing'}; next is slot ${machine.next}`;
+  const state = `executed: ${machine.effects.join(', ') || 'nothing'}; next slot: ${machine.next}`;
   switch (action.kind) {
     case 'learn':
       return `${node} learns the decision of slot ${action.slot}`;
     case 'execute':
       return `${node} executes slot ${action.slot} (${state})`;
     case 'snapshot':
-      return `${node} takes a snapshot, and trims the slots below ${snapshot.next} (${state})`;
+      return `${node} takes a snapshot and trims the slots below ${snapshot.next} (${state})`;
     case 'restart':
       return `${node} crashes and restarts (${state})`;
     case 'install':
@@ -45,26 +46,14 @@ const counterexampleSteps = ({ exploration }: ReplicaReport): string[] | undefin
     .find(({ name }) => name === ORDER_INVARIANT)!
     .run?.transitions.map(describeStep);
 
-function describeVerdict(report: ReplicaReport): string {
-  const {
-    bounds: { nodes, slots },
-    exploration: { complete, distinct },
-  } = report;
-  const [boundsText, steps] = [
-    `${plural(nodes, 'node')}, ${plural(slots, 'slot')}`,
-    counterexampleSteps(report),
-  ];
-  if (steps !== undefined)
-    return (
-      `in a run of ${plural(steps.length, 'step')} a node executes out ` +
-      `of order, within those bounds: ${boundsText}`
-    );
-  if (!complete)
-    return `--max-states ended the search: ${count(distinct)} states within ${boundsText} were seen, others were not`;
-  return (
-    `nodes execute each slot once, in order, within those bounds: ${boundsText}; ` +
-    'every reachable state was seen, nothing is claimed beyond them'
-  );
+const formatBounds = ({ bounds }: ReplicaReport): string =>
+  `${plural(bounds.nodes, 'node')}, ${plural(bounds.slots, 'slot')}`;
+
+function describeOutcome(report: ReplicaReport): string {
+  if (counterexampleSteps(report) !== undefined) return 'a node skips or repeats a slot';
+  return report.exploration.complete
+    ? 'slots are executed in order within these bounds'
+    : LIMIT_DESCRIPTIONS.states;
 }
 
 export function replicaJson(report: ReplicaReport): object {
@@ -74,7 +63,7 @@ export function replicaJson(report: ReplicaReport): object {
     format: 'paxcheck-exploration',
     version: 1,
     verdict: exploration.verdict,
-    statement: describeVerdict(report),
+    statement: `${describeOutcome(report)} (${formatBounds(report)})`,
     protocol: 'execution',
     bounds,
     ...(mutant && { mutant: mutant.id }),
@@ -86,22 +75,30 @@ export function replicaJson(report: ReplicaReport): object {
 
 export function describeReplicas(
   report: ReplicaReport,
-  paint: (verdict: Verdict) => string,
+  { paint, verbose }: ExploreTextOptions,
 ): string[] {
-  const {
-    mutant,
-    exploration: { verdict, distinct, depth, transitions },
-    seconds,
-  } = report;
+  const { mutant, exploration, seconds } = report;
   const steps = counterexampleSteps(report);
   return [
-    `${paint(verdict)}: ${describeVerdict(report)}`,
-    '',
-    `  subject  ${describeVariant(mutant)}`,
-    `  states   ${count(distinct)} distinct, depth ${depth}, ` +
-      `${count(transitions)} transitions, ${seconds.toFixed(2)} s`,
+    ...headlineLines(
+      exploration.verdict,
+      `${modelName(mutant)}: ${describeOutcome(report)}`,
+      paint,
+    ),
+    ...fieldLines('Bounds', formatBounds(report)),
+    ...mutantLines(mutant),
     ...(steps === undefined
       ? []
-      : ['', `${ORDER_INVARIANT} is broken. A shortest run:`, ...indent(numberLines(steps))]),
+      : [
+          ...fieldLines(
+            'Violated',
+            `${ORDER_INVARIANT}. Each node executes each slot once, in slot order.`,
+          ),
+          '',
+          `Shortest counterexample, ${plural(steps.length, 'step')}:`,
+          ...indent(numberLines(steps)),
+          '',
+        ]),
+    ...searchLines(exploration, seconds, verbose),
   ];
 }

@@ -22,7 +22,10 @@ describe('reports of random walks', () => {
       const rerunCommand =
         `paxcheck explore ${id === undefined ? '' : `--mutant ${id} `}--acceptors 3 ` +
         '--ballots 2 --values 2 --random 500 --depth 30 --seed 9';
-      for (const text of [describeWalk(report).join('\n'), JSON.stringify(walkJson(report))]) {
+      for (const text of [
+        describeWalk(report).join(' ').replace(/ +/g, ' '),
+        JSON.stringify(walkJson(report)),
+      ]) {
         for (const phrase of [
           'not exhaustive',
           rerunCommand,
@@ -31,7 +34,7 @@ describe('reports of random walks', () => {
         ])
           expect(text).toContain(phrase);
       }
-      expect(describeWalk(report)[0]).toMatch(/not exhaustive/);
+      expect(describeWalk(report)[0]).toMatch(/^(UNSAFE|INCONCLUSIVE) {2}/);
       expect(walkJson(report)).toMatchObject({
         format: 'paxcheck-random',
         version: 1,
@@ -65,24 +68,24 @@ describe('reports of random walks', () => {
       },
     });
     expect(walkJson(report)).toHaveProperty('violation.trace.0.id', 'A7-Agreement-3x2x2');
-    const text = describeWalk(report).join('\n');
+    const text = describeWalk(report, { verbose: true }).join('\n');
     expect(text).toContain(
-      `broken in run ${agreement.walk} after ${agreement.foundLength} actions; shortened to ${length}`,
+      `violated in run ${agreement.walk} after ${agreement.foundLength} steps; shortened to ${length}`,
     );
-    expect(text).toContain('Agreement is broken: ');
+    expect(text).toContain('Violated: Agreement. ');
     expect(text).toContain(`${length}. `);
   });
 
   it('shows the selected invariant and lists the actions that were never taken', () => {
     const report = reportOf('A7', { ...OPTIONS, exhaust: true });
     expect(describeWalk(report, { selectedInvariants: ['VotesSafe'] }).join('\n')).toContain(
-      'VotesSafe is broken: ',
+      'Violated: VotesSafe. ',
     );
     expect(describeWalk(reportOf(undefined, { runs: 1, depth: 1, seed: 1 })).join('\n')).toMatch(
-      /never taken: 23 of 24 actions \(.*\.\.\.\); what was never exercised proves nothing/,
+      /23 of 24 actions never occurred, so they were not tested:[^]*\.\.\./,
     );
     expect(formatReproduceCommand({ ...report, quorums: '3,1' })).toContain(
-      '--quorums 3,1 --random 500 --depth 30 --seed 9 --exhaust',
+      '--quorums 3,1 --random 500 --depth 30 --seed 9 --continue',
     );
   });
 });

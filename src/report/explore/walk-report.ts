@@ -2,9 +2,7 @@
  * Formats the result of random walks, as text and as JSON. Both formats say that the search was not
  * exhaustive and give the command that reproduces the walks.
  */
-import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
-import type { Verdict } from '../../../model/rules/rules.js';
 import { namesOf } from '../../../model/names.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import { valuesInSlot } from '../../../model/slots.js';
@@ -14,7 +12,9 @@ import { traceOfRun } from '../../trace/from-run.js';
 import { count, plural } from '../../base/base.js';
 import {
   boundsJson,
+  formatActionCounts,
   formatBounds,
+  LIMIT_DESCRIPTIONS,
   describeSetup,
   protocolJson,
   selectViolation,
@@ -22,7 +22,13 @@ import {
 } from './explore-report.js';
 import { formatActionLabel } from './graph-dot.js';
 import { wordingOf } from '../text/profiles.js';
-import { describeRun } from '../text/run.js';
+import { commandLine, fieldLines, headlineLines, modelName, propertyTableLines } from './layout.js';
+import type { ExploreTextOptions } from './violation-text.js';
+import {
+  counterexampleCommandLines,
+  hiddenViolationLines,
+  violationLines,
+} from './violation-text.js';
 
 export interface WalkReport {
   /**
@@ -67,30 +73,20 @@ export function formatReproduceCommand({
   const flagTexts = Object.entries(flags).flatMap(([flag, value]) =>
     value === undefined ? [] : [`--${flag} ${value}`],
   );
-  return `paxcheck explore ${flagTexts.join(' ')}${exhaust === true ? ' --exhaust' : ''}`;
+  return `paxcheck explore ${flagTexts.join(' ')}${exhaust === true ? ' --continue' : ''}`;
 }
 
-/**
- * Returns the sentence that follows the verdict, with the number of walks and a reminder that the
- * search was not exhaustive.
- */
-export function describeWalkVerdict({ protocol, options, result }: WalkReport): string {
-  const scope =
-    `${plural(result.walks, 'random run')} of at most ` +
-    `${plural(options.depth, 'action')}, ${formatBounds(protocol)}`;
+/** Returns the clause that follows the verdict in the headline. */
+function describeOutcome({ protocol, result }: WalkReport): string {
   const violation = walkViolationOf(result);
-  if (result.verdict === 'unsafe') {
-    return (
-      `random run ${violation?.walk ?? '?'} ` +
-      `${wordingOf(protocol).describeFailure(violation?.name)}; shortened, it has ` +
-      `${plural(violation?.run?.transitions.length ?? 0, 'action')} (${scope}; not ` +
-      'exhaustive)'
-    );
-  }
-  const outcomeText =
-    violation === undefined ? 'nothing was broken' : wordingOf(protocol).safeDespiteViolationsText;
-  return `${outcomeText}; not exhaustive, so nothing is proved (${scope})`;
+  const { describeFailure, safeDespiteViolationsText } = wordingOf(protocol);
+  if (result.verdict === 'unsafe') return describeFailure(violation?.name);
+  return violation === undefined ? 'random runs found no violation' : safeDespiteViolationsText;
 }
+
+const describeCoverage = ({ options, result }: WalkReport): string =>
+  `${plural(result.walks, 'random run')} of up to ${plural(options.depth, 'step')}. ` +
+  'Random runs are not exhaustive, so they cannot prove safety.';
 
 /** Selects the violation that the report of random walks shows. */
 export const walkViolationOf = (
@@ -109,7 +105,7 @@ export function walkJson(report: WalkReport, selectedInvariants?: readonly strin
     format: 'paxcheck-random',
     version: 1,
     verdict: result.verdict,
-    statement: describeWalkVerdict(report),
+    statement: `${describeOutcome(report)} (${formatBounds(protocol)}). Checked ${describeCoverage(report)}`,
     exhaustive: false,
     ...protocolJson(protocol),
     bounds: boundsJson(protocol),
@@ -154,12 +150,6 @@ const findingJson = ({ run, walk, foundLength, because }: WalkPropertyResult): o
   ...(because && { because }),
 });
 
-export interface WalkTextOptions {
-  readonly paint?: (verdict: Verdict) => string;
-  /** The invariants that the user selected, or undefined for all. */
-  readonly selectedInvariants?: readonly string[];
-}
-
 function describePropertyResult({
   holds,
   kind,
@@ -168,11 +158,11 @@ function describePropertyResult({
   foundLength,
 }: WalkPropertyResult): string {
   if (holds === null)
-    return kind === 'possibility' ? 'not seen in these runs' : 'not broken in these runs';
-  if (holds) return `possible: seen in run ${walk ?? '?'}`;
+    return kind === 'possibility' ? 'not reached in these runs' : 'not violated in these runs';
+  if (holds) return `reached in run ${walk ?? '?'}`;
   return (
-    `broken in run ${walk ?? '?'} after ` +
-    `${plural(foundLength ?? 0, 'action')}; shortened to ` +
+    `violated in run ${walk ?? '?'} after ` +
+    `${plural(foundLength ?? 0, 'step')}; shortened to ` +
     `${run?.transitions.length ?? '?'}`
   );
 }
@@ -185,58 +175,49 @@ function warningLines({ protocol, result: { never, kinds, limit } }: WalkReport)
     .map((action) => formatActionLabel(action, namesOf(protocol)))
     .join(', ');
   return [
-    ...(limit === null ? [] : [`  warning  ended early: ${limit}`]),
+    ...(limit === null
+      ? []
+      : fieldLines('Warning', `Stopped early: ${LIMIT_DESCRIPTIONS[limit]}.`)),
     ...(never.length === 0
       ? []
-      : [
-          `  warning  never taken: ${never.length} of ${kinds} actions ` +
-            `(${names}${never.length > MAX_LISTED_ACTIONS ? ', ...' : ''}); what was never ` +
-            'exercised proves nothing',
-        ]),
+      : fieldLines(
+          'Warning',
+          `${never.length} of ${kinds} actions never occurred, so they were not tested: ` +
+            `${names}${never.length > MAX_LISTED_ACTIONS ? ', ...' : ''}`,
+        )),
   ];
 }
+
+const verboseLines = ({ result, seconds }: WalkReport): string[] => [
+  ...fieldLines(
+    'Visited',
+    `${result.distinct.exact ? '' : 'at least '}${count(result.distinct.count)} distinct states ` +
+      `in ${plural(result.steps, 'step')} and ${seconds.toFixed(2)} s. ` +
+      `The longest run had ${plural(result.longest, 'step')}.`,
+  ),
+  ...fieldLines('Actions', formatActionCounts(result.actions)),
+  ...propertyTableLines(result.properties, describePropertyResult),
+];
 
 /** Returns the text report of random walks, as lines. */
-export function describeWalk(
-  report: WalkReport,
-  { paint = (verdict) => verdict, selectedInvariants }: WalkTextOptions = {},
-): string[] {
-  const { protocol, options, result, seconds } = report;
-  const width = Math.max(...result.properties.map(({ name }) => name.length));
-  const takenActions = Object.entries(result.actions).filter(([, actionCount]) => actionCount > 0);
-  const violation = walkViolationOf(result, selectedInvariants);
+export function describeWalk(report: WalkReport, options: ExploreTextOptions = {}): string[] {
+  const { protocol, mutant, result } = report;
+  const selectedViolation = walkViolationOf(result, options.selectedInvariants);
+  const violation = selectedViolation ?? walkViolationOf(result);
+  const title = `Counterexample from run ${violation?.walk ?? '?'} (a shorter one may exist)`;
   return [
-    `${paint(result.verdict)}: ${describeWalkVerdict(report)}`,
-    '',
-    ...describeSetup(report),
-    `  runs     ${count(result.walks)} of ${count(options.runs)}, at most ` +
-      `${plural(options.depth, 'action')} each, seed ${options.seed}; ${seconds.toFixed(2)} s; ` +
-      'not exhaustive',
-    `  states   ${result.distinct.exact ? '' : 'at least '}${count(result.distinct.count)} ` +
-      `distinct, ${plural(result.steps, 'step')}, longest run ${plural(result.longest, 'action')}`,
-    `  actions  ${takenActions.map(([kind, actionCount]) => `${kind} ${count(actionCount)}`).join(', ') || 'none'}`,
-    ...warningLines(report),
-    `  again    ${formatReproduceCommand(report)}`,
-    '',
-    ...result.properties.map(
-      (property) => `  ${property.name.padEnd(width)}  ${describePropertyResult(property)}`,
+    ...headlineLines(
+      result.verdict,
+      `${modelName(mutant)}: ${describeOutcome(report)}`,
+      options.paint,
     ),
-    ...(violation === undefined ? [] : ['', ...describeViolation(protocol, violation)]),
-  ];
-}
-
-function describeViolation(
-  protocol: Synod,
-  { name, because, run, walk, foundLength }: WalkPropertyResult,
-): string[] {
-  const length = run!.transitions.length;
-  return [
-    `${name} is broken: ${because ?? ''}`,
-    `  ${name}: ${propertyNamed(name)?.sentence ?? ''}`,
-    length === 0
-      ? '  in the initial state'
-      : `  random run ${walk ?? '?'}, ${plural(length, 'action')} of its ` +
-        `${foundLength ?? '?'} (a shortest run may be shorter):`,
-    ...describeRun(protocol, run!).map((line) => `  ${line}`),
+    ...describeSetup(report),
+    ...(violation === undefined ? [] : [...violationLines(protocol, violation, title), '']),
+    ...fieldLines('Checked', describeCoverage(report)),
+    ...warningLines(report),
+    ...hiddenViolationLines(result.properties, violation, options.verbose),
+    commandLine('Repeat', formatReproduceCommand(report)),
+    ...(selectedViolation?.run?.transitions.length ? counterexampleCommandLines(options) : []),
+    ...(options.verbose === true ? verboseLines(report) : []),
   ];
 }

@@ -3,13 +3,17 @@
  * entire log as in Raft. The output is text or JSON (see docs/reference/json.md).
  */
 import { majorities } from '../../../model/quorum.js';
-import type { Verdict } from '../../../model/rules/rules.js';
 import type { WholeLogMutant } from '../../../model/whole-log/mutants.js';
 import type { WholeAction, WholeBounds, WholeState } from '../../../model/whole-log/cluster.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
 import { count, plural } from '../../base/base.js';
 import type { ProtocolExploration, ProtocolRun } from '../../engine/protocol.js';
 import { traceOfWholeLogRun } from '../../trace/from-whole-log-run.js';
+import { indent } from '../text/lines.js';
+import { COMPLETE_SEARCH_TEXT, LIMIT_DESCRIPTIONS } from './explore-report.js';
+import { fieldLines, headlineLines, modelName, mutantLines, propertyTableLines } from './layout.js';
+import type { ExploreTextOptions } from './violation-text.js';
+import { counterexampleCommandLines } from './violation-text.js';
 import { formatNumberedSteps } from '../text/run.js';
 import { formatEntryCount, describeWholeLogSteps } from '../text/whole-log-run.js';
 
@@ -21,34 +25,45 @@ export interface WholeLogReport {
 }
 
 const formatBounds = ({ acceptors, ballots, length }: WholeBounds): string =>
-  `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, logs of ${formatEntryCount(length)}`;
+  `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, replicated logs of up to ${formatEntryCount(length)}`;
 
 const agreementCounterexample = ({
   exploration,
 }: WholeLogReport): ProtocolRun<WholeState, WholeAction> | undefined =>
   exploration.properties.find(({ name }) => name === 'Agreement')!.run;
 
-function describeVerdict(report: WholeLogReport): string {
-  const {
-    exploration: { complete, distinct },
-    bounds,
-  } = report;
-  const counterexample = agreementCounterexample(report);
-  if (counterexample !== undefined)
-    return (
-      `a run of ${plural(counterexample.transitions.length, 'step')} chooses two logs ` +
-      `that differ, within those bounds: ${formatBounds(bounds)}`
-    );
-  if (!complete)
-    return (
-      `the limit on states ended the search: ${count(distinct)} states within ` +
-      `${formatBounds(bounds)} were seen, others were not`
-    );
-  return (
-    `chosen logs agree within those bounds: ${formatBounds(bounds)}; every ` +
-    'reachable state was seen, nothing is claimed beyond them'
-  );
+function describeOutcome(report: WholeLogReport): string {
+  if (agreementCounterexample(report) !== undefined) return 'two conflicting logs are chosen';
+  return report.exploration.complete
+    ? 'chosen logs agree within these bounds'
+    : LIMIT_DESCRIPTIONS.states;
 }
+
+/**
+ * Returns the lines on the extent of a search. The reports for the whole-log model and for the
+ * state machine replica model both use them.
+ */
+export const searchLines = (
+  { distinct, depth, transitions, complete, verdict }: ProtocolExploration<unknown, unknown>,
+  seconds: number,
+  verbose = false,
+): string[] => [
+  ...fieldLines(
+    'Checked',
+    `${count(distinct)} states. ` +
+      (complete
+        ? COMPLETE_SEARCH_TEXT
+        : verdict === 'unsafe'
+          ? 'The search stopped early.'
+          : 'More states remain. Raise --max-states to check them.'),
+  ),
+  ...(verbose
+    ? fieldLines(
+        'Graph',
+        `depth ${depth}, ${plural(transitions, 'transition')}, ${seconds.toFixed(2)} s`,
+      )
+    : []),
+];
 
 /** Returns the agreement counterexample as trace lines, or undefined if there is none. */
 export function wholeLogCounterexampleTrace(report: WholeLogReport): readonly object[] | undefined {
@@ -101,7 +116,7 @@ export function wholeLogJson(report: WholeLogReport): object {
     format: 'paxcheck-exploration',
     version: 1,
     verdict: exploration.verdict,
-    statement: describeVerdict(report),
+    statement: `${describeOutcome(report)} (${formatBounds(report.bounds)})`,
     protocol: 'whole-log',
     bounds: { acceptors, ballots, entries: length, stamp, quorums: 'majorities' },
     ...(mutant && { mutant: mutant.id }),
@@ -117,54 +132,55 @@ export function wholeLogJson(report: WholeLogReport): object {
   };
 }
 
+const STAMP_DESCRIPTIONS = {
+  entry: "A log's ballot is the ballot of its last entry, as in Raft.",
+  history:
+    "A log takes a leader's ballot once it contains that leader's whole initial log, as in Viewstamped Replication.",
+} as const;
+
+function describePropertyResult({ holds, kind }: { holds: boolean | null; kind: string }): string {
+  if (holds === null) return 'unknown';
+  if (kind === 'possibility') return holds ? 'reachable' : 'unreachable';
+  return holds ? 'holds' : 'violated';
+}
+
+function counterexampleLines(
+  bounds: WholeBounds,
+  run: ProtocolRun<WholeState, WholeAction>,
+): string[] {
+  const rules = { ...bounds, quorums: majorities(bounds.acceptors) };
+  return [
+    ...fieldLines('Violated', 'Agreement. Of any two chosen logs, one is a prefix of the other.'),
+    '',
+    `Shortest counterexample, ${plural(run.transitions.length, 'step')}:`,
+    ...indent(formatNumberedSteps(describeWholeLogSteps({ run, rules, names: PLAIN_NAMES }))),
+    '',
+  ];
+}
+
 export function describeWholeLogExploration(
   report: WholeLogReport,
-  paint: (verdict: Verdict) => string = (verdict) => verdict,
+  options: ExploreTextOptions,
 ): string[] {
   const { bounds, mutant, exploration, seconds } = report;
-  const { verdict, distinct, depth, transitions, properties } = exploration;
   const counterexample = agreementCounterexample(report);
-  const describePropertyResult = (holds: boolean | null, kind: string): string =>
-    holds === null
-      ? 'not known'
-      : kind === 'possibility'
-        ? holds
-          ? 'possible'
-          : 'impossible'
-        : holds
-          ? 'holds'
-          : 'broken';
-  const steps =
-    counterexample === undefined
-      ? []
-      : formatNumberedSteps(
-          describeWholeLogSteps({
-            run: counterexample,
-            rules: { ...bounds, quorums: majorities(bounds.acceptors) },
-            names: PLAIN_NAMES,
-          }),
-        );
   return [
-    `${paint(verdict)}: ${describeVerdict(report)}`,
-    '',
-    `  subject  ${mutant === undefined ? 'the reference' : `without ${mutant.id}: ${mutant.title}`}`,
-    `  cluster  ${formatBounds(bounds)}; quorums: majorities`,
-    '  logs     ' +
-      (bounds.stamp === 'entry'
-        ? 'are of a ballot once they have an entry of it, as in Raft'
-        : 'are of a ballot once they have all that its leader began with, as in Viewstamped Replication'),
-    `  states   ${count(distinct)} distinct, depth ${depth}, ${count(transitions)} ` +
-      `transitions, ${seconds.toFixed(2)} s; states counted up to renaming of acceptors`,
-    '',
-    ...properties.map(
-      ({ name, kind, holds }) => `  ${name.padEnd(9)}  ${describePropertyResult(holds, kind)}`,
+    ...headlineLines(
+      exploration.verdict,
+      `${modelName(mutant)}: ${describeOutcome(report)}`,
+      options.paint,
     ),
-    ...(counterexample === undefined
-      ? []
-      : [
-          '',
-          `Two logs are chosen that differ. A shortest run, ${plural(counterexample.transitions.length, 'step')}:`,
-          ...steps.map((line) => `  ${line}`),
-        ]),
+    ...fieldLines('Bounds', `${formatBounds(bounds)}; quorums: majorities`),
+    ...fieldLines(
+      'Model',
+      `${STAMP_DESCRIPTIONS[bounds.stamp]} Symmetry reduction merges acceptors.`,
+    ),
+    ...mutantLines(mutant),
+    ...(counterexample === undefined ? [] : counterexampleLines(bounds, counterexample)),
+    ...searchLines(exploration, seconds, options.verbose),
+    ...(counterexample === undefined ? [] : counterexampleCommandLines(options)),
+    ...(options.verbose === true || exploration.verdict === 'deviates'
+      ? propertyTableLines(exploration.properties, describePropertyResult)
+      : []),
   ];
 }
