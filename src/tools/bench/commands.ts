@@ -42,7 +42,7 @@ export const startupTasks = (builds: readonly PaxcheckBuild[]): BenchTask[] => [
   commandTask(
     builds,
     'check',
-    'a short log, and what its broken rule can cost',
+    'a short trace with one violation, including its safety impact',
     (root) => ['check', join(root, 'docs/examples/run.ndjson')],
     'unsafe',
     UNSAFE_EXIT_CODE,

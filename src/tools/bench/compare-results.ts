@@ -51,13 +51,13 @@ export function describeChange(
     baselineResults.machine.node === currentResults.machine.node
       ? []
       : [
-          '  warning: the old results are of another machine or Node: ' +
+          '  warning: the old results come from a different machine or Node version: ' +
             `${baselineResults.machine.cpu}, ${baselineResults.machine.node}`,
         ];
   const unmatchedNote =
     unmatchedCount === 0 ? [] : [`  ${unmatchedCount} rows have no counterpart in the old results`];
   return [
-    `Against ${baselineResults.startedAt} (above 1: faster now)`,
+    `Speed-up over the results of ${baselineResults.startedAt} (above 1 means faster now)`,
     ...formatTable([['what', 'old', 'new', 'old/new'], ...rows], 1),
     ...machineWarning,
     ...unmatchedNote,

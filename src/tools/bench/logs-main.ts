@@ -68,25 +68,25 @@ function benchCases(
       expectedOutput: '',
     },
     {
-      name: 'check, real order',
+      name: 'check, one trace',
       args: [cliEntryPath, 'check', tracePath],
       exitCode: 0,
       expectedOutput: 'conforms',
     },
     {
-      name: 'check, one line wrong',
+      name: 'check, one violation',
       args: [cliEntryPath, 'check', invalidTrace],
       exitCode: 1,
-      expectedOutput: `line ${invalidLine} breaks vote-has-proposal`,
+      expectedOutput: `${invalidLine} [vote-has-proposal]`,
     },
     {
-      name: 'check, node by node',
+      name: 'check, per-node traces',
       args: [cliEntryPath, 'check', ...perNodeTraces],
       exitCode: 0,
       expectedOutput: 'conforms',
     },
     {
-      name: 'check, by a map',
+      name: 'check, with a map',
       args: [cliEntryPath, 'check', '--map', map, ...plainTextLogs],
       exitCode: 0,
       expectedOutput: 'conforms',
@@ -98,13 +98,13 @@ function benchCases(
       expectedOutput: 'conforms',
     },
     {
-      name: '  one line wrong',
+      name: '  one violation',
       args: [cliEntryPath, 'check', electionHeavyFiles.invalidTrace],
       exitCode: 1,
-      expectedOutput: `line ${electionHeavyFiles.invalidLine} breaks vote-has-proposal`,
+      expectedOutput: `${electionHeavyFiles.invalidLine} [vote-has-proposal]`,
     },
     {
-      name: '  node by node',
+      name: '  per-node traces',
       args: [cliEntryPath, 'check', ...electionHeavyFiles.perNodeTraces],
       exitCode: 0,
       expectedOutput: 'conforms',
@@ -168,14 +168,14 @@ async function runComparison(
       );
     }
     print(
-      '  a wrong line costs ' +
-        (seconds.get('check, one line wrong')! / seconds.get('check, real order')!).toFixed(2) +
-        ' times the time of the right log',
+      '  A trace with a violation takes ' +
+        (seconds.get('check, one violation')! / seconds.get('check, one trace')!).toFixed(2) +
+        ' times as long as a valid trace.',
     );
     print(
-      '  a map takes ' +
-        `${(seconds.get('check, by a map')! / seconds.get('check, node by node')!).toFixed(2)} ` +
-        'times the time of the same events as traces of single nodes',
+      '  Mapped log files take ' +
+        `${(seconds.get('check, with a map')! / seconds.get('check, per-node traces')!).toFixed(2)} ` +
+        'times as long as the same events in per-node traces.',
     );
     return seconds;
   } finally {
@@ -186,17 +186,22 @@ async function runComparison(
 try {
   const options = new Command('npm run bench:logs --')
     .description(
-      'Measure the checking of generated logs (five acceptors, many slots) ' +
-        'beside JSON.parse of the same lines, as whole processes.',
+      'Time paxcheck check on generated Multi-Paxos traces with five acceptors, ' +
+        'and compare it with JSON.parse on the same lines.',
     )
     .option(
       '--events <n>',
-      'events of the longest log; a tenth of them first, for the growth',
+      'Set the number of events; a trace a tenth as long shows the scaling',
       parsePositiveInteger,
       1_000_000,
     )
-    .option('--runs <n>', 'runs of each, in turn', parsePositiveInteger, 3)
-    .option('--max-seconds <s>', 'end a run that takes longer', parsePositiveInteger, 900)
+    .option(
+      '--runs <n>',
+      'Run each case n times, alternating between cases',
+      parsePositiveInteger,
+      3,
+    )
+    .option('--max-seconds <s>', 'Stop a run after this many seconds', parsePositiveInteger, 900)
     .exitOverride()
     .parse(process.argv)
     .opts();
@@ -212,11 +217,11 @@ try {
     options.maxSeconds,
   );
   const largeTraceSeconds = await runComparison(options.events, options.runs, options.maxSeconds);
-  for (const name of ['check, real order', 'check, node by node', 'check, many elections'])
+  for (const name of ['check, one trace', 'check, per-node traces', 'check, many elections'])
     print(
-      'ten times the events take ' +
+      'Ten times as many events take ' +
         `${(largeTraceSeconds.get(name)! / smallTraceSeconds.get(name)!).toFixed(1)} ` +
-        `times the time (${name})`,
+        `times as long (${name}).`,
     );
 } catch (error) {
   if (!(error instanceof CommanderError)) throw error;

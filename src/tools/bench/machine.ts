@@ -44,8 +44,8 @@ const MAX_QUIET_LOAD = 0.5;
 /** Returns a warning if the load is too high for reliable timings, else undefined. */
 export const loadWarning = ({ load, cores }: HostInfo): string | undefined =>
   load > MAX_QUIET_LOAD
-    ? `warning: load average ${load.toFixed(2)} on ${cores} cores: others are at work ` +
-      'here, and times will be too long, those of 2 threads most of all'
+    ? `warning: load average ${load.toFixed(2)} on ${cores} cores. Other processes are running, ` +
+      'so times will be too high, especially with 2 threads.'
     : undefined;
 
 export const describeMachine = ({

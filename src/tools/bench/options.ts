@@ -19,15 +19,15 @@ export interface BenchOptions {
 
 const HELP_EXAMPLES = `
 Examples:
-  npm run bench -- --quick                        is everything there, does everybody count right? Half a minute
-  npm run bench -- --json before.json             all bounds, three runs each, kept for later
-  npm run bench -- --against before.json          the same, and what has changed since
-  npm run bench -- --beside ../before             in turn with another checkout: for machines whose speed varies
-  npm run bench -- --only micro --runs 9          the inner loops only
-  npm run bench -- --tlc ~/tla2tools.jar          with TLC, which is never part of this project
+  npm run bench -- --quick                 Check the tools and their state counts on small bounds
+  npm run bench -- --json before.json      Run every workload three times and save the results
+  npm run bench -- --against before.json   Compare with saved results
+  npm run bench -- --beside ../before      Alternate with another checkout, to cancel out machine noise
+  npm run bench -- --only micro --runs 9   Time only the inner loops
+  npm run bench -- --tlc ~/tla2tools.jar   Include TLC, which you must download separately
 
-Counts come before times: who counts other states than the right ones is reported as wrong, and not compared.
-Exit codes: 0 done, 1 somebody counts wrong or fails, 2 somebody ran out of time, 3 bad input, 64 wrong usage`;
+A tool that reports a wrong state count is marked as wrong, and its time is not compared.
+Exit codes: 0 done, 1 wrong count or failure, 2 timeout, 3 bad input, 64 usage error.`;
 
 export const parsePositiveInteger = (text: string): number => {
   if (!/^[1-9]\d{0,5}$/.test(text))
@@ -44,7 +44,9 @@ const existingFile = (text: string): string => {
 const builtCheckout = (text: string): string => {
   const folder = resolveUserPath(text);
   if (!existsSync(join(folder, CLI_ENTRY)))
-    throw new InvalidArgumentError(`It has no ${CLI_ENTRY}: run "npm ci && npm run build" there.`);
+    throw new InvalidArgumentError(
+      `The folder has no ${CLI_ENTRY}: run "npm ci && npm run build" there.`,
+    );
   return folder;
 };
 
@@ -54,7 +56,7 @@ const writableFile = (text: string): string => {
   try {
     accessSync(existsSync(file) ? file : dirname(file), constants.W_OK);
   } catch {
-    throw new InvalidArgumentError('It cannot be written.');
+    throw new InvalidArgumentError('The file cannot be written.');
   }
   return file;
 };
@@ -68,43 +70,43 @@ const DEFAULT_RUNS = 3;
 export function parseBenchOptions(args: readonly string[]): BenchOptions {
   const command = new Command('npm run bench --')
     .description(
-      'Measure the explorer beside Stateright, rumur, spin, TLC and a search by ' +
-        'hand in C, on the same model, and its inner loops.',
+      'Benchmark the model checker against Stateright, Rumur, SPIN, TLC and ' +
+        'hand-written C on the same model, and time its inner loops.',
     )
-    .option('--quick', 'small bounds, one run each')
+    .option('--quick', 'Use small bounds and one run per program')
     .option(
       '--runs <n>',
-      'runs of each program, in turn; the median counts (default: 3, with --quick 1)',
+      'Run each program n times and report the median (default: 3, with --quick 1)',
       parsePositiveInteger,
     )
     .addOption(
-      new Option('--only <part>', 'one part only').choices(['peers', 'commands', 'micro'] as const),
+      new Option('--only <part>', 'Run only this part').choices([
+        'peers',
+        'commands',
+        'micro',
+      ] as const),
     )
     .addOption(
       new Option(
         '--text <kind>',
-        "the peers' model: packed by hand, or with every variable of Paxos.tla",
+        'Give the other tools a hand-packed model, or one with every variable of Paxos.tla',
       )
         .choices(['packed', 'faithful', 'both'] as const)
         .default('packed' as const),
     )
-    .option('--max-seconds <s>', 'end a run that takes longer', parsePositiveInteger, 900)
+    .option('--max-seconds <s>', 'Stop a run after this many seconds', parsePositiveInteger, 900)
     .option(
       '--tlc <file>',
-      'tla2tools.jar (default: TLA2TOOLS_JAR, or tla2tools.jar in the current folder)',
+      'Use this tla2tools.jar (default: TLA2TOOLS_JAR, or tla2tools.jar in the current folder)',
       existingFile,
     )
     .option(
       '--json <file>',
-      'keep the results, in the format "paxcheck-bench" version 1',
+      'Save the results in the format "paxcheck-bench" version 1',
       writableFile,
     )
-    .option('--against <file>', 'compare with results that were kept', existingFile)
-    .option(
-      '--beside <folder>',
-      'another checkout, built, that takes turns with this one',
-      builtCheckout,
-    )
+    .option('--against <file>', 'Compare with saved results', existingFile)
+    .option('--beside <folder>', 'Alternate runs with another built checkout', builtCheckout)
     .addHelpText('after', HELP_EXAMPLES)
     .allowExcessArguments(false)
     .exitOverride();

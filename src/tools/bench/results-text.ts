@@ -109,12 +109,12 @@ function describeThreads({ results }: TaskResults): string[] {
   const busyCoresNote =
     oneThreadResult.cores === undefined
       ? ''
-      : `, and with V8's compiler and collector one thread keeps ` +
-        `${median(oneThreadResult.cores).toFixed(2)} cores busy already`;
+      : `. With V8's compiler and garbage collector, one thread already uses ` +
+        `${median(oneThreadResult.cores).toFixed(2)} cores`;
   const reason =
     twoThreadResult.answer?.threads === 1
       ? 'the run is too short for a second thread, and none was started'
-      : 'each thread of Node makes its own tables and compiles its own code, ' +
+      : 'each thread builds its own tables and compiles its own code, and ' +
         `writes to shared memory are atomic${busyCoresNote}`;
   return [`${goal}; missed with ${achievedValue.toFixed(2)}: ${reason}`];
 }

@@ -51,6 +51,6 @@ export function readResults(file: string): BenchResults {
   if (format !== 'paxcheck-bench')
     throw new ResultsError(`${file}: not a file that "npm run bench -- --json FILE" wrote`);
   if (version !== 1 || !Array.isArray(tasks) || !Array.isArray(micro))
-    throw new ResultsError(`${file}: this version of paxcheck-bench is not known here, only 1`);
+    throw new ResultsError(`${file}: only version 1 of paxcheck-bench is supported`);
   return data as BenchResults;
 }

@@ -112,9 +112,9 @@ function recordRun(
       `exit code ${run.exitCode ?? 'none'}: ${run.stderrTail || run.output.trim().slice(-300)}`,
     );
   else if (answer.count !== expected.count)
-    fail(result, 'wrong', `${answer.count} ${unit}, but ${expected.count} is right`);
+    fail(result, 'wrong', `${answer.count} ${unit}; expected ${expected.count}`);
   else if (answer.depth !== undefined && answer.depth !== expected.depth)
-    fail(result, 'wrong', `depth ${answer.depth}, but ${expected.depth} is right`);
+    fail(result, 'wrong', `depth ${answer.depth}; expected ${expected.depth}`);
   if (answer !== undefined) result.answer = answer;
   if (result.status !== 'measured') return;
   result.times.push(run.seconds);

@@ -45,9 +45,9 @@ const titleOf = ({ acceptors, ballots, slots, isRegister, values, symmetry }: Wo
   [
     plural(acceptors, 'acceptor'),
     plural(ballots, 'ballot'),
-    ...(slots === undefined ? [] : [`a log of ${plural(slots, 'slot')}`]),
+    ...(slots === undefined ? [] : [`a replicated log of ${plural(slots, 'slot')}`]),
     isRegister ? 'a register' : plural(values, 'value'),
-    symmetry === 'none' ? 'every state' : 'up to renaming',
+    symmetry === 'none' ? 'no symmetry reduction' : 'symmetry reduction',
   ].join(', ');
 
 const A1_GOAL_SECONDS = 0.3;
@@ -56,8 +56,7 @@ const A1_GOAL_SECONDS = 0.3;
  * With fewer states than this, a competing model checker finishes before Node has loaded paxcheck.
  */
 const STARTUP_BOUND_STATES = 1_000_000;
-const COLD_START_REASON =
-  'the time is the start of Node, and code that runs once, before anything is compiled for speed';
+const COLD_START_REASON = 'Node start-up and unoptimized code dominate such a short run';
 
 export const explorationTask = (
   bounds: Workload,
@@ -90,7 +89,7 @@ export const explorationTask = (
 
 export const a1ViolationTask = (builds: readonly PaxcheckBuild[]): BenchTask => ({
   id: 'A1',
-  title: 'the acceptor of the blog post (mutant A1) to its shortest violation',
+  title: 'find the shortest counterexample for mutant A1',
   unit: 'actions',
   right: { count: A1_ACTIONS },
   goal: { most: A1_GOAL_SECONDS, of: 'seconds', reason: COLD_START_REASON },

@@ -16,7 +16,7 @@ export const formatOutcome = (outcome: EngineOutcome | TlcOutcome | undefined): 
 export function formatTlcCell({ agrees, tlc, why: skipReason, taken }: Comparison): string {
   if (tlc === undefined || tlc.kind === 'not finished') return skipReason ?? '';
   const seconds = taken !== undefined && 'seconds' in tlc ? [`${tlc.seconds.toFixed(0)} s`] : [];
-  return [agrees === true ? 'the same' : `DIFFERS: ${formatOutcome(tlc)}`, ...seconds].join(', ');
+  return [agrees === true ? 'same' : `DIFFERS: ${formatOutcome(tlc)}`, ...seconds].join(', ');
 }
 
 export const markdownTable = (
@@ -27,5 +27,3 @@ export const markdownTable = (
   `|${'---|'.repeat(header.length)}`,
   ...rows.map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`),
 ];
-
-export const leadingIdOf = ({ name }: Comparison): string => name.slice(0, name.indexOf(' '));

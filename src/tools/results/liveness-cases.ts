@@ -80,8 +80,6 @@ export const describeLiveness = ({ acceptors, stuckAfter, endless }: RecordedLiv
         : `stuck after ${plural(stuckAfter, 'step')}`,
     ...(endless === null
       ? []
-      : [
-          `a run without end or decision: ${plural(endless[0], 'step')}, then ${endless[1]} again and again`,
-        ]),
+      : [`livelock of ${plural(endless[1], 'step')} after ${plural(endless[0], 'step')}`]),
     plural(acceptors, 'acceptor'),
   ].join('; ');

@@ -1,18 +1,15 @@
-/**
- * Renders docs/reference/measurements.md, which shows the model checking results for each set of bounds and which
- * other tools confirm those results.
- */
-import { MUTANTS } from '../../../model/mutants/mutants.js';
+/** Renders docs/reference/measurements.md from the recorded results. */
+import { readFileSync } from 'node:fs';
+import { count } from '../../base/base.js';
 import type { TimingOrigin } from '../bench/machine.js';
-import type { RecordedComparisons } from '../tla/comparison.js';
-import { formatOutcome, leadingIdOf, markdownTable, formatTlcCell } from './cells.js';
-import type { RecordedSearch } from './searches.js';
+import type { Comparison, RecordedComparisons } from '../tla/comparison.js';
+import { formatOutcome, formatTlcCell, markdownTable } from './cells.js';
 import type { RecordedLiveness } from './liveness-cases.js';
 import { describeLiveness } from './liveness-cases.js';
-import { formatFailedObligations, obligationRows } from './proof-tables.js';
+import { formatFailedClauses, summarizeProof } from './proof-tables.js';
 import type { RecordedProof } from './proofs.js';
-import { isRegisterRow, registerLines } from './registers.js';
-import { reducedCountsTable, safeVariantsSection, shortestRunsSection } from './shortest-runs.js';
+import type { RecordedSearch } from './searches.js';
+import { formatBounds, safeVariantsSection, shortestRunsSection } from './shortest-runs.js';
 
 /** The recorded results of each tool. The page is rendered from these, without running any tool. */
 export interface RecordedResults {
@@ -22,135 +19,143 @@ export interface RecordedResults {
   readonly lives: readonly RecordedLiveness[];
 }
 
+/** The hand-written sections: figures that no tool records, each with its method. */
+const BENCHMARKS_FILE = new URL('benchmarks.txt', import.meta.url);
+
 /** Describes the machines and dates of the recorded timings. */
-function describeTimingOrigins(allOrigins: readonly (TimingOrigin | undefined)[]): string {
-  const origins = allOrigins.filter((candidate) => candidate !== undefined);
+function describeTimingOrigins(records: readonly { readonly taken?: TimingOrigin }[]): string {
+  const origins = records.flatMap(({ taken }) => taken ?? []);
   const dates = origins.map(({ date }) => date).sort();
   const [firstDate, lastDate] = [dates[0], dates.at(-1)];
   return (
-    `${[...new Set(origins.map(({ machine }) => machine))].join('; ')}; ` +
-    `${firstDate === lastDate ? firstDate : `${firstDate} to ${lastDate}`}`
+    'Each time is the CPU time of one run ' +
+    `(${[...new Set(origins.map(({ machine }) => machine))].join('; ')}; ` +
+    `${firstDate === lastDate ? firstDate : `${firstDate} to ${lastDate}`}).`
   );
 }
 
-function modelLines({ searches, tlc: { tlc, rows, graphs } }: RecordedResults): string[] {
-  const ids = new Set(MUTANTS.map(({ id }) => id));
-  const isOfModel = (name: string): boolean => !name.startsWith('Log M');
+const isMutantRow = ({ name }: Comparison): boolean => /^(?:Log |Register )?[A-Z]\d+ /.test(name);
+
+function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
+  const countWhere = (agrees: boolean | null): number =>
+    rows.filter((row) => row.agrees === agrees).length;
+  const uncomparedMutants = rows.filter((row) => isMutantRow(row) && row.agrees !== true);
   return [
-    '## The model',
+    '## Comparison with TLC',
     '',
-    `States and depth, as \`paxcheck explore --symmetry none\` and TLC count ` +
-      `them. TLC is ${tlc}, with one worker. It was not asked about flexible ` +
-      'quorums, grids and weights in the reference.',
+    `We ran ${tlc} with one worker on [our own TLA+ specification](../../spec/tla/README.md), and compared ` +
+      'state counts, depths and counterexample lengths. ' +
+      `Of ${rows.length} comparisons, ${countWhere(true)} agree and ${countWhere(false)} differ. ` +
+      `TLC has no result for the other ${countWhere(null)}. ` +
+      'The reference model was compared with majority quorums only. ' +
+      describeTimingOrigins(rows),
+    '',
+    'Synod is single-decree Paxos, and Voting is its abstraction; their bounds are (acceptors, ballots, values). ' +
+      'Log is Multi-Paxos, with (acceptors, ballots, slots, values). Register has (acceptors, ballots). ' +
+      'A dash means that TLC was skipped or timed out.',
     '',
     ...markdownTable(
-      ['what', 'paxcheck', 'TLC'],
+      ['model', 'states / depth', 'TLC'],
       rows
-        .filter((row) => !ids.has(leadingIdOf(row)) && !isRegisterRow(row) && isOfModel(row.name))
-        .map((row) => [row.name, formatOutcome(row.ours), formatTlcCell(row)]),
+        .filter((row) => !isMutantRow(row))
+        .map((row) => [
+          row.name.replace(' up to renaming', ', symmetry'),
+          formatOutcome(row.ours),
+          row.agrees === null ? '-' : formatTlcCell(row),
+        ]),
     ),
     '',
     ...graphs.map(
       ({ name, same }) =>
-        `- The whole state graph of ${name} is ${same ? 'the same, state by state and edge by edge' : 'NOT the same'}.`,
+        `- The state graphs of ${name} ${same ? 'have identical states and edges' : 'DIFFER'}.`,
     ),
     '',
-    'With [`--reduce`](exploration.md#reduction) fewer are left:',
+    'TLC also confirms the single-decree, Multi-Paxos and register mutants, with these exceptions:',
     '',
-    ...reducedCountsTable(searches),
+    ...uncomparedMutants.map((row) => `- ${row.name}: ${formatTlcCell(row)}.`),
+    '',
   ];
 }
 
-function proofLines(proofs: readonly RecordedProof[]): string[] {
-  const referenceProofs = (rule: RecordedProof['quorums']): RecordedProof[] =>
-    proofs.filter(
-      ({ protocol, id, quorums }) => protocol === undefined && id === undefined && quorums === rule,
-    );
+const reductionSection = (searches: readonly RecordedSearch[]): string[] => [
+  '## State-space reduction',
+  '',
+  'These are the state counts of single-decree Paxos with symmetry reduction and `--reduce`. ' +
+    'The "symmetry" rows above give the counts without `--reduce`.',
+  '',
+  ...markdownTable(
+    ['bounds (acceptors, ballots, values)', 'states'],
+    searches.flatMap(({ id, bounds, renamed }) =>
+      id === undefined ? [[formatBounds(bounds), count(renamed!)]] : [],
+    ),
+  ),
+  '',
+];
+
+function proofSection(proofs: readonly RecordedProof[]): string[] {
+  const referenceProofs = proofs.filter(({ id }) => id === undefined);
+  const mutantProofs = proofs.filter(
+    ({ id, protocol }) => id !== undefined && protocol === undefined,
+  );
+  const idsWith = (verdict: RecordedProof['verdict']): string[] =>
+    mutantProofs.flatMap((proof) => (proof.verdict === verdict ? [proof.id!] : []));
   return [
-    '## The proof',
+    '## Proofs',
     '',
-    `\`paxcheck prove\`, for any number of acceptors, ballots and values, by ` +
-      `${[...new Set(proofs.map(({ solver }) => solver))].join(', ')}. What the obligations ` +
-      'are: [proof.md](proof.md); each with its time: [results.json](results.json).',
+    `\`paxcheck prove\` checked these [proof obligations](../internals/proofs.md) with ` +
+      `${[...new Set(proofs.map(({ solver }) => solver))].join(', ')}. ${describeTimingOrigins(proofs)}`,
     '',
     ...markdownTable(
-      ['obligations', 'majorities', 'flexible quorums'],
-      obligationRows([...referenceProofs('majority'), ...referenceProofs('flexible')]),
+      ['protocol', '`--quorums`', 'obligations', 'result or failed clauses'],
+      referenceProofs.map((proof) => [
+        proof.protocol ?? 'synod',
+        proof.quorums,
+        summarizeProof(proof),
+        formatFailedClauses(proof),
+      ]),
     ),
     '',
-    ...referenceProofs('any').map(
-      ({ fails }) => `With quorums that need not meet, these fail: ${fails.join('; ')}.`,
-    ),
+    `Of the ${mutantProofs.length} single-decree mutants, ${idsWith('fails').length} fail at least one obligation. ` +
+      `These mutants are proved safe: ${idsWith('proved').join(', ')}. ` +
+      '[results.json](../../spec/results.json) lists the failed obligations of every single-decree and register mutant.',
+    '',
   ];
-}
-
-function mutantRows({ tlc: { rows }, proofs }: RecordedResults): string[][] {
-  const rowById = new Map(rows.map((row) => [leadingIdOf(row), row]));
-  return MUTANTS.map(({ id, breaks }) => {
-    const row = rowById.get(id);
-    const proof = proofs.find(
-      (candidate) => candidate.protocol === undefined && candidate.id === id,
-    );
-    const bounds = row?.name.slice(id.length + 1);
-    const tlcCell =
-      row === undefined
-        ? 'the reference itself'
-        : row.tlc === undefined
-          ? formatTlcCell(row)
-          : `${bounds}: ${breaks === 'nothing' ? `${formatOutcome(row.ours)}, ` : ''}${formatTlcCell(row)}`;
-    return [id, proof === undefined ? '' : formatFailedObligations(proof), tlcCell];
-  });
 }
 
 const RETRY_DESCRIPTIONS = {
-  higher: 'the reference',
-  never: 'leaders that give up when they are refused',
-  own: 'leaders whose next ballot is only above their own',
+  higher: 'reference model',
+  never: '`--retry never`',
+  own: '`--retry own`',
 } as const;
 
+const livenessSection = (lives: readonly RecordedLiveness[]): string[] => [
+  '## Liveness',
+  '',
+  '[`paxcheck live`](../guides/liveness.md) gives these results with two leaders.',
+  '',
+  ...markdownTable(
+    ['model', 'result'],
+    lives.map((result) => [
+      result.mutant ?? RETRY_DESCRIPTIONS[result.retry ?? 'higher'],
+      describeLiveness(result),
+    ]),
+  ),
+];
+
 /** Renders the whole page as Markdown. */
-export const renderResultsPage = (results: RecordedResults): string =>
+export const renderResultsPage = ({ searches, tlc, proofs, lives }: RecordedResults): string =>
   `${[
-    '# Results',
+    '# Measurements',
     '',
-    '`npm run results` writes this page from recorded answers. `npm run results -- ' +
-      '--record` asks `paxcheck explore`, Z3 and `paxcheck live` what they have not ' +
-      'been asked yet, `npm run tla -- --record` asks TLC.',
+    '`npm run results` generates this page from [spec/results.json](../../spec/results.json), ' +
+      '[spec/tla/results.json](../../spec/tla/results.json) and `src/tools/results/benchmarks.txt`. ' +
+      'To record missing results, run `npm run results -- --record` and `npm run tla -- --record`.',
     '',
-    '| written | is |',
-    '|---|---|',
-    '| (3,2,2) | acceptors, ballots, values; of a log also the slots, before the values |',
-    '| 3,921 / 17 | distinct states / depth, as TLC counts them |',
-    '| Agreement 17 | the invariant Agreement, broken by a shortest run of 17 actions |',
-    '| the same, 14 s | TLC gives the same answer, and takes 14 s |',
-    '',
-    'Times are CPU time, each of one run: ' +
-      describeTimingOrigins([...results.tlc.rows, ...results.proofs].map(({ taken }) => taken)) +
-      '.',
-    '',
-    ...modelLines(results),
-    '',
-    ...shortestRunsSection(results.searches, results.tlc.rows),
-    ...safeVariantsSection(results.searches),
-    '',
-    '## Who else catches them',
-    '',
-    '- *prove*: the obligations that fail, as "move: clauses". A failing obligation is a ' +
-      'hole in the proof; a run that comes of it is for the explorer to find.',
-    '- *TLC*: the same run, or of safe variants the same states up to renaming.',
-    '',
-    ...markdownTable(['mutant', 'prove', 'TLC'], mutantRows(results)),
-    '',
-    '`paxcheck live` says of the reference, and of what no invariant of safety catches ([liveness.md](liveness.md)):',
-    '',
-    ...results.lives.map(
-      (livenessResult) =>
-        '- ' +
-        (livenessResult.mutant ?? RETRY_DESCRIPTIONS[livenessResult.retry ?? 'higher']) +
-        `: ${describeLiveness(livenessResult)}.`,
-    ),
-    '',
-    ...proofLines(results.proofs),
-    '',
-    ...registerLines(results),
+    readFileSync(BENCHMARKS_FILE, 'utf8'),
+    ...tlcSection(tlc),
+    ...reductionSection(searches),
+    ...shortestRunsSection(searches),
+    ...safeVariantsSection(searches),
+    ...proofSection(proofs),
+    ...livenessSection(lives),
   ].join('\n')}\n`;

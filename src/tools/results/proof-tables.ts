@@ -1,70 +1,14 @@
-/**
- * Formats Z3's results as tables: proof obligations grouped by kind and action, with their failures
- * and total time.
- */
-import { count } from '../../base/base.js';
+/** Summarizes Z3's recorded results for the tables of docs/reference/measurements.md. */
 import type { RecordedProof } from './proofs.js';
 
-/** Returns an obligation's group, such as "consecution: vote" or "Voting: initiation". */
-const obligationGroupOf = (id: string): string =>
-  /^(?:\w+: )?(?:consecution: .*(?=: )|initiation|implication|refinement|possible)/.exec(id)?.[0] ??
-  id;
-
-const formatTotalSeconds = (milliseconds: readonly number[]): string =>
-  `${(milliseconds.reduce((sum, duration) => sum + duration, 0) / 1000).toFixed(1)} s`;
-
-/**
- * Summarizes a group of obligations, such as "15 hold, 1.2 s", and names the obligations that are
- * not proved.
- */
-function summarizeGroup(
-  { obligations = {}, fails, unknown }: RecordedProof,
-  group?: string,
-): string {
-  const ids = Object.keys(obligations).filter(
-    (id) => group === undefined || obligationGroupOf(id) === group,
-  );
-  const unprovedObligations = [
-    ...fails.map((id) => ({ id, word: 'FAILS' })),
-    ...unknown.map((id) => ({ id, word: 'unknown' })),
-  ].filter(({ id }) => ids.includes(id));
-  const time = formatTotalSeconds(ids.map((id) => obligations[id]!));
-  return [
-    `${count(ids.length - unprovedObligations.length)} hold`,
-    ...(group === undefined
-      ? [`${unprovedObligations.length} do not`]
-      : unprovedObligations.map(({ id, word }) => `${id.slice(group.length + 2)} ${word}`)),
-    time,
-  ].join(', ');
+/** Summarizes a proof of the reference model, such as "183 of 183 hold, 8.8 s". */
+export function summarizeProof({ obligations = {}, fails, unknown }: RecordedProof): string {
+  const durationsMs = Object.values(obligations);
+  const seconds = durationsMs.reduce((sum, duration) => sum + duration, 0) / 1000;
+  const provedCount = durationsMs.length - fails.length - unknown.length;
+  return `${provedCount} of ${durationsMs.length} hold, ${seconds.toFixed(1)} s`;
 }
 
-/** Returns one row per obligation group, with one column per proof. */
-export function obligationRows(proofs: readonly RecordedProof[]): string[][] {
-  const groups = [
-    ...new Set(
-      proofs.flatMap(({ obligations = {} }) => Object.keys(obligations).map(obligationGroupOf)),
-    ),
-  ];
-  return [
-    ...groups.map((group) => [group, ...proofs.map((proof) => summarizeGroup(proof, group))]),
-    ['together', ...proofs.map((proof) => summarizeGroup(proof))],
-  ];
-}
-
-/** Formats the obligations that a mutant fails, grouped by action. */
-export function formatFailedObligations({ fails, verdict }: RecordedProof): string {
-  const clausesByAction = new Map<string, string[]>();
-  for (const id of fails) {
-    const parts = id.replace(/^consecution: /, '').split(': ');
-    const clause = parts.pop()!;
-    clausesByAction.set(parts.join(': '), [
-      ...(clausesByAction.get(parts.join(': ')) ?? []),
-      clause,
-    ]);
-  }
-  return fails.length === 0
-    ? verdict
-    : [...clausesByAction]
-        .map(([action, clauses]) => `${action}: ${clauses.join(', ')}`)
-        .join('; ');
-}
+/** Lists the invariant clauses that fail, or returns the verdict if no clause fails. */
+export const formatFailedClauses = ({ fails, verdict }: RecordedProof): string =>
+  [...new Set(fails.map((id) => id.split(': ').at(-1)))].join(', ') || verdict;

@@ -9,7 +9,7 @@ import type { RecordedSearch } from './searches.js';
 import type { RecordedLiveness } from './liveness-cases.js';
 import { LIVENESS_CASES, runLivenessCase } from './liveness-cases.js';
 import { renderResultsPage } from './page.js';
-import { formatFailedObligations, obligationRows } from './proof-tables.js';
+import { formatFailedClauses, summarizeProof } from './proof-tables.js';
 import type { RecordedProof } from './proofs.js';
 import { fingerprint, PROOF_TARGETS, systemFor } from './proofs.js';
 
@@ -27,7 +27,7 @@ const {
 
 describe('the recorded results (spec/results.json)', () => {
   it('match docs/reference/measurements.md (npm run results writes it)', () => {
-    expect(readSpecFile('results.md')).toBe(
+    expect(readSpecFile('../docs/reference/measurements.md')).toBe(
       renderResultsPage({
         tlc: JSON.parse(readSpecFile('tla/results.json')) as RecordedComparisons,
         searches,
@@ -123,17 +123,12 @@ describe('proof tables', () => {
     },
   };
 
-  it('count the obligations that hold and name the others', () => {
-    expect(obligationRows([proof])).toEqual([
-      ['initiation', '1 hold, SafeAt unknown, 1.5 s'],
-      ['consecution: promise, reports no vote', '0 hold, SafeAt FAILS, PromiseStored FAILS, 0.1 s'],
-      ['Voting: refinement', '1 hold, 0.2 s'],
-      ['together', '2 hold, 3 do not, 1.8 s'],
-    ]);
+  it('count the obligations that hold', () => {
+    expect(summarizeProof(proof)).toBe('2 of 5 hold, 1.8 s');
   });
 
-  it('name each action once', () => {
-    expect(formatFailedObligations(proof)).toBe('promise, reports no vote: SafeAt, PromiseStored');
-    expect(formatFailedObligations({ ...proof, fails: [], verdict: 'proved' })).toBe('proved');
+  it('name each failed clause once', () => {
+    expect(formatFailedClauses(proof)).toBe('SafeAt, PromiseStored');
+    expect(formatFailedClauses({ ...proof, fails: [], verdict: 'proved' })).toBe('proved');
   });
 });

@@ -96,7 +96,7 @@ async function record(): Promise<void> {
 
 if (process.argv.includes('--record')) await record();
 writeFileSync(
-  specFile('results.md'),
+  new URL('../../../docs/reference/measurements.md', import.meta.url),
   renderResultsPage({
     tlc: readSpecJson('tla/results.json') as RecordedComparisons,
     searches,

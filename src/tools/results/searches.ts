@@ -107,7 +107,7 @@ const exploreWithEngine =
 
 export const FAMILIES = {
   synod: {
-    title: 'One decision',
+    title: 'Single-decree Paxos',
     boundsLegend: 'acceptors, ballots, values',
     mutants: MUTANTS,
     bounds: threeAcceptorBounds,
@@ -121,14 +121,14 @@ export const FAMILIES = {
     explore: exploreWithEngine('register'),
   },
   multi: {
-    title: 'Logs of many decisions',
-    boundsLegend: 'acceptors, ballots, slots, values of each slot',
+    title: 'Multi-Paxos',
+    boundsLegend: 'acceptors, ballots, slots, values per slot',
     mutants: LOG_MUTANTS,
     bounds: () => [[3, BALLOTS_OF_LOG_MUTANTS, 2, 2]],
     explore: exploreWithEngine('multi'),
   },
   execution: {
-    title: 'Nodes that execute a log',
+    title: 'State machines',
     boundsLegend: 'nodes, slots',
     mutants: REPLICA_MUTANTS.map(({ id, title }) => ({ id, title, breaks: 'agreement' })),
     bounds: () => [[2, 2]],
@@ -138,8 +138,8 @@ export const FAMILIES = {
       ),
   },
   reconfiguration: {
-    title: 'Logs that decide about their members',
-    boundsLegend: 'acceptors, ballots, slots, values of each slot',
+    title: 'Reconfiguration',
+    boundsLegend: 'acceptors, ballots, slots, values per slot',
     mutants: RECONFIGURATION_MUTANTS,
     // In the five-acceptor search, the reconfiguration replaces the members {a1, a2, a3} with {a3,
     // a4, a5}.
@@ -147,15 +147,15 @@ export const FAMILIES = {
     explore: exploreWithEngine('reconfiguration'),
   },
   fast: {
-    title: 'Fast ballots',
+    title: 'Fast Paxos',
     boundsLegend: 'acceptors, ballots, values',
     mutants: FAST_MUTANTS,
     bounds: (id) => [[MUTANT_CATALOGUES.fast.find(id)!.acceptors, BALLOTS_OF_FAST_MUTANTS, 2]],
     explore: exploreWithEngine('fast'),
   },
   lease: {
-    title: 'Reads under a lease',
-    boundsLegend: 'ticks of the term and of the drift',
+    title: 'Lease reads',
+    boundsLegend: 'lease term, clock drift',
     // Lease mutants have no ids, so their titles are used.
     mutants: LEASE_TITLES.map((title) => ({ id: title, title, breaks: 'agreement' })),
     bounds: () => [[3, 1]],
@@ -168,7 +168,7 @@ export const FAMILIES = {
       ),
   },
   whole: {
-    title: 'Logs that are adopted as a whole',
+    title: 'Whole-log protocol (Raft)',
     boundsLegend: 'acceptors, ballots, entries',
     mutants: WHOLE_LOG_MUTANTS.map(({ id }) => ({ id, title: id, breaks: 'agreement' })),
     bounds: (id) =>

@@ -1,143 +1,78 @@
-/**
- * Renders the sections of docs/reference/measurements.md on what `paxcheck explore` finds for mutants and safe
- * variants.
- */
-import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
+/** Renders the sections of docs/reference/measurements.md on mutants and safe variants. */
 import { count } from '../../base/base.js';
-import type { Comparison } from '../tla/comparison.js';
-import { markdownTable, formatTlcCell } from './cells.js';
-import type { SearchBounds, FamilyName, RecordedSearch } from './searches.js';
+import { markdownTable } from './cells.js';
+import type { FamilyName, RecordedSearch, SearchBounds } from './searches.js';
 import { FAMILIES } from './searches.js';
 
-const formatBounds = (bounds: SearchBounds): string => `(${bounds.join()})`;
+export const formatBounds = (bounds: SearchBounds): string => `(${bounds.join()})`;
 
-/** Formats the violations and their lengths, such as "SafeAt 14, Agreement 17". */
-export const formatViolations = ({ breaks }: RecordedSearch): string =>
-  Object.entries(breaks)
-    .map(([name, length]) => `${name} ${length ?? 'never'}`)
-    .join(', ') || 'nothing';
+/** Returns the violated safety property, or else the violation that takes the most steps. */
+function formatLastViolation({ breaks }: RecordedSearch): string {
+  const violations = Object.entries(breaks);
+  const [name, length] =
+    violations.find(([property]) => property === 'Agreement' || property === 'NoLostUpdate') ??
+    violations.at(-1)!;
+  return `${name} | ${length ?? 'unreachable'}`;
+}
 
-/**
- * Formats the mutant's known counterexample lengths for clusters that do not have three acceptors.
- */
-const formatOtherClusterSizes = (id: string): string =>
-  KNOWN_LENGTHS.flatMap((row) =>
-    row.id === id && row.acceptors !== 3 && row.length !== null
-      ? [
-          `${formatBounds([row.acceptors, row.ballots, row.values])}: ${row.property ?? 'Agreement'} ${row.length}`,
-        ]
-      : [],
-  )
-    .sort()
-    .join('; ') || '-';
+/** Returns a table of a family's bugs. Bugs with the same bounds and result share a row. */
+function familyLines(searches: readonly RecordedSearch[], protocol: FamilyName): string[] {
+  const idsByResult = new Map<string, string[]>();
+  for (const { id } of FAMILIES[protocol].mutants) {
+    const search = searches
+      .filter((candidate) => candidate.protocol === protocol && candidate.id === id)
+      .filter(({ breaks }) => Object.keys(breaks).length > 0)
+      .at(-1);
+    if (search === undefined) continue;
+    const result = `${formatBounds(search.bounds)} | ${formatLastViolation(search)}`;
+    idsByResult.set(result, [...(idsByResult.get(result) ?? []), id]);
+  }
+  const separator = protocol === 'lease' ? '; ' : ', ';
+  return [
+    `### ${FAMILIES[protocol].title}`,
+    '',
+    ...markdownTable(
+      ['bugs', `bounds (${FAMILIES[protocol].boundsLegend})`, 'violated property', 'steps'],
+      [...idsByResult].map(([result, ids]) => [ids.join(separator), ...result.split(' | ')]),
+    ),
+    '',
+  ];
+}
 
-const searchesFor = (
-  searches: readonly RecordedSearch[],
-  protocol: FamilyName,
-  id: string,
-): RecordedSearch[] =>
-  searches.filter((search) => search.protocol === protocol && search.id === id);
-
-/** Returns a table row for each faulty mutant: its id, title and violations. */
-const mutantRows = (searches: readonly RecordedSearch[], protocol: FamilyName): string[][] =>
-  FAMILIES[protocol].mutants.flatMap(({ id, title, breaks }) =>
-    breaks === 'nothing'
-      ? []
-      : [
-          [
-            id,
-            title,
-            searchesFor(searches, protocol, id)
-              .map((search) => `${formatBounds(search.bounds)}: ${formatViolations(search)}`)
-              .join('; '),
-          ],
-        ],
-  );
-
-/**
- * Formats TLC's results for a replicated log mutant. The recorded comparisons of such mutants have
- * names such as "Log M1 (3,2,2,2)".
- */
-const formatLogTlcCell = (rows: readonly Comparison[], id: string): string =>
-  rows
-    .filter(({ name }) => name.startsWith(`Log ${id} `))
-    .map(formatTlcCell)
-    .join('');
-
-export const shortestRunsSection = (
-  searches: readonly RecordedSearch[],
-  rows: readonly Comparison[],
-): string[] => [
-  '## Shortest runs',
+export const shortestRunsSection = (searches: readonly RecordedSearch[]): string[] => [
+  '## Shortest counterexamples',
   '',
-  'What breaks in each of the [known bugs](bugs.md), and after how many actions. ' +
-    'Prepare, promise, accept, vote, crash and act count as one action each; learning is ' +
-    'free. `npx paxcheck explore --mutant A1` finds them again.',
+  'Each table gives the length of the shortest counterexample for the [known bugs](bugs.md). ' +
+    'A prepare, promise, accept, vote, crash or internal step counts as one step. Learning a value does not count. ' +
+    'Lemmas usually fail in fewer steps; `paxcheck explore --mutant A1 --verbose` lists them.',
   '',
-  '### One decision',
+  'The single-decree bugs use three acceptors and the fewest ballots that expose the bug. ' +
+    'Many also fail with one acceptor; `paxcheck mutants --run` uses the smallest cluster for each bug. ' +
+    'Smaller clusters keep agreement: we checked fewer acceptors with up to four ballots, and fewer ballots with up to three acceptors.',
   '',
-  'Bounds are (acceptors, ballots, values): three acceptors, and the fewest ballots that show ' +
-    'the bug. If it loses agreement with fewer acceptors, the smallest such cluster is given, ' +
-    'too. In a cluster smaller than that it keeps agreement: with fewer acceptors in up to four ' +
-    'ballots, with fewer ballots in up to three acceptors.',
-  '',
-  ...markdownTable(
-    ['bug', 'what it does', 'breaks', 'with other numbers of acceptors'],
-    mutantRows(searches, 'synod').map((cells) => [...cells, formatOtherClusterSizes(cells[0]!)]),
-  ),
-  '',
-  ...(['multi', 'execution', 'reconfiguration', 'fast', 'lease', 'whole'] as const).flatMap(
-    (protocol) => [
-      `### ${FAMILIES[protocol].title}`,
-      '',
-      `Bounds are (${FAMILIES[protocol].boundsLegend}).`,
-      '',
-      ...(protocol === 'multi'
-        ? markdownTable(
-            ['bug', 'what it does', 'breaks', 'TLC'],
-            mutantRows(searches, protocol).map((cells) => [
-              ...cells,
-              formatLogTlcCell(rows, cells[0]!),
-            ]),
-          )
-        : protocol === 'lease' || protocol === 'whole'
-          ? markdownTable(
-              [protocol === 'whole' ? 'without the rule' : 'bug', 'breaks'],
-              mutantRows(searches, protocol).map((cells) => cells.slice(1)),
-            )
-          : markdownTable(['bug', 'what it does', 'breaks'], mutantRows(searches, protocol))),
-      '',
-    ],
-  ),
+  ...(Object.keys(FAMILIES) as FamilyName[]).flatMap((protocol) => familyLines(searches, protocol)),
 ];
 
 export const safeVariantsSection = (searches: readonly RecordedSearch[]): string[] => [
   '## Safe variants',
   '',
-  'Every property holds in all states. H4 has too many in (3,3,2) to see them ' +
-    'all: no run of up to 28 actions breaks anything there.',
+  'These variants satisfy every property in every reachable state. H4 has too many states for a ' +
+    'complete search at (3,3,2); no run of up to 28 steps violates a property there.',
   '',
   ...markdownTable(
-    ['variant', 'what it does', 'bounds', 'states', 'up to renaming', 'depth'],
-    FAMILIES.synod.mutants.flatMap(({ id, title, breaks }) =>
-      breaks === 'nothing'
-        ? searchesFor(searches, 'synod', id).map(({ bounds, states, renamed, depth }) => [
-            id,
-            title,
-            formatBounds(bounds),
-            count(states!),
-            count(renamed!),
-            String(depth),
-          ])
-        : [],
-    ),
+    ['variant', 'bounds', 'states', 'with symmetry reduction', 'depth'],
+    FAMILIES.synod.mutants
+      .filter(({ breaks }) => breaks === 'nothing')
+      .flatMap(({ id }) =>
+        searches.filter((search) => search.protocol === 'synod' && search.id === id),
+      )
+      .map(({ id, bounds, states, renamed, depth }) => [
+        id!,
+        formatBounds(bounds),
+        count(states!),
+        count(renamed!),
+        String(depth),
+      ]),
   ),
+  '',
 ];
-
-export const reducedCountsTable = (searches: readonly RecordedSearch[]): string[] =>
-  markdownTable(
-    ['what', 'states that are left'],
-    searches.flatMap(({ id, bounds, renamed }) =>
-      id === undefined ? [[`Synod ${formatBounds(bounds)}`, count(renamed!)]] : [],
-    ),
-  );

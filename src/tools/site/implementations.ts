@@ -126,7 +126,7 @@ export function recordImplementations(root: string, folders: readonly string[] =
   );
   if (unknownFolder !== undefined)
     throw new Error(
-      `--record ${unknownFolder}: there is no such folder; there are ` +
+      `--record ${unknownFolder}: no such folder. Use one of: ` +
         [...new Set(IMPLEMENTATIONS.map(({ folder }) => folder))].join(', '),
     );
   const oldRecords = readRecordedReports(root);
@@ -136,7 +136,7 @@ export function recordImplementations(root: string, folders: readonly string[] =
     const report =
       folders.length === 0 || folders.includes(entry.folder)
         ? testImplementation(root, cwd, entry)
-        : 'not asked for';
+        : 'not selected';
     const oldRecord = oldRecords.find(
       (record) => record.folder === entry.folder && commandOf(record) === commandOf(entry),
     );
@@ -239,10 +239,10 @@ ${entry.report.verdict}</span></td><td>${toSubjectReport(entry.report).boundsTex
       root,
       'implementations.html',
       'Implementations and their verdicts',
-      html`<p>Each was driven through its adapter, or its logs were checked. A verdict is about \
-what was asked, within the bounds beside it.</p>
-<table><thead><tr><th scope="col">implementation</th><th scope="col">as</th><th scope="col">\
-verdict</th><th scope="col">within</th></tr></thead>
+      html`<p>paxcheck tested each implementation through an adapter, or checked its traces. \
+A verdict applies only to the listed role and bounds.</p>
+<table><thead><tr><th scope="col">implementation</th><th scope="col">role</th><th scope="col">\
+verdict</th><th scope="col">bounds</th></tr></thead>
 <tbody>${rows}</tbody></table>`,
     ),
   );
@@ -251,9 +251,9 @@ verdict</th><th scope="col">within</th></tr></thead>
 
 function renderSection(record: RecordedImplementation): Html {
   const { folder, install, report } = record;
-  return html`<section aria-labelledby="${report.role}"><h2 id="${report.role}">As ${report.role}</h2>
+  return html`<section aria-labelledby="${report.role}"><h2 id="${report.role}">Role: ${report.role}</h2>
 <p><img src="${folder}-${report.role}.svg" alt="${report.verdict}: ${toSubjectReport(report).boundsText}"/></p>
-<p>To see it again, in <code>conformance/adapters/${folder}</code>:</p>
+<p>To reproduce this report, run these commands in <code>conformance/adapters/${folder}</code>:</p>
 <pre class="scroll" tabindex="0">${
     install === ''
       ? ''

@@ -14,7 +14,8 @@ it('the site has every page and heading that it links to', () => {
   expect(findDeadLinks(pages)).toEqual([]);
   for (const pagePath of [
     'index.html',
-    'spec/guide.html',
+    'docs/guides/trace-your-tests.html',
+    'docs/reference/measurements.html',
     'spec/synod.html',
     'conformance/adapters/README.html',
   ])
@@ -31,7 +32,7 @@ it('a link to a missing page or heading is reported with its source page', () =>
     ['spec/a.html', '<h2 id="here">x</h2><a href="../index.html">up</a>'],
   ]);
   expect(findDeadLinks(pages)).toEqual([
-    'index.html links to spec/a.html#gone, which is not there',
-    'index.html links to b.html, which is not there',
+    'index.html links to spec/a.html#gone, which does not exist',
+    'index.html links to b.html, which does not exist',
   ]);
 });

@@ -87,7 +87,7 @@ function resolveLink(
   const [target = '', anchor] = link.split('#');
   const path = posix.join(posix.dirname(page), target);
   if (!existsSync(join(root, path)))
-    throw new Error(`${page} links to ${link}, which is not there`);
+    throw new Error(`${page} links to ${link}, which does not exist`);
   return {
     path: statSync(join(root, path)).isDirectory() ? `${path.replace(/\/$/, '')}/` : path,
     anchor: anchor === undefined ? '' : `#${anchor}`,
@@ -185,6 +185,6 @@ export function findDeadLinks(pages: ReadonlyMap<string, string | Uint8Array>): 
           (anchor !== undefined && !targetText.includes(`id="${anchor}"`))
         );
       })
-      .map((link) => `${pagePath} links to ${link}, which is not there`);
+      .map((link) => `${pagePath} links to ${link}, which does not exist`);
   });
 }

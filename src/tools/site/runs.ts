@@ -105,9 +105,9 @@ export function runsSubjectReport({
     boundsText: `${plural(runs, 'run')} of 3 nodes, ${plural(events, 'event')}`,
     summary: reportLines[0] ?? '',
     textLines: [
-      `${plural(runs, 'run')}, ${plural(events, 'event')}; how often each rule was put to the test:`,
+      `${plural(runs, 'run')}, ${plural(events, 'event')}. Number of times each rule was exercised:`,
       ...Object.entries(exerciseCounts).map(([id, times]) => `  ${id.padEnd(24)}${times}`),
-      `the last run: ${reportLines[0] ?? ''}`,
+      `Last run: ${reportLines[0] ?? ''}`,
       ...reportLines.slice(1),
     ],
   };

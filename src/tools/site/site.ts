@@ -38,6 +38,6 @@ if (!existsSync(teachingPagePath)) throw new Error(stderr);
 const brokenLinks = findDeadLinks(new Map([...pages, ['learn.html', '']]));
 for (const link of brokenLinks) process.stderr.write(`${link}\n`);
 process.stdout.write(
-  `${pages.size + 1} files in ${folder}; put them on any web server, under any path\n`,
+  `Wrote ${pages.size + 1} files to ${folder}. They work on any static web server, under any path.\n`,
 );
 process.exitCode = brokenLinks.length > 0 ? 1 : 0;

@@ -68,7 +68,7 @@ export function describeComparison({
   if (agrees === null) return `${name}: not compared: ${skipReason ?? ''}`;
   return agrees
     ? `${name}: ${describeOutcome(engineOutcome!)}`
-    : `${name}: DIFFERS: ours: ${describeOutcome(engineOutcome!)}; TLC: ${describeOutcome(tlc!)}`;
+    : `${name}: DIFFERS: paxcheck: ${describeOutcome(engineOutcome!)}; TLC: ${describeOutcome(tlc!)}`;
 }
 
 function describeOutcome(outcome: EngineOutcome | TlcOutcome): string {
@@ -76,7 +76,7 @@ function describeOutcome(outcome: EngineOutcome | TlcOutcome): string {
     case 'holds':
       return `${outcome.distinct} states, depth ${outcome.depth}`;
     case 'broken':
-      return `${outcome.invariant} breaks after ${outcome.length} steps`;
+      return `${outcome.invariant} is violated after ${outcome.length} steps`;
     case 'not finished':
       return 'not finished';
     case 'failed':

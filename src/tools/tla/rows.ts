@@ -52,7 +52,7 @@ const LARGE_SYMMETRIC_BOUNDS: readonly SynodBounds[] = [
   [5, 3, 2],
   [7, 3, 2],
 ];
-const TOO_LARGE_REASON = 'not asked: TLC would need far more than two minutes';
+const TOO_LARGE_REASON = 'skipped: TLC would need far more than two minutes';
 const VOTING_BOUNDS: readonly SynodBounds[] = [
   [3, 2, 2],
   [3, 3, 1],
@@ -153,7 +153,7 @@ function mutantRows(): NamedQuery[] {
       name: `${id} ${formatBounds([acceptors, ballots, 2])}`,
       query,
       ...(property === 'FreshBallotDecides' && {
-        skipReason: 'what may still happen is no invariant: see paxcheck explore',
+        skipReason: 'skipped: the bug violates only a reachability property',
       }),
     };
   });

@@ -23,21 +23,18 @@ const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const RESULTS_FILE = fileURLToPath(new URL('../../../spec/tla/results.json', import.meta.url));
 
 const command = new Command('npm run tla --')
-  .description('Asks TLC and our engine the same, and compares states, depth and shortest runs')
+  .description('Compare the state counts, depths and counterexample lengths of paxcheck and TLC.')
   .option(
     '--tlc <file>',
-    'tla2tools.jar; default: TLA2TOOLS_JAR, or tla2tools.jar in the current folder',
+    'Use this tla2tools.jar (default: TLA2TOOLS_JAR, or tla2tools.jar in the current folder)',
   )
-  .option('--seconds <n>', 'how long TLC may take for one question', parsePositiveInteger, 120)
-  .option('--only <text>', 'only questions whose name begins so: "Synod", "A1"')
+  .option('--seconds <n>', 'Limit the time of TLC per comparison', parsePositiveInteger, 120)
   .option(
-    '--unfinished',
-    'only questions to which spec/tla/results.json has no answer, or which TLC did not finish',
+    '--only <text>',
+    'Run only comparisons whose name starts with this text, such as Synod or A1',
   )
-  .option(
-    '--record',
-    'write what was found to spec/tla/results.json; of other questions what was recorded stays',
-  )
+  .option('--unfinished', 'Run only comparisons that have no TLC result in spec/tla/results.json')
+  .option('--record', 'Update these comparisons in spec/tla/results.json and keep the others')
   .exitOverride()
   .addHelpText(
     'after',
@@ -51,7 +48,9 @@ async function main(): Promise<number> {
   const jar = resolveJarPath(options.tlc);
   const missingTools = findMissingTlcTools(jar);
   if (missingTools !== undefined) {
-    process.stderr.write(`TLC: ${missingTools}\nWhat it said elsewhere: spec/tla/results.json\n`);
+    process.stderr.write(
+      `TLC: ${missingTools}\nRecorded TLC results are in spec/tla/results.json.\n`,
+    );
     return EXIT_CODES.badInput;
   }
   const tempDirs = new TempDirs();
@@ -149,7 +148,7 @@ async function compareGraphs(
     print(
       `graph of ${name}: ` +
         (differences.length === 0
-          ? 'the same, state by state and edge by edge'
+          ? 'identical states and edges'
           : differences.slice(0, 3).join('; ')),
     );
     comparisons.push({ name, same: differences.length === 0 });

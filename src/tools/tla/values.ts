@@ -33,7 +33,7 @@ class TlaValueParser {
       case '(':
         return this.parseFields(':>', '@@', ')');
       default:
-        if (!/^[\w"-]/.test(token)) throw new SyntaxError(`a value expected, got "${token}"`);
+        if (!/^[\w"-]/.test(token)) throw new SyntaxError(`Expected a value, got "${token}"`);
         return /^-?\d+$/.test(token) ? Number(token) : token.replaceAll('"', '');
     }
   }
@@ -41,7 +41,7 @@ class TlaValueParser {
   expectEnd(): void {
     if (this.text.slice(this.position).trim() !== '')
       throw new SyntaxError(
-        `the end expected, got "${this.text.slice(this.position, this.position + 20)}"`,
+        `Expected the end of the text, got "${this.text.slice(this.position, this.position + 20)}"`,
       );
   }
 
@@ -83,7 +83,7 @@ class TlaValueParser {
     const token = TOKEN.exec(this.text)?.[1];
     if (token === undefined)
       throw new SyntaxError(
-        `nothing known at "${this.text.slice(this.position, this.position + 20)}"`,
+        `Unexpected text at "${this.text.slice(this.position, this.position + 20)}"`,
       );
     this.position = TOKEN.lastIndex;
     return token;
@@ -92,6 +92,6 @@ class TlaValueParser {
   private expect(expectedToken: string): void {
     const token = this.nextToken();
     if (token !== expectedToken)
-      throw new SyntaxError(`"${expectedToken}" expected, got "${token}"`);
+      throw new SyntaxError(`Expected "${expectedToken}", got "${token}"`);
   }
 }

@@ -153,8 +153,7 @@ function checkLoops(space: StateSpace, sampleStates: readonly TabulatedState[]):
 }
 
 function assertCount(expected: number, count: number): number {
-  if (count !== expected)
-    throw new Error(`an inner loop came to ${count} where ${expected} is right`);
+  if (count !== expected) throw new Error(`An inner loop returned ${count}; expected ${expected}.`);
   return count;
 }
 

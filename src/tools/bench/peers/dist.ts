@@ -36,7 +36,7 @@ function compileInto(folder: string): void {
       stdio: ['ignore', 2, 2],
     });
   } catch {
-    throw new ToolError('the sources do not compile: see "npm run typecheck"');
+    throw new ToolError('The sources do not compile. Run "npm run typecheck"');
   }
 }
 
@@ -48,7 +48,7 @@ export function createBuiltCopy(folder: string, log: (line: string) => void): st
   if (modifiedAtMs(CLI_ENTRY) >= latestSourceChangeMs())
     cpSync(join(REPO_ROOT, 'dist'), join(folder, 'dist'), { recursive: true });
   else {
-    log('dist/ is missing or older than the sources: compiling them elsewhere ...');
+    log('dist/ is missing or outdated. Compiling the sources into a temporary folder ...');
     compileInto(folder);
   }
   // The copy needs package.json to load as ES modules, and node_modules for its dependencies.

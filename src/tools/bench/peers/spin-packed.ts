@@ -19,9 +19,7 @@ class SpinModelWriter {
   constructor(bounds: Workload) {
     this.#columns = new ColumnLayout(bounds);
     if (this.#columns.start(bounds.acceptors) > 31)
-      throw new ToolError(
-        'these bounds do not fit into the text for spin: too many acceptors and ballots',
-      );
+      throw new ToolError('The SPIN model cannot encode this many acceptors and ballots.');
   }
 
   #valuePosition = (ballot: number): number => this.#columns.ballots.length + 2 * ballot;

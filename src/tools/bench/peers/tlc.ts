@@ -104,7 +104,7 @@ export const findMissingTlcTools = (jar: string): string | undefined =>
   missingPrograms({ java: 'default-jre-headless' }) ??
   (existsSync(jar)
     ? undefined
-    : `no tla2tools.jar here; curl -LO ${JAR_URL}, then --tlc FILE or TLA2TOOLS_JAR`);
+    : `tla2tools.jar was not found. Download ${JAR_URL}, then pass --tlc or set TLA2TOOLS_JAR.`);
 
 /** Returns TLC's version, which it prints before its usage error when run without arguments. */
 export const tlcVersion = (jar: string): string => firstLineOf('java', ['-cp', jar, 'tlc2.TLC']);
