@@ -142,7 +142,9 @@ describe('paxcheck convert', () => {
     writeFileSync(join(folder, 'bad.json'), '{"states":[{"maxBal":{},\n"msgs":[}]}');
     expect(runCli('convert', '--to', 'itf', 'bad.json')).toMatchObject({
       code: 3,
-      stderr: expect.stringContaining('bad.json:2:9: TraceSyntaxError INVALID_JSON') as unknown,
+      stderr: expect.stringContaining(
+        'bad.json:2:9: The syntax is invalid. [INVALID_JSON]',
+      ) as unknown,
     });
     expect(runCli('convert', '--from', 'itf', '--to', 'itf', TRACE_PATH)).toMatchObject({
       code: 3,
@@ -164,10 +166,10 @@ describe('paxcheck convert', () => {
       [['--to', 'itf', 'log.ndjson'], '--slot'],
       [['--to', 'itf', '--spec', 'x.tla', TRACE_PATH], '--to tla'],
       [['--to', 'tla', '--spec', '1.tla', TRACE_PATH], 'TraceSpec.tla'],
-      [['--to', 'itf', '--acceptors', 'a', TRACE_PATH], 'are for runs in itf or tlc'],
-      [['--to', 'itf', '--quorums', '{}', '--from', 'itf', 'x.json'], 'expected majority'],
+      [['--to', 'itf', '--acceptors', 'a', TRACE_PATH], 'apply only to ITF and TLC input'],
+      [['--to', 'itf', '--quorums', '{}', '--from', 'itf', 'x.json'], 'expects "majority"'],
       [['--to', 'itf', '-o', 'out.itf.json', 'two.ndjson'], '--line'],
-      [['--to', 'itf', '--line', '3', 'two.ndjson'], 'in that line'],
+      [['--to', 'itf', '--line', '3', 'two.ndjson'], 'its header on line 3'],
     ];
     for (const [args, message] of cases)
       expect([args, runCli('convert', ...args)]).toEqual([

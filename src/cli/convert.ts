@@ -5,6 +5,7 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { inferOmittedFields } from '../check/single-decree/infer-fields.js';
 import { isMultiPaxos } from '../trace/wire/profiles.js';
+import type { CheckResult } from '../check/pipeline.js';
 import { checkTrace } from '../check/pipeline.js';
 import { parseJsonDocument, readDocumentText } from '../convert/document.js';
 import { fromTlcConsole, isTlcConsoleOutput } from '../convert/from-tlc-console.js';
@@ -32,7 +33,7 @@ import {
   mapOption,
 } from './check/runs/input-options.js';
 import { loadAllRuns } from './check/runs/load-runs.js';
-import { Run } from './check/runs/run.js';
+import { Run, withoutImpactSearch } from './check/runs/run.js';
 import { LineRelocator } from './check/rotated.js';
 import { parseClusterOptions } from './convert-options.js';
 import { saveTraceSpec } from './convert-spec.js';
@@ -143,17 +144,23 @@ export const convertCommand = () =>
  * inferring omitted fields would change the verdict.
  */
 async function linesWithSameVerdict(run: Run, orderedTrace: Trace): Promise<Iterable<string>> {
-  const isUnchanged = orderedTrace.events === run.traces[0].events;
-  if (isUnchanged) return WRITERS['paxos-trace'](orderedTrace);
-  const { verdict } = await run.check();
-  const header = exportHeaderOf(orderedTrace);
-  if (checkTrace({ ...orderedTrace, header }, 'log').verdict === verdict)
-    return WRITERS['paxos-trace'](orderedTrace);
+  if (await hasSameVerdict(run, orderedTrace)) return WRITERS['paxos-trace'](orderedTrace);
   console.error(
     'paxcheck: The events are written as they were logged, because ordering them or inferring ' +
-      `omitted fields would change the verdict "${verdict}".`,
+      'omitted fields would change the verdict.',
   );
   return run.traces.flatMap((trace) => [...numberedLines(trace)].map(({ text }) => text));
+}
+
+async function hasSameVerdict(run: Run, orderedTrace: Trace): Promise<boolean> {
+  if (orderedTrace.events === run.traces[0].events) return true;
+  const exportedTrace = { ...orderedTrace, header: exportHeaderOf(orderedTrace) };
+  // The impact search is slow, and the first violation usually determines its result.
+  const outcomeOf = ({ verdict, first }: CheckResult): string => `${verdict} ${first?.rule}`;
+  const original = await run.check(withoutImpactSearch());
+  const exported = checkTrace(exportedTrace, 'log', withoutImpactSearch());
+  if (outcomeOf(original) === outcomeOf(exported)) return true;
+  return (await run.check()).verdict === checkTrace(exportedTrace, 'log').verdict;
 }
 
 /** The output formats that can show a whole replicated log. The others need a single slot. */

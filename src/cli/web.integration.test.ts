@@ -1,13 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { UsageError } from './terminal/usage-error.js';
 import type { PageServer } from './terminal/web-server.js';
-import { loadExtractedTrace, loadTrace, servePage } from './terminal/web-server.js';
+import { servePage } from './terminal/web-server.js';
 
 const PAGE = '<!DOCTYPE html><body><script id="code">1</script></body>';
 let server: PageServer | undefined;
@@ -102,39 +99,7 @@ describe('paxcheck web', () => {
     ]);
   });
 
-  it('extracts a trace from a log file with its line numbers intact, and passes other files unchanged', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'paxcheck-web-'));
-    try {
-      const file = join(folder, 'n1.log');
-      const header = '{"format":"paxos-trace","nodes":[{"id":"a1"}]}';
-      for (const [text, embeddedText] of [
-        [`starting\nINFO ${header}\n`, `\n${header}\n`],
-        ['no trace', 'no trace'],
-        [Buffer.from([0xff, 0xfe, 0]), Buffer.from([0xff, 0xfe, 0])],
-      ] as const) {
-        writeFileSync(file, text);
-        expect(await loadExtractedTrace(file)).toEqual({
-          name: 'n1.log',
-          bytes: Buffer.from(embeddedText),
-        });
-      }
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
-  });
-
-  it('throws UsageError for a missing file or a port in use', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'paxcheck-web-'));
-    try {
-      expect(() => loadTrace(join(folder, 'none.ndjson'))).toThrow(UsageError);
-      writeFileSync(join(folder, 'one.ndjson'), 'x');
-      expect(loadTrace(join(folder, 'one.ndjson'))).toEqual({
-        name: 'one.ndjson',
-        bytes: Buffer.from('x'),
-      });
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+  it('throws UsageError for a port in use', async () => {
     server = await servePage(PAGE);
     await expect(servePage(PAGE, [], Number(new URL(server.address).port))).rejects.toThrow(
       UsageError,

@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { Command } from '@commander-js/extra-typings';
 import { count } from '../base/base.js';
+import { MAX_PAGE_EVENTS } from '../web/playback/profiles.js';
 import {
   INPUT_PATHS_DESCRIPTION,
   INPUTS_NOTE,
@@ -11,7 +12,7 @@ import {
   strictOption,
 } from './check/runs/input-options.js';
 import { loadAllRuns } from './check/runs/load-runs.js';
-import { MAX_PAGE_BYTES, MAX_PAGE_EVENTS, toPageTraces } from './check/runs/page-traces.js';
+import { MAX_PAGE_BYTES, toPageTraces } from './check/runs/page-traces.js';
 import { findBuiltPage, loadPageHtml, serveUntilInterrupted } from './terminal/browser.js';
 import type { HelpPage } from './terminal/help.js';
 import { withHelp } from './terminal/help.js';

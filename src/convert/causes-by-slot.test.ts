@@ -111,6 +111,6 @@ it('projects one slot to a single-decree trace', async () => {
 it('rejects a trace that is too large to draw and suggests --slot', async () => {
   const trace = await mergedTrace();
   expect(() => findCauses(trace, 10)).toThrow(
-    expect.objectContaining({ code: 'LIMIT', hint: 'choose one of its slots: --slot' }) as Error,
+    expect.objectContaining({ code: 'LIMIT', hint: 'select one slot with --slot' }) as Error,
   );
 });

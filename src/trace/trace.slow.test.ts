@@ -81,17 +81,17 @@ describe('reading traces', () => {
     );
     expect(trace.events.map(({ line }) => line)).toEqual([3]);
     expect(trace.warnings).toMatchObject([
-      { line: 1, code: 'NEWER_VERSION', message: expect.stringContaining('1.4') },
+      { line: 1, code: 'NEWER_VERSION', message: expect.stringMatching(/"1\.4".*up to "1\.3"/) },
       {
         line: 1,
         code: 'UNKNOWN_KIND',
-        message: expect.stringContaining('"complete" names "acepted"'),
+        message: expect.stringContaining('"complete" lists the unknown event kind "acepted"'),
       },
       {
         line: 2,
         code: 'UNKNOWN_KIND',
         message: expect.stringContaining(
-          'ignored here and 1 more times: "acepted", which is no kind of event (did you mean "accepted"?)',
+          'Ignored 2 lines with the unknown event kind "acepted" (did you mean "accepted"?)',
         ),
       },
       { line: 5, code: 'UNKNOWN_KIND', message: expect.stringContaining('"reticulate"') },

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import type { CheckTask } from './check-file.js';
 import { recognisedSources } from './discovery.js';
+import { finishReport } from './formats.js';
 import { CheckRun } from './run.js';
 
 let folder = '';
@@ -39,6 +40,7 @@ async function checkPaths(
     { update: () => undefined, clear: () => undefined },
   );
   await run.check(recognisedSources(paths), undefined);
+  if (overrides.format === 'text') finishReport(run.reporter);
   return {
     verdicts:
       overrides.format === 'text' ? [] : lines.map((line) => JSON.parse(line) as VerdictLine),
@@ -94,11 +96,11 @@ it("quotes the history's lines in the report, including a failed write whose val
       ':write, :value 3, :error :timeout}\n{:process 1, :type :invoke, :f :read, :value ' +
       'nil}\n{:process 1, :type :ok, :f :read, :value 3}\n',
   );
-  const { text } = await checkPaths([file], { format: 'text', width: Infinity });
+  const { text } = await checkPaths([file], { format: 'text', verbose: true, width: Infinity });
   for (const line of [
-    `${file}:4: wrong: linearizable at 1`,
-    'logged    {:process 1, :type :ok, :f :read, :value 3}',
-    'from: {:process 0, :type :fail, :f :write, :value 3, :error :timeout}',
+    `Violation: ${file}:4 [linearizable] at 1`,
+    'Log line: {:process 1, :type :ok, :f :read, :value 3}',
+    'Log line: {:process 0, :type :fail, :f :write, :value 3, :error :timeout}',
   ])
     expect(text).toContain(line);
 });

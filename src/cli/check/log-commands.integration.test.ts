@@ -91,7 +91,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
     const { code, stdout } = runCli(['check', 'logs', '--linearize', 'order.ndjson']);
     expect([code, stdout]).toEqual([
       1,
-      expect.stringContaining('logs/a1.ndjson:5: wrong: promise-covers-slots at a1 in slot 1'),
+      expect.stringContaining('logs/a1.ndjson:5 [promise-covers-slots] at a1 in slot 1'),
     ]);
     const [header, ...events] = parseJsonLines(readFileSync(join(folder, 'order.ndjson'), 'utf8'));
     expect(header).toEqual({
@@ -108,7 +108,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
     const orderedCheck = runCli(['check', 'order.ndjson']);
     expect([orderedCheck.code, orderedCheck.stdout]).toEqual([
       1,
-      expect.stringContaining('wrong: promise-covers-slots at a1 in slot 1'),
+      expect.stringContaining('[promise-covers-slots] at a1 in slot 1'),
     ]);
   });
 
@@ -125,10 +125,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
       ],
       nodeLogText('a1'),
     );
-    expect([code, stdout]).toEqual([
-      1,
-      expect.stringContaining('-:5: wrong: promise-covers-slots'),
-    ]);
+    expect([code, stdout]).toEqual([1, expect.stringContaining('-:5 [promise-covers-slots]')]);
     expect(readFileSync(join(folder, 'piped.ndjson'), 'utf8')).toBe(
       readFileSync(join(folder, 'order.ndjson'), 'utf8'),
     );
@@ -137,7 +134,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
   it('no command overwrites an input, and --linearize writes nothing after a usage or input error', () => {
     const originalFiles = readdirSync(join(folder, 'logs'));
     for (const [args, stderr] of [
-      [['check', 'logs', '--linearize', 'logs/a1.ndjson'], 'one of those that are read'],
+      [['check', 'logs', '--linearize', 'logs/a1.ndjson'], 'would overwrite an input file'],
       [
         ['check', '--follow', 'logs/a1.ndjson', '--linearize', 'new.ndjson'],
         '--follow and --linearize',
@@ -145,10 +142,10 @@ describe('commands on per-node Multi-Paxos logs', () => {
       [['check', '--follow', 'logs/a1.ndjson', '--shard', '1/2'], '--follow and --shard'],
       [['check', '--follow', 'logs/a1.ndjson', '--quiet'], '--follow and --quiet'],
       [['check', 'logs', '--linearize', '-'], 'the report goes to standard output'],
-      [['shrink', 'logs', '-o', 'logs/a1.ndjson'], 'one of those that are read'],
+      [['shrink', 'logs', '-o', 'logs/a1.ndjson'], 'would overwrite an input file'],
       [
         ['convert', '--to', 'mermaid', 'logs', '-o', 'logs/a1.ndjson'],
-        'one of those that are read',
+        'would overwrite an input file',
       ],
     ] as const)
       expect([args, runCli(args)]).toEqual([
@@ -160,7 +157,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
     ).toMatchObject({
       code: 3,
       stderr: expect.stringMatching(
-        /logs\/a2\.ndjson:2: TraceSchemaError INDEX_TWICE[^]*twice\.ndjson is not written/,
+        /logs\/a2\.ndjson:2: .*\[INDEX_TWICE\][^]*twice\.ndjson/,
       ) as unknown,
     });
     expect(runCli(['check', '-', 'logs', '--linearize', 'twice.ndjson'], '')).toMatchObject({
@@ -179,7 +176,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
     const { code, stdout, stderr } = runCli(['shrink', 'logs']);
     expect([code, stderr]).toEqual([
       0,
-      '6 events of 11 are left; logs/a1.ndjson:5 breaks promise-covers-slots\n',
+      'Kept 6 of 11 events. logs/a1.ndjson:5 violates promise-covers-slots.\n',
     ]);
     // The assertion ignores prepare events. Minimization keeps one of them, because the header
     // declares that all prepares are logged, and a trace with none would be reported as incomplete.
@@ -204,7 +201,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
       code: 64,
       stdout: '',
       stderr: expect.stringContaining(
-        'apart.ndjson:1: the quorums of this header break quorums-intersect',
+        'The header at apart.ndjson:1 violates quorums-intersect',
       ) as unknown,
     });
     const { code, stderr } = runCli([
@@ -214,8 +211,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
     expect([code, stderr]).toEqual([
       0,
       expect.stringContaining(
-        'breaks restart-remembers; by themselves these lines are "deviates": for ' +
-          'what it costs in the whole log, see paxcheck check',
+        'violates restart-remembers.\nThe minimized trace alone has the verdict "deviates".',
       ),
     ]);
   });

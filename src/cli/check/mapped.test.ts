@@ -25,7 +25,7 @@ it('reads a map file in common encodings and line endings, and explains why a fi
   for (const [contents, got] of [
     [
       Buffer.from(`# M\xfcller\n${text}`, 'latin1'),
-      'it is neither UTF-8 nor UTF-16: save it as UTF-8',
+      'a file that is neither UTF-8 nor UTF-16; save it as UTF-8',
     ],
     ['\n', 'an empty file'],
   ] as const) {

@@ -101,7 +101,7 @@ describe('the output file of --linearize', () => {
     file.begin(header);
     file.event(prepare(1));
     expect(readFileSync(tempFilePath('order'), 'utf8')).toBe('precious');
-    expect(() => file.save()).toThrow('there is no order to write');
+    expect(() => file.save()).toThrow('There is nothing to linearize');
     file.remove();
     file.remove();
     expect([readdirSync(folder), readFileSync(tempFilePath('order'), 'utf8')]).toEqual([

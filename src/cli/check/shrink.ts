@@ -7,6 +7,7 @@ import { shrink } from '../../check/shrink.js';
 import { formatPlace } from '../../report/check/places.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
+import { isRegister } from '../../trace/wire/profiles.js';
 import { writeTrace } from '../../trace/write.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
@@ -23,6 +24,8 @@ import {
   strictOption,
 } from './runs/input-options.js';
 import { describePaths, loadRuns } from './runs/load-runs.js';
+import { withoutImpactSearch } from './runs/run.js';
+import { shrinkHistory } from './runs/shrink-history.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -35,6 +38,7 @@ const HELP: HelpPage = {
     'If the input has several runs, the command minimizes the first run with a violation. It ' +
       'ignores a possible violation that missing events could explain; use --strict if no events ' +
       'are missing. The minimized trace violates the same rule, but may have a smaller safety impact.',
+    'In a history that is not linearizable, all writes before the violation are kept.',
   ],
 };
 
@@ -99,13 +103,17 @@ async function shrinkFirstViolation(
   for await (const run of loadRuns(paths, options)) {
     if (hasDisjointQuorums(run.traces[0])) disjointQuorumRun ??= run.name;
     // The minimized trace declares that no events are missing, so it needs a definite violation.
-    const { findings } = await run.check();
+    // A lost update of a register is found only by the impact search.
+    const { findings, evidence } = await run.check(
+      isRegister(run.header) ? {} : withoutImpactSearch(),
+    );
     if (findings.every(({ unresolved }) => unresolved === true)) {
-      if (findings.length > 0) unresolvedRun ??= run.name;
+      if (evidence?.gaps.some(({ kind }) => kind === 'unresolved') === true)
+        unresolvedRun ??= run.name;
       continue;
     }
     const { trace } = await run.merge();
-    const minimized = shrink(trace, run.trust);
+    const minimized = shrink(trace, run.trust) ?? shrinkHistory(trace);
     if (minimized !== null) return { original: trace, minimized };
   }
   if (disjointQuorumRun !== undefined)

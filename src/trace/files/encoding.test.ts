@@ -50,7 +50,7 @@ describe.each(Object.entries(ENCODED_TEXTS))('%s', (_, bytes) => {
     writeFileSync(file, bytes);
     expect(readTextFile(file, bytes.length)).toBe(TEXT);
     expect(() => readTextFile(file, bytes.length - 1)).toThrow(
-      `it has more than ${bytes.length - 1} bytes`,
+      `a file of more than ${bytes.length - 1} bytes`,
     );
   });
 });

@@ -137,8 +137,8 @@ describe('opening input files', () => {
     );
     expect(new Set(skippedFiles.map(({ reason }) => reason))).toEqual(
       new Set([
-        'it does not begin like a trace',
-        'a link to another folder: name it to have it read',
+        'not a trace',
+        'a symbolic link that leaves the folder; pass it as an argument to read it',
       ]),
     );
   });
@@ -216,7 +216,7 @@ describe('opening input files', () => {
       chmodSync(file, 0);
       await expect(contentsOf(file)).rejects.toMatchObject({
         code: 'FILE_NOT_READABLE',
-        hint: expect.stringContaining('right'),
+        hint: expect.stringContaining('read permission'),
       });
     },
   );

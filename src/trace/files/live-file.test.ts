@@ -41,19 +41,19 @@ it('reads appended data', async () => {
 });
 
 it.each([
-  ['becomes shorter', (file: string) => truncateSync(file, 1), 'it became shorter'],
+  ['becomes shorter', (file: string) => truncateSync(file, 1), 'a file that became shorter'],
   [
     'is moved away, and another has its name',
     (file: string) => {
       renameSync(file, `${file}.1`);
       writeFileSync(file, 'one\ntwo\n');
     },
-    'another file of that name, or none',
+    'a file that was replaced or removed',
   ],
   [
     'is moved away',
     (file: string) => renameSync(file, `${file}.1`),
-    'another file of that name, or none',
+    'a file that was replaced or removed',
   ],
 ])('stops with an error when the file %s', async (_name, changeFile, expectedProblem) => {
   await expect(followWithChange(changeFile)).rejects.toMatchObject({

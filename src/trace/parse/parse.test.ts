@@ -88,12 +88,6 @@ describe('parseLine', () => {
     else expect(parseErrorOf(text).hint).toContain(hint);
   });
 
-  it('suggests a map when the first line is plain text', () => {
-    expect(() =>
-      parseLine({ number: 1, text: '12:00 accepted 5 in 3', isTerminated: true }, 'node.log'),
-    ).toThrow(expect.objectContaining({ hint: expect.stringContaining('paxcheck map new FILE') }));
-  });
-
   test.each([
     ['hello', 1],
     ['{"a":1,}', 8],

@@ -44,7 +44,7 @@ function hintFor({ text }: Line, code: ScanCode): string {
       'the line, and remove the affected event kinds from "complete" in the header'
     );
   if (code === 'INVALID_JSON' && /\r[^\r]/.test(text))
-    return 'the lines end with CR alone. Convert them to LF with: tr "\\r" "\\n" < FILE';
+    return 'the lines end with a carriage return alone. Convert them with: tr "\\r" "\\n" < FILE';
   return HINTS[code];
 }
 

@@ -3,7 +3,7 @@ import type { SourcePosition, TraceError, TraceErrorCode } from './errors.js';
 import { EXPECTED_KNOWN_FORMAT, traceError } from './errors.js';
 import { showArgument, showText } from './show.js';
 
-/** The built-in maps. unrecognised.test.ts in src/cli/check compares this list with src/map/maps. */
+/** The built-in maps. load-runs.test.ts compares this list with src/map/maps. */
 const BUILT_IN_MAPS =
   'cassandra, cassandra-text, ceph, corfu, etcd-raft, hashicorp-raft, phxpaxos, sanlock, scylla';
 

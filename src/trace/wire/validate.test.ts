@@ -76,7 +76,7 @@ describe('incomplete headers', () => {
     },
   ])('lists all missing fields of %j at once and suggests a valid header', (partialHeader) => {
     const error = catchTraceError(() => validateHeader(partialHeader, position));
-    const [missingFieldsText, suggestedHeader] = error.hint.split('This one works:\n');
+    const [missingFieldsText, suggestedHeader] = error.hint.split('This header is valid:\n');
     for (const field of ['quorums', 'ballots', 'durable', 'source'])
       expect(missingFieldsText).toContain(field);
     expect(suggestedHeader).toMatch(/^[\x20-\x7e]*$/);
@@ -395,7 +395,7 @@ describe('configure events', () => {
   test('explain what to do when a quorum names an acceptor that is not a member', () => {
     expect(
       eventError({ ...CONFIGURE, quorums: { ...EXPLICIT_QUORUMS, phase2: [['a2']] } }, MULTI).hint,
-    ).toContain('add it to "members"');
+    ).toContain('add the node to "members"');
   });
 });
 
@@ -412,10 +412,11 @@ test('requires an index on every event of a per-node trace', () => {
 describe('error messages', () => {
   test('give the location, the expected and actual values, and a hint', () => {
     expect(describeError(eventError({ ...PREPARE, ballot: 'x7' }))).toBe(
-      'log.ndjson:3: TraceSchemaError BALLOT_NOT_ALLOWED: field "ballot": expected an integer ' +
-        'from 0 to 2147483647, or a larger one as a decimal string, got "x7"\n' +
-        '  hint: write the integer as a number or, over 31 bits, as a string of digits ' +
-        'without leading zeros; the header may declare other ballots',
+      'log.ndjson:3: The ballot does not match the header. [BALLOT_NOT_ALLOWED]\n' +
+        '  field "ballot": expected an integer from 0 to 2147483647, or a larger one as a ' +
+        'decimal string, got "x7"\n' +
+        '  hint: write the ballot as a number or, above 31 bits, as a string of digits without ' +
+        'leading zeros. For other kinds of ballot, change "ballots" in the header',
     );
   });
 
@@ -427,14 +428,14 @@ describe('error messages', () => {
     ['did you mean "a1"?', () => eventError({ ...PROMISE, at: 'A1' })],
     ['did you mean "prepare"?', () => eventError({ at: 'p1', kind: 'prepar' })],
     ['did you mean "synod"?', () => headerError({ profile: 'sinod' })],
-    ['null is not used', () => eventError({ ...PROMISE, votes: null })],
+    ['do not use null', () => eventError({ ...PROMISE, votes: null })],
     ['as strings: "4294967297"', () => eventError({ ...PREPARE, ballot: 4294967297 })],
     [
       '"ballots":{"kind":"pair"} in the header',
       () => eventError({ ...PREPARE, ballot: [1, 'p1'] }),
     ],
-    ['in which ballot', () => eventError({ at: 'a2', kind: 'decided' })],
-    ['start with "x-"', () => eventError({ ...PREPARE, somethingElse: 1 })],
+    ['at least its "ballot"', () => eventError({ at: 'a2', kind: 'decided' })],
+    ['prefix its name with "x-"', () => eventError({ ...PREPARE, somethingElse: 1 })],
   ])('include the hint: %s', (hint, attempt) => {
     expect(attempt().hint).toContain(hint);
   });
@@ -449,7 +450,7 @@ describe('error messages', () => {
     ]) {
       const text = describeError(error);
       expect(text.length).toBeLessThan(700);
-      expect(text.split('\n')).toHaveLength(2);
+      expect(text.split('\n')).toHaveLength(3);
       // eslint-disable-next-line no-control-regex -- these are what must not be there
       expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u202e]/);
     }

@@ -3,15 +3,13 @@ import { count } from '../../../base/base.js';
 import { TraceError } from '../../../trace/parse/errors.js';
 import type { Trace } from '../../../trace/trace.js';
 import { tracesOnOriginalLines } from '../../../trace/write.js';
-import { pageProfileOf } from '../../../web/playback/profiles.js';
+import { MAX_PAGE_EVENTS, pageProfileOf } from '../../../web/playback/profiles.js';
 import { UsageError } from '../../terminal/usage-error.js';
 import type { EmbeddedTrace } from '../../terminal/web-server.js';
 import type { Run } from './run.js';
 
 /** The size limit for all traces together, which are embedded in the page. */
 export const MAX_PAGE_BYTES = 64 * 2 ** 20;
-/** The number of events per trace that the page keeps in memory. */
-export const MAX_PAGE_EVENTS = 300_000;
 
 const TOO_LARGE_HINT =
   'select one run with --id or --line, or minimize it with "paxcheck shrink" and open the result';

@@ -1,6 +1,6 @@
 /** One run of a cluster in memory, and the forms in which commands need it. */
 import type { Trust } from '../../../check/evidence/types.js';
-import type { CheckResult } from '../../../check/pipeline.js';
+import type { CheckOptions, CheckResult } from '../../../check/pipeline.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../../../check/pipeline.js';
 import type { OrderedRun } from '../../../check/run-in-order.js';
 import { mergeIntoTotalOrder } from '../../../check/run-in-order.js';
@@ -13,6 +13,9 @@ import type { LineRelocator } from '../rotated.js';
 
 /** One totally ordered trace, or all per-node traces of a run. */
 export type RunTraces = readonly [Trace, ...Trace[]];
+
+/** Skips the search for a violation's safety impact, which can take seconds. */
+export const withoutImpactSearch = (): CheckOptions => ({ explorations: { left: 0 } });
 
 export class Run {
   readonly trust: Trust;
@@ -40,9 +43,9 @@ export class Run {
   }
 
   /** Checks the run as `paxcheck check` does. */
-  async check(): Promise<CheckResult> {
-    if (this.header.order === 'total') return checkTrace(this.traces[0], this.trust);
-    return this.withOriginalPositions(checkNodeLogs(toNodeLogs(this.traces), this.trust));
+  async check(options: CheckOptions = {}): Promise<CheckResult> {
+    if (this.header.order === 'total') return checkTrace(this.traces[0], this.trust, options);
+    return this.withOriginalPositions(checkNodeLogs(toNodeLogs(this.traces), this.trust, options));
   }
 
   /** Returns the run as one totally ordered trace, whose positions refer to the original files. */
