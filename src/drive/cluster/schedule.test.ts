@@ -38,7 +38,7 @@ describe('schedule files', () => {
     ['nothing', '\n', 'the file is empty'],
     ['another format', '{"format":"paxos-trace"}', '"format" must be "paxcheck-schedule"'],
     ['no object', '[]', '"format" must be "paxcheck-schedule"'],
-    ['another version', '{"format":"paxcheck-schedule","version":2}', 'its "version" is 2'],
+    ['another version', '{"format":"paxcheck-schedule","version":2}', '"version" is 2'],
     [
       'too many nodes',
       '{"format":"paxcheck-schedule","version":1,"nodes":99,"seed":1,"actions":[]}',

@@ -59,8 +59,8 @@ describe('temporary disks', () => {
   );
 
   test.each([
-    ['missing/below', /missing\/below: it does not exist/],
-    ['file', /file: it is no folder/],
+    ['missing/below', /missing\/below: the folder does not exist/],
+    ['file', /file: the path is not a folder/],
   ])('reports the problem and a hint if TMPDIR is %s', (name, message) => {
     const parentFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
     writeFileSync(join(parentFolder, 'file'), '');
@@ -107,7 +107,7 @@ describe('temporary disks', () => {
     expect(removeSpy).toHaveBeenCalledTimes(2);
     expect(diskFullError).toMatchObject({
       isFull: true,
-      message: 'temporary files cannot be written in /tmp: it is full',
+      message: 'Temporary files cannot be written in /tmp: the disk is full',
     });
   });
 });

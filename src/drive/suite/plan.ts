@@ -3,7 +3,7 @@
  * an implementation. The output format is `paxcheck-suite` version 1.
  */
 import { referenceAcceptor } from '../../../model/acceptor.js';
-import { count } from '../../base/base.js';
+import { count, plural } from '../../base/base.js';
 import type { ProposalCode, InputWord } from '../acceptor/alphabet.js';
 import { Alphabet, NO_PROPOSALS } from '../acceptor/alphabet.js';
 import { generateCompleteSuite } from '../learn/complete-suite.js';
@@ -221,7 +221,8 @@ export function describePlan({
     `  coverage     ${states} of ${reference.states} states, ${transitions} of ` +
       `${reference.transitions} transitions of the reference acceptor`,
     ...Object.entries(rules).map(
-      ([rule, exercisedCount]) => `  ${rule.padEnd(29)} exercised ${count(exercisedCount)} times`,
+      ([rule, exercisedCount]) =>
+        `  ${rule.padEnd(29)} exercised ${plural(exercisedCount, 'time')}`,
     ),
   ];
   return [
