@@ -39,6 +39,6 @@ export const someRunExplains = (
     formula: 'some correct run produces these events, possibly with unlogged steps in between',
     holds: ({ isExplained }) => isExplained,
     numbers: ({ kinds }) =>
-      `no combination of unlogged steps (${kinds.join(', ')}) explains these events`,
+      `no combination of unlogged steps ${kinds.length === 0 ? '' : `(${kinds.join(', ')}) `}explains these events`,
   },
 });

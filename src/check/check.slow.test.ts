@@ -590,12 +590,12 @@ describe('legitimate implementation variants', () => {
 describe('violation reports', () => {
   it('shows the line, rule, failed condition, expected and actual behaviour, related lines and safety impact', () => {
     const entry = ruleEntries().find(({ id }) => id === 'rule-promise-kept-broken')!;
-    const text = describeCheck(check(toTrace(entry.lines))).join('\n');
-    expect(text).toContain('test.ndjson:9: wrong: promise-kept at a2');
-    expect(text).toContain('[1 >= 2]');
-    expect(text).toContain('expected  no new vote below ballot 2');
-    expect(text).toContain('got       a vote for "x" in ballot 1');
-    expect(text).toContain('see       line 7');
+    const text = describeCheck(check(toTrace(entry.lines)), { verbose: true }).join('\n');
+    expect(text).toContain('test.ndjson:9 [promise-kept] at a2');
+    expect(text).toContain('1 >= 2');
+    expect(text).toContain('Expected: no new vote below ballot 2');
+    expect(text).toContain('Actual:   a vote for "x" in ballot 1');
+    expect(text).toMatch(/line 7 +a2 promised/);
     expect(text).toContain('is chosen in ballot 2');
   });
 });

@@ -105,7 +105,7 @@ describe('an event kind that is declared complete but never occurs', () => {
   ] as const)('is reported for %s, without a violation', (kind, complete, events) => {
     for (const result of checkInBothProfiles([...complete], events, {}, checkWithBlindSpots)) {
       expect(result).toMatchObject({ verdict: 'inconclusive', findings: [], missed: [kind] });
-      expect(describeCheck(result)[0]).toContain(`the input has no ${kind} events`);
+      expect(describeCheck(result).join('\n')).toContain(`the input has no ${kind} events`);
     }
   });
 
@@ -145,7 +145,7 @@ describe('a rule that is untested because an event kind is incomplete', () => {
     const result = check(toTrace({ complete: ['accepted', 'applied'] }, events));
     expect(result.lacking).toContainEqual({ rule: 'applied-in-order', kinds: ['snapshot'] });
     expect(describeCheck(result).join('\n')).toContain(
-      'applied-in-order (needs snapshot in "complete")',
+      'applied-in-order (needs snapshot under "complete" in the header)',
     );
   });
 
@@ -195,13 +195,13 @@ describe('trimmed slots', () => {
 });
 
 describe("the report's headline", () => {
-  it('names the worst violation, then the first', () => {
+  it('names the consequence, and is followed by the cause', () => {
     const result = check(
       toTrace({ complete: ['accepted', 'promise'] }, [...votes(1, 'x'), ...votes(1, 'y')]),
     );
-    expect(describeCheck(result)[0]).toContain(
-      'line 6 breaks agreement in slot 1; consensus is broken in this very log, and line 5 breaks',
-    );
+    const [headline, , cause] = describeCheck(result);
+    expect(headline).toContain('two values chosen in slot 1');
+    expect(cause).toMatch(/^Cause: log:5 /);
   });
 });
 
@@ -217,7 +217,9 @@ describe('a missing prerequisite', () => {
         rule: 'decision-has-quorum',
         later: [3, 4],
       });
-      expect(describeCheck(result).join('\n')).toContain('too late  line 3: a1 accepted 1 "x"');
+      expect(describeCheck(result).join('\n')).toContain(
+        'line 3  a1 voted for "x" in ballot 1 (too late)',
+      );
     }
     for (const result of checkInBothProfiles(
       ['accepted', 'decided'],

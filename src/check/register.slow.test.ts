@@ -13,7 +13,7 @@ import { writeTrace } from '../trace/write.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { check, checkWithBlindSpots, checkNodeTraces } from './testing/harness.js';
 import { shrink } from './shrink.js';
-import { describeVerdict } from '../report/check/check-report.js';
+import { describeCheck } from '../report/check/check-report.js';
 
 const noLostUpdate = propertyNamed('NoLostUpdate') as StateInvariant;
 const read = (text: string): Trace[] => tracesIn(new TextEncoder().encode(text));
@@ -264,7 +264,7 @@ describe('a register declared as single-decree', () => {
       changes: true,
       first: { rule: 'accept-takes-highest-vote' },
     });
-    expect(describeVerdict(result)).toContain('declare "profile": "register"');
+    expect(describeCheck(result).join('\n')).toContain('declare "profile": "register"');
   });
 
   it('gets no hint if no node knew the decision, or if the trace is invalid as a register too', () => {

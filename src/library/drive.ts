@@ -38,6 +38,7 @@ import {
   isObject,
   oneOf,
   strictOptions,
+  booleanValidator,
   createValidator,
   integerInRange,
   objectWithFields,
@@ -306,7 +307,7 @@ export type AnyReport = AcceptorReport | LearnReport | RoleReport | ClusterRepor
 
 /**
  * Formats a report from any of the drive functions as lines of text. The report object itself is
- * what `--json` prints.
+ * what `--json` prints. `verbose` adds the rule table and statistics.
  *
  * ```ts
  * import { describeDrive, driveLearner } from 'paxcheck/drive';
@@ -314,12 +315,12 @@ export type AnyReport = AcceptorReport | LearnReport | RoleReport | ClusterRepor
  * const report = await driveLearner({
  *   createLearner: () => ({ deliver: (message) => (message.kind === 'accepted' ? { kind: 'decided', value: message.value } : undefined) }),
  * }, { name: 'hasty' });
- * /^unsafe\W+hasty/i.test(describeDrive(report)[0]!); // => true
+ * describeDrive(report)[0]!.startsWith('UNSAFE  hasty'); // => true
  * ```
  */
 export function describeDrive(
   report: AnyReport,
-  options: { readonly paint?: (verdict: Verdict) => string } = {},
+  options: { readonly paint?: (verdict: Verdict) => string; readonly verbose?: boolean } = {},
 ): string[] {
   const reportValidator = describedObject(
     'a report',
@@ -328,7 +329,7 @@ export function describeDrive(
   );
   validateArguments('describeDrive', {
     report: [report, reportValidator],
-    options: [options, strictOptions({ paint: functionValidator })],
+    options: [options, strictOptions({ paint: functionValidator, verbose: booleanValidator })],
   });
   if (report.format === 'paxcheck-learn') return describeLearned(report, omitUndefined(options));
   if (report.role === 'acceptor') return describeReport(report, omitUndefined(options));

@@ -201,7 +201,8 @@ describe('reports for per-node logs', () => {
         `${node}.ndjson`,
       ),
     );
-  const reportText = (traces: Trace[]): string => describeCheck(checkNodeTraces(traces)).join('\n');
+  const reportText = (traces: Trace[]): string =>
+    describeCheck(checkNodeTraces(traces), { verbose: true }).join('\n');
 
   it('show the wait cycle of a vote that precedes its proposal in every interleaving', () => {
     const text = reportText(
@@ -219,9 +220,9 @@ describe('reports for per-node logs', () => {
         ],
       }),
     );
-    expect(text).toContain('a1.ndjson:3: wrong: vote-has-proposal at a1');
+    expect(text).toContain('a1.ndjson:3 [vote-has-proposal] at a1');
     expect(text).toContain(
-      'order     no interleaving of these traces makes this event valid: it needs ' +
+      'no interleaving of these traces makes this event valid: it needs ' +
         'p1.ndjson:4 (accept), which comes after p1.ndjson:3 (prepare), which needs ' +
         'a1.ndjson:4 (promise), which comes after a1.ndjson:3 (accepted)',
     );
@@ -240,7 +241,7 @@ describe('reports for per-node logs', () => {
       }),
     );
     expect([result.verdict, result.findings]).toEqual(['inconclusive', []]);
-    expect(describeCheck(result)[0]).toContain(
+    expect(describeCheck(result).join('\n')).toContain(
       'a1.ndjson:2: no interleaving of these traces makes this event valid: it needs ' +
         'a2.ndjson:2 (promise), which needs a1.ndjson:3 (promise)',
     );
@@ -366,7 +367,7 @@ describe('reports for per-node logs', () => {
         p1: [{ kind: 'prepare', ballot: 1 }],
       }),
     );
-    expect(text).toContain('a1.ndjson:2: wrong: vote-has-proposal at a1');
+    expect(text).toContain('a1.ndjson:2 [vote-has-proposal] at a1');
     expect(text).toContain('no interleaving of these traces makes this event valid');
   });
 
@@ -386,8 +387,8 @@ describe('reports for per-node logs', () => {
         p2: [{ kind: 'prepare', ballot: 2 }],
       }),
     );
-    expect(text).toContain('a1.ndjson:3: wrong: promise-kept at a1');
-    expect(text).toContain('see       a1.ndjson:2');
+    expect(text).toContain('a1.ndjson:3 [promise-kept] at a1');
+    expect(text).toMatch(/a1\.ndjson:2 +a1 promised/);
   });
 
   it.each([

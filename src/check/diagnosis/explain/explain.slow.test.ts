@@ -250,7 +250,7 @@ describe('traces that no run explains', () => {
       explanation: { outcome: 'spent', line: 3, hidden: ['promise', 'accepted'] },
     });
     expect(describeCheck(result).join('\n')).toMatch(
-      /the events up to line 3 are explained\n +fix +log every promise and accepted event/,
+      /the events up to line 3 are explained\n +To fix: log every promise and accepted event/,
     );
     expect(checkJson(result)).toMatchObject({
       explanation: { outcome: 'spent', upTo: { line: 3 } },
@@ -270,9 +270,9 @@ describe('traces that no run explains', () => {
       verdict: 'inconclusive',
       explanation: { outcome: 'spent', steps: 0 },
     });
-    expect(describeCheck(result)[0]).toContain('too long to search');
+    expect(describeCheck(result).join('\n')).toContain('too long to search');
     expect(
-      describeCheck({ ...result, explanation: { ...result.explanation!, hidden: [] } })[1],
+      describeCheck({ ...result, explanation: { ...result.explanation!, hidden: [] } }).join('\n'),
     ).toMatch(/check a shorter part of the run/);
   });
 });

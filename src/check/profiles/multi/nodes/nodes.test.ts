@@ -565,7 +565,7 @@ describe('the merged order of per-node logs', () => {
     expect((await checkMultiPaxosNodeLogs(buildNodeLogs(acyclicLogs))).verdict).toBe('conforms');
     const result = await checkMultiPaxosNodeLogs(buildNodeLogs(cyclicLogs));
     expect(result).toMatchObject({ verdict: 'inconclusive', findings: [] });
-    expect(describeCheck(result)[0]).toContain(
+    expect(describeCheck(result).join('\n')).toContain(
       'a1.ndjson:2: no interleaving of these traces makes this event valid: it needs a2.ndjson:2 (promise)',
     );
   });

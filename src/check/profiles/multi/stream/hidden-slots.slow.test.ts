@@ -257,7 +257,7 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
         describeCheck(result)
           .join(' ')
           .replaceAll(/\s+/g, ' ')
-          .includes('unlogged events were inferred line by line'),
+          .includes('unlogged events were inferred one at a time'),
       ];
     };
     expect([checkWithCrash(stopped.slots), checkWithCrash(stopped.slots + 1)]).toEqual([
