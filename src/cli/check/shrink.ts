@@ -113,7 +113,14 @@ async function shrinkFirstViolation(
       continue;
     }
     const { trace } = await run.merge();
-    const minimized = shrink(trace, run.trust) ?? shrinkHistory(trace);
+    const isHistoryViolation = findings.every(
+      ({ rule, unresolved, severity }) =>
+        rule === 'linearizable' || unresolved === true || severity === 'warning',
+    );
+    const minimized =
+      isRegister(run.header) && isHistoryViolation
+        ? shrinkHistory(trace)
+        : shrink(trace, run.trust);
     if (minimized !== null) return { original: trace, minimized };
   }
   if (disjointQuorumRun !== undefined)
