@@ -137,10 +137,16 @@ describe('commands on per-node Multi-Paxos logs', () => {
       [['check', 'logs', '--linearize', 'logs/a1.ndjson'], 'would overwrite an input file'],
       [
         ['check', '--follow', 'logs/a1.ndjson', '--linearize', 'new.ndjson'],
-        '--follow and --linearize',
+        '--follow cannot be combined with --linearize',
       ],
-      [['check', '--follow', 'logs/a1.ndjson', '--shard', '1/2'], '--follow and --shard'],
-      [['check', '--follow', 'logs/a1.ndjson', '--quiet'], '--follow and --quiet'],
+      [
+        ['check', '--follow', 'logs/a1.ndjson', '--shard', '1/2'],
+        '--follow cannot be combined with --shard',
+      ],
+      [
+        ['check', '--follow', 'logs/a1.ndjson', '--quiet'],
+        '--follow cannot be combined with --quiet',
+      ],
       [['check', 'logs', '--linearize', '-'], 'the report goes to standard output'],
       [['shrink', 'logs', '-o', 'logs/a1.ndjson'], 'would overwrite an input file'],
       [
