@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -448,17 +451,26 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
     expect(externalRequests(openedPage.requests)).toEqual([]);
     expect(openedPage.errors).toEqual([]);
     expect(openedPage.requests.length).toBeGreaterThan(1);
-    const blockedDirectives = await page.evaluate(async () => {
+    let requestCount = 0;
+    const server = createServer((_request, response) => {
+      requestCount++;
+      response.end();
+    }).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const serverUrl = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+    const blockedDirectives = await page.evaluate(async (url) => {
       const directives: string[] = [];
       document.addEventListener('securitypolicyviolation', ({ effectiveDirective }) =>
         directives.push(effectiveDirective),
       );
-      await fetch('http://127.0.0.1:9/').catch(() => undefined);
+      await fetch(url).catch(() => undefined);
       const image = new Image();
-      image.src = 'http://127.0.0.1:9/x.png';
+      image.src = `${url}x.png`;
       await new Promise((resolve) => (image.onerror = resolve));
       return directives.sort();
-    });
+    }, serverUrl);
+    server.close();
+    expect(requestCount).toBe(0);
     expect(blockedDirectives).toEqual(['connect-src', 'img-src']);
   });
 });

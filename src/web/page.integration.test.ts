@@ -258,8 +258,8 @@ describe('registers', () => {
     const { rows } = playbackOfRun(run);
     expect(rows[11]).toMatchObject({
       actionText: 'a2 learns',
-      resultText: 'continues without its promise',
-      sentence: 'a2 learns that its vote was chosen, continues without its promise',
+      resultText: 'drops its promise',
+      sentence: 'a2 learns that its vote was chosen, drops its promise',
     });
     const noteAt = (shownRun: Run, cursor: number) =>
       tableFocusOf(
@@ -373,7 +373,7 @@ describe('playback', () => {
     ]);
     expect(rows[12]).toMatchObject({
       actionText: 'prepare(3) → a2',
-      resultText: 'promises 3, voted x in 1',
+      resultText: 'promises; voted x in 1',
       violations: ['PromiseReportsHighestVote'],
       shape: 'promise',
       laneIndex: 3,
@@ -429,7 +429,7 @@ describe('playback', () => {
     ]);
     expect(rows.slice(2).map(({ resultText }) => resultText)).toEqual([
       'is lost, but can be resent',
-      'promises 2, no vote',
+      'promises; no vote',
       'rejects the request',
       'restarts without its promise',
       'restarts with its state intact',
@@ -722,5 +722,6 @@ describe('keyboard and scrolling', () => {
     // If the viewport has room for only one list item, scrolling must show the requested item
     // rather than its neighbours.
     expect(scrollOffsetForRow(10, 40, 0, 60)).toBe(400);
+    expect(scrollOffsetForRow(10, 40, 4000, 60)).toBe(400);
   });
 });

@@ -62,6 +62,7 @@ display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: .35rem 1re
 .outlook { display: flex; align-items: center; gap: .35em; white-space: nowrap; line-height: 1.45; }
 .outlook .value { flex: none; margin: .06rem 0; line-height: 1.3; max-width: 42%; }
 .slots .outlook .value { max-width: none; }
+.slots .cell .value { font-size: .85em; padding: 0 .1em; }
 .because { overflow: hidden; text-overflow: ellipsis; }
 .outlook.chosen .value { background: currentColor; -webkit-text-fill-color: var(--on); }
 .outlook.chosen .because, .outlook.second .because { font-weight: 700; }
@@ -94,6 +95,8 @@ padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline
 .notice { position: fixed; z-index: 6; inset: auto 1rem 4rem; max-height: 50vh; overflow: auto; margin: 0; }
 
 @media (min-width: 48rem) {
+  .present .answered .words { font-size: 1rem; line-height: 1.35; }
+  .present .invariant { font-size: .875rem; }
   .present .cell { height: 3.2rem; }
   .present .outlook { line-height: 1.36; }
   .ballots.register .cell { height: calc(3.1rem + 11px); }
@@ -120,7 +123,10 @@ padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline
   .ask { padding: .3rem .6rem; }
   .ask h1 { grid-column: 1 / -1; font-size: 1rem; overflow-wrap: anywhere; }
   .ask .runs { min-height: 0; grid-column: 1 / -1; grid-row: auto; gap: .3rem; }
-  .invariant { font-size: .8125rem; line-height: 1.25; }
+  /* An answer is longer than a question, and shares its panel with the invariant. */
+  .answered .words { font-size: .8125rem; line-height: 1.25; }
+  .invariant { font-size: .75rem; line-height: 1.2; }
+  .ballots th { line-height: 1.15; }
   .log .words { max-height: 5.4em; font-size: .875rem; }
   .go-on { gap: .3rem; }
   .go-on button { font-size: .75rem; padding: 0 .4rem; }

@@ -27,7 +27,8 @@ export function visibleRowRange(
 
 /**
  * Returns the scroll offset that makes a list row and its two neighbours visible, aligned to a row
- * boundary. Returns `scrollTop` unchanged if those rows are already visible.
+ * boundary. Returns `scrollTop` unchanged if those rows are already visible. A viewport too short
+ * for two rows shows only the requested row.
  */
 export function scrollOffsetForRow(
   row: number,
@@ -35,6 +36,7 @@ export function scrollOffsetForRow(
   scrollTop: number,
   viewportHeight: number,
 ): number {
+  if (viewportHeight < 2 * rowHeight) return row * rowHeight;
   const [top, bottom] = [(row - 1) * rowHeight, (row + 2) * rowHeight];
   if (top < scrollTop) return Math.max(0, top);
   return bottom > scrollTop + viewportHeight

@@ -138,9 +138,9 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       'All three acceptors rejected x because they had already promised ballot 2. What ' +
       'should p1 do?',
     answer:
-      'p1 should wait. If both leaders retry at once, they can block each other forever (a ' +
-      'livelock): step 21 repeats step 5 with higher ballots. Here x is chosen only because ' +
-      'p2 stops. Real systems elect one leader or wait a random time.',
+      'p1 should wait. Leaders that retry at once can block each other forever (a ' +
+      'livelock): step 21 repeats step 5 with higher ballots. Real systems elect one leader ' +
+      'or wait a random time.',
     source: {
       section: '2.4',
       text:

@@ -22,7 +22,7 @@ export interface Lane {
 export interface PlaybackRow {
   /** The action in short form, such as `prepare(2) → a1`. */
   readonly actionText: string;
-  /** The action's result in short form, such as `promises 2, no vote`. */
+  /** The action's result in short form, such as `promises; no vote`. */
   readonly resultText: string;
   /** The action and its result as one sentence, for the status line. */
   readonly sentence: string;

@@ -135,7 +135,8 @@ function describeStateLoss(
   );
   if (runAction.kind === 'crash') return describeRestart(stateBefore, stateAfter, names);
   const lossText = describeLostState(stateBefore, stateAfter, names);
-  return lossText ? `continues ${lossText}` : '';
+  if (!lossText) return '';
+  return lossText.replaceAll(/\bwithout /g, 'drops ').replaceAll(/\bwith /g, 'now has ');
 }
 
 /** Describes the result of a step in a few words. */
@@ -147,7 +148,7 @@ function describeResult(transition: Transition, names: Names): string {
   // In a replicated log, one promise reports several votes, so only the text of the first vote
   // keeps the "promises" prefix.
   const texts = transition.replies.map((reply, index) =>
-    describeReply(reply, names).replace(index > 0 ? /^promises .*, voted/ : '', ''),
+    describeReply(reply, names).replace(index > 0 ? /^promises; voted/ : '', ''),
   );
   // To save space, the text for consecutive votes from the same ballot names that ballot only once.
   return (
@@ -166,7 +167,7 @@ function describeReply(reply: Reply, { ballot, value }: Names): string {
   switch (reply.kind) {
     case 'promise':
       return (
-        `promises ${ballot(reply.ballot)}, ` +
+        'promises; ' +
         (reply.vote === null
           ? 'no vote'
           : `voted ${value(reply.vote.value)} in ${ballot(reply.vote.ballot)}`)
