@@ -133,13 +133,13 @@ describe('paxcheck merge', () => {
       code: 3,
       stdout: '',
       stderr: expect.stringMatching(
-        /^-:2: .*expected "conforms", as in -:1 .*, got "unsafe"\n {2}hint: /,
+        /^-:2: .*\n.*expected "conforms", as in -:1 .*, got "unsafe"\n {2}hint: /,
       ) as unknown,
     });
     expect(run(['merge', 'logs/0.ndjson'])).toMatchObject({
       code: 3,
       stderr: expect.stringMatching(
-        /^logs\/0.ndjson:1: .*UNKNOWN_FORMAT.*got "paxos-trace"\n {2}hint: /,
+        /^logs\/0.ndjson:1: .*UNKNOWN_FORMAT.*\n.*got "paxos-trace"\n {2}hint: /,
       ) as unknown,
     });
     expect(run(['merge', 'none.ndjson'])).toMatchObject({ code: 3 });
@@ -150,7 +150,9 @@ describe('paxcheck merge', () => {
       expect(run(['check', 'logs', '--shard', shard])).toMatchObject({
         code: 64,
         stdout: '',
-        stderr: expect.stringContaining(`--shard ${shard}`) as unknown,
+        stderr: expect.stringContaining(
+          `--shard must have the form i/n, with i from 1 to n, but is "${shard}"`,
+        ) as unknown,
       });
     expect(run(['check', 'logs', '--shard', '1/1']).stdout).toContain(
       'shard 1 of 1: 9 of 9 traces: ',
@@ -160,7 +162,7 @@ describe('paxcheck merge', () => {
   it('Ctrl-C ends a check and its threads', async () => {
     const child = spawn(
       process.execPath,
-      [bundled('src/cli/main.js'), 'check', '--threads', '2', 'logs', '-'],
+      [bundled('src/cli/main.js'), 'check', '--verbose', '--threads', '2', 'logs', '-'],
       { cwd: folder, stdio: ['pipe', 'pipe', 'ignore'] },
     );
     await once(child.stdout, 'data');
