@@ -1,5 +1,5 @@
-// Keeps the manual consistent with the product. Regenerates each code block that follows a `file`,
-// `output` or `run` marker. With --check, compares the blocks instead, and runs every `npx paxcheck`
+// Keeps the manual consistent with the product. Regenerates each code block that follows a `file`
+// or `output` marker. With --check, compares the blocks instead, and runs every `npx paxcheck`
 // line of the `sh` blocks on the files in docs/examples. Arguments select pages; the default is all.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -64,14 +64,9 @@ const BLOCK_GENERATORS = {
     readFileSync(root + path, 'utf8').trimEnd(),
   ],
   output: (args) => ['', outputOf(args)],
-  /** The counterexample of a mutant, starting at its first action. */
-  run: (mutant) => {
-    const lines = outputOf(`explore --mutant ${mutant} --invariant Agreement`).split('\n');
-    return ['', lines.slice(lines.findIndex((line) => /^ +1\. /.test(line))).join('\n')];
-  },
 };
 
-const markedBlockPattern = /<!-- (file|output|run):([^\n]+?) -->\n(?:\n```\w*\n[\s\S]*?\n```\n)?/g;
+const markedBlockPattern = /<!-- (file|output):([^\n]+?) -->\n(?:\n```\w*\n[\s\S]*?\n```\n)?/g;
 const problems = [];
 
 for (const page of PAGES) {

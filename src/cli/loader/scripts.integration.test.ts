@@ -58,12 +58,12 @@ describe('the compiled-code cache', () => {
     explore();
     for (const corruptContents of [readFileSync(cacheFile()).fill(7, 100), '']) {
       writeFileSync(cacheFile(), corruptContents);
-      expect(explore()).toMatch(/^conforms/);
+      expect(explore()).toMatch(/^CONFORMS/);
     }
   });
 
   it('is optional if its folder cannot be created', () => {
     writeFileSync(join(root, '.cache'), '');
-    expect(explore()).toMatch(/^conforms/);
+    expect(explore()).toMatch(/^CONFORMS/);
   });
 });

@@ -3,18 +3,22 @@ import { CheckpointError } from '../../engine/threads/errors.js';
 import { LimitError } from '../../base/base.js';
 import { TempFolderError } from '../../base/temp-error.js';
 import { TraceError, describeError } from '../../trace/parse/errors.js';
+import { escapeWorkflowCommands } from '../../report/text/terminal.js';
 import { EXIT } from './exit-code.js';
 import { UsageError } from './usage-error.js';
 
+/** Errors can quote log text, which a CI runner must not take for a command. */
+const printSafely = (text: string): void => console.error(escapeWorkflowCommands(text));
+
 function printError(error: Error & { readonly hint: string }, exitCode: number): number {
-  console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
+  printSafely(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
   return exitCode;
 }
 
 /** Prints the error to stderr and returns the exit code for it. */
 export function reportFailure(error: unknown): number {
   if (error instanceof TraceError) {
-    console.error(describeError(error));
+    printSafely(describeError(error));
     return EXIT.badInput;
   }
   if (error instanceof UsageError) return printError(error, EXIT.usage);
