@@ -126,7 +126,8 @@ padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline
   /* An answer is longer than a question, and shares its panel with the invariant. */
   .answered .words { font-size: .8125rem; line-height: 1.25; }
   .invariant { font-size: .75rem; line-height: 1.2; }
-  .ballots th { line-height: 1.15; }
+  .ballots thead th { line-height: 1.15; }
+  thead .at { min-height: 1.15em; }
   .log .words { max-height: 5.4em; font-size: .875rem; }
   .go-on { gap: .3rem; }
   .go-on button { font-size: .75rem; padding: 0 .4rem; }
