@@ -3,7 +3,19 @@ const { readdirSync } = require('node:fs');
 // Imports run conformance -> src -> model. This table lists the folders that each src folder may use.
 const mayImport = {
   tools: ['cli', 'drive', 'report', 'prove', 'check', 'trace', 'engine'],
-  cli: ['drive', 'map', 'web', 'corpus', 'convert', 'report', 'prove', 'check', 'trace', 'engine'],
+  cli: [
+    'drive',
+    'map',
+    'web',
+    'corpus',
+    'vectors',
+    'convert',
+    'report',
+    'prove',
+    'check',
+    'trace',
+    'engine',
+  ],
   library: ['drive', 'report', 'check', 'trace', 'engine'],
   corpus: ['report', 'trace', 'engine'],
   convert: ['check', 'trace'],
@@ -13,6 +25,7 @@ const mayImport = {
   check: ['trace', 'engine'],
   prove: ['engine'],
   map: ['trace'],
+  vectors: [],
   trace: [],
   engine: [],
 };
@@ -73,11 +86,12 @@ const subfolderOrder = {
     'adapter',
   ],
   'src/web': ['.', 'playground', 'views', 'diagram', 'lessons', 'playback', 'run'],
+  'src/vectors': ['.', 'fixtures', 'cases', 'table'],
   'src/map': ['propose', 'history', '.'],
   'src/cli': ['.', 'check', 'drive', 'explore', 'init', 'terminal', 'loader'],
   'src/tools': ['site', 'results', 'tla', 'bench'],
   'src/tools/bench': ['.', 'loops', 'peers'],
-  conformance: ['systems', 'mutation-score', 'subjects', 'adapters', 'starters'],
+  conformance: ['vectors', 'systems', 'mutation-score', 'subjects', 'adapters', 'starters'],
 };
 
 /** Keeps folders small enough to survey. */

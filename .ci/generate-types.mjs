@@ -5,6 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { compile } from 'json-schema-to-typescript';
 
 const suffix = '.schema.json';
+// Test vectors are only written, never parsed, and src/vectors/table/format.ts has their types.
+const excluded = `vectors${suffix}`;
 const root = fileURLToPath(new URL('..', import.meta.url));
 const output = `${root}src/trace/wire/wire.ts`;
 const banner =
@@ -14,7 +16,7 @@ function readSchemas() {
   const folder = `${root}spec/schema/`;
   const files = existsSync(folder)
     ? readdirSync(folder)
-        .filter((file) => file.endsWith(suffix))
+        .filter((file) => file.endsWith(suffix) && file !== excluded)
         .sort()
     : [];
   if (files.length === 0) throw new Error(`no *${suffix} in spec/schema`);

@@ -34,7 +34,7 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   init: {
     group: GROUPS.start,
-    summary: 'Add a trace logger, a test and a CI job to your project',
+    summary: 'Add test vectors or a trace logger to your project',
     load: async () => (await import('./init/init.js')).initCommand(),
   },
   check: {
@@ -66,6 +66,11 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     group: GROUPS.logs,
     summary: 'Generate valid and invalid example traces',
     load: async () => (await import('./traces.js')).tracesCommand(),
+  },
+  vectors: {
+    group: GROUPS.implementation,
+    summary: 'Generate test vectors that your own unit tests replay',
+    load: async () => (await import('./vectors.js')).vectorsCommand(),
   },
   drive: {
     group: GROUPS.implementation,

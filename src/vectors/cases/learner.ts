@@ -1,0 +1,3 @@
+import type { CaseGroup, ClusterShape } from '../table/steps.js';
+
+export const learnerGroups = (_shape: ClusterShape): CaseGroup[] => [];

@@ -1,0 +1,200 @@
+/**
+ * Derives the conditions on an acceptor's messages. Each condition is found by evaluating one of the
+ * model's guards on a history that holds a single earlier message.
+ */
+import { allows } from '../../../model/guard.js';
+import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
+import type { History } from '../../../model/history.js';
+import {
+  promiseKept,
+  promiseReportsHighestVote,
+  voteHasProposal,
+} from '../../../model/rules/acceptor-rules.js';
+import { appliedIsDecided, trimmedIsChosen } from '../../../model/rules/log-rules.js';
+import type { PromiseMessage } from '../../../model/types.js';
+import type { Prohibition, Requirement } from './format.js';
+import { LITERAL_BALLOTS as notation, acceptorName } from './notation.js';
+import { possiblePromises } from './possible-promises.js';
+import type { OutputConditions, Role } from './role.js';
+import { distinctBy, range, toModelVote, valueIndex } from './role.js';
+import type { ClusterShape, Input, PromiseOutput, SlotVote, TestCase } from './steps.js';
+import { inputsOf } from './steps.js';
+
+type Decision = Extract<Input, { kind: 'decided' }>;
+
+/** The inputs of one case, and the promises that the acceptor may send in it. */
+interface CaseEvents {
+  readonly proposals: readonly SlotVote[];
+  readonly heldProposals: readonly SlotVote[];
+  readonly decisions: readonly Decision[];
+  readonly promises: readonly PromiseOutput[];
+}
+
+const proposalName = (vote: SlotVote): string => notation.inputName({ kind: 'accept', vote });
+const voteName = (vote: SlotVote): string => notation.outputName({ kind: 'accepted', vote });
+const chosenFact = (slot: number): string => `chosen@${slot}`;
+const promisedFact = ({ ballot, from }: PromiseOutput): string =>
+  `promised(${ballot}${from === undefined ? '' : `,from${from}`})`;
+
+const historyWithVote = (vote: SlotVote): History =>
+  addReply(EMPTY_HISTORY, { kind: 'accepted', ...toModelVote(vote) });
+
+const coversSlot = ({ from = 1 }: PromiseOutput, slot: number | undefined): boolean =>
+  slot === undefined || slot >= from;
+
+/** Projects a promise onto one slot. Returns null if the promise makes no report about the slot. */
+function reportInSlot(promise: PromiseOutput, slot: number | undefined): PromiseMessage | null {
+  const { ballot, votes, floor = 1, decided = [] } = promise;
+  if (!coversSlot(promise, slot) || (slot ?? floor) < floor) return null;
+  if (decided.some((decision) => decision.slot === slot)) return null;
+  const vote = votes.find((reportedVote) => reportedVote.slot === slot);
+  return { kind: 'promise', ballot, vote: vote === undefined ? null : toModelVote(vote) };
+}
+
+function voteConditions(vote: SlotVote, { proposals, promises }: CaseEvents): OutputConditions {
+  const modelVote = toModelVote(vote);
+  const justifyingProposals = proposals.filter(
+    (proposal) =>
+      proposal.slot === vote.slot &&
+      allows(voteHasProposal, { accepts: [toModelVote(proposal)], vote: modelVote }),
+  );
+  const violatedPromises = promises.filter((promise) => {
+    const history = addReply(EMPTY_HISTORY, { ...promise, vote: null });
+    return coversSlot(promise, vote.slot) && !allows(promiseKept, { history, vote: modelVote });
+  });
+  return {
+    output: { kind: 'accepted', vote },
+    facts: [],
+    needs: [
+      {
+        rule: 'vote-has-proposal',
+        anyOf: justifyingProposals.map((proposal) => [proposalName(proposal)]),
+      },
+    ],
+    notAfter: [{ rule: 'promise-kept', names: violatedPromises.map(promisedFact) }],
+  };
+}
+
+/** A pending write can delay the announcement of a vote, or a crash can prevent it. */
+function reportedVoteRequirement(
+  promise: PromiseOutput,
+  slot: number | undefined,
+  { proposals, heldProposals }: CaseEvents,
+): Requirement {
+  const justifiesReport = (vote: SlotVote): boolean =>
+    vote.slot === slot &&
+    promiseReportsHighestVote['reported-vote-was-cast']!.holds({
+      history: historyWithVote(vote),
+      promise: reportInSlot(promise, slot)!,
+    });
+  return {
+    rule: 'promise-reports-highest-vote',
+    anyOf: [
+      ...proposals.filter(justifiesReport).map((vote) => [voteName(vote)]),
+      ...heldProposals
+        .filter(justifiesReport)
+        .map((vote) => [notation.inputName({ kind: 'accept', vote, hold: true })]),
+    ],
+  };
+}
+
+/** The table cannot express "never voted", so a trimmed slot is treated as one with a vote. */
+const trimmedSlotRequirement = (slot: number): Requirement => ({
+  rule: 'promise-covers-slots',
+  anyOf: [[], [chosenFact(slot)]].filter((facts) =>
+    allows(trimmedIsChosen, { hasVoted: true, chosen: facts.map((_, index) => index) }),
+  ),
+});
+
+const decisionRequirement = (
+  { slot, value }: Pick<Decision, 'slot' | 'value'>,
+  { decisions }: CaseEvents,
+): Requirement => ({
+  rule: 'decision-has-quorum',
+  anyOf: decisions
+    .filter(
+      (decision) =>
+        decision.slot === slot &&
+        allows(appliedIsDecided, {
+          value: valueIndex(value),
+          decided: [valueIndex(decision.value)],
+        }),
+    )
+    .map((decision) => [notation.inputName(decision)]),
+});
+
+function hiddenVoteProhibitions(promise: PromiseOutput, { proposals }: CaseEvents): Prohibition[] {
+  return proposals.flatMap((vote) => {
+    const report = reportInSlot(promise, vote.slot);
+    if (report === null) return [];
+    const context = { history: historyWithVote(vote), promise: report };
+    if (promiseReportsHighestVote['no-higher-vote-was-cast']!.holds(context)) return [];
+    const omitsSlot = vote.slot !== undefined && report.vote === null;
+    const rule = omitsSlot ? 'promise-covers-slots' : 'promise-reports-highest-vote';
+    return [{ rule, names: [voteName(vote)] }];
+  });
+}
+
+const promiseConditions = (promise: PromiseOutput, events: CaseEvents): OutputConditions => ({
+  output: promise,
+  // A reported vote counts as announced, so that the acceptor may still announce it afterwards.
+  facts: [promisedFact(promise), ...promise.votes.map(voteName)],
+  needs: [
+    ...promise.votes.map(({ slot }) => reportedVoteRequirement(promise, slot, events)),
+    ...range(1, (promise.floor ?? 1) - 1).map(trimmedSlotRequirement),
+    ...(promise.decided ?? []).map((decision) => decisionRequirement(decision, events)),
+  ],
+  notAfter: hiddenVoteProhibitions(promise, events),
+});
+
+function conditionsOf(testCase: TestCase): OutputConditions[] {
+  const inputs = distinctBy(inputsOf(testCase), (input) => notation.inputName(input));
+  const accepts = inputs.filter((input) => input.kind === 'accept');
+  const events: CaseEvents = {
+    proposals: distinctBy(
+      accepts.map(({ vote }) => vote),
+      voteName,
+    ),
+    heldProposals: accepts.filter(({ hold }) => hold).map(({ vote }) => vote),
+    decisions: inputs.filter((input) => input.kind === 'decided'),
+    promises: possiblePromises(testCase),
+  };
+  return [
+    ...events.proposals.map((vote) => voteConditions(vote, events)),
+    ...events.promises.map((promise) => promiseConditions(promise, events)),
+    ...events.decisions.map((decision) => ({
+      output: decision,
+      facts: [],
+      needs: [decisionRequirement(decision, events)],
+      notAfter: [],
+    })),
+  ];
+}
+
+function factsOf(input: Input): string[] {
+  if (input.kind === 'accept' && input.hold) return [proposalName(input.vote)];
+  if (input.kind === 'decided') return [chosenFact(input.slot)];
+  if (input.kind === 'trim' || input.kind === 'install')
+    return range(1, input.upto).map(chosenFact);
+  return [];
+}
+
+export const acceptorRole = ({ acceptors, slots }: ClusterShape): Role => ({
+  init: {
+    role: 'acceptor',
+    profile: slots === undefined ? 'synod' : 'multi',
+    node: acceptorName(0),
+    nodes: range(0, acceptors - 1).map(acceptorName),
+  },
+  ignored: ['nack'],
+  unlisted: {
+    accepted: 'vote-has-proposal',
+    promise: slots === undefined ? 'promise-reports-highest-vote' : 'promise-covers-slots',
+    decided: 'decision-has-quorum',
+  },
+  limits: {},
+  notation,
+  picksBallots: false,
+  factsOf,
+  conditionsOf,
+});

@@ -1,0 +1,212 @@
+/**
+ * Builds a vector file from groups of cases. The file's table is the union of the conditions of all
+ * cases. The union is sound, because each listed justification or conflict holds in any history. It
+ * is complete, because each case contributes all justifications that can occur in that case.
+ */
+import { ruleNamed } from '../../../model/rules/rules.js';
+import type { Ability, GroupEntry, OutputEntry, VectorFile, WaitEntry } from './format.js';
+import { VECTORS_FORMAT, VECTORS_VERSION } from './format.js';
+import type { OutputConditions, Role } from './role.js';
+import { range } from './role.js';
+import type { CaseGroup, Input, Step, TestCase, Wait } from './steps.js';
+import { AWKWARD_VALUES, LEADER_COUNT, inputsOf } from './steps.js';
+
+/** The rules that belong to the file format instead of the protocol. */
+const FORMAT_RULES: Readonly<Record<string, string>> = {
+  'message-format': 'An output must have one of the forms that spec/vectors.md lists for the role.',
+  progress: 'An implementation must complete at least one case of each progress group.',
+};
+
+/** A leader may open this many ballots more than the cases refer to, before a case ends early. */
+const SPARE_BALLOTS = 8;
+const FIRST_WIDE_BALLOT = 2 ** 31;
+
+/** Compares by code unit, so that the files do not depend on the locale. */
+const compareText = (a: string, b: string): number => (a < b ? -1 : Number(a > b));
+
+const sortedRecord = <T>(entries: Iterable<readonly [string, T]>): Record<string, T> =>
+  Object.fromEntries([...entries].sort(([a], [b]) => compareText(a, b)));
+
+/** Returns the sets of names, each joined by spaces, that contain no other set. */
+function minimalSets(joinedSets: ReadonlySet<string>): string[][] {
+  const sets = [...joinedSets].sort().map((text) => (text === '' ? [] : text.split(' ')));
+  return sets.filter(
+    (set) =>
+      !sets.some((other) => other.length < set.length && other.every((name) => set.includes(name))),
+  );
+}
+
+/** Accumulates the conditions on one output over all cases. */
+class MergedConditions {
+  private readonly justifications: Set<string>[];
+  private readonly conflictsByRule = new Map<string, Set<string>>();
+
+  constructor(private readonly first: OutputConditions) {
+    this.justifications = first.needs.map(() => new Set());
+  }
+
+  add({ needs, notAfter }: OutputConditions): void {
+    for (const [index, { anyOf }] of needs.entries())
+      for (const names of anyOf) this.justifications[index]!.add([...names].sort().join(' '));
+    for (const { rule, names } of notAfter)
+      for (const name of names)
+        this.conflictsByRule.set(rule, (this.conflictsByRule.get(rule) ?? new Set()).add(name));
+  }
+
+  toEntry({ notation }: Role): OutputEntry {
+    const { output, facts, needs } = this.first;
+    return {
+      message: notation.outputJson(output),
+      facts,
+      needs: needs
+        .map(({ rule }, index) => ({ rule, anyOf: minimalSets(this.justifications[index]!) }))
+        .filter(({ anyOf }) => anyOf[0]?.length !== 0),
+      notAfter: Object.entries(sortedRecord(this.conflictsByRule)).map(([rule, names]) => ({
+        rule,
+        names: [...names].sort(),
+      })),
+    };
+  }
+}
+
+/** Returns the highest ballot that the leader under test opens in a case that it completes. */
+const highestAwaitedBallot = (cases: readonly TestCase[]): number =>
+  cases
+    .flatMap((testCase) => testCase.flatMap((step) => (step.kind === 'wait' ? step.until : [])))
+    .reduce((max, output) => (output.kind === 'prepare' ? Math.max(max, output.ballot) : max), 0);
+
+function buildOutputs(
+  role: Role,
+  cases: readonly TestCase[],
+  ownBallotCount: number,
+): Record<string, OutputEntry> {
+  const prepares = range(1, ownBallotCount).map((own): OutputConditions => ({
+    output: { kind: 'prepare', ballot: own * LEADER_COUNT },
+    facts: [],
+    needs: [],
+    notAfter: [],
+  }));
+  const mergedByName = new Map<string, MergedConditions>();
+  for (const conditions of new Set([...prepares, ...cases.flatMap(role.conditionsOf)])) {
+    const name = role.notation.outputName(conditions.output);
+    if (!mergedByName.has(name)) mergedByName.set(name, new MergedConditions(conditions));
+    mergedByName.get(name)!.add(conditions);
+  }
+  return sortedRecord([...mergedByName].map(([name, merged]) => [name, merged.toEntry(role)]));
+}
+
+function buildWaits({ notation }: Role, waits: readonly Wait[]): Record<string, WaitEntry> {
+  const entryByName = new Map<string, WaitEntry>();
+  for (const { label, until, retry, times } of new Set(waits)) {
+    const entry = {
+      until: until.map((output) => notation.outputName(output)),
+      retry: retry.map((input) => notation.inputName(input)),
+      times,
+    };
+    const earlierEntry = entryByName.get(`?${label}`) ?? entry;
+    if (JSON.stringify(earlierEntry) !== JSON.stringify(entry))
+      throw new Error(`two different waits have the label ${label}`);
+    entryByName.set(`?${label}`, entry);
+  }
+  return sortedRecord(entryByName);
+}
+
+function abilitiesOf(input: Input): Ability[] {
+  const votes = [
+    ...('vote' in input ? [input.vote] : []),
+    ...('votes' in input ? input.votes : []),
+  ];
+  const ballots = votes.map(({ ballot }) => ballot);
+  if ('ballot' in input) ballots.push(input.ballot + ('gap' in input ? input.gap : 0));
+  const values = [...votes, ...('value' in input ? [input] : [])].map(({ value }) => value);
+  const awkwardValues: string[] = Object.values(AWKWARD_VALUES);
+  const isNeeded: Partial<Record<Ability, boolean>> = {
+    restart: input.kind === 'restart',
+    'pending-writes': 'hold' in input,
+    'wide-ballots': ballots.some((ballot) => ballot >= FIRST_WIDE_BALLOT),
+    'any-strings': values.some((value) => awkwardValues.includes(value)),
+    'prepare-from': 'from' in input,
+    decided: input.kind === 'decided',
+    trim: input.kind === 'trim' || 'floor' in input,
+    install: input.kind === 'install',
+  };
+  return (Object.keys(isNeeded) as Ability[]).filter((ability) => isNeeded[ability]);
+}
+
+/** Splits a group by the abilities that its cases need, so that each part can be skipped alone. */
+function splitGroup({ notation }: Role, group: CaseGroup): GroupEntry[] {
+  const stepName = (step: Step): string =>
+    step.kind === 'wait' ? `?${step.label}` : notation.inputName(step);
+  const partById = new Map<string, { requires: Ability[]; cases: Set<string> }>();
+  for (const testCase of group.cases) {
+    const abilities = [...(group.requires ?? []), ...inputsOf(testCase).flatMap(abilitiesOf)];
+    const requires = [...new Set(abilities)].sort();
+    const id = [group.id, ...requires].join('+');
+    if (!partById.has(id)) partById.set(id, { requires, cases: new Set() });
+    partById.get(id)!.cases.add(testCase.map(stepName).join(' '));
+  }
+  return Object.entries(sortedRecord(partById)).map(([id, { requires, cases }]) => ({
+    id,
+    about: group.about,
+    requires,
+    progress: group.isProgress ?? false,
+    // Short cases come first, so that the first failure is the easiest to read.
+    cases: [...cases].sort(
+      (a, b) => a.split(' ').length - b.split(' ').length || compareText(a, b),
+    ),
+  }));
+}
+
+export function buildVectorFile(id: string, role: Role, groups: readonly CaseGroup[]): VectorFile {
+  const { init, limits, ignored, unlisted, notation } = role;
+  const cases = groups.flatMap((group) => group.cases);
+  const ownBallots = role.picksBallots
+    ? {
+        multipleOf: LEADER_COUNT,
+        count: highestAwaitedBallot(cases) / LEADER_COUNT + SPARE_BALLOTS,
+        rule: 'ballot-owned',
+      }
+    : undefined;
+  const outputs = buildOutputs(role, cases, ownBallots?.count ?? 0);
+  const conditions = Object.values(outputs).flatMap(({ needs, notAfter }) => [
+    ...needs,
+    ...notAfter,
+  ]);
+  const usedNames = new Set(
+    conditions.flatMap((condition) =>
+      'anyOf' in condition ? condition.anyOf.flat() : condition.names,
+    ),
+  );
+  const inputByName = new Map(
+    cases.flatMap(inputsOf).map((input) => [notation.inputName(input), input]),
+  );
+  const inputs = [...inputByName].map(([name, input]) => {
+    const facts = role.factsOf(input).filter((fact) => fact !== name && usedNames.has(fact));
+    return [name, { input: notation.inputJson(input), facts: [...new Set(facts)] }] as const;
+  });
+  const ruleIds = [
+    ...Object.values(unlisted),
+    ...[...conditions, ...(ownBallots ? [ownBallots] : [])].map(({ rule }) => rule),
+  ];
+  return {
+    format: VECTORS_FORMAT,
+    version: VECTORS_VERSION,
+    id,
+    init,
+    ...(ownBallots && { ownBallots }),
+    limits,
+    ignored,
+    unlisted,
+    rules: {
+      ...sortedRecord([...new Set(ruleIds)].map((rule) => [rule, ruleNamed(rule).sentence])),
+      ...FORMAT_RULES,
+    },
+    inputs: sortedRecord(inputs),
+    outputs,
+    waits: buildWaits(
+      role,
+      cases.flat().filter((step) => step.kind === 'wait'),
+    ),
+    groups: groups.flatMap((group) => splitGroup(role, group)),
+  };
+}

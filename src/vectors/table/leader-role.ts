@@ -1,0 +1,250 @@
+/**
+ * Derives the conditions on a leader's messages. For each proposal, it evaluates the model's guard on
+ * every quorum of promises in the case, and lists the quorums under which the guard holds.
+ */
+import { allows } from '../../../model/guard.js';
+import type { ProposalContext } from '../../../model/leader.js';
+import { lenientLeader } from '../../../model/leader.js';
+import type { Quorums } from '../../../model/quorum.js';
+import { majorities, membersOf } from '../../../model/quorum.js';
+import { validity } from '../../../model/rules/cluster-rules.js';
+import type { Ballot } from '../../../model/types.js';
+import type { KnownVote } from './decisions.js';
+import { decisionConditions, knownVoteName, knownVotesOf, proofsOfChoice } from './decisions.js';
+import { RELATIVE_BALLOTS as notation, acceptorName, slotSuffix, valueName } from './notation.js';
+import type { OutputConditions, Role } from './role.js';
+import { combinationsOf, distinctBy, range, toModelVote, valueIndex } from './role.js';
+import type { ClusterShape, Input, SlotVote, TestCase } from './steps.js';
+import { LEADER_COUNT, NOOP, inputsOf } from './steps.js';
+
+type Slot = number | undefined;
+
+/** One acceptor's promise, projected onto one slot. */
+interface Report {
+  readonly acceptor: number;
+  readonly ballot: Ballot;
+  readonly slot: Slot;
+  readonly vote: SlotVote | undefined;
+}
+
+/** The events of a case that can justify a proposal in one slot. */
+interface SlotEvents {
+  readonly slot: Slot;
+  readonly reports: readonly Report[];
+  readonly knownVotes: readonly KnownVote[];
+  readonly values: readonly string[];
+  /** The ballots in which the leader receives promises. */
+  readonly ballots: readonly Ballot[];
+}
+
+const promisedFact = ({ acceptor, ballot, slot }: Report): string =>
+  `${acceptorName(acceptor)}:promised${notation.ballotName(ballot)}${slotSuffix(slot)}`;
+const reportFact = (report: Report): string =>
+  `${promisedFact(report)}=${report.vote ? notation.ballotName(report.vote.ballot) + valueName(report.vote.value) : 'none'}`;
+const voteFact = (vote: SlotVote): string => `vote(${notation.voteName(vote)})`;
+const valueFact = (value: string): string => `value(${valueName(value)})`;
+const acceptName = (vote: SlotVote): string => notation.outputName({ kind: 'accept', vote });
+
+function reportsOf(input: Input, slots: readonly Slot[]): Report[] {
+  if (input.kind !== 'promise') return [];
+  const { acceptor, ballot, votes, floor = 1 } = input;
+  return slots
+    .filter((slot) => (slot ?? floor) >= floor)
+    .map((slot) => ({ acceptor, ballot, slot, vote: votes.find((vote) => vote.slot === slot) }));
+}
+
+const valuesOf = (input: Input): string[] =>
+  input.kind === 'propose' ? [input.value] : knownVotesOf(input).map(({ vote }) => vote.value);
+
+function contextOf(
+  proposal: SlotVote,
+  reports: readonly Report[],
+  { acceptors, quorums }: Cluster,
+): ProposalContext {
+  const heard = range(0, acceptors - 1).map((acceptor) =>
+    reports
+      .filter((report) => report.acceptor === acceptor)
+      .map(({ ballot, vote }) => ({
+        kind: 'promise' as const,
+        ballot,
+        vote: vote === undefined ? null : toModelVote(vote),
+      })),
+  );
+  return { ...toModelVote(proposal), opened: true, proposed: [], heard, quorums };
+}
+
+interface Cluster {
+  readonly acceptors: number;
+  readonly quorums: Quorums;
+}
+
+/** Returns each smallest set of reports for the proposal's ballot that the guard takes for a quorum. */
+function quorumsOfReports(proposal: SlotVote, events: SlotEvents, cluster: Cluster): Report[][] {
+  const reports = events.reports.filter(({ ballot }) => ballot === proposal.ballot);
+  return cluster.quorums.phase1
+    .flatMap((quorum) =>
+      combinationsOf(
+        membersOf(quorum).map((member) => reports.filter(({ acceptor }) => acceptor === member)),
+      ),
+    )
+    .filter((quorum) =>
+      lenientLeader.mayAccept['accept-has-quorum']!.holds(contextOf(proposal, quorum, cluster)),
+    );
+}
+
+/**
+ * Returns the sets of names under which a quorum's reports allow the proposal. A leader may also
+ * follow an earlier vote or proposal that it knows from elsewhere, if no reported vote is higher. The
+ * guard then sees that vote in place of the lower reports.
+ */
+function adoptionsOf(
+  proposal: SlotVote,
+  quorum: readonly Report[],
+  events: SlotEvents,
+  cluster: Cluster,
+): string[][] {
+  const isAllowedBy = (reports: readonly Report[]): boolean =>
+    allows(lenientLeader.mayAccept, contextOf(proposal, reports, cluster));
+  const reportFacts = quorum.map(reportFact);
+  if (isAllowedBy(quorum)) return [reportFacts];
+  const earlierVotes = [
+    ...events.knownVotes.map(({ vote }) => ({ vote, name: voteFact(vote) })),
+    ...events.ballots
+      .map((ballot) => ({ ...proposal, ballot }))
+      .map((vote) => ({ vote, name: acceptName(vote) })),
+  ].filter(({ vote }) => vote.ballot < proposal.ballot && vote.value === proposal.value);
+  const withRaisedVotes = (vote: SlotVote): Report[] =>
+    quorum.map((report) =>
+      (report.vote?.ballot ?? 0) >= vote.ballot ? report : { ...report, vote },
+    );
+  return earlierVotes
+    .filter(({ vote }) => quorum.every((report) => (report.vote?.ballot ?? 0) < vote.ballot))
+    .filter(({ vote }) => isAllowedBy(withRaisedVotes(vote)))
+    .map(({ name }) => [...reportFacts, name]);
+}
+
+function proposalConditions(
+  proposal: SlotVote,
+  events: SlotEvents,
+  cluster: Cluster,
+): OutputConditions {
+  const value = valueIndex(proposal.value);
+  const quorums = quorumsOfReports(proposal, events, cluster);
+  // A leader that knows the chosen value may propose it, even if acceptors have trimmed the slot.
+  const choices = proofsOfChoice(events.knownVotes, cluster.quorums, proposal)
+    .filter((votes) => votes[0]!.vote.ballot < proposal.ballot)
+    .map((votes) => votes.map((vote) => knownVoteName(notation, vote)));
+  const validValues = events.values.filter((known) =>
+    allows(validity, { value, proposed: [valueIndex(known)] }),
+  );
+  const conflictingValues = events.values.filter(
+    (earlierValue) =>
+      !lenientLeader.mayAccept['one-value-per-ballot']!.holds({
+        ...contextOf(proposal, [], cluster),
+        proposed: [valueIndex(earlierValue)],
+      }),
+  );
+  return {
+    output: { kind: 'accept', vote: proposal },
+    facts: [],
+    needs: [
+      {
+        rule: 'accept-has-quorum',
+        anyOf: [...quorums.map((quorum) => quorum.map(promisedFact)), ...choices],
+      },
+      {
+        rule: 'accept-takes-highest-vote',
+        anyOf: [
+          ...quorums.flatMap((quorum) => adoptionsOf(proposal, quorum, events, cluster)),
+          ...choices,
+        ],
+      },
+      {
+        rule: 'validity',
+        anyOf: validValues.map((known) => (known === NOOP ? [] : [valueFact(known)])),
+      },
+    ],
+    notAfter: [
+      {
+        rule: 'one-value-per-ballot',
+        names: conflictingValues.map((other) => acceptName({ ...proposal, value: other })),
+      },
+    ],
+  };
+}
+
+function slotConditions(events: SlotEvents, cluster: Cluster): OutputConditions[] {
+  const { slot, ballots, values } = events;
+  return ballots.flatMap((ballot) =>
+    values.map((value) =>
+      proposalConditions({ ...(slot !== undefined && { slot }), ballot, value }, events, cluster),
+    ),
+  );
+}
+
+export function leaderRole({ acceptors, slots: slotCount }: ClusterShape): Role {
+  const cluster = { acceptors, quorums: majorities(acceptors) };
+  const slots: Slot[] = slotCount === undefined ? [undefined] : range(1, slotCount);
+  const fillers = slotCount === undefined ? [] : [NOOP];
+  // Many cases differ only in the order of their inputs, or in other slots.
+  const conditionsByEvents = new Map<string, OutputConditions[]>();
+
+  function conditionsOf(testCase: TestCase): OutputConditions[] {
+    const inputs = inputsOf(testCase);
+    const reports = distinctBy(
+      inputs.flatMap((input) => reportsOf(input, slots)),
+      reportFact,
+    );
+    const knownVotes = distinctBy(inputs.flatMap(knownVotesOf), (vote) =>
+      knownVoteName(notation, vote),
+    );
+    const values = [...new Set([...inputs.flatMap(valuesOf), ...fillers])].sort();
+    const highestBallot = Math.max(0, ...reports.map(({ ballot }) => ballot));
+    const ballots = range(1, highestBallot / LEADER_COUNT).map((own) => own * LEADER_COUNT);
+    const proposals = slots.flatMap((slot) => {
+      const events: SlotEvents = {
+        slot,
+        reports: reports.filter((report) => report.slot === slot),
+        knownVotes: knownVotes.filter(({ vote }) => vote.slot === slot),
+        values,
+        ballots,
+      };
+      const key = JSON.stringify([
+        slot,
+        events.reports.map(reportFact).sort(),
+        events.knownVotes.map((vote) => knownVoteName(notation, vote)).sort(),
+        values,
+        highestBallot,
+      ]);
+      if (!conditionsByEvents.has(key))
+        conditionsByEvents.set(key, slotConditions(events, cluster));
+      return conditionsByEvents.get(key)!;
+    });
+    return [...proposals, ...decisionConditions('chosen', notation, knownVotes, cluster.quorums)];
+  }
+
+  return {
+    init: {
+      role: 'leader',
+      profile: slotCount === undefined ? 'synod' : 'multi',
+      node: `p${LEADER_COUNT - 1}`,
+      nodes: range(0, acceptors - 1).map(acceptorName),
+      leaders: range(0, LEADER_COUNT - 1).map((index) => `p${index}`),
+      ...(slotCount !== undefined && { noop: NOOP }),
+    },
+    ignored: [],
+    unlisted: { accept: 'accept-has-quorum', chosen: 'decision-has-quorum' },
+    limits: slotCount === undefined ? {} : { slot: slotCount },
+    notation,
+    picksBallots: true,
+    factsOf: (input) => [
+      ...reportsOf(input, slots).flatMap((report) => [promisedFact(report), reportFact(report)]),
+      ...knownVotesOf(input).flatMap((known) => [
+        knownVoteName(notation, known),
+        voteFact(known.vote),
+      ]),
+      ...valuesOf(input).map(valueFact),
+    ],
+    conditionsOf,
+  };
+}

@@ -1,0 +1,165 @@
+/** Names inputs and outputs, and converts them to JSON. traces/vectors/README.md lists the names. */
+import type { Ballot } from '../../../model/types.js';
+import type { JsonObject } from './format.js';
+import type { Input, Output, SlotVote } from './steps.js';
+import { AWKWARD_VALUES, LEADER_COUNT } from './steps.js';
+
+const NAME_BY_VALUE = new Map<string, string>(
+  Object.entries(AWKWARD_VALUES).map(([name, value]) => [value, name]),
+);
+
+export const valueName = (value: string): string => NAME_BY_VALUE.get(value) ?? value;
+export const acceptorName = (acceptor: number): string => `a${acceptor + 1}`;
+export const slotSuffix = (slot: number | undefined): string =>
+  slot === undefined ? '' : `@${slot}`;
+
+const signed = (offset: number): string => (offset > 0 ? `+${offset}` : String(offset));
+
+/** Writes ballots literally, or relative to the ballots that the leader under test picks. */
+export class Notation {
+  constructor(private readonly isRelative: boolean) {}
+
+  ballotName(ballot: Ballot): string {
+    const json = this.ballotJson(ballot);
+    if (typeof json === 'number') return String(json);
+    return `$${json.own}${json.plus === 0 ? '' : signed(json.plus)}`;
+  }
+
+  voteName({ ballot, value, slot }: SlotVote): string {
+    return this.ballotName(ballot) + valueName(value) + slotSuffix(slot);
+  }
+
+  inputName(input: Input): string {
+    switch (input.kind) {
+      case 'prepare':
+        return `P${input.ballot}${input.from === undefined ? '' : `from${input.from}`}${input.hold ? '~' : ''}`;
+      case 'accept':
+        return `A${this.voteName(input.vote)}${input.hold ? '~' : ''}`;
+      case 'decided':
+        return `D${valueName(input.value)}@${input.slot}`;
+      case 'trim':
+      case 'install':
+        return `${input.kind}${input.upto}`;
+      case 'promise': {
+        const details = input.votes.map((vote) => this.voteName(vote));
+        if (input.floor !== undefined) details.push(`floor${input.floor}`);
+        const report = details.length === 0 ? '' : `[${details.join()}]`;
+        return `${acceptorName(input.acceptor)}:P${this.ballotName(input.ballot)}${report}`;
+      }
+      case 'accepted':
+        return `${acceptorName(input.acceptor)}:V${this.voteName(input.vote)}`;
+      case 'nack': {
+        const request = input.of === 'prepare' ? 'P' : 'A';
+        return `${acceptorName(input.acceptor)}:N${request}${this.ballotName(input.ballot)}+${input.gap}`;
+      }
+      case 'propose':
+        return `R${valueName(input.value)}`;
+      case 'timeout':
+        return 'T';
+      case 'restart':
+        return 'X';
+    }
+  }
+
+  outputName(output: Output): string {
+    return `${output.kind}(${this.outputDetails(output).join()})`;
+  }
+
+  inputJson(input: Input): JsonObject {
+    switch (input.kind) {
+      case 'prepare': {
+        const { hold, ...message } = input;
+        return { command: 'deliver', message, ...(hold && { hold }) };
+      }
+      case 'accept': {
+        const message = { kind: 'accept', ...this.voteJson(input.vote) };
+        return { command: 'deliver', message, ...(input.hold && { hold: true }) };
+      }
+      case 'promise':
+      case 'accepted':
+      case 'nack':
+        return {
+          command: 'deliver',
+          from: acceptorName(input.acceptor),
+          message: this.replyJson(input),
+        };
+      case 'decided':
+        return { command: 'decided', slot: input.slot, value: input.value };
+      case 'trim':
+      case 'install':
+        return { command: input.kind, upto: input.upto };
+      case 'propose':
+        return { command: 'propose', value: input.value };
+      case 'timeout':
+      case 'restart':
+        return { command: input.kind };
+    }
+  }
+
+  outputJson(output: Output): JsonObject {
+    switch (output.kind) {
+      case 'prepare':
+        return { kind: 'prepare', ballot: this.ballotJson(output.ballot) };
+      case 'accept':
+      case 'accepted':
+        return { kind: output.kind, ...this.voteJson(output.vote) };
+      case 'promise':
+        return { ...output, votes: output.votes.map((vote) => this.voteJson(vote)) };
+      case 'chosen':
+      case 'decided':
+        return { ...output };
+    }
+  }
+
+  private outputDetails(output: Output): string[] {
+    switch (output.kind) {
+      case 'prepare':
+        return [this.ballotName(output.ballot)];
+      case 'accept':
+      case 'accepted':
+        return [this.voteName(output.vote)];
+      case 'promise':
+        return [
+          this.ballotName(output.ballot),
+          ...(output.from === undefined ? [] : [`from${output.from}`]),
+          ...(output.floor === undefined ? [] : [`floor${output.floor}`]),
+          ...output.votes.map((vote) => this.voteName(vote)),
+          ...(output.decided ?? []).map(({ slot, value }) => `D${valueName(value)}@${slot}`),
+        ];
+      case 'chosen':
+      case 'decided':
+        return [valueName(output.value) + slotSuffix(output.slot)];
+    }
+  }
+
+  private replyJson(reply: Extract<Input, { acceptor: number }>): JsonObject {
+    if (reply.kind === 'accepted') return { kind: 'accepted', ...this.voteJson(reply.vote) };
+    const ballot = this.ballotJson(reply.ballot);
+    if (reply.kind === 'nack') {
+      const promised =
+        typeof ballot === 'number'
+          ? ballot + reply.gap
+          : { ...ballot, plus: ballot.plus + reply.gap };
+      return { kind: 'nack', ballot, of: reply.of, promised };
+    }
+    return {
+      kind: 'promise',
+      ballot,
+      votes: reply.votes.map((vote) => this.voteJson(vote)),
+      ...(reply.floor !== undefined && { floor: reply.floor }),
+    };
+  }
+
+  private voteJson({ slot, ballot, value }: SlotVote): JsonObject {
+    return { ...(slot !== undefined && { slot }), ballot: this.ballotJson(ballot), value };
+  }
+
+  private ballotJson(ballot: Ballot): number | { readonly own: number; readonly plus: number } {
+    if (!this.isRelative || ballot < LEADER_COUNT) return ballot;
+    const own = Math.ceil(ballot / LEADER_COUNT);
+    return { own, plus: ballot - own * LEADER_COUNT };
+  }
+}
+
+export const LITERAL_BALLOTS = new Notation(false);
+export const RELATIVE_BALLOTS = new Notation(true);

@@ -1,0 +1,120 @@
+/** The inputs, outputs and waits from which the generators build test cases. */
+import type { Ballot } from '../../../model/types.js';
+import type { Ability } from './format.js';
+
+/** A proposal or vote. Single-decree Paxos has no slot, and Multi-Paxos counts slots from 1. */
+export interface SlotVote {
+  readonly slot?: number;
+  readonly ballot: Ballot;
+  readonly value: string;
+}
+
+/** `hold` leaves the acceptor's write pending after it has received the message. */
+export type AcceptorInput =
+  | {
+      readonly kind: 'prepare';
+      readonly ballot: Ballot;
+      readonly from?: number;
+      readonly hold?: true;
+    }
+  | { readonly kind: 'accept'; readonly vote: SlotVote; readonly hold?: true }
+  | { readonly kind: 'decided'; readonly slot: number; readonly value: string }
+  | { readonly kind: 'trim' | 'install'; readonly upto: number };
+
+/** A message from an acceptor to a leader or learner. `acceptor` is an index from 0. */
+export type AcceptorReply =
+  | {
+      readonly kind: 'promise';
+      readonly acceptor: number;
+      readonly ballot: Ballot;
+      readonly votes: readonly SlotVote[];
+      readonly floor?: number;
+    }
+  | { readonly kind: 'accepted'; readonly acceptor: number; readonly vote: SlotVote }
+  | {
+      readonly kind: 'nack';
+      readonly acceptor: number;
+      readonly ballot: Ballot;
+      readonly of: 'prepare' | 'accept';
+      /** The distance from `ballot` up to the acceptor's promise. A rival must own that ballot. */
+      readonly gap: number;
+    };
+
+export type Input =
+  | AcceptorInput
+  | AcceptorReply
+  | { readonly kind: 'propose'; readonly value: string }
+  | { readonly kind: 'timeout' }
+  | { readonly kind: 'restart' };
+
+export interface PromiseOutput {
+  readonly kind: 'promise';
+  readonly ballot: Ballot;
+  readonly votes: readonly SlotVote[];
+  readonly from?: number;
+  readonly floor?: number;
+  /** The slots for which the acceptor reports the decision instead of its vote. */
+  readonly decided?: readonly { readonly slot: number; readonly value: string }[];
+}
+
+export type Output =
+  | { readonly kind: 'prepare'; readonly ballot: Ballot }
+  | { readonly kind: 'accept' | 'accepted'; readonly vote: SlotVote }
+  | PromiseOutput
+  | { readonly kind: 'chosen' | 'decided'; readonly slot?: number; readonly value: string };
+
+/**
+ * A step that ends the case unless the implementation has sent one of the outputs in `until`. The
+ * runner first gives it the `retry` inputs, up to `times` times over.
+ */
+export interface Wait {
+  readonly kind: 'wait';
+  /** The step's name after its `?`. Within a file, waits with the same label must be equal. */
+  readonly label: string;
+  readonly until: readonly Output[];
+  readonly retry: readonly Input[];
+  readonly times: number;
+}
+
+export type Step = Input | Wait;
+export type TestCase = readonly Step[];
+
+export interface CaseGroup {
+  readonly id: string;
+  readonly about: string;
+  /** The abilities that all cases need, besides those that follow from their inputs. */
+  readonly requires?: readonly Ability[];
+  /** Whether an implementation must complete at least one of the cases. */
+  readonly isProgress?: boolean;
+  readonly cases: readonly TestCase[];
+}
+
+export interface ClusterShape {
+  readonly acceptors: number;
+  /** The highest slot that the file's table covers. Absent for single-decree Paxos. */
+  readonly slots?: number;
+}
+
+export const RESTART: Input = { kind: 'restart' };
+export const TIMEOUT: Input = { kind: 'timeout' };
+
+/** The value with which a Multi-Paxos leader may fill a gap. */
+export const NOOP = 'noop';
+
+/** Values that implementations tend to lose or alter, by their names in a case. */
+export const AWKWARD_VALUES = {
+  EMPTY: '',
+  UNICODE: ' X\u00e9\n"',
+  LONG: 'l'.repeat(300),
+} as const;
+
+/**
+ * The leader under test is the last of three leaders, so it owns the multiples of 3. It picks its
+ * own ballots, which the generators number 3, 6, 9 and so on and a file calls `$1`, `$2`, `$3`. The
+ * rivals' ballots 1 and 2 are literal. Their ballots 4 and 5 become `$2-2` and `$2-1`.
+ */
+export const LEADER_COUNT = 3;
+
+/** Returns the inputs of a case in order, including those that its waits may give. */
+export const inputsOf = (testCase: TestCase): Input[] =>
+  testCase.flatMap((step) => (step.kind === 'wait' ? step.retry : [step]));
