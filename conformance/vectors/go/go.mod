@@ -1,0 +1,3 @@
+module paxosvectors
+
+go 1.21

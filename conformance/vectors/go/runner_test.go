@@ -1,0 +1,132 @@
+package paxosvectors
+
+// Tests the runner itself against the fixtures that traces/vectors/README.md describes.
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+type scriptEntry struct {
+	Input      map[string]any
+	Occurrence int
+	Outputs    []Message
+}
+
+type failure struct {
+	ID, Rule string
+	Step     int
+}
+
+type summary struct {
+	Completed, Ended, Skipped int
+	Failures                  []failure
+}
+
+func fixturePath(name string) string {
+	folder := os.Getenv("PAXOS_VECTOR_FIXTURES")
+	if folder == "" {
+		folder = "../../../traces/vectors/fixtures"
+	}
+	return filepath.Join(folder, name)
+}
+
+func readFixture[T any](name string) T {
+	var value T
+	err := json.Unmarshal(must(os.ReadFile(fixturePath(name))), &value)
+	return must(value, err)
+}
+
+func scripted(script []scriptEntry) func(Init) Adapter {
+	return func(Init) Adapter {
+		counts := map[string]int{}
+		return func(data []byte) ([]Message, error) {
+			counts[string(data)]++
+			for _, entry := range script {
+				isDue := entry.Occurrence == 0 || entry.Occurrence == counts[string(data)]
+				if isDue && string(encode(entry.Input)) == string(data) {
+					return entry.Outputs, nil
+				}
+			}
+			return nil, nil
+		}
+	}
+}
+
+func summarize(results []Result) summary {
+	counts, failures := map[string]int{}, []failure{}
+	for _, result := range results {
+		counts[result.Status]++
+		if result.Status == "failed" {
+			failures = append(failures, failure{result.ID, result.Rule, result.Step})
+		}
+	}
+	return summary{counts["completed"], counts["ended"], counts["skipped"], failures}
+}
+
+func TestRunnerReportsTheExpectedResults(t *testing.T) {
+	runs := readFixture[struct {
+		Runs []struct {
+			Name, File string
+			Abilities  []string
+			Script     []scriptEntry
+			Expected   summary
+		}
+	}]("expected.json").Runs
+	if len(runs) == 0 {
+		t.Fatal("expected.json has no runs")
+	}
+	for _, run := range runs {
+		t.Run(run.Name, func(t *testing.T) {
+			results := must(Run(must(Load(fixturePath(run.File))), scripted(run.Script), run.Abilities))
+			if got := summarize(results); !reflect.DeepEqual(got, run.Expected) {
+				t.Errorf("got %+v, want %+v", got, run.Expected)
+			}
+		})
+	}
+}
+
+func TestRunnerRefusesInvalidAndMissingFiles(t *testing.T) {
+	paths := must(filepath.Glob(fixturePath("invalid/*.json")))
+	if len(paths) == 0 {
+		t.Fatal("no invalid fixtures")
+	}
+	for _, path := range append(paths, fixturePath("absent.json")) {
+		if _, err := Load(path); err == nil || !strings.Contains(err.Error(), path) {
+			t.Errorf("%s: got the error %v", path, err)
+		}
+	}
+}
+
+func TestRunnerNamesAMissingField(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "broken.json")
+	for field := range readFixture[map[string]any]("small.json") {
+		file := readFixture[map[string]any]("small.json")
+		delete(file, field)
+		if err := os.WriteFile(path, encode(file), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Load(path); err == nil || !strings.Contains(errors.Unwrap(err).Error(), field) {
+			t.Errorf("without %s: got the error %v", field, err)
+		}
+	}
+}
+
+func TestRunnerReportsAnAdapterErrorWithItsCaseAndStep(t *testing.T) {
+	want := regexp.MustCompile(`^small/.*, step 1 .*disk full`)
+	for _, adapter := range []Adapter{
+		func([]byte) ([]Message, error) { return nil, errors.New("disk full") },
+		func([]byte) ([]Message, error) { panic("disk full") },
+	} {
+		_, err := Run(must(Load(fixturePath("small.json"))), func(Init) Adapter { return adapter }, nil)
+		if err == nil || !want.MatchString(err.Error()) {
+			t.Errorf("got the error %v", err)
+		}
+	}
+}

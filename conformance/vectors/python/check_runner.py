@@ -1,0 +1,89 @@
+"""Tests the runner itself against the fixtures that traces/vectors/README.md describes."""
+
+from __future__ import annotations
+
+import copy
+import json
+import os
+from collections import Counter
+from pathlib import Path
+
+import pytest
+
+from paxos_runner import Adapter, Json, load, lookup_key, run
+
+DEFAULT_FIXTURES = Path(__file__).parent / "../../../traces/vectors/fixtures"
+FIXTURES = Path(os.environ.get("PAXOS_VECTOR_FIXTURES", DEFAULT_FIXTURES))
+SMALL = FIXTURES / "small.json"
+RUNS = json.loads((FIXTURES / "expected.json").read_text("utf-8"))["runs"]
+
+
+def scripted(script: list[Json]) -> Adapter:
+    history: list[Json] = []
+
+    def handle(step: Json) -> list[Json]:
+        history.append(step)
+        count = history.count(step)
+        matches = (e for e in script if e["input"] == step and e["occurrence"] in (0, count))
+        return next((entry["outputs"] for entry in matches), [])
+
+    return handle
+
+
+@pytest.mark.parametrize("fixture", RUNS, ids=lambda fixture: fixture["name"])
+def test_reports_the_expected_results(fixture: Json) -> None:
+    file, script = load(FIXTURES / fixture["file"]), copy.deepcopy(fixture["script"])
+    results = list(run(file, lambda _: scripted(script), fixture["abilities"]))
+    counts = Counter(result.status for result in results)
+    failures = [result for result in results if result.status == "failed"]
+    assert fixture["expected"] == {
+        **{status: counts[status] for status in ("completed", "ended", "skipped")},
+        "failures": [{"id": f.id, "step": f.step, "rule": f.rule} for f in failures],
+    }
+    assert script == fixture["script"], "The runner changed the adapter's messages."
+
+
+def test_refuses_invalid_and_missing_files() -> None:
+    paths = sorted((FIXTURES / "invalid").glob("*.json"))
+    assert paths
+    for path in [*paths, FIXTURES / "absent.json"]:
+        with pytest.raises(ValueError, match=f"cannot use the vector file .*{path.name}"):
+            load(path)
+
+
+@pytest.mark.parametrize("field", json.loads(SMALL.read_text("utf-8")))
+def test_names_a_missing_field(field: str, tmp_path: Path) -> None:
+    file, path = load(SMALL), tmp_path / "broken.json"
+    del file[field]
+    path.write_text(json.dumps(file))
+    with pytest.raises(ValueError, match=f"file.{field} is missing"):
+        load(path)
+
+
+def test_reports_an_exception_with_its_case_and_step() -> None:
+    def handle(_: Json) -> list[Json]:
+        raise OSError("disk full")
+
+    with pytest.raises(RuntimeError, match=r"small/.*, step 1 .*disk full"):
+        list(run(load(SMALL), lambda _: handle, []))
+
+
+def test_an_adapter_cannot_change_the_file() -> None:
+    def handle(step: Json) -> list[Json]:
+        step.get("message", {}).clear()
+        step.clear()
+        return []
+
+    def start(init: Json) -> Adapter:
+        init["nodes"].clear()
+        return handle
+
+    file = load(SMALL)
+    assert list(run(file, start, []))
+    assert file == load(SMALL)
+
+
+def test_compares_messages_as_json_values() -> None:
+    assert lookup_key({"a": 1, "b": [2]}) == lookup_key({"b": [2.0], "a": 1})
+    assert lookup_key({"a": 1}) != lookup_key({"a": True})
+    assert lookup_key({"a": []}) != lookup_key({"a": {}})
