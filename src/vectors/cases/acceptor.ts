@@ -1,3 +1,68 @@
-import type { CaseGroup, ClusterShape } from '../table/steps.js';
+/** The cases for a single-decree acceptor. The bounds are as wide as the file's size allows. */
+import type { CaseGroup } from '../table/steps.js';
+import { RESTART } from '../table/steps.js';
+import type { Bounds } from './acceptor-exploration.js';
+import {
+  extend,
+  extendUpTo,
+  heldRequestsOf,
+  probed,
+  requestsOf,
+  stateCover,
+  toCaseGroups,
+} from './acceptor-exploration.js';
+import { progressGroups } from './acceptor-progress.js';
+import {
+  manyBallotsGroup,
+  transformedGroups,
+  withAndWithoutPrepares,
+  withPrepares,
+} from './acceptor-transformations.js';
 
-export const acceptorGroups = (_shape: ClusterShape): CaseGroup[] => [];
+const FREE_VALUES: Bounds = { ballots: 3, hasFreeValues: true };
+const FIXED_VALUES: Bounds = { ballots: 3 };
+const TWO_BALLOTS: Bounds = { ballots: 2 };
+const ONE_BALLOT: Bounds = { ballots: 1 };
+
+export function acceptorGroups(): CaseGroup[] {
+  const inputs = [...requestsOf(FREE_VALUES), RESTART];
+  const upToTwoInputs = extendUpTo(stateCover(FREE_VALUES), inputs, 2);
+  const fixedInputs = [...requestsOf(FIXED_VALUES), RESTART];
+  const held = heldRequestsOf(FIXED_VALUES);
+  const pendingWrites = extend(stateCover(FIXED_VALUES), held, [...held, ...fixedInputs]);
+  const transitionsOf = (bounds: Bounds) =>
+    extendUpTo(stateCover(bounds), [...requestsOf(bounds), RESTART], 1);
+  return [
+    ...toCaseGroups([
+      {
+        id: 'transitions',
+        about: 'Every state of the reference acceptor, then up to two inputs, then probes.',
+        cases: probed(FREE_VALUES, withAndWithoutPrepares(upToTwoInputs)),
+      },
+      {
+        id: 'recovery',
+        about: 'Every state, then up to two inputs, then a restart, then probes.',
+        cases: probed(FREE_VALUES, extend(upToTwoInputs, [RESTART])),
+      },
+      {
+        id: 'short-sequences',
+        about: 'Every sequence of up to three inputs, or four with fixed values, then probes.',
+        cases: [
+          ...probed(FREE_VALUES, extendUpTo([[]], inputs, 3)),
+          ...probed(FIXED_VALUES, extendUpTo([[]], fixedInputs, 4)),
+        ],
+      },
+      {
+        id: 'overlapping-writes',
+        about: 'Every state, then an input during a pending write, perhaps a restart, then probes.',
+        cases: probed(FIXED_VALUES, [
+          ...pendingWrites,
+          ...withPrepares(extend(pendingWrites, [RESTART])),
+        ]),
+      },
+      ...transformedGroups(probed(TWO_BALLOTS, withAndWithoutPrepares(transitionsOf(TWO_BALLOTS)))),
+      manyBallotsGroup(probed(ONE_BALLOT, withPrepares(transitionsOf(ONE_BALLOT))), 40),
+    ]),
+    ...progressGroups(),
+  ];
+}
