@@ -1,0 +1,146 @@
+package paxosvectors;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/** Tests the runner itself against the fixtures, whose results are known. */
+class RunnerTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Path FIXTURES =
+      Path.of(
+          System.getenv()
+              .getOrDefault("PAXOS_VECTOR_FIXTURES", "../../../traces/vectors/fixtures"));
+
+  @TestFactory
+  Stream<DynamicTest> givesTheExpectedResult() throws IOException {
+    return testEveryScript(message -> message);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> treatsLongsLikeInts() throws IOException {
+    return testEveryScript(Runner::widen);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> treatsWholeDoublesAsIntegers() throws IOException {
+    return testEveryScript(RunnerTest::withDoubles);
+  }
+
+  @Test
+  void refusesMissingAndInvalidFilesByName() throws IOException {
+    List<Path> paths = new ArrayList<>();
+    try (Stream<Path> entries = Files.list(FIXTURES.resolve("invalid"))) {
+      entries.forEach(paths::add);
+    }
+    assertFalse(paths.isEmpty());
+    paths.add(FIXTURES.resolve("absent.json"));
+    for (Path path : paths) {
+      IOException error = assertThrows(IOException.class, () -> VectorFile.load(path), "" + path);
+      assertTrue(error.getMessage().contains(path.toString()), error.getMessage());
+    }
+  }
+
+  @Test
+  void describesTheStepMessageRuleAndSentenceOfEachFailure() throws IOException {
+    VectorFile file = VectorFile.load(FIXTURES.resolve("small.json"));
+    JsonNode prepare = JSON.createObjectNode().put("kind", "prepare").put("ballot", 4);
+    Runner.Summary summary = Runner.run(file, init -> input -> List.of(prepare), Set.of());
+    VectorFile.Group group = file.table().groups().get(0);
+    String line = group.cases().get(0);
+    List<String> expected =
+        List.of(
+            "small/" + group.id() + "/" + line,
+            "  step 1 (" + line.split(" ")[0] + ") sent " + prepare,
+            "  [ballot-owned] " + file.table().rules().get("ballot-owned"));
+    assertEquals(expected, summary.failures.get(0).text().lines().toList());
+  }
+
+  @Test
+  void namesTheCaseInWhichTheAdapterThrows() throws IOException {
+    VectorFile file = VectorFile.load(FIXTURES.resolve("small.json"));
+    IOException cause = new IOException("disk full");
+    Runner.Node node =
+        input -> {
+          throw cause;
+        };
+    Exception error =
+        assertThrows(IllegalStateException.class, () -> Runner.run(file, init -> node, Set.of()));
+    assertTrue(error.getMessage().contains("in the case small/"), error.getMessage());
+    assertSame(cause, error.getCause());
+  }
+
+  private static Stream<DynamicTest> testEveryScript(UnaryOperator<JsonNode> translate)
+      throws IOException {
+    JsonNode runs = JSON.readTree(FIXTURES.resolve("expected.json").toFile()).get("runs");
+    assertFalse(runs.isEmpty());
+    return runs.valueStream()
+        .map(run -> dynamicTest(run.get("name").asText(), () -> assertResult(run, translate)));
+  }
+
+  private static void assertResult(JsonNode run, UnaryOperator<JsonNode> translate)
+      throws IOException {
+    VectorFile file = VectorFile.load(FIXTURES.resolve(run.get("file").asText()));
+    Set<String> abilities = Set.of(JSON.treeToValue(run.get("abilities"), String[].class));
+    Runner.Summary summary =
+        Runner.run(file, init -> scriptedNode(run.get("script"), translate), abilities);
+    ObjectNode actual = JSON.createObjectNode().put("completed", summary.completed);
+    actual.put("ended", summary.ended).put("skipped", summary.skipped);
+    ArrayNode failures = actual.putArray("failures");
+    for (Runner.Failure failure : summary.failures) {
+      failures
+          .addObject()
+          .put("id", failure.id())
+          .put("step", failure.step())
+          .put("rule", failure.rule());
+    }
+    assertEquals(run.get("expected"), actual, run.get("name").asText());
+  }
+
+  private static Runner.Node scriptedNode(JsonNode script, UnaryOperator<JsonNode> translate) {
+    Map<JsonNode, Integer> counts = new HashMap<>();
+    return givenInput -> {
+      JsonNode input = Runner.widen(givenInput);
+      int count = counts.merge(input, 1, Integer::sum);
+      for (JsonNode entry : script) {
+        int occurrence = entry.get("occurrence").intValue();
+        if (Runner.widen(entry.get("input")).equals(input)
+            && (occurrence == 0 || occurrence == count)) {
+          return entry.get("outputs").valueStream().map(translate).toList();
+        }
+      }
+      return List.of();
+    };
+  }
+
+  private static JsonNode withDoubles(JsonNode message) {
+    ObjectNode copy = message.deepCopy();
+    for (Map.Entry<String, JsonNode> field : message.properties()) {
+      if (field.getValue().isNumber()) {
+        copy.put(field.getKey(), field.getValue().doubleValue());
+      }
+    }
+    return copy;
+  }
+}

@@ -1,0 +1,121 @@
+//! Tests the runner itself against the fixtures, whose results are known.
+
+#[path = "paxos_vectors/runner.rs"]
+mod runner;
+#[path = "paxos_vectors/vector_file.rs"]
+mod vector_file;
+
+use runner::{Adapter, Summary};
+use serde_json::{json, Value};
+use std::path::{Path, PathBuf};
+use std::{env, fs};
+use vector_file::{items, load, text, texts};
+
+fn fixture(name: &str) -> PathBuf {
+    let default_folder =
+        Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../traces/vectors/fixtures");
+    let folder = env::var_os("PAXOS_VECTOR_FIXTURES").map_or(default_folder, PathBuf::from);
+    folder.join(name)
+}
+
+fn expected_runs() -> Vec<Value> {
+    let bytes = fs::read(fixture("expected.json")).unwrap();
+    let expected: Value = serde_json::from_slice(&bytes).unwrap();
+    items(&expected["runs"]).cloned().collect()
+}
+
+fn scripted_adapter(script: Value) -> Adapter {
+    let mut history = Vec::new();
+    Box::new(move |input| {
+        history.push(input.clone());
+        let count = history.iter().filter(|earlier| *earlier == input).count();
+        let is_due = |entry: &Value| entry["occurrence"] == 0 || entry["occurrence"] == count;
+        let entry = items(&script).find(|entry| entry["input"] == *input && is_due(entry));
+        entry.map_or(Vec::new(), |entry| {
+            items(&entry["outputs"]).cloned().collect()
+        })
+    })
+}
+
+fn replay(run: &Value, start: impl Fn(&Value) -> Adapter) -> Summary {
+    let file = load(&fixture(text(&run["file"]))).unwrap();
+    runner::run(&file, start, &Vec::from_iter(texts(&run["abilities"])))
+}
+
+fn assert_expected_results(translate: fn(&Value) -> Value) {
+    let runs = expected_runs();
+    assert!(!runs.is_empty());
+    for run in runs {
+        let summary = replay(&run, |_| {
+            let mut adapter = scripted_adapter(run["script"].clone());
+            Box::new(move |input| adapter(input).iter().map(translate).collect())
+        });
+        let failures = summary
+            .failures
+            .iter()
+            .map(|failure| json!({"id": failure.id, "step": failure.step, "rule": failure.rule}));
+        let actual = json!({
+            "completed": summary.completed,
+            "ended": summary.ended,
+            "skipped": summary.skipped,
+            "failures": Vec::from_iter(failures),
+        });
+        assert_eq!(actual, run["expected"], "{}", run["name"]);
+    }
+}
+
+#[test]
+fn gives_the_expected_result_for_every_script() {
+    assert_expected_results(Value::clone);
+}
+
+#[test]
+fn treats_whole_floats_as_integers() {
+    assert_expected_results(|message| {
+        let mut message = message.clone();
+        for value in message.as_object_mut().unwrap().values_mut() {
+            if let Some(float) = value.as_f64() {
+                *value = json!(float);
+            }
+        }
+        message
+    });
+}
+
+#[test]
+fn refuses_missing_and_invalid_files_by_name() {
+    let entries = fs::read_dir(fixture("invalid")).unwrap();
+    let mut paths = Vec::from_iter(entries.map(|entry| entry.unwrap().path()));
+    assert!(!paths.is_empty());
+    paths.push(fixture("absent.json"));
+    for path in paths {
+        let error = load(&path)
+            .err()
+            .unwrap_or_else(|| panic!("loaded {path:?}"));
+        assert!(error.contains(path.to_str().unwrap()), "{error}");
+    }
+}
+
+#[test]
+fn describes_the_step_message_rule_and_sentence_of_a_failure() {
+    let file = load(&fixture("small.json")).unwrap();
+    let start =
+        |_: &Value| -> Adapter { Box::new(|_| vec![json!({"kind": "prepare", "ballot": 4})]) };
+    let summary = runner::run(&file, start, &[]);
+    let group = &file["groups"][0];
+    let line = text(&group["cases"][0]);
+    let expected = format!(
+        "small/{}/{line}\n  step 1 ({}) sent {}\n  [ballot-owned] {}",
+        text(&group["id"]),
+        line.split(' ').next().unwrap(),
+        json!({"kind": "prepare", "ballot": 4}),
+        text(&file["rules"]["ballot-owned"]),
+    );
+    assert_eq!(summary.failures[0].to_string(), expected);
+}
+
+#[test]
+#[should_panic(expected = "occurred in the case small/")]
+fn names_the_case_in_which_the_adapter_panics() {
+    replay(&expected_runs()[0], |_| Box::new(|_| panic!("disk full")));
+}
