@@ -14,7 +14,7 @@ import type {
   InitCommand,
 } from '../../src/trace/wire/wire.js';
 import { EMPTY_HISTORY, addReply } from '../../model/history.js';
-import { proposable, referenceLeader } from '../../model/leader.js';
+import { proposable, referenceLeader, reportedVotes } from '../../model/leader.js';
 import { referenceLearner } from '../../model/learner.js';
 import { majorities } from '../../model/quorum.js';
 import type { Announced, LocalLeader, NodeModule } from '../../src/drive/module/module.js';
@@ -43,7 +43,8 @@ interface DurableState {
   readonly ballot: Ballot;
 }
 
-const MAX_VALUES = 3;
+/** The values x, y and z. A leader also considers any further value that it has seen. */
+const NAMED_VALUE_COUNT = 3;
 
 const majoritiesBySize = new Map([3, 4, 5].map((acceptors) => [acceptors, majorities(acceptors)]));
 
@@ -142,7 +143,9 @@ class ModelLeader implements LocalLeader {
       heard: this.histories.map((history) => this.leader.hears(history, ballot)),
       quorums: this.quorums,
     };
-    const allowedValues = proposable(this.leader, context, MAX_VALUES);
+    const reportedValues = reportedVotes(context.heard.flat()).map(({ value }) => value);
+    const valueCount = Math.max(NAMED_VALUE_COUNT - 1, clientValue, ...reportedValues) + 1;
+    const allowedValues = proposable(this.leader, context, valueCount);
     const value = allowedValues.includes(clientValue) ? clientValue : allowedValues[0];
     if (value === undefined) return [];
     this.accepts = [...this.accepts, { ballot, value }];

@@ -190,6 +190,7 @@ class LogLeader implements LocalLeader {
       'x',
       'y',
       'z',
+      'w',
     ].map((token) => valueAt(slot, token));
     return candidates.find((value) =>
       allows(this.leader.mayAccept, inSlot(SLOT_LAYOUT, { ...context, value })),

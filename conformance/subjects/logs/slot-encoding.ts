@@ -9,7 +9,7 @@ import type { DriveReply } from '../../../src/trace/wire/wire.js';
 export const NOOP = 'noop';
 
 /** The values that can be proposed in each slot. The last value is the no-op. */
-const VALUE_TOKENS = ['x', 'y', 'z', NOOP];
+const VALUE_TOKENS = ['x', 'y', 'z', 'w', NOOP];
 
 /**
  * The number of slots and encoded values in the model's replicated log. It has more slots than any

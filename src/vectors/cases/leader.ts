@@ -1,3 +1,20 @@
+/** The cases of a single-decree leader. leader/groups.ts generates them within these bounds. */
 import type { CaseGroup, ClusterShape } from '../table/steps.js';
+import { groupsFromPlan } from './leader/groups.js';
 
-export const leaderGroups = (_shape: ClusterShape): CaseGroup[] => [];
+/** The most adoption and disturbance cases, by the number of acceptors. */
+const CASE_COUNTS: Readonly<Record<number, readonly [number, number]>> = {
+  3: [200, 2300],
+  4: [90, 600],
+  5: [200, 750],
+};
+
+export function leaderGroups(shape: ClusterShape): CaseGroup[] {
+  const [adoptionCases, disturbanceCases] = CASE_COUNTS[shape.acceptors]!;
+  const rivalSlots = [undefined];
+  return groupsFromPlan(shape, {
+    adoption: { ownBallots: 3, width: 80, rivalSlots, cases: adoptionCases },
+    disturbance: { ownBallots: 2, width: 60, rivalSlots, cases: disturbanceCases },
+    hasExtremes: shape.acceptors === 3,
+  });
+}

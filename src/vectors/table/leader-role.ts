@@ -38,7 +38,7 @@ interface SlotEvents {
 }
 
 const promisedFact = ({ acceptor, ballot, slot }: Report): string =>
-  `${acceptorName(acceptor)}:promised${notation.ballotName(ballot)}${slotSuffix(slot)}`;
+  `${acceptorName(acceptor)}:${notation.ballotName(ballot)}${slotSuffix(slot)}`;
 const reportFact = (report: Report): string =>
   `${promisedFact(report)}=${report.vote ? notation.ballotName(report.vote.ballot) + valueName(report.vote.value) : 'none'}`;
 const voteFact = (vote: SlotVote): string => `vote(${notation.voteName(vote)})`;
@@ -190,7 +190,7 @@ export function leaderRole({ acceptors, slots: slotCount }: ClusterShape): Role 
   const conditionsByEvents = new Map<string, OutputConditions[]>();
 
   function conditionsOf(testCase: TestCase): OutputConditions[] {
-    const inputs = inputsOf(testCase);
+    const inputs = [...new Set(inputsOf(testCase))];
     const reports = distinctBy(
       inputs.flatMap((input) => reportsOf(input, slots)),
       reportFact,

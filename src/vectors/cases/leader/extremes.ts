@@ -1,0 +1,76 @@
+/** The groups with unusual values and ballots. They rename the shortest runs that compare votes. */
+import { range } from '../../table/role.js';
+import type { CaseGroup, TestCase } from '../../table/steps.js';
+import { AWKWARD_VALUES, LEADER_COUNT } from '../../table/steps.js';
+import { anotherQuorum, finish, withLastTimeout } from './completions.js';
+import { DISTURBANCES } from './disturbances.js';
+import { rivalProposals } from './explore.js';
+import { withDistantRefusals, withValue } from './renamings.js';
+import type { Run } from './run.js';
+import { FIRST_REQUEST, RIVAL_VALUES, withNextBallot, withPromise } from './run.js';
+import type { Sampler } from './sampler.js';
+
+/** Ballots tend to compare wrongly across these limits, as text or as short integers. */
+const BALLOT_LIMITS = [10, 100, 2 ** 8, 2 ** 16];
+const WIDE_BALLOT_LIMITS = [2 ** 31, 2 ** 32];
+
+/** Returns a gap up to a rival's ballot. One such gap stays below the limit, and two cross it. */
+const gapAcross = (limit: number): number => Math.floor(limit / 5) * LEADER_COUNT + 1;
+
+/** Opens the next ballot after a rival has got the acceptor's vote for `value`. */
+function afterRivalVote(start: Run, acceptor: number, value: string): Run {
+  const run = withNextBallot(start);
+  const { cluster, ballot } = run;
+  const proposals = rivalProposals(cluster, cluster.slots[0], ballot - 1);
+  const proposal = proposals.find((vote) => vote.value === value)!;
+  return { ...run, cluster: cluster.withVotes(proposal, [acceptor]) };
+}
+
+/**
+ * Returns the cases in which, after `retries` ballots, a quorum reports different values from just
+ * below the leader's next two ballots. The last acceptor takes no part.
+ */
+function comparisons(start: Run, retries: number): TestCase[] {
+  const run = RIVAL_VALUES.reduce(
+    (last, value, acceptor) => afterRivalVote(last, acceptor, value),
+    range(1, retries).reduce(withNextBallot, start),
+  );
+  const quorum = run.cluster.acceptors.slice(0, run.cluster.majority);
+  return [quorum, [...quorum].reverse()].map(
+    (promisers) => withLastTimeout(promisers.reduce(withPromise, run)).steps,
+  );
+}
+
+export function extremeGroups(start: Run, sampler: Sampler): CaseGroup[] {
+  const idleAcceptor = start.cluster.acceptors.length - 1;
+  const across = (limits: readonly number[]): TestCase[] =>
+    limits.flatMap((limit) =>
+      comparisons(start, 1).map((testCase) =>
+        withDistantRefusals(testCase, idleAcceptor, gapAcross(limit)),
+      ),
+    );
+  // The third and fourth ballots of a leader that ignores refusals are 9 and 12.
+  const fourthBallot = finish(range(1, 4).reduce(withNextBallot, start), sampler);
+  const restarts = DISTURBANCES.restart.map((disturb) => anotherQuorum(disturb(fourthBallot)!));
+  const rivalValue = RIVAL_VALUES[0]!;
+  const requested = finish(withNextBallot(start), sampler);
+  const adopted = finish(afterRivalVote(start, 0, rivalValue), sampler);
+  const about = 'Refusals push the ballots across a limit of decimal digits or of bits.';
+  return [
+    { id: 'high-ballots', about, cases: across(BALLOT_LIMITS) },
+    { id: 'high-ballots', about, requires: ['wide-ballots'], cases: across(WIDE_BALLOT_LIMITS) },
+    {
+      id: 'many-retries',
+      about: 'The leader retries until its ballots have two digits.',
+      cases: [...comparisons(start, 2), ...restarts.map(({ steps }) => steps)],
+    },
+    {
+      id: 'values',
+      about: 'The requested or reported value is empty, long or not ASCII.',
+      cases: Object.values(AWKWARD_VALUES).flatMap((value) => [
+        withValue(requested.steps, FIRST_REQUEST, value),
+        withValue(adopted.steps, rivalValue, value),
+      ]),
+    },
+  ];
+}

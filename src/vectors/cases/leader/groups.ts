@@ -1,0 +1,182 @@
+/** Combines explored positions, disturbances, completions and renamings into a leader's groups. */
+import { distinctBy } from '../../table/role.js';
+import type { CaseGroup, ClusterShape, TestCase } from '../../table/steps.js';
+import { LEADER_COUNT } from '../../table/steps.js';
+import { COMPLETIONS, withLastTimeout } from './completions.js';
+import { DISTURBANCES } from './disturbances.js';
+import type { Bounds } from './explore.js';
+import { Explorer } from './explore.js';
+import { extremeGroups } from './extremes.js';
+import {
+  exactReports,
+  hasUnheardVote,
+  logShape,
+  pastOf,
+  phaseOf,
+  reportOrders,
+  reportOrigins,
+  slotPairs,
+  stateOf,
+} from './features.js';
+import { progressGroups } from './progress.js';
+import { awaitedBallot, mirrored, normalized, withPromisesTwice } from './renamings.js';
+import type { Run } from './run.js';
+import { currentProposals, hasQuorum, initialRun, silentAcceptors, withPromise } from './run.js';
+import { Sampler } from './sampler.js';
+
+/** The size of one file. The numbers of cases are upper limits. */
+export interface Plan {
+  /** The exploration whose quorums of promises become the `adoption` cases. */
+  readonly adoption: Bounds & { readonly cases: number };
+  /** The exploration whose positions are disturbed. */
+  readonly disturbance: Bounds & { readonly cases: number };
+  /** Whether the file tests unusual values and ballots, which do not depend on the cluster's size. */
+  readonly hasExtremes: boolean;
+}
+
+type DisturbanceKind = keyof typeof DISTURBANCES;
+
+const ABOUT_DISTURBANCE: Record<DisturbanceKind, string> = {
+  refusal: 'Acceptors refuse a prepare or a proposal, at any point of a run.',
+  timeout: 'A timer fires, at any point of a run.',
+  restart: 'The leader restarts and gets a new request, at any point of a run.',
+  request: 'A second client makes a request, at any point of a run.',
+  repeat: 'A reply arrives twice, or an acceptor promises again, at any point of a run.',
+  late: 'Replies arrive after their ballot or their phase is over, at any point of a run.',
+};
+
+interface DisturbedRun {
+  readonly kind: DisturbanceKind;
+  readonly disturbed: Run;
+  readonly disturbance: string;
+  readonly completion: number;
+  readonly phase: string;
+  readonly state: string;
+  readonly past: string;
+}
+
+const caseOf = (run: Run): TestCase => normalized(run.steps);
+
+/** Returns whether the case waits for a later ballot that no restart explains. */
+function needsRetry(testCase: TestCase): boolean {
+  const events = testCase.filter((step) => step.kind === 'restart' || awaitedBallot(step) > 0);
+  return events.some((step, index) => step.kind === 'wait' && events[index - 1]?.kind === 'wait');
+}
+
+function splitByRetry(group: CaseGroup): CaseGroup[] {
+  const requires = [...(group.requires ?? []), 'retry' as const];
+  return [
+    { ...group, cases: group.cases.filter((testCase) => !needsRetry(testCase)) },
+    { ...group, requires, cases: group.cases.filter(needsRetry) },
+  ];
+}
+
+const isAtQuorum = (run: Run): boolean => hasQuorum(run) && currentProposals(run).length === 0;
+
+function coverReports(quorums: readonly Run[], limit: number, sampler: Sampler): Run[] {
+  const ordersByOrigin = (run: Run): string[] => {
+    const origins = reportOrigins(run);
+    return reportOrders(run).map((order, slot) => `${order} ${origins[slot]}`);
+  };
+  return sampler.cover(
+    quorums,
+    limit,
+    // Leaders that never retry run only the cases with one ballot.
+    (run) => (run.ballot === LEADER_COUNT ? reportOrders(run) : []),
+    reportOrders,
+    reportOrigins,
+    logShape,
+    slotPairs,
+    (run) => (run.ballot === LEADER_COUNT ? exactReports(run) : []),
+    (run) => reportOrigins(run).map((origin) => `${origin} ${run.ballot}`),
+    ordersByOrigin,
+  );
+}
+
+/** Returns the product of the positions, one for each abstract state, with all unusual events. */
+function disturbedRuns(positions: readonly Run[], sampler: Sampler): DisturbedRun[] {
+  const fullState = (run: Run): string =>
+    [stateOf(run), pastOf(run), currentProposals(run).length, hasUnheardVote(run)].join() +
+    (run.ballot === LEADER_COUNT ? logShape(run) : '');
+  // The simplest run of each state gives short cases that share their table entries.
+  const sizeOf = ({ steps, cluster }: Run): number =>
+    cluster.votes.flat().reduce((sum, { ballot, slot = 1 }) => sum + ballot * slot, steps.length);
+  const simplestFirst = sampler.shuffle(positions).sort((a, b) => sizeOf(a) - sizeOf(b));
+  return distinctBy(simplestFirst, fullState).flatMap((position) => {
+    const features = { phase: phaseOf(position), state: stateOf(position), past: pastOf(position) };
+    return (Object.keys(DISTURBANCES) as DisturbanceKind[]).flatMap((kind) =>
+      DISTURBANCES[kind].flatMap((disturb, index) => {
+        const disturbed = disturb(position);
+        if (disturbed === undefined) return [];
+        const run = { kind, disturbed, disturbance: `${kind}${index}`, ...features };
+        return COMPLETIONS.map((_, completion) => ({ ...run, completion }));
+      }),
+    );
+  });
+}
+
+function disturbanceCases(
+  positions: readonly Run[],
+  limit: number,
+  sampler: Sampler,
+): Map<DisturbanceKind, TestCase[]> {
+  const selected = sampler.cover(
+    disturbedRuns(positions, sampler),
+    limit,
+    // The first two completions stay within the ballot, where a disturbance has its direct effect.
+    (run) => (run.completion < 2 ? `${run.phase} ${run.disturbance} ${run.completion}` : []),
+    (run) => `${run.phase} ${run.kind} ${run.completion}`,
+    (run) =>
+      run.completion < 2 && run.past === 'first'
+        ? `${run.state} ${run.disturbance} ${run.completion}`
+        : [],
+    (run) => (run.completion < 2 ? `${run.state} ${run.disturbance} ${run.completion}` : []),
+    (run) => `${run.phase} ${run.disturbance} ${run.completion}`,
+    (run) => `${run.state} ${run.disturbance} ${run.completion}`,
+    (run) => `${run.state} ${run.past === 'first'} ${run.disturbance} ${run.completion}`,
+    (run) => `${run.state} ${run.past} ${run.disturbance} ${run.completion}`,
+  );
+  const casesByKind = new Map<DisturbanceKind, TestCase[]>();
+  for (const kind of Object.keys(DISTURBANCES) as DisturbanceKind[]) casesByKind.set(kind, []);
+  for (const { kind, disturbed, completion } of selected) {
+    const completed = COMPLETIONS[completion]!(disturbed, sampler);
+    if (completed !== undefined) casesByKind.get(kind)!.push(caseOf(completed));
+  }
+  return casesByKind;
+}
+
+export function groupsFromPlan(shape: ClusterShape, plan: Plan): CaseGroup[] {
+  // Each cluster size gets another seed, so that the files leave out different cases.
+  const sampler = new Sampler(shape.acceptors);
+  const start = initialRun(shape);
+  const quorums = coverReports(
+    new Explorer(plan.adoption, sampler).positions(start).filter(isAtQuorum),
+    plan.adoption.cases,
+    sampler,
+  );
+  const positions = new Explorer(plan.disturbance, sampler).positions(start);
+  const casesByKind = disturbanceCases(positions, plan.disturbance.cases, sampler);
+  const withAllPromises = (run: Run): Run => silentAcceptors(run).reduce(withPromise, run);
+  const adoptionCases = quorums.map((run) => caseOf(withLastTimeout(withAllPromises(run))));
+  const firstBallotCases = adoptionCases.filter((testCase) => !needsRetry(testCase));
+  const groups: CaseGroup[] = [
+    {
+      id: 'adoption',
+      about: 'Promises report votes of earlier ballots, in any order.',
+      cases: adoptionCases,
+    },
+    ...[...casesByKind].map(([id, cases]) => ({ id, about: ABOUT_DISTURBANCE[id], cases })),
+    {
+      id: 'promises-twice',
+      about: 'Every promise arrives twice.',
+      cases: adoptionCases.slice(0, plan.adoption.cases / 8).map(withPromisesTwice),
+    },
+    {
+      id: 'last-acceptors',
+      about: 'The acceptors answer in reverse order.',
+      cases: firstBallotCases.slice(0, 3).map((testCase) => mirrored(testCase, shape.acceptors)),
+    },
+  ];
+  if (plan.hasExtremes) groups.push(...extremeGroups(start, sampler));
+  return [...progressGroups(start), ...groups.flatMap(splitByRetry)];
+}

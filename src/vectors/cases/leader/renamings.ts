@@ -1,0 +1,49 @@
+/** Rewrites cases in ways that keep them possible: other names, other values, repeats and gaps. */
+import type { SlotVote, Step, TestCase } from '../../table/steps.js';
+import { LEADER_COUNT } from '../../table/steps.js';
+import { proposalWait, refusal } from './waits.js';
+
+const renameAcceptors = (testCase: TestCase, rename: (acceptor: number) => number): TestCase =>
+  testCase.map((step) =>
+    'acceptor' in step ? { ...step, acceptor: rename(step.acceptor) } : step,
+  );
+
+/** Numbers the acceptors by first appearance, so that cases share their table entries. */
+export function normalized(testCase: TestCase): TestCase {
+  const order = [...new Set(testCase.flatMap((step) => ('acceptor' in step ? step.acceptor : [])))];
+  return renameAcceptors(testCase, (acceptor) => order.indexOf(acceptor));
+}
+
+export const mirrored = (testCase: TestCase, acceptorCount: number): TestCase =>
+  renameAcceptors(testCase, (acceptor) => acceptorCount - 1 - acceptor);
+
+export const withPromisesTwice = (testCase: TestCase): TestCase =>
+  testCase.flatMap((step) => (step.kind === 'promise' ? [step, step] : [step]));
+
+export function withValue(testCase: TestCase, oldValue: string, newValue: string): TestCase {
+  const rename = <T extends Pick<SlotVote, 'value'>>(item: T): T =>
+    item.value === oldValue ? { ...item, value: newValue } : item;
+  return testCase.map((step): Step => {
+    if (step.kind === 'propose') return rename(step);
+    if (step.kind === 'promise') return { ...step, votes: step.votes.map(rename) };
+    if (step.kind === 'accepted') return { ...step, vote: rename(step.vote) };
+    const output = step.kind === 'wait' ? step.until[0] : undefined;
+    return output?.kind === 'accept' ? proposalWait(rename(output.vote)) : step;
+  });
+}
+
+/** Returns the ballot that the step waits for, or 0. */
+export function awaitedBallot(step: Step): number {
+  const output = step.kind === 'wait' ? step.until[0] : undefined;
+  return output?.kind === 'prepare' ? output.ballot : 0;
+}
+
+/**
+ * Lets `acceptor` refuse each ballot but the last with a distant promise. The acceptor must take no
+ * other part in the run, because the leader may ignore the refusal and stay below that promise.
+ */
+export const withDistantRefusals = (testCase: TestCase, acceptor: number, gap: number): TestCase =>
+  testCase.flatMap((step) => {
+    const refusedBallot = awaitedBallot(step) - LEADER_COUNT;
+    return refusedBallot > 0 ? [refusal(acceptor, refusedBallot, 'prepare', gap), step] : [step];
+  });

@@ -1,0 +1,123 @@
+/** A run of the model cluster, its projection onto the leader under test, and its ordinary steps. */
+import type { Ballot } from '../../../../model/types.js';
+import type { ClusterShape, Input, SlotVote, Step } from '../../table/steps.js';
+import { LEADER_COUNT, NOOP, RESTART } from '../../table/steps.js';
+import type { PromiseInput } from './cluster.js';
+import { Cluster, slotVote } from './cluster.js';
+import { FIRST_BALLOT_WAIT, nextBallotWait, proposalWait } from './waits.js';
+
+export interface Run {
+  readonly cluster: Cluster;
+  /** What the leader has seen, and the outputs that the run depends on. */
+  readonly steps: readonly Step[];
+  /** The values that clients have requested since the last restart. */
+  readonly requests: readonly string[];
+  /** The leader's current ballot, or 0 before the first. */
+  readonly ballot: Ballot;
+  /** The promises for the current ballot, in order of arrival. */
+  readonly promises: readonly PromiseInput[];
+  /** The leader's awaited proposals in all ballots. */
+  readonly proposals: readonly SlotVote[];
+}
+
+export const FIRST_REQUEST = 'x';
+export const SECOND_REQUEST = 'w';
+export const RIVAL_VALUES = ['y', 'z'];
+
+export const withSteps = (run: Run, ...steps: Step[]): Run => ({
+  ...run,
+  steps: [...run.steps, ...steps],
+});
+
+export const withRequest = (run: Run, value: string): Run => ({
+  ...withSteps(run, { kind: 'propose', value }),
+  requests: [...run.requests, value],
+});
+
+export const withRestart = (run: Run): Run => ({ ...withSteps(run, RESTART), requests: [] });
+
+export function initialRun(shape: ClusterShape): Run {
+  const cluster = Cluster.initial(shape);
+  const run = { cluster, steps: [], requests: [], ballot: 0, promises: [], proposals: [] };
+  return withRequest(run, FIRST_REQUEST);
+}
+
+export const currentProposals = (run: Run): SlotVote[] =>
+  run.proposals.filter(({ ballot }) => ballot === run.ballot);
+
+export const promisersOf = (run: Run): number[] => run.promises.map(({ acceptor }) => acceptor);
+
+export const silentAcceptors = (run: Run): number[] =>
+  run.cluster.acceptors.filter((acceptor) => !promisersOf(run).includes(acceptor));
+
+export const hasQuorum = (run: Run): boolean => run.promises.length >= run.cluster.majority;
+
+/** Returns the acceptors that have voted for a proposal of the current ballot. */
+export const votersOf = ({ cluster }: Run, proposal: SlotVote): number[] =>
+  cluster.acceptors.filter((acceptor) => cluster.hasVoted(acceptor, proposal));
+
+export function withNextBallot(run: Run): Run {
+  const phase = currentProposals(run).length === 0 ? 'prepare' : 'accept';
+  const wait =
+    run.ballot === 0 ? FIRST_BALLOT_WAIT : nextBallotWait(run.ballot, phase, run.cluster.majority);
+  return { ...withSteps(run, wait), ballot: run.ballot + LEADER_COUNT, promises: [] };
+}
+
+export function withPromise(run: Run, acceptor: number): Run {
+  const promise = run.cluster.promise(acceptor, run.ballot);
+  const isRepeat = promisersOf(run).includes(acceptor);
+  return { ...withSteps(run, promise), ...(!isRepeat && { promises: [...run.promises, promise] }) };
+}
+
+export const withProposal = (run: Run, proposal: SlotVote): Run => ({
+  ...withSteps(run, proposalWait(proposal)),
+  proposals: [...run.proposals, proposal],
+});
+
+export const accepted = (acceptor: number, vote: SlotVote): Input => ({
+  kind: 'accepted',
+  acceptor,
+  vote,
+});
+
+export const withVote = (run: Run, acceptor: number, proposal: SlotVote): Run => ({
+  ...withSteps(run, accepted(acceptor, proposal)),
+  cluster: run.cluster.withVotes(proposal, [acceptor]),
+});
+
+/** Returns the acceptors that can still vote for a proposal of the current ballot. */
+export const possibleVoters = ({ cluster }: Run, proposal: SlotVote): number[] =>
+  cluster.acceptors.filter(
+    (acceptor) =>
+      !cluster.hasVoted(acceptor, proposal) &&
+      (proposal.slot ?? 1) >= cluster.floorOf(acceptor, proposal.ballot),
+  );
+
+/**
+ * Returns the next proposals that the model's guard allows. The table accepts any slot, but a case
+ * can wait for only one: a reported slot, a gap, or the next free slot for a request.
+ */
+export function possibleProposals(run: Run): SlotVote[] {
+  if (!hasQuorum(run)) return [];
+  const { cluster, ballot, promises } = run;
+  const reports = promises.flatMap(({ votes }) => votes);
+  const proposals = currentProposals(run);
+  const lastUsedSlot = Math.max(
+    ...promises.map(({ floor = 1 }) => floor - 1),
+    ...[...reports, ...proposals].map(({ slot = 0 }) => slot),
+  );
+  return cluster.slots.flatMap((slot) => {
+    if (proposals.some((proposal) => proposal.slot === slot) || (slot ?? 0) > lastUsedSlot + 1)
+      return [];
+    const reportedValues = reports.filter((vote) => vote.slot === slot).map(({ value }) => value);
+    const isUnused = (request: string): boolean =>
+      [...reports, ...proposals].every(({ value }) => value !== request);
+    const freeValues =
+      slot === undefined
+        ? run.requests
+        : [...run.requests.filter(isUnused).slice(0, 1), ...(slot < lastUsedSlot ? [NOOP] : [])];
+    return cluster
+      .proposable(slot, ballot, promisersOf(run), [...reportedValues, ...freeValues])
+      .map((value) => slotVote(slot, ballot, value));
+  });
+}
