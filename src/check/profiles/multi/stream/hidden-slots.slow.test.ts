@@ -145,6 +145,35 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
     });
   });
 
+  describe('a proposal without promises, in a trace that needs the search', () => {
+    const traceWithDecisionAt = (node: string, hiddenKind: string): Trace =>
+      toTrace(
+        [
+          { at: 'a3', kind: 'crash' },
+          { at: 'p1', kind: 'prepare', ballot: 1 },
+          accept(0),
+          vote(0),
+          { ...vote(0), at: 'a2' },
+          { at: node, kind: 'decided', slot: 0, value: 'z' },
+          { at: 'p2', kind: 'prepare', ballot: 2 },
+          { at: 'a1', kind: 'promise', ballot: 2, votes: [{ slot: 0, ballot: 1, value: 'z' }] },
+          { at: 'p2', kind: 'accept', slot: 0, ballot: 2, value: 'z' },
+        ] as TraceEvent[],
+        EVENT_KINDS.filter((kind) => kind !== hiddenKind && kind !== 'propose'),
+      );
+
+    it.each(['none', 'accept', 'accepted'])(
+      'is valid only if the leader has decided the value (unlogged events: %s)',
+      (hiddenKind) => {
+        const trace = traceWithDecisionAt('p2', hiddenKind);
+        expect(check(trace)).toMatchObject({ findings: [], explanation: { outcome: 'found' } });
+        expect(shrink(trace)).toBeNull();
+        const { header, events } = shrink(traceWithDecisionAt('p1', hiddenKind))!;
+        expect(check(toTrace(events, header.complete)).first?.rule).toBe('accept-has-quorum');
+      },
+    );
+  });
+
   it('searches a file of short traces without reading it a second time', async () => {
     const logs = [toTrace([vote(0), ...contradictingEvents(3)]), toTrace([vote(0), vote(1)])];
     const text = Buffer.from(
@@ -257,7 +286,7 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
         describeCheck(result)
           .join(' ')
           .replaceAll(/\s+/g, ' ')
-          .includes('unlogged events were inferred one at a time'),
+          .includes('slots could not be searched for such votes'),
       ];
     };
     expect([checkWithCrash(stopped.slots), checkWithCrash(stopped.slots + 1)]).toEqual([
