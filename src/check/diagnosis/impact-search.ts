@@ -10,6 +10,7 @@ import type { Property } from '../../../model/properties/properties.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import type { Ballot, Names, Value } from '../../../model/types.js';
+import { plural } from '../../base/base.js';
 import { explore } from '../../engine/engine.js';
 import type { Run } from '../../engine/counterexample/run.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
@@ -291,8 +292,8 @@ function searchInStages(
       kind: 'unknown',
       reason:
         `the counterexample search is limited to ${MAX_ACCEPTORS} acceptors, ` +
-        `${MAX_BALLOTS} ballots and ${MAX_VALUES} values, but this case has ` +
-        `${acceptors}, ${ballots.length} and ${values}`,
+        `${MAX_BALLOTS} ballots and ${MAX_VALUES} values, but this violation involves ` +
+        `${plural(acceptors, 'acceptor')}, ${plural(ballots.length, 'ballot')} and ${values} values`,
     };
   }
   const indicesOf = (subset: readonly Value[]): Value[] =>

@@ -233,14 +233,11 @@ const EXPECTED_BY_RULE: Readonly<Record<string, string>> = {
   'decision-has-quorum':
     'votes from a quorum, logged or not, that are consistent with the other events',
   'accept-takes-highest-vote':
-    "an event consistent with every proposal adopting its quorum's " +
-    'highest vote, even allowing for unlogged promises',
-  'accept-has-quorum':
-    'an event consistent with every proposal having promises from a quorum, logged or not',
+    "every proposal adopts its quorum's highest vote (the promises may be unlogged)",
+  'accept-has-quorum': 'every proposal has promises from a quorum (the promises may be unlogged)',
   'promise-reports-highest-vote': 'a reported vote that is consistent with the other events',
   'promise-kept': 'no vote below a promise that the other events imply',
-  'restart-remembers':
-    'an event consistent with the promises and votes that the other events imply',
+  'restart-remembers': 'a state that includes the promises and votes that the other events imply',
 };
 
 /**

@@ -2,6 +2,7 @@
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../../base/base.js';
 import { checkTrace } from '../../check/pipeline.js';
+import { isSafetyFinding } from '../../check/rules/finding.js';
 import type { MinimizedTrace } from '../../check/shrink.js';
 import { shrink } from '../../check/shrink.js';
 import { formatPlace } from '../../report/check/places.js';
@@ -37,7 +38,7 @@ const HELP: HelpPage = {
     INPUTS_NOTE,
     'If the input has several runs, the command minimizes the first run with a violation. It ' +
       'ignores a possible violation that missing events could explain; use --strict if no events ' +
-      'are missing. The minimized trace violates the same rule, but may have a smaller safety impact.',
+      'are missing. The minimized trace violates the same rule, but its safety impact may differ.',
     'In a history that is not linearizable, all writes before the violation are kept.',
   ],
 };
@@ -62,16 +63,16 @@ export const shrinkCommand = () =>
     console.error(
       `Kept ${minimized.events.length} of ${plural(minimized.whole, 'event')}. ` +
         `${toPrintable(formatPlace(original, minimized.finding.line))} violates ` +
-        `${minimized.finding.rule}.${describeReducedImpact(minimized)}`,
+        `${minimized.finding.rule}.${describeImpactCaveat(minimized)}`,
     );
   });
 
 /**
- * Returns a caveat if the minimized trace is not unsafe by itself. Removing events can reduce a
- * violation's safety impact, so its verdict may differ from that of the full trace.
+ * Returns a caveat if the minimized trace may misrepresent the safety impact. Removing events can
+ * reduce the impact, or create violations by removing the prerequisites of the remaining events.
  */
-function describeReducedImpact({ header, events, place }: MinimizedTrace): string {
-  const { verdict } = checkTrace(
+function describeImpactCaveat({ header, events, place, finding }: MinimizedTrace): string {
+  const { verdict, findings, consequence } = checkTrace(
     {
       file: place.file,
       header,
@@ -81,10 +82,19 @@ function describeReducedImpact({ header, events, place }: MinimizedTrace): strin
     },
     'harness',
   );
-  return verdict === 'unsafe'
-    ? ''
-    : `\nThe minimized trace alone has the verdict "${verdict}". ` +
-        'For the full safety impact, run "paxcheck check" on the original files.';
+  const advice = 'For the actual safety impact, run "paxcheck check" on the original files.';
+  if (verdict !== 'unsafe')
+    return `\nThe minimized trace alone has the verdict "${verdict}". ${advice}`;
+  const hasOtherViolations = findings.some(
+    (other) =>
+      isSafetyFinding(other) && (other.rule !== finding.rule || other.slot !== finding.slot),
+  );
+  // A vote whose proposal was removed looks like a vote for a value that was never proposed.
+  const impact = consequence?.consequence;
+  const mayLackProposal = impact?.kind === 'disagreement' && impact.breaks === 'validity';
+  return hasOtherViolations || mayLackProposal
+    ? `\nRemoving events may have added a violation or changed its consequence. ${advice}`
+    : '';
 }
 
 /**

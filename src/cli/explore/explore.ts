@@ -128,7 +128,7 @@ const defineExploreCommand = () =>
       )
       .option(
         '--log-length, --entries <n>',
-        'Limit the length of whole-log logs (default: 1, or as the mutant needs)',
+        'Whole-log protocols: limit each log to n entries (default: 1, or as the mutant needs)',
         integerParser(1, 4),
       )
       .addOption(

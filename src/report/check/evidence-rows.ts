@@ -102,6 +102,16 @@ function diagnosisRows(result: CheckResult): EvidenceRow[] {
   ];
 }
 
+/** Discloses the slots of a conforming trace that the search for unlogged events left out. */
+function unsearchedSlotRows({ verdict, log }: CheckResult): EvidenceRow[] {
+  const slotCount = log?.unsearched ?? 0;
+  if (verdict !== 'conforms' || slotCount === 0) return [];
+  const text =
+    `a crash may have left votes unlogged, and ${plural(slotCount, 'slot')} could not be ` +
+    'searched for such votes: the trace is too long, trims slots or changes its configuration';
+  return [{ label: 'unseen', text }];
+}
+
 const REGISTER_ROW: EvidenceRow = {
   label: 'note',
   text: 'the trace would be valid for a register, whose value may change',
@@ -122,6 +132,7 @@ export const evidenceRows = (result: CheckResult): EvidenceRow[] => [
   { label: 'read', text: `${formatFileList(inputFilesOf(result))}${mapSuffix(result)}` },
   { label: 'checked', text: describeCoverage(result) },
   ...limitationRows(result),
+  ...unsearchedSlotRows(result),
   ...untestedRows(result.notTested, result),
 ];
 
@@ -139,6 +150,7 @@ export function briefLimitationRows(result: CheckResult): EvidenceRow[] {
   return [
     ...diagnosisRows(result),
     ...limitationRows(result).filter(isRelevant),
+    ...unsearchedSlotRows(result),
     ...untestedRows(verdict === 'conforms' ? lacking.map(({ rule }) => rule) : [], result),
   ];
 }

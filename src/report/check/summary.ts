@@ -28,16 +28,10 @@ export interface TraceSummary {
 }
 
 export function describeOutcome(result: CheckResult): string {
-  const { verdict, first, log, evidence } = result;
+  const { verdict, first, evidence } = result;
   const hasGaps = (evidence?.gaps.length ?? 0) > 0;
   if (verdict === 'unsafe') return describeSafetyFailure(result);
-  if (verdict === 'conforms') {
-    const unsearchedCount = log?.unsearched ?? 0;
-    const caveat =
-      `; in ${plural(unsearchedCount, 'slot')}, unlogged events were inferred ` +
-      'one at a time, without a search for a complete run';
-    return `no violations; ${describeCoverage(result)}${unsearchedCount === 0 ? '' : caveat}`;
-  }
+  if (verdict === 'conforms') return `no violations; ${describeCoverage(result)}`;
   if (first === undefined)
     return hasGaps
       ? 'no definite violation, but the evidence is incomplete'

@@ -91,3 +91,7 @@ describe('explain', () => {
     expect(explainTopic('Paxos')).toBeUndefined();
   });
 });
+
+test('finds an invariant by the name of its rule', () => {
+  expect(explainTopic('promise-kept')).toMatchObject({ name: 'PromiseKept' });
+});

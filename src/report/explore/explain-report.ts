@@ -141,8 +141,9 @@ export const listExplainTopics = (): readonly (PropertyDescription & {
 
 /** Returns the explanation of a topic, ignoring case, or undefined for an unknown name. */
 export function explainTopic(name: string): TopicExplanation | undefined {
+  // Reports name rules with hyphens, so `promise-kept` finds the invariant PromiseKept.
   const hasName = (candidate: PropertyDescription): boolean =>
-    candidate.name.toLowerCase() === name.toLowerCase();
+    candidate.name.toLowerCase() === name.toLowerCase().replaceAll('-', '');
   const [step, property, level] = [
     DERIVATION.find(hasName),
     PROPERTIES.find(hasName),

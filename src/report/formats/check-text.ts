@@ -150,13 +150,10 @@ class TraceGroup {
 
 /** Returns everything that a collapsed trace must still disclose. */
 function listLimitations(result: CheckResult): EvidenceRow[] {
-  const { trace, findings, first, log } = result;
+  const { trace, findings, first } = result;
   const notes = [
     ...trace.warnings.map(({ file = trace.file, line, message }) => `${file}:${line}: ${message}`),
     ...(first === undefined ? findings.map(({ rule }) => `warning from the rule ${rule}`) : []),
-    ...(result.verdict === 'conforms' && (log?.unsearched ?? 0) > 0
-      ? [describeOutcome(result)]
-      : []),
   ];
   return [
     ...briefLimitationRows(result),

@@ -131,6 +131,21 @@ describe('shrink, web and convert', () => {
     expect(messages.at(-1)).toContain('Kept 4 of 8 events.');
   });
 
+  it('shrink warns if removing events may have changed the consequence', async () => {
+    const header = { ...HEADER, profile: 'multi', complete: ['accept', 'accepted'] };
+    const reportedVote = { slot: 1, ballot: 1, value: 'w' };
+    // The promise needs the events of slot 1. The proposal in slot 2 is removed, but not its vote.
+    const events = [
+      { at: 'a1', kind: 'accept', ...reportedVote },
+      { at: 'a1', kind: 'accepted', ...reportedVote },
+      { ...LATE_VOTE, kind: 'accept', slot: 2 },
+      { ...PROMISE, votes: [reportedVote] },
+      { ...LATE_VOTE, slot: 2 },
+    ];
+    await shrink(folderWith({ 'run.ndjson': lines(header, ...events) }));
+    expect(messages.at(-1)).toContain('Removing events may have added a violation');
+  });
+
   it('reject a run that a repeated header splits in two', async () => {
     const header = { ...HEADER, id: 'run' };
     const folder = folderWith({ 'a.ndjson': lines(header, PROMISE, header, LATE_VOTE) });
