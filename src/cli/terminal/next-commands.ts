@@ -1,16 +1,11 @@
 /** Builds the commands that a report suggests for a trace with a violation. */
 import { readdirSync, statSync } from 'node:fs';
+import { quoteArgument } from '../../base/shell.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { commonFolder, headerPlace, inputFilesOf, isMapped } from '../../report/check/places.js';
 import type { NextCommand } from '../../report/check/summary-text.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { isFastPaxos, isWholeLog } from '../../trace/wire/profiles.js';
-
-function quoteArgument(text: string): string {
-  if (/^[\w./:@+=,-]+$/.test(text)) return text;
-  if (process.platform === 'win32') return `"${text.replaceAll('"', '""')}"`;
-  return `'${text.replaceAll("'", `'\\''`)}'`;
-}
 
 /** Returns the command that started paxcheck, because a project's copy is not on the PATH. */
 function programName(): string {
@@ -58,7 +53,7 @@ export function nextCommandsFor(
   // The report would escape such characters, and the escaped command would name other files.
   if (words.some((word) => toPrintable(word) !== word || word.includes('##['))) return [];
   const command = (name: string): string =>
-    [programName(), name, ...words.map(quoteArgument)].join(' ');
+    [programName(), name, ...words.map((word) => quoteArgument(word))].join(' ');
   const commands: NextCommand[] = [];
   if (result.findings.some(({ unresolved }) => unresolved !== true))
     commands.push(['Minimize', command('shrink')]);

@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { quoteArgument } from '../../base/shell.js';
 
 /** The folder that contains package.json, whether running from src/ or dist/. */
 const PACKAGE_ROOT =
@@ -30,21 +31,5 @@ export function shippedPath(path: string): string {
     isAbsolute(relativePath) || relativePath.length < existingPath.length
       ? relativePath
       : existingPath;
-  return /^[\w./\\:@+-]+$/.test(displayPath) ? displayPath : JSON.stringify(displayPath);
-}
-
-/** Formats example commands for a help text, with their descriptions aligned in a column. */
-export function formatExamples(
-  ...lines: readonly (readonly [command: string, description?: string])[]
-): string {
-  const width = Math.max(
-    ...lines
-      .filter(([, description]) => description !== undefined)
-      .map(([command]) => command.length),
-  );
-  return lines
-    .map(([command, description]) =>
-      description === undefined ? `  ${command}` : `  ${command.padEnd(width)}    ${description}`,
-    )
-    .join('\n');
+  return quoteArgument(displayPath);
 }

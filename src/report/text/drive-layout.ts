@@ -1,6 +1,7 @@
 /** The layout that the text reports of `drive` and `learn` share, for every role. */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
+import { quoteArgument } from '../../base/shell.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { formatImplementation, indent, titledList } from './lines.js';
@@ -62,14 +63,8 @@ interface DriveReportSections {
   readonly statistics: readonly string[];
 }
 
-/** Quotes a POSIX shell argument if it contains special characters. */
-function quoteArgument(text: string): string {
-  if (/^[\w./:=@,+-]+$/.test(text)) return text;
-  return /["$`\\!]/.test(text) ? `'${text.replaceAll("'", "'\\''")}'` : `"${text}"`;
-}
-
 export const formatCommand = (words: readonly string[]): string =>
-  words.map(quoteArgument).join(' ');
+  words.map((word) => quoteArgument(word)).join(' ');
 
 const LABEL_WIDTH = 'Reproduce: '.length;
 
