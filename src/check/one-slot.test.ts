@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Trace } from '../trace/trace.js';
 import type { BallotRule, TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import { CumulativeVotes } from './profiles/multi/slots/cumulative-votes.js';
 import { check, finishAll } from './testing/harness.js';
 
 import type { ReadTrace } from './read.js';
@@ -214,8 +215,20 @@ describe('cumulative votes (`upto`)', () => {
       ...ACCEPTORS.map((at) => ({ at, kind: 'accepted', ballot: 1, upto: slot })),
     ]);
 
-  it('handles gaps between slots in time linear in the number of slots', { timeout: 5_000 }, () => {
-    const slots = Array.from({ length: 20_000 }, (_, index) => 2 * index);
+  // At this size, rescanning the earlier slots for each vote would exceed the suite's timeout.
+  it('handles gaps between slots in time linear in the number of slots', () => {
+    const slotCount = 1_000_000;
+    const cumulativeVotes = new CumulativeVotes();
+    let coveredCount = 0;
+    for (let slot = 0; slot < 2 * slotCount; slot += 2) {
+      cumulativeVotes.propose(1, slot);
+      coveredCount += [...cumulativeVotes.vote('a1', 1, slot)].length;
+    }
+    expect(coveredCount).toBe(slotCount);
+  });
+
+  it('covers slots that have gaps between them', () => {
+    const slots = Array.from({ length: 200 }, (_, index) => 2 * index);
     expect(
       check(
         toTrace(createHeader(), [

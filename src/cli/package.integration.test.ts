@@ -35,7 +35,8 @@ const containsPath = (names: readonly string[], path: string): boolean =>
 
 const renderHelpText = (command: Command): string => {
   let text = '';
-  command.configureOutput({ writeOut: (chunk) => (text += chunk) }).outputHelp();
+  command.configureOutput({ writeOut: (chunk) => (text += chunk) }).exitOverride();
+  expect(() => command.parse(['--help-all'], { from: 'user' })).toThrow('(outputHelp)');
   return text;
 };
 
@@ -47,7 +48,7 @@ const PROJECT_PATH_PATTERN =
   /(?<![\w./-])(?:conformance|model|spec|src|traces|\.ci)\/[\w./-]*\w|\b[A-Z]+\.md\b/g;
 
 describe('the npm package contains every file that it mentions', () => {
-  it.each(Object.keys(COMMANDS))('paxcheck %s --help', async (name) => {
+  it.each(Object.keys(COMMANDS))('paxcheck %s --help-all', async (name) => {
     const mentionedPaths =
       renderHelpText((await COMMANDS[name]!.load()) as Command).match(PROJECT_PATH_PATTERN) ?? [];
     // The help text may name a source file that the package ships only in compiled form. That is
@@ -57,7 +58,7 @@ describe('the npm package contains every file that it mentions', () => {
       mentionedPaths.filter((path) => !containsPath(files, path) && !buildEntries.includes(path)),
     ).toEqual([]);
     if (name === 'drive')
-      expect(mentionedPaths).toContain('conformance/adapters/python/acceptor.py');
+      expect(mentionedPaths).toContain('conformance/adapters/javascript/acceptor.mjs');
   });
 
   it.each(files.filter((path) => path.endsWith('.md')))('links in %s', (page) => {

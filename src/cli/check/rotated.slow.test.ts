@@ -200,7 +200,10 @@ describe('a rotated trace', () => {
       {
         file: 'n.log',
         line: 2,
-        error: { code: 'INDEX_TWICE', message: expect.stringContaining('in n.log:1') as string },
+        error: {
+          code: 'INDEX_TWICE',
+          message: expect.stringContaining('the one at n.log:1') as string,
+        },
       },
     ]);
   });

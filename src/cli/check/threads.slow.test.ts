@@ -91,7 +91,7 @@ describe('checking files in threads', () => {
 
   test.each([
     ['throws', 'throw new Error("out of luck")', 'out of luck'],
-    ['ends', 'process.exit(9)', 'it ended with code 9'],
+    ['ends', 'process.exit(9)', 'the thread exited with code 9'],
   ])('a worker that %s causes an error that names its file', async (_name, statement, reason) => {
     const pendingOutcomes = collectAll(
       checkInThreads(traceSources([folder]), task, 2, checkLocally, writeWorkerScript(statement)),
@@ -99,7 +99,7 @@ describe('checking files in threads', () => {
     // The worker may fail before it has sent the outcomes of earlier files, so the error may name
     // an earlier file than 7.ndjson.
     await expect(pendingOutcomes).rejects.toThrow(
-      /a thread failed while it checked .*\d\.ndjson, or a file after it/,
+      /A worker thread failed while checking .*\d\.ndjson or a later file/,
     );
     await expect(pendingOutcomes).rejects.toThrow(reason);
   });

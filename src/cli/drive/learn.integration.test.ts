@@ -86,7 +86,7 @@ describe('paxcheck learn', () => {
   test.each([
     [[], /No acceptor to learn/],
     [['--module', 'x.ts', '--load', 'y.json'], /was given: --module and --load/],
-    [['--faulty', '4', '--', 'x'], /--faulty 4 of 3 acceptors/],
+    [['--faulty', '4', '--', 'x'], /--faulty 4 exceeds the cluster size of 3/],
     [['--extra-states', '3', '--', 'x'], /whole number from 0 to 2/],
   ])('rejects the arguments %j', async (args, message) => {
     const silentFixture = learnCommand()
