@@ -218,35 +218,42 @@ export function githubFormat(): SubjectGithubFormat {
 }
 
 export function htmlFormat(version: string): SubjectFormat {
-  const renderPage = (name: string, role: string, summary: string, main: Html): string =>
+  const renderPage = (
+    { name, role }: SubjectReport | SubjectFailure,
+    verdict: SubjectReport['verdict'] | undefined,
+    summary: string,
+    main: Html,
+  ): string =>
     renderHtmlPage({
       version,
-      title: `paxcheck: ${name}: ${summary}`,
-      heading: `paxcheck: ${name} as ${role}`,
-      summary,
+      title: `paxcheck: ${name}: ${verdict === undefined ? '' : `${verdict}: `}${summary}`,
+      heading: `paxcheck drive: ${name} (${role})`,
+      summary:
+        verdict === undefined
+          ? summary
+          : html`<span class="${verdict}">${verdict}</span>: ${summary}`,
       main,
     }).text.trimEnd();
   return {
     report: (report) =>
       renderPage(
-        report.name,
-        report.role,
-        `${report.verdict}: ${report.summary}`,
-        html`<p><span class="${report.verdict}">${report.verdict}</span>: ${report.summary}.</p>
-${report.findings.map((finding, index) => findingSection(finding, `f${index + 1}`))}
+        report,
+        report.verdict,
+        report.summary,
+        html`${report.findings.map((finding, index) => findingSection(finding, `f${index + 1}`))}
 ${rulesTable(report)}
 <section aria-labelledby="whole"><h2 id="whole">Full report, with bounds and assumptions</h2><pre class="scroll" tabindex="0">${report.textLines.map(
           (line) => html`${line}
 `,
         )}</pre></section>`,
       ),
-    failure: ({ name, role, code, message, lines }) =>
+    failure: (failure) =>
       renderPage(
-        name,
-        role,
-        message,
-        html`<section aria-labelledby="e"><h2 id="e"><span class="not-understood">The test could not run</span> [${code}]\
-</h2><pre class="scroll" tabindex="0">${lines.map(
+        failure,
+        undefined,
+        failure.message,
+        html`<section aria-labelledby="e"><h2 id="e"><span class="not-understood">The test could not run</span> [${failure.code}]\
+</h2><pre class="scroll" tabindex="0">${failure.lines.map(
           (line) => html`${line}
 `,
         )}</pre></section>`,
@@ -281,8 +288,14 @@ function findingSection(
   { id, severityRank, title, lines, labelledDetails, issue }: SubjectFinding,
   anchor: string,
 ): Html {
-  return html`<section aria-labelledby="${anchor}"><h2 id="${anchor}">\
-<span class="${severityRank === 0 ? 'wrong-word' : 'deviates'}">${id}</span>: ${title}</h2>
+  const name = html`<span class="${severityRank === 0 ? 'wrong-word' : 'deviates'}">${id}</span>`;
+  // Most titles already name the violated rule, which the heading should not repeat.
+  const nameIndex = title.indexOf(id);
+  const heading =
+    nameIndex < 0
+      ? html`${name}: ${title}`
+      : html`${title.slice(0, nameIndex)}${name}${title.slice(nameIndex + id.length)}`;
+  return html`<section aria-labelledby="${anchor}"><h2 id="${anchor}">${heading}</h2>
 <pre class="scroll" tabindex="0">${lines.map(
     (line) => html`${line}
 `,

@@ -44,6 +44,7 @@ export const REPORT_STYLE = `${PALETTE}
 * { box-sizing: border-box; }
 body { margin: 0 auto; padding: 1rem; max-width: 70rem; background: var(--paper); color: var(--ink); \
 font: 1rem/1.5 system-ui, sans-serif; overflow-wrap: anywhere; }
+pre.scroll { padding: .5rem; font-size: .875rem; white-space: pre-wrap; }
 h1, h2, h3, h4 { line-height: 1.25; }
 h2 { border-top: 1px solid var(--line); padding-top: 1rem; }
 a { color: var(--link); }
