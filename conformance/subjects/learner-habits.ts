@@ -73,21 +73,21 @@ const duplicatedVotes = (votes: readonly Vote[]): readonly Vote[] =>
 export const UNSAFE_LEARNER_VARIANTS: readonly NamedNodeModule[] = [
   learnerVariant(
     'latest',
-    'keeps the latest vote of each acceptor, and counts equal values',
+    "keeps each acceptor's latest vote, and counts equal values across ballots",
     (votes, { value }, acceptorCount) =>
       isMajority(countVoters(votes.filter((vote) => vote.value === value)), acceptorCount),
     { shouldKeep: (oldVote, { from }) => oldVote.from !== from },
   ),
   learnerVariant(
     'of-those-heard',
-    'wants a majority of the acceptors that it has heard of',
+    'counts a majority among only the acceptors that it has heard from',
     (votes, newestVote) =>
       countVoters(votes) > 1 &&
       isMajority(countVoters(votesInSameBallot(votes, newestVote)), countVoters(votes)),
   ),
   learnerVariant(
     'tally-on-disk',
-    'forgets in a restart who has voted, and not how many',
+    'persists the number of votes but not the voters',
     hasMajorityInBallot,
     {
       restore: (vote) => ({ ...vote, from: `${vote.from}, before` }),
@@ -95,7 +95,7 @@ export const UNSAFE_LEARNER_VARIANTS: readonly NamedNodeModule[] = [
   ),
   learnerVariant(
     'ballots-forgotten',
-    'forgets in a restart in which ballot the votes were',
+    'persists votes without their ballots',
     (votes, newestVote, acceptorCount) =>
       isMajority(
         countVoters(
@@ -107,7 +107,7 @@ export const UNSAFE_LEARNER_VARIANTS: readonly NamedNodeModule[] = [
   ),
   learnerVariant(
     'prefix',
-    'compares ballots as text, and only as far as one goes',
+    'treats ballots as equal if one is a string prefix of the other',
     (votes, newestVote, acceptorCount) =>
       isMajority(
         countVoters(votes.filter(({ ballot }) => `${ballot}`.startsWith(`${newestVote.ballot}`))),
@@ -116,7 +116,7 @@ export const UNSAFE_LEARNER_VARIANTS: readonly NamedNodeModule[] = [
   ),
   learnerVariant(
     'table',
-    'has a table of 64 ballots, and does not clear it',
+    'indexes votes by ballot modulo 64, and never clears an entry',
     (votes, newestVote, acceptorCount) =>
       isMajority(
         countVoters(votes.filter(({ ballot }) => ballot % 64 === newestVote.ballot % 64)),
@@ -125,7 +125,7 @@ export const UNSAFE_LEARNER_VARIANTS: readonly NamedNodeModule[] = [
   ),
   learnerVariant(
     'twice',
-    'believes a vote that came twice, and counts equal values',
+    'counts only duplicated votes, and counts equal values across ballots',
     (votes, { value }, acceptorCount) =>
       isMajority(
         countVoters(duplicatedVotes(votes).filter((vote) => vote.value === value)),
@@ -141,11 +141,11 @@ export const CORRECT_LEARNER_VARIANTS: readonly NamedNodeModule[] = [
   }),
   learnerVariant(
     'unanimous',
-    'waits for the votes of all',
+    'waits for votes from all acceptors',
     (votes, newestVote, acceptorCount) =>
       countVoters(votesInSameBallot(votes, newestVote)) === acceptorCount,
   ),
-  learnerVariant('remembers', 'has all votes on disk', hasMajorityInBallot, {
+  learnerVariant('remembers', 'persists all votes', hasMajorityInBallot, {
     restore: (vote) => vote,
   }),
 ];

@@ -251,7 +251,7 @@ class LogNode extends BaseNode<Message, Disk> {
 export function logModule(options: LogNodeOptions = {}): NodeModule {
   const disks = createMemoryStore();
   return {
-    implementation: { name: 'a node of a log', language: 'TypeScript' },
+    implementation: { name: 'Multi-Paxos node', language: 'TypeScript' },
     capabilities: { crash: true, state: true, timers: true },
     profiles: ['multi'],
     noop: NOOP,

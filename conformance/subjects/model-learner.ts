@@ -15,7 +15,7 @@ import { ValueTable } from '../../src/drive/scenario/values.js';
 
 export const modelLearner = (
   learner: Learner = referenceLearner,
-  name = 'a learner of the model',
+  name = 'the reference learner',
 ): NodeModule => ({
   implementation: { name, language: 'TypeScript' },
   capabilities: { restart: true, crash: true },

@@ -304,7 +304,7 @@ export function modelNode(id: string): NodeModule {
   } = mutant;
   return {
     implementation: {
-      name: title === undefined ? 'a node of the model' : `${id}: ${title}`,
+      name: title === undefined ? 'the reference node' : `${id}: ${title}`,
       language: 'TypeScript',
     },
     capabilities: { crash: true, state: true, timers: true },

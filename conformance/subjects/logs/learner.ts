@@ -15,7 +15,7 @@ import { SLOT_LAYOUT, repliesOf, slotValue } from './slot-encoding.js';
 
 export const logLearner = (
   learner: Learner = referenceLearner,
-  name = 'a learner of a log',
+  name = 'Multi-Paxos learner',
 ): NodeModule => ({
   implementation: { name, language: 'TypeScript' },
   capabilities: { crash: true },

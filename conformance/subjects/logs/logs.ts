@@ -187,19 +187,19 @@ export const LOG_SUBJECTS: Readonly<Record<RoleName, readonly LogSubject[]>> = {
     },
     {
       id: 'log-mixes-slots',
-      title: 'of a log: takes votes in any slot for votes in the first',
+      title: 'Multi-Paxos: counts votes from every slot as votes in the first slot',
       expected: 'unsafe',
       module: () => logLearner(slotMixingLearner),
     },
     {
       id: 'log-next-slot',
-      title: 'of a log: says of what is chosen that it is in the slot after',
+      title: 'Multi-Paxos: reports each chosen value one slot too high',
       expected: 'unsafe',
       module: () => logLearner(offByOneSlotLearner),
     },
     {
       id: 'log',
-      title: 'of a log: counts the votes in each slot',
+      title: 'Multi-Paxos: counts the votes of each slot separately',
       expected: 'legitimate',
       module: () => logLearner(),
     },

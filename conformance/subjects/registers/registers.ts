@@ -55,17 +55,17 @@ export const REGISTER_NODES: Readonly<Record<RegisterBug, string>> = {
   right: 'a correct register',
   'prunes-promise': 'C3: the promise is forgotten once the value is committed',
   overwrites: 'A1: a vote does not raise the promise',
-  'stale-ballot': 'A9: a promise gives the promised ballot for that of the vote',
-  'reads-dirty': 'C2: a read does not write back what it found',
-  'any-value': 'C4: the new value is made from any value reported',
-  'applies-twice': 'a write is done again after others have seen it',
+  'stale-ballot': "A9: a promise reports the promised ballot instead of the vote's ballot",
+  'reads-dirty': 'C2: a read does not write back the value that it found',
+  'any-value': 'C4: the new value is computed from any reported value, not the highest vote',
+  'applies-twice': 'a write is applied again after other clients have observed it',
 };
 
 /** A description of each correct register variant. */
 export const REGISTER_VARIANTS: Readonly<Record<RegisterVariantId, string>> = {
-  'reads-agreed': 'a register that decides nothing for a read if a majority agrees',
-  busy: 'a register that takes one request at a time',
-  silent: 'a register that refuses in silence',
+  'reads-agreed': 'a register whose reads skip phase 2 if a majority reports the same vote',
+  busy: 'a register that handles one request at a time',
+  silent: 'a register that sends no nacks',
 };
 
 export const REGISTER_LEADERS: Readonly<Record<Exclude<RegisterLeaderBug, 'plain'>, string>> = {

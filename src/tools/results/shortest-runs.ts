@@ -44,11 +44,13 @@ export const shortestRunsSection = (searches: readonly RecordedSearch[]): string
   '',
   'Each table gives the length of the shortest counterexample for the [known bugs](bugs.md). ' +
     'A prepare, promise, accept, vote, crash or internal step counts as one step. Learning a value does not count. ' +
-    'Lemmas usually fail in fewer steps; `paxcheck explore --mutant A1 --verbose` lists them.',
+    'A bug usually violates a lemma (a supporting invariant in the proof of agreement) in fewer steps. ' +
+    '`paxcheck explore --mutant A1 --verbose` lists the violated lemmas.',
   '',
   'The single-decree bugs use three acceptors and the fewest ballots that expose the bug. ' +
-    'Many also fail with one acceptor; `paxcheck mutants --run` uses the smallest cluster for each bug. ' +
-    'Smaller clusters keep agreement: we checked fewer acceptors with up to four ballots, and fewer ballots with up to three acceptors.',
+    'Many also fail with one acceptor, so `paxcheck mutants --run` uses the smallest cluster that exposes each bug. ' +
+    'To confirm that those clusters are minimal, we checked that agreement holds with fewer acceptors (and up to four ballots), ' +
+    'and with fewer ballots (and up to three acceptors).',
   '',
   ...(Object.keys(FAMILIES) as FamilyName[]).flatMap((protocol) => familyLines(searches, protocol)),
 ];

@@ -153,7 +153,7 @@ function mutantRows(): NamedQuery[] {
       name: `${id} ${formatBounds([acceptors, ballots, 2])}`,
       query,
       ...(property === 'FreshBallotDecides' && {
-        skipReason: 'skipped: the bug violates only a reachability property',
+        skipReason: 'TLC was not run, because the bug violates only a reachability property',
       }),
     };
   });
