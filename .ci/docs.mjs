@@ -66,7 +66,8 @@ const BLOCK_GENERATORS = {
   output: (args) => ['', outputOf(args)],
 };
 
-const markedBlockPattern = /<!-- (file|output):([^\n]+?) -->\n(?:\n```\w*\n[\s\S]*?\n```\n)?/g;
+/** Matches a marker and its code block, which may be absent or empty. */
+const markedBlockPattern = /<!-- (file|output):([^\n]+?) -->\n(?:\n```\w*\n(?:[^\n]*\n)*?```\n)?/g;
 const problems = [];
 
 for (const page of PAGES) {
