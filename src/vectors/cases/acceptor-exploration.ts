@@ -8,6 +8,7 @@ import { logAcceptor } from '../../../model/log.js';
 import { LITERAL_BALLOTS as notation } from '../table/notation.js';
 import { distinctBy, range, valueIndex } from '../table/role.js';
 import type { AcceptorInput, CaseGroup, Input, SlotVote } from '../table/steps.js';
+import { RESTART } from '../table/steps.js';
 import type { Sequence } from './acceptor-histories.js';
 import { canFollow, hasDecisionGap, highestBallotIn, proposalsIn } from './acceptor-histories.js';
 
@@ -49,6 +50,8 @@ export const requestsOf = (bounds: Bounds): AcceptorInput[] =>
     { kind: 'prepare', ballot } as const,
     ...slotsOf(bounds).flatMap((slot) => acceptsOf(bounds, ballot, slot)),
   ]);
+
+export const requestsAndRestart = (bounds: Bounds): Input[] => [...requestsOf(bounds), RESTART];
 
 export const heldRequestsOf = (bounds: Bounds): Input[] =>
   requestsOf(bounds).map((request) => ({ ...request, hold: true }));
@@ -99,6 +102,10 @@ export function stateCover(bounds: Bounds): Sequence[] {
   return [...sequenceByState.values()];
 }
 
+/** Returns the state cover, and its extensions by up to `length` requests or restarts. */
+export const transitionCover = (bounds: Bounds, length = 1): Sequence[] =>
+  extendUpTo(stateCover(bounds), requestsAndRestart(bounds), length);
+
 /**
  * Appends the probes. Accepts in overtaken ballots reveal a forgotten promise, and a prepare in a new
  * ballot reveals a forgotten or overwritten vote. No probe repeats a vote, because the repetition
@@ -121,19 +128,22 @@ function withProbes(bounds: Bounds, inputs: Sequence): Sequence {
 }
 
 /**
- * Drops the accepts that repeat a known decision in an overtaken ballot. Acknowledging one breaks a
- * promise, but cannot violate agreement, so the vectors do not test it.
+ * Drops the accepts that repeat a known decision. Some acceptors acknowledge them without checking or
+ * storing anything, which breaks the rules but cannot violate agreement.
  */
 const withoutHarmlessAccepts = (inputs: Sequence): Sequence =>
-  inputs.filter((input, index) => {
-    if (input.kind !== 'accept') return true;
-    const { slot, ballot, value } = input.vote;
-    const before = inputs.slice(0, index);
-    const isDecided = before.some(
-      (other) => other.kind === 'decided' && other.slot === slot && other.value === value,
-    );
-    return !isDecided || ballot >= highestBallotIn(before);
-  });
+  inputs.filter(
+    (input, index) =>
+      input.kind !== 'accept' ||
+      !inputs
+        .slice(0, index)
+        .some(
+          (earlier) =>
+            earlier.kind === 'decided' &&
+            earlier.slot === input.vote.slot &&
+            earlier.value === input.vote.value,
+        ),
+  );
 
 /** Turns sequences into cases. Of two that differ only by swapping the values, it keeps one. */
 export const probed = (bounds: Bounds, sequences: readonly Sequence[]): Sequence[] =>

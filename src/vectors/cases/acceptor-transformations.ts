@@ -82,7 +82,7 @@ const BALLOT_RENAMINGS: readonly {
 const COPIES_PER_MESSAGE = 3;
 
 const repeatMessages = (inputs: Sequence): Sequence =>
-  inputs.flatMap((input) =>
+  inputs.flatMap((input): Input[] =>
     input.kind === 'restart' ? [input] : range(1, COPIES_PER_MESSAGE).map(() => input),
   );
 

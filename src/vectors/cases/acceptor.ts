@@ -7,9 +7,10 @@ import {
   extendUpTo,
   heldRequestsOf,
   probed,
-  requestsOf,
+  requestsAndRestart,
   stateCover,
   toCaseGroups,
+  transitionCover,
 } from './acceptor-exploration.js';
 import { progressGroups } from './acceptor-progress.js';
 import {
@@ -21,17 +22,16 @@ import {
 
 const FREE_VALUES: Bounds = { ballots: 3, hasFreeValues: true };
 const FIXED_VALUES: Bounds = { ballots: 3 };
+const FIVE_BALLOTS: Bounds = { ballots: 5 };
 const TWO_BALLOTS: Bounds = { ballots: 2 };
 const ONE_BALLOT: Bounds = { ballots: 1 };
 
 export function acceptorGroups(): CaseGroup[] {
-  const inputs = [...requestsOf(FREE_VALUES), RESTART];
-  const upToTwoInputs = extendUpTo(stateCover(FREE_VALUES), inputs, 2);
-  const fixedInputs = [...requestsOf(FIXED_VALUES), RESTART];
+  const inputs = requestsAndRestart(FREE_VALUES);
+  const upToTwoInputs = transitionCover(FREE_VALUES, 2);
+  const fixedInputs = requestsAndRestart(FIXED_VALUES);
   const held = heldRequestsOf(FIXED_VALUES);
   const pendingWrites = extend(stateCover(FIXED_VALUES), held, [...held, ...fixedInputs]);
-  const transitionsOf = (bounds: Bounds) =>
-    extendUpTo(stateCover(bounds), [...requestsOf(bounds), RESTART], 1);
   return [
     ...toCaseGroups([
       {
@@ -43,6 +43,11 @@ export function acceptorGroups(): CaseGroup[] {
         id: 'recovery',
         about: 'Every state, then up to two inputs, then a restart, then probes.',
         cases: probed(FREE_VALUES, extend(upToTwoInputs, [RESTART])),
+      },
+      {
+        id: 'five-ballots',
+        about: 'Every state with five ballots, then one input, then probes.',
+        cases: probed(FIVE_BALLOTS, withAndWithoutPrepares(transitionCover(FIVE_BALLOTS))),
       },
       {
         id: 'short-sequences',
@@ -60,8 +65,10 @@ export function acceptorGroups(): CaseGroup[] {
           ...withPrepares(extend(pendingWrites, [RESTART])),
         ]),
       },
-      ...transformedGroups(probed(TWO_BALLOTS, withAndWithoutPrepares(transitionsOf(TWO_BALLOTS)))),
-      manyBallotsGroup(probed(ONE_BALLOT, withPrepares(transitionsOf(ONE_BALLOT))), 40),
+      ...transformedGroups(
+        probed(TWO_BALLOTS, withAndWithoutPrepares(transitionCover(TWO_BALLOTS))),
+      ),
+      manyBallotsGroup(probed(ONE_BALLOT, withPrepares(transitionCover(ONE_BALLOT))), 40),
     ]),
     ...progressGroups(),
   ];

@@ -13,9 +13,11 @@ import {
   extendUpTo,
   heldRequestsOf,
   probed,
+  requestsAndRestart,
   requestsOf,
   stateCover,
   toCaseGroups,
+  transitionCover,
 } from './acceptor-exploration.js';
 import type { Sequence } from './acceptor-histories.js';
 import { proposalsIn } from './acceptor-histories.js';
@@ -30,7 +32,6 @@ import {
   renameBallots,
   renameSlots,
   transformedGroups,
-  withAndWithoutPrepares,
   withPrepares,
 } from './acceptor-transformations.js';
 
@@ -40,10 +41,6 @@ const ONE_SLOT_ONE_BALLOT: Bounds = { slots: 1, ballots: 1 };
 const TWO_SLOTS: Bounds = { slots: 2, ballots: 2 };
 const TWO_SLOTS_ONE_BALLOT: Bounds = { slots: 2, ballots: 1 };
 const THREE_SLOTS: Bounds = { slots: 3, ballots: 1 };
-
-const inputsOf = (bounds: Bounds): Input[] => [...requestsOf(bounds), RESTART];
-const transitionsOf = (bounds: Bounds, length: number): Sequence[] =>
-  extendUpTo(stateCover(bounds), inputsOf(bounds), length);
 
 const preparesFrom = (ballots: readonly number[], slots: readonly number[]): Input[] =>
   ballots.flatMap((ballot) => slots.map((from): Input => ({ kind: 'prepare', ballot, from })));
@@ -55,41 +52,43 @@ const compactionsUpTo = (slots: readonly number[]): Input[] =>
     { kind: 'install', upto },
   ]);
 
+const fullLogsOf = (bounds: Bounds): Sequence[] =>
+  stateCover(bounds).filter((inputs) => proposalsIn(inputs).length === bounds.slots);
+
 function requestGroups(): SequenceGroup[] {
   const held = heldRequestsOf(TWO_SLOTS);
   const overlaps = extend(stateCover(TWO_SLOTS_ONE_BALLOT), held, held);
   return [
     {
       id: 'one-slot',
-      about: 'Every state of one slot, then one input, or two with two ballots, then probes.',
+      about: 'Every state of one slot, then up to two inputs, then probes.',
       cases: [
-        ...probed(ONE_SLOT, withAndWithoutPrepares(transitionsOf(ONE_SLOT, 1))),
-        ...probed(ONE_SLOT, extend(transitionsOf(ONE_SLOT, 1), [RESTART])),
-        ...probed(ONE_SLOT, transitionsOf(ONE_SLOT_TWO_BALLOTS, 2)),
+        ...probed(ONE_SLOT, withPrepares(extendUpTo(transitionCover(ONE_SLOT), [RESTART], 1))),
+        ...probed(ONE_SLOT, transitionCover(ONE_SLOT, 2)),
       ],
     },
     {
       id: 'two-slots',
       about: 'Every state of two slots, then up to two inputs, then probes.',
       cases: probed(TWO_SLOTS, [
-        ...transitionsOf(TWO_SLOTS, 2),
-        ...withPrepares(transitionsOf(TWO_SLOTS, 1)),
+        ...transitionCover(TWO_SLOTS, 2),
+        ...withPrepares(transitionCover(TWO_SLOTS)),
       ]),
     },
     {
       id: 'three-slots',
       about: 'Every state of three slots in one ballot, then one input, then probes.',
-      cases: probed(THREE_SLOTS, withPrepares(transitionsOf(THREE_SLOTS, 1))),
+      cases: probed(THREE_SLOTS, withPrepares(transitionCover(THREE_SLOTS))),
     },
     {
       id: 'short-sequences',
       about: 'Every sequence of up to three inputs in two slots, then probes.',
-      cases: probed(TWO_SLOTS, extendUpTo([[]], inputsOf(TWO_SLOTS), 3)),
+      cases: probed(TWO_SLOTS, extendUpTo([[]], requestsAndRestart(TWO_SLOTS), 3)),
     },
     {
       id: 'overlapping-writes',
       about: 'Two requests whose writes are pending, perhaps a restart, then probes.',
-      cases: probed(TWO_SLOTS, extendUpTo(overlaps, [RESTART], 1)),
+      cases: probed(TWO_SLOTS, [...overlaps, ...withPrepares(extend(overlaps, [RESTART]))]),
     },
   ];
 }
@@ -106,7 +105,12 @@ function partialLogGroups(): SequenceGroup[] {
     slot,
     value: alternatingValue(1, slot),
   }));
-  const fullLog = stateCover(THREE_SLOTS).slice(-1);
+  const decidedThenCompacted = extend(
+    [[1], [1, 2]].flatMap((slots) =>
+      extend(stateCover(TWO_SLOTS_ONE_BALLOT), ...slots.map((slot) => decisionsIn([slot]))),
+    ),
+    compactions,
+  );
   return [
     {
       id: 'prepare-from',
@@ -125,7 +129,10 @@ function partialLogGroups(): SequenceGroup[] {
           ...requestsOf(TWO_SLOTS_ONE_BALLOT),
           ...decisions,
         ]),
-        ...probed(THREE_SLOTS, withPrepares(extendUpTo(fullLog, threeDecisions, 3))),
+        ...probed(
+          THREE_SLOTS,
+          withPrepares(extendUpTo(fullLogsOf(THREE_SLOTS), threeDecisions, 3)),
+        ),
       ],
     },
     {
@@ -138,16 +145,33 @@ function partialLogGroups(): SequenceGroup[] {
           ...compactions,
           ...preparesFrom([2], [1, 2]),
         ]),
-        ...casesWith(TWO_SLOTS_ONE_BALLOT, decisionsIn([1]), compactions),
+        ...probed(
+          TWO_SLOTS_ONE_BALLOT,
+          withPrepares(extendUpTo(decidedThenCompacted, [RESTART], 1)),
+        ),
         ...casesWith(THREE_SLOTS, compactions, []),
       ],
+    },
+    {
+      id: 'compaction-during-write',
+      about: 'A decision, trim or snapshot during a pending write, perhaps a restart, then probes.',
+      cases: probed(
+        TWO_SLOTS,
+        withPrepares(
+          extendUpTo(
+            extend([[]], heldRequestsOf(TWO_SLOTS), [...decisionsIn([1]), ...compactionsUpTo([1])]),
+            [RESTART],
+            1,
+          ),
+        ),
+      ),
     },
   ];
 }
 
 function distantSlotsGroup(): SequenceGroup {
   const bounds = TWO_SLOTS_ONE_BALLOT;
-  const plainCases = probed(bounds, withPrepares(transitionsOf(bounds, 1)));
+  const plainCases = probed(bounds, withPrepares(transitionCover(bounds)));
   const partialCases = casesWith(
     bounds,
     [...compactionsUpTo([1]), ...preparesFrom([2], [1, 2])],
@@ -188,9 +212,7 @@ function stretch(inputs: Sequence): Step[] {
 
 function longLogGroup(): CaseGroup {
   const bounds = TWO_SLOTS_ONE_BALLOT;
-  const fullLogs = stateCover(bounds).filter(
-    (inputs) => proposalsIn(inputs).length === bounds.slots,
-  );
+  const fullLogs = fullLogsOf(bounds);
   const sequences = extendUpTo(fullLogs, [...compactionsUpTo([1]), RESTART], 2);
   return {
     id: 'long-log',
@@ -208,11 +230,11 @@ export const multiAcceptorGroups = (): CaseGroup[] => [
     ...partialLogGroups(),
     distantSlotsGroup(),
     ...transformedGroups(
-      probed(ONE_SLOT_TWO_BALLOTS, withPrepares(transitionsOf(ONE_SLOT_TWO_BALLOTS, 1))),
+      probed(ONE_SLOT_TWO_BALLOTS, withPrepares(transitionCover(ONE_SLOT_TWO_BALLOTS))),
     ),
     manyBallotsGroup(
       probed(ONE_SLOT_ONE_BALLOT, withPrepares(stateCover(ONE_SLOT_ONE_BALLOT))),
-      16,
+      24,
     ),
   ]),
   longLogGroup(),

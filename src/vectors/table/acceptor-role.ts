@@ -6,6 +6,7 @@ import { allows } from '../../../model/guard.js';
 import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import type { History } from '../../../model/history.js';
 import {
+  hiddenVoteWasPossible,
   promiseKept,
   promiseReportsHighestVote,
   voteHasProposal,
@@ -58,7 +59,7 @@ function voteConditions(vote: SlotVote, { proposals, promises }: CaseEvents): Ou
       proposal.slot === vote.slot &&
       allows(voteHasProposal, { accepts: [toModelVote(proposal)], vote: modelVote }),
   );
-  const violatedPromises = promises.filter((promise) => {
+  const violatedPromises = distinctBy(promises, promisedFact).filter((promise) => {
     const history = addReply(EMPTY_HISTORY, { ...promise, vote: null });
     return coversSlot(promise, vote.slot) && !allows(promiseKept, { history, vote: modelVote });
   });
@@ -135,6 +136,24 @@ function hiddenVoteProhibitions(promise: PromiseOutput, { proposals }: CaseEvent
   });
 }
 
+/** A promise can be the first sign of a held vote, which must then fit the earlier promises. */
+function unannouncedVoteProhibitions(
+  { votes }: PromiseOutput,
+  { heldProposals, promises }: CaseEvents,
+): Prohibition[] {
+  const heldVotes = votes.filter((vote) => heldProposals.map(voteName).includes(voteName(vote)));
+  return heldVotes.flatMap((vote) =>
+    promises.flatMap((earlierPromise) => {
+      const report = reportInSlot(earlierPromise, vote.slot);
+      if (report === null) return [];
+      const history = addReply(EMPTY_HISTORY, report);
+      const context = { history, vote: toModelVote(vote), cameLate: false };
+      if (allows(hiddenVoteWasPossible, context)) return [];
+      return [{ rule: 'promise-kept', names: [notation.outputName(earlierPromise)] }];
+    }),
+  );
+}
+
 const promiseConditions = (promise: PromiseOutput, events: CaseEvents): OutputConditions => ({
   output: promise,
   // A reported vote counts as announced, so that the acceptor may still announce it afterwards.
@@ -144,13 +163,16 @@ const promiseConditions = (promise: PromiseOutput, events: CaseEvents): OutputCo
     ...range(1, (promise.floor ?? 1) - 1).map(trimmedSlotRequirement),
     ...(promise.decided ?? []).map((decision) => decisionRequirement(decision, events)),
   ],
-  notAfter: hiddenVoteProhibitions(promise, events),
+  notAfter: [
+    ...hiddenVoteProhibitions(promise, events),
+    ...unannouncedVoteProhibitions(promise, events),
+  ],
 });
 
-function conditionsOf(testCase: TestCase): OutputConditions[] {
+function eventsOf(testCase: TestCase): CaseEvents {
   const inputs = distinctBy(inputsOf(testCase), (input) => notation.inputName(input));
   const accepts = inputs.filter((input) => input.kind === 'accept');
-  const events: CaseEvents = {
+  return {
     proposals: distinctBy(
       accepts.map(({ vote }) => vote),
       voteName,
@@ -159,6 +181,9 @@ function conditionsOf(testCase: TestCase): OutputConditions[] {
     decisions: inputs.filter((input) => input.kind === 'decided'),
     promises: possiblePromises(testCase),
   };
+}
+
+function conditionsAmong(events: CaseEvents): OutputConditions[] {
   return [
     ...events.proposals.map((vote) => voteConditions(vote, events)),
     ...events.promises.map((promise) => promiseConditions(promise, events)),
@@ -169,6 +194,23 @@ function conditionsOf(testCase: TestCase): OutputConditions[] {
       notAfter: [],
     })),
   ];
+}
+
+/** Many cases differ only in the order of their inputs, and can share their conditions. */
+function cachedConditions(): Role['conditionsOf'] {
+  const conditionsByKey = new Map<string, OutputConditions[]>();
+  return (testCase) => {
+    const events = eventsOf(testCase);
+    const key = [
+      ...events.proposals.map(voteName),
+      ...events.heldProposals.map(proposalName),
+      ...[...events.decisions, ...events.promises].map((output) => notation.outputName(output)),
+    ]
+      .sort()
+      .join(' ');
+    if (!conditionsByKey.has(key)) conditionsByKey.set(key, conditionsAmong(events));
+    return conditionsByKey.get(key)!;
+  };
 }
 
 function factsOf(input: Input): string[] {
@@ -196,5 +238,5 @@ export const acceptorRole = ({ acceptors, slots }: ClusterShape): Role => ({
   notation,
   picksBallots: false,
   factsOf,
-  conditionsOf,
+  conditionsOf: cachedConditions(),
 });

@@ -8,11 +8,18 @@ import { combinationsOf, distinctBy, range } from './role.js';
 import type { Input, PromiseOutput, SlotVote, TestCase } from './steps.js';
 import { inputsOf } from './steps.js';
 
-/** Keeps the table small. A case with many slots must wait for each vote to stay below this. */
+/**
+ * Keeps the table small. A case with more combinations must wait for its votes, and then only the
+ * promises that report those votes are listed. No case with other votes may prepare the same ballot,
+ * because that case's promises would lack the conditions that reject them in this one.
+ */
 const MAX_PROMISES_PER_PREPARE = 256;
 
 type Prepare = Extract<Input, { kind: 'prepare' }>;
 type SlotReport = Pick<PromiseOutput, 'votes' | 'decided'>;
+
+const hasTooManyCombinations = (choices: readonly (readonly SlotReport[])[]): boolean =>
+  choices.reduce((count, { length }) => count * length, 1) > MAX_PROMISES_PER_PREPARE;
 
 /** Returns the highest ballot below `ballot` in which the case has waited for a vote in the slot. */
 function certainVoteBallot(steps: TestCase, slot: number | undefined, ballot: Ballot): Ballot {
@@ -51,8 +58,7 @@ function promisesFor(
   const slots = [...new Set([...proposals, ...decisions].map(({ slot }) => slot))].sort(
     (a = 0, b = 0) => a - b,
   );
-  const reportsOf = (slot: number | undefined): SlotReport[] => {
-    const lowestBallot = certainVoteBallot(stepsBefore, slot, ballot);
+  const reportsOf = (slot: number | undefined, lowestBallot: Ballot): SlotReport[] => {
     const decision = decisions.find((candidate) => candidate.slot === slot);
     return [
       ...(lowestBallot === 0 ? [{ votes: [] }] : []),
@@ -66,8 +72,13 @@ function promisesFor(
   };
   return range(1, highestPossibleFloor(inputs)).flatMap((floor) => {
     const firstSlot = Math.max(floor, from ?? 1);
-    const choices = slots.filter((slot) => (slot ?? firstSlot) >= firstSlot).map(reportsOf);
-    if (choices.reduce((count, { length }) => count * length, 1) > MAX_PROMISES_PER_PREPARE)
+    const reportedSlots = slots.filter((slot) => (slot ?? firstSlot) >= firstSlot);
+    let choices = reportedSlots.map((slot) => reportsOf(slot, 0));
+    if (hasTooManyCombinations(choices))
+      choices = reportedSlots.map((slot) =>
+        reportsOf(slot, certainVoteBallot(stepsBefore, slot, ballot)),
+      );
+    if (hasTooManyCombinations(choices))
       throw new Error(`a case allows too many different promises for ballot ${ballot}`);
     return combinationsOf(choices).map((reports): PromiseOutput => {
       const decided = reports.flatMap((report) => report.decided ?? []);
