@@ -13,9 +13,11 @@ const testFiles = ['model', 'src', 'conformance'].flatMap((folder) =>
     .filter((file) => file.endsWith('.test.ts') && !file.includes('/node_modules/')),
 );
 
-// `paxcheck init` copies the starters' tests into users' projects, so those keep their plain names.
-const isIntegrationTest = (file) =>
-  file.endsWith('.integration.test.ts') || file.startsWith('conformance/starters/');
+// `paxcheck init` copies these tests into users' projects, so they keep their plain names.
+const isTemplate = (file) =>
+  file.startsWith('conformance/starters/') ||
+  file === 'conformance/vectors/typescript/vectors.test.ts';
+const isIntegrationTest = (file) => file.endsWith('.integration.test.ts') || isTemplate(file);
 const isSlowTest = (file) => file.endsWith('.slow.test.ts');
 const isUnitTest = (file) => !isIntegrationTest(file) && !isSlowTest(file);
 
@@ -60,8 +62,9 @@ export default defineConfig(({ mode }) => {
       // Worker threads started by the code under test load TypeScript without Vitest.
       execArgv: ['--import', register],
       env: {
-        // The starters read the paxcheck command from this variable.
+        // The templates read the paxcheck command and the vectors' folder from these variables.
         PAXCHECK: `"${process.execPath}" "${bundled('src/cli/main.js')}"`,
+        PAXOS_VECTORS: `${root}traces/vectors`,
         ...(!isUnitSuite && { PAXCHECK_SLOW: size }),
       },
       coverage: {

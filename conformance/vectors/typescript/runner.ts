@@ -1,4 +1,4 @@
-/** Replays a paxos-vectors file (see paxos-vectors/README.md). It compares JSON and has no Paxos logic. */
+/** Replays a paxos-vectors file (see paxos-vectors/vectors.md). It compares JSON and has no Paxos logic. */
 import { readFileSync } from 'node:fs';
 
 export type Message = Record<string, unknown>;
@@ -118,13 +118,13 @@ async function replay(
 
   for (const [index, step] of steps.entries()) {
     const wait = file.waits[step];
-    for (const name of wait ? Array<string[]>(wait.times).fill(wait.retry).flat() : [step]) {
+    const inputNames = wait ? Array.from({ length: wait.times }, () => wait.retry).flat() : [step];
+    for (const name of inputNames) {
       if (wait?.until.some(isSeen)) break;
       const { input, facts } = file.inputs[name]!;
       for (const fact of [name, ...facts]) seen.add(fact);
-      const messages = [
-        ...(await adapter(JSON.parse(JSON.stringify(input), fillBallot) as Message)),
-      ];
+      const filledInput = JSON.parse(JSON.stringify(input), fillBallot) as Message;
+      const messages = [...(await adapter(filledInput))];
       for (const message of messages.sort((a, b) => String(a.kind).localeCompare(String(b.kind)))) {
         const rule = check(message);
         if (rule !== undefined) return { rule, index, message };
@@ -154,12 +154,8 @@ export async function run(
     else if (stop.rule === ENDED) summary.ended++;
     else {
       const { index, rule, message } = stop;
-      fail(
-        id,
-        index + 1,
-        rule,
-        `step ${index + 1} (${steps[index]!}) sent ${JSON.stringify(message)}`,
-      );
+      const where = `step ${index + 1} (${steps[index]!}) sent ${JSON.stringify(message)}`;
+      fail(id, index + 1, rule, where);
     }
   }
   for (const { id, requires, progress, cases } of file.groups) {

@@ -1,0 +1,71 @@
+/** Tests the runner against the shipped fixtures. `paxcheck init` does not copy this file. */
+import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { afterAll, expect, it } from 'vitest';
+import { load, run } from './runner.js';
+import type { Adapter, Message } from './runner.js';
+
+type ScriptEntry = { input: Message; occurrence: number; outputs: Message[] };
+type Run = {
+  name: string;
+  file: string;
+  abilities: string[];
+  script: ScriptEntry[];
+  expected: object;
+};
+
+const FIXTURES = process.env.PAXOS_VECTOR_FIXTURES ?? 'traces/vectors/fixtures';
+const SMALL_FILE = join(FIXTURES, 'small.json');
+const { runs } = JSON.parse(readFileSync(join(FIXTURES, 'expected.json'), 'utf8')) as {
+  runs: Run[];
+};
+
+const tempFolder = mkdtempSync(join(tmpdir(), 'vector-fixtures-'));
+afterAll(() => rmSync(tempFolder, { recursive: true }));
+
+function scriptedAdapter(script: ScriptEntry[]): Adapter {
+  const inputs: Message[] = [];
+  return (input) => {
+    inputs.push(input);
+    const count = inputs.filter((earlier) => isDeepStrictEqual(earlier, input)).length;
+    const isDue = (entry: ScriptEntry): boolean =>
+      isDeepStrictEqual(entry.input, input) && [0, count].includes(entry.occurrence);
+    return script.find(isDue)?.outputs ?? [];
+  };
+}
+
+it.each(runs)(
+  'gives the expected summary for $name',
+  async ({ file, abilities, script, expected }) => {
+    const summary = await run(load(join(FIXTURES, file)), () => scriptedAdapter(script), abilities);
+    const failures = summary.failures.map(({ id, step, rule }) => ({ id, step, rule }));
+    expect({ ...summary, failures }).toEqual(expected);
+  },
+);
+
+it.each([...readdirSync(join(FIXTURES, 'invalid')), 'absent.json'])(
+  'refuses %s by name',
+  (name) => {
+    const path = join(FIXTURES, 'invalid', name);
+    expect(() => load(path)).toThrow(`Cannot load ${path}: `);
+  },
+);
+
+it.each([
+  ['"until":', '"other":', 'lacks the field "until"'],
+  ['"notAfter":', '"other":', 'lacks the field "notAfter"'],
+  ['"rule":"ballot-owned"', '"rule":"other"', 'lacks the rule "other"'],
+  ['"unlisted":{', '"unlisted":{"ping":"other",', 'lacks the rule "other"'],
+  ['"cases":[', '"cases":["constructor",', 'lacks the step "constructor"'],
+])('names the defect if %s becomes %s', (original, replacement, message) => {
+  const path = join(tempFolder, 'changed.json');
+  writeFileSync(path, JSON.stringify(load(SMALL_FILE)).replace(original, replacement));
+  expect(() => load(path)).toThrow(message);
+});
+
+it('does not count an exception in the adapter as a pass', async () => {
+  const adapter = () => Promise.reject(new Error('broken adapter'));
+  await expect(run(load(SMALL_FILE), () => adapter)).rejects.toThrow('broken adapter');
+});

@@ -1,0 +1,33 @@
+/** Replays each file in paxos-vectors/, or in the folder that PAXOS_VECTORS names. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { ABILITIES, PROFILES, ROLES, start } from './adapter.js';
+import { describeSummary, load, run } from './runner.js';
+
+const FOLDER = process.env.PAXOS_VECTORS ?? 'paxos-vectors';
+const SHOWN_FAILURE_COUNT = 3;
+const TIMEOUT_MS = 120_000;
+
+const files = readdirSync(FOLDER)
+  .filter((name) => name.endsWith('.json'))
+  .map((name) => load(join(FOLDER, name)))
+  .filter(
+    ({ init }) => ROLES.includes(String(init.role)) && PROFILES.includes(String(init.profile)),
+  );
+if (files.length === 0)
+  throw new Error(`${FOLDER} has no vector files for your roles and profiles.`);
+
+for (const file of files)
+  test(
+    file.id,
+    async () => {
+      const summary = await run(file, start, ABILITIES);
+      const headline = `${file.id}: ${describeSummary(summary)}`;
+      process.stdout.write(`${headline}\n`);
+      const failures = summary.failures.slice(0, SHOWN_FAILURE_COUNT).map(({ text }) => text);
+      if (failures.length > 0) throw new Error([headline, ...failures].join('\n\n'));
+      expect(summary.completed).toBeGreaterThan(0);
+    },
+    TIMEOUT_MS,
+  );
