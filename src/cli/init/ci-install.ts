@@ -2,10 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { isAbsolute, relative, resolve } from 'node:path';
+import { quoteArgument, quoteForSh } from '../../base/shell.js';
 import { packagePath } from '../terminal/shipped.js';
 import { VERSION } from '../terminal/version.js';
-import { quoteForSh, quotePath } from './paxcheck-command.js';
-import { dependenciesOf, hasAnyFile, repositoryOf } from './project.js';
+import { dependenciesOf, npmInstallCommand, repositoryOf } from './project.js';
 
 export interface CiInstall {
   /** The job's install command. */
@@ -25,7 +25,7 @@ export function ciInstallFor(folder: string, url = packageUrl()): CiInstall {
   )?.[1];
   const source = localPath === undefined ? undefined : resolve(folder, localPath);
   if (dependency !== undefined && (source === undefined || isInRepository(source, folder)))
-    return { command: hasAnyFile(folder, ['package-lock.json']) ? 'npm ci' : 'npm install' };
+    return { command: npmInstallCommand(folder) };
   if (url !== undefined) return { command: `npm install --no-save ${quoteForSh(url)}` };
 
   const file = `paxcheck-${VERSION}.tgz`;
@@ -42,9 +42,9 @@ function isInRepository(path: string, folder: string): boolean {
 
 /** `npm pack` builds a clone, and copies an archive. An installed package has no build scripts. */
 function packCommand(source: string | undefined): string {
-  if (source !== undefined && existsSync(source)) return `npm pack ${quotePath(source)}`;
+  if (source !== undefined && existsSync(source)) return `npm pack ${quoteArgument(source)}`;
   const options = existsSync(packagePath('.ci')) ? '' : '--ignore-scripts ';
-  return `npm pack ${options}${quotePath(resolve(packagePath('.')))}`;
+  return `npm pack ${options}${quoteArgument(resolve(packagePath('.')))}`;
 }
 
 /**

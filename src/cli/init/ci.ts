@@ -4,17 +4,22 @@
  */
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
-import type { Starter } from './languages.js';
-import { quoteForSh } from './paxcheck-command.js';
-import { hasAnyFile, readProjectFile } from './project.js';
+import { quoteForSh } from '../../base/shell.js';
+import { hasAnyFile, npmInstallCommand, readProjectFile } from './project.js';
 import type { CiService } from './project.js';
+import type { Starter } from './starter.js';
+import { NODE_IMAGE } from './vector-starters.js';
+import type { VectorStarter } from './vector-starters.js';
 
-export interface CiJob {
+interface Project {
   readonly language: string;
   /** The project's folder. */
   readonly folder: string;
   /** The project's folder, relative to the root of the repository. */
   readonly relativePath: string;
+}
+
+export interface CiJob extends Project {
   readonly starter: Starter;
   /** The shell command that installs paxcheck. */
   readonly install: string;
@@ -84,35 +89,67 @@ function jobCommands(
   ].map((line) => line.replace(/^paxcheck /, 'npx --no paxcheck '));
 }
 
-function githubWorkflow(job: CiJob): string {
+const SETUP_NODE = '      - uses: actions/setup-node@v5\n        with: { node-version: 24 }\n';
+
+function githubWorkflow(
+  name: string,
+  job: Project,
+  needsNode: boolean,
+  commands: readonly string[],
+): string {
   const { language, relativePath } = job;
-  const script = jobCommands(job, '--strict --format github').map((line) => `          ${line}\n`);
+  const tools = (needsNode ? SETUP_NODE : '') + (GITHUB_TOOLS[language]?.(relativePath) ?? '');
+  const script = commands.map((line) => `          ${line}\n`);
   const workingDirectory =
     relativePath === '.' ? '' : `        working-directory: ${yamlScalar(relativePath)}\n`;
-  return `name: paxcheck
+  return `name: ${name}
 on: [push, pull_request]
 permissions: { contents: read }
 jobs:
-  paxcheck:
+  ${name}:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with: { node-version: 24 }
-${GITHUB_TOOLS[language]?.(relativePath) ?? ''}      - run: |
+${tools}      - run: |
 ${script.join('')}${workingDirectory}`;
 }
 
-function gitlabJob(job: CiJob): string {
-  const script = [
-    ...(GITLAB_TOOLS[job.language] ?? []),
-    ...(job.relativePath === '.' ? [] : [`cd ${quoteForSh(`./${job.relativePath}`)}`]),
-    ...jobCommands(job, '--strict'),
-  ].map((line) => (line.startsWith('#') ? `    ${line}\n` : `    - ${yamlScalar(line)}\n`));
-  return `paxcheck:\n  image: node:24-trixie\n  script:\n${script.join('')}`;
+const enterProject = ({ relativePath }: Project): string[] =>
+  relativePath === '.' ? [] : [`cd ${quoteForSh(`./${relativePath}`)}`];
+
+function gitlabJob(name: string, image: string, commands: readonly string[]): string {
+  const script = commands.map((line) =>
+    line.startsWith('#') ? `    ${line}\n` : `    - ${yamlScalar(line)}\n`,
+  );
+  return `${name}:\n  image: ${image}\n  script:\n${script.join('')}`;
 }
 
 export const CI_JOB_GENERATORS: Readonly<Record<CiService, (job: CiJob) => string>> = {
-  github: githubWorkflow,
-  gitlab: gitlabJob,
+  github: (job) =>
+    githubWorkflow('paxcheck', job, true, jobCommands(job, '--strict --format github')),
+  gitlab: (job) =>
+    gitlabJob('paxcheck', NODE_IMAGE, [
+      ...(GITLAB_TOOLS[job.language] ?? []),
+      ...enterProject(job),
+      ...jobCommands(job, '--strict'),
+    ]),
+};
+
+interface VectorJob extends Project {
+  readonly starter: VectorStarter;
+}
+
+const isNodeProject = ({ starter }: VectorJob): boolean => starter.image === NODE_IMAGE;
+
+const vectorCommands = (job: VectorJob): string[] => [
+  ...(job.language === 'python' ? [pipInstallCommand(job.folder)] : []),
+  ...(isNodeProject(job) ? [npmInstallCommand(job.folder)] : []),
+  ...job.starter.run,
+];
+
+/** These jobs replay the test vectors with the project's own tools, and never install paxcheck. */
+export const VECTOR_JOB_GENERATORS: Readonly<Record<CiService, (job: VectorJob) => string>> = {
+  github: (job) => githubWorkflow('paxos-vectors', job, isNodeProject(job), vectorCommands(job)),
+  gitlab: (job) =>
+    gitlabJob('paxos-vectors', job.starter.image, [...enterProject(job), ...vectorCommands(job)]),
 };

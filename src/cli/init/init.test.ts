@@ -1,27 +1,15 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { quoteForSh } from '../../base/shell.js';
 import { packagePath } from '../terminal/shipped.js';
 import { ciInstallFor, publicUrl } from './ci-install.js';
 import { initProject } from './init.js';
 import { LANGUAGES } from './languages.js';
-import { quoteForSh, setPaxcheckVariable } from './paxcheck-command.js';
-
-const tempFolder = mkdtempSync(join(tmpdir(), 'init-test-'));
-afterAll(() => rmSync(tempFolder, { recursive: true }));
-
-/** Creates a temporary project with these files and returns its folder. */
-function createProject(files: Readonly<Record<string, string>>): string {
-  const dir = mkdtempSync(join(tempFolder, 'project-'));
-  for (const [file, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(dir, file)), { recursive: true });
-    writeFileSync(join(dir, file), text);
-  }
-  return dir;
-}
+import { setPaxcheckVariable } from './paxcheck-command.js';
+import { createProject } from './testing/projects.js';
 
 /**
  * Runs `init` on a new project, and returns the language, the written files and the last suggested

@@ -2,29 +2,34 @@
  * `paxcheck init`: writes a small working test into the user's Paxos project.
  *
  * project.ts inspects the project folder, languages.ts defines the files for each language, ci.ts
- * and ci-install.ts generate the CI job, and
- * paxcheck-command.ts determines how to invoke paxcheck there.
+ * and ci-install.ts generate the CI job, and paxcheck-command.ts determines how to invoke paxcheck
+ * there. vectors.ts and vector-starters.ts implement `--vectors`.
  */
-import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, normalize, relative, resolve } from 'node:path';
-import { createInterface } from 'node:readline/promises';
+import { existsSync } from 'node:fs';
+import { join, normalize, relative, resolve } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
+import { quoteArgument } from '../../base/shell.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
 import { UsageError } from '../terminal/usage-error.js';
+import { chooseLanguage } from './choose-language.js';
 import { ciInstallFor } from './ci-install.js';
 import { CI_JOB_GENERATORS } from './ci.js';
-import { STARTER_KINDS, LANGUAGES, languagesFor, detectLanguages } from './languages.js';
-import type { StarterKind, Starter } from './languages.js';
-import { paxcheckCommandFor, quotePath, setPaxcheckVariable } from './paxcheck-command.js';
+import { STARTER_KINDS, LANGUAGES, languagesFor } from './languages.js';
+import type { StarterKind } from './languages.js';
+import { paxcheckCommandFor, setPaxcheckVariable } from './paxcheck-command.js';
 import { CI_SERVICES, repositoryOf, detectCiService } from './project.js';
 import type { CiService } from './project.js';
+import type { Starter } from './starter.js';
+import { initVectors, printVectorsResult } from './vectors.js';
+import { filesOf, printFiles, requireProjectFolder, writeNewFiles } from './write-files.js';
+import type { WrittenFiles } from './write-files.js';
 
 const HELP: HelpPage = {
   examples: [
+    ['Add test vectors and a runner that needs no Node', 'paxcheck init --vectors'],
     ['Add a trace logger and a sample test to this project', 'paxcheck init'],
     [
       'Set up a Go project in another folder, with a GitHub workflow',
@@ -37,6 +42,9 @@ const HELP: HelpPage = {
     ['Print a job for .gitlab-ci.yml', 'paxcheck init --ci gitlab'],
   ],
   notes: [
+    '--vectors copies the test vectors to paxos-vectors/, and adds a runner, an example ' +
+      'implementation and a test. JavaScript projects get the TypeScript runner, and C has none. ' +
+      'Its CI job, .github/workflows/paxos-vectors.yml on GitHub, runs only that test.',
     'The "logs" template is a trace logger and a sample test. The "acceptor" template is a sample ' +
       'acceptor with an adapter for "paxcheck drive". C has only the "acceptor" template.',
     '--ci github writes .github/workflows/paxcheck.yml, and --ci gitlab prints a job. With the "logs" ' +
@@ -52,8 +60,9 @@ export const initCommand = () =>
   withHelp(
     new Command('init')
       .description(
-        'Add a trace logger, a sample test and a CI job to your project. Existing files are never changed.',
+        'Add test vectors or a trace logger to your project, with a sample test and a CI job. Existing files are never changed.',
       )
+      .option('--vectors', 'Add test vectors and a runner instead of a trace logger')
       .addOption(
         new Option(
           '-l, --language <language>',
@@ -74,9 +83,15 @@ export const initCommand = () =>
       .option('-d, --dir <folder>', "The project's folder", '.')
       .option('--json', 'Print the result as one JSON object'),
     HELP,
-  ).action(async ({ json = false, ...options }) => {
-    const result = await initProject(options, !json);
+  ).action(async ({ json = false, vectors = false, ...options }, command) => {
+    if (vectors && command.getOptionValueSource('what') !== 'default')
+      throw new UsageError(
+        '--vectors cannot be combined with --template.',
+        'To add both, run "paxcheck init" once with each option.',
+      );
+    const result = await (vectors ? initVectors : initProject)(options, !json);
     if (json) print(JSON.stringify({ format: 'paxcheck-init', version: 1, ...result }));
+    else if (result.what === 'vectors') printVectorsResult(result);
     else printResult(result);
   });
 
@@ -87,12 +102,9 @@ interface InitOptions {
   readonly dir: string;
 }
 
-interface InitResult {
+interface InitResult extends WrittenFiles {
   readonly language: string;
   readonly what: StarterKind;
-  readonly written: readonly string[];
-  /** The files that already existed and were left unchanged. */
-  readonly kept: readonly string[];
   /** The shell commands that the user should run next. */
   readonly next: readonly string[];
   /** The job to add to .gitlab-ci.yml. */
@@ -113,18 +125,10 @@ export async function initProject(
   { language: requestedLanguage, what, ci, dir }: InitOptions,
   canPrompt = false,
 ): Promise<InitResult> {
-  if (!statSync(dir, { throwIfNoEntry: false })?.isDirectory())
-    throw new UsageError(
-      `The folder ${dir} does not exist.`,
-      "Pass your project's folder to --dir.",
-    );
+  requireProjectFolder(dir);
   const language = requestedLanguage ?? (await chooseLanguage(dir, what, canPrompt));
   const starter = selectStarter(language, what, dir);
-  const adaptText = starter.adaptText ?? ((text: string) => text);
-  const files = starter.files.map(([sourcePath, targetPath]) => ({
-    path: join(dir, targetPath),
-    text: adaptText(readFileSync(packagePath(`conformance/${sourcePath}`), 'utf8')),
-  }));
+  const files = filesOf(starter, dir);
 
   const { root, relativePath } = repositoryOf(dir);
   const ciService = ci ?? detectCiService(root) ?? 'none';
@@ -137,19 +141,12 @@ export async function initProject(
   if (ciService === 'github' && job !== undefined)
     files.push({ path: relative('', join(root, GITHUB_WORKFLOW)), text: job });
 
-  const writtenPaths = files
-    .filter(({ path, text }) => writeIfAbsent(path, text))
-    .map(({ path }) => path);
-  const existingPaths = files
-    .map(({ path }) => path)
-    .filter((path) => !writtenPaths.includes(path));
   return {
     language,
     what,
-    written: writtenPaths,
-    kept: existingPaths,
+    ...writeNewFiles(files),
     next: [
-      ...(resolve(dir) === resolve('.') ? [] : [`cd ${quotePath(dir)}`]),
+      ...(resolve(dir) === resolve('.') ? [] : [`cd ${quoteArgument(dir)}`]),
       ...(neededArchive === undefined || existsSync(join(dir, neededArchive.file))
         ? []
         : [neededArchive.create]),
@@ -158,53 +155,6 @@ export async function initProject(
     ...(ciService === 'gitlab' && job !== undefined && { gitlab: job }),
     ...(neededArchive !== undefined && { missesUrl: true, archive: neededArchive.file }),
   };
-}
-
-/**
- * Detects the project's language. If several languages are detected and the terminal is
- * interactive, asks the user to choose one.
- */
-async function chooseLanguage(
-  folder: string,
-  kind: StarterKind,
-  canPrompt: boolean,
-): Promise<string> {
-  const detectedLanguages = detectLanguages(folder, kind);
-  if (detectedLanguages.length === 1) return detectedLanguages[0]!;
-  const supportedLanguages = languagesFor(kind).join(', ');
-  if (detectedLanguages.length === 0)
-    throw new UsageError(
-      `Cannot detect the language of the project in ${resolve(folder)}.`,
-      `Pass your project's folder to --dir, or one of these to --language: ${supportedLanguages}.`,
-    );
-  const answer =
-    canPrompt && process.stdin.isTTY && process.stdout.isTTY
-      ? await promptUser(
-          `Which language does your Paxos implementation use (${detectedLanguages.join(', ')})? `,
-        )
-      : '';
-  if (detectedLanguages.includes(answer)) return answer;
-  throw new UsageError(
-    `The project in ${resolve(folder)} uses several languages: ${detectedLanguages.join(', ')}.`,
-    `Choose one, for example with --language ${detectedLanguages[0]!}.`,
-  );
-}
-
-/** Prompts the user and returns the answer in lower case, or '' if the user cancels. */
-async function promptUser(question: string): Promise<string> {
-  const terminal = createInterface({ input: process.stdin, output: process.stdout });
-  try {
-    // Wait for both the answer and the closing of the readline interface. Ctrl-D rejects the
-    // `question` promise, but Ctrl-C only closes the interface and leaves that promise pending
-    // forever.
-    const answer = await Promise.race([
-      terminal.question(question).catch(() => ''),
-      once(terminal, 'close').then(() => ''),
-    ]);
-    return answer.trim().toLowerCase();
-  } finally {
-    terminal.close();
-  }
 }
 
 function selectStarter(language: string, kind: StarterKind, folder: string): Starter {
@@ -216,22 +166,6 @@ function selectStarter(language: string, kind: StarterKind, folder: string): Sta
       `To write a sample acceptor instead, run: paxcheck init --language ${language} --template acceptor`,
     );
   return logs(folder);
-}
-
-/** Creates the file and returns true, or returns false if it already exists. */
-function writeIfAbsent(path: string, text: string): boolean {
-  try {
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text, { flag: 'wx' });
-    return true;
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'EEXIST') return false;
-    throw new UsageError(
-      `Cannot write ${path} (${String(code)}).`,
-      'Pass a writable folder to --dir.',
-    );
-  }
 }
 
 /** Returns the commands that run the sample, from the project's folder. */
@@ -253,7 +187,7 @@ function addTypeScriptLoader(line: string): string {
   const loaderPath = loaderPaths.find((path) => existsSync(path)) ?? loaderPaths[0]!;
   return runsTypeScript
     ? line
-    : line.replace(/ node (?=\S+\.mts$)/, () => ` node --import ${quotePath(loaderPath)} `);
+    : line.replace(/ node (?=\S+\.mts$)/, () => ` node --import ${quoteArgument(loaderPath)} `);
 }
 
 const NEXT_STEP: Readonly<Record<StarterKind, string>> = {
@@ -262,8 +196,7 @@ const NEXT_STEP: Readonly<Record<StarterKind, string>> = {
 };
 
 function printResult({ what, written, kept, next, gitlab, archive }: InitResult): void {
-  for (const path of written) print(`Created  ${path}`);
-  for (const path of kept) print(`Kept     ${path} (already exists)`);
+  printFiles({ written, kept });
   if (gitlab !== undefined) print(`\nAdd this job to .gitlab-ci.yml:\n\n${gitlab.trimEnd()}`);
   print(`\nRun next:\n${next.map((line) => `  ${line}`).join('\n')}`);
   print(`\n${NEXT_STEP[what]}`);

@@ -2,35 +2,29 @@
  * The languages for which `paxcheck init` has a starter (a set of template files). For each
  * language: how to detect a project, which files to copy, and how to run them.
  */
-import { join } from 'node:path';
+import { hasAnyFile, hasFile, hasTestScript, dependenciesOf, readProjectFile } from './project.js';
 import {
-  hasAnyFile,
-  hasFile,
-  hasTestScript,
-  dependenciesOf,
-  testFolder,
-  readProjectFile,
-} from './project.js';
+  PYTHON_TEST_PATTERN,
+  SCRIPT_TEST_PATTERN,
+  adaptForJest,
+  inTestFolder,
+  javaBuildTool,
+  javaTestCommand,
+} from './starter.js';
+import type { Starter } from './starter.js';
+import {
+  goVectors,
+  javaVectors,
+  pythonVectors,
+  rustVectors,
+  typescriptVectors,
+} from './vector-starters.js';
+import type { VectorStarter } from './vector-starters.js';
 
 export const STARTER_KINDS = ['logs', 'acceptor'] as const;
 export type StarterKind = (typeof STARTER_KINDS)[number];
 
-export interface Starter {
-  /**
-   * The files to copy: each source path under paxcheck's `conformance` folder, and its target path
-   * in the project.
-   */
-  readonly files: readonly (readonly [from: string, to: string])[];
-  /** Adapts a file's text to the project. */
-  readonly adaptText?: (text: string) => string;
-  /**
-   * Shell commands to run in the project folder. `paxcheck` is a placeholder for the actual
-   * invocation.
-   */
-  readonly run: readonly string[];
-  /** Shell commands that run all of the project's tests in CI. Adapters have none. */
-  readonly allTests?: readonly string[];
-}
+export type TemplateKind = StarterKind | 'vectors';
 
 export interface Language {
   readonly isUsedIn: (folder: string) => boolean;
@@ -45,6 +39,8 @@ export interface Language {
    */
   readonly logs?: (folder: string) => Starter;
   readonly acceptor: Starter;
+  /** Returns the runner for the test vectors, if the language has one. */
+  readonly vectors?: (folder: string) => VectorStarter;
 }
 
 const adapterStarter = (file: string, targetPath: string, ...run: string[]): Starter => ({
@@ -52,13 +48,8 @@ const adapterStarter = (file: string, targetPath: string, ...run: string[]): Sta
   run,
 });
 
-/** Returns the path of `file` in the project's test folder. */
-const inTestFolder = (folder: string, testFilePattern: RegExp, file: string): string =>
-  join(testFolder(folder, testFilePattern), file).replaceAll('\\', '/');
-
 function pythonStarter(folder: string): Starter {
-  const pathOf = (file: string): string =>
-    inTestFolder(folder, /(^|[/\\])test_[^/\\]*\.py$|_test\.py$/, file);
+  const pathOf = (file: string): string => inTestFolder(folder, PYTHON_TEST_PATTERN, file);
   const testPath = pathOf('test_paxos_trace.py');
   return {
     files: [
@@ -70,8 +61,6 @@ function pythonStarter(folder: string): Starter {
     allTests: ['python3 -m pytest'],
   };
 }
-
-const SCRIPT_TEST_PATTERN = /\.(test|spec)\.[cm]?[jt]sx?$/;
 
 /** Returns the starter for JavaScript or TypeScript. `runner` is the command that runs test files. */
 function scriptStarter(
@@ -112,29 +101,15 @@ function typescriptStarter(folder: string): Starter {
       ? starter
       : { ...starter, run: ['npm install --save-dev vitest', ...starter.run] };
   }
-  // Adapt the Vitest template for Jest. Jest's compilers do not resolve a .js import to a .ts file,
-  // so the extension is dropped.
-  return {
-    ...scriptStarter(folder, 'typescript', files, 'npx jest'),
-    adaptText: (text) =>
-      text
-        .replace("'vitest'", "'@jest/globals'")
-        .replaceAll("'./paxos-trace.js'", "'./paxos-trace'"),
-  };
+  return { ...scriptStarter(folder, 'typescript', files, 'npx jest'), adaptText: adaptForJest };
 }
 
 function javaStarter(folder: string): Starter {
-  const tool =
-    [
-      ['mvnw', './mvnw'],
-      ['pom.xml', 'mvn'],
-      ['gradlew', './gradlew'],
-    ].find(([file]) => hasAnyFile(folder, [file!]))?.[1] ?? 'gradle';
-  const testFilter = tool.includes('mvn') ? '-Dtest=PaxosTraceTest' : '--tests PaxosTraceTest';
+  const tool = javaBuildTool(folder);
   return starterWithSameLayout(
     'java',
     ['src/main/java/paxostrace/PaxosTrace.java', 'src/test/java/paxostrace/PaxosTraceTest.java'],
-    `${tool} test ${testFilter}`,
+    javaTestCommand(tool, 'PaxosTraceTest'),
     `${tool} test`,
   );
 }
@@ -158,6 +133,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
       ]),
     mayBeUsedIn: (folder) => hasFile(folder, /\.py$/),
     logs: pythonStarter,
+    vectors: pythonVectors,
     acceptor: adapterStarter(
       'python/acceptor.py',
       'paxcheck/acceptor.py',
@@ -174,6 +150,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         // A cached test result would write no trace.
         'go test -count=1 ./...',
       ),
+    vectors: goVectors,
     acceptor: adapterStarter(
       'go/acceptor.go',
       'paxcheck/acceptor.go',
@@ -191,6 +168,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         'cargo test --test paxos_trace',
         'cargo test',
       ),
+    vectors: rustVectors,
     acceptor: adapterStarter(
       'rust/acceptor.rs',
       'examples/acceptor.rs',
@@ -203,6 +181,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
       hasAnyFile(folder, ['build.gradle', 'build.gradle.kts']) ||
       /^(?![^]*<packaging>\s*pom\s*<)[^]/.test(readProjectFile(folder, 'pom.xml') ?? ''),
     logs: javaStarter,
+    vectors: javaVectors,
     acceptor: adapterStarter(
       'java/Acceptor.java',
       'paxcheck/Acceptor.java',
@@ -213,6 +192,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   typescript: {
     isUsedIn: hasTypeScript,
     logs: typescriptStarter,
+    vectors: typescriptVectors,
     acceptor: adapterStarter(
       'typescript/acceptor.ts',
       'paxcheck/acceptor.mts',
@@ -228,6 +208,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         ['paxos-trace.mjs', 'paxos-trace-test.mjs'],
         'node --test',
       ),
+    vectors: typescriptVectors,
     acceptor: adapterStarter(
       'javascript/acceptor.mjs',
       'paxcheck/acceptor.mjs',
@@ -245,15 +226,15 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   },
 };
 
-/** Returns the languages that have template files of the given kind (`logs` or `acceptor`). */
-export const languagesFor = (kind: StarterKind): string[] =>
+/** Returns the languages that have template files of the given kind. */
+export const languagesFor = (kind: TemplateKind): string[] =>
   Object.keys(LANGUAGES).filter((name) => LANGUAGES[name]![kind] !== undefined);
 
 /**
  * Detects a project's languages. JavaScript is ignored if there is another language, because `npm
  * install` creates a package.json in any folder.
  */
-export function detectLanguages(folder: string, kind: StarterKind): string[] {
+export function detectLanguages(folder: string, kind: TemplateKind): string[] {
   const detectedLanguages = languagesFor(kind).filter((name) => LANGUAGES[name]!.isUsedIn(folder));
   const installsOnlyPaxcheck =
     detectedLanguages.join() === 'javascript' &&

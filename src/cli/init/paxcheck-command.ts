@@ -1,6 +1,7 @@
-/** Determines how to invoke paxcheck from the user's project, and quotes shell arguments. */
+/** Determines how to invoke paxcheck from the user's project. */
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { quoteArgument, singleQuote } from '../../base/shell.js';
 import { packagePath } from '../terminal/shipped.js';
 
 /** Returns true if `npx --no paxcheck` would find an installation in this folder or above. */
@@ -10,20 +11,6 @@ function isInstalled(folder: string): boolean {
     existsSync(join(folder, 'node_modules/.bin/paxcheck')) ||
     (parentFolder !== folder && isInstalled(parentFolder))
   );
-}
-
-const singleQuote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
-
-/** Quotes one argument for a POSIX shell. Prefers double quotes, which nest inside `PAXCHECK='…'`. */
-export function quoteForSh(text: string): string {
-  if (/^[\w./:@+-]+$/.test(text)) return text;
-  return /["$`\\!]/.test(text) ? singleQuote(text) : `"${text}"`;
-}
-
-/** Quotes a path for the user's shell if it contains special characters. */
-export function quotePath(path: string): string {
-  if (process.platform !== 'win32') return quoteForSh(path);
-  return /^[\w./\\:@+-]+$/.test(path) ? path : `"${path}"`;
 }
 
 /** Returns the shell command that tells the starters how to run paxcheck. */
@@ -39,8 +26,8 @@ export function paxcheckCommandFor(folder: string): { command: string; isInstall
   const isCheckout = existsSync(packagePath('src/cli/main.ts'));
   return {
     command: isCheckout
-      ? `npm --prefix ${quotePath(resolve(packagePath('.')))} start --silent --`
-      : `node ${quotePath(compiledMain)}`,
+      ? `npm --prefix ${quoteArgument(resolve(packagePath('.')))} start --silent --`
+      : `node ${quoteArgument(compiledMain)}`,
     isInstalled: false,
   };
 }

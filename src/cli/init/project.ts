@@ -51,6 +51,9 @@ export function dependenciesOf(folder: string): ReadonlyMap<string, string> {
   return new Map(Object.entries({ ...dependencies, ...devDependencies }));
 }
 
+export const npmInstallCommand = (folder: string): string =>
+  hasAnyFile(folder, ['package-lock.json']) ? 'npm ci' : 'npm install';
+
 /** Returns true if package.json has a test script other than the placeholder of `npm init`. */
 export function hasTestScript(folder: string): boolean {
   const script = readPackageJson(folder).scripts?.test;

@@ -1,0 +1,47 @@
+/** A starter is a set of template files. These helpers fit one to the project's test tools. */
+import { join } from 'node:path';
+import { hasAnyFile, testFolder } from './project.js';
+
+export interface Starter {
+  /**
+   * The files to copy: each source path under paxcheck's `conformance` folder, and its target path
+   * in the project.
+   */
+  readonly files: readonly (readonly [from: string, to: string])[];
+  /** Adapts a file's text to the project. */
+  readonly adaptText?: (text: string) => string;
+  /**
+   * Shell commands to run in the project folder. `paxcheck` is a placeholder for the actual
+   * invocation.
+   */
+  readonly run: readonly string[];
+  /** Shell commands that run all of the project's tests in CI. Adapters have none. */
+  readonly allTests?: readonly string[];
+}
+
+export const PYTHON_TEST_PATTERN = /(^|[/\\])test_[^/\\]*\.py$|_test\.py$/;
+export const SCRIPT_TEST_PATTERN = /\.(test|spec)\.[cm]?[jt]sx?$/;
+
+/** Returns the path of `file` in the project's test folder. */
+export const inTestFolder = (folder: string, testFilePattern: RegExp, file: string): string =>
+  join(testFolder(folder, testFilePattern), file).replaceAll('\\', '/');
+
+/**
+ * Adapts a Vitest template for Jest. Jest's compilers do not resolve a .js import to a .ts file, so
+ * the extension is dropped.
+ */
+export const adaptForJest = (text: string): string =>
+  text.replace("'vitest'", "'@jest/globals'").replace(/(from '\.\/[\w-]+)\.js'/g, "$1'");
+
+/** Returns the command that starts the project's Maven or Gradle. */
+export const javaBuildTool = (folder: string): string =>
+  [
+    ['mvnw', './mvnw'],
+    ['pom.xml', 'mvn'],
+    ['gradlew', './gradlew'],
+  ].find(([file]) => hasAnyFile(folder, [file!]))?.[1] ?? 'gradle';
+
+export const isMaven = (tool: string): boolean => tool.includes('mvn');
+
+export const javaTestCommand = (tool: string, testClass: string): string =>
+  `${tool} test ${isMaven(tool) ? '-Dtest=' : '--tests '}${testClass}`;

@@ -1,0 +1,176 @@
+/** The vector runner of each language: where its files go, what it depends on, and how to run it. */
+import { dependenciesOf, readProjectFile, testFolder } from './project.js';
+import {
+  PYTHON_TEST_PATTERN,
+  SCRIPT_TEST_PATTERN,
+  adaptForJest,
+  inTestFolder,
+  isMaven,
+  javaBuildTool,
+  javaTestCommand,
+} from './starter.js';
+import type { Starter } from './starter.js';
+
+export interface VectorStarter extends Starter {
+  /** The file in which the user connects their own implementation. */
+  readonly adapter: string;
+  /** Shell commands that add the dependencies that the project lacks. */
+  readonly install: readonly string[];
+  /** Changes to the project's build that the user must make by hand. */
+  readonly setup: readonly string[];
+  /** The container image in which GitLab runs the test. */
+  readonly image: string;
+}
+
+export const NODE_IMAGE = 'node:24-trixie';
+
+const copyFiles = (source: string, target: string, names: readonly string[]): Starter['files'] =>
+  names.map((name) => [`vectors/${source}/${name}`, `${target}/${name}`]);
+
+const mentions = (folder: string, files: readonly string[], word: string): boolean =>
+  files.some((file) => readProjectFile(folder, file)?.includes(word));
+
+const PYTEST_SETTINGS_FILES = ['pyproject.toml', 'pytest.ini', 'setup.cfg', 'tox.ini'];
+
+export function pythonVectors(folder: string): VectorStarter {
+  const target = `${testFolder(folder, PYTHON_TEST_PATTERN) || 'tests'}/paxos_vectors`;
+  return {
+    files: [
+      ...copyFiles('python', target, ['paxos_runner.py', 'paxos_example.py', 'paxos_adapter.py']),
+      // The template is not named test_*.py, so that pytest never collects it from node_modules.
+      ['vectors/python/replay_vectors.py', `${target}/test_paxos_vectors.py`],
+    ],
+    adapter: `${target}/paxos_adapter.py`,
+    install: mentions(folder, PYTEST_SETTINGS_FILES, 'pytest') ? [] : ['pip install pytest'],
+    // In this import mode, pytest does not let a test import the modules beside it.
+    setup: mentions(folder, PYTEST_SETTINGS_FILES, 'importlib')
+      ? [`If pytest runs with --import-mode=importlib, add ${target} to its "pythonpath" setting.`]
+      : [],
+    // Unlike `pytest`, this form lets the adapter import modules from the project's folder.
+    run: [`python3 -m pytest ${target}`],
+    image: 'python:3',
+  };
+}
+
+export const goVectors = (): VectorStarter => ({
+  files: copyFiles('go', 'paxosvectors', [
+    'runner.go',
+    'vectorfile.go',
+    'example.go',
+    'adapter.go',
+    'vectors_test.go',
+  ]),
+  adapter: 'paxosvectors/adapter.go',
+  install: [],
+  setup: ['The test needs "go 1.21" or later in go.mod, and no other module.'],
+  // Without -v, Go hides the summaries of passing tests.
+  run: ['go test -v ./paxosvectors'],
+  image: 'golang:1',
+});
+
+const RUST_FOLDER = 'tests/paxos_vectors';
+
+export const rustVectors = (folder: string): VectorStarter => ({
+  files: copyFiles(`rust/${RUST_FOLDER}`, RUST_FOLDER, [
+    'runner.rs',
+    'vector_file.rs',
+    'example.rs',
+    'adapter.rs',
+    'main.rs',
+  ]),
+  adapter: `${RUST_FOLDER}/adapter.rs`,
+  install: mentions(folder, ['Cargo.toml'], 'serde_json') ? [] : ['cargo add --dev serde_json'],
+  setup: [],
+  run: ['cargo test --test paxos_vectors'],
+  image: 'rust:1',
+});
+
+const JAVA_FOLDER = 'src/test/java/paxosvectors';
+const JAVA_LIBRARIES = [
+  ['org.junit.jupiter', 'junit-jupiter', '5.14.5'],
+  ['com.fasterxml.jackson.core', 'jackson-databind', '2.23.0'],
+] as const;
+
+const SUREFIRE_SETUP = `Maven 3.8 runs no JUnit 5 test unless you add this to <build><plugins>:
+  <plugin>
+    <artifactId>maven-surefire-plugin</artifactId>
+    <version>3.5.4</version>
+  </plugin>`;
+
+function mavenSetup(folder: string): string[] {
+  const dependencies = JAVA_LIBRARIES.filter(
+    ([, name]) => !mentions(folder, ['pom.xml'], name),
+  ).map(
+    ([group, name, version]) => `  <dependency>
+    <groupId>${group}</groupId>
+    <artifactId>${name}</artifactId>
+    <version>${version}</version>
+    <scope>test</scope>
+  </dependency>`,
+  );
+  return [
+    ...(dependencies.length === 0
+      ? []
+      : [`Add to <dependencies> in pom.xml:\n${dependencies.join('\n')}`]),
+    ...(mentions(folder, ['pom.xml'], 'maven-surefire-plugin') ? [] : [SUREFIRE_SETUP]),
+    'The test needs Java 17 or later.',
+  ];
+}
+
+function gradleSetup(folder: string): string[] {
+  const dependencies = JAVA_LIBRARIES.filter(
+    ([, name]) => !mentions(folder, ['build.gradle', 'build.gradle.kts'], name),
+  ).map((coordinates) => `  testImplementation("${coordinates.join(':')}")`);
+  return [
+    ...(dependencies.length === 0
+      ? []
+      : [`Add to the dependencies of your Gradle build:\n${dependencies.join('\n')}`]),
+    'The test needs Java 17, useJUnitPlatform() in the test task, and\ntestRuntimeOnly("org.junit.platform:junit-platform-launcher").',
+  ];
+}
+
+export function javaVectors(folder: string): VectorStarter {
+  const tool = javaBuildTool(folder);
+  return {
+    files: copyFiles(`java/${JAVA_FOLDER}`, JAVA_FOLDER, [
+      'Runner.java',
+      'VectorFile.java',
+      'Example.java',
+      'Adapter.java',
+      'PaxosVectorsTest.java',
+    ]),
+    adapter: `${JAVA_FOLDER}/Adapter.java`,
+    install: [],
+    setup: isMaven(tool) ? mavenSetup(folder) : gradleSetup(folder),
+    run: [javaTestCommand(tool, 'PaxosVectorsTest')],
+    image: isMaven(tool) ? 'maven:3-eclipse-temurin-21' : 'gradle:jdk21',
+  };
+}
+
+export function typescriptVectors(folder: string): VectorStarter {
+  const packages = dependenciesOf(folder);
+  const hasVitest = packages.has('vitest');
+  const hasJest = !hasVitest && packages.has('jest');
+  const usesJest = hasJest && packages.has('typescript');
+  // If the project's own test runner cannot run the test, it must not find it. Mocha and
+  // `node --test` look in test/, and the latter also runs every *.test.ts.
+  const [target, testName] =
+    hasVitest || usesJest
+      ? [inTestFolder(folder, SCRIPT_TEST_PATTERN, 'vector-tests'), 'vectors.test.ts']
+      : ['vector-tests', 'vectors.spec.ts'];
+  return {
+    files: [
+      ...copyFiles('typescript', target, ['runner.ts', 'example.ts', 'adapter.ts']),
+      ['vectors/typescript/vectors.test.ts', `${target}/${testName}`],
+    ],
+    ...(usesJest && { adaptText: adaptForJest }),
+    adapter: `${target}/adapter.ts`,
+    install: hasVitest || usesJest ? [] : ['npm install --save-dev vitest'],
+    setup:
+      hasJest && !usesJest
+        ? [`Add ${target} to Jest's testPathIgnorePatterns, because Vitest runs this test.`]
+        : [],
+    run: [`${usesJest ? 'npx jest' : 'npx vitest run'} ${target}`],
+    image: NODE_IMAGE,
+  };
+}
