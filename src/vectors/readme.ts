@@ -39,6 +39,7 @@ For example, ''A1x P2 X P3'' tells an acceptor to accept "x" in ballot 1, prepar
 | ''a1:V2x'' | a1 has voted for "x" in ballot 2 |
 | ''a1:NP$1+1'', ''a1:NA$1+1'' | a1 refuses the prepare or accept of ballot ''$1'', because it has promised that ballot plus 1 |
 | ''?$1'' | wait until the leader has prepared its first ballot. Every name that starts with ''?'' is an entry of ''waits'' |
+| ''?$1x'', ''?$1*'' | wait until the leader has proposed "x", or any value, in ballot ''$1'' |
 
 - A leader picks its own ballots. ''$1'' is the first that it uses, ''$2'' the second, and ''$2-1'' the rival's ballot just below ''$2''.
 - ''EMPTY'', ''UNICODE'' and ''LONG'' stand for an empty, a non-ASCII and a long value.

@@ -25,7 +25,7 @@ interface FileDefinition {
 const CLUSTER_SIZES = [3, 4, 5];
 
 /** An acceptor never hears from other acceptors, so one cluster size is enough for its files. */
-const DEFINITIONS: readonly FileDefinition[] = [
+export const VECTOR_FILE_DEFINITIONS: readonly FileDefinition[] = [
   { id: 'acceptor', shape: { acceptors: 3 }, role: acceptorRole, groups: acceptorGroups },
   {
     id: 'multi-acceptor',
@@ -51,9 +51,11 @@ const DEFINITIONS: readonly FileDefinition[] = [
   ]),
 ];
 
-export const VECTOR_FILE_IDS: readonly string[] = DEFINITIONS.map(({ id }) => id);
+export const VECTOR_FILE_IDS: readonly string[] = VECTOR_FILE_DEFINITIONS.map(({ id }) => id);
 
 export function generateVectorFile(id: string): VectorFile {
-  const { shape, role, groups } = DEFINITIONS.find((definition) => definition.id === id)!;
+  const { shape, role, groups } = VECTOR_FILE_DEFINITIONS.find(
+    (definition) => definition.id === id,
+  )!;
   return buildVectorFile(id, role(shape), groups(shape));
 }

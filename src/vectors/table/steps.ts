@@ -36,7 +36,10 @@ export type AcceptorReply =
       readonly acceptor: number;
       readonly ballot: Ballot;
       readonly of: 'prepare' | 'accept';
-      /** The distance from `ballot` up to the acceptor's promise. A rival must own that ballot. */
+      /**
+       * The distance from `ballot` up to the acceptor's promise. It is 0 if the acceptor refuses a
+       * repeated prepare. Otherwise a rival must own the promised ballot.
+       */
       readonly gap: number;
     };
 
@@ -115,6 +118,6 @@ export const AWKWARD_VALUES = {
  */
 export const LEADER_COUNT = 3;
 
-/** Returns the inputs of a case in order, including those that its waits may give. */
+/** Returns the inputs of a case in order, with each of a wait's retries once. */
 export const inputsOf = (testCase: TestCase): Input[] =>
-  testCase.flatMap((step) => (step.kind === 'wait' ? step.retry : [step]));
+  testCase.flatMap((step) => (step.kind === 'wait' ? [...new Set(step.retry)] : [step]));

@@ -1,0 +1,91 @@
+/**
+ * Compares the runner and its table with the trace checker. A randomly faulty implementation runs a
+ * case, and both must find its first safety violation at the same input, or find none.
+ */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { acceptorRole } from '../../src/vectors/table/acceptor-role.js';
+import { buildVectorFile } from '../../src/vectors/table/build.js';
+import { leaderRole } from '../../src/vectors/table/leader-role.js';
+import { learnerRole } from '../../src/vectors/table/learner-role.js';
+import { serializeVectorFile } from '../../src/vectors/table/serialize.js';
+import { VECTOR_FILE_IDS } from '../../src/vectors/vectors.js';
+import { firstViolationIn } from './testing/differential/checker-oracle.js';
+import { FaultyNode } from './testing/differential/faulty-node.js';
+import { acceptorCases, leaderCases, learnerCases } from './testing/differential/random-cases.js';
+import { loadShipped } from './testing/shipped-files.js';
+import type { VectorFile } from './typescript/runner.js';
+import { run } from './typescript/runner.js';
+
+const IS_SLOW = Boolean(process.env.PAXCHECK_SLOW);
+const RANDOM_RUNS = IS_SLOW ? 250 : 20;
+const SHIPPED_RUNS = IS_SLOW ? 60 : 6;
+
+const faultSeeds = fc.noShrink(fc.noBias(fc.integer()));
+
+/** Runs the file's only case, and returns the rule that it violated, or `none`. */
+async function compareWithChecker(file: VectorFile, faultSeed: number): Promise<string> {
+  const node = new FaultyNode(file, faultSeed);
+  const { failures } = await run(file, () => node.give, file.groups[0]!.requires);
+  // The runner stops at a failure, so the failing input is the last one.
+  const failingExchange = failures.length > 0 ? node.exchanges.length - 1 : Infinity;
+  const violation = firstViolationIn(file.init, node.exchanges);
+  const history = [failures[0]?.text, ...node.exchanges.map((item) => JSON.stringify(item))];
+  // After an excused finding, the checker hides later ones as its consequences.
+  if (violation?.isExcused)
+    expect(failingExchange, history.join('\n')).toBeGreaterThanOrEqual(violation.exchange);
+  else expect(failingExchange, history.join('\n')).toBe(violation?.exchange ?? Infinity);
+  return failures[0]?.rule ?? 'none';
+}
+
+const ROLES = [
+  {
+    name: 'acceptor',
+    role: acceptorRole,
+    cases: acceptorCases,
+    rules: ['promise-kept', 'vote-has-proposal'],
+  },
+  { name: 'learner', role: learnerRole, cases: learnerCases, rules: ['decision-has-quorum'] },
+  {
+    name: 'leader',
+    role: leaderRole,
+    cases: leaderCases,
+    rules: ['accept-has-quorum', 'accept-takes-highest-vote', 'decision-has-quorum'],
+  },
+];
+
+describe.each(ROLES)('a table built for one random $name case', ({ role, cases, rules }) => {
+  it.each([{ acceptors: 3 }, { acceptors: 4 }, { acceptors: 3, slots: 2 }])(
+    'agrees with the checker: %j',
+    async (shape) => {
+      const outcomes = new Set<string>();
+      await fc.assert(
+        fc.asyncProperty(cases(shape), faultSeeds, async (testCase, faultSeed) => {
+          const group = { id: 'random', about: '', cases: [testCase] };
+          const text = serializeVectorFile(buildVectorFile('random', role(shape), [group]));
+          outcomes.add(await compareWithChecker(JSON.parse(text) as VectorFile, faultSeed));
+        }),
+        { numRuns: RANDOM_RUNS },
+      );
+      // The comparison proves nothing unless both legal and illegal histories occur.
+      expect([...outcomes]).toEqual(expect.arrayContaining(['none', ...(IS_SLOW ? rules : [])]));
+    },
+  );
+});
+
+it.each(VECTOR_FILE_IDS)('the shipped table of %s agrees with the checker', async (id) => {
+  const file = loadShipped(id);
+  const singleCaseGroups = fc
+    .noBias(fc.constantFrom(...file.groups))
+    .chain((group) =>
+      fc
+        .noBias(fc.nat(group.cases.length - 1))
+        .map((index) => ({ ...group, progress: false, cases: [group.cases[index]!] })),
+    );
+  await fc.assert(
+    fc.asyncProperty(singleCaseGroups, faultSeeds, async (group, faultSeed) => {
+      await compareWithChecker({ ...file, groups: [group] }, faultSeed);
+    }),
+    { numRuns: SHIPPED_RUNS },
+  );
+});
