@@ -94,6 +94,7 @@ if (!process.argv.includes('--install')) {
     '--mode',
     'integration',
     'conformance/third-party.integration.test.ts',
+    'conformance/vectors/third-party.integration.test.ts',
     'conformance/whole-logs.integration.test.ts',
   ];
   const { status } = spawnSync('npx', vitestArguments, {

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parse } from 'yaml';
-import { newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
+import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
 const [archive, option] = process.argv.slice(2);
 assert(archive !== undefined, 'Usage: node .ci/tutorial.mjs PACKED.tgz [--write]');
@@ -19,16 +19,6 @@ const PLANTED_RULE = 'accept-takes-highest-vote';
 const EXIT_BAD_INPUT = 3;
 /** The job's commands that would change this machine's toolchains. */
 const TOOLCHAIN_SETUP = /^(?:apt-get|pip install|python3 -m venv) /;
-
-function applyDiff(file, diff) {
-  for (const hunk of diff.split('@@\n')) {
-    const before = hunk.replace(/^\+.*\n/gm, '').replace(/^./gm, '');
-    const after = hunk.replace(/^-.*\n/gm, '').replace(/^./gm, '');
-    const parts = readFileSync(file, 'utf8').split(before);
-    assert.equal(parts.length, 2, `${file} must contain exactly once:\n${before}`);
-    writeFileSync(file, parts.join(after));
-  }
-}
 
 function compareReport(shown, actual) {
   if (option === '--write')

@@ -1,6 +1,7 @@
-// Runs commands as a user of the installed package would, for tutorial.mjs and host-projects.mjs.
+// Runs commands as a user of the installed package would, for the scripts that test it.
+import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -12,7 +13,7 @@ export const newFolder = () => mkdtempSync(join(scratchFolder, 'project-'));
 
 const USER_ENVIRONMENT = {
   ...Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !/^(PAXCHECK|GITHUB_)/.test(name)),
+    Object.entries(process.env).filter(([name]) => !/^(PAXCHECK|PAXOS_|GITHUB_)/.test(name)),
   ),
   NO_COLOR: '1',
   COLUMNS: '80',
@@ -53,6 +54,17 @@ export class UserShell {
       this.folder = this.env.PWD;
     }
     return stdout + stderr;
+  }
+}
+
+/** Makes the edit that a `diff` block of the manual shows. */
+export function applyDiff(file, diff) {
+  for (const hunk of diff.split('@@\n')) {
+    const before = hunk.replace(/^\+.*\n/gm, '').replace(/^./gm, '');
+    const after = hunk.replace(/^-.*\n/gm, '').replace(/^./gm, '');
+    const parts = readFileSync(file, 'utf8').split(before);
+    assert.equal(parts.length, 2, `${file} must contain exactly once:\n${before}`);
+    writeFileSync(file, parts.join(after));
   }
 }
 
