@@ -74,6 +74,10 @@ describe('every acceptor case is a history of a correct cluster', () => {
     ).toEqual([]);
   });
 
+  test('a prepare for all slots has no `from`', () => {
+    expect(casesWhere(({ events }) => events.some(({ from }) => from === 1))).toEqual([]);
+  });
+
   test('a ballot that starts after a decision proposes no other value', () => {
     expect(
       casesWhere(({ events }) =>

@@ -42,6 +42,7 @@ const TWO_SLOTS: Bounds = { slots: 2, ballots: 2 };
 const TWO_SLOTS_ONE_BALLOT: Bounds = { slots: 2, ballots: 1 };
 const THREE_SLOTS: Bounds = { slots: 3, ballots: 1 };
 
+/** A file's `from` is at least 2, so slot 1 is only for cases whose slots are renamed. */
 const preparesFrom = (ballots: readonly number[], slots: readonly number[]): Input[] =>
   ballots.flatMap((ballot) => slots.map((from): Input => ({ kind: 'prepare', ballot, from })));
 const decisionsIn = (slots: readonly number[]): Input[] =>
@@ -116,7 +117,7 @@ function partialLogGroups(): SequenceGroup[] {
       id: 'prepare-from',
       about: 'Every state, then a prepare for the slots from some slot on, then probes.',
       cases: [
-        ...casesWith(TWO_SLOTS, preparesFrom([2, 3], [1, 2]), [RESTART]),
+        ...casesWith(TWO_SLOTS, preparesFrom([2, 3], [2]), [RESTART]),
         ...casesWith(THREE_SLOTS, preparesFrom([2], [2, 3]), []),
       ],
     },
@@ -143,7 +144,7 @@ function partialLogGroups(): SequenceGroup[] {
         ...casesWith(TWO_SLOTS_ONE_BALLOT, compactions, [
           ...requestsOf(TWO_SLOTS_ONE_BALLOT),
           ...compactions,
-          ...preparesFrom([2], [1, 2]),
+          ...preparesFrom([2], [2]),
         ]),
         ...probed(
           TWO_SLOTS_ONE_BALLOT,

@@ -34,19 +34,25 @@ interface CaseEvents {
 const proposalName = (vote: SlotVote): string => notation.inputName({ kind: 'accept', vote });
 const voteName = (vote: SlotVote): string => notation.outputName({ kind: 'accepted', vote });
 const chosenFact = (slot: number): string => `chosen@${slot}`;
-const promisedFact = ({ ballot, from }: PromiseOutput): string =>
-  `promised(${ballot}${from === undefined ? '' : `,from${from}`})`;
+
+/** A promise does not apply to the trimmed slots below its floor (spec/multi.md). */
+const firstSlotOf = ({ from = 1, floor = 1 }: PromiseOutput): number => Math.max(from, floor);
+
+function promisedFact(promise: PromiseOutput): string {
+  const firstSlot = firstSlotOf(promise);
+  return `promised(${promise.ballot}${firstSlot === 1 ? '' : `,from${firstSlot}`})`;
+}
 
 const historyWithVote = (vote: SlotVote): History =>
   addReply(EMPTY_HISTORY, { kind: 'accepted', ...toModelVote(vote) });
 
-const coversSlot = ({ from = 1 }: PromiseOutput, slot: number | undefined): boolean =>
-  slot === undefined || slot >= from;
+const coversSlot = (promise: PromiseOutput, slot: number | undefined): boolean =>
+  slot === undefined || slot >= firstSlotOf(promise);
 
 /** Projects a promise onto one slot. Returns null if the promise makes no report about the slot. */
 function reportInSlot(promise: PromiseOutput, slot: number | undefined): PromiseMessage | null {
-  const { ballot, votes, floor = 1, decided = [] } = promise;
-  if (!coversSlot(promise, slot) || (slot ?? floor) < floor) return null;
+  const { ballot, votes, decided = [] } = promise;
+  if (!coversSlot(promise, slot)) return null;
   if (decided.some((decision) => decision.slot === slot)) return null;
   const vote = votes.find((reportedVote) => reportedVote.slot === slot);
   return { kind: 'promise', ballot, vote: vote === undefined ? null : toModelVote(vote) };
