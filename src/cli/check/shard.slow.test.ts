@@ -94,7 +94,9 @@ describe('sharding', () => {
       '1/99999999999',
     ]) {
       expect(parseShard(text)).toBe(null);
-      expect(() => parseShardOption(text)).toThrow(`--shard ${text}: expected i/n`);
+      expect(() => parseShardOption(text)).toThrow(
+        `--shard must have the form i/n, with i from 1 to n, but is "${text}".`,
+      );
     }
   });
 

@@ -186,7 +186,7 @@ describe('retesting with other tokens: correct acceptors', () => {
       },
       1000,
       'deviates',
-      /ballots 999, 1000, 9999: The adapter .*RangeError: no such ballot/,
+      /ballots 999, 1000, 9999: module answered deliver with an error: RangeError: no such ballot/,
     ],
     [
       'fails for ballots above 31 bits',
@@ -195,7 +195,7 @@ describe('retesting with other tokens: correct acceptors', () => {
       },
       2 ** 31 - 1,
       'conforms',
-      /ballots 2147483647, 2147483648, 2147483649: The adapter /,
+      /ballots 2147483647, 2147483648, 2147483649: module answered deliver with an error/,
     ],
   ])(
     'an acceptor that %s has that limit reported, is still tested with other values, and gets %4$s',

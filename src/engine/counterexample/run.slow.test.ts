@@ -47,7 +47,7 @@ describe('counterexamples are runs of the model', () => {
     )!;
     expect(propertyResult.run!.transitions.length).toBe(7);
     expect(propertyResult.run!.transitions.at(-1)!.action.kind).toBe('promise');
-    expect(propertyResult.because).toContain('no vote is reported');
+    expect(propertyResult.because).toContain('the promise reports no vote, but');
   });
 });
 
