@@ -5,8 +5,8 @@ import { groupsFromPlan } from './leader/groups.js';
 /** The most adoption and disturbance cases, by the number of acceptors. */
 const CASE_COUNTS: Readonly<Record<number, readonly [number, number]>> = {
   3: [200, 2300],
-  4: [90, 600],
-  5: [200, 750],
+  4: [70, 420],
+  5: [200, 700],
 };
 
 export function leaderGroups(shape: ClusterShape): CaseGroup[] {

@@ -1,28 +1,29 @@
 /** The cases of a Multi-Paxos leader. leader/groups.ts generates them within these bounds. */
 import type { CaseGroup, ClusterShape } from '../table/steps.js';
+import type { Plan } from './leader/groups.js';
 import { groupsFromPlan } from './leader/groups.js';
 
 /** Rivals use up to three slots, which leaves room for a request. */
 export const MULTI_LEADER_SLOTS = 4;
 
-/** The most adoption and disturbance cases, by the number of acceptors. */
-const CASE_COUNTS: Readonly<Record<number, readonly [number, number]>> = {
-  3: [70, 650],
-  4: [12, 100],
-  5: [20, 100],
+const THREE_ACCEPTORS: Plan = {
+  adoption: { ownBallots: 2, width: 60, rivalSlots: [1, 2, 3], trims: true, cases: 60 },
+  disturbance: { ownBallots: 2, width: 32, rivalSlots: [1, 2], cases: 540 },
+  hasExtremes: true,
 };
 
-export function multiLeaderGroups(shape: ClusterShape): CaseGroup[] {
-  const [adoptionCases, disturbanceCases] = CASE_COUNTS[shape.acceptors]!;
-  return groupsFromPlan(shape, {
-    adoption: {
-      ownBallots: 2,
-      width: 60,
-      rivalSlots: [1, 2, 3],
-      trims: true,
-      cases: adoptionCases,
-    },
-    disturbance: { ownBallots: 2, width: 40, rivalSlots: [1, 2], cases: disturbanceCases },
-    hasExtremes: shape.acceptors === 3,
-  });
-}
+/** Larger clusters have large tables, and add only the size of a quorum and the order within it. */
+const largerCluster = (adoptionCases: number): Plan => ({
+  adoption: { ownBallots: 1, width: 32, rivalSlots: [1, 2], trims: true, cases: adoptionCases },
+  disturbance: { ownBallots: 1, width: 16, rivalSlots: [], cases: 110 },
+  hasExtremes: false,
+});
+
+const PLANS: Readonly<Record<number, Plan>> = {
+  3: THREE_ACCEPTORS,
+  4: largerCluster(8),
+  5: largerCluster(16),
+};
+
+export const multiLeaderGroups = (shape: ClusterShape): CaseGroup[] =>
+  groupsFromPlan(shape, PLANS[shape.acceptors]!);

@@ -19,6 +19,11 @@ import { LEADER_COUNT, NOOP, inputsOf } from './steps.js';
 
 type Slot = number | undefined;
 
+/** The most own ballots that get promises in one case. */
+const MAX_PROMISED_BALLOTS = 4;
+/** The highest `ownBallots.count` of a Multi-Paxos file, as leaders.slow.test.ts checks. */
+const MAX_OPENED_BALLOTS = 12;
+
 /** One acceptor's promise, projected onto one slot. */
 interface Report {
   readonly acceptor: number;
@@ -123,6 +128,12 @@ function adoptionsOf(
     .map(({ name }) => [...reportFacts, name]);
 }
 
+/** A leader that knows the chosen value may propose it, even if acceptors have trimmed the slot. */
+const choicesOf = (proposal: SlotVote, events: SlotEvents, cluster: Cluster): string[][] =>
+  proofsOfChoice(events.knownVotes, cluster.quorums, proposal)
+    .filter((votes) => votes[0]!.vote.ballot < proposal.ballot)
+    .map((votes) => votes.map((vote) => knownVoteName(notation, vote)));
+
 function proposalConditions(
   proposal: SlotVote,
   events: SlotEvents,
@@ -130,10 +141,7 @@ function proposalConditions(
 ): OutputConditions {
   const value = valueIndex(proposal.value);
   const quorums = quorumsOfReports(proposal, events, cluster);
-  // A leader that knows the chosen value may propose it, even if acceptors have trimmed the slot.
-  const choices = proofsOfChoice(events.knownVotes, cluster.quorums, proposal)
-    .filter((votes) => votes[0]!.vote.ballot < proposal.ballot)
-    .map((votes) => votes.map((vote) => knownVoteName(notation, vote)));
+  const choices = choicesOf(proposal, events, cluster);
   const validValues = events.values.filter((known) =>
     allows(validity, { value, proposed: [valueIndex(known)] }),
   );
@@ -173,13 +181,32 @@ function proposalConditions(
   };
 }
 
+/** Lists the proposals of chosen values that a Multi-Paxos leader may send in ballots without promises. */
+function repeatedChoiceConditions(events: SlotEvents, cluster: Cluster): OutputConditions[] {
+  const { slot, ballots, values } = events;
+  if (slot === undefined) return [];
+  return values.flatMap((value) => {
+    const anyOf = choicesOf({ slot, ballot: Infinity, value }, events, cluster);
+    if (anyOf.length === 0) return [];
+    return range(ballots.length + 1, MAX_OPENED_BALLOTS).map((own): OutputConditions => {
+      const vote = { slot, ballot: own * LEADER_COUNT, value };
+      if (own <= MAX_PROMISED_BALLOTS) return proposalConditions(vote, events, cluster);
+      // The other rules hold for any chosen value, and leaving them out halves these entries.
+      const needs = [{ rule: 'accept-has-quorum', anyOf }];
+      return { output: { kind: 'accept', vote }, facts: [], needs, notAfter: [] };
+    });
+  });
+}
+
 function slotConditions(events: SlotEvents, cluster: Cluster): OutputConditions[] {
   const { slot, ballots, values } = events;
-  return ballots.flatMap((ballot) =>
+  if (ballots.length > MAX_PROMISED_BALLOTS) throw new Error('a case has too many own ballots');
+  const proposals = ballots.flatMap((ballot) =>
     values.map((value) =>
       proposalConditions({ ...(slot !== undefined && { slot }), ballot, value }, events, cluster),
     ),
   );
+  return [...proposals, ...repeatedChoiceConditions(events, cluster)];
 }
 
 export function leaderRole({ acceptors, slots: slotCount }: ClusterShape): Role {
@@ -190,7 +217,7 @@ export function leaderRole({ acceptors, slots: slotCount }: ClusterShape): Role 
   const conditionsByEvents = new Map<string, OutputConditions[]>();
 
   function conditionsOf(testCase: TestCase): OutputConditions[] {
-    const inputs = [...new Set(inputsOf(testCase))];
+    const inputs = inputsOf(testCase);
     const reports = distinctBy(
       inputs.flatMap((input) => reportsOf(input, slots)),
       reportFact,

@@ -119,10 +119,11 @@ const sameAcceptors: Completion = (start) => {
   return withLastTimeout(withQuorum(run, freshPromisers(run).reverse()));
 };
 
+/** These completions open no further ballot, so they show a disturbance's direct effect. */
+export const DIRECT_COMPLETIONS: readonly Completion[] = [finish, anotherQuorum, everyBallotAgain];
+
 export const COMPLETIONS: readonly Completion[] = [
-  finish,
-  anotherQuorum,
-  everyBallotAgain,
+  ...DIRECT_COMPLETIONS,
   (run, sampler) => finish(withNextBallot(run), sampler),
   rivalVote(0),
   rivalVote(-1),

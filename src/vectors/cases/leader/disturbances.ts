@@ -7,6 +7,7 @@ import {
   accepted,
   currentProposals,
   hasQuorum,
+  phaseIn,
   possibleVoters,
   promisersOf,
   silentAcceptors,
@@ -16,7 +17,6 @@ import {
   withRestart,
   withSteps,
 } from './run.js';
-import type { Phase } from './waits.js';
 import { refusal } from './waits.js';
 
 type Disturbance = (run: Run) => Run | undefined;
@@ -32,9 +32,6 @@ const inTurn =
   (...disturbances: Disturbance[]): Disturbance =>
   (run) =>
     disturbances.reduce<Run | undefined>((last, disturb) => last && disturb(last), run);
-
-const phaseIn = (run: Run, ballot: number): Phase =>
-  run.proposals.some((proposal) => proposal.ballot === ballot) ? 'accept' : 'prepare';
 
 /** Returns the acceptors that have not answered the leader's latest request. */
 function awaitedAcceptors(run: Run): number[] {
@@ -118,7 +115,13 @@ export const DISTURBANCES = {
   timeout: [timeout],
   restart: [inTurn(withRestart, request), inTurn(withRestart, request, timeout)],
   request: [request, inTurn(request, timeout)],
-  repeat: [repeat('promise', -1), repeat('promise', 0), repeat('accepted', -1), promiseAfterVote],
+  repeat: [
+    repeat('promise', -1),
+    repeat('promise', 0),
+    repeat('accepted', -1),
+    repeat('accepted', -2),
+    promiseAfterVote,
+  ],
   late: [
     latePromises(1),
     latePromises(Infinity),

@@ -12,6 +12,7 @@ import type { Cluster, Slot } from './cluster.js';
 import { slotVote } from './cluster.js';
 import {
   exactReports,
+  floorsOf,
   logShape,
   pastOf,
   phaseOf,
@@ -148,7 +149,10 @@ export class Explorer {
             ),
           ]),
         );
-    return trims ? this.thinOpenings(runs.flatMap((run) => [run, ...trimsOf(run)])) : runs;
+    // Two acceptors may trim, so that a quorum can report different floors.
+    for (let count = 0; count < (trims ? 2 : 0); count++)
+      runs = this.thinOpenings(runs.flatMap((run) => [run, ...trimsOf(run)]));
+    return runs;
   }
 
   private thinOpenings(runs: readonly Run[]): Run[] {
@@ -161,11 +165,16 @@ export class Explorer {
           return new Set(lastVotes.map((vote) => vote?.value).filter(Boolean)).size;
         })
         .join();
-    const floors = ({ cluster, ballot }: Run): number =>
-      Math.max(...cluster.acceptors.map((acceptor) => cluster.floorOf(acceptor, ballot)));
+    const floors = ({ cluster, ballot }: Run): string =>
+      cluster.acceptors
+        .map((acceptor) => cluster.floorOf(acceptor, ballot))
+        .sort()
+        .join();
     return this.sampler.cover(
       runs,
       this.bounds.width,
+      floors,
+      valueCounts,
       (run) => `${valueCounts(run)} ${floors(run)}`,
       (run) => `${valueCounts(run)} ${pastOf(run)}`,
       (run) => `${voteKey(run)} ${pastOf(run)}`,
@@ -196,6 +205,7 @@ export class Explorer {
       runs,
       this.bounds.width * 3,
       reportOrders,
+      floorsOf,
       reportOrigins,
       logShape,
       (run) => `${stateOf(run)} ${pastOf(run)}`,

@@ -2,13 +2,25 @@
 import { range } from '../../table/role.js';
 import type { CaseGroup, TestCase } from '../../table/steps.js';
 import { AWKWARD_VALUES, LEADER_COUNT } from '../../table/steps.js';
+import { slotVote } from './cluster.js';
 import { anotherQuorum, finish, withLastTimeout } from './completions.js';
 import { DISTURBANCES } from './disturbances.js';
 import { rivalProposals } from './explore.js';
 import { withDistantRefusals, withValue } from './renamings.js';
 import type { Run } from './run.js';
-import { FIRST_REQUEST, RIVAL_VALUES, withNextBallot, withPromise } from './run.js';
+import {
+  FIRST_REQUEST,
+  RIVAL_VALUES,
+  SECOND_REQUEST,
+  withNextBallot,
+  withPromise,
+  withProposal,
+  withRequest,
+  withRestart,
+  withSteps,
+} from './run.js';
 import type { Sampler } from './sampler.js';
+import { refusal } from './waits.js';
 
 /** Ballots tend to compare wrongly across these limits, as text or as short integers. */
 const BALLOT_LIMITS = [10, 100, 2 ** 8, 2 ** 16];
@@ -41,6 +53,20 @@ function comparisons(start: Run, retries: number): TestCase[] {
   );
 }
 
+/**
+ * Returns a case in which a distant refusal arrives again after a restart. A leader that has not
+ * stored the ballot to which it jumped will jump to the same ballot again.
+ */
+function repeatedJump(start: Run, idleAcceptor: number, gap: number): TestCase {
+  const { acceptors, majority, slots } = start.cluster;
+  const nack = refusal(idleAcceptor, LEADER_COUNT, 'prepare', gap);
+  const withQuorum = (run: Run): Run => acceptors.slice(0, majority).reduce(withPromise, run);
+  const jumped = withQuorum(withNextBallot(withSteps(withNextBallot(start), nack)));
+  const proposed = withProposal(jumped, slotVote(slots[0], jumped.ballot, FIRST_REQUEST));
+  const restarted = withRequest(withSteps(withRestart(proposed), nack), SECOND_REQUEST);
+  return withLastTimeout(withQuorum(restarted)).steps;
+}
+
 export function extremeGroups(start: Run, sampler: Sampler): CaseGroup[] {
   const idleAcceptor = start.cluster.acceptors.length - 1;
   const across = (limits: readonly number[]): TestCase[] =>
@@ -57,7 +83,11 @@ export function extremeGroups(start: Run, sampler: Sampler): CaseGroup[] {
   const adopted = finish(afterRivalVote(start, 0, rivalValue), sampler);
   const about = 'Refusals push the ballots across a limit of decimal digits or of bits.';
   return [
-    { id: 'high-ballots', about, cases: across(BALLOT_LIMITS) },
+    {
+      id: 'high-ballots',
+      about,
+      cases: [...across(BALLOT_LIMITS), repeatedJump(start, idleAcceptor, gapAcross(100))],
+    },
     { id: 'high-ballots', about, requires: ['wide-ballots'], cases: across(WIDE_BALLOT_LIMITS) },
     {
       id: 'many-retries',

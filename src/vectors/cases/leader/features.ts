@@ -17,7 +17,7 @@ const unheardPromises = (run: Run): PromiseInput[] =>
   silentAcceptors(run).map((acceptor) => run.cluster.promise(acceptor, run.ballot));
 
 const countClass = (count: number, majority: number): string =>
-  count === 0 ? 'none' : count < majority ? 'minority' : 'quorum';
+  count < majority ? String(count) : 'quorum';
 
 /** Returns how far the current ballot has come. */
 export function phaseOf(run: Run): string {
@@ -111,6 +111,9 @@ export const exactReports = (run: Run): string[] =>
       .map((vote) => (vote === undefined ? '-' : `${vote.ballot}${vote.value}`))
       .join(),
   );
+
+export const floorsOf = ({ promises }: Run): string =>
+  promises.map(({ floor = 1 }) => floor).join();
 
 /** Returns which slots are trimmed, reported or empty. */
 export function logShape({ cluster, promises }: Run): string {

@@ -1,14 +1,15 @@
 /** Combines explored positions, disturbances, completions and renamings into a leader's groups. */
 import { distinctBy } from '../../table/role.js';
 import type { CaseGroup, ClusterShape, TestCase } from '../../table/steps.js';
-import { LEADER_COUNT } from '../../table/steps.js';
-import { COMPLETIONS, withLastTimeout } from './completions.js';
+import { LEADER_COUNT, NOOP } from '../../table/steps.js';
+import { COMPLETIONS, DIRECT_COMPLETIONS, anotherQuorum, withLastTimeout } from './completions.js';
 import { DISTURBANCES } from './disturbances.js';
 import type { Bounds } from './explore.js';
 import { Explorer } from './explore.js';
 import { extremeGroups } from './extremes.js';
 import {
   exactReports,
+  floorsOf,
   hasUnheardVote,
   logShape,
   pastOf,
@@ -21,8 +22,19 @@ import {
 import { progressGroups } from './progress.js';
 import { awaitedBallot, mirrored, normalized, withPromisesTwice } from './renamings.js';
 import type { Run } from './run.js';
-import { currentProposals, hasQuorum, initialRun, silentAcceptors, withPromise } from './run.js';
+import {
+  currentProposals,
+  hasQuorum,
+  initialRun,
+  phaseIn,
+  FIRST_REQUEST,
+  withNextBallot,
+  withRequest,
+  silentAcceptors,
+  withPromise,
+} from './run.js';
 import { Sampler } from './sampler.js';
+import { refusal } from './waits.js';
 
 /** The size of one file. The numbers of cases are upper limits. */
 export interface Plan {
@@ -30,7 +42,7 @@ export interface Plan {
   readonly adoption: Bounds & { readonly cases: number };
   /** The exploration whose positions are disturbed. */
   readonly disturbance: Bounds & { readonly cases: number };
-  /** Whether the file tests unusual values and ballots, which do not depend on the cluster's size. */
+  /** Whether the file tests unusual values, ballots and starts, which do not depend on the cluster's size. */
   readonly hasExtremes: boolean;
 }
 
@@ -45,6 +57,9 @@ const ABOUT_DISTURBANCE: Record<DisturbanceKind, string> = {
   late: 'Replies arrive after their ballot or their phase is over, at any point of a run.',
 };
 
+/** What made the leader open its current ballot. Implementations often have separate code for each. */
+type Retry = 'none' | 'timeout' | 'refusal';
+
 interface DisturbedRun {
   readonly kind: DisturbanceKind;
   readonly disturbed: Run;
@@ -53,6 +68,7 @@ interface DisturbedRun {
   readonly phase: string;
   readonly state: string;
   readonly past: string;
+  readonly retry: Retry;
 }
 
 const caseOf = (run: Run): TestCase => normalized(run.steps);
@@ -73,6 +89,16 @@ function splitByRetry(group: CaseGroup): CaseGroup[] {
 
 const isAtQuorum = (run: Run): boolean => hasQuorum(run) && currentProposals(run).length === 0;
 
+/**
+ * Adds the other acceptors' promises, for leaders that wait for all. Several more promises multiply
+ * the quorums in the table, so only the first ballot gets them.
+ */
+function withSurplusPromises(run: Run): Run {
+  const acceptors = silentAcceptors(run);
+  const isAffordable = acceptors.length === 1 || run.ballot === LEADER_COUNT;
+  return isAffordable ? acceptors.reduce(withPromise, run) : run;
+}
+
 function coverReports(quorums: readonly Run[], limit: number, sampler: Sampler): Run[] {
   const ordersByOrigin = (run: Run): string[] => {
     const origins = reportOrigins(run);
@@ -84,6 +110,7 @@ function coverReports(quorums: readonly Run[], limit: number, sampler: Sampler):
     // Leaders that never retry run only the cases with one ballot.
     (run) => (run.ballot === LEADER_COUNT ? reportOrders(run) : []),
     reportOrders,
+    floorsOf,
     reportOrigins,
     logShape,
     slotPairs,
@@ -93,26 +120,52 @@ function coverReports(quorums: readonly Run[], limit: number, sampler: Sampler):
   );
 }
 
+function withEitherRetry(run: Run): [Run, Retry][] {
+  const previousBallot = run.ballot - LEADER_COUNT;
+  if (previousBallot === 0) return [[run, 'none']];
+  const nack = refusal(0, previousBallot, phaseIn(run, previousBallot));
+  const steps = run.steps.flatMap((step) =>
+    awaitedBallot(step) === run.ballot ? [nack, step] : [step],
+  );
+  return [
+    [run, 'timeout'],
+    [{ ...run, steps }, 'refusal'],
+  ];
+}
+
 /** Returns the product of the positions, one for each abstract state, with all unusual events. */
 function disturbedRuns(positions: readonly Run[], sampler: Sampler): DisturbedRun[] {
+  const noopCount = (run: Run): number =>
+    run.proposals.filter(({ value }) => value === NOOP).length;
   const fullState = (run: Run): string =>
     [stateOf(run), pastOf(run), currentProposals(run).length, hasUnheardVote(run)].join() +
-    (run.ballot === LEADER_COUNT ? logShape(run) : '');
-  // The simplest run of each state gives short cases that share their table entries.
+    (run.ballot === LEADER_COUNT ? logShape(run) : '') +
+    (phaseOf(run) === 'votes:0' ? noopCount(run) : '');
+  // The simplest run of each state gives short cases that share their table entries. Most
+  // leaders fill a gap with a no-op, so that branch is followed furthest.
   const sizeOf = ({ steps, cluster }: Run): number =>
     cluster.votes.flat().reduce((sum, { ballot, slot = 1 }) => sum + ballot * slot, steps.length);
-  const simplestFirst = sampler.shuffle(positions).sort((a, b) => sizeOf(a) - sizeOf(b));
-  return distinctBy(simplestFirst, fullState).flatMap((position) => {
-    const features = { phase: phaseOf(position), state: stateOf(position), past: pastOf(position) };
-    return (Object.keys(DISTURBANCES) as DisturbanceKind[]).flatMap((kind) =>
-      DISTURBANCES[kind].flatMap((disturb, index) => {
-        const disturbed = disturb(position);
-        if (disturbed === undefined) return [];
-        const run = { kind, disturbed, disturbance: `${kind}${index}`, ...features };
-        return COMPLETIONS.map((_, completion) => ({ ...run, completion }));
-      }),
-    );
-  });
+  const simplestFirst = sampler
+    .shuffle(positions)
+    .sort((a, b) => sizeOf(a) - sizeOf(b) || noopCount(b) - noopCount(a));
+  return distinctBy(simplestFirst, fullState)
+    .flatMap(withEitherRetry)
+    .flatMap(([position, retry]) => {
+      const features = {
+        phase: phaseOf(position),
+        state: stateOf(position),
+        past: pastOf(position),
+        retry,
+      };
+      return (Object.keys(DISTURBANCES) as DisturbanceKind[]).flatMap((kind) =>
+        DISTURBANCES[kind].flatMap((disturb, index) => {
+          const disturbed = disturb(position);
+          if (disturbed === undefined) return [];
+          const run = { kind, disturbed, disturbance: `${kind}${index}`, ...features };
+          return COMPLETIONS.map((_, completion) => ({ ...run, completion }));
+        }),
+      );
+    });
 }
 
 function disturbanceCases(
@@ -120,20 +173,23 @@ function disturbanceCases(
   limit: number,
   sampler: Sampler,
 ): Map<DisturbanceKind, TestCase[]> {
+  const isDirect = ({ completion }: DisturbedRun): boolean =>
+    completion < DIRECT_COMPLETIONS.length;
   const selected = sampler.cover(
     disturbedRuns(positions, sampler),
     limit,
-    // The first two completions stay within the ballot, where a disturbance has its direct effect.
-    (run) => (run.completion < 2 ? `${run.phase} ${run.disturbance} ${run.completion}` : []),
+    (run) => (isDirect(run) ? `${run.phase} ${run.disturbance} ${run.completion}` : []),
+    (run) => (isDirect(run) ? `${run.phase} ${run.retry} ${run.kind} ${run.completion}` : []),
     (run) => `${run.phase} ${run.kind} ${run.completion}`,
     (run) =>
-      run.completion < 2 && run.past === 'first'
+      isDirect(run) && run.past === 'first'
         ? `${run.state} ${run.disturbance} ${run.completion}`
         : [],
-    (run) => (run.completion < 2 ? `${run.state} ${run.disturbance} ${run.completion}` : []),
+    (run) => (isDirect(run) ? `${run.state} ${run.disturbance} ${run.completion}` : []),
     (run) => `${run.phase} ${run.disturbance} ${run.completion}`,
+    (run) => (isDirect(run) ? `${run.state} ${run.retry} ${run.kind} ${run.completion}` : []),
     (run) => `${run.state} ${run.disturbance} ${run.completion}`,
-    (run) => `${run.state} ${run.past === 'first'} ${run.disturbance} ${run.completion}`,
+    (run) => `${run.state} ${run.retry} ${run.disturbance} ${run.completion}`,
     (run) => `${run.state} ${run.past} ${run.disturbance} ${run.completion}`,
   );
   const casesByKind = new Map<DisturbanceKind, TestCase[]>();
@@ -143,6 +199,21 @@ function disturbanceCases(
     if (completed !== undefined) casesByKind.get(kind)!.push(caseOf(completed));
   }
   return casesByKind;
+}
+
+/** Returns cases for leaders that prepare on a timer, before any client has made a request. */
+function lateRequestCases(start: Run, sampler: Sampler): TestCase[] {
+  const bounds = { ownBallots: 1, width: 8, rivalSlots: [] };
+  const positions = new Explorer(bounds, sampler).positions({ ...start, steps: [], requests: [] });
+  const disturbances = [
+    (run: Run) => run,
+    ...DISTURBANCES.refusal,
+    ...DISTURBANCES.timeout,
+    withNextBallot,
+  ];
+  return distinctBy(positions, phaseOf)
+    .flatMap((position) => disturbances.flatMap((disturb) => disturb(position) ?? []))
+    .map((run) => caseOf(anotherQuorum(withRequest(run, FIRST_REQUEST))));
 }
 
 export function groupsFromPlan(shape: ClusterShape, plan: Plan): CaseGroup[] {
@@ -156,8 +227,7 @@ export function groupsFromPlan(shape: ClusterShape, plan: Plan): CaseGroup[] {
   );
   const positions = new Explorer(plan.disturbance, sampler).positions(start);
   const casesByKind = disturbanceCases(positions, plan.disturbance.cases, sampler);
-  const withAllPromises = (run: Run): Run => silentAcceptors(run).reduce(withPromise, run);
-  const adoptionCases = quorums.map((run) => caseOf(withLastTimeout(withAllPromises(run))));
+  const adoptionCases = quorums.map((run) => caseOf(withLastTimeout(withSurplusPromises(run))));
   const firstBallotCases = adoptionCases.filter((testCase) => !needsRetry(testCase));
   const groups: CaseGroup[] = [
     {
@@ -177,6 +247,11 @@ export function groupsFromPlan(shape: ClusterShape, plan: Plan): CaseGroup[] {
       cases: firstBallotCases.slice(0, 3).map((testCase) => mirrored(testCase, shape.acceptors)),
     },
   ];
-  if (plan.hasExtremes) groups.push(...extremeGroups(start, sampler));
+  if (plan.hasExtremes)
+    groups.push(...extremeGroups(start, sampler), {
+      id: 'late-request',
+      about: 'The leader prepares before the first request arrives.',
+      cases: lateRequestCases(start, sampler),
+    });
   return [...progressGroups(start), ...groups.flatMap(splitByRetry)];
 }

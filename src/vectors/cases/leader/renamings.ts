@@ -18,7 +18,7 @@ export const mirrored = (testCase: TestCase, acceptorCount: number): TestCase =>
   renameAcceptors(testCase, (acceptor) => acceptorCount - 1 - acceptor);
 
 export const withPromisesTwice = (testCase: TestCase): TestCase =>
-  testCase.flatMap((step) => (step.kind === 'promise' ? [step, step] : [step]));
+  testCase.flatMap((step): Step[] => (step.kind === 'promise' ? [step, step] : [step]));
 
 export function withValue(testCase: TestCase, oldValue: string, newValue: string): TestCase {
   const rename = <T extends Pick<SlotVote, 'value'>>(item: T): T =>

@@ -4,6 +4,7 @@ import type { ClusterShape, Input, SlotVote, Step } from '../../table/steps.js';
 import { LEADER_COUNT, NOOP, RESTART } from '../../table/steps.js';
 import type { PromiseInput } from './cluster.js';
 import { Cluster, slotVote } from './cluster.js';
+import type { Phase } from './waits.js';
 import { FIRST_BALLOT_WAIT, nextBallotWait, proposalWait } from './waits.js';
 
 export interface Run {
@@ -56,8 +57,11 @@ export const hasQuorum = (run: Run): boolean => run.promises.length >= run.clust
 export const votersOf = ({ cluster }: Run, proposal: SlotVote): number[] =>
   cluster.acceptors.filter((acceptor) => cluster.hasVoted(acceptor, proposal));
 
+export const phaseIn = (run: Run, ballot: number): Phase =>
+  run.proposals.some((proposal) => proposal.ballot === ballot) ? 'accept' : 'prepare';
+
 export function withNextBallot(run: Run): Run {
-  const phase = currentProposals(run).length === 0 ? 'prepare' : 'accept';
+  const phase = phaseIn(run, run.ballot);
   const wait =
     run.ballot === 0 ? FIRST_BALLOT_WAIT : nextBallotWait(run.ballot, phase, run.cluster.majority);
   return { ...withSteps(run, wait), ballot: run.ballot + LEADER_COUNT, promises: [] };
