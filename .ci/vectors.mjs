@@ -99,7 +99,8 @@ const PROJECTS = {
     probe: 'mvn --version && javac -version',
     // This pom.xml has the dependencies that `init` names. The fixture test is copied early, so that
     // the first test command compiles it too.
-    prepare: `cp "$SOURCE/pom.xml" .
+    prepare: `export MAVEN_OPTS="$MAVEN_OPTS -XX:TieredStopAtLevel=1" # Short runs need no optimizing JIT.
+      cp "$SOURCE/pom.xml" .
       mkdir -p src/test/java/paxosvectors
       cp "$SOURCE/src/test/java/paxosvectors/RunnerTest.java" src/test/java/paxosvectors`,
     checks: 'mvn --batch-mode spotless:check checkstyle:check surefire:test -Dtest=RunnerTest',
