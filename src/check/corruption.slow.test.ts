@@ -201,7 +201,8 @@ const corpus = await Promise.all(
   }),
 );
 
-const MAX_SECONDS_PER_FILE = 20;
+/** Detects hangs. CPU time, unlike elapsed time, does not depend on the load of the machine. */
+const MAX_CPU_SECONDS_PER_FILE = 20;
 const MAX_MEMORY_GROWTH_MB = 512;
 
 describe('corrupted files', () => {
@@ -216,7 +217,7 @@ describe('corrupted files', () => {
         fc.nat(corpus.length - 1),
         fc.array(corruption, { minLength: 1, maxLength: 3 }),
         async (corpusIndex, changes) => {
-          const startTime = performance.now();
+          const startUsage = process.cpuUsage();
           const storedTrace = corpus[corpusIndex]!;
           const { traces, error } = await readFile(
             changes.reduce(corrupt, ENCODINGS[encoding]!(storedTrace.bytes)),
@@ -237,7 +238,7 @@ describe('corrupted files', () => {
               }).not.toMatchObject({ explained: false });
             counts[hasSameContent ? 'same' : 'changed']++;
           }
-          expect(performance.now() - startTime).toBeLessThan(MAX_SECONDS_PER_FILE * 1000);
+          expect(process.cpuUsage(startUsage).user / 1e6).toBeLessThan(MAX_CPU_SECONDS_PER_FILE);
         },
       );
       const numRuns = RUNS[encoding]!;
