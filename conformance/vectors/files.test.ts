@@ -36,11 +36,12 @@ describe.each([...VECTOR_FILE_IDS, 'fixtures/small'])('%s.json', (id) => {
       expect(duplicatesIn(items)).toEqual([]);
   });
 
-  it('waits only for listed outputs', () => {
+  it('has no wait that can never be satisfied', () => {
     const { waits, outputs } = loadShipped(id);
-    const awaitedNames = Object.values(waits).flatMap(({ until }) => until);
-    const facts = new Set(Object.values(outputs).flatMap((output) => output.facts));
-    expect(awaitedNames.filter((name) => !(name in outputs) && !facts.has(name))).toEqual([]);
+    const hopelessWaits = Object.values(waits).filter(
+      ({ until }) => !until.some((name) => name in outputs),
+    );
+    expect(hopelessWaits).toEqual([]);
   });
 
   it('has a progress group that needs no ability', () => {
