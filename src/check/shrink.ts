@@ -193,7 +193,19 @@ function contradictingEvents(
   const slot = explanation?.slot === undefined ? undefined : slots?.get(explanation.slot);
   if (slot === undefined) return minimizeContradiction(trace, first!);
   const lines = new Set(minimizeContradiction(slot, first!).map(({ line }) => line));
-  return trace.events.filter(({ line }) => lines.has(line));
+  const reproduces = (events: readonly TracedEvent[]): readonly TracedEvent[] | null => {
+    const header = closedHeader(trace.header, events.length);
+    const result = checkTrace({ ...trace, header, events }, 'log', { explorations: { left: 0 } });
+    return result.first?.rule === first!.rule && result.first.line === first!.line ? events : null;
+  };
+  // The checker searches a slot only if it may have unlogged events. If minimization has removed the
+  // reason for that search, such as a crash, minimize again with the complete checker.
+  const slotPrefix = trace.events.filter(
+    (event) => event.line <= first!.line && affectsSlotOf(first!, event),
+  );
+  const contradiction = trace.events.filter(({ line }) => lines.has(line));
+  if (reproduces(contradiction) !== null || reproduces(slotPrefix) === null) return contradiction;
+  return minimizeList(slotPrefix, reproduces);
 }
 
 /**

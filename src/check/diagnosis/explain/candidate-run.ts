@@ -6,8 +6,7 @@
  * - If an acceptor promises ballot b and reports a vote in ballot r, it has no vote between r and
  *   b. The promise follows all its votes below b. Its votes from b upwards are unconstrained.
  * - A proposal follows a quorum of promises that allow it. An unlogged promise is placed just
- *   before its proposal, because an earlier position would only forbid more votes. In Multi-Paxos,
- *   a proposal may instead follow its leader's decision of the same value.
+ *   before its proposal, because an earlier position would only forbid more votes.
  * - A decision follows a quorum of votes.
  * - A logged acceptor state follows the promises and votes that it covers, and precedes all higher
  *   ones.

@@ -86,19 +86,8 @@ export function* choicesFor(
               options,
               conflicts,
             );
-      yield* decidedValueChoices(candidateRun, obligation);
       break;
   }
-}
-
-/** Yields the ways to justify a Multi-Paxos proposal by the leader's earlier decision of its value. */
-function* decidedValueChoices(
-  { facts, order, eventSteps }: CandidateRun,
-  { ballot, step }: ProposalObligation,
-): Generator<Choice> {
-  for (const { ballot: proposalBallot, decisionIndex } of facts.proposals)
-    if (proposalBallot === ballot && decisionIndex !== undefined)
-      yield (choicePoint) => order.requireBefore(eventSteps[decisionIndex]!, step, choicePoint);
 }
 
 /**

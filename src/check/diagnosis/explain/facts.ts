@@ -6,7 +6,6 @@ import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setOf } from '../../../../model/quorum.js';
 import type { Ballot, PromiseMessage, Vote } from '../../../../model/types.js';
 import type { TracedEvent } from '../../../trace/trace.js';
-import { traceProfileOf } from '../../../trace/wire/profiles.js';
 import type {
   AcceptEvent,
   RestartEvent,
@@ -59,11 +58,6 @@ export interface LoggedProposal extends Vote {
   readonly eventIndex: number;
   readonly node: string;
   readonly usedQuorum: AcceptorSet | undefined;
-  /**
-   * The index of the earlier event in which the leader decided the proposed value, if that lets it
-   * propose without promises (see `hasDecidedChosenValue` in rules/leader.ts).
-   */
-  readonly decisionIndex: number | undefined;
 }
 
 export interface LoggedDecision extends ReturnType<typeof translateDecision> {
@@ -107,7 +101,6 @@ export function extractFacts(
   }));
   const [proposals, decisions]: [LoggedProposal[], LoggedDecision[]] = [[], []];
   const crashedNodes = new Set<string>();
-  const firstDecisionByNode = new Map<string, LoggedDecision>();
   lines.forEach(({ event }, eventIndex) => {
     const acceptorFacts = acceptors[compiledTrace.acceptors.indexOf(event.at)];
     if (acceptorFacts !== undefined)
@@ -119,15 +112,10 @@ export function extractFacts(
         crashedNodes,
         mayBeUnlogged('restart'),
       );
-    if (event.kind === 'accept')
-      proposals.push(
-        toLoggedProposal(compiledTrace, event, eventIndex, firstDecisionByNode.get(event.at)),
-      );
-    for (const decision of decisionsIn(compiledTrace, event)) {
-      const loggedDecision = { ...decision, eventIndex };
-      decisions.push(loggedDecision);
-      if (!firstDecisionByNode.has(event.at)) firstDecisionByNode.set(event.at, loggedDecision);
-    }
+    if (event.kind === 'accept') proposals.push(toLoggedProposal(compiledTrace, event, eventIndex));
+    decisions.push(
+      ...decisionsIn(compiledTrace, event).map((decision) => ({ ...decision, eventIndex })),
+    );
   });
   return {
     compiledTrace,
@@ -145,20 +133,15 @@ export function extractFacts(
 }
 
 const toLoggedProposal = (
-  { rankOf, valueOf, acceptors, header }: CompiledTrace,
+  { rankOf, valueOf, acceptors }: CompiledTrace,
   { at: node, ballot, value, quorum }: AcceptEvent,
   eventIndex: number,
-  leaderDecision: LoggedDecision | undefined,
 ): LoggedProposal => ({
   ballot: rankOf(ballot),
   value: valueOf(value),
   eventIndex,
   node,
   usedQuorum: quorum === undefined ? undefined : setOf(quorum.map((id) => acceptors.indexOf(id))),
-  decisionIndex:
-    traceProfileOf(header).hasSlots && leaderDecision?.value === valueOf(value)
-      ? leaderDecision.eventIndex
-      : undefined,
 });
 
 /** Returns the decisions that an event reports. */

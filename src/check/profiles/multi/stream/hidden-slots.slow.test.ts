@@ -145,32 +145,23 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
     });
   });
 
-  describe('a proposal without promises, in a trace that needs the search', () => {
-    const traceWithDecisionAt = (node: string, hiddenKind: string): Trace =>
-      toTrace(
-        [
-          { at: 'a3', kind: 'crash' },
-          { at: 'p1', kind: 'prepare', ballot: 1 },
-          accept(0),
-          vote(0),
-          { ...vote(0), at: 'a2' },
-          { at: node, kind: 'decided', slot: 0, value: 'z' },
-          { at: 'p2', kind: 'prepare', ballot: 2 },
-          { at: 'a1', kind: 'promise', ballot: 2, votes: [{ slot: 0, ballot: 1, value: 'z' }] },
-          { at: 'p2', kind: 'accept', slot: 0, ballot: 2, value: 'z' },
-        ] as TraceEvent[],
-        EVENT_KINDS.filter((kind) => kind !== hiddenKind && kind !== 'propose'),
-      );
-
-    it.each(['none', 'accept', 'accepted'])(
-      'is valid only if the leader has decided the value (unlogged events: %s)',
-      (hiddenKind) => {
-        const trace = traceWithDecisionAt('p2', hiddenKind);
-        expect(check(trace)).toMatchObject({ findings: [], explanation: { outcome: 'found' } });
-        expect(shrink(trace)).toBeNull();
-        const { header, events } = shrink(traceWithDecisionAt('p1', hiddenKind))!;
-        expect(check(toTrace(events, header.complete)).first?.rule).toBe('accept-has-quorum');
-      },
+  it('shrinks to a trace that still has the violation, if only a crash prompts the search', () => {
+    const events = [
+      { at: 'a3', kind: 'crash' },
+      { at: 'p1', kind: 'prepare', ballot: 1 },
+      accept(0),
+      vote(0),
+      { ...vote(0), at: 'a2' },
+      { at: 'p2', kind: 'decided', slot: 0, value: 'z' },
+      { at: 'p2', kind: 'prepare', ballot: 2 },
+      { at: 'a1', kind: 'promise', ballot: 2, votes: [{ slot: 0, ballot: 1, value: 'z' }] },
+      { at: 'p2', kind: 'accept', slot: 0, ballot: 2, value: 'z' },
+    ] as TraceEvent[];
+    const completeKinds = EVENT_KINDS.filter((kind) => kind !== 'propose');
+    const minimized = shrink(toTrace(events, completeKinds))!;
+    expect(minimized.events.length).toBeLessThan(events.length);
+    expect(check(toTrace(minimized.events, minimized.header.complete)).first?.rule).toBe(
+      'accept-has-quorum',
     );
   });
 
