@@ -69,6 +69,17 @@ const latePromises = (count: number): Disturbance =>
           .map((acceptor) => run.cluster.promise(acceptor, run.ballot - LEADER_COUNT)),
   );
 
+/** An earlier promise arrives after the same acceptor's current one, which reports other votes. */
+const overtakenPromises = inserting(({ ballot, promises, cluster }) =>
+  ballot === LEADER_COUNT
+    ? []
+    : promises.flatMap(({ acceptor, votes }) =>
+        votes.some((vote) => vote.ballot >= ballot - LEADER_COUNT)
+          ? cluster.promise(acceptor, ballot - LEADER_COUNT)
+          : [],
+      ),
+);
+
 const lateVotes = (count: number): Disturbance =>
   inserting((run) => {
     const proposal = run.proposals.filter(({ ballot }) => ballot < run.ballot).at(-1);
@@ -125,6 +136,7 @@ export const DISTURBANCES = {
   late: [
     latePromises(1),
     latePromises(Infinity),
+    overtakenPromises,
     lateVotes(1),
     lateVotes(Infinity),
     lateRefusal,

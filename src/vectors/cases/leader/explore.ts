@@ -18,6 +18,8 @@ import {
   phaseOf,
   reportOrders,
   reportOrigins,
+  reusesSlot,
+  hasUnheardVote,
   stateOf,
 } from './features.js';
 import type { Run } from './run.js';
@@ -199,6 +201,10 @@ export class Explorer {
         runs,
         this.bounds.width / 2,
         (run) => `${stateOf(run)} ${currentProposals(run).length}`,
+        (run) =>
+          run.cluster.slots.length > 1
+            ? `${phaseOf(run)} ${reusesSlot(run)} ${hasUnheardVote(run)} ${currentProposals(run).length}`
+            : [],
         (run) => `${stateOf(run)} ${pastOf(run)}`,
       );
     return this.sampler.cover(

@@ -62,6 +62,15 @@ export function hasUnheardVote(run: Run): boolean {
   return earlierProposals.flatMap((proposal) => votersOf(run, proposal)).length > heardVotes.length;
 }
 
+/**
+ * Returns whether the leader has proposed in slot 1 again, and nowhere else. The votes of two ballots
+ * meet in such runs, and even a leader that keeps only one slot open can follow them.
+ */
+export const reusesSlot = (run: Run): boolean =>
+  currentProposals(run).length > 0 &&
+  run.proposals.length > 1 &&
+  run.proposals.every(({ slot }) => slot === 1);
+
 /** Returns the abstract state of the leader within its current ballot. */
 export const stateOf = (run: Run): string => `${phaseOf(run)} ${constraintOf(run)}`;
 

@@ -1,5 +1,5 @@
 /** Combines explored positions, disturbances, completions and renamings into a leader's groups. */
-import { distinctBy } from '../../table/role.js';
+import { distinctBy, range } from '../../table/role.js';
 import type { CaseGroup, ClusterShape, TestCase } from '../../table/steps.js';
 import { LEADER_COUNT, NOOP } from '../../table/steps.js';
 import { COMPLETIONS, DIRECT_COMPLETIONS, anotherQuorum, withLastTimeout } from './completions.js';
@@ -16,6 +16,7 @@ import {
   phaseOf,
   reportOrders,
   reportOrigins,
+  reusesSlot,
   slotPairs,
   stateOf,
 } from './features.js';
@@ -138,7 +139,13 @@ function disturbedRuns(positions: readonly Run[], sampler: Sampler): DisturbedRu
   const noopCount = (run: Run): number =>
     run.proposals.filter(({ value }) => value === NOOP).length;
   const fullState = (run: Run): string =>
-    [stateOf(run), pastOf(run), currentProposals(run).length, hasUnheardVote(run)].join() +
+    [
+      stateOf(run),
+      pastOf(run),
+      currentProposals(run).length,
+      hasUnheardVote(run),
+      reusesSlot(run),
+    ].join() +
     (run.ballot === LEADER_COUNT ? logShape(run) : '') +
     (phaseOf(run) === 'votes:0' ? noopCount(run) : '');
   // The simplest run of each state gives short cases that share their table entries. Most
@@ -152,7 +159,7 @@ function disturbedRuns(positions: readonly Run[], sampler: Sampler): DisturbedRu
     .flatMap(withEitherRetry)
     .flatMap(([position, retry]) => {
       const features = {
-        phase: phaseOf(position),
+        phase: phaseOf(position) + (reusesSlot(position) ? ' again' : ''),
         state: stateOf(position),
         past: pastOf(position),
         retry,
@@ -225,7 +232,14 @@ export function groupsFromPlan(shape: ClusterShape, plan: Plan): CaseGroup[] {
     plan.adoption.cases,
     sampler,
   );
-  const positions = new Explorer(plan.disturbance, sampler).positions(start);
+  // Thinning favours rich runs, so each number of slots gets its own exploration.
+  const { rivalSlots } = plan.disturbance;
+  const positions = range(1, Math.max(1, rivalSlots.length)).flatMap((count) =>
+    new Explorer(
+      { ...plan.disturbance, rivalSlots: rivalSlots.slice(0, count) },
+      sampler,
+    ).positions(start),
+  );
   const casesByKind = disturbanceCases(positions, plan.disturbance.cases, sampler);
   const adoptionCases = quorums.map((run) => caseOf(withLastTimeout(withSurplusPromises(run))));
   const firstBallotCases = adoptionCases.filter((testCase) => !needsRetry(testCase));
