@@ -209,7 +209,7 @@ describe('step invariants (A=3 B=3 V=2)', () => {
       'OneVotePerBallot',
       'a second vote in ballot 1',
       step([acceptedReply(1, x)], acceptedReply(1, y)),
-      'x = y',
+      'voted for x and now votes for y',
     ],
   ])('%s: detects and explains %s', (name, _description, violatingStep, expectedText) => {
     expect(explainStep(name, violatingStep)).toContain(expectedText);

@@ -195,8 +195,11 @@ function contradictingEvents(
   const lines = new Set(minimizeContradiction(slot, first!).map(({ line }) => line));
   const reproduces = (events: readonly TracedEvent[]): readonly TracedEvent[] | null => {
     const header = closedHeader(trace.header, events.length);
-    const result = checkTrace({ ...trace, header, events }, 'log', { explorations: { left: 0 } });
-    return result.first?.rule === first!.rule && result.first.line === first!.line ? events : null;
+    const isFirstFinding = (trust: Trust): boolean => {
+      const result = checkTrace({ ...trace, header, events }, trust, { explorations: { left: 0 } });
+      return result.first?.rule === first!.rule && result.first.line === first!.line;
+    };
+    return isFirstFinding('log') && isFirstFinding('harness') ? events : null;
   };
   // The checker searches a slot only if it may have unlogged events. If minimization has removed the
   // reason for that search, such as a crash, minimize again with the complete checker.
