@@ -44,7 +44,7 @@ export async function detectFormat(path: string, tracesOnly = false): Promise<In
     const text = new TextDecoder().decode(prefixBytes);
     if (TRACE_FILES.matchesStart(text.trimStart().slice(0, HEADER_SEARCH_BYTES)))
       return { as: 'trace' };
-    if (tracesOnly) return { as: 'unknown' };
+    if (tracesOnly || PAXCHECK_DOCUMENT_PATTERN.test(text)) return { as: 'unknown' };
     if (isJepsenHistory(text)) return { as: 'history' };
     const map = await (await import('../../map/built-in-maps.js')).detectMap(path, prefixBytes);
     return map === undefined ? { as: 'unknown' } : { as: 'mapped', map };
