@@ -1,13 +1,10 @@
-import { readdirSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { driveLeader } from '../../src/drive.js';
 import { FRESH_LEADERS } from './testing/fresh-leaders/fresh-leaders.js';
-import { runModule } from './testing/module-adapter.js';
-import type { Failure } from './typescript/runner.js';
-import { load } from './typescript/runner.js';
-
-const folder = fileURLToPath(new URL('../../traces/vectors/', import.meta.url));
+import { loadLeaderFiles } from './testing/leader-files.js';
+import { abilitiesOf, runModule, startModule } from './testing/module-adapter.js';
+import type { Adapter, Failure, Message } from './typescript/runner.js';
+import { run } from './typescript/runner.js';
 
 /** These leaders can get two values chosen, but `drive` does not report them as unsafe. */
 const DRIVE_GAPS = [
@@ -18,20 +15,45 @@ const DRIVE_GAPS = [
   'StragglersCountingAnswers',
 ];
 
-const loadFiles = (prefix: string) =>
-  readdirSync(folder)
-    .filter((name) => name.startsWith(prefix) && name.endsWith('.json'))
-    .map((name) => load(folder + name));
+const FILES_BY_PREFIX: Record<string, ReturnType<typeof loadLeaderFiles>> = {
+  leader: loadLeaderFiles('leader'),
+  'multi-leader': loadLeaderFiles('multi-leader'),
+};
+
+/** Presents slot 1 of a Multi-Paxos leader as a single-decree leader, as the guide describes. */
+const inFirstSlot =
+  (adapter: Adapter): Adapter =>
+  async (input) => {
+    const message = input.message as (Message & { votes?: Message[] }) | undefined;
+    const messageInSlot = message && {
+      ...message,
+      ...(message.kind === 'accepted' && { slot: 1 }),
+      ...(message.votes && { votes: message.votes.map((vote) => ({ ...vote, slot: 1 })) }),
+    };
+    const outputs = await adapter({ ...input, message: messageInSlot });
+    return outputs.filter(({ slot = 1 }) => slot === 1).map(({ slot: _, ...output }) => output);
+  };
 
 describe.each(FRESH_LEADERS)('$name', ({ name, isWrong, filePrefix, createModule }) => {
   test(isWrong ? 'violates a safety rule in the vectors' : 'passes the vectors', async () => {
-    const files = loadFiles(filePrefix);
-    expect(files).not.toEqual([]);
     const failures: Failure[] = [];
-    for (const file of files) failures.push(...(await runModule(file, createModule())).failures);
+    for (const file of FILES_BY_PREFIX[filePrefix]!)
+      failures.push(...(await runModule(file, createModule())).failures);
     if (isWrong) expect(failures.some(({ rule }) => rule !== 'progress')).toBe(true);
     else expect(failures.slice(0, 3).map(({ text }) => text)).toEqual([]);
   });
+
+  if (filePrefix === 'multi-leader' && !isWrong)
+    test('passes the single-decree vectors in its first slot', async () => {
+      const module = createModule();
+      const { completed, ended, failures } = await run(
+        FILES_BY_PREFIX.leader![0]!,
+        async (init) => inFirstSlot(await startModule(module, init)),
+        abilitiesOf(module, 'leader'),
+      );
+      expect(failures.slice(0, 3).map(({ text }) => text)).toEqual([]);
+      expect(completed).toBeGreaterThan(ended);
+    });
 
   const runsDrive = process.env.PAXCHECK_SLOW === 'all' && !DRIVE_GAPS.includes(name);
   test.runIf(runsDrive)('gets the same verdict from drive', async () => {
