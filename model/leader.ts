@@ -197,7 +197,7 @@ export function acceptGuard(
       numbers: ({ proposed, value, ballot }, names) =>
         `ballot ${names.ballot(ballot)} already proposed ` +
         `${proposed.map(names.value).join(', ')} and now proposes ` +
-        `${names.value(value)}`,
+        names.value(value),
     },
     'accept-has-quorum': {
       formula: 'a phase 1 quorum promised b',

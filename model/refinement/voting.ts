@@ -163,9 +163,9 @@ export const mayVoteFor: Guard<VoteForContext> = {
     numbers: ({ state, ballot, value }, names) =>
       `no quorum shows that ${showVote({ ballot, value }, names)} is ` +
       'safe: ' +
-      `${acceptorsOf(state)
+      acceptorsOf(state)
         .map((a) => formatAcceptor(state, a, names))
-        .join('; ')}`,
+        .join('; '),
   },
 };
 

@@ -157,7 +157,7 @@ export const validity: Guard<{ readonly value: Value; readonly proposed: readonl
     holds: ({ value, proposed }) => proposed.includes(value),
     numbers: ({ value, proposed }, names) =>
       `${names.value(value)} is not among the proposed values: ` +
-      `${formatValues(distinct(proposed), names) || 'nothing'}`,
+      (formatValues(distinct(proposed), names) || 'nothing'),
   },
 };
 

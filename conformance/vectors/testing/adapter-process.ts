@@ -15,7 +15,7 @@ export async function withAdapterProcess<T>(
     const answer = await connection.call(body);
     if ('skip' in answer) return [];
     if (!('out' in answer)) throw new Error(`the adapter does not support ${body.command}`);
-    return answer.out as Released;
+    return answer.out;
   };
   let disk: { readonly name: string; readonly path: string } | undefined;
   try {

@@ -157,18 +157,18 @@ export const EXECUTION_OPTIONS: ReadonlySet<string> = new Set([
   'verbose',
 ]);
 /**
- * The default values of options, as strings. An option that has its default value is treated as
+ * The default values of options. An option that has its default value is treated as
  * absent from the command line.
  */
-const OPTION_DEFAULTS: Readonly<Record<string, string>> = {
+const OPTION_DEFAULTS: Readonly<Record<string, unknown>> = {
   protocol: 'synod',
   quorums: 'majority',
   symmetry: 'full',
-  invariant: '',
+  invariant: [],
 };
 
 export const isGiven = (name: string, value: unknown): boolean =>
-  value !== undefined && [value].join() !== OPTION_DEFAULTS[name];
+  value !== undefined && JSON.stringify(value) !== JSON.stringify(OPTION_DEFAULTS[name]);
 
 const RENAMED_FLAGS: Readonly<Record<string, string>> = {
   entries: '--log-length',

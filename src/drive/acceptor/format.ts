@@ -69,7 +69,7 @@ export function formatAcceptorStep(
 
 export const formatDecisions = ({ reportedDecisions }: AcceptorAnswer, names: Names): string =>
   'reports as decided: ' +
-  `${reportedDecisions?.decisions.map(({ value }) => names.value(value)).join(', ') ?? 'nothing'}`;
+  (reportedDecisions?.decisions.map(({ value }) => names.value(value)).join(', ') ?? 'nothing');
 
 /** Formats the ballots and votes that an answer mentions, including in nacks: `z in ballot 3`. */
 export const formatMentions = (

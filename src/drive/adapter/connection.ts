@@ -103,7 +103,7 @@ export function validateAnswer(
     throw fail(
       'ADAPTER_ERROR',
       `answered ${command.command} with an error: ` +
-        `${validAnswer.error.message.slice(0, MAX_ERROR_CHARS)}`,
+        validAnswer.error.message.slice(0, MAX_ERROR_CHARS),
     );
   return validAnswer;
 }

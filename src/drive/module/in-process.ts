@@ -78,7 +78,8 @@ export abstract class InProcessConnection implements Connection {
 
   async kill(): Promise<void> {
     throw new Error(
-      `${this.name} runs inside paxcheck and cannot be killed. ` + 'Declare the capability crash instead of restart',
+      `${this.name} runs inside paxcheck and cannot be killed. ` +
+        'Declare the capability crash instead of restart',
     );
   }
 

@@ -315,7 +315,7 @@ class ConnectedRole implements RoleSubject {
     throw new DriverError(
       'ADAPTER_ERROR',
       `The adapter does not support the ${body.command} command: ` +
-        `${'skip' in answer ? answer.skip.reason : 'unsupported'}`,
+        ('skip' in answer ? answer.skip.reason : 'unsupported'),
       { command: body.command },
       'In the answer to hello, declare only the capabilities that the adapter implements.',
     );

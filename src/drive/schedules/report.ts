@@ -270,7 +270,7 @@ function summarize(
             describeCause(primaryFinding!, failures)
         : `a node in a ${nodes}-node cluster violates ` +
             `${primaryFinding!.rule}, so the cluster can ` +
-            `${failureWording.possible}`;
+            failureWording.possible;
     case 'deviates':
       return primaryFinding!.severity === 'liveness'
         ? 'the cluster decides nothing after all faults are healed'

@@ -77,7 +77,10 @@ describe('long replicated logs', () => {
     const module = logAcceptorThat('forgets a decided slot above a gap');
     expect(
       await testLongLogs({ ...module, capabilities: { ...module.capabilities, gaps: false } }),
-    ).toMatchObject({ verdict: 'conforms', notChecked: [expect.stringContaining('"gaps": true')] });
+    ).toMatchObject({
+      verdict: 'conforms',
+      notChecked: [expect.stringContaining('declare caps.gaps')],
+    });
   });
 
   it('treats a full replicated log as a limit, not as a violation', async () => {

@@ -205,7 +205,7 @@ class TokenRetester {
       // A later adapter failure must not hide a safety violation that was already observed.
       if (!(error instanceof DriverError) || outcome === 'unsafe') throw error;
       if (error.code === 'ADAPTER_TIMEOUT') this.timeoutCount++;
-      this.recordUnsupported(names, `${error.message.split('\n')[0]!}`);
+      this.recordUnsupported(names, error.message.split('\n')[0]!);
       await subject.restartAfterFailure();
     }
     return false;

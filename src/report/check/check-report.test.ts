@@ -31,7 +31,9 @@ describe('text report of a finding', () => {
   it('shows the cause, the related events and the source locations that logged them', () => {
     expect(reportLines[2]).toBe('Cause: test.ndjson:9 [promise-reports-highest-vote] at a2');
     expect(reportLines).toContain('    line 7  a2 voted for "x" in ballot 1 (acceptor.go:107)');
-    expect(reportLines).toContain('  > line 9  a2 promised ballot 2 and reported no vote (acceptor.go:109)');
+    expect(reportLines).toContain(
+      '  > line 9  a2 promised ballot 2 and reported no vote (acceptor.go:109)',
+    );
   });
 
   it("shows the node's preceding events only if verbose, without repeating a line", () => {
@@ -55,14 +57,18 @@ describe('text report of a finding', () => {
     };
     const result: CheckResult = { ...forgottenVoteResult, first, findings: [first] };
     expect(describeCheck(result)).toContain('    and 34 more related events; --json lists all');
-    expect(describeCheck(result, { verbose: true })).toContain('    and 28 more related events; --json lists all');
+    expect(describeCheck(result, { verbose: true })).toContain(
+      '    and 28 more related events; --json lists all',
+    );
   });
 
   it('wraps to the given width, except for heading lines', () => {
     const wrappedLines = describeCheck(forgottenVoteResult, { width: 60 });
     expect(wrappedLines.slice(0, 3)).toEqual(reportLines.slice(0, 3));
     for (const line of wrappedLines.slice(3)) expect(line.length).toBeLessThanOrEqual(60);
-    expect(wrappedLines.join(' ').replace(/ +/g, ' ')).toBe(reportLines.join(' ').replace(/ +/g, ' '));
+    expect(wrappedLines.join(' ').replace(/ +/g, ' ')).toBe(
+      reportLines.join(' ').replace(/ +/g, ' '),
+    );
   });
 
   it('escapes terminal control characters that come from the trace', () => {

@@ -149,7 +149,13 @@ describe('HTML report', () => {
       /^(unsafe|deviates|inconclusive|conforms|not understood)$/.test(text),
     );
     expect([verdicts[0], verdicts.at(-1)]).toEqual(['unsafe', 'conforms']);
-    expect(verdicts.sort()).toEqual([...results.map(({ verdict }) => verdict as string), 'not understood', 'not understood'].sort());
+    expect(verdicts.sort()).toEqual(
+      [
+        ...results.map(({ verdict }) => verdict as string),
+        'not understood',
+        'not understood',
+      ].sort(),
+    );
   });
 
   it('has unique IDs, and every link points to one of them', () => {

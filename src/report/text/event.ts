@@ -210,7 +210,7 @@ function narrateAction(event: TraceEvent): string {
     case 'chosen':
     case 'decided':
       return (
-        `${event.kind === 'chosen' ? 'counted a quorum for' : 'decided'}` +
+        (event.kind === 'chosen' ? 'counted a quorum for' : 'decided') +
         `${narrateValue(event) || ' a value'}${inBallot(event.ballot)}` +
         (event.quorum === undefined ? '' : ` with the votes${quorumSuffix(event.quorum)}`)
       );

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { TraceError } from './errors.js';
 import { parseLine } from './parse.js';
 import { MAX_JSON_DEPTH } from './scan.js';

@@ -61,8 +61,7 @@ function compareLengths(
       `a replicated log that contains the ${chosenLength.length} entries ` +
       `chosen in ${checkerState.formatBallot(chosenLength.ballot)}`,
     got:
-      `a log of length ${leaderLength.length} in ` +
-      `${checkerState.formatBallot(leaderLength.ballot)}`,
+      `a log of length ${leaderLength.length} in ` + checkerState.formatBallot(leaderLength.ballot),
     because: [chosenLength.line, leaderLength.line],
     isDefinite: true,
   }));

@@ -147,7 +147,7 @@ function disturbedRuns(positions: readonly Run[], sampler: Sampler): DisturbedRu
       reusesSlot(run),
     ].join() +
     (run.ballot === LEADER_COUNT ? logShape(run) : '') +
-    (phaseOf(run) === 'votes:0' ? noopCount(run) : '');
+    (phaseOf(run) === 'votes:0' ? String(noopCount(run)) : '');
   // The simplest run of each state gives short cases that share their table entries. Most
   // leaders fill a gap with a no-op, so that branch is followed furthest.
   const sizeOf = ({ steps, cluster }: Run): number =>
