@@ -72,7 +72,7 @@ function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
     '',
     'TLC also confirms the single-decree, Multi-Paxos and register mutants, with these exceptions:',
     '',
-    ...uncomparedMutants.map((row) => `- ${row.name}: ${formatTlcCell(row)}.`),
+    ...uncomparedMutants.map((row) => `- Mutant ${row.name}: ${formatTlcCell(row)}.`),
     '',
   ];
 }
