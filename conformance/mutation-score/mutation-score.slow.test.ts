@@ -126,7 +126,7 @@ describe('the mutation score of leaders, learners and clusters', () => {
       expect(new Set(entries.map(({ id }) => id)).size).toBe(entries.length);
     expect(suites[1]!.find(({ id }) => id === 'L4')).toMatchObject({
       expected: 'hidden',
-      title: expect.stringContaining('no promises'),
+      title: expect.stringContaining('never promises'),
     });
   });
 

@@ -64,7 +64,7 @@ dl { margin: .5rem 0; }
 summary { cursor: pointer; }
 figure .scroll { width: fit-content; max-width: 100%; }
 details.group { margin: 1.5rem 0; }
-details.group > summary { font-weight: bold; }
+details.group summary { font-weight: bold; }
 .traces th[scope="row"] { width: 38%; }
 ${TRACE_SECTION_STYLE}@media (max-width: 40rem) { dl { grid-template-columns: 1fr; gap: 0; } \
 dd { margin: 0 0 .6rem; } body { padding: .6rem; } h2 { font-size: 1.15rem; } .traces thead { display: none; } \
