@@ -13,6 +13,8 @@ export * from '../model/log.js';
 export * from '../model/mutants/mutant.js';
 export * from '../model/mutants/mutants.js';
 export * from '../model/names.js';
+export { nodeProtocol } from '../model/nodes/node-protocol.js';
+export type * from '../model/nodes/types.js';
 export * from '../model/properties/invariants.js';
 export * from '../model/properties/properties.js';
 export * from '../model/protocol.js';

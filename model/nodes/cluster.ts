@@ -1,0 +1,74 @@
+/** Validates a node model. A misspelt field would otherwise remove behaviour, and hide its bugs. */
+import { literalOf } from './text.js';
+import type { NodeGroup, NodeModel, NodeNetwork } from './types.js';
+
+export interface ClusterNode extends Omit<NodeGroup<unknown, unknown>, 'names'> {
+  readonly name: string;
+  readonly group: string;
+}
+
+/** A validated copy of a node model, without its properties and type parameters. */
+export interface Cluster {
+  readonly groups: readonly string[];
+  readonly nodes: readonly ClusterNode[];
+  readonly indexByName: ReadonlyMap<string, number>;
+  readonly network: NodeNetwork;
+  readonly maxCrashes: number;
+}
+
+export function refuse(place: string, expected: string, actual: unknown): never {
+  throw new TypeError(`${place}: expected ${expected}, got ${literalOf(actual)}.`);
+}
+
+/** Throws unless `value` is a plain object whose fields are all among `fields`. */
+export function assertFields(place: string, value: unknown, fields: readonly string[]): void {
+  const expected = (): string => `an object with only the fields ${fields.join(', ')}`;
+  if (typeof value !== 'object' || value === null) refuse(place, expected(), value);
+  if (Object.getPrototypeOf(value) !== Object.prototype) refuse(place, expected(), value);
+  for (const key of Object.keys(value))
+    if (!fields.includes(key)) refuse(place, expected(), `field ${key}`);
+}
+
+const GROUP_FIELDS = ['names', 'initial', 'receive', 'steps', 'restart', 'symmetric'];
+
+function nodesOf(group: string, definition: NodeGroup<unknown, unknown>): ClusterNode[] {
+  const place = `nodes.${group}`;
+  assertFields(place, definition, GROUP_FIELDS);
+  const { names, steps = {}, ...rest } = definition;
+  const givenNames: unknown = names;
+  if (!Array.isArray(givenNames) || givenNames.some((name) => typeof name !== 'string'))
+    refuse(`${place}.names`, 'a list of strings', names);
+  if (rest.initial === undefined) refuse(`${place}.initial`, 'a local state or null', undefined);
+  if (typeof steps !== 'object') refuse(`${place}.steps`, 'an object of functions', typeof steps);
+  return names.map((name) => ({ ...rest, steps: { ...steps }, name, group }));
+}
+
+function networkOf(network: NodeNetwork): NodeNetwork {
+  if (network === 'persistent') return network;
+  assertFields('network (unless "persistent")', network, ['loss', 'duplication', 'reordering']);
+  for (const [fault, isOn] of Object.entries<unknown>(network))
+    if (isOn !== undefined && typeof isOn !== 'boolean')
+      refuse(`network.${fault}`, 'true or false', isOn);
+  return { ...network };
+}
+
+export function clusterOf<Locals, M>(model: NodeModel<Locals, M>): Cluster {
+  assertFields('nodeProtocol', model, ['nodes', 'network', 'crashes', 'properties']);
+  const { network = 'persistent', crashes = 0 } = model;
+  const groups = model.nodes as unknown as Record<string, NodeGroup<unknown, unknown>>;
+  const nodes = Object.entries(groups).flatMap(([group, definition]) => nodesOf(group, definition));
+  const indexByName = new Map(nodes.map(({ name }, index) => [name, index]));
+  for (const [index, { name, group }] of nodes.entries())
+    if (indexByName.get(name) !== index)
+      refuse(`nodes.${group}.names`, 'a name that no other node has', name);
+  if (!Number.isSafeInteger(crashes) || crashes < 0) refuse('crashes', 'a whole number', crashes);
+  if (crashes > 0 && nodes.every(({ restart }) => restart === undefined))
+    refuse('crashes', '0, because no group has a restart handler', crashes);
+  return {
+    groups: Object.keys(groups),
+    nodes,
+    indexByName,
+    network: networkOf(network),
+    maxCrashes: crashes,
+  };
+}
