@@ -12,7 +12,7 @@ import { configurationOf } from './configuration.js';
 import type { Conjunct } from './guard.js';
 import type { Leader, ProposalContext } from './leader.js';
 import { promisesForBallot, referenceLeader } from './leader.js';
-import { tally } from './learner.js';
+import { distinct, tally } from './learner.js';
 import { log } from './log.js';
 import type { AcceptorSet, ObservedVotes, Quorums } from './quorum.js';
 import { includesQuorum, membersOf, setsOfSize, sizeOf } from './quorum.js';
@@ -72,6 +72,38 @@ export const majoritiesOf = (members: AcceptorSet, acceptors: number): AcceptorS
 export const isConfiguration = (layout: Slots, value: Value): boolean =>
   value % valuesInSlot(layout) === valuesInSlot(layout) - 1;
 
+/** All that the choice of a slot's quorums reads. Both lists are ascending and cover all slots. */
+export interface ObservedValues {
+  readonly proposed: () => readonly Value[];
+  /** Returns the values that one of these quorums voted for in a single ballot. */
+  readonly chosenBy: (phase2: readonly AcceptorSet[]) => readonly Value[];
+}
+
+const observedValuesIn = (observedVotes: ObservedVotes): ObservedValues => ({
+  proposed: () => distinct(observedVotes.accepts.map(({ value }) => value)),
+  chosenBy: (phase2) =>
+    distinct(
+      tally(observedVotes)
+        .filter(({ voters }) => includesQuorum(phase2, voters))
+        .map(({ vote }) => vote.value),
+    ),
+});
+
+/** The definition behind a `Quorums.inForce` function of this file. */
+export interface QuorumRule {
+  readonly layout: Slots;
+  readonly quorumsInSlot: (observed: ObservedValues, slot: number) => Quorums;
+}
+
+const rulesByFunction = new WeakMap<object, QuorumRule>();
+
+/**
+ * Returns the rule behind `inForce`, so that the model checker can memoize it by the values that it
+ * reads. Returns undefined for a function that was not built here.
+ */
+export const quorumRuleOf = ({ inForce }: Quorums): QuorumRule | undefined =>
+  inForce && rulesByFunction.get(inForce);
+
 /**
  * Builds quorums that depend on the decisions observed in earlier slots. A slot has no quorums
  * until its configuration is known.
@@ -122,20 +154,16 @@ function quorumsBySlot(
    * evaluated with the quorums that the earlier slots determine.
    */
   const decidedConfigurations = (
-    observedVotes: ObservedVotes,
+    observed: ObservedValues,
     lastSlot: number,
   ): readonly Configuration[] | null => {
     const decidedConfigurations = [initialConfiguration];
-    const votes = lastSlot < 0 ? [] : tally(observedVotes);
     for (let slot = 0; slot <= lastSlot; slot++) {
       const { phase2 } = configurationOf(slot, decidedConfigurations)!.quorums;
       const isInSlot = (value: Value): boolean => slotOf(layout, value) === slot;
-      const chosenValues = votes
-        .filter(({ vote, voters }) => isInSlot(vote.value) && includesQuorum(phase2, voters))
-        .map(({ vote }) => vote.value);
       const values = decidedValues(
-        chosenValues,
-        observedVotes.accepts.map(({ value }) => value).filter(isInSlot),
+        observed.chosenBy(phase2).filter(isInSlot),
+        observed.proposed().filter(isInSlot),
       );
       if (values.length === 0) return null;
       if (values.some((value) => isConfiguration(layout, value)))
@@ -143,23 +171,24 @@ function quorumsBySlot(
     }
     return decidedConfigurations;
   };
-  return {
-    ...quorums,
-    inForce: (observedVotes, value) => {
-      const activeConfigurations = configurationsForSlot(
-        slotOf(layout, value),
-        (slot) => decidedConfigurations(observedVotes, slot - windowSlots),
-        [initialConfiguration, ...configurationBySlot],
-      );
-      return activeConfigurations.length === 1
-        ? activeConfigurations[0]!.quorums
-        : {
-            ...quorums,
-            phase1: activeConfigurations.flatMap((configuration) => configuration.quorums.phase1),
-            phase2: activeConfigurations.flatMap((configuration) => configuration.quorums.phase2),
-          };
-    },
+  const quorumsInSlot: QuorumRule['quorumsInSlot'] = (observed, slot) => {
+    const activeConfigurations = configurationsForSlot(
+      slot,
+      (targetSlot) => decidedConfigurations(observed, targetSlot - windowSlots),
+      [initialConfiguration, ...configurationBySlot],
+    );
+    return activeConfigurations.length === 1
+      ? activeConfigurations[0]!.quorums
+      : {
+          ...quorums,
+          phase1: activeConfigurations.flatMap((configuration) => configuration.quorums.phase1),
+          phase2: activeConfigurations.flatMap((configuration) => configuration.quorums.phase2),
+        };
   };
+  const inForce = (observedVotes: ObservedVotes, value: Value): Quorums =>
+    quorumsInSlot(observedValuesIn(observedVotes), slotOf(layout, value));
+  rulesByFunction.set(inForce, { layout, quorumsInSlot });
+  return { ...quorums, inForce };
 }
 
 const formatAcceptors = (set: AcceptorSet): string =>
@@ -239,6 +268,18 @@ export const reconfiguringLeader: Leader = {
     'accept-takes-highest-vote': evaluatedInSlot(adoptionConjunct!),
   },
 };
+
+const slotConditions = new Set(
+  Object.values(reconfiguringLeader.mayAccept).map(({ holds }) => holds),
+);
+
+/**
+ * Returns true if the leader is built from the conditions above. They read only the quorums,
+ * promises and proposals of the slot that the leader proposes in.
+ */
+export const readsOnlyItsSlot = ({ hears, mayAccept }: Leader): boolean =>
+  hears === receivedMessages &&
+  Object.values(mayAccept).every(({ holds }) => slotConditions.has(holds));
 
 /**
  * Returns the one configuration that governs `slot`, or none while an earlier slot that could

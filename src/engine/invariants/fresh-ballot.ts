@@ -4,13 +4,14 @@
  * acceptor's state, so results are cached. invariants.slow.test.ts compares the check with the
  * model's definition.
  */
-import { liveSets } from '../../../model/properties/possibility.js';
+import { FreshBallotDecides, liveSets } from '../../../model/properties/possibility.js';
 import { includesQuorum, membersOf } from '../../../model/quorum.js';
 import { slotsOf } from '../../../model/slots.js';
 import type { InputAlphabet } from '../space/inputs.js';
 import { slotMask } from '../space/inputs.js';
 import type { StateSpace } from '../space/space.js';
-import { chosenValuesReader } from './masks.js';
+import { decodeCluster } from '../space/space.js';
+import { chosenValuesReader } from './quorum-readers.js';
 
 /** Returns whether no message has been sent in the highest ballot. */
 export const isHighestBallotUnused = (
@@ -29,6 +30,11 @@ export function createFreshBallotCheck(
   space: StateSpace,
 ): (sentMessages: number, rows: Int32Array) => boolean {
   const { protocol, inputs, tables, leader } = space;
+  // With changing quorums each decision can enable the next slot, which the tables below ignore.
+  if (protocol.quorums.inForce !== undefined)
+    return (sentMessages, rows) =>
+      !isHighestBallotUnused(inputs, sentMessages) ||
+      FreshBallotDecides.holds(protocol, decodeCluster(space, sentMessages, rows));
   const { ballots, values } = inputs;
   const slotMasks = slotsOf(inputs).map((slot) => slotMask(inputs, slot));
   const prepareBit = 1 << (ballots - 1);
@@ -64,7 +70,7 @@ export function createFreshBallotCheck(
     for (const acceptor of liveAcceptors)
       rowsAfterPrepare[acceptor] = step(acceptor, rows[acceptor]!, ballots - 1);
     const allowedValues = leader.allowedValues(ballots, prepareBit, rowsAfterPrepare);
-    let chosenMask = readChosenValues(rows);
+    let chosenMask = readChosenValues(rows, 0);
     for (let value = 0; value < values; value++) {
       if (!((allowedValues >> value) & 1)) continue;
       let voterMask = 0;

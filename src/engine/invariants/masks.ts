@@ -150,10 +150,6 @@ export function createChosenCombiner({
  */
 export const castVotesReader = (space: StateSpace): ((rows: Int32Array) => number) =>
   combineByRows(space, 'votes', bitsInAnyAcceptor);
-export const chosenProposalsReader = (space: StateSpace): ((rows: Int32Array) => number) =>
-  combineByRows(space, 'votes', createChosenCombiner(space));
-export const settledProposalsReader = (space: StateSpace): ((rows: Int32Array) => number) =>
-  combineByRows(space, 'settled', bitsInQuorum(space.protocol.quorums.phase1, space.tables.length));
 
 /** Returns a function that maps a mask of votes to the mask of their values. */
 export const createVotesToValues = ({ inputs }: StateSpace): ((votes: number) => number) =>
@@ -163,11 +159,3 @@ export const createVotesToValues = ({ inputs }: StateSpace): ((votes: number) =>
       0,
     ),
   );
-
-/**
- * Returns a function that maps the acceptors' local states to the bit mask of the chosen values.
- */
-export function chosenValuesReader(space: StateSpace): (rows: Int32Array) => number {
-  const [chosenOf, values] = [chosenProposalsReader(space), createVotesToValues(space)];
-  return (rows) => values(chosenOf(rows));
-}
