@@ -6,6 +6,7 @@
 import { allows } from '../guard.js';
 import type { Protocol, ProtocolStep } from '../protocol.js';
 import { appliedInOrder } from '../rules/log-rules.js';
+import { swapWithNext } from '../swap.js';
 
 /**
  * The slots executed so far, in execution order, and the next slot to execute. Slots count from 1.
@@ -51,49 +52,61 @@ export const referenceReplica: ReplicaParts = {
 
 const EMPTY_MACHINE: StateMachine = { effects: [], next: 1 };
 
-const insertSorted = (slots: readonly number[], slot: number): number[] =>
-  [...slots, slot].sort((a, b) => a - b);
+function insertSorted(slots: readonly number[], slot: number): number[] {
+  const result: number[] = [];
+  for (const other of slots) if (other < slot) result.push(other);
+  result.push(slot);
+  for (const other of slots) if (other > slot) result.push(other);
+  return result;
+}
 
-const storeSnapshot = (replica: Replica, snapshot: StateMachine): Replica => ({
-  ...replica,
-  snapshot,
-  known: replica.known.filter((slot) => slot >= snapshot.next),
-});
+/** Returns the decisions that remain after storing a snapshot. */
+const trimmed = (known: readonly number[], { next }: StateMachine): readonly number[] =>
+  known.every((slot) => slot >= next) ? known : known.filter((slot) => slot >= next);
 
-function stepsOf(
+type ReplicaStep = ProtocolStep<Replicas, ReplicaAction>;
+
+/**
+ * Adds the steps of one replica to `steps`. A step reuses every part of the state that it does not
+ * change, because the model checker skips those parts.
+ */
+function addStepsOfNode(
+  steps: ReplicaStep[],
   parts: ReplicaParts,
-  { chosen, nodes }: Replicas,
+  state: Replicas,
   node: number,
-): [ReplicaAction, Replica][] {
+): void {
+  const { chosen, nodes } = state;
   const replica = nodes[node]!;
   const { known, machine, snapshot } = replica;
-  const steps: [ReplicaAction, Replica][] = [];
+  const add = (action: ReplicaAction, after: Replica): void => {
+    const changesNothing =
+      after.known === known && after.machine === machine && after.snapshot === snapshot;
+    const next = changesNothing
+      ? state
+      : { chosen, nodes: nodes.map((peer, index) => (index === node ? after : peer)) };
+    steps.push({ action, next });
+  };
   for (const slot of chosen)
-    if (!known.includes(slot) && slot >= snapshot.next)
-      steps.push([
-        { kind: 'learn', node, slot },
-        { ...replica, known: insertSorted(known, slot) },
-      ]);
+    if (slot >= snapshot.next && !known.includes(slot))
+      add({ kind: 'learn', node, slot }, { known: insertSorted(known, slot), machine, snapshot });
   for (const slot of known)
     if (parts.mayExecute(replica, slot))
-      steps.push([
+      add(
         { kind: 'execute', node, slot },
-        { ...replica, machine: { effects: [...machine.effects, slot], next: slot + 1 } },
-      ]);
-  for (const [from, peer] of nodes.entries())
-    if (from !== node && peer.snapshot.next > machine.next)
-      steps.push([
+        { known, machine: { effects: [...machine.effects, slot], next: slot + 1 }, snapshot },
+      );
+  for (let from = 0; from < nodes.length; from++) {
+    const received = nodes[from]!.snapshot;
+    if (from !== node && received.next > machine.next)
+      add(
         { kind: 'install', node, from },
-        { ...storeSnapshot(replica, peer.snapshot), machine: peer.snapshot },
-      ]);
-  return [
-    ...steps,
-    [{ kind: 'snapshot', node }, storeSnapshot(replica, parts.snapshotOf(replica))],
-    [
-      { kind: 'restart', node },
-      { ...replica, machine: parts.restored(replica) },
-    ],
-  ];
+        { known: trimmed(known, received), machine: received, snapshot: received },
+      );
+  }
+  const taken = parts.snapshotOf(replica);
+  add({ kind: 'snapshot', node }, { known: trimmed(known, taken), machine, snapshot: taken });
+  add({ kind: 'restart', node }, { known, machine: parts.restored(replica), snapshot });
 }
 
 /**
@@ -109,24 +122,17 @@ export function replicas(
   overrides: Partial<ReplicaParts> = {},
 ): Protocol<Replicas, ReplicaAction> {
   const parts = { ...referenceReplica, ...overrides };
-  const allSlots = Array.from({ length: slots }, (_, index) => index + 1);
-  const nextSteps = (state: Replicas): ProtocolStep<Replicas, ReplicaAction>[] => [
-    ...allSlots
-      .filter((slot) => !state.chosen.includes(slot))
-      .map((slot) => ({
-        action: { kind: 'choose' as const, slot },
-        next: { ...state, chosen: insertSorted(state.chosen, slot) },
-      })),
-    ...state.nodes.flatMap((_, node) =>
-      stepsOf(parts, state, node).map(([action, replicaAfter]) => ({
-        action,
-        next: {
-          ...state,
-          nodes: state.nodes.map((peer, index) => (index === node ? replicaAfter : peer)),
-        },
-      })),
-    ),
-  ];
+  const nextSteps = (state: Replicas): ReplicaStep[] => {
+    const steps: ReplicaStep[] = [];
+    for (let slot = 1; slot <= slots; slot++)
+      if (!state.chosen.includes(slot))
+        steps.push({
+          action: { kind: 'choose', slot },
+          next: { chosen: insertSorted(state.chosen, slot), nodes: state.nodes },
+        });
+    for (let node = 0; node < nodes; node++) addStepsOfNode(steps, parts, state, node);
+    return steps;
+  };
   return {
     initial: {
       chosen: [],
@@ -149,3 +155,17 @@ export function replicas(
     ],
   };
 }
+
+/**
+ * Adds symmetry reduction over the nodes to a model from `replicas`. The symmetry holds for every
+ * variant, because `ReplicaParts` never see a node's index.
+ */
+export const withInterchangeableNodes = (
+  protocol: Protocol<Replicas, ReplicaAction>,
+): Protocol<Replicas, ReplicaAction> => ({
+  ...protocol,
+  exchanges: protocol.initial.nodes.slice(1).map((_, index) => ({ chosen, nodes }: Replicas) => ({
+    chosen,
+    nodes: swapWithNext(nodes, index),
+  })),
+});

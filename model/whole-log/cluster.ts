@@ -2,10 +2,14 @@
  * A small model of a Raft-like cluster, in which a new leader adopts an entire log. It takes every
  * step that the rules in whole-log.ts allow, and any message may be delivered at any time after it
  * is sent.
+ *
+ * A step reuses every part of the state that it does not change, because the model checker skips
+ * those parts.
  */
 import type { Protocol, ProtocolStep } from '../protocol.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
-import { includesQuorum, majorities, membersOf, setOf, setsOfSize } from '../quorum.js';
+import { majorities, membersOf, setsOfSize } from '../quorum.js';
+import { swapWithNext } from '../swap.js';
 import type { Ballot } from '../types.js';
 import { NO_BALLOT } from '../types.js';
 import type { LogEnd, Stamp, WholeLog } from './whole-log.js';
@@ -101,10 +105,39 @@ export function logEndOf(log: WholeLog, stamp: Stamp): LogEnd {
   return { ballot: ballotOfLeader(ballot), length };
 }
 
-const replaceAt = <T>(list: readonly T[], acceptorIndex: number, item: T): T[] =>
-  list.map((oldItem, index) => (index === acceptorIndex ? item : oldItem));
-const sortByBallot = <T extends { readonly ballot: Ballot }>(list: readonly T[]): T[] =>
-  [...list].sort((a, b) => a.ballot - b.ballot);
+function withAcceptor(
+  state: WholeState,
+  acceptorIndex: number,
+  acceptor: WholeLogAcceptor,
+): WholeState {
+  const acceptors = state.acceptors.map((other, index) =>
+    index === acceptorIndex ? acceptor : other,
+  );
+  return { ...state, acceptors };
+}
+
+/** Inserts an item into a list that is sorted by ballot. */
+function insertByBallot<T extends { readonly ballot: Ballot }>(list: readonly T[], item: T): T[] {
+  const result: T[] = [];
+  for (const other of list) if (other.ballot <= item.ballot) result.push(other);
+  result.push(item);
+  for (const other of list) if (other.ballot > item.ballot) result.push(other);
+  return result;
+}
+
+function findByBallot<T extends { readonly ballot: Ballot }>(
+  list: readonly T[],
+  ballot: Ballot,
+): T | undefined {
+  for (const item of list) if (item.ballot === ballot) return item;
+  return undefined;
+}
+
+const withoutBallot = <T extends { readonly ballot: Ballot }>(
+  list: readonly T[],
+  ballot: Ballot,
+): readonly T[] =>
+  findByBallot(list, ballot) === undefined ? list : list.filter((item) => item.ballot !== ballot);
 
 /** Returns the step in which an acceptor promises a ballot, or null if a rule forbids it. */
 export function promise(
@@ -117,11 +150,11 @@ export function promise(
   const updatedAcceptor = {
     ...acceptor,
     promised: ballotOfLeader(ballot),
-    reports: sortByBallot([...acceptor.reports, { ballot, log: acceptor.log }]),
+    reports: insertByBallot(acceptor.reports, { ballot, log: acceptor.log }),
   };
   return {
     action: { kind: 'promise', acceptor: acceptorIndex, ballot },
-    next: { ...state, acceptors: replaceAt(state.acceptors, acceptorIndex, updatedAcceptor) },
+    next: withAcceptor(state, acceptorIndex, updatedAcceptor),
   };
 }
 
@@ -137,8 +170,7 @@ export function lead(
   from: number,
 ): WholeLogStep | null {
   const reports = quorum.map(
-    (acceptorIndex) =>
-      state.acceptors[acceptorIndex]!.reports.find((report) => report.ballot === ballot)?.log,
+    (acceptorIndex) => findByBallot(state.acceptors[acceptorIndex]!.reports, ballot)?.log,
   );
   const log = reports[quorum.indexOf(from)];
   if (log === undefined || reports.includes(undefined)) return null;
@@ -147,19 +179,17 @@ export function lead(
     reports.some((otherLog) => compareEnds(logEndOf(otherLog!, stamp), logEndOf(log, stamp)) > 0)
   )
     return null;
-  const acceptors = state.acceptors.map((acceptor) => ({
-    ...acceptor,
-    reports: acceptor.reports.filter((report) => report.ballot !== ballot),
-  }));
+  const acceptors = state.acceptors.map((acceptor) => {
+    const otherReports = withoutBallot(acceptor.reports, ballot);
+    return otherReports === acceptor.reports ? acceptor : { ...acceptor, reports: otherReports };
+  });
+  const leaderLog = { runs: [...log.runs, { ballot, start: log.length }], length: log.length };
   return {
     action: { kind: 'lead', ballot, quorum, from },
     next: {
       ...state,
       acceptors,
-      leaders: sortByBallot([
-        ...state.leaders,
-        { ballot, log: { ...log, runs: [...log.runs, { ballot, start: log.length }] } },
-      ]),
+      leaders: insertByBallot(state.leaders, { ballot, log: leaderLog }),
     },
   };
 }
@@ -198,22 +228,23 @@ export function vote(
     return null;
   const countsAsVote =
     without === 'chosen-has-votes' || endOf(votedPrefix, stamp).ballot === ballot;
-  const updatedAcceptor = {
-    ...acceptor,
-    promised: Math.max(acceptor.promised, ballotOfLeader(ballot)),
-    log: alreadyHasPrefix && without !== 'vote-keeps-log' ? acceptor.log : votedPrefix,
-    follows: stamp === 'entry' ? NO_BALLOT : ballot,
-    votes:
-      countsAsVote && upto > votedLengthIn(acceptor, ballot)
-        ? sortByBallot([
-            ...acceptor.votes.filter((earlierVote) => earlierVote.ballot !== ballot),
-            { ballot, upto },
-          ])
-        : acceptor.votes,
-  };
+  const promised = Math.max(acceptor.promised, ballotOfLeader(ballot));
+  const log = alreadyHasPrefix && without !== 'vote-keeps-log' ? acceptor.log : votedPrefix;
+  const follows = stamp === 'entry' ? NO_BALLOT : ballot;
+  const votes =
+    countsAsVote && upto > votedLengthIn(acceptor, ballot)
+      ? insertByBallot(withoutBallot(acceptor.votes, ballot), { ballot, upto })
+      : acceptor.votes;
+  const changesNothing =
+    promised === acceptor.promised &&
+    log === acceptor.log &&
+    follows === acceptor.follows &&
+    votes === acceptor.votes;
   return {
     action: { kind: 'vote', acceptor: acceptorIndex, ballot, upto },
-    next: { ...state, acceptors: replaceAt(state.acceptors, acceptorIndex, updatedAcceptor) },
+    next: changesNothing
+      ? state
+      : withAcceptor(state, acceptorIndex, { ...acceptor, promised, log, follows, votes }),
   };
 }
 
@@ -221,19 +252,22 @@ export function vote(
  * Returns the length of the longest log prefix that a whole quorum has, given the prefix length at
  * each acceptor.
  */
-export const longestQuorumPrefix = (
+export function longestQuorumPrefix(
   quorums: readonly AcceptorSet[],
   lengths: readonly number[],
-): number =>
-  Math.max(
-    0,
-    ...quorums.map((quorum) =>
-      Math.min(...membersOf(quorum).map((acceptorIndex) => lengths[acceptorIndex]!)),
-    ),
-  );
+): number {
+  let longest = 0;
+  for (const quorum of quorums) {
+    let shortest = Infinity;
+    for (let acceptorIndex = 0; acceptorIndex < lengths.length; acceptorIndex++)
+      if (quorum & (1 << acceptorIndex)) shortest = Math.min(shortest, lengths[acceptorIndex]!);
+    longest = Math.max(longest, shortest);
+  }
+  return longest;
+}
 
 export const votedLengthIn = ({ votes }: WholeLogAcceptor, ballot: Ballot): number =>
-  votes.find((vote) => vote.ballot === ballot)?.upto ?? 0;
+  findByBallot(votes, ballot)?.upto ?? 0;
 
 /** Returns, for each leader, the prefix of its log that a quorum has voted for. */
 export function chosenLogs(
@@ -260,8 +294,8 @@ export const chosenLogIn = (
   chosenLogs(state, quorums)[state.leaders.findIndex((leader) => leader.ballot === ballot)]!;
 
 export const areLogsConsistent = (logs: readonly WholeLog[]): boolean =>
-  logs.every((log, acceptorIndex) =>
-    logs.slice(acceptorIndex + 1).every((otherLog) => arePrefixRelated(log, otherLog)),
+  logs.every((log, index) =>
+    logs.every((otherLog, otherIndex) => otherIndex <= index || arePrefixRelated(log, otherLog)),
   );
 
 /** Returns the minimal sets of acceptors that can elect a leader. */
@@ -273,57 +307,39 @@ const electionQuorums = (
     ? setsOfSize(acceptors, Math.floor(acceptors / 2))
     : quorums.phase1;
 
-function stepsInBallot(
+/** Returns the function that lists all steps that the rules allow in a state. */
+function stepsWithin(
+  bounds: WholeBounds,
   rules: WholeLogRules,
-  { length }: WholeBounds,
-  state: WholeState,
-  ballot: Ballot,
-): (WholeLogStep | null)[] {
-  const { acceptors, leaders } = state;
-  const leaderLog = leaders.find((leader) => leader.ballot === ballot);
-  if (leaderLog === undefined) {
-    const promisers = setOf(
-      acceptors.flatMap(({ reports }, acceptorIndex) =>
-        reports.some((report) => report.ballot === ballot) ? [acceptorIndex] : [],
-      ),
-    );
-    const electingQuorums = electionQuorums(rules, acceptors.length)
-      .filter((set) => includesQuorum([set], promisers))
-      .map(membersOf);
-    return [
-      ...acceptors.map((_, acceptorIndex) => promise(state, acceptorIndex, ballot)),
-      ...electingQuorums.flatMap((quorum) =>
-        quorum.map((from) => lead(rules, state, ballot, quorum, from)),
-      ),
-    ];
-  }
-  const isFull =
-    leaderLog.log.length >= length || leaderLog.log.runs.at(-1)!.start < leaderLog.log.length;
-  return [
-    ...acceptors.flatMap((_, acceptorIndex) =>
-      Array.from({ length: leaderLog.log.length + 1 }, (__, upto) =>
-        vote(rules, state, acceptorIndex, leaderLog, upto),
-      ),
-    ),
-    ...(isFull ? [] : [append(state, leaderLog)]),
-  ];
+): (state: WholeState) => WholeLogStep[] {
+  const electingQuorums = electionQuorums(rules, bounds.acceptors).map(membersOf);
+  return (state) => {
+    const steps: WholeLogStep[] = [];
+    const add = (step: WholeLogStep | null): void => {
+      if (step !== null) steps.push(step);
+    };
+    for (let ballot = 1; ballot <= bounds.ballots; ballot++) {
+      const leader = findByBallot(state.leaders, ballot);
+      if (leader === undefined) {
+        for (let acceptor = 0; acceptor < bounds.acceptors; acceptor++)
+          add(promise(state, acceptor, ballot));
+        for (const quorum of electingQuorums)
+          if (quorum.every((member) => findByBallot(state.acceptors[member]!.reports, ballot)))
+            for (const from of quorum) add(lead(rules, state, ballot, quorum, from));
+      } else {
+        for (let acceptor = 0; acceptor < bounds.acceptors; acceptor++)
+          for (let upto = 0; upto <= leader.log.length; upto++)
+            add(vote(rules, state, acceptor, leader, upto));
+        if (leader.log.length < bounds.length) add(append(state, leader));
+      }
+    }
+    return steps;
+  };
 }
 
 export function wholeCluster(bounds: WholeBounds): Protocol<WholeState, WholeAction> {
-  const ballots = Array.from({ length: bounds.ballots }, (_, index) => index + 1);
-  const rules = { ...bounds, quorums: majorities(bounds.acceptors) };
-  const swapWithNext =
-    (index: number) =>
-    (state: WholeState): WholeState => ({
-      ...state,
-      acceptors: state.acceptors.map((acceptor, acceptorIndex, acceptors) =>
-        acceptorIndex === index
-          ? acceptors[index + 1]!
-          : acceptorIndex === index + 1
-            ? acceptors[index]!
-            : acceptor,
-      ),
-    });
+  const quorums = majorities(bounds.acceptors);
+  const chosenIn = (state: WholeState): WholeLog[] => chosenLogs(state, quorums.phase2);
   return {
     initial: {
       acceptors: Array.from({ length: bounds.acceptors }, () => ({
@@ -335,20 +351,18 @@ export function wholeCluster(bounds: WholeBounds): Protocol<WholeState, WholeAct
       })),
       leaders: [],
     },
-    next: (state) =>
-      ballots.flatMap((ballot) =>
-        stepsInBallot(rules, bounds, state, ballot).flatMap((step) => step ?? []),
-      ),
+    next: stepsWithin(bounds, { ...bounds, quorums }),
     properties: [
-      { name: 'Agreement', kind: 'state', holds: (state) => areLogsConsistent(chosenLogs(state)) },
+      { name: 'Agreement', kind: 'state', holds: (state) => areLogsConsistent(chosenIn(state)) },
       {
         name: 'CanChoose',
         kind: 'possibility',
-        holds: (state) => chosenLogs(state).some(({ length }) => length > 0),
+        holds: (state) => chosenIn(state).some(({ length }) => length > 0),
       },
     ],
-    exchanges: Array.from({ length: bounds.acceptors - 1 }, (_, acceptorIndex) =>
-      swapWithNext(acceptorIndex),
-    ),
+    exchanges: Array.from({ length: bounds.acceptors - 1 }, (_, index) => (state: WholeState) => ({
+      ...state,
+      acceptors: swapWithNext(state.acceptors, index),
+    })),
   };
 }

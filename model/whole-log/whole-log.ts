@@ -43,38 +43,41 @@ export interface LogEnd {
  */
 export type Stamp = 'entry' | 'history';
 
-export const endOf = ({ runs, length }: WholeLog, stamp: Stamp): LogEnd => ({
-  ballot:
-    runs.filter(({ start }) => (stamp === 'entry' ? start < length : start <= length)).at(-1)
-      ?.ballot ?? NO_BALLOT,
-  length,
+export const endOf = (log: WholeLog, stamp: Stamp): LogEnd => ({
+  // With the `history` stamp, a log already has the ballot in which its next entry would be written.
+  ballot: ballotOfEntry(log, stamp === 'entry' ? log.length : log.length + 1),
+  length: log.length,
 });
 
 export const compareEnds = (firstEnd: LogEnd, secondEnd: LogEnd): number =>
   firstEnd.ballot - secondEnd.ballot || firstEnd.length - secondEnd.length;
 
 /** Returns the first `upto` entries of a log. */
-export const logPrefix = ({ runs, length }: WholeLog, upto: number): WholeLog => ({
-  runs: runs.filter(({ start }) => start <= upto),
-  length: Math.min(length, upto),
-});
+export function logPrefix(log: WholeLog, upto: number): WholeLog {
+  const runs = log.runs.every(({ start }) => start <= upto)
+    ? log.runs
+    : log.runs.filter(({ start }) => start <= upto);
+  return runs === log.runs && upto >= log.length
+    ? log
+    : { runs, length: Math.min(log.length, upto) };
+}
 
 /** Returns the ballot in which an entry was written. Entries count from 1. */
-export const ballotOfEntry = ({ runs }: WholeLog, entry: number): Ballot =>
-  runs.filter(({ start }) => start < entry).at(-1)?.ballot ?? NO_BALLOT;
+export function ballotOfEntry({ runs }: WholeLog, entry: number): Ballot {
+  for (let index = runs.length - 1; index >= 0; index--)
+    if (runs[index]!.start < entry) return runs[index]!.ballot;
+  return NO_BALLOT;
+}
 
 /** Returns the length of the common prefix of two logs. */
 export function commonPrefixLength(firstLog: WholeLog, secondLog: WholeLog): number {
-  const minLength = Math.min(firstLog.length, secondLog.length);
-  const boundaries = [...firstLog.runs, ...secondLog.runs]
-    .map(({ start }) => start)
-    .filter((start) => start < minLength)
-    .sort((a, b) => a - b);
-  return (
-    boundaries.find(
-      (start) => ballotOfEntry(firstLog, start + 1) !== ballotOfEntry(secondLog, start + 1),
-    ) ?? minLength
-  );
+  const differsAfter = (start: number): boolean =>
+    ballotOfEntry(firstLog, start + 1) !== ballotOfEntry(secondLog, start + 1);
+  let length = Math.min(firstLog.length, secondLog.length);
+  // Two logs can begin to differ only where a run of one of them starts.
+  for (const { start } of firstLog.runs) if (start < length && differsAfter(start)) length = start;
+  for (const { start } of secondLog.runs) if (start < length && differsAfter(start)) length = start;
+  return length;
 }
 
 export const isLogPrefixOf = (firstLog: WholeLog, secondLog: WholeLog): boolean =>
