@@ -2,18 +2,16 @@
  * `paxcheck mutants`: lists the catalogue of known bugs, and optionally model-checks each of them.
  */
 import { Command, Option } from '@commander-js/extra-typings';
-import { smallestBounds } from '../../../model/mutants/known-lengths.js';
-import type { Mutant } from '../../../model/mutants/mutant.js';
 import { plural } from '../../base/base.js';
-import type { Exploration } from '../../engine/engine.js';
-import { explore } from '../../engine/engine.js';
-import { mainViolationOf } from '../../report/explore/explore-report.js';
 import { EXIT } from '../terminal/exit-code.js';
-import type { ProtocolFamily } from '../../engine/model-config.js';
-import { mutantsOf, buildProtocol } from '../../engine/model-config.js';
-import { requireMutant } from './exploration.js';
-import type { ModelBounds } from './protocols.js';
-import { PROTOCOL_NAMES, PROTOCOLS_HELP, protocolRowOf, toEngineProtocol } from './protocols.js';
+import type { CataloguedMutant, MutantOutcome } from './mutant-catalogue.js';
+import {
+  allMutants,
+  boundsOf,
+  mutantsOfProtocol,
+  requireCataloguedMutant,
+} from './mutant-catalogue.js';
+import { ALL_PROTOCOL_NAMES, PROTOCOLS_HELP } from './protocols.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { createProgressLine } from '../terminal/progress.js';
@@ -21,139 +19,107 @@ import { paintVerdict } from '../terminal/terminal.js';
 
 const HELP: HelpPage = {
   examples: [
-    ['List the mutants of single-decree Paxos', 'paxcheck mutants'],
+    ['List the mutants of all protocols', 'paxcheck mutants'],
     ['List the mutants of Multi-Paxos', 'paxcheck mutants --protocol multi'],
     ['Model-check two mutants', 'paxcheck mutants --run A1 P3'],
   ],
   notes: [
     'A mutant is the reference model with one change. Most mutants are known bugs. Mutants with ' +
       'the role "legitimate" are safe variants that correct implementations use.',
-    PROTOCOLS_HELP,
+    `${PROTOCOLS_HELP} whole-log is a Raft-like protocol. execution models state machines that execute a replicated log.`,
   ],
   exitCodes:
     '0 all verdicts are as expected, 1 a mutant got an unexpected verdict, 64 usage error.',
 };
 
-/** Says where to find the mutants that a listing of one protocol omits. */
 const LIST_FOOTER = `
-Each protocol has its own mutants. Select one with --protocol:
-  ${PROTOCOL_NAMES.join(', ')}`;
+Many single-decree mutants also apply to registers; --protocol register lists them.
+Run "paxcheck explore --mutant ID" to see a bug's shortest counterexample.`;
+
+/** The width of the id column, except in a protocol with longer ids. */
+const MIN_ID_WIDTH = 4;
 
 interface MutantRow {
-  readonly mutant: Mutant;
-  readonly protocol: ProtocolFamily | undefined;
-  readonly bounds: ModelBounds;
-  readonly exploration: Exploration | undefined;
+  readonly mutant: CataloguedMutant;
+  readonly outcome: MutantOutcome | undefined;
 }
 
-function exploreMutant(mutant: Mutant, protocol: ProtocolFamily | undefined): MutantRow {
-  const bounds = protocolRowOf(protocol).mutantBounds(mutant);
-  const modelConfig = {
-    mutant: mutant.id,
-    values: 0,
-    ...bounds,
-    ...(protocol !== undefined && { protocol }),
-  };
-  return { mutant, protocol, bounds, exploration: explore(buildProtocol(modelConfig)) };
-}
-
-/**
- * Returns true if the model checker gives this mutant (a deliberately modified protocol) the
- * verdict that the catalogue of known bugs lists for it.
- */
-function isAsExpected({ mutant, protocol, exploration }: MutantRow): boolean {
-  if (exploration === undefined) return true;
-  if (protocol !== undefined)
-    return (
-      exploration.verdict ===
-      (mutant.breaks === 'nothing'
-        ? 'conforms'
-        : mutant.breaks === 'agreement'
-          ? 'unsafe'
-          : 'deviates')
-    );
-  const knownBounds = smallestBounds(mutant.id);
-  if (mutant.breaks === 'nothing') return exploration.verdict === 'conforms';
-  const isUnsafe =
-    (mutant.breaks === 'agreement' || mutant.breaks === 'validity') && knownBounds?.length !== null;
-  const counterexampleLength = exploration.properties.find(
-    ({ name }) => name === (knownBounds?.property ?? 'Agreement'),
-  )?.run?.transitions.length;
-  return isUnsafe
-    ? exploration.verdict === 'unsafe' &&
-        (knownBounds === undefined || counterexampleLength === knownBounds.length)
-    : exploration.verdict === 'deviates';
-}
-
-function formatRow({ mutant, bounds, exploration }: MutantRow): string {
-  const prefix = `${mutant.id.padEnd(4)} ${mutant.role.padEnd(11)}`;
-  if (exploration === undefined) return `${prefix} ${mutant.title}`;
-  const violation = mainViolationOf(exploration);
+function formatRow({ mutant, outcome }: MutantRow, idWidth: number): string {
+  const prefix = `${mutant.id.padEnd(idWidth)} ${mutant.role.padEnd(11)}`;
+  if (outcome === undefined) return `${prefix} ${mutant.title}`;
+  const { verdict, violation } = outcome;
   const violationText =
-    violation?.run === undefined
+    violation === undefined
       ? ''
-      : ` (violates ${violation.name} in ${plural(violation.run.transitions.length, 'step')})`;
+      : ` (violates ${violation.invariant} in ${plural(violation.length, 'step')})`;
   return (
-    `${prefix} ${Object.values(bounds).join('x').padEnd(6)} ` +
-    `${paintVerdict(exploration.verdict)}${violationText}: ${mutant.title}`
+    `${prefix} ${Object.values(boundsOf(mutant)).join('x').padEnd(6)} ` +
+    `${paintVerdict(verdict)}${violationText}: ${mutant.title}`
   );
 }
 
-const rowJson = ({ mutant, bounds, exploration }: MutantRow): object => {
-  const violation = exploration && mainViolationOf(exploration);
-  return {
-    id: mutant.id,
-    role: mutant.role,
-    title: mutant.title,
-    breaks: mutant.breaks,
-    ...(mutant.rule !== undefined && { rule: mutant.rule }),
-    bounds,
-    ...(exploration && { verdict: exploration.verdict, distinct: exploration.distinct }),
-    ...(violation?.run && { invariant: violation.name, length: violation.run.transitions.length }),
-  };
-};
+/**
+ * Returns the text for the row at `index`. The first row of each protocol is preceded by the
+ * protocol's name, if there are several, and by the meaning of its bounds, if they are shown.
+ */
+function rowLines(mutants: readonly CataloguedMutant[], index: number, row: MutantRow): string[] {
+  const { protocol } = row.mutant;
+  const siblings = mutants.filter((mutant) => mutant.protocol === protocol);
+  const line = formatRow(row, Math.max(MIN_ID_WIDTH, ...siblings.map(({ id }) => id.length)));
+  if (mutants[index - 1]?.protocol === protocol) return [line];
+  const boundNames = Object.keys(boundsOf(row.mutant)).join(' x ');
+  return [
+    ...(index > 0 ? [''] : []),
+    ...(siblings.length < mutants.length ? [`Protocol ${protocol}:`] : []),
+    ...(row.outcome ? [`Bounds are written as ${boundNames}.`, ''] : []),
+    line,
+  ];
+}
+
+const rowJson = ({ mutant, outcome }: MutantRow): object => ({
+  id: mutant.id,
+  protocol: mutant.protocol,
+  role: mutant.role,
+  title: mutant.title,
+  breaks: mutant.breaks,
+  ...(mutant.rule !== undefined && { rule: mutant.rule }),
+  bounds: boundsOf(mutant),
+  ...(outcome && { verdict: outcome.verdict, distinct: outcome.distinct, ...outcome.violation }),
+});
 
 export const mutantsCommand = () =>
   withHelp(
     new Command('mutants')
-      .description('List or model-check the mutants (known bugs and safe variants) of a protocol.')
+      .description('List or model-check the mutants (known bugs and safe variants).')
       .argument('[ids...]', 'The mutants to include (default: all)')
       .addOption(
-        new Option('-p, --protocol <name>', 'Select the protocol')
-          .choices(PROTOCOL_NAMES)
-          .default('synod' as const),
+        new Option('-p, --protocol <name>', 'Select one protocol (default: all)').choices(
+          ALL_PROTOCOL_NAMES,
+        ),
       )
       .option('--run', 'Model-check each mutant in the smallest cluster that exposes it')
       .option('--json', 'Print the result as one JSON object'),
     HELP,
-  ).action((ids, options) => {
-    const protocol = toEngineProtocol(options.protocol);
+  ).action((ids, { protocol, run, json }) => {
+    const listsEverything = ids.length === 0 && protocol === undefined;
     const mutants =
-      ids.length > 0 ? ids.map((id) => requireMutant(id, protocol)) : mutantsOf(protocol);
-    const progressLine = createProgressLine(options.json);
-    if (options.run && !options.json) {
-      const boundNames = Object.keys(protocolRowOf(protocol).mutantBounds(mutants[0]!));
-      console.log(`Bounds are written as ${boundNames.join(' x ')}.\n`);
-    }
-    const rows = mutants.map((mutant, index) => {
-      progressLine.update(() => `${index + 1} of ${mutants.length}: ${mutant.id}`);
-      const row = options.run
-        ? exploreMutant(mutant, protocol)
-        : {
-            mutant,
-            protocol,
-            bounds: protocolRowOf(protocol).mutantBounds(mutant),
-            exploration: undefined,
-          };
-      if (options.run && !options.json) {
-        progressLine.clear();
-        console.log(formatRow(row));
-      }
+      ids.length > 0
+        ? ids.map((id) => requireCataloguedMutant(id, protocol))
+        : protocol === undefined
+          ? allMutants()
+          : mutantsOfProtocol(protocol);
+    const progressLine = createProgressLine(json);
+    const rows = mutants.map((mutant, index): MutantRow => {
+      if (run) progressLine.update(() => `${index + 1} of ${mutants.length}: ${mutant.id}`);
+      const row = { mutant, outcome: run && mutant.check() };
+      progressLine.clear();
+      if (!json) console.log(rowLines(mutants, index, row).join('\n'));
       return row;
     });
-    progressLine.clear();
-    const unexpectedIds = rows.filter((row) => !isAsExpected(row)).map(({ mutant }) => mutant.id);
-    if (options.json)
+    const unexpectedIds = rows
+      .filter(({ outcome }) => outcome?.isAsExpected === false)
+      .map(({ mutant }) => mutant.id);
+    if (json)
       console.log(
         JSON.stringify({
           format: 'paxcheck-mutants',
@@ -162,8 +128,7 @@ export const mutantsCommand = () =>
           unexpected: unexpectedIds,
         }),
       );
-    else if (!options.run)
-      console.log([...rows.map(formatRow), ...(ids.length === 0 ? [LIST_FOOTER] : [])].join('\n'));
+    else if (listsEverything && !run) console.log(LIST_FOOTER);
     if (unexpectedIds.length > 0)
       console.error(
         `paxcheck: These mutants got an unexpected verdict: ${unexpectedIds.join(', ')}.`,

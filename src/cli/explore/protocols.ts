@@ -2,6 +2,8 @@
  * The table of protocols that `--protocol` selects. For each protocol it holds the mutants, the
  * default bounds and the phrase used in error messages.
  */
+import type { ModelBounds } from '../../../model/mutants/bounds.js';
+import { boundsOfMutant } from '../../../model/mutants/bounds.js';
 import { BALLOTS_OF_FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import { BALLOTS_OF_LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
@@ -10,26 +12,20 @@ import { MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
 import { BOUNDS_OF_RECONFIGURATION } from '../../../model/mutants/reconfiguration-mutants.js';
 import { ballotsForRegisterMutant } from '../../../model/mutants/register-mutants.js';
 import type { ModelProfileId } from '../../../model/profiles.js';
+import type { Verdict } from '../../../model/rules/rules.js';
 import type { ProtocolFamily } from '../../engine/model-config.js';
 
 export type ProtocolName = 'synod' | ProtocolFamily;
 
 /** The protocols that the main model checker supports, in the order of the help text. */
 export const PROTOCOL_NAMES = ['synod', 'register', 'multi', 'reconfiguration', 'fast'] as const;
+/** All built-in protocols. The last two run on the general model checker. */
+export const ALL_PROTOCOL_NAMES = [...PROTOCOL_NAMES, 'whole-log', 'execution'] as const;
+export type AnyProtocolName = (typeof ALL_PROTOCOL_NAMES)[number];
+
 export const PROTOCOLS_HELP =
   'Protocols: synod is single-decree Paxos. multi is Multi-Paxos. reconfiguration is Multi-Paxos ' +
   'with membership changes. fast is Fast Paxos. register is a read-modify-write register, as in CASPaxos.';
-
-/**
- * The size of a model. `paxcheck mutants` prints these fields in declaration order, separated by
- * "x", such as 3x3x2.
- */
-export interface ModelBounds {
-  readonly acceptors: number;
-  readonly ballots: number;
-  readonly slots?: number;
-  readonly values?: number;
-}
 
 interface ProtocolRow {
   /** The model's protocol family, which determines its properties and capabilities. */
@@ -46,8 +42,6 @@ interface ProtocolRow {
   readonly defaultBallots: (mutant: Mutant | undefined) => number;
   /** Looks up a mutant by ID, including draft mutants that `paxcheck mutants` does not list. */
   readonly findMutant: (id: string) => Mutant | undefined;
-  /** Returns the bounds at which `paxcheck mutants --run` checks the mutant. */
-  readonly mutantBounds: (mutant: Mutant) => ModelBounds;
 }
 
 const DEFAULT_ACCEPTORS = 3;
@@ -62,14 +56,6 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
     defaultBallots: (mutant) =>
       Math.max(DEFAULT_BALLOTS, (mutant && smallestBounds(mutant.id)?.ballots) ?? 0),
     findMutant: MUTANT_CATALOGUES.synod.find,
-    mutantBounds: ({ id }) => {
-      const { acceptors, ballots, values } = smallestBounds(id) ?? {
-        acceptors: 3,
-        ballots: 3,
-        values: 2,
-      };
-      return { acceptors, ballots, values };
-    },
   },
   register: {
     profile: 'register',
@@ -79,7 +65,6 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
     defaultBallots: (mutant) =>
       mutant === undefined ? DEFAULT_BALLOTS : ballotsForRegisterMutant(mutant),
     findMutant: MUTANT_CATALOGUES.register.find,
-    mutantBounds: (mutant) => ({ acceptors: 3, ballots: ballotsForRegisterMutant(mutant) }),
   },
   multi: {
     profile: 'multi',
@@ -88,7 +73,6 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : BALLOTS_OF_LOG_MUTANTS),
     findMutant: MUTANT_CATALOGUES.multi.find,
-    mutantBounds: () => ({ acceptors: 3, ballots: BALLOTS_OF_LOG_MUTANTS, slots: 2, values: 2 }),
   },
   reconfiguration: {
     profile: 'multi',
@@ -97,7 +81,6 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
     defaultAcceptors: BOUNDS_OF_RECONFIGURATION.acceptors,
     defaultBallots: () => BOUNDS_OF_RECONFIGURATION.ballots,
     findMutant: MUTANT_CATALOGUES.reconfiguration.find,
-    mutantBounds: () => ({ ...BOUNDS_OF_RECONFIGURATION, slots: 2, values: 2 }),
   },
   fast: {
     profile: 'fast',
@@ -106,11 +89,6 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : BALLOTS_OF_FAST_MUTANTS),
     findMutant: MUTANT_CATALOGUES.fast.find,
-    mutantBounds: ({ id }) => ({
-      acceptors: MUTANT_CATALOGUES.fast.find(id)!.acceptors,
-      ballots: BALLOTS_OF_FAST_MUTANTS,
-      values: 2,
-    }),
   },
 };
 
@@ -148,5 +126,86 @@ export function impliedProtocol({
     PROTOCOL_ROWS[name].findMutant(mutant) !== undefined;
   if (hasMutant('reconfiguration')) return 'reconfiguration';
   if (slots !== undefined || hasMutant('multi')) return 'multi';
-  return hasMutant('fast') ? 'fast' : undefined;
+  if (hasMutant('fast')) return 'fast';
+  // Most register mutants share their id with a single-decree mutant, which takes precedence.
+  return hasMutant('register') && !hasMutant('synod') ? 'register' : undefined;
+}
+
+const USUAL_BOUNDS = { acceptors: 3, ballots: 3, slots: 2, values: 2, entries: 1 };
+
+/** The protocols whose default bounds differ from the usual ones. */
+const SMALLER_BOUNDS: Readonly<Partial<Record<AnyProtocolName, Partial<ModelBounds>>>> = {
+  reconfiguration: BOUNDS_OF_RECONFIGURATION,
+  'whole-log': { ballots: 2 },
+  execution: { acceptors: 2 },
+};
+
+/**
+ * Returns the bounds that `explore` uses unless the user sets them. With a mutant, the bounds expose
+ * its bug.
+ */
+export function defaultBounds(
+  protocol: AnyProtocolName = 'synod',
+  mutantId = '',
+): Required<ModelBounds> {
+  const bounds = {
+    ...USUAL_BOUNDS,
+    ...SMALLER_BOUNDS[protocol],
+    ...boundsOfMutant(protocol, mutantId),
+  };
+  // Many single-decree bugs need only one acceptor, but a counterexample is more instructive in a
+  // cluster of the usual size.
+  return protocol === 'synod'
+    ? {
+        ...bounds,
+        acceptors: Math.max(bounds.acceptors, USUAL_BOUNDS.acceptors),
+        ballots: Math.max(bounds.ballots, USUAL_BOUNDS.ballots),
+      }
+    : bounds;
+}
+
+const VERDICT_BY_EFFECT: Readonly<Record<Mutant['breaks'], Verdict>> = {
+  agreement: 'unsafe',
+  validity: 'unsafe',
+  progress: 'deviates',
+  invariant: 'deviates',
+  nothing: 'conforms',
+};
+
+/** Returns the verdict that a mutant must get in the bounds that expose it. */
+export const expectedVerdictOf = (protocol: AnyProtocolName, mutantId: string): Verdict =>
+  protocol === 'whole-log' || protocol === 'execution'
+    ? 'unsafe'
+    : VERDICT_BY_EFFECT[PROTOCOL_ROWS[protocol].findMutant(mutantId)!.breaks];
+
+const FLAG_BY_BOUND: Readonly<Record<keyof ModelBounds, string>> = {
+  acceptors: '--acceptors',
+  ballots: '--ballots',
+  slots: '--slots',
+  values: '--values',
+  entries: '--log-length',
+};
+
+/**
+ * Returns advice if a mutant's bug stayed hidden in bounds below those that expose it, because the
+ * verdict alone would suggest that the mutant is safe.
+ */
+export function largerBoundsHint(
+  protocol: AnyProtocolName = 'synod',
+  mutantId: string | undefined,
+  usedBounds: { readonly [Name in keyof ModelBounds]?: number | undefined },
+  verdict: Verdict,
+): string | undefined {
+  if (mutantId === undefined || verdict === 'unsafe' || verdict === 'inconclusive')
+    return undefined;
+  const neededBounds = boundsOfMutant(protocol, mutantId);
+  if (neededBounds === undefined) return undefined;
+  const expectedVerdict = expectedVerdictOf(protocol, mutantId);
+  if (expectedVerdict === verdict || expectedVerdict === 'conforms') return undefined;
+  const flags = (Object.keys(neededBounds) as (keyof ModelBounds)[])
+    .filter((name) => (usedBounds[name] ?? Infinity) < neededBounds[name]!)
+    .map((name) => `${FLAG_BY_BOUND[name]} ${neededBounds[name]!}`);
+  return flags.length === 0
+    ? undefined
+    : `The bug needs larger bounds. Use ${flags.join(' ')} to expose it.`;
 }
