@@ -2,7 +2,7 @@
  * Benchmarks the engine against other model checkers: finds the installed ones, runs all contenders
  * in turn on each task, then runs the microbenchmarks.
  *
- * - task.ts and commands.ts define the tasks and their expected answers;
+ * - task.ts, model-tasks.ts and commands.ts define the tasks and their expected answers;
  * - rounds.ts schedules the runs, and stopwatch.ts measures them;
  * - peers/ has the programs that are measured, and loops/ the microbenchmarks;
  * - results.ts is the file format, results-text.ts the report, and compare-results.ts the
@@ -20,6 +20,8 @@ import type { TempDirs } from './peers/files.js';
 import { handWrittenC } from './peers/limit.js';
 import { describeMachine, loadWarning, currentHostInfo } from './machine.js';
 import { runMicroBenchmarks } from './loops/loops.js';
+import { modelTask } from './model-tasks.js';
+import { MODEL_WORKLOADS, QUICK_MODEL_WORKLOADS } from './peers/models/workloads.js';
 import type { BenchOptions } from './options.js';
 import type { BenchResults, TaskResults } from './results.js';
 import type { BenchHarness } from './rounds.js';
@@ -100,8 +102,20 @@ function tasksFor(
     ...paxcheckOnlyTasks,
     a1ViolationTask(builds),
   ];
+  const models = (quick ? QUICK_MODEL_WORKLOADS : MODEL_WORKLOADS).map((workload) =>
+    modelTask(workload, peers, builds),
+  );
   const commands = [...startupTasks(builds), ...(quick ? [] : driveTasks(builds))];
-  return [...(only === 'commands' ? [] : explorations), ...(only === 'peers' ? [] : commands)];
+  return Object.entries({ peers: explorations, models, commands }).flatMap(([part, tasks]) =>
+    only === undefined || only === part ? tasks : [],
+  );
+}
+
+/** Returns the other model checkers that the selected parts of the benchmark need. */
+function peersFor({ only, tlc }: BenchOptions): Peer[] {
+  if (only === 'micro' || only === 'commands') return [];
+  const peers = [stateright, rumur, spin, createTlcPeer(tlc), handWrittenC];
+  return only === 'models' ? peers.filter((peer) => peer.modelContenders !== undefined) : peers;
 }
 
 async function runTasks(
@@ -112,13 +126,14 @@ async function runTasks(
   const taskResults: TaskResults[] = [];
   for (const task of tasks) {
     harness.log(`${task.id}: ${task.title}`);
-    const { id, title, unit, right, goal } = task;
+    const { id, title, unit, right, goal, cpuComparison } = task;
     taskResults.push({
       id,
       title,
       unit,
       right,
       ...(goal && { goal }),
+      ...(cpuComparison && { cpuComparison }),
       results: await measureInRounds(task, { runs, maxRepeatSeconds: MAX_REPEAT_SECONDS }, harness),
     });
   }
@@ -140,11 +155,7 @@ export async function runBenchmark(
   log(describeMachine(machine));
   const warning = loadWarning(machine);
   if (warning !== undefined) log(warning);
-  const availability = findInstalledPeers(
-    only === 'micro' || only === 'commands'
-      ? []
-      : [stateright, rumur, spin, createTlcPeer(options.tlc), handWrittenC],
-  );
+  const availability = findInstalledPeers(peersFor(options));
   for (const line of describeSkipped(availability)) log(line);
   const harness: BenchHarness = {
     newFolder: tempDirs.newFolder,
@@ -156,7 +167,7 @@ export async function runBenchmark(
       ? []
       : await runTasks(tasksFor(options, availability.availablePeers, harness), runs, harness);
   const microResults =
-    only === 'peers' || only === 'commands'
+    only !== undefined && only !== 'micro'
       ? []
       : runMicroBenchmarks(quick ? QUICK_SAMPLES : Math.max(runs, QUICK_SAMPLES), log);
   const peers = Object.fromEntries(

@@ -4,6 +4,7 @@ import type { MicroResult } from './loops/loops.js';
 import type { TaskResults } from './results.js';
 import type { ContenderResult } from './rounds.js';
 import { median, formatRange } from './statistics.js';
+import type { CpuComparison } from './task.js';
 
 /**
  * Formats a table with two spaces between columns. The first `textColumns` columns are left-aligned
@@ -31,7 +32,22 @@ const baselineSeconds = ({ results }: TaskResults): number | undefined => {
     : undefined;
 };
 
-export function describeTask(task: TaskResults): string[] {
+export const describeTask = (task: TaskResults): string[] => [
+  `${task.id}: ${task.title}`,
+  ...(task.cpuComparison === undefined
+    ? describeWallClockTimes(task)
+    : describeCpuTimes(task, task.cpuComparison)),
+  '',
+];
+
+const describeProblems = ({ results }: TaskResults): string[] =>
+  results.flatMap(({ who, mode, status, detail }) =>
+    status === 'measured'
+      ? []
+      : [`  ${status.toUpperCase()}: ${who}, ${mode}: ${detail ?? ''}; not compared`],
+  );
+
+function describeWallClockTimes(task: TaskResults): string[] {
   const paxcheckSeconds = baselineSeconds(task);
   const countsStates = task.unit === 'states';
   const header = [
@@ -44,18 +60,99 @@ export function describeTask(task: TaskResults): string[] {
     ...(countsStates ? ['peak bytes/state'] : []),
   ];
   const rows = task.results.map((result) => resultRow(result, paxcheckSeconds, countsStates));
-  const problemLines = task.results.flatMap(({ who, mode, status, detail }) =>
-    status === 'measured'
-      ? []
-      : [`  ${status.toUpperCase()}: ${who}, ${mode}: ${detail ?? ''}; not compared`],
-  );
   return [
-    `${task.id}: ${task.title}`,
     ...formatTable([header, ...rows], 2),
-    ...problemLines,
+    ...describeProblems(task),
     ...describeGoal(task, paxcheckSeconds),
     ...describeThreads(task),
-    '',
+  ];
+}
+
+interface CpuFigures {
+  readonly cpuTimes: readonly number[];
+  /** The median of `cpuTimes`. */
+  readonly seconds: number;
+  readonly peakBytes: number;
+}
+
+/** Returns undefined if the program gave no valid answer, or if GNU time is not installed. */
+const cpuFiguresOf = ({ cpuTimes, peakBytes }: Partial<ContenderResult> = {}):
+  CpuFigures | undefined =>
+  cpuTimes === undefined || peakBytes === undefined
+    ? undefined
+    : { cpuTimes, seconds: median(cpuTimes), peakBytes };
+
+const describeLimit = (
+  subject: string,
+  limit: number,
+  unit: string,
+  value: number,
+  digits: number,
+): string =>
+  `  goal: ${subject} in at most ${limit} ${unit}; ` +
+  `${value <= limit ? 'met' : 'missed'} with ${value.toFixed(digits)}`;
+
+function describeCpuTimes(task: TaskResults, { reference, goals }: CpuComparison): string[] {
+  const { results, right } = task;
+  const findFigures = (who: string, mode: string): CpuFigures | undefined =>
+    cpuFiguresOf(results.find((result) => result.who === who && result.mode === mode));
+  const referenceName = `${reference.who}, ${reference.mode}`;
+  const referenceSeconds = findFigures(reference.who, reference.mode)?.seconds;
+  // GNU time rounds a very short run to 0 seconds.
+  const ratioOf = ({ seconds }: CpuFigures): number | undefined =>
+    referenceSeconds === undefined || referenceSeconds === 0
+      ? undefined
+      : seconds / referenceSeconds;
+  const header = [
+    'who',
+    'mode',
+    'states',
+    'CPU s',
+    'min–max s',
+    'ratio',
+    'µs/state',
+    'peak MB',
+    'bytes/state',
+  ];
+  const rows = results.map((result) => {
+    const { who, mode, status, answer } = result;
+    const firstCells = [who, mode, answer === undefined ? '-' : formatCount(answer.count)];
+    const figures = cpuFiguresOf(result);
+    if (figures === undefined) return [...firstCells, status === 'measured' ? '-' : status];
+    return [
+      ...firstCells,
+      figures.seconds.toFixed(2),
+      formatRange(figures.cpuTimes, 2),
+      ratioOf(figures)?.toFixed(2) ?? '-',
+      ((figures.seconds * 1e6) / right.count).toFixed(1),
+      (figures.peakBytes / 2 ** 20).toFixed(0),
+      (figures.peakBytes / right.count).toFixed(0),
+    ];
+  });
+  const goalLines = goals.flatMap(({ mode, maxRatio, maxBytesPerState }) => {
+    const figures = findFigures(PAXCHECK_NAME, mode);
+    if (figures === undefined) return [];
+    const ratio = ratioOf(figures);
+    const bytesPerState = figures.peakBytes / right.count;
+    return [
+      ...(ratio === undefined
+        ? []
+        : [describeLimit(mode, maxRatio, `of ${referenceName}`, ratio, 2)]),
+      ...(maxBytesPerState === undefined
+        ? []
+        : [describeLimit(mode, maxBytesPerState, 'bytes/state', bytesPerState, 0)]),
+    ];
+  });
+  const lacksCpuTimes = results.some(
+    ({ status, cpuTimes }) => status === 'measured' && cpuTimes === undefined,
+  );
+  return [
+    ...formatTable([header, ...rows], 2),
+    lacksCpuTimes
+      ? '  CPU time and memory need GNU time; on Debian: apt-get install time'
+      : `  ratio: median CPU time divided by that of ${referenceName}`,
+    ...describeProblems(task),
+    ...goalLines,
   ];
 }
 

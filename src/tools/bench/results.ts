@@ -9,7 +9,10 @@ import type { MicroResult } from './loops/loops.js';
 import type { ContenderResult } from './rounds.js';
 import type { BenchTask } from './task.js';
 
-export interface TaskResults extends Pick<BenchTask, 'id' | 'title' | 'unit' | 'goal'> {
+export interface TaskResults extends Pick<
+  BenchTask,
+  'id' | 'title' | 'unit' | 'goal' | 'cpuComparison'
+> {
   /** The expected answer. */
   readonly right: BenchAnswer;
   readonly results: readonly ContenderResult[];

@@ -23,6 +23,8 @@ export interface ContenderResult {
   answer?: BenchAnswer;
   /** The wall-clock seconds of each run. */
   readonly times: number[];
+  /** The CPU seconds (user and system) of each run. */
+  cpuTimes?: number[];
   peakBytes?: number;
   /** The CPU time of each run divided by its wall-clock time. */
   cores?: number[];
@@ -118,7 +120,10 @@ function recordRun(
   if (answer !== undefined) result.answer = answer;
   if (result.status !== 'measured') return;
   result.times.push(run.seconds);
-  if (run.cpuSeconds !== undefined) (result.cores ??= []).push(run.cpuSeconds / run.seconds);
+  if (run.cpuSeconds !== undefined) {
+    (result.cpuTimes ??= []).push(run.cpuSeconds);
+    (result.cores ??= []).push(run.cpuSeconds / run.seconds);
+  }
   if (run.peakBytes !== undefined)
     result.peakBytes = Math.max(result.peakBytes ?? 0, run.peakBytes);
 }
@@ -127,6 +132,7 @@ function fail(result: ContenderResult, status: ContenderStatus, detail: string):
   result.status = status;
   result.detail = detail;
   result.times.length = 0;
+  delete result.cpuTimes;
 }
 
 const describeResult = ({ who, mode, status, detail, times }: ContenderResult): string =>

@@ -21,6 +21,20 @@ export interface SpeedGoal {
   readonly reason?: string;
 }
 
+/** The limits for one mode of paxcheck in a task that compares CPU times. */
+export interface CpuGoal {
+  readonly mode: string;
+  /** The allowed CPU time, as a multiple of the reference program's. */
+  readonly maxRatio: number;
+  /** The allowed peak memory of the process, divided by the number of states. */
+  readonly maxBytesPerState?: number;
+}
+
+export interface CpuComparison {
+  readonly reference: Pick<Contender, 'who' | 'mode'>;
+  readonly goals: readonly CpuGoal[];
+}
+
 export interface BenchTask {
   /**
    * A unique task id. It must stay the same across versions, because old and new results are
@@ -32,14 +46,17 @@ export interface BenchTask {
   /** The expected answer. Results files contain this property name. */
   readonly right: BenchAnswer;
   readonly goal?: SpeedGoal;
+  /** If set, the report compares CPU times instead of wall-clock times. */
+  readonly cpuComparison?: CpuComparison;
   /**
-   * The programs to measure. Time ratios in the report are relative to the first program in this
-   * list.
+   * The programs to measure. Ratios of wall-clock times in the report are relative to the first
+   * program in this list.
    */
   readonly contenders: readonly Contender[];
 }
 
-const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+export const plural = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 const titleOf = ({ acceptors, ballots, slots, isRegister, values, symmetry }: Workload): string =>
   [

@@ -1,4 +1,9 @@
-/** Runs paxcheck's built CLI as a user would. The timings include Node's start-up. */
+/** Runs paxcheck's built CLI and library as a user would. The timings include Node's start-up. */
+import { pathToFileURL } from 'node:url';
+import { bundleModelProgram } from './models/bundle.js';
+import type { ModelRequest } from './models/main.js';
+import type { ModelSize } from './models/workloads.js';
+import { MODEL_FORMS } from './models/workloads.js';
 import type { BenchAnswer, Contender } from './peers.js';
 import type { Workload } from './workloads.js';
 
@@ -21,11 +26,11 @@ interface ExplorationJson {
   readonly complete: boolean;
   readonly distinct: number;
   readonly depth: number;
-  readonly threads: number;
+  readonly threads?: number;
   readonly violation?: { readonly length: number };
 }
 
-/** Parses the JSON output of `explore`, or returns undefined for any other output. */
+/** Parses the JSON output of `explore` or models/main.ts. Returns undefined for other output. */
 function parseExploration(output: string): ExplorationJson | undefined {
   try {
     const json = JSON.parse(output) as Partial<ExplorationJson>;
@@ -39,9 +44,9 @@ function parseExploration(output: string): ExplorationJson | undefined {
 
 function readStateCount(output: string): BenchAnswer | undefined {
   const json = parseExploration(output);
-  return json?.complete === true && json.verdict === 'conforms'
-    ? { count: json.distinct, depth: json.depth, threads: json.threads }
-    : undefined;
+  if (json?.complete !== true || json.verdict !== 'conforms') return undefined;
+  const { distinct, depth, threads } = json;
+  return { count: distinct, depth, ...(threads !== undefined && { threads }) };
 }
 
 function readViolationLength(output: string): BenchAnswer | undefined {
@@ -86,6 +91,27 @@ export function paxcheckContenders(
       args: [...args, '--threads', String(1 + extraThreads)],
       parseOutput: readStateCount,
     }),
+  }));
+}
+
+/** Returns one benchmark entry for each form of a custom model. */
+export function paxcheckModelContenders(
+  size: ModelSize,
+  { name, main }: PaxcheckBuild,
+): Contender[] {
+  const entryPointUrl = (file: string): string => new URL(`../${file}`, pathToFileURL(main)).href;
+  return MODEL_FORMS.map((form) => ({
+    who: name,
+    mode: form,
+    prepare: async (folder) => {
+      const program = await bundleModelProgram(folder, entryPointUrl('model.js'));
+      const request: ModelRequest = { packageUrl: entryPointUrl('index.js'), form, size };
+      return {
+        command: process.execPath,
+        args: [program, JSON.stringify(request)],
+        parseOutput: readStateCount,
+      };
+    },
   }));
 }
 

@@ -1,4 +1,9 @@
 import { afterAll, describe, expect, it } from 'vitest';
+import { bundled } from '../../../../.ci/bundled.mjs';
+import { modelTask } from '../model-tasks.js';
+import { measureInRounds } from '../rounds.js';
+import { REPO_ROOT } from './dist.js';
+import { QUICK_MODEL_WORKLOADS } from './models/workloads.js';
 import type { Peer, ModelEncoding } from './peers.js';
 import { TempDirs } from './files.js';
 import { handWrittenC } from './limit.js';
@@ -68,6 +73,29 @@ describe('generated peer models', () => {
       const program = await prepare(tempDirs.newFolder());
       const { output } = await new Stopwatch(tempDirs.folder, 30).run(program);
       expect(program.parseOutput(output)?.count).toBe(states);
+    },
+  );
+});
+
+describe('custom models', () => {
+  const peers = stateright.findMissingTools() === undefined ? [stateright] : [];
+  it.each(QUICK_MODEL_WORKLOADS)(
+    '$model $bounds has $states states in the built package and in Stateright',
+    async (workload) => {
+      const build = { name: 'paxcheck', main: bundled('src/cli/main.js'), root: REPO_ROOT };
+      const stopwatch = new Stopwatch(tempDirs.folder, 30);
+      const results = await measureInRounds(
+        modelTask(workload, peers, [build]),
+        { runs: 1, maxRepeatSeconds: 30 },
+        { newFolder: tempDirs.newFolder, run: (program) => stopwatch.run(program), log: () => {} },
+      );
+      expect(results.map(({ mode, answer, detail }) => [mode, detail ?? answer?.count])).toEqual(
+        [
+          'plain Protocol',
+          'node model',
+          ...peers.flatMap(() => ['breadth first', 'depth first']),
+        ].map((mode) => [mode, workload.states]),
+      );
     },
   );
 });

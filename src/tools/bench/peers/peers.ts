@@ -5,8 +5,10 @@
  * Each program has its own file in this folder: stateright, spin, rumur, tlc, limit (hand-written
  * C) and paxcheck. workloads.ts has the bounds that the programs explore, and tools.ts and files.ts
  * help to build the programs. A peer's model either packs its state into bits by hand or keeps
- * every variable of Paxos.tla.
+ * every variable of Paxos.tla. models/ and node-models.ts have the custom models, which measure
+ * paxcheck's general engine.
  */
+import type { ModelSize } from './models/workloads.js';
 import type { Workload } from './workloads.js';
 
 /**
@@ -63,4 +65,6 @@ export interface Peer {
   /** True if this model checker's Paxos model also covers replicated logs and registers. */
   readonly supportsAllProtocols?: true;
   readonly contenders: (bounds: Workload, encoding: ModelEncoding) => readonly Contender[];
+  /** Present if the custom models have been written for this model checker too. */
+  readonly modelContenders?: (size: ModelSize) => readonly Contender[];
 }

@@ -1,11 +1,12 @@
 /**
  * Benchmarks the Stateright model checker (Rust) with depth-first search, which is its fastest
- * mode. Stateright stores only a hash of each state, so its state count is exact with high
- * probability.
+ * mode, and on the custom models also with breadth-first search. Stateright stores only a hash of
+ * each state, so its state count is exact with high probability.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { ModelSize } from './models/workloads.js';
 import type { Contender, Peer, Program } from './peers.js';
 import type { Workload } from './workloads.js';
 import { firstLineOf, missingPrograms, matchNumber, runTool } from './tools.js';
@@ -15,7 +16,48 @@ import { firstLineOf, missingPrograms, matchNumber, runTool } from './tools.js';
  */
 export const FASTEST_PEER = { who: 'stateright', mode: 'depth first' } as const;
 
+/** The reference for custom models. Like paxcheck, it finds shortest counterexamples. */
+export const BREADTH_FIRST_PEER = { who: 'stateright', mode: 'breadth first' } as const;
+
 const CRATE_DIR = fileURLToPath(new URL('stateright', import.meta.url));
+
+/** Compiles one of the crate's binaries into the folder and returns its path. */
+async function buildBinary(
+  name: 'synod' | 'protocols',
+  folder: string,
+  environment: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  // Put Cargo's target directory outside the task's folder, so that the builds for all bounds share
+  // the dependencies, which take a minute to compile.
+  const targetDir = join(folder, '..', 'stateright');
+  await runTool(
+    folder,
+    'cargo',
+    [
+      'install',
+      '--quiet',
+      '--locked',
+      '--bin',
+      name,
+      '--path',
+      CRATE_DIR,
+      '--target-dir',
+      targetDir,
+      '--root',
+      folder,
+      '--no-track',
+    ],
+    { RUSTFLAGS: '-C target-cpu=native', ...environment },
+  );
+  return join(folder, 'bin', name);
+}
+
+const stateCountParser =
+  (pattern: RegExp): Program['parseOutput'] =>
+  (output) => {
+    const count = matchNumber(output, pattern);
+    return count === undefined ? undefined : { count };
+  };
 
 async function prepare(
   { acceptors, ballots, slots = 1, isRegister, values, symmetry }: Workload,
@@ -29,36 +71,22 @@ async function prepare(
     SYNOD_SLOTS: String(slots),
     SYNOD_REGISTER: isRegister ? '1' : '0',
   };
-  // Put Cargo's target directory outside the task's folder, so that the builds for all bounds share
-  // the dependencies, which take a minute to compile.
-  const targetDir = join(folder, '..', 'stateright');
-  await runTool(
-    folder,
-    'cargo',
-    [
-      'install',
-      '--quiet',
-      '--locked',
-      '--path',
-      CRATE_DIR,
-      '--target-dir',
-      targetDir,
-      '--root',
-      folder,
-      '--no-track',
-    ],
-    { RUSTFLAGS: '-C target-cpu=native', ...boundsEnv },
-  );
-  const parseOutput = (output: string) => {
-    const count = matchNumber(output, /^(\d+) states/);
-    return count === undefined ? undefined : { count };
-  };
   return {
-    command: join(folder, 'bin', 'synod'),
+    command: await buildBinary('synod', folder, boundsEnv),
     args: [String(threads), symmetry],
-    parseOutput,
+    parseOutput: stateCountParser(/^(\d+) states/),
   };
 }
+
+const modelContenders = ({ model, bounds }: ModelSize): Contender[] =>
+  Object.entries({ bfs: BREADTH_FIRST_PEER, dfs: FASTEST_PEER }).map(([search, contender]) => ({
+    ...contender,
+    prepare: async (folder) => ({
+      command: await buildBinary('protocols', folder),
+      args: [search, model, ...bounds.map(String)],
+      parseOutput: stateCountParser(/^(\d+) states, 0 violations/),
+    }),
+  }));
 
 const parseLockedVersion = (lockFile: string): string =>
   /name = "stateright"\nversion = "(.+)"/.exec(lockFile)?.[1] ?? 'unknown';
@@ -79,4 +107,5 @@ export const stateright: Peer = {
           prepare: (folder) => prepare(bounds, threads, folder),
         }))
       : [],
+  modelContenders,
 };

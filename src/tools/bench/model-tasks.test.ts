@@ -1,0 +1,104 @@
+import { describe, expect, it } from 'vitest';
+import { exitCodeOf } from './exit.js';
+import { modelTask } from './model-tasks.js';
+import { stateright } from './peers/stateright.js';
+import { describeTask } from './results-text.js';
+import { measureInRounds } from './rounds.js';
+
+const MB = 2 ** 20;
+
+interface FakeRun {
+  readonly cpuSeconds?: number;
+  readonly peakBytes?: number;
+  readonly count?: number;
+}
+
+const RUNS: Readonly<Record<string, FakeRun>> = {
+  'plain Protocol': { cpuSeconds: 25, peakBytes: 400 * MB },
+  'node model': { cpuSeconds: 4, peakBytes: 200 * MB },
+  'breadth first': { cpuSeconds: 10, peakBytes: 100 * MB },
+  'depth first': { cpuSeconds: 6, peakBytes: 20 * MB },
+};
+
+/** Measures a task whose programs are replaced by the given results, keyed by mode. */
+async function measure(states: number, runs = RUNS) {
+  const task = modelTask(
+    { model: 'commit', bounds: [8], states, depth: 26 },
+    [stateright],
+    [{ name: 'paxcheck', main: 'main.js', root: '.' }],
+  );
+  const contenders = task.contenders.map(({ who, mode }) => ({
+    who,
+    mode,
+    prepare: async () => ({
+      command: mode,
+      args: [],
+      parseOutput: () => ({ count: runs[mode]?.count ?? states }),
+    }),
+  }));
+  const results = await measureInRounds(
+    { ...task, contenders },
+    { runs: 1, maxRepeatSeconds: 100 },
+    {
+      newFolder: () => '',
+      log: () => {},
+      run: async ({ command }) => ({
+        seconds: 99,
+        peakBytes: undefined,
+        output: '',
+        stderrTail: '',
+        exitCode: 0,
+        hasTimedOut: false,
+        ...runs[command],
+      }),
+    },
+  );
+  const lines = describeTask({ ...task, results }).map((line) => line.trim().replace(/ +/g, ' '));
+  return {
+    lines,
+    goals: lines.filter((line) => line.startsWith('goal')),
+    exitCode: exitCodeOf([{ ...task, results }]),
+  };
+}
+
+describe('the report on a custom model', () => {
+  it("shows CPU time, its ratio to Stateright's breadth-first search, and memory", async () => {
+    expect((await measure(2_000_000)).lines.slice(1, 6)).toEqual([
+      'who mode states CPU s min–max s ratio µs/state peak MB bytes/state',
+      'paxcheck plain Protocol 2,000,000 25.00 one run 2.50 12.5 400 210',
+      'paxcheck node model 2,000,000 4.00 one run 0.40 2.0 200 105',
+      'stateright breadth first 2,000,000 10.00 one run 1.00 5.0 100 52',
+      'stateright depth first 2,000,000 6.00 one run 0.60 3.0 20 10',
+    ]);
+  });
+
+  it('says which goals are met', async () => {
+    expect((await measure(2_000_000)).goals).toEqual([
+      'goal: plain Protocol in at most 2 of stateright, breadth first; missed with 2.50',
+      'goal: node model in at most 0.5 of stateright, breadth first; met with 0.40',
+      'goal: node model in at most 100 bytes/state; missed with 105',
+    ]);
+  });
+
+  it('sets no goal for a node model below a million states', async () => {
+    expect((await measure(200_000)).goals).toEqual([expect.stringContaining('plain Protocol')]);
+  });
+
+  it("compares no times and exits with 1 if Stateright's state count differs", async () => {
+    const { lines, goals, exitCode } = await measure(2_000_000, {
+      ...RUNS,
+      'breadth first': { ...RUNS['breadth first'], count: 7 },
+    });
+    expect(lines).toContain(
+      'WRONG: stateright, breadth first: 7 states; expected 2000000; not compared',
+    );
+    expect(goals).toEqual([expect.stringContaining('bytes/state')]);
+    expect(exitCode).toBe(1);
+  });
+
+  it('says how to install GNU time if no CPU time was measured', async () => {
+    const { lines, goals } = await measure(2_000_000, {});
+    expect(lines).toContainEqual(expect.stringContaining('apt-get install time'));
+    expect(goals).toEqual([]);
+  });
+});

@@ -1,0 +1,37 @@
+/**
+ * The measured program: explores one custom model with a built package, as a user's script would,
+ * and prints the result as JSON. Its only argument is a `ModelRequest` as JSON.
+ */
+import type { Protocol } from '../../../../../model/protocol.js';
+import type { exploreProtocol } from '../../../../engine/protocol.js';
+import { commitProtocol } from './commit.js';
+import { paxosProtocol } from './paxos.js';
+import type { ModelForm, ModelSize } from './workloads.js';
+
+export interface ModelRequest {
+  /** The URL of the built package's main entry point. */
+  readonly packageUrl: string;
+  readonly form: ModelForm;
+  readonly size: ModelSize;
+}
+
+/** Lifts the library's default limit above the largest workload. */
+const MAX_STATES = 100_000_000;
+
+const { packageUrl, form, size } = JSON.parse(process.argv[2]!) as ModelRequest;
+const paxcheck = (await import(packageUrl)) as { exploreProtocol: typeof exploreProtocol };
+
+function explore<S, A>(protocol: Protocol<S, A>): void {
+  const { verdict, complete, distinct, depth } = paxcheck.exploreProtocol(protocol, {
+    maxStates: MAX_STATES,
+  });
+  process.stdout.write(`${JSON.stringify({ verdict, complete, distinct, depth })}\n`);
+}
+
+if (form === 'node model') {
+  // Imported on demand, so that the time of a plain `Protocol` does not include loading them.
+  const { paxosNodes, commitNodes } = await import('../node-models.js');
+  if (size.model === 'paxos') explore(paxosNodes(...size.bounds));
+  else explore(commitNodes(...size.bounds));
+} else if (size.model === 'paxos') explore(paxosProtocol(...size.bounds));
+else explore(commitProtocol(...size.bounds));
