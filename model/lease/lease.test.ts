@@ -36,6 +36,7 @@ describe('reads under a lease', () => {
   ] as const)('are stale if %s, after %j', (mutant, kinds) => {
     const { verdict, properties } = exploreProtocol(
       leaseProtocol(leases(3, 1), LEASE_MUTANTS[mutant]),
+      { exhaust: true },
     );
     const run = properties.find(({ name }) => name === 'ReadsAreFresh')!.run!;
     expect(verdict).toBe('unsafe');

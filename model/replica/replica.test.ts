@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { exploreProtocol } from '../../src/engine/protocol.js';
 import { REPLICA_MUTANTS } from './mutants.js';
-import { replicas } from './replica.js';
+import type { Replicas } from './replica.js';
+import { replicas, withInterchangeableNodes } from './replica.js';
 
 it('nodes execute in order, through snapshots and restarts (2 nodes, 3 slots) [applied-in-order]', () => {
   expect(exploreProtocol(replicas(2, 3))).toMatchObject({ verdict: 'conforms', complete: true });
@@ -23,3 +24,20 @@ it.each([
     steps.split(' ').sort(),
   );
 });
+
+it.each([{ id: 'the reference', parts: {} }, ...REPLICA_MUTANTS])(
+  'the nodes of $id are interchangeable in every state (3 nodes, 1 slot; 2 nodes, 2 slots)',
+  ({ parts }) => {
+    for (const [nodes, slots] of [
+      [3, 1],
+      [2, 2],
+    ] as const) {
+      const protocol = withInterchangeableNodes(replicas(nodes, slots, parts));
+      // The model checker verifies the symmetry of a copy that has another `next` function.
+      const copy = { ...protocol, next: (state: Replicas) => protocol.next(state) };
+      const { symmetry, complete, distinct } = exploreProtocol(copy, { exhaust: true });
+      expect([symmetry, complete]).toEqual(['verified', true]);
+      expect(exploreProtocol(protocol, { exhaust: true }).distinct).toBe(distinct);
+    }
+  },
+);

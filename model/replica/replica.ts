@@ -5,6 +5,7 @@
  */
 import { allows } from '../guard.js';
 import type { Protocol, ProtocolStep } from '../protocol.js';
+import { withProvenSymmetry } from '../proven-symmetry.js';
 import { appliedInOrder } from '../rules/log-rules.js';
 import { swapWithNext } from '../swap.js';
 
@@ -158,14 +159,15 @@ export function replicas(
 
 /**
  * Adds symmetry reduction over the nodes to a model from `replicas`. The symmetry holds for every
- * variant, because `ReplicaParts` never see a node's index.
+ * variant, because `ReplicaParts` never see a node's index. replica.test.ts verifies it.
  */
 export const withInterchangeableNodes = (
   protocol: Protocol<Replicas, ReplicaAction>,
-): Protocol<Replicas, ReplicaAction> => ({
-  ...protocol,
-  exchanges: protocol.initial.nodes.slice(1).map((_, index) => ({ chosen, nodes }: Replicas) => ({
-    chosen,
-    nodes: swapWithNext(nodes, index),
-  })),
-});
+): Protocol<Replicas, ReplicaAction> =>
+  withProvenSymmetry({
+    ...protocol,
+    exchanges: protocol.initial.nodes.slice(1).map((_, index) => ({ chosen, nodes }: Replicas) => ({
+      chosen,
+      nodes: swapWithNext(nodes, index),
+    })),
+  });

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { exploreProtocol } from '../../src/engine/protocol.js';
-import type { WholeBounds } from './cluster.js';
+import type { WholeBounds, WholeState } from './cluster.js';
 import { wholeCluster } from './cluster.js';
+import { WHOLE_LOG_MUTANTS } from './mutants.js';
 
 const SMALL_BOUNDS = { acceptors: 3, ballots: 2, length: 1 } as const;
-const runsAllSlowTests = process.env.PAXCHECK_SLOW === 'all';
 
 it.each<[WholeBounds['stamp'], number]>([
   ['entry', 159],
@@ -24,12 +24,12 @@ const REQUIRED_RULES: readonly (readonly [
   ['leader-has-quorum', 10, {}],
   ['vote-keeps-promise', 12, {}],
   ['adopts-most-up-to-date', 12, {}],
-  ['vote-keeps-log', 13, { length: 2 }],
+  ['vote-keeps-log', 13, {}],
   // This case reproduces Figure 8 of the Raft paper: an entry of an older term is committed by
   // counting its copies.
   ['chosen-has-votes', 20, { ballots: 4 }],
 ];
-it.each(REQUIRED_RULES.filter(([without]) => runsAllSlowTests || without !== 'chosen-has-votes'))(
+it.each(REQUIRED_RULES)(
   'without %s, conflicting logs are chosen after %i steps',
   (without, length, extraBounds) => {
     const { properties } = exploreProtocol(
@@ -40,3 +40,16 @@ it.each(REQUIRED_RULES.filter(([without]) => runsAllSlowTests || without !== 'ch
     );
   },
 );
+
+it.each<WholeBounds>([
+  { ...SMALL_BOUNDS, stamp: 'entry', length: 2 },
+  { ...SMALL_BOUNDS, stamp: 'history' },
+  ...WHOLE_LOG_MUTANTS.map(({ id }) => ({ ...SMALL_BOUNDS, stamp: 'entry' as const, without: id })),
+])('the acceptors are interchangeable in every state (%j)', (bounds) => {
+  const protocol = wholeCluster(bounds);
+  // The model checker verifies the symmetry of a copy that has another `next` function.
+  const copy = { ...protocol, next: (state: WholeState) => protocol.next(state) };
+  const { symmetry, complete, distinct } = exploreProtocol(copy, { exhaust: true });
+  expect([symmetry, complete]).toEqual(['verified', true]);
+  expect(exploreProtocol(protocol, { exhaust: true }).distinct).toBe(distinct);
+});

@@ -7,6 +7,7 @@
  * those parts.
  */
 import type { Protocol, ProtocolStep } from '../protocol.js';
+import { withProvenSymmetry } from '../proven-symmetry.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
 import { majorities, membersOf, setsOfSize } from '../quorum.js';
 import { swapWithNext } from '../swap.js';
@@ -340,7 +341,8 @@ function stepsWithin(
 export function wholeCluster(bounds: WholeBounds): Protocol<WholeState, WholeAction> {
   const quorums = majorities(bounds.acceptors);
   const chosenIn = (state: WholeState): WholeLog[] => chosenLogs(state, quorums.phase2);
-  return {
+  // cluster.slow.test.ts verifies the symmetry.
+  return withProvenSymmetry({
     initial: {
       acceptors: Array.from({ length: bounds.acceptors }, () => ({
         promised: NO_BALLOT,
@@ -364,5 +366,5 @@ export function wholeCluster(bounds: WholeBounds): Protocol<WholeState, WholeAct
       ...state,
       acceptors: swapWithNext(state.acceptors, index),
     })),
-  };
+  });
 }

@@ -5,20 +5,14 @@
 import { leaseProtocol } from '../../../model/lease/lease.js';
 import { LEASE_MUTANTS } from '../../../model/lease/mutants.js';
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
-import { BALLOTS_OF_FAST_MUTANTS, FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
-import { BALLOTS_OF_LOG_MUTANTS, LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
-import { MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
+import { boundsOfMutant } from '../../../model/mutants/bounds.js';
+import { FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
+import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../../model/mutants/mutants.js';
-import {
-  BOUNDS_OF_RECONFIGURATION,
-  RECONFIGURATION_MUTANTS,
-} from '../../../model/mutants/reconfiguration-mutants.js';
-import {
-  ballotsForRegisterMutant,
-  REGISTER_MUTANTS,
-} from '../../../model/mutants/register-mutants.js';
+import { RECONFIGURATION_MUTANTS } from '../../../model/mutants/reconfiguration-mutants.js';
+import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 import type { WholeLogMutantId } from '../../../model/whole-log/mutants.js';
 import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
 import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
@@ -79,12 +73,11 @@ const threeAcceptorBounds = (id: string): readonly SearchBounds[] => {
   ].sort(([, left], [, right]) => left! - right!);
 };
 
-const RECONFIGURATION_BOUNDS = [
-  BOUNDS_OF_RECONFIGURATION.acceptors,
-  BOUNDS_OF_RECONFIGURATION.ballots,
-  2,
-  2,
-];
+/** Returns a function that gives the bounds that expose a mutant of the protocol. */
+const exposingBounds =
+  (protocol: Parameters<typeof boundsOfMutant>[0]): Family['bounds'] =>
+  (id) => [Object.values({ ...boundsOfMutant(protocol, id)! })];
+
 const LEASE_TITLES = Object.keys(LEASE_MUTANTS) as (keyof typeof LEASE_MUTANTS)[];
 
 /**
@@ -117,21 +110,21 @@ export const FAMILIES = {
     title: 'Registers',
     boundsLegend: 'acceptors, ballots',
     mutants: REGISTER_MUTANTS,
-    bounds: (id) => [[3, ballotsForRegisterMutant(MUTANT_CATALOGUES.register.find(id)!)]],
+    bounds: exposingBounds('register'),
     explore: exploreWithEngine('register'),
   },
   multi: {
     title: 'Multi-Paxos',
     boundsLegend: 'acceptors, ballots, slots, values per slot',
     mutants: LOG_MUTANTS,
-    bounds: () => [[3, BALLOTS_OF_LOG_MUTANTS, 2, 2]],
+    bounds: exposingBounds('multi'),
     explore: exploreWithEngine('multi'),
   },
   execution: {
     title: 'State machines',
     boundsLegend: 'nodes, slots',
     mutants: REPLICA_MUTANTS.map(({ id, title }) => ({ id, title, breaks: 'agreement' })),
-    bounds: () => [[2, 2]],
+    bounds: exposingBounds('execution'),
     explore: (id, [nodes, slots]) =>
       exploreProtocol(
         replicas(nodes!, slots!, REPLICA_MUTANTS.find((mutant) => mutant.id === id)!.parts),
@@ -143,14 +136,17 @@ export const FAMILIES = {
     mutants: RECONFIGURATION_MUTANTS,
     // In the five-acceptor search, the reconfiguration replaces the members {a1, a2, a3} with {a3,
     // a4, a5}.
-    bounds: (id) => [RECONFIGURATION_BOUNDS, ...(id === 'R1' ? [[5, 2, 1, 2]] : [])],
+    bounds: (id) => [
+      ...exposingBounds('reconfiguration')(id),
+      ...(id === 'R1' ? [[5, 2, 1, 2]] : []),
+    ],
     explore: exploreWithEngine('reconfiguration'),
   },
   fast: {
     title: 'Fast Paxos',
     boundsLegend: 'acceptors, ballots, values',
     mutants: FAST_MUTANTS,
-    bounds: (id) => [[MUTANT_CATALOGUES.fast.find(id)!.acceptors, BALLOTS_OF_FAST_MUTANTS, 2]],
+    bounds: exposingBounds('fast'),
     explore: exploreWithEngine('fast'),
   },
   lease: {
@@ -165,18 +161,15 @@ export const FAMILIES = {
           { term: term!, drift: drift!, bounds: { time: 3, slots: 1 } },
           LEASE_MUTANTS[id as keyof typeof LEASE_MUTANTS],
         ),
+        // A lemma is violated before a read is stale, and both lengths are recorded.
+        { exhaust: true },
       ),
   },
   whole: {
     title: 'Whole-log protocol (Raft)',
     boundsLegend: 'acceptors, ballots, entries',
     mutants: WHOLE_LOG_MUTANTS.map(({ id }) => ({ id, title: id, breaks: 'agreement' })),
-    bounds: (id) =>
-      WHOLE_LOG_MUTANTS.filter((mutant) => mutant.id === id).map(({ ballots, length }) => [
-        3,
-        ballots,
-        length,
-      ]),
+    bounds: exposingBounds('whole-log'),
     explore: (id, [acceptors, ballots, length]) =>
       exploreProtocol(
         wholeCluster({
@@ -186,7 +179,6 @@ export const FAMILIES = {
           length: length!,
           without: id as WholeLogMutantId,
         }),
-        { maxStates: Infinity },
       ),
   },
 } satisfies Readonly<Record<string, Family>>;

@@ -60,7 +60,7 @@ function protocolForQuery({
 
 function exploreVoting(protocol: Voting): EngineOutcome {
   const { distinct, depth, properties } = exploreProtocol(votingProtocol(protocol), {
-    maxStates: Infinity,
+    exhaust: true,
   });
   const [violation] = properties
     .flatMap(({ name, run }) =>
