@@ -5,8 +5,8 @@
  */
 export interface Protocol<S, A> {
   /**
-   * The initial state. States are plain data; represent sets as sorted lists so that equal states
-   * serialize identically.
+   * The initial state. States are plain data; represent sets as sorted lists so that equal sets
+   * are equal data. The order of an object's keys does not matter.
    */
   readonly initial: S;
   /** Returns all transitions enabled in `state`. It must not modify `state`. */
@@ -18,6 +18,8 @@ export interface Protocol<S, A> {
    * symmetry reduction.
    */
   readonly exchanges?: readonly ((state: S) => S)[];
+  /** Describes a step for a counterexample. Default: the action as text or JSON. */
+  describeAction?(action: A): string;
 }
 
 export interface ProtocolStep<S, A> {

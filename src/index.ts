@@ -22,7 +22,13 @@ export type {
   MinimizedTrace as Shrunk,
 } from './check/shrink.js';
 export type { Exploration, PropertyResult } from './engine/engine.js';
-export type { ProtocolExploration, ProtocolRun } from './engine/protocol.js';
+export { ModelError } from './engine/general/model-error.js';
+export type {
+  ProtocolExploration,
+  ProtocolOptions,
+  ProtocolRun,
+  ProtocolSearchResult,
+} from './engine/protocol.js';
 export type { Run } from './engine/counterexample/run.js';
 export { ArgumentError } from './library/arguments.js';
 export {
@@ -34,13 +40,8 @@ export {
   shrink,
 } from './library/check.js';
 export type { CheckJson } from './library/check.js';
-export {
-  clusterOf,
-  describeRun,
-  explore,
-  exploreJson,
-  exploreProtocol,
-} from './library/explore.js';
+export { clusterOf, describeRun, explore, exploreJson } from './library/explore.js';
+export { exploreProtocol } from './library/explore-protocol.js';
 export type {
   ClusterParts,
   ExploreJson,

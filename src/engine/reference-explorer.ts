@@ -1,19 +1,19 @@
 /**
- * The reference model checker that the optimised engine (engine.ts) is tested against. It wraps a
- * Paxos model as a generic protocol and calls the model for every step, without any optimisation.
+ * The reference model checker that the Paxos engine (engine.ts) and the general engine (protocol.ts)
+ * are tested against. It calls the model for every step, without any optimisation.
  */
 import type { Property } from '../../model/properties/properties.js';
 import { propertiesOf } from '../../model/properties/invariants.js';
 import type { ProtocolProperty, Protocol } from '../../model/protocol.js';
 import type { Action, Cluster, Synod, Transition } from '../../model/synod.js';
 import { initialCluster, successors } from '../../model/synod.js';
-import type { ProtocolExploration } from './protocol.js';
-import { exploreByKey } from './protocol.js';
 
-export interface ReferenceResult extends Pick<
-  ProtocolExploration<Cluster, Action>,
-  'distinct' | 'depth' | 'transitions'
-> {
+export interface ReferenceResult {
+  readonly distinct: number;
+  /** The number of states on a shortest path to the most distant state. */
+  readonly depth: number;
+  /** The number of steps that change the state. */
+  readonly transitions: number;
   /**
    * Maps each property name to the length of its shortest counterexample or, for a reachability
    * property, of its shortest witness run.
@@ -55,20 +55,41 @@ export function explore(
   properties: readonly Property[] = propertiesOf(protocol),
   stateKeyOf: (cluster: Cluster) => string = JSON.stringify,
 ): ReferenceResult {
-  const {
-    distinct,
-    depth,
-    transitions,
-    properties: results,
-  } = exploreByKey(toGenericProtocol(protocol, properties), stateKeyOf, Infinity);
-  return {
-    distinct,
-    depth,
-    transitions,
-    shortestLengths: new Map(
-      results.flatMap(({ name, run }) =>
-        run === undefined ? [] : [[name, run.transitions.length]],
-      ),
-    ),
-  };
+  return exploreNaively(toGenericProtocol(protocol, properties), stateKeyOf);
+}
+
+/** Searches any protocol breadth first, to its end. */
+export function exploreNaively<S, A>(
+  { initial, next, properties }: Protocol<S, A>,
+  stateKeyOf: (state: S) => string = JSON.stringify,
+): ReferenceResult {
+  const visitedKeys = new Set([stateKeyOf(initial)]);
+  const shortestLengths = new Map<string, number>();
+  let depth = 0;
+  let transitions = 0;
+  for (let level = [initial]; level.length > 0; depth++) {
+    const nextLevel: S[] = [];
+    for (const state of level) {
+      const steps = next(state);
+      for (const property of properties) {
+        if (shortestLengths.has(property.name)) continue;
+        if (property.kind === 'step') {
+          if (steps.some((step) => !property.holds(state, step)))
+            shortestLengths.set(property.name, depth + 1);
+        } else if (property.holds(state) === (property.kind === 'possibility')) {
+          shortestLengths.set(property.name, depth);
+        }
+      }
+      const stateJson = JSON.stringify(state);
+      for (const step of steps) {
+        if (JSON.stringify(step.next) !== stateJson) transitions++;
+        const key = stateKeyOf(step.next);
+        if (visitedKeys.has(key)) continue;
+        visitedKeys.add(key);
+        nextLevel.push(step.next);
+      }
+    }
+    level = nextLevel;
+  }
+  return { distinct: visitedKeys.size, depth, transitions, shortestLengths };
 }

@@ -3,21 +3,17 @@ import type { AcceptorMachine } from '../../model/acceptor.js';
 import type { Leader } from '../../model/leader.js';
 import { synodWith } from '../../model/mutants/mutant.js';
 import { mutantNamed, MUTANTS } from '../../model/mutants/mutants.js';
-import type { Protocol } from '../../model/protocol.js';
-import { PROPERTIES, REGISTER_PROPERTIES } from '../../model/properties/invariants.js';
+import { propertiesOf } from '../../model/properties/invariants.js';
 import type { Property } from '../../model/properties/properties.js';
 import type { Quorums } from '../../model/quorum.js';
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Synod } from '../../model/synod.js';
 import { synod } from '../../model/synod.js';
 import type { Names } from '../../model/types.js';
-import { countStates } from '../engine/count/count.js';
+import { exploreCustomCluster } from '../engine/custom-cluster.js';
 import type { ExploreOptions as EngineOptions, Exploration } from '../engine/engine.js';
-import { explore as exploreAll } from '../engine/engine.js';
-import type { ProtocolExploration } from '../engine/protocol.js';
-import { exploreProtocol as exploreAny } from '../engine/protocol.js';
 import type { Run } from '../engine/counterexample/run.js';
-import { exploreWithSymmetryCheck } from '../engine/space/leader-acceptor-symmetry.js';
+import { adaptToProtocol } from '../engine/invariants/selection.js';
 import { exploreJson as reportJson } from '../report/explore/explore-report.js';
 import { describeRun as runLines } from '../report/text/run.js';
 import {
@@ -150,22 +146,25 @@ export type CustomProperty = Property extends infer P
 export interface ExploreOptions extends Omit<EngineOptions, 'properties'> {
   /**
    * The properties to check besides Agreement and Validity, which are always checked. They may be
-   * built in (`PROPERTIES` of `paxcheck/model`) or custom. A step invariant sees only the message
-   * history of the acceptor that takes the step. Defaults to all built-in properties.
+   * built in (`PROPERTIES` of `paxcheck/model`) or custom. A step invariant sees every enabled step,
+   * including those that change nothing. A violated property is not evaluated further, but the
+   * search goes on until Agreement and Validity are decided; to stop earlier, name the property in
+   * `until`. Defaults to all built-in properties.
    */
   readonly properties?: readonly CustomProperty[];
 }
 
-const BUILT_IN_PROPERTIES: readonly CustomProperty[] = [...PROPERTIES, ...REGISTER_PROPERTIES];
-const isCustomProperty = (property: CustomProperty): boolean =>
-  !BUILT_IN_PROPERTIES.includes(property);
 const EMPTY_DESCRIPTION = { formula: '', sentence: '', source: '', because: () => '' };
+/** The engine recognizes built-in properties by identity, so a complete property is not copied. */
 const withDefaultDescription = (property: CustomProperty): Property =>
-  (isCustomProperty(property) ? { ...EMPTY_DESCRIPTION, ...property } : property) as Property;
+  (property.formula !== undefined && (property.kind === 'possibility' || property.because)
+    ? property
+    : { ...EMPTY_DESCRIPTION, ...property }) as Property;
 
 /**
  * Model-checks a cluster. Returns whether each property holds in all reachable states, with a
- * shortest counterexample for each violation. Throws LimitError if the bounds are too large.
+ * shortest counterexample for each violation. Throws LimitError if the bounds are too large, and
+ * ModelError if a custom acceptor's steps are not pure functions of plain JSON states.
  *
  * ```ts
  * import { clusterOf, explore } from 'paxcheck';
@@ -186,8 +185,11 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
     protocol: [protocol, protocolValidator],
     options: [options, exploreOptionsValidator],
   });
-  const { properties, ...engineOptions } = omitUndefined(options);
-  const customProperty = properties?.find(isCustomProperty);
+  const { properties: givenProperties, ...engineOptions } = omitUndefined(options);
+  const properties = givenProperties?.map(withDefaultDescription);
+  const customProperty = adaptToProtocol(protocol, properties ?? []).find(
+    (property) => !propertiesOf(protocol).includes(property),
+  );
   if (engineOptions.reduce === true && customProperty !== undefined)
     throw new ArgumentError(
       'explore: options.reduce',
@@ -195,16 +197,7 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
       `true with the custom property ${customProperty.name}`,
       'the reduction may skip states that a custom property depends on',
     );
-  return exploreWithSymmetryCheck(protocol, (preparedProtocol) =>
-    exploreAll(
-      preparedProtocol,
-      {
-        ...engineOptions,
-        ...(properties && { properties: properties.map(withDefaultDescription) }),
-      },
-      countStates,
-    ),
-  );
+  return exploreCustomCluster(protocol, { ...engineOptions, ...(properties && { properties }) });
 }
 
 /**
@@ -290,32 +283,4 @@ export function exploreJson(
     seconds: seconds ?? 0,
   });
   return { ...report, ...(seconds === undefined && { seconds: null }) } as ExploreJson;
-}
-
-/**
- * Model-checks any protocol whose states are plain data. For Paxos, `explore` is much faster.
- *
- * ```ts
- * import { exploreProtocol } from 'paxcheck';
- *
- * const clock = exploreProtocol({
- *   initial: 0,
- *   next: (hour: number) => [{ action: 'tick', next: (hour + 1) % 12 }],
- *   properties: [{ name: 'Hour', kind: 'state', holds: (hour) => hour < 12 }],
- * });
- * [clock.verdict, clock.distinct]; // => ['conforms', 12]
- * ```
- */
-export function exploreProtocol<S, A>(
-  protocol: Protocol<S, A>,
-  options: { readonly maxStates?: number } = {},
-): ProtocolExploration<S, A> {
-  validateArguments('exploreProtocol', {
-    protocol: [
-      protocol,
-      objectWithFields({ next: functionValidator, properties: listOf(propertyValidator) }),
-    ],
-    options: [options, strictOptions({ maxStates: limitValidator })],
-  });
-  return exploreAny(protocol, omitUndefined(options));
 }

@@ -1,0 +1,81 @@
+/** Builds the explicit state graph of any protocol, for drawing and for export. */
+import type { Protocol } from '../../../model/protocol.js';
+import { LimitError, count } from '../../base/base.js';
+import { runToCompletion } from '../bfs/search.js';
+import { evaluate, stepTo } from './properties.js';
+import { GeneralSearch } from './search.js';
+import { StateFrontier } from './state-frontier.js';
+import { stateIdentityFor } from './state-identity.js';
+import type { ProtocolOptions } from './types.js';
+
+export interface ProtocolGraph<S, A> {
+  readonly states: readonly {
+    /** States are numbered from 0 in order of discovery. */
+    readonly id: number;
+    /** The length of a shortest run to this state. */
+    readonly level: number;
+    readonly state: S;
+    /** The names of the state invariants that this state violates. */
+    readonly broken: readonly string[];
+  }[];
+  readonly edges: readonly { readonly from: number; readonly to: number; readonly action: A }[];
+}
+
+const DEFAULT_MAX_STATES = 200_000;
+
+/** Records the states and steps that the search visits. */
+class RecordingFrontier<S, A> extends StateFrontier<S, A> {
+  readonly states: { readonly state: S; readonly level: number }[] = [];
+  readonly edges: ProtocolGraph<S, A>['edges'][number][] = [];
+  private readonly idsByFingerprint = new Map<string, number>();
+  private sourceId = -1;
+
+  override dequeue(): number {
+    this.sourceId++;
+    return super.dequeue();
+  }
+
+  override select(stepIndex: number): boolean {
+    if (!super.select(stepIndex)) return false;
+    const to = this.idsByFingerprint.get(this.fingerprint.join()) ?? this.states.length;
+    this.edges.push({ from: this.sourceId, to, action: this.candidate.action });
+    return true;
+  }
+
+  override enqueue(): void {
+    super.enqueue();
+    this.idsByFingerprint.set(this.fingerprint.join(), this.states.length);
+    const level = (this.states[this.sourceId]?.level ?? -1) + 1;
+    this.states.push({ state: this.candidate.next, level });
+  }
+}
+
+/** Throws LimitError if the protocol has more than `maxStates` states. */
+export function buildProtocolGraph<S, A>(
+  protocol: Protocol<S, A>,
+  { maxStates = DEFAULT_MAX_STATES, ...options }: ProtocolOptions = {},
+): ProtocolGraph<S, A> {
+  const { fingerprinter, reduction } = stateIdentityFor(protocol, options);
+  const frontier = new RecordingFrontier(protocol, fingerprinter, reduction);
+  const search = new GeneralSearch(protocol, frontier, { maxStates, exhaust: true });
+  if (!runToCompletion(search.run()).complete)
+    throw new LimitError(
+      'GRAPH_TOO_LARGE',
+      `The state graph exceeds the limit of ${count(maxStates)} states.`,
+      'Use smaller bounds.',
+    );
+  const invariants = protocol.properties.filter(({ kind }) => kind === 'state');
+  const violatedIn = (state: S): string[] =>
+    invariants
+      .filter((invariant) => !evaluate(invariant, state, stepTo(state)))
+      .map(({ name }) => name);
+  return {
+    states: frontier.states.map(({ state, level }, id) => ({
+      id,
+      level,
+      state,
+      broken: violatedIn(state),
+    })),
+    edges: frontier.edges,
+  };
+}

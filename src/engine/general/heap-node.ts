@@ -1,0 +1,35 @@
+import { totalmem } from 'node:os';
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import type { Heap } from './memory.js';
+
+/** Returns the default memory limit: three quarters of the memory available to this process. */
+export const defaultMemoryBytes = (): number =>
+  Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) * 0.75);
+
+/** V8 gives up when several collections in a row leave the old generation more than 80% full. */
+const MAX_HEAP_FRACTION = 0.75;
+/**
+ * The heap limit includes three semispaces for young objects. Node reports only their current size,
+ * which starts below the usual maximum of 16 MB each.
+ */
+const MIN_YOUNG_GENERATION_BYTES = 48 * 2 ** 20;
+
+function measureHeap(): { readonly oldBytes: number; readonly youngGenerationBytes: number } {
+  let oldBytes = 0;
+  let youngGenerationBytes = MIN_YOUNG_GENERATION_BYTES;
+  for (const { space_name, space_size, space_used_size } of getHeapSpaceStatistics()) {
+    if (space_name !== 'new_space') oldBytes += space_used_size;
+    else youngGenerationBytes = Math.max(youngGenerationBytes, 1.5 * space_size);
+  }
+  return { oldBytes, youngGenerationBytes };
+}
+
+/** Counts only objects that survived a collection, because most young objects are garbage. */
+export const nodeHeap: Heap = {
+  usedBytes: () => measureHeap().oldBytes,
+  isNearlyFull() {
+    const { oldBytes, youngGenerationBytes } = measureHeap();
+    const limitBytes = getHeapStatistics().heap_size_limit - youngGenerationBytes;
+    return oldBytes > MAX_HEAP_FRACTION * limitBytes;
+  },
+};

@@ -1,0 +1,11 @@
+/** Thrown when a user's model cannot be checked soundly, such as when a step modifies its state. */
+export class ModelError extends Error {
+  override readonly name = 'ModelError';
+  constructor(
+    readonly code: string,
+    message: string,
+    readonly hint: string,
+  ) {
+    super(message);
+  }
+}

@@ -1,0 +1,21 @@
+const TARGET_BATCH_MS = 8;
+
+/**
+ * Sizes batches of work so that each takes a few milliseconds. One state costs from under a
+ * microsecond to many milliseconds, depending on the model, so no fixed size fits.
+ */
+export class Pacer {
+  private batchSize = 1;
+  private startMs = 0;
+
+  /** Returns the number of units to process in this batch. */
+  startBatch(): number {
+    this.startMs = performance.now();
+    return this.batchSize;
+  }
+
+  endBatch(): void {
+    const isShort = performance.now() - this.startMs < TARGET_BATCH_MS;
+    this.batchSize = isShort ? 2 * this.batchSize : Math.ceil(this.batchSize / 2);
+  }
+}

@@ -1,0 +1,77 @@
+/** Defines plain data, the values that a state may contain, and when two states are equal. */
+import { ModelError } from './model-error.js';
+
+/** Returns true for an object literal, also one from another realm or without a prototype. */
+export function isPlainObject(value: object): value is Readonly<Record<string, unknown>> {
+  if (value.constructor === Object) return true;
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+/**
+ * Returns the value as JSON with sorted keys, so that equal values have equal texts. A field that is
+ * `undefined` counts as absent. Throws ModelError if the value is not plain data.
+ */
+export function canonicalText(value: unknown): string {
+  return textAt(value, [], []);
+}
+
+/** The deepest nesting of arrays and objects, well below the depth at which the stack overflows. */
+const MAX_NESTING = 1000;
+
+function textAt(value: unknown, path: (string | number)[], ancestors: object[]): string {
+  if (typeof value === 'string') return JSON.stringify(value);
+  if (typeof value === 'boolean' || value === null) return String(value);
+  if (typeof value === 'number' && Number.isFinite(value)) return String(value);
+  if (typeof value !== 'object') throw notPlainData(describePrimitive(value), path);
+  if (ancestors.includes(value)) throw notPlainData('a circular reference', path);
+  if (ancestors.length === MAX_NESTING)
+    throw notPlainData(`more than ${MAX_NESTING} levels of nesting`, path.slice(0, 1));
+
+  const childText = (key: string | number, child: unknown): string => {
+    path.push(key);
+    const text = textAt(child, path, ancestors);
+    path.pop();
+    return text;
+  };
+  ancestors.push(value);
+  let text: string;
+  if (Array.isArray(value)) {
+    text = `[${Array.from(value, (item, index) => childText(index, item)).join()}]`;
+  } else if (isPlainObject(value)) {
+    const keys = Object.keys(value).filter((key) => value[key] !== undefined);
+    const fields = keys.sort().map((key) => `${JSON.stringify(key)}:${childText(key, value[key])}`);
+    text = `{${fields.join()}}`;
+  } else {
+    throw notPlainData(classNameOf(value), path);
+  }
+  ancestors.pop();
+  return text;
+}
+
+const describePrimitive = (value: unknown): string =>
+  typeof value === 'number' || value === undefined ? String(value) : `a ${typeof value}`;
+
+const classNameOf = (value: object): string =>
+  (value as { constructor?: { name?: string } }).constructor?.name || 'a class instance';
+
+function notPlainData(found: string, path: readonly (string | number)[]): ModelError {
+  const place = path
+    .map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`))
+    .join('')
+    .replace(/^\./, '');
+  return new ModelError(
+    'NOT_PLAIN_DATA',
+    'A state must be plain data (finite numbers, strings, booleans, null, arrays and objects), ' +
+      `not ${found}${place === '' ? '' : ` in ${place}`}.`,
+    'Write a set as a sorted array, a map as an object, and a missing value as null.',
+  );
+}
+
+const MAX_QUOTED_CHARACTERS = 300;
+
+/** Formats a state for an error message. */
+export function quoteState(state: unknown): string {
+  const text = canonicalText(state);
+  return text.length > MAX_QUOTED_CHARACTERS ? `${text.slice(0, MAX_QUOTED_CHARACTERS)}...` : text;
+}

@@ -1,0 +1,130 @@
+/** Evaluates a protocol's properties, and turns the runs that decide them into results. */
+import type { Protocol, ProtocolProperty, ProtocolStep } from '../../../model/protocol.js';
+import type { Verdict } from '../../../model/rules/rules.js';
+import type { Frontier } from './frontier.js';
+import { ModelError } from './model-error.js';
+import { canonicalText } from './plain-data.js';
+import type { ProtocolPropertyResult, ProtocolRun } from './types.js';
+
+/** Evaluates a step invariant on `step` from `source`, and any other property on `step.next`. */
+export function evaluate<S, A>(
+  property: ProtocolProperty<S, A>,
+  source: S,
+  step: ProtocolStep<S, A>,
+): boolean {
+  const answer: unknown =
+    property.kind === 'step' ? property.holds(source, step) : property.holds(step.next);
+  if (typeof answer === 'boolean') return answer;
+  // A promise is truthy, so an asynchronous invariant would always pass.
+  if (answer instanceof Promise)
+    throw new ModelError(
+      'ASYNCHRONOUS_PROPERTY',
+      `The property ${property.name} returned a promise instead of true or false.`,
+      'Remove "async" from its holds function.',
+    );
+  return Boolean(answer);
+}
+
+/** Presents a state as the target of a step, for a property that is not a step invariant. */
+export const stepTo = <S, A>(state: S): ProtocolStep<S, A> => ({
+  action: undefined as A,
+  next: state,
+});
+
+/** Returns the protocol's steps from `state`. */
+export function stepsFrom<S, A>(protocol: Protocol<S, A>, state: S): readonly ProtocolStep<S, A>[] {
+  const steps = protocol.next(state);
+  if (Array.isArray(steps as unknown) && steps.every(isObject)) return steps;
+  throw new ModelError(
+    'INVALID_STEPS',
+    'The function next must return an array of steps, each of the form { action, next }.',
+    'Return [] if no step is enabled, and leave disabled steps out of the array.',
+  );
+}
+
+const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
+
+/** Tracks which properties still lack a counterexample or, for reachability, a witness. */
+export class Findings<S, A> {
+  /** The indices of the undecided step invariants, and of the other undecided properties. */
+  stepProperties: readonly number[];
+  stateProperties: readonly number[];
+  hasViolation = false;
+  private readonly stepIndicesByProperty = new Map<number, readonly number[]>();
+
+  constructor(
+    private readonly protocol: Protocol<S, A>,
+    private readonly frontier: Frontier<S, A>,
+  ) {
+    const indices = protocol.properties.map((_, index) => index);
+    this.stepProperties = indices.filter((index) => protocol.properties[index]!.kind === 'step');
+    this.stateProperties = indices.filter((index) => !this.stepProperties.includes(index));
+  }
+
+  /** Evaluates these properties on the frontier's candidate, which `stepIndices` leads to. */
+  check(properties: readonly number[], stepIndices: () => readonly number[]): void {
+    for (let position = 0; position < properties.length; position++) {
+      const index = properties[position]!;
+      const isReachability = this.protocol.properties[index]!.kind === 'possibility';
+      if (this.frontier.holds(index) === isReachability)
+        this.add(index, stepIndices(), isReachability);
+    }
+  }
+
+  private add(index: number, stepIndices: readonly number[], isReachability: boolean): void {
+    this.stepIndicesByProperty.set(index, stepIndices);
+    this.stepProperties = this.stepProperties.filter((other) => other !== index);
+    this.stateProperties = this.stateProperties.filter((other) => other !== index);
+    this.hasViolation ||= !isReachability;
+  }
+
+  results(isComplete: boolean): {
+    readonly verdict: Verdict;
+    readonly properties: readonly ProtocolPropertyResult<S, A>[];
+  } {
+    const properties = this.protocol.properties.map((property, index) => {
+      const { name, kind } = property;
+      const stepIndices = this.stepIndicesByProperty.get(index);
+      if (stepIndices === undefined)
+        return { name, kind, holds: isComplete ? kind !== 'possibility' : null };
+      return { name, kind, holds: kind === 'possibility', run: this.replay(property, stepIndices) };
+    });
+    if (this.hasViolation) return { verdict: 'unsafe', properties };
+    if (!isComplete) return { verdict: 'inconclusive', properties };
+    const isUnreachable = properties.some(({ holds }) => holds === false);
+    return { verdict: isUnreachable ? 'deviates' : 'conforms', properties };
+  }
+
+  /** Confirms a run with the protocol's own functions, without any fingerprint or cache. */
+  private replay(
+    property: ProtocolProperty<S, A>,
+    stepIndices: readonly number[],
+  ): ProtocolRun<S, A> {
+    const { initial } = this.protocol;
+    const transitions = this.frontier.stepsAlong(stepIndices);
+    const stateBefore = (index: number): S => (index > 0 ? transitions[index - 1]!.next : initial);
+    const isEnabled = (step: ProtocolStep<S, A>, index: number): boolean => {
+      const target = canonicalText(step.next);
+      return stepsFrom(this.protocol, stateBefore(index)).some(
+        ({ next }) => canonicalText(next) === target,
+      );
+    };
+    const lastStep = transitions.at(-1) ?? stepTo(initial);
+    const isConfirmed =
+      transitions.length === stepIndices.length &&
+      transitions.every(isEnabled) &&
+      evaluate(property, stateBefore(transitions.length - 1), lastStep) ===
+        (property.kind === 'possibility');
+    if (!isConfirmed)
+      throw notDeterministic(`The run that decides ${property.name} could not be replayed`);
+    return { start: initial, transitions };
+  }
+}
+
+export const notDeterministic = (observation: string): ModelError =>
+  new ModelError(
+    'NOT_DETERMINISTIC',
+    `${observation}, so the model is not deterministic.`,
+    'Let next and the properties depend only on the state: no Math.random, clock or outer variable. ' +
+      'Return one step for each possible outcome.',
+  );

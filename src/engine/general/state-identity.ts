@@ -1,0 +1,30 @@
+/** Chooses the fingerprints and the symmetry reduction that the options ask for. */
+import type { Protocol } from '../../../model/protocol.js';
+import { hasProvenSymmetry } from '../../../model/proven-symmetry.js';
+import type { Fingerprinter } from './fingerprint.js';
+import { ExactFingerprinter, HashFingerprinter } from './fingerprint.js';
+import { SymmetryReduction } from './symmetry.js';
+import type { ProtocolOptions } from './types.js';
+
+/** The number of classes that are verified even if the user asks to assume the symmetry. */
+const SAMPLED_CLASSES = 200;
+
+export interface StateIdentity<S, A> {
+  readonly fingerprinter: Fingerprinter;
+  readonly reduction: SymmetryReduction<S, A> | undefined;
+}
+
+export function stateIdentityFor<S, A>(
+  protocol: Protocol<S, A>,
+  { exact, symmetry = 'verify' }: ProtocolOptions,
+): StateIdentity<S, A> {
+  const fingerprinter = exact === true ? new ExactFingerprinter() : new HashFingerprinter();
+  const { exchanges = [] } = protocol;
+  if (symmetry === 'none' || exchanges.length === 0) return { fingerprinter, reduction: undefined };
+  const requestedClasses = symmetry === 'assume' ? SAMPLED_CLASSES : Infinity;
+  const verifiedClasses = hasProvenSymmetry(protocol) ? 0 : requestedClasses;
+  return {
+    fingerprinter,
+    reduction: new SymmetryReduction(protocol, exchanges, fingerprinter, verifiedClasses),
+  };
+}

@@ -1,0 +1,67 @@
+/** The options and results of the general model checker. */
+import type { ProtocolProperty, ProtocolStep } from '../../../model/protocol.js';
+import type { Verdict } from '../../../model/rules/rules.js';
+import type { SearchLimits, StopReason } from '../bfs/search.js';
+
+export interface ProtocolOptions extends SearchLimits {
+  /** Whether to continue after the first violation. Default: false. */
+  readonly exhaust?: boolean;
+  /** Whether to compare whole states instead of 64-bit fingerprints. Default: false. */
+  readonly exact?: boolean;
+  /**
+   * How to use the symmetries that the protocol declares. `verify`, the default, checks them on
+   * every state, which takes as long as a search without symmetry reduction. `assume` checks only
+   * the first states. `none` ignores the symmetries.
+   */
+  readonly symmetry?: 'verify' | 'assume' | 'none';
+}
+
+export interface ProtocolRun<S, A> {
+  readonly start: S;
+  readonly transitions: readonly ProtocolStep<S, A>[];
+}
+
+export interface ProtocolPropertyResult<S, A> {
+  readonly name: string;
+  readonly kind: ProtocolProperty<S, A>['kind'];
+  /** Null if the search ended before the answer was known. */
+  readonly holds: boolean | null;
+  /** A shortest counterexample or, for a reachability property, a shortest witness. */
+  readonly run?: ProtocolRun<S, A>;
+}
+
+export interface ProtocolExploration<S, A> {
+  /**
+   * `unsafe`: an invariant is violated. `deviates`: a reachability property holds in no reachable
+   * state. `inconclusive`: a limit was reached.
+   */
+  readonly verdict: Verdict;
+  readonly distinct: number;
+  /**
+   * The search depth, as the TLC model checker reports it: the number of states on a shortest path
+   * to the most distant state.
+   */
+  readonly depth: number;
+  /** The number of steps that change the state. */
+  readonly transitions: number;
+  /** True if every reachable state was explored. */
+  readonly complete: boolean;
+  readonly properties: readonly ProtocolPropertyResult<S, A>[];
+}
+
+/** An exploration, with the facts that say how far its verdict can be trusted. */
+export interface ProtocolSearchResult<S, A> extends ProtocolExploration<S, A> {
+  /** The limit that ended the search, or null. */
+  readonly limit: StopReason | null;
+  /** The length, in steps, up to which every run was explored. */
+  readonly exploredLength: number;
+  /**
+   * `none`: no states were merged. `verified`: the symmetries hold in every explored state, or are
+   * those of a built-in model. `assumed`: only the first states were checked.
+   */
+  readonly symmetry: 'none' | 'verified' | 'assumed';
+  /** The estimated probability that two states had the same fingerprint; 0 in exact mode. */
+  readonly collisionProbability: number;
+  /** The memory that the search used at its end. */
+  readonly bytes: number;
+}

@@ -1,0 +1,74 @@
+/** The public API of the general model checker. */
+import type { Protocol } from '../../model/protocol.js';
+import { defaultMemoryBytes, nodeHeap } from '../engine/general/heap-node.js';
+import type { ProtocolOptions, ProtocolSearchResult } from '../engine/protocol.js';
+import { exploreProtocol as search } from '../engine/protocol.js';
+import {
+  booleanValidator,
+  functionValidator,
+  limitValidator,
+  listOf,
+  objectWithFields,
+  omitUndefined,
+  oneOf,
+  optional,
+  strictOptions,
+  stringValidator,
+  validateArguments,
+} from './arguments.js';
+
+/** The call blocks, so an infinite model must end soon unless the caller asks for more. */
+const DEFAULT_MAX_STATES = 1_000_000;
+
+const protocolValidator = objectWithFields({
+  next: functionValidator,
+  properties: listOf(
+    objectWithFields({
+      name: stringValidator,
+      kind: oneOf(['state', 'step', 'possibility']),
+      holds: functionValidator,
+    }),
+  ),
+  exchanges: optional(listOf(functionValidator)),
+});
+const optionsValidator = strictOptions({
+  maxStates: limitValidator,
+  maxBytes: limitValidator,
+  exhaust: booleanValidator,
+  exact: booleanValidator,
+  symmetry: oneOf(['verify', 'assume', 'none']),
+  interrupted: functionValidator,
+  progress: functionValidator,
+});
+
+/**
+ * Model-checks any protocol whose states are plain data, up to the first violation or `maxStates`
+ * (default: a million). Throws ModelError if the protocol modifies a state, uses an unsupported value
+ * or declares a false symmetry. For Paxos, `explore` is much faster.
+ *
+ * ```ts
+ * import { exploreProtocol } from 'paxcheck';
+ *
+ * const clock = exploreProtocol({
+ *   initial: 0,
+ *   next: (hour: number) => [{ action: 'tick', next: (hour + 1) % 12 }],
+ *   properties: [{ name: 'Hour', kind: 'state', holds: (hour) => hour < 12 }],
+ * });
+ * [clock.verdict, clock.distinct]; // => ['conforms', 12]
+ * ```
+ */
+export function exploreProtocol<S, A>(
+  protocol: Protocol<S, A>,
+  options: ProtocolOptions = {},
+): ProtocolSearchResult<S, A> {
+  validateArguments('exploreProtocol', {
+    protocol: [protocol, protocolValidator],
+    options: [options, optionsValidator],
+  });
+  return search(protocol, {
+    maxStates: DEFAULT_MAX_STATES,
+    maxBytes: defaultMemoryBytes(),
+    ...omitUndefined(options),
+    heap: nodeHeap,
+  });
+}
