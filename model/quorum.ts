@@ -17,7 +17,7 @@ export interface Quorums {
   readonly phase2: readonly AcceptorSet[];
   /**
    * Whether the quorums are unchanged by permuting acceptors. Symmetry reduction over acceptors
-   * requires this.
+   * requires this. The model checker verifies a true flag, and ignores it if it is wrong.
    */
   readonly symmetric: boolean;
   /** The fast ballots and their quorums (see fast.ts). Absent if all ballots are classic. */

@@ -12,6 +12,7 @@
  * - count/ counts states combinatorially, without visiting them;
  * - counterexample/ reconstructs the run that leads to a violation.
  *
+ * custom-cluster.ts is the entry point for models that users supply.
  * random-walk.ts and state-graph.ts use the same tables. threads/ runs the strategies on worker
  * threads, and liveness/ is a separate checker for runs that never decide.
  */
@@ -46,6 +47,11 @@ import {
   soundSymmetryFor,
   withBuiltInProperties,
 } from './invariants/selection.js';
+import {
+  findViolatingTransition,
+  isCustomStepInvariant,
+  toCheckedForm,
+} from './invariants/outgoing-steps.js';
 import { buildStateSpace } from './space/space.js';
 import type { StateSpace } from './space/space.js';
 import type { Symmetry } from './space/symmetry.js';
@@ -57,13 +63,12 @@ export interface ExploreOptions extends SearchLimits {
   /**
    * The properties to check. The safety properties that decide the verdict are always checked too:
    * Agreement and Validity, or NoLostUpdate and AppliedOnce for a register. Custom properties are
-   * allowed; a step invariant sees only the message history and the replies of the acceptor that
-   * takes the step. Default: all properties of the model.
+   * allowed. Default: all properties of the model.
    */
   readonly properties?: readonly Property[];
   /**
    * The symmetry reduction to apply. Default: full. Symmetry reduction is turned off if a custom
-   * property is not declared symmetric.
+   * property is not declared symmetric. Only custom-cluster.ts verifies such declarations.
    */
   readonly symmetry?: Symmetry;
   /** Whether to explore the whole state space even after a safety violation. Default: false. */
@@ -324,7 +329,9 @@ export interface ExplorationPlan {
 export function planExploration(protocol: Synod, options: ExploreOptions): ExplorationPlan {
   const builtInProperties = propertiesOf(protocol);
   const requestedProperties = adaptToProtocol(protocol, options.properties ?? builtInProperties);
-  const checkedProperties = propertiesToCheck(protocol, requestedProperties);
+  const checkedProperties = propertiesToCheck(protocol, requestedProperties).map((property) =>
+    toCheckedForm(protocol, property),
+  );
   const space = buildStateSpace(
     protocol,
     soundSymmetryFor(options.symmetry ?? 'full', checkedProperties),
@@ -357,7 +364,7 @@ export function buildExploration(
         result.findings.some((finding) => finding.property === property.name),
     )
     .map((property) =>
-      goal.properties.includes(property)
+      goal.properties.some(({ name }) => name === property.name)
         ? buildPropertyResult(space, result, property, filterInLevel)
         : { name: property.name, kind: property.kind, holds: null },
     );
@@ -411,7 +418,9 @@ function buildPropertyResult(
   const rawRun = buildCounterexample(space, levelFilter, finding);
   const run = reorderForReading(
     space.protocol,
-    isReduced(space) ? dropUnneededActions(space, rawRun, property) : rawRun,
+    isReduced(space)
+      ? dropUnneededActions(space, rawRun, property)
+      : withViolatingStep(space.protocol, rawRun, property),
   );
   return {
     name,
@@ -420,6 +429,16 @@ function buildPropertyResult(
     run,
     because: describeViolation(space.protocol, property, run),
   };
+}
+
+/** Completes the counterexample of a custom step invariant, which ends before the violating step. */
+export function withViolatingStep(protocol: Synod, run: Run, property: Property): Run {
+  if (!isCustomStepInvariant(protocol, property)) return run;
+  const { start, transitions } = run;
+  const step = findViolatingTransition(protocol, transitions.at(-1)?.next ?? start, property);
+  if (step === undefined)
+    throw new Error(`Cannot reconstruct the step that violates ${property.name}.`);
+  return { start, transitions: [...transitions, step] };
 }
 
 /**

@@ -13,7 +13,8 @@ import { ALWAYS_HOLDS, createStateCheck } from './invariants/invariants.js';
 import type { StepVisitor } from './space/successors.js';
 import { forEachStep, leaderAction } from './space/successors.js';
 import { lowestBit } from './space/inputs.js';
-import { describeViolation } from './engine.js';
+import { toCheckedForm } from './invariants/outgoing-steps.js';
+import { describeViolation, withViolatingStep } from './engine.js';
 import { buildStateLayout, packState } from './space/layout.js';
 import type { Run } from './counterexample/run.js';
 import type { RandomNumbers } from '../base/random.js';
@@ -75,13 +76,14 @@ export function walk(protocol: Synod, options: WalkOptions): WalkResult {
     protocol,
     adaptToProtocol(protocol, options.properties ?? propertiesOf(protocol)),
   );
+  const checkedForms = checkedProperties.map((property) => toCheckedForm(protocol, property));
   const { timesTaken, firstFindings, ...counts } = isTooLargeToTabulate(protocol)
-    ? walkInModel(protocol, checkedProperties, options)
-    : new RandomWalker(protocol, checkedProperties, options).runAllWalks();
+    ? walkInModel(protocol, checkedForms, options)
+    : new RandomWalker(protocol, checkedForms, options).runAllWalks();
   const actions: ActionCounts = { prepare: 0, promise: 0, accept: 0, vote: 0, crash: 0, act: 0 };
   for (const [{ kind }, times] of timesTaken) actions[kind] = (actions[kind] ?? 0) + times;
-  const properties = checkedProperties.map((property) =>
-    buildPropertyResult(protocol, firstFindings, property),
+  const properties = checkedProperties.map((property, index) =>
+    buildPropertyResult(protocol, firstFindings.get(checkedForms[index]!), property),
   );
   const isUnsafe = properties.some(
     ({ name, holds }) => holds === false && safetyPropertyNames(protocol).includes(name),
@@ -347,19 +349,23 @@ class RandomWalker implements StepVisitor {
 
 function buildPropertyResult(
   protocol: Synod,
-  findingsByProperty: RawWalkResult['firstFindings'],
+  finding: { readonly walk: number; readonly actions: readonly Action[] } | undefined,
   property: Property,
 ): WalkPropertyResult {
   const { name, kind } = property;
-  const finding = findingsByProperty.get(property);
   if (finding === undefined) return { name, kind, holds: null };
-  const location = { walk: finding.walk, foundLength: finding.actions.length };
-  if (property.kind === 'possibility') return { name, kind, holds: true, ...location };
   const start = initialCluster(protocol);
+  const actions = withViolatingStep(
+    protocol,
+    replayActions({ protocol }, start, finding.actions),
+    property,
+  ).transitions.map(({ action }) => action);
+  const location = { walk: finding.walk, foundLength: actions.length };
+  if (property.kind === 'possibility') return { name, kind, holds: true, ...location };
   const shortenedRun = replayActions(
     { protocol },
     start,
-    shortenCounterexample(protocol, start, finding.actions, property),
+    shortenCounterexample(protocol, start, actions, property),
   );
   // Reorder only short runs for readability. Reordering thousands of actions would take longer than
   // finding them, and a run of that length is unreadable anyway.

@@ -14,6 +14,7 @@
  * is swept or searched. count.slow.test.ts requires the same results from all three strategies.
  */
 import { disjointQuorums } from '../../../model/quorum.js';
+import { FreshBallotDecides } from '../../../model/properties/possibility.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { StateCheck } from '../invariants/invariants.js';
 import { ALWAYS_HOLDS, createStateCheck, isInCombinedCheck } from '../invariants/invariants.js';
@@ -119,6 +120,7 @@ function findBallotOrder({
   if (
     !isSupported ||
     start.sentMessages !== 0 ||
+    table!.votes[start.rows[0]!] !== 0 ||
     tables.some((otherTable) => otherTable !== table) ||
     start.rows.some((row) => row !== start.rows[0])
   )
@@ -143,8 +145,7 @@ function findBallotOrder({
  */
 function freshBallotCheck(space: StateSpace, property: Property): StateCheck {
   const check = createStateCheck(space, property);
-  if (check !== ALWAYS_HOLDS && property.name !== 'FreshBallotDecides')
-    throw new UncountableError();
+  if (check !== ALWAYS_HOLDS && property !== FreshBallotDecides) throw new UncountableError();
   return check;
 }
 

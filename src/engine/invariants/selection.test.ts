@@ -106,12 +106,14 @@ describe('custom properties', () => {
     ).toEqual([['constructor', 'the second value']]);
   });
 
-  it("throw if a step invariant reads more than its acceptor's messages", () => {
+  it('see the whole cluster in a step invariant', () => {
     const readsClusterState: StepInvariant = {
       ...noVoteReported,
       holds: (stateBefore) => stateBefore.accepts.length === 0,
     };
-    expect(() => explore(protocol, { properties: [readsClusterState] })).toThrow('not "accepts"');
+    const { properties } = explore(protocol, { properties: [readsClusterState] });
+    // One prepare, two promises, the proposal, and any further step.
+    expect(properties[0]?.run?.transitions).toHaveLength(5);
   });
 
   it("are listed after the model's properties, which keep their order", () => {

@@ -11,6 +11,7 @@ import { inSlot } from '../../../model/slots.js';
 import type { Synod } from '../../../model/synod.js';
 import type { ObservedProtocol, GuardQuery } from './leader-table.js';
 import { VALUE_SYMMETRIC_LEADERS, renamePromises } from './leader-value-symmetry.js';
+import { conjunctsOf } from './partial-guard.js';
 import { valuePermutations } from './symmetry.js';
 
 /**
@@ -18,7 +19,7 @@ import { valuePermutations } from './symmetry.js';
  * leader-acceptor-symmetry.slow.test.ts verifies this.
  */
 const SYMMETRIC_CONJUNCTS = new Set(
-  [...VALUE_SYMMETRIC_LEADERS, registerLeader].flatMap(({ mayAccept }) => Object.values(mayAccept)),
+  [...VALUE_SYMMETRIC_LEADERS, registerLeader].flatMap(conjunctsOf),
 );
 
 class AsymmetricLeaderError extends Error {}
@@ -31,7 +32,7 @@ export function exploreWithSymmetryCheck<T>(protocol: Synod, explore: (protocol:
   const { leader, quorums } = protocol;
   if (
     !quorums.symmetric ||
-    Object.values(leader.mayAccept).every((conjunct) => SYMMETRIC_CONJUNCTS.has(conjunct))
+    conjunctsOf(leader).every((conjunct) => SYMMETRIC_CONJUNCTS.has(conjunct))
   )
     return explore(protocol);
   try {

@@ -22,6 +22,7 @@ import {
   canSendPreparesFirst,
   createReduction,
 } from './reduce.js';
+import { withVerifiedQuorums } from './quorum-symmetry.js';
 import type { MachineTable } from './acceptor-table.js';
 import { addsOneMessage, tabulateMachine } from './acceptor-table.js';
 
@@ -64,12 +65,13 @@ export interface TabulatedState {
  * starting from `startCluster`. Throws LimitError if the bounds are too large.
  */
 export function buildStateSpace(
-  protocol: Synod,
+  declaredProtocol: Synod,
   symmetry: Symmetry,
   stepInvariants: readonly StepInvariant[],
-  startCluster: Cluster = initialCluster(protocol),
+  startCluster: Cluster = initialCluster(declaredProtocol),
   shouldReduce = false,
 ): StateSpace {
+  const protocol = withVerifiedQuorums(declaredProtocol);
   const inputs = buildInputAlphabet(protocol);
   const tableByMachine = new Map(
     protocol.machines.map((machine) => [machine, null as MachineTable | null]),
