@@ -1,5 +1,5 @@
 /** Validates a node model. A misspelt field would otherwise remove behaviour, and hide its bugs. */
-import { literalOf } from './text.js';
+import { isObjectLiteral, literalOf } from './text.js';
 import type { NodeGroup, NodeModel, NodeNetwork } from './types.js';
 
 export interface ClusterNode extends Omit<NodeGroup<unknown, unknown>, 'names'> {
@@ -23,9 +23,8 @@ export function refuse(place: string, expected: string, actual: unknown): never 
 /** Throws unless `value` is a plain object whose fields are all among `fields`. */
 export function assertFields(place: string, value: unknown, fields: readonly string[]): void {
   const expected = (): string => `an object with only the fields ${fields.join(', ')}`;
-  if (typeof value !== 'object' || value === null) refuse(place, expected(), value);
-  if (Object.getPrototypeOf(value) !== Object.prototype) refuse(place, expected(), value);
-  for (const key of Object.keys(value))
+  if (!isObjectLiteral(value)) refuse(place, expected(), value);
+  for (const key of Object.keys(value as object))
     if (!fields.includes(key)) refuse(place, expected(), `field ${key}`);
 }
 
@@ -39,7 +38,7 @@ function nodesOf(group: string, definition: NodeGroup<unknown, unknown>): Cluste
   if (!Array.isArray(givenNames) || givenNames.some((name) => typeof name !== 'string'))
     refuse(`${place}.names`, 'a list of strings', names);
   if (rest.initial === undefined) refuse(`${place}.initial`, 'a local state or null', undefined);
-  if (typeof steps !== 'object') refuse(`${place}.steps`, 'an object of functions', typeof steps);
+  if (!isObjectLiteral(steps)) refuse(`${place}.steps`, 'an object of functions', steps);
   return names.map((name) => ({ ...rest, steps: { ...steps }, name, group }));
 }
 

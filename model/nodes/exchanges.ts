@@ -2,6 +2,7 @@
 import type { Cluster } from './cluster.js';
 import { withEnvelope } from './network.js';
 import type { Inbox } from './network.js';
+import { isObjectLiteral } from './text.js';
 import type { NodeState } from './types.js';
 
 export type ClusterState = NodeState<Record<string, unknown>, unknown>;
@@ -19,8 +20,8 @@ function exchangeOf({ network }: Cluster, first: string, second: string) {
   const swap = (text: string): string => (text === first ? second : text === second ? first : text);
   const rename = (value: unknown): unknown => {
     if (typeof value === 'string') return swap(value);
-    if (typeof value !== 'object' || value === null) return value;
     if (Array.isArray(value)) return value.map(rename);
+    if (!isObjectLiteral(value)) return value;
     return mapValues(value as Record<string, unknown>, rename, swap);
   };
   const renameInbox = (inbox: Inbox): Inbox =>

@@ -18,7 +18,7 @@ function initialStateOf({ groups, nodes }: Cluster): ClusterState {
     recordOf(nodes.filter((node) => node.group === group).map((node) => [node.name, node.initial]));
   return Object.freeze({
     nodes: recordOf(groups.map((group) => [group, localsOf(group)])),
-    inboxes: recordOf(nodes.map(({ name }) => [name, Object.freeze([])])),
+    inboxes: recordOf(nodes.map(({ name }) => [name, []])),
     crashes: 0,
   });
 }
@@ -61,7 +61,9 @@ const originByNext = new WeakMap<object, { cluster: Cluster; initial: ClusterSta
 /** Returns the cluster behind a protocol whose `initial` and `next` are those of a node model. */
 export function clusterBehind<S, A>({ initial, next }: Protocol<S, A>): Cluster | undefined {
   const origin = originByNext.get(next);
-  return origin !== undefined && origin.initial === initial ? origin.cluster : undefined;
+  if (origin === undefined || origin.initial !== initial) return undefined;
+  const isUntouched = Object.values(origin.initial.inboxes).every(({ length }) => length === 0);
+  return isUntouched ? origin.cluster : undefined;
 }
 
 /**

@@ -10,6 +10,7 @@ import { GeneralSearch } from './general/search.js';
 import { StateFrontier } from './general/state-frontier.js';
 import { stateIdentityFor } from './general/state-identity.js';
 import type { ProtocolOptions, ProtocolSearchResult } from './general/types.js';
+import { nodeFrontierOf } from './nodes/node-frontier.js';
 
 export type {
   ProtocolExploration,
@@ -36,7 +37,10 @@ export function* searchProtocol<S, A>(
   options: ProtocolOptions & GeneralSearchOptions = {},
 ): Generator<undefined, ProtocolSearchResult<S, A>> {
   const { fingerprinter, reduction } = stateIdentityFor(protocol, options);
-  const frontier = new StateFrontier(protocol, fingerprinter, reduction);
+  const canMemoise = options.exact !== true && reduction === undefined;
+  const frontier =
+    (canMemoise ? nodeFrontierOf(protocol) : undefined) ??
+    new StateFrontier(protocol, fingerprinter, reduction);
   const outcome = yield* new GeneralSearch(protocol, frontier, options).run();
   const isAssumed = reduction?.hasSkippedVerification === true && !hasProvenSymmetry(protocol);
   const fingerprintedStates = outcome.distinct * (reduction?.largestOrbit ?? 1);

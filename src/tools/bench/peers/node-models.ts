@@ -17,8 +17,13 @@ type PaxosMessage =
 const votesIn = (inbox: readonly NodeEnvelope<PaxosMessage>[]): Vote[] =>
   inbox.flatMap(({ message }) => (message.type === 'prepare' ? [] : [message.vote]));
 
-/** Single-decree Paxos with one leader for each ballot. */
-export function paxosNodes(acceptorCount: number, ballotCount: number, valueCount: number) {
+/** Single-decree Paxos with one leader for each ballot. A careless acceptor ignores its promise. */
+export function paxosNodes(
+  acceptorCount: number,
+  ballotCount: number,
+  valueCount: number,
+  isCareless = false,
+) {
   const acceptorNames = namesOf('a', acceptorCount);
   const leaderNames = namesOf('l', ballotCount);
   const values = Array.from({ length: valueCount }, (_, value) => value);
@@ -63,7 +68,7 @@ export function paxosNodes(acceptorCount: number, ballotCount: number, valueCoun
           state: { promised: message.ballot, vote },
           send: { to: from, message: { type: 'promise', vote } },
         };
-      if (message.type === 'accept' && message.vote.ballot >= promised)
+      if (message.type === 'accept' && (isCareless || message.vote.ballot >= promised))
         return {
           state: { promised: message.vote.ballot, vote: message.vote },
           send: { to: 'learner', message: { type: 'voted', vote: message.vote } },
@@ -93,8 +98,11 @@ export function paxosNodes(acceptorCount: number, ballotCount: number, valueCoun
 
 type Phase = 'open' | 'ready' | 'committed' | 'aborted';
 
-/** Two-phase commit. A message is the phase that its sender has entered. */
-export function commitNodes(memberCount: number) {
+/**
+ * Two-phase commit. A message is the phase that its sender has entered. A hasty coordinator commits
+ * after one answer.
+ */
+export function commitNodes(memberCount: number, isHasty = false) {
   const names = namesOf('m', memberCount);
   const coordinators: NodeGroup<{ phase: Phase; ready: boolean[] }, Phase> = {
     names: ['coordinator'],
@@ -102,7 +110,8 @@ export function commitNodes(memberCount: number) {
     steps: {
       decide({ phase, ready }) {
         if (phase !== 'open') return undefined;
-        const decisions: Phase[] = ready.includes(false) ? ['aborted'] : ['aborted', 'committed'];
+        const canCommit = isHasty ? ready.includes(true) : !ready.includes(false);
+        const decisions: Phase[] = canCommit ? ['aborted', 'committed'] : ['aborted'];
         return decisions.map((decision) => ({
           state: { phase: decision, ready },
           send: { to: names, message: decision },

@@ -1,0 +1,190 @@
+/**
+ * The frontier for node models. A state is a row of integers: one view for each node (views.ts),
+ * the number of crashes, and the move that first reached the state. Its fingerprint is the exclusive
+ * or of a 64-bit number for each view and one for the crashes.
+ * node-frontier.test.ts compares this frontier with the model's own `next`.
+ */
+import type { Cluster } from '../../../model/nodes/cluster.js';
+import { clusterBehind } from '../../../model/nodes/node-protocol.js';
+import type { Protocol, ProtocolStep } from '../../../model/protocol.js';
+import type { Frontier } from '../general/frontier.js';
+import { MemoisedProperties } from './properties.js';
+import type { ClusterProperty } from './properties.js';
+import { ABSENT, RowQueue } from './tables.js';
+import {
+  CRASHES,
+  HASH_HIGH,
+  HASH_LOW,
+  IS_CRASH,
+  MOVE_END,
+  MOVES,
+  NODE,
+  nodeBit,
+  RECEIVERS,
+  SENDS,
+  TARGET,
+  Views,
+} from './views.js';
+
+/** Odd multipliers, so that different numbers of crashes contribute different words. */
+const CRASH_HASH_LOW = 0x9e3779b1 | 0;
+const CRASH_HASH_HIGH = 0x85ebca6b | 0;
+
+/** Replaces a move whose target differs from the source and is known to be visited. */
+const TO_VISITED_STATE = -1;
+
+class NodeFrontier<S, A> implements Frontier<S, A> {
+  readonly fingerprint = new Int32Array(2);
+  private readonly nodeCount: number;
+  private readonly source: Int32Array;
+  private readonly candidate: Int32Array;
+  /** The source's moves, in the order of the protocol's steps. Later entries are stale. */
+  private readonly sourceMoves: number[] = [];
+  private readonly hasStepInvariant: boolean;
+  /** The node and the receivers of the move that first reached the source; see `listMoves`. */
+  private arrivalNode = 0;
+  private arrivalReceivers = 0;
+  private readonly views: Views;
+  private readonly queue: RowQueue;
+  private readonly properties: MemoisedProperties;
+
+  constructor(
+    private readonly protocol: Protocol<S, A>,
+    private readonly cluster: Cluster,
+  ) {
+    // The properties are those of this protocol object, which may be an edited copy of the model.
+    const properties = protocol.properties as readonly ClusterProperty[];
+    this.hasStepInvariant = properties.some(({ kind }) => kind === 'step');
+    this.nodeCount = cluster.nodes.length;
+    this.source = new Int32Array(this.nodeCount + 2);
+    this.candidate = new Int32Array(this.nodeCount + 2);
+    this.queue = new RowQueue(this.nodeCount + 2);
+    this.views = new Views(cluster, this.hasStepInvariant);
+    const { views, source, candidate } = this;
+    this.properties = new MemoisedProperties(cluster, properties, views, source, candidate);
+  }
+
+  get bufferBytes(): number {
+    return this.queue.bytes + this.views.bytes + this.properties.bytes;
+  }
+
+  selectInitial(): void {
+    this.candidate.set([
+      ...this.cluster.nodes.map((_, node) => this.views.initialView(node)),
+      0,
+      ABSENT,
+    ]);
+    this.fingerprintCandidate();
+  }
+
+  dequeue(): number {
+    const { source, nodeCount } = this;
+    this.queue.shiftInto(source);
+    const arrival = source[nodeCount + 1]!;
+    // A step invariant needs the target of every step, visited or not.
+    if (arrival !== ABSENT && !this.hasStepInvariant) {
+      this.arrivalNode = this.views.moves.items[arrival + NODE]!;
+      this.arrivalReceivers = this.views.moves.items[arrival + RECEIVERS]!;
+    }
+    const canCrash = source[nodeCount]! < this.cluster.maxCrashes;
+    let count = 0;
+    for (let node = 0; node < nodeCount; node++) {
+      count = this.listMoves(node, MOVES, count);
+      if (canCrash) count = this.listMoves(node, CRASHES, count);
+    }
+    return count;
+  }
+
+  select(stepIndex: number): boolean {
+    const move = this.sourceMoves[stepIndex]!;
+    // The fingerprint then remains that of an earlier candidate, which is visited too.
+    return move === TO_VISITED_STATE || this.selectMove(move);
+  }
+
+  private selectMove(move: number): boolean {
+    const { source, candidate, views, nodeCount } = this;
+    const moves = views.moves.items;
+    candidate[nodeCount + 1] = move;
+    for (let node = 0; node < nodeCount; node++) candidate[node] = source[node]!;
+    candidate[nodeCount] = source[nodeCount]! + moves[move + IS_CRASH]!;
+    candidate[moves[move + NODE]!] = moves[move + TARGET]!;
+    for (let send = move + SENDS, end = moves[move + MOVE_END]!; send < end; send += 2) {
+      const receiver = moves[send]!;
+      candidate[receiver] = views.viewAfterSending(
+        receiver,
+        candidate[receiver]!,
+        moves[send + 1]!,
+      );
+    }
+    this.fingerprintCandidate();
+    for (let column = 0; column <= nodeCount; column++)
+      if (candidate[column] !== source[column]) return true;
+    return false;
+  }
+
+  enqueue(): void {
+    this.queue.push(this.candidate);
+  }
+
+  holds(propertyIndex: number): boolean {
+    return this.properties.holds(propertyIndex, this.candidate[this.nodeCount + 1]!);
+  }
+
+  stepsAlong(stepIndices: readonly number[]): ProtocolStep<S, A>[] {
+    const steps: ProtocolStep<S, A>[] = [];
+    for (const index of stepIndices) {
+      const step = this.protocol.next(steps.at(-1)?.next ?? this.protocol.initial)[index];
+      // The search reports a run that is too short as nondeterminism.
+      if (step === undefined) break;
+      steps.push(step);
+    }
+    return steps;
+  }
+
+  /**
+   * Appends one of the node's lists of moves to the first `count` source moves.
+   *
+   * Most moves need no lookup in the visited set, which would miss the processor's cache. Let
+   * `arrival` be the move that first reached the source, from its parent. A move of another node
+   * commutes with `arrival` if neither sends to the other's node. If the move's node is the earlier
+   * one, the parent took that move before `arrival`. The resulting state precedes the source in the
+   * queue, and its own `arrival` step has already visited the move's target. Unlike partial-order
+   * reduction, this omits no state or transition.
+   */
+  private listMoves(node: number, list: typeof MOVES | typeof CRASHES, count: number): number {
+    const { views, sourceMoves } = this;
+    const view = this.source[node]!;
+    let move = views.table.items[view + list]!;
+    if (move === ABSENT) move = views.learnMoves(node, view, list);
+    const moves = views.moves.items;
+    const { arrivalNode } = this;
+    const mayCommute = node < arrivalNode && (this.arrivalReceivers & nodeBit(node)) === 0;
+    // The move must also change the state, and a message to the node itself could undo its change.
+    const conflicts = nodeBit(arrivalNode) | nodeBit(node);
+    for (; moves[move] !== ABSENT; move = moves[move + MOVE_END]!) {
+      const isTargetVisited =
+        mayCommute && (moves[move + RECEIVERS]! & conflicts) === 0 && moves[move + TARGET] !== view;
+      sourceMoves[count++] = isTargetVisited ? TO_VISITED_STATE : move;
+    }
+    return count;
+  }
+
+  private fingerprintCandidate(): void {
+    const { candidate, nodeCount } = this;
+    const table = this.views.table.items;
+    let low = Math.imul(candidate[nodeCount]!, CRASH_HASH_LOW);
+    let high = Math.imul(candidate[nodeCount]!, CRASH_HASH_HIGH);
+    for (let node = 0; node < nodeCount; node++) {
+      low ^= table[candidate[node]! + HASH_LOW]!;
+      high ^= table[candidate[node]! + HASH_HIGH]!;
+    }
+    this.fingerprint[0] = low;
+    this.fingerprint[1] = high;
+  }
+}
+
+/** Returns the memoising frontier if the protocol has the transitions of a node model. */
+export function nodeFrontierOf<S, A>(protocol: Protocol<S, A>): Frontier<S, A> | undefined {
+  const cluster = clusterBehind(protocol);
+  return cluster && new NodeFrontier(protocol, cluster);
+}
