@@ -15,9 +15,10 @@ const isBuilt = import.meta.url.endsWith('.js');
 const cacheFolder = new URL('../../.cache/', import.meta.url);
 
 // Compiling `explore` or `check` often takes longer than running it, so both commands run from
-// bundles with cached bytecode. A user module would import a second, unbundled copy of paxcheck,
-// but neither command loads user modules.
-if (isBuilt && (commandName === 'explore' || commandName === 'check')) {
+// bundles with cached bytecode. A user's model cannot import from such a bundle. It would get a
+// second copy of paxcheck, whose node models and built-in definitions the engine does not recognize.
+const loadsUserModule = process.argv.some((argument) => /^--module(=|$)/.test(argument));
+if (isBuilt && !loadsUserModule && (commandName === 'explore' || commandName === 'check')) {
   const scripts = new CachedScriptLoader(new URL('../../scripts/', import.meta.url), cacheFolder);
   await (scripts.load(`${commandName}.cjs`) as typeof Start).start(commandName);
   scripts.saveCache();

@@ -2,7 +2,7 @@
  * Converts the options of `explore` into a model configuration, and runs the engine with limits,
  * progress output and Ctrl-C handling.
  */
-import { availableParallelism, totalmem } from 'node:os';
+import { availableParallelism } from 'node:os';
 import {
   REGISTER_PROPERTIES,
   propertiesOf,
@@ -12,7 +12,6 @@ import type { Mutant } from '../../../model/mutants/mutant.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { ModelConfig, ProtocolFamily } from '../../engine/model-config.js';
 import { mutantsOf, buildProtocol } from '../../engine/model-config.js';
-import type { Progress } from '../../engine/bfs/search.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
 import { exploreConfig } from '../../engine/threads/threads-node.js';
 import { walk } from '../../engine/random-walk.js';
@@ -23,6 +22,8 @@ import { MAX_THREADS, quorumsFor } from '../terminal/options.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { PROTOCOL_NAMES, protocolRowOf } from './protocols.js';
+import type { SearchLimitOptions } from './search-limits.js';
+import { secondsSince, withSearchLimits } from './search-limits.js';
 
 /** Returns the protocol's mutant with this ID. Throws UsageError with a suggestion if there is none. */
 export function requireMutant(id: string, protocol?: ProtocolFamily): Mutant {
@@ -121,65 +122,12 @@ export const modelConfigFor = ({
 const isSmallModel = ({ acceptors, ballots, slots = 1, values }: ModelConfig): boolean =>
   (acceptors * ballots) ** 2 * (values + 1) ** slots <= 800;
 
-/**
- * Returns the default memory limit in bytes: three quarters of the memory available to this
- * process.
- */
-const defaultMemoryBytes = (): number =>
-  Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) * 0.75);
-
-function formatProgress(
-  { states, length, queue, done, bytes: usedBytes }: Progress,
-  elapsedMs: number,
-): string {
-  const statesPerSecond = Math.round((states / Math.max(1, elapsedMs)) * 1000);
-  const extentText =
-    done === undefined
-      ? `run length ${length ?? 0}, ${count(queue ?? 0)} queued`
-      : `${Math.floor(done * 100)}% done${formatTimeLeft(done, elapsedMs)}`;
-  return `${count(states)} states, ${count(statesPerSecond)}/s, ${extentText}, ${Math.round(usedBytes / 2 ** 20)} MB`;
-}
-
-/** Formats an estimate of the remaining time, once at least 2% of the work is done. */
-const formatTimeLeft = (fractionDone: number, elapsedMs: number): string =>
-  fractionDone < 0.02
-    ? ''
-    : `, about ${count(Math.ceil((elapsedMs / fractionDone - elapsedMs) / 1000))} s left`;
-
-/**
- * Installs signal handlers. The first Ctrl-C stops the search with partial results, and a second
- * one ends the process.
- */
-function watchForInterrupt(): { wasInterrupted: () => boolean; dispose: () => void } {
-  let wasInterrupted = false;
-  const onSignal = (): void => {
-    wasInterrupted = true;
-    process.removeListener('SIGINT', onSignal);
-    process.removeListener('SIGTERM', onSignal);
-  };
-  process.on('SIGINT', onSignal);
-  process.on('SIGTERM', onSignal);
-  return {
-    wasInterrupted: () => wasInterrupted,
-    dispose: () => {
-      process.removeListener('SIGINT', onSignal);
-      process.removeListener('SIGTERM', onSignal);
-    },
-  };
-}
-
-interface SearchLimitOptions {
+interface SearchOptions extends SearchLimitOptions {
   threads?: number | undefined;
-  memory?: number | undefined;
-  maxStates?: number | undefined;
-  maxSeconds?: number | undefined;
   checkpoint?: string | undefined;
   checkpointSeconds?: number | undefined;
   resume?: true | undefined;
-  json?: true | undefined;
 }
-
-const secondsSince = (startMs: number): number => Math.round(performance.now() - startMs) / 1000;
 
 /**
  * Runs the model checker within the given state, time and memory limits, showing progress on the
@@ -188,30 +136,20 @@ const secondsSince = (startMs: number): number => Math.round(performance.now() -
 export async function runExploration(
   modelConfig: ModelConfig,
   mutant: Mutant | undefined,
-  options: SearchLimitOptions,
+  options: SearchOptions,
 ): Promise<ExploreReport> {
   const threads =
     options.threads ??
     (isSmallModel(modelConfig) ? 1 : Math.min(availableParallelism(), MAX_THREADS));
-  const startMs = performance.now();
-  const progressLine = createProgressLine(options.json);
-  const interruptWatcher = watchForInterrupt();
-  const isPastDeadline = (): boolean =>
-    options.maxSeconds !== undefined && performance.now() - startMs > options.maxSeconds * 1000;
-  try {
-    const exploration = await exploreConfig(modelConfig, {
+  const { result: exploration, seconds } = await withSearchLimits(options, (limits) =>
+    exploreConfig(modelConfig, {
+      ...limits,
       threads,
-      ...(options.maxStates !== undefined && { maxStates: options.maxStates }),
-      maxBytes: options.memory ?? defaultMemoryBytes(),
       // With a time limit, force breadth-first search by disabling the model checker's `sweep`
       // option. If the search is cut short, the report can then state the run length up to which it
       // was exhaustive.
       sweep: options.maxSeconds === undefined,
-      interrupted: () =>
-        interruptWatcher.wasInterrupted() ? 'interrupt' : isPastDeadline() ? 'time' : null,
       warn: (message) => console.error(`paxcheck: ${message}`),
-      progress: (currentProgress) =>
-        progressLine.update(() => formatProgress(currentProgress, performance.now() - startMs)),
       ...(options.checkpoint !== undefined && {
         checkpoint: {
           dir: options.checkpoint,
@@ -219,18 +157,15 @@ export async function runExploration(
           resume: options.resume === true,
         },
       }),
-    });
-    return {
-      protocol: buildProtocol(modelConfig),
-      mutant,
-      exploration,
-      threads: exploration.threads,
-      seconds: secondsSince(startMs),
-    };
-  } finally {
-    interruptWatcher.dispose();
-    progressLine.clear();
-  }
+    }),
+  );
+  return {
+    protocol: buildProtocol(modelConfig),
+    mutant,
+    exploration,
+    threads: exploration.threads,
+    seconds,
+  };
 }
 
 interface RandomOptions {

@@ -2,7 +2,7 @@
 import { closeSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import type { Synod } from '../../../model/synod.js';
-import type { StateGraph, GraphLimits } from '../../engine/state-graph.js';
+import type { GraphLimits } from '../../engine/state-graph.js';
 import { buildStateGraph } from '../../engine/state-graph.js';
 import { buildStateSpace } from '../../engine/space/space.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
@@ -36,19 +36,26 @@ export function saveGraph(
   mutantId?: string,
   limits: GraphLimits = {},
 ): SavedGraph {
+  return writeGraph(
+    file,
+    () => buildStateGraph(buildStateSpace(protocol, symmetry, []), limits),
+    (graph, format) => (format === 'dot' ? graphDot : graphNdjson)(graph, { mutant: mutantId }),
+  );
+}
+
+/** Does the work of `saveGraph` for any kind of graph. */
+export function writeGraph<Graph extends Record<'states' | 'edges', readonly unknown[]>>(
+  file: string,
+  buildGraph: () => Graph,
+  formatLines: (graph: Graph, format: GraphFormat) => Generator<string>,
+): SavedGraph {
   return writeAtomically(file, (write) => {
-    const graph = buildStateGraph(buildStateSpace(protocol, symmetry, []), limits);
+    const graph = buildGraph();
     const format = graphFormatOf(file);
-    for (const chunk of inChunks(formatGraphLines(graph, format, mutantId))) write(chunk);
+    for (const chunk of inChunks(formatLines(graph, format))) write(chunk);
     return { format, states: graph.states.length, edges: graph.edges.length };
   });
 }
-
-const formatGraphLines = (
-  graph: StateGraph,
-  format: GraphFormat,
-  mutant: string | undefined,
-): Generator<string> => (format === 'dot' ? graphDot : graphNdjson)(graph, { mutant });
 
 /**
  * Calls `writeContents` with a function that writes text. The file is replaced with that text only

@@ -4,15 +4,17 @@ import { modelProfileOf } from '../../../model/profiles.js';
 import { IRREDUCIBLE_PROPERTIES } from '../../engine/space/reduce.js';
 import { flagOf } from '../terminal/options.js';
 import { UsageError } from '../terminal/usage-error.js';
-import type { ProtocolName } from './protocols.js';
+import type { AnyProtocolName, ProtocolName } from './protocols.js';
 import { impliedProtocol, protocolRowOf } from './protocols.js';
 
 /** The largest number of slots for which an exhaustive search can finish. */
 export const MAX_EXHAUSTIVE_SLOTS = 4;
 
 interface CombinedOptions {
-  protocol: ProtocolName;
+  protocol: AnyProtocolName;
   mutant?: string | undefined;
+  acceptors?: number | undefined;
+  ballots?: number | undefined;
   quorums: string;
   open?: true | undefined;
   slots?: number | undefined;
@@ -30,43 +32,45 @@ interface CombinedOptions {
   reduce?: true | undefined;
   maxStates?: number | undefined;
   invariant: readonly string[];
+  entries?: number | undefined;
+  stamp?: string | undefined;
+  param: readonly string[];
+  symmetry?: string | undefined;
+  assumeSymmetry?: true | undefined;
+  exact?: true | undefined;
+  memory?: number | undefined;
 }
+
+type PaxosOptions = CombinedOptions & { protocol: ProtocolName };
+type OptionName = keyof CombinedOptions;
 
 /**
  * Throws UsageError for an option that would have no effect, or that would make the check less
  * thorough than its report suggests.
  */
-export function rejectConflictingOptions(options: CombinedOptions): void {
+export function rejectConflictingOptions(options: PaxosOptions): void {
+  for (const [names, model] of [
+    [['entries', 'stamp'], '--protocol whole-log'],
+    [['param', 'assumeSymmetry'], '--module'],
+  ] as const) {
+    const [flag] = givenFlags(options, names);
+    if (flag !== undefined)
+      throw new UsageError(`${flag} needs ${model}.`, `Add ${model}, or remove the option.`);
+  }
+  if (options.exact === true)
+    throw new UsageError(
+      '--exact applies only to --module and to the whole-log and execution protocols.',
+      'Remove --exact. The search of this protocol always compares whole states.',
+    );
   requireOption(
     options,
     ['resume', 'checkpointSeconds'],
     'checkpoint',
     'Add --checkpoint with the folder that holds the saved search.',
   );
-  requireOption(
-    options,
-    ['depth', 'seed'],
-    'random',
-    'Add --random with a number of runs. To limit an exhaustive search, use --max-states, --max-seconds or --max-memory.',
-  );
   rejectOptionsForProtocol(options);
-  const optionsIgnoredByRandom = (
-    ['graph', 'checkpoint', 'threads', 'reduce', 'maxStates'] as const
-  ).filter((name) => options[name] !== undefined);
-  if (options.random !== undefined && optionsIgnoredByRandom.length > 0)
-    throw new UsageError(
-      `--random cannot be combined with ${optionsIgnoredByRandom.map(flagOf).join(', ')}.`,
-      'Remove one of the options. Random runs use one thread and store no states.',
-    );
-  if (
-    options.graph !== undefined &&
-    options.trace !== undefined &&
-    resolve(options.graph) === resolve(options.trace)
-  )
-    throw new UsageError(
-      '--graph and --save-trace name the same file.',
-      'Use two different files.',
-    );
+  rejectRandomConflicts(options, ['graph', 'checkpoint', 'threads', 'reduce', 'maxStates']);
+  rejectSameOutputFile(options);
   const unreducibleInvariant = options.invariant.find((name) => IRREDUCIBLE_PROPERTIES.has(name));
   if (options.reduce && unreducibleInvariant !== undefined)
     throw new UsageError(
@@ -75,11 +79,41 @@ export function rejectConflictingOptions(options: CombinedOptions): void {
     );
 }
 
+/** Throws UsageError if the options mix random runs with an exhaustive search. */
+function rejectRandomConflicts(
+  options: CombinedOptions,
+  searchOptions: readonly OptionName[],
+): void {
+  requireOption(
+    options,
+    ['depth', 'seed'],
+    'random',
+    'Add --random with a number of runs. To limit an exhaustive search, use --max-states, --max-seconds or --max-memory.',
+  );
+  const searchFlags = givenFlags(options, searchOptions);
+  if (options.random !== undefined && searchFlags.length > 0)
+    throw new UsageError(
+      `--random cannot be combined with ${searchFlags.join(', ')}.`,
+      'Remove one of the options. Random runs use one thread and store no states.',
+    );
+}
+
+function rejectSameOutputFile({ graph, trace }: CombinedOptions): void {
+  if (graph !== undefined && trace !== undefined && resolve(graph) === resolve(trace))
+    throw new UsageError(
+      '--graph and --save-trace name the same file.',
+      'Use two different files.',
+    );
+}
+
+const givenFlags = (options: CombinedOptions, names: readonly OptionName[]): string[] =>
+  names.filter((name) => isGiven(name, options[name])).map(exploreFlagOf);
+
 /** Throws UsageError if one of `names` was given without `requiredOption`. */
 function requireOption(
   options: CombinedOptions,
-  names: readonly (keyof CombinedOptions)[],
-  requiredOption: keyof CombinedOptions,
+  names: readonly OptionName[],
+  requiredOption: OptionName,
   hint: string,
 ): void {
   const givenOption = names.find((name) => options[name] !== undefined);
@@ -88,7 +122,7 @@ function requireOption(
 }
 
 /** Throws UsageError for options that the selected protocol does not support. */
-function rejectOptionsForProtocol(options: CombinedOptions): void {
+function rejectOptionsForProtocol(options: PaxosOptions): void {
   const { profile, hasWindow } = protocolRowOf(impliedProtocol(options));
   const { hasDerivedValues, hasFastBallots } = modelProfileOf({ profile });
   if (hasDerivedValues && options.values !== undefined)
@@ -135,27 +169,6 @@ function rejectOptionsForProtocol(options: CombinedOptions): void {
     );
 }
 
-export const WHOLE_LOG_OPTIONS: ReadonlySet<string> = new Set([
-  'entries',
-  'stamp',
-  'acceptors',
-  'ballots',
-  'mutant',
-  'maxStates',
-  'trace',
-  'json',
-  'strict',
-  'verbose',
-]);
-export const EXECUTION_OPTIONS: ReadonlySet<string> = new Set([
-  'acceptors',
-  'slots',
-  'mutant',
-  'maxStates',
-  'json',
-  'strict',
-  'verbose',
-]);
 /**
  * The default values of options. An option that has its default value is treated as
  * absent from the command line.
@@ -163,8 +176,8 @@ export const EXECUTION_OPTIONS: ReadonlySet<string> = new Set([
 const OPTION_DEFAULTS: Readonly<Record<string, unknown>> = {
   protocol: 'synod',
   quorums: 'majority',
-  symmetry: 'full',
   invariant: [],
+  param: [],
 };
 
 export const isGiven = (name: string, value: unknown): boolean =>
@@ -180,18 +193,82 @@ const RENAMED_FLAGS: Readonly<Record<string, string>> = {
 /** Returns the current flag of an `explore` option. */
 export const exploreFlagOf = (name: string): string => RENAMED_FLAGS[name] ?? flagOf(name);
 
-/** Throws UsageError if an option outside `allowedOptions` was given. */
-export function rejectOptionsExcept(
-  allowedOptions: ReadonlySet<string>,
-  options: object,
-  protocolName: string,
+/** Options that a model does not support, and the reason. */
+type Refusal = readonly [names: readonly OptionName[], reason: string];
+
+const GENERAL_REFUSALS: readonly Refusal[] = [
+  [
+    ['checkpoint', 'checkpointSeconds', 'resume'],
+    'The general model checker cannot save a search.',
+  ],
+  [['reduce'], 'The reductions are sound only for the variants of single-decree Paxos.'],
+  [['open'], 'The teaching page cannot show this model. The report lists the steps.'],
+];
+const NO_TRACE: Refusal = [
+  ['trace'],
+  'The trace format cannot express runs of this model. Use --json to save the counterexample.',
+];
+const NO_PARAMETERS: Refusal = [['param'], 'Only a --module takes parameters.'];
+
+const REFUSALS_BY_MODEL = {
+  module: [
+    [['protocol', 'mutant'], 'The module defines the model.'],
+    [
+      ['acceptors', 'ballots', 'values', 'slots', 'window', 'entries', 'stamp', 'quorums'],
+      'The module defines its own bounds. Pass them as --param name=value.',
+    ],
+    NO_TRACE,
+  ],
+  'whole-log': [
+    [
+      ['values', 'slots', 'window', 'quorums'],
+      'This model uses majorities. Its bounds are --acceptors, --ballots and --log-length.',
+    ],
+    NO_PARAMETERS,
+  ],
+  execution: [
+    [
+      ['ballots', 'values', 'window', 'entries', 'stamp', 'quorums'],
+      'This model has no ballots or quorums. Its bounds are --acceptors and --slots.',
+    ],
+    NO_PARAMETERS,
+    NO_TRACE,
+  ],
+} satisfies Record<string, readonly Refusal[]>;
+
+/** Throws UsageError for options that do not apply to a model of the general model checker. */
+export function rejectGeneralConflicts(
+  model: keyof typeof REFUSALS_BY_MODEL,
+  options: CombinedOptions,
 ): void {
-  const unsupportedOption = Object.entries(options).find(
-    ([name, value]) => !allowedOptions.has(name) && isGiven(name, value),
-  );
-  if (unsupportedOption !== undefined)
-    throw new UsageError(
-      `${exploreFlagOf(unsupportedOption[0])} does not apply to --protocol ${protocolName}.`,
-      `Remove the option. This protocol supports ${[...allowedOptions].map(exploreFlagOf).join(', ')}.`,
+  const modelFlag = model === 'module' ? '--module' : `--protocol ${model}`;
+  const refuse = (flag: string, hint: string): never => {
+    throw new UsageError(`${flag} does not apply to ${modelFlag}.`, hint);
+  };
+  for (const [names, reason] of [...REFUSALS_BY_MODEL[model], ...GENERAL_REFUSALS]) {
+    const [flag] = givenFlags(options, names);
+    if (flag !== undefined) refuse(flag, `Remove ${flag}. ${reason}`);
+  }
+  const { threads = 1, symmetry, assumeSymmetry } = options;
+  if (threads > 1)
+    refuse(`--threads ${threads}`, 'Remove --threads. The general model checker uses one thread.');
+  if (symmetry === 'values' || (symmetry === 'acceptors' && model === 'module'))
+    refuse(
+      `--symmetry ${symmetry}`,
+      'Use --symmetry full or none. The search uses all symmetries that the model declares, or none.',
     );
+  if (symmetry === 'none' && assumeSymmetry === true)
+    throw new UsageError(
+      '--assume-symmetry cannot be combined with --symmetry none.',
+      'Remove one of the options.',
+    );
+  rejectRandomConflicts(options, [
+    'graph',
+    'maxStates',
+    'memory',
+    'exact',
+    'symmetry',
+    'assumeSymmetry',
+  ]);
+  rejectSameOutputFile(options);
 }

@@ -1,10 +1,13 @@
 /** Derives the settings of the text report from the options of `explore`. */
 import type { ExploreTextOptions } from '../../report/explore/violation-text.js';
+import { showArgument } from '../../trace/parse/show.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { exploreFlagOf, isGiven } from './option-conflicts.js';
 
-/** The options that decide which counterexample is found. Their values never need shell quoting. */
+/** The options that decide which counterexample is found. */
 const MODEL_OPTIONS: ReadonlySet<string> = new Set([
+  'module',
+  'param',
   'protocol',
   'mutant',
   'acceptors',
@@ -17,6 +20,8 @@ const MODEL_OPTIONS: ReadonlySet<string> = new Set([
   'quorums',
   'invariant',
   'symmetry',
+  'assumeSymmetry',
+  'exact',
   'reduce',
   'exhaust',
   'random',
@@ -33,7 +38,9 @@ function formatCommand(options: object): string {
       [values]
         .flat()
         .map((value) =>
-          value === true ? exploreFlagOf(name) : `${exploreFlagOf(name)} ${String(value)}`,
+          value === true
+            ? exploreFlagOf(name)
+            : `${exploreFlagOf(name)} ${showArgument(String(value))}`,
         ),
     );
   return ['paxcheck explore', ...flags].join(' ');

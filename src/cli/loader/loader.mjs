@@ -23,13 +23,28 @@ let compiler;
  */
 const CACHE_FOLDER = new URL('../../../node_modules/.cache/paxcheck/', import.meta.url);
 
+/** The package's entry points, relative to this file both in a checkout and in the build. */
+const ENTRY_POINTS = new Map([
+  ['paxcheck', '../../index.js'],
+  ['paxcheck/model', '../../model.js'],
+  ['paxcheck/drive', '../../drive.js'],
+]);
+
 /**
- * Resolves `x.js` or `x` to `x.ts` if the requested file does not exist.
+ * Resolves `x.js` or `x` to `x.ts` if the requested file does not exist. Resolves `paxcheck` to the
+ * running copy, even if the user's project has another copy or none, because the model checker
+ * recognizes its own definitions by identity.
  * @param {string} specifier
  * @param {ResolveHookContext} context
  * @param {Parameters<ResolveHook>[2]} nextResolve
  */
 export async function resolve(specifier, context, nextResolve) {
+  const entryPoint = ENTRY_POINTS.get(specifier);
+  if (entryPoint !== undefined) {
+    const url = new URL(entryPoint, import.meta.url);
+    const sourceUrl = url.href.replace(/js$/, 'ts');
+    return { url: existsSync(url) ? url.href : sourceUrl, format: 'module', shortCircuit: true };
+  }
   const siblingSource = resolveSiblingSource(specifier, context.parentURL);
   if (siblingSource !== undefined)
     return { url: siblingSource, format: 'module', shortCircuit: true };

@@ -1,5 +1,6 @@
 /** Prints errors for users: what is wrong, where, and what to do next. */
 import { CheckpointError } from '../../engine/threads/errors.js';
+import { ModelError } from '../../engine/general/model-error.js';
 import { LimitError } from '../../base/base.js';
 import { TempFolderError } from '../../base/temp-error.js';
 import { TraceError, describeError } from '../../trace/parse/errors.js';
@@ -22,6 +23,7 @@ export function reportFailure(error: unknown): number {
     return EXIT.badInput;
   }
   if (error instanceof UsageError) return printError(error, EXIT.usage);
+  if (error instanceof ModelError) return printError(error, EXIT.badInput);
   if (error instanceof LimitError) return printError(error, EXIT.inconclusive);
   if (error instanceof CheckpointError)
     return printError(error, error.code === 'NOT_WRITABLE' ? EXIT.usage : EXIT.badInput);

@@ -20,6 +20,8 @@ export interface ExploreReport {
   readonly seconds: number;
   /** The number of threads used; 1 by default. */
   readonly threads?: number;
+  /** Advice for a mutant whose bug needs larger bounds. */
+  readonly hint?: string | undefined;
 }
 
 /**
@@ -215,6 +217,7 @@ export function exploreJson(report: ExploreReport, selectedInvariants?: readonly
     ...protocolJson(protocol),
     bounds: boundsJson(protocol),
     ...(mutant && { mutant: mutant.id }),
+    ...(report.hint !== undefined && { hint: report.hint }),
     merged: exploration.merged,
     ...(exploration.reduced && { reduced: exploration.reduced }),
     distinct: exploration.distinct,

@@ -131,6 +131,7 @@ export function describeExploration(
       'Checked',
       `${count(distinct)} states ${describeSymmetry(exploration)}. ${describeCoverage(exploration)}`,
     ),
+    ...(report.hint === undefined ? [] : fieldLines('Note', report.hint)),
     ...caveatLines(exploration),
     ...hiddenViolationLines(properties, violation, options.verbose),
     ...(selectedViolation?.run?.transitions.length ? counterexampleCommandLines(options) : []),

@@ -78,7 +78,7 @@ export const quoteDotString = (text: string): string =>
 const isUnsafe = (protocol: Synod, { broken }: GraphState): boolean =>
   broken.some((name) => safetyPropertyNames(protocol).includes(name));
 
-const RED = '#f4a6a6';
+export const RED = '#f4a6a6';
 const YELLOW = '#fbe8a6';
 const GREEN = '#cdeccd';
 
@@ -102,7 +102,9 @@ function stateLine(protocol: Synod, state: GraphState): string {
 }
 
 /** Yields DOT statements that put states of the same depth in the same rank. */
-function* rankStatements(states: readonly GraphState[]): Generator<string> {
+export function* rankStatements(
+  states: readonly Pick<GraphState, 'id' | 'level'>[],
+): Generator<string> {
   const levels = new Map<number, string[]>();
   for (const { id, level } of states) {
     const names = levels.get(level);
@@ -111,6 +113,12 @@ function* rankStatements(states: readonly GraphState[]): Generator<string> {
   }
   for (const names of levels.values()) yield `  { rank=same; ${names.join('; ')}; }\n`;
 }
+
+/** Opens the graph and sets its title and styles. */
+export const openingStatements = (title: string): string =>
+  `digraph paxcheck {\n  label=${quoteDotString(title)};\n  rankdir=TB;\n  node ` +
+  '[shape=box, style="rounded,filled", fillcolor=white, fontname="monospace", ' +
+  'fontsize=10];\n  edge [fontname="sans-serif", fontsize=9];\n';
 
 /**
  * Yields the graph as DOT text. States are red if they violate safety, yellow if they violate
@@ -128,11 +136,7 @@ export function* graphDot(graph: StateGraph, { mutant }: GraphMetadata = {}): Ge
   const { valueLegend, unsafeStateLegend } = wordingOf(protocol);
   if (valueLegend !== undefined) yield `// ${valueLegend}\n`;
   yield `// red: ${unsafeStateLegend}; yellow: another invariant is violated; green: a value is chosen\n`;
-  yield (
-    `digraph paxcheck {\n  label=${quoteDotString(title)};\n  rankdir=TB;\n  node ` +
-    '[shape=box, style="rounded,filled", fillcolor=white, fontname="monospace", ' +
-    'fontsize=10];\n  edge [fontname="sans-serif", fontsize=9];\n'
-  );
+  yield openingStatements(title);
   for (const state of states) yield stateLine(protocol, state);
   yield* rankStatements(states);
   for (const { from, to, action } of edges)

@@ -1,26 +1,11 @@
-/**
- * Formats the result of exploring replicas that execute a log, as text and as JSON (see
- * docs/reference/json.md).
- */
-import type { ProtocolStep } from '../../../model/protocol.js';
+/** Describes the model of replicas that execute a replicated log, for the reports. */
+import type { Protocol, ProtocolStep } from '../../../model/protocol.js';
 import type { ReplicaMutant } from '../../../model/replica/mutants.js';
 import type { ReplicaAction, Replicas } from '../../../model/replica/replica.js';
 import { plural } from '../../base/base.js';
-import type { ProtocolExploration } from '../../engine/protocol.js';
-import { indent, numberLines } from '../text/lines.js';
-import { LIMIT_DESCRIPTIONS } from './explore-report.js';
-import { fieldLines, headlineLines, modelName, mutantLines } from './layout.js';
-import type { ExploreTextOptions } from './violation-text.js';
-import { explorationCountsJson, searchLines } from './whole-log-report.js';
-
-export interface ReplicaReport {
-  readonly bounds: { readonly nodes: number; readonly slots: number };
-  readonly mutant: ReplicaMutant | undefined;
-  readonly exploration: ProtocolExploration<Replicas, ReplicaAction>;
-  readonly seconds: number;
-}
-
-const ORDER_INVARIANT = 'ExecutedInOrder';
+import { numberLines } from '../text/lines.js';
+import type { GeneralModel } from './general-model.js';
+import { fieldLines, modelName, mutantLines } from './layout.js';
 
 function describeStep({ action, next }: ProtocolStep<Replicas, ReplicaAction>): string {
   if (action.kind === 'choose') return `a value is chosen in slot ${action.slot}`;
@@ -41,64 +26,24 @@ function describeStep({ action, next }: ProtocolStep<Replicas, ReplicaAction>): 
   }
 }
 
-const counterexampleSteps = ({ exploration }: ReplicaReport): string[] | undefined =>
-  exploration.properties
-    .find(({ name }) => name === ORDER_INVARIANT)!
-    .run?.transitions.map(describeStep);
-
-const formatBounds = ({ bounds }: ReplicaReport): string =>
-  `${plural(bounds.nodes, 'node')}, ${plural(bounds.slots, 'slot')}`;
-
-function describeOutcome(report: ReplicaReport): string {
-  if (counterexampleSteps(report) !== undefined) return 'a node skips or repeats a slot';
-  return report.exploration.complete
-    ? 'slots are executed in order within these bounds'
-    : LIMIT_DESCRIPTIONS.states;
-}
-
-export function replicaJson(report: ReplicaReport): object {
-  const { bounds, mutant, exploration, seconds } = report;
-  const steps = counterexampleSteps(report);
+export function replicaModel(
+  protocol: Protocol<Replicas, ReplicaAction>,
+  bounds: { readonly nodes: number; readonly slots: number },
+  mutant: ReplicaMutant | undefined,
+): GeneralModel<Replicas, ReplicaAction> {
+  const boundsText = `${plural(bounds.nodes, 'node')}, ${plural(bounds.slots, 'slot')}`;
   return {
-    format: 'paxcheck-exploration',
-    version: 1,
-    verdict: exploration.verdict,
-    statement: `${describeOutcome(report)} (${formatBounds(report)})`,
-    protocol: 'execution',
-    bounds,
-    ...(mutant && { mutant: mutant.id }),
-    merged: { acceptors: false, values: false },
-    ...explorationCountsJson(exploration, seconds),
-    ...(steps && { violation: { invariant: ORDER_INVARIANT, length: steps.length, steps } }),
+    protocol,
+    name: modelName(mutant),
+    boundsText,
+    setupLines: [...fieldLines('Bounds', boundsText), ...mutantLines(mutant)],
+    identityJson: { protocol: 'execution', bounds, mutant: mutant?.id },
+    safeText: 'slots are executed in order within these bounds',
+    describeViolation: () => ({
+      headline: 'a node skips or repeats a slot',
+      sentence: 'Each node executes each slot once, in slot order.',
+    }),
+    counterexampleLines: ({ transitions }) => numberLines(transitions.map(describeStep)),
+    counterexampleJson: ({ transitions }) => ({ steps: transitions.map(describeStep) }),
   };
-}
-
-export function describeReplicas(
-  report: ReplicaReport,
-  { paint, verbose }: ExploreTextOptions,
-): string[] {
-  const { mutant, exploration, seconds } = report;
-  const steps = counterexampleSteps(report);
-  return [
-    ...headlineLines(
-      exploration.verdict,
-      `${modelName(mutant)}: ${describeOutcome(report)}`,
-      paint,
-    ),
-    ...fieldLines('Bounds', formatBounds(report)),
-    ...mutantLines(mutant),
-    ...(steps === undefined
-      ? []
-      : [
-          ...fieldLines(
-            'Violated',
-            `${ORDER_INVARIANT}. Each node executes each slot once, in slot order.`,
-          ),
-          '',
-          `Shortest counterexample, ${plural(steps.length, 'step')}:`,
-          ...indent(numberLines(steps)),
-          '',
-        ]),
-    ...searchLines(exploration, seconds, verbose),
-  ];
 }

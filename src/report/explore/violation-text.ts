@@ -39,9 +39,9 @@ export function violationLines(
 }
 
 /** Counts the violated properties that the report shows only with `--verbose`. */
-export function hiddenViolationLines(
-  properties: readonly PropertyResult[],
-  shownViolation: PropertyResult | undefined,
+export function hiddenViolationLines<P extends Pick<PropertyResult, 'holds'>>(
+  properties: readonly P[],
+  shownViolation: P | undefined,
   verbose = false,
 ): string[] {
   const hiddenCount = properties.filter(

@@ -1,0 +1,75 @@
+/** Builds the whole-log and execution models from the options of `explore`. */
+import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
+import { replicas, withInterchangeableNodes } from '../../../model/replica/replica.js';
+import { wholeCluster } from '../../../model/whole-log/cluster.js';
+import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
+import type { GeneralModel } from '../../report/explore/general-model.js';
+import { replicaModel } from '../../report/explore/replica-report.js';
+import { wholeLogModel } from '../../report/explore/whole-log-report.js';
+import { UsageError } from '../terminal/usage-error.js';
+import type { ExploreOptions } from './explore-options.js';
+import { exploreGeneralModel } from './general.js';
+import { defaultBounds, largerBoundsHint } from './protocols.js';
+
+type BuiltInName = 'whole-log' | 'execution';
+
+function findMutant<Mutant extends { readonly id: string }>(
+  name: BuiltInName,
+  mutants: readonly Mutant[],
+  id: string | undefined,
+): Mutant | undefined {
+  const mutant = mutants.find((candidate) => candidate.id === id);
+  if (id !== undefined && mutant === undefined)
+    throw new UsageError(
+      `The ${name} protocol has no mutant ${id}.`,
+      `Use one of: ${mutants.map((candidate) => candidate.id).join(', ')}.`,
+    );
+  return mutant;
+}
+
+export function exploreBuiltInModel(name: BuiltInName, options: ExploreOptions): Promise<void> {
+  const defaults = defaultBounds(name, options.mutant);
+  const {
+    acceptors = defaults.acceptors,
+    ballots = defaults.ballots,
+    slots = defaults.slots,
+    entries = defaults.entries,
+    stamp = 'entry',
+  } = options;
+  // The execution model's recorded state counts are those without symmetry reduction.
+  const defaultSymmetry = name === 'execution' && !options.assumeSymmetry ? 'none' : 'full';
+  const mergesNodes = (options.symmetry ?? defaultSymmetry) !== 'none';
+  const explore = <S, A>(model: GeneralModel<S, A>): Promise<void> =>
+    exploreGeneralModel(
+      {
+        ...model,
+        merged: { acceptors: mergesNodes, values: false },
+        hintFor: (verdict) =>
+          largerBoundsHint(name, options.mutant, { acceptors, ballots, slots, entries }, verdict),
+      },
+      options,
+      model.protocol.properties.flatMap((property) =>
+        property.kind === 'possibility' ? [] : [property.name],
+      ),
+    );
+  if (name === 'execution') {
+    const mutant = findMutant(name, REPLICA_MUTANTS, options.mutant);
+    const protocol = replicas(acceptors, slots, mutant?.parts);
+    return explore(
+      replicaModel(
+        mergesNodes ? withInterchangeableNodes(protocol) : protocol,
+        { nodes: acceptors, slots },
+        mutant,
+      ),
+    );
+  }
+  const mutant = findMutant(name, WHOLE_LOG_MUTANTS, options.mutant);
+  const bounds = {
+    stamp,
+    acceptors,
+    ballots,
+    length: entries,
+    ...(mutant && { without: mutant.id }),
+  };
+  return explore(wholeLogModel(wholeCluster(bounds), bounds, mutant));
+}

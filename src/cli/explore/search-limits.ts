@@ -1,0 +1,90 @@
+/** Gives a search of `explore` its limits, its progress output and Ctrl-C handling. */
+import { count } from '../../base/base.js';
+import type { Progress, SearchLimits } from '../../engine/bfs/search.js';
+import { defaultMemoryBytes } from '../../engine/general/heap-node.js';
+import type { ProgressLine } from '../terminal/progress.js';
+import { createProgressLine } from '../terminal/progress.js';
+
+export interface SearchLimitOptions {
+  memory?: number | undefined;
+  maxStates?: number | undefined;
+  maxSeconds?: number | undefined;
+  json?: true | undefined;
+}
+
+function formatProgress(
+  { states, length, queue, done, bytes: usedBytes }: Progress,
+  elapsedMs: number,
+): string {
+  const statesPerSecond = Math.round((states / Math.max(1, elapsedMs)) * 1000);
+  const extentText =
+    done === undefined
+      ? `run length ${length ?? 0}, ${count(queue ?? 0)} queued`
+      : `${Math.floor(done * 100)}% done${formatTimeLeft(done, elapsedMs)}`;
+  return `${count(states)} states, ${count(statesPerSecond)}/s, ${extentText}, ${Math.round(usedBytes / 2 ** 20)} MB`;
+}
+
+/** Formats an estimate of the remaining time, once at least 2% of the work is done. */
+const formatTimeLeft = (fractionDone: number, elapsedMs: number): string =>
+  fractionDone < 0.02
+    ? ''
+    : `, about ${count(Math.ceil((elapsedMs / fractionDone - elapsedMs) / 1000))} s left`;
+
+/**
+ * Installs signal handlers. The first Ctrl-C stops the search with partial results, and a second
+ * one ends the process.
+ */
+function watchForInterrupt(): { wasInterrupted: () => boolean; dispose: () => void } {
+  let wasInterrupted = false;
+  const onSignal = (): void => {
+    wasInterrupted = true;
+    process.removeListener('SIGINT', onSignal);
+    process.removeListener('SIGTERM', onSignal);
+  };
+  process.on('SIGINT', onSignal);
+  process.on('SIGTERM', onSignal);
+  return {
+    wasInterrupted: () => wasInterrupted,
+    dispose: () => {
+      process.removeListener('SIGINT', onSignal);
+      process.removeListener('SIGTERM', onSignal);
+    },
+  };
+}
+
+export const secondsSince = (startMs: number): number =>
+  Math.round(performance.now() - startMs) / 1000;
+
+/** Runs and times `search`, which must return to the event loop regularly for Ctrl-C to work. */
+export async function withSearchLimits<T>(
+  { memory, maxStates, maxSeconds = Infinity, json }: SearchLimitOptions,
+  search: (
+    limits: SearchLimits & Required<Pick<SearchLimits, 'interrupted'>>,
+    progressLine: ProgressLine,
+  ) => Promise<T>,
+): Promise<{ readonly result: T; readonly seconds: number }> {
+  const startMs = performance.now();
+  const elapsedMs = (): number => performance.now() - startMs;
+  const progressLine = createProgressLine(json);
+  const interruptWatcher = watchForInterrupt();
+  try {
+    const result = await search(
+      {
+        ...(maxStates !== undefined && { maxStates }),
+        maxBytes: memory ?? defaultMemoryBytes(),
+        interrupted: () =>
+          interruptWatcher.wasInterrupted()
+            ? 'interrupt'
+            : elapsedMs() > maxSeconds * 1000
+              ? 'time'
+              : null,
+        progress: (progress) => progressLine.update(() => formatProgress(progress, elapsedMs())),
+      },
+      progressLine,
+    );
+    return { result, seconds: secondsSince(startMs) };
+  } finally {
+    interruptWatcher.dispose();
+    progressLine.clear();
+  }
+}

@@ -1,0 +1,185 @@
+/** `paxcheck explore --module`: loads a user's model and checks it. */
+import { statSync } from 'node:fs';
+import Module from 'node:module';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Protocol } from '../../../model/protocol.js';
+import { ModelError } from '../../engine/general/model-error.js';
+import { moduleModel } from '../../report/explore/module-report.js';
+import { formatValue } from '../../report/explore/state-text.js';
+import { showText } from '../../trace/parse/show.js';
+import { redirectModuleOutput } from '../terminal/print.js';
+import { UsageError } from '../terminal/usage-error.js';
+import type { ExploreOptions } from './explore-options.js';
+import { exploreGeneralModel } from './general.js';
+import { withModelErrors } from './user-model-errors.js';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const MODEL_ENTRY_POINT = 'paxcheck/model';
+const EXPORT_HINT =
+  'Write "export default { initial, next, properties }", or export a function that returns such ' +
+  'an object. See docs/guides/custom-models.md.';
+
+function parseParams(assignments: readonly string[]): Fields {
+  const params = new Map<string, unknown>();
+  for (const assignment of assignments) {
+    const [, name, text = ''] = /^([^=]+)=(.*)$/s.exec(assignment) ?? [];
+    if (name === undefined)
+      throw new UsageError(
+        `--param ${showText(assignment)}: expected name=value.`,
+        'Write, for example, --param acceptors=3.',
+      );
+    if (params.has(name))
+      throw new UsageError(
+        `--param ${showText(name)} is given twice.`,
+        'Keep one. To pass a list, use a JSON array.',
+      );
+    try {
+      params.set(name, JSON.parse(text));
+    } catch {
+      params.set(name, text);
+    }
+  }
+  return Object.fromEntries(params);
+}
+
+/** Imports a JavaScript or TypeScript file, in which `paxcheck/model` is the running copy. */
+async function importModule(file: string): Promise<Fields> {
+  const path = resolve(file);
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+    throw new ModelError(
+      'MODULE_NOT_FOUND',
+      'There is no such file.',
+      'Pass --module a .ts, .mts, .js, .mjs or .cjs file.',
+    );
+  await import('../loader/register.mjs');
+  // The loader's hooks do not apply to `require`, which CommonJS models use.
+  const modelExports: unknown = await import(MODEL_ENTRY_POINT);
+  const { require } = Module.prototype as { require: (this: Module, id: string) => unknown };
+  Module.prototype.require = function (this: Module, id: string): unknown {
+    return id === MODEL_ENTRY_POINT ? modelExports : require.call(this, id);
+  };
+  return (await import(pathToFileURL(path).href)) as Fields;
+}
+
+const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
+
+/** Returns the default export or the only export. */
+function selectExport(moduleExports: Fields): unknown {
+  const names = Object.keys(moduleExports).filter((name) => name !== '__esModule');
+  if (!names.includes('default') && names.length !== 1)
+    throw new ModelError(
+      'MODULE_SHAPE',
+      `Expected a default export or exactly one export, but found ${names.join(', ') || 'none'}.`,
+      EXPORT_HINT,
+    );
+  const value = moduleExports[names.includes('default') ? 'default' : names[0]!];
+  // Node presents all exports of a CommonJS module as the fields of its default export.
+  const holdsExports =
+    isObject(value) &&
+    !('initial' in value) &&
+    !('next' in value) &&
+    ('default' in value || Object.keys(value).length === 1);
+  return holdsExports ? (value.default ?? Object.values(value)[0]) : value;
+}
+
+function expectShape(
+  isValid: boolean,
+  place: string,
+  expected: string,
+  actual: unknown,
+): asserts isValid {
+  if (!isValid)
+    throw new ModelError(
+      'MODULE_SHAPE',
+      `Expected ${place} to be ${expected}, but it is ${showText(formatValue(actual))}.`,
+      EXPORT_HINT,
+    );
+}
+
+const expectFunction = (place: string, value: unknown): void =>
+  expectShape(typeof value === 'function', place, 'a function', value);
+
+const PROPERTY_KINDS: readonly unknown[] = ['state', 'step', 'possibility'];
+
+function asProtocol(value: unknown): Protocol<unknown, unknown> {
+  expectShape(isObject(value), 'the model', 'an object', value);
+  const { initial, next, properties, exchanges = [], describeAction } = value;
+  expectShape(initial !== undefined, '"initial"', 'the initial state', initial);
+  expectFunction('"next"', next);
+  expectShape(Array.isArray(properties), '"properties"', 'an array', properties);
+  for (const [index, property] of (properties as unknown[]).entries()) {
+    const place = `properties[${index}]`;
+    expectShape(isObject(property), place, 'an object with name, kind and holds', property);
+    expectShape(typeof property.name === 'string', `${place}.name`, 'a string', property.name);
+    expectShape(
+      PROPERTY_KINDS.includes(property.kind),
+      `${place}.kind`,
+      '"state", "step" or "possibility"',
+      property.kind,
+    );
+    expectFunction(`${place}.holds`, property.holds);
+  }
+  expectShape(Array.isArray(exchanges), '"exchanges"', 'an array', exchanges);
+  for (const [index, exchange] of (exchanges as unknown[]).entries())
+    expectFunction(`exchanges[${index}]`, exchange);
+  if (describeAction !== undefined) expectFunction('"describeAction"', describeAction);
+  return value as unknown as Protocol<unknown, unknown>;
+}
+
+/**
+ * Copies the parameters, and removes each name from `unreadNames` when the model reads it. A
+ * misspelled parameter would otherwise appear in the report as if it had taken effect.
+ */
+function trackReads(params: Fields, unreadNames: Set<string>): Fields {
+  const copy = {};
+  for (const [name, value] of Object.entries(structuredClone(params))) {
+    const settle = (newValue: unknown): unknown => {
+      unreadNames.delete(name);
+      Object.defineProperty(copy, name, { value: newValue, writable: true });
+      return newValue;
+    };
+    Object.defineProperty(copy, name, {
+      enumerable: true,
+      configurable: true,
+      get: () => settle(value),
+      set: settle,
+    });
+  }
+  return copy;
+}
+
+async function loadProtocol(file: string, params: Fields): Promise<Protocol<unknown, unknown>> {
+  const exported = selectExport(await importModule(file));
+  const protocol = asProtocol(
+    await (typeof exported === 'function'
+      ? (exported as (params: Fields) => unknown)(params)
+      : exported),
+  );
+  if (typeof exported !== 'function' && Object.keys(params).length > 0)
+    throw new UsageError(
+      `--param does not apply to ${showText(file)}, which exports a model instead of a function.`,
+      'Remove --param, or export a function that takes the parameters and returns the model.',
+    );
+  return protocol;
+}
+
+export async function exploreUserModel(file: string, options: ExploreOptions): Promise<void> {
+  const params = parseParams(options.param);
+  redirectModuleOutput();
+  const unreadNames = new Set(Object.keys(params));
+  const protocol = await withModelErrors(file, 'load', () =>
+    loadProtocol(file, trackReads(params, unreadNames)),
+  );
+  if (protocol.exchanges === undefined && (options.symmetry === 'full' || options.assumeSymmetry))
+    throw new UsageError(
+      `${options.assumeSymmetry ? '--assume-symmetry' : '--symmetry full'} does not apply to ${showText(file)}, which declares no symmetry.`,
+      'Remove the option, or add "exchanges" to the model.',
+    );
+  await withModelErrors(file, 'check', () =>
+    exploreGeneralModel(moduleModel(protocol, file, params), options),
+  );
+  for (const name of unreadNames)
+    console.error(`paxcheck: The model never read --param ${showText(name)}. Check its spelling.`);
+}
