@@ -15,10 +15,7 @@ import type { RunLike } from '../trace/from-run.js';
 import { explore } from './engine.js';
 import { explore as exploreReference } from './reference-explorer.js';
 
-/**
- * Returns a shortest run that chooses two values in a slot. Other invariants are skipped, because
- * checking them takes longer than the search.
- */
+/** Returns a shortest run that chooses two values in a slot. */
 const findAgreementViolation = (protocol: Synod): RunLike =>
   explore(protocol, { properties: [], sweep: false }).properties.find(
     ({ name }) => name === 'Agreement',
@@ -110,6 +107,23 @@ describe('reconfiguration mutants (A=2 B=2, 2 slots, V=2)', () => {
       const protocol = reconfigurationWith(findMutant(id), 2, 2, 2, 2);
       const run = findAgreementViolation(protocol);
       expect([run.transitions.length, await verdictOf(protocol, run)]).toEqual([length, 'unsafe']);
+    },
+  );
+
+  it.each(RECONFIGURATION_MUTANTS)(
+    '$id has the states and shortest counterexamples of the reference implementation (B=1, 3 slots)',
+    (mutant) => {
+      const protocol = reconfigurationWith(mutant, 2, 1, 3, 2);
+      const invariants = propertiesOf(protocol).filter(({ kind }) => kind !== 'possibility');
+      const { distinct, depth, transitions, properties } = explore(protocol, { exhaust: true });
+      const shortestLengths = new Map(
+        properties.flatMap(({ name, run }) =>
+          run ? [[name, run.transitions.length] as const] : [],
+        ),
+      );
+      expect({ distinct, depth, transitions, shortestLengths }).toEqual(
+        exploreReference(protocol, invariants),
+      );
     },
   );
 

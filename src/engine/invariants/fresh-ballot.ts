@@ -4,14 +4,13 @@
  * acceptor's state, so results are cached. invariants.slow.test.ts compares the check with the
  * model's definition.
  */
-import { FreshBallotDecides, liveSets } from '../../../model/properties/possibility.js';
-import { includesQuorum, membersOf } from '../../../model/quorum.js';
+import { liveSets } from '../../../model/properties/possibility.js';
+import { membersOf } from '../../../model/quorum.js';
 import { slotsOf } from '../../../model/slots.js';
 import type { InputAlphabet } from '../space/inputs.js';
-import { slotMask } from '../space/inputs.js';
+import { lowestBit, slotMask } from '../space/inputs.js';
 import type { StateSpace } from '../space/space.js';
-import { decodeCluster } from '../space/space.js';
-import { chosenValuesReader } from './quorum-readers.js';
+import { chosenProposalsReader, chosenValuesReader } from './quorum-readers.js';
 
 /** Returns whether no message has been sent in the highest ballot. */
 export const isHighestBallotUnused = (
@@ -30,11 +29,6 @@ export function createFreshBallotCheck(
   space: StateSpace,
 ): (sentMessages: number, rows: Int32Array) => boolean {
   const { protocol, inputs, tables, leader } = space;
-  // With changing quorums each decision can enable the next slot, which the tables below ignore.
-  if (protocol.quorums.inForce !== undefined)
-    return (sentMessages, rows) =>
-      !isHighestBallotUnused(inputs, sentMessages) ||
-      FreshBallotDecides.holds(protocol, decodeCluster(space, sentMessages, rows));
   const { ballots, values } = inputs;
   const slotMasks = slotsOf(inputs).map((slot) => slotMask(inputs, slot));
   const prepareBit = 1 << (ballots - 1);
@@ -51,7 +45,6 @@ export function createFreshBallotCheck(
             actInput
         ]!;
   };
-  const rowsAfterPrepare = new Int32Array(tables.length);
   /**
    * Returns 1 if the acceptor, in local state `row`, would vote for the value in the highest
    * ballot, and 0 otherwise.
@@ -65,20 +58,37 @@ export function createFreshBallotCheck(
    * may have compacted that slot.
    */
   const readChosenValues = protocol.slots === undefined ? () => 0 : chosenValuesReader(space);
-  const reachesDecision = (rows: Int32Array, liveAcceptors: Int32Array): boolean => {
-    rowsAfterPrepare.set(rows);
-    for (const acceptor of liveAcceptors)
-      rowsAfterPrepare[acceptor] = step(acceptor, rows[acceptor]!, ballots - 1);
-    const allowedValues = leader.allowedValues(ballots, prepareBit, rowsAfterPrepare);
-    let chosenMask = readChosenValues(rows, 0);
-    for (let value = 0; value < values; value++) {
-      if (!((allowedValues >> value) & 1)) continue;
-      let voterMask = 0;
+  const readChosenProposals = chosenProposalsReader(space);
+  /** Decides the slots in order, because a slot's quorums can depend on the earlier decisions. */
+  const reachesDecision = (
+    sentBefore: number,
+    rowsBefore: Int32Array,
+    liveAcceptors: Int32Array,
+  ): boolean => {
+    const deliver = (rows: Int32Array, input: number): Int32Array => {
+      const nextRows = rows.slice();
       for (const acceptor of liveAcceptors)
-        voterMask |= wouldVote(acceptor, rowsAfterPrepare[acceptor]!, value) << acceptor;
-      if (includesQuorum(protocol.quorums.phase2, voterMask)) chosenMask |= 1 << value;
-    }
-    return slotMasks.every((slot) => (chosenMask & slot) !== 0);
+        nextRows[acceptor] = step(acceptor, rows[acceptor]!, input);
+      return nextRows;
+    };
+    const chosenBefore = readChosenValues(rowsBefore, sentBefore);
+    let sentMessages = sentBefore | prepareBit;
+    let rows = deliver(rowsBefore, ballots - 1);
+    const decide = (value: number): boolean => {
+      if (((leader.allowedValues(ballots, sentMessages, rows) >>> value) & 1) === 0) return false;
+      const bit = (ballots - 1) * values + value;
+      const nextSent = sentMessages | (1 << (ballots + bit));
+      const nextRows = deliver(rows, ballots + bit);
+      if (((readChosenProposals(nextRows, nextSent) >>> bit) & 1) === 0) return false;
+      sentMessages = nextSent;
+      rows = nextRows;
+      return true;
+    };
+    return slotMasks.every((slotValues) => {
+      for (let untried = slotValues; untried !== 0; untried &= untried - 1)
+        if ((chosenBefore & untried & -untried) !== 0 || decide(lowestBit(untried))) return true;
+      return false;
+    });
   };
   /**
    * Groups acceptor states that behave identically in the highest ballot: they show the same
@@ -103,20 +113,23 @@ export function createFreshBallotCheck(
    */
   const maxClasses = Math.floor(2 ** (52 / tables.length));
   const resultCache = new Map<number, boolean>();
-  const decidesWithEveryLiveSet = (rows: Int32Array): boolean =>
-    liveAcceptorSets.every((liveAcceptors) => reachesDecision(rows, liveAcceptors));
+  const decidesWithEveryLiveSet = (sentMessages: number, rows: Int32Array): boolean =>
+    liveAcceptorSets.every((liveAcceptors) => reachesDecision(sentMessages, rows, liveAcceptors));
   return (sentMessages, rows) => {
     if (!isHighestBallotUnused(inputs, sentMessages)) return true;
+    // Changing quorums can depend on the proposals, which the cache key omits.
+    if (leader.quorumsInForce !== null) return decidesWithEveryLiveSet(sentMessages, rows);
     let key = 0;
     for (let acceptor = 0; acceptor < rows.length; acceptor++) {
       let classId = classByRow[acceptor]![rows[acceptor]!]!;
       if (classId < 0)
         classId = classByRow[acceptor]![rows[acceptor]!] = classify(acceptor, rows[acceptor]!);
-      if (classId >= maxClasses) return decidesWithEveryLiveSet(rows);
+      if (classId >= maxClasses) return decidesWithEveryLiveSet(sentMessages, rows);
       key = key * maxClasses + classId;
     }
     let result = resultCache.get(key);
-    if (result === undefined) resultCache.set(key, (result = decidesWithEveryLiveSet(rows)));
+    if (result === undefined)
+      resultCache.set(key, (result = decidesWithEveryLiveSet(sentMessages, rows)));
     return result;
   };
 }
