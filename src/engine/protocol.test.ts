@@ -57,6 +57,7 @@ describe('a custom protocol', () => {
   it('has 3^N states, 2 N 3^(N-1) steps, and shortest counterexamples (N=3)', () => {
     const { distinct, depth, transitions, complete, verdict, properties } = exploreProtocol(
       createPoll(3),
+      { exhaust: true },
     );
     expect({ distinct, depth, transitions, complete, verdict }).toEqual({
       distinct: 27,
@@ -81,8 +82,9 @@ describe('a custom protocol', () => {
   it('has (N+1)(N+2)/2 symmetry classes if nodes are interchangeable (N=4)', () => {
     const symmetricResult = exploreProtocol(
       createPoll(4, { exchanges: [swap(0, 1), swap(1, 2), swap(2, 3)] }),
+      { exhaust: true },
     );
-    const unreducedResult = exploreProtocol(createPoll(4));
+    const unreducedResult = exploreProtocol(createPoll(4), { exhaust: true });
     expect([symmetricResult.distinct, unreducedResult.distinct]).toEqual([15, 81]);
     const lengths = ({ properties }: typeof unreducedResult) =>
       properties.map(({ name, holds, run }) => [name, holds, run?.transitions.length]);
