@@ -149,6 +149,13 @@ describe('a custom state invariant', () => {
     },
   );
 
+  it('is refused if it is asynchronous (A=2 B=1 V=2)', () => {
+    const properties = [stateInvariant(() => Promise.resolve(false) as unknown as boolean)];
+    expect(() => exploreCustomCluster(synod(2, 1, 2), { properties })).toThrow(
+      'returned a promise',
+    );
+  });
+
   it('may return a falsy value other than false (A=2 B=1 V=2)', () => {
     const properties = [stateInvariant(() => undefined as unknown as boolean)];
     expect(exploreCustomCluster(synod(2, 1, 2), { properties }).verdict).toBe('deviates');

@@ -9,13 +9,17 @@ import { referenceLeader } from '../../model/leader.js';
 import type { Learner } from '../../model/learner.js';
 import { referenceLearner } from '../../model/learner.js';
 import { MUTANTS } from '../../model/mutants/mutants.js';
-import { propertiesOf } from '../../model/properties/invariants.js';
+import { PROPERTIES, propertiesOf } from '../../model/properties/invariants.js';
 import type { Property } from '../../model/properties/properties.js';
 import { registerLearner } from '../../model/register.js';
-import type { Cluster, Synod } from '../../model/synod.js';
+import type { Cluster, Synod, Transition } from '../../model/synod.js';
+import { initialCluster } from '../../model/synod.js';
 import { memoizeByKey } from '../base/memoize.js';
+import type { StrategyOutcome } from './bfs/search.js';
 import { runToCompletion } from './bfs/search.js';
 import { countStates } from './count/count.js';
+import type { Run } from './counterexample/run.js';
+import { replayActions } from './counterexample/run.js';
 import { copyPlainData, toCheckedAcceptor } from './custom/checked-acceptor.js';
 import { AsymmetricPropertyError, createSymmetryCheck } from './custom/property-symmetry.js';
 import type { ExplorationPlan, ExploreOptions, Exploration } from './engine.js';
@@ -31,8 +35,18 @@ export const SYMMETRIC_LEARNERS: ReadonlySet<Learner> = new Set([
   ...MUTANTS.flatMap(({ learner }) => learner ?? []),
 ]);
 
-/** Explores the cluster. Throws ModelError if it cannot be checked soundly. */
-export function exploreCustomCluster(cluster: Synod, options: ExploreOptions): Exploration {
+type PlanRunner = (plan: ExplorationPlan) => StrategyOutcome;
+
+/**
+ * Explores the cluster. Throws ModelError if it cannot be checked soundly. Tests pass `runPlan` to
+ * force one strategy.
+ */
+export function exploreCustomCluster(
+  cluster: Synod,
+  options: ExploreOptions,
+  runPlan: PlanRunner = (plan) =>
+    runToCompletion(runStrategies(plan, options, { count: countStates })),
+): Exploration {
   assertLearningIsSupported(cluster);
   const protocol: FlaggedProtocol = {
     ...cluster,
@@ -46,12 +60,51 @@ export function exploreCustomCluster(cluster: Synod, options: ExploreOptions): E
   const checkedOptions: ExploreOptions = {
     ...options,
     ...(options.start && { start: withPlainStates(options.start) }),
+    ...(options.properties && {
+      properties: options.properties.map((property) => withBooleanAnswers(cluster, property)),
+    }),
     // Verifying a learner on every permutation of a state costs as much as exploring them all.
     ...(!SYMMETRIC_LEARNERS.has(cluster.learner) && { symmetry: 'none' }),
   };
-  return exploreWithSymmetryCheck(protocol, (observedProtocol) =>
-    exploreVerifyingProperties(observedProtocol, checkedOptions),
+  const exploration = exploreWithSymmetryCheck(protocol, (observedProtocol) =>
+    exploreVerifyingProperties(observedProtocol, checkedOptions, runPlan),
   );
+  // Counterexamples show the states that the user's acceptors return, not the sorted copies.
+  const replay = ({ transitions }: Run): Run =>
+    replayActions(
+      { protocol: cluster },
+      options.start ?? initialCluster(cluster),
+      transitions.map(({ action }) => action),
+    );
+  return {
+    ...exploration,
+    properties: exploration.properties.map((result) =>
+      result.run === undefined ? result : { ...result, run: replay(result.run) },
+    ),
+  };
+}
+
+/** The engine compares answers with `===`, but a property in JavaScript may return any value. */
+function withBooleanAnswers(protocol: Synod, property: Property): Property {
+  if (PROPERTIES.includes(property) || propertiesOf(protocol).includes(property)) return property;
+  const toBoolean = (answer: unknown): boolean => {
+    if (answer instanceof Promise)
+      throw new ModelError(
+        'ASYNCHRONOUS_PROPERTY',
+        `The property ${property.name} returned a promise instead of true or false.`,
+        'Remove "async" from its holds function.',
+      );
+    return Boolean(answer);
+  };
+  return property.kind === 'step'
+    ? {
+        ...property,
+        holds: (before: Cluster, step: Transition) => toBoolean(property.holds(before, step)),
+      }
+    : {
+        ...property,
+        holds: (model: Synod, state: Cluster) => toBoolean(property.holds(model, state)),
+      };
 }
 
 /** The engine enables `learn` by the fixed phase 2 quorums alone (see space/learning.ts). */
@@ -73,19 +126,20 @@ const withPlainStates = (start: Cluster): Cluster => ({
 });
 
 /** Explores the protocol, and starts again whenever a declared symmetry turns out to be false. */
-function exploreVerifyingProperties(protocol: Synod, options: ExploreOptions): Exploration {
+function exploreVerifyingProperties(
+  protocol: Synod,
+  options: ExploreOptions,
+  runPlan: PlanRunner,
+): Exploration {
   const plan = withSymmetryChecks(planExploration(protocol, options));
   try {
-    return buildExploration(
-      plan,
-      runToCompletion(runStrategies(plan, options, { count: countStates })),
-    );
+    return buildExploration(plan, runPlan(plan));
   } catch (error) {
     if (!(error instanceof AsymmetricPropertyError)) throw error;
     const properties = plan.requestedProperties.map((property) =>
       property === error.property ? { ...property, symmetric: error.remainingSymmetry } : property,
     );
-    return exploreVerifyingProperties(protocol, { ...options, properties });
+    return exploreVerifyingProperties(protocol, { ...options, properties }, runPlan);
   }
 }
 
