@@ -118,16 +118,13 @@ describe.each([
 it('collides in each word about as often as a random function does', () => {
   const fingerprinter = new HashFingerprinter();
   const [lows, highs] = [new Set<number>(), new Set<number>()];
-  const stateCount = 4 ** 8;
+  const stateCount = 2 ** 17;
   for (let number = 0; number < stateCount; number++) {
-    const digit = (place: number) => (number >> (2 * place)) & 3;
-    fingerprinter.fingerprint(
-      [0, 2, 4, 6].map((place) => ({ a: digit(place), b: [digit(place + 1)] })),
-    );
+    fingerprinter.fingerprint([{ a: number & 511 }, { a: [number >> 9] }]);
     lows.add(fingerprinter.words[0]!);
     highs.add(fingerprinter.words[1]!);
   }
-  // A random 32-bit function has 2^32 / 2^33 = 0.5 colliding pairs on average.
-  expect(stateCount - lows.size).toBeLessThan(6);
-  expect(stateCount - highs.size).toBeLessThan(6);
+  // A random 32-bit function has 2^34 / 2^33 = 2 colliding pairs on average.
+  expect(stateCount - lows.size).toBeLessThan(10);
+  expect(stateCount - highs.size).toBeLessThan(10);
 });

@@ -11,6 +11,11 @@ export interface Frontier<S, A> {
    * reduction, symmetric states have the same fingerprint.
    */
   readonly fingerprint: Int32Array;
+  /**
+   * True if the frontier knows that the candidate was visited, and so need not compute its
+   * fingerprint. The frontier may rely on the search selecting every step, in order.
+   */
+  readonly isCandidateVisited: boolean;
   /** The memory that the frontier holds outside the JavaScript heap. */
   readonly bufferBytes: number;
   /** Makes the initial state the candidate. */

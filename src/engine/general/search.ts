@@ -115,6 +115,7 @@ export class GeneralSearch<S, A> {
       }
       if (!changesState) continue;
       this.transitions++;
+      if (frontier.isCandidateVisited) continue;
       if (this.visitCandidate() && this.mustStop()) return;
     }
     this.expandedCount++;

@@ -15,6 +15,7 @@ interface Batch<S> {
 
 export class StateFrontier<S, A> implements Frontier<S, A> {
   readonly fingerprint = new Int32Array(2);
+  readonly isCandidateVisited = false;
   protected candidate: ProtocolStep<S, A>;
   private candidateLow = 0;
   private candidateHigh = 0;
