@@ -12,15 +12,17 @@ import { MemoisedProperties } from './properties.js';
 import type { ClusterProperty } from './properties.js';
 import { ABSENT, RowQueue } from './tables.js';
 import {
+  ALL_CONFLICTS,
+  CONFLICTS,
   CRASHES,
   HASH_HIGH,
   HASH_LOW,
   IS_CRASH,
+  MOVE_COUNT,
   MOVE_END,
   MOVES,
   NODE,
   nodeBit,
-  RECEIVERS,
   SENDS,
   TARGET,
   Views,
@@ -35,15 +37,14 @@ const TO_VISITED_STATE = -1;
 
 class NodeFrontier<S, A> implements Frontier<S, A> {
   readonly fingerprint = new Int32Array(2);
+  isCandidateVisited = false;
   private readonly nodeCount: number;
   private readonly source: Int32Array;
   private readonly candidate: Int32Array;
-  /** The source's moves, in the order of the protocol's steps. Later entries are stale. */
-  private readonly sourceMoves: number[] = [];
+  /** The source's moves, in the order of the protocol's steps, padded with `TO_VISITED_STATE`. */
+  private sourceMoves = new Int32Array(0);
+  private stepCount = 0;
   private readonly hasStepInvariant: boolean;
-  /** The node and the receivers of the move that first reached the source; see `listMoves`. */
-  private arrivalNode = 0;
-  private arrivalReceivers = 0;
   private readonly views: Views;
   private readonly queue: RowQueue;
   private readonly properties: MemoisedProperties;
@@ -77,28 +78,45 @@ class NodeFrontier<S, A> implements Frontier<S, A> {
     this.fingerprintCandidate();
   }
 
+  /**
+   * Most steps need no lookup in the visited set, which would miss the processor's cache. Let
+   * `arrival` be the move that first reached the source, from its parent. A move of another node
+   * commutes with `arrival` if neither sends to the other's node. If the move's node is the earlier
+   * one, the parent took that move before `arrival`. The resulting state precedes the source in the
+   * queue, and its own `arrival` step has already visited the move's target. Unlike partial-order
+   * reduction, this omits no state or transition.
+   */
   dequeue(): number {
-    const { source, nodeCount } = this;
+    const { source, nodeCount, views, sourceMoves } = this;
+    for (let index = 0; index < this.stepCount; index++) sourceMoves[index] = TO_VISITED_STATE;
+    this.stepCount = 0;
     this.queue.shiftInto(source);
     const arrival = source[nodeCount + 1]!;
     // A step invariant needs the target of every step, visited or not.
-    if (arrival !== ABSENT && !this.hasStepInvariant) {
-      this.arrivalNode = this.views.moves.items[arrival + NODE]!;
-      this.arrivalReceivers = this.views.moves.items[arrival + RECEIVERS]!;
-    }
+    const maySkip = arrival !== ABSENT && !this.hasStepInvariant;
+    const arrivalNode = maySkip ? views.moves.items[arrival + NODE]! : 0;
+    const arrivalConflicts = maySkip ? views.moves.items[arrival + CONFLICTS]! : 0;
     const canCrash = source[nodeCount]! < this.cluster.maxCrashes;
-    let count = 0;
     for (let node = 0; node < nodeCount; node++) {
-      count = this.listMoves(node, MOVES, count);
-      if (canCrash) count = this.listMoves(node, CRASHES, count);
+      const mayCommute = node < arrivalNode && (arrivalConflicts & nodeBit(node)) === 0;
+      // The node's own bit marks a move that might leave the state unchanged.
+      const conflicts = mayCommute ? nodeBit(arrivalNode) | nodeBit(node) : 0;
+      const view = source[node]!;
+      const table = views.table.items;
+      // A node that may commute has its parent's view, so its moves have been learned.
+      if (mayCommute && (table[view + ALL_CONFLICTS]! & conflicts) === 0)
+        this.stepCount += table[view + MOVE_COUNT]!;
+      else this.listMoves(node, MOVES, conflicts);
+      if (canCrash) this.listMoves(node, CRASHES, conflicts);
     }
-    return count;
+    if (this.stepCount > this.sourceMoves.length) this.growSourceMoves();
+    return this.stepCount;
   }
 
   select(stepIndex: number): boolean {
     const move = this.sourceMoves[stepIndex]!;
-    // The fingerprint then remains that of an earlier candidate, which is visited too.
-    return move === TO_VISITED_STATE || this.selectMove(move);
+    this.isCandidateVisited = move === TO_VISITED_STATE;
+    return this.isCandidateVisited || this.selectMove(move);
   }
 
   private selectMove(move: number): boolean {
@@ -141,32 +159,24 @@ class NodeFrontier<S, A> implements Frontier<S, A> {
     return steps;
   }
 
-  /**
-   * Appends one of the node's lists of moves to the first `count` source moves.
-   *
-   * Most moves need no lookup in the visited set, which would miss the processor's cache. Let
-   * `arrival` be the move that first reached the source, from its parent. A move of another node
-   * commutes with `arrival` if neither sends to the other's node. If the move's node is the earlier
-   * one, the parent took that move before `arrival`. The resulting state precedes the source in the
-   * queue, and its own `arrival` step has already visited the move's target. Unlike partial-order
-   * reduction, this omits no state or transition.
-   */
-  private listMoves(node: number, list: typeof MOVES | typeof CRASHES, count: number): number {
-    const { views, sourceMoves } = this;
+  /** Appends a list of moves to the source's. Skips those without `conflicts`, unless that is 0. */
+  private listMoves(node: number, list: typeof MOVES | typeof CRASHES, conflicts: number): void {
+    const { views } = this;
     const view = this.source[node]!;
     let move = views.table.items[view + list]!;
     if (move === ABSENT) move = views.learnMoves(node, view, list);
     const moves = views.moves.items;
-    const { arrivalNode } = this;
-    const mayCommute = node < arrivalNode && (this.arrivalReceivers & nodeBit(node)) === 0;
-    // The move must also change the state, and a message to the node itself could undo its change.
-    const conflicts = nodeBit(arrivalNode) | nodeBit(node);
     for (; moves[move] !== ABSENT; move = moves[move + MOVE_END]!) {
-      const isTargetVisited =
-        mayCommute && (moves[move + RECEIVERS]! & conflicts) === 0 && moves[move + TARGET] !== view;
-      sourceMoves[count++] = isTargetVisited ? TO_VISITED_STATE : move;
+      if (++this.stepCount > this.sourceMoves.length) this.growSourceMoves();
+      if (conflicts === 0 || (moves[move + CONFLICTS]! & conflicts) !== 0)
+        this.sourceMoves[this.stepCount - 1] = move;
     }
-    return count;
+  }
+
+  private growSourceMoves(): void {
+    const larger = new Int32Array(2 * this.stepCount).fill(TO_VISITED_STATE);
+    larger.set(this.sourceMoves);
+    this.sourceMoves = larger;
   }
 
   private fingerprintCandidate(): void {

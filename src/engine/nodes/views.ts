@@ -22,6 +22,9 @@ export const INBOX = 3;
 export const MOVES = 4;
 /** The same for the list of crashes. */
 export const CRASHES = 5;
+/** The number of ordinary moves, and the union of their `CONFLICTS`. */
+export const MOVE_COUNT = 6;
+export const ALL_CONFLICTS = 7;
 
 /**
  * The columns of a move. A move's id is its offset in `Views.moves`, and `ABSENT` ends a list of
@@ -31,8 +34,8 @@ export const MOVE_END = 0;
 export const NODE = 1;
 export const TARGET = 2;
 export const IS_CRASH = 3;
-/** The `nodeBit` of every receiver. */
-export const RECEIVERS = 4;
+/** The `nodeBit` of every receiver, and of the node itself if the move keeps its view. */
+export const CONFLICTS = 4;
 export const SENDS = 5;
 
 /** Nodes share a bit if there are more than 32, so a set bit means only "possibly this node". */
@@ -111,25 +114,35 @@ export class Views {
     for (const step of steps) {
       const nextLocal = step.local === local ? localId : locals.idOf(step.local);
       const nextInbox = step.inbox === inbox ? inboxId : this.inboxes.idOf(step.inbox);
-      this.addMove(node, this.viewOf(node, nextLocal, nextInbox), step);
+      const move = this.addMove(node, view, this.viewOf(node, nextLocal, nextInbox), step);
+      if (list === CRASHES) continue;
+      this.table.items[view + MOVE_COUNT]!++;
+      this.table.items[view + ALL_CONFLICTS]! |= this.moves.items[move + CONFLICTS]!;
     }
     this.moves.push(ABSENT);
     return (this.table.items[view + list] = firstMove);
   }
 
-  private addMove(node: number, target: number, { action }: LocalStep): void {
+  private addMove(node: number, view: number, target: number, { action }: LocalStep): number {
     const move = this.moves.length;
     if (this.keepsActions) this.actions.set(move, action);
-    this.moves.push(ABSENT, node, target, action.kind === 'crash' ? 1 : 0, 0);
+    this.moves.push(
+      ABSENT,
+      node,
+      target,
+      action.kind === 'crash' ? 1 : 0,
+      target === view ? nodeBit(node) : 0,
+    );
     for (const { to, message } of action.sent) {
       const envelope = this.inboxes.envelopeIdOf({ from: action.node, message });
       for (const name of to) {
         const receiver = this.cluster.indexByName.get(name)!;
         this.moves.push(receiver, envelope);
-        this.moves.items[move + RECEIVERS]! |= nodeBit(receiver);
+        this.moves.items[move + CONFLICTS]! |= nodeBit(receiver);
       }
     }
     this.moves.items[move + MOVE_END] = this.moves.length;
+    return move;
   }
 
   private learnDelivery(node: number, view: number, envelope: number): number {
@@ -143,7 +156,16 @@ export class Views {
     const known = ids.get(local, inbox);
     if (known !== ABSENT) return known;
     const view = this.table.length;
-    this.table.push(this.nextRandom() | 0, this.nextRandom() | 0, local, inbox, ABSENT, ABSENT);
+    this.table.push(
+      this.nextRandom() | 0,
+      this.nextRandom() | 0,
+      local,
+      inbox,
+      ABSENT,
+      ABSENT,
+      0,
+      0,
+    );
     return ids.add(local, inbox, view);
   }
 }
