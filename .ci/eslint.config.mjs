@@ -77,6 +77,8 @@ export default defineConfig(
       'coverage/',
       'src/trace/wire/wire.ts',
       '.ci/consumer/',
+      // These import the installed package, so no TypeScript project contains them.
+      'docs/examples/*.ts',
       'conformance/{adapters,starters}/**/*.{js,mjs,cjs}',
     ],
   },
