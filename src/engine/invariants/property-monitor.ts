@@ -106,6 +106,8 @@ export class PropertyMonitor {
     settledProposals: number,
     length: number,
   ): boolean {
+    // Changing quorums depend on the votes, so a bound on the votes does not cover the group.
+    if (this.space.leader.quorumsInForce !== null) return false;
     loadAcceptorMasks(this.space, entries, this.masks);
     this.masks.votes[acceptor] = votes;
     this.masks.settled[acceptor] = settledProposals;

@@ -5,7 +5,11 @@ import { reconfiguration, reconfiguringLeader } from '../../../model/reconfigura
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { actionsOf, initialCluster, isEnabled, take } from '../../../model/synod.js';
 import { randomBelow, randomSequence } from '../../base/random.js';
-import { createStateCheck } from '../invariants/invariants.js';
+import {
+  createCombinedCheck,
+  createStateCheck,
+  isInCombinedCheck,
+} from '../invariants/invariants.js';
 import { buildStateSpace, encodeCluster } from './space.js';
 
 /** Yields the states of seeded random runs, each of which ends when no step changes the state. */
@@ -30,12 +34,20 @@ function mismatchesWithModel(protocol: Synod, runs = 8): string[] {
   const checks = propertiesOf(protocol).flatMap((property) =>
     property.kind === 'step' ? [] : [{ property, check: createStateCheck(space, property) }],
   );
+  const combinedCheck = createCombinedCheck(space);
   const mismatches = new Set<string>();
   for (const cluster of statesOfRandomRuns(protocol, runs)) {
     const { sentMessages, rows } = encodeCluster(space, cluster)!;
-    for (const { property, check } of checks)
-      if (check(sentMessages, rows) !== property.holds(protocol, cluster))
-        mismatches.add(property.name);
+    const passesCombinedCheck = combinedCheck(sentMessages, {
+      votes: rows.map((row, acceptor) => space.tables[acceptor]!.votes[row]!),
+      settled: rows.map((row, acceptor) => space.tables[acceptor]!.settled[row]!),
+    });
+    for (const { property, check } of checks) {
+      const holds = property.holds(protocol, cluster);
+      if (check(sentMessages, rows) !== holds) mismatches.add(property.name);
+      if (passesCombinedCheck && !holds && isInCombinedCheck(space, property))
+        mismatches.add(`${property.name} in the combined check`);
+    }
     for (const { ballot, value } of space.inputs.proposals) {
       const isAllowed = (space.leader.allowedValues(ballot, sentMessages, rows) >> value) & 1;
       if ((isAllowed === 1) !== isEnabled(protocol, cluster, { kind: 'accept', ballot, value }))
