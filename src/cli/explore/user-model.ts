@@ -137,7 +137,7 @@ function trackReads(params: Fields, unreadNames: Set<string>): Fields {
   for (const [name, value] of Object.entries(structuredClone(params))) {
     const settle = (newValue: unknown): unknown => {
       unreadNames.delete(name);
-      Object.defineProperty(copy, name, { value: newValue, writable: true });
+      Reflect.defineProperty(copy, name, { value: newValue, writable: true });
       return newValue;
     };
     Object.defineProperty(copy, name, {

@@ -1,0 +1,297 @@
+import { spawn } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, describe, expect, it } from 'vitest';
+import { bundled } from '../../../.ci/bundled.mjs';
+
+/** The user's project. It is outside the checkout, so Node itself cannot resolve `paxcheck`. */
+const folder = mkdtempSync(join(tmpdir(), 'paxcheck-module-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const BUILT_CLI = [bundled('src/cli/main.js')];
+const SOURCE_CLI = [
+  '--import',
+  new URL('../loader/register.mjs', import.meta.url).href,
+  fileURLToPath(new URL('../main.ts', import.meta.url)),
+];
+
+function write(file: string, text: string): string {
+  mkdirSync(dirname(join(folder, file)), { recursive: true });
+  writeFileSync(join(folder, file), text);
+  return file;
+}
+
+/** Runs `explore`, and presses Ctrl-C as soon as the model prints "interrupt me". */
+async function explore(args: readonly string[], cli = BUILT_CLI) {
+  const child = spawn(process.execPath, [...cli, 'explore', ...args], {
+    cwd: folder,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  let [stdout, stderr] = ['', ''];
+  child.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
+  child.stderr.on('data', (chunk: Buffer) => {
+    stderr += chunk.toString();
+    if (chunk.includes('interrupt me')) child.kill('SIGINT');
+  });
+  const code = await new Promise<number | null>((resolve) => child.on('close', resolve));
+  return { code, stdout, stderr };
+}
+
+async function exploreJson(args: readonly string[], cli = BUILT_CLI) {
+  const { code, stdout, stderr } = await explore([...args, '--json'], cli);
+  expect(stdout, stderr).not.toBe('');
+  return { code, stderr, ...(JSON.parse(stdout) as object) };
+}
+
+/** Two counters from 0 to `max`: (max + 1)^2 states, or (max + 1)(max + 2) / 2 up to symmetry. */
+const COUNTERS = `({ max = 3, sum = Infinity, name = 'Bounded' } = {}) => ({
+  initial: { counts: [0, 0], unchanged: true },
+  next: (state) => [0, 1].filter((i) => state.counts[i] < max).map((i) => ({
+    action: { counter: i },
+    next: { ...state, counts: state.counts.map((count, j) => (i === j ? count + 1 : count)) },
+  })),
+  describeAction: ({ counter }) => name + ' counter ' + counter,
+  properties: [
+    { name, kind: 'state', holds: ({ counts }) => counts[0] + counts[1] < sum },
+    { name: 'CanReachThree', kind: 'possibility', holds: ({ counts }) => counts.includes(3) },
+  ],
+  exchanges: [(state) => ({ ...state, counts: [state.counts[1], state.counts[0]] })],
+})`;
+const counters = ['--module', write('counters.mjs', `export default ${COUNTERS};`)];
+
+describe('explore --module', () => {
+  it.each([
+    ['async.mts', `const make: unknown = ${COUNTERS};\nexport default async () => make();`],
+    ['named.js', `console.log('not in the report');\nexport const model = (${COUNTERS})();`],
+    ['whole.cjs', `module.exports = ${COUNTERS};`],
+    ['named.cjs', `exports.model = ${COUNTERS};`],
+  ])('loads %s', async (file, text) => {
+    expect(await exploreJson([`--module=${write(file, text)}`])).toMatchObject({
+      code: 0,
+      verdict: 'conforms',
+      distinct: 10,
+      symmetry: 'verified',
+      limit: null,
+    });
+  });
+
+  it.each([
+    [['--symmetry', 'none', '--threads', '1'], { code: 0, distinct: 16, symmetry: 'none' }],
+    [
+      ['--param', 'max=4', '--exact'],
+      { distinct: 15, params: { max: 4 }, collisionProbability: 0 },
+    ],
+    [['--param', 'max=2', '--strict'], { code: 1, verdict: 'deviates' }],
+    [
+      ['--param', 'max=2', '--invariant', 'Bounded'],
+      { verdict: 'conforms', skipped: ['CanReachThree'] },
+    ],
+    [
+      ['--param', 'sum=2'],
+      { code: 1, violation: { length: 2 }, invariants: [{ holds: false }, { holds: null }] },
+    ],
+    [
+      ['--param', 'sum=2', '--continue'],
+      { code: 1, complete: true, invariants: [{ holds: false }, { holds: true }] },
+    ],
+    [
+      ['--param', 'sum=6', '--random', '1', '--seed', '7'],
+      { code: 1, format: 'paxcheck-random', violation: { length: 6 } },
+    ],
+    [['--param', 'sum=6', '--random', '3', '--depth', '5'], { code: 2, runs: 3, steps: 15 }],
+    [['--param', 'max=1e9', '--max-states', '50'], { code: 2, limit: 'states' }],
+    [['--param', 'max=1e9', '--max-seconds', '0.05'], { code: 2, limit: 'time' }],
+    [['--param', 'max=1e9', '--max-memory', '1k'], { code: 2, limit: 'memory' }],
+    [
+      ['--param', 'maks=9'],
+      { stderr: expect.stringContaining('never read --param maks') as unknown },
+    ],
+  ])('applies %j', async (args, expected) => {
+    expect(await exploreJson([...counters, ...args])).toMatchObject(expected);
+  });
+
+  it('shows the steps of a counterexample with only the changed parts of the state', async () => {
+    const { stdout } = await explore([...counters, '--param', 'sum=1']);
+    expect(stdout).toMatch(/^UNSAFE {2}counters.mjs: Bounded is violated\n/);
+    expect(stdout).toMatch(/ 1\. Bounded counter 0\n +counts\[0\]: 0 -> 1\n\n/);
+  });
+
+  it('states the assumptions of a pass', async () => {
+    const { code, stdout } = await explore([
+      ...counters,
+      '--param',
+      'max=150',
+      '--assume-symmetry',
+    ]);
+    expect(code).toBe(0);
+    expect(stdout).toMatch(/^Assumed: +The model's symmetries/m);
+    expect(stdout).toMatch(/fingerprint collision[^]*\de-\d+/);
+  });
+
+  it('does not pass a model without an invariant', async () => {
+    const file = write(
+      'empty.mjs',
+      'export default { initial: 0, next: () => [], properties: [] };',
+    );
+    const { code, stdout } = await explore(['--module', file, '--verbose']);
+    expect([code, stdout]).toEqual([5, expect.stringContaining('The model has no invariant')]);
+  });
+
+  it("escapes the user's text in the report and in DOT labels", async () => {
+    const name = `name=${JSON.stringify('a"\u001b[2J\n::error::')}`;
+    const { stdout } = await explore([
+      ...counters,
+      '--param',
+      name,
+      '--param',
+      'sum=1',
+      '--verbose',
+      '--graph',
+      'g.dot',
+    ]);
+    const dot = readFileSync(join(folder, 'g.dot'), 'utf8');
+    expect(stdout + dot).not.toContain('\u001b');
+    expect(stdout).not.toMatch(/^\s*::/m);
+    expect(dot).toContain(String.raw`s0 -> s1 [label="a\"\\u001b[2J\n::error:: counter 0"];`);
+  });
+
+  it('writes the state graph as NDJSON', async () => {
+    await explore([...counters, '--param', 'max=1', '--symmetry', 'none', '--graph', 'g.ndjson']);
+    const lines = readFileSync(join(folder, 'g.ndjson'), 'utf8').trimEnd().split('\n');
+    expect(lines).toHaveLength(1 + 4 + 4);
+    expect(lines.slice(0, 2).map((line): unknown => JSON.parse(line))).toMatchObject([
+      { format: 'paxcheck-graph', states: 4, edges: 4 },
+      { state: 0, level: 0, value: { counts: [0, 0] } },
+    ]);
+  });
+});
+
+describe('paxcheck/model in a module is the running copy', () => {
+  const importLine = "import { nodeProtocol } from 'paxcheck/model';\nexport default ";
+  const requireLine = "const { nodeProtocol } = require('paxcheck/model');\nmodule.exports = ";
+  const model = `nodeProtocol({
+    nodes: { lamps: { names: ['lamp'], initial: 0, steps: { light: () => ({ state: 1 }) } } },
+    properties: [{ name: 'Dark', kind: 'state', holds: ({ nodes }) => nodes.lamps.lamp === 0 }],
+  });`;
+  write('other/node_modules/paxcheck/package.json', '{ "exports": { "./model": "./model.js" } }');
+  write('other/node_modules/paxcheck/model.js', 'throw new Error("another copy");');
+
+  it.each([
+    ['built', 'lamp.ts', importLine, BUILT_CLI],
+    ['built', 'other/lamp.mjs', importLine, BUILT_CLI],
+    ['built', 'other/lamp.cjs', requireLine, BUILT_CLI],
+    ['source', 'source-lamp.mjs', importLine, SOURCE_CLI],
+  ])('%s CLI, %s', async (_, file, firstLine, cli) => {
+    const { stdout, stderr } = await explore(['--module', write(file, firstLine + model)], cli);
+    // The report omits the prefix `nodes.lamps.` only if it recognizes the node model by identity.
+    expect(stdout, stderr).toMatch(/^ +lamp: 0 -> 1$/m);
+  });
+});
+
+describe('a search that cannot finish is inconclusive', () => {
+  const endless = write(
+    'endless.mjs',
+    `let calls = 0;
+    export default ({ message = '' }) => ({
+      initial: { id: 1, padding: [] },
+      next({ id }) {
+        if (++calls === 100) console.error(message);
+        return [0, 1].map((bit) => ({
+          action: bit,
+          next: { id: (2 * id + bit) % 2 ** 40, padding: Array(300).fill(bit) },
+        }));
+      },
+      properties: [{ name: 'True', kind: 'state', holds: () => true }],
+    });`,
+  );
+
+  it.each([[[]], [['--random', '1000000000']]])('after Ctrl-C, with %j', async (args) => {
+    expect(
+      await exploreJson(['--module', endless, '--param', 'message=interrupt me', ...args]),
+    ).toMatchObject({
+      code: 2,
+      verdict: 'inconclusive',
+      limit: 'interrupt',
+    });
+  });
+
+  it("when Node's heap is full", async () => {
+    expect(
+      await exploreJson(['--module', endless], ['--max-old-space-size=128', ...BUILT_CLI]),
+    ).toMatchObject({
+      code: 2,
+      verdict: 'inconclusive',
+      limit: 'memory',
+    });
+  });
+});
+
+describe('a faulty module is invalid input, with exit code 3', () => {
+  const withNext = (next: string, holds = '() => true'): string =>
+    `export default {\n  initial: { n: 0 },\n  next: ${next},\n  properties: [{ name: 'P', kind: 'state', holds: ${holds} }],\n};`;
+
+  it.each([
+    ['missing.mjs', undefined, /missing.mjs: .*no such file/],
+    ['syntax.mjs', '\nconst = 1;', /syntax.mjs:2: .*SyntaxError/],
+    ['syntax.ts', '\nconst = 1;', /syntax.ts\(2,|line 2/],
+    ['import.mjs', "\nimport { nothing } from 'paxcheck/model';", /import.mjs:2: .*nothing/],
+    ['two.mjs', 'export const a = 1, b = 2;', /two.mjs: .*found a, b/],
+    ['shape.mjs', withNext('[]'), /shape.mjs: .*"next" to be a function, but it is \[\]/],
+    [
+      'next.ts',
+      `type Removed = 0;\n\n${withNext('(state: any) => state.a.b')}`,
+      /next.ts:5: .*TypeError/,
+    ],
+    [
+      'with space.mjs',
+      withNext('() => []', '(state) => state.a.b'),
+      /with space.mjs:4: .*TypeError/,
+    ],
+    ['string.mjs', withNext("() => { throw 'oops'; }"), /string.mjs: .*oops/],
+    ['set.mjs', withNext('() => [{ action: 0, next: new Set() }]'), /set.mjs: .*Set/],
+  ])('%s', async (file, text, message) => {
+    if (text !== undefined) write(file, text);
+    const { code, stdout, stderr } = await explore(['--module', file]);
+    expect(stderr).toMatch(message);
+    expect([code, stdout]).toEqual([3, '']);
+  });
+});
+
+describe('the built-in models of the general model checker', () => {
+  it('find a bug with random runs', async () => {
+    expect(await exploreJson(['--mutant', 'M10', '--random', '1000'])).toMatchObject({
+      code: 1,
+      protocol: 'execution',
+      violation: { invariant: 'ExecutedInOrder' },
+    });
+  });
+
+  it.each([
+    [['-p', 'execution', '--slots', '1'], false],
+    [['-p', 'execution', '--slots', '1', '--symmetry', 'full'], true],
+    [['-p', 'whole-log', '-b', '1'], true],
+    [['-p', 'whole-log', '-b', '1', '--symmetry', 'none', '--exact'], false],
+  ])('with %j merge symmetric states: %s', async (args, isMerged) => {
+    expect(await exploreJson(args)).toMatchObject({
+      code: 0,
+      merged: { acceptors: isMerged },
+      symmetry: isMerged ? 'verified' : 'none',
+    });
+  });
+});
+
+describe('an option that cannot apply is a usage error', () => {
+  it.each([
+    [[...counters, '-a', '3'], '--acceptors does not apply to --module'],
+    [[...counters, '--threads', '2'], 'uses one thread'],
+    [[...counters, '--random', '2', '--exact'], '--random cannot be combined with --exact'],
+    [[...counters, '--param', 'max'], 'expected name=value'],
+    [[...counters, '--invariant', 'Typo'], 'Use one of: Bounded, CanReachThree'],
+    [['--param', 'max=1'], '--param needs --module'],
+  ])('%j', async (args, message) => {
+    const { code, stderr } = await explore(args);
+    expect([code, stderr]).toEqual([64, expect.stringContaining(message)]);
+  });
+});
