@@ -29,15 +29,16 @@ function stateAfter(
   { name, group }: ClusterNode,
   { action, local, inbox }: LocalStep,
 ): ClusterState {
-  const inboxes = { ...state.inboxes, [name]: inbox };
+  const locals = { ...state.nodes[group] };
+  const nodes = { ...state.nodes };
+  const inboxes = { ...state.inboxes };
+  locals[name] = local;
+  nodes[group] = locals;
+  inboxes[name] = inbox;
   for (const { to, message } of action.sent)
     for (const receiver of to)
       inboxes[receiver] = withEnvelope(network, inboxes[receiver]!, { from: name, message });
-  return {
-    nodes: { ...state.nodes, [group]: { ...state.nodes[group], [name]: local } },
-    inboxes,
-    crashes: state.crashes + (action.kind === 'crash' ? 1 : 0),
-  };
+  return { nodes, inboxes, crashes: state.crashes + (action.kind === 'crash' ? 1 : 0) };
 }
 
 function stepsOf(

@@ -158,6 +158,21 @@ describe('the frontier of a node model', () => {
     expect(properties[0]!.run!.transitions).toHaveLength(8);
   });
 
+  it('explores both orders of a message and a step that the message disables', () => {
+    const senders: NodeGroup<boolean, string> = {
+      names: ['s'],
+      initial: false,
+      steps: { send: () => ({ state: true, send: { to: 'r', message: 'alive' } }) },
+    };
+    const receivers: NodeGroup<boolean, string> = {
+      names: ['r'],
+      initial: false,
+      steps: { timeOut: (_, { inbox }) => (inbox.length === 0 ? { state: true } : undefined) },
+    };
+    const protocol = nodeProtocol({ nodes: { senders, receivers }, properties: [] });
+    expect(exploreProtocol(protocol).distinct).toBe(4);
+  });
+
   it('is not used for a copy with another initial state or other steps', () => {
     const commit = commitNodes(2);
     const initial = commit.next(commit.initial)[0]!.next;
