@@ -49,10 +49,20 @@ export const referenceLogParts: LogParts = {
   report: (votes) => votes,
 };
 
-export function logAcceptor(
-  layout: Slots,
-  parts: Partial<LogParts> = {},
-): AcceptorMachine<LogState> {
+const correctAcceptors = new Map<string, AcceptorMachine<LogState>>();
+
+/**
+ * Returns a Multi-Paxos acceptor. Without `parts` it is the correct one, which is one object per
+ * layout, so that the model checker can recognize it.
+ */
+export function logAcceptor(layout: Slots, parts?: Partial<LogParts>): AcceptorMachine<LogState> {
+  if (parts !== undefined) return createLogAcceptor(layout, parts);
+  const key = `${layout.slots} ${layout.values}`;
+  if (!correctAcceptors.has(key)) correctAcceptors.set(key, createLogAcceptor({ ...layout }, {}));
+  return correctAcceptors.get(key)!;
+}
+
+function createLogAcceptor(layout: Slots, parts: Partial<LogParts>): AcceptorMachine<LogState> {
   const { promisedIn, report, trim } = { ...referenceLogParts, ...parts };
   return {
     initial: { promised: NO_BALLOT, votes: Array.from({ length: layout.slots ?? 1 }, () => null) },

@@ -276,6 +276,19 @@ describe('a custom acceptor', () => {
     );
   });
 
+  it('may vote in only one slot of a replicated log (A=1 B=1 S=2 V=1)', () => {
+    const base = logAcceptor({ slots: 2, values: 2 });
+    const machine: typeof base = {
+      ...base,
+      accept: (state, ballot, value) =>
+        state.votes.some((vote) => vote !== null)
+          ? { state, replies: [] }
+          : base.accept(state, ballot, value),
+    };
+    const protocol = log(1, 1, 2, 1, { machines: [machine] });
+    expectReferenceResult(protocol, propertyNamed('FreshBallotDecides')!, 'is violated');
+  });
+
   it.each([0, 1])('may forget its votes on learning value %i (A=1 B=2 S=1 V=2)', (forgotten) => {
     const base = logAcceptor({ slots: 1, values: 2 });
     const machine: typeof base = {

@@ -8,6 +8,7 @@ import { referenceAcceptor } from '../../model/acceptor.js';
 import { referenceLeader } from '../../model/leader.js';
 import type { Learner } from '../../model/learner.js';
 import { referenceLearner } from '../../model/learner.js';
+import { logAcceptor } from '../../model/log.js';
 import { MUTANTS } from '../../model/mutants/mutants.js';
 import { PROPERTIES, propertiesOf } from '../../model/properties/invariants.js';
 import type { Property } from '../../model/properties/properties.js';
@@ -48,14 +49,16 @@ export function exploreCustomCluster(
     runToCompletion(runStrategies(plan, options, { count: countStates })),
 ): Exploration {
   assertLearningIsSupported(cluster);
+  const isReference = (machine: AcceptorMachine): boolean =>
+    machine === referenceAcceptor || machine === logAcceptor(cluster);
   const protocol: FlaggedProtocol = {
     ...cluster,
     machines: cluster.machines.map(
       memoizeByKey((machine: AcceptorMachine) =>
-        machine === referenceAcceptor ? machine : toCheckedAcceptor(machine),
+        isReference(machine) ? machine : toCheckedAcceptor(machine),
       ),
     ),
-    hasCustomLeader: cluster.leader !== referenceLeader,
+    hasCustomRoles: cluster.leader !== referenceLeader || !cluster.machines.every(isReference),
   };
   const checkedOptions: ExploreOptions = {
     ...options,

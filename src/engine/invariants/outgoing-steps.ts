@@ -6,7 +6,9 @@
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Property, StepInvariant } from '../../../model/properties/properties.js';
 import type { Cluster, Synod, Transition } from '../../../model/synod.js';
-import { successors } from '../../../model/synod.js';
+import { ModelSteps } from '../space/model-steps.js';
+
+const stepsByProtocol = new WeakMap<Synod, ModelSteps>();
 
 export const isCustomStepInvariant = (
   protocol: Synod,
@@ -15,12 +17,15 @@ export const isCustomStepInvariant = (
   property.kind === 'step' && !propertiesOf(protocol).includes(property);
 
 /** Returns an enabled step that violates the invariant. Steps that change nothing count too. */
-export const findViolatingTransition = (
+export function findViolatingTransition(
   protocol: Synod,
   cluster: Cluster,
   invariant: StepInvariant,
-): Transition | undefined =>
-  successors(protocol, cluster).find((transition) => !invariant.holds(cluster, transition));
+): Transition | undefined {
+  let steps = stepsByProtocol.get(protocol);
+  if (steps === undefined) stepsByProtocol.set(protocol, (steps = new ModelSteps(protocol)));
+  return steps.from(cluster).find((transition) => !invariant.holds(cluster, transition));
+}
 
 /**
  * Returns the property in the form that the engine checks. A custom step invariant becomes a state
