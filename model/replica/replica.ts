@@ -54,16 +54,25 @@ export const referenceReplica: ReplicaParts = {
 const EMPTY_MACHINE: StateMachine = { effects: [], next: 1 };
 
 function insertSorted(slots: readonly number[], slot: number): number[] {
-  const result: number[] = [];
-  for (const other of slots) if (other < slot) result.push(other);
-  result.push(slot);
-  for (const other of slots) if (other > slot) result.push(other);
+  const result = [...slots, slot];
+  let index = slots.length;
+  for (; index > 0 && slots[index - 1]! > slot; index--) result[index] = slots[index - 1]!;
+  result[index] = slot;
   return result;
 }
 
 /** Returns the decisions that remain after storing a snapshot. */
-const trimmed = (known: readonly number[], { next }: StateMachine): readonly number[] =>
-  known.every((slot) => slot >= next) ? known : known.filter((slot) => slot >= next);
+function trimmed(known: readonly number[], { next }: StateMachine): readonly number[] {
+  let coveredCount = 0;
+  while (coveredCount < known.length && known[coveredCount]! < next) coveredCount++;
+  return coveredCount === 0 ? known : known.slice(coveredCount);
+}
+
+function withReplica({ chosen, nodes }: Replicas, node: number, replica: Replica): Replicas {
+  const nodesAfter = nodes.slice();
+  nodesAfter[node] = replica;
+  return { chosen, nodes: nodesAfter };
+}
 
 type ReplicaStep = ProtocolStep<Replicas, ReplicaAction>;
 
@@ -83,10 +92,7 @@ function addStepsOfNode(
   const add = (action: ReplicaAction, after: Replica): void => {
     const changesNothing =
       after.known === known && after.machine === machine && after.snapshot === snapshot;
-    const next = changesNothing
-      ? state
-      : { chosen, nodes: nodes.map((peer, index) => (index === node ? after : peer)) };
-    steps.push({ action, next });
+    steps.push({ action, next: changesNothing ? state : withReplica(state, node, after) });
   };
   for (const slot of chosen)
     if (slot >= snapshot.next && !known.includes(slot))

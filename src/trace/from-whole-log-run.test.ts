@@ -50,16 +50,7 @@ describe('traces of whole-log model runs', () => {
     60_000,
   );
 
-  // Only the full test suite runs this for every mutant (deliberately buggy protocol variant),
-  // because the slowest takes a minute. model/whole-log/cluster.slow.test.ts shows that every
-  // mutant violates agreement.
-  it.each(
-    WHOLE_LOG_MUTANTS.filter(
-      ({ id }) =>
-        process.env.PAXCHECK_SLOW === 'all' ||
-        (IS_SLOW ? id !== 'chosen-has-votes' : id === 'adopts-most-up-to-date'),
-    ),
-  )(
+  it.each(WHOLE_LOG_MUTANTS.filter(({ id }) => IS_SLOW || id === 'adopts-most-up-to-date'))(
     'the mutant without $id violates that rule first, and then agreement',
     async ({ id, ballots, length }) => {
       const { properties } = exploreProtocol(
@@ -75,6 +66,6 @@ describe('traces of whole-log model runs', () => {
         'agreement',
       ]);
     },
-    300_000,
+    60_000,
   );
 });

@@ -1,16 +1,11 @@
 /**
- * The table of protocols that `--protocol` selects. For each protocol it holds the mutants, the
- * default bounds and the phrase used in error messages.
+ * The table of protocols that `--protocol` selects, with their mutants and default bounds.
  */
 import type { ModelBounds } from '../../../model/mutants/bounds.js';
 import { boundsOfMutant } from '../../../model/mutants/bounds.js';
-import { BALLOTS_OF_FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
-import { smallestBounds } from '../../../model/mutants/known-lengths.js';
-import { BALLOTS_OF_LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
 import { BOUNDS_OF_RECONFIGURATION } from '../../../model/mutants/reconfiguration-mutants.js';
-import { ballotsForRegisterMutant } from '../../../model/mutants/register-mutants.js';
 import type { ModelProfileId } from '../../../model/profiles.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { ProtocolFamily } from '../../engine/model-config.js';
@@ -37,57 +32,39 @@ interface ProtocolRow {
    * takes effect.
    */
   readonly hasWindow: boolean;
-  readonly defaultAcceptors: number;
-  /** Returns the default number of ballots, which is enough to expose the mutant's bug. */
-  readonly defaultBallots: (mutant: Mutant | undefined) => number;
   /** Looks up a mutant by ID, including draft mutants that `paxcheck mutants` does not list. */
   readonly findMutant: (id: string) => Mutant | undefined;
 }
-
-const DEFAULT_ACCEPTORS = 3;
-const DEFAULT_BALLOTS = 3;
 
 const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   synod: {
     profile: 'synod',
     errorMessagePhrase: 'Single-decree Paxos',
     hasWindow: false,
-    defaultAcceptors: DEFAULT_ACCEPTORS,
-    defaultBallots: (mutant) =>
-      Math.max(DEFAULT_BALLOTS, (mutant && smallestBounds(mutant.id)?.ballots) ?? 0),
     findMutant: MUTANT_CATALOGUES.synod.find,
   },
   register: {
     profile: 'register',
     errorMessagePhrase: 'The register protocol',
     hasWindow: false,
-    defaultAcceptors: DEFAULT_ACCEPTORS,
-    defaultBallots: (mutant) =>
-      mutant === undefined ? DEFAULT_BALLOTS : ballotsForRegisterMutant(mutant),
     findMutant: MUTANT_CATALOGUES.register.find,
   },
   multi: {
     profile: 'multi',
     errorMessagePhrase: 'Multi-Paxos',
     hasWindow: false,
-    defaultAcceptors: DEFAULT_ACCEPTORS,
-    defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : BALLOTS_OF_LOG_MUTANTS),
     findMutant: MUTANT_CATALOGUES.multi.find,
   },
   reconfiguration: {
     profile: 'multi',
     errorMessagePhrase: 'The reconfiguration protocol',
     hasWindow: true,
-    defaultAcceptors: BOUNDS_OF_RECONFIGURATION.acceptors,
-    defaultBallots: () => BOUNDS_OF_RECONFIGURATION.ballots,
     findMutant: MUTANT_CATALOGUES.reconfiguration.find,
   },
   fast: {
     profile: 'fast',
     errorMessagePhrase: 'Fast Paxos',
     hasWindow: false,
-    defaultAcceptors: DEFAULT_ACCEPTORS,
-    defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : BALLOTS_OF_FAST_MUTANTS),
     findMutant: MUTANT_CATALOGUES.fast.find,
   },
 };
