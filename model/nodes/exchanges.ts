@@ -5,7 +5,10 @@ import type { Inbox } from './network.js';
 import { isObjectLiteral } from './text.js';
 import type { NodeState } from './types.js';
 
-export type ClusterState = NodeState<Record<string, unknown>, unknown>;
+/** A `NodeState` of any model. */
+export interface ClusterState extends Omit<NodeState<unknown, unknown>, 'nodes'> {
+  readonly nodes: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+}
 
 const mapValues = <T, U>(
   record: Readonly<Record<string, T>>,
