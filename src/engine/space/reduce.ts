@@ -109,6 +109,12 @@ interface ProposalEnvironment {
 }
 
 /**
+ * The most pairs of acceptor states that one dominance query may hold. Beyond it, proving dominance
+ * costs more than it saves, and an unproved pair only makes the reduction smaller.
+ */
+const MAX_ASSUMED_PAIRS = 1 << 19;
+
+/**
  * Computes dominance (a simulation preorder) and equivalence (a bisimulation) between the local
  * states of one acceptor implementation.
  */
@@ -124,6 +130,8 @@ class Dominance {
   /** One flag per acceptor state: 1 if the invariant TypeOK holds in it. */
   private readonly typeOkByRow: Uint8Array;
   private readonly inputCount: number;
+  /** Whether a query exceeded MAX_ASSUMED_PAIRS. Later queries then use only cached results. */
+  private hasGivenUp = false;
 
   constructor(
     private readonly table: MachineTable,
@@ -294,6 +302,8 @@ class Dominance {
     const assumedPairs = new Set<number>();
     const pendingPairs = [queriedPair];
     for (let pair = pendingPairs.pop(); pair !== undefined; pair = pendingPairs.pop()) {
+      this.hasGivenUp ||= assumedPairs.size > MAX_ASSUMED_PAIRS;
+      if (this.hasGivenUp) return false;
       if (dominanceCache.has(pair) || assumedPairs.has(pair)) continue;
       const [weakerRow, strongerRow] = [Math.floor(pair / rowCount), pair % rowCount];
       if (!this.dominatesLocally(proposals, weakerRow, strongerRow))
