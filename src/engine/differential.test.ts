@@ -4,9 +4,10 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { referenceLeader } from '../../model/leader.js';
 import { propertiesOf, safetyPropertyNames } from '../../model/properties/invariants.js';
 import type { Property } from '../../model/properties/properties.js';
-import { majorities } from '../../model/quorum.js';
+import { flexible, majorities } from '../../model/quorum.js';
 import type { Synod } from '../../model/synod.js';
 import { explore } from '../library/explore.js';
 import type { Exploration, ExploreOptions } from './engine.js';
@@ -26,8 +27,8 @@ import { exploreConfig } from './threads/threads-node.js';
 
 const IS_SLOW = process.env.PAXCHECK_SLOW !== undefined;
 const RUNS = IS_SLOW
-  ? { variants: 40, properties: 100, mutants: 15, workers: 2 }
-  : { variants: 5, properties: 10, mutants: 2, workers: 0 };
+  ? { variants: 35, properties: 100, mutants: 15, workers: 2 }
+  : { variants: 4, properties: 10, mutants: 2, workers: 0 };
 /** Larger variants are skipped, because the naive search dominates the running time. */
 const MAX_STATES = IS_SLOW ? 4000 : 600;
 
@@ -104,6 +105,8 @@ class Comparisons {
 
 const VISITING_STRATEGIES = STRATEGY_NAMES.filter((name) => !name.endsWith('count'));
 
+type LeaderEdit = Variant['leader'][number];
+
 const REFERENCE: Variant = {
   bounds: { acceptors: 2, ballots: 2, values: 2 },
   quorums: majorities(2),
@@ -111,21 +114,45 @@ const REFERENCE: Variant = {
   leader: [],
   hearing: null,
 };
-const TARGET = { acceptor: 0, ballot: 2, value: 0 };
-/** A variant of each verdict, so that every strategy is exercised whatever the seed. */
+const TARGET = { acceptor: 0, ballot: 1, value: 0 };
+const ONE_BALLOT: Variant = { ...REFERENCE, bounds: { ...REFERENCE.bounds, ballots: 1 } };
+const ONE_ACCEPTOR: Variant = {
+  ...REFERENCE,
+  bounds: { acceptors: 1, ballots: 1, values: 2 },
+  quorums: majorities(1),
+};
+const withLeaderEdit = (
+  variant: Variant,
+  edit: LeaderEdit['edit'],
+  conjunct: string,
+  when: LeaderEdit['when'],
+): Variant => ({
+  ...variant,
+  leader: [...variant.leader, { edit, conjunct, when, target: TARGET, keepsName: true }],
+});
+/**
+ * Variants that run whatever the seed: one of each verdict, and one for each precondition of an
+ * optimisation that a small random sample would seldom violate.
+ */
 const FIXED_VARIANTS: Variant[] = [
   REFERENCE,
-  ...(['relax', 'tighten'] as const).map((edit) => ({
-    ...REFERENCE,
-    leader: [
-      {
-        conjunct: 'accept-takes-highest-vote',
-        when: 'one ballot' as const,
-        target: TARGET,
-        edit,
-        keepsName: true,
-      },
-    ],
+  withLeaderEdit(REFERENCE, 'relax', 'accept-takes-highest-vote', 'all promised'),
+  withLeaderEdit(
+    { ...ONE_BALLOT, quorums: flexible(2, 1, 2) },
+    'tighten',
+    'accept-has-quorum',
+    'all promised',
+  ),
+  Object.keys(referenceLeader.mayAccept).reduce(
+    (variant, conjunct) => withLeaderEdit(variant, 'relax', conjunct, 'before the prepare'),
+    ONE_ACCEPTOR,
+  ),
+  withLeaderEdit(ONE_BALLOT, 'relax', 'one-value-per-ballot', 'one value'),
+  withLeaderEdit(ONE_BALLOT, 'relax', 'accept-has-quorum', 'one acceptor promised'),
+  { ...ONE_BALLOT, quorums: { ...majorities(2), phase1: [0b01] } },
+  ...(['vote guard for one value', 'announces another value'] as const).map((change): Variant => ({
+    ...ONE_ACCEPTOR,
+    acceptor: { change, edit: 'tighten', target: TARGET, onlyTarget: false, keepsName: true },
   })),
 ];
 /** Invariants that hold and that fail, both with a built-in name and a declared symmetry. */

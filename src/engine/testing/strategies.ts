@@ -97,7 +97,7 @@ const STRATEGIES = {
     const shares = THREAD_IDS.map((id) => {
       let workItem = 0;
       return runToCompletion(
-        countShare(space, goal, Infinity, () => workItem++ % THREAD_IDS.length === id),
+        countShare(space, goal, Infinity, () => ++workItem % THREAD_IDS.length === id),
       );
     });
     return shares.every((share) => share !== null) ? combinePartialCounts(space, shares) : null;
