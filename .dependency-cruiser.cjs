@@ -36,9 +36,9 @@ const mayImport = {
  */
 const subfolderOrder = {
   model: [
+    'mutants',
     'whole-log',
     'replica',
-    'mutants',
     'refinement',
     'properties',
     'rules',

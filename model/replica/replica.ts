@@ -5,7 +5,7 @@
  */
 import { allows } from '../guard.js';
 import type { Protocol, ProtocolStep } from '../protocol.js';
-import { withProvenSymmetry } from '../proven-symmetry.js';
+import { withProvenSymmetry } from '../properties/proven-symmetry.js';
 import { appliedInOrder } from '../rules/log-rules.js';
 import { swapWithNext } from '../swap.js';
 

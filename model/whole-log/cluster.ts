@@ -7,7 +7,7 @@
  * those parts.
  */
 import type { Protocol, ProtocolStep } from '../protocol.js';
-import { withProvenSymmetry } from '../proven-symmetry.js';
+import { withProvenSymmetry } from '../properties/proven-symmetry.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
 import { majorities, membersOf, setsOfSize } from '../quorum.js';
 import { swapWithNext } from '../swap.js';

@@ -3,7 +3,7 @@
  * engine.ts is much faster, but handles only the Paxos models.
  */
 import type { Protocol } from '../../model/protocol.js';
-import { hasProvenSymmetry } from '../../model/proven-symmetry.js';
+import { hasProvenSymmetry } from '../../model/properties/proven-symmetry.js';
 import { runToCompletion } from './bfs/search.js';
 import type { GeneralSearchOptions } from './general/search.js';
 import { GeneralSearch } from './general/search.js';
@@ -15,7 +15,6 @@ import { nodeFrontierOf } from './nodes/node-frontier.js';
 export type {
   ProtocolExploration,
   ProtocolOptions,
-  ProtocolPropertyResult,
   ProtocolRun,
   ProtocolSearchResult,
 } from './general/types.js';

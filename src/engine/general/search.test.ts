@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Protocol, ProtocolProperty } from '../../../model/protocol.js';
-import { withProvenSymmetry } from '../../../model/proven-symmetry.js';
+import { withProvenSymmetry } from '../../../model/properties/proven-symmetry.js';
 import { runToCompletion } from '../bfs/search.js';
 import { exploreProtocol } from '../protocol.js';
 import type { ProtocolSearchResult } from '../protocol.js';
@@ -258,7 +258,7 @@ describe('the search', () => {
   });
 
   it('stops at the first violation', () => {
-    const result = exploreProtocol({ ...counter, properties: invariant((n) => n < 3) });
+    const result = exploreProtocol({ ...counter, properties: invariant<number>((n) => n < 3) });
     expect(result).toMatchObject({ verdict: 'unsafe', distinct: 4, complete: false, limit: null });
   });
 
@@ -307,7 +307,7 @@ describe('random runs', () => {
 
   it('are inconclusive without a violation, and respect the depth', () => {
     const result = runToCompletion(
-      walkProtocol({ ...climb, properties: invariant((n) => n <= 90) }, options),
+      walkProtocol({ ...climb, properties: invariant<number>((n) => n <= 90) }, options),
     );
     expect(result).toMatchObject({ verdict: 'inconclusive', walks: 20, steps: 600, longest: 30 });
   });

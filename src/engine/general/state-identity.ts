@@ -1,6 +1,6 @@
 /** Chooses the fingerprints and the symmetry reduction that the options ask for. */
 import type { Protocol } from '../../../model/protocol.js';
-import { hasProvenSymmetry } from '../../../model/proven-symmetry.js';
+import { hasProvenSymmetry } from '../../../model/properties/proven-symmetry.js';
 import type { Fingerprinter } from './fingerprint.js';
 import { ExactFingerprinter, HashFingerprinter } from './fingerprint.js';
 import { SymmetryReduction } from './symmetry.js';
