@@ -39,6 +39,14 @@ function nodesOf(group: string, definition: NodeGroup<unknown, unknown>): Cluste
     refuse(`${place}.names`, 'a list of strings', names);
   if (rest.initial === undefined) refuse(`${place}.initial`, 'a local state or null', undefined);
   if (!isObjectLiteral(steps)) refuse(`${place}.steps`, 'an object of functions', steps);
+  const { receive, restart, symmetric = false } = rest;
+  for (const [field, handler] of Object.entries<unknown>({ receive, restart }))
+    if (handler !== undefined && typeof handler !== 'function')
+      refuse(`${place}.${field}`, 'a function', handler);
+  for (const [name, step] of Object.entries<unknown>(steps))
+    if (typeof step !== 'function') refuse(`${place}.steps.${name}`, 'a function', step);
+  if (typeof (symmetric as unknown) !== 'boolean')
+    refuse(`${place}.symmetric`, 'true or false', symmetric);
   return names.map((name) => ({ ...rest, steps: { ...steps }, name, group }));
 }
 
@@ -54,6 +62,7 @@ function networkOf(network: NodeNetwork): NodeNetwork {
 export function clusterOf<Locals, M>(model: NodeModel<Locals, M>): Cluster {
   assertFields('nodeProtocol', model, ['nodes', 'network', 'crashes', 'properties']);
   const { network = 'persistent', crashes = 0 } = model;
+  if (!isObjectLiteral(model.nodes)) refuse('nodes', 'an object of groups', model.nodes);
   const groups = model.nodes as unknown as Record<string, NodeGroup<unknown, unknown>>;
   const nodes = Object.entries(groups).flatMap(([group, definition]) => nodesOf(group, definition));
   const indexByName = new Map(nodes.map(({ name }, index) => [name, index]));

@@ -116,6 +116,21 @@ describe('nodeProtocol', () => {
     ['a bare state as outcome', stepping({ count: 1 }), {}, /n's step go.*count/],
     ['an asynchronous handler', stepping(Promise.resolve()), {}, /Promise/],
     ['an unknown receiver', stepping({ send: { to: 'm', message: 1 } }), {}, /among n, got "m"/],
+    ['a missing list of groups', {}, { nodes: undefined as never }, /^nodes: expected an object/],
+    ['a table of receive handlers', { receive: {} as never }, {}, /g.receive: expected a function/],
+    ['a state as restart handler', { restart: 0 as never }, {}, /g.restart: expected a function/],
+    [
+      'a step that is no function',
+      { steps: { s: 1 as never } },
+      {},
+      /steps.s: expected a function/,
+    ],
+    [
+      'a word for symmetric',
+      { symmetric: 'yes' as never },
+      {},
+      /symmetric: expected true or false/,
+    ],
     ['a missing receiver', stepping({ send: { message: 1 } }), {}, /both `to` and `message`/],
   ])('refuses %s', (_, group, rest, message) => {
     const nodes = { g: { names: ['n'], initial: 0, ...group } };

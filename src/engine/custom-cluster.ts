@@ -26,6 +26,7 @@ import { AsymmetricPropertyError, createSymmetryCheck } from './custom/property-
 import type { ExplorationPlan, ExploreOptions, Exploration } from './engine.js';
 import { buildExploration, planExploration, runStrategies } from './engine.js';
 import { ModelError } from './general/model-error.js';
+import { toBoolean } from './general/properties.js';
 import type { FlaggedProtocol } from './invariants/invariants.js';
 import { exploreWithSymmetryCheck } from './space/leader-acceptor-symmetry.js';
 
@@ -90,23 +91,16 @@ export function exploreCustomCluster(
 /** The engine compares answers with `===`, but a property in JavaScript may return any value. */
 function withBooleanAnswers(protocol: Synod, property: Property): Property {
   if (PROPERTIES.includes(property) || propertiesOf(protocol).includes(property)) return property;
-  const toBoolean = (answer: unknown): boolean => {
-    if (answer instanceof Promise)
-      throw new ModelError(
-        'ASYNCHRONOUS_PROPERTY',
-        `The property ${property.name} returned a promise instead of true or false.`,
-        'Remove "async" from its holds function.',
-      );
-    return Boolean(answer);
-  };
   return property.kind === 'step'
     ? {
         ...property,
-        holds: (before: Cluster, step: Transition) => toBoolean(property.holds(before, step)),
+        holds: (before: Cluster, step: Transition) =>
+          toBoolean(property.name, property.holds(before, step)),
       }
     : {
         ...property,
-        holds: (model: Synod, state: Cluster) => toBoolean(property.holds(model, state)),
+        holds: (model: Synod, state: Cluster) =>
+          toBoolean(property.name, property.holds(model, state)),
       };
 }
 

@@ -46,7 +46,29 @@ function textAt(value: unknown, path: (string | number)[], ancestors: object[]):
     throw notPlainData(classNameOf(value), path);
   }
   ancestors.pop();
+  const hiddenPart = hiddenPartOf(value);
+  if (hiddenPart !== undefined) throw notPlainData(hiddenPart, path);
   return text;
+}
+
+/** Describes data that a model could read but the text omits, so that unequal states would merge. */
+export function hiddenPartOf(value: object): string | undefined {
+  const [symbol] = Object.getOwnPropertySymbols(value);
+  if (symbol !== undefined) return `the key ${String(symbol)}`;
+  const keys = Object.keys(value);
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (Array.isArray(value)) {
+    // `Array.prototype` is itself an array in every realm; the prototype of a subclass is not.
+    if (!Array.isArray(prototype)) return classNameOf(value);
+    // Indices come first. The callers refuse arrays with holes.
+    return keys.length > value.length ? `an array with the field ${keys.at(-1)!}` : undefined;
+  }
+  const names = Object.getOwnPropertyNames(value);
+  if (names.length > keys.length)
+    return `the non-enumerable field ${names.find((name) => !keys.includes(name))!}`;
+  if (prototype === null || prototype === Object.prototype) return undefined;
+  for (const key in prototype) return `the inherited field ${key}`;
+  return undefined;
 }
 
 const describePrimitive = (value: unknown): string =>

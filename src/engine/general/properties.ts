@@ -14,16 +14,33 @@ export function evaluate<S, A>(
 ): boolean {
   const answer: unknown =
     property.kind === 'step' ? property.holds(source, step) : property.holds(step.next);
+  return toBoolean(property.name, answer);
+}
+
+/**
+ * Converts what a property returned. A promise, a function or a generator is truthy although its
+ * check has not run, so an invariant that returns one would always pass.
+ */
+export function toBoolean(propertyName: string, answer: unknown): boolean {
   if (typeof answer === 'boolean') return answer;
-  // A promise is truthy, so an asynchronous invariant would always pass.
   if (answer instanceof Promise)
     throw new ModelError(
       'ASYNCHRONOUS_PROPERTY',
-      `The property ${property.name} returned a promise instead of true or false.`,
+      `The property ${propertyName} returned a promise instead of true or false.`,
       'Remove "async" from its holds function.',
+    );
+  if (typeof answer === 'function' || isGenerator(answer))
+    throw new ModelError(
+      'UNEVALUATED_PROPERTY',
+      `The property ${propertyName} returned a ${isGenerator(answer) ? 'generator' : 'function'} ` +
+        'instead of true or false.',
+      'Let its holds function perform the check and return the result.',
     );
   return Boolean(answer);
 }
+
+const isGenerator = (value: unknown): boolean =>
+  Object.prototype.toString.call(value).endsWith('Generator]');
 
 /** Presents a state as the target of a step, for a property that is not a step invariant. */
 export const stepTo = <S, A>(state: S): ProtocolStep<S, A> => ({
@@ -34,7 +51,7 @@ export const stepTo = <S, A>(state: S): ProtocolStep<S, A> => ({
 /** Returns the protocol's steps from `state`. */
 export function stepsFrom<S, A>(protocol: Protocol<S, A>, state: S): readonly ProtocolStep<S, A>[] {
   const steps = protocol.next(state);
-  if (Array.isArray(steps as unknown) && steps.every(isObject)) return steps;
+  if (Array.isArray(steps as unknown) && steps.every(isStep)) return steps;
   throw new ModelError(
     'INVALID_STEPS',
     'The function next must return an array of steps, each of the form { action, next }.',
@@ -42,7 +59,8 @@ export function stepsFrom<S, A>(protocol: Protocol<S, A>, state: S): readonly Pr
   );
 }
 
-const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
+const isStep = (step: { readonly next: unknown } | null | undefined): boolean =>
+  step?.next !== undefined;
 
 /** Tracks which properties still lack a counterexample or, for reachability, a witness. */
 export class Findings<S, A> {

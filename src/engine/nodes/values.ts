@@ -3,7 +3,7 @@ import { withEnvelope } from '../../../model/nodes/network.js';
 import type { Inbox } from '../../../model/nodes/network.js';
 import type { NodeEnvelope, NodeNetwork } from '../../../model/nodes/types.js';
 import { ModelError } from '../general/model-error.js';
-import { canonicalText, isPlainObject, quoteState } from '../general/plain-data.js';
+import { canonicalText, hiddenPartOf, isPlainObject, quoteState } from '../general/plain-data.js';
 
 function refuseMutation(culprit: string, before: unknown, after: unknown): never {
   throw new ModelError(
@@ -17,6 +17,7 @@ function refuseMutation(culprit: string, before: unknown, after: unknown): never
 function isEqual(value: unknown, json: unknown): boolean {
   if (typeof json !== 'object' || json === null) return value === json;
   if (typeof value !== 'object' || value === null) return false;
+  if (hiddenPartOf(value) !== undefined) return false;
   if (Array.isArray(json))
     return (
       Array.isArray(value) &&
