@@ -1,5 +1,5 @@
 /**
- * Records the built-in protocols whose symmetries the test suite verifies, so that the model checker
+ * The symmetries of the built-in protocols. Records the protocols whose symmetries the test suite verifies, so that the model checker
  * need not verify them again. The record holds the functions themselves: a copy of the protocol with
  * another step function, property or exchange is not covered.
  */
@@ -12,6 +12,12 @@ const functionsOf = <S, A>({ exchanges = [], properties }: Protocol<S, A>): unkn
   ...exchanges,
   ...properties.map(({ holds }) => holds),
 ];
+
+/** Returns a copy of the list in which the items at `index` and `index + 1` have changed places. */
+export const swapWithNext = <T>(list: readonly T[], index: number): T[] =>
+  list.map((item, position) =>
+    position === index ? list[index + 1]! : position === index + 1 ? list[index]! : item,
+  );
 
 export function withProvenSymmetry<S, A>(protocol: Protocol<S, A>): Protocol<S, A> {
   provenFunctions.set(protocol.next, new Set(functionsOf(protocol)));

@@ -5,9 +5,8 @@
  */
 import { allows } from '../guard.js';
 import type { Protocol, ProtocolStep } from '../protocol.js';
-import { withProvenSymmetry } from '../properties/proven-symmetry.js';
+import { swapWithNext, withProvenSymmetry } from '../properties/proven-symmetry.js';
 import { appliedInOrder } from '../rules/log-rules.js';
-import { swapWithNext } from '../swap.js';
 
 /**
  * The slots executed so far, in execution order, and the next slot to execute. Slots count from 1.

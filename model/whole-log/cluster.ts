@@ -7,10 +7,9 @@
  * those parts.
  */
 import type { Protocol, ProtocolStep } from '../protocol.js';
-import { withProvenSymmetry } from '../properties/proven-symmetry.js';
+import { swapWithNext, withProvenSymmetry } from '../properties/proven-symmetry.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
 import { majorities, membersOf, setsOfSize } from '../quorum.js';
-import { swapWithNext } from '../swap.js';
 import type { Ballot } from '../types.js';
 import { NO_BALLOT } from '../types.js';
 import type { LogEnd, Stamp, WholeLog } from './whole-log.js';

@@ -1,11 +1,10 @@
 /** The interface between the breadth-first search (search.ts) and a representation of states. */
-import type { ProtocolStep } from '../../../model/protocol.js';
 
 /**
  * A queue of unexpanded states. The search never sees a state: it dequeues a *source* state, selects
  * each successor in turn as the *candidate*, and enqueues the candidate if its fingerprint is new.
  */
-export interface Frontier<S, A> {
+export interface Frontier {
   /**
    * The candidate's 64-bit fingerprint as two words, both uniformly distributed. Under symmetry
    * reduction, symmetric states have the same fingerprint.
@@ -22,7 +21,10 @@ export interface Frontier<S, A> {
   selectInitial(): void;
   /** Makes the oldest queued state the source, and returns its number of steps. */
   dequeue(): number;
-  /** Makes a step's target the candidate. Returns false if the step leaves the source unchanged. */
+  /**
+   * Makes the target of `protocol.next(source)[stepIndex]` the candidate.
+   * Returns false if the step leaves the source unchanged.
+   */
   select(stepIndex: number): boolean;
   enqueue(): void;
   /**
@@ -30,6 +32,4 @@ export interface Frontier<S, A> {
    * `select`, and any other property after `enqueue`.
    */
   holds(propertyIndex: number): boolean;
-  /** Returns the steps that these indices select from the initial state, as plain data. */
-  stepsAlong(stepIndices: readonly number[]): ProtocolStep<S, A>[];
 }

@@ -3,7 +3,6 @@ import type { Protocol, ProtocolProperty, ProtocolStep } from '../../../model/pr
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { Frontier } from './frontier.js';
 import { ModelError } from './model-error.js';
-import { canonicalText } from './plain-data.js';
 import type { ProtocolPropertyResult, ProtocolRun } from './types.js';
 
 /** Evaluates a step invariant on `step` from `source`, and any other property on `step.next`. */
@@ -72,7 +71,7 @@ export class Findings<S, A> {
 
   constructor(
     private readonly protocol: Protocol<S, A>,
-    private readonly frontier: Frontier<S, A>,
+    private readonly frontier: Frontier,
   ) {
     const indices = protocol.properties.map((_, index) => index);
     this.stepProperties = indices.filter((index) => protocol.properties[index]!.kind === 'step');
@@ -119,22 +118,19 @@ export class Findings<S, A> {
     stepIndices: readonly number[],
   ): ProtocolRun<S, A> {
     const { initial } = this.protocol;
-    const transitions = this.frontier.stepsAlong(stepIndices);
-    const stateBefore = (index: number): S => (index > 0 ? transitions[index - 1]!.next : initial);
-    const isEnabled = (step: ProtocolStep<S, A>, index: number): boolean => {
-      const target = canonicalText(step.next);
-      return stepsFrom(this.protocol, stateBefore(index)).some(
-        ({ next }) => canonicalText(next) === target,
-      );
-    };
-    const lastStep = transitions.at(-1) ?? stepTo(initial);
-    const isConfirmed =
-      transitions.length === stepIndices.length &&
-      transitions.every(isEnabled) &&
-      evaluate(property, stateBefore(transitions.length - 1), lastStep) ===
-        (property.kind === 'possibility');
-    if (!isConfirmed)
-      throw notDeterministic(`The run that decides ${property.name} could not be replayed`);
+    const notReplayed = (): ModelError =>
+      notDeterministic(`The run that decides ${property.name} could not be replayed`);
+    const transitions: ProtocolStep<S, A>[] = [];
+    let source = initial;
+    let lastStep = stepTo<S, A>(initial);
+    for (const stepIndex of stepIndices) {
+      source = lastStep.next;
+      const step = stepsFrom(this.protocol, source)[stepIndex];
+      if (step === undefined) throw notReplayed();
+      transitions.push((lastStep = step));
+    }
+    if (evaluate(property, source, lastStep) !== (property.kind === 'possibility'))
+      throw notReplayed();
     return { start: initial, transitions };
   }
 }

@@ -36,7 +36,7 @@ export class GeneralSearch<S, A> {
 
   constructor(
     protocol: Protocol<S, A>,
-    private readonly frontier: Frontier<S, A>,
+    private readonly frontier: Frontier,
     private readonly options: GeneralSearchOptions,
   ) {
     this.findings = new Findings(protocol, frontier);

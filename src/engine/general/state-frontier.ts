@@ -13,7 +13,7 @@ interface Batch<S> {
   readonly words: number[];
 }
 
-export class StateFrontier<S, A> implements Frontier<S, A> {
+export class StateFrontier<S, A> implements Frontier {
   readonly fingerprint = new Int32Array(2);
   readonly isCandidateVisited = false;
   protected candidate: ProtocolStep<S, A>;
@@ -56,7 +56,7 @@ export class StateFrontier<S, A> implements Frontier<S, A> {
     // Freezing states would also reveal modifications, but it slows V8's array methods, and code
     // outside strict mode ignores a write to a frozen object.
     this.assertSourceUnchanged();
-    if (isPowerOfTwo(++this.dequeuedCount)) this.assertDeterministic();
+    if (isSampled(this.dequeuedCount++)) this.assertDeterministic();
     this.symmetry?.verifySteps(this.source, this.steps, this.assertSourceUnchanged);
     return this.steps.length;
   }
@@ -79,18 +79,6 @@ export class StateFrontier<S, A> implements Frontier<S, A> {
     const property = this.protocol.properties[propertyIndex]!;
     this.wasSourceReadAgain ||= property.kind === 'step';
     return evaluate(property, this.source, this.candidate);
-  }
-
-  stepsAlong(stepIndices: readonly number[]): ProtocolStep<S, A>[] {
-    const steps: ProtocolStep<S, A>[] = [];
-    let state = this.protocol.initial;
-    for (const stepIndex of stepIndices) {
-      const step = stepsFrom(this.protocol, state)[stepIndex];
-      if (step === undefined) break;
-      steps.push(step);
-      state = step.next;
-    }
-    return steps;
   }
 
   private setCandidate(step: ProtocolStep<S, A>): void {
@@ -136,6 +124,7 @@ export class StateFrontier<S, A> implements Frontier<S, A> {
     );
   };
 
+  /** `canonicalText` also refuses fields that the hash cannot see, such as symbol keys. */
   private assertDeterministic(): void {
     const targetsOf = (steps: readonly ProtocolStep<S, A>[]): string =>
       steps.map(({ next }) => canonicalText(next)).join();
@@ -149,4 +138,5 @@ export class StateFrontier<S, A> implements Frontier<S, A> {
   }
 }
 
-const isPowerOfTwo = (number: number): boolean => (number & (number - 1)) === 0;
+/** Selects the states that also get the checks that are too slow for every state. */
+const isSampled = (stateNumber: number): boolean => stateNumber < 200 || stateNumber % 1024 === 0;

@@ -6,7 +6,7 @@
  */
 import type { Cluster } from '../../../model/nodes/cluster.js';
 import { clusterBehind } from '../../../model/nodes/node-protocol.js';
-import type { Protocol, ProtocolStep } from '../../../model/protocol.js';
+import type { Protocol } from '../../../model/protocol.js';
 import type { Frontier } from '../general/frontier.js';
 import { MemoisedProperties } from './properties.js';
 import type { ClusterProperty } from './properties.js';
@@ -35,7 +35,7 @@ const CRASH_HASH_HIGH = 0x85ebca6b | 0;
 /** Replaces a move whose target differs from the source and is known to be visited. */
 const TO_VISITED_STATE = -1;
 
-class NodeFrontier<S, A> implements Frontier<S, A> {
+class NodeFrontier<S, A> implements Frontier {
   readonly fingerprint = new Int32Array(2);
   isCandidateVisited = false;
   private readonly nodeCount: number;
@@ -50,7 +50,7 @@ class NodeFrontier<S, A> implements Frontier<S, A> {
   private readonly properties: MemoisedProperties;
 
   constructor(
-    private readonly protocol: Protocol<S, A>,
+    protocol: Protocol<S, A>,
     private readonly cluster: Cluster,
   ) {
     // The properties are those of this protocol object, which may be an edited copy of the model.
@@ -148,17 +148,6 @@ class NodeFrontier<S, A> implements Frontier<S, A> {
     return this.properties.holds(propertyIndex, this.candidate[this.nodeCount + 1]!);
   }
 
-  stepsAlong(stepIndices: readonly number[]): ProtocolStep<S, A>[] {
-    const steps: ProtocolStep<S, A>[] = [];
-    for (const index of stepIndices) {
-      const step = this.protocol.next(steps.at(-1)?.next ?? this.protocol.initial)[index];
-      // The search reports a run that is too short as nondeterminism.
-      if (step === undefined) break;
-      steps.push(step);
-    }
-    return steps;
-  }
-
   /** Appends a list of moves to the source's. Skips those without `conflicts`, unless that is 0. */
   private listMoves(node: number, list: typeof MOVES | typeof CRASHES, conflicts: number): void {
     const { views } = this;
@@ -194,7 +183,7 @@ class NodeFrontier<S, A> implements Frontier<S, A> {
 }
 
 /** Returns the memoising frontier if the protocol has the transitions of a node model. */
-export function nodeFrontierOf<S, A>(protocol: Protocol<S, A>): Frontier<S, A> | undefined {
+export function nodeFrontierOf<S, A>(protocol: Protocol<S, A>): Frontier | undefined {
   const cluster = clusterBehind(protocol);
   return cluster && new NodeFrontier(protocol, cluster);
 }
