@@ -90,6 +90,24 @@ export const readIsFresh: Guard<{
   },
 };
 
+/**
+ * A snapshot or a local read stands for the values of all slots up to its last one, so each of
+ * them must be chosen by then.
+ */
+export const snapshotIsChosen: Guard<{
+  readonly lastCoveredSlot: number;
+  /** A slot in which no value is chosen yet, the lowest if there are several. */
+  readonly unchosenSlot: number | undefined;
+}> = {
+  'snapshot-is-chosen': {
+    formula: 'a value is chosen in every slot that the snapshot or read covers',
+    holds: ({ lastCoveredSlot, unchosenSlot }) =>
+      unchosenSlot === undefined || unchosenSlot > lastCoveredSlot,
+    numbers: ({ lastCoveredSlot, unchosenSlot }) =>
+      `it covers the slots up to ${lastCoveredSlot}, but no value is chosen in slot ${unchosenSlot ?? '?'} yet`,
+  },
+};
+
 export interface ConfigureContext {
   /** The configuration that the node announces it has adopted. */
   readonly announcedConfiguration: Configuration;
