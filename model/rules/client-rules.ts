@@ -1,0 +1,37 @@
+/** The rules about replies to clients. They hold in every protocol family. */
+import type { Guard } from '../guard.js';
+import type { Value } from '../types.js';
+
+/**
+ * A reply that names a slot tells the client that its request is chosen there. `chosen` lists the
+ * requests that the slot's chosen value holds: none, one, or the commands of a batch.
+ */
+export const replyIsChosen: Guard<{
+  readonly request: Value;
+  readonly chosen: readonly Value[];
+}> = {
+  'reply-is-chosen': {
+    formula: 'the request is chosen in the slot that the reply names',
+    holds: ({ request, chosen }) => chosen.includes(request),
+    numbers: ({ request, chosen }, names) =>
+      `${names.value(request)} is answered; chosen: ${chosen.map(names.value).join(', ') || 'nothing'}`,
+  },
+};
+
+/**
+ * A request that is reported as failed never takes effect. `attempts` counts every submission that
+ * could explain the effect: retries, and other requests that cannot be told from this one.
+ */
+export const failedHasNoEffect: Guard<{
+  readonly hasEffect: boolean;
+  readonly attempts: number;
+  readonly failedAttempts: number;
+}> = {
+  'failed-has-no-effect': {
+    formula: 'a request takes effect only if one of its attempts was not reported as failed',
+    holds: ({ hasEffect, attempts, failedAttempts }) =>
+      !hasEffect || failedAttempts === 0 || failedAttempts < attempts,
+    numbers: ({ attempts, failedAttempts }) =>
+      `the request took effect; attempts: ${attempts}, failed: ${failedAttempts}`,
+  },
+};
