@@ -4,6 +4,7 @@
  * cluster-rules.ts, log-rules.ts and unlogged-step-rules.ts.
  */
 import { isFinished } from '../draft.js';
+import { SERVICE_RULES } from './service-rules.js';
 import { WHOLE_LOG_RULES } from './whole-log-rules.js';
 
 /**
@@ -166,9 +167,12 @@ export const CHECKED_RULE_IDS: readonly string[] = ALL_WITH_DRAFTS.map(({ id }) 
 
 /** Finds a rule by id, even an unfinished one. Throws if there is no such rule. */
 export function ruleNamed(id: string): Rule {
-  const match = [...ALL_WITH_DRAFTS, LINEARIZABILITY_RULE, ...WHOLE_LOG_RULES].find(
-    (candidate) => candidate.id === id,
-  );
+  const match = [
+    ...ALL_WITH_DRAFTS,
+    LINEARIZABILITY_RULE,
+    ...WHOLE_LOG_RULES,
+    ...SERVICE_RULES,
+  ].find((candidate) => candidate.id === id);
   if (match === undefined) throw new Error(`There is no rule named "${id}".`);
   return match;
 }

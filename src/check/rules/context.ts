@@ -86,7 +86,7 @@ export function checkRule<C>(
   describeViolation: () => ViolationDetails,
 ): void {
   const isSatisfied = allows(guard, context);
-  if (isExercised || !isSatisfied) checker.exercised[ruleId]! += 1;
+  if (isExercised || !isSatisfied) checker.exercised[ruleId] = (checker.exercised[ruleId] ?? 0) + 1;
   if (isSatisfied) return;
   if (checker.suspect !== undefined) {
     checker.suspect(ruleId, line);

@@ -3,6 +3,7 @@
  * `cluster` (spec/driver-protocol.md).
  */
 import type { Severity, Verdict } from '../../../model/rules/rules.js';
+import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
 import { isStateLimitReason } from '../../check/diagnosis/impact-search.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { isSafetyFinding } from '../../check/rules/finding.js';
@@ -331,7 +332,7 @@ function summarizeRules(
       ...result.findings.filter(isSafetyFinding).map(({ rule }) => rule),
     ]),
   );
-  return [...RULES, LINEARIZABILITY_RULE].flatMap(({ id, severity }) => {
+  return [...RULES, LINEARIZABILITY_RULE, ...SERVICE_RULES].flatMap(({ id, severity }) => {
     const exercisedCount = harness.exercisedCounts.get(id);
     if (exercisedCount === undefined) return [];
     return [

@@ -4,6 +4,7 @@
  */
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { LINEARIZABILITY_RULE, severityRankOf, RULES } from '../../../model/rules/rules.js';
+import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
 import type { SeverityRank, Severity } from '../../../model/rules/rules.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import { toPrintableJson } from '../text/terminal.js';
@@ -65,9 +66,9 @@ const RULE_DESCRIPTORS = new Map(
  */
 function fallbackDescriptor({ ruleId, level }: SarifResult): object {
   const sentence =
-    (ruleId === LINEARIZABILITY_RULE.id
-      ? LINEARIZABILITY_RULE
-      : PROPERTIES.find(({ name }) => name === ruleId)
+    (
+      [LINEARIZABILITY_RULE, ...SERVICE_RULES].find(({ id }) => id === ruleId) ??
+      PROPERTIES.find(({ name }) => name === ruleId)
     )?.sentence ?? `paxcheck cannot give a verdict until this problem is fixed [${ruleId}].`;
   return ruleDescriptor(
     ruleId,

@@ -278,7 +278,7 @@ function coverageWithoutExcused(
   const excusedCount = (rule: string): number =>
     excusedAnalyses.reduce(
       (sum, entry) =>
-        sum + entry.exercised[rule]! * (1 + (equivalentSlots.get(entry.slot)?.length ?? 0)),
+        sum + (entry.exercised[rule] ?? 0) * (1 + (equivalentSlots.get(entry.slot)?.length ?? 0)),
       0,
     );
   return Object.fromEntries(

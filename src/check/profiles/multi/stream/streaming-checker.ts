@@ -334,9 +334,9 @@ export class StreamingChecker {
     this.slots.candidateViolations.reviewAfterReconfiguration();
     const slotCoverage = this.slots.stateCache.sumCoverage();
     const totalCoverage = Object.fromEntries(
-      Object.keys(slotCoverage).map((rule) => [
+      Object.keys(this.ruleCoverage).map((rule) => [
         rule,
-        slotCoverage[rule]! + this.ruleCoverage[rule]!,
+        (slotCoverage[rule] ?? 0) + this.ruleCoverage[rule]!,
       ]),
     );
     // Restore the rule coverage from before this call. Otherwise the coverage of skipped slots

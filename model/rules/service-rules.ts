@@ -1,0 +1,24 @@
+/**
+ * The rules between a replicated log and its clients, which spec/multi.md defines. They need
+ * optional events, so a result lists one of them only if the trace exercised it.
+ */
+
+const rule = (severity: 'consensus' | 'safety', id: string, sentence: string) => ({
+  id,
+  severity,
+  sentence,
+});
+
+export const SERVICE_RULES = [
+  rule(
+    'consensus',
+    'executed-once',
+    'A request must take effect at most once, also across snapshots and restarts.',
+  ),
+  rule(
+    'consensus',
+    'same-commands',
+    'All replicas must execute and skip the same commands in the same order.',
+  ),
+  rule('consensus', 'batch-is-whole', 'A replica must execute or skip every command of a batch.'),
+];
