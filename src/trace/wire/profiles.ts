@@ -6,6 +6,7 @@
 import type { SourcePosition } from '../parse/errors.js';
 import type { JsonObject } from '../parse/parse.js';
 import { checkFastEvent, rejectFastFields } from './fast-fields.js';
+import { rejectChosenReports } from './promise-votes.js';
 import { rejectRegisterFields } from './register-fields.js';
 import { checkSlotlessEvent, checkSlottedEvent } from './slots.js';
 import { checkWholeLogEvent, rejectWholeLogFields } from './whole-log-fields.js';
@@ -76,14 +77,20 @@ export const TRACE_PROFILES: Readonly<Record<ProfileId, TraceProfile>> = {
   },
   fast: {
     ...SYNOD,
-    eventChecks: [rejectRegisterFields, rejectWholeLogFields, checkFastEvent, checkSlotlessEvent],
+    eventChecks: [
+      rejectRegisterFields,
+      rejectWholeLogFields,
+      rejectChosenReports,
+      checkFastEvent,
+      checkSlotlessEvent,
+    ],
     hasFastBallots: true,
     hasFastPathReader: false,
     canSplitMappedTrace: true,
   },
   register: {
     ...SYNOD,
-    eventChecks: [rejectWholeLogFields, rejectFastFields, checkSlotlessEvent],
+    eventChecks: [rejectWholeLogFields, rejectFastFields, rejectChosenReports, checkSlotlessEvent],
     isSingleDecree: false,
     hasMutableValue: true,
     comparesValues: false,

@@ -6,17 +6,20 @@ import type { SourcePosition, TraceError } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
 import type { FieldPath } from '../parse/show.js';
 import { showJson, showPath } from '../parse/show.js';
-import type { Index, ReportedDecision, ReportedVote, TraceEvent } from './wire.js';
+import type { Index, PromiseVote, ReportedDecision, TraceEvent } from './wire.js';
 
 /** The event kinds that are valid only in a trace with slots. */
 const SLOT_ONLY_KINDS: ReadonlySet<string> = new Set([
   'applied',
+  'executed',
+  'skipped',
   'configure',
   'trim',
   'snapshot',
   'read',
 ]);
 const SLOT_FIELDS = ['slot', 'from', 'floor', 'upto'] as const;
+const SLOT_ONLY_FIELDS = [...SLOT_FIELDS, 'ops'];
 
 /** The event kinds that must name a slot in a trace with slots. */
 export const SLOT_KINDS: ReadonlySet<string> = new Set([
@@ -34,11 +37,12 @@ interface SlotFields {
   readonly floor?: Index;
   readonly upto?: Index;
   readonly value?: unknown;
+  readonly ops?: readonly string[];
 }
 
 /** The lists within an event whose items may name slots. */
 interface NestedLists {
-  readonly votes?: readonly ReportedVote[];
+  readonly votes?: readonly PromiseVote[];
   readonly decided?: readonly ReportedDecision[];
 }
 
@@ -46,24 +50,33 @@ interface NestedLists {
  * Validates an event of a trace without slots. Throws TraceSchemaError NOT_IN_PROFILE for slot
  * fields and slot-only kinds, and MISSING_FIELD for a decision with neither value nor ballot.
  */
-export function checkSlotlessEvent(event: TraceEvent & SlotFields, position: SourcePosition): void {
+export function checkSlotlessEvent(
+  event: TraceEvent & SlotFields,
+  position: SourcePosition,
+  profile: string,
+): void {
+  const profileName = `the profile ${showJson(profile)}`;
   const hint =
-    'the profile "synod" (single-decree Paxos) has no slots. For ' +
-    'Multi-Paxos, write "profile": "multi" in the header';
+    `${profileName} has no slots. ` +
+    (profile === 'synod'
+      ? 'For Multi-Paxos, write "profile": "multi" in the header'
+      : event.kind === 'configure'
+        ? 'Its acceptors are fixed, so check each membership in a trace of its own'
+        : 'Remove this, or prefix its name with "x-" so that paxcheck ignores it');
   if (SLOT_ONLY_KINDS.has(event.kind)) {
     throw traceError(
       'NOT_IN_PROFILE',
       { ...position, field: 'kind' },
-      { expected: 'an event kind of the profile "synod"', got: showJson(event.kind), hint },
+      { expected: `an event kind of ${profileName}`, got: showJson(event.kind), hint },
     );
   }
   for (const [part, path] of slotBearingObjectsOf(event)) {
-    const field = SLOT_FIELDS.find((name) => Object.hasOwn(part, name));
+    const field = SLOT_ONLY_FIELDS.find((name) => Object.hasOwn(part, name));
     if (field !== undefined)
       throw traceError(
         'NOT_IN_PROFILE',
         { ...position, field: showPath([...path, field]) },
-        { expected: 'no such field in the profile "synod"', got: 'one', hint },
+        { expected: `no such field in ${profileName}`, got: 'one', hint },
       );
   }
   checkDecisionValue(event, position);
@@ -104,7 +117,7 @@ export function checkSlottedEvent(event: TraceEvent & SlotFields, position: Sour
       );
   }
   if (event.kind === 'accepted' && event.upto !== undefined)
-    rejectFields(event, ['value'], [], 'no "value" together with "upto"', position);
+    rejectFields(event, ['value', 'ops'], [], 'no "value" or "ops" together with "upto"', position);
   checkDecisionValue(event, position);
 }
 

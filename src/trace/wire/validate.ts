@@ -12,6 +12,7 @@ import { checkAcceptor, checkMembers, checkNode, nodesOf } from './nodes.js';
 import type { JsonObject } from '../parse/parse.js';
 import { checkConfiguration, checkQuorums } from './quorums.js';
 import type { EventKind } from './fields.js';
+import { checkPromiseVotes } from './promise-votes.js';
 import { checkFastQuorums } from './fast-fields.js';
 import { traceProfileOf, withHeaderDefaults } from './profiles.js';
 import { validateEventShape, validateHeaderShape } from './shape.js';
@@ -23,8 +24,8 @@ import type {
   BallotRule,
   BallotToken,
   PromisedBallot,
+  PromiseVote,
   ReportedDecision,
-  ReportedVote,
   Role,
   TraceEvent,
   TraceHeader,
@@ -32,11 +33,11 @@ import type {
 
 export const TRACE_FORMAT = 'paxos-trace';
 export const TRACE_VERSION = '1.0';
-export const LATEST_VERSION = '1.3';
+export const LATEST_VERSION = '1.4';
 
 /** Returns true if this reader supports every feature of the format version. */
 export const isKnownVersion = (version: string): boolean =>
-  [TRACE_VERSION, '1.1', '1.2', LATEST_VERSION].includes(version);
+  [TRACE_VERSION, '1.1', '1.2', '1.3', LATEST_VERSION].includes(version);
 
 /** A validated header with the derived data that is needed to validate events. */
 export interface TraceContext extends DeclaredNodes {
@@ -153,6 +154,8 @@ const ROLES_BY_KIND: Readonly<Partial<Record<EventKind, readonly Role[]>>> = {
   decided: ['learner'],
   propose: ['client', 'leader'],
   applied: ['learner'],
+  executed: ['learner'],
+  skipped: ['learner'],
   returned: ['client', 'leader'],
   unknown: ['client', 'leader'],
   failed: ['client', 'leader'],
@@ -166,7 +169,7 @@ export const canLogKind = (kind: EventKind, nodeRoles: ReadonlySet<Role>): boole
 interface RestrictedFields {
   readonly ballot?: BallotToken;
   readonly promised?: PromisedBallot;
-  readonly votes?: readonly ReportedVote[];
+  readonly votes?: readonly PromiseVote[];
   readonly decided?: readonly ReportedDecision[];
   readonly quorum?: readonly string[];
 }
@@ -183,6 +186,7 @@ export function validateEvent(
 ): TraceEvent {
   const event = validateEventShape(data, position);
   const fields = event as RestrictedFields;
+  checkPromiseVotes(event, position);
   for (const check of traceProfileOf(context.header).eventChecks)
     check(event, position, context.header.profile);
   checkIndex(event, context, position);
@@ -234,10 +238,9 @@ function checkRole(
 }
 
 function ballotsOf({ ballot, promised, votes = [] }: RestrictedFields): [BallotToken, FieldPath][] {
-  const ballotsWithPaths: [BallotToken, FieldPath][] = votes.map((vote, index) => [
-    vote.ballot,
-    ['votes', index, 'ballot'],
-  ]);
+  const ballotsWithPaths: [BallotToken, FieldPath][] = [];
+  for (const [index, vote] of votes.entries())
+    if (vote.ballot !== undefined) ballotsWithPaths.push([vote.ballot, ['votes', index, 'ballot']]);
   if (promised !== undefined && !isEmptyPromise(promised))
     ballotsWithPaths.unshift([promised, ['promised']]);
   if (ballot !== undefined) ballotsWithPaths.unshift([ballot, ['ballot']]);

@@ -92,7 +92,7 @@ const WHOLE_LOG_KINDS: ReadonlySet<string> = new Set([
   'applied',
   ...KINDS_WITH_LOG_LENGTH,
 ]);
-const FORBIDDEN_FIELDS = ['slot', 'from', 'floor', 'votes'] as const;
+const FORBIDDEN_FIELDS = ['slot', 'from', 'floor', 'votes', 'ops'] as const;
 
 /**
  * Validates an event in a trace of a Raft-style (whole-log) protocol. Throws TraceSchemaError
