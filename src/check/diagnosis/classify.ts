@@ -6,6 +6,7 @@
 import type { Ballot } from '../../../model/types.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
+import { votesWithBallot } from '../../trace/wire/promise-votes.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
 import type { CausalHorizon } from '../evidence/horizon.js';
 import type { CandidateNode, MissingEvents, Resolution } from '../evidence/resolution.js';
@@ -81,7 +82,9 @@ class DecisionIndex {
     if (event.kind !== 'promise') return;
     node.lowestPromise = Math.min(node.lowestPromise, ballot);
     if (event.votes === undefined || event.floor !== undefined || hasInferredReport(event)) return;
-    const reportedBallots = event.votes.map((vote) => this.compiledTrace.rankOf(vote.ballot));
+    const reportedBallots = votesWithBallot(event.votes).map((vote) =>
+      this.compiledTrace.rankOf(vote.ballot),
+    );
     node.voteFreeRanges.push({ above: Math.max(0, ...reportedBallots), below: ballot });
   }
 

@@ -5,7 +5,8 @@
 import type { Leader } from '../../../model/leader.js';
 import type { Quorums } from '../../../model/quorum.js';
 import type { Ballot, Names, Value, Vote } from '../../../model/types.js';
-import type { BallotToken, ReportedVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type { BallotToken, PromiseVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { votesWithBallot } from '../../trace/wire/promise-votes.js';
 
 /**
  * Maps a trace's ballots to their positions in the ballot order, and its values and acceptors to
@@ -68,8 +69,12 @@ export const isNoBallot = (promised: BallotToken | []): promised is [] =>
 
 export const translateVotes = (
   { rankOf, valueOf }: SymbolTable,
-  votes: readonly ReportedVote[],
-): Vote[] => votes.map((vote) => ({ ballot: rankOf(vote.ballot), value: valueOf(vote.value) }));
+  votes: readonly PromiseVote[],
+): Vote[] =>
+  votesWithBallot(votes).map((vote) => ({
+    ballot: rankOf(vote.ballot),
+    value: valueOf(vote.value),
+  }));
 
 /** Returns the vote with the highest ballot, or null if there are no votes. */
 export const highestVoteAmong = (votes: readonly Vote[]): Vote | null =>

@@ -13,6 +13,7 @@ import type {
   RestartEvent,
   TraceEvent,
 } from '../../trace/wire/wire.js';
+import { votesWithBallot } from '../../trace/wire/promise-votes.js';
 
 /**
  * Maps a ballot to its value. The rules in spec/synod.md (S6 and S11) allow at most one value per
@@ -421,7 +422,7 @@ function applyPromise(
   event: PromiseEvent,
 ): SearchState[] {
   const acceptor = state.acceptors[acceptorIndex]!;
-  const votes = votesOf(event.votes ?? []);
+  const votes = votesOf(votesWithBallot(event.votes));
   if (
     !votes.every(
       ([ballot, value]) =>

@@ -6,6 +6,7 @@ import type {
   Index,
   LogEnd,
   PromisedBallot,
+  PromiseVote,
   ProposeEvent,
   ReportedVote,
   TraceEvent,
@@ -27,13 +28,13 @@ function formatList<T>(items: readonly T[], formatItem: (item: T) => string): st
   ].join(', ');
 }
 
-const formatVote = ({
-  ballot,
-  value,
-  slot,
-}: Partial<Pick<ReportedVote, 'value' | 'slot'>> & Pick<ReportedVote, 'ballot'>): string =>
-  `${formatBallot(ballot)}${value === undefined ? '' : ` ${formatValue(value)}`}${slotSuffix(slot)}`;
-const formatVotes = (votes: readonly ReportedVote[]): string =>
+const formatVote = ({ ballot, value, slot, chosen }: PromiseVote): string =>
+  (
+    (ballot === undefined ? '' : formatBallot(ballot)) +
+    `${value === undefined ? '' : ` ${formatValue(value)}`}${chosenSuffix(chosen)}${slotSuffix(slot)}`
+  ).trimStart();
+const chosenSuffix = (chosen: true | undefined): string => (chosen ? ' as chosen' : '');
+const formatVotes = (votes: readonly PromiseVote[]): string =>
   votes.length === 0
     ? 'no vote'
     : `${votes.length === 1 ? 'vote' : 'votes'} ${formatList(votes, formatVote)}`;
@@ -146,6 +147,12 @@ function describeAction(event: TraceEvent): string {
         `returned${event.value === undefined ? '' : ` ${formatValue(event.value)}`}` +
         `${event.applied === false ? ', not applied' : ''}${slotSuffix(event.slot)}`
       );
+    case 'executed':
+    case 'skipped':
+      return (
+        `${event.kind} request ${formatValue(event.op)}` +
+        `${event.result === undefined ? '' : ` with result ${formatValue(event.result)}`}${slotSuffix(event.slot)}`
+      );
     default:
       return (
         event.kind +
@@ -157,7 +164,15 @@ function describeAction(event: TraceEvent): string {
 
 /** Describes an event and its node, without the source location. */
 export const describeEvent = (event: TraceEvent): string =>
-  `${event.at} ${describeAction(event)}${partialSuffix(event)}`;
+  `${event.at} ${describeAction(event)}${requestsSuffix(event)}${partialSuffix(event)}`;
+
+/** Lists the client requests that the event's value holds. */
+function requestsSuffix(event: TraceEvent): string {
+  const { ops } = event as { readonly ops?: readonly string[] };
+  if (ops === undefined) return '';
+  if (ops.length === 0) return ', no request';
+  return `, request${ops.length === 1 ? '' : 's'} ${formatList(ops, formatValue)}`;
+}
 
 const partialSuffix = (event: TraceEvent): string =>
   'x-in-part' in event ? ' (partly inferred)' : '';
@@ -177,13 +192,13 @@ function narrateValue({
 const inBallot = (ballot: BallotToken | undefined): string =>
   ballot === undefined ? '' : ` in ballot ${formatBallot(ballot)}`;
 
-const narrateVotes = (votes: readonly ReportedVote[]): string =>
+const narrateVotes = (votes: readonly PromiseVote[]): string =>
   votes.length === 0
     ? 'no vote'
     : formatList(
         votes,
         (vote) =>
-          `${narrateValue(vote).trim() || 'a vote'}${inBallot(vote.ballot)}${slotSuffix(vote.slot)}`,
+          `${narrateValue(vote).trim() || 'a vote'}${chosenSuffix(vote.chosen)}${inBallot(vote.ballot)}${slotSuffix(vote.slot)}`,
       );
 
 function narrateAction(event: TraceEvent): string {
@@ -227,7 +242,7 @@ function narrateAction(event: TraceEvent): string {
 
 /** Describes an event as a sentence, as in `a1 promised ballot 2 and reported no vote`. */
 export const narrateEvent = (event: TraceEvent): string =>
-  `${event.at} ${narrateAction(event)}${slotSuffix('slot' in event ? event.slot : undefined)}${partialSuffix(event)}`;
+  `${event.at} ${narrateAction(event)}${slotSuffix('slot' in event ? event.slot : undefined)}${requestsSuffix(event)}${partialSuffix(event)}`;
 
 /**
  * Returns the line of the program's log from which the event was converted, or undefined if the

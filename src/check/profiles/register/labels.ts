@@ -11,6 +11,7 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../../trace/wire/wire.js';
+import { votesWithBallot } from '../../../trace/wire/promise-votes.js';
 import { votesOf } from '../../single-decree/partial-events.js';
 import { asLogged } from '../../single-decree/infer-fields.js';
 
@@ -160,7 +161,9 @@ export class BallotValues {
         return value === null ? toPlaceholder(event) : { ...event, value };
       }
       case 'promise':
-        return event.votes === undefined ? event : { ...event, votes: relabelVotes(event.votes) };
+        return event.votes === undefined
+          ? event
+          : { ...event, votes: relabelVotes(votesWithBallot(event.votes)) };
       case 'restart':
         return event.votes === undefined ? event : { ...event, votes: relabelVotes(event.votes) };
       case 'state': {

@@ -11,6 +11,7 @@ import { includesQuorum } from '../../../../model/quorum.js';
 import type { Ballot } from '../../../../model/types.js';
 import { NO_BALLOT } from '../../../../model/types.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
+import { votesWithBallot } from '../../../trace/wire/promise-votes.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 
 interface CastVote {
@@ -117,7 +118,10 @@ export class RegisterUpdates {
           ballot,
           event.votes === undefined || this.derivesOnlyFromDecided
             ? inferredReport
-            : Math.max(NO_BALLOT, ...event.votes.map((vote) => rankOf(vote.ballot))),
+            : Math.max(
+                NO_BALLOT,
+                ...votesWithBallot(event.votes).map((vote) => rankOf(vote.ballot)),
+              ),
         );
       record.highestBallot = Math.max(record.highestBallot, ballot);
     }
