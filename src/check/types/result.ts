@@ -6,6 +6,7 @@ import type { WholeAction, WholeLogRules, WholeState } from '../../../model/whol
 import type { Names } from '../../../model/types.js';
 import type { ProtocolRun } from '../../engine/protocol.js';
 import type { Trace } from '../../trace/trace.js';
+import type { Limits } from './limits.js';
 import type { Consequence, ImpactSearchLimits } from '../diagnosis/impact-search.js';
 import type { Finding } from '../rules/finding.js';
 import type { MergedTrace } from '../ordering/linearize.js';
@@ -195,6 +196,8 @@ export interface CheckOptions {
    * traces that receive this object share the limit. Defaults to 5 searches per trace.
    */
   readonly explorations?: ImpactSearchBudget;
+  /** Overrides the limits that reports name, like `--limit`: `{ 'impact-ballots': 10 }`. */
+  readonly limits?: Limits | undefined;
 }
 
 /**

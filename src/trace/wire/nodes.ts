@@ -7,10 +7,10 @@ import { showJson, showChoice, showPath } from '../parse/show.js';
 import type { Role, TraceHeader } from './wire.js';
 
 /**
- * The maximum number of acceptors in a trace. The checker enumerates all quorums, and 13 acceptors
- * already have 1,716 majorities.
+ * The maximum number of acceptors in a trace. The checker enumerates all quorums, and 15 acceptors
+ * already have 6,435 majorities.
  */
-export const MAX_ACCEPTORS = 13;
+export const MAX_ACCEPTORS = 15;
 
 export interface DeclaredNodes {
   /** The roles of each node by ID, in header order. */
