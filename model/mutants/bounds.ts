@@ -3,6 +3,7 @@
  * mutants --run` and the recorded results all come from this table.
  */
 import { REPLICA_MUTANTS } from '../replica/mutants.js';
+import { SERVICE_MUTANTS } from '../replica/service-mutants.js';
 import { WHOLE_LOG_MUTANTS } from '../whole-log/mutants.js';
 import { BALLOTS_OF_FAST_MUTANTS } from './fast-mutants.js';
 import { smallestBounds } from './known-lengths.js';
@@ -16,7 +17,7 @@ import { ballotsForRegisterMutant } from './register-mutants.js';
  * them in declaration order, such as 3x3x2.
  */
 export interface ModelBounds {
-  /** The number of acceptors or, in the execution model, of replicas. */
+  /** The number of acceptors or, in the execution and commands models, of replicas. */
   readonly acceptors: number;
   readonly ballots?: number;
   readonly slots?: number;
@@ -58,6 +59,8 @@ const BOUNDS_BY_PROTOCOL = {
   },
   execution: (id) =>
     REPLICA_MUTANTS.find((mutant) => mutant.id === id) && { acceptors: 2, slots: 2 },
+  commands: (id) =>
+    SERVICE_MUTANTS.find((mutant) => mutant.id === id) && { acceptors: 2, slots: 2, values: 2 },
 } satisfies Record<string, (id: string) => ModelBounds | undefined>;
 
 /** Returns the bounds that expose the mutant, or undefined if the protocol has no such mutant. */

@@ -4,20 +4,21 @@
  *
  * The other commands about the model are in live.ts, mutants.ts, prove.ts and explain.ts.
  */
-import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
-import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
+import { boundsOfMutant } from '../../../model/mutants/bounds.js';
 import type { ExploreOptions } from './explore-options.js';
 import { defineExploreCommand } from './explore-options.js';
 import { rejectGeneralConflicts } from './option-conflicts.js';
 import { explorePaxos } from './paxos.js';
 import type { AnyProtocolName } from './protocols.js';
+import { GENERAL_PROTOCOL_NAMES, isGeneralProtocol } from './protocols.js';
 import { assertWritable } from './save-run.js';
 
 /** Returns `--protocol`, unless the mutant belongs to a protocol of the general model checker. */
-function selectProtocol({ protocol, mutant }: ExploreOptions): AnyProtocolName {
-  if (protocol === 'whole-log' || protocol === 'execution') return protocol;
-  if (WHOLE_LOG_MUTANTS.some(({ id }) => id === mutant)) return 'whole-log';
-  return REPLICA_MUTANTS.some(({ id }) => id === mutant) ? 'execution' : protocol;
+function selectProtocol({ protocol, mutant = '' }: ExploreOptions): AnyProtocolName {
+  if (isGeneralProtocol(protocol)) return protocol;
+  return (
+    GENERAL_PROTOCOL_NAMES.find((name) => boundsOfMutant(name, mutant) !== undefined) ?? protocol
+  );
 }
 
 export const exploreCommand = () =>
@@ -29,7 +30,7 @@ export const exploreCommand = () =>
       return;
     }
     const protocol = selectProtocol(options);
-    if (protocol === 'whole-log' || protocol === 'execution') {
+    if (isGeneralProtocol(protocol)) {
       rejectGeneralConflicts(protocol, options);
       await (await import('./general-models.js')).exploreBuiltInModel(protocol, options);
     } else await explorePaxos({ ...options, protocol });

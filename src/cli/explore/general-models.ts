@@ -1,20 +1,22 @@
-/** Builds the whole-log and execution models from the options of `explore`. */
+/** Builds the whole-log, execution and commands models from the options of `explore`. */
 import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
 import { replicas, withInterchangeableNodes } from '../../../model/replica/replica.js';
+import { SERVICE_MUTANTS } from '../../../model/replica/service-mutants.js';
+import { service } from '../../../model/replica/service.js';
 import { wholeCluster } from '../../../model/whole-log/cluster.js';
 import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
 import type { GeneralModel } from '../../report/explore/general-model.js';
 import { replicaModel } from '../../report/explore/replica-report.js';
+import { serviceModel } from '../../report/explore/service-report.js';
 import { wholeLogModel } from '../../report/explore/whole-log-report.js';
 import { UsageError } from '../terminal/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
 import { exploreGeneralModel } from './general.js';
+import type { GeneralProtocolName } from './protocols.js';
 import { defaultBounds, largerBoundsHint } from './protocols.js';
 
-type BuiltInName = 'whole-log' | 'execution';
-
 function findMutant<Mutant extends { readonly id: string }>(
-  name: BuiltInName,
+  name: GeneralProtocolName,
   mutants: readonly Mutant[],
   id: string | undefined,
 ): Mutant | undefined {
@@ -27,12 +29,16 @@ function findMutant<Mutant extends { readonly id: string }>(
   return mutant;
 }
 
-export function exploreBuiltInModel(name: BuiltInName, options: ExploreOptions): Promise<void> {
+export function exploreBuiltInModel(
+  name: GeneralProtocolName,
+  options: ExploreOptions,
+): Promise<void> {
   const defaults = defaultBounds(name, options.mutant);
   const {
     acceptors = defaults.acceptors,
     ballots = defaults.ballots,
     slots = defaults.slots,
+    values = defaults.values,
     entries = defaults.entries,
     stamp = 'entry',
   } = options;
@@ -45,7 +51,12 @@ export function exploreBuiltInModel(name: BuiltInName, options: ExploreOptions):
         ...model,
         merged: { acceptors: mergesNodes, values: false },
         hintFor: (verdict) =>
-          largerBoundsHint(name, options.mutant, { acceptors, ballots, slots, entries }, verdict),
+          largerBoundsHint(
+            name,
+            options.mutant,
+            { acceptors, ballots, slots, values, entries },
+            verdict,
+          ),
       },
       options,
       model.protocol.properties.flatMap((property) =>
@@ -62,6 +73,11 @@ export function exploreBuiltInModel(name: BuiltInName, options: ExploreOptions):
         mutant,
       ),
     );
+  }
+  if (name === 'commands') {
+    const mutant = findMutant(name, SERVICE_MUTANTS, options.mutant);
+    const bounds = { nodes: acceptors, slots, requests: values };
+    return explore(serviceModel(service(bounds, mutant?.parts), bounds, mutant));
   }
   const mutant = findMutant(name, WHOLE_LOG_MUTANTS, options.mutant);
   const bounds = {

@@ -6,6 +6,8 @@ import type { Mutant } from '../../../model/mutants/mutant.js';
 import type { Protocol } from '../../../model/protocol.js';
 import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
 import { replicas } from '../../../model/replica/replica.js';
+import { SERVICE_MUTANTS } from '../../../model/replica/service-mutants.js';
+import { service } from '../../../model/replica/service.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { wholeCluster } from '../../../model/whole-log/cluster.js';
 import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
@@ -16,7 +18,12 @@ import { mainViolationOf } from '../../report/explore/explore-report.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { requireMutant } from './exploration.js';
 import type { AnyProtocolName, ProtocolName } from './protocols.js';
-import { ALL_PROTOCOL_NAMES, expectedVerdictOf, toEngineProtocol } from './protocols.js';
+import {
+  ALL_PROTOCOL_NAMES,
+  expectedVerdictOf,
+  isGeneralProtocol,
+  toEngineProtocol,
+} from './protocols.js';
 
 export interface MutantOutcome {
   readonly verdict: Verdict;
@@ -120,6 +127,18 @@ export function mutantsOfProtocol(protocol: AnyProtocolName): CataloguedMutant[]
           return checkUnsafeProtocol(replicas(acceptors, slots!, parts));
         },
       }));
+    case 'commands':
+      return SERVICE_MUTANTS.map(({ parts, ...mutant }) => ({
+        ...mutant,
+        protocol,
+        breaks: 'agreement',
+        check() {
+          const { acceptors, slots, values } = boundsOfMutant(protocol, mutant.id)!;
+          return checkUnsafeProtocol(
+            service({ nodes: acceptors, slots: slots!, requests: values! }, parts),
+          );
+        },
+      }));
     default:
       return mutantsOf(toEngineProtocol(protocol)).map((mutant) => paxosEntry(protocol, mutant));
   }
@@ -143,7 +162,7 @@ export function requireCataloguedMutant(
   id: string,
   protocol: AnyProtocolName | undefined = protocolOfMutant(id),
 ): CataloguedMutant {
-  if (protocol !== undefined && protocol !== 'whole-log' && protocol !== 'execution')
+  if (protocol !== undefined && !isGeneralProtocol(protocol))
     return paxosEntry(protocol, requireMutant(id, toEngineProtocol(protocol)));
   const candidates = protocol === undefined ? allMutants() : mutantsOfProtocol(protocol);
   const match = candidates.find((mutant) => mutant.id.toLowerCase() === id.toLowerCase());

@@ -59,7 +59,7 @@ export function rejectConflictingOptions(options: PaxosOptions): void {
   }
   if (options.exact === true)
     throw new UsageError(
-      '--exact applies only to --module and to the whole-log and execution protocols.',
+      '--exact applies only to --module and to the whole-log, execution and commands protocols.',
       'Remove --exact. The search of this protocol always compares whole states.',
     );
   requireOption(
@@ -233,6 +233,13 @@ const REFUSALS_BY_MODEL = {
     ],
     NO_PARAMETERS,
     NO_TRACE,
+  ],
+  commands: [
+    [
+      ['ballots', 'window', 'entries', 'stamp', 'quorums'],
+      'This model has no ballots or quorums. Its bounds are --acceptors (replicas), --slots and --values (requests).',
+    ],
+    NO_PARAMETERS,
   ],
 } satisfies Record<string, readonly Refusal[]>;
 

@@ -14,9 +14,14 @@ export type ProtocolName = 'synod' | ProtocolFamily;
 
 /** The protocols that the main model checker supports, in the order of the help text. */
 export const PROTOCOL_NAMES = ['synod', 'register', 'multi', 'reconfiguration', 'fast'] as const;
-/** All built-in protocols. The last two run on the general model checker. */
-export const ALL_PROTOCOL_NAMES = [...PROTOCOL_NAMES, 'whole-log', 'execution'] as const;
+/** The protocols that run on the general model checker. */
+export const GENERAL_PROTOCOL_NAMES = ['whole-log', 'execution', 'commands'] as const;
+export type GeneralProtocolName = (typeof GENERAL_PROTOCOL_NAMES)[number];
+export const ALL_PROTOCOL_NAMES = [...PROTOCOL_NAMES, ...GENERAL_PROTOCOL_NAMES] as const;
 export type AnyProtocolName = (typeof ALL_PROTOCOL_NAMES)[number];
+
+export const isGeneralProtocol = (name: AnyProtocolName): name is GeneralProtocolName =>
+  GENERAL_PROTOCOL_NAMES.some((generalName) => generalName === name);
 
 export const PROTOCOLS_HELP =
   'Protocols: synod is single-decree Paxos. multi is Multi-Paxos. reconfiguration is Multi-Paxos ' +
@@ -115,6 +120,7 @@ const SMALLER_BOUNDS: Readonly<Partial<Record<AnyProtocolName, Partial<ModelBoun
   reconfiguration: BOUNDS_OF_RECONFIGURATION,
   'whole-log': { ballots: 2 },
   execution: { acceptors: 2 },
+  commands: { acceptors: 2 },
 };
 
 /**
@@ -151,7 +157,7 @@ const VERDICT_BY_EFFECT: Readonly<Record<Mutant['breaks'], Verdict>> = {
 
 /** Returns the verdict that a mutant must get in the bounds that expose it. */
 export const expectedVerdictOf = (protocol: AnyProtocolName, mutantId: string): Verdict =>
-  protocol === 'whole-log' || protocol === 'execution'
+  isGeneralProtocol(protocol)
     ? 'unsafe'
     : VERDICT_BY_EFFECT[PROTOCOL_ROWS[protocol].findMutant(mutantId)!.breaks];
 

@@ -17,6 +17,8 @@ import type { WholeLogMutantId } from '../../../model/whole-log/mutants.js';
 import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
 import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
 import { replicas } from '../../../model/replica/replica.js';
+import { SERVICE_MUTANTS } from '../../../model/replica/service-mutants.js';
+import { service } from '../../../model/replica/service.js';
 import { synod } from '../../../model/synod.js';
 import { wholeCluster } from '../../../model/whole-log/cluster.js';
 import type { Exploration } from '../../engine/engine.js';
@@ -128,6 +130,19 @@ export const FAMILIES = {
     explore: (id, [nodes, slots]) =>
       exploreProtocol(
         replicas(nodes!, slots!, REPLICA_MUTANTS.find((mutant) => mutant.id === id)!.parts),
+      ),
+  },
+  commands: {
+    title: 'Clients and commands',
+    boundsLegend: 'nodes, slots, requests',
+    mutants: SERVICE_MUTANTS.map(({ id, title }) => ({ id, title, breaks: 'agreement' })),
+    bounds: exposingBounds('commands'),
+    explore: (id, [nodes, slots, requests]) =>
+      exploreProtocol(
+        service(
+          { nodes: nodes!, slots: slots!, requests: requests! },
+          SERVICE_MUTANTS.find((mutant) => mutant.id === id)!.parts,
+        ),
       ),
   },
   reconfiguration: {

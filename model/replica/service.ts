@@ -1,0 +1,172 @@
+/**
+ * A model of the service on top of a replicated log: clients retry requests, leaders batch them,
+ * and replicas skip duplicates and exchange snapshots. Agreement within a slot is checked by log.ts,
+ * so here a slot has at most one proposal, which is either chosen or abandoned.
+ *
+ * A retry or a delayed copy can reach a leader at any time, so a leader may propose a request in
+ * any number of slots. Requests and slots count from 1.
+ */
+import { allows } from '../guard.js';
+import type { Protocol, ProtocolStep } from '../protocol.js';
+import { swapWithNext, withProvenSymmetry } from '../properties/proven-symmetry.js';
+import { serviceProperties } from './service-properties.js';
+import type {
+  Batch,
+  Proposal,
+  Service,
+  ServiceAction,
+  ServiceMachine,
+  ServiceNode,
+} from './service-state.js';
+import { executedOnce } from '../rules/command-rules.js';
+
+export interface ServiceBounds {
+  readonly nodes: number;
+  readonly slots: number;
+  readonly requests: number;
+}
+
+/** The decisions of a server. Each buggy variant replaces one of them. */
+export interface ServiceParts {
+  /** Returns the command lists that a replica may go through for a chosen batch. */
+  readonly commandOrders: (batch: Batch) => readonly Batch[];
+  /** Returns the duplicate table after a request was executed. */
+  readonly remember: (table: Batch, request: number) => Batch;
+  readonly snapshotOf: (machine: ServiceMachine, log: Service['log']) => ServiceMachine;
+  /** Whether a request in this proposal may be answered. */
+  readonly mayReply: (proposal: Proposal) => boolean;
+  /** Whether a request may be reported as failed, given the proposals that hold it. */
+  readonly mayFail: (proposals: readonly Proposal[]) => boolean;
+}
+
+const referenceParts: ServiceParts = {
+  commandOrders: (batch) => [batch],
+  remember: (table, request) => [...table, request].sort((left, right) => left - right),
+  snapshotOf: (machine) => machine,
+  mayReply: ({ isChosen }) => isChosen,
+  mayFail: (proposals) => proposals.length === 0,
+};
+
+type ServiceStep = ProtocolStep<Service, ServiceAction>;
+
+const replaceAt = <T>(items: readonly T[], index: number, item: T): T[] =>
+  items.map((old, position) => (position === index ? item : old));
+
+/** Returns the no-op and every batch of one or two different requests. */
+const batchesOf = (requests: readonly number[]): Batch[] => [
+  [],
+  ...requests.map((request) => [request]),
+  ...requests.flatMap((first) =>
+    requests.flatMap((second) => (first === second ? [] : [[first, second]])),
+  ),
+];
+
+function* logSteps(state: Service): Generator<ServiceStep> {
+  // A server that reports a failure also makes sure that the request is never proposed again.
+  const requests = state.replies.flatMap((reply, index) => (reply === 'failed' ? [] : [index + 1]));
+  for (const [index, proposal] of state.log.entries()) {
+    const slot = index + 1;
+    const step = (action: ServiceAction, after: Proposal | null): ServiceStep => ({
+      action,
+      next: { ...state, log: replaceAt(state.log, index, after) },
+    });
+    if (proposal === null)
+      for (const batch of batchesOf(requests))
+        yield step({ kind: 'propose', slot, batch }, { batch, isChosen: false });
+    else if (!proposal.isChosen) {
+      yield step({ kind: 'choose', slot }, { ...proposal, isChosen: true });
+      yield step({ kind: 'abandon', slot }, null);
+    }
+  }
+}
+
+function* replySteps(parts: ServiceParts, state: Service): Generator<ServiceStep> {
+  for (const [index, reply] of state.replies.entries()) {
+    if (reply !== 'none') continue;
+    const request = index + 1;
+    const withReply = (sent: 'returned' | 'failed'): Service => ({
+      ...state,
+      replies: replaceAt(state.replies, index, sent),
+    });
+    const proposals: Proposal[] = [];
+    for (const [slotIndex, proposal] of state.log.entries()) {
+      if (proposal?.batch.includes(request) !== true) continue;
+      proposals.push(proposal);
+      if (parts.mayReply(proposal))
+        yield {
+          action: { kind: 'reply', request, slot: slotIndex + 1 },
+          next: withReply('returned'),
+        };
+    }
+    if (parts.mayFail(proposals))
+      yield { action: { kind: 'fail', request }, next: withReply('failed') };
+  }
+}
+
+function applyCommands(
+  parts: ServiceParts,
+  machine: ServiceMachine,
+  commands: Batch,
+): ServiceMachine {
+  let { table } = machine;
+  const steps = commands.map((request) => {
+    // The table does not record slots, and the guard needs one only for its message.
+    const executedIn = table.includes(request) ? machine.history.length : undefined;
+    const isExecuted = allows(executedOnce, { request, executedIn });
+    if (isExecuted) table = parts.remember(table, request);
+    return { request, isExecuted };
+  });
+  return { history: [...machine.history, steps], table };
+}
+
+function* replicaSteps(parts: ServiceParts, state: Service, node: number): Generator<ServiceStep> {
+  const { machine, snapshot } = state.nodes[node]!;
+  const step = (action: ServiceAction, after: ServiceNode): ServiceStep => ({
+    action,
+    next: { ...state, nodes: replaceAt(state.nodes, node, after) },
+  });
+  const lastSlot = machine.history.length;
+  const proposal = state.log[lastSlot];
+  if (proposal?.isChosen === true)
+    for (const commands of parts.commandOrders(proposal.batch))
+      yield step(
+        { kind: 'apply', node, slot: lastSlot + 1 },
+        { machine: applyCommands(parts, machine, commands), snapshot },
+      );
+  const taken = parts.snapshotOf(machine, state.log);
+  if (taken.history.length > snapshot.history.length)
+    yield step({ kind: 'snapshot', node }, { machine, snapshot: taken });
+  yield step({ kind: 'restart', node }, { machine: snapshot, snapshot });
+  for (const [from, { snapshot: received }] of state.nodes.entries())
+    if (from !== node && received.history.length > lastSlot)
+      yield step({ kind: 'install', node, from }, { machine: received, snapshot: received });
+}
+
+/**
+ * Returns the model. Its nodes are interchangeable in every variant, because `ServiceParts` never
+ * see a node's index. service.test.ts verifies that.
+ */
+export function service(
+  { nodes, slots, requests }: ServiceBounds,
+  overrides: Partial<ServiceParts> = {},
+): Protocol<Service, ServiceAction> {
+  const parts = { ...referenceParts, ...overrides };
+  const empty: ServiceMachine = { history: [], table: [] };
+  return withProvenSymmetry<Service, ServiceAction>({
+    initial: {
+      log: Array.from({ length: slots }, () => null),
+      replies: Array.from({ length: requests }, () => 'none'),
+      nodes: Array.from({ length: nodes }, () => ({ machine: empty, snapshot: empty })),
+    },
+    next: (state) => [
+      ...logSteps(state),
+      ...replySteps(parts, state),
+      ...state.nodes.flatMap((_, node) => [...replicaSteps(parts, state, node)]),
+    ],
+    properties: serviceProperties(slots),
+    exchanges: Array.from({ length: nodes - 1 }, (_, index) => (state: Service) => ({
+      ...state,
+      nodes: swapWithNext(state.nodes, index),
+    })),
+  });
+}
