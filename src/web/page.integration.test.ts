@@ -667,7 +667,7 @@ describe('lesson flow', () => {
       longLinkState.cursor,
       lessonFlowOf(longLinkState).lessonRun?.label,
     ]).toEqual([6, 1, 'Crash']);
-    expect(stateFromHash('#lesson=17')).toBeNull();
+    expect(stateFromHash('#lesson=18')).toBeNull();
     expect(stateFromHash('#lesson=77&cluster=3,2,2,2')!.lesson).toBeNull();
   });
 

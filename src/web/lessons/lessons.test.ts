@@ -64,8 +64,8 @@ const restrictBallot2ToReads = (protocol: Synod): Synod => ({
 });
 
 describe('lessons', () => {
-  it('there are 16, and the outcome table covers each of their runs', () => {
-    expect(LESSONS).toHaveLength(16);
+  it('there are 17, and the outcome table covers each of their runs', () => {
+    expect(LESSONS).toHaveLength(17);
     expect(LESSON_OUTCOMES.map(([lesson, run]) => `${lesson}.${run}`)).toEqual(
       LESSONS.flatMap(({ runs }, lesson) => runs.map((_, run) => `${lesson + 1}.${run + 1}`)),
     );
@@ -341,6 +341,7 @@ describe('lessons', () => {
       isSplit: true,
       outcome: { isUnsafe: true },
     });
+    expect(viewAt(17, 1, 17)).toMatchObject({ votes: [' x1 x1', 'x2 x2 '], isSplit: false });
     const link = writeLink(runOfLesson(lessonRunAt(16, 1)), 13);
     expect([link, readLink(link)]).toEqual([
       expect.stringContaining('learnx~a2'),

@@ -1,7 +1,7 @@
 /**
- * Lessons 15 and 16: gaps and compaction in a replicated log (Multi-Paxos). In the scripted steps
- * below, the letters x, z and u stand for the commands of slots 1 to 3, and y, w and v for their
- * no-ops.
+ * Lessons 15 to 17: gaps, compaction and retries in a replicated log (Multi-Paxos). In the scripted
+ * steps below, the letters x, z and u stand for the commands of slots 1 to 3, and y, w and v for
+ * their no-ops.
  */
 import type { Lesson } from './lesson.js';
 
@@ -110,6 +110,47 @@ export const LOG_LESSONS: readonly Lesson[] = [
           },
         ],
         answerCell: { step: 9, acceptor: 1, ballot: 1 },
+      },
+    ],
+  },
+  {
+    title: 'Can a retry run twice?',
+    invariant: 'SafeAt',
+    introduction:
+      'A client asks p1 to pay $10 (x2, in slot 2). It gets no reply and retries at p2, ' +
+      'which uses slot 1 (x1).',
+    question:
+      'x1 is chosen. Now a1 reports its vote for x2, which is the same payment. What should p1 ' +
+      'propose in slot 2?',
+    answer:
+      'p1 must propose x2, because a3 may have voted for it too. So one request is chosen in ' +
+      'two slots. To pay only once, replicas record executed requests in a duplicate table and ' +
+      'skip x2. Snapshots must include that table.',
+    source: {
+      section: '3',
+      text:
+        'Each slot is a separate instance of consensus. A new leader completes every slot in ' +
+        'which a vote is reported.',
+    },
+    runs: [
+      {
+        label: 'Example',
+        config: { slots: 2 },
+        actions:
+          'prepare1 prepare1~a1 prepare1~a2 accept1z accept1z~a1 prepare2 prepare2~a2 ' +
+          'prepare2~a3 accept2x accept2x~a2 accept2x~a3 prepare3 prepare3~a1 prepare3~a2 ' +
+          'accept3z accept3z~a1 accept3z~a2',
+        questionStep: 14,
+        answerOptions: [
+          { label: 'x2 again' },
+          {
+            label: 'Nothing',
+            actions: 'accept3x accept3x~a1 accept3x~a2',
+            explanation:
+              'x1 pays once, but slot 2 stays undecided, so no later command can ever be executed.',
+          },
+        ],
+        answerCell: { step: 17, acceptor: 1, ballot: 2 },
       },
     ],
   },

@@ -30,4 +30,5 @@ export const LESSON_OUTCOMES: readonly (readonly [
   [15, 1, 16, null, 0, null],
   [15, 2, 14, 'SafeAt', 12, 14],
   [16, 1, 13, 'PromiseReportsHighestVote', 9, 13],
+  [17, 1, 17, null, 0, null],
 ];
