@@ -1,0 +1,95 @@
+/** The leader of one ballot: it runs phase 1 once, then proposes one batch of requests per tick. */
+import type { Batch, Command, Environment, Message, Vote } from './messages.js';
+import { batchFields, requestId } from './messages.js';
+import type { Replica } from './replica.js';
+
+const MAX_BATCH_SIZE = 3;
+
+export class Leader {
+  private readonly promises = new Map<string, readonly Vote[]>();
+  private readonly proposals = new Map<number, { batch: Batch; voters: Set<string> }>();
+  private readonly queue: Command[] = [];
+  private nextSlot = 0;
+
+  constructor(
+    private readonly env: Environment,
+    private readonly replica: Replica,
+    readonly ballot: number,
+  ) {
+    const from = replica.lastSlot + 1;
+    env.log('prepare', { ballot, from });
+    this.broadcast({ kind: 'prepare', ballot, from });
+  }
+
+  get isElected(): boolean {
+    return this.isMajority(this.promises.size);
+  }
+
+  onRequest(command: Command): void {
+    if (!this.queue.some((queued) => requestId(queued) === requestId(command)))
+      this.queue.push(command);
+  }
+
+  /** The replica must have installed the promise's snapshot, so that trimmed slots are left alone. */
+  onPromise(acceptor: string, votes: readonly Vote[]): void {
+    if (this.isElected) return;
+    this.promises.set(acceptor, votes);
+    if (this.isMajority(this.promises.size)) this.finishEarlierBallots();
+  }
+
+  onAccepted(acceptor: string, slot: number): void {
+    const proposal = this.proposals.get(slot);
+    if (proposal === undefined || !this.isMajority(proposal.voters.add(acceptor).size)) return;
+    const { batch, voters } = proposal;
+    this.proposals.delete(slot);
+    this.env.log('chosen', {
+      slot,
+      ballot: this.ballot,
+      quorum: [...voters],
+      ...batchFields(batch),
+    });
+    this.broadcast({ kind: 'decide', slot, batch });
+  }
+
+  tick(): void {
+    const { ballot, replica } = this;
+    this.broadcast({ kind: 'heartbeat', ballot, lastSlot: replica.lastSlot });
+    for (const [slot, { batch }] of this.proposals)
+      if (slot <= replica.lastSlot) this.proposals.delete(slot);
+      else this.broadcast({ kind: 'accept', slot, ballot, batch });
+    if (this.queue.length === 0) return;
+    const batch = this.queue.splice(0, MAX_BATCH_SIZE);
+    const slot = this.nextSlot++;
+    this.propose(slot, batch);
+    if (this.env.bug === 'reply-before-quorum')
+      for (const { client, sequence, action } of batch)
+        if (action !== 'get')
+          this.env.send(client, { kind: 'reply', answer: { sequence, slot, result: 'ok' } });
+  }
+
+  /** Proposes the highest reported vote of each open slot, and a no-op in each gap. */
+  private finishEarlierBallots(): void {
+    const highestVotes = new Map<number, Vote>();
+    for (const vote of [...this.promises.values()].flat())
+      if (vote.ballot > (highestVotes.get(vote.slot)?.ballot ?? 0))
+        highestVotes.set(vote.slot, vote);
+    this.nextSlot = Math.max(this.replica.lastSlot, ...highestVotes.keys()) + 1;
+    for (let slot = this.replica.lastSlot + 1; slot < this.nextSlot; slot++)
+      this.propose(slot, highestVotes.get(slot)?.batch ?? []);
+  }
+
+  private propose(slot: number, batch: Batch): void {
+    const { ballot } = this;
+    this.proposals.set(slot, { batch, voters: new Set() });
+    this.env.log('accept', { slot, ballot, ...batchFields(batch) });
+    this.broadcast({ kind: 'accept', slot, ballot, batch });
+  }
+
+  private isMajority(count: number): boolean {
+    return 2 * count > this.env.servers.length;
+  }
+
+  private broadcast(message: Message): void {
+    for (const server of this.env.servers) this.env.send(server, message);
+  }
+}

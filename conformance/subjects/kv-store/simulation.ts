@@ -1,0 +1,111 @@
+/**
+ * Runs a key-value store on Multi-Paxos, as a course lab would ask for it, and returns its trace.
+ * The seeded network loses, duplicates and reorders messages, and servers crash or are cut off.
+ */
+import { randomBelow, randomSequence } from '../../../src/base/random.js';
+import { Client } from './client.js';
+import type { Bug, Environment, Message } from './messages.js';
+import { Server } from './server.js';
+
+const SERVERS = ['n1', 'n2', 'n3'];
+const CLIENTS = ['c1', 'c2', 'c3'];
+const DURATION_MS = 600;
+const TICK_MS = 10;
+const MAX_DELAY_MS = 8;
+/** One server at a time crashes or is cut off, for this long. */
+const FAULT_MS = 70;
+const LOSS_PERCENT = 15;
+const DUPLICATION_PERCENT = 5;
+
+export interface StoreEvent {
+  readonly at: string;
+  readonly i: number;
+  readonly kind: string;
+  readonly slot?: number;
+  readonly ballot?: number;
+  readonly op?: string;
+  readonly ops?: readonly string[];
+}
+
+/** Returns the events of one run, in the order in which they happened. */
+export function runStore(seed: number, bug?: Bug): StoreEvent[] {
+  const numbers = randomSequence(seed);
+  const random = (count: number): number => randomBelow(numbers, count);
+  const events: StoreEvent[] = [];
+  const eventCounts = new Map<string, number>();
+  const deliveriesByTime: ({ from: string; to: string; message: Message }[] | undefined)[] = [];
+  let now = 0;
+  let crashed: string | undefined;
+  let cutOff: string | undefined;
+
+  function log(at: string, kind: string, fields?: object): void {
+    const i = eventCounts.get(at) ?? 0;
+    eventCounts.set(at, i + 1);
+    events.push({ at, i, kind, ...fields });
+  }
+
+  function send(from: string, to: string, message: Message): void {
+    const isBetweenServers = from !== to && SERVERS.includes(from) && SERVERS.includes(to);
+    if (isBetweenServers && (from === cutOff || to === cutOff)) return;
+    if (from !== to && random(100) < LOSS_PERCENT) return;
+    do (deliveriesByTime[now + 1 + random(MAX_DELAY_MS)] ??= []).push({ from, to, message });
+    while (random(100) < DUPLICATION_PERCENT);
+  }
+
+  const environmentOf = (name: string): Environment => ({
+    servers: SERVERS,
+    bug,
+    random,
+    send: (to, message) => send(name, to, message),
+    log: (kind, fields) => log(name, kind, fields),
+  });
+  const servers = new Map(
+    SERVERS.map((name, index) => [name, new Server(environmentOf(name), index)]),
+  );
+  const nodes = new Map<string, Server | Client>(servers);
+  for (const name of CLIENTS) nodes.set(name, new Client(environmentOf(name), name));
+
+  function changeFault(): void {
+    if (crashed !== undefined) servers.get(crashed)!.restart();
+    const victim = SERVERS[random(SERVERS.length)];
+    [crashed, cutOff] = random(2) === 0 ? [victim, undefined] : [undefined, victim];
+    if (crashed !== undefined) log(crashed, 'crash');
+  }
+
+  while (++now <= DURATION_MS) {
+    if (now % FAULT_MS === 0) changeFault();
+    for (const { from, to, message } of deliveriesByTime[now] ?? [])
+      if (to !== crashed) nodes.get(to)!.receive(from, message);
+    [...nodes].forEach(([name, node], index) => {
+      if (name !== crashed && now % TICK_MS === index) node.tick();
+    });
+  }
+  return events;
+}
+
+/** Returns a run as a trace. In `per-node` order, each node's events form one block. */
+export function storeTrace(events: readonly StoreEvent[], order: 'total' | 'per-node'): string {
+  const header = {
+    format: 'paxos-trace',
+    version: '1.4',
+    profile: 'multi',
+    nodes: [
+      ...SERVERS.map((id) => ({ id, roles: ['leader', 'acceptor', 'learner'] })),
+      ...CLIENTS.map((id) => ({ id, roles: ['client'] })),
+    ],
+    quorums: { kind: 'majority' },
+    ballots: { kind: 'integer' },
+    order,
+    complete: [
+      ...['propose', 'prepare', 'promise', 'accept', 'accepted', 'chosen', 'decided'],
+      ...['executed', 'skipped', 'applied', 'snapshot', 'trim', 'crash', 'restart'],
+    ],
+    durable: 'before-send',
+    noop: [],
+    source: { implementation: 'kv-store' },
+    events: events.length,
+  };
+  const lines =
+    order === 'total' ? events : [...events].sort((left, right) => left.at.localeCompare(right.at));
+  return [header, ...lines].map((line) => `${JSON.stringify(line)}\n`).join('');
+}
