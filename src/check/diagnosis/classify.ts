@@ -82,6 +82,8 @@ class DecisionIndex {
     if (event.kind !== 'promise') return;
     node.lowestPromise = Math.min(node.lowestPromise, ballot);
     if (event.votes === undefined || event.floor !== undefined || hasInferredReport(event)) return;
+    // A report of a chosen value says nothing about the acceptor's own votes.
+    if (event.votes.some(({ chosen }) => chosen)) return;
     const reportedBallots = votesWithBallot(event.votes).map((vote) =>
       this.compiledTrace.rankOf(vote.ballot),
     );

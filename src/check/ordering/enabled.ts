@@ -20,6 +20,7 @@ import type { DecisionEvent } from '../rules/learner.js';
 import { translateDecision, isEmptyResult } from '../rules/learner.js';
 import { mayBeUnloggedVote } from '../rules/hidden-votes.js';
 import { isProposalJustified } from '../rules/leader.js';
+import { chosenReportsIn } from '../rules/reports.js';
 import { translateVotes } from '../rules/symbol-table.js';
 
 export type RuleFilter = (rule: string) => boolean;
@@ -54,12 +55,15 @@ export function isEventEnabled(
       // A vote that a crash left unlogged appears only in this promise's report, so the promise
       // must wait for that vote's proposal.
       const acceptor = symbols.acceptors.indexOf(event.at);
+      const chosenReports = Object.values(chosenReportsIn(checker, event)).flat();
+      const votes = (event.votes ?? []).filter((vote) => !chosenReports.includes(vote));
       return (
         hasPrepare &&
+        chosenReports.every(({ value }) => isDecisionEnabled(checker, { value })) &&
         areVotesEnabled(
           checker,
           event.at,
-          translateVotes(symbols, event.votes ?? []).filter((vote) =>
+          translateVotes(symbols, votes).filter((vote) =>
             mayBeUnloggedVote(checker, acceptor, vote),
           ),
           isRuleRelevant,

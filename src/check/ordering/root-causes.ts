@@ -67,7 +67,12 @@ export function needsEvent(
   switch (event.kind) {
     case 'promise':
       if (candidate.kind === 'accepted')
-        return Number(candidate.slot ?? 0) < Number(event.floor ?? 0);
+        return (
+          Number(candidate.slot ?? 0) < Number(event.floor ?? 0) ||
+          (event.votes ?? []).some(
+            (vote) => vote.chosen && sameSlot(vote, candidate) && sameValue(vote, candidate),
+          )
+        );
       return (
         (candidate.kind === 'prepare' && sameBallot(event, candidate)) ||
         (event.votes ?? []).some((vote) => proposes(candidate, vote))

@@ -21,12 +21,14 @@ import {
   voteHasProposal,
   voteMonotone,
 } from '../../../model/rules/acceptor-rules.js';
+import { promiseOfChosen } from '../../../model/rules/report-rules.js';
 import type { PromiseMessage, Vote } from '../../../model/types.js';
 import { sameVote, showVote } from '../../../model/types.js';
 import type { AcceptedEvent, NackEvent, PromiseEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { acceptLines, isComplete, valuesProposedIn, checkRule, voteLine } from './context.js';
-import { checkChosenAfterVote } from './learner.js';
+import { checkChosenAfterVote, checkChosenReport } from './learner.js';
+import { chosenReportsIn, markIfConclusive } from './reports.js';
 import { narrowFoundationsByVote } from './hidden-promises.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
 import { checkProposal } from './leader.js';
@@ -76,19 +78,35 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
   const { at } = event;
   const acceptor = symbols.acceptors.indexOf(at);
   const ballot = symbols.rankOf(event.ballot);
+  const { certain, possible } = chosenReportsIn(checker, event);
+  const chosenReports = [
+    ...certain,
+    ...possible.filter(({ value }) => state.chosen.includes(symbols.valueOf(value))),
+  ];
+  const chosenValues = chosenReports.map(({ value }) => symbols.valueOf(value));
+  const [chosenValue] = chosenValues;
   // If the promise event does not log which vote it reported, assume that the acceptor reported the
   // correct one.
   const votes =
     event.votes === undefined
       ? [highestVoteBelow(state.acceptors[acceptor]!.history, ballot) ?? []].flat()
-      : translateVotes(symbols, event.votes);
-  const promise: PromiseMessage = { kind: 'promise', ballot, vote: highestVoteAmong(votes) };
+      : translateVotes(
+          symbols,
+          event.votes.filter((vote) => !chosenReports.includes(vote)),
+        );
+  const promise = markIfConclusive(
+    symbols.header,
+    event,
+    chosenValue === undefined
+      ? { kind: 'promise', ballot, vote: highestVoteAmong(votes) }
+      : promiseOfChosen(ballot, chosenValue),
+  );
   const eventSite: EventSite = {
     line,
     at,
     got: () =>
       `a promise for ballot ${names.ballot(promise.ballot)} that ` +
-      `reports ${showVote(promise.vote, names)}`,
+      `reports ${chosenValue === undefined ? showVote(promise.vote, names) : `${chosenValues.map(names.value).join(' and ')} as chosen`}`,
   };
   if (isComplete(checker, 'prepare')) {
     checkRule(
@@ -112,30 +130,32 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
   checkReportedVotes(checker, acceptor, votes, promise, eventSite);
   const { history } = state.acceptors[acceptor]!;
   const highestCastVote = highestVoteBelow(history, promise.ballot) ?? highestVote(history);
-  checkRule(
-    checker,
-    'promise-reports-highest-vote',
-    promiseReportsHighestVote,
-    {
-      history,
-      promise,
-    },
-    highestCastVote !== null || promise.vote !== null,
-    line,
-    () => ({
-      at,
-      got: eventSite.got(),
-      expected: `a report of ${showVote(highestCastVote, names)}`,
-      because: [
-        voteLine(checker, acceptor, highestCastVote),
-        voteLine(checker, acceptor, promise.vote),
-      ],
-      needs: () =>
-        allows(omitsNoVoteGuard, { history, promise })
-          ? earlierVotePrerequisite(checker, acceptor, promise.vote!)
-          : [],
-    }),
-  );
+  for (const value of chosenValues) checkChosenReport(checker, value, eventSite);
+  if (chosenValue === undefined)
+    checkRule(
+      checker,
+      'promise-reports-highest-vote',
+      promiseReportsHighestVote,
+      {
+        history,
+        promise,
+      },
+      highestCastVote !== null || promise.vote !== null,
+      line,
+      () => ({
+        at,
+        got: eventSite.got(),
+        expected: `a report of ${showVote(highestCastVote, names)}`,
+        because: [
+          voteLine(checker, acceptor, highestCastVote),
+          voteLine(checker, acceptor, promise.vote),
+        ],
+        needs: () =>
+          allows(omitsNoVoteGuard, { history, promise })
+            ? earlierVotePrerequisite(checker, acceptor, promise.vote!)
+            : [],
+      }),
+    );
   checkRule(
     checker,
     'promise-monotone',
@@ -151,7 +171,8 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
       because: [highestPromiseLine(checker, acceptor)],
     }),
   );
-  state.recordReply(acceptor, promise, line);
+  if (chosenValue === undefined) state.recordReply(acceptor, promise, line);
+  else state.recordChosenReport(acceptor, promise, line);
 }
 
 const omitsNoVoteGuard = {

@@ -16,8 +16,8 @@ import { traceProfileOf } from '../../trace/wire/profiles.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type {
   BallotToken,
+  PromiseVote,
   QuorumRule,
-  ReportedVote,
   TraceEvent,
   TraceHeader,
 } from '../../trace/wire/wire.js';
@@ -39,7 +39,7 @@ export interface CompiledTrace extends SymbolTable {
 interface BallotAndValueFields {
   readonly ballot?: BallotToken;
   readonly promised?: BallotToken | [];
-  readonly votes?: readonly ReportedVote[];
+  readonly votes?: readonly PromiseVote[];
   readonly decided?: readonly { readonly value: unknown }[];
   readonly value?: unknown;
 }
@@ -48,7 +48,7 @@ export function ballotsIn(event: TraceEvent): BallotToken[] {
   const { ballot, promised, votes = [] } = event as BallotAndValueFields;
   const ballots = ballot === undefined ? [] : [ballot];
   if (promised !== undefined && !isNoBallot(promised)) ballots.push(promised);
-  for (const vote of votes) ballots.push(vote.ballot);
+  for (const vote of votes) if (!vote.chosen) ballots.push(vote.ballot!);
   return ballots;
 }
 
@@ -230,6 +230,8 @@ export function compileTrace(trace: Trace): CompiledTrace {
   const requestedValues = new Set(
     bareEvents.filter((event) => event.kind === 'propose').map(({ value }) => valueOf(value)),
   );
+  const isNoop = (value: Value): boolean =>
+    header.noop !== undefined && value === valueOf(header.noop);
   return {
     trace,
     header,
@@ -259,8 +261,8 @@ export function compileTrace(trace: Trace): CompiledTrace {
       (lastCrashLines.get(acceptors[acceptor]!) ?? 0) > (isInOrder ? line : 0),
     ...(!isInOrder && { isProposedLater: (value: Value) => requestedValues.has(value) }),
     // A no-op needs no client request.
-    proposed: (value) =>
-      header.noop !== undefined && value === valueOf(header.noop) ? [value] : [],
+    proposed: (value) => (isNoop(value) ? [value] : []),
+    isNoop,
     needsPhase1: (ballot) => ballot > 1,
     hasInferredReports: bareEvents.some(hasInferredReport),
   };

@@ -6,6 +6,7 @@ import { highestVoteBelow } from '../../../model/history.js';
 import type { ProposalContext } from '../../../model/leader.js';
 import { lenientLeader } from '../../../model/leader.js';
 import { setOf } from '../../../model/quorum.js';
+import { endingPhase1Early, hasReport } from '../../../model/rules/report-rules.js';
 import type { PromiseMessage, Vote } from '../../../model/types.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
 import type { AcceptEvent, PrepareEvent } from '../../trace/wire/wire.js';
@@ -13,6 +14,7 @@ import type { CheckerContext, EventSite } from './context.js';
 import { acceptLines, isComplete, valuesProposedIn, checkRule } from './context.js';
 import { inferHiddenPromises } from './hidden-promises.js';
 import { crashLostVotesOf } from './hidden-votes.js';
+import { endsPhase1 } from './reports.js';
 import type { AcceptorRecord } from './state.js';
 import type { CrashLostVotes } from './crash-lost-votes.js';
 import type { Prerequisite } from './prerequisites.js';
@@ -146,12 +148,14 @@ const hasDecidedChosenValue = (
   checker.state.chosen.includes(value) &&
   valuesProposedIn(checker, ballot).every((proposedValue) => proposedValue === value);
 
+const CLASSIC_LEADER = endingPhase1Early(lenientLeader, endsPhase1);
+
 /**
  * The conditions that a proposal must meet, as separate checks, because each condition is reported
  * as its own rule.
  */
 const LEADER_GUARDS: Readonly<Record<string, Guard<ProposalContext>>> = Object.fromEntries(
-  Object.entries(lenientLeader.mayAccept).map(([id, conjunct]) => [id, { [id]: conjunct }]),
+  Object.entries(CLASSIC_LEADER.mayAccept).map(([id, conjunct]) => [id, { [id]: conjunct }]),
 );
 
 /** Returns the guard of a leader rule. Traces with fast ballots use the Fast Paxos leader. */
@@ -195,13 +199,15 @@ export function checkProposal(
       };
     });
   }
-  inferHiddenPromises(
-    checker,
-    vote,
-    context,
-    usedAcceptors === undefined ? (1 << state.quorums.acceptors) - 1 : setOf(usedAcceptors),
-    site,
-  );
+  // A leader that may end phase 1 early needs no further promises, logged or not.
+  if (!hasReport(context, endsPhase1))
+    inferHiddenPromises(
+      checker,
+      vote,
+      context,
+      usedAcceptors === undefined ? (1 << state.quorums.acceptors) - 1 : setOf(usedAcceptors),
+      site,
+    );
   state.propose(vote, site.line);
 }
 
@@ -377,7 +383,7 @@ function describeExpectedProposal(
     { length: Math.min(symbols.values, MAX_EXPECTED_VALUES) },
     (_, value) => value,
   ).filter((value) =>
-    allows((symbols.fast?.leader ?? lenientLeader).mayAccept, {
+    allows((symbols.fast?.leader ?? CLASSIC_LEADER).mayAccept, {
       ...context,
       value,
       opened: true,

@@ -15,10 +15,12 @@ import { appliedIsDecided } from '../../../model/rules/log-rules.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
 import { includesQuorum, membersOf, quorumsIn, setOf } from '../../../model/quorum.js';
 import { voteHasProposal } from '../../../model/rules/acceptor-rules.js';
+import { reportedValueIsChosen } from '../../../model/rules/report-rules.js';
 import type { Ballot, Value } from '../../../model/types.js';
 import type { AppliedEvent, BallotToken } from '../../trace/wire/wire.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { acceptLines, markExercised, isComplete, valuesProposedIn, checkRule } from './context.js';
+import { isSafetyFinding } from './finding.js';
 import { checkProposal } from './leader.js';
 import { possibleQuorums } from './hidden-votes.js';
 import type { SymbolTable } from './symbol-table.js';
@@ -282,6 +284,31 @@ function checkDecisionWasPossible(
   );
 }
 
+/** Checks a promise that reports a value as chosen. The report counts as the node's decision. */
+export function checkChosenReport(checker: CheckerContext, value: Value, site: EventSite): void {
+  const { state, symbols } = checker;
+  if (isComplete(checker, 'accepted'))
+    checkRule(
+      checker,
+      'promise-reports-highest-vote',
+      reportedValueIsChosen,
+      { value, chosen: state.chosen },
+      true,
+      site.line,
+      () => ({
+        at: site.at,
+        got: site.got(),
+        expected: `the acceptor's own vote, or earlier votes for ${symbols.names.value(value)} from a quorum`,
+        because: state.tallies.flatMap(({ vote, voters }) =>
+          membersOf(voters).map((acceptor) => state.lineOf('accepted', acceptor, vote.ballot)),
+        ),
+        needs: () => quorumOfVotes(checker, value),
+      }),
+    );
+  checkDecisionWasPossible(checker, { value, ballot: undefined, counted: undefined }, site);
+  recordDecision(checker, value, site);
+}
+
 /** Checks that a node's state machine applies only a chosen value. */
 export function onApplied(checker: CheckerContext, event: AppliedEvent, line: number): void {
   const { symbols, state } = checker;
@@ -359,16 +386,31 @@ function checkValidity(
   const validValues = isComplete(checker, 'propose')
     ? requestedValues(checker, value)
     : checker.state.accepts.map((accept) => accept.value);
-  checkRule(checker, 'validity', validity, { value, proposed: validValues }, true, line, () => ({
-    at,
-    got: got(),
-    expected: 'a proposed value',
-    needs: () => [
-      isComplete(checker, 'propose')
-        ? clientRequest(checker)
-        : proposalOfValue(checker, value, ballot),
-    ],
-  }));
+  // A no-op needs no request. If no leader proposed it, the fault is that it has no quorum.
+  const isNoop = !validValues.includes(value) && checker.symbols.isNoop?.(value) === true;
+  if (
+    isNoop &&
+    checker.findings.some((finding) => finding.line === line && isSafetyFinding(finding))
+  )
+    return;
+  checkRule(
+    checker,
+    isNoop ? 'decision-has-quorum' : 'validity',
+    validity,
+    { value, proposed: validValues },
+    true,
+    line,
+    () => ({
+      at,
+      got: got(),
+      expected: 'a proposed value',
+      needs: () => [
+        isComplete(checker, 'propose')
+          ? clientRequest(checker)
+          : proposalOfValue(checker, value, ballot),
+      ],
+    }),
+  );
 }
 
 /**

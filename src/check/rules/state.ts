@@ -14,12 +14,17 @@ import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
 import { includesQuorum, quorumsIn, setOf } from '../../../model/quorum.js';
 import { promiseReportsHighestVote } from '../../../model/rules/acceptor-rules.js';
 import type { Cluster } from '../../../model/synod.js';
-import type { Ballot, Reply, Value, Vote } from '../../../model/types.js';
+import type { Ballot, PromiseMessage, Reply, Value, Vote } from '../../../model/types.js';
 import { sameVote } from '../../../model/types.js';
 import type { BallotOwner } from './node-facts.js';
 import { NodeFacts } from './node-facts.js';
 import type { CrashLostVotes } from './crash-lost-votes.js';
 import { NO_CRASH_LOST_VOTES, crashLostVotesAfterCrash } from './crash-lost-votes.js';
+
+/** A promise in the checker's state, marked if the promise alone justifies a proposal. */
+export interface CheckedPromise extends PromiseMessage {
+  readonly endsPhase1?: true;
+}
 
 export interface AcceptorRecord {
   history: History;
@@ -259,7 +264,15 @@ export class CheckState {
     return {
       prepares: [...this.prepares].sort((a, b) => a - b),
       accepts: [...this.accepts].sort((a, b) => a.ballot - b.ballot || a.value - b.value),
-      acceptors: this.acceptors.map(({ state, history }) => ({ state, history })),
+      acceptors: this.acceptors.map(({ state, history }) => ({
+        state,
+        history: {
+          ...history,
+          promises: history.promises.map(
+            ({ endsPhase1: _, ...promise }: CheckedPromise) => promise,
+          ),
+        },
+      })),
     };
   }
 
@@ -287,6 +300,14 @@ export class CheckState {
     }
     record.history = addReplyWith(this.appendCopyOnWrite, history, reply);
     this.recordLine(line, reply.kind, acceptor, reply.ballot);
+  }
+
+  /** Records a promise that reports a chosen value. The acceptor keeps its own vote. */
+  recordChosenReport(acceptor: number, promise: CheckedPromise, line: number): void {
+    const record = this.acceptors[acceptor]!;
+    const { vote } = record.state;
+    this.recordReply(acceptor, promise, line);
+    record.state = { ...record.state, vote };
   }
 
   private countVote(acceptor: number, { ballot, value }: Vote): void {

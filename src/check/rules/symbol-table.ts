@@ -6,7 +6,7 @@ import type { Leader } from '../../../model/leader.js';
 import type { Quorums } from '../../../model/quorum.js';
 import type { Ballot, Names, Value, Vote } from '../../../model/types.js';
 import type { BallotToken, PromiseVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { votesWithBallot } from '../../trace/wire/promise-votes.js';
+import { ordinaryVotes } from '../../trace/wire/promise-votes.js';
 
 /**
  * Maps a trace's ballots to their positions in the ballot order, and its values and acceptors to
@@ -37,6 +37,8 @@ export interface SymbolTable {
    * all slots.
    */
   readonly proposed?: (value: Value) => readonly Value[];
+  /** Returns true for the header's `noop`. Absent for a streamed trace. */
+  readonly isNoop?: (value: Value) => boolean;
   /**
    * Returns true if the acceptor crashes after this line, which may leave earlier votes unlogged.
    * Absent for a streamed trace.
@@ -71,7 +73,7 @@ export const translateVotes = (
   { rankOf, valueOf }: SymbolTable,
   votes: readonly PromiseVote[],
 ): Vote[] =>
-  votesWithBallot(votes).map((vote) => ({
+  ordinaryVotes(votes).map((vote) => ({
     ballot: rankOf(vote.ballot),
     value: valueOf(vote.value),
   }));

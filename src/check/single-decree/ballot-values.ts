@@ -2,7 +2,7 @@
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { votesWithBallot } from '../../trace/wire/promise-votes.js';
+import { ordinaryVotes } from '../../trace/wire/promise-votes.js';
 import { lacksValue, UNLOGGED_VALUE, votesOf } from './partial-events.js';
 
 /** The proposed value of each ballot, by ballot key. */
@@ -95,7 +95,7 @@ export class BallotValueGuesser {
     for (const event of this.events) {
       if (event.kind !== 'promise') continue;
       const key = this.keyOf(event.ballot);
-      for (const { ballot } of votesWithBallot(event.votes))
+      for (const { ballot } of ordinaryVotes(event.votes))
         if (!highestReports.has(key) || this.compareBallots(ballot, highestReports.get(key)!) > 0)
           highestReports.set(key, ballot);
     }

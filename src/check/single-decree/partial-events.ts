@@ -4,6 +4,7 @@
  */
 import type { TraceAssumptions } from '../../trace/trace.js';
 import type { BallotToken, ReportedVote, TraceEvent } from '../../trace/wire/wire.js';
+import { ordinaryVotes } from '../../trace/wire/promise-votes.js';
 import type { ExerciseCounts } from '../rules/context.js';
 import type { Analysis } from '../types/analysis.js';
 import { isTested, findUntestedRules } from '../types/result.js';
@@ -38,8 +39,8 @@ export function votesOf(event: TraceEvent): ReportedVote[] {
     readonly votes?: readonly ReportedVote[];
   };
   return VALUE_CARRYING_KINDS.has(event.kind) && ballot !== undefined && upto === undefined
-    ? [{ ballot, value }, ...votes]
-    : [...votes];
+    ? [{ ballot, value }, ...ordinaryVotes(votes)]
+    : ordinaryVotes(votes);
 }
 
 /** Returns the event with each omitted value replaced by `valueOf(ballot)`. */

@@ -121,8 +121,17 @@ export function composeRoleReport(session: RoleSession): RoleReport {
 const severityRank = ({ finding }: RoleViolation): number =>
   ['consensus', 'safety', 'deviation', 'warning'].indexOf(finding.severity);
 
-/** Describes each limit that cut the test short, and names the option that raises the limit. */
+/**
+ * Describes each limit that cut the test short, and what to do about it. If a limit is fixed, more
+ * states cannot make the test pass, so only the fixed limits are listed.
+ */
 function describeLimitsReached({ findings, situationResults, maxStates }: RoleSession): string[] {
+  const describeReason = (reason: string, advice: string): string =>
+    `the safety impact of a violation is unknown (${reason}); ${advice}`;
+  const reasons = [...findings.inconclusiveReasons];
+  const fixedLimits = reasons.filter((reason) => !isStateLimitReason(reason));
+  if (fixedLimits.length > 0)
+    return fixedLimits.map((reason) => describeReason(reason, 'fix the violation and test again'));
   const formattedStateLimit = maxStates.toLocaleString('en');
   return [
     ...situationResults
@@ -138,13 +147,7 @@ function describeLimitsReached({ findings, situationResults, maxStates }: RoleSe
             `was not checked; raise --max-states above ${formattedStateLimit}`,
         ]
       : []),
-    ...[...findings.inconclusiveReasons].map(
-      (reason) =>
-        `the safety impact of a violation is unknown (${reason})` +
-        (isStateLimitReason(reason)
-          ? '; raise --max-states'
-          : '; no option raises this limit, so fix the violation and test again'),
-    ),
+    ...reasons.map((reason) => describeReason(reason, 'raise --max-states')),
   ];
 }
 

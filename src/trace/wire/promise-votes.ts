@@ -46,6 +46,10 @@ export function rejectChosenReports(
     );
 }
 
+/** Returns the votes that the acceptor claims to have cast, without the reports of chosen values. */
+export const ordinaryVotes = (votes: readonly PromiseVote[] = []): ReportedVote[] =>
+  votes.filter((vote): vote is ReportedVote => !vote.chosen);
+
 /** Returns the votes that name a ballot, which a report of a chosen value need not do. */
 export const votesWithBallot = (votes: readonly PromiseVote[] = []): ReportedVote[] =>
   votes.filter((vote): vote is ReportedVote => vote.ballot !== undefined);

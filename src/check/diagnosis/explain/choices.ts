@@ -69,6 +69,7 @@ export function* choicesFor(
       yield* decisionChoices(candidateRun, obligation, options, conflicts);
       break;
     case 'found':
+      yield* earlyProposalChoices(candidateRun, obligation);
       if (options.ignoresPromises === true) yield () => null;
       else
         for (const isNewVote of [false, true])
@@ -88,6 +89,18 @@ export function* choicesFor(
             );
       break;
   }
+}
+
+/** Yields the logged promises that justify the proposal without a quorum. */
+function* earlyProposalChoices(
+  { facts, order, eventSteps }: CandidateRun,
+  { ballot, value, step, usedQuorum }: ProposalObligation,
+): Generator<Choice> {
+  for (const acceptor of membersOf(usedQuorum))
+    for (const promise of facts.acceptors[acceptor]!.promises)
+      if (promise.endsPhase1 && promise.ballot === ballot && promise.vote?.value === value)
+        yield (choicePoint) =>
+          order.requireBefore(eventSteps[promise.eventIndex]!, step, choicePoint);
 }
 
 /**

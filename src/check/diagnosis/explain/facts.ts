@@ -4,10 +4,12 @@
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setOf } from '../../../../model/quorum.js';
-import type { Ballot, PromiseMessage, Vote } from '../../../../model/types.js';
+import { promiseOfChosen } from '../../../../model/rules/report-rules.js';
+import type { Ballot, Vote } from '../../../../model/types.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import type {
   AcceptEvent,
+  PromiseVote,
   RestartEvent,
   StateEvent,
   TraceEvent,
@@ -15,13 +17,15 @@ import type {
 import type { CompiledTrace } from '../../rules/compile.js';
 import { isUnknownVotesMarker } from '../../rules/hidden-votes.js';
 import { translateDecision } from '../../rules/learner.js';
+import { markIfConclusive, notationOf } from '../../rules/reports.js';
+import type { CheckedPromise } from '../../rules/state.js';
 import { highestVoteAmong, isNoBallot, translateVotes } from '../../rules/symbol-table.js';
 
 /**
  * A logged promise. `eventIndex` is its position in the list of events given to the search for
  * unlogged events.
  */
-export interface LoggedPromise extends PromiseMessage {
+export interface LoggedPromise extends CheckedPromise {
   readonly eventIndex: number;
 }
 
@@ -101,7 +105,13 @@ export function extractFacts(
   }));
   const [proposals, decisions]: [LoggedProposal[], LoggedDecision[]] = [[], []];
   const crashedNodes = new Set<string>();
-  lines.forEach(({ event }, eventIndex) => {
+  const ledBallots = new Set(
+    compiledTrace.trace.events.flatMap(({ event }) =>
+      'ballot' in event ? [compiledTrace.rankOf(event.ballot)] : [],
+    ),
+  );
+  lines.forEach(({ event: loggedEvent }, eventIndex) => {
+    const event = withChosenFlags(compiledTrace, loggedEvent, ledBallots, proposals);
     const acceptorFacts = acceptors[compiledTrace.acceptors.indexOf(event.at)];
     if (acceptorFacts !== undefined)
       readAcceptorEvent(
@@ -132,6 +142,37 @@ export function extractFacts(
   };
 }
 
+/**
+ * Flags the values that a promise reports as chosen by means of a high ballot. `ledBallots` are the
+ * ballots that have events of their own. The events violate no rule, so a reported vote that
+ * certainly has no earlier proposal can only be such a report.
+ */
+function withChosenFlags(
+  { header, rankOf, valueOf, isComplete }: CompiledTrace,
+  event: TraceEvent,
+  ledBallots: ReadonlySet<Ballot>,
+  earlierProposals: readonly Vote[],
+): TraceEvent {
+  if (event.kind !== 'promise' || event.votes === undefined) return event;
+  const isChosenReport = (vote: PromiseVote): boolean => {
+    if (vote.chosen) return true;
+    const ballot = rankOf(vote.ballot!);
+    return (
+      ballot >= rankOf(event.ballot) &&
+      ((notationOf(header, event.ballot, vote) === 'infinite' && !ledBallots.has(ballot)) ||
+        (isComplete('accept') &&
+          isComplete('accepted') &&
+          !earlierProposals.some(
+            (proposal) => proposal.ballot === ballot && proposal.value === valueOf(vote.value),
+          )))
+    );
+  };
+  return {
+    ...event,
+    votes: event.votes.map((vote) => (isChosenReport(vote) ? { ...vote, chosen: true } : vote)),
+  };
+}
+
 const toLoggedProposal = (
   { rankOf, valueOf, acceptors }: CompiledTrace,
   { at: node, ballot, value, quorum }: AcceptEvent,
@@ -159,6 +200,10 @@ function decisionsIn(
       return event.value === undefined
         ? []
         : [translateDecision(compiledTrace, { value: event.value })];
+    case 'promise':
+      return (event.votes ?? []).flatMap(({ chosen, value }) =>
+        chosen ? [translateDecision(compiledTrace, { value })] : [],
+      );
     case 'state':
       return (event.decided ?? []).map(({ value }) => translateDecision(compiledTrace, { value }));
     default:
@@ -206,10 +251,14 @@ function readAcceptorEvent(
   switch (event.kind) {
     case 'promise': {
       const votes = translateVotes(compiledTrace, event.votes ?? []);
+      const ballot = compiledTrace.rankOf(event.ballot);
+      const chosenReport = event.votes?.find(({ chosen }) => chosen);
+      const promise =
+        chosenReport === undefined
+          ? { kind: 'promise' as const, ballot, vote: highestVoteAmong(votes) }
+          : promiseOfChosen(ballot, compiledTrace.valueOf(chosenReport.value));
       acceptorFacts.promises.push({
-        kind: 'promise',
-        ballot: compiledTrace.rankOf(event.ballot),
-        vote: highestVoteAmong(votes),
+        ...markIfConclusive(compiledTrace.header, event, promise),
         eventIndex,
       });
       recordVotes(votes, false);

@@ -9,6 +9,7 @@ import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { withCompleteLogging } from '../../../trace/wire/fields.js';
 import type {
   PromiseEvent,
+  PromiseVote,
   ReportedVote,
   TraceEvent,
   TraceHeader,
@@ -33,7 +34,7 @@ const IGNORED_RULES: ReadonlySet<string> = new Set([
 interface BallotAndValueFields {
   readonly ballot?: TraceEventBallot;
   readonly promised?: TraceEventBallot | [];
-  readonly votes?: readonly ReportedVote[];
+  readonly votes?: readonly PromiseVote[];
   readonly value?: unknown;
   readonly decided?: readonly { readonly value: unknown }[];
 }
@@ -183,7 +184,10 @@ function renumberEvent(
     ...(ballot !== undefined && { ballot: numberOf(ballot) }),
     ...(promised !== undefined && { promised: isNoBallot(promised) ? [] : numberOf(promised) }),
     ...(votes !== undefined && {
-      votes: votes.map((vote) => ({ ballot: numberOf(vote.ballot), value: valueOf(vote.value) })),
+      votes: votes.map((vote) => ({
+        ...(vote.chosen ? { chosen: true } : { ballot: numberOf(vote.ballot!) }),
+        value: valueOf(vote.value),
+      })),
     }),
     ...('value' in remainingFields && { value: valueOf(remainingFields.value) }),
     ...(decided !== undefined && {

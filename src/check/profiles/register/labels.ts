@@ -2,6 +2,7 @@
  * Replaces the values in a register's events by labels, so that the trace can be checked with the
  * rules of single-decree Paxos.
  */
+import { derivedFrom, loggedEventOf } from '../../../trace/logged-event.js';
 import type { Trace } from '../../../trace/trace.js';
 import { ballotOrder } from '../../../trace/wire/ballots.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
@@ -48,22 +49,18 @@ export class IncrementalRelabeller {
   }
 }
 
-/** Maps each relabelled event to the original event. */
-const originalEvents = new WeakMap<TraceEvent, TraceEvent>();
-
 /** Restores the original register events of a relabelled trace, keeping its order. */
 export const restoreRegisterTrace = (trace: Trace): Trace => {
-  const { events, header, ...otherFields } = asLogged(trace);
+  const { events, header: markedHeader, ...otherFields } = asLogged(trace);
+  const { 'x-register': _, ...header } = markedHeader as TraceHeader & { 'x-register'?: true };
   return {
     ...otherFields,
     header: { ...header, profile: 'register' },
-    events: events.map(({ event, line }) => ({ event: originalEvents.get(event) ?? event, line })),
+    events: events.map(({ event, line }) => ({ event: loggedEventOf(event), line })),
   };
 };
 
-/** Returns the event as it was logged, before its values were relabelled. */
-export const originalEventOf = (event: TraceEvent): TraceEvent =>
-  originalEvents.get(event) ?? event;
+export const originalEventOf = loggedEventOf;
 
 /**
  * Returns the header for checking a register trace as single-decree Paxos. It no longer declares
@@ -72,6 +69,8 @@ export const originalEventOf = (event: TraceEvent): TraceEvent =>
  */
 export const toSingleDecreeHeader = (header: TraceHeader): TraceHeader => ({
   ...header,
+  // The rules must not treat a register's value as chosen for good (rules/reports.ts).
+  ...{ 'x-register': true },
   profile: 'synod',
   complete: header.complete.filter((kind) => kind !== 'propose'),
 });
@@ -131,11 +130,10 @@ export class BallotValues {
 
   /** Returns the relabelled single-decree trace. */
   relabelTrace(trace: Trace, label: ValueLabeller): Trace {
-    const events = trace.events.map(({ event, line }) => {
-      const relabelledEvent = this.relabelEvent(event, label);
-      if (relabelledEvent !== event) originalEvents.set(relabelledEvent, event);
-      return { event: relabelledEvent, line };
-    });
+    const events = trace.events.map(({ event, line }) => ({
+      event: derivedFrom(event, this.relabelEvent(event, label)),
+      line,
+    }));
     return { ...trace, header: toSingleDecreeHeader(trace.header), events };
   }
 

@@ -14,6 +14,7 @@ import type { NodeFacts } from '../../../rules/node-facts.js';
 import type { ReplayedPrepare } from '../../../rules/leader.js';
 import type { Ballot } from '../../../../../model/types.js';
 import { withBallots, localNumberOf, relativePositionOf } from './slot-ballots.js';
+import { notationOf } from '../../../rules/reports.js';
 import { isNoBallot } from '../../../rules/symbol-table.js';
 import { keyOfValue } from './streaming-symbols.js';
 
@@ -158,6 +159,7 @@ export class TransitionKeys {
     const reportedValues = votes?.map((vote) => [
       indexOfValue(vote.value),
       this.isProposed(vote.value),
+      event.kind === 'promise' && notationOf(this.symbols.header, event.ballot, vote),
     ]);
     const sender = isLeaderEvent(event)
       ? [this.leaderOf(event), event.at, this.declaredOwnerOf(event)]

@@ -1,0 +1,110 @@
+/**
+ * Recognizes the reports that need no quorum (model/rules/report-rules.ts). The rules otherwise see
+ * only the order of ballots, but these reports also depend on the distance between two ballots.
+ */
+import { hasVote } from '../../../model/history.js';
+import { isConclusive } from '../../../model/rules/report-rules.js';
+import type { PromiseMessage } from '../../../model/types.js';
+import type { BallotToken, PromiseEvent, PromiseVote, TraceHeader } from '../../trace/wire/wire.js';
+import type { CheckerContext } from './context.js';
+import { mayBeUnloggedVote } from './hidden-votes.js';
+import type { CheckedPromise } from './state.js';
+import { translateVotes } from './symbol-table.js';
+
+export const endsPhase1 = (promise: CheckedPromise): boolean => promise.endsPhase1 === true;
+
+/** A ballot counter this far above the promised one may stand for infinity. */
+const MIN_INFINITE_DISTANCE = 100;
+
+/**
+ * Fast ballots hold several values, and a register's value changes, so both need ordinary reports
+ * from a quorum.
+ */
+const allowsShortcuts = (header: TraceHeader): boolean =>
+  header.fastQuorums === undefined && !('x-register' in header);
+
+const counterDistance = (from: number | string, to: number | string): number =>
+  typeof from === 'number' && typeof to === 'number'
+    ? to - from
+    : Number(BigInt(to) - BigInt(from));
+
+/**
+ * Classifies a reported vote by its notation: flagged as `chosen`, in a ballot that may stand for
+ * `infinite`, or in the `previous` ballot, so that no leader has a ballot in between.
+ */
+export function notationOf(
+  header: TraceHeader,
+  promised: BallotToken,
+  { ballot, chosen }: PromiseVote,
+): 'chosen' | 'infinite' | 'previous' | undefined {
+  if (chosen) return 'chosen';
+  if (ballot === undefined || !allowsShortcuts(header)) return undefined;
+  const { ballots, nodes } = header;
+  if (ballots.kind === 'list') {
+    if (ballot !== promised && ballot === ballots.order.at(-1)) return 'infinite';
+    // A map lists only the ballots that the log files mention.
+    const isPrevious =
+      !('x-mapped' in header) &&
+      ballots.order[ballots.order.indexOf(ballot as string) + 1] === promised;
+    return isPrevious ? 'previous' : undefined;
+  }
+  const [[counter, owner], [promisedCounter, promisedOwner]] = [ballot, promised].map((token) =>
+    Array.isArray(token) ? token : [token],
+  ) as [[number | string, string], [number | string, string]];
+  let distance = counterDistance(counter, promisedCounter);
+  if (distance <= -MIN_INFINITE_DISTANCE) return 'infinite';
+  if (ballots.kind === 'pair') {
+    const leaders = (ballots.owners ?? nodes.map(({ id }) => id)).filter(
+      (id) => nodes.find((node) => node.id === id)?.roles.includes('leader') !== false,
+    );
+    const [from, to] = [leaders.indexOf(owner), leaders.indexOf(promisedOwner)];
+    if (from < 0 || to < 0) return undefined;
+    distance = distance * leaders.length + to - from;
+  }
+  return distance === 1 ? 'previous' : undefined;
+}
+
+/** Marks the promise of this event if its logged report is enough to end phase 1. */
+export function markIfConclusive(
+  header: TraceHeader,
+  event: PromiseEvent,
+  promise: PromiseMessage,
+): CheckedPromise {
+  if (event.votes === undefined || 'x-inferred-report' in event || !allowsShortcuts(header))
+    return promise;
+  const isNextBallot = event.votes.some(
+    (vote) => notationOf(header, event.ballot, vote) === 'previous',
+  );
+  return isConclusive(promise, isNextBallot) ? { ...promise, endsPhase1: true } : promise;
+}
+
+/**
+ * Returns the reports in a promise that can only mean "this value is chosen". `certain` reports say
+ * so by their notation. The `possible` ones name the promised ballot or a higher one, in which the
+ * acceptor cast no such vote; unless the value is chosen, they count as wrongly reported votes.
+ */
+export function chosenReportsIn(
+  checker: CheckerContext,
+  event: PromiseEvent,
+): Record<'certain' | 'possible', PromiseVote[]> {
+  const { symbols, state } = checker;
+  const acceptor = symbols.acceptors.indexOf(event.at);
+  const reports: Record<'certain' | 'possible', PromiseVote[]> = { certain: [], possible: [] };
+  for (const report of allowsShortcuts(symbols.header) ? (event.votes ?? []) : []) {
+    const [vote] = translateVotes(symbols, [report]);
+    if (vote === undefined) reports.certain.push(report);
+    else if (
+      vote.ballot < symbols.rankOf(event.ballot) ||
+      hasVote(state.acceptors[acceptor]!.history, vote)
+    )
+      continue;
+    else if (
+      notationOf(symbols.header, event.ballot, report) === 'infinite' &&
+      !state.prepares.includes(vote.ballot) &&
+      !state.accepts.some(({ ballot }) => ballot === vote.ballot)
+    )
+      reports.certain.push(report);
+    else if (!mayBeUnloggedVote(checker, acceptor, vote)) reports.possible.push(report);
+  }
+  return reports;
+}
