@@ -11,6 +11,11 @@ import {
   TRACE_VERSION,
 } from '../trace/wire/validate.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import {
+  isCommandKind,
+  needsCommandsVersion,
+  withCommandsVersion,
+} from '../trace/wire/versions.js';
 import type { CheckOptions, CheckResult } from './pipeline.js';
 import { TraceCheck } from './pipeline.js';
 import { checkProfileOf } from './profiles/profiles.js';
@@ -78,8 +83,10 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
   });
   const events: TracedEvent[] = [];
   const reportedKeys = new Set<string>();
+  let { header } = context;
+  if (header.complete.some(isCommandKind)) header = withCommandsVersion(header);
   const result = (): CheckResult =>
-    check.result({ file: TRACE_NAME, header: context.header, headerLine: 0, events, warnings: [] });
+    check.result({ file: TRACE_NAME, header, headerLine: 0, events, warnings: [] });
   return {
     result,
     add(rawEvent) {
@@ -89,6 +96,7 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
         context,
         eventPosition,
       );
+      if (needsCommandsVersion(event)) header = withCommandsVersion(header);
       events.push({ event, line: eventPosition.line });
       if (!check.push(event, eventPosition.line)) return [];
       return result().findings.filter((finding) => markReported(reportedKeys, finding));

@@ -16,16 +16,17 @@ import type {
   BallotToken,
   Index,
   PromisedBallot,
-  ReportedVote,
+  PromiseVote,
   TraceEvent,
   TraceHeader,
 } from '../trace/wire/wire.js';
+import { isCommandKind } from '../trace/wire/versions.js';
 
 /** The fields of a trace event that the format converters read, whatever the event's kind. */
 export interface ConvertedEventFields {
   readonly ballot?: BallotToken;
   readonly value?: unknown;
-  readonly votes?: readonly ReportedVote[];
+  readonly votes?: readonly PromiseVote[];
   readonly promised?: PromisedBallot;
   readonly decided?: readonly { readonly value: unknown }[];
   readonly quorum?: readonly string[];
@@ -34,6 +35,8 @@ export interface ConvertedEventFields {
   readonly slot?: Index;
   readonly from?: Index;
   readonly upto?: Index;
+  readonly op?: string;
+  readonly ops?: readonly string[];
 }
 
 /**
@@ -83,30 +86,39 @@ export function assignSafeNames(
   return new Map(ids.map((id) => [id, isSafe(id) ? id : nextUnusedName()]));
 }
 
-/** The label of a promise event lists at most this many of the votes that the promise reports. */
-const MAX_LISTED_VOTES = 5;
+/** A label lists at most this many votes or requests. */
+const MAX_LISTED_ITEMS = 5;
+
+const formatList = (texts: readonly string[]): string =>
+  [
+    ...texts.slice(0, MAX_LISTED_ITEMS),
+    ...(texts.length > MAX_LISTED_ITEMS ? [`${texts.length - MAX_LISTED_ITEMS} more`] : []),
+  ].join(', ');
+
+const formatRequests = (ops: readonly string[]): string =>
+  ops.length === 0 ? 'no request' : `request${ops.length === 1 ? '' : 's'} ${formatList(ops)}`;
 
 /** Describes an event in one short line that is safe to print on a terminal. */
 export function formatEventLabel(event: TraceEvent, compiledTrace: CompiledTrace): string {
-  const { ballot, value, of, votes, promised, slot, from, upto } = event as ConvertedEventFields;
+  const { ballot, value, of, votes, promised, slot, from, upto, op, ops } =
+    event as ConvertedEventFields;
   const { names } = compiledTrace;
   const formatBallot = (token: BallotToken): string => names.ballot(compiledTrace.rankOf(token));
-  const formatReportedVotes = (reportedVotes: readonly ReportedVote[]): string => {
-    const formatVote = (vote: ReportedVote): string =>
-      vote.value === undefined
-        ? `a vote in ballot ${formatBallot(vote.ballot)}`
+  const formatReportedVotes = (reportedVotes: readonly PromiseVote[]): string => {
+    const formatVote = (vote: PromiseVote): string => {
+      if (vote.chosen) return `${names.value(compiledTrace.valueOf(vote.value))} as chosen`;
+      return vote.value === undefined
+        ? `a vote in ballot ${formatBallot(vote.ballot!)}`
         : showVote(translateVotes(compiledTrace, [vote])[0]!, names);
+    };
+    const chosenReport = reportedVotes.find((vote) => vote.chosen && vote.slot === undefined);
+    if (chosenReport !== undefined) return formatVote(chosenReport);
     const slotVoteTexts = reportedVotes.flatMap((vote) =>
       vote.slot === undefined ? [] : [`${formatVote(vote)} in slot ${vote.slot}`],
     );
     if (slotVoteTexts.length === 0)
       return showVote(highestVoteAmong(translateVotes(compiledTrace, reportedVotes)), names);
-    return [
-      ...slotVoteTexts.slice(0, MAX_LISTED_VOTES),
-      ...(slotVoteTexts.length > MAX_LISTED_VOTES
-        ? [`${slotVoteTexts.length - MAX_LISTED_VOTES} more`]
-        : []),
-    ].join(', ');
+    return formatList(slotVoteTexts);
   };
   const slotTexts = [
     ...(slot === undefined ? [] : [`in slot ${slot}`]),
@@ -117,6 +129,7 @@ export function formatEventLabel(event: TraceEvent, compiledTrace: CompiledTrace
     [
       event.kind,
       of,
+      isCommandKind(event.kind) ? op : undefined,
       ballot === undefined ? undefined : formatBallot(ballot),
       'value' in event || 'any' in event ? names.value(compiledTrace.valueOf(value)) : undefined,
       ...slotTexts,
@@ -127,6 +140,7 @@ export function formatEventLabel(event: TraceEvent, compiledTrace: CompiledTrace
       ? []
       : [`promised ${isNoBallot(promised) ? 'none' : formatBallot(promised)}`]),
     ...(votes === undefined ? [] : [formatReportedVotes(votes)]),
+    ...(ops === undefined ? [] : [formatRequests(ops)]),
   ];
   return showText(parts.join(', '));
 }

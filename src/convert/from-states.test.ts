@@ -376,13 +376,13 @@ describe('invalid runs', () => {
       { code: 'MISSING_FIELD', location: { field: 'states[0].msgs.val' } },
     ],
     [
-      '14 acceptors',
+      '16 acceptors',
       fromItf,
       {
         states: [
           {
             msgs: { '#set': [] },
-            maxBal: { '#map': Array.from({ length: 14 }, (_, index) => [`a${index}`, 0]) },
+            maxBal: { '#map': Array.from({ length: 16 }, (_, index) => [`a${index}`, 0]) },
           },
         ],
       },

@@ -3,6 +3,8 @@ import { Configurations } from '../check/profiles/multi/configurations/configura
 import { SlotProjector } from '../check/profiles/multi/slots/slot-traces.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
+import { isCommandKind } from '../trace/wire/versions.js';
+import type { TraceEvent } from '../trace/wire/wire.js';
 
 /** Returns the single-decree trace of one slot, with the quorums in force in that slot. */
 export function projectSlot(
@@ -33,7 +35,9 @@ export function projectSlot(
  */
 export function projectSlotForExport(trace: Trace, slot: number): Trace {
   const { header, events, ...otherTraceFields } = projectSlot(trace, slot);
-  const slotEvents = events.filter(({ event }) => event.kind !== 'applied');
+  const slotEvents = events
+    .filter(({ event }) => event.kind !== 'applied' && !isCommandKind(event.kind))
+    .map(({ event, line }) => ({ event: withoutRequests(event), line }));
   const trimmedPromise = slotEvents.find(
     ({ event }) => event.kind === 'promise' && event.floor !== undefined,
   );
@@ -53,4 +57,9 @@ export function projectSlotForExport(trace: Trace, slot: number): Trace {
     header: { ...header, events: slotEvents.length },
     events: slotEvents,
   };
+}
+
+function withoutRequests(event: TraceEvent): TraceEvent {
+  const { ops: _, ...otherFields } = event as TraceEvent & { readonly ops?: unknown };
+  return otherFields;
 }

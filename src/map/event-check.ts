@@ -20,7 +20,7 @@ interface NumericFields {
   readonly slot?: string;
   readonly from?: string;
   readonly upto?: string;
-  readonly votes?: readonly { readonly ballot: string; readonly slot?: string }[];
+  readonly votes?: readonly { readonly ballot?: string; readonly slot?: string }[];
   /**
    * The ballot and length at the end of the replicated log. An `accepted` event gives only the
    * length.

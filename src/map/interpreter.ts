@@ -9,6 +9,7 @@ import { distinguishingNames } from './file-names.js';
 import type { LineRule, LogMap } from './map-file.js';
 import type { MemberList } from './members.js';
 import type { LogRecord } from './records.js';
+import { requestIdOf, requestIdsOf } from './request-lists.js';
 import type { Captures, CaptureLayers, ListCaptures } from './templates.js';
 import {
   fillTemplate,
@@ -43,10 +44,12 @@ export interface MappedEvent {
    */
   readonly sameAs?: string;
   readonly votes?: readonly {
-    readonly ballot: string;
+    readonly ballot?: string;
     readonly slot?: string;
     readonly value?: unknown;
   }[];
+  op?: string;
+  ops?: readonly string[];
 }
 
 /** The result of interpreting one record. */
@@ -309,7 +312,10 @@ export class MapInterpreter {
       itemCaptures: CaptureLayers,
     ): MappedEvent => {
       const event = fillEventTemplate(template, itemCaptures, lists);
-      validateMappedEvent(event, this.map.source, { file: this.file, line: record.line });
+      const position = { file: this.file, line: record.line };
+      validateMappedEvent(event, this.map.source, position);
+      if (event.op !== undefined) event.op = requestIdOf(event.op, position);
+      if (event.ops !== undefined) event.ops = requestIdsOf(event.ops, position);
       return event;
     };
     const events: MappedEvent[] = [];

@@ -9,9 +9,10 @@ import { didYouMean } from '../trace/parse/spelling.js';
 import { showJson, showPath, showText } from '../trace/parse/show.js';
 import { EVENT_FIELDS, EVENT_KINDS, REQUIRED_FIELDS } from '../trace/wire/fields.js';
 import { SLOT_KINDS } from '../trace/wire/slots.js';
-import { isMultiPaxos, isWholeLog } from '../trace/wire/profiles.js';
+import { isMultiPaxos, isRegister, isWholeLog } from '../trace/wire/profiles.js';
 import { KINDS_WITH_LOG_LENGTH } from '../trace/wire/whole-log-fields.js';
 import type { MapFile, MapLine } from '../trace/wire/wire.js';
+import { isCommandKind } from '../trace/wire/versions.js';
 import { compilePattern } from './patterns.js';
 
 /**
@@ -64,6 +65,12 @@ const isRequiredInMap = (kind: string, field: string): boolean =>
  */
 export const acceptorPatternOf = ({ header }: MapFile): string | undefined =>
   typeof header.quorums?.of === 'string' ? header.quorums.of : undefined;
+
+/** Returns the objects in a template's list, which may repeat with `each`. */
+const objectsIn = (list: unknown): Readonly<Record<string, unknown>>[] =>
+  (Array.isArray(list) ? (list as unknown[]) : []).filter(
+    (item): item is Record<string, unknown> => typeof item === 'object' && item !== null,
+  );
 
 type Path = readonly (string | number)[];
 
@@ -258,16 +265,13 @@ class MapCompiler {
         showJson(event.kind),
         didYouMean(kind, EVENT_KINDS, 'spec/trace-format.md defines the event kinds.'),
       );
-    for (const { each: listName } of [
-      event as { readonly each?: string },
-      ...(Array.isArray(event.votes) ? (event.votes as readonly { readonly each?: string }[]) : []),
-    ]) {
-      if (listName !== undefined && !lists.includes(listName))
+    for (const { each: listName } of [event, ...objectsIn(event.votes), ...objectsIn(event.ops)]) {
+      if (listName !== undefined && !lists.includes(listName as string))
         throw this.createError(
           path,
           '"each" to name one of the "lists" of this rule',
           showJson(listName),
-          `Add a pattern for one list item, such as lists: { ${listName}: '%{int:slot}' }.`,
+          `Add a pattern for one list item, such as lists: { ${listName as string}: '%{int:slot}' }.`,
         );
     }
     const unknownField = Object.keys(event).find(
@@ -284,6 +288,15 @@ class MapCompiler {
         showJson(unknownField),
         didYouMean(unknownField, fields, 'Remove the field.'),
       );
+    if (!isMultiPaxos({ profile }) && (isCommandKind(kind) || 'ops' in event))
+      throw this.createError(
+        [...path, 'ops' in event ? 'ops' : 'kind'],
+        `no commands in the profile ${profile}`,
+        showJson('ops' in event ? 'ops' : kind),
+        'Commands belong to slots. Remove this, or write "profile: multi" in the header.',
+      );
+    for (const [index, vote] of objectsIn(event.votes).entries())
+      this.validateVoteTemplate([...path, 'votes', index], vote, profile);
     const positionField = isWholeLog({ profile })
       ? KINDS_WITH_LOG_LENGTH.has(kind) && 'upto'
       : isMultiPaxos({ profile }) && SLOT_KINDS.has(kind) && !('upto' in event) && 'slot';
@@ -299,6 +312,27 @@ class MapCompiler {
         `no ${missingField}`,
         `Add ${missingField}: '{${missingField}}' to the event, and make a pattern ` +
           `capture {${missingField}} in this log line or an earlier one.`,
+      );
+  }
+
+  private validateVoteTemplate(
+    path: Path,
+    vote: Readonly<Record<string, unknown>>,
+    profile: MapFile['header']['profile'],
+  ): void {
+    if ('chosen' in vote && isRegister({ profile }))
+      throw this.createError(
+        [...path, 'chosen'],
+        `no "chosen" in the profile ${profile}`,
+        'the field',
+        'Report the vote with its ballot.',
+      );
+    if ('chosen' in vote ? vote.chosen !== true || !('value' in vote) : !('ballot' in vote))
+      throw this.createError(
+        path,
+        'a vote with a ballot, or with a value and "chosen: true"',
+        showJson(vote),
+        MAP_FORMAT_HINT,
       );
   }
 

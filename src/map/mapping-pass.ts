@@ -46,7 +46,7 @@ export type EventSink = (key: string, events: readonly MappedEvent[]) => void;
  * these kinds is always logged, but no event of that kind occurs, the trace cannot get a passing
  * verdict.
  */
-const ESSENTIAL_KINDS = ['accept', 'accepted', 'chosen', 'decided'];
+const ESSENTIAL_KINDS = ['accept', 'accepted', 'chosen', 'decided', 'executed'];
 
 interface TraceState {
   readonly nodes: Set<string>;

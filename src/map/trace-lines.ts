@@ -5,6 +5,7 @@
 import { SLOT_KINDS } from '../trace/wire/slots.js';
 import { isMultiPaxos, traceProfileOf } from '../trace/wire/profiles.js';
 import type { MapFile } from '../trace/wire/wire.js';
+import { COMMANDS_VERSION, isCommandKind, needsCommandsVersion } from '../trace/wire/versions.js';
 import { sortBallotNames } from './ballots.js';
 import type { MappedEvent } from './interpreter.js';
 import { acceptorPatternOf } from './map-file.js';
@@ -292,7 +293,9 @@ function nodesAndQuorumsOf(
 }
 
 function versionOf(source: MapFile): string {
-  const { stamp, since } = source.header;
+  const { stamp, since, complete = [] } = source.header;
+  const templates = [...(source.first ?? []), ...source.lines.flatMap(({ events = [] }) => events)];
+  if (templates.some(needsCommandsVersion) || complete.some(isCommandKind)) return COMMANDS_VERSION;
   if (stamp !== undefined) return '1.2';
   return since === undefined && capturesAllValues(source) && !omitsReports(source) ? '1.0' : '1.1';
 }
@@ -336,7 +339,7 @@ function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<s
 
 function* ballotsOf({ ballot, votes = [], ...otherFields }: MappedEvent): Generator<string> {
   if (ballot !== undefined) yield ballot;
-  for (const vote of votes) yield vote.ballot;
+  for (const vote of votes) if (vote.ballot !== undefined) yield vote.ballot;
   if ('promised' in otherFields && typeof otherFields.promised === 'string')
     yield otherFields.promised;
 }

@@ -51,7 +51,8 @@ export class ValueResolver {
    */
   add(event: MappedEvent): void {
     const { kind, slot, ballot, value, sameAs, votes = [] } = event;
-    for (const vote of votes) this.recordProposal(vote.slot ?? slot, vote.ballot, vote.value);
+    for (const vote of votes)
+      this.recordProposal(vote.slot ?? slot, vote.ballot ?? NO_BALLOT, vote.value);
     if (kind === 'prepare' || kind === 'promise' || kind === 'nack' || kind === 'propose') return;
     if (ballot !== undefined || value !== undefined)
       this.recordProposal(slot, ballot ?? NO_BALLOT, value, sameAs);

@@ -19,6 +19,8 @@ export const FIELD_BITS = {
   i: 2048,
   loc: 4096,
   op: 8192,
+  ops: 16384,
+  result: 32768,
 } as const;
 export const AT_AND_KIND_BITS = FIELD_BITS.at | FIELD_BITS.kind;
 
@@ -39,6 +41,8 @@ export interface LineFields {
   i: number;
   loc: string;
   op: string;
+  ops: readonly string[];
+  result: unknown;
 }
 
 type EventFields = { -readonly [Name in keyof LineFields]?: LineFields[Name] };
@@ -92,4 +96,6 @@ function addRareFields(event: EventFields, fields: LineFields, seenBits: number)
   if ((seenBits & FIELD_BITS.i) !== 0) event.i = fields.i;
   if ((seenBits & FIELD_BITS.loc) !== 0) event.loc = fields.loc;
   if ((seenBits & FIELD_BITS.op) !== 0) event.op = fields.op;
+  if ((seenBits & FIELD_BITS.ops) !== 0) event.ops = fields.ops;
+  if ((seenBits & FIELD_BITS.result) !== 0) event.result = fields.result;
 }

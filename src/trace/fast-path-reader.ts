@@ -56,6 +56,8 @@ const SUPPORTED_KINDS: readonly EventKind[] = [
   'chosen',
   'decided',
   'applied',
+  'executed',
+  'skipped',
   'propose',
   'returned',
   'unknown',
@@ -127,6 +129,8 @@ export class FastPathReader extends FastPathCursor {
     i: 0,
     loc: '',
     op: '',
+    ops: NO_IDS,
+    result: undefined,
   };
   private readonly hasSlots: boolean;
   private readonly isProfileSupported: boolean;
@@ -265,6 +269,13 @@ export class FastPathReader extends FastPathCursor {
       case FIELD_BITS.op:
         fields.op = this.readString();
         break;
+      case FIELD_BITS.ops:
+        fields.ops = this.readStrings();
+        if (!this.hasSlots || !fields.ops.every(isId)) throw FAST_PATH_BAILOUT;
+        break;
+      case FIELD_BITS.result:
+        fields.result = this.readValue(0);
+        break;
       default:
         throw FAST_PATH_BAILOUT;
     }
@@ -284,8 +295,7 @@ export class FastPathReader extends FastPathCursor {
     this.checkSlots(fields, seenBits);
     if (kind === 'nack' && fields.of !== 'prepare' && fields.of !== 'accept')
       throw FAST_PATH_BAILOUT;
-    if ((seenBits & FIELD_BITS.op) !== 0 && (fields.op === '' || fields.op.length > MAX_ID_LENGTH))
-      throw FAST_PATH_BAILOUT;
+    if ((seenBits & FIELD_BITS.op) !== 0 && !isId(fields.op)) throw FAST_PATH_BAILOUT;
   }
 
   /** Checks the slot fields, which Multi-Paxos traces require and other traces forbid. */
@@ -382,24 +392,31 @@ export class FastPathReader extends FastPathCursor {
   }
 
   private readQuorum(): readonly string[] {
+    const ids = this.readStrings();
+    if (ids.some((id, index) => !this.context.acceptors.includes(id) || ids.indexOf(id) < index))
+      throw FAST_PATH_BAILOUT;
+    return ids;
+  }
+
+  private readStrings(): readonly string[] {
     if (this.readByte() !== OPEN_BRACKET) throw FAST_PATH_BAILOUT;
-    const ids: string[] = [];
+    const strings: string[] = [];
     if (this.peek() === CLOSE_BRACKET) {
       this.offset += 1;
-      return ids;
+      return strings;
     }
     for (;;) {
-      const id = this.readString();
-      if (!this.context.acceptors.includes(id) || ids.includes(id)) throw FAST_PATH_BAILOUT;
-      ids.push(id);
+      strings.push(this.readString());
       const nextByte = this.readByte();
-      if (nextByte === CLOSE_BRACKET) return ids;
+      if (nextByte === CLOSE_BRACKET) return strings;
       if (nextByte !== COMMA) throw FAST_PATH_BAILOUT;
     }
   }
 }
 
 const MAX_ID_LENGTH = 128;
+const isId = (text: string): boolean => text !== '' && text.length <= MAX_ID_LENGTH;
+
 interface FieldKey {
   readonly charCodes: readonly number[];
   readonly bit: number;

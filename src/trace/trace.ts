@@ -26,6 +26,7 @@ import {
 } from './wire/validate.js';
 import type { TraceEvent, TraceHeader } from './wire/wire.js';
 import { isMultiPaxos } from './wire/profiles.js';
+import { COMMANDS_VERSION, isCommandKind, predatesCommands } from './wire/versions.js';
 
 export interface TracedEvent {
   readonly line: number;
@@ -307,7 +308,7 @@ export const readTraces = (
 
 const USE_SLOTS_HINT =
   'if the trace has many decisions, use "profile": "multi" and add a "slot" ' +
-  'to each event. "paxcheck check" reads such traces at any length';
+  'to each event. "paxcheck check" reads such traces at any length; for others, raise --limit events=N';
 const USE_FILES_HINT =
   'pass the files to "paxcheck check" by name, not through a ' +
   'pipe. It then has no limit on the number of events';
@@ -383,7 +384,7 @@ function openTrace(
   }
   for (const kind of complete) {
     if (!isUnknownKind(kind)) continue;
-    rejectMisspelledKind(kind, isKnownVersion(version), { ...position, field: 'complete' });
+    rejectMisspelledKind(kind, version, { ...position, field: 'complete' });
     warnings.push({
       line: position.line,
       code: 'UNKNOWN_KIND',
@@ -422,7 +423,10 @@ function addEventLine(
   trace.lineCount += 1;
   trace.lastLine = position.line;
   const { kind } = data;
-  if (typeof kind !== 'string' || !isUnknownKind(kind)) {
+  if (
+    typeof kind !== 'string' ||
+    !(isUnknownKind(kind) || isCustomEvent(kind, data, trace, position))
+  ) {
     if (isExtensionKind(kind)) recordIgnoredLine(trace, data, position);
     else trace.consumer.event(validateEvent(data, trace.context, position), position.line);
     return;
@@ -433,11 +437,28 @@ function addEventLine(
     occurrences.count += 1;
     return;
   }
-  rejectMisspelledKind(kind, isKnownVersion(trace.context.header.version), {
-    ...position,
-    field: 'kind',
-  });
+  rejectMisspelledKind(kind, trace.context.header.version, { ...position, field: 'kind' });
   trace.unknownKinds.set(kind, { line: position.line, count: 1 });
+}
+
+/**
+ * Returns true if an older trace uses the name of a newer kind for an event of its own. That was
+ * valid, and must stay so.
+ */
+function isCustomEvent(
+  kind: string,
+  data: JsonObject,
+  { context }: OpenTrace,
+  position: SourcePosition,
+): boolean {
+  if (!isCommandKind(kind) || !predatesCommands(context.header.version)) return false;
+  try {
+    validateEvent(data, context, position);
+    return false;
+  } catch (error) {
+    if (!(error instanceof TraceError)) throw error;
+    return true;
+  }
 }
 
 /** Records only the node and sequence number of a line whose event kind the checker ignores. */
@@ -487,7 +508,10 @@ function closeTrace(
   }
   const unknownKindWarnings = [...unknownKinds].map(
     ([kind, { line, count: occurrenceCount }]): TraceWarning => {
-      const message = `Ignored ${plural(occurrenceCount, 'line')} with ${describeUnknownKind(kind)}.`;
+      const description = isCommandKind(kind)
+        ? `an invalid ${showJson(kind)} event (write "version": "${COMMANDS_VERSION}" in the header to see the error)`
+        : describeUnknownKind(kind);
+      const message = `Ignored ${plural(occurrenceCount, 'line')} with ${description}.`;
       return { line, code: 'UNKNOWN_KIND', message };
     },
   );

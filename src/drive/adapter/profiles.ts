@@ -65,7 +65,7 @@ const SINGLE_DECREE: DriveProfile = {
   hasMutableValue: false,
   isSingleDecree: true,
   operationTypes: [],
-  completionKinds: ['decided', 'chosen', 'applied'],
+  completionKinds: ['decided', 'chosen', 'applied', 'executed'],
   clusterHeaderFields: {},
   searchesPerViolation: 1,
   scenarioTraceProfile: 'synod',

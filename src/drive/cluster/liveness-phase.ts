@@ -2,7 +2,9 @@
  * The fault-free liveness phase (a `quiet` action in schedules): the network heals, all nodes
  * restart, and a single node receives client requests. A value must then be decided.
  */
+import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { DrivenCluster, PendingTimer } from './cluster.js';
+import { requestIdFor } from './request-ids.js';
 import type { StopCondition } from './trace-recorder.js';
 import type { ClientRequest } from '../adapter/client-request.js';
 
@@ -66,9 +68,18 @@ export async function runLivenessPhase(
   const reportsProtocolEvents = recorder.events.some(({ kind }) => PROTOCOL_EVENT_KINDS.has(kind));
   const nextTimer = (): PendingTimer | undefined =>
     cluster.timers.find((pendingTimer) => pendingTimer.node === node || pendingTimer.mayDeferReply);
+  // A node with a duplicate table may answer a retry without a new decision.
+  const isAnswerToRetry = (event: TraceEvent): boolean =>
+    event.kind === 'returned' &&
+    event.op === requestIdFor(requests[0].value) &&
+    recorder.events
+      .slice(0, phaseStartEventIndex)
+      .some((earlier) => earlier.kind === 'propose' && earlier.op === event.op);
   const isDecided = (): boolean =>
     hasAlreadyDecided ||
-    recorder.events.slice(phaseStartEventIndex).some(({ kind }) => isDecision(kind));
+    recorder.events
+      .slice(phaseStartEventIndex)
+      .some((event) => isDecision(event.kind) || isAnswerToRetry(event));
   let [ignoredRequestCount, requestCount] = [0, 0];
   // Count the requests and timeouts since the last protocol event. A node that knows the decision
   // may answer its clients without opening a ballot.

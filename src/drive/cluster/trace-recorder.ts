@@ -12,6 +12,7 @@ import type { HelloAnswer, NodeEvent, QuorumRule, TraceEvent } from '../../trace
 import { createCheckerFactory, createChecker } from '../../check/checker.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { canonicalJson } from '../../trace/wire/values.js';
+import { isCommandKind } from '../../trace/wire/versions.js';
 import { writeTrace } from '../../trace/write.js';
 import { DriverError } from '../adapter/error.js';
 import type { DriveProfile } from '../adapter/profiles.js';
@@ -169,7 +170,7 @@ export class TraceRecorder {
       throw invalidEventError(
         `paxcheck logs ${event.kind} events itself`,
         "Report only the node's own actions: prepare, promise, accept, " +
-          'accepted, nack, chosen, decided and applied.',
+          'accepted, nack, chosen, decided, applied, executed and skipped.',
       );
     if (event.at !== undefined && event.at !== node)
       throw invalidEventError(
@@ -185,6 +186,15 @@ export class TraceRecorder {
       throw invalidEventError(
         'the event names no operation',
         'Copy "op" from the propose command into the event.',
+      );
+    if (
+      this.profile.hasSlots &&
+      isCommandKind(event.kind) &&
+      (event as { op?: unknown }).op === undefined
+    )
+      throw invalidEventError(
+        'the event names no request',
+        'Declare the capability "requests", and copy "op" from the propose command into the event.',
       );
     if (this.events.length >= MAX_EVENTS_PER_RUN)
       throw new DriverError(

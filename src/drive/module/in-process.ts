@@ -32,7 +32,7 @@ export async function buildAnswer(id: number, body: () => Promise<object>): Prom
   }
 }
 
-/** A client's register operation: its type (`does`), expected value and operation id (`op`). */
+/** A client request's id (`op`) and, for a register, its type (`does`) and expected value. */
 export type ClientOperation = Pick<ProposeCommand, 'does' | 'expected' | 'op'>;
 
 export const operationOf = ({ does, expected, op }: ProposeCommand): ClientOperation => ({

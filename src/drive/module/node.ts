@@ -27,7 +27,7 @@ export type Effects =
   | undefined;
 
 export interface LocalNode {
-  /** Handles a client request. `operation` applies only to registers. */
+  /** Handles a client request. `operation` applies to registers, and with `capabilities.requests`. */
   propose(value: unknown, operation?: ClientOperation): Effects | Promise<Effects>;
   deliver(message: unknown, from: string): Effects | Promise<Effects>;
   /** Fires a timer that the node has set. */

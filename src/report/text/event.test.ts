@@ -67,6 +67,18 @@ describe('describing an event', () => {
     ],
     ['a1 restart', { at: 'a1', kind: 'restart' }],
     ['l1 state, decided "x"', { at: 'l1', kind: 'state', decided: [{ value: 'x' }] }],
+    [
+      'l1 skipped request "c1" with result 7 in slot 2',
+      { at: 'l1', kind: 'skipped', slot: 2, op: 'c1', result: 7 },
+    ],
+    [
+      'l1 applied "x" in slot 2, requests "c1", "c2"',
+      { at: 'l1', kind: 'applied', slot: 2, value: 'x', ops: ['c1', 'c2'] },
+    ],
+    [
+      'a1 promise 3, vote "x" as chosen in slot 2',
+      { at: 'a1', kind: 'promise', ballot: 3, votes: [{ slot: 2, value: 'x', chosen: true }] },
+    ],
     ['a1 lost 3 lines', { at: 'a1', kind: 'lost', count: 3 }],
     ['c1 propose "x"', { at: 'c1', kind: 'propose', value: 'x' }],
   ])('prints %s', (text, event) => {
@@ -79,6 +91,7 @@ describe('describing an event', () => {
       value: 'x',
       votes: [],
       of: 'prepare',
+      op: 'c1.1',
       slot: 1,
       upto: 1,
       epoch: 1,

@@ -9,6 +9,7 @@ import { isExtensionKind, resemblesEventKind } from '../wire/kinds.js';
 import type { RawMember } from '../parse/members.js';
 import { splitObjectAt, stringEnd, decodeJsonString } from '../parse/members.js';
 import { findClosestWord } from '../parse/spelling.js';
+import { predatesCommands } from '../wire/versions.js';
 
 /**
  * The JSON fields that logging libraries add to a record. An event object that has none of these
@@ -62,13 +63,13 @@ const ALL_EVENT_FIELDS = new Set([...EVENT_FIELDS.values()].flat());
  * Trace field names that applications also use for their own data. Such a field is kept only if the
  * trace format defines it for the event's kind.
  */
-const AMBIGUOUS_FIELDS = new Set(['op', 'count', 'from', 'of']);
+const AMBIGUOUS_FIELDS = new Set(['op', 'ops', 'result', 'count', 'from', 'of']);
 const PAXOS_FIELDS = ['ballot', 'votes', 'promised', 'slot', 'upto', 'quorum', 'value'];
 /**
  * The trace fields that cannot affect a verdict. An unknown field with a name similar to one of
  * these is assumed to be unrelated, and is not reported as a misspelling.
  */
-const ANNOTATION_FIELDS = ['id', 'title', 'note', 'loc', 'i', 'op'];
+const ANNOTATION_FIELDS = ['id', 'title', 'note', 'loc', 'i', 'op', 'result'];
 
 /**
  * The maximum nesting depth at which an event is searched for. For example, an event may be inside
@@ -100,6 +101,7 @@ export class TraceLineExtractor {
   /** True once a header has been seen. */
   hasHeader = false;
   private nodes: ReadonlySet<string> = new Set();
+  private version = '';
   /**
    * True if the header had a line to itself, without a logger's prefix or fields. Events are then
    * expected in the same form.
@@ -173,6 +175,7 @@ export class TraceLineExtractor {
     if (format !== undefined && findClosestWord(format, [TRACE_FORMAT]) !== undefined) {
       this.hasHeader = true;
       this.nodes = parseNodeIds(fields.get('nodes'));
+      this.version = decodeJsonString(fields.get('version')) ?? '';
       return [members.some(isLoggerField) ? serializeMembers(headerMembers(members)) : text];
     }
     // Ignore paxcheck's other JSON documents, because any trace inside them is only quoted.
@@ -180,7 +183,9 @@ export class TraceLineExtractor {
     if (this.isEvent(fields, members))
       return [
         members.some(isLoggerField)
-          ? serializeMembers(eventMembers(members, decodeJsonString(fields.get('kind'))))
+          ? serializeMembers(
+              eventMembers(members, this.version, decodeJsonString(fields.get('kind'))),
+            )
           : text,
       ];
     return depth === MAX_DEPTH
@@ -268,8 +273,14 @@ function headerMembers(members: readonly RawMember[]): RawMember[] {
   ]).filter((member) => !isCodeLocation(member));
 }
 
-function eventMembers(members: readonly RawMember[], kind = ''): RawMember[] {
-  const fields = EVENT_FIELDS.get(kind) ?? [...ALL_EVENT_FIELDS];
+function eventMembers(members: readonly RawMember[], version: string, kind = ''): RawMember[] {
+  // Before version 1.4, `ops` belonged to the application, unless it is a list of strings.
+  const hasRequests =
+    !predatesCommands(version) ||
+    members.some(({ name, rawValue }) => name === 'ops' && /^\[\s*["\]]/.test(rawValue));
+  const fields = (EVENT_FIELDS.get(kind) ?? [...ALL_EVENT_FIELDS]).filter(
+    (name) => hasRequests || name !== 'ops',
+  );
   const requiredFields = REQUIRED_FIELDS.get(kind) ?? [];
   return keepTraceMembers(
     members,

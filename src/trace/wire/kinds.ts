@@ -8,6 +8,8 @@ import { didYouMean, findClosestWord } from '../parse/spelling.js';
 import { showJson } from '../parse/show.js';
 import type { EventKind } from './fields.js';
 import { EVENT_KINDS } from './fields.js';
+import { isKnownVersion } from './validate.js';
+import { isCommandKind, predatesCommands } from './versions.js';
 
 export const isExtensionKind = (kind: unknown): boolean =>
   typeof kind === 'string' && kind.startsWith('x-');
@@ -31,11 +33,11 @@ const lettersOf = (kind: string): string =>
  * version, a similar name may be a new kind. In that case only differences in case, punctuation and
  * other non-letters count as misspellings.
  */
-function findIntendedKind(kind: string, isKnownVersion: boolean): EventKind | undefined {
+function findIntendedKind(kind: string, allowsTypos: boolean): EventKind | undefined {
   const letters = lettersOf(kind);
   return (
     EVENT_KINDS.find((knownKind) => knownKind === letters) ??
-    (isKnownVersion ? (findClosestWord(kind, EVENT_KINDS) as EventKind | undefined) : undefined)
+    (allowsTypos ? (findClosestWord(kind, EVENT_KINDS) as EventKind | undefined) : undefined)
   );
 }
 
@@ -49,11 +51,12 @@ export const resemblesEventKind = (kind: string): boolean =>
  */
 export function rejectMisspelledKind(
   kind: string,
-  isKnownVersion: boolean,
+  version: string,
   location: SourcePosition & { readonly field: string },
 ): void {
-  const knownKind = findIntendedKind(kind, isKnownVersion);
-  if (knownKind === undefined) return;
+  const knownKind = findIntendedKind(kind, isKnownVersion(version));
+  // A name that resembles a later kind was valid when the trace's version was current.
+  if (knownKind === undefined || (isCommandKind(knownKind) && predatesCommands(version))) return;
   throw traceError('BAD_VALUE', location, {
     expected: 'a known event kind',
     got: showJson(kind),
