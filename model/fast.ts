@@ -23,6 +23,7 @@ import {
   setOf,
   setsOfSize,
   sizeOf,
+  spareAcceptorCount,
 } from './quorum.js';
 import type { Synod } from './synod.js';
 import { fastAnyValue, synod } from './synod.js';
@@ -56,14 +57,14 @@ export function possiblyChosenValues(
   const reportedValues = [...votes.values()].flatMap((vote) =>
     vote?.ballot === ballot ? [vote.value] : [],
   );
-  const mayHaveVotedFor = (value: Value, acceptor: number): boolean => {
-    const vote = votes.get(acceptor);
-    return vote === undefined || (vote?.ballot === ballot && vote.value === value);
-  };
+  const nonVotersOf = (value: Value): AcceptorSet =>
+    setOf(
+      [...votes].flatMap(([acceptor, vote]) =>
+        vote?.ballot === ballot && vote.value === value ? [] : [acceptor],
+      ),
+    );
   return distinct(reportedValues).filter((value) =>
-    quorumsIn(quorums, ballot).phase2.some((quorum) =>
-      membersOf(quorum).every((acceptor) => mayHaveVotedFor(value, acceptor)),
-    ),
+    includesQuorum(quorumsIn(quorums, ballot).phase2, ~nonVotersOf(value)),
   );
 }
 
@@ -242,6 +243,10 @@ export function findAmbiguousQuorums({
   fast,
 }: Pick<Quorums, 'phase1' | 'fast'>): readonly [AcceptorSet, AcceptorSet, AcceptorSet] | null {
   if (fast === undefined) return null;
+  const phase1Quorums = [...phase1, ...(fast.phase1 ?? fast.sets)];
+  // Two fast quorums together omit at most this many acceptors.
+  const maxOmitted = 2 * spareAcceptorCount(phase1Quorums, fast.sets);
+  if (phase1Quorums.every((quorum) => sizeOf(quorum) > maxOmitted)) return null;
   const pairsByIntersection = new Map(
     fast.sets.flatMap((firstFastQuorum, index) =>
       fast.sets
@@ -252,7 +257,7 @@ export function findAmbiguousQuorums({
         ),
     ),
   );
-  for (const phase1Quorum of [...phase1, ...(fast.phase1 ?? fast.sets)])
+  for (const phase1Quorum of phase1Quorums)
     for (const [intersection, [firstFastQuorum, secondFastQuorum]] of pairsByIntersection)
       if ((phase1Quorum & intersection) === 0)
         return [phase1Quorum, firstFastQuorum, secondFastQuorum];

@@ -73,7 +73,11 @@ export function membersOf(set: AcceptorSet): AcceptorIndex[] {
   return members;
 }
 
-export const sizeOf = (set: AcceptorSet): number => membersOf(set).length;
+export function sizeOf(set: AcceptorSet): number {
+  let size = 0;
+  for (let remainingBits = set; remainingBits !== 0; remainingBits &= remainingBits - 1) size++;
+  return size;
+}
 
 /** True if the set contains one of the quorums. */
 export const includesQuorum = (quorums: readonly AcceptorSet[], set: AcceptorSet): boolean =>
@@ -124,6 +128,15 @@ export function grid(rows: number, columns: number): Quorums {
   };
 }
 
+/** Returns how many members of any quorum lie outside the smallest of `quorums`. */
+export function spareAcceptorCount(
+  otherQuorums: readonly AcceptorSet[],
+  quorums: readonly AcceptorSet[],
+): number {
+  const members = otherQuorums.concat(quorums).reduce((union, set) => union | set, 0);
+  return sizeOf(members) - quorums.reduce((size, set) => Math.min(size, sizeOf(set)), 32);
+}
+
 /**
  * Returns the first disjoint pair of a phase 1 and a phase 2 quorum, or null if the quorum
  * intersection assumption holds.
@@ -131,7 +144,10 @@ export function grid(rows: number, columns: number): Quorums {
 export function disjointQuorums(
   quorums: Pick<Quorums, 'phase1' | 'phase2'>,
 ): readonly [AcceptorSet, AcceptorSet] | null {
-  for (const phase1Quorum of quorums.phase1)
+  // Comparing all pairs is slow for 15 acceptors, and quorums that are too large to avoid each other
+  // need no comparison.
+  const spareAcceptors = spareAcceptorCount(quorums.phase1, quorums.phase2);
+  for (const phase1Quorum of quorums.phase1.filter((set) => sizeOf(set) <= spareAcceptors))
     for (const phase2Quorum of quorums.phase2)
       if ((phase1Quorum & phase2Quorum) === 0) return [phase1Quorum, phase2Quorum];
   return null;

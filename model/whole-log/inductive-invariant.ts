@@ -106,6 +106,7 @@ function isReportedToLaterLeaders(
   { quorums, stamp }: WholeLogRules,
   state: WholeState,
   { ballot, log }: BallotLog,
+  phase1Quorums: readonly AcceptorSet[],
 ): boolean {
   const { acceptors, leaders } = state;
   const maxLengths = maxVotableLengths(state, ballot);
@@ -117,7 +118,7 @@ function isReportedToLaterLeaders(
         !leaders.some((leader) => leader.ballot === laterBallot),
     );
   return [...new Set([...pendingBallots, Infinity])].every((laterBallot) =>
-    quorums.phase1.every((quorum) => {
+    phase1Quorums.every((quorum) => {
       const members = membersOf(quorum);
       const reportedLogs = members.map((position) =>
         reportedLog(acceptors[position]!, laterBallot),
@@ -219,7 +220,12 @@ function hasOneLeaderPerBallot(
   );
 }
 
-export function holdsInductiveInvariant(rules: WholeLogRules, state: WholeState): boolean {
+/** `phase1Quorums` may omit a quorum that differs from a listed one only in interchangeable acceptors. */
+export function holdsInductiveInvariant(
+  rules: WholeLogRules,
+  state: WholeState,
+  phase1Quorums = rules.quorums.phase1,
+): boolean {
   const { acceptors, leaders, believed = [] } = state;
   const chosenPrefixes = chosenLogs(state, rules.quorums.phase2);
   return (
@@ -241,7 +247,7 @@ export function holdsInductiveInvariant(rules: WholeLogRules, state: WholeState)
     leaders.every(
       (leader) =>
         isContainedInHigherLogs(rules, state, leader) &&
-        isReportedToLaterLeaders(rules, state, leader) &&
+        isReportedToLaterLeaders(rules, state, leader, phase1Quorums) &&
         blocksLowerBallots(rules, state, leader),
     ) &&
     hasOneLeaderPerBallot(rules, state)

@@ -2,12 +2,13 @@
  * Reads and checks trace files, which may be larger than memory. Each file is read once, and a
  * second time only if the profile's monitor needs the events again to diagnose a violation.
  */
+import { limitOf } from './evidence/limits.js';
 import { LimitError } from '../base/base.js';
 import type { SourcePosition } from '../trace/parse/errors.js';
 import { TraceError, traceError } from '../trace/parse/errors.js';
 import type { LineSkipper } from '../trace/parse/lines.js';
 import type { TraceConsumerFactory, TraceOpener, TraceConsumer } from '../trace/trace.js';
-import { collectTrace, MAX_EVENTS, TraceReader } from '../trace/trace.js';
+import { collectTrace, TraceReader } from '../trace/trace.js';
 import type { TraceInfo } from './types/profile.js';
 import type { Trust } from './evidence/types.js';
 import type { CheckOptions, PendingResult } from './pipeline.js';
@@ -30,7 +31,7 @@ export const createCheckingConsumer =
   (context, headerPosition, onDone) => {
     const { header } = context;
     if (!checkProfileOf(header).isStreaming)
-      return collectTrace(context, headerPosition, MAX_EVENTS, (trace) =>
+      return collectTrace(context, headerPosition, limitOf(options.limits, 'events'), (trace) =>
         onDone({
           traceInfo: trace,
           lastLine: Infinity,

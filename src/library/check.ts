@@ -1,4 +1,5 @@
 /** The public trace-checking API: complete traces, per-node traces, and incremental checking. */
+import { DEFAULT_LIMITS } from '../check/evidence/limits.js';
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Checker, CheckerHeader } from '../check/checker.js';
 import { createChecker as checkerFor } from '../check/checker.js';
@@ -24,6 +25,7 @@ import {
   isObject,
   listOf,
   lenientOptions,
+  strictOptions,
   createValidator,
   objectWithFields,
 } from './arguments.js';
@@ -34,6 +36,9 @@ import { checkNodeLogs, checkTrace, toNodeLogs } from '../check/pipeline.js';
 const checkOptionsValidator = lenientOptions({
   maxErrors: limitValidator,
   maxSteps: limitValidator,
+  limits: strictOptions(
+    Object.fromEntries(Object.keys(DEFAULT_LIMITS).map((name) => [name, limitValidator])),
+  ),
   explorations: objectWithFields({ left: limitValidator }),
 });
 const resultValidator = describedObject(

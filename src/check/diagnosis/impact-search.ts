@@ -3,6 +3,8 @@
  * the offending event, with every node correct from then on, and looks for two chosen values. The
  * outcome decides whether the trace's verdict is `unsafe` or only `deviates`.
  */
+import type { LimitName } from '../evidence/limits.js';
+import { limitOf } from '../evidence/limits.js';
 import { chosenValues } from '../../../model/learner.js';
 import type { Quorums } from '../../../model/quorum.js';
 import { setOf } from '../../../model/quorum.js';
@@ -18,6 +20,8 @@ import type { CompiledTrace } from '../rules/compile.js';
 import type { SearchBounds, ContinuationOptions } from './correct-protocol.js';
 import { renumberFastBallots, withAnyValue } from '../rules/fast-renumbering.js';
 import { createCorrectProtocol } from './correct-protocol.js';
+import type { SearchOutcome } from './quorum-search.js';
+import { searchQuorums } from './quorum-search.js';
 import { hasBallotBetween } from './unseen-ballots.js';
 import {
   relevantBallotFloor,
@@ -37,12 +41,14 @@ import { renumber, withPrepares, namesOf } from './renumbering.js';
 export type { ImpactSearchLimits };
 
 /**
- * These limits bound the size of the model in which a violation's safety impact is searched for.
+ * The largest model for the model checker, which finds a shortest counterexample. Larger models go
+ * to the search over quorums.
  */
 const MAX_ACCEPTORS = 5;
 const MAX_BALLOTS = 6;
 const MAX_VALUES = 3;
-const MAX_STATES = 1_000_000;
+/** A state of the search over quorums takes about this many times as long as one of the model checker. */
+const QUORUM_STATE_COST = 20;
 /**
  * The search uses at least three ballots, because some bugs need three ballots to cause a
  * disagreement. One example is an acceptor that does not raise its promise when it votes.
@@ -62,7 +68,12 @@ export type Consequence =
       readonly names: Names;
     }
   | { readonly kind: 'none'; readonly bounds: SearchBounds }
-  | { readonly kind: 'unknown'; readonly reason: string };
+  | {
+      readonly kind: 'unknown';
+      readonly reason: string;
+      /** The limit to raise, if one was reached. */
+      readonly limit?: LimitName;
+    };
 
 /** Ranks the impacts by severity. Reports show the most severe one. */
 export const IMPACT_SEVERITY: Readonly<Record<Consequence['kind'], number>> = {
@@ -81,14 +92,15 @@ export const isStateLimitReason = (reason: string): boolean =>
 /**
  * Returns up to three ballot lists for successive counterexample searches. The first list has the
  * trace's own ballots. The second adds a new highest ballot. The third also adds a new ballot
- * between each pair of neighbouring ballots above `floor`. `isExhaustive` is false if the last list
- * exceeds MAX_BALLOTS and was dropped.
+ * between each pair of neighbouring ballots above `floor`. Lists longer than `maxBallots` are
+ * dropped; `requiredBallots` is the length of the third.
  */
 function planSearchStages(
   compiledTrace: CompiledTrace,
   ballots: readonly Ballot[],
   floor: Ballot,
-): { readonly isExhaustive: boolean; readonly stages: (readonly (Ballot | null)[])[] } {
+  maxBallots: number,
+): { readonly requiredBallots: number; readonly stages: (readonly (Ballot | null)[])[] } {
   const { header } = compiledTrace.trace;
   const newBallotBetween = (
     lowerBallot: Ballot | undefined,
@@ -117,8 +129,8 @@ function planSearchStages(
     ballots,
     [...ballots, ...newHighestBallot, ...paddingBallots],
     ballotsWithGapsFilled,
-  ].filter((stage) => stage.length > 0 && stage.length <= MAX_BALLOTS);
-  return { isExhaustive: ballotsWithGapsFilled.length <= MAX_BALLOTS, stages };
+  ].filter((stage) => stage.length > 0 && stage.length <= maxBallots);
+  return { requiredBallots: ballotsWithGapsFilled.length, stages };
 }
 
 /**
@@ -160,7 +172,12 @@ function buildContinuationStart(
   reducedSnapshot: StateSnapshot,
 ): ContinuationStart | null {
   const { ballots, values: seenValues } = usedBallotsAndValues(reducedSnapshot);
-  const { stages } = planSearchStages(compiledTrace, ballots, lowestPromise(reducedSnapshot));
+  const { stages } = planSearchStages(
+    compiledTrace,
+    ballots,
+    lowestPromise(reducedSnapshot),
+    MAX_BALLOTS,
+  );
   const stage = stages.find((candidate) => candidate.length > ballots.length) ?? stages[0];
   const bounds = {
     acceptors: compiledTrace.acceptors.length,
@@ -223,11 +240,16 @@ function searchContinuation(originalTrace: CompiledTrace, snapshot: StateSnapsho
     : outcome;
 }
 
+const limitIn = ({ limits }: StateSnapshot, name: LimitName): number =>
+  limitOf(limits?.limits, name);
+
 function isTooLarge(compiledTrace: CompiledTrace, snapshot: StateSnapshot): boolean {
   const { ballots, values } = usedBallotsAndValues(snapshot);
+  const maxBallots = limitIn(snapshot, 'impact-ballots');
   return (
-    values.length > MAX_VALUES ||
-    !planSearchStages(compiledTrace, ballots, lowestPromise(snapshot)).isExhaustive
+    values.length > limitIn(snapshot, 'impact-values') ||
+    planSearchStages(compiledTrace, ballots, lowestPromise(snapshot), maxBallots).requiredBallots >
+      maxBallots
   );
 }
 
@@ -247,7 +269,11 @@ export function searchRelevantBallots(
     relevantBallotFloor(relevantSnapshot.cluster, compiledTrace.quorums),
   );
   if (outcome.kind !== 'unknown') return outcome;
-  const partialOutcome = searchLatestBallots(compiledTrace, relevantSnapshot, MAX_BALLOTS - 1);
+  const partialOutcome = searchLatestBallots(
+    compiledTrace,
+    relevantSnapshot,
+    limitIn(relevantSnapshot, 'impact-ballots') - 1,
+  );
   return partialOutcome?.kind === 'disagreement' ? partialOutcome : outcome;
 }
 
@@ -287,22 +313,23 @@ function searchInStages(
     seenValues.length + (seenValues.every((value) => unrequestedValues.includes(value)) ? 1 : 0),
   );
   const acceptors = compiledTrace.acceptors.length;
-  if (acceptors > MAX_ACCEPTORS || ballots.length > MAX_BALLOTS || values > MAX_VALUES) {
-    return {
-      kind: 'unknown',
-      reason:
-        `the counterexample search is limited to ${MAX_ACCEPTORS} acceptors, ` +
-        `${MAX_BALLOTS} ballots and ${MAX_VALUES} values, but this violation involves ` +
-        `${plural(acceptors, 'acceptor')}, ${plural(ballots.length, 'ballot')} and ${values} values`,
-    };
-  }
+  const limitReached = (limit: LimitName, unit: string, detail: string): Consequence => ({
+    kind: 'unknown',
+    limit,
+    reason: `the counterexample search is limited to ${plural(limitIn(snapshot, limit), unit)}, ${detail}`,
+  });
+  if (values > limitIn(snapshot, 'impact-values'))
+    return limitReached('impact-values', 'value', `but this violation involves ${values}`);
+  const maxBallots = limitIn(snapshot, 'impact-ballots');
   const indicesOf = (subset: readonly Value[]): Value[] =>
     subset.flatMap((value) => (seenValues.includes(value) ? [seenValues.indexOf(value)] : []));
-  let outcome: Consequence = {
-    kind: 'unknown',
-    reason: `the counterexample search is limited to ${MAX_BALLOTS} ballots, and this case needs more`,
-  };
-  const { isExhaustive, stages } = planSearchStages(compiledTrace, ballots, floor);
+  const { requiredBallots, stages } = planSearchStages(compiledTrace, ballots, floor, maxBallots);
+  const tooManyBallots = limitReached(
+    'impact-ballots',
+    'ballot',
+    `but this violation needs ${requiredBallots}`,
+  );
+  let outcome = tooManyBallots;
   for (const stage of fillsGaps ? stages : stages.slice(0, 2)) {
     const renumbering = { ballots: stage, values: withAnyValue(seenValues, values, compiledTrace) };
     const start = renumber(withPrepares(snapshot.cluster), renumbering) as Cluster;
@@ -323,14 +350,7 @@ function searchInStages(
     );
     if (outcome.kind !== 'none') return outcome;
   }
-  return isExhaustive
-    ? outcome
-    : {
-        kind: 'unknown',
-        reason:
-          `the counterexample search is limited to ${MAX_BALLOTS} ballots, ` +
-          'and more could fit between the logged ballots',
-      };
+  return requiredBallots <= maxBallots ? outcome : tooManyBallots;
 }
 
 function exploreContinuation(
@@ -338,15 +358,63 @@ function exploreContinuation(
   renumbering: Renumbering,
   start: Cluster,
   options: ContinuationOptions,
-  { isLate = (): boolean => false, maxStates = MAX_STATES }: ImpactSearchLimits = {},
+  {
+    isLate = (): boolean => false,
+    limits,
+    maxStates = limitOf(limits, 'impact-states'),
+  }: ImpactSearchLimits = {},
 ): Consequence {
-  const { bounds, decided, unrequestedValues = [] } = options;
+  const { bounds } = options;
   const protocol = createCorrectProtocol(options);
+  const fitsModelChecker =
+    bounds.acceptors <= MAX_ACCEPTORS &&
+    bounds.ballots <= MAX_BALLOTS &&
+    bounds.values <= MAX_VALUES;
+  let outcome: SearchOutcome = fitsModelChecker
+    ? modelCheck(protocol, start, options, maxStates, isLate)
+    : { run: undefined, isComplete: false };
+  let isOutOfStates = false;
+  if (outcome.run === undefined && !outcome.isComplete)
+    outcome = searchQuorums(protocol, start, options, (stateCount) => {
+      isOutOfStates = stateCount * QUORUM_STATE_COST > maxStates;
+      return isOutOfStates || isLate();
+    });
+  const { run, isComplete } = outcome;
+  if (run !== undefined) {
+    const end = run.transitions.at(-1)?.next ?? start;
+    const breaks =
+      protocol.learner(messageHistoryOf(protocol, end)).length > 1 ? 'agreement' : 'validity';
+    const names = namesOf(compiledTrace, renumbering);
+    return { kind: 'disagreement', breaks, bounds, run, protocol, names };
+  }
+  if (isComplete) return { kind: 'none', bounds };
+  if (isLate()) return { kind: 'unknown', reason: 'the counterexample search ran out of time' };
+  return fitsModelChecker || (isOutOfStates as boolean)
+    ? {
+        kind: 'unknown',
+        limit: 'impact-states',
+        reason:
+          `the counterexample search reached its limit of ${maxStates} states ` +
+          `(${bounds.acceptors} acceptors, ${bounds.ballots} ballots, ${bounds.values} values)`,
+      }
+    : {
+        kind: 'unknown',
+        reason:
+          'an acceptor may promise a ballot twice, which the counterexample search for large Fast Paxos clusters does not cover',
+      };
+}
+
+function modelCheck(
+  protocol: Synod,
+  start: Cluster,
+  { decided, unrequestedValues = [] }: ContinuationOptions,
+  maxStates: number,
+  isLate: () => boolean,
+): SearchOutcome {
   const properties = [
     propertyNamed('Agreement')!,
     ...(unrequestedValues.length > 0 ? [noUnrequestedValueChosen(unrequestedValues)] : []),
   ];
-  const names = (): Names => namesOf(compiledTrace, renumbering);
   // Values that are already decided, or that no client requested, are not interchangeable with
   // other values. Symmetry reduction over values would therefore hide counterexamples.
   const symmetry = decided.length + unrequestedValues.length > 0 ? 'acceptors' : 'full';
@@ -358,28 +426,10 @@ function exploreContinuation(
     until: properties.map(({ name }) => name),
     interrupted: () => (isLate() ? 'time' : null),
   });
-  for (const { name } of properties) {
-    const run = result.properties.find((property) => property.name === name)?.run;
-    if (run !== undefined)
-      return {
-        kind: 'disagreement',
-        breaks: name === 'Agreement' ? 'agreement' : 'validity',
-        bounds,
-        run,
-        protocol,
-        names: names(),
-      };
-  }
-  if (!result.complete && isLate())
-    return { kind: 'unknown', reason: 'the counterexample search ran out of time' };
-  if (!result.complete)
-    return {
-      kind: 'unknown',
-      reason:
-        `the counterexample search reached its limit of ${maxStates} states ` +
-        `(${bounds.acceptors} acceptors, ${bounds.ballots} ballots, ${bounds.values} values)`,
-    };
-  return { kind: 'none', bounds };
+  const [run] = properties.flatMap(
+    ({ name }) => result.properties.find((property) => property.name === name)?.run ?? [],
+  );
+  return { run, isComplete: result.complete };
 }
 
 const noUnrequestedValueChosen = (unrequestedValues: readonly Value[]): Property => ({

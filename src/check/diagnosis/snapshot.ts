@@ -2,6 +2,7 @@
  * The cluster state just after a rule violation, from which the model checker searches for a
  * disagreement, and functions that shrink that state.
  */
+import type { Limits } from '../evidence/limits.js';
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { distinct } from '../../../model/learner.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
@@ -16,8 +17,9 @@ export interface ImpactSearchLimits {
    * safety impact as unknown.
    */
   readonly isLate?: (() => boolean) | undefined;
-  /** The state limit of one search. The default is one million. */
+  /** The state limit of one search. It overrides `impact-states`. */
   readonly maxStates?: number | undefined;
+  readonly limits?: Limits | undefined;
 }
 
 export interface StateSnapshot {

@@ -2,6 +2,8 @@
  * The client history of a register, with linearizability queries on prefixes and subsets of its
  * responses.
  */
+import type { Limits } from '../evidence/limits.js';
+import { limitOf } from '../evidence/limits.js';
 import type { RegisterEffect } from './effect.js';
 import { ANY_VALUE, UNOBSERVED_VALUE, isReadOnly } from './effect.js';
 import type { RegisterOperation } from './operations.js';
@@ -10,11 +12,9 @@ import type { LinearizationBudget } from './search.js';
 import { searchLinearization } from './search.js';
 
 /**
- * The fixed part of the linearizability search's budget, enough for a few seconds of work.
- * BUDGET_PER_OPERATION is added for each operation, and covers the typical cost of an operation
+ * Added to the limit `linearizability-steps` for each operation. It covers the typical cost of an operation
  * with little concurrency.
  */
-const BASE_BUDGET = 20_000_000;
 const BUDGET_PER_OPERATION = 100;
 
 export class ClientHistory {
@@ -42,8 +42,11 @@ export class ClientHistory {
         this.firstWriteLines.set(value, endLine);
   }
 
-  newBudget(): LinearizationBudget {
-    return { remaining: BASE_BUDGET + BUDGET_PER_OPERATION * this.operations.length };
+  newBudget(limits?: Limits): LinearizationBudget {
+    return {
+      remaining:
+        limitOf(limits, 'linearizability-steps') + BUDGET_PER_OPERATION * this.operations.length,
+    };
   }
 
   /**

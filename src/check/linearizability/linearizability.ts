@@ -6,6 +6,7 @@
  * search.ts looks for a linearization. If there is none, minimal-violation.ts finds a few responses
  * that already contradict each other.
  */
+import type { Limits } from '../evidence/limits.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { ClientHistory } from './history.js';
 import { ValueIds, parseOperations } from './operations.js';
@@ -31,6 +32,7 @@ export interface ClientsSaw {
 export function checkLinearizability(
   events: readonly TracedEvent[],
   initial?: unknown,
+  limits?: Limits,
 ): ClientsSaw {
   const valueIds = new ValueIds();
   const history = new ClientHistory(
@@ -38,7 +40,7 @@ export function checkLinearizability(
     initial === undefined ? undefined : valueIds.idOf(initial),
   );
   const operations = history.completedOperations.length;
-  const failureLine = history.findFailureLine(history.newBudget());
+  const failureLine = history.findFailureLine(history.newBudget(limits));
   if (failureLine === null || failureLine === Infinity)
     return { operations, isLinearizable: failureLine === null ? null : true };
   const violation = findMinimalViolation(history, failureLine);

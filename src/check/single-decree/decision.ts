@@ -7,6 +7,7 @@
  * explain every violation found, a second pass assumes that events of any kind may be missing. The
  * second pass finds the contradictions that no missing event explains.
  */
+import { scaledByLimit } from '../evidence/limits.js';
 import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
@@ -46,7 +47,7 @@ const MAX_OPEN_STEPS = 20_000;
  * `inferOmittedFields`.
  */
 export function analyzeDecision(trace: Trace, overrides: DecisionOptions): Analysis {
-  const options = { explorations: createImpactBudget(), ...overrides };
+  const options = { explorations: createImpactBudget(overrides.limits), ...overrides };
   const initialReading = readDecision(trace, options, options.visibility);
   const closedReading =
     overrides.shouldSearchHiddenEvents === false
@@ -86,7 +87,10 @@ function checkWithAllKindsIncomplete(trace: Trace, options: CheckOptions): Analy
     events,
     header: { ...loggedTrace.header, complete: [] },
   });
-  const maxSteps = Math.min(options.maxSteps ?? Infinity, MAX_OPEN_STEPS);
+  const maxSteps = Math.min(
+    options.maxSteps ?? Infinity,
+    scaledByLimit(options.limits, 'unlogged-steps', MAX_OPEN_STEPS),
+  );
   return withHiddenEvents(readDecision(openTrace, options), { ...options, maxSteps });
 }
 

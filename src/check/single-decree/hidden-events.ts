@@ -9,6 +9,7 @@
  * leader rules identify the violated rule. Tested in explain.test.ts and
  * src/check/hidden.slow.test.ts.
  */
+import { limitOf } from '../evidence/limits.js';
 import { blockedBy } from '../../../model/guard.js';
 import { someRunExplains } from '../../../model/rules/unlogged-step-rules.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
@@ -17,6 +18,7 @@ import { minimizeList } from '../../base/minimize.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
+import { loggedEventOf } from '../../trace/logged-event.js';
 import { createCheckerContext } from '../rules/context.js';
 import type { CompiledTrace } from '../rules/compile.js';
 import { compileTrace } from '../rules/compile.js';
@@ -27,18 +29,14 @@ import type {
   ExplanationBudget,
   ExplanationOutcome,
 } from '../diagnosis/explain/find-explanation.js';
-import {
-  findExplanation,
-  needsExplanationSearch,
-  MAX_EXPLAINED_EVENTS,
-} from '../diagnosis/explain/find-explanation.js';
+import { findExplanation, needsExplanationSearch } from '../diagnosis/explain/find-explanation.js';
 import { extractFacts } from '../diagnosis/explain/facts.js';
 import type { Witness } from '../diagnosis/explain/witness.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import { checkEvent } from '../rules/check-event.js';
 import type { CheckOptions } from '../types/result.js';
-import { MAX_EXPLANATION_STEPS, createImpactBudget } from '../types/result.js';
+import { createImpactBudget } from '../types/result.js';
 import { highestVoteAmong, translateVotes } from '../rules/symbol-table.js';
 import type { Analysis } from '../types/analysis.js';
 import { impactOfSearch } from '../types/analysis.js';
@@ -62,7 +60,11 @@ export interface Contradiction {
  */
 export function withHiddenEvents(
   analysis: Analysis,
-  { maxSteps = MAX_EXPLANATION_STEPS, explorations = createImpactBudget() }: CheckOptions,
+  {
+    limits,
+    maxSteps = limitOf(limits, 'unlogged-steps'),
+    explorations = createImpactBudget(limits),
+  }: CheckOptions,
   visibility?: Visibility,
 ): Analysis {
   const { trace } = analysis;
@@ -82,7 +84,11 @@ export function withHiddenEvents(
   );
   const stepLimit = Math.min(maxSteps, Number.MAX_SAFE_INTEGER); // The limit must be finite, or the used budget could not be computed.
   const budget = { left: stepLimit };
-  const outcome = findExplanation(compiledTrace, trace.events, budget);
+  // The ordering constraints grow quadratically with the number of events.
+  const isTooLong = trace.events.length > limitOf(limits, 'unlogged-events');
+  const outcome: ExplanationOutcome = isTooLong
+    ? { kind: 'spent' }
+    : findExplanation(compiledTrace, trace.events, budget);
   const explanation = { steps: stepLimit - budget.left, hidden: hiddenKinds };
   if (outcome.kind === 'explained')
     return { ...analysis, explanation: { outcome: 'found', ...explanation } };
@@ -94,7 +100,7 @@ export function withHiddenEvents(
         outcome: 'spent',
         ...explanation,
         ...(outcome.isRunRejected && { isRunRejected: true }),
-        line: lastExplainedLine(compiledTrace, maxSteps),
+        line: isTooLong ? undefined : lastExplainedLine(compiledTrace, maxSteps),
       },
     };
   const contradiction = firstContradiction(compiledTrace, maxSteps);
@@ -109,9 +115,10 @@ export function withHiddenEvents(
     return { ...analysis, unresolved: [...analysis.unresolved, { finding, resolution, count: 1 }] };
   const impactResult =
     explorations.left-- > 0
-      ? searchImpactOfContradiction(contradiction, explorations)
+      ? searchImpactOfContradiction(contradiction, { ...explorations, limits })
       : {
           kind: 'unknown' as const,
+          limit: 'impact-searches' as const,
           reason: 'earlier violations used up the allowed number of counterexample searches',
         };
   return {
@@ -164,7 +171,6 @@ const PROBE_BUDGET_DIVISOR = 8;
 
 const lastExplainedLine = (compiledTrace: CompiledTrace, maxSteps: number): number | undefined => {
   const { events } = compiledTrace.trace;
-  if (events.length > MAX_EXPLAINED_EVENTS) return undefined;
   const { prefixLength } = bisectPrefix(
     compiledTrace,
     Math.ceil(maxSteps / PROBE_BUDGET_DIVISOR),
@@ -293,7 +299,7 @@ function describeEvent(compiledTrace: CompiledTrace, event: TraceEvent): string 
     case 'applied':
       return `${event.kind}: ${names.value(valueOf(event.value))}`;
     default:
-      return `an event of kind ${event.kind}`;
+      return `an event of kind ${loggedEventOf(event).kind}`;
   }
 }
 

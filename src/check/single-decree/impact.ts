@@ -2,8 +2,9 @@
  * For each definite violation in one consensus instance, searches for a continuation of the run
  * that violates agreement or validity.
  */
+import type { Limits } from '../evidence/limits.js';
+import { limitOf } from '../evidence/limits.js';
 import type { ImpactSearchBudget } from '../types/result.js';
-import { DEFAULT_MAX_IMPACT_SEARCHES } from '../types/result.js';
 import type { ClassifyingContext } from '../diagnosis/classify.js';
 import type { Consequence } from '../diagnosis/impact-search.js';
 import { searchImpact, IMPACT_SEVERITY } from '../diagnosis/impact-search.js';
@@ -26,6 +27,7 @@ export class ImpactSearch {
   constructor(
     private readonly checker: ClassifyingContext,
     private readonly searchBudget: ImpactSearchBudget,
+    private readonly limits?: Limits,
   ) {}
 
   /**
@@ -66,8 +68,8 @@ export class ImpactSearch {
         this.worstViolation === undefined
           ? 'other violations used up the allowed number of counterexample searches'
           : 'the counterexample search covers only the first ' +
-            `${DEFAULT_MAX_IMPACT_SEARCHES} violations`;
-      return { kind: 'unknown', reason };
+            `${limitOf(this.limits, 'impact-searches')} violations`;
+      return { kind: 'unknown', reason, limit: 'impact-searches' };
     }
     const impactResult = this.searchFrom(this.checker);
     const isProven = impactResult.kind !== 'disagreement' || finding.severity === 'consensus';
@@ -110,7 +112,7 @@ export class ImpactSearch {
       unrequestedValues: unrequestedValues(checker).filter(
         (value) => !chosenOrDecidedValues.includes(value),
       ),
-      limits: this.searchBudget,
+      limits: { ...this.searchBudget, limits: this.limits },
     });
   }
 

@@ -31,11 +31,15 @@ import { ImpactSearch } from './impact.js';
 /** Checks the events in their order. Without `visibility`, every finding is definite. */
 export function readDecision(
   trace: Trace,
-  { maxErrors = MAX_REPORTED_VIOLATIONS, explorations = createImpactBudget() }: CheckOptions,
+  {
+    maxErrors = MAX_REPORTED_VIOLATIONS,
+    limits,
+    explorations = createImpactBudget(limits),
+  }: CheckOptions,
   visibility?: Visibility,
 ): Analysis {
   const checker = createClassifyingContext(compileTrace(trace), visibility);
-  const search = new ImpactSearch(checker, explorations);
+  const search = new ImpactSearch(checker, explorations, limits);
   checkHeader(checker);
   search.update();
   for (const { event, line } of trace.events) {

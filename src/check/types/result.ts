@@ -6,7 +6,8 @@ import type { WholeAction, WholeLogRules, WholeState } from '../../../model/whol
 import type { Names } from '../../../model/types.js';
 import type { ProtocolRun } from '../../engine/protocol.js';
 import type { Trace } from '../../trace/trace.js';
-import type { Limits } from './limits.js';
+import type { LimitName, Limits } from '../evidence/limits.js';
+import { DEFAULT_LIMITS, limitOf } from '../evidence/limits.js';
 import type { Consequence, ImpactSearchLimits } from '../diagnosis/impact-search.js';
 import type { Finding } from '../rules/finding.js';
 import type { MergedTrace } from '../ordering/linearize.js';
@@ -126,7 +127,7 @@ export type WholeLogImpact =
       readonly rules: WholeLogRules;
       readonly names: Names;
     }
-  | { readonly kind: 'unknown'; readonly reason: string };
+  | { readonly kind: 'unknown'; readonly reason: string; readonly limit?: LimitName };
 
 /** Describes clock skew that put events into an impossible order. */
 export interface ClockSkew {
@@ -189,7 +190,7 @@ export interface SlotCounts {
 export interface CheckOptions {
   /** The maximum number of independent violations to report. Defaults to 10. */
   readonly maxErrors?: number;
-  /** The step budget of the search for a run that explains unlogged events. Defaults to 500,000. */
+  /** The step budget of the search for a run that explains unlogged events; overrides `unlogged-steps`. */
   readonly maxSteps?: number;
   /**
    * Limits how many counterexample searches run to determine the safety impact of violations. All
@@ -213,15 +214,17 @@ export const MAX_REPORTED_VIOLATIONS = 10;
 /**
  * The default step budget of the search for unlogged events, which takes a few seconds to exhaust.
  */
-export const MAX_EXPLANATION_STEPS = 500_000;
+export const MAX_EXPLANATION_STEPS = DEFAULT_LIMITS['unlogged-steps'];
 
 /**
  * The default number of safety violations for which the checker searches for a counterexample. If
  * all of those are harmless and more violations remain, the safety impact is reported as unknown.
  */
-export const DEFAULT_MAX_IMPACT_SEARCHES = 5;
+export const DEFAULT_MAX_IMPACT_SEARCHES = DEFAULT_LIMITS['impact-searches'];
 
-export const createImpactBudget = (): ImpactSearchBudget => ({ left: DEFAULT_MAX_IMPACT_SEARCHES });
+export const createImpactBudget = (limits?: Limits): ImpactSearchBudget => ({
+  left: limitOf(limits, 'impact-searches'),
+});
 
 /** Returns true if some safety rule other than `quorums-intersect` was exercised. */
 export const isTested = (exercised: CheckResult['exercised']): boolean =>

@@ -2,6 +2,8 @@
  * Checks the traces of one file. The outcomes are plain data, so that a worker thread can send them
  * to the main thread.
  */
+import type { Limits } from '../../check/evidence/limits.js';
+import { limitOf } from '../../check/evidence/limits.js';
 import type { CheckReporter } from '../../report/formats/check-reporter.js';
 import type { ErrorDetails, TraceErrorCode, TraceLocation } from '../../trace/parse/errors.js';
 import { TraceError } from '../../trace/parse/errors.js';
@@ -9,7 +11,7 @@ import type { TraceSourceFile } from '../../trace/files/files.js';
 import type { TraceFingerprint } from '../../trace/files/hashes.js';
 import { addHash, TraceHasher } from '../../trace/files/hashes.js';
 import type { TraceConsumerFactory, Trace } from '../../trace/trace.js';
-import { collectTrace, MAX_EVENTS, consumeTraces } from '../../trace/trace.js';
+import { collectTrace, consumeTraces } from '../../trace/trace.js';
 import { createLineSkipper } from '../../trace/files/skip.js';
 import type { ReportSettings } from './formats.js';
 import { withLogLines } from './log-lines.js';
@@ -34,6 +36,7 @@ export interface CheckTask extends ReportSettings {
   readonly shard: Shard | null;
   /** The maximum number of independent violations reported per trace. */
   readonly maxErrors?: number;
+  readonly limits?: Limits | undefined;
 }
 
 /** The outcome of checking one trace. */
@@ -263,7 +266,9 @@ const createFirstPassConsumer =
         onDone,
       );
     if (isPipe || checkProfileOf(header).analyzeNodeLogs === undefined)
-      return collectTrace(context, headerLocation, MAX_EVENTS, (trace) => onDone({ trace }));
+      return collectTrace(context, headerLocation, limitOf(task.limits, 'events'), (trace) =>
+        onDone({ trace }),
+      );
     return scanNodeLog(context, headerLocation, onDone);
   };
 
@@ -351,8 +356,13 @@ class PendingTraces {
   }
 }
 
-export const checkOptionsOf = ({ maxErrors }: Pick<CheckTask, 'maxErrors'>): CheckOptions =>
-  maxErrors === undefined ? {} : { maxErrors };
+export const checkOptionsOf = ({
+  maxErrors,
+  limits,
+}: Pick<CheckTask, 'maxErrors' | 'limits'>): CheckOptions => ({
+  ...(maxErrors !== undefined && { maxErrors }),
+  ...(limits !== undefined && { limits }),
+});
 
 export const trustOf = ({ strict }: Pick<CheckTask, 'strict'>): Trust =>
   strict ? 'strict' : 'log';

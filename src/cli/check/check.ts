@@ -18,6 +18,7 @@ import { detectMap } from './detect-format.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
+import { LIMITS_HELP, parseLimitOption } from './limit-option.js';
 import { OrderFile } from './order-file.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { parseShardOption } from './shard.js';
@@ -47,6 +48,7 @@ const HELP: HelpPage = {
     'A map converts the lines of an existing log format to trace events. By default, paxcheck ' +
       'detects the formats of its built-in maps, which "paxcheck map" lists. "--map none" reads ' +
       'every file as a trace.',
+    LIMITS_HELP,
     `The trace format is specified in ${shippedPath('spec/trace-format.md')}.`,
   ],
   exitCodes:
@@ -82,6 +84,7 @@ const defineCheckCommand = () =>
       'Report at most n independent violations per trace (default: 10)',
       integerParser(1, 1000),
     )
+    .option('--limit <name=n>', 'Change a limit that a report names (repeatable)', parseLimitOption)
     .option(
       '-t, --threads <n>',
       'Use n threads (default: all cores, or one for a small input)',
@@ -107,6 +110,7 @@ export const checkCommand = () =>
       strict,
       width: textWidth(),
       map: options.map,
+      limits: options.limit,
       ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }),
     });
   });
@@ -132,6 +136,7 @@ async function checkFiles(
       shard,
       map: options.map,
       isLive: files.includes('-'),
+      limits: options.limit,
       ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }),
     },
     createProgressLine(format !== 'text'),

@@ -3,6 +3,7 @@
  * coverage, the assumptions and any missing data. The text, XML, Markdown and HTML formats share
  * these rows.
  */
+import { raiseLimitHint } from '../../check/evidence/limits.js';
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { EvidenceNote } from './evidence.js';
@@ -14,7 +15,7 @@ import {
   formatList,
   describeUntestedRule,
 } from './evidence.js';
-import { unknownImpactReason } from './impact.js';
+import { unknownImpactReason, unknownImpactRemedy } from './impact.js';
 import { commonFolder, inputFilesOf } from './places.js';
 import { findObservedFailure } from './safety-failure.js';
 
@@ -97,7 +98,13 @@ function diagnosisRows(result: CheckResult): EvidenceRow[] {
   return [
     ...(reason === undefined
       ? []
-      : [{ label: 'impact' as const, text: `unknown, because ${reason}` }]),
+      : [
+          {
+            label: 'impact' as const,
+            text: `unknown, because ${reason}`,
+            ...unknownImpactRemedy(result),
+          },
+        ]),
     ...(result.changes === true ? [REGISTER_ROW] : []),
   ];
 }
@@ -108,7 +115,8 @@ function unsearchedSlotRows({ verdict, log }: CheckResult): EvidenceRow[] {
   if (verdict !== 'conforms' || slotCount === 0) return [];
   const text =
     `a crash may have left votes unlogged, and ${plural(slotCount, 'slot')} could not be ` +
-    'searched for such votes: the trace is too long, trims slots or changes its configuration';
+    'searched for such votes: the trace trims slots, changes its configuration or is too long ' +
+    `(${raiseLimitHint('unlogged-slots')})`;
   return [{ label: 'unseen', text }];
 }
 

@@ -3,6 +3,7 @@
  * output formats. The sentences contain the user's node IDs and file names verbatim, so each format
  * must escape them.
  */
+import { raiseLimitHint } from '../../check/evidence/limits.js';
 import { count, plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type {
@@ -308,7 +309,9 @@ function searchLimitNote(result: CheckResult): EvidenceNote {
           `limit after ${plural(steps, 'step')}${progress}`,
     // If the trace logs every kind of event, the checker only had to infer votes that a crash kept
     // out of the log file. More logging would not help, so suggest a shorter trace.
-    remedy: hidden.length === 0 ? REMEDY_SHORTEN_TRACE : missingEventsRemedy(hidden, result),
+    remedy:
+      (hidden.length === 0 ? REMEDY_SHORTEN_TRACE : missingEventsRemedy(hidden, result)) +
+      `; or ${raiseLimitHint(steps === 0 ? 'unlogged-events' : 'unlogged-steps')}`,
   };
 }
 
@@ -373,13 +376,13 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
     text:
       `${plural(gap.count, 'slot')} could not be searched for unlogged events: the ` +
       'trace is too long, trims slots or changes its configuration',
-    remedy: missingEventsRemedy(['promise', 'accepted'], result),
+    remedy: `${missingEventsRemedy(['promise', 'accepted'], result)}; for a long trace, ${raiseLimitHint('unlogged-slots')}`,
   }),
   'unexamined-slots': (gap) => ({
     text:
       `too many slots have possible violations, so ${count(gap.count)} of them ` +
       `${gap.count === 1 ? 'was' : 'were'} not examined`,
-    remedy: `resolve the other reported problems, or ${REMEDY_SHORTEN_TRACE}`,
+    remedy: `resolve the other reported problems, or ${REMEDY_SHORTEN_TRACE}; or ${raiseLimitHint('suspect-slots')}`,
   }),
   'trimmed-slots': (gap) => ({
     text: `${plural(gap.count, 'event')} about slots that every acceptor had already trimmed could not be checked`,
@@ -389,7 +392,7 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
   'clock-skew': (_, result) => clockSkewNote(result),
   'linearizability-limit': () => ({
     text: 'the linearizability check reached its limit, because too many client operations overlap',
-    remedy: 'record a history with fewer concurrent or timed-out operations',
+    remedy: `record a history with fewer concurrent or timed-out operations; or ${raiseLimitHint('linearizability-steps')}`,
   }),
 });
 

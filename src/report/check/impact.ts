@@ -2,6 +2,7 @@
  * Formats the safety impact of a rule violation (whether it can lead to a failure such as two
  * chosen values), as text and as JSON.
  */
+import { raiseLimitHint } from '../../check/evidence/limits.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Consequence } from '../../check/diagnosis/impact-search.js';
 import type { Finding } from '../../check/rules/finding.js';
@@ -29,6 +30,14 @@ const impactOf = ({ consequence, whole }: CheckResult): Consequence | WholeLogIm
 export function unknownImpactReason(result: CheckResult): string | undefined {
   const impact = impactOf(result);
   return impact?.kind === 'unknown' ? impact.reason : undefined;
+}
+
+/** Returns the remedy if the safety impact is unknown because a limit was reached. */
+export function unknownImpactRemedy(result: CheckResult): { readonly remedy?: string } {
+  const impact = impactOf(result);
+  return impact?.kind === 'unknown' && impact.limit !== undefined
+    ? { remedy: raiseLimitHint(impact.limit) }
+    : {};
 }
 
 /** Names the safety failure that a rule violation can lead to. */

@@ -118,7 +118,7 @@ describe('header validation', () => {
       'fast ballots',
       { version: '1.3', profile: 'fast', fastQuorums: { kind: 'flexible', phase1: 2, phase2: 3 } },
     ],
-    ['13 acceptors', manyAcceptors(13)],
+    ['15 acceptors', manyAcceptors(15)],
   ])('valid: %s', (_name, overrides) => {
     expect(validateHeader({ ...header, ...overrides }, position).header).toEqual({
       ...header,

@@ -53,12 +53,6 @@ export function needsExplanationSearch(facts: TraceFacts): boolean {
 }
 
 /**
- * The longest trace, in events, for which unlogged steps are searched. The ordering constraints
- * grow quadratically with the number of events.
- */
-export const MAX_EXPLAINED_EVENTS = 20_000;
-
-/**
  * Searches for a correct run that explains the given events of the trace. Subtracts the effort from
  * `budget`.
  */
@@ -68,7 +62,6 @@ export function findExplanation(
   budget: ExplanationBudget,
   leniency: Leniency = {},
 ): ExplanationOutcome {
-  if (events.length > MAX_EXPLAINED_EVENTS) return { kind: 'spent' };
   const facts = extractFacts(compiledTrace, events);
   for (const { gapCapacities, lowestBallot } of unseenBallotOptions(facts)) {
     const { isExplained, candidateRun, usedBudget } = searchHiddenSteps(

@@ -47,6 +47,7 @@ export function createMultiPaxosMonitor(
   const { header, blindSpots } = context;
   const checker = new StreamingChecker(header, {
     reportsImmediately: isLive,
+    limits: context.options.limits,
     blindSpots,
     ...logOptions,
   });
@@ -112,5 +113,9 @@ export function findMultiPaxosViolations(trace: Trace): Finding[] {
         .filter(isSlotFinding)
         .map((finding) => withSlot(finding, slot, implicitPromiseLines)),
     );
-  return deduplicateFindings([...checker.findings, ...slotFindings]);
+  return deduplicateFindings([
+    ...checker.findings,
+    ...checker.coveredSlots.findings.map(({ finding }) => finding),
+    ...slotFindings,
+  ]);
 }

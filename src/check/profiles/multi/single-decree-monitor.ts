@@ -49,11 +49,12 @@ function stateCacheFor(series: object): SlotStateStore<CanonicalState> {
  * with one slot, in order to reuse the Multi-Paxos checker's cache of state transitions.
  */
 export function createClassicDetector(
-  { header, blindSpots }: CheckContext,
+  { header, blindSpots, options }: CheckContext,
   { series }: MonitorOptions,
 ): Detector {
   const checker = new StreamingChecker(header, {
     reportsImmediately: true,
+    limits: options.limits,
     blindSpots,
     ...(series && { sharedStore: stateCacheFor(series) }),
   });

@@ -1,4 +1,5 @@
 /** Checks that the operations of a register's clients are linearizable. */
+import type { Limits } from '../../evidence/limits.js';
 import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
 import { shortenWithDigest } from '../../../trace/parse/show.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
@@ -11,7 +12,7 @@ import { resolveFinding } from '../../evidence/resolution.js';
 import { checkLinearizability } from '../../linearizability/linearizability.js';
 import type { Finding } from '../../rules/finding.js';
 import { isSafetyFinding } from '../../rules/finding.js';
-import { originalEventOf } from './labels.js';
+import { loggedEventOf } from '../../../trace/logged-event.js';
 
 const CLIENT_KINDS: ReadonlySet<string> = new Set(['propose', 'returned', 'unknown', 'failed']);
 
@@ -25,6 +26,7 @@ export function withLinearizability(
   analysis: Analysis,
   [trace, ...otherTraces]: readonly Trace[],
   blindSpots: BlindSpots,
+  limits?: Limits,
 ): Analysis {
   const { header, events } = trace!;
   const isRealOrder =
@@ -35,7 +37,7 @@ export function withLinearizability(
     isLinearizable,
     line,
     because = [],
-  } = checkLinearizability(events, header.initial);
+  } = checkLinearizability(events, header.initial, limits);
   if (operations === 0) return analysis;
   const ruleCoverage = { ...analysis.exercised, [LINEARIZABILITY_RULE.id]: operations };
   const checkedAnalysis = {
@@ -129,7 +131,7 @@ const describeReturn = (event: TraceEvent): string =>
 const restoreClientEvents = (trace: Trace): Trace => ({
   ...trace,
   events: trace.events.map(({ event, line }) => {
-    const loggedEvent = originalEventOf(event);
+    const loggedEvent = loggedEventOf(event);
     return { event: isClientEvent(loggedEvent) ? loggedEvent : event, line };
   }),
 });

@@ -22,6 +22,7 @@ import { ballotsIn, compileTrace } from '../../rules/compile.js';
 import type { Finding } from '../../rules/finding.js';
 import { isSafetyFinding } from '../../rules/finding.js';
 import { isClientEvent, withLinearizability } from './clients.js';
+import { Deletions } from './deletions.js';
 import type { ValueLabeller } from './labels.js';
 import { BallotValues, uniformLabel, toSingleDecreeHeader } from './labels.js';
 import {
@@ -44,7 +45,7 @@ export function analyzeRegister(traces: readonly Trace[], context: CheckContext)
   const analysis = hasOnlyClients
     ? analyzeClientOnlyTrace(traces[0]!, context)
     : new RegisterRun(traces, context).analyze();
-  return withLinearizability(analysis, traces, context.blindSpots);
+  return withLinearizability(analysis, traces, context.blindSpots, context.options.limits);
 }
 
 const analyzeRelabelled = (traces: readonly Trace[], context: CheckContext): Analysis =>
@@ -65,6 +66,8 @@ function analyzeClientOnlyTrace(trace: Trace, context: CheckContext): Analysis {
 }
 
 class RegisterRun {
+  private readonly traces: readonly Trace[];
+  private readonly deletions: Deletions;
   private readonly values: BallotValues;
   private readonly unattributedDecisions: ReturnType<typeof findUnattributedDecisions>;
   private readonly singleValueTraces: readonly Trace[];
@@ -72,14 +75,24 @@ class RegisterRun {
   private readonly updates: RegisterUpdates;
 
   constructor(
-    private readonly traces: readonly Trace[],
+    traces: readonly Trace[],
     private readonly context: CheckContext,
   ) {
     const { header } = traces[0]!;
     const tracedEvents = traces.flatMap((trace) => trace.events);
     if (header.order !== 'total')
       tracedEvents.sort((a, b) => Number(a.event.i) - Number(b.event.i));
-    const events = tracedEvents.map(({ event }) => event);
+    this.deletions = new Deletions({ ...traces[0]!, events: tracedEvents }, context.blindSpots);
+    const { restore } = this.deletions;
+    this.traces = traces.map((trace) => ({
+      ...trace,
+      events: trace.events.map((traced) =>
+        restore(traced.event) === traced.event
+          ? traced
+          : { ...traced, event: restore(traced.event) },
+      ),
+    }));
+    const events = tracedEvents.map(({ event }) => restore(event));
     this.values = new BallotValues(header, events);
     this.unattributedDecisions = findUnattributedDecisions(
       tracedEvents,
@@ -111,7 +124,9 @@ class RegisterRun {
       this.unattributedDecisions,
     );
     const { lost, unresolved } = this.lostUpdates(uniformAnalysis);
-    const analysis = this.addSafetyImpact({ ...uniformAnalysis, unresolved }, lost);
+    const analysis = this.deletions.explain(
+      this.addSafetyImpact({ ...uniformAnalysis, unresolved }, lost),
+    );
     return {
       ...withRegisterCoverage(analysis, this.updates.chosenBallots.length),
       extent: this.extentOf(analysis),

@@ -56,7 +56,7 @@ export class WholeLogChecker {
   ) {
     const { header, blindSpots, options } = context;
     const checkerState = (this.checkerState = new WholeLogCheckerState(header));
-    this.impactBudget = options.explorations ?? createImpactBudget();
+    this.impactBudget = options.explorations ?? createImpactBudget(options.limits);
     this.classifier = new WholeLogClassifier(checkerState, blindSpots, lastLines);
     checkerState.isUnresolved = (finding, event, countedNodes) =>
       this.classifier.classify(finding, { event, line: checkerState.line }, countedNodes);
@@ -94,7 +94,12 @@ export class WholeLogChecker {
 
   private impactOf({ rule }: WholeLogFinding, event: TraceEvent): WholeLogImpact {
     if (this.classifier.areLogsUncertain) return IMPACT_WITH_UNKNOWN_LOGS;
-    const safetyImpact = findImpactAt(this.checkerState, event, this.impactBudget);
+    const safetyImpact = findImpactAt(
+      this.checkerState,
+      event,
+      this.impactBudget,
+      this.context.options.limits,
+    );
     const mayHaveForgotten =
       PROMISE_RULES.has(rule) &&
       this.unreportedRestarts.get(event.at) === this.checkerState.node(event.at).promisedBallot;

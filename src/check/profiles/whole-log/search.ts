@@ -28,12 +28,30 @@ import {
   votedLengthIn,
 } from '../../../../model/whole-log/cluster.js';
 import { holdsInductiveInvariant } from '../../../../model/whole-log/inductive-invariant.js';
+import {
+  classesOf,
+  quorumRolesOf,
+  representativeQuorums,
+} from '../../diagnosis/acceptor-classes.js';
 import type { ProtocolRun } from '../../../engine/protocol.js';
 
 export type WholeLogRun = ProtocolRun<WholeState, WholeAction>;
 
 export const hasDisagreement = ({ quorums }: WholeLogRules, state: WholeState): boolean =>
   !areLogsConsistent([...chosenLogs(state, quorums.phase2), ...(state.believed ?? [])]);
+
+function acceptorKeys({ quorums }: WholeLogRules, { acceptors }: WholeState): string[] {
+  const roles = quorumRolesOf(quorums);
+  return acceptors.map((acceptor, index) => `${roles[index]!} ${JSON.stringify(acceptor)}`);
+}
+
+/** Returns true if the state satisfies the inductive invariant. */
+export const isProvenSafe = (rules: WholeLogRules, state: WholeState): boolean =>
+  holdsInductiveInvariant(
+    rules,
+    state,
+    representativeQuorums(rules.quorums.phase1, classesOf(acceptorKeys(rules, state))),
+  );
 
 /**
  * Collects consecutive model steps, such as all steps of one leader election, so that the search
@@ -131,32 +149,31 @@ function macroStepsFrom(
 ): WholeLogStep[][] {
   const hasLeader = (ballot: Ballot): boolean =>
     state.leaders.some((leader) => leader.ballot === ballot);
+  const classes = classesOf(acceptorKeys(rules, state));
+  const phase1 = representativeQuorums(rules.quorums.phase1, classes);
+  const singleAcceptors = state.acceptors.map((_, index) => 1 << index);
+  const voterSets = representativeQuorums([...rules.quorums.phase2, ...singleAcceptors], classes);
   const elections = ballots
     .filter((ballot) => !hasLeader(ballot))
     .flatMap((ballot) =>
-      rules.quorums.phase1.map((quorum) => electLeader(rules, state, ballot, membersOf(quorum))),
+      phase1.map((quorum) => electLeader(rules, state, ballot, membersOf(quorum))),
     );
   const voteSteps = state.leaders.flatMap(({ ballot }) =>
-    [...rules.quorums.phase2.map(membersOf), ...state.acceptors.map((_, index) => [index])].flatMap(
-      (voters) => [
+    voterSets
+      .map(membersOf)
+      .flatMap((voters) => [
         voteForLeader(rules, state, ballot, voters, false),
         voteForLeader(rules, state, ballot, voters, true),
-      ],
-    ),
+      ]),
   );
   return [...voteSteps, ...elections].filter(
     (steps) => steps !== null && steps.length > 0,
   ) as WholeLogStep[][];
 }
 
-/**
- * Returns a key for a state. With symmetric quorums it is equal for states that differ only by a
- * permutation of acceptors.
- */
-function stateKey({ acceptors, leaders }: WholeState, isSymmetric: boolean): string {
-  const acceptorKeys = acceptors.map((acceptor) => JSON.stringify(acceptor));
-  return `${(isSymmetric ? acceptorKeys.sort() : acceptorKeys).join()} ${JSON.stringify(leaders)}`;
-}
+/** Returns a key that is equal for states that differ only by swapping interchangeable acceptors. */
+const stateKey = (rules: WholeLogRules, state: WholeState): string =>
+  `${acceptorKeys(rules, state).sort().join()} ${JSON.stringify(state.leaders)}`;
 
 /**
  * Returns a run that ends with two conflicting chosen logs, or undefined if none is found within
@@ -169,14 +186,13 @@ export function findDisagreement(
   maxMacroSteps: number,
   isPastDeadline: () => boolean = () => false,
 ): WholeLogRun | undefined {
-  const isSymmetric = rules.quorums.symmetric;
-  const visitedKeys = new Set([stateKey(start, isSymmetric)]);
+  const visitedKeys = new Set([stateKey(rules, start)]);
   const frontier: WholeLogRun[] = [{ start, transitions: [] }];
   let macroStepCount = 0;
   for (const { transitions } of frontier) {
     for (const steps of macroStepsFrom(rules, transitions.at(-1)?.next ?? start, ballots)) {
       const { next } = steps.at(-1)!;
-      const key = stateKey(next, isSymmetric);
+      const key = stateKey(rules, next);
       if (visitedKeys.has(key)) continue;
       visitedKeys.add(key);
       const run = { start, transitions: [...transitions, ...steps] };
@@ -184,7 +200,7 @@ export function findDisagreement(
       if (++macroStepCount >= maxMacroSteps || isPastDeadline()) return undefined;
       // Prune states that satisfy the inductive invariant: no sequence of correct steps leads from
       // them to a violation.
-      if (!holdsInductiveInvariant(rules, next)) frontier.push(run);
+      if (!isProvenSafe(rules, next)) frontier.push(run);
     }
   }
   return undefined;

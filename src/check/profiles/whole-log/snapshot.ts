@@ -29,9 +29,6 @@ export interface ClusterSnapshot {
   readonly names: Names;
 }
 
-/** The maximum number of ballots in the model state from which the counterexample search starts. */
-export const MAX_ACTIVE_BALLOTS = 12;
-
 /** Returns the acceptors whose highest promised ballot is below `ballot`. */
 const promisedBelow = ({ symbols, nodes }: WholeLogCheckerState, ballot: Ballot): AcceptorSet =>
   setOf(
@@ -154,15 +151,16 @@ function simplifyLogs(logs: readonly SharedLog[]): {
 
 /**
  * Builds the model state from which the counterexample search starts. Returns null if more than
- * `MAX_ACTIVE_BALLOTS` ballots are active. `currentBallot` is the ballot of the current event.
+ * `maxBallots` ballots are active. `currentBallot` is the ballot of the current event.
  */
 export function takeSnapshot(
   checkerState: WholeLogCheckerState,
   currentBallot: Ballot | undefined,
+  maxBallots: number,
 ): ClusterSnapshot | null {
   const { symbols, claimedChosenLog } = checkerState;
   const activeBallots = selectActiveBallots(checkerState, currentBallot);
-  if (activeBallots.length > MAX_ACTIVE_BALLOTS) return null;
+  if (activeBallots.length > maxBallots) return null;
   const nodes = symbols.acceptors.map((id) => checkerState.node(id));
   const leaderLogs = activeBallots.flatMap(({ log }) => log ?? []);
   const rivalLogs = activeBallots.flatMap(({ secondLeaderLog }) => secondLeaderLog ?? []);

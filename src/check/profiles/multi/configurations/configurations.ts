@@ -2,6 +2,8 @@
  * Tracks reconfigurations of a replicated log: which quorums are in force in which slots, and
  * whether the nodes agree on that.
  */
+import type { Limits } from '../../../evidence/limits.js';
+import { limitOf } from '../../../evidence/limits.js';
 import { quorumsIntersect } from '../../../../../model/rules/cluster-rules.js';
 import { allows } from '../../../../../model/guard.js';
 import type { Configuration } from '../../../../../model/configuration.js';
@@ -16,7 +18,7 @@ import { isComplete, checkRule } from '../../../rules/context.js';
 import { acceptorsOf, quorumsOf } from '../../../rules/compile.js';
 import type { ConfigurationConflict, EpochClaim, QuorumMix } from './conflicts.js';
 import { recordClaim, mergeQuorums, findQuorumMixes, toExplicitSetsRule } from './conflicts.js';
-import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
+import { memoryLimitHint } from '../slots/limits.js';
 import type { SlotUse } from './used-slots.js';
 import { SlotUsage } from './used-slots.js';
 
@@ -73,6 +75,7 @@ export class Configurations {
   constructor(
     private readonly header: TraceHeader,
     initialQuorums = quorumsOf(header.quorums, acceptorsOf(header)),
+    private readonly limits?: Limits,
   ) {
     this.acceptors = acceptorsOf(header);
     this.slotUsage = new SlotUsage(header);
@@ -349,11 +352,11 @@ export class Configurations {
     const cachedQuorums = this.quorums.get(key);
     if (cachedQuorums !== undefined) return cachedQuorums;
     this.quorumCount += quorums.phase1.length + quorums.phase2.length;
-    if (this.quorumCount > LOG_LIMITS.quorums)
+    if (this.quorumCount > limitOf(this.limits, 'quorums'))
       throw new LimitError(
         'TOO_MANY_QUORUMS',
-        `more than ${LOG_LIMITS.quorums} different quorums across all configurations`,
-        SPLIT_TRACE_HINT,
+        `more than ${limitOf(this.limits, 'quorums')} different quorums across all configurations`,
+        memoryLimitHint('quorums'),
       );
     this.quorums.set(key, quorums);
     return quorums;
@@ -365,11 +368,11 @@ export class Configurations {
     event: ConfigureEvent,
     line: number,
   ): EpochRecord {
-    if (this.epochs.length > LOG_LIMITS.epochs)
+    if (this.epochs.length > limitOf(this.limits, 'configurations'))
       throw new LimitError(
         'TOO_MANY_EPOCHS',
-        `more than ${LOG_LIMITS.epochs} configurations`,
-        SPLIT_TRACE_HINT,
+        `more than ${limitOf(this.limits, 'configurations')} configurations`,
+        memoryLimitHint('configurations'),
       );
     const rule = event.quorums.kind === 'sets' ? null : toQuorumRule(event, this.acceptors);
     const epochRecord: EpochRecord = {

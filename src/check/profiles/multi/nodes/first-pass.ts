@@ -2,6 +2,7 @@
  * The first pass over per-node Multi-Paxos logs: merges them and feeds the events to the streaming
  * checker.
  */
+import type { Limits } from '../../../evidence/limits.js';
 import { LimitError } from '../../../../base/base.js';
 import type { SourcePosition } from '../../../../trace/parse/errors.js';
 import { traceError } from '../../../../trace/parse/errors.js';
@@ -94,8 +95,9 @@ export async function mergeNodeLogs(
   blindSpots: BlindSpots,
   orderConsumer?: OrderedEventConsumer,
   constraints?: OrderConstraints,
+  limits?: Limits,
 ): Promise<MergeResult> {
-  const checker = new StreamingChecker(header, { blindSpots });
+  const checker = new StreamingChecker(header, { blindSpots, limits });
   const ranks = new BallotRanks(header);
   const eventsBeforeCause = new Map<number, WaitChain>();
 
@@ -143,6 +145,7 @@ export async function mergeNodeLogs(
     rankOf,
     compare: (a, b) => compareByBallotAndSlot(ranks, a, b),
     lineOf: lineNumbers.globalLineOf,
+    limits,
     ...(constraints !== undefined && { constraints }),
   });
   try {

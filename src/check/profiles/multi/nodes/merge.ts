@@ -12,6 +12,8 @@
  * Each event is merged once, and memory is bounded by `MAX_BUFFERED_EVENTS`. nodes.test.ts compares
  * the outcome with ordering each slot separately in memory.
  */
+import type { Limits } from '../../../evidence/limits.js';
+import { limitOf, raiseLimitHint } from '../../../evidence/limits.js';
 import { LimitError } from '../../../../base/base.js';
 import { traceError } from '../../../../trace/parse/errors.js';
 import type { BufferedPart, PartLine } from '../../../../trace/part-reader.js';
@@ -44,6 +46,7 @@ export interface MergeConsumer {
    * by the line numbers that `lineOf` returns.
    */
   readonly constraints?: OrderConstraints;
+  readonly limits?: Limits | undefined;
   readonly lineOf: (part: number, line: number) => number;
 }
 
@@ -58,8 +61,6 @@ export type AwaitedCause = {
   readonly isNext: boolean;
 } | null;
 
-/** The maximum number of events buffered while earlier events are still unread. */
-const MAX_BUFFERED_EVENTS = 1_000_000;
 /**
  * If every file so far contains only one node, a node that has not appeared within this many
  * buffered events is assumed to have no log.
@@ -176,11 +177,12 @@ export class NodeLogMerger {
       ? unreadParts
       : unreadParts.filter(({ size }) => size < LOOKAHEAD_EVENTS * this.cursors.length);
     if (partsToRead.length === 0) return false;
-    if (this.parts.reduce((sum, { size }) => sum + size, 0) > MAX_BUFFERED_EVENTS)
+    const maxEvents = limitOf(this.consumer.limits, 'waiting-events');
+    if (this.parts.reduce((sum, { size }) => sum + size, 0) > maxEvents)
       throw new LimitError(
         'TOO_MUCH_HELD',
-        `more than ${MAX_BUFFERED_EVENTS} events waiting for earlier events`,
-        "write each node's events to a separate file, in index order",
+        `more than ${maxEvents} events waiting for earlier events`,
+        `write each node's events to a separate file, in index order, or ${raiseLimitHint('waiting-events')}`,
       );
     for (const part of partsToRead) await part.pull();
     return true;

@@ -10,6 +10,7 @@ import { assertSameRun } from '../../../../trace/parts.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
 import { consumeTraces } from '../../../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import { derivedFrom } from '../../../../trace/logged-event.js';
 import type { SlotOrder } from './slot-orders.js';
 import { OrderConstraints } from './slot-orders.js';
 
@@ -23,6 +24,7 @@ import type { EventPosition, SlotEvent } from '../slots/elections.js';
 import { Elections, isElectionEvent } from '../slots/elections.js';
 import { projectOntoSlot, onlySlotOf, namedSlotsOf, impliedVoteOf } from '../slots/projection.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
+import { TrimTracker } from '../slots/trim-tracker.js';
 import { BallotRanks } from '../slots/ranks.js';
 import type { Analysis } from '../../../types/analysis.js';
 import type { CheckContext, NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
@@ -51,6 +53,8 @@ export async function analyzeNodeLogs(
     lineNumbers,
     blindSpots,
     orderConsumer,
+    undefined,
+    context.options.limits,
   );
   const firstPass = finishFirstPass(checker, blindSpots);
   const implicitPromises = new Set<TraceEvent>();
@@ -219,15 +223,19 @@ async function collectSlotEvents(
   );
   const elections = new Elections<Required<SourcePosition>>(header);
   const nodes = new Set<string>();
+  const trimTracker = new TrimTracker();
   const collect = (event: TraceEvent, place: Required<SourcePosition>): void => {
     nodes.add(event.at);
+    trimTracker.record(event);
     causalHorizon?.recordAnswer(event);
     const position: EventPosition = { timeline: event.at, order: Number(event.i) };
     const affectsNamedSlotsOnly = onlySlotOf(event) !== undefined || isElectionEvent(event);
     for (const slot of affectsNamedSlotsOnly ? namedSlotsOf(event) : slots) {
       const isCumulativeVote =
         event.kind === 'accepted' && event.upto !== undefined && Number(event.upto) >= slot;
-      const projectedEvent = isCumulativeVote ? event : projectOntoSlot(event, slot);
+      const projectedEvent = isCumulativeVote
+        ? event
+        : projectOntoSlot(trimTracker.withFloor(event), slot);
       if (projectedEvent !== null)
         eventsBySlot.get(slot)?.push({ event: projectedEvent, place, ...position });
     }
@@ -306,7 +314,10 @@ function expandCumulativeVotes(
           );
         return impliedVotes.map((projectedEvent) => ({
           ...entry,
-          event: { ...projectedEvent, ...(event.i !== undefined && { i: event.i }) },
+          event: derivedFrom(event, {
+            ...projectedEvent,
+            ...(event.i !== undefined && { i: event.i }),
+          }),
         }));
       }),
     );
@@ -331,6 +342,11 @@ function relocateFindings(
     ]),
   );
   checker.findings.splice(0, relocatedFindings.size, ...relocatedFindings.values());
+  const { coveredSlots } = checker;
+  coveredSlots.findings = coveredSlots.findings.map(({ finding, resolution }) => ({
+    finding: { ...finding, line: placeOf(finding.line) },
+    resolution,
+  }));
   const { conflicts } = checker.configurations;
   conflicts.splice(
     0,

@@ -1,26 +1,26 @@
 /** The memory limits and options of the streaming Multi-Paxos checker. */
+import type { LimitName, Limits } from '../../../evidence/limits.js';
+import { raiseLimitHint } from '../../../evidence/limits.js';
 import type { SlotStateStore } from './state-store.js';
 import type { CanonicalState } from './state-cache.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 
-/** Limits on what the streaming Multi-Paxos checker keeps in memory. */
+/** Limits on what the streaming Multi-Paxos checker keeps in memory. Those that a report names are in evidence/limits.ts. */
 export const LOG_LIMITS = {
-  slots: 10_000_000,
-  slotStates: 1_000_000,
-  multiSlotEvents: 5_000_000,
-  proposedValues: 5_000_000,
+  trimmedSlots: 50_000_000,
+  trimmedSlotStates: 10_000,
   candidateViolations: 100_000,
-  epochs: 10_000,
-  quorums: 500_000,
 } as const;
 
-/** The hint shown when a trace exceeds one of the memory limits in `LOG_LIMITS`. */
-export const SPLIT_TRACE_HINT =
+/** The hint shown when a trace exceeds a memory limit. */
+export const memoryLimitHint = (name: LimitName): string =>
+  `${raiseLimitHint(name)}, or ` +
   'split the trace in two, and set "since" in the second header to ' +
   'the first slot that the second part fully covers (see ' +
   '"Splitting a long trace" in spec/evidence.md)';
 
 export interface StreamingCheckerOptions {
+  readonly limits?: Limits | undefined;
   /**
    * The places where the trace may be missing events. If omitted, no events are assumed to be
    * missing.
@@ -45,6 +45,11 @@ export interface StreamingCheckerOptions {
    * only at the end of the trace.
    */
   readonly reportsImmediately?: boolean;
+  /**
+   * The number of distinct states that trimmed slots may keep in memory. Tests pass 0 to keep only
+   * digests, and null to store trimmed slots like all others.
+   */
+  readonly maxTrimmedStates?: number | null;
   /** A state store shared by consecutive single-decree runs of the same cluster. */
   readonly sharedStore?: SlotStateStore<CanonicalState>;
 }

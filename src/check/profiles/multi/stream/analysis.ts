@@ -53,7 +53,7 @@ export function analyzeReplicatedLog(
   { blindSpots, options: callerOptions }: CheckContext,
 ): Analysis {
   const { checker } = firstPass;
-  const options = { explorations: createImpactBudget(), ...callerOptions };
+  const options = { explorations: createImpactBudget(callerOptions.limits), ...callerOptions };
   const trace: Trace = { ...traceInfo, events: [] };
   // Check the header on its own: quorums that do not intersect are a violation, whichever events
   // follow.
@@ -73,7 +73,13 @@ export function analyzeReplicatedLog(
   );
   const unresolvedSlotSkips = unresolvedSkips(firstPass, blindSpots);
   const skipFindings = new Set(unresolvedSlotSkips.map(({ finding }) => finding));
-  const nodeFindings = checker.findings
+  const { findings: coverFindings } = checker.coveredSlots;
+  const nodeFindings = [
+    ...checker.findings,
+    ...coverFindings.flatMap(({ finding, resolution }) =>
+      resolution === undefined ? finding : [],
+    ),
+  ]
     .filter((finding) => !skipFindings.has(finding))
     .map((finding) => assessedFindings.get(finding) ?? finding);
   const findings = deduplicateFindings([
@@ -91,6 +97,9 @@ export function analyzeReplicatedLog(
   const unresolvedFindings = [
     ...collectUnresolvedFindings(firstPass, analyses),
     ...unresolvedSlotSkips,
+    ...coverFindings.flatMap(({ finding, resolution }) =>
+      resolution === undefined ? [] : { finding, resolution, count: 1 },
+    ),
   ];
   const ruleCoverage = { ...coverageWithoutExcused(firstPass, analyses), 'quorums-intersect': 1 };
   const notTested = findUntestedRules(ruleCoverage);

@@ -10,6 +10,8 @@
  * The slots share one step budget, and traces beyond `SEARCH_LIMITS` are not searched at all.
  * hidden-slots.slow.test.ts compares the outcome with searching every slot's own trace.
  */
+import type { Limits } from '../../../evidence/limits.js';
+import { scaledByLimit } from '../../../evidence/limits.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 
 /**
@@ -38,6 +40,7 @@ export class HiddenEventSlots {
   constructor(
     { complete, order, linearized, since = 0 }: TraceHeader,
     private readonly usedSlots: () => Iterable<number>,
+    private readonly overrides?: Limits,
   ) {
     this.firstSearchableSlot = Number(since);
     this.hidesPromises = !complete.includes('promise');
@@ -76,7 +79,12 @@ export class HiddenEventSlots {
   }
 
   private get limits(): { readonly events: number; readonly slots: number } {
-    return this.omitsEvents ? SEARCH_LIMITS.hidden : SEARCH_LIMITS.stopped;
+    const { events, slots } = this.omitsEvents ? SEARCH_LIMITS.hidden : SEARCH_LIMITS.stopped;
+    // A trace with more slots has more events, so one option raises both bounds.
+    return {
+      events: scaledByLimit(this.overrides, 'unlogged-slots', events),
+      slots: scaledByLimit(this.overrides, 'unlogged-slots', slots),
+    };
   }
 
   /** Returns the number of slots that may have unlogged events and were not searched. */
@@ -90,10 +98,11 @@ export class HiddenEventSlots {
    */
   selectSlots(eventCount: number): readonly number[] {
     if (!this.mayHaveUnloggedEvents || eventCount > this.limits.events) return [];
+    const maxSlots = this.limits.slots;
     const selectedSlots: number[] = [];
     for (const slot of this.usedSlots()) {
       if (slot < this.firstSearchableSlot) continue;
-      if (selectedSlots.push(slot) > this.limits.slots) return [];
+      if (selectedSlots.push(slot) > maxSlots) return [];
     }
     return selectedSlots;
   }

@@ -2,6 +2,7 @@
  * Ends the first pass over a Multi-Paxos trace, and selects the slots whose events the second pass
  * collects.
  */
+import { limitOf, scaledByLimit } from '../../../evidence/limits.js';
 import { ruleNamed } from '../../../../../model/rules/rules.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { ExerciseCounts } from '../../../rules/context.js';
@@ -38,10 +39,10 @@ export interface FirstPass {
 }
 
 /**
- * The maximum numbers of slots that the second pass examines for safety violations, for other
- * violations, and for proposals repeated without logged values.
+ * The maximum numbers of slots that the second pass examines for violations of rules other
+ * than safety rules, and for proposals repeated without logged values. Like `MAX_GROUPS`, they scale
+ * with `suspect-slots`, the limit for safety violations.
  */
-const MAX_SERIOUS_SLOTS = 50;
 const MAX_DEVIATING_SLOTS = 10;
 const MAX_REPROPOSED_SLOTS = 200;
 /**
@@ -53,6 +54,8 @@ const MAX_GROUPS = 300;
 
 export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpots): FirstPass {
   const ruleCoverage = checker.end();
+  const maxSeriousSlots = limitOf(checker.limits, 'suspect-slots');
+  const scaled = (bound: number): number => scaledByLimit(checker.limits, 'suspect-slots', bound);
   const candidatesByLine = [...checker.candidateViolations.values()].sort(
     (a, b) => a.line - b.line,
   );
@@ -64,13 +67,13 @@ export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpo
     blindSpots,
   );
   const selectedCandidates = new Set([
-    ...violations.slice(0, MAX_SERIOUS_SLOTS),
-    ...seriousCandidates.slice(0, MAX_SERIOUS_SLOTS),
+    ...violations.slice(0, maxSeriousSlots),
+    ...seriousCandidates.slice(0, maxSeriousSlots),
     ...firstOfEachLine(candidatesByLine.filter(({ isSerious }) => !isSerious)).slice(
       0,
-      MAX_DEVIATING_SLOTS,
+      scaled(MAX_DEVIATING_SLOTS),
     ),
-    ...groups.slice(0, MAX_GROUPS).flatMap((group) => [group[0]!, group.at(-1)!]),
+    ...groups.slice(0, scaled(MAX_GROUPS)).flatMap((group) => [group[0]!, group.at(-1)!]),
   ]);
   const suspectSlots = [...selectedCandidates]
     .sort((a, b) => Number(b.isSerious) - Number(a.isSerious) || a.line - b.line)
@@ -94,17 +97,19 @@ export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpo
       ...new Set([
         ...suspectSlots,
         ...searchedSlots,
-        ...reproposedSlots.slice(0, MAX_REPROPOSED_SLOTS),
+        ...reproposedSlots.slice(0, scaled(MAX_REPROPOSED_SLOTS)),
       ]),
     ],
     equivalentSlots: new Map(
       groups
-        .slice(0, MAX_GROUPS)
+        .slice(0, scaled(MAX_GROUPS))
         .map((group) => [group.at(-1)!.slot, group.filter(isLeftOut).map(({ slot }) => slot)]),
     ),
-    unexaminedCandidates: [...violations, ...groups.slice(MAX_GROUPS).flat()].filter(isLeftOut),
+    unexaminedCandidates: [...violations, ...groups.slice(scaled(MAX_GROUPS)).flat()].filter(
+      isLeftOut,
+    ),
     unexaminedReproposedSlots: reproposedSlots
-      .slice(MAX_REPROPOSED_SLOTS)
+      .slice(scaled(MAX_REPROPOSED_SLOTS))
       .filter((slot) => !searchedSlots.has(slot)),
   };
 }

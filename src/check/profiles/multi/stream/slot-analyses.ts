@@ -2,9 +2,9 @@
  * Analyses the selected slots of a replicated log, each as a separate instance of single-decree
  * Paxos.
  */
+import { limitOf } from '../../../evidence/limits.js';
 import type { Analysis } from '../../../types/analysis.js';
 import type { Explanation, ImpactSearchBudget } from '../../../types/result.js';
-import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';
 import type { DecisionOptions } from '../../../single-decree/decision.js';
 import { analyzeDecision } from '../../../single-decree/decision.js';
 import type { Visibility } from '../../../diagnosis/classify.js';
@@ -41,7 +41,7 @@ export function analyzeSlots(
       ...options,
       visibility: { ...visibility, slot },
       shouldSearchHiddenEvents: searchedSlots.has(slot) && outcome === 'found',
-      maxSteps: (options.maxSteps ?? MAX_EXPLANATION_STEPS) - steps,
+      maxSteps: (options.maxSteps ?? limitOf(options.limits, 'unlogged-steps')) - steps,
       ...(unexplained !== undefined && { unexplained }),
     });
     // One counterexample makes the verdict `unsafe`, so skip the counterexample search in the

@@ -4,12 +4,14 @@
  * such as prepares and promises, are called multi-slot events. They are stored once, and applied to
  * a slot lazily before the slot's next own event.
  */
+import type { Limits } from '../../../evidence/limits.js';
+import { limitOf } from '../../../evidence/limits.js';
 import { LimitError } from '../../../../base/base.js';
-import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import type { PromiseEvent, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { Configurations } from '../configurations/configurations.js';
 import type { CheckerContext } from '../../../rules/context.js';
 import { isComplete } from '../../../rules/context.js';
-import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
+import { memoryLimitHint } from '../slots/limits.js';
 import type { StreamingSymbols } from '../slots/streaming-symbols.js';
 import { keyOfValue } from '../slots/streaming-symbols.js';
 import { NO_BALLOTS } from '../slots/slot-ballots.js';
@@ -28,6 +30,10 @@ import { UnnamedSlots } from '../slots/unnamed-slots.js';
 import { LaterEventSummary } from './finished-slots.js';
 import { CandidateViolations } from './candidate-violations.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
+import type { CheckState } from '../../../rules/state.js';
+import { isSameValueKey } from '../slots/value-digests.js';
+import { HiddenVoteSlots } from '../trimming/hidden-vote-slots.js';
+import { TrimmedSlotStore } from '../trimming/trimmed-slot-store.js';
 
 /**
  * `catchUp` applies deferred prepares, promises and restarts to a slot in batches. This is the size
@@ -35,10 +41,14 @@ import type { BlindSpots } from '../../../evidence/blind-spots.js';
  */
 const CATCH_UP_BATCH = 16;
 
+/** The number of restored trimmed slots at which they are stored compactly again. */
+const MAX_RESTORED_SLOTS = 4096;
+
 /** The state id of slots that are no longer monitored. */
 export const ABANDONED_STATE = -1;
 
 interface SlotTableOptions {
+  readonly limits?: Limits | undefined;
   /** The first slot that the trace covers completely. */
   readonly firstSlot: number;
   /** True for a single-decree trace, in which all events belong to slot 0. */
@@ -49,6 +59,8 @@ interface SlotTableOptions {
    */
   readonly skipsFinishedSlots: boolean;
   readonly blindSpots: BlindSpots | undefined;
+  readonly noopKey: string | undefined;
+  readonly maxTrimmedStates: number;
 }
 
 export class SlotTable {
@@ -63,22 +75,37 @@ export class SlotTable {
    * and had to be assumed.
    */
   private readonly slotsWithSeveralBallots = new Set<number>();
-  /**
-   * The number of slots that have events, including the slots that were dropped from memory after
-   * trimming.
-   */
+  /** The number of slots that have events, including trimmed slots. */
   count = 0;
+  lowestSlot = Infinity;
+  /** The highest slot that was moved from `pages` to `trimmedSlots`, or -1. */
+  trimmedUpTo = -1;
+  private readonly trimmedSlots: TrimmedSlotStore;
+  private readonly hiddenVoteSlots: HiddenVoteSlots;
+  private readonly maxTrimmedStates: number;
   private trimmedSlotCount = 0;
+  private restoredSlotCount = 0;
   private readonly firstSlot: number;
   private readonly isSingleDecree: boolean;
   private readonly skipsFinishedSlots: boolean;
 
   /** `onNewSlot` is called on the first event of each slot. */
+  private readonly maxSlots: number;
+  private readonly maxHistories: number;
+
   constructor(
     private readonly checkerContext: CheckerContext<StreamingSymbols>,
     readonly stateCache: SlotStateCache,
     private readonly configurations: Configurations,
-    { firstSlot, isSingleDecree, skipsFinishedSlots, blindSpots }: SlotTableOptions,
+    {
+      firstSlot,
+      isSingleDecree,
+      skipsFinishedSlots,
+      blindSpots,
+      noopKey,
+      maxTrimmedStates,
+      limits,
+    }: SlotTableOptions,
     private readonly onNewSlot: (slot: number) => void,
   ) {
     [this.firstSlot, this.isSingleDecree, this.skipsFinishedSlots] = [
@@ -86,9 +113,19 @@ export class SlotTable {
       isSingleDecree,
       skipsFinishedSlots,
     ];
+    this.maxSlots = limitOf(limits, 'slots');
+    this.maxHistories = limitOf(limits, 'slot-histories');
     this.unnamedSlots = new UnnamedSlots(stateCache.initialState);
     if (firstSlot > 0) this.unnamedSlots.splitAt(firstSlot);
     this.candidateViolations = new CandidateViolations(configurations, blindSpots);
+    this.trimmedSlots = new TrimmedSlotStore(noopKey);
+    this.hiddenVoteSlots = new HiddenVoteSlots(checkerContext.symbols.acceptors, this.trimmedSlots);
+    this.maxTrimmedStates = maxTrimmedStates;
+  }
+
+  /** The highest slot that is forgotten because too many slots were trimmed, or -1. */
+  get droppedUpTo(): number {
+    return this.trimmedSlots.droppedUpTo;
   }
 
   /** Applies an event to a slot, after the multi-slot events that the slot has not seen yet. */
@@ -97,7 +134,10 @@ export class SlotTable {
     if (slot > slotUsage.highestSlot || slotUsage.tracksProposals)
       slotUsage.record(slot, event, line);
     const canonical = this.advance(slot);
-    if (canonical === undefined) return;
+    if (canonical === undefined) {
+      this.checkAgainstDigest(slot, event, line);
+      return;
+    }
     const slotState: SlotState = { canonical, slotBallots: this.pages.ballotsOf(slot) };
     const values = this.valuesOf(slot);
     const { event: completedEvent, hasAssumedValue } = this.stateCache.inferValues(
@@ -219,11 +259,11 @@ export class SlotTable {
     }
     this.pages.set(slot, canonical.id + 1, appliedCount, slotBallots);
     this.evictIfFull();
-    if (this.stateCache.size > LOG_LIMITS.slotStates)
+    if (this.stateCache.size > this.maxHistories)
       throw new LimitError(
         'TOO_MANY_SHAPES',
-        `more than ${LOG_LIMITS.slotStates} distinct slot histories`,
-        SPLIT_TRACE_HINT,
+        `more than ${this.maxHistories} distinct slot histories`,
+        memoryLimitHint('slot-histories'),
       );
     return canonical;
   }
@@ -234,11 +274,13 @@ export class SlotTable {
    */
   beginSlot(slot: number): void {
     this.onNewSlot(slot);
-    if (++this.count - this.trimmedSlotCount > LOG_LIMITS.slots)
+    if (slot <= this.trimmedUpTo && this.restoreTrimmedSlot(slot)) return;
+    if (slot < this.lowestSlot) this.lowestSlot = slot;
+    if (++this.count - this.trimmedSlotCount > this.maxSlots)
       throw new LimitError(
         'TOO_MANY_SLOTS',
-        `more than ${LOG_LIMITS.slots} untrimmed slots`,
-        `log trimming events (this needs a totally ordered trace), or ${SPLIT_TRACE_HINT}`,
+        `more than ${this.maxSlots} untrimmed slots`,
+        `log trimming events (this needs a totally ordered trace), ${memoryLimitHint('slots')}`,
       );
     const { canonical, slotBallots, appliedCount } = this.unnamedSlots.advance(
       slot,
@@ -253,6 +295,7 @@ export class SlotTable {
     if (!this.stateCache.isFull) return;
     const usedIds = new Set(Array.from(this.unnamedSlots.states(), ({ id: stateId }) => stateId));
     for (const slot of this.pages.slots()) usedIds.add(this.pages.stateOf(slot) - 1);
+    for (const stateId of this.trimmedSlots.stateIds) usedIds.add(stateId - 1);
     this.stateCache.evictUnusedStates((stateId) => usedIds.has(stateId));
   }
 
@@ -268,7 +311,13 @@ export class SlotTable {
   ): TransitionOutcome | undefined {
     const { event, from, floor } = this.multiSlotEvents[eventIndex]!;
     if (slot < from) return undefined;
-    const projectedEvent = slot < floor ? { ...event, floor } : event;
+    const projectedEvent =
+      slot >= floor
+        ? event
+        : ({
+            ...event,
+            ...(event.kind === 'promise' ? { floor } : { votes: undefined }),
+          } as TraceEvent);
     return this.stateCache.applyEvent(slotState, projectedEvent, values, () => projectedEvent);
   }
 
@@ -339,21 +388,103 @@ export class SlotTable {
 
   /**
    * Returns the keys of the values that are chosen or decided in a slot, or null if they are
-   * unknown.
+   * unknown. For a trimmed slot a key may be a digest, so compare keys with `isSameValueKey`.
    */
   settledValuesIn(slot: number): readonly string[] | null {
-    const state = this.pages.stateOf(slot);
-    if (state === ABANDONED_STATE || this.slotsWithAssumedValues.has(slot)) return null;
-    return state === 0
-      ? []
-      : this.stateCache
-          .stateById(state - 1)
-          .state.chosenOrDecided.map((value) => this.pages.valuesOf(slot)[value]!);
+    if (this.slotsWithAssumedValues.has(slot)) return null;
+    if (this.lacksState(slot)) return this.trimmedSlots.valuesOf(slot);
+    const state = this.stateIn(slot);
+    if (state == null) return state === null ? null : [];
+    const values = (this.pages.stateOf(slot) === 0 ? this.trimmedSlots : this.pages).valuesOf(slot);
+    return state.chosenOrDecided.map((value) => values[value]!);
   }
 
-  /** Finishes and drops the slots up to `upto`, which every node has trimmed. */
-  dropSlotsUpTo(upto: number): void {
+  /**
+   * Returns a slot's state without its pending multi-slot events. The result is undefined if the
+   * slot has no events, and null if its state is unknown.
+   */
+  stateIn(slot: number): CheckState | null | undefined {
+    const stateId = this.pages.stateOf(slot) || (this.trimmedSlots.summaryOf(slot)?.stateId ?? 0);
+    if (stateId === ABANDONED_STATE || slot <= this.droppedUpTo) return null;
+    return stateId === 0 ? undefined : this.stateCache.stateById(stateId - 1).state;
+  }
+
+  /** Moves the slots up to `upto`, which every acceptor has trimmed, to the compact store. */
+  trimSlotsUpTo(upto: number): void {
     this.catchUp(upto, true);
+    for (const slot of this.pages.slots(upto))
+      if (!this.lacksState(slot)) this.storeTrimmedSlot(slot);
     this.trimmedSlotCount += this.pages.dropSlotsUpTo(upto);
+    this.trimmedUpTo = upto;
+    this.restoredSlotCount = 0;
+  }
+
+  private storeTrimmedSlot(slot: number): void {
+    const { pages, trimmedSlots } = this;
+    const stateId = pages.stateOf(slot);
+    const { tallies = [], chosen = [], chosenOrDecided = [] } = this.stateIn(slot) ?? {};
+    const voters = tallies.reduce((set, tally) => set | tally.voters, 0);
+    const values = pages.valuesOf(slot);
+    const lacksState =
+      trimmedSlots.stateIds.size >= this.maxTrimmedStates &&
+      !trimmedSlots.stateIds.has(stateId) &&
+      chosenOrDecided.length === 1;
+    trimmedSlots.add(
+      slot,
+      lacksState
+        ? { stateId: ABANDONED_STATE, appliedCount: 0, ballots: NO_BALLOTS, voters, lacksState }
+        : {
+            stateId,
+            appliedCount: pages.appliedCountOf(slot),
+            ballots: pages.ballotsOf(slot),
+            voters,
+            lacksState,
+          },
+      lacksState ? [values[chosenOrDecided[0]!]!] : values,
+    );
+    this.hiddenVoteSlots.recordTrimmed(
+      slot,
+      voters,
+      chosen.length === 0 &&
+        isComplete(this.checkerContext, 'accepted') &&
+        this.candidateViolations.candidateBySlot.get(slot)?.isSerious !== true,
+    );
+  }
+
+  /** Moves a trimmed slot back to `pages`. Returns false if the slot had no events. */
+  private restoreTrimmedSlot(slot: number): boolean {
+    const summary = this.trimmedSlots.summaryOf(slot);
+    if (summary === undefined) return false;
+    const values = this.trimmedSlots.valuesOf(slot);
+    if (++this.restoredSlotCount > MAX_RESTORED_SLOTS) this.trimSlotsUpTo(this.trimmedUpTo);
+    this.trimmedSlotCount -= 1;
+    this.pages.set(slot, summary.stateId, summary.appliedCount, summary.ballots);
+    for (const key of values) this.pages.internValue(slot, key);
+    return true;
+  }
+
+  private lacksState(slot: number): boolean {
+    return slot <= this.trimmedUpTo && this.trimmedSlots.summaryOf(slot)?.lacksState === true;
+  }
+
+  /**
+   * Checks an event in a trimmed slot of which only the decided value is known. The second pass
+   * examines the slot, unless the event merely repeats that value.
+   */
+  private checkAgainstDigest(slot: number, event: TraceEvent, line: number): void {
+    if (!this.lacksState(slot)) return;
+    const isHarmless =
+      !('ballot' in event || 'quorum' in event || 'votes' in event || 'decided' in event) &&
+      (!('value' in event) ||
+        isSameValueKey(this.trimmedSlots.valuesOf(slot)[0]!, keyOfValue(event.value)));
+    if (!isHarmless)
+      this.candidateViolations.add(slot, line, { suspectedRules: ['agreement'], isCertain: false });
+  }
+
+  /** Checks the latest multi-slot event, a promise, in the trimmed slots where it may hide a vote. */
+  checkTrimmedSlots(promise: PromiseEvent, line: number): void {
+    for (const slot of this.hiddenVoteSlots.slotsFor(promise))
+      if (slot > this.droppedUpTo && this.advance(slot) === undefined)
+        this.checkAgainstDigest(slot, promise, line);
   }
 }

@@ -1,8 +1,11 @@
 /** Tracks the values of a replicated log that belong to no slot: client proposals and the no-op. */
+import type { Limits } from '../../../evidence/limits.js';
+import { limitOf } from '../../../evidence/limits.js';
 import { LimitError } from '../../../../base/base.js';
 import type { TraceHeader } from '../../../../trace/wire/wire.js';
 import { keyOfValue } from '../slots/streaming-symbols.js';
-import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
+import { memoryLimitHint } from '../slots/limits.js';
+import { isDigestKey } from '../slots/value-digests.js';
 import type { SlotPages } from '../slots/slot-pages.js';
 import type { SlotStateCache } from '../slots/state-cache.js';
 
@@ -16,15 +19,19 @@ export class ProposedValues {
   readonly noopKey: string | undefined;
   private readonly proposedValueKeys = new Set<string>();
 
-  constructor({ noop }: Pick<TraceHeader, 'noop'>) {
+  constructor(
+    { noop }: Pick<TraceHeader, 'noop'>,
+    private readonly limits?: Limits,
+  ) {
     this.noopKey = noop === undefined ? undefined : keyOfValue(noop);
   }
 
   /**
    * Returns true if a client proposed the value, or if it is the no-op, which needs no proposal.
+   * The value behind a digest was checked before its slot was trimmed.
    */
   readonly wasProposed = (key: string): boolean =>
-    key === this.noopKey || this.proposedValueKeys.has(key);
+    key === this.noopKey || this.proposedValueKeys.has(key) || isDigestKey(key);
 
   /**
    * Returns true if every slot in [from, to) decided a no-op. If `areVotesComplete` is false, a
@@ -55,11 +62,12 @@ export class ProposedValues {
   /** Records a client's proposal. Throws LimitError if there are too many. */
   propose(value: unknown): void {
     this.proposedValueKeys.add(keyOfValue(value));
-    if (this.proposedValueKeys.size > LOG_LIMITS.proposedValues)
+    const maxValues = limitOf(this.limits, 'proposed-values');
+    if (this.proposedValueKeys.size > maxValues)
       throw new LimitError(
         'TOO_MANY_PROPOSED',
-        `more than ${LOG_LIMITS.proposedValues} distinct proposed values`,
-        `add "slot" to each "propose" event, or ${SPLIT_TRACE_HINT}`,
+        `more than ${maxValues} distinct proposed values`,
+        `add "slot" to each "propose" event, ${memoryLimitHint('proposed-values')}`,
       );
   }
 }

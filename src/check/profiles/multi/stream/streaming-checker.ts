@@ -4,6 +4,8 @@
  * single-decree rules. The checker keeps a small state per slot and not the slot's events; a second
  * pass reads them again to explain a violation.
  */
+import type { Limits } from '../../../evidence/limits.js';
+import { limitOf } from '../../../evidence/limits.js';
 import { LimitError } from '../../../../base/base.js';
 import type {
   AcceptedEvent,
@@ -32,11 +34,13 @@ import type { ReadinessLevel } from './readiness.js';
 import { isReadyInAllSlots } from './readiness.js';
 import type { CandidateViolation } from './candidate-violations.js';
 import type { StreamingCheckerOptions } from '../slots/limits.js';
-import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
+import { LOG_LIMITS, memoryLimitHint } from '../slots/limits.js';
 import { SlotTable, ABANDONED_STATE } from './slot-table.js';
 import { ReadChecker } from './reads.js';
 import { ProposedValues, slotsWithUnproposedValues } from './slotless-values.js';
-import { TrimTracker } from './trim-tracker.js';
+import { chosenSlotsOf } from './chosen-slots.js';
+import { CoveredSlots } from '../trimming/covered-slots.js';
+import { TrimTracker } from '../slots/trim-tracker.js';
 import type { SlotRangeFields } from '../slots/projection.js';
 import {
   projectOntoSlot,
@@ -60,22 +64,27 @@ import { CumulativeVotes } from '../slots/cumulative-votes.js';
  */
 const NODE_RULE_KINDS = ['restart', 'applied', 'snapshot', 'configure'];
 
+/** Trimmed slots stay as they are for a learner that is at most this many slots behind. */
+const MAX_AWAITED_LAG = 10_000;
+
 export class StreamingChecker {
   /** The findings about nodes, configurations, reads and apply order. They need no second pass. */
   readonly findings: Finding[] = [];
   readonly configurations: Configurations;
   eventCount = 0;
 
-  uncheckedEventCount = 0; // events skipped because their slot was trimmed
+  uncheckedEventCount = 0; // events skipped because their trimmed slot is forgotten
   readonly excludedSlots: ExcludedSlots;
   readonly blindSpots: BlindSpots | undefined;
+  readonly limits: Limits | undefined;
   readonly symbols: StreamingSymbols;
   readonly values: ProposedValues;
   private readonly isSingleDecree: boolean; // if true, all events belong to slot 0
   private readonly affectedSlotSelector: EagerSlotSelector | undefined;
   private readonly skipsFinishedSlots: boolean;
   private readonly ballotOwners = new BallotOwners();
-  droppedUpTo = -1; // the highest slot dropped after trimming
+  private readonly compactsTrimmedSlots: boolean;
+  readonly coveredSlots: CoveredSlots;
   readonly slots: SlotTable;
   readonly nodes = new NodeFacts();
   readonly checkerContext: CheckerContext<StreamingSymbols>;
@@ -100,20 +109,24 @@ export class StreamingChecker {
       reportsImmediately = false,
       skipsFinishedSlots = true,
       maxActiveBallots,
+      maxTrimmedStates = LOG_LIMITS.trimmedSlotStates,
       sharedStore,
       blindSpots,
+      limits,
     }: StreamingCheckerOptions = {},
   ) {
+    this.limits = limits;
     this.skipsFinishedSlots = skipsFinishedSlots;
     this.isSingleDecree = !traceProfileOf(header).hasSlots;
     this.excludedSlots = new ExcludedSlots(header);
     this.blindSpots = blindSpots;
     if (blindSpots?.isLossy === true)
       for (const kind of NODE_RULE_KINDS) this.nodes.lostKinds.add(kind);
-    this.values = new ProposedValues(header);
+    this.values = new ProposedValues(header, limits);
     const { wasProposed } = this.values;
     this.symbols = new StreamingSymbols(header, wasProposed);
-    this.trimTracker = new TrimTracker(this.symbols.acceptors);
+    this.trimTracker = new TrimTracker();
+    this.compactsTrimmedSlots = this.symbols.isInOrder && maxTrimmedStates !== null;
     const state = new CheckState(this.symbols.quorums, this.nodes, null);
     this.checkerContext = {
       symbols: this.symbols,
@@ -122,7 +135,7 @@ export class StreamingChecker {
       exercised: this.ruleCoverage,
     };
     this.readChecker = new ReadChecker(this.checkerContext, this.symbols.isInOrder);
-    this.configurations = new Configurations(header, this.symbols.quorums);
+    this.configurations = new Configurations(header, this.symbols.quorums, limits);
     const stateCache = new SlotStateCache(
       this.symbols,
       new TransitionKeys(this.symbols, this.nodes, wasProposed),
@@ -140,6 +153,9 @@ export class StreamingChecker {
         isSingleDecree: this.isSingleDecree,
         skipsFinishedSlots,
         blindSpots,
+        limits,
+        noopKey: this.values.noopKey,
+        maxTrimmedStates: maxTrimmedStates ?? 0,
       },
       (slot) => this.affectedSlotSelector?.beginSlot(slot),
     );
@@ -147,7 +163,7 @@ export class StreamingChecker {
     this.affectedSlotSelector = reportsImmediately
       ? new EagerSlotSelector(this.symbols, slots.pages, stateCache)
       : undefined;
-    this.hiddenEventSlots = new HiddenEventSlots(header, () => slots.pages.slots());
+    this.hiddenEventSlots = new HiddenEventSlots(header, () => slots.pages.slots(), limits);
     this.trimmedPromiseGate = new TrimmedPromiseGate(
       (slot) => slots.pages.slots(slot),
       this.symbols.acceptors,
@@ -158,7 +174,17 @@ export class StreamingChecker {
         slots.settledValuesIn(slot),
       ),
     );
+    this.coveredSlots = new CoveredSlots(
+      this.checkerContext,
+      chosenSlotsOf(this.checkerContext, slots, this.configurations),
+      blindSpots,
+    );
     this.candidateViolations = slots.candidateViolations.candidateBySlot;
+  }
+
+  /** The highest slot that is forgotten because too many slots were trimmed, or -1. */
+  get droppedUpTo(): number {
+    return this.slots.droppedUpTo;
   }
 
   /** The slots in which some ballot's value was not logged and had to be assumed. */
@@ -179,7 +205,10 @@ export class StreamingChecker {
     const findingCountBefore = this.findings.length + this.slots.candidateViolations.changeCount;
     this.checkEvent(event, line);
     this.affectedSlotSelector?.recordBallots(event);
-    return this.findings.length + this.slots.candidateViolations.changeCount > findingCountBefore;
+    return (
+      (!this.isSingleDecree && this.coveredSlots.record(event, line)) ||
+      this.findings.length + this.slots.candidateViolations.changeCount > findingCountBefore
+    );
   }
 
   private checkEvent(event: TraceEvent, line: number): void {
@@ -206,7 +235,7 @@ export class StreamingChecker {
     const slot = onlySlotOf(event);
     if (slot !== undefined) {
       const slotNumber = Number(slot);
-      if (slotNumber <= this.droppedUpTo || this.isTrimmed(event.at, slotNumber)) {
+      if (slotNumber <= this.droppedUpTo) {
         this.uncheckedEventCount += 1;
         return;
       }
@@ -231,14 +260,15 @@ export class StreamingChecker {
       case 'promise':
         this.ruleCoverage['promise-covers-slots']! += Number(this.voters.has(event.at));
         this.applyMultiSlotEvent(event, line);
+        this.slots.checkTrimmedSlots(event, line);
         break;
       case 'restart':
         this.applyOrder.restart(event.at);
-        this.applyMultiSlotEvent(event, line);
+        this.applyMultiSlotEvent(this.trimTracker.withFloor(event), line);
         break;
       case 'crash':
       case 'state':
-        this.applyMultiSlotEvent(event, line);
+        this.applyMultiSlotEvent(this.trimTracker.withFloor(event), line);
         break;
       case 'propose':
         this.values.propose(event.value);
@@ -247,7 +277,8 @@ export class StreamingChecker {
         this.configure(event, line);
         break;
       case 'trim':
-        this.trim(event.at, Number(event.upto));
+        this.trimTracker.record(event);
+        this.compactTrimmedSlots();
         break;
       case 'snapshot':
         this.applyOrder.loadSnapshot(event.at, Number(event.upto), line);
@@ -259,9 +290,9 @@ export class StreamingChecker {
 
   private configure(event: ConfigureEvent, line: number): void {
     if (!this.configurations.adopt(this.checkerContext, event, line)) return;
-    // The new configuration covers slots that were already dropped from memory. They cannot be
-    // checked again with its quorums, so count this event as unchecked.
-    if (Number(event.from) <= this.droppedUpTo) this.uncheckedEventCount += 1;
+    // The new configuration covers trimmed slots. They are not checked again with its quorums, so
+    // count this event as unchecked.
+    if (Number(event.from) <= this.slots.trimmedUpTo) this.uncheckedEventCount += 1;
     if (this.affectedSlotSelector !== undefined) this.slots.catchUp();
   }
 
@@ -279,11 +310,6 @@ export class StreamingChecker {
     if (makesVotesIncomplete) this.slots.stateCache.clearTransitions();
   }
 
-  /** For per-node logs: returns true if this node and all acceptors have trimmed the slot. */
-  isTrimmed(at: string, slot: number): boolean {
-    return this.trimTracker.isTrimmed(at, slot);
-  }
-
   /** For per-node logs: returns true if the messages that the event depends on have been merged. */
   isReady(event: TraceEvent, level: ReadinessLevel): boolean {
     const {
@@ -299,7 +325,7 @@ export class StreamingChecker {
     } = this;
     const canonicalStateOf = (slot: number): CanonicalState | undefined => this.slots.advance(slot);
     return (
-      ('slot' in event && this.isTrimmed(event.at, Number(event.slot))) ||
+      (level === 'safety' || this.coveredSlots.isReady(event, level === 'all')) &&
       isReadyInAllSlots(
         {
           symbols,
@@ -332,6 +358,7 @@ export class StreamingChecker {
         isCertain: true,
       });
     this.slots.candidateViolations.reviewAfterReconfiguration();
+    this.coveredSlots.end();
     const slotCoverage = this.slots.stateCache.sumCoverage();
     const totalCoverage = Object.fromEntries(
       Object.keys(this.ruleCoverage).map((rule) => [
@@ -383,11 +410,11 @@ export class StreamingChecker {
           slots.pages.ballotsOf(slot),
         );
     }
-    if (slots.multiSlotEvents.length >= LOG_LIMITS.multiSlotEvents)
+    if (slots.multiSlotEvents.length >= limitOf(this.limits, 'multi-slot-events'))
       throw new LimitError(
         'TOO_MANY_BROAD',
-        `more than ${LOG_LIMITS.multiSlotEvents} events that each cover many slots`,
-        SPLIT_TRACE_HINT,
+        `more than ${limitOf(this.limits, 'multi-slot-events')} events that each cover many slots`,
+        memoryLimitHint('multi-slot-events'),
       );
     slots.multiSlotEvents.push({
       event: projectOntoSlot(event, firstUnnamedSlot(event, 0))!,
@@ -455,18 +482,15 @@ export class StreamingChecker {
   }
 
   /**
-   * Records that a node has trimmed its log. Drops a slot from memory once all acceptors have
-   * trimmed it and every node with a state machine has applied it.
+   * Stores the slots compactly that all acceptors have trimmed. A slot is restored when a
+   * learner that is behind reaches it, so waiting for learners only saves time.
    */
-  private trim(at: string, upto: number): void {
-    const trimmedByAll = Math.min(
-      this.trimTracker.trim(at, upto),
-      this.applyOrder.lowestUnappliedSlot - 1,
-    );
-    if (!this.symbols.isInOrder) this.trimTracker.trimmedByAll = trimmedByAll;
-    if (!this.symbols.isInOrder || trimmedByAll <= this.droppedUpTo) return;
-    this.slots.dropSlotsUpTo(trimmedByAll);
-    this.cumulativeVotes.dropSlotsUpTo(trimmedByAll);
-    this.droppedUpTo = trimmedByAll;
+  private compactTrimmedSlots(): void {
+    const trimmedByAll = this.trimTracker.trimmedByAll(this.symbols.acceptors);
+    const learnerLag = Math.max(0, trimmedByAll + 1 - this.applyOrder.lowestUnappliedSlot);
+    const upto = trimmedByAll - (learnerLag > MAX_AWAITED_LAG ? 0 : learnerLag);
+    if (!this.compactsTrimmedSlots || upto <= this.slots.trimmedUpTo) return;
+    this.slots.trimSlotsUpTo(upto);
+    this.cumulativeVotes.dropSlotsUpTo(upto);
   }
 }
