@@ -1,4 +1,5 @@
 /** Looks up mutants by protocol and id. An id such as A1 can name a mutant in several protocols. */
+import { DESIGN_VARIANTS } from './design-variants.js';
 import { FAST_MUTANTS } from './fast-mutants.js';
 import { LOG_MUTANTS, logMutantNamed } from './log-mutants.js';
 import type { Mutant } from './mutant.js';
@@ -21,7 +22,10 @@ const catalogue = <M extends Mutant>(
  * them for single-decree Paxos (`synod`) and Multi-Paxos (`multi`).
  */
 export const MUTANT_CATALOGUES = {
-  synod: catalogue(MUTANTS, mutantNamed),
+  synod: catalogue(
+    MUTANTS,
+    (id) => mutantNamed(id) ?? DESIGN_VARIANTS.find((variant) => variant.id === id),
+  ),
   register: catalogue(REGISTER_MUTANTS),
   multi: catalogue(LOG_MUTANTS, logMutantNamed),
   fast: catalogue(FAST_MUTANTS),

@@ -11,6 +11,7 @@ import type { CorpusEntry } from '../corpus/corpus.js';
 import { fastEntries } from '../corpus/fast-entries.js';
 import { mutantEntries } from '../corpus/mutant-entries.js';
 import { registerEntries } from '../corpus/register-entries.js';
+import { designEntries } from '../corpus/design-entries.js';
 import { hiddenEntries, ruleEntries } from '../corpus/rule-entries.js';
 import { wholeLogEntries } from '../corpus/whole-log-entries.js';
 import { writeTrace } from '../trace/write.js';
@@ -34,6 +35,7 @@ const HELP: HelpPage = {
 export const corpusEntries = (): CorpusEntry[] => [
   ...coverageEntries(),
   ...ruleEntries(),
+  ...designEntries(),
   ...hiddenEntries(),
   ...mutantEntries(),
   ...fastEntries(),

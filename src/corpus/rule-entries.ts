@@ -12,7 +12,7 @@ import type { RuleExample } from './rule-examples.js';
 import { RULE_EXAMPLES } from './rule-examples.js';
 import { multiForm, partialForm, perNodeForm } from './rule-forms.js';
 
-const COMPLETE_KINDS = [
+export const COMPLETE_KINDS = [
   'prepare',
   'promise',
   'accept',
@@ -58,7 +58,7 @@ export function eventOf(text: string): TraceEvent {
   }
 }
 
-function headerOf(
+export function headerOf(
   id: string,
   title: string,
   events: number,

@@ -1,0 +1,176 @@
+import { describe, expect, it } from 'vitest';
+import { designEntries } from '../../corpus/design-entries.js';
+import type { Trace } from '../../trace/trace.js';
+import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
+import type { CheckResult } from '../types/result.js';
+import { notationOf } from './reports.js';
+
+type Lines = readonly [TraceHeader, ...TraceEvent[]];
+
+const toTrace = ([header, ...events]: Lines): Trace => ({
+  file: 'trace',
+  header,
+  headerLine: 1,
+  warnings: [],
+  events: events.map((event, index) => ({ event, line: index + 2 })),
+});
+
+const linesOf = (name: string): Lines =>
+  designEntries().find(({ id }) => id === `design-${name}`)!.lines;
+
+/** Repeats the run in each slot, under one phase 1 per ballot. */
+function inSlots([header, ...events]: Lines, count: number): Lines {
+  const slots = Array.from({ length: count }, (_, index) => index + 1);
+  const slotEvents = events.flatMap((event): TraceEvent[] => {
+    if (event.kind === 'promise')
+      return [
+        {
+          ...event,
+          votes: slots.flatMap((slot) => event.votes!.map((vote) => ({ ...vote, slot }))),
+        },
+      ];
+    return 'value' in event ? slots.map((slot) => ({ ...event, slot })) : [event];
+  });
+  return [{ ...header, profile: 'multi', events: slotEvents.length }, ...slotEvents];
+}
+
+/** Lists the last node first, so that the order of the lines does not help the merge. */
+const perNode = ([header, ...events]: Lines): Lines => [
+  { ...header, order: 'per-node' },
+  ...[...header.nodes]
+    .reverse()
+    .flatMap(({ id }) => events.filter(({ at }) => at === id).map((event, i) => ({ ...event, i }))),
+];
+
+const without = ([header, ...events]: Lines, ...kinds: string[]): Lines => {
+  const keptEvents = events.filter(({ kind }) => !kinds.includes(kind));
+  const complete = header.complete.filter((kind) => !kinds.includes(kind));
+  return [{ ...header, complete, events: keptEvents.length }, ...keptEvents];
+};
+
+const followedBy = ([header, ...events]: Lines, ...laterEvents: TraceEvent[]): Lines => [
+  { ...header, events: events.length + laterEvents.length },
+  ...events,
+  ...laterEvents,
+];
+
+async function check(lines: Lines): Promise<CheckResult> {
+  const trace = toTrace(lines);
+  const { profile, order } = trace.header;
+  return profile === 'multi' && order === 'per-node'
+    ? checkNodeLogs(toNodeLogs([trace]), 'log')
+    : checkTrace(trace, 'log');
+}
+
+const verdictOf = async (lines: Lines): Promise<string> => (await check(lines)).verdict;
+
+const FORMS: Record<string, (lines: Lines) => Lines> = {
+  synod: (lines) => lines,
+  multi: (lines) => inSlots(lines, 2),
+  'per-node synod': perNode,
+  'per-node multi': (lines) => perNode(inSlots(lines, 2)),
+};
+
+describe.each(Object.entries(FORMS))('the designs that shorten phase 1, in %s', (_, toForm) => {
+  it.each(designEntries())(
+    '$id is $expectedVerdict',
+    async ({ lines, expectedVerdict, firstViolation }) => {
+      const { verdict, first } = await check(toForm(lines));
+      expect([verdict, first?.rule]).toEqual([expectedVerdict, firstViolation?.rule]);
+    },
+  );
+
+  describe.each(['chosen-flag', 'infinite-ballot', 'early-phase-1'])('%s conforms', (name) => {
+    const lines = linesOf(`${name}-kept`);
+
+    it.each([['accepted'], ['accept'], ['prepare', 'accept', 'accepted']])(
+      'without the events %s',
+      async (...kinds) =>
+        expect(await verdictOf(toForm(without(lines, ...kinds)))).toBe('conforms'),
+    );
+
+    it('with a restart', async () => {
+      const restart: TraceEvent[] = [
+        { at: 'a2', kind: 'crash' },
+        { at: 'a2', kind: 'restart' },
+      ];
+      expect(await verdictOf(toForm(followedBy(lines, ...restart)))).toBe('conforms');
+    });
+  });
+
+  it('accepts a chosen value under the promised ballot', async () => {
+    const [header, ...events] = linesOf('chosen-flag-kept');
+    const votes = [{ ballot: 2, value: 'x' }];
+    const rewritten = events.map((event) =>
+      event.kind === 'promise' && event.ballot === 2 ? { ...event, votes } : event,
+    );
+    expect(await verdictOf(toForm([header, ...rewritten]))).toBe('conforms');
+  });
+});
+
+describe('reports that need no quorum', () => {
+  it.each(['chosen-flag', 'infinite-ballot', 'early-phase-1'])(
+    '%s conforms in more slots than are examined one by one',
+    async (name) => expect(await verdictOf(inSlots(linesOf(`${name}-kept`), 60))).toBe('conforms'),
+  );
+
+  it.each(['chosen-flag', 'early-phase-1'])(
+    '%s justifies only the reported value',
+    async (name) => {
+      const [header, ...events] = linesOf(`${name}-kept`);
+      const rewritten = events.map((event) =>
+        'value' in event && 'ballot' in event && event.ballot === 2
+          ? { ...event, value: 'y' }
+          : event,
+      );
+      expect((await check([header, ...rewritten])).first?.rule).toBe('accept-has-quorum');
+    },
+  );
+
+  it('tells slots apart that differ only in the distance between their ballots', async () => {
+    const slotOf = (name: string, slot: number): TraceEvent[] =>
+      linesOf(name)
+        .slice(1)
+        .map((event) => ({ ...event, slot }) as TraceEvent);
+    const events = [...slotOf('early-phase-1-kept', 1), ...slotOf('early-phase-1-broken', 2)];
+    const header = linesOf('early-phase-1-kept')[0];
+    const { verdict, first } = await check([
+      { ...header, profile: 'multi', events: events.length },
+      ...events,
+    ]);
+    expect([verdict, first?.slot]).toEqual(['unsafe', 2]);
+  });
+
+  it('does not apply to a register', () => {
+    const [header, ...events] = linesOf('infinite-ballot-kept');
+    const trace = toTrace([{ ...header, profile: 'register' }, ...events]);
+    expect(checkTrace(trace, 'log', { explorations: { left: 0 } }).first).toMatchObject({
+      line: 9,
+      rule: 'promise-reports-highest-vote',
+    });
+  });
+
+  const pair = { kind: 'pair' } as const;
+  const list: TraceHeader['ballots'] = { kind: 'list', order: ['a', 'b', 'c', 'top'] };
+  it.each<[TraceHeader['ballots'], BallotToken, BallotToken, string | undefined]>([
+    [{ kind: 'integer' }, '9007199254740993', '9007199254740994', 'previous'],
+    [{ kind: 'integer' }, '9007199254740992', '9007199254740994', undefined],
+    [{ kind: 'integer' }, '18446744073709551615', 7, 'infinite'],
+    [pair, [1, 'p1'], [1, 'p2'], 'previous'],
+    [pair, [1, 'p2'], [2, 'p1'], 'previous'],
+    [pair, [1, 'p1'], [2, 'p1'], undefined],
+    [pair, [1, 'p1'], [2, 'p2'], undefined],
+    [{ kind: 'pair', owners: ['p1', 'p2', 'absent'] }, [1, 'p2'], [2, 'p1'], undefined],
+    [pair, [2147483647, 'p1'], [2, 'p2'], 'infinite'],
+    [list, 'a', 'b', 'previous'],
+    [list, 'a', 'c', undefined],
+    [list, 'top', 'b', 'infinite'],
+  ])(
+    'with ballots %j, a vote in %j reported for %j is %s',
+    (ballots, ballot, promised, notation) => {
+      const header = { ...linesOf('chosen-flag-kept')[0], ballots };
+      expect(notationOf(header, promised, { ballot, value: 'x' })).toBe(notation);
+    },
+  );
+});

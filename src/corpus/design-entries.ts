@@ -1,0 +1,80 @@
+/**
+ * Corpus entries for the safe designs that shorten phase 1, and for their unsafe twins. The
+ * expected verdicts and lines follow from the stated reasons, not from the checker's output.
+ */
+import type { PromiseVote, TraceEvent } from '../trace/wire/wire.js';
+import type { CorpusEntry } from './corpus.js';
+import { COMPLETE_KINDS, eventOf, headerOf } from './rule-entries.js';
+
+const VOTED_X = [
+  'p1 prepare 1',
+  'a1 promise 1',
+  'a2 promise 1',
+  'p1 accept 1 x',
+  'a1 accepted 1 x',
+];
+const CHOSEN_X = [...VOTED_X, 'a2 accepted 1 x'];
+
+const promiseOfA3 = (vote: PromiseVote): TraceEvent => ({
+  at: 'a3',
+  kind: 'promise',
+  ballot: 2,
+  votes: [vote],
+});
+
+function entry(
+  name: string,
+  about: string,
+  steps: readonly (string | TraceEvent)[],
+  violatedRule?: string,
+): CorpusEntry {
+  const id = `design-${name}`;
+  const events = steps.map((step) => (typeof step === 'string' ? eventOf(step) : step));
+  const header = headerOf(id, about, events.length, { kind: 'majority' }, COMPLETE_KINDS);
+  const hasFlag = events.some((event) => event.kind === 'promise' && event.votes?.[0]?.chosen);
+  return {
+    id,
+    about,
+    lines: [{ ...header, version: hasFlag ? '1.4' : '1.0' }, ...events],
+    bounds: { acceptors: 3, ballots: 3, values: 2 },
+    expectedVerdict: violatedRule === undefined ? 'conforms' : 'unsafe',
+    ...(violatedRule !== undefined && {
+      firstViolation: { line: events.length + 1, rule: violatedRule },
+    }),
+  };
+}
+
+const chosenReportEntries = (name: string, vote: PromiseVote): CorpusEntry[] => [
+  entry(`${name}-kept`, 'a3 reports the chosen value x, which the leader proposes at once', [
+    ...CHOSEN_X,
+    'p2 prepare 2',
+    promiseOfA3(vote),
+    'p2 accept 2 x',
+    'a3 accepted 2 x',
+  ]),
+  entry(
+    `${name}-broken`,
+    'a3 reports x as chosen after one vote, but a2 and a3 can still choose y',
+    [...VOTED_X, 'p2 prepare 2', promiseOfA3(vote)],
+    'promise-reports-highest-vote',
+  ),
+];
+
+export const designEntries = (): CorpusEntry[] => [
+  ...chosenReportEntries('chosen-flag', { value: 'x', chosen: true }),
+  ...chosenReportEntries('infinite-ballot', { ballot: 2 ** 31 - 1, value: 'x' }),
+  entry('early-phase-1-kept', 'one promise reports x from ballot 1, so x is safe in ballot 2', [
+    ...VOTED_X,
+    'p2 prepare 2',
+    'a1 promise 2 1:x',
+    'p2 accept 2 x',
+    'a2 accepted 2 x',
+    'a3 accepted 2 x',
+  ]),
+  entry(
+    'early-phase-1-broken',
+    'one promise for ballot 3 reports x from ballot 1, but ballot 2 can choose y with a2 and a3',
+    [...VOTED_X, 'p2 prepare 3', 'a1 promise 3 1:x', 'p2 accept 3 x'],
+    'accept-has-quorum',
+  ),
+];
