@@ -75,7 +75,15 @@ const subfolderOrder = {
     'evidence',
   ],
   'src/check/profiles': ['.', 'synod', 'register', 'fast', 'whole-log', 'multi'],
-  'src/check/profiles/multi': ['.', 'nodes', 'stream', 'configurations', 'slots'],
+  'src/check/profiles/multi': [
+    '.',
+    'nodes',
+    'stream',
+    'commands',
+    'configurations',
+    'trimming',
+    'slots',
+  ],
   'src/report': ['formats', 'html', 'check', 'explore', 'text'],
   'src/drive': [
     '.',

@@ -59,10 +59,10 @@ export const sameCommands: Guard<StepPair> = {
     numbers: formatPair,
   },
   'same-result': {
-    formula: 'every replica that executes the command gets the same result',
+    formula: 'every replica has the same result for the command',
     holds: ({ step, agreed }) =>
       agreed?.request !== step.request ||
-      !(step.isExecuted && agreed.isExecuted) ||
+      step.isExecuted !== agreed.isExecuted ||
       step.result === undefined ||
       agreed.result === undefined ||
       step.result === agreed.result,

@@ -17,9 +17,11 @@ export const DEFAULT_LIMITS = {
   events: 2_000_000,
   'waiting-events': 1_000_000,
   slots: 10_000_000,
+  'trimmed-slots': 50_000_000,
   'slot-histories': 1_000_000,
   'multi-slot-events': 5_000_000,
   'proposed-values': 5_000_000,
+  commands: 10_000_000,
   configurations: 10_000,
   quorums: 500_000,
 };

@@ -230,6 +230,12 @@ export function compileTrace(trace: Trace): CompiledTrace {
   const requestedValues = new Set(
     bareEvents.filter((event) => event.kind === 'propose').map(({ value }) => valueOf(value)),
   );
+  const requests = new Set(bareEvents.map((event) => event.kind === 'propose' && event.op));
+  const proposedBatches = new Set(
+    bareEvents.flatMap((event) =>
+      'ops' in event && event.ops.every((op) => requests.has(op)) ? [valueOf(event.value)] : [],
+    ),
+  );
   const isNoop = (value: Value): boolean =>
     header.noop !== undefined && value === valueOf(header.noop);
   return {
@@ -260,8 +266,8 @@ export function compileTrace(trace: Trace): CompiledTrace {
     crashesAfter: (acceptor, line) =>
       (lastCrashLines.get(acceptors[acceptor]!) ?? 0) > (isInOrder ? line : 0),
     ...(!isInOrder && { isProposedLater: (value: Value) => requestedValues.has(value) }),
-    // A no-op needs no client request.
-    proposed: (value) => (isNoop(value) ? [value] : []),
+    // A no-op needs no client request, and a batch needs only those of its commands.
+    proposed: (value) => (isNoop(value) || proposedBatches.has(value) ? [value] : []),
     isNoop,
     needsPhase1: (ballot) => ballot > 1,
     hasInferredReports: bareEvents.some(hasInferredReport),

@@ -23,6 +23,11 @@ const FAILURE_BY_RULE: Readonly<Record<string, string>> = {
   validity: 'a value that was never proposed was chosen or decided',
   'decision-stable': 'a learner changed its decision',
   'applied-in-order': 'a state machine applied slots out of order',
+  'snapshot-is-chosen': 'a snapshot or read came before a value was chosen',
+  'applied-is-decided': 'a replica executed a command that was not chosen',
+  'executed-once': 'a request took effect twice',
+  'same-commands': 'replicas disagree on the commands of a slot',
+  'batch-is-whole': 'a batch was executed in part',
   'read-is-fresh': 'a client observed a stale read',
 };
 

@@ -26,7 +26,8 @@ interface SlotFields {
  * that such a vote covers depend on the leader's proposals; see `CumulativeVotes`.
  */
 export function projectOntoSlot(event: TraceEvent, slot: number): TraceEvent | null {
-  const { slot: eventSlot, from } = event as SlotFields;
+  if (event.kind === 'executed' || event.kind === 'skipped') return null;
+  const { slot: eventSlot, from, floor = 0 } = event as SlotFields;
   // A restart affects all slots, but the recovered state that it reports applies only to the slot
   // in its `slot` field.
   if (event.kind === 'restart' && eventSlot !== undefined)
@@ -40,12 +41,16 @@ export function projectOntoSlot(event: TraceEvent, slot: number): TraceEvent | n
     case 'restart':
       return {
         ...withoutSlotFields(event),
-        ...(event.votes !== undefined && { votes: projectRecoveredVotes(event.votes, slot) }),
+        ...(event.votes !== undefined && {
+          votes: projectRecoveredVotes(event.votes, slot, floor),
+        }),
       } as TraceEvent;
     case 'state':
       return {
         ...withoutSlotFields(event),
-        ...(event.votes !== undefined && { votes: projectRecoveredVotes(event.votes, slot) }),
+        ...(event.votes !== undefined && {
+          votes: projectRecoveredVotes(event.votes, slot, floor),
+        }),
         decided: votesInSlot(event.decided ?? [], slot),
       } as TraceEvent;
     case 'crash':
@@ -70,7 +75,7 @@ function projectPromise(event: PromiseEvent, slot: number): TraceEvent | null {
     ...withoutSlotFields(event),
     ...(votes !== undefined && { votes }),
     ...((votes ?? []).length === 0 && Number(floor) > slot && { floor }),
-  };
+  } as TraceEvent;
 }
 
 const votesInSlot = <T extends { readonly slot?: Index }>(
@@ -81,15 +86,18 @@ const votesInSlot = <T extends { readonly slot?: Index }>(
 
 /**
  * Selects one slot's votes from the recovered votes that a `restart` or `state` event lists. An
- * empty list claims that no slot has a vote. Any other list says nothing about the slots that it
+ * empty list claims that no slot from `floor` on has a vote. Any other list says nothing about the slots that it
  * does not mention.
  */
 function projectRecoveredVotes(
   votes: readonly ReportedVote[],
   slot: number,
+  floor: Index,
 ): readonly Omit<ReportedVote, 'slot'>[] | undefined {
   const slotVotes = votesInSlot(votes, slot);
-  return slotVotes.length > 0 || votes.length === 0 ? slotVotes : undefined;
+  return slotVotes.length > 0 || (votes.length === 0 && slot >= Number(floor))
+    ? slotVotes
+    : undefined;
 }
 
 function withoutRecoveredState(event: RestartEvent): TraceEvent {

@@ -71,7 +71,10 @@ export function analyzeReplicatedLog(
   const assessedFindings = new Map(
     conflicts.map(({ originalFinding, finding }) => [originalFinding, finding]),
   );
-  const unresolvedSlotSkips = unresolvedSkips(firstPass, blindSpots);
+  const unresolvedSlotSkips = [
+    ...unresolvedSkips(firstPass, blindSpots),
+    ...checker.commands.findings.unresolved(blindSpots),
+  ];
   const skipFindings = new Set(unresolvedSlotSkips.map(({ finding }) => finding));
   const { findings: coverFindings } = checker.coveredSlots;
   const nodeFindings = [

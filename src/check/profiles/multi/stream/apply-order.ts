@@ -3,6 +3,8 @@ import { appliedInOrder } from '../../../../../model/rules/log-rules.js';
 import type { ApplyProgress } from '../../../../../model/rules/log-rules.js';
 import type { CheckerContext } from '../../../rules/context.js';
 import { isComplete, checkRule } from '../../../rules/context.js';
+import type { Site } from '../commands/command-store.js';
+import type { ProposedRequests } from '../commands/proposed-requests.js';
 
 const INITIAL_POSITION: ApplyPosition = { next: undefined, mayRepeat: false };
 
@@ -19,10 +21,16 @@ export class ApplyOrder {
    */
   readonly possibleNoOpSkips = new Map<number, number>();
 
-  /** `areNoOps` returns true if every slot in [from, to) decided a no-op. */
+  /** `areNoOps` returns true if every slot in [from, to) decided a no-op or needs no `applied` line. */
   constructor(
     private readonly checkerContext: CheckerContext,
-    private readonly areNoOps: (from: number, to: number, knowsVotes: boolean) => boolean,
+    private readonly areNoOps: (
+      from: number,
+      to: number,
+      knowsVotes: boolean,
+      site: Site,
+    ) => boolean,
+    private readonly proposals: ProposedRequests,
   ) {}
 
   /**
@@ -38,7 +46,7 @@ export class ApplyOrder {
       slot > next &&
       (!isComplete(checkerContext, 'applied') ||
         !isComplete(checkerContext, 'snapshot') ||
-        this.areNoOps(next, slot, isComplete(checkerContext, 'accepted')));
+        this.areNoOps(next, slot, isComplete(checkerContext, 'accepted'), { at, line }));
     const applyProgress = {
       next,
       mayRepeat:
@@ -73,9 +81,10 @@ export class ApplyOrder {
     if (
       checkerContext.findings.length > findingIndex &&
       slot > next! &&
-      this.areNoOps(next!, slot, false)
+      this.areNoOps(next!, slot, false, { at, line })
     )
       this.possibleNoOpSkips.set(findingIndex, next!);
+    this.proposals.recordApplied(at, slot, line);
     const isAhead = applyProgress.mayRepeat || slot >= (next ?? 0);
     this.progressByNode.set(
       at,

@@ -127,13 +127,14 @@ export class RepeatedLineFastPath {
 
   private tryConsume(bytes: Uint8Array, start: number): boolean {
     const { lines, checker, nodeTurns } = this;
+    // The rules on commands need every event of a slot.
+    if (checker.commands.isActive) return false;
     const template = lines.read(bytes, start);
     if (template === undefined || !this.isNodeEligible(template)) return false;
     const { slot } = lines;
     if (
       nodeTurns !== null &&
-      (!nodeTurns.isNext(template.event.at, (lines as IndexedLineCache<EventTemplate>).index) ||
-        checker.isTrimmed(template.event.at, slot))
+      !nodeTurns.isNext(template.event.at, (lines as IndexedLineCache<EventTemplate>).index)
     )
       return false;
     const {
@@ -203,7 +204,7 @@ export class RepeatedLineFastPath {
     );
   }
 
-  /** Initializes a slot on its first event. Returns false if the slot was trimmed. */
+  /** Initializes a new slot or restores a trimmed one. Returns false if the slot is forgotten. */
   private tryBeginSlot(slot: number): boolean {
     const { slots, droppedUpTo } = this.checker;
     if (slot <= droppedUpTo) return false;

@@ -34,7 +34,7 @@ export class ProposedValues {
     key === this.noopKey || this.proposedValueKeys.has(key) || isDigestKey(key);
 
   /**
-   * Returns true if every slot in [from, to) decided a no-op. If `areVotesComplete` is false, a
+   * Returns true if every slot in [from, to) decided a no-op or is exempt. If `areVotesComplete` is false, a
    * slot with no known decision counts as a no-op too. Dropped slots and slots with unknown values
    * are ignored.
    */
@@ -44,11 +44,13 @@ export class ProposedValues {
     droppedUpTo: number,
     areVotesComplete: boolean,
     settledValuesIn: (slot: number) => readonly string[] | null,
+    isExempt: (slot: number) => boolean,
   ): boolean {
     const { noopKey } = this;
-    if (noopKey === undefined) return false;
     const end = areVotesComplete ? to : Math.min(to, from + MAX_SCANNED_SLOTS);
     for (let slot = Math.max(from, droppedUpTo + 1); slot < end; slot++) {
+      if (isExempt(slot)) continue;
+      if (noopKey === undefined) return false;
       const settledValues = settledValuesIn(slot);
       if (
         settledValues !== null &&

@@ -16,6 +16,8 @@ import type {
 } from '../../../../trace/wire/wire.js';
 import { traceProfileOf } from '../../../../trace/wire/profiles.js';
 import { ApplyOrder } from './apply-order.js';
+import { chosenLogOf } from '../commands/chosen-log.js';
+import { CommandMonitor, isCommandEvent } from '../commands/command-monitor.js';
 import { EagerSlotSelector } from './eager-slots.js';
 import { ExcludedSlots } from './excluded-slots.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
@@ -62,7 +64,7 @@ import { CumulativeVotes } from '../slots/cumulative-votes.js';
  * The event kinds that the per-node rules, such as `applied-in-order`, depend on. If the trace may
  * have lost lines, these kinds are treated as incomplete.
  */
-const NODE_RULE_KINDS = ['restart', 'applied', 'snapshot', 'configure'];
+const NODE_RULE_KINDS = ['restart', 'applied', 'executed', 'skipped', 'snapshot', 'configure'];
 
 /** Trimmed slots stay as they are for a learner that is at most this many slots behind. */
 const MAX_AWAITED_LAG = 10_000;
@@ -89,6 +91,7 @@ export class StreamingChecker {
   readonly nodes = new NodeFacts();
   readonly checkerContext: CheckerContext<StreamingSymbols>;
   readonly applyOrder: ApplyOrder;
+  readonly commands: CommandMonitor;
   private readonly readChecker: ReadChecker;
   readonly cumulativeVotes = new CumulativeVotes();
   /** The slots in which a rule may be violated. */
@@ -169,10 +172,25 @@ export class StreamingChecker {
       this.symbols.acceptors,
       (slot) => slots.advance(slot)?.state,
     );
-    this.applyOrder = new ApplyOrder(this.checkerContext, (from, to, knowsVotes) =>
-      this.values.areNoOps(from, to, this.droppedUpTo, knowsVotes, (slot) =>
-        slots.settledValuesIn(slot),
+    const valuesIn = (slot: number): readonly string[] | null => slots.settledValuesIn(slot);
+    this.commands = new CommandMonitor(
+      this.checkerContext,
+      chosenLogOf(
+        this.checkerContext,
+        valuesIn,
+        this.values.noopKey,
+        this.excludedSlots.firstCheckedSlot,
       ),
+      (at) => blindSpots?.openStartOf(at) !== undefined,
+      limits,
+    );
+    this.applyOrder = new ApplyOrder(
+      this.checkerContext,
+      (from, to, knowsVotes, site) =>
+        this.values.areNoOps(from, to, this.droppedUpTo, knowsVotes, valuesIn, (slot) =>
+          this.commands.mayLeaveOut(slot, site),
+        ),
+      this.commands.proposals,
     );
     this.coveredSlots = new CoveredSlots(
       this.checkerContext,
@@ -202,13 +220,23 @@ export class StreamingChecker {
    * memory limit is exceeded.
    */
   feed(event: TraceEvent, line: number): boolean {
+    this.commands.resume();
+    this.recordProposedBatch(event);
     const findingCountBefore = this.findings.length + this.slots.candidateViolations.changeCount;
     this.checkEvent(event, line);
+    if (!this.isSingleDecree) this.commands.feed(event, line);
     this.affectedSlotSelector?.recordBallots(event);
     return (
       (!this.isSingleDecree && this.coveredSlots.record(event, line)) ||
       this.findings.length + this.slots.candidateViolations.changeCount > findingCountBefore
     );
+  }
+
+  /** A value with `ops` needs no proposal of its own once clients have proposed its requests. */
+  private recordProposedBatch(event: TraceEvent): void {
+    const { ops, value } = event as AcceptedEvent;
+    if (ops === undefined || value === undefined || !this.symbols.isComplete('propose')) return;
+    if (this.commands.proposals.areProposed(ops)) this.values.propose(value);
   }
 
   private checkEvent(event: TraceEvent, line: number): void {
@@ -232,6 +260,7 @@ export class StreamingChecker {
       this.readChecker.checkEvent(event, line);
     if (event.kind === 'read' || this.excludedSlots.isExcluded(event)) return;
     if (event.kind === 'promise' && this.ignoresHiddenReport(event)) return;
+    if (isCommandEvent(event)) return;
     const slot = onlySlotOf(event);
     if (slot !== undefined) {
       const slotNumber = Number(slot);
@@ -312,6 +341,8 @@ export class StreamingChecker {
 
   /** For per-node logs: returns true if the messages that the event depends on have been merged. */
   isReady(event: TraceEvent, level: ReadinessLevel): boolean {
+    if (isCommandEvent(event)) return this.commands.isReady(event);
+    this.recordProposedBatch(event);
     const {
       symbols,
       cumulativeVotes,
@@ -348,6 +379,7 @@ export class StreamingChecker {
    * events may follow.
    */
   end(): ExerciseCounts {
+    this.commands.end();
     const savedCoverage = { ...this.ruleCoverage };
     this.slots.catchUp(Infinity, true);
     for (const slot of isComplete(this.checkerContext, 'propose')

@@ -1,0 +1,265 @@
+/**
+ * Checks the steps of replicas within one slot: against the `ops` of the chosen value, and against
+ * each other. If no `ops` are known, the first replica's steps define the order of the commands.
+ */
+import {
+  batchIsWhole,
+  commandIsChosen,
+  sameCommands,
+  valueHasOneBatch,
+} from '../../../../../model/rules/command-rules.js';
+import type { ChosenLog } from './chosen-log.js';
+import type { CommandFindings, EventKind } from './command-findings.js';
+import type { CommandStore, Site, SlotCommands, Step } from './command-store.js';
+
+/** A replica's place in a slot. */
+export interface Cursor {
+  readonly slot: number;
+  /** The index of the next request, or Infinity after a snapshot of the slot. */
+  position: number;
+  /** False if the replica may have handled earlier commands of the slot without logging them. */
+  isAligned: boolean;
+  /** The kind of event with which the replica logs an execution. */
+  executionKind: EventKind;
+  /** The requests that the replica passed over, with the step that did so and its finding. */
+  passed?: { requests: readonly string[]; step: Step; findingIndex: number };
+}
+
+export const describeStep = ({ request, isExecuted, result }: Step, slot: number): string =>
+  `${isExecuted ? 'executed' : 'skipped'} request ${request} in slot ${slot}` +
+  (result === undefined ? '' : ` with result ${result}`);
+
+export class Batches {
+  /** `cursors` lists the cursors of all replicas. */
+  constructor(
+    private readonly store: CommandStore,
+    private readonly findings: CommandFindings,
+    private readonly log: ChosenLog,
+    private readonly cursors: () => Iterable<Cursor | undefined>,
+  ) {}
+
+  /** Returns the slot's commands, with the batch of its chosen value if that is known by now. */
+  commandsOf(slot: number): SlotCommands {
+    const commands = this.store.commandsOf(slot);
+    if (commands.batch !== null) return commands;
+    const chosen = commands.declarations.find(([key]) => this.log.isChosen(slot, key));
+    if (chosen !== undefined) {
+      commands.declarations = commands.declarations.filter((other) => other !== chosen);
+      this.setBatch(slot, commands, chosen[1], chosen[2]);
+    } else if (this.log.statusOf(slot) === 'no-op') this.setBatch(slot, commands, [], 0);
+    return commands;
+  }
+
+  /** Records the `ops` of a value. `isDecision` is true if the event says that it is chosen. */
+  declare(
+    slot: number,
+    valueKey: string | undefined,
+    ops: readonly string[],
+    isDecision: boolean,
+    site: Site,
+  ): void {
+    const commands = this.commandsOf(slot);
+    const isChosen = valueKey === undefined ? isDecision : this.log.isChosen(slot, valueKey);
+    const declaration = commands.declarations.find(([key]) => key === valueKey);
+    const earlier =
+      (isChosen ? commands.batch : null) ??
+      (declaration && { ops: declaration[1], line: declaration[2] });
+    if (earlier !== undefined) {
+      const context = { batch: ops, declaredBatch: earlier.ops };
+      commands.isDisputed ||= this.findings.check(
+        'same-commands',
+        valueHasOneBatch,
+        context,
+        site,
+        () => ({
+          got: `"ops": [${ops.join(', ')}] in slot ${slot}`,
+          expected: `[${earlier.ops.join(', ')}], because equal values in a slot hold the same requests`,
+          because: [earlier.line || undefined],
+        }),
+      );
+    } else if (!isChosen && valueKey !== undefined)
+      commands.declarations.push([valueKey, ops, site.line]);
+    if (commands.batch === null && (isChosen || isDecision))
+      this.setBatch(slot, commands, ops, site.line);
+  }
+
+  /** Sets the slot's batch, and checks the steps that were logged before it was known. */
+  private setBatch(
+    slot: number,
+    commands: SlotCommands,
+    ops: readonly string[],
+    line: number,
+  ): void {
+    const { requests: loggedRequests, steps, end } = commands;
+    const requests = [...new Set(ops)];
+    Object.assign(commands, { batch: { ops, line }, requests, steps: requests.map(() => null) });
+    commands.end = null;
+    const cursor: Cursor = { slot, position: 0, isAligned: true, executionKind: 'executed' };
+    for (const step of steps) this.place(cursor, step!);
+    if (end !== null) this.leave(cursor, end, 'a later slot');
+    for (const other of steps.length === 0 ? [] : this.cursors())
+      if (other?.slot === slot && other.position > 0 && other.position < Infinity)
+        other.position = requests.indexOf(loggedRequests[other.position - 1]!) + 1;
+  }
+
+  /** Checks a step that is new to its replica, and moves the cursor past it. */
+  place(cursor: Cursor, step: Step, isCertain = true): void {
+    const { slot, position, passed } = cursor;
+    const commands = this.commandsOf(slot);
+    const { requests, steps } = commands;
+    // Replicas nearly always take the next command, and a batch can be long.
+    const index = requests[position] === step.request ? position : requests.indexOf(step.request);
+    if (index < 0) {
+      this.placeUnlisted(cursor, commands, step);
+      return;
+    }
+    const { findings } = this.findings.context;
+    const findingIndex = findings.length;
+    if (index < position) {
+      if (passed?.requests.includes(step.request) !== true) return;
+      commands.isDisputed = true;
+      this.findings.check(
+        'same-commands',
+        sameCommands,
+        { step: passed.step, agreed: step },
+        passed.step,
+        () => ({
+          got: describeStep(passed.step, slot),
+          expected: `request ${step.request} first: the order is [${requests.join(', ')}]`,
+          because: [commands.batch?.line ?? steps[index]?.line],
+        }),
+      );
+      if (findings.length > findingIndex) this.findings.replaceWithLatest(passed.findingIndex);
+      delete cursor.passed;
+      return;
+    }
+    if (index > position && cursor.isAligned) {
+      this.passOver(cursor, index, step, describeStep(step, slot));
+      if (findings.length > findingIndex)
+        cursor.passed = { requests: requests.slice(position, index), step, findingIndex };
+    }
+    [cursor.position, cursor.isAligned] = [index + 1, true];
+    const agreed = steps[index] ?? undefined;
+    if (agreed !== undefined)
+      this.compare(commands, slot, step, agreed, isCertain ? [] : ['skipped']);
+    const addsResult =
+      agreed?.isExecuted === step.isExecuted &&
+      agreed.result === undefined &&
+      step.result !== undefined;
+    if (isCertain && (agreed === undefined || addsResult)) steps[index] = step;
+  }
+
+  private placeUnlisted(cursor: Cursor, commands: SlotCommands, step: Step): void {
+    const { slot, position } = cursor;
+    const { batch, requests, steps, end } = commands;
+    if (batch !== null) {
+      const context = { request: step.request, chosenBatch: batch.ops };
+      commands.isDisputed ||= this.findings.check(
+        'applied-is-decided',
+        commandIsChosen,
+        context,
+        step,
+        () => ({
+          got: describeStep(step, slot),
+          expected: `a request of the chosen value: [${batch.ops.join(', ')}]`,
+          because: [batch.line || undefined],
+        }),
+      );
+      return;
+    }
+    if (!cursor.isAligned) return;
+    const next = steps
+      .slice(position)
+      .find((other) => !this.isUnloggedSkip(other!.request, other, slot));
+    const kind = step.isExecuted ? 'executed' : 'skipped';
+    if (next === undefined && end === null) {
+      requests.push(step.request);
+      cursor.position = steps.push(step);
+    } else if (step.isExecuted || this.findings.isComplete('skipped'))
+      this.compare(commands, slot, step, next ?? { ...end!, request: '', isExecuted: false }, [
+        kind,
+      ]);
+  }
+
+  /** Compares two steps. An empty request in `agreed` means that its replica left the slot. */
+  private compare(
+    commands: SlotCommands,
+    slot: number,
+    step: Step,
+    agreed: Step,
+    assumes: readonly EventKind[],
+  ): void {
+    commands.isDisputed ||= this.findings.check(
+      'same-commands',
+      sameCommands,
+      { step, agreed },
+      step,
+      () => ({
+        got: describeStep(step, slot),
+        expected: `the same as ${agreed.at}, which ${agreed.request === '' ? 'had no further command in this slot' : describeStep(agreed, slot)}`,
+        because: [agreed.line],
+        assumes,
+      }),
+    );
+  }
+
+  /** Returns true if the request is due to be skipped, and the trace need not show skips. */
+  isUnloggedSkip(request: string, agreed: Step | null | undefined, slot: number): boolean {
+    if (this.findings.isComplete('skipped')) return false;
+    return agreed ? !agreed.isExecuted : (this.store.effectOf(request)?.slot ?? slot) < slot;
+  }
+
+  /** Checks that the replica has finished the slot. `got` describes its next action. */
+  leave(cursor: Cursor, site: Site, got: string, assumes: readonly EventKind[] = []): void {
+    if (!cursor.isAligned || cursor.position === Infinity) return;
+    const commands = this.commandsOf(cursor.slot);
+    this.passOver(cursor, commands.requests.length, site, got, assumes);
+    if (
+      commands.batch === null &&
+      [cursor.executionKind, ...assumes].every(this.findings.isComplete)
+    )
+      commands.end ??= { at: site.at, line: site.line };
+  }
+
+  /** Checks that the replica may go from its position to `end` without logging a step. */
+  private passOver(
+    { slot, position, executionKind }: Cursor,
+    end: number,
+    site: Site,
+    got: string,
+    assumes: readonly EventKind[] = [],
+  ): void {
+    const commands = this.store.commandsOf(slot);
+    const { requests, steps, batch } = commands;
+    const indices: number[] = [];
+    for (let index = position; index < end; index++)
+      if (!this.isUnloggedSkip(requests[index]!, steps[index], slot)) indices.push(index);
+    const omitted = indices.map((index) => requests[index]!);
+    commands.isDisputed ||= this.findings.check(
+      'batch-is-whole',
+      batchIsWhole,
+      { omitted },
+      site,
+      () => {
+        const execution = indices.map((index) => steps[index]).find((step) => step?.isExecuted);
+        const kinds = [executionKind, ...assumes];
+        // The replica certainly did not execute these commands, so no other replica may.
+        if (kinds.every(this.findings.isComplete))
+          for (const index of indices)
+            steps[index] ??= {
+              at: site.at,
+              line: site.line,
+              request: requests[index]!,
+              isExecuted: false,
+            };
+        return {
+          got,
+          expected: `request ${omitted.join(', ')} of slot ${slot} to be executed or skipped first`,
+          because: [batch?.line, execution?.line],
+          // An unlogged skip is no excuse if another replica executed the command.
+          assumes: execution ? kinds : [...kinds, 'skipped'],
+        };
+      },
+    );
+  }
+}

@@ -1,0 +1,124 @@
+/** Records the findings about commands, and which of them unlogged events could explain. */
+import type { Guard } from '../../../../../model/guard.js';
+import { allows } from '../../../../../model/guard.js';
+import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
+import { resolveFinding } from '../../../evidence/resolution.js';
+import type { CheckerContext, ViolationDetails } from '../../../rules/context.js';
+import { checkRule, isComplete } from '../../../rules/context.js';
+import type { UnresolvedFinding } from '../../../types/analysis.js';
+import type { Site } from './command-store.js';
+
+export type EventKind = TraceEvent['kind'];
+
+/** Beyond these numbers, further findings cannot change the verdict, so they are not kept. */
+const [MAX_DEFINITE_FINDINGS, MAX_DOUBTFUL_FINDINGS] = [100, 100_000];
+
+export interface CommandViolation extends Omit<ViolationDetails, 'at' | 'needs'> {
+  /** The finding is definite only if these kinds are logged completely. */
+  readonly assumes?: readonly EventKind[];
+  /** Set if votes or a decision in this slot would satisfy the rule. */
+  readonly unchosenSlot?: number;
+}
+
+interface Doubt {
+  readonly unloggedKinds: readonly EventKind[];
+  readonly unchosenSlot: number | undefined;
+}
+
+export class CommandFindings {
+  /** The doubts by index in the checker's findings. */
+  private readonly doubts = new Map<number, Doubt>();
+  private definiteCount = 0;
+
+  constructor(readonly context: CheckerContext) {}
+
+  readonly isComplete = (kind: EventKind): boolean => isComplete(this.context, kind);
+
+  /** Checks a rule, and returns true if it is definitely violated. */
+  check<C>(
+    rule: string,
+    guard: Guard<C>,
+    guardContext: C,
+    { at, line }: Site,
+    describe: () => CommandViolation,
+  ): boolean {
+    const { findings, exercised } = this.context;
+    if (allows(guard, guardContext)) {
+      exercised[rule] = (exercised[rule] ?? 0) + 1;
+      return false;
+    }
+    const { assumes = [], unchosenSlot, ...details } = describe();
+    const unloggedKinds = assumes.filter((kind) => !this.isComplete(kind));
+    const isDefinite = unloggedKinds.length === 0 && unchosenSlot === undefined;
+    if (
+      isDefinite
+        ? ++this.definiteCount > MAX_DEFINITE_FINDINGS
+        : this.doubts.size >= MAX_DOUBTFUL_FINDINGS
+    )
+      return isDefinite;
+    checkRule(this.context, rule, guard, guardContext, true, line, () => ({ at, ...details }));
+    // A wrong execution has already changed a replica's state, so its impact needs no search.
+    findings.push({
+      ...findings.pop()!,
+      severity: 'consensus',
+      ...(unchosenSlot !== undefined && { slot: unchosenSlot }),
+    });
+    if (!isDefinite) this.doubts.set(findings.length - 1, { unloggedKinds, unchosenSlot });
+    return isDefinite;
+  }
+
+  /** Moves the latest finding to `index`, in place of a finding that it explains better. */
+  replaceWithLatest(index: number): void {
+    const { findings } = this.context;
+    findings[index] = findings.pop()!;
+    this.doubts.delete(index);
+  }
+
+  /** Returns a function that removes the findings that were added after this call. */
+  checkpoint(): () => void {
+    const { findings, exercised } = this.context;
+    const [{ length }, definiteCount, counts] = [findings, this.definiteCount, { ...exercised }];
+    return () => {
+      while (findings.length > length) {
+        findings.pop();
+        this.doubts.delete(findings.length);
+      }
+      this.definiteCount = definiteCount;
+      Object.assign(exercised, counts);
+    };
+  }
+
+  /** Returns the findings that missing events may explain. */
+  unresolved(blindSpots: BlindSpots): UnresolvedFinding[] {
+    const { findings, symbols } = this.context;
+    const kind = this.isComplete('accepted') ? 'accepted' : 'decided';
+    return [...this.doubts].flatMap(([index, { unloggedKinds, unchosenSlot: slot }]) => {
+      const finding = findings[index]!;
+      const event = { at: finding.at!, kind: 'state' as const, i: 2 ** 31 - 1 };
+      const resolution =
+        unloggedKinds.length > 0
+          ? {
+              needs: unloggedKinds,
+              blindSpots: [{ kind: 'inferred-events' as const, eventKinds: unloggedKinds }],
+            }
+          : resolveFinding(
+              [
+                {
+                  kind,
+                  slot,
+                  candidates: symbols.acceptors.map((node) => ({
+                    node,
+                    fitsBeforeStart: true,
+                    fitsAfterEnd: true,
+                  })),
+                  before: { event, line: finding.line },
+                  suffices: (nodes) => nodes.length > 0,
+                },
+              ],
+              blindSpots,
+            );
+      return resolution === undefined ? [] : [{ finding, resolution, count: 1 }];
+    });
+  }
+}

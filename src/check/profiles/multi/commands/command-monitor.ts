@@ -1,0 +1,438 @@
+/**
+ * Checks how replicas execute the commands of a replicated log. This file follows each replica from
+ * slot to slot, across restarts and snapshots; batches.ts checks the steps within a slot.
+ * command-monitor.test.ts compares the verdicts with a simple reference.
+ */
+import { commandIsChosen, executedOnce } from '../../../../../model/rules/command-rules.js';
+import { appliedInOrder } from '../../../../../model/rules/log-rules.js';
+import type { ExecutedEvent, SkippedEvent, TraceEvent } from '../../../../trace/wire/wire.js';
+import { shortenWithDigest } from '../../../../trace/parse/show.js';
+import { canonicalJson } from '../../../../trace/wire/values.js';
+import type { Limits } from '../../../evidence/limits.js';
+import { limitOf } from '../../../evidence/limits.js';
+import type { CheckerContext } from '../../../rules/context.js';
+import { keyOfValue } from '../slots/streaming-symbols.js';
+import type { Cursor } from './batches.js';
+import { Batches, describeStep } from './batches.js';
+import type { ChosenLog } from './chosen-log.js';
+import { CommandFindings } from './command-findings.js';
+import type { Effect, Site, Step } from './command-store.js';
+import { CommandStore } from './command-store.js';
+import { ProposedRequests } from './proposed-requests.js';
+
+/** The maximum number of slots that are examined when a replica jumps ahead. */
+const MAX_GAP_SLOTS = 100_000;
+
+/**
+ * The lines of one slot at a replica that logs no `executed` events. They are checked when the
+ * replica moves on, because a `skipped` line may precede or follow the `applied` line.
+ */
+interface PendingSlot {
+  readonly slot: number;
+  readonly skips: Step[];
+  applied?: Site & { readonly hasOps: boolean };
+}
+
+interface Replica {
+  cursor?: Cursor | undefined;
+  pending?: PendingSlot | undefined;
+  logsExecuted: boolean;
+  /** True from a crash until the replica shows which state it recovered. */
+  mayRepeat: boolean;
+  hasLostLines: boolean;
+  /** The snapshots from which the replica's current state descends, oldest first. */
+  snapshots: { readonly line: number; readonly upto: number }[];
+  /** The runs of slots that have command lines, as [first, last], since the last `applied` line. */
+  handledRuns: [number, number][];
+}
+
+export const isCommandEvent = (event: TraceEvent): event is ExecutedEvent | SkippedEvent =>
+  event.kind === 'executed' || event.kind === 'skipped';
+
+export class CommandMonitor {
+  /** False until the trace has `ops` or a command event. Until then, slot events cost nothing. */
+  isActive = false;
+  readonly findings: CommandFindings;
+  readonly proposals: ProposedRequests;
+  private readonly store: CommandStore;
+  private readonly batches: Batches;
+  private readonly replicas = new Map<string, Replica>();
+  /** True if some replica has logged a command after the `applied` line of its slot. */
+  private logsAppliedFirst = false;
+
+  /** `startsMidRun` returns true if the node may have run before its first line. */
+  constructor(
+    context: CheckerContext,
+    private readonly log: ChosenLog,
+    private readonly startsMidRun: (at: string) => boolean,
+    limits?: Limits,
+  ) {
+    this.store = new CommandStore(limitOf(limits, 'commands'));
+    this.findings = new CommandFindings(context);
+    this.proposals = new ProposedRequests(this.findings, log);
+    this.batches = new Batches(this.store, this.findings, log, () =>
+      Array.from(this.replicas.values(), ({ cursor }) => cursor),
+    );
+  }
+
+  /** Returns the lowest slot in which a replica executed the request. */
+  effectOf(request: string): Effect | undefined {
+    return this.store.effectOf(request);
+  }
+
+  /** Returns the `ops` of the slot's chosen value, if they are known. */
+  requestsIn(slot: number): readonly string[] | undefined {
+    return this.store.has(slot) ? this.batches.commandsOf(slot).batch?.ops : undefined;
+  }
+
+  /** Checks an event, after the replicated log has taken it into account. */
+  feed(event: TraceEvent, line: number): void {
+    const { at, kind } = event;
+    if (kind === 'snapshot') this.loadSnapshot(Number(event.upto), { at, line });
+    else if (kind === 'crash' || kind === 'restart' || kind === 'lost') this.interrupt(at, kind);
+    else if (kind === 'propose') this.proposals.propose(event);
+    else if (isCommandEvent(event)) this.onCommand(event, line);
+    else if (this.isActive || 'ops' in event) this.onSlotEvent(event, line);
+  }
+
+  private onSlotEvent(event: TraceEvent, line: number): void {
+    const { at, kind } = event;
+    const fields = event as { slot?: number | string; value?: unknown; ops?: string[] };
+    const { value, ops } = fields;
+    const slot = Number(fields.slot ?? -1);
+    if (slot < this.log.firstSlot) return;
+    this.isActive = true;
+    this.store.compact();
+    if (ops !== undefined) {
+      const valueKey = value === undefined ? undefined : keyOfValue(value);
+      const isDecision = kind !== 'accept' && kind !== 'accepted';
+      this.batches.declare(slot, valueKey, ops, isDecision, { at, line });
+    }
+    // The event may have made a value chosen, whose batch settles earlier steps.
+    else if (this.store.has(slot)) this.batches.commandsOf(slot);
+    if (kind !== 'applied') return;
+    const replica = this.replicaOf(at);
+    replica.handledRuns = replica.handledRuns.filter(([, last]) => last > slot);
+    if (replica.logsExecuted) return;
+    if (replica.pending?.applied !== undefined) this.settle(replica);
+    this.pendingSlot(replica, slot).applied = { at, line, hasOps: ops !== undefined };
+  }
+
+  private onCommand(event: ExecutedEvent | SkippedEvent, line: number): void {
+    const { at, op: request } = event;
+    const [slot, isExecuted] = [Number(event.slot), event.kind === 'executed'];
+    const result =
+      event.result === undefined ? undefined : shortenWithDigest(canonicalJson(event.result));
+    const step = { at, line, request, isExecuted, result };
+    if (slot < this.log.firstSlot) return;
+    const replica = this.replicaOf(at);
+    const { pending, handledRuns } = replica;
+    this.isActive = true;
+    this.store.compact();
+    const run = handledRuns.at(-1);
+    if (run === undefined || slot < run[0] || slot > run[1] + 1) handledRuns.push([slot, slot]);
+    else run[1] = Math.max(run[1], slot);
+    if (pending?.applied !== undefined && pending.slot >= slot) {
+      this.logsAppliedFirst = true;
+      if (isExecuted) {
+        // The `applied` lines only announced slots, whose commands are executed now.
+        delete pending.applied;
+        replica.mayRepeat ||= pending.slot > slot;
+      }
+    }
+    if (!isExecuted && !replica.logsExecuted) {
+      this.pendingSlot(replica, slot).skips.push(step);
+      return;
+    }
+    replica.logsExecuted = true;
+    this.settle(replica);
+    if (isExecuted) this.checkChosen(slot, step);
+    this.takeStep(replica, slot, step);
+  }
+
+  private checkChosen(slot: number, step: Step): void {
+    const status = this.log.statusOf(slot);
+    if (status === 'unknown') return;
+    // Whether the chosen value holds the request is checked once its batch is known.
+    const { request } = step;
+    const context = { request, chosenBatch: status === 'open' ? undefined : [request] };
+    this.findings.check('applied-is-decided', commandIsChosen, context, step, () => ({
+      got: describeStep(step, slot),
+      expected: 'a value to be chosen in this slot first',
+      unchosenSlot: slot,
+    }));
+  }
+
+  private replicaOf(at: string): Replica {
+    const replica = this.replicas.get(at) ?? {
+      logsExecuted: false,
+      mayRepeat: false,
+      hasLostLines: false,
+      snapshots: [],
+      handledRuns: [],
+    };
+    this.replicas.set(at, replica);
+    return replica;
+  }
+
+  private pendingSlot(replica: Replica, slot: number): PendingSlot {
+    if (replica.pending?.slot !== slot) this.settle(replica);
+    return (replica.pending ??= { slot, skips: [] });
+  }
+
+  /** Checks the pending slot: `applied` executes each command that has no `skipped` line. */
+  private settle(replica: Replica): void {
+    if (replica.pending === undefined) return;
+    const { slot, skips, applied } = replica.pending;
+    replica.pending = undefined;
+    const ops = this.requestsIn(slot);
+    if (applied === undefined || ops === undefined) {
+      for (const skip of skips) this.takeStep(replica, slot, skip);
+      if (applied !== undefined) this.finishUnseen(replica, slot);
+      return;
+    }
+    // A skip stands for the last occurrence of its request, in case a batch holds it twice.
+    const steps: Step[] = ops.map((request) => ({ ...applied, request, isExecuted: true }));
+    for (const skip of skips) {
+      const index = steps
+        .map(({ request, isExecuted }) => isExecuted && request)
+        .lastIndexOf(skip.request);
+      if (index >= 0) steps[index] = skip;
+      else steps.push(skip);
+    }
+    const isCertain = applied.hasOps || this.findings.isComplete('skipped');
+    for (const step of steps) this.takeStep(replica, slot, step, isCertain || !step.isExecuted);
+    if (steps.length === 0) this.finishUnseen(replica, slot);
+  }
+
+  /** Moves the replica past a slot that it applied, and in which no command is known. */
+  private finishUnseen(replica: Replica, slot: number): void {
+    if (replica.mayRepeat || slot >= (replica.cursor?.slot ?? 0))
+      replica.cursor = { slot, position: Infinity, isAligned: true, executionKind: 'applied' };
+  }
+
+  /** `isCertain` is false for an execution that is only inferred from a plain `applied` line. */
+  private takeStep(replica: Replica, slot: number, step: Step, isCertain = true): void {
+    const { request, isExecuted } = step;
+    const commands = this.batches.commandsOf(slot);
+    let { cursor } = replica;
+    const isBehind = cursor !== undefined && this.isBehind(cursor, slot, request);
+    const executionKind =
+      replica.logsExecuted || this.findings.isComplete('executed') ? 'executed' : 'applied';
+    if (isBehind) {
+      // A replica may see a command again, from a duplicate message or in a replay, and skip it.
+      if (!isExecuted) return;
+      const ops = cursor!.slot === slot ? (commands.batch?.ops ?? []) : [];
+      const mayHaveRestarted =
+        !this.findings.isComplete('restart') && ops.indexOf(request) === ops.lastIndexOf(request);
+      if (!replica.mayRepeat && !mayHaveRestarted) {
+        this.reportRepeat(replica, slot, step, isCertain);
+        return;
+      }
+      replica.snapshots = replica.snapshots.filter(({ upto }) => upto < slot);
+    }
+    if (cursor?.slot !== slot || isBehind) {
+      if (cursor !== undefined && !isBehind) this.moveOn(replica, slot, step);
+      const isAligned =
+        cursor === undefined ? !replica.hasLostLines && !this.startsMidRun(step.at) : !isBehind;
+      // Without `ops`, the lines of a replica that logs only its skips do not list the batch.
+      const listsBatch = replica.logsExecuted || commands.batch !== null;
+      cursor = replica.cursor = {
+        slot,
+        position: 0,
+        isAligned: isAligned && listsBatch,
+        executionKind,
+      };
+    }
+    cursor.executionKind = executionKind;
+    if (isExecuted) {
+      replica.mayRepeat = false;
+      this.recordEffect(slot, step, isCertain);
+    }
+    this.batches.place(cursor, step, isCertain);
+  }
+
+  /** Returns true if the replica has already handled this command, or a snapshot covers it. */
+  private isBehind(
+    { slot: current, position, passed }: Cursor,
+    slot: number,
+    request: string,
+  ): boolean {
+    if (slot !== current || position === Infinity) return slot <= current;
+    const { requests } = this.store.commandsOf(slot);
+    return (
+      position > 0 &&
+      requests[position] !== request &&
+      requests.lastIndexOf(request, position - 1) >= 0 &&
+      passed?.requests.includes(request) !== true
+    );
+  }
+
+  private reportRepeat(replica: Replica, slot: number, step: Step, isCertain: boolean): void {
+    const effect = this.store.effectOf(step.request);
+    if (effect !== undefined) {
+      this.checkOnce(step.request, effect, { ...step, slot }, isCertain);
+      return;
+    }
+    const next = replica.cursor!.slot + 1;
+    const context = { progress: { next, mayRepeat: false }, slot, maySkipSlots: false };
+    this.findings.check('applied-in-order', appliedInOrder, context, step, () => ({
+      got: describeStep(step, slot),
+      expected: 'a command that the replica has not passed yet',
+    }));
+  }
+
+  /** Checks that the replica finished its slot, and that the slots before `slot` have no commands. */
+  private moveOn(replica: Replica, slot: number, step: Step): void {
+    const cursor = replica.cursor!;
+    const got = describeStep(step, slot);
+    this.batches.leave(cursor, step, got, replica.mayRepeat ? ['snapshot'] : []);
+    // An unlogged snapshot explains any jump. Jumps between `applied` lines have their own check.
+    if (!replica.logsExecuted || !this.findings.isComplete('snapshot')) return;
+    const end = Math.min(slot, cursor.slot + MAX_GAP_SLOTS);
+    for (let next = cursor.slot + 1; next < end; next++) {
+      const isOpen = this.log.statusOf(next) === 'open';
+      const { requests, steps } = this.batches.commandsOf(next);
+      const maySkipSlots =
+        !isOpen &&
+        requests.every((request, index) =>
+          this.batches.isUnloggedSkip(request, steps[index], next),
+        );
+      const context = { progress: { next, mayRepeat: false }, slot, maySkipSlots };
+      const isViolated = this.findings.check(
+        'applied-in-order',
+        appliedInOrder,
+        context,
+        step,
+        () => ({
+          got,
+          expected: `slot ${next}`,
+          assumes:
+            isOpen || steps.some((other) => other?.isExecuted)
+              ? ['executed']
+              : ['executed', 'skipped'],
+          ...(isOpen && { unchosenSlot: next }),
+        }),
+      );
+      if (isViolated || isOpen) return;
+      if (maySkipSlots)
+        this.batches.leave(
+          { slot: next, position: 0, isAligned: true, executionKind: 'executed' },
+          step,
+          got,
+        );
+    }
+  }
+
+  /** Records where a request took effect. Replicas share one history, so they share one table. */
+  private recordEffect(slot: number, step: Step, isCertain: boolean): void {
+    const { request, at, line } = step;
+    const [known, effect] = [this.store.effectOf(request), { at, line, slot }];
+    if (known?.slot === slot) return;
+    // Per-node traces may show the execution in the later slot first.
+    const isFirst = known === undefined || slot < known.slot;
+    if (isFirst) this.store.setEffect(request, slot, step);
+    if (known !== undefined && isFirst) this.checkOnce(request, effect, known, isCertain);
+    else this.checkOnce(request, known, effect, isCertain);
+  }
+
+  private checkOnce(
+    request: string,
+    first: Effect | undefined,
+    second: Effect,
+    isCertain: boolean,
+  ): void {
+    const context = { request, executedIn: first?.slot };
+    const isViolated = this.findings.check('executed-once', executedOnce, context, second, () => {
+      const { slot, line } = first!;
+      const snapshot = this.replicaOf(second.at)
+        .snapshots.filter((candidate) => candidate.upto >= slot && candidate.line < second.line)
+        .at(-1);
+      const hint =
+        snapshot === undefined
+          ? ''
+          : `. Likely cause: ${second.at} installed a snapshot up to slot ${snapshot.upto}, ` +
+            (second.slot > snapshot.upto
+              ? 'which lacks the table of executed requests'
+              : 'and did not continue after it');
+      return {
+        got: `executed request ${request} again in slot ${second.slot}`,
+        expected: `a skip, because the request took effect in slot ${slot}${hint}`,
+        because: [line, snapshot?.line],
+        assumes: isCertain ? [] : ['skipped'],
+      };
+    });
+    if (isViolated) this.store.commandsOf(second.slot).isDisputed = true;
+  }
+
+  private loadSnapshot(upto: number, site: Site): void {
+    const replica = this.replicaOf(site.at);
+    if (replica.mayRepeat || upto >= (replica.pending?.slot ?? 0)) this.settle(replica);
+    const { cursor, mayRepeat } = replica;
+    const isInstalled = mayRepeat || cursor === undefined || upto > cursor.slot;
+    if (!isInstalled && upto < cursor.slot) return;
+    if (isInstalled) {
+      // Only the latest snapshot matters in a trace without commands.
+      if (!this.isActive || mayRepeat) replica.snapshots = [];
+      replica.snapshots.push({ line: site.line, upto });
+    } else this.batches.leave(cursor, site, `a snapshot up to slot ${upto}`);
+    replica.cursor = { slot: upto, position: Infinity, isAligned: true, executionKind: 'executed' };
+    replica.mayRepeat = false;
+  }
+
+  private interrupt(at: string, kind: 'crash' | 'restart' | 'lost'): void {
+    const replica = this.replicaOf(at);
+    // The `skipped` lines that follow the `applied` line may be missing.
+    if (this.logsAppliedFirst || kind === 'lost') replica.pending = undefined;
+    this.settle(replica);
+    replica.mayRepeat = true;
+    if (kind === 'lost') [replica.cursor, replica.hasLostLines] = [undefined, true];
+  }
+
+  /** Returns true if the replica needs no `applied` line for the slot. */
+  mayLeaveOut(slot: number, site: Site): boolean {
+    const { at } = site;
+    if (this.replicaOf(at).handledRuns.some(([first, last]) => first <= slot && slot <= last))
+      return true;
+    if (!this.store.has(slot)) return this.proposals.excusesOmission(slot, site);
+    // The replica has moved on, and its pending slot may hold the first execution.
+    this.settle(this.replicaOf(at));
+    const { batch, requests, steps } = this.batches.commandsOf(slot);
+    return (
+      batch !== null &&
+      requests.every((request, index) => this.batches.isUnloggedSkip(request, steps[index], slot))
+    );
+  }
+
+  /** For per-node traces: returns true if the slots up to the event's are no longer open. */
+  isReady({ at, slot }: ExecutedEvent | SkippedEvent): boolean {
+    const last = Number(slot);
+    const first = this.findings.isComplete('snapshot')
+      ? (this.replicas.get(at)?.cursor?.slot ?? last) + 1
+      : last;
+    for (let next = last; next >= Math.max(Math.min(first, last), last - MAX_GAP_SLOTS); next--)
+      if (this.log.statusOf(next) === 'open') return false;
+    return true;
+  }
+
+  /** Checks the pending slots as if the trace ended here. `resume` undoes that. */
+  end(): void {
+    this.resume();
+    if (!this.isActive || this.logsAppliedFirst) return;
+    const undoLog = (this.store.undoLog = [this.findings.checkpoint()]);
+    for (const [at, replica] of this.replicas) {
+      if (replica.pending === undefined) continue;
+      const saved = { ...replica, cursor: replica.cursor && { ...replica.cursor } };
+      undoLog.push(() => this.replicas.set(at, saved));
+      this.settle(replica);
+    }
+  }
+
+  /** Prepares for more events after `end`. */
+  resume(): void {
+    const { undoLog } = this.store;
+    if (undoLog === undefined) return;
+    this.store.undoLog = undefined;
+    for (const undo of undoLog.reverse()) undo();
+  }
+}
