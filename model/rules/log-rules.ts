@@ -96,7 +96,7 @@ export const readIsFresh: Guard<{
  */
 export const snapshotIsChosen: Guard<{
   readonly lastCoveredSlot: number;
-  /** A slot in which no value is chosen yet, the lowest if there are several. */
+  /** A slot in which no value is chosen yet, if there is one. */
   readonly unchosenSlot: number | undefined;
 }> = {
   'snapshot-is-chosen': {

@@ -12,6 +12,11 @@ const rule = (severity: 'consensus' | 'safety', id: string, sentence: string) =>
 export const SERVICE_RULES = [
   rule(
     'consensus',
+    'snapshot-is-chosen',
+    'A snapshot or a read must cover only slots in which a value is chosen.',
+  ),
+  rule(
+    'consensus',
     'executed-once',
     'A request must take effect at most once, also across snapshots and restarts.',
   ),

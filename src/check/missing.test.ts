@@ -166,7 +166,7 @@ describe('trimmed slots', () => {
   ];
   const complete: TraceHeader['complete'] = ['accepted', 'decided'];
 
-  it('skips later events in them, in both per-node and totally ordered traces', async () => {
+  it('checks later events in them, in both per-node and totally ordered traces', async () => {
     const indexedEvents = eventsAfterTrim.map((event, at) => ({
       ...event,
       i: eventsAfterTrim
@@ -180,9 +180,9 @@ describe('trimmed slots', () => {
     ]);
     const totalOrderResult = check(toTrace({ complete }, eventsAfterTrim));
     expect([perNodeResult.verdict, perNodeResult.findings, totalOrderResult.verdict]).toEqual([
-      'inconclusive',
-      [],
-      'inconclusive',
+      'unsafe',
+      [expect.objectContaining({ rule: 'decision-has-quorum', slot: 4 })],
+      'unsafe',
     ]);
   });
 

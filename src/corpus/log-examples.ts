@@ -115,6 +115,13 @@ const LOG_EXAMPLES: readonly LogExample[] = [
     line: 16,
     explanation: 'p1 tells a client that y is decided, then serves a read from a state without y',
   },
+  {
+    rule: 'snapshot-is-chosen',
+    validEvents: [...TWO_SLOTS, { at: 'l1', kind: 'snapshot', upto: 1 }],
+    violatingEvents: [...TWO_SLOTS.slice(0, -1), { at: 'l1', kind: 'snapshot', upto: 1 }],
+    line: 12,
+    explanation: 'a snapshot of l1 covers slot 1, in which only one acceptor has voted',
+  },
 ];
 
 function entryOf(

@@ -155,7 +155,7 @@ export type EvidenceGap =
    * many such slots.
    */
   | { readonly kind: 'unexamined-slots'; readonly count: number }
-  /** `count` events concern slots that every acceptor had already trimmed. */
+  /** `count` events concern trimmed slots that were forgotten, or reconfigure trimmed slots. */
   | { readonly kind: 'trimmed-slots'; readonly count: number }
   /** No interleaving of the nodes' events is valid, although no single slot violates a rule; see `CheckResult.unexplained`. */
   | { readonly kind: 'no-valid-order' }

@@ -386,7 +386,7 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
   }),
   'trimmed-slots': (gap) => ({
     text: `${plural(gap.count, 'event')} about slots that every acceptor had already trimmed could not be checked`,
-    remedy: 'record a run that trims slots later, or not at all',
+    remedy: `${raiseLimitHint('trimmed-slots')}, and log each configuration before its slots are trimmed`,
   }),
   'no-valid-order': (_, result) => noValidOrderNote(result),
   'clock-skew': (_, result) => clockSkewNote(result),

@@ -304,11 +304,7 @@ describe('per-node Multi-Paxos logs', () => {
             realTimeResult.findings[0]?.rule === 'promise-reports-highest-vote' &&
             events.some(({ kind }) => kind === 'crash');
           expect([linearized, hasUnloggedVote ? [] : realTimeResult.findings]).toEqual([true, []]);
-          // Events in slots that every acceptor had trimmed are not checked.
-          if (!hasUnloggedVote)
-            expect(realTimeResult.verdict).toBe(
-              realTimeResult.log!.notJudged > 0 ? 'inconclusive' : verdict,
-            );
+          if (!hasUnloggedVote) expect(realTimeResult.verdict).toBe(verdict);
           counts[hasUnloggedVote ? 'swallowed' : 'kept']++;
         }),
         { numRuns: 2 * RUNS },

@@ -7,7 +7,6 @@ import type { BlindSpots } from '../../../evidence/blind-spots.js';
 
 /** Limits on what the streaming Multi-Paxos checker keeps in memory. Those that a report names are in evidence/limits.ts. */
 export const LOG_LIMITS = {
-  trimmedSlots: 50_000_000,
   trimmedSlotStates: 10_000,
   candidateViolations: 100_000,
 } as const;

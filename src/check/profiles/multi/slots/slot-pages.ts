@@ -4,6 +4,7 @@
 
 import type { SlotBallots } from './slot-ballots.js';
 import { NO_BALLOTS } from './slot-ballots.js';
+import { isSameValueKey } from './value-digests.js';
 
 /** The number of slots per storage page. Pages are small because slot numbers may be sparse. */
 export const SLOTS_PER_PAGE = 32;
@@ -74,7 +75,7 @@ export class SlotPages {
     const page = this.pageOf(slot)!;
     const firstValue = page.firstValues[slot % SLOTS_PER_PAGE];
     if (firstValue === key) return 0;
-    if (firstValue === undefined) {
+    if (firstValue === undefined || isSameValueKey(firstValue, key)) {
       page.firstValues[slot % SLOTS_PER_PAGE] = key;
       return 0;
     }

@@ -1,10 +1,12 @@
 /** Projects a Multi-Paxos trace onto selected slots, giving one single-decree trace per slot. */
 import type { Trace } from '../../../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import { derivedFrom } from '../../../../trace/logged-event.js';
 import { projectOntoSlot, onlySlotOf, namedSlotsOf, impliedVoteOf } from './projection.js';
 import { inferOmittedFields } from '../../../single-decree/infer-fields.js';
 import type { SlotEvent } from './elections.js';
 import { Elections, isElectionEvent } from './elections.js';
+import { TrimTracker } from './trim-tracker.js';
 import { BallotRanks } from './ranks.js';
 import { unknownVotesMarker } from '../../../rules/hidden-votes.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
@@ -43,6 +45,7 @@ export class SlotProjector {
   private readonly collectedSlots: ReadonlyMap<number, CollectedSlot>;
   private readonly elections: Elections<number>;
   private readonly ranks: BallotRanks;
+  private readonly trimTracker = new TrimTracker();
   private order = 0;
 
   /**
@@ -66,6 +69,7 @@ export class SlotProjector {
 
   feed(event: TraceEvent, line: number): void {
     this.order += 1;
+    this.trimTracker.record(event);
     const slot = onlySlotOf(event);
     if (slot !== undefined || isElectionEvent(event)) {
       for (const namedSlot of namedSlotsOf(event))
@@ -82,7 +86,8 @@ export class SlotProjector {
   }
 
   private add(collectedSlot: CollectedSlot | undefined, event: TraceEvent, line: number): void {
-    const projectedEvent = collectedSlot && projectOntoSlot(event, collectedSlot.slot);
+    const projectedEvent =
+      collectedSlot && projectOntoSlot(this.trimTracker.withFloor(event), collectedSlot.slot);
     if (projectedEvent == null) return;
     this.push(collectedSlot!, projectedEvent, line);
     if (event.kind === 'accept') this.recordProposal(collectedSlot!, event.ballot, event.value);
@@ -104,7 +109,7 @@ export class SlotProjector {
     for (const proposal of collectedSlot.proposals) {
       if (proposal.rank !== rank || proposal.voters.has(event.at)) continue;
       proposal.voters.add(event.at);
-      this.push(collectedSlot, impliedVoteOf(event, proposal.value), line);
+      this.push(collectedSlot, derivedFrom(event, impliedVoteOf(event, proposal.value)), line);
     }
   }
 

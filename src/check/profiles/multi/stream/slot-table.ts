@@ -118,7 +118,7 @@ export class SlotTable {
     this.unnamedSlots = new UnnamedSlots(stateCache.initialState);
     if (firstSlot > 0) this.unnamedSlots.splitAt(firstSlot);
     this.candidateViolations = new CandidateViolations(configurations, blindSpots);
-    this.trimmedSlots = new TrimmedSlotStore(noopKey);
+    this.trimmedSlots = new TrimmedSlotStore(noopKey, limitOf(limits, 'trimmed-slots'));
     this.hiddenVoteSlots = new HiddenVoteSlots(checkerContext.symbols.acceptors, this.trimmedSlots);
     this.maxTrimmedStates = maxTrimmedStates;
   }

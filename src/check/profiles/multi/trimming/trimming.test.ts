@@ -1,0 +1,219 @@
+import { describe, expect, it } from 'vitest';
+import { randomNumbers } from '../../../../base/random.js';
+import { ACCEPTORS } from '../../../../corpus/log-headers.js';
+import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/testing/multi-paxos-simulator.js';
+import type { Trace } from '../../../../trace/trace.js';
+import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import type { CheckResult } from '../../../pipeline.js';
+import { checkNodeLogs } from '../../../pipeline.js';
+import { checkMultiPaxos, checkWithBlindSpots } from '../../../testing/harness.js';
+
+const NODES = ['n1', 'n2', 'n3'];
+const HEADER: TraceHeader = {
+  ...logHeader('a test', ['prepare', 'promise', 'accept', 'accepted', 'applied', 'snapshot']),
+  nodes: [...NODES, 'r1'].map((id) => ({
+    id,
+    roles: id === 'r1' ? ['learner'] : ['acceptor', 'leader', 'learner'],
+  })),
+  noop: 'noop',
+};
+
+const traceOf = (events: readonly object[], header: Partial<TraceHeader> = {}): Trace => ({
+  file: 'log',
+  header: { ...HEADER, ...header },
+  headerLine: 1,
+  warnings: [],
+  events: events.map((event, index) => ({ event: event as TraceEvent, line: index + 2 })),
+});
+
+function checkPerNode(events: readonly object[], trust: 'log' | 'strict'): Promise<CheckResult> {
+  const counts = new Map<string, number>();
+  const indexedEvents = (events as TraceEvent[]).map((event) => {
+    const i = counts.get(event.at) ?? 0;
+    counts.set(event.at, i + 1);
+    return { ...event, i };
+  });
+  return checkNodeLogs(
+    [{ trace: traceOf(indexedEvents, { order: 'per-node' }), open: null }],
+    trust,
+  );
+}
+
+const summarize = ({ verdict, first }: CheckResult): string =>
+  first === undefined ? verdict : `${verdict} ${first.rule}`;
+
+const elect = (at: string, ballot: number, fields: object = {}): object[] => [
+  { at, kind: 'prepare', ballot },
+  ...['n2', 'n3'].map((node) => ({ at: node, kind: 'promise', ballot, votes: [], ...fields })),
+];
+const choose = (slot: number, value = `v${slot}`, at = 'n1', ballot = 1): object[] => [
+  { at, kind: 'accept', ballot, slot, value },
+  ...['n2', 'n3'].map((node) => ({ at: node, kind: 'accepted', ballot, slot, value })),
+];
+const trim = (upto: number): object[] => NODES.map((at) => ({ at, kind: 'trim', upto }));
+const late = (kind: string, slot: number, value: string, fields: object = {}): object => ({
+  at: 'r1',
+  kind,
+  slot,
+  value,
+  ...fields,
+});
+
+describe('late events in trimmed slots', () => {
+  const prefix = [
+    ...elect('n1', 1),
+    ...Array.from({ length: 200 }, (_, index) =>
+      choose(index + 1, index === 3 ? 'noop' : undefined),
+    ).flat(),
+    ...trim(200),
+  ];
+
+  it.each<[string, object[], string]>([
+    ['the chosen value', [late('applied', 2, 'v2'), late('decided', 2, 'v2')], 'conforms'],
+    ['another applied value', [late('applied', 2, 'v3')], 'unsafe applied-is-decided'],
+    ['another decided value', [late('decided', 2, 'z')], 'unsafe decision-has-quorum'],
+    ['a skipped no-op', [late('applied', 3, 'v3'), late('applied', 5, 'v5')], 'conforms'],
+    [
+      'a skipped value',
+      [late('applied', 1, 'v1'), late('applied', 3, 'v3')],
+      'unsafe applied-in-order',
+    ],
+    ['a slow vote', [late('accepted', 2, 'v2', { at: 'n1', ballot: 1 })], 'conforms'],
+    [
+      'a second proposal',
+      [late('accept', 2, 'z', { at: 'n1', ballot: 1 })],
+      'unsafe one-value-per-ballot',
+    ],
+    ['promises with a floor', elect('n3', 2, { floor: 201 }), 'conforms'],
+    ['promises without a floor', elect('n3', 2), 'unsafe promise-covers-slots'],
+    ['promises with a low floor', elect('n3', 2, { floor: 200 }), 'unsafe promise-covers-slots'],
+    [
+      'a reused slot',
+      [...elect('n3', 2), ...choose(99, 'z', 'n3', 2)],
+      'unsafe promise-covers-slots',
+    ],
+    [
+      'a proposal below the floor',
+      [...elect('n3', 2, { floor: 201 }), ...choose(99, 'z', 'n3', 2)],
+      'unsafe accept-has-quorum',
+    ],
+    [
+      'a restart without the trimmed votes',
+      [{ at: 'n2', kind: 'restart', votes: [] }, late('chosen', 2, 'v2', { at: 'n1', ballot: 1 })],
+      'conforms',
+    ],
+  ])('judges %s', async (_, events, expected) => {
+    const trace = traceOf([...prefix, ...events]);
+    expect(summarize(checkMultiPaxos(trace))).toBe(expected);
+    expect(summarize(checkMultiPaxos(trace, { maxTrimmedStates: 0 }))).toBe(expected);
+    if (expected === 'conforms')
+      expect(summarize(await checkPerNode([...prefix, ...events], 'strict'))).toBe(expected);
+  });
+
+  it('reports a floor above a slot that was trimmed before a value was chosen', () => {
+    const events = [
+      ...elect('n1', 1),
+      ...choose(1).slice(0, 2),
+      ...trim(1),
+      ...elect('n3', 2, { floor: 2 }),
+    ];
+    expect(checkMultiPaxos(traceOf(events)).first?.rule).toBe('promise-covers-slots');
+  });
+
+  it('is inconclusive for a slot beyond the limit', () => {
+    const trace = traceOf([...prefix, late('applied', 2, 'v2')]);
+    expect(checkMultiPaxos(trace, { limits: { 'trimmed-slots': 100 } })).toMatchObject({
+      verdict: 'inconclusive',
+      log: { notJudged: 1 },
+    });
+  });
+
+  it('finds the same first violation as a check that keeps every slot', () => {
+    for (let seed = 0; seed < 22; seed++) {
+      const nextRandom = randomNumbers(seed, 1);
+      const bug = [undefined, ...LOG_BUGS][seed % 11];
+      const events = logRun({
+        steps: 200,
+        slots: 4,
+        random: () => nextRandom() / 2 ** 32,
+        ...(bug && { bug }),
+      });
+      // A trim event only changes how slots are stored, so it can be inserted anywhere.
+      const trimmedEvents = events.flatMap((event, index) =>
+        index % 9 === 0
+          ? [event, ...ACCEPTORS.map((at) => ({ at, kind: 'trim', upto: Math.floor(index / 30) }))]
+          : [event],
+      );
+      const trace = {
+        ...traceOf(trimmedEvents),
+        header: logHeader('a run', ['prepare', 'promise', 'accept', 'accepted', 'applied']),
+      };
+      const [compact, reference] = [10_000, null].map((maxTrimmedStates) => {
+        const { first, log } = checkMultiPaxos(trace, {
+          maxTrimmedStates,
+          explorations: { left: 0 },
+        });
+        return [seed, first?.rule, first?.line, log?.slots];
+      });
+      expect(compact).toEqual(reference);
+    }
+  });
+});
+
+describe('snapshots and reads [snapshot-is-chosen]', () => {
+  const UNSAFE = 'unsafe snapshot-is-chosen';
+  const start = [...elect('n1', 1), ...choose(1)];
+  const snapshot = (upto: number, at = 'r1'): object => ({ at, kind: 'snapshot', upto });
+
+  it.each<[string, object[], string, Partial<TraceHeader>?]>([
+    ['chosen slots', [...start, ...choose(2), snapshot(2)], 'conforms'],
+    ['trimmed slots', [...start, ...choose(2), ...trim(2), snapshot(2)], 'conforms'],
+    ['no slot', [snapshot(0), ...start], 'conforms'],
+    ['a slot that is chosen later', [...start, snapshot(2), ...choose(2)], UNSAFE],
+    ['slots that are all chosen later', [snapshot(2), ...start, ...choose(2)], UNSAFE],
+    ['a slot with one vote', [...start, ...choose(2).slice(0, 2), snapshot(2)], UNSAFE],
+    ['an unused slot', [...start, ...choose(3), snapshot(3)], UNSAFE],
+    ['a distant slot in a read', [...start, { at: 'r1', kind: 'read', upto: 1e15 }], UNSAFE],
+    [
+      'a proposal, if votes are not all logged',
+      [...start, choose(2)[0]!, snapshot(2)],
+      'conforms',
+      { complete: ['accept'] },
+    ],
+    [
+      'no proposal, if votes are not all logged',
+      [...start, snapshot(2)],
+      UNSAFE,
+      { complete: ['accept'] },
+    ],
+    ['slots before an open start', [...elect('n1', 1), ...choose(50), snapshot(50)], 'conforms'],
+    [
+      'slots below since',
+      [...elect('n1', 1), ...choose(1).slice(0, 2), ...choose(2), snapshot(2)],
+      'conforms',
+      { since: 2 },
+    ],
+    [
+      'a vote that may be lost',
+      [...start, ...choose(2).slice(0, 2), { at: 'n3', kind: 'lost', count: 1 }, snapshot(2)],
+      'inconclusive',
+    ],
+  ])('judges one that covers %s', (_, events, expected, header = {}) => {
+    expect(summarize(checkWithBlindSpots(traceOf(events, header)))).toBe(expected);
+  });
+
+  it.each<[string, object[], 'log' | 'strict', string]>([
+    ['can follow the votes', [snapshot(2), ...start, ...choose(2)], 'strict', 'conforms'],
+    ["precedes its node's proposal", [...start, snapshot(2, 'n1'), ...choose(2)], 'log', UNSAFE],
+    [
+      "precedes its node's needed vote",
+      [...start, snapshot(2, 'n2'), ...choose(2)],
+      'strict',
+      UNSAFE,
+    ],
+    ['covers a slot that is never chosen', [...start, snapshot(2)], 'strict', UNSAFE],
+    ['may follow the end of the other traces', [...start, snapshot(2)], 'log', 'inconclusive'],
+  ])('judges one in per-node traces that %s', async (_, events, trust, expected) => {
+    expect(summarize(await checkPerNode(events, trust))).toBe(expected);
+  });
+});
