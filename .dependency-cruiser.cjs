@@ -66,6 +66,7 @@ const subfolderOrder = {
   'src/check': [
     '.',
     'profiles',
+    'clients',
     'single-decree',
     'types',
     'ordering',

@@ -18,6 +18,15 @@ export const replyIsChosen: Guard<{
   },
 };
 
+/** The part of `replyIsChosen` that holds whichever request the reply answers. */
+export const repliedSlotIsChosen: Guard<{ readonly chosen: readonly Value[] }> = {
+  'decision-has-quorum': {
+    formula: 'a phase 2 quorum voted for a value in the slot that the reply names',
+    holds: ({ chosen }) => chosen.length > 0,
+    numbers: () => 'no value has the votes of a quorum',
+  },
+};
+
 /**
  * A request that is reported as failed never takes effect. `attempts` counts every submission that
  * could explain the effect: retries, and other requests that cannot be told from this one.

@@ -12,6 +12,16 @@ const rule = (severity: 'consensus' | 'safety', id: string, sentence: string) =>
 export const SERVICE_RULES = [
   rule(
     'consensus',
+    'reply-is-chosen',
+    'A reply may name a slot only after its request is chosen in that slot.',
+  ),
+  rule(
+    'consensus',
+    'failed-has-no-effect',
+    'A request that is reported as failed must never take effect.',
+  ),
+  rule(
+    'consensus',
     'snapshot-is-chosen',
     'A snapshot or a read must cover only slots in which a value is chosen.',
   ),

@@ -29,6 +29,7 @@ import { BlindSpots } from './evidence/blind-spots.js';
 import type { Trust } from './evidence/types.js';
 import { checkProfileOf } from './profiles/profiles.js';
 import { decideVerdict } from './verdict.js';
+import { withSlotlessClientRules } from './clients/slotless.js';
 
 export type { CheckOptions, CheckResult } from './types/result.js';
 
@@ -150,7 +151,8 @@ function checkNodeTracesWith(
     for (const { event, line } of orderedTrace.events)
       orderConsumer.event(event, positionInTrace(orderedTrace, line));
   }
-  return decideVerdict(analysis, context.blindSpots);
+  const loggedTrace = (): Trace => profile.orderedTraceOf(analysis);
+  return decideVerdict(withSlotlessClientRules(analysis, loggedTrace, context), context.blindSpots);
 }
 
 function surveyNodeTraces(traces: readonly Trace[], blindSpots: BlindSpots): void {

@@ -14,6 +14,7 @@ import type {
   EvidenceGap,
   UnresolvedPrerequisite,
 } from './evidence/types.js';
+import { unknownKindsIn } from './evidence/passed-over.js';
 
 function verdictOf({ first, impact, tested }: Analysis, gaps: readonly EvidenceGap[]): Verdict {
   if (impact === 'counterexample') return 'unsafe';
@@ -34,6 +35,7 @@ export function decideVerdict(rawAnalysis: Analysis, blindSpots: BlindSpots): Ch
     extent,
     gaps: _gaps,
     inferredKinds: _kinds,
+    passedOver: _passedOver,
     ...result
   } = analysis;
   const evidence = evidenceOf(analysis, blindSpots);
@@ -95,6 +97,7 @@ function evidenceOf(analysis: Analysis, blindSpots: BlindSpots): Evidence {
   const { provenance, header, trust } = blindSpots;
   const inferredEventKinds =
     analysis.inferredKinds ?? PROTOCOL_KINDS.filter((kind) => !header.complete.includes(kind));
+  const passedOver = [...(analysis.passedOver ?? []), ...unknownKindsIn(analysis.trace.warnings)];
   return {
     trust,
     files: provenance?.files ?? filesOf(analysis.trace, blindSpots),
@@ -102,6 +105,7 @@ function evidenceOf(analysis: Analysis, blindSpots: BlindSpots): Evidence {
     blindSpots: blindSpots.describe(inferredEventKinds),
     assumptions: assumptionsOf(analysis, blindSpots),
     gaps: gapsOf(analysis, blindSpots),
+    ...(passedOver.length > 0 && { passedOver }),
   };
 }
 

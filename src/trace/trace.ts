@@ -42,6 +42,8 @@ export interface TraceWarning {
   readonly file?: string;
   readonly line: number;
   readonly code: 'NEWER_VERSION' | 'UNKNOWN_KIND';
+  /** Set if the warning is about lines of an unknown kind. */
+  readonly ignored?: { readonly eventKind: string; readonly count: number };
   readonly message: string;
 }
 
@@ -512,7 +514,12 @@ function closeTrace(
         ? `an invalid ${showJson(kind)} event (write "version": "${COMMANDS_VERSION}" in the header to see the error)`
         : describeUnknownKind(kind);
       const message = `Ignored ${plural(occurrenceCount, 'line')} with ${description}.`;
-      return { line, code: 'UNKNOWN_KIND', message };
+      return {
+        line,
+        code: 'UNKNOWN_KIND',
+        message,
+        ignored: { eventKind: kind, count: occurrenceCount },
+      };
     },
   );
   consumer.end({

@@ -20,6 +20,7 @@ export const DEFAULT_LIMITS = {
   'trimmed-slots': 50_000_000,
   'slot-histories': 1_000_000,
   'multi-slot-events': 5_000_000,
+  'client-window': 50_000,
   'proposed-values': 5_000_000,
   commands: 10_000_000,
   configurations: 10_000,

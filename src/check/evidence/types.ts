@@ -168,6 +168,34 @@ export type EvidenceGap =
   /** The linearizability check of client operations reached its limit. */
   | { readonly kind: 'linearizability-limit' };
 
+/** Why lines were read but not judged. spec/evidence.md describes each reason. */
+export type PassOverReason =
+  | 'no-slot'
+  | 'no-value'
+  | 'no-claim'
+  | 'no-request'
+  | 'no-start'
+  | 'no-chosen-value'
+  | 'possible-batch'
+  | 'same-value'
+  | 'not-executed'
+  | 'no-history'
+  | 'too-old'
+  | 'no-rule'
+  | 'unknown-kind';
+
+/** The lines of one event kind that were not judged for one reason. They never affect the verdict. */
+export interface PassedOver {
+  readonly eventKind: string;
+  readonly reason: PassOverReason;
+  readonly count: number;
+  /** The first such line, like `Finding.line`. If `file` is set, it is a line of that file. */
+  readonly line: number;
+  readonly file?: string;
+  /** The `loc` field of the first such event. */
+  readonly loc?: string;
+}
+
 export interface Evidence {
   readonly trust: Trust;
   /** The files that the events came from. For mapped input, these are the original log files. */
@@ -177,4 +205,6 @@ export interface Evidence {
   readonly blindSpots: readonly BlindSpot[];
   readonly assumptions: readonly Assumption[];
   readonly gaps: readonly EvidenceGap[];
+  /** Absent if every line was judged. */
+  readonly passedOver?: readonly PassedOver[];
 }

@@ -1,4 +1,6 @@
 /** Parses client events into register operations, each with its request and response. */
+import { allows } from '../../../model/guard.js';
+import { failedHasNoEffect } from '../../../model/rules/client-rules.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { RegisterEffect } from './effect.js';
@@ -103,7 +105,8 @@ export function effectOf(
   }: RegisterOperation,
   isTrusted: boolean,
 ): RegisterEffect | null {
-  if (isTrusted && outcome === 'failed') return null;
+  const failedAttempts = Number(isTrusted && outcome === 'failed');
+  if (!allows(failedHasNoEffect, { hasEffect: true, attempts: 1, failedAttempts })) return null;
   const isCertain = isTrusted && outcome === 'done';
   if (type === 'read' || (isTrusted && outcome === 'refused')) {
     const forbiddenValue = type === 'compare-and-set' ? expected : NO_VALUE;

@@ -17,7 +17,7 @@ import type { CheckerContext } from '../rules/context.js';
 import { isComplete, valuesProposedIn } from '../rules/context.js';
 import { mayOmitSlot } from './trimmed-slots.js';
 import type { DecisionEvent } from '../rules/learner.js';
-import { translateDecision, isEmptyResult } from '../rules/learner.js';
+import { translateDecision, isBareReply, isEmptyResult } from '../rules/learner.js';
 import { mayBeUnloggedVote } from '../rules/hidden-votes.js';
 import { isProposalJustified } from '../rules/leader.js';
 import { chosenReportsIn } from '../rules/reports.js';
@@ -109,6 +109,8 @@ export function isEventEnabled(
         ? isDecisionEnabled(checker, { value: event.value })
         : state.chosenOrDecided.includes(symbols.valueOf(event.value));
     case 'returned':
+      if (isBareReply(checker, event.value))
+        return !isComplete(checker, 'accepted') || state.chosen.length > 0;
       return (
         isEmptyResult(checker, event.value) || isDecisionEnabled(checker, { value: event.value })
       );

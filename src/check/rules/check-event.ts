@@ -5,11 +5,12 @@
  */
 import { downIsSilent } from '../../../model/rules/cluster-rules.js';
 import type { LostEvent, StateEvent, TraceEvent } from '../../trace/wire/wire.js';
+import { loggedEventOf } from '../../trace/logged-event.js';
 import type { CheckerContext } from './context.js';
 import { markExercised, isComplete, checkRule } from './context.js';
 import { onAccepted, onNack, onPromise } from './acceptor.js';
 import { onCrash, onRestart, checkRecoveredState } from './recovery.js';
-import { isEmptyResult, onApplied, onDecided } from './learner.js';
+import { isBareReply, isEmptyResult, onApplied, onDecided, onReplied } from './learner.js';
 import { onAccept, onPrepare } from './leader.js';
 import { ownEvent } from './prerequisites.js';
 import { isUnknownVotesMarker } from './hidden-votes.js';
@@ -27,7 +28,8 @@ function onLost({ state: { nodes } }: CheckerContext, event: LostEvent): void {
 }
 
 /** Checks that a crashed node logs nothing until it restarts. */
-function checkNodeIsUp(checker: CheckerContext, { at, kind }: TraceEvent, line: number): void {
+function checkNodeIsUp(checker: CheckerContext, event: TraceEvent, line: number): void {
+  const { at, kind } = event;
   const { crashLineByNode } = checker.state.nodes;
   if (crashLineByNode.size === 0 || kind === 'restart' || kind === 'lost' || kind === 'crash')
     return;
@@ -45,7 +47,7 @@ function checkNodeIsUp(checker: CheckerContext, { at, kind }: TraceEvent, line: 
       line,
       () => ({
         at,
-        got: `an event (${kind}) from a crashed node`,
+        got: `an event (${loggedEventOf(event).kind}) from a crashed node`,
         expected: 'a restart event first',
         because: [crashLine],
         needs: () => [{ ...ownEvent('restart', at), after: crashLine }],
@@ -112,7 +114,8 @@ export function checkDecreeEvent(checker: CheckerContext, event: TraceEvent, lin
       onApplied(checker, event, line);
       break;
     case 'returned':
-      if (!isEmptyResult(checker, event.value)) onDecided(checker, event, line);
+      if (isBareReply(checker, event.value)) onReplied(checker, event.at, line);
+      else if (!isEmptyResult(checker, event.value)) onDecided(checker, event, line);
       break;
     case 'crash':
       onCrash(checker, event.at);

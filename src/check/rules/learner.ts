@@ -10,6 +10,7 @@ import {
   decisionWasPossible,
   validity,
 } from '../../../model/rules/cluster-rules.js';
+import { repliedSlotIsChosen } from '../../../model/rules/client-rules.js';
 import { distinct } from '../../../model/learner.js';
 import { appliedIsDecided } from '../../../model/rules/log-rules.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
@@ -35,6 +36,7 @@ import {
   unknownFastBallots,
 } from './prerequisites.js';
 import type { Prerequisite } from './prerequisites.js';
+import { isMultiPaxos } from '../../trace/wire/profiles.js';
 
 /**
  * Checks agreement among all chosen and decided values. The rule is evaluated only if there are
@@ -132,6 +134,33 @@ export function isEmptyResult({ state, symbols }: CheckerContext, value: unknown
     !state.accepts.some((accept) => accept.value === nullValue) &&
     !(symbols.proposed?.(nullValue) ?? []).includes(nullValue)
   );
+}
+
+/** True for a `returned` event that names a slot but no value. Other replies reach no slot. */
+export const isBareReply = ({ symbols }: CheckerContext, value: unknown): boolean =>
+  value === undefined && isMultiPaxos(symbols.header);
+
+/**
+ * Checks that some value is chosen in the slot that a reply without a value names. ../clients
+ * checks that this value holds the reply's request.
+ */
+export function onReplied(checker: CheckerContext, at: string, line: number): void {
+  const { state, symbols } = checker;
+  const areVotesComplete = isComplete(checker, 'accepted');
+  if (!areVotesComplete && !(isComplete(checker, 'accept') && symbols.isInOrder)) return;
+  const chosen = areVotesComplete
+    ? state.chosen
+    : possibleQuorums(checker, state.accepts, undefined).possible.map(({ vote }) => vote.value);
+  checkRule(checker, 'decision-has-quorum', repliedSlotIsChosen, { chosen }, true, line, () => ({
+    at,
+    got: 'a reply that names the slot',
+    expected: 'earlier votes from a quorum in one ballot',
+    because: state.tallies.flatMap(({ vote, voters }) =>
+      membersOf(voters).map((acceptor) => state.lineOf('accepted', acceptor, vote.ballot)),
+    ),
+    needs: () =>
+      areVotesComplete ? quorumOfVotes(checker, undefined) : [leaderMessage(checker, 'accept')],
+  }));
 }
 
 export function onDecided(

@@ -3,7 +3,7 @@
  * ../verdict.ts assigns one.
  */
 import type { Resolution } from '../evidence/resolution.js';
-import type { EvidenceGap } from '../evidence/types.js';
+import type { EvidenceGap, PassedOver } from '../evidence/types.js';
 import type { Finding } from '../rules/finding.js';
 import type { CheckResult } from './result.js';
 
@@ -55,6 +55,7 @@ export interface Analysis extends Omit<CheckResult, DerivedField> {
    * `accept` and `accepted`, except for any that the header declares to be logged completely.
    */
   readonly inferredKinds?: readonly string[];
+  readonly passedOver?: readonly PassedOver[];
 }
 
 export const isExcused = ({ resolution }: UnresolvedFinding): boolean =>

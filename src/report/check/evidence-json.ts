@@ -9,6 +9,7 @@ import {
 } from './evidence.js';
 import { traceOfFinding } from './event-lookup.js';
 import { inputPlace } from './places.js';
+import { passedOverJson } from './passed-over.js';
 
 const blindSpotJson = (blindSpot: BlindSpot, result: CheckResult): object => ({
   ...blindSpot,
@@ -33,4 +34,7 @@ export const evidenceJson = (evidence: Evidence, result: CheckResult): object =>
     ...describeAssumption(assumption, result),
   })),
   gaps: evidence.gaps.map((gap) => gapJson(gap, result)),
+  ...(evidence.passedOver !== undefined && {
+    passedOver: evidence.passedOver.map((group) => passedOverJson(group, result)),
+  }),
 });

@@ -18,6 +18,7 @@ import {
 import { unknownImpactReason, unknownImpactRemedy } from './impact.js';
 import { commonFolder, inputFilesOf } from './places.js';
 import { findObservedFailure } from './safety-failure.js';
+import { describePassedOver } from './passed-over.js';
 
 /** The label that reports print before each kind of row. */
 export const ROW_LABELS = {
@@ -27,6 +28,7 @@ export const ROW_LABELS = {
   gap: 'Gap',
   assumed: 'Assumed',
   unseen: 'Caveat',
+  unjudged: 'Unjudged',
   untested: 'Untested',
   skipped: 'Skipped',
   note: 'Note',
@@ -131,6 +133,19 @@ function untestedRows(rules: readonly string[], result: CheckResult): EvidenceRo
   return rules.length === 0 ? [] : [{ label: 'untested', text }];
 }
 
+const passedOverNotes = (result: CheckResult): EvidenceNote[] =>
+  (result.evidence?.passedOver ?? []).map((group) => describePassedOver(group, result));
+
+/** Lists the unjudged lines in one row. Lines of unknown kinds already have a warning each. */
+function briefPassedOverRows(result: CheckResult): EvidenceRow[] {
+  const { trust, passedOver = [] } = result.evidence ?? {};
+  const text = passedOver
+    .filter(({ reason }) => reason !== 'unknown-kind')
+    .map((group) => describePassedOver(group, result).text)
+    .join('; ');
+  return text === '' || trust === 'harness' ? [] : [{ label: 'unjudged', text }];
+}
+
 const mapSuffix = ({ evidence }: CheckResult): string =>
   evidence?.map === undefined ? '' : ` (map "${evidence.map}")`;
 
@@ -141,6 +156,7 @@ export const evidenceRows = (result: CheckResult): EvidenceRow[] => [
   { label: 'checked', text: describeCoverage(result) },
   ...limitationRows(result),
   ...unsearchedSlotRows(result),
+  ...labelNotes('unjudged', passedOverNotes(result)),
   ...untestedRows(result.notTested, result),
 ];
 
@@ -159,6 +175,7 @@ export function briefLimitationRows(result: CheckResult): EvidenceRow[] {
     ...diagnosisRows(result),
     ...limitationRows(result).filter(isRelevant),
     ...unsearchedSlotRows(result),
+    ...briefPassedOverRows(result),
     ...untestedRows(verdict === 'conforms' ? lacking.map(({ rule }) => rule) : [], result),
   ];
 }

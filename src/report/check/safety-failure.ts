@@ -28,6 +28,8 @@ const FAILURE_BY_RULE: Readonly<Record<string, string>> = {
   'executed-once': 'a request took effect twice',
   'same-commands': 'replicas disagree on the commands of a slot',
   'batch-is-whole': 'a batch was executed in part',
+  'reply-is-chosen': 'a client was answered although its request was not chosen',
+  'failed-has-no-effect': 'a request that was reported as failed took effect',
   'read-is-fresh': 'a client observed a stale read',
 };
 

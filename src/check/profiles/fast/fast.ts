@@ -32,6 +32,7 @@ export const fastProfile: CheckProfile = {
   findViolations: findSingleDecreeViolations,
   createMonitor: (context, { isLive }) =>
     createSingleDecreeMonitor(
+      context,
       (trace) => analyzeTrace(trace, context),
       isLive === true ? createDetector(context.header) : undefined,
     ),

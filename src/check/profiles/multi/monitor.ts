@@ -17,6 +17,7 @@ import { StreamingChecker } from './stream/streaming-checker.js';
 import type { FirstPass } from './stream/selection.js';
 import { finishFirstPass } from './stream/selection.js';
 import { isSlotFinding, withSlot } from './stream/slot-analyses.js';
+import { withClientRules } from '../../clients/analysis.js';
 
 /**
  * Traces with up to this many events stay in memory. A file of many short traces then need not be
@@ -61,7 +62,9 @@ export function createMultiPaxosMonitor(
   };
   return {
     push(event, line) {
-      const mayHaveViolation = checker.feed(event, line);
+      const { changeCount } = checker.clients;
+      const mayHaveViolation =
+        checker.feed(event, line) || checker.clients.changeCount > changeCount;
       if (checker.eventCount === MIN_FAST_PATH_EVENTS && !isLive)
         fastPath = new RepeatedLineFastPath(checker, bufferEvent);
       fastPath?.registerTemplate(event, line);
@@ -80,8 +83,8 @@ export function createMultiPaxosMonitor(
       for (const { event, line } of availableEvents ?? []) replay(event, line);
       return {
         ...(availableEvents === null && { replay }),
-        finish: () =>
-          withClockSkew(
+        finish() {
+          const analysis = withClockSkew(
             analyzeReplicatedLog(
               firstPass,
               traceInfo,
@@ -89,7 +92,13 @@ export function createMultiPaxosMonitor(
               context,
             ),
             context,
-          ),
+          );
+          return withClientRules(
+            analysis,
+            checker.clients.report(analysis.clocks !== undefined),
+            context,
+          );
+        },
       };
     },
   };

@@ -6,6 +6,8 @@ import type { CheckContext, Monitor, MonitorOptions } from '../../types/profile.
 import { SlotStateStore } from './slots/state-store.js';
 import type { CanonicalState } from './slots/state-cache.js';
 import { StreamingChecker } from './stream/streaming-checker.js';
+import { traceProfileOf } from '../../../trace/wire/profiles.js';
+import { withSlotlessClientRules } from '../../clients/slotless.js';
 
 /** Returns true if an event may have introduced a violation, without analysing the full trace. */
 export type Detector = (event: TraceEvent, line: number) => boolean;
@@ -15,6 +17,7 @@ export type Detector = (event: TraceEvent, line: number) => boolean;
  * false.
  */
 export function createSingleDecreeMonitor(
+  context: CheckContext,
   analyze: (trace: Trace) => Analysis,
   detect: Detector | undefined,
 ): Monitor {
@@ -22,11 +25,30 @@ export function createSingleDecreeMonitor(
   return {
     push(event, line) {
       events.push({ event, line });
-      return detect?.(event, line) ?? false;
+      return detect !== undefined && (detect(event, line) || mayShowFailedEffect(context, event));
     },
-    diagnose: (traceInfo) => ({ finish: () => analyze({ events, ...traceInfo }) }),
+    diagnose: (traceInfo) => ({
+      finish() {
+        const trace = { events, ...traceInfo };
+        return withSlotlessClientRules(analyze(trace), () => trace, context);
+      },
+    }),
   };
 }
+
+const EFFECT_KINDS: ReadonlySet<string> = new Set([
+  'failed',
+  'accepted',
+  'chosen',
+  'decided',
+  'returned',
+]);
+
+/** A register's run may be long, so its clients are checked only when a result is requested. */
+const mayShowFailedEffect = ({ header, blindSpots }: CheckContext, { kind }: TraceEvent): boolean =>
+  blindSpots.survey.kinds.has('failed') &&
+  EFFECT_KINDS.has(kind) &&
+  traceProfileOf(header).isSingleDecree;
 
 /**
  * The cache of slot states and transitions for each series of runs. A series is the set of checkers

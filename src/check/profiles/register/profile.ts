@@ -17,6 +17,7 @@ export const registerProfile: CheckProfile = {
   findViolations: findSingleDecreeViolations,
   createMonitor: (context, options) =>
     createSingleDecreeMonitor(
+      context,
       (trace) => withClockSkew(analyzeRegister([trace], context), context),
       options.isLive === true ? createRegisterDetector(context, options) : undefined,
     ),

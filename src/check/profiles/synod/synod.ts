@@ -22,6 +22,7 @@ export const synodProfile: CheckProfile = {
   findViolations: findSingleDecreeViolations,
   createMonitor: (context, options) =>
     createSingleDecreeMonitor(
+      context,
       (trace) => withClockSkew(withRegisterHint(analyzeInOrder(trace, context), context), context),
       options.isLive === true ? createClassicDetector(context, options) : undefined,
     ),

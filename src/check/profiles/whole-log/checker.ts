@@ -15,6 +15,7 @@ import { impactOfSearch } from '../../types/analysis.js';
 import type { CheckContext } from '../../types/profile.js';
 import { AMNESIA_IMPACT } from '../../diagnosis/amnesia.js';
 import { WholeLogClassifier } from './classify.js';
+import { PassedOverLines } from '../../evidence/passed-over.js';
 
 const IMPACT_RANK: Readonly<Record<WholeLogImpact['kind'], number>> = {
   none: 0,
@@ -38,8 +39,12 @@ const IMPACT_WITH_UNKNOWN_LOGS: WholeLogImpact = {
   reason: "earlier events may be missing, so the nodes' replicated logs cannot be reconstructed",
 };
 
+/** The event kinds that the format allows, but to which no whole-log rule applies. */
+const UNJUDGED_KINDS: ReadonlySet<string> = new Set(['propose', 'nack', 'applied']);
+
 export class WholeLogChecker {
   eventCount = 0;
+  private readonly passedOver = new PassedOverLines();
   private readonly checkerState: WholeLogCheckerState;
   private readonly classifier: WholeLogClassifier;
   private readonly impactBudget: ImpactSearchBudget;
@@ -72,6 +77,7 @@ export class WholeLogChecker {
   feed(event: TraceEvent, line: number): boolean {
     const { checkerState } = this;
     this.eventCount++;
+    if (UNJUDGED_KINDS.has(event.kind)) this.passedOver.add('no-rule', { event, line });
     const mayConfirm = checkerState.findings.length > 0 && !checkerState.seenKinds.has(event.kind);
     checkWholeLogEvent(checkerState, event, line);
     this.classifier.afterEvent({ event, line });
@@ -168,6 +174,7 @@ export class WholeLogChecker {
       })),
       extent: this.extentOf(unresolved),
       gaps: [],
+      passedOver: this.passedOver.list(),
       inferredKinds: ['promise', 'accept', 'accepted'].filter((kind) => !seenKinds.has(kind)),
       lacking: notTested
         .map((rule) => ({

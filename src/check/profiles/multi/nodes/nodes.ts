@@ -32,6 +32,7 @@ import { BlindSpots } from '../../../evidence/blind-spots.js';
 import { CausalHorizon } from '../../../evidence/horizon.js';
 import { unknownVotesMarker } from '../../../rules/hidden-votes.js';
 import type { CumulativeVotes } from '../slots/cumulative-votes.js';
+import { withClientRules } from '../../../clients/analysis.js';
 
 /**
  * Analyses the logs of one run, and gives `orderConsumer` all events in the order in which they
@@ -127,7 +128,8 @@ export async function analyzeNodeLogs(
       orderConsumer,
       buildOrderConstraints(slots, analysis, lineNumbers),
     );
-  return analysis;
+  const placeOf = (line: number): number => places.push(lineNumbers.sourcePositionOf(line)) - 1;
+  return withClientRules(analysis, checker.clients.report(), context, placeOf);
 }
 
 /**

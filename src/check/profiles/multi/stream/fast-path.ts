@@ -18,6 +18,7 @@ import { ballotsAfterTransition, readinessKey } from '../slots/state-cache.js';
 import type { SlotTransition } from '../slots/state-cache.js';
 import { EVENT_KIND_CODES, MAX_PACKED_NODES, packTransitionKey } from '../slots/transition-keys.js';
 import type { StreamingChecker } from './streaming-checker.js';
+import { settlesValue } from './slot-table.js';
 
 /**
  * The parts of an event that do not depend on its slot. Log lines that start with the same bytes
@@ -187,6 +188,12 @@ export class RepeatedLineFastPath {
     if (nodeTurns !== null) {
       if (canonical.readinessCache.get(readinessKey(key, 0)) !== true) return false;
       nodeTurns.skipNext(template.event.at);
+    }
+    if (checker.clients.isActive && settlesValue(canonical, transition.nextState)) {
+      const event = { ...template.event, slot, value: lines.value } as TraceEvent;
+      const valueKey =
+        slot > checker.slots.trimmedUpTo ? page.firstValues[offset] : keyOfValue(lines.value);
+      checker.clients.recordChosen(slot, valueKey, { event, line: this.line });
     }
     transition.useCount += 1;
     page.states[offset] = transition.nextState.id + 1;

@@ -6,6 +6,7 @@ import { readIsFresh } from '../../../../../model/rules/log-rules.js';
 import type { ReadEvent, ReturnedEvent } from '../../../../trace/wire/wire.js';
 import type { CheckerContext } from '../../../rules/context.js';
 import { checkRule } from '../../../rules/context.js';
+import type { PassedOverLines } from '../../../evidence/passed-over.js';
 
 /** The highest slot that a client has observed, and the line that shows it. */
 interface ObservedSlot {
@@ -30,6 +31,7 @@ export class ReadChecker {
   constructor(
     private readonly checkerContext: CheckerContext,
     private readonly isInOrder: boolean,
+    private readonly passedOver: PassedOverLines,
   ) {}
 
   checkEvent(event: ReadEvent | ReturnedEvent, line: number): void {
@@ -50,7 +52,8 @@ export class ReadChecker {
     const upto = Number(event.upto);
     const pendingRead = this.pendingReads.get(readKey);
     this.pendingReads.delete(readKey);
-    if (pendingRead !== undefined) {
+    if (pendingRead === undefined) this.passedOver.add('no-start', { event, line });
+    else {
       const { slot } = pendingRead.highestObservedSlots;
       checkRule(
         this.checkerContext,

@@ -34,6 +34,7 @@ import type { CheckState } from '../../../rules/state.js';
 import { isSameValueKey } from '../slots/value-digests.js';
 import { HiddenVoteSlots } from '../trimming/hidden-vote-slots.js';
 import { TrimmedSlotStore } from '../trimming/trimmed-slot-store.js';
+import type { ClientMonitor } from '../../../clients/client-monitor.js';
 
 /**
  * `catchUp` applies deferred prepares, promises and restarts to a slot in batches. This is the size
@@ -46,6 +47,10 @@ const MAX_RESTORED_SLOTS = 4096;
 
 /** The state id of slots that are no longer monitored. */
 export const ABANDONED_STATE = -1;
+
+/** Returns true if a slot has its first chosen or decided value after the step. */
+export const settlesValue = (before: CanonicalState, after: CanonicalState): boolean =>
+  before.state.chosenOrDecided.length === 0 && after.state.chosenOrDecided.length > 0;
 
 interface SlotTableOptions {
   readonly limits?: Limits | undefined;
@@ -77,6 +82,8 @@ export class SlotTable {
   private readonly slotsWithSeveralBallots = new Set<number>();
   /** The number of slots that have events, including trimmed slots. */
   count = 0;
+  /** Set by a caller that needs to know when a value is first chosen or decided in a slot. */
+  clients: ClientMonitor | undefined;
   lowestSlot = Infinity;
   /** The highest slot that was moved from `pages` to `trimmedSlots`, or -1. */
   trimmedUpTo = -1;
@@ -152,6 +159,11 @@ export class SlotTable {
       values,
       () => (this.isSingleDecree ? completedEvent : projectOntoSlot(completedEvent, slot)!),
     );
+    if (this.clients?.isActive === true && settlesValue(canonical, transition.nextState)) {
+      const { value } = completedEvent as { readonly value?: unknown };
+      const isLogged = value !== undefined && !this.slotsWithAssumedValues.has(slot);
+      this.clients.recordChosen(slot, isLogged ? keyOfValue(value) : undefined, { event, line });
+    }
     if (
       transition.suspectedRules.length > 0 &&
       this.candidateViolations.add(slot, line, transition, slotBallots.active)

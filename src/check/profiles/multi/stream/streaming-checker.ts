@@ -31,7 +31,7 @@ import { BallotOwners } from './finished-slots.js';
 import { HiddenEventSlots } from './hidden-slots.js';
 import { checkNodeEvent } from '../../../rules/check-event.js';
 import type { ReplayedPrepare } from '../../../rules/leader.js';
-import { StreamingSymbols, valueOfKey } from '../slots/streaming-symbols.js';
+import { keyOfValue, StreamingSymbols, valueOfKey } from '../slots/streaming-symbols.js';
 import type { ReadinessLevel } from './readiness.js';
 import { isReadyInAllSlots } from './readiness.js';
 import type { CandidateViolation } from './candidate-violations.js';
@@ -59,6 +59,7 @@ import { CheckState } from '../../../rules/state.js';
 import { OmissionCounter } from '../../../single-decree/partial-events.js';
 import { TransitionKeys } from '../slots/transition-keys.js';
 import { CumulativeVotes } from '../slots/cumulative-votes.js';
+import { ClientMonitor } from '../../../clients/client-monitor.js';
 
 /**
  * The event kinds that the per-node rules, such as `applied-in-order`, depend on. If the trace may
@@ -93,6 +94,7 @@ export class StreamingChecker {
   readonly applyOrder: ApplyOrder;
   readonly commands: CommandMonitor;
   private readonly readChecker: ReadChecker;
+  readonly clients: ClientMonitor;
   readonly cumulativeVotes = new CumulativeVotes();
   /** The slots in which a rule may be violated. */
   readonly candidateViolations: ReadonlyMap<number, CandidateViolation>;
@@ -137,7 +139,17 @@ export class StreamingChecker {
       findings: this.findings,
       exercised: this.ruleCoverage,
     };
-    this.readChecker = new ReadChecker(this.checkerContext, this.symbols.isInOrder);
+    this.clients = new ClientMonitor(header, {
+      window: limitOf(limits, 'client-window'),
+      keyOf: keyOfValue,
+      isKnownValue: wasProposed,
+      isLossy: blindSpots?.isLossy === true,
+    });
+    this.readChecker = new ReadChecker(
+      this.checkerContext,
+      this.symbols.isInOrder,
+      this.clients.passedOver,
+    );
     this.configurations = new Configurations(header, this.symbols.quorums, limits);
     const stateCache = new SlotStateCache(
       this.symbols,
@@ -163,6 +175,7 @@ export class StreamingChecker {
       (slot) => this.affectedSlotSelector?.beginSlot(slot),
     );
     const { slots } = this;
+    if (!this.isSingleDecree) slots.clients = this.clients;
     this.affectedSlotSelector = reportsImmediately
       ? new EagerSlotSelector(this.symbols, slots.pages, stateCache)
       : undefined;
@@ -244,6 +257,7 @@ export class StreamingChecker {
 
     this.hiddenEventSlots.record(event);
     this.partialEvents.recordEvent(event);
+    if (!this.isSingleDecree) this.clients.recordEvent(event, line);
     if (event.kind === 'lost') {
       this.handleLostEvents(event, line);
       return;
@@ -301,6 +315,9 @@ export class StreamingChecker {
         break;
       case 'propose':
         this.values.propose(event.value);
+        break;
+      case 'nack':
+        this.clients.passedOver.add('no-slot', { event, line });
         break;
       case 'configure':
         this.configure(event, line);

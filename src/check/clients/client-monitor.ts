@@ -1,0 +1,353 @@
+/**
+ * Checks what clients are told, for every protocol family. The family's checker supplies the events
+ * and says when a value is chosen. Memory is bounded by a window of recent requests and slots.
+ * clients.test.ts compares the monitor with a reference that keeps everything.
+ */
+import type { TracedEvent } from '../../trace/trace.js';
+import { traceProfileOf } from '../../trace/wire/profiles.js';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { PassedOverLines } from '../evidence/passed-over.js';
+import type { PassedOver, PassOverReason } from '../evidence/types.js';
+import type { Failure } from './failures.js';
+import { FailureIndex, judgeFailure } from './failures.js';
+import { RecentMap } from './recent-map.js';
+import type { Reply } from './replies.js';
+import { judgeReply } from './replies.js';
+import type { Answer, Request } from './requests.js';
+import { RequestTable } from './requests.js';
+import type { SlotContent } from './slot-contents.js';
+import {
+  commandsOf,
+  createContent,
+  findChosenCommands,
+  recordProposedCommands,
+  SlotContents,
+} from './slot-contents.js';
+import type { ClientViolation } from './violation.js';
+
+export interface ClientMonitorOptions {
+  /** The number of recent requests, slots and waiting answers that are remembered. */
+  readonly window: number;
+  /** Returns a key that is equal exactly for equal values. */
+  readonly keyOf: (value: unknown) => string;
+  /** Tells whether an earlier `propose` without a slot had the value, if the caller tracks that. */
+  readonly isKnownValue?: (key: string) => boolean;
+  /** True if lines may be missing anywhere, so that consecutive lines prove nothing. */
+  readonly isLossy?: boolean;
+}
+
+export interface ClientReport {
+  readonly violations: readonly ClientViolation[];
+  readonly exercised: Readonly<Record<string, number>>;
+  readonly passedOver: readonly PassedOver[];
+}
+
+const MAX_VIOLATIONS = 100;
+/** The number of answers that may wait for one slot or one request. */
+const MAX_WAITING_ANSWERS = 10_000;
+
+export class ClientMonitor {
+  readonly passedOver = new PassedOverLines();
+  /** False while `recordChosen` need not be called, because no client can be affected. */
+  isActive: boolean;
+  /** Increases whenever an event may have introduced a violation. */
+  changeCount = 0;
+  readonly requests: RequestTable;
+  private readonly slots: SlotContents;
+  private readonly slotlessContents: SlotContent[] = [];
+  /** The replies that wait for the content of their slot. */
+  private readonly waitingReplies: RecentMap<number, Reply[]>;
+  /** In merged per-node traces: the answers that wait for another node's `propose`. */
+  private readonly earlyAnswers: RecentMap<string, Answer[]>;
+  private readonly failedOps: FailureIndex;
+  /** Created at the first `failed` event, because indexing every chosen value is slow. */
+  private failedValues: FailureIndex | undefined;
+  private readonly violations: ClientViolation[] = [];
+  private readonly isInOrder: boolean;
+  private chosenCount = 0;
+  private replyCount = 0;
+  private failureCount = 0;
+  private namesCommands = false;
+  private logsCommands: boolean;
+
+  constructor(
+    private readonly header: TraceHeader,
+    private readonly options: ClientMonitorOptions,
+  ) {
+    const { window, isKnownValue } = options;
+    const forget = (answers: readonly Answer[]): void => {
+      for (const answer of answers) this.passedOver.add('too-old', answer);
+    };
+    this.isInOrder = header.order === 'total' && header.linearized !== true;
+    this.isActive = !this.isInOrder;
+    this.logsCommands = header.complete.some((kind) => kind === 'executed' || kind === 'skipped');
+    this.requests = new RequestTable(header, window, isKnownValue);
+    this.slots = new SlotContents(window);
+    this.waitingReplies = new RecentMap(window, forget);
+    this.earlyAnswers = new RecentMap(window, forget);
+    this.failedOps = this.createIndex(true);
+  }
+
+  private createIndex(isByOp: boolean): FailureIndex {
+    return new FailureIndex(this.options.window, (failure) => {
+      const outcome = this.judgeFailure(failure, isByOp, this.isInOrder);
+      if (typeof outcome === 'object') this.addViolation(outcome);
+      else if (!isByOp) this.passedOver.add('too-old', failure.answer);
+    });
+  }
+
+  /** Records an event. Call it before `recordChosen` for the same event. */
+  recordEvent(event: TraceEvent, line: number): void {
+    switch (event.kind) {
+      case 'propose':
+        this.isActive = true;
+        this.requests.propose(event, line, this.options.keyOf(event.value), this.chosenCount);
+        if (event.op !== undefined && !this.isInOrder)
+          for (const answer of this.earlyAnswers.take(event.op) ?? []) this.recordAnswer(answer);
+        break;
+      case 'returned':
+      case 'failed':
+      case 'unknown':
+        this.recordAnswer({ event, line });
+        break;
+      case 'crash':
+      case 'restart':
+      case 'lost':
+        this.requests.forgetLatest(event.at);
+        break;
+      case 'executed':
+      case 'skipped':
+        this.recordCommand(Number(event.slot), event.op, { event, line });
+        break;
+      case 'accept':
+      case 'accepted':
+      case 'chosen':
+      case 'decided':
+      case 'applied':
+        if (event.ops !== undefined) this.recordOps(event.ops, { event, line });
+        if (event.kind === 'applied' && this.isActive && (this.logsCommands || this.namesCommands))
+          this.recordApplied(Number(event.slot));
+        break;
+      default:
+    }
+  }
+
+  /** Records that `source` shows a value to be chosen. `valueKey` is undefined if it is unlogged. */
+  recordChosen(slot: number | undefined, valueKey: string | undefined, source: TracedEvent): void {
+    const content = slot === undefined ? createContent(slot) : this.slots.contentOf(slot);
+    if (content.source !== undefined && content.valueKey !== undefined) return;
+    if (slot === undefined) this.slotlessContents.push(content);
+    this.chosenCount += 1;
+    content.source ??= source;
+    content.valueKey = valueKey;
+    if (valueKey !== undefined) content.attempts = this.requests.attemptsOfValue(valueKey);
+    this.indexValue(content);
+    this.update(content, findChosenCommands(content));
+  }
+
+  private indexValue(content: SlotContent): void {
+    const { valueKey, source, attempts } = content;
+    if (this.failedValues === undefined || valueKey === undefined) return;
+    this.signal(this.failedValues.recordEffect(valueKey, { content, source: source!, attempts }));
+  }
+
+  private recordOps(ops: readonly string[], source: TracedEvent): void {
+    const event = source.event as TraceEvent & { readonly slot: number; readonly value?: unknown };
+    this.isActive = this.namesCommands = true;
+    const content = this.slots.contentOf(Number(event.slot));
+    if (content.commands?.chosen !== undefined) return;
+    const valueKey = event.value === undefined ? undefined : this.options.keyOf(event.value);
+    const isDecision = event.kind !== 'accept' && event.kind !== 'accepted';
+    if (isDecision) content.source ??= source;
+    else recordProposedCommands(content, event, valueKey, ops);
+    this.update(content, isDecision ? ops : findChosenCommands(content));
+  }
+
+  private recordApplied(slot: number): void {
+    const commands = commandsOf(this.slots.contentOf(slot));
+    if (commands.isApplied !== true && this.failureCount > 0)
+      for (const op of commands.chosen ?? []) this.signal(this.failedOps.failures.get(op));
+    commands.isApplied = true;
+  }
+
+  private recordCommand(slot: number, op: string, source: TracedEvent): void {
+    this.isActive = this.logsCommands = true;
+    const content = this.slots.contentOf(slot);
+    const { reached } = commandsOf(content);
+    if (reached.get(op) === true) return;
+    reached.set(op, source.event.kind === 'executed');
+    if (source.event.kind === 'executed') this.indexOp(op, content, source);
+    this.update(content, undefined);
+  }
+
+  private indexOp(op: string, content: SlotContent, source: TracedEvent): void {
+    const attempts = this.requests.attemptsOfOp(op);
+    this.signal(this.failedOps.recordEffect(op, { content, source, attempts }));
+  }
+
+  /** Takes note of the slot's chosen commands, and judges the replies that waited for the slot. */
+  private update(content: SlotContent, chosenOps: readonly string[] | undefined): void {
+    if (chosenOps !== undefined && content.commands?.chosen === undefined) {
+      commandsOf(content).chosen = new Set(chosenOps);
+      for (const op of chosenOps) this.indexOp(op, content, content.source!);
+    }
+    if (this.waitingReplies.size > 0)
+      for (const reply of this.waitingReplies.take(content.slot!) ?? []) this.checkReply(reply);
+  }
+
+  private signal(failure: Failure | undefined): void {
+    if (failure !== undefined && failure.effects.length > 0) this.changeCount += 1;
+  }
+
+  private recordAnswer(answer: Answer): void {
+    const { event } = answer;
+    const isMatchable = event.op !== undefined || this.options.isLossy !== true;
+    const request = isMatchable ? this.requests.requestOf(event) : undefined;
+    if (request === undefined && event.op !== undefined && !this.isInOrder) {
+      this.enqueue(this.earlyAnswers, event.op, answer);
+      return;
+    }
+    const attempt = this.requests.close(event, request);
+    if (event.kind === 'unknown') this.passedOver.add('no-claim', answer);
+    else if (event.kind === 'returned') this.recordReply({ event, line: answer.line, request });
+    else if (request === undefined) this.passedOver.add('no-request', answer);
+    else if (attempt !== undefined && request.event.does !== 'read')
+      this.recordFailure(answer, request, attempt.ofRequest, attempt.ofValue);
+  }
+
+  private recordReply(reply: Reply & { readonly event: { readonly kind: 'returned' } }): void {
+    const reason = this.reasonToPassOver(reply.event, reply.request);
+    if (reason !== undefined) this.passedOver.add(reason, reply);
+    else if (this.namesRequest(reply.event, reply.request)) this.checkReply(reply);
+  }
+
+  /** Returns why neither this monitor nor the family's own rules can judge a `returned` event. */
+  private reasonToPassOver(event: Answer['event'], request?: Request): PassOverReason | undefined {
+    const { hasSlots, hasMutableValue } = traceProfileOf(this.header);
+    if (hasSlots) return 'slot' in event ? undefined : 'no-slot';
+    if (!hasMutableValue) return 'value' in event ? undefined : 'no-value';
+    if (!this.isInOrder || !this.header.complete.includes('propose')) return 'no-history';
+    return request === undefined && event.op !== undefined ? 'no-request' : undefined;
+  }
+
+  /**
+   * A reply with a value is checked as a decision. It also claims that its request is chosen only
+   * if it has an `op`, and if the client left the slot open: a client that competes for a given
+   * slot is told the winner.
+   */
+  private namesRequest(event: Answer['event'], request: Request | undefined): boolean {
+    if (!('slot' in event)) return false;
+    if (event.value === undefined || event.value === null) return true;
+    return event.op !== undefined && request !== undefined && request.event.slot === undefined;
+  }
+
+  private judgeReply(reply: Reply, awaitsCommands: boolean): ReturnType<typeof judgeReply> {
+    const content = this.slots.get(slotOf(reply));
+    const outcome = judgeReply(reply, content, this.requests, awaitsCommands);
+    return outcome === 'no-chosen-value' && this.isTooOld(reply.request!) && content === undefined
+      ? 'too-old'
+      : outcome;
+  }
+
+  private isTooOld({ chosenCount }: Request): boolean {
+    return this.chosenCount - (this.isInOrder ? chosenCount : 0) > this.options.window;
+  }
+
+  private checkReply(reply: Reply): void {
+    const outcome = this.judgeReply(reply, this.namesCommands);
+    if (outcome === 'no-request' && reply.event.op === undefined)
+      this.passedOver.add(outcome, reply);
+    else if (typeof outcome === 'string') this.enqueue(this.waitingReplies, slotOf(reply), reply);
+    else {
+      this.replyCount += 1;
+      if (outcome !== undefined) this.addViolation(outcome);
+    }
+  }
+
+  private enqueue<K, T extends Answer>(queues: RecentMap<K, T[]>, key: K, answer: T): void {
+    const queue = queues.get(key) ?? queues.set(key, []);
+    if (queue.length < MAX_WAITING_ANSWERS) queue.push(answer);
+    else this.passedOver.add('too-old', answer);
+  }
+
+  private recordFailure(answer: Answer, request: Request, ofOp: number, ofValue: number): void {
+    if (this.failedValues === undefined) {
+      this.failedValues = this.createIndex(false);
+      for (const content of [...this.slots.values(), ...this.slotlessContents])
+        this.indexValue(content);
+    }
+    this.failureCount += 1;
+    if (this.isTooOld(request)) this.passedOver.add('too-old', answer);
+    this.signal(this.failedValues.recordFailure(request.valueKey, answer, request, ofValue));
+    const { op } = request.event;
+    if (op !== undefined && request.namesake === undefined)
+      this.signal(this.failedOps.recordFailure(op, answer, request, ofOp));
+  }
+
+  private judgeFailure(
+    failure: Failure,
+    isByOp: boolean,
+    isInOrder: boolean,
+  ): ReturnType<typeof judgeFailure> {
+    const total = isByOp
+      ? failure.request.attemptCount
+      : this.requests.attemptsOfValue(failure.key);
+    return judgeFailure(failure, {
+      isByOp,
+      totalAttempts: isInOrder ? undefined : total,
+      logsCommands: this.logsCommands,
+    });
+  }
+
+  private addViolation(violation: ClientViolation): void {
+    if (this.violations.length >= MAX_VIOLATIONS) return;
+    this.violations.push(violation);
+    this.changeCount += 1;
+  }
+
+  /**
+   * Judges the events so far; more may follow. `hasClockSkew` is true if the lines turned out not
+   * to be in real order.
+   */
+  report(hasClockSkew = false): ClientReport {
+    const passedOver = new PassedOverLines(this.passedOver.list());
+    const violations = new Map(this.violations.map((entry) => [entry.finding.line, entry]));
+    const record = (outcome: ReturnType<typeof judgeReply>, answer: Answer): void => {
+      if (outcome === undefined || violations.has(answer.line)) return;
+      if (typeof outcome === 'string') passedOver.add(outcome, answer);
+      else violations.set(answer.line, outcome);
+    };
+    let { replyCount } = this;
+    for (const reply of this.waitingReplies.values().flat()) {
+      const outcome = this.judgeReply(reply, false);
+      if (typeof outcome !== 'string') replyCount += 1;
+      record(outcome, reply);
+    }
+    for (const answer of this.earlyAnswers.values().flat()) {
+      const { event } = answer;
+      if (event.kind !== 'returned')
+        record(event.kind === 'failed' ? 'no-request' : 'no-claim', answer);
+      else if (!this.namesRequest(event, undefined)) record(this.reasonToPassOver(event), answer);
+      else record(this.judgeReply({ ...answer, request: undefined }, false), answer);
+    }
+    const isInOrder = this.isInOrder && !hasClockSkew;
+    const reasons = new Map<Answer, PassOverReason>();
+    for (const index of [this.failedOps, this.failedValues])
+      for (const failure of index?.failures.values() ?? []) {
+        const outcome = this.judgeFailure(failure, index === this.failedOps, isInOrder);
+        if (typeof outcome === 'string') reasons.set(failure.answer, outcome);
+        else record(outcome, failure.answer);
+      }
+    for (const [answer, reason] of reasons) record(reason, answer);
+    return {
+      violations: [...violations.values()].sort((a, b) => a.finding.line - b.finding.line),
+      exercised: {
+        ...(replyCount > 0 && { 'reply-is-chosen': replyCount }),
+        ...(this.failureCount > 0 && { 'failed-has-no-effect': this.failureCount }),
+      },
+      passedOver: passedOver.list(),
+    };
+  }
+}
+
+const slotOf = ({ event }: Answer): number => Number((event as { readonly slot?: unknown }).slot);

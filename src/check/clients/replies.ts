@@ -1,0 +1,64 @@
+/**
+ * Checks that the slot which a reply names holds the reply's request. That does not depend on the
+ * order of events. `onReplied` in ../rules/learner.ts checks that the slot was chosen in time.
+ */
+import { allows } from '../../../model/guard.js';
+import { replyIsChosen } from '../../../model/rules/client-rules.js';
+import { PLAIN_NAMES } from '../../../model/types.js';
+import type { PassOverReason } from '../evidence/types.js';
+import type { Answer, Request, RequestTable } from './requests.js';
+import type { SlotContent } from './slot-contents.js';
+import type { ClientViolation } from './violation.js';
+import { createViolation, describeRequest, showValue } from './violation.js';
+
+export interface Reply extends Answer {
+  readonly request: Request | undefined;
+}
+
+const MAX_SHOWN_COMMANDS = 5;
+
+/**
+ * Returns the reply's violation, the reason why it cannot be judged yet, or undefined if it is
+ * valid. `awaitsCommands` is true if a later event may still name the slot's commands.
+ */
+export function judgeReply(
+  reply: Reply,
+  content: SlotContent | undefined,
+  requests: RequestTable,
+  awaitsCommands: boolean,
+): ClientViolation | PassOverReason | undefined {
+  const { request } = reply;
+  const op = reply.event.op ?? request?.event.op;
+  const { chosen: chosenOps, reached } = content?.commands ?? {};
+  if (op !== undefined && (chosenOps?.has(op) === true || reached?.has(op) === true))
+    return undefined;
+  if (request === undefined) return 'no-request';
+  if (content?.source === undefined) return 'no-chosen-value';
+  const { slot, source, valueKey } = content;
+  // The guard takes numbers: 0 stands for the reply's request, and the others follow.
+  const judge = (others: readonly string[], isHeld: boolean): ClientViolation | undefined => {
+    const context = { request: 0, chosen: isHeld ? [0] : others.map((_, index) => index + 1) };
+    if (allows(replyIsChosen, context)) return undefined;
+    const labels = [describeRequest(request), ...others];
+    return createViolation(
+      replyIsChosen,
+      context,
+      reply,
+      [request, source],
+      {
+        expected: `a quorum of votes for ${labels[0]!} in slot ${slot!} (see decision-has-quorum)`,
+        got: `a reply that names slot ${slot!}, which does not hold the request`,
+      },
+      { ...PLAIN_NAMES, value: (index) => labels[index]! },
+    );
+  };
+  if (op !== undefined && chosenOps !== undefined)
+    return judge([...chosenOps].slice(0, MAX_SHOWN_COMMANDS).map(showValue), false);
+  if (valueKey === undefined) return 'no-chosen-value';
+  const isHeld = valueKey === request.valueKey;
+  if ((op !== undefined && awaitsCommands) || !(isHeld || requests.isSingleRequest(valueKey)))
+    return 'possible-batch';
+  if (isHeld) return judge([], true);
+  const { event } = source;
+  return judge(['value' in event ? showValue(event.value) : 'another value'], false);
+}

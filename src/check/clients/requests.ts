@@ -1,0 +1,203 @@
+/** Matches the answers that clients get to their requests, and counts each request's attempts. */
+import type { TracedEvent } from '../../trace/trace.js';
+import type {
+  FailedEvent,
+  ProposeEvent,
+  ReturnedEvent,
+  TraceHeader,
+  UnknownEvent,
+} from '../../trace/wire/wire.js';
+import { RecentMap } from './recent-map.js';
+
+export interface Answer extends TracedEvent {
+  readonly event: ReturnedEvent | FailedEvent | UnknownEvent;
+}
+
+/** One submission of a request. */
+export interface Attempt {
+  /** The attempt's position, from 1, among those of its request and among those of its value. */
+  readonly ofRequest: number;
+  readonly ofValue: number;
+}
+
+export interface Request extends TracedEvent {
+  /** The request's first `propose` event. */
+  readonly event: ProposeEvent;
+  readonly valueKey: string;
+  /** How many slots had been chosen when the request began. */
+  readonly chosenCount: number;
+  readonly sender: Sender;
+  /** An earlier request of another client that uses the same `op` for another value. */
+  namesake: Request | undefined;
+  attemptCount: number;
+  /** The attempts that have no answer, latest last. */
+  openAttempts: Attempt[];
+  /** True until a leader logs that it received the client's latest attempt. */
+  mayBeForwarded: boolean;
+  /** The node that logged the answer to the latest attempt. */
+  answeredAt: string | undefined;
+}
+
+interface Sender {
+  readonly isLeader: boolean;
+  latestRequest: Request | undefined;
+  /** The number of the node's requests that have an attempt without an answer. */
+  openCount: number;
+}
+
+/** Older attempts of a request are taken to have an unknown outcome. */
+const MAX_OPEN_ATTEMPTS = 16;
+
+export class RequestTable {
+  private readonly senders = new Map<string, Sender>();
+  private readonly requestsByOp: RecentMap<string, Request>;
+  /** The number of attempts of each value that has several. */
+  private readonly repeatedValues = new Map<string, number>();
+  /** The proposed values that `isKnownValue` does not cover. */
+  private readonly otherValues: RecentMap<string, true>;
+  /** The values that a leader proposed on its own while clients log requests too. */
+  private readonly possibleBatches: RecentMap<string, true>;
+  private hasClients: boolean;
+
+  /** `isKnownValue` tells whether an earlier `propose` without a slot had the value. */
+  constructor(
+    header: TraceHeader,
+    window: number,
+    private readonly isKnownValue: ((key: string) => boolean) | undefined,
+  ) {
+    for (const { id, roles } of header.nodes)
+      this.senders.set(id, {
+        isLeader: roles.includes('leader'),
+        latestRequest: undefined,
+        openCount: 0,
+      });
+    this.hasClients = header.nodes.some(({ roles }) => roles.join() === 'client');
+    this.requestsByOp = new RecentMap(window);
+    this.otherValues = new RecentMap(isKnownValue === undefined ? Infinity : window);
+    this.possibleBatches = new RecentMap(window);
+  }
+
+  propose(event: ProposeEvent, line: number, valueKey: string, chosenCount: number): void {
+    const { op } = event;
+    const sender = this.senders.get(event.at)!;
+    const request = this.retriedRequest(event, valueKey, sender) ?? {
+      event,
+      line,
+      valueKey,
+      chosenCount,
+      sender,
+      namesake: op === undefined ? undefined : this.namesakesOf(op, sender),
+      attemptCount: 0,
+      openAttempts: [],
+      mayBeForwarded: false,
+      answeredAt: undefined,
+    };
+    if (op !== undefined) {
+      this.hasClients = true;
+      if (request.attemptCount === 0 || request.namesake === undefined)
+        this.requestsByOp.set(op, request);
+    }
+    const isForwarded = request.mayBeForwarded && sender.isLeader;
+    request.mayBeForwarded = !sender.isLeader;
+    if (isForwarded) return;
+    if (sender === request.sender) sender.latestRequest = request;
+    if (request.openAttempts.length === 0) request.sender.openCount += 1;
+    const ofValue = event.does === 'read' ? 0 : this.countValue(valueKey, event.slot !== undefined);
+    if (ofValue === 1 && op === undefined && sender.isLeader && this.hasClients)
+      this.possibleBatches.set(valueKey, true);
+    const attempt = { ofRequest: ++request.attemptCount, ofValue };
+    request.openAttempts =
+      request.openAttempts.length === 0
+        ? [attempt]
+        : [...request.openAttempts.slice(1 - MAX_OPEN_ATTEMPTS), attempt];
+    request.answeredAt = undefined;
+  }
+
+  private retriedRequest({ op }: ProposeEvent, key: string, sender: Sender): Request | undefined {
+    if (op === undefined) {
+      const { latestRequest: latest } = sender;
+      const isRetry = latest?.valueKey === key && latest.openAttempts.length > 0;
+      return isRetry && latest.event.op === undefined ? latest : undefined;
+    }
+    let request = this.requestsByOp.get(op);
+    while (request !== undefined && request.valueKey !== key) request = request.namesake;
+    return request;
+  }
+
+  /** Returns the other clients' requests with this `op`. The sender's own is superseded. */
+  private namesakesOf(op: string, sender: Sender): Request | undefined {
+    const latest = this.requestsByOp.get(op);
+    if (latest?.sender === sender) return latest.namesake;
+    for (let request = latest; request !== undefined; request = request.namesake)
+      if (request.namesake?.sender === sender) request.namesake = request.namesake.namesake;
+    return latest;
+  }
+
+  /** Counts another possible source of the value, and returns how many there are. */
+  countValue(key: string, hasSlot = false): number {
+    if (this.wasProposed(key)) {
+      const count = this.attemptsOfValue(key) + 1;
+      this.repeatedValues.set(key, count);
+      return count;
+    }
+    if (hasSlot || this.isKnownValue === undefined) this.otherValues.set(key, true);
+    return 1;
+  }
+
+  private wasProposed(key: string): boolean {
+    return (
+      this.isKnownValue?.(key) === true ||
+      (this.otherValues.size > 0 && this.otherValues.get(key) === true)
+    );
+  }
+
+  attemptsOfValue(key: string): number {
+    return this.repeatedValues.get(key) ?? 1;
+  }
+
+  attemptsOfOp(op: string): number {
+    return this.requestsByOp.get(op)?.attemptCount ?? 1;
+  }
+
+  /** True if the value is the no-op or a request of its own, and so is no batch of requests. */
+  isSingleRequest(key: string): boolean {
+    return this.wasProposed(key) && this.possibleBatches.get(key) === undefined;
+  }
+
+  /** Returns the request that the event answers, or undefined if that is unknown or ambiguous. */
+  requestOf({ at, op }: Answer['event']): Request | undefined {
+    const sender = this.senders.get(at)!;
+    if (op === undefined) {
+      const { latestRequest: latest, openCount } = sender;
+      return openCount === 1 && latest?.openAttempts.length ? latest : undefined;
+    }
+    let request = this.requestsByOp.get(op);
+    if (request?.namesake === undefined) return request;
+    while (request !== undefined && request.sender !== sender) request = request.namesake;
+    return request;
+  }
+
+  /** Ends the attempt that the event answers, and returns it unless it had an answer already. */
+  close({ at, kind, op }: Answer['event'], request: Request | undefined): Attempt | undefined {
+    if (request === undefined) {
+      const sender = this.senders.get(at)!;
+      if (op === undefined && sender.openCount > 0) this.forgetLatest(at, sender.openCount - 1);
+      return undefined;
+    }
+    // A leader and its client may both log the same answer.
+    if (request.answeredAt !== undefined && request.answeredAt !== at) return undefined;
+    request.answeredAt = at;
+    request.mayBeForwarded = false;
+    const attempt = request.openAttempts.pop();
+    if (kind === 'returned') request.openAttempts.length = 0;
+    if (attempt !== undefined && request.openAttempts.length === 0)
+      request.sender.openCount = Math.max(0, request.sender.openCount - 1);
+    return attempt;
+  }
+
+  /** Stops matching the node's next answer to its latest request, as after a crash or lost lines. */
+  forgetLatest(at: string, openCount = 0): void {
+    const sender = this.senders.get(at);
+    if (sender !== undefined) Object.assign(sender, { latestRequest: undefined, openCount });
+  }
+}

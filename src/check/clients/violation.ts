@@ -1,0 +1,44 @@
+/** Builds the findings of the rules on clients. */
+import type { Guard } from '../../../model/guard.js';
+import { blockedBy } from '../../../model/guard.js';
+import { ruleNamed } from '../../../model/rules/rules.js';
+import type { Names } from '../../../model/types.js';
+import { shortenWithDigest } from '../../trace/parse/show.js';
+import type { TracedEvent } from '../../trace/trace.js';
+import { canonicalJson } from '../../trace/wire/values.js';
+import type { Finding } from '../rules/finding.js';
+import type { Request } from './requests.js';
+
+export interface ClientViolation {
+  readonly finding: Finding;
+  /** The events that the finding cites. A streaming check keeps no others. */
+  readonly events: readonly TracedEvent[];
+  /** Set if an unlogged request before this event would explain the finding. */
+  readonly effect?: TracedEvent;
+}
+
+export const showValue = (value: unknown): string => shortenWithDigest(canonicalJson(value));
+
+export const describeRequest = ({ event: { op, value } }: Request): string =>
+  op === undefined ? `the request for ${showValue(value)}` : `request ${showValue(op)}`;
+
+/** Each guard on clients has one condition, which is named after its rule. */
+export function createViolation<C>(
+  guard: Guard<C>,
+  context: C,
+  answer: TracedEvent,
+  causes: readonly TracedEvent[],
+  text: Pick<Finding, 'expected' | 'got'>,
+  names?: Names,
+): ClientViolation {
+  const blocked = blockedBy(guard, context, names);
+  const { id: rule, severity } = ruleNamed(blocked[0]!.conjunct);
+  const { line, event } = answer;
+  const because = [...new Set(causes.map((cause) => cause.line))]
+    .filter((causeLine) => causeLine !== line)
+    .sort((a, b) => a - b);
+  return {
+    finding: { line, rule, severity, at: event.at, blocked, because, ...text },
+    events: [answer, ...causes].map((cited) => ({ event: cited.event, line: cited.line })),
+  };
+}

@@ -1,0 +1,55 @@
+/** Describes the lines that the checker read but did not judge, as text and as JSON. */
+import { count } from '../../base/base.js';
+import { raiseLimitHint } from '../../check/evidence/limits.js';
+import type { PassedOver, PassOverReason } from '../../check/evidence/types.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import type { SourcePosition } from '../../trace/parse/errors.js';
+import { positionInTrace } from '../../trace/trace.js';
+import type { EvidenceNote } from './evidence.js';
+import { isMapped } from './places.js';
+
+const REASONS: Readonly<Record<PassOverReason, readonly [text: string, remedy?: string]>> = {
+  'no-slot': ['no slot is named', 'add "slot"'],
+  'no-value': ['no value is named', 'add the decided "value"'],
+  'no-claim': ['either outcome is allowed'],
+  'no-request': ['no single request matches', 'log "op" on each request and its answer'],
+  'no-start': ['the start of the read is not logged', 'log a "read" without "upto" at the start'],
+  'no-chosen-value': [
+    "the slot's chosen value is not logged",
+    'log votes or decisions with values',
+  ],
+  'possible-batch': ['the chosen value may be a batch', 'list its requests in "ops"'],
+  'same-value': ['the value took effect, but may have another source', 'make values distinct'],
+  'not-executed': ['the request is chosen, but not yet executed or skipped'],
+  'no-history': ['linearizability needs total order, and "propose" in "complete"'],
+  'too-old': ['the request or slot is no longer in memory', raiseLimitHint('client-window')],
+  'no-rule': ['no rule of this profile applies'],
+  'unknown-kind': ['the kind is unknown'],
+};
+
+function placeOf(
+  { line, file, loc }: PassedOver,
+  { trace }: CheckResult,
+): Required<SourcePosition> {
+  const match = isMapped(trace) ? /^(.+):(\d+)$/s.exec(loc ?? '') : null;
+  if (match !== null) return { file: match[1]!, line: Number(match[2]) };
+  return file === undefined ? positionInTrace(trace, line) : { file, line };
+}
+
+export function describePassedOver(group: PassedOver, result: CheckResult): EvidenceNote {
+  const [reason, remedy] = REASONS[group.reason];
+  const { file, line } = placeOf(group, result);
+  const isOnlyFile = result.evidence?.files.length === 1 && file === result.trace.file;
+  const place = isOnlyFile ? `line ${line}` : `${file}:${line}`;
+  const lines = group.count === 1 ? `line (${place})` : `lines (first: ${place})`;
+  return {
+    text: `${count(group.count)} "${group.eventKind}" ${lines}: ${reason}`,
+    ...(remedy !== undefined && { remedy }),
+  };
+}
+
+export const passedOverJson = (group: PassedOver, result: CheckResult): object => ({
+  ...group,
+  ...placeOf(group, result),
+  ...describePassedOver(group, result),
+});
