@@ -13,6 +13,7 @@ import type { Vote } from '../../../model/types.js';
 import type { PartEvent, JoinedParts } from '../../trace/parts.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
+import { loggedEventOf } from '../../trace/logged-event.js';
 import type { CheckerContext } from '../rules/context.js';
 import { createCheckerContext, createExerciseCounts } from '../rules/context.js';
 import { compileTrace } from '../rules/compile.js';
@@ -271,8 +272,8 @@ interface BallotAndValue {
  */
 function buildWaitChain(cursors: readonly NodeCursor[], startCursor: NodeCursor): WaitChain {
   const chain: WaitChain[number][] = [];
-  const add = (how: 'needed' | 'earlier', { file, line, event: { kind } }: PartEvent): number =>
-    chain.push({ how, file, line, kind });
+  const add = (how: 'needed' | 'earlier', { file, line, event }: PartEvent): number =>
+    chain.push({ how, file, line, kind: loggedEventOf(event).kind });
   const visitedCursors = new Set<NodeCursor>();
   for (let cursor = startCursor; !visitedCursors.has(cursor);) {
     visitedCursors.add(cursor);

@@ -16,7 +16,10 @@ import { ownEvent } from './prerequisites.js';
 import { isUnknownVotesMarker } from './hidden-votes.js';
 
 function onState(checker: CheckerContext, event: StateEvent, line: number): void {
-  checkRecoveredState(checker, event.at, event, line, 'a state with');
+  const shown = checkRecoveredState(checker, event.at, event, line, 'a state with');
+  // A register's acceptor that deletes a key continues from the state that it shows.
+  if (shown !== undefined && 'x-deletion' in event)
+    checker.state.acceptors[shown.acceptor]!.state = shown.state;
   for (const { value } of event.decided ?? [])
     onDecided(checker, { at: event.at, kind: 'state with decision', value }, line);
 }

@@ -25,6 +25,7 @@ import { isComplete } from './context.js';
 import type { CrashLostVotes } from './crash-lost-votes.js';
 import { crashLostVotesAfterCrash } from './crash-lost-votes.js';
 import type { AcceptedEvent, TraceEvent } from '../../trace/wire/wire.js';
+import { derivedFrom } from '../../trace/logged-event.js';
 
 /**
  * Returns true if the vote may have been cast before this line without being logged, either because
@@ -130,7 +131,10 @@ export function possibleQuorums(
  * Creates a placeholder for an `accepted` event that covers a range of slots (`upto`) in a trace
  * that does not log proposals. The values of those votes are unknown.
  */
-export const unknownVotesMarker = ({ at }: AcceptedEvent): TraceEvent =>
-  Object.assign({ at, kind: 'lost' as const, count: 0 }, { 'x-unknown-votes': true });
+export const unknownVotesMarker = (event: AcceptedEvent): TraceEvent =>
+  derivedFrom(
+    event,
+    Object.assign({ at: event.at, kind: 'lost' as const, count: 0 }, { 'x-unknown-votes': true }),
+  );
 
 export const isUnknownVotesMarker = (event: TraceEvent): boolean => 'x-unknown-votes' in event;

@@ -6,6 +6,7 @@
 import type { JoinedParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
 import type { PromiseEvent, ReportedVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { derivedFrom } from '../../trace/logged-event.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import { compileTrace } from '../rules/compile.js';
 
@@ -219,7 +220,7 @@ function completionOf(
     ? header.complete.filter((kind) => kind !== 'promise')
     : header.complete;
   for (const [event, filledEvent] of filledEvents)
-    if (filledEvent !== event) originalEvents.set(filledEvent, event);
+    if (filledEvent !== event) originalEvents.set(derivedFrom(event, filledEvent), event);
   return { header: { ...header, complete }, fillIn: (event) => filledEvents.get(event) ?? event };
 }
 

@@ -5,6 +5,7 @@
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
+import { loggedEventOf } from '../../trace/logged-event.js';
 
 /**
  * Returns the trace that holds the events to which a finding refers. This is the trace of the
@@ -29,8 +30,14 @@ export function indexOfLine({ events }: Pick<Trace, 'events'>, line: number): nu
   return low;
 }
 
+/** Undoes the checker's relabelling and inference, so that a report quotes only what was logged. */
+export const asQuoted = ({ event, line }: TracedEvent): TracedEvent => ({
+  event: loggedEventOf(event),
+  line,
+});
+
 /**
- * Returns the event on a line, or undefined if the line is a header or its event was not retained.
+ * Returns the logged event on a line, or undefined if the line is a header or its event was not retained.
  */
 export function eventAt(
   trace: Pick<Trace, 'events'>,
@@ -42,7 +49,7 @@ export function eventAt(
 /** Returns the event on a line together with its line number, or undefined if there is none. */
 export function tracedEventAt(trace: Pick<Trace, 'events'>, line: number): TracedEvent | undefined {
   const entry = trace.events[indexOfLine(trace, line)];
-  return entry?.line === line ? entry : undefined;
+  return entry?.line === line ? asQuoted(entry) : undefined;
 }
 
 /** The maximum number of events to scan when searching backwards for a node's latest events. */
@@ -62,7 +69,7 @@ export function latestEventsOfNode(
     index >= 0 && index > end - MAX_SCANNED_EVENTS && nodeEvents.length < limit;
     index--
   ) {
-    if (trace.events[index]!.event.at === node) nodeEvents.unshift(trace.events[index]!);
+    if (trace.events[index]!.event.at === node) nodeEvents.unshift(asQuoted(trace.events[index]!));
   }
   return nodeEvents;
 }

@@ -8,7 +8,7 @@ import { ballotOrder } from '../../trace/wire/ballots.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, Index, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { indexOfLine, latestEventsOfNode, tracedEventAt } from './event-lookup.js';
+import { asQuoted, indexOfLine, latestEventsOfNode, tracedEventAt } from './event-lookup.js';
 
 export interface ChartRow extends TracedEvent {
   /**
@@ -109,7 +109,7 @@ function findAnsweredMessages(
   const latestByNode = new Map<string, TracedEvent>();
   const end = indexOfLine(trace, line);
   for (let index = end - 1; index >= 0 && index > end - MAX_SCANNED_EVENTS; index--) {
-    const earlierEntry = trace.events[index]!;
+    const earlierEntry = asQuoted(trace.events[index]!);
     if (latestByNode.has(earlierEntry.event.at) || !isAnswerTo(event, earlierEntry.event)) continue;
     latestByNode.set(earlierEntry.event.at, earlierEntry);
     if (!isQuorumEvent(event)) break;
@@ -162,7 +162,9 @@ function createAnswerMatcher(header: TraceHeader): AnswerMatcher {
     earlierEvent.slot === undefined ||
     String(event.slot) === String(earlierEvent.slot);
   const hasSameValue = (event: CommonEventFields, earlierEvent: CommonEventFields): boolean =>
-    canonicalJson(event.value ?? null) === canonicalJson(earlierEvent.value ?? null);
+    event.value === undefined ||
+    earlierEvent.value === undefined ||
+    canonicalJson(event.value) === canonicalJson(earlierEvent.value);
   return (event, earlierEvent) => {
     if (event.cause !== undefined)
       return (

@@ -13,6 +13,7 @@ import type {
   TraceHeader,
 } from '../../../trace/wire/wire.js';
 import { votesWithBallot } from '../../../trace/wire/promise-votes.js';
+import { isNoBallot } from '../../rules/symbol-table.js';
 import { votesOf } from '../../single-decree/partial-events.js';
 import { asLogged } from '../../single-decree/infer-fields.js';
 
@@ -59,8 +60,6 @@ export const restoreRegisterTrace = (trace: Trace): Trace => {
     events: events.map(({ event, line }) => ({ event: loggedEventOf(event), line })),
   };
 };
-
-export const originalEventOf = loggedEventOf;
 
 /**
  * Returns the header for checking a register trace as single-decree Paxos. It no longer declares
@@ -165,7 +164,10 @@ export class BallotValues {
       case 'restart':
         return event.votes === undefined ? event : { ...event, votes: relabelVotes(event.votes) };
       case 'state': {
-        const { decided: _, ...otherFields } = event;
+        const { decided: _, ...fields } = event;
+        const isDeletion =
+          event.votes?.length === 0 || (event.promised !== undefined && isNoBallot(event.promised));
+        const otherFields = isDeletion ? { ...fields, 'x-deletion': true } : fields;
         return otherFields.votes === undefined
           ? otherFields
           : { ...otherFields, votes: relabelVotes(otherFields.votes) };

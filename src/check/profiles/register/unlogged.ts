@@ -3,6 +3,7 @@
  * cases that are missed when the register is checked as single-decree Paxos.
  */
 import { ruleNamed } from '../../../../model/rules/rules.js';
+import { loggedEventOf } from '../../../trace/logged-event.js';
 import { shortenWithDigest } from '../../../trace/parse/show.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
@@ -12,7 +13,6 @@ import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
 import { resolveFinding } from '../../evidence/resolution.js';
 import type { BallotValues } from './labels.js';
-import { originalEventOf } from './labels.js';
 import type { Ballot } from '../../../../model/types.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 
@@ -62,7 +62,7 @@ export function withUnattributedDecisions(
   const { id: rule, severity } = ruleNamed('decision-has-quorum');
   const addedFindings = analysis.trace.events.flatMap(
     ({ event: relabelledEvent, line }): UnresolvedFinding[] => {
-      const event = originalEventOf(relabelledEvent);
+      const event = loggedEventOf(relabelledEvent);
       const resolution = unattributedDecisions.get(event);
       if (resolution === undefined || !('value' in event)) return [];
       const actualDescription = `${event.kind}: ${shortenWithDigest(canonicalJson(event.value))}`;
