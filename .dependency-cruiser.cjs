@@ -42,6 +42,7 @@ const subfolderOrder = {
     'refinement',
     'properties',
     'rules',
+    'deletion',
     'lease',
     'nodes',
     'liveness',

@@ -2,6 +2,7 @@
  * The bounds that expose each mutant's bug. The defaults of `paxcheck explore --mutant`, `paxcheck
  * mutants --run` and the recorded results all come from this table.
  */
+import { DELETION_MUTANTS } from '../deletion/mutants.js';
 import { REPLICA_MUTANTS } from '../replica/mutants.js';
 import { SERVICE_MUTANTS } from '../replica/service-mutants.js';
 import { WHOLE_LOG_MUTANTS } from '../whole-log/mutants.js';
@@ -61,6 +62,10 @@ const BOUNDS_BY_PROTOCOL = {
     REPLICA_MUTANTS.find((mutant) => mutant.id === id) && { acceptors: 2, slots: 2 },
   commands: (id) =>
     SERVICE_MUTANTS.find((mutant) => mutant.id === id) && { acceptors: 2, slots: 2, values: 2 },
+  deletion(id) {
+    const mutant = DELETION_MUTANTS.find((candidate) => candidate.id === id);
+    return mutant && { acceptors: 3, ballots: mutant.ballots };
+  },
 } satisfies Record<string, (id: string) => ModelBounds | undefined>;
 
 /** Returns the bounds that expose the mutant, or undefined if the protocol has no such mutant. */

@@ -70,6 +70,15 @@ const BEFORE_READ: TraceEvent[] = [
  */
 const WITH_CLIENTS = { header: { complete: [...KINDS, 'propose'] }, needsTotalOrder: true };
 
+/** Events in which ballot 2 replaces x with a tombstone, for which a1 and a2 vote. */
+const WRITE_TOMBSTONE = [
+  ...WRITE_X,
+  ...events('a3 accepted 1 x', 'p2 prepare 2', 'a1 promise 2 1:x', 'a2 promise 2 1:x'),
+  ...events('p2 accept 2 empty', 'a1 accepted 2 empty', 'a2 accepted 2 empty'),
+  decidedEvent('p2', 2, 'empty'),
+];
+const deletion = (at: string): TraceEvent => ({ at, kind: 'state', promised: 2, votes: [] });
+
 const EXAMPLES: readonly Example[] = [
   {
     id: 'two-updates',
@@ -131,6 +140,28 @@ const EXAMPLES: readonly Example[] = [
       [...WRITE_X, ...events('p2 prepare 2', 'a3 promise 2')],
       eventOf('p2 accept 2 y'),
     ),
+  },
+  {
+    id: 'key-deleted',
+    about:
+      'every acceptor holds the tombstone before any deletes it, and ballot 3 creates the key again',
+    header: { initial: 'empty' },
+    events: [
+      ...WRITE_TOMBSTONE,
+      eventOf('a3 accepted 2 empty'),
+      ...['a1', 'a2', 'a3'].map(deletion),
+      ...events('p1 prepare 3', 'a2 promise 3', 'a3 promise 3', 'p1 accept 3 y'),
+      ...events('a2 accepted 3 y', 'a3 accepted 3 y'),
+    ],
+  },
+  {
+    id: 'key-deleted-early',
+    about: 'a2 deletes the tombstone while a3 still holds x, so ballot 3 brings x back',
+    header: { initial: 'empty' },
+    ...violating('restart-remembers', WRITE_TOMBSTONE, deletion('a2'), [
+      ...events('p1 prepare 3', 'a2 promise 3', 'a3 promise 3 1:x', 'p1 accept 3 x'),
+      ...events('a2 accepted 3 x', 'a3 accepted 3 x'),
+    ]),
   },
 ];
 

@@ -47,7 +47,8 @@ const HELP: HelpPage = {
   notes: [
     `${PROTOCOLS_HELP} whole-log is a protocol whose leader adopts a whole replicated log, as in Raft. ` +
       'execution models state machines that execute a replicated log and take snapshots. ' +
-      'commands models client retries, batches and replies; --values counts its requests.',
+      'commands models client retries, batches and replies; --values counts its requests. ' +
+      'deletion is a register whose key can be deleted.',
     'With --module, the default export of a JavaScript or TypeScript file is a Protocol, or a function ' +
       'that takes the --param values and returns one. See docs/guides/custom-models.md.',
     'With --stamp entry, a log has the ballot of its last entry, as in Raft. With --stamp history, ' +
@@ -137,7 +138,7 @@ export const defineExploreCommand = () =>
       )
       .option(
         '--exact',
-        'Compare whole states instead of fingerprints (--module, whole-log, execution and commands)',
+        'Compare whole states instead of fingerprints (--module, whole-log, execution, commands and deletion)',
       )
       .option('--continue, --exhaust', 'Continue the search after a safety violation')
       .option(

@@ -1,4 +1,6 @@
-/** Builds the whole-log, execution and commands models from the options of `explore`. */
+/** Builds the built-in models of the general model checker from the options of `explore`. */
+import { deletableRegister } from '../../../model/deletion/deletion.js';
+import { DELETION_MUTANTS } from '../../../model/deletion/mutants.js';
 import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
 import { replicas, withInterchangeableNodes } from '../../../model/replica/replica.js';
 import { SERVICE_MUTANTS } from '../../../model/replica/service-mutants.js';
@@ -10,6 +12,7 @@ import { replicaModel } from '../../report/explore/replica-report.js';
 import { serviceModel } from '../../report/explore/service-report.js';
 import { wholeLogModel } from '../../report/explore/whole-log-report.js';
 import { UsageError } from '../terminal/usage-error.js';
+import { deletionModel } from './deletion-model.js';
 import type { ExploreOptions } from './explore-options.js';
 import { exploreGeneralModel } from './general.js';
 import type { GeneralProtocolName } from './protocols.js';
@@ -78,6 +81,11 @@ export function exploreBuiltInModel(
     const mutant = findMutant(name, SERVICE_MUTANTS, options.mutant);
     const bounds = { nodes: acceptors, slots, requests: values };
     return explore(serviceModel(service(bounds, mutant?.parts), bounds, mutant));
+  }
+  if (name === 'deletion') {
+    const mutant = findMutant(name, DELETION_MUTANTS, options.mutant);
+    const protocol = deletableRegister(acceptors, ballots, mutant?.mayDelete);
+    return explore(deletionModel(protocol, { acceptors, ballots }, mutant));
   }
   const mutant = findMutant(name, WHOLE_LOG_MUTANTS, options.mutant);
   const bounds = {

@@ -1,4 +1,6 @@
 /** The mutants of all built-in protocols in one form, and the search that checks each of them. */
+import { deletableRegister } from '../../../model/deletion/deletion.js';
+import { DELETION_MUTANTS } from '../../../model/deletion/mutants.js';
 import type { ModelBounds } from '../../../model/mutants/bounds.js';
 import { boundsOfMutant } from '../../../model/mutants/bounds.js';
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
@@ -138,6 +140,19 @@ export function mutantsOfProtocol(protocol: AnyProtocolName): CataloguedMutant[]
             service({ nodes: acceptors, slots: slots!, requests: values! }, parts),
           );
         },
+      }));
+    case 'deletion':
+      return DELETION_MUTANTS.map(({ id, title, ballots, mayDelete }) => ({
+        protocol,
+        id,
+        role: 'acceptor',
+        title,
+        breaks: 'agreement',
+        rule: 'restart-remembers',
+        check: () =>
+          checkUnsafeProtocol(
+            deletableRegister(boundsOfMutant(protocol, id)!.acceptors, ballots, mayDelete),
+          ),
       }));
     default:
       return mutantsOf(toEngineProtocol(protocol)).map((mutant) => paxosEntry(protocol, mutant));

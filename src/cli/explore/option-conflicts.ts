@@ -59,7 +59,7 @@ export function rejectConflictingOptions(options: PaxosOptions): void {
   }
   if (options.exact === true)
     throw new UsageError(
-      '--exact applies only to --module and to the whole-log, execution and commands protocols.',
+      '--exact applies only to --module and to the whole-log, execution, commands and deletion protocols.',
       'Remove --exact. The search of this protocol always compares whole states.',
     );
   requireOption(
@@ -240,6 +240,14 @@ const REFUSALS_BY_MODEL = {
       'This model has no ballots or quorums. Its bounds are --acceptors (replicas), --slots and --values (requests).',
     ],
     NO_PARAMETERS,
+  ],
+  deletion: [
+    [
+      ['values', 'slots', 'window', 'entries', 'stamp', 'quorums'],
+      'This model uses majorities. Its bounds are --acceptors and --ballots.',
+    ],
+    NO_PARAMETERS,
+    NO_TRACE,
   ],
 } satisfies Record<string, readonly Refusal[]>;
 

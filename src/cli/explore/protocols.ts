@@ -15,7 +15,7 @@ export type ProtocolName = 'synod' | ProtocolFamily;
 /** The protocols that the main model checker supports, in the order of the help text. */
 export const PROTOCOL_NAMES = ['synod', 'register', 'multi', 'reconfiguration', 'fast'] as const;
 /** The protocols that run on the general model checker. */
-export const GENERAL_PROTOCOL_NAMES = ['whole-log', 'execution', 'commands'] as const;
+export const GENERAL_PROTOCOL_NAMES = ['whole-log', 'execution', 'commands', 'deletion'] as const;
 export type GeneralProtocolName = (typeof GENERAL_PROTOCOL_NAMES)[number];
 export const ALL_PROTOCOL_NAMES = [...PROTOCOL_NAMES, ...GENERAL_PROTOCOL_NAMES] as const;
 export type AnyProtocolName = (typeof ALL_PROTOCOL_NAMES)[number];

@@ -3,6 +3,8 @@
  * are recorded because some searches have millions of states.
  */
 import { leaseProtocol } from '../../../model/lease/lease.js';
+import { deletableRegister } from '../../../model/deletion/deletion.js';
+import { DELETION_MUTANTS } from '../../../model/deletion/mutants.js';
 import { LEASE_MUTANTS } from '../../../model/lease/mutants.js';
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { boundsOfMutant } from '../../../model/mutants/bounds.js';
@@ -142,6 +144,20 @@ export const FAMILIES = {
         service(
           { nodes: nodes!, slots: slots!, requests: requests! },
           SERVICE_MUTANTS.find((mutant) => mutant.id === id)!.parts,
+        ),
+      ),
+  },
+  deletion: {
+    title: 'Deleting a key',
+    boundsLegend: 'acceptors, ballots',
+    mutants: DELETION_MUTANTS.map(({ id, title }) => ({ id, title, breaks: 'agreement' })),
+    bounds: exposingBounds('deletion'),
+    explore: (id, [acceptors, ballots]) =>
+      exploreProtocol(
+        deletableRegister(
+          acceptors!,
+          ballots!,
+          DELETION_MUTANTS.find((mutant) => mutant.id === id)!.mayDelete,
         ),
       ),
   },

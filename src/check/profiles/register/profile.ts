@@ -6,6 +6,9 @@ import {
   createClassicDetector,
   createSingleDecreeMonitor,
 } from '../multi/single-decree-monitor.js';
+import { votesOf } from '../../single-decree/partial-events.js';
+import { isTombstoneIn, showsNoVote } from './deletion-replay.js';
+import { createTombstoneRestorer } from './live-deletions.js';
 import { restoreRegisterTrace, IncrementalRelabeller } from './labels.js';
 import { analyzeRegister } from './register.js';
 import { findSingleDecreeViolations } from '../../single-decree/findings.js';
@@ -32,5 +35,16 @@ export const registerProfile: CheckProfile = {
 function createRegisterDetector(context: CheckContext, options: MonitorOptions): Detector {
   const relabeller = new IncrementalRelabeller(context.header);
   const detect = createClassicDetector({ ...context, header: relabeller.header }, options);
-  return (event, line) => detect(relabeller.relabel(event), line);
+  const restoreTombstone = createTombstoneRestorer(context.header);
+  // The detector reports only its first violation. If that may be an allowed deletion, every later
+  // event needs the full analysis.
+  let isSpent = false;
+  let hasTombstone = false;
+  const isTombstone = isTombstoneIn(context.header);
+  return (event, line) => {
+    const mayViolate = detect(relabeller.relabel(restoreTombstone(event)), line);
+    isSpent ||= mayViolate && showsNoVote(event) && hasTombstone;
+    hasTombstone ||= votesOf(event).some(({ value }) => isTombstone(value));
+    return mayViolate || isSpent;
+  };
 }

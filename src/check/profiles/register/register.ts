@@ -22,7 +22,8 @@ import { ballotsIn, compileTrace } from '../../rules/compile.js';
 import type { Finding } from '../../rules/finding.js';
 import { isSafetyFinding } from '../../rules/finding.js';
 import { isClientEvent, withLinearizability } from './clients.js';
-import { Deletions } from './deletions.js';
+import { analyzeWithDeletions } from './deletions.js';
+import { eventsInNodeOrder } from './causal-order.js';
 import type { ValueLabeller } from './labels.js';
 import { BallotValues, uniformLabel, toSingleDecreeHeader } from './labels.js';
 import {
@@ -44,7 +45,9 @@ export function analyzeRegister(traces: readonly Trace[], context: CheckContext)
     traces.length === 1 && traces[0]!.events.every(({ event }) => isClientEvent(event));
   const analysis = hasOnlyClients
     ? analyzeClientOnlyTrace(traces[0]!, context)
-    : new RegisterRun(traces, context).analyze();
+    : analyzeWithDeletions(traces, context.blindSpots, (run) =>
+        new RegisterRun(run, context).analyze(),
+      );
   return withLinearizability(analysis, traces, context.blindSpots, context.options.limits);
 }
 
@@ -66,8 +69,6 @@ function analyzeClientOnlyTrace(trace: Trace, context: CheckContext): Analysis {
 }
 
 class RegisterRun {
-  private readonly traces: readonly Trace[];
-  private readonly deletions: Deletions;
   private readonly values: BallotValues;
   private readonly unattributedDecisions: ReturnType<typeof findUnattributedDecisions>;
   private readonly singleValueTraces: readonly Trace[];
@@ -75,24 +76,12 @@ class RegisterRun {
   private readonly updates: RegisterUpdates;
 
   constructor(
-    traces: readonly Trace[],
+    private readonly traces: readonly Trace[],
     private readonly context: CheckContext,
   ) {
     const { header } = traces[0]!;
-    const tracedEvents = traces.flatMap((trace) => trace.events);
-    if (header.order !== 'total')
-      tracedEvents.sort((a, b) => Number(a.event.i) - Number(b.event.i));
-    this.deletions = new Deletions({ ...traces[0]!, events: tracedEvents }, context.blindSpots);
-    const { restore } = this.deletions;
-    this.traces = traces.map((trace) => ({
-      ...trace,
-      events: trace.events.map((traced) =>
-        restore(traced.event) === traced.event
-          ? traced
-          : { ...traced, event: restore(traced.event) },
-      ),
-    }));
-    const events = tracedEvents.map(({ event }) => restore(event));
+    const tracedEvents = eventsInNodeOrder(traces);
+    const events = tracedEvents.map(({ event }) => event);
     this.values = new BallotValues(header, events);
     this.unattributedDecisions = findUnattributedDecisions(
       tracedEvents,
@@ -124,9 +113,7 @@ class RegisterRun {
       this.unattributedDecisions,
     );
     const { lost, unresolved } = this.lostUpdates(uniformAnalysis);
-    const analysis = this.deletions.explain(
-      this.addSafetyImpact({ ...uniformAnalysis, unresolved }, lost),
-    );
+    const analysis = this.addSafetyImpact({ ...uniformAnalysis, unresolved }, lost);
     return {
       ...withRegisterCoverage(analysis, this.updates.chosenBallots.length),
       extent: this.extentOf(analysis),
