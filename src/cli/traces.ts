@@ -10,6 +10,7 @@ import { coverageEntries } from '../corpus/coverage-entries.js';
 import type { CorpusEntry } from '../corpus/corpus.js';
 import { fastEntries } from '../corpus/fast-entries.js';
 import { mutantEntries } from '../corpus/mutant-entries.js';
+import { clientEntries } from '../corpus/client-entries.js';
 import { registerEntries } from '../corpus/register-entries.js';
 import { designEntries } from '../corpus/design-entries.js';
 import { hiddenEntries, ruleEntries } from '../corpus/rule-entries.js';
@@ -40,6 +41,7 @@ export const corpusEntries = (): CorpusEntry[] => [
   ...mutantEntries(),
   ...fastEntries(),
   ...registerEntries(),
+  ...clientEntries(),
   ...wholeLogEntries(),
 ];
 

@@ -1,7 +1,7 @@
 /**
  * Checks what clients are told, for every protocol family. The family's checker supplies the events
  * and says when a value is chosen. Memory is bounded by a window of recent requests and slots.
- * clients.test.ts compares the monitor with a reference that keeps everything.
+ * clients.slow.test.ts compares the monitor with a reference that keeps everything.
  */
 import type { TracedEvent } from '../../trace/trace.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
