@@ -77,16 +77,24 @@ function createTraceContext(header: CheckerHeader): TraceContext {
 }
 
 function buildChecker(context: TraceContext, options: CheckOptions, series?: object): Checker {
-  const check = new TraceCheck(checkProfileOf(context.header), context.header, 'harness', options, {
+  const profile = checkProfileOf(context.header);
+  const check = new TraceCheck(profile, context.header, 'harness', options, {
     isLive: true,
     ...(series && { series }),
   });
   const events: TracedEvent[] = [];
   const reportedKeys = new Set<string>();
-  let { header } = context;
-  if (header.complete.some(isCommandKind)) header = withCommandsVersion(header);
-  const result = (): CheckResult =>
-    check.result({ file: TRACE_NAME, header, headerLine: 0, events, warnings: [] });
+  const { header } = context;
+  let needsNewVersion = header.complete.some(isCommandKind);
+  const result = (): CheckResult => {
+    const checked = check.result({ file: TRACE_NAME, header, headerLine: 0, events, warnings: [] });
+    // A streaming check keeps no events, but `shrink` and the report need them.
+    const trace = profile.isStreaming ? { ...checked.trace, events } : checked.trace;
+    return {
+      ...checked,
+      trace: needsNewVersion ? { ...trace, header: withCommandsVersion(trace.header) } : trace,
+    };
+  };
   return {
     result,
     add(rawEvent) {
@@ -96,7 +104,7 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
         context,
         eventPosition,
       );
-      if (needsCommandsVersion(event)) header = withCommandsVersion(header);
+      needsNewVersion ||= needsCommandsVersion(event);
       events.push({ event, line: eventPosition.line });
       if (!check.push(event, eventPosition.line)) return [];
       return result().findings.filter((finding) => markReported(reportedKeys, finding));

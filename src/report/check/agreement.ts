@@ -6,7 +6,7 @@ import { createCheckerContext } from '../../check/rules/context.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { Trace } from '../../trace/trace.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
-import { isWholeLog } from '../../trace/wire/profiles.js';
+import { isMultiPaxos, isWholeLog } from '../../trace/wire/profiles.js';
 import type { AcceptedEvent } from '../../trace/wire/wire.js';
 import { formatBallot, formatValue } from '../text/event.js';
 import { traceOfFinding } from './event-lookup.js';
@@ -40,6 +40,8 @@ export function findConflictingValues(result: CheckResult, finding: Finding): Co
   const trace = traceOfFinding(result, finding);
   if (finding.rule !== 'agreement' || result.register === true || isWholeLog(trace.header))
     return [];
+  // The events of several slots cannot be replayed as one decision.
+  if (trace === result.trace && isMultiPaxos(trace.header)) return [];
   const context = createCheckerContext(compileTrace(trace));
   const values = new Map<string, ConflictingValue>();
   for (const { event, line } of trace.events) {
