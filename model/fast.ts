@@ -247,20 +247,23 @@ export function findAmbiguousQuorums({
   // Two fast quorums together omit at most this many acceptors.
   const maxOmitted = 2 * spareAcceptorCount(phase1Quorums, fast.sets);
   if (phase1Quorums.every((quorum) => sizeOf(quorum) > maxOmitted)) return null;
-  const pairsByIntersection = new Map(
-    fast.sets.flatMap((firstFastQuorum, index) =>
-      fast.sets
-        .slice(index)
-        .map(
-          (secondFastQuorum) =>
-            [firstFastQuorum & secondFastQuorum, [firstFastQuorum, secondFastQuorum]] as const,
-        ),
-    ),
-  );
-  for (const phase1Quorum of phase1Quorums)
-    for (const [intersection, [firstFastQuorum, secondFastQuorum]] of pairsByIntersection)
-      if ((phase1Quorum & intersection) === 0)
-        return [phase1Quorum, firstFastQuorum, secondFastQuorum];
+  // Fifteen acceptors have millions of pairs of quorums, so keep one pair per intersection, in a
+  // table. A pair is stored as 1 + first index * count + second index.
+  const { sets } = fast;
+  const pairByIntersection = new Int32Array(sets.reduce((union, set) => union | set, 0) + 1);
+  const intersections: AcceptorSet[] = [];
+  for (let first = 0; first < sets.length; first++)
+    for (let second = first; second < sets.length; second++) {
+      const intersection = sets[first]! & sets[second]!;
+      if (pairByIntersection[intersection] === 0) intersections.push(intersection);
+      pairByIntersection[intersection] = 1 + first * sets.length + second;
+    }
+  for (const phase1Quorum of phase1Quorums) {
+    const intersection = intersections.find((members) => (phase1Quorum & members) === 0);
+    if (intersection === undefined) continue;
+    const pair = pairByIntersection[intersection]! - 1;
+    return [phase1Quorum, sets[Math.floor(pair / sets.length)]!, sets[pair % sets.length]!];
+  }
   return null;
 }
 

@@ -9,7 +9,7 @@
 import type { Protocol, ProtocolStep } from '../protocol.js';
 import { swapWithNext, withProvenSymmetry } from '../properties/proven-symmetry.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
-import { majorities, membersOf, setsOfSize } from '../quorum.js';
+import { includesQuorum, majorities, membersOf, setsOfSize } from '../quorum.js';
 import type { Ballot } from '../types.js';
 import { NO_BALLOT } from '../types.js';
 import type { LogEnd, Stamp, WholeLog } from './whole-log.js';
@@ -257,11 +257,14 @@ export function longestQuorumPrefix(
   lengths: readonly number[],
 ): number {
   let longest = 0;
-  for (const quorum of quorums) {
-    let shortest = Infinity;
+  // There are far fewer distinct lengths than quorums in a large cluster.
+  for (let first = 0; first < lengths.length; first++) {
+    const length = lengths[first]!;
+    if (length <= longest || lengths.indexOf(length) < first) continue;
+    let holders = 0;
     for (let acceptorIndex = 0; acceptorIndex < lengths.length; acceptorIndex++)
-      if (quorum & (1 << acceptorIndex)) shortest = Math.min(shortest, lengths[acceptorIndex]!);
-    longest = Math.max(longest, shortest);
+      if (lengths[acceptorIndex]! >= length) holders |= 1 << acceptorIndex;
+    if (includesQuorum(quorums, holders)) longest = length;
   }
   return longest;
 }

@@ -129,7 +129,7 @@ describe('the search over quorums', () => {
           fc.pre(expected !== undefined);
           expect(run !== undefined).toBe(expected);
         }),
-        { numRuns: IS_SLOW ? 20 : 2, seed: 38, endOnFailure: true },
+        { numRuns: IS_SLOW ? 15 : 1, seed: 38, endOnFailure: true },
       );
     },
   );

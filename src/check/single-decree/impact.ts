@@ -63,12 +63,17 @@ export class ImpactSearch {
   }
 
   private search(finding: Finding): Consequence {
-    if (this.searchBudget.left-- <= 0) {
+    // In a large cluster, more acceptors repeat the same violation, and each search is cheaper.
+    const acceptorCount = this.checker.symbols.acceptors.length;
+    const searchesPerUnit = acceptorCount > 8 ? 4 : acceptorCount > 5 ? 2 : 1;
+    const isSpent = this.searchBudget.left <= 0;
+    this.searchBudget.left -= 1 / searchesPerUnit;
+    if (isSpent) {
       const reason =
         this.worstViolation === undefined
           ? 'other violations used up the allowed number of counterexample searches'
           : 'the counterexample search covers only the first ' +
-            `${limitOf(this.limits, 'impact-searches')} violations`;
+            `${limitOf(this.limits, 'impact-searches') * searchesPerUnit} violations`;
       return { kind: 'unknown', reason, limit: 'impact-searches' };
     }
     const impactResult = this.searchFrom(this.checker);

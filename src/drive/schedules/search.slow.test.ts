@@ -574,7 +574,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
     createNode: () => ({ propose: () => undefined, deliver: () => undefined, ...overrides }),
   });
 
-  test('names the limit and the options that help if the safety impact is unknown', async () => {
+  test('finds the safety impact of a violation among seven nodes', async () => {
     const createNodeWithoutPhase1 = ({
       node: nodeId,
       nodes,
@@ -598,11 +598,9 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
       { nodes: 7, schedules: 1, runs: 0 },
     );
     expect(report).toMatchObject({
-      verdict: 'inconclusive',
+      verdict: 'unsafe',
       findings: [{ rule: 'accept-has-quorum' }],
-      summary: expect.stringContaining('is unknown: the counterexample search is limited to'),
     });
-    expect(report.next.join()).toContain('--nodes 3');
   });
 
   test('reports nodes without any events as not tested', async () => {

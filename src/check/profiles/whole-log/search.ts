@@ -190,7 +190,11 @@ export function findDisagreement(
   const frontier: WholeLogRun[] = [{ start, transitions: [] }];
   let macroStepCount = 0;
   for (const { transitions } of frontier) {
-    for (const steps of macroStepsFrom(rules, transitions.at(-1)?.next ?? start, ballots)) {
+    const state = transitions.at(-1)?.next ?? start;
+    // No sequence of correct steps leads from a state that satisfies the invariant to a violation.
+    // The test is expensive, so it waits until the state is expanded.
+    if (isProvenSafe(rules, state)) continue;
+    for (const steps of macroStepsFrom(rules, state, ballots)) {
       const { next } = steps.at(-1)!;
       const key = stateKey(rules, next);
       if (visitedKeys.has(key)) continue;
@@ -198,9 +202,7 @@ export function findDisagreement(
       const run = { start, transitions: [...transitions, ...steps] };
       if (hasDisagreement(rules, next)) return run;
       if (++macroStepCount >= maxMacroSteps || isPastDeadline()) return undefined;
-      // Prune states that satisfy the inductive invariant: no sequence of correct steps leads from
-      // them to a violation.
-      if (!isProvenSafe(rules, next)) frontier.push(run);
+      frontier.push(run);
     }
   }
   return undefined;

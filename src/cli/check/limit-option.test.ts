@@ -1,0 +1,54 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { count } from '../../base/base.js';
+import type { Limits } from '../../check/evidence/limits.js';
+import { DEFAULT_LIMITS } from '../../check/evidence/limits.js';
+import { check } from '../../check/testing/harness.js';
+import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
+import { describeCheck } from '../../report/check/check-report.js';
+import { parseLimitOption } from './limit-option.js';
+
+const checkLines = (texts: readonly string[], limits?: Limits) =>
+  check(
+    {
+      file: 'test.ndjson',
+      header: { ...ruleEntries()[0]!.lines[0], complete: ['promise', 'accept', 'accepted'] },
+      headerLine: 1,
+      warnings: [],
+      events: texts.map((text, index) => ({ event: eventOf(text), line: index + 2 })),
+    },
+    { limits },
+  );
+
+describe('--limit', () => {
+  it('collects repeated options', () => {
+    expect(parseLimitOption('slots=7', { events: 3 })).toEqual({ events: 3, slots: 7 });
+  });
+
+  it.each(['slots', 'slots=0', 'slots=many', 'slot=7', 'constructor=1'])('refuses %s', (text) => {
+    expect(() => parseLimitOption(text, undefined)).toThrow('Expected');
+  });
+
+  it('has every limit and its default in the manual', () => {
+    const manual = readFileSync(new URL('../../../docs/reference/verdicts.md', import.meta.url));
+    for (const [name, value] of Object.entries(DEFAULT_LIMITS))
+      expect(String(manual)).toContain(`| \`${name}\` | ${count(value)} |`);
+  });
+
+  // x is chosen, and two promises misreport only the ballot of the vote.
+  const harmless = [
+    ...['a1 promise 1', 'a2 promise 1', 'p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x'],
+    ...['a1 promise 2 1:x', 'a2 promise 2 1:x', 'p1 accept 2 x', 'a1 accepted 2 x'],
+    ...['a1 promise 3 1:x', 'a2 accepted 2 x', 'a2 promise 3 1:x'],
+  ];
+
+  it.each(['impact-searches', 'impact-ballots', 'impact-values', 'impact-states'] as const)(
+    'is named with %s in a report, and raising that limit gives a verdict',
+    (name) => {
+      const result = checkLines(harmless, { [name]: 1 });
+      expect(result.verdict).toBe('inconclusive');
+      expect(describeCheck(result).join(' ')).toContain(`--limit ${name}=N`);
+      expect(checkLines(harmless, { [name]: 2 * DEFAULT_LIMITS[name] }).verdict).toBe('deviates');
+    },
+  );
+});
