@@ -104,11 +104,18 @@ function recordOf(
   };
 }
 
-/** Yields one TLA+ record per trace event, each as a line of NDJSON. */
-export function* formatTlaRecords(trace: Trace): Generator<string> {
+/**
+ * Returns one TLA+ record per trace event, each as a line of NDJSON. Throws TraceVersionError
+ * UNSUPPORTED if a promise reports a chosen value.
+ */
+export function formatTlaRecords(trace: Trace): Generator<string> {
+  rejectChosenReports(trace);
+  return recordLinesOf(trace);
+}
+
+function* recordLinesOf(trace: Trace): Generator<string> {
   const compiledTrace = compileTrace(trace);
   const names = tlaNodeNames(trace);
-  rejectChosenReports(trace);
   for (const { event } of trace.events)
     yield `${JSON.stringify(recordOf(event, compiledTrace, names))}\n`;
 }
