@@ -9,8 +9,8 @@
  * (see `READINESS_LEVELS`), and finally merges the event that the other nodes wait for, although it
  * is not ready.
  *
- * Each event is merged once, and memory is bounded by `MAX_BUFFERED_EVENTS`. nodes.test.ts compares
- * the outcome with ordering each slot separately in memory.
+ * Each event is merged once, and memory is bounded by the limit `waiting-events`. nodes.test.ts
+ * compares the outcome with ordering each slot separately in memory.
  */
 import type { Limits } from '../../../evidence/limits.js';
 import { limitOf, raiseLimitHint } from '../../../evidence/limits.js';
@@ -156,7 +156,7 @@ export class NodeLogMerger {
           (reader) =>
             !reader.isEnded &&
             reader.queues.has(cursor.node) &&
-            reader.size < MAX_BUFFERED_EVENTS / this.parts.length,
+            reader.size < limitOf(this.consumer.limits, 'waiting-events') / this.parts.length,
         );
         if (part === undefined) break;
         if (!part.read()) await part.load();
