@@ -8,8 +8,6 @@ import { run } from './typescript/runner.js';
 
 /** These leaders can get two values chosen, but `drive` does not report them as unsafe. */
 const DRIVE_GAPS = [
-  'BackoffKeepingAbortedReplies',
-  'ReservationOfNextBlock',
   'StandbyStayingPrepared',
   // `drive` finds the violation, but its search for the impact is inconclusive.
   'StragglersCountingAnswers',

@@ -4,13 +4,14 @@ import { PROPERTIES } from '../../model/properties/invariants.js';
 import { referenceParts } from '../../model/acceptor.js';
 import { EMPTY_HISTORY, addReply } from '../../model/history.js';
 import { distinct } from '../../model/learner.js';
+import { includesQuorum, setOf } from '../../model/quorum.js';
 import type { Cluster, Transition } from '../../model/synod.js';
 import { synod } from '../../model/synod.js';
 import type { Reply, Vote } from '../../model/types.js';
 import { storedCorpus, tracesIn } from '../corpus/testing/stored-node.js';
 import { TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
-import type { TraceEvent } from '../trace/wire/wire.js';
+import type { PromiseEvent, TraceEvent } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
 import { highestVoteAmong, translateVotes } from './rules/symbol-table.js';
 import { check } from './testing/harness.js';
@@ -132,6 +133,30 @@ function violatedInvariants(trace: Trace): string[] {
   return [...violatedNames];
 }
 
+/**
+ * Returns true if a promise reports a vote from its own ballot or above, or a leader proposes with
+ * too few promises after a report from the previous ballot. Those safe designs keep agreement, but
+ * not the invariants that describe the reference.
+ */
+function mayShortenPhase1(trace: Trace): boolean {
+  const { acceptors, quorums } = compileTrace(trace);
+  const promises: PromiseEvent[] = [];
+  const reportsFrom = ({ ballot, votes = [] }: PromiseEvent, offset: number): boolean =>
+    votes.some((vote) => vote.chosen ?? Number(vote.ballot) >= Number(ballot) + offset);
+  return trace.events.some(({ event }) => {
+    if (event.kind === 'promise') promises.push(event);
+    if (event.kind !== 'accept') return event.kind === 'promise' && reportsFrom(event, 0);
+    const heard = promises.filter(({ ballot }) => ballot === event.ballot);
+    return (
+      heard.some((promise) => reportsFrom(promise, -1)) &&
+      !includesQuorum(quorums.phase1, setOf(heard.map(({ at }) => acceptors.indexOf(at))))
+    );
+  });
+}
+
+const unexcusedInvariants = (trace: Trace): string[] =>
+  violatedInvariants(trace).filter((name) => name === 'Agreement' || !mayShortenPhase1(trace));
+
 const REQUIRED_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 /** Returns true if the trace has every event that the model needs to replay it. */
 const isComplete = ({ header }: Trace): boolean =>
@@ -212,7 +237,7 @@ describe('mutated corpus traces', () => {
           for (const { trace, verdict } of results ?? []) {
             if (verdict === 'conforms') {
               passedCount++;
-              expect(violatedInvariants(trace)).toEqual([]);
+              expect(unexcusedInvariants(trace)).toEqual([]);
             } else failedCount++;
           }
         },
@@ -257,7 +282,7 @@ describe('mutated corpus traces', () => {
           }
           for (const { trace, verdict } of checkBytes(bytes) ?? []) {
             if (verdict === 'conforms' && isComplete(trace))
-              expect(violatedInvariants(trace)).toEqual([]);
+              expect(unexcusedInvariants(trace)).toEqual([]);
           }
         },
       ),

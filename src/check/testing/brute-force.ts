@@ -413,7 +413,8 @@ const announceVotes = (
 
 /**
  * Applies a logged promise, if its report is truthful (rule S2 in spec/synod.md): each reported
- * vote was cast, and the acceptor has no higher vote below the promised ballot.
+ * vote was cast, and the acceptor has no higher vote below the promised ballot. A chosen value may
+ * be reported under the promised ballot or a higher one.
  */
 function applyPromise(
   input: SearchInput,
@@ -422,7 +423,20 @@ function applyPromise(
   event: PromiseEvent,
 ): SearchState[] {
   const acceptor = state.acceptors[acceptorIndex]!;
-  const votes = votesOf(votesWithBallot(event.votes));
+  const ballot = toNumber(event.ballot);
+  const reports = votesOf(votesWithBallot(event.votes));
+  const chosenReport = reports.find(
+    ([reportedBallot, value]) =>
+      reportedBallot >= ballot &&
+      !input.isKindUnlogged('accepted') &&
+      acceptor.reportableVotes[reportedBallot] !== value &&
+      hasVoteQuorum(input, state, {
+        at: event.at,
+        kind: 'decided',
+        value: JSON.parse(value) as unknown,
+      }),
+  );
+  const votes = reports.filter((vote) => vote !== chosenReport);
   if (
     !votes.every(
       ([ballot, value]) =>
@@ -433,9 +447,8 @@ function applyPromise(
     return [];
   const report = votes.reduce<Report>(
     (highestVote, vote) => (highestVote === null || vote[0] > highestVote[0] ? vote : highestVote),
-    null,
+    chosenReport === undefined ? null : [ballot, chosenReport[1]],
   );
-  const ballot = toNumber(event.ballot);
   if (!isReportComplete(acceptor, ballot, report)) return [];
   return [
     updateAcceptor(announceVotes(state, acceptorIndex, votes), acceptorIndex, {
@@ -522,7 +535,15 @@ function* applyProposal(
 ): Generator<SearchState> {
   if ((state.accepts[ballot] ?? value) !== value) return;
   const nextState = { ...state, accepts: { ...state.accepts, [ballot]: value } };
-  if (ballot === Math.min(...input.ballots)) yield nextState;
+  const mayEndPhase1Early = state.acceptors.some(
+    ({ promises }, acceptorIndex) =>
+      (namedQuorum?.includes(input.acceptorIds[acceptorIndex]!) ?? true) &&
+      promises.some(
+        ({ ballot: promisedBallot, report }) =>
+          promisedBallot === ballot && report?.[1] === value && report[0] >= ballot - 1,
+      ),
+  );
+  if (ballot === Math.min(...input.ballots) || mayEndPhase1Early) yield nextState;
   for (const quorum of input.quorums.phase1) {
     if (
       namedQuorum !== undefined &&

@@ -155,6 +155,12 @@ export const retry: LeaderScriptStep = (state) => {
   return hasAlreadyRetried ? 'not needed' : { kind: 'fire' };
 };
 
+/** Fires the retry timer, unless the leader answered its latest input. */
+export const retryIfSilent: LeaderScriptStep = ({ scenario }) =>
+  scenario.filter((step) => step.kind === 'input').at(-1)?.outcome.out.length === 0
+    ? { kind: 'fire' }
+    : 'not needed';
+
 /** Makes a script step optional: it is skipped if it is not possible. */
 export const optional =
   (scriptStep: LeaderScriptStep): LeaderScriptStep =>

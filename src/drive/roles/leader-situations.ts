@@ -21,6 +21,7 @@ import {
   rejectPrepare,
   restart,
   retry,
+  retryIfSilent,
   retryUntilAboveRivals,
   retryUntilBallotTen,
   rivalValueChosen,
@@ -117,6 +118,9 @@ export const MIN_SLOW_BALLOT = 2 ** 15;
  * numbered around 10.
  */
 const RETRIES_TO_PASS_BALLOT_10 = 5;
+
+/** Fires the timer until the leader retries, for leaders that back off for several ticks. */
+const retryAfterBackoff = Array.from({ length: 8 }, () => retry);
 
 /** For each value kind, a value that programs often mistake for "no value". */
 const EMPTY_VALUES: Readonly<Record<Exclude<ValueKind, 'word'>, unknown>> = {
@@ -368,6 +372,11 @@ function laterBallotSituations({
       ...createTestCase('consecutive ballots', [], 3),
       roundTrigger: hasRetryTimer ? 'fire' : 'refusals',
     },
+    createTestCase(
+      'a nack follows a promise, and the leader retries',
+      [propose, promise, optional(rejectPrepare), ...(hasRetryTimer ? retryAfterBackoff : [])],
+      2,
+    ),
     createTestCase('two acceptors have promised', [propose, promise, promise], 3, {
       ...fullFaultBudget,
       maxRivalBallots: 1,
@@ -382,14 +391,19 @@ function laterBallotSituations({
   ];
 }
 
+/** A competing ballot that lies beyond the blocks of ballots that leaders usually reserve. */
+const DISTANT_BALLOT = 2000;
+
 /** Tests that the leader does not reuse a ballot after a restart. */
 function restartSituations({
   createTestCase,
   ballots,
   hasRetryTimer,
+  retrySteps,
   restartMode,
 }: SituationContext): Situation[] {
   if (restartMode === 'none') return [];
+  const lastPromise = deliverLatest('prepare', -1);
   const maxTimeouts = Number(hasRetryTimer);
   // Explore less if each restart needs a new process.
   const isRestartSlow = restartMode === 'kill';
@@ -425,6 +439,25 @@ function restartSituations({
             [propose, ...retryUntilBallotTen(ballots), promise, promise, restart, propose],
             2,
             { maxProposals: 2, maxDuplicates: 2 },
+          ),
+        ]
+      : []),
+    // A leader that stores a bound on its ballots must raise it when a nack makes it skip ahead.
+    ...(!isRestartSlow && ballots.maxCounter > 2 * DISTANT_BALLOT
+      ? [
+          createTestCase(
+            'the same nack from a distant ballot arrives before and after a restart',
+            [
+              propose,
+              ...[rejectPrepare, ...retrySteps, lastPromise, lastPromise].map(optional),
+              restart,
+              propose,
+              optional(promise),
+              ...(hasRetryTimer ? [retryIfSilent] : []),
+            ],
+            2,
+            { maxProposals: 2, maxDuplicates: 1 },
+            { boundaryBallot: DISTANT_BALLOT },
           ),
         ]
       : []),

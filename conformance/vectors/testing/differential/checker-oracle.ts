@@ -153,6 +153,41 @@ function repeatsChoiceWithoutQuorum(
   );
 }
 
+/**
+ * The checker allows the reports that need no quorum (spec/synod.md), and the tables do not: a
+ * proposal after too few promises, one of which reports its value from the previous ballot, or a
+ * promise that reports a chosen value under a ballot in which the acceptor did not vote.
+ */
+function shortensPhase1(events: readonly Message[], index: number, acceptors: number): boolean {
+  const event = events[index]!;
+  const before = events.slice(0, index);
+  if (event.kind === 'promise')
+    return votesIn(event).some(({ slot, ballot, value }) => {
+      const votes = before.filter(
+        (vote) => vote.kind === 'accepted' && vote.slot === slot && vote.value === value,
+      );
+      return (
+        ballot >= Number(event.ballot) &&
+        isFromMajority(votes, acceptors) &&
+        !votes.some((vote) => vote.at === event.at && vote.ballot === ballot)
+      );
+    });
+  if (event.kind !== 'accept') return false;
+  const promises = before.filter(
+    ({ kind, ballot, floor = 1 }) =>
+      kind === 'promise' && ballot === event.ballot && Number(floor) <= Number(event.slot ?? 1),
+  );
+  return (
+    !isFromMajority(promises, acceptors) &&
+    promises
+      .flatMap((promise) => votesIn(promise))
+      .some(
+        ({ slot, ballot, value }) =>
+          slot === event.slot && value === event.value && ballot >= Number(event.ballot) - 1,
+      )
+  );
+}
+
 /** Returns the first safety violation of the node under test. */
 export function firstViolationIn(
   init: Message,
@@ -186,9 +221,13 @@ export function firstViolationIn(
     // Agreement is a property of the whole cluster, whose other nodes are only sketched here.
     .filter(({ at, rule }) => at === init.node && rule !== 'agreement')
     .map((finding) => ({ index: finding.line - 1, isExcused: isExcused(finding) }));
-  const repeatedChoices = events
+  const shortcuts = events
     .map((_, index) => ({ index, isExcused: true }))
-    .filter(({ index }) => repeatsChoiceWithoutQuorum(events, index, acceptors.length));
-  const [first] = [...violations, ...repeatedChoices].sort((a, b) => a.index - b.index);
+    .filter(
+      ({ index }) =>
+        repeatsChoiceWithoutQuorum(events, index, acceptors.length) ||
+        (events[index]!.at === init.node && shortensPhase1(events, index, acceptors.length)),
+    );
+  const [first] = [...violations, ...shortcuts].sort((a, b) => a.index - b.index);
   return first && { exchange: builder.entries[first.index]!.exchange, isExcused: first.isExcused };
 }

@@ -6,6 +6,7 @@ import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setOf } from '../../../../model/quorum.js';
 import { promiseOfChosen } from '../../../../model/rules/report-rules.js';
 import type { Ballot, Vote } from '../../../../model/types.js';
+import { sameVote } from '../../../../model/types.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import type {
   AcceptEvent,
@@ -111,8 +112,13 @@ export function extractFacts(
     ),
   );
   lines.forEach(({ event: loggedEvent }, eventIndex) => {
-    const event = withChosenFlags(compiledTrace, loggedEvent, ledBallots, proposals);
-    const acceptorFacts = acceptors[compiledTrace.acceptors.indexOf(event.at)];
+    const acceptorFacts = acceptors[compiledTrace.acceptors.indexOf(loggedEvent.at)];
+    const mayHaveCast = (vote: Vote): boolean =>
+      mayBeUnlogged('accepted') ||
+      acceptorFacts!.votes.get(vote.ballot)?.value === vote.value ||
+      (acceptorFacts!.crashIndices.length > 0 &&
+        (mayBeUnlogged('accept') || proposals.some((proposal) => sameVote(proposal, vote))));
+    const event = withChosenFlags(compiledTrace, loggedEvent, ledBallots, mayHaveCast);
     if (acceptorFacts !== undefined)
       readAcceptorEvent(
         compiledTrace,
@@ -145,13 +151,13 @@ export function extractFacts(
 /**
  * Flags the values that a promise reports as chosen by means of a high ballot. `ledBallots` are the
  * ballots that have events of their own. The events violate no rule, so a reported vote that
- * certainly has no earlier proposal can only be such a report.
+ * the acceptor cannot have cast can only be such a report.
  */
 function withChosenFlags(
-  { header, rankOf, valueOf, isComplete }: CompiledTrace,
+  { header, rankOf, valueOf }: CompiledTrace,
   event: TraceEvent,
   ledBallots: ReadonlySet<Ballot>,
-  earlierProposals: readonly Vote[],
+  mayHaveCast: (vote: Vote) => boolean,
 ): TraceEvent {
   if (event.kind !== 'promise' || event.votes === undefined) return event;
   const isChosenReport = (vote: PromiseVote): boolean => {
@@ -160,11 +166,7 @@ function withChosenFlags(
     return (
       ballot >= rankOf(event.ballot) &&
       ((notationOf(header, event.ballot, vote) === 'infinite' && !ledBallots.has(ballot)) ||
-        (isComplete('accept') &&
-          isComplete('accepted') &&
-          !earlierProposals.some(
-            (proposal) => proposal.ballot === ballot && proposal.value === valueOf(vote.value),
-          )))
+        !mayHaveCast({ ballot, value: valueOf(vote.value) }))
     );
   };
   return {
