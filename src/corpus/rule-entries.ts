@@ -7,6 +7,7 @@ import { configurationEntries } from './configuration-entries.js';
 import type { CorpusEntry } from './corpus.js';
 import type { HiddenExample } from './hidden-examples.js';
 import { HIDDEN_EXAMPLES } from './hidden-examples.js';
+import { commandEntries } from './command-entries.js';
 import { logEntries } from './log-examples.js';
 import type { RuleExample } from './rule-examples.js';
 import { RULE_EXAMPLES } from './rule-examples.js';
@@ -137,6 +138,7 @@ export const ruleEntries = (): CorpusEntry[] => [
     ...entriesOf(example, false),
   ]),
   ...logEntries(),
+  ...commandEntries(),
   ...configurationEntries(),
 ];
 

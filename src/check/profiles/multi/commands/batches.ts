@@ -2,6 +2,7 @@
  * Checks the steps of replicas within one slot: against the `ops` of the chosen value, and against
  * each other. If no `ops` are known, the first replica's steps define the order of the commands.
  */
+import { allows } from '../../../../../model/guard.js';
 import {
   batchIsWhole,
   commandIsChosen,
@@ -10,7 +11,7 @@ import {
 } from '../../../../../model/rules/command-rules.js';
 import type { ChosenLog } from './chosen-log.js';
 import type { CommandFindings, EventKind } from './command-findings.js';
-import type { CommandStore, Site, SlotCommands, Step } from './command-store.js';
+import type { Batch, CommandStore, Site, SlotCommands, Step } from './command-store.js';
 
 /** A replica's place in a slot. */
 export interface Cursor {
@@ -29,7 +30,13 @@ export const describeStep = ({ request, isExecuted, result }: Step, slot: number
   `${isExecuted ? 'executed' : 'skipped'} request ${request} in slot ${slot}` +
   (result === undefined ? '' : ` with result ${result}`);
 
+const isSameBatch = (batch: readonly string[], declaredBatch: readonly string[]): boolean =>
+  allows(valueHasOneBatch, { batch, declaredBatch });
+
 export class Batches {
+  /** The lowest chosen slot of each request. It is needed only if skips may be unlogged. */
+  private readonly firstSlots = new Map<string, number>();
+
   /** `cursors` lists the cursors of all replicas. */
   constructor(
     private readonly store: CommandStore,
@@ -42,58 +49,78 @@ export class Batches {
   commandsOf(slot: number): SlotCommands {
     const commands = this.store.commandsOf(slot);
     if (commands.batch !== null) return commands;
-    const chosen = commands.declarations.find(([key]) => this.log.isChosen(slot, key));
-    if (chosen !== undefined) {
-      commands.declarations = commands.declarations.filter((other) => other !== chosen);
-      this.setBatch(slot, commands, chosen[1], chosen[2]);
-    } else if (this.log.statusOf(slot) === 'no-op') this.setBatch(slot, commands, [], 0);
+    const chosen = this.chosenDeclarations(slot, commands);
+    const [first] = chosen;
+    // Equal values of different ballots may hold different requests. A decision then tells which.
+    if (first !== undefined && chosen.every(({ ops }) => isSameBatch(ops, first.ops)))
+      this.setBatch(slot, commands, first);
+    else if (this.log.statusOf(slot) === 'no-op')
+      this.setBatch(slot, commands, { ops: [], line: 0, ballot: 0 });
     return commands;
   }
 
-  /** Records the `ops` of a value. `isDecision` is true if the event says that it is chosen. */
+  /** Returns the declarations of the chosen value, highest ballot first. */
+  private chosenDeclarations(slot: number, { declarations }: SlotCommands): Batch[] {
+    return declarations
+      .filter(({ valueKey }) => this.log.isChosen(slot, valueKey))
+      .sort((a, b) => b.ballot - a.ballot);
+  }
+
+  /** Records the `ops` of a value. `ballot` is set for a proposal or vote, and not for a decision. */
   declare(
     slot: number,
     valueKey: string | undefined,
     ops: readonly string[],
-    isDecision: boolean,
+    ballot: number | undefined,
     site: Site,
   ): void {
     const commands = this.commandsOf(slot);
-    const isChosen = valueKey === undefined ? isDecision : this.log.isChosen(slot, valueKey);
-    const declaration = commands.declarations.find(([key]) => key === valueKey);
-    const earlier =
-      (isChosen ? commands.batch : null) ??
-      (declaration && { ops: declaration[1], line: declaration[2] });
-    if (earlier !== undefined) {
-      const context = { batch: ops, declaredBatch: earlier.ops };
-      commands.isDisputed ||= this.findings.check(
-        'same-commands',
-        valueHasOneBatch,
-        context,
-        site,
-        () => ({
-          got: `"ops": [${ops.join(', ')}] in slot ${slot}`,
-          expected: `[${earlier.ops.join(', ')}], because equal values in a slot hold the same requests`,
-          because: [earlier.line || undefined],
-        }),
-      );
-    } else if (!isChosen && valueKey !== undefined)
-      commands.declarations.push([valueKey, ops, site.line]);
-    if (commands.batch === null && (isChosen || isDecision))
-      this.setBatch(slot, commands, ops, site.line);
+    const { batch, declarations } = commands;
+    const { line } = site;
+    let earlier: Batch | undefined;
+    if (ballot === undefined) {
+      const chosen = batch === null ? this.chosenDeclarations(slot, commands) : [batch];
+      earlier = chosen.find((other) => isSameBatch(other.ops, ops)) ?? chosen[0];
+      if (batch === null) this.setBatch(slot, commands, earlier ?? { ops, line, ballot: 0 });
+      // A decision for another value violates the rules of consensus instead.
+      if (valueKey !== undefined && !this.log.isChosen(slot, valueKey)) return;
+    } else if (valueKey !== undefined) {
+      earlier =
+        batch !== null && ballot >= batch.ballot && this.log.isChosen(slot, valueKey)
+          ? batch
+          : declarations.find((other) => other.ballot === ballot && other.valueKey === valueKey);
+      if (earlier === undefined) declarations.push({ valueKey, ops, line, ballot });
+      this.commandsOf(slot);
+    }
+    if (earlier === undefined) return;
+    const { ops: declaredBatch, line: earlierLine } = earlier;
+    const context = { batch: ops, declaredBatch };
+    commands.isDisputed ||= this.findings.check(
+      'same-commands',
+      valueHasOneBatch,
+      context,
+      site,
+      () => ({
+        got: `"ops": [${ops.join(', ')}] in slot ${slot}`,
+        expected: `[${declaredBatch.join(', ')}], as for the same value before`,
+        because: [earlierLine || undefined],
+      }),
+    );
   }
 
   /** Sets the slot's batch, and checks the steps that were logged before it was known. */
-  private setBatch(
-    slot: number,
-    commands: SlotCommands,
-    ops: readonly string[],
-    line: number,
-  ): void {
+  private setBatch(slot: number, commands: SlotCommands, { ops, line, ballot }: Batch): void {
+    commands.declarations = commands.declarations.filter((other) => other.line !== line);
     const { requests: loggedRequests, steps, end } = commands;
     const requests = [...new Set(ops)];
-    Object.assign(commands, { batch: { ops, line }, requests, steps: requests.map(() => null) });
+    Object.assign(commands, {
+      batch: { ops, line, ballot },
+      requests,
+      steps: requests.map(() => null),
+    });
     commands.end = null;
+    for (const request of this.findings.isComplete('skipped') ? [] : requests)
+      if (slot < (this.firstSlots.get(request) ?? Infinity)) this.firstSlots.set(request, slot);
     const cursor: Cursor = { slot, position: 0, isAligned: true, executionKind: 'executed' };
     for (const step of steps) this.place(cursor, step!);
     if (end !== null) this.leave(cursor, end, 'a later slot');
@@ -167,7 +194,7 @@ export class Batches {
       );
       return;
     }
-    if (!cursor.isAligned) return;
+    if (!cursor.isAligned && end === null) return;
     const next = steps
       .slice(position)
       .find((other) => !this.isUnloggedSkip(other!.request, other, slot));
@@ -206,7 +233,10 @@ export class Batches {
   /** Returns true if the request is due to be skipped, and the trace need not show skips. */
   isUnloggedSkip(request: string, agreed: Step | null | undefined, slot: number): boolean {
     if (this.findings.isComplete('skipped')) return false;
-    return agreed ? !agreed.isExecuted : (this.store.effectOf(request)?.slot ?? slot) < slot;
+    return agreed
+      ? !agreed.isExecuted
+      : Math.min(this.store.effectOf(request)?.slot ?? slot, this.firstSlots.get(request) ?? slot) <
+          slot;
   }
 
   /** Checks that the replica has finished the slot. `got` describes its next action. */

@@ -37,6 +37,7 @@ interface Replica {
   cursor?: Cursor | undefined;
   pending?: PendingSlot | undefined;
   logsExecuted: boolean;
+  logsApplied: boolean;
   /** True from a crash until the replica shows which state it recovered. */
   mayRepeat: boolean;
   hasLostLines: boolean;
@@ -105,14 +106,16 @@ export class CommandMonitor {
     this.store.compact();
     if (ops !== undefined) {
       const valueKey = value === undefined ? undefined : keyOfValue(value);
-      const isDecision = kind !== 'accept' && kind !== 'accepted';
-      this.batches.declare(slot, valueKey, ops, isDecision, { at, line });
+      const isProposal = kind === 'accept' || kind === 'accepted';
+      const ballot = isProposal ? this.log.rankOf(event.ballot) : undefined;
+      this.batches.declare(slot, valueKey, ops, ballot, { at, line });
     }
     // The event may have made a value chosen, whose batch settles earlier steps.
     else if (this.store.has(slot)) this.batches.commandsOf(slot);
     if (kind !== 'applied') return;
     const replica = this.replicaOf(at);
     replica.handledRuns = replica.handledRuns.filter(([, last]) => last > slot);
+    replica.logsApplied = true;
     if (replica.logsExecuted) return;
     if (replica.pending?.applied !== undefined) this.settle(replica);
     this.pendingSlot(replica, slot).applied = { at, line, hasOps: ops !== undefined };
@@ -166,6 +169,7 @@ export class CommandMonitor {
   private replicaOf(at: string): Replica {
     const replica = this.replicas.get(at) ?? {
       logsExecuted: false,
+      logsApplied: false,
       mayRepeat: false,
       hasLostLines: false,
       snapshots: [],
@@ -233,10 +237,13 @@ export class CommandMonitor {
     }
     if (cursor?.slot !== slot || isBehind) {
       if (cursor !== undefined && !isBehind) this.moveOn(replica, slot, step);
-      const isAligned =
-        cursor === undefined ? !replica.hasLostLines && !this.startsMidRun(step.at) : !isBehind;
+      // A recovered state may end within a batch, but only in one that the replica has worked on.
+      const mayResume = isBehind && commands.requests.length > 0;
+      const mayLackStart =
+        (cursor === undefined || isBehind) && (replica.hasLostLines || this.startsMidRun(step.at));
+      const isAligned = !mayResume && !mayLackStart;
       // Without `ops`, the lines of a replica that logs only its skips do not list the batch.
-      const listsBatch = replica.logsExecuted || commands.batch !== null;
+      const listsBatch = this.logsEveryCommand(replica) || commands.batch !== null;
       cursor = replica.cursor = {
         slot,
         position: 0,
@@ -250,6 +257,10 @@ export class CommandMonitor {
       this.recordEffect(slot, step, isCertain);
     }
     this.batches.place(cursor, step, isCertain);
+  }
+
+  private logsEveryCommand({ logsExecuted, logsApplied }: Replica): boolean {
+    return logsExecuted || (!logsApplied && this.findings.isComplete('executed'));
   }
 
   /** Returns true if the replica has already handled this command, or a snapshot covers it. */
@@ -288,7 +299,7 @@ export class CommandMonitor {
     const got = describeStep(step, slot);
     this.batches.leave(cursor, step, got, replica.mayRepeat ? ['snapshot'] : []);
     // An unlogged snapshot explains any jump. Jumps between `applied` lines have their own check.
-    if (!replica.logsExecuted || !this.findings.isComplete('snapshot')) return;
+    if (!this.logsEveryCommand(replica) || !this.findings.isComplete('snapshot')) return;
     const end = Math.min(slot, cursor.slot + MAX_GAP_SLOTS);
     for (let next = cursor.slot + 1; next < end; next++) {
       const isOpen = this.log.statusOf(next) === 'open';
@@ -367,7 +378,8 @@ export class CommandMonitor {
 
   private loadSnapshot(upto: number, site: Site): void {
     const replica = this.replicaOf(site.at);
-    if (replica.mayRepeat || upto >= (replica.pending?.slot ?? 0)) this.settle(replica);
+    if (!replica.mayRepeat && upto < (replica.pending?.slot ?? 0)) return;
+    this.settle(replica);
     const { cursor, mayRepeat } = replica;
     const isInstalled = mayRepeat || cursor === undefined || upto > cursor.slot;
     if (!isInstalled && upto < cursor.slot) return;
@@ -391,12 +403,11 @@ export class CommandMonitor {
 
   /** Returns true if the replica needs no `applied` line for the slot. */
   mayLeaveOut(slot: number, site: Site): boolean {
-    const { at } = site;
-    if (this.replicaOf(at).handledRuns.some(([first, last]) => first <= slot && slot <= last))
-      return true;
+    const replica = this.replicaOf(site.at);
+    if (replica.handledRuns.some(([first, last]) => first <= slot && slot <= last)) return true;
     if (!this.store.has(slot)) return this.proposals.excusesOmission(slot, site);
     // The replica has moved on, and its pending slot may hold the first execution.
-    this.settle(this.replicaOf(at));
+    if ((replica.pending?.slot ?? slot) < slot) this.settle(replica);
     const { batch, requests, steps } = this.batches.commandsOf(slot);
     return (
       batch !== null &&

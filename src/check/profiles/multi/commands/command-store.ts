@@ -3,7 +3,7 @@ import { LimitError } from '../../../../base/base.js';
 import { memoryLimitHint } from '../slots/limits.js';
 
 /** The number of slots that stay objects. Older slots are packed into strings to save memory. */
-const MAX_UNPACKED_SLOTS = 4096;
+const MAX_UNPACKED_SLOTS = 256;
 
 /** A node and one of its lines. */
 export interface Site {
@@ -22,11 +22,18 @@ export interface Effect extends Site {
   readonly slot: number;
 }
 
+/** The `ops` of a value, with the line and the ballot's rank that declared them. */
+export interface Batch {
+  readonly ops: readonly string[];
+  readonly line: number;
+  readonly ballot: number;
+}
+
 export interface SlotCommands {
-  /** The `ops` of the chosen value, once known, and the line that declared them. */
-  batch: { readonly ops: readonly string[]; readonly line: number } | null;
-  /** The `ops` of the values that are not known to be chosen. */
-  declarations: [valueKey: string, ops: readonly string[], line: number][];
+  /** The batch of the chosen value, once known. */
+  batch: Batch | null;
+  /** The batches of the other proposals, and of all proposals until `batch` is known. */
+  declarations: (Batch & { readonly valueKey: string })[];
   /** The distinct requests in order. Until `batch` is known, they are those that replicas logged. */
   requests: string[];
   /** The first known step for each of `requests`. */
@@ -40,7 +47,7 @@ export interface SlotCommands {
 type PackedSlot = [
   requests: string[],
   steps: ([at: string, line: number, isExecuted: number, result?: string] | null)[],
-  batchLine: number | null,
+  batch: [line: number, ballot: number] | null,
   rareFields?: Partial<SlotCommands>,
 ];
 
@@ -54,7 +61,7 @@ function pack({ requests, steps, batch, declarations, end, isDisputed }: SlotCom
           ? [step.at, step.line, Number(step.isExecuted)]
           : [step.at, step.line, Number(step.isExecuted), step.result]),
     ),
-    batch?.line ?? null,
+    batch && [batch.line, batch.ballot],
   ];
   if (batch?.ops.length !== requests.length || declarations.length > 0 || isDisputed)
     packed[3] = { batch, declarations, end, isDisputed };
@@ -62,7 +69,7 @@ function pack({ requests, steps, batch, declarations, end, isDisputed }: SlotCom
 }
 
 function unpack(text = '[[],[],null]'): SlotCommands {
-  const [requests, steps, line, rareFields] = JSON.parse(text) as PackedSlot;
+  const [requests, steps, batch, rareFields] = JSON.parse(text) as PackedSlot;
   return {
     requests,
     steps: steps.map(
@@ -75,7 +82,7 @@ function unpack(text = '[[],[],null]'): SlotCommands {
           result: step[3],
         },
     ),
-    batch: line === null ? null : { ops: requests, line },
+    batch: batch && { ops: requests, line: batch[0], ballot: batch[1] },
     declarations: [],
     end: null,
     isDisputed: false,

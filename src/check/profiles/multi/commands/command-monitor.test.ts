@@ -1,0 +1,348 @@
+import { describe, expect, it } from 'vitest';
+import type { RandomNumbers } from '../../../../base/random.js';
+import { randomBelow, randomSequence } from '../../../../base/random.js';
+import {
+  chosenBatches,
+  COMMAND_KINDS,
+  commandEntries,
+  replicaEvent,
+} from '../../../../corpus/command-entries.js';
+import { logHeader } from '../../../../corpus/log-headers.js';
+import type { Trace } from '../../../../trace/trace.js';
+import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import {
+  checkMultiPaxos,
+  checkMultiPaxosNodeLogs,
+  checkWithBlindSpots,
+} from '../../../testing/harness.js';
+import { StreamingChecker } from '../stream/streaming-checker.js';
+
+type Batches = readonly (readonly string[])[];
+
+const traceOf = (events: readonly TraceEvent[], complete = COMMAND_KINDS): Trace => ({
+  file: 'run',
+  header: { ...logHeader('commands', complete), version: '1.4' },
+  headerLine: 1,
+  events: events.map((event, index) => ({ event, line: index + 2 })),
+  warnings: [],
+});
+
+/** Returns the same run as one trace per node. */
+function nodeLogsOf({ header, events }: Trace): { trace: Trace; open: null }[] {
+  return header.nodes.map(({ id }) => ({
+    open: null,
+    trace: {
+      ...traceOf(
+        events.filter(({ event }) => event.at === id).map(({ event }, i) => ({ ...event, i })),
+      ),
+      file: id,
+      header: { ...header, order: 'per-node' },
+    },
+  }));
+}
+
+const withoutOps = (event: TraceEvent): TraceEvent =>
+  Object.fromEntries(
+    Object.entries(event).filter(([key]) => key !== 'ops'),
+  ) as unknown as TraceEvent;
+const without = (...kinds: string[]): string[] =>
+  COMMAND_KINDS.filter((kind) => !kinds.includes(kind));
+const parse = (steps: string): TraceEvent[] => steps.split(', ').map(replicaEvent);
+
+/** Returns the verdict, or for an unsafe trace the first rule. */
+function outcomeOf(events: readonly TraceEvent[], complete?: string[]): string {
+  const { verdict, first } = checkMultiPaxos(traceOf(events, complete));
+  return verdict === 'unsafe' ? first!.rule : verdict;
+}
+
+const RETRY = chosenBatches([['a'], ['a', 'b'], ['c'], [], ['d', 'd'], ['e']]);
+
+describe('commands', () => {
+  it.each(commandEntries())('gives the corpus entry $id its verdict and line', (entry) => {
+    const { verdict, first } = checkMultiPaxos(traceOf(entry.lines.slice(1) as TraceEvent[]));
+    expect([verdict, first && { line: first.line, rule: first.rule }]).toEqual([
+      entry.expectedVerdict,
+      entry.firstViolation,
+    ]);
+  });
+
+  it.each([
+    ['conforms', 'l1 applied 1 a, l1 skipped 2 a, l1 applied 2 a+b, l1 applied 3 c'],
+    ['conforms', 'l1 applied 1 a, l1 applied 2 a+b, l1 skipped 2 a, l1 applied 3 c'],
+    ['conforms', 'l1 applied 1 a, l1 skipped 2 a, l1 executed 2 b, l1 applied 3 c'],
+    ['conforms', 'l1 applied 1 a, l1 applied 2 a+b, l1 executed 1 a, l1 skipped 2 a'],
+    ['conforms', 'l1 executed 1 a, l1 restart, l1 skipped 1 a, l1 skipped 2 a, l1 executed 2 b'],
+    ['conforms', 'l1 executed 1 a, l1 skipped 2 a, l1 snapshot 3, l1 executed 5 d'],
+    ['conforms', 'l1 executed 3 c, l1 executed 5 d, l1 skipped 5 d, l1 executed 6 e'],
+    ['conforms', 'l1 applied 3 c, l1 skipped 5 d, l1 applied 5 d+d, l1 applied 6 e'],
+    ['executed-once', 'l1 applied 5 d+d'],
+    ['executed-once', 'l1 executed 5 d, l1 executed 5 d'],
+    ['executed-once', 'l1 executed 1 a, l1 executed 1 a'],
+    ['executed-once', 'l1 executed 1 a, l1 restart, l1 snapshot 1, l1 executed 1 a'],
+    ['same-commands', 'l1 executed 1 a, l1 executed 2 b, l1 skipped 2 a'],
+    ['same-commands', 'l1 executed 1 a ok, l2 executed 1 a error'],
+    ['same-commands', 'l1 applied 1 a, l2 skipped 1 a, l2 applied 1 a'],
+    ['batch-is-whole', 'l1 executed 1 a, l1 skipped 2 a, l1 snapshot 2'],
+    ['batch-is-whole', 'l1 executed 1 a, l1 skipped 2 a, l1 restart, l1 executed 3 c'],
+    ['batch-is-whole', 'l1 applied 1 a, l1 skipped 2 a, l1 applied 3 c'],
+    ['applied-in-order', 'l1 executed 1 a, l1 executed 3 c'],
+    ['applied-is-decided', 'l1 executed 1 c'],
+    ['applied-is-decided', 'l1 executed 7 f'],
+  ])('gives %s for %s', (expected, steps) => {
+    expect(outcomeOf([...RETRY, ...parse(steps)])).toBe(expected);
+  });
+
+  it.each([
+    ['conforms', ['skipped'], 'l1 executed 1 a, l1 executed 2 b, l1 executed 3 c'],
+    ['inconclusive', ['skipped'], 'l1 executed 1 a, l1 executed 3 c'],
+    ['inconclusive', ['executed'], 'l1 executed 1 a, l1 skipped 2 a, l1 executed 3 c'],
+    ['inconclusive', [], 'l1 executed 1 a, l1 lost, l1 executed 2 b, l1 executed 3 c'],
+    ['conforms', ['restart'], 'l1 executed 1 a, l1 executed 1 a'],
+    ['executed-once', ['executed', 'skipped', 'restart'], 'l1 executed 1 a, l1 executed 2 a'],
+    ['executed-once', ['executed', 'skipped'], 'l1 applied 1 a, l1 applied 2 a+b'],
+  ])('gives %s if %j may be unlogged, for %s', (expected, kinds, steps) => {
+    expect(outcomeOf([...RETRY, ...parse(steps)], without(...kinds))).toBe(expected);
+  });
+
+  it('takes `applied` without `ops` for an execution only if all skips are logged', () => {
+    const events = [...RETRY, ...parse('l1 applied 1 a, l1 applied 2 a+b').map(withoutOps)];
+    expect(outcomeOf(events)).toBe('executed-once');
+    expect(outcomeOf(events, without('skipped'))).toBe('inconclusive');
+  });
+
+  it('rejects one value with two lists of requests', () => {
+    const vote: TraceEvent = {
+      at: 'a3',
+      kind: 'accepted',
+      ballot: 1,
+      slot: 1,
+      value: 'a',
+      ops: ['b'],
+    };
+    expect(outcomeOf([...RETRY, vote])).toBe('same-commands');
+  });
+
+  it('lets equal values hold different requests until one is chosen', () => {
+    const run = (voters: string[]): TraceEvent[] => [
+      ...chosenBatches([]),
+      { at: 'p1', kind: 'accept', ballot: 1, slot: 1, value: 'get', ops: ['a'] },
+      ...voters.map((at): TraceEvent => ({
+        at,
+        kind: 'accepted',
+        ballot: 1,
+        slot: 1,
+        value: 'get',
+      })),
+      { at: 'p2', kind: 'prepare', ballot: 2 },
+      {
+        at: 'a2',
+        kind: 'promise',
+        ballot: 2,
+        votes: voters.includes('a2') ? [{ slot: 1, ballot: 1, value: 'get' }] : [],
+      },
+      { at: 'a3', kind: 'promise', ballot: 2, votes: [] },
+      { at: 'p2', kind: 'accept', ballot: 2, slot: 1, value: 'get', ops: ['b'] },
+      ...['a2', 'a3'].map((at): TraceEvent => ({
+        at,
+        kind: 'accepted',
+        ballot: 2,
+        slot: 1,
+        value: 'get',
+      })),
+      { at: 'l1', kind: 'applied', slot: 1, value: 'get', ops: ['b'] },
+    ];
+    expect(outcomeOf(run(['a1']))).toBe('conforms');
+    expect(outcomeOf(run(['a1', 'a2']))).toBe('same-commands');
+  });
+
+  it('names the snapshot that covers the first execution, in either order', async () => {
+    const trace = traceOf([...RETRY, ...parse('l2 executed 1 a, l1 snapshot 1, l1 executed 2 a')]);
+    for (const { first } of [
+      checkMultiPaxos(trace),
+      await checkMultiPaxosNodeLogs(nodeLogsOf(trace)),
+    ]) {
+      expect([first?.rule, first?.at, first?.because.length]).toEqual(['executed-once', 'l1', 2]);
+      expect(first?.expected).toContain('l1 installed a snapshot up to slot 1');
+    }
+  });
+
+  it('is not unsafe if the votes for an executed slot may be among lost lines', () => {
+    const events = [...RETRY, ...parse('a1 lost, a2 lost, l1 executed 7 f')];
+    expect(checkWithBlindSpots(traceOf(events)).verdict).toBe('inconclusive');
+  });
+
+  it('withdraws an early verdict when the skip follows the `applied` line', () => {
+    const { header, events } = traceOf([
+      ...RETRY,
+      ...parse('l1 applied 1 a, l1 applied 2 a+b, l1 skipped 2 a, l1 applied 3 c'),
+    ]);
+    const checker = new StreamingChecker(header);
+    const counts = events.map(({ event, line }) => {
+      checker.feed(event, line);
+      checker.end();
+      return checker.findings.length;
+    });
+    expect(counts.slice(-4)).toEqual([0, 1, 0, 0]);
+  });
+
+  it('judges a slow replica after its slots were packed', () => {
+    const batches = Array.from({ length: 300 }, (_, index) => [`r${index + 1}`]);
+    const steps = batches.map(([op], index) => replicaEvent(`l1 executed ${index + 1} ${op} ok`));
+    const events = [
+      ...chosenBatches(batches),
+      ...steps,
+      ...parse('l2 executed 1 r1 ok, l2 executed 2 r2 error'),
+    ];
+    const { findings } = checkMultiPaxos(traceOf(events));
+    expect(findings.map(({ rule, line }) => [rule, line])).toEqual([
+      ['same-commands', events.length + 1],
+    ]);
+  });
+
+  it('accepts a batch only if clients proposed its requests [validity]', () => {
+    const propose = (op: string): TraceEvent => ({
+      at: 'p1',
+      kind: 'propose',
+      op,
+      value: `put ${op}`,
+    });
+    const [batch, complete] = [chosenBatches([['a', 'b']]), [...COMMAND_KINDS, 'propose']];
+    expect(outcomeOf([propose('a'), propose('b'), ...batch], complete)).toBe('conforms');
+    expect(outcomeOf([propose('a'), ...batch], complete)).toBe('validity');
+  });
+});
+
+describe('a retried request in a trace without `ops`', () => {
+  const run = (secondOp: string, steps: string): TraceEvent[] => [
+    ...['r1', secondOp].map((op): TraceEvent => ({ at: 'p1', kind: 'propose', op, value: 'a' })),
+    ...[...chosenBatches([['a'], ['a'], ['b'], ['c']]), ...parse(steps)].map(withoutOps),
+  ];
+  const LEAVES_OUT = 'l1 applied 1 a, l1 applied 3 b';
+  const APPLIES = 'l2 applied 1 a, l2 applied 2 a';
+
+  it.each([
+    ['conforms', 'r1', LEAVES_OUT],
+    ['conforms', 'r1', APPLIES],
+    ['applied-in-order', 'r2', LEAVES_OUT],
+    ['applied-in-order', 'r1', 'l1 applied 1 a, l1 applied 4 c'],
+    ['same-commands', 'r1', `${LEAVES_OUT}, ${APPLIES}`],
+    ['same-commands', 'r1', `${APPLIES}, ${LEAVES_OUT}`],
+  ])('gives %s if r1 and %s propose the value, for %s', (expected, secondOp, steps) => {
+    expect(outcomeOf(run(secondOp, steps))).toBe(expected);
+  });
+});
+
+/** Returns the steps of a correct replica that restarts and installs snapshots at random. */
+function correctSteps(random: RandomNumbers, at: string, batches: Batches): string[] {
+  const steps: string[] = [];
+  for (let slot = 1; slot <= batches.length; slot++) {
+    const earlier = batches.slice(0, slot - 1).flat();
+    const lines = batches[slot - 1]!.map(
+      (op) => `${at} ${earlier.includes(op) ? 'skipped' : 'executed'} ${slot} ${op}`,
+    );
+    const choice = randomBelow(random, 10);
+    if (choice === 0) {
+      steps.push(...lines.slice(0, randomBelow(random, 3)), `${at} restart`);
+      slot = randomBelow(random, slot);
+      if (slot > 0) steps.push(`${at} snapshot ${slot}`);
+    } else steps.push(...(choice === 1 ? [`${at} snapshot ${slot}`] : lines));
+  }
+  return steps;
+}
+
+function withFault(random: RandomNumbers, steps: readonly string[]): string[] {
+  const index = randomBelow(random, steps.length);
+  const step = steps[index]!;
+  const flipped = step.replace(/executed|skipped/, (kind) =>
+    kind === 'skipped' ? 'executed' : 'skipped',
+  );
+  const faults = [
+    [],
+    [flipped],
+    [step, step],
+    [steps[index + 1] ?? step, step],
+    [step.replace(/r\d/, 'r0')],
+  ];
+  const fault = randomBelow(random, faults.length);
+  return [
+    ...steps.slice(0, index),
+    ...faults[fault]!,
+    ...steps.slice(index + (fault === 3 ? 2 : 1)),
+  ];
+}
+
+/** The reference: each replica walks along one list of all commands, and may go back after a restart. */
+function isCorrect(batches: Batches, replicas: readonly string[][]): boolean {
+  const commands = batches.flatMap((ops, index) => ops.map((op) => ({ slot: index + 1, op })));
+  const startOf = (slot: number): number => batches.slice(0, slot - 1).flat().length;
+  const kinds = commands.map(() => new Set<string>());
+  for (const steps of replicas) {
+    let next: number | undefined;
+    let [lastSlot, hasRestarted] = [0, false];
+    for (const event of steps.map(replicaEvent)) {
+      if (event.kind === 'restart') hasRestarted = true;
+      if (event.kind === 'snapshot') {
+        const [upto, end] = [Number(event.upto), startOf(Number(event.upto) + 1)];
+        if (!hasRestarted && upto === lastSlot && next !== end) return false;
+        if (hasRestarted || upto >= lastSlot) [next, lastSlot] = [end, upto];
+        hasRestarted = false;
+      }
+      if (event.kind !== 'executed' && event.kind !== 'skipped') continue;
+      const slot = Number(event.slot);
+      const index = commands.findIndex(
+        (command) => command.slot === slot && command.op === event.op,
+      );
+      next ??= startOf(slot);
+      if (event.kind === 'skipped' && index >= 0 && index < next) continue;
+      if (index < 0 || index > next || (index < next && !hasRestarted)) return false;
+      [next, lastSlot] = [index + 1, slot];
+      if (event.kind === 'executed') hasRestarted = false;
+      kinds[index]!.add(event.kind);
+    }
+  }
+  const executed = commands.filter((_, index) => kinds[index]!.has('executed')).map(({ op }) => op);
+  return kinds.every(({ size }) => size < 2) && new Set(executed).size === executed.length;
+}
+
+describe('random runs of two replicas (5 slots, 6 requests)', () => {
+  const runs = process.env['PAXCHECK_SLOW'] === undefined ? 40 : 400;
+
+  it('get the verdict of the reference, in total and per-node order', async () => {
+    const verdicts = new Set<string>();
+    for (let seed = 1; seed <= runs; seed++) {
+      const random = randomSequence(seed);
+      const batches = Array.from({ length: 5 }, () => [
+        ...new Set(
+          Array.from({ length: randomBelow(random, 4) }, () => `r${randomBelow(random, 6)}`),
+        ),
+      ]);
+      const replicas = ['l1', 'l2'].map((at) => correctSteps(random, at, batches));
+      const stepsOf = (): TraceEvent[] => replicas.flat().map(replicaEvent);
+      const log = chosenBatches(batches);
+      const withoutSkips = stepsOf().filter(({ kind }) => kind !== 'skipped');
+      expect([
+        seed,
+        outcomeOf([...log.map(withoutOps), ...stepsOf()]),
+        outcomeOf([...log, ...withoutSkips], without('skipped')),
+      ]).not.toContainEqual(expect.stringContaining('-'));
+
+      const faulty = randomBelow(random, 3);
+      if (replicas[faulty]?.length) replicas[faulty] = withFault(random, replicas[faulty]);
+      const expected = isCorrect(batches, replicas) ? 'conforms' : 'unsafe';
+      const trace = traceOf([...log, ...stepsOf()]);
+      const lateOps = [
+        ...log.map(withoutOps),
+        ...stepsOf(),
+        ...log.filter(({ kind }) => kind === 'accept'),
+      ];
+      verdicts.add(expected);
+      expect([
+        seed,
+        checkMultiPaxos(trace).verdict,
+        (await checkMultiPaxosNodeLogs(nodeLogsOf(trace))).verdict,
+        checkMultiPaxos(traceOf(lateOps)).verdict,
+      ]).toEqual([seed, expected, expected, expected]);
+    }
+    expect(verdicts.size).toBe(2);
+  }, 60_000);
+});
