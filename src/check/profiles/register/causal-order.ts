@@ -21,11 +21,11 @@ export function* inCausalOrder(
   { rankOf, acceptors, quorums }: CompiledTrace,
   mustWait: (event: TraceEvent) => boolean,
 ): Generator<TraceEvent> {
+  const keysInBallot = ({ kind, at }: TraceEvent, ballot: number): string[] =>
+    ['', at].map((node) => `${kind} ${ballot} ${node}`);
   const keysOf = (event: TraceEvent): string[] => [
     `${event.i} of ${event.at}`,
-    ...('ballot' in event
-      ? ['', event.at].map((node) => `${event.kind} ${rankOf(event.ballot)} ${node}`)
-      : []),
+    ...('ballot' in event ? keysInBallot(event, rankOf(event.ballot)) : []),
   ];
   const loggedKeys = new Set(events.flatMap(keysOf));
   const pendingKeys = new Set(loggedKeys);

@@ -15,11 +15,25 @@ import { votesOf } from '../../single-decree/partial-events.js';
 import type { Analysis } from '../../types/analysis.js';
 import { eventsInNodeOrder, inCausalOrder } from './causal-order.js';
 import type { Objection } from './deletion-replay.js';
-import { DeletionReplay, isTombstoneIn } from './deletion-replay.js';
+import { DeletionReplay, isTombstoneIn, showsNoVote } from './deletion-replay.js';
 
 const FORGOTTEN_VOTE_RULES = ['restart-remembers', 'promise-reports-highest-vote'];
 /** The rules whose violation lets an acceptor return to a value below its tombstone. */
 const RELAPSE_RULES = [...FORGOTTEN_VOTE_RULES, 'promise-kept'];
+
+/** Returns true if the trace has a tombstone, and an acceptor that may have voted shows no vote. */
+function mayHaveDeletion({ header, events }: Trace): boolean {
+  const isTombstone = isTombstoneIn(header);
+  const areVotesComplete = header.complete.includes('accepted');
+  const voters = new Set<string>();
+  return (
+    events.some(({ event }) => {
+      if (showsNoVote(event)) return !areVotesComplete || voters.has(event.at);
+      if (event.kind === 'accepted' || 'votes' in event) voters.add(event.at);
+      return false;
+    }) && events.some(({ event }) => votesOf(event).some(({ value }) => isTombstone(value)))
+  );
+}
 
 /** Analyses a register run with `analyze`, which knows nothing of deletions. */
 export function analyzeWithDeletions(
@@ -27,12 +41,9 @@ export function analyzeWithDeletions(
   blindSpots: BlindSpots,
   analyze: (traces: readonly Trace[]) => Analysis,
 ): Analysis {
-  const isTombstone = isTombstoneIn(traces[0]!.header);
-  const hasTombstone = traces.some(({ events }) =>
-    events.some(({ event }) => votesOf(event).some(({ value }) => isTombstone(value))),
-  );
-  if (!hasTombstone) return analyze(traces);
-  const deletions = new Deletions({ ...traces[0]!, events: eventsInNodeOrder(traces) }, blindSpots);
+  const trace = { ...traces[0]!, events: eventsInNodeOrder(traces) };
+  if (!mayHaveDeletion(trace)) return analyze(traces);
+  const deletions = new Deletions(trace, blindSpots);
   const analysis = deletions.explain(analyze(deletions.restore(traces)));
   const relapse =
     analysis.impact === 'counterexample' ? undefined : deletions.findRelapse(analysis);
