@@ -4,16 +4,19 @@
  */
 import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
 
-const rolesByQuorums = new WeakMap<Quorums, readonly number[]>();
+const rolesByQuorums = new WeakMap<object, readonly number[]>();
 
 /**
  * Returns, for each acceptor, the lowest acceptor with which it can be swapped without changing any
  * kind of quorum. With majorities that is always acceptor 0; with zones, the first of its zone.
  */
-export function quorumRolesOf(quorums: Quorums): readonly number[] {
+export function quorumRolesOf(
+  quorums: Pick<Quorums, 'phase1' | 'phase2' | 'fast'>,
+  acceptors: number,
+): readonly number[] {
   const knownRoles = rolesByQuorums.get(quorums);
   if (knownRoles !== undefined) return knownRoles;
-  const { acceptors, phase1, phase2, fast } = quorums;
+  const { phase1, phase2, fast } = quorums;
   const systems = [phase1, phase2, fast?.sets ?? [], fast?.phase1 ?? []].map(
     (sets) => [sets, new Set(sets)] as const,
   );

@@ -6,7 +6,7 @@ import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Quorums } from '../../../model/quorum.js';
 import { flexible, grid, majorities, setsOfSize } from '../../../model/quorum.js';
-import type { Cluster } from '../../../model/synod.js';
+import type { Cluster, Synod } from '../../../model/synod.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import type { Vote } from '../../../model/types.js';
 import { explore } from '../../engine/engine.js';
@@ -99,7 +99,7 @@ function modelCheckerFindsViolation(
   const validity = {
     ...agreement,
     name: 'OnlyRequestedValues',
-    holds: (protocol, cluster: Cluster) =>
+    holds: (protocol: Synod, cluster: Cluster) =>
       !chosenValues(messageHistoryOf(protocol, cluster)).includes(1),
   } as Property;
   const properties = options.unrequestedValues?.length ? [agreement, validity] : [agreement];

@@ -94,7 +94,7 @@ class QuorumSearch {
     const mayHaveRival = ({ ballot, value }: Vote, upTo: Ballot): boolean =>
       reopenedBallots.includes(ballot) ||
       votes.some((vote) => vote.value !== value && vote.ballot >= ballot && vote.ballot <= upTo);
-    this.roles = quorumRolesOf(quorums);
+    this.roles = quorumRolesOf(quorums, start.acceptors.length);
     this.values = Array.from({ length: protocol.values }, (_, value) => value);
     this.unrequestedValues = unrequestedValues;
     this.lastIrregularBallot = Math.max(

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { count } from '../../base/base.js';
 import type { Limits } from '../../check/evidence/limits.js';
 import { DEFAULT_LIMITS } from '../../check/evidence/limits.js';
+import { cloneAcceptors } from '../../check/testing/clone-acceptors.js';
 import { check } from '../../check/testing/harness.js';
 import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
 import { describeCheck } from '../../report/check/check-report.js';
@@ -10,13 +11,16 @@ import { parseLimitOption } from './limit-option.js';
 
 const checkLines = (texts: readonly string[], limits?: Limits) =>
   check(
-    {
-      file: 'test.ndjson',
-      header: { ...ruleEntries()[0]!.lines[0], complete: ['promise', 'accept', 'accepted'] },
-      headerLine: 1,
-      warnings: [],
-      events: texts.map((text, index) => ({ event: eventOf(text), line: index + 2 })),
-    },
+    cloneAcceptors(
+      {
+        file: 'test.ndjson',
+        header: { ...ruleEntries()[0]!.lines[0], complete: ['promise', 'accept', 'accepted'] },
+        headerLine: 1,
+        warnings: [],
+        events: texts.map((text, index) => ({ event: eventOf(text), line: index + 2 })),
+      },
+      7,
+    )!,
     { limits },
   );
 
@@ -42,13 +46,20 @@ describe('--limit', () => {
     ...['a1 promise 3 1:x', 'a2 accepted 2 x', 'a2 promise 3 1:x'],
   ];
 
-  it.each(['impact-searches', 'impact-ballots', 'impact-values', 'impact-states'] as const)(
-    'is named with %s in a report, and raising that limit gives a verdict',
-    (name) => {
-      const result = checkLines(harmless, { [name]: 1 });
+  const harmful = [...harmless.slice(0, 7), 'p1 accept 2 y'];
+
+  it.each([
+    ['impact-searches', harmless, 'deviates'],
+    ['impact-ballots', harmless, 'deviates'],
+    ['impact-values', harmful, 'unsafe'],
+    ['impact-states', harmful, 'unsafe'],
+  ] as const)(
+    'is named with %s in a report, and raising it gives a verdict',
+    (name, lines, verdict) => {
+      const result = checkLines(lines, { [name]: 1 });
       expect(result.verdict).toBe('inconclusive');
       expect(describeCheck(result).join(' ')).toContain(`--limit ${name}=N`);
-      expect(checkLines(harmless, { [name]: 2 * DEFAULT_LIMITS[name] }).verdict).toBe('deviates');
+      expect(checkLines(lines, { [name]: 2 * DEFAULT_LIMITS[name] }).verdict).toBe(verdict);
     },
   );
 });

@@ -41,7 +41,7 @@ export const hasDisagreement = ({ quorums }: WholeLogRules, state: WholeState): 
   !areLogsConsistent([...chosenLogs(state, quorums.phase2), ...(state.believed ?? [])]);
 
 function acceptorKeys({ quorums }: WholeLogRules, { acceptors }: WholeState): string[] {
-  const roles = quorumRolesOf(quorums);
+  const roles = quorumRolesOf(quorums, acceptors.length);
   return acceptors.map((acceptor, index) => `${roles[index]!} ${JSON.stringify(acceptor)}`);
 }
 
