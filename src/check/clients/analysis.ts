@@ -10,6 +10,7 @@ import type { Analysis } from '../types/analysis.js';
 import type { CheckContext } from '../types/profile.js';
 import { MAX_REPORTED_VIOLATIONS } from '../types/result.js';
 import type { ClientReport } from './client-monitor.js';
+import { FORGOTTEN_EVENT } from './slot-contents.js';
 
 /** `placeOf` converts the monitor's line numbers to those of `analysis.trace`. */
 export function withClientRules(
@@ -44,7 +45,8 @@ export function withClientRules(
     ],
   };
   if (citedEvents.size + definite.length === 0) return result;
-  const events = new Map([...trace.events, ...citedEvents.values()].map((e) => [e.line, e]));
+  const knownEvents = [...citedEvents.values()].filter(({ event }) => event !== FORGOTTEN_EVENT);
+  const events = new Map([...trace.events, ...knownEvents].map((e) => [e.line, e]));
   const citingTrace = { ...trace, events: [...events.values()].sort((a, b) => a.line - b.line) };
   if (definite.length === 0) return { ...result, trace: citingTrace };
   const findings = [...analysis.findings, ...definite].sort((a, b) => a.line - b.line);

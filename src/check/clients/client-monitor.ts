@@ -134,13 +134,24 @@ export class ClientMonitor {
 
   /** Records that `source` shows a value to be chosen. `valueKey` is undefined if it is unlogged. */
   recordChosen(slot: number | undefined, valueKey: string | undefined, source: TracedEvent): void {
+    const attempts = valueKey === undefined ? 0 : this.requests.attemptsOfValue(valueKey);
+    const needsDetails = this.failedValues !== undefined || this.namesCommands || this.logsCommands;
+    if (
+      slot !== undefined &&
+      !needsDetails &&
+      this.slots.tryStoreCompactly(slot, valueKey, attempts, source)
+    ) {
+      this.chosenCount += 1;
+      this.checkWaitingReplies(slot);
+      return;
+    }
     const content = slot === undefined ? createContent(slot) : this.slots.contentOf(slot);
     if (content.source !== undefined && content.valueKey !== undefined) return;
     if (slot === undefined) this.slotlessContents.push(content);
     this.chosenCount += 1;
     content.source ??= source;
     content.valueKey = valueKey;
-    if (valueKey !== undefined) content.attempts = this.requests.attemptsOfValue(valueKey);
+    content.attempts = attempts;
     this.indexValue(content);
     this.update(content, findChosenCommands(content));
   }
@@ -191,8 +202,12 @@ export class ClientMonitor {
       commandsOf(content).chosen = new Set(chosenOps);
       for (const op of chosenOps) this.indexOp(op, content, content.source!);
     }
+    this.checkWaitingReplies(content.slot!);
+  }
+
+  private checkWaitingReplies(slot: number): void {
     if (this.waitingReplies.size > 0)
-      for (const reply of this.waitingReplies.take(content.slot!) ?? []) this.checkReply(reply);
+      for (const reply of this.waitingReplies.take(slot) ?? []) this.checkReply(reply);
   }
 
   private signal(failure: Failure | undefined): void {
@@ -208,6 +223,8 @@ export class ClientMonitor {
       return;
     }
     const attempt = this.requests.close(event, request);
+    if (event.kind === 'returned' && request !== undefined && this.isInOrder)
+      this.requests.retire(request);
     if (event.kind === 'unknown') this.passedOver.add('no-claim', answer);
     else if (event.kind === 'returned') this.recordReply({ event, line: answer.line, request });
     else if (request === undefined) this.passedOver.add('no-request', answer);
@@ -273,7 +290,7 @@ export class ClientMonitor {
   private recordFailure(answer: Answer, request: Request, ofOp: number, ofValue: number): void {
     if (this.failedValues === undefined) {
       this.failedValues = this.createIndex(false);
-      for (const content of [...this.slots.values(), ...this.slotlessContents])
+      for (const content of [...this.slots.all(), ...this.slotlessContents])
         this.indexValue(content);
     }
     this.failureCount += 1;

@@ -323,6 +323,18 @@ describe('compared with a reference on seeded runs', () => {
     expect(outcomes.size).toBe(4);
   });
 
+  it.each([
+    ['conforms', reply(1100, 'z')],
+    ['reply-is-chosen', reply(1101, 'z')],
+    ['failed-has-no-effect', failed('z')],
+  ])('judges a late answer about a compactly stored slot: %s', async (outcome, answer) => {
+    const slots = Array.from({ length: 2200 }, (_unused, index) => index + 1).flatMap((slot) => [
+      slot === 1100 ? propose('v1100', 'z') : propose(`v${slot}`, undefined, 'c2'),
+      ...choose(slot, `v${slot}`),
+    ]);
+    expect(outcomeOf(await checkAsFile([...ELECTION, ...slots, answer]))).toBe(outcome);
+  });
+
   it('finds the same violations on the fast path', async () => {
     for (let seed = 0; seed < 4; seed++) {
       const ending = [

@@ -17,7 +17,7 @@ export class RecentMap<K, V> {
   }
 
   set(key: K, value: V): V {
-    this.previous.delete(key);
+    if (this.previous.size > 0) this.previous.delete(key);
     if (this.current.set(key, value).size >= this.capacity) {
       if (this.onEvict !== undefined) this.previous.forEach(this.onEvict);
       this.previous = this.current;

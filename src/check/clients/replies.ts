@@ -36,9 +36,8 @@ export function judgeReply(
   if (content?.source === undefined) return 'no-chosen-value';
   const { slot, source, valueKey } = content;
   // The guard takes numbers: 0 stands for the reply's request, and the others follow.
-  const judge = (others: readonly string[], isHeld: boolean): ClientViolation | undefined => {
-    const context = { request: 0, chosen: isHeld ? [0] : others.map((_, index) => index + 1) };
-    if (allows(replyIsChosen, context)) return undefined;
+  const violation = (others: readonly string[]): ClientViolation => {
+    const context = { request: 0, chosen: others.map((_, index) => index + 1) };
     const labels = [describeRequest(request), ...others];
     return createViolation(
       replyIsChosen,
@@ -53,12 +52,12 @@ export function judgeReply(
     );
   };
   if (op !== undefined && chosenOps !== undefined)
-    return judge([...chosenOps].slice(0, MAX_SHOWN_COMMANDS).map(showValue), false);
+    return violation([...chosenOps].slice(0, MAX_SHOWN_COMMANDS).map(showValue));
   if (valueKey === undefined) return 'no-chosen-value';
   const isHeld = valueKey === request.valueKey;
   if ((op !== undefined && awaitsCommands) || !(isHeld || requests.isSingleRequest(valueKey)))
     return 'possible-batch';
-  if (isHeld) return judge([], true);
+  if (allows(replyIsChosen, { request: 0, chosen: [isHeld ? 0 : 1] })) return undefined;
   const { event } = source;
-  return judge(['value' in event ? showValue(event.value) : 'another value'], false);
+  return violation(['value' in event ? showValue(event.value) : 'another value']);
 }

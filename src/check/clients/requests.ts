@@ -48,7 +48,11 @@ interface Sender {
 /** Older attempts of a request are taken to have an unknown outcome. */
 const MAX_OPEN_ATTEMPTS = 16;
 
+/** The number of successful requests that are kept, in case an answer or a request is repeated. */
+const RETIRED_REQUESTS = 1024;
+
 export class RequestTable {
+  private readonly retiredRequests = new RecentMap<string, Request>(RETIRED_REQUESTS);
   private readonly senders = new Map<string, Sender>();
   private readonly requestsByOp: RecentMap<string, Request>;
   /** The number of attempts of each value that has several. */
@@ -113,20 +117,33 @@ export class RequestTable {
     request.answeredAt = undefined;
   }
 
+  private latestWithOp(op: string): Request | undefined {
+    return this.requestsByOp.get(op) ?? this.retiredRequests.get(op);
+  }
+
+  /** Lets a successful request be forgotten soon, so that memory follows the open requests. */
+  retire(request: Request): void {
+    const { op } = request.event;
+    if (op === undefined || request.namesake !== undefined || this.requestsByOp.get(op) !== request)
+      return;
+    this.requestsByOp.take(op);
+    this.retiredRequests.set(op, request);
+  }
+
   private retriedRequest({ op }: ProposeEvent, key: string, sender: Sender): Request | undefined {
     if (op === undefined) {
       const { latestRequest: latest } = sender;
       const isRetry = latest?.valueKey === key && latest.openAttempts.length > 0;
       return isRetry && latest.event.op === undefined ? latest : undefined;
     }
-    let request = this.requestsByOp.get(op);
+    let request = this.latestWithOp(op);
     while (request !== undefined && request.valueKey !== key) request = request.namesake;
     return request;
   }
 
   /** Returns the other clients' requests with this `op`. The sender's own is superseded. */
   private namesakesOf(op: string, sender: Sender): Request | undefined {
-    const latest = this.requestsByOp.get(op);
+    const latest = this.latestWithOp(op);
     if (latest?.sender === sender) return latest.namesake;
     for (let request = latest; request !== undefined; request = request.namesake)
       if (request.namesake?.sender === sender) request.namesake = request.namesake.namesake;
@@ -152,11 +169,11 @@ export class RequestTable {
   }
 
   attemptsOfValue(key: string): number {
-    return this.repeatedValues.get(key) ?? 1;
+    return this.repeatedValues.size === 0 ? 1 : (this.repeatedValues.get(key) ?? 1);
   }
 
   attemptsOfOp(op: string): number {
-    return this.requestsByOp.get(op)?.attemptCount ?? 1;
+    return this.latestWithOp(op)?.attemptCount ?? 1;
   }
 
   /** True if the value is the no-op or a request of its own, and so is no batch of requests. */
@@ -171,7 +188,7 @@ export class RequestTable {
       const { latestRequest: latest, openCount } = sender;
       return openCount === 1 && latest?.openAttempts.length ? latest : undefined;
     }
-    let request = this.requestsByOp.get(op);
+    let request = this.latestWithOp(op);
     if (request?.namesake === undefined) return request;
     while (request !== undefined && request.sender !== sender) request = request.namesake;
     return request;

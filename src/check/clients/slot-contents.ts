@@ -39,9 +39,88 @@ export const createContent = (slot: number | undefined): SlotContent => ({
   commands: undefined,
 });
 
-export class SlotContents extends RecentMap<number, SlotContent> {
+/** Stands for a source event of which only the line is remembered. */
+export const FORGOTTEN_EVENT: TraceEvent = { at: '', kind: 'state' };
+
+/** The number of slots whose source events are kept when slots are stored compactly. */
+const DETAILED_SLOTS = 1024;
+
+/** The latest chosen slots, in arrays that are indexed by the slot modulo their length. */
+interface CompactSlots {
+  readonly slots: Float64Array;
+  readonly lines: Float64Array;
+  readonly attempts: Float64Array;
+  readonly valueKeys: (string | undefined)[];
+  readonly sources: (TracedEvent | undefined)[];
+}
+
+/**
+ * An object per slot would slow down long traces, so slots are stored compactly for as long as only
+ * their values matter.
+ */
+export class SlotContents {
+  private readonly details: RecentMap<number, SlotContent>;
+  private compact: CompactSlots | undefined;
+
+  constructor(private readonly window: number) {
+    this.details = new RecentMap(window);
+  }
+
+  get(slot: number): SlotContent | undefined {
+    const { compact } = this;
+    const index = slot % this.window;
+    if (compact?.slots[index] !== slot) return this.details.get(slot);
+    const line = compact.lines[index]!;
+    const source = compact.sources[slot % DETAILED_SLOTS];
+    return {
+      slot,
+      source: source?.line === line ? source : { event: FORGOTTEN_EVENT, line },
+      valueKey: compact.valueKeys[index],
+      attempts: compact.attempts[index]!,
+      commands: undefined,
+    };
+  }
+
+  /** Returns the slot's content as an object that later changes apply to. */
   contentOf(slot: number): SlotContent {
-    return this.get(slot) ?? this.set(slot, createContent(slot));
+    const content = this.details.get(slot);
+    if (content !== undefined) return content;
+    const newContent = this.details.set(slot, this.get(slot) ?? createContent(slot));
+    if (this.compact?.slots[slot % this.window] === slot)
+      this.compact.slots[slot % this.window] = -1;
+    return newContent;
+  }
+
+  /** Stores a newly chosen slot compactly. Returns false if the trace is too short to gain by it. */
+  tryStoreCompactly(
+    slot: number,
+    key: string | undefined,
+    attempts: number,
+    source: TracedEvent,
+  ): boolean {
+    const { window, details } = this;
+    if (details.size < DETAILED_SLOTS || details.get(slot) !== undefined) return false;
+    const compact = (this.compact ??= {
+      slots: new Float64Array(window).fill(-1),
+      lines: new Float64Array(window),
+      attempts: new Float64Array(window),
+      valueKeys: new Array<string | undefined>(window),
+      sources: new Array<TracedEvent | undefined>(DETAILED_SLOTS),
+    });
+    const index = slot % window;
+    compact.slots[index] = slot;
+    compact.lines[index] = source.line;
+    compact.attempts[index] = attempts;
+    compact.valueKeys[index] = key;
+    compact.sources[slot % DETAILED_SLOTS] = source;
+    return true;
+  }
+
+  /** Returns every slot's content as by `contentOf`, oldest first. */
+  all(): SlotContent[] {
+    const contents = this.details.values();
+    const compactSlots = this.compact?.slots.filter((slot) => slot >= 0).sort() ?? [];
+    return [...contents, ...Array.from(compactSlots, (slot) => this.contentOf(slot))];
   }
 }
 
