@@ -18,6 +18,7 @@ import { html, EMPTY_HTML } from './html.js';
 import type { StateChange } from '../check/state-changes.js';
 import { stateChangesAt } from '../check/state-changes.js';
 import { traceOfFinding } from '../check/event-lookup.js';
+import { isMultiPaxos } from '../../trace/wire/profiles.js';
 
 const MAX_FINDINGS = 6;
 const MAX_LISTED_ITEMS = 10;
@@ -102,6 +103,8 @@ function stateChangesByFinding(
   findings: readonly Finding[],
 ): ReadonlyMap<Finding, StateChange> {
   const traces = new Set(findings.map((finding) => traceOfFinding(result, finding)));
+  // The events of several slots cannot be replayed as one decision.
+  if (isMultiPaxos(result.trace.header)) traces.delete(result.trace);
   const changes = [...traces].flatMap((trace) => {
     const traceFindings = findings.filter((finding) => traceOfFinding(result, finding) === trace);
     const changesByLine = stateChangesAt(
