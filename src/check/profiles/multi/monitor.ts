@@ -75,9 +75,14 @@ export function createMultiPaxosMonitor(
     diagnose(traceInfo) {
       const firstPass = finishFirstPass(checker, blindSpots);
       const projector = createProjector(firstPass);
-      const replay = (event: TraceEvent, line: number): void => projector.feed(event, line);
+      const citedLines = checker.commands.citedLines();
+      const citedEvents: TracedEvent[] = [];
+      const replay = (event: TraceEvent, line: number): void => {
+        projector.feed(event, line);
+        if (citedLines.has(line)) citedEvents.push({ event, line });
+      };
       const availableEvents =
-        firstPass.examinedSlots.length === 0
+        firstPass.examinedSlots.length + citedLines.size === 0
           ? []
           : (traceInfo.events ?? (firstPass.suspectSlots.length === 0 ? bufferedEvents : null));
       for (const { event, line } of availableEvents ?? []) replay(event, line);
@@ -88,7 +93,7 @@ export function createMultiPaxosMonitor(
             analyzeReplicatedLog(
               firstPass,
               traceInfo,
-              { slots: projector.traces(traceInfo, blindSpots) },
+              { slots: projector.traces(traceInfo, blindSpots), citedEvents },
               context,
             ),
             context,

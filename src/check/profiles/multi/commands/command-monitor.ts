@@ -426,6 +426,12 @@ export class CommandMonitor {
     return true;
   }
 
+  /** Returns the lines that a report should quote. No slot's trace holds the command events. */
+  citedLines(): Set<number> {
+    const findings = this.isActive ? this.findings.context.findings : [];
+    return new Set(findings.flatMap(({ line, because }) => [line, ...because]));
+  }
+
   /** Checks the pending slots as if the trace ended here. `resume` undoes that. */
   end(): void {
     this.resume();

@@ -106,6 +106,7 @@ export async function analyzeNodeLogs(
     ]),
   );
   relocateFindings(checker, lineNumbers, places);
+  const citedEvents = await readEventsAt(nodeLogs, checker.commands.citedLines(), places);
   const warnings = nodeLogs.flatMap(({ trace: { file, warnings: fileWarnings } }) =>
     fileWarnings.map((warning) => ({ ...warning, file })),
   );
@@ -113,7 +114,7 @@ export async function analyzeNodeLogs(
   const analysis = analyzeReplicatedLog(
     firstPass,
     traceInfo,
-    { slots, causalHorizon, eventsBeforeCause: prematureEvents },
+    { slots, citedEvents, causalHorizon, eventsBeforeCause: prematureEvents },
     context,
   );
   if (
@@ -262,6 +263,28 @@ async function collectSlotEvents(
     expandCumulativeVotes(eventsByNode, new BallotRanks(header), cumulativeVotes);
     return eventsByNode;
   };
+}
+
+/** Reads the logs again, and returns the events at the given indices into `places`. */
+async function readEventsAt(
+  nodeLogs: readonly NodeLog[],
+  indices: ReadonlySet<number>,
+  places: readonly Required<SourcePosition>[],
+): Promise<TracedEvent[]> {
+  const events: TracedEvent[] = [];
+  for (const nodeLog of nodeLogs) {
+    const indicesByLine = new Map<number, number[]>();
+    for (const index of indices) {
+      const { file, line } = places[index]!;
+      if (file === nodeLog.trace.file)
+        indicesByLine.set(line, [...(indicesByLine.get(line) ?? []), index]);
+    }
+    if (indicesByLine.size > 0)
+      await forEachEvent(nodeLog, ({ event, line }) => {
+        for (const index of indicesByLine.get(line) ?? []) events.push({ event, line: index });
+      });
+  }
+  return events.sort((a, b) => a.line - b.line);
 }
 
 async function forEachEvent(

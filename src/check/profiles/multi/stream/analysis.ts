@@ -38,6 +38,8 @@ import { resolveFinding } from '../../../evidence/resolution.js';
  */
 export interface SecondPass {
   readonly slots: readonly SlotTrace[];
+  /** The events that findings outside any slot refer to, by ascending line. */
+  readonly citedEvents?: Trace['events'];
   readonly causalHorizon?: CausalHorizon | undefined;
   /**
    * The events of per-node logs that had to be merged before the event named in their `cause`
@@ -108,7 +110,7 @@ export function analyzeReplicatedLog(
   const notTested = findUntestedRules(ruleCoverage);
   const unorderableEvents = collectUnexplained(firstPass, secondPass, analyses);
   const analysis: Analysis = {
-    trace,
+    trace: { ...trace, events: secondPass.citedEvents ?? [] },
     events: checker.eventCount,
     impact: violatesConsensus
       ? 'counterexample'
