@@ -99,8 +99,8 @@ export class CumulativeVotes {
   }
 
   /**
-   * Drops the ranges of proposed slots that end at or below `upto`. No further votes are checked in
-   * those slots.
+   * Drops the ranges of proposed slots that end at or below `upto`. Later cumulative votes cover
+   * those slots only if they are proposed again.
    */
   dropSlotsUpTo(upto: number): void {
     for (const proposals of this.proposalsByBallot.values()) {

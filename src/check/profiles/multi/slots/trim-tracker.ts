@@ -20,7 +20,7 @@ export class TrimTracker {
    */
   withFloor(event: TraceEvent): TraceEvent {
     return (event.kind === 'restart' || event.kind === 'state') && event.votes?.length === 0
-      ? ({ ...event, floor: this.trimmedBy(event.at) + 1 } as TraceEvent)
+      ? Object.assign({ floor: this.trimmedBy(event.at) + 1 }, event)
       : event;
   }
 

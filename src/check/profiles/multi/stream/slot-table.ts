@@ -235,11 +235,12 @@ export class SlotTable {
    * if the slot is no longer monitored.
    */
   advance(slot: number, end = this.multiSlotEvents.length): CanonicalState | undefined {
+    if (slot < this.firstSlot) return undefined;
+    if (this.pages.stateOf(slot) === 0) this.beginSlot(slot);
     const stateId = this.pages.stateOf(slot);
-    if (stateId === ABANDONED_STATE || slot < this.firstSlot) return undefined;
-    if (stateId === 0) this.beginSlot(slot);
+    if (stateId === ABANDONED_STATE) return undefined;
     let appliedCount = this.pages.appliedCountOf(slot);
-    const state = this.stateCache.stateById(this.pages.stateOf(slot) - 1);
+    const state = this.stateCache.stateById(stateId - 1);
     let canonical = this.configurations.hasReconfiguration
       ? this.underCurrentConfiguration(slot, state)
       : state;
