@@ -18,6 +18,8 @@ export class ProposedValues {
   /** The key of the no-op value, if the header names one. */
   readonly noopKey: string | undefined;
   private readonly proposedValueKeys = new Set<string>();
+  /** The batches that appeared before one of their requests, by value key. */
+  private readonly earlyBatches = new Map<string, () => void>();
 
   constructor(
     { noop }: Pick<TraceHeader, 'noop'>,
@@ -59,6 +61,24 @@ export class ProposedValues {
         return false;
     }
     return true;
+  }
+
+  /** Records a batch, which counts as proposed once clients have proposed all of its requests. */
+  proposeBatch(value: unknown, areRequestsProposed: () => boolean): void {
+    const key = keyOfValue(value);
+    const review = (): void => {
+      if (!areRequestsProposed()) return;
+      this.earlyBatches.delete(key);
+      this.propose(value);
+    };
+    if (this.wasProposed(key)) return;
+    this.earlyBatches.set(key, review);
+    review();
+  }
+
+  /** Catches up on batches that are never logged again, because their ballot was overtaken. */
+  reviewBatches(): void {
+    for (const review of this.earlyBatches.values()) review();
   }
 
   /** Records a client's proposal. Throws LimitError if there are too many. */

@@ -249,7 +249,7 @@ export class StreamingChecker {
   private recordProposedBatch(event: TraceEvent): void {
     const { ops, value } = event as AcceptedEvent;
     if (ops === undefined || value === undefined || !this.symbols.isComplete('propose')) return;
-    if (this.commands.proposals.areProposed(ops)) this.values.propose(value);
+    this.values.proposeBatch(value, () => this.commands.proposals.areProposed(ops));
   }
 
   private checkEvent(event: TraceEvent, line: number): void {
@@ -397,6 +397,7 @@ export class StreamingChecker {
    */
   end(): ExerciseCounts {
     this.commands.end();
+    this.values.reviewBatches();
     const savedCoverage = { ...this.ruleCoverage };
     this.slots.catchUp(Infinity, true);
     for (const slot of isComplete(this.checkerContext, 'propose')
