@@ -6,6 +6,7 @@ import type { Resolution } from '../evidence/resolution.js';
 import { resolveFinding } from '../evidence/resolution.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFinding } from '../rules/finding.js';
+import { isReplyWithoutValue } from '../rules/learner.js';
 import type { Analysis } from '../types/analysis.js';
 import type { CheckContext } from '../types/profile.js';
 import { MAX_REPORTED_VIOLATIONS } from '../types/result.js';
@@ -61,17 +62,17 @@ export function withClientRules(
 }
 
 /**
- * A reply without a value decides nothing, so the impact search finds no harm in its missing quorum.
+ * A reply without a value decides nothing, so no impact search runs for its missing quorum.
  * The harm is that a client was told of a slot that may still go to another request.
  */
 function prematureReplies({ findings, slots }: Analysis): Finding[] {
   const { id: rule, severity } = ruleNamed('reply-is-chosen');
   return findings
     .filter((finding) => finding.rule === 'decision-has-quorum' && finding.unresolved !== true)
-    .filter(({ slot, line }) => {
-      const { event } = slots?.get(slot!)?.events.find((entry) => entry.line === line) ?? {};
-      return event?.kind === 'returned' && event.value === undefined;
-    })
+    .filter(({ slot, line }) =>
+      isReplyWithoutValue(slots?.get(slot!)?.events.find((entry) => entry.line === line)?.event),
+    )
+    .slice(0, 1)
     .map(({ line, slot, at }) => ({
       line,
       slot: slot!,

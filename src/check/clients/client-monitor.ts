@@ -12,7 +12,7 @@ import type { Failure } from './failures.js';
 import { FailureIndex, judgeFailure } from './failures.js';
 import { RecentMap } from './recent-map.js';
 import type { Reply } from './replies.js';
-import { judgeReply } from './replies.js';
+import { findConflictingReply, judgeReply } from './replies.js';
 import type { Answer, Request } from './requests.js';
 import { RequestTable } from './requests.js';
 import type { SlotContent } from './slot-contents.js';
@@ -83,8 +83,8 @@ export class ClientMonitor {
     this.logsCommands = header.complete.some((kind) => kind === 'executed' || kind === 'skipped');
     this.requests = new RequestTable(header, window, isKnownValue);
     this.slots = new SlotContents(window);
-    this.waitingReplies = new RecentMap(window, forget);
-    this.earlyAnswers = new RecentMap(window, forget);
+    this.waitingReplies = new RecentMap<number, Reply[]>(window, forget);
+    this.earlyAnswers = new RecentMap<string, Answer[]>(window, forget);
     this.failedOps = this.createIndex(true);
   }
 
@@ -253,7 +253,7 @@ export class ClientMonitor {
    * slot is told the winner.
    */
   private namesRequest(event: Answer['event'], request: Request | undefined): boolean {
-    if (!('slot' in event)) return false;
+    if (event.kind !== 'returned' || event.slot === undefined) return false;
     if (event.value === undefined || event.value === null) return true;
     return event.op !== undefined && request !== undefined && request.event.slot === undefined;
   }
@@ -335,6 +335,15 @@ export class ClientMonitor {
       else violations.set(answer.line, outcome);
     };
     let { replyCount } = this;
+    if (
+      !this.namesCommands &&
+      !this.requests.hasBatches &&
+      this.header.complete.includes('propose')
+    )
+      for (const replies of this.waitingReplies.values()) {
+        const conflict = findConflictingReply(replies);
+        if (conflict !== undefined) violations.set(conflict.finding.line, conflict);
+      }
     for (const reply of this.waitingReplies.values().flat()) {
       const outcome = this.judgeReply(reply, false);
       if (typeof outcome !== 'string') replyCount += 1;

@@ -218,6 +218,17 @@ describe('what clients are told', () => {
     ({ outcome, events, header }) => expect(outcomeOf(check(events, header))).toBe(outcome),
   );
 
+  it('accepts a reply whose votes are not logged', () => {
+    const events = [X, choose(1, 'x')[0]!, reply(1, 'w1')];
+    const result = check(events, { complete: ['propose', 'accept'] });
+    expect(outcomeOf(result)).toBe('conforms no-chosen-value');
+  });
+
+  it('rejects two requests in one slot even if no vote is logged', () => {
+    const events = [X, Y, reply(1, 'w1'), reply(1, 'w2', 'c2')];
+    expect(check(events, { complete: ['propose'] }).first?.rule).toBe('reply-is-chosen');
+  });
+
   it('lists an answer that comes after the window', () => {
     const later = [2, 3, 4, 5, 6].flatMap((slot) => [
       propose(`v${slot}`, undefined, 'c2'),

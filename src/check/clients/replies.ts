@@ -61,3 +61,26 @@ export function judgeReply(
   const { event } = source;
   return violation(['value' in event ? showValue(event.value) : 'another value']);
 }
+
+/**
+ * Finds two replies that name the same slot for different values. If every value is a single
+ * request, one of them is false, whichever value is chosen.
+ */
+export function findConflictingReply(replies: readonly Reply[]): ClientViolation | undefined {
+  const [first, ...others] = replies.filter(({ request }) => request !== undefined);
+  const second = others.find(({ request }) => request!.valueKey !== first!.request!.valueKey);
+  if (second === undefined) return undefined;
+  const requests = [second.request!, first!.request!];
+  const violation = createViolation(
+    replyIsChosen,
+    { request: 0, chosen: [1] },
+    second,
+    [...requests, first!],
+    {
+      expected: 'one request per slot, chosen by a quorum (see decision-has-quorum)',
+      got: 'replies to two different requests that name the same slot',
+    },
+    { ...PLAIN_NAMES, value: (index) => describeRequest(requests[index]!) },
+  );
+  return { ...violation, effect: second };
+}

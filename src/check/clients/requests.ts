@@ -176,6 +176,10 @@ export class RequestTable {
     return this.latestWithOp(op)?.attemptCount ?? 1;
   }
 
+  get hasBatches(): boolean {
+    return this.possibleBatches.size > 0;
+  }
+
   /** True if the value is the no-op or a request of its own, and so is no batch of requests. */
   isSingleRequest(key: string): boolean {
     return this.wasProposed(key) && this.possibleBatches.get(key) === undefined;

@@ -109,7 +109,7 @@ export function isEventEnabled(
         ? isDecisionEnabled(checker, { value: event.value })
         : state.chosenOrDecided.includes(symbols.valueOf(event.value));
     case 'returned':
-      if (isBareReply(checker, event.value))
+      if (isBareReply(checker, event))
         return !isComplete(checker, 'accepted') || state.chosen.length > 0;
       return (
         isEmptyResult(checker, event.value) || isDecisionEnabled(checker, { value: event.value })

@@ -117,7 +117,7 @@ export function checkDecreeEvent(checker: CheckerContext, event: TraceEvent, lin
       onApplied(checker, event, line);
       break;
     case 'returned':
-      if (isBareReply(checker, event.value)) onReplied(checker, event.at, line);
+      if (isBareReply(checker, event)) onReplied(checker, event.at, line);
       else if (!isEmptyResult(checker, event.value)) onDecided(checker, event, line);
       break;
     case 'crash':

@@ -18,7 +18,7 @@ import { includesQuorum, membersOf, quorumsIn, setOf } from '../../../model/quor
 import { voteHasProposal } from '../../../model/rules/acceptor-rules.js';
 import { reportedValueIsChosen } from '../../../model/rules/report-rules.js';
 import type { Ballot, Value } from '../../../model/types.js';
-import type { AppliedEvent, BallotToken } from '../../trace/wire/wire.js';
+import type { AppliedEvent, BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { acceptLines, markExercised, isComplete, valuesProposedIn, checkRule } from './context.js';
 import { isSafetyFinding } from './finding.js';
@@ -136,9 +136,12 @@ export function isEmptyResult({ state, symbols }: CheckerContext, value: unknown
   );
 }
 
+export const isReplyWithoutValue = (event: TraceEvent | undefined): boolean =>
+  event?.kind === 'returned' && event.value === undefined;
+
 /** True for a `returned` event that names a slot but no value. Other replies reach no slot. */
-export const isBareReply = ({ symbols }: CheckerContext, value: unknown): boolean =>
-  value === undefined && isMultiPaxos(symbols.header);
+export const isBareReply = ({ symbols }: CheckerContext, event: TraceEvent): boolean =>
+  isReplyWithoutValue(event) && isMultiPaxos(symbols.header);
 
 /**
  * Checks that some value is chosen in the slot that a reply without a value names. ../clients

@@ -14,7 +14,7 @@ import { createCheckerContext } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import { checkEvent } from '../rules/check-event.js';
-import { unrequestedValues } from '../rules/learner.js';
+import { isReplyWithoutValue, unrequestedValues } from '../rules/learner.js';
 import { AMNESIA_IMPACT } from '../diagnosis/amnesia.js';
 
 const BELOW_PROMISE_RULES: ReadonlySet<string> = new Set(['promise-kept', 'promise-monotone']);
@@ -49,9 +49,19 @@ export class ImpactSearch {
   }
 
   private needsSearch(safetyFindings: readonly Finding[]): boolean {
+    if (safetyFindings.every((finding) => this.isEarlyReply(finding))) return false;
     if (this.worstViolation === undefined) return true;
     const isCounterexample = safetyFindings.some(({ severity }) => severity === 'consensus');
     return !isCounterexample && this.worstViolation.consequence.kind !== 'disagreement';
+  }
+
+  /** An early reply without a value changes no state, and is unsafe in itself; see ../clients. */
+  private isEarlyReply({ rule, line }: Finding): boolean {
+    const { events } = this.checker.symbols.trace;
+    return (
+      rule === 'decision-has-quorum' &&
+      isReplyWithoutValue(events.find((entry) => entry.line === line)?.event)
+    );
   }
 
   private recordIfWorse(finding: Finding, impactResult: Consequence): void {

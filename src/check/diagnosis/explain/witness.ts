@@ -17,6 +17,7 @@ import type {
 import type { CompiledTrace } from '../../rules/compile.js';
 import { compileTrace } from '../../rules/compile.js';
 import { findViolations } from '../contradiction.js';
+import { isReplyWithoutValue } from '../../rules/learner.js';
 import type { CandidateRun } from './candidate-run.js';
 import { isNoBallot } from '../../rules/symbol-table.js';
 
@@ -198,9 +199,12 @@ function renumberEvent(
 
 /**
  * Returns the safety violations in a witness as "rule line" strings. There are none unless the
- * search has a bug.
+ * search has a bug. The search adds no votes for a reply without a value, so such replies are left out.
  */
 export const violationsInWitness = ({ trace }: Witness): string[] =>
-  findViolations(compileTrace(trace), trace.events)
+  findViolations(
+    compileTrace(trace),
+    trace.events.filter(({ event }) => !isReplyWithoutValue(event)),
+  )
     .filter(({ severity, rule }) => isSafetySeverity(severity) && !IGNORED_RULES.has(rule))
     .map(({ rule, line }) => `${rule} ${line}`);
