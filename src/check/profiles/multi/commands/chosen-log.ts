@@ -4,6 +4,7 @@ import type { CheckerContext } from '../../../rules/context.js';
 import { isComplete } from '../../../rules/context.js';
 import type { StreamingSymbols } from '../slots/streaming-symbols.js';
 import { isSameValueKey } from '../slots/value-digests.js';
+import type { ChosenSlots, UnchosenSlot } from '../trimming/covered-slots.js';
 
 export interface ChosenLog {
   /** Lower slots began before the trace, and are not checked. */
@@ -11,6 +12,8 @@ export interface ChosenLog {
   /** `open` means that no value is chosen yet, and that the trace would show one. */
   readonly statusOf: (slot: number) => 'chosen' | 'no-op' | 'open' | 'unknown';
   readonly isChosen: (slot: number, valueKey: string) => boolean;
+  /** For an open slot: the events that it needs, all of them, before a value can be chosen. */
+  readonly needsOf: (slot: number) => UnchosenSlot['needs'];
   /** Returns a number by which ballots can be compared. */
   readonly rankOf: (ballot: BallotToken) => number;
   /** Returns the keys of the slot's chosen values, or null if they are unknown. */
@@ -19,14 +22,22 @@ export interface ChosenLog {
 
 export function chosenLogOf(
   context: CheckerContext<StreamingSymbols>,
+  chosenSlots: ChosenSlots,
   valuesIn: ChosenLog['valuesIn'],
   noopKey: string | undefined,
   firstSlot: number,
 ): ChosenLog {
   const includes = (keys: readonly string[] | null, valueKey: string): boolean =>
     keys?.some((key) => isSameValueKey(key, valueKey)) === true;
+  const nodes = context.symbols.header.nodes.map(({ id }) => id);
+  const needsOf: ChosenLog['needsOf'] = (slot) =>
+    chosenSlots.lastUnchosen(slot, slot)?.needs ??
+    (isComplete(context, 'decided') && !isComplete(context, 'accepted')
+      ? [{ kind: 'decided', nodes, suffices: (deciders) => deciders.length > 0 }]
+      : []);
   return {
     firstSlot,
+    needsOf,
     valuesIn,
     rankOf: (ballot) => context.symbols.ranks.rankOf(ballot),
     isChosen: (slot, valueKey) => includes(valuesIn(slot), valueKey),
@@ -35,7 +46,7 @@ export function chosenLogOf(
       if (keys === null) return 'unknown';
       if (keys.length > 0)
         return noopKey !== undefined && includes(keys, noopKey) ? 'no-op' : 'chosen';
-      return isComplete(context, 'accepted') || isComplete(context, 'decided') ? 'open' : 'unknown';
+      return needsOf(slot).length > 0 ? 'open' : 'unknown';
     },
   };
 }

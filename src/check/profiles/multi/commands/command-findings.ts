@@ -7,6 +7,8 @@ import { resolveFinding } from '../../../evidence/resolution.js';
 import type { CheckerContext, ViolationDetails } from '../../../rules/context.js';
 import { checkRule, isComplete } from '../../../rules/context.js';
 import type { UnresolvedFinding } from '../../../types/analysis.js';
+import type { UnchosenSlot } from '../trimming/covered-slots.js';
+import type { ChosenLog } from './chosen-log.js';
 import type { Site } from './command-store.js';
 
 export type EventKind = TraceEvent['kind'];
@@ -23,7 +25,7 @@ export interface CommandViolation extends Omit<ViolationDetails, 'at' | 'needs'>
 
 interface Doubt {
   readonly unloggedKinds: readonly EventKind[];
-  readonly unchosenSlot: number | undefined;
+  readonly needs: UnchosenSlot['needs'];
 }
 
 export class CommandFindings {
@@ -31,7 +33,10 @@ export class CommandFindings {
   private readonly doubts = new Map<number, Doubt>();
   private definiteCount = 0;
 
-  constructor(readonly context: CheckerContext) {}
+  constructor(
+    readonly context: CheckerContext,
+    private readonly log: ChosenLog,
+  ) {}
 
   readonly isComplete = (kind: EventKind): boolean => isComplete(this.context, kind);
 
@@ -64,7 +69,8 @@ export class CommandFindings {
       severity: 'consensus',
       ...(unchosenSlot !== undefined && { slot: unchosenSlot }),
     });
-    if (!isDefinite) this.doubts.set(findings.length - 1, { unloggedKinds, unchosenSlot });
+    const needs = unchosenSlot === undefined ? [] : this.log.needsOf(unchosenSlot);
+    if (!isDefinite) this.doubts.set(findings.length - 1, { unloggedKinds, needs });
     return isDefinite;
   }
 
@@ -91,33 +97,27 @@ export class CommandFindings {
 
   /** Returns the findings that missing events may explain. */
   unresolved(blindSpots: BlindSpots): UnresolvedFinding[] {
-    const { findings, symbols } = this.context;
-    const kind = this.isComplete('accepted') ? 'accepted' : 'decided';
-    return [...this.doubts].flatMap(([index, { unloggedKinds, unchosenSlot: slot }]) => {
-      const finding = findings[index]!;
-      const event = { at: finding.at!, kind: 'state' as const, i: 2 ** 31 - 1 };
+    return [...this.doubts].flatMap(([index, { unloggedKinds, needs }]) => {
+      const finding = this.context.findings[index]!;
+      const { at = '', line, slot } = finding;
+      const before = { event: { at, kind: 'state' as const, i: 2 ** 31 - 1 }, line };
+      const resolutions = needs.map(({ kind, nodes, suffices }) => {
+        const candidates = nodes.map((node) => ({
+          node,
+          fitsBeforeStart: true,
+          fitsAfterEnd: true,
+        }));
+        return resolveFinding([{ kind, slot, candidates, before, suffices }], blindSpots);
+      });
       const resolution =
         unloggedKinds.length > 0
           ? {
               needs: unloggedKinds,
               blindSpots: [{ kind: 'inferred-events' as const, eventKinds: unloggedKinds }],
             }
-          : resolveFinding(
-              [
-                {
-                  kind,
-                  slot,
-                  candidates: symbols.acceptors.map((node) => ({
-                    node,
-                    fitsBeforeStart: true,
-                    fitsAfterEnd: true,
-                  })),
-                  before: { event, line: finding.line },
-                  suffices: (nodes) => nodes.length > 0,
-                },
-              ],
-              blindSpots,
-            );
+          : resolutions.includes(undefined)
+            ? undefined
+            : resolutions.at(-1);
       return resolution === undefined ? [] : [{ finding, resolution, count: 1 }];
     });
   }

@@ -167,8 +167,11 @@ describe('commands', () => {
   });
 
   it('is not unsafe if the votes for an executed slot may be among lost lines', () => {
-    const events = [...RETRY, ...parse('a1 lost, a2 lost, l1 executed 7 f')];
-    expect(checkWithBlindSpots(traceOf(events)).verdict).toBe('inconclusive');
+    const verdictOf = (steps: string): string =>
+      checkWithBlindSpots(traceOf([...RETRY, ...parse(steps)])).verdict;
+    expect(verdictOf('p1 lost, a1 lost, a2 lost, l1 executed 7 f')).toBe('inconclusive');
+    // The silent acceptor a3 is no quorum on its own.
+    expect(verdictOf('l1 executed 7 f')).toBe('unsafe');
   });
 
   it('withdraws an early verdict when the skip follows the `applied` line', () => {

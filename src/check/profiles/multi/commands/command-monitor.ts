@@ -69,7 +69,7 @@ export class CommandMonitor {
     limits?: Limits,
   ) {
     this.store = new CommandStore(limitOf(limits, 'commands'));
-    this.findings = new CommandFindings(context);
+    this.findings = new CommandFindings(context, log);
     this.proposals = new ProposedRequests(this.findings, log);
     this.batches = new Batches(this.store, this.findings, log, () =>
       Array.from(this.replicas.values(), ({ cursor }) => cursor),

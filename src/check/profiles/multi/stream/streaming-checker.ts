@@ -186,10 +186,12 @@ export class StreamingChecker {
       (slot) => slots.advance(slot)?.state,
     );
     const valuesIn = (slot: number): readonly string[] | null => slots.settledValuesIn(slot);
+    const chosenSlots = chosenSlotsOf(this.checkerContext, slots, this.configurations);
     this.commands = new CommandMonitor(
       this.checkerContext,
       chosenLogOf(
         this.checkerContext,
+        chosenSlots,
         valuesIn,
         this.values.noopKey,
         this.excludedSlots.firstCheckedSlot,
@@ -205,11 +207,7 @@ export class StreamingChecker {
         ),
       this.commands.proposals,
     );
-    this.coveredSlots = new CoveredSlots(
-      this.checkerContext,
-      chosenSlotsOf(this.checkerContext, slots, this.configurations),
-      blindSpots,
-    );
+    this.coveredSlots = new CoveredSlots(this.checkerContext, chosenSlots, blindSpots);
     this.candidateViolations = slots.candidateViolations.candidateBySlot;
   }
 
