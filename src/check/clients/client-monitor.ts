@@ -163,7 +163,10 @@ export class ClientMonitor {
   }
 
   private recordOps(ops: readonly string[], source: TracedEvent): void {
-    const event = source.event as TraceEvent & { readonly slot: number; readonly value?: unknown };
+    const event = source.event as TraceEvent & {
+      readonly slot?: unknown;
+      readonly value?: unknown;
+    };
     this.isActive = this.namesCommands = true;
     const content = this.slots.contentOf(Number(event.slot));
     if (content.commands?.chosen !== undefined) return;
