@@ -85,6 +85,7 @@ describe('commands', () => {
     ['batch-is-whole', 'l1 executed 1 a, l1 skipped 2 a, l1 snapshot 2'],
     ['batch-is-whole', 'l1 executed 1 a, l1 skipped 2 a, l1 restart, l1 executed 3 c'],
     ['batch-is-whole', 'l1 applied 1 a, l1 skipped 2 a, l1 applied 3 c'],
+    ['batch-is-whole', 'l1 executed 1 a, l1 skipped 2 a, l1 applied 2 a+b'],
     ['applied-in-order', 'l1 executed 1 a, l1 executed 3 c'],
     ['applied-is-decided', 'l1 executed 1 c'],
     ['applied-is-decided', 'l1 executed 7 f'],

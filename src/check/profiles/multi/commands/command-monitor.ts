@@ -116,7 +116,12 @@ export class CommandMonitor {
     const replica = this.replicaOf(at);
     replica.handledRuns = replica.handledRuns.filter(([, last]) => last > slot);
     replica.logsApplied = true;
-    if (replica.logsExecuted) return;
+    if (replica.logsExecuted) {
+      // An `applied` line that follows commands of its slot says that the slot is finished.
+      if (replica.cursor?.slot === slot && !replica.mayRepeat && !this.logsAppliedFirst)
+        this.batches.leave(replica.cursor, { at, line }, `applied slot ${slot}`);
+      return;
+    }
     if (replica.pending?.applied !== undefined) this.settle(replica);
     this.pendingSlot(replica, slot).applied = { at, line, hasOps: ops !== undefined };
   }
