@@ -6,7 +6,6 @@ type ServiceStep = ProtocolStep<Service, ServiceAction>;
 
 const LEADER = 'p1';
 const ACCEPTORS = ['a1', 'a2', 'a3'];
-const QUORUM = ACCEPTORS.slice(0, 2);
 
 export const replicaName = (node: number): string => `n${node + 1}`;
 export const requestName = (request: string | number): string => `r${request}`;
@@ -40,8 +39,9 @@ const headerOf = ({ nodes, replies }: Service, events: number): object => ({
 });
 
 /**
- * The model has no ballots, so each proposal gets a new ballot for its slot alone. A quorum votes
- * when the proposal is chosen, and an abandoned proposal has no votes.
+ * The model has no ballots, so each proposal gets a new ballot for its slot alone. a3 votes at once,
+ * and a1 completes the quorum if the proposal is chosen. Only a1 and a2 promise, so a later ballot
+ * never hears of an abandoned proposal.
  */
 export function serviceTrace(initial: Service, steps: readonly ServiceStep[]): object[] {
   const events: object[] = [];
@@ -69,14 +69,14 @@ export function serviceTrace(initial: Service, steps: readonly ServiceStep[]): o
         // A request that was already answered is a delayed copy, not a retry.
         for (const request of batch) if (next.replies[request - 1] === 'none') send(request);
         log(LEADER, 'prepare', { slot, ballot });
-        for (const acceptor of QUORUM) log(acceptor, 'promise', { slot, ballot, votes: [] });
+        for (const acceptor of ['a1', 'a2']) log(acceptor, 'promise', { slot, ballot, votes: [] });
         log(LEADER, 'accept', { slot, ballot, ...batchIn(slot) });
+        log('a3', 'accepted', { slot, ballot, ...batchIn(slot) });
         break;
       }
       case 'choose': {
         const { slot } = action;
-        for (const acceptor of QUORUM)
-          log(acceptor, 'accepted', { slot, ballot: ballotBySlot.get(slot), ...batchIn(slot) });
+        log('a1', 'accepted', { slot, ballot: ballotBySlot.get(slot), ...batchIn(slot) });
         break;
       }
       case 'abandon':
