@@ -131,7 +131,7 @@ const thirdPartyAdapter = '^conformance/adapters/gryadka/';
 const entryPoints = '^src/[^/]+\\.ts$';
 // Shared utilities and errors, which every folder may import.
 const baseFolder = '^src/base/';
-const nodeOnly = '^src/(engine/threads|prove/formula|web)/(worker[^/]*|[^/]*-node)\\.ts$';
+const nodeOnly = '^src/(engine/(threads|general)|prove/formula|web)/(worker[^/]*|[^/]*-node)\\.ts$';
 
 const folderRules = Object.entries(mayImport).map(([folder, targets]) => ({
   name: `direction-of-src-${folder}`,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { storedCorpus } from '../../corpus/testing/stored-node.js';
-import { cloneAcceptors } from '../testing/clone-acceptors.js';
+import { cloneAcceptors } from './testing/clone-acceptors.js';
 import { check } from '../testing/harness.js';
 
 describe.each([7, 9, 15] as const)('a corpus trace with its acceptors cloned to %i', (size) => {

@@ -18,7 +18,7 @@ import { detectMap } from './detect-format.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
-import { LIMITS_HELP, parseLimitOption } from './limit-option.js';
+import { LIMITS_HELP, parseLimitOption } from './runs/limit-option.js';
 import { OrderFile } from './order-file.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { parseShardOption } from './shard.js';

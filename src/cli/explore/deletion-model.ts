@@ -4,7 +4,7 @@ import type { DeletionMutant } from '../../../model/deletion/mutants.js';
 import type { Protocol } from '../../../model/protocol.js';
 import { plural } from '../../base/base.js';
 import { numberLines } from '../../report/text/lines.js';
-import type { GeneralModel } from '../../report/explore/general-model.js';
+import type { GeneralModel } from '../../report/explore/general/general-model.js';
 import { fieldLines, modelName, mutantLines } from '../../report/explore/layout.js';
 
 export function deletionModel(

@@ -6,15 +6,15 @@ import { buildProtocolGraph } from '../../engine/general/graph.js';
 import { nodeHeap } from '../../engine/general/heap-node.js';
 import { walkProtocol } from '../../engine/general/random-walk.js';
 import { searchProtocol } from '../../engine/protocol.js';
-import { generalGraphDot, generalGraphNdjson } from '../../report/explore/general-graph.js';
-import type { GeneralModel } from '../../report/explore/general-model.js';
-import type { GeneralReport } from '../../report/explore/general-report.js';
+import { generalGraphDot, generalGraphNdjson } from '../../report/explore/general/general-graph.js';
+import type { GeneralModel } from '../../report/explore/general/general-model.js';
+import type { GeneralReport } from '../../report/explore/general/general-report.js';
 import {
   generalJson,
   hasInvariant,
   shortestViolation,
-} from '../../report/explore/general-report.js';
-import { describeGeneralResult } from '../../report/explore/general-text.js';
+} from '../../report/explore/general/general-report.js';
+import { describeGeneralResult } from '../../report/explore/general/general-text.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { EXIT, exitCodeOf } from '../terminal/exit-code.js';

@@ -4,7 +4,7 @@ import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LimitError } from '../../base/base.js';
 import { ModelError } from '../../engine/general/model-error.js';
-import { formatValue } from '../../report/explore/state-text.js';
+import { formatValue } from '../../report/explore/general/state-text.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { UsageError } from '../terminal/usage-error.js';
 

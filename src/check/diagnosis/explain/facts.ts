@@ -171,7 +171,9 @@ function withChosenFlags(
   };
   return {
     ...event,
-    votes: event.votes.map((vote) => (isChosenReport(vote) ? { ...vote, chosen: true } : vote)),
+    votes: event.votes.map((vote) =>
+      isChosenReport(vote) ? { ...vote, chosen: true as const } : vote,
+    ),
   };
 }
 

@@ -1,7 +1,7 @@
 /** What the reports of the general model checker need to know about a model. */
-import type { Protocol } from '../../../model/protocol.js';
-import type { Verdict } from '../../../model/rules/rules.js';
-import type { ProtocolRun } from '../../engine/protocol.js';
+import type { Protocol } from '../../../../model/protocol.js';
+import type { Verdict } from '../../../../model/rules/rules.js';
+import type { ProtocolRun } from '../../../engine/protocol.js';
 
 export interface GeneralModel<S, A> {
   readonly protocol: Protocol<S, A>;

@@ -1,5 +1,5 @@
 /** Enlarges the cluster of a trace without changing which quorums its events form. */
-import type { Trace } from '../../trace/trace.js';
+import type { Trace } from '../../../trace/trace.js';
 
 /** The copies of each of three acceptors. Any two groups are a majority, and no single group is. */
 const GROUP_SIZES = { 7: [3, 2, 2], 9: [3, 3, 3], 15: [5, 5, 5] } as const;

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { count } from '../../base/base.js';
-import type { Limits } from '../../check/evidence/limits.js';
-import { DEFAULT_LIMITS } from '../../check/evidence/limits.js';
-import { cloneAcceptors } from '../../check/testing/clone-acceptors.js';
-import { check } from '../../check/testing/harness.js';
-import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
-import { describeCheck } from '../../report/check/check-report.js';
+import { count } from '../../../base/base.js';
+import type { Limits } from '../../../check/evidence/limits.js';
+import { DEFAULT_LIMITS } from '../../../check/evidence/limits.js';
+import { cloneAcceptors } from '../../../check/diagnosis/testing/clone-acceptors.js';
+import { check } from '../../../check/testing/harness.js';
+import { eventOf, ruleEntries } from '../../../corpus/rule-entries.js';
+import { describeCheck } from '../../../report/check/check-report.js';
 import { parseLimitOption } from './limit-option.js';
 
 const checkLines = (texts: readonly string[], limits?: Limits) =>

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { SERVICE_MUTANTS } from '../../../model/replica/service-mutants.js';
-import { service } from '../../../model/replica/service.js';
-import { randomBelow, randomSequence } from '../../base/random.js';
-import { exploreProtocol } from '../../engine/protocol.js';
-import type { CheckResult } from '../../index.js';
-import { checkAll, readTraces } from '../../index.js';
+import { SERVICE_MUTANTS } from '../../../../model/replica/service-mutants.js';
+import { service } from '../../../../model/replica/service.js';
+import { randomBelow, randomSequence } from '../../../base/random.js';
+import { exploreProtocol } from '../../../engine/protocol.js';
+import type { CheckResult } from '../../../index.js';
+import { checkAll, readTraces } from '../../../index.js';
 import { serviceTrace } from './service-trace.js';
 
 async function checkLines(lines: readonly object[]): Promise<CheckResult> {

@@ -1,10 +1,10 @@
 /** Formats a result of the general model checker as text. */
-import { count, plural } from '../../base/base.js';
-import type { ProtocolPropertyResult } from '../../engine/general/types.js';
-import { toPrintable } from '../../trace/parse/show.js';
-import { indent } from '../text/lines.js';
-import { escapeWorkflowCommands } from '../text/terminal.js';
-import { COMPLETE_SEARCH_TEXT, LIMIT_DESCRIPTIONS } from './explore-report.js';
+import { count, plural } from '../../../base/base.js';
+import type { ProtocolPropertyResult } from '../../../engine/general/types.js';
+import { toPrintable } from '../../../trace/parse/show.js';
+import { indent } from '../../text/lines.js';
+import { escapeWorkflowCommands } from '../../text/terminal.js';
+import { COMPLETE_SEARCH_TEXT, LIMIT_DESCRIPTIONS } from '../explore-report.js';
 import type {
   GeneralReport,
   GeneralSearchReport,
@@ -17,9 +17,9 @@ import {
   hasInvariant,
   shortestViolation,
 } from './general-report.js';
-import { commandLine, fieldLines, headlineLines, propertyTableLines } from './layout.js';
-import type { ExploreTextOptions } from './violation-text.js';
-import { counterexampleCommandLines, hiddenViolationLines } from './violation-text.js';
+import { commandLine, fieldLines, headlineLines, propertyTableLines } from '../layout.js';
+import type { ExploreTextOptions } from '../violation-text.js';
+import { counterexampleCommandLines, hiddenViolationLines } from '../violation-text.js';
 
 function violationLines<S, A>(
   { model, random }: GeneralReport<S, A>,

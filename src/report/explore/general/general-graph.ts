@@ -1,8 +1,8 @@
 /** Exports the state graph of any model, for Graphviz or as NDJSON. */
-import type { ProtocolGraph } from '../../engine/general/graph.js';
-import { toPrintableJson } from '../text/terminal.js';
+import type { ProtocolGraph } from '../../../engine/general/graph.js';
+import { toPrintableJson } from '../../text/terminal.js';
 import type { GeneralModel } from './general-model.js';
-import { RED, openingStatements, quoteDotString, rankStatements } from './graph-dot.js';
+import { RED, openingStatements, quoteDotString, rankStatements } from '../graph-dot.js';
 import { formatAction, stateLines, toJsonValue } from './state-text.js';
 
 const GRAPH_NOTE =

@@ -1,10 +1,10 @@
 /** Describes a user's model, from `explore --module`, for the reports. */
-import { clusterBehind } from '../../../model/nodes/node-protocol.js';
-import type { Protocol } from '../../../model/protocol.js';
-import type { ProtocolRun } from '../../engine/protocol.js';
-import { wrapLine } from '../text/terminal.js';
+import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
+import type { Protocol } from '../../../../model/protocol.js';
+import type { ProtocolRun } from '../../../engine/protocol.js';
+import { wrapLine } from '../../text/terminal.js';
 import type { GeneralModel } from './general-model.js';
-import { fieldLines } from './layout.js';
+import { fieldLines } from '../layout.js';
 import { formatAction, stateChangeLines, stateLines, toJsonValue } from './state-text.js';
 
 /** Leaves room for the report's indentation within 80 columns. */

@@ -1,7 +1,7 @@
 /** Formats the states and actions of any model, and the difference between two states. */
 import { inspect, isDeepStrictEqual } from 'node:util';
-import { literalOf } from '../../../model/nodes/text.js';
-import type { Protocol } from '../../../model/protocol.js';
+import { literalOf } from '../../../../model/nodes/text.js';
+import type { Protocol } from '../../../../model/protocol.js';
 
 /** Returns false for a value that JSON would change or reject, such as a Set or a cycle. */
 function survivesJson(value: unknown): boolean {

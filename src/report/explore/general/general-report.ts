@@ -2,11 +2,14 @@
  * Summarizes a result of the general model checker and formats it as JSON (see
  * docs/reference/json.md). The text format is in general-text.ts.
  */
-import { plural } from '../../base/base.js';
-import type { ProtocolWalkResult } from '../../engine/general/random-walk.js';
-import type { ProtocolPropertyResult, ProtocolSearchResult } from '../../engine/general/types.js';
-import type { ProtocolRun } from '../../engine/protocol.js';
-import { LIMIT_DESCRIPTIONS } from './explore-report.js';
+import { plural } from '../../../base/base.js';
+import type { ProtocolWalkResult } from '../../../engine/general/random-walk.js';
+import type {
+  ProtocolPropertyResult,
+  ProtocolSearchResult,
+} from '../../../engine/general/types.js';
+import type { ProtocolRun } from '../../../engine/protocol.js';
+import { LIMIT_DESCRIPTIONS } from '../explore-report.js';
 import type { GeneralModel } from './general-model.js';
 
 interface ReportBase<S, A> {

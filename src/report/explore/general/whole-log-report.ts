@@ -2,18 +2,18 @@
  * Describes the whole-log model, in which a new leader adopts an entire replicated log as in Raft,
  * for the reports.
  */
-import type { Protocol } from '../../../model/protocol.js';
-import { majorities } from '../../../model/quorum.js';
-import type { WholeLogMutant } from '../../../model/whole-log/mutants.js';
-import type { WholeAction, WholeBounds, WholeState } from '../../../model/whole-log/cluster.js';
-import { PLAIN_NAMES } from '../../../model/types.js';
-import { plural } from '../../base/base.js';
-import type { ProtocolRun } from '../../engine/protocol.js';
-import { traceOfWholeLogRun } from '../../trace/from-whole-log-run.js';
-import { formatNumberedSteps } from '../text/run.js';
-import { formatEntryCount, describeWholeLogSteps } from '../text/whole-log-run.js';
+import type { Protocol } from '../../../../model/protocol.js';
+import { majorities } from '../../../../model/quorum.js';
+import type { WholeLogMutant } from '../../../../model/whole-log/mutants.js';
+import type { WholeAction, WholeBounds, WholeState } from '../../../../model/whole-log/cluster.js';
+import { PLAIN_NAMES } from '../../../../model/types.js';
+import { plural } from '../../../base/base.js';
+import type { ProtocolRun } from '../../../engine/protocol.js';
+import { traceOfWholeLogRun } from '../../../trace/from-whole-log-run.js';
+import { formatNumberedSteps } from '../../text/run.js';
+import { formatEntryCount, describeWholeLogSteps } from '../../text/whole-log-run.js';
 import type { GeneralModel } from './general-model.js';
-import { fieldLines, modelName, mutantLines } from './layout.js';
+import { fieldLines, modelName, mutantLines } from '../layout.js';
 
 const STAMP_DESCRIPTIONS = {
   entry: "A log's ballot is the ballot of its last entry, as in Raft.",
