@@ -111,9 +111,13 @@ const SLOTLESS_HEADERS: readonly TraceHeader[] = [
   },
 ];
 
-export const clientEntries = (): CorpusEntry[] => [
+/**
+ * Per-node Multi-Paxos traces are left out by default, because the library's `check` must accept
+ * every stored trace, and those need `checkAll`.
+ */
+export const clientEntries = ({ withPerNodeLogs = false } = {}): CorpusEntry[] => [
   ...[...REPLY_EXAMPLES, ...failureExamples(choose('x', IN_SLOT))].flatMap((example) =>
-    entriesOf(example, HEADER, BOUNDS),
+    entriesOf(withPerNodeLogs ? example : { ...example, needsTotalOrder: true }, HEADER, BOUNDS),
   ),
   ...SLOTLESS_HEADERS.flatMap((header) =>
     failureExamples(choose('x'))

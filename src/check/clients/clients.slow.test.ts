@@ -11,7 +11,7 @@ import { shrink } from '../shrink.js';
 import { finishAll } from '../testing/harness.js';
 import { Random } from '../testing/random.js';
 
-const ENTRIES = clientEntries();
+const ENTRIES = clientEntries({ withPerNodeLogs: true });
 const { events: _, ...HEADER } = ENTRIES[0]!.lines[0];
 const ELECTION = ENTRIES[0]!.lines.slice(1, 4) as TraceEvent[];
 
@@ -85,12 +85,61 @@ describe('the corpus entries on clients', () => {
 });
 
 describe('what clients are told', () => {
+  it('counts a failure once that a leader and its client both log, in per-node order', async () => {
+    const events = [
+      ...[X, failed('w1'), X],
+      ...[...ELECTION, ...choose(1, 'x'), failed('w1', 'p1')],
+    ].map((event, index, all) => ({
+      ...event,
+      i: all.slice(0, index).filter(({ at }) => at === event.at).length,
+    }));
+    const trace = traceOf({ ...HEADER, order: 'per-node' }, events);
+    expect((await checkNodeLogs(toNodeLogs([trace]), 'strict')).verdict).toBe('conforms');
+  });
+
   const [X, Y] = [propose('x', 'w1'), propose('y', 'w2', 'c2')];
   const CASES: readonly (readonly [string, string, TraceEvent[], Partial<TraceHeader>?])[] = [
     [
       'a reply without op answers the latest request',
       'reply-is-chosen',
       [propose('x'), Y, ...choose(1, 'y'), reply(1)],
+    ],
+    [
+      'ops refute a reply whose request is not logged',
+      'reply-is-chosen',
+      [Y, ...choose(1, 'y', ['w2']), reply(1, 'w1')],
+    ],
+    [
+      'the commands that a replica logged refute a reply',
+      'reply-is-chosen',
+      [
+        ...choose(1, 'batch'),
+        ...choose(2, 'next'),
+        command('executed', 1, 'w2'),
+        command('executed', 2, 'w1'),
+        reply(1, 'w1'),
+      ],
+      { complete: ['accept', 'accepted', 'executed', 'skipped'] },
+    ],
+    [
+      "a replica may not execute a request in another request's slot",
+      'applied-is-decided',
+      [X, Y, ...choose(1, 'x'), command('executed', 1, 'w2')],
+    ],
+    [
+      'a batch may have an op of its own',
+      'conforms',
+      [X, Y, propose('xy', 'b1', 'p1'), ...choose(1, 'xy'), command('executed', 1, 'w1')],
+    ],
+    [
+      'failed counts after unknown',
+      'failed-has-no-effect no-claim',
+      [X, { at: 'c1', kind: 'unknown', op: 'w1' }, failed('w1'), ...choose(1, 'x')],
+    ],
+    [
+      "failed counts after the leader's reply",
+      'failed-has-no-effect',
+      [X, ...choose(1, 'x'), reply(1, 'w1', 'p1'), failed('w1')],
     ],
     [
       'pipelined requests without op are not guessed',

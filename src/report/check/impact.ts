@@ -98,11 +98,21 @@ export const impactJson = ({ consequence, whole }: CheckResult): object =>
       ? {}
       : wholeLogImpactJson(whole.cost);
 
+const counterexampleReason = ({
+  transitions,
+}: {
+  readonly transitions: readonly unknown[];
+}): string =>
+  transitions.length === 0
+    ? 'the trace itself contains the counterexample'
+    : 'the search found a counterexample that continues the trace';
+
 function singleDecreeImpactJson(consequence: Consequence): object {
   if (consequence.kind !== 'disagreement') return consequence;
   const { kind, breaks, bounds, run, protocol, names } = consequence;
   return {
     kind,
+    reason: counterexampleReason(run),
     breaks,
     bounds,
     length: run.transitions.length,
@@ -121,6 +131,7 @@ function wholeLogImpactJson(impact: WholeLogImpact): object {
   }));
   return {
     kind: impact.kind,
+    reason: counterexampleReason(run),
     breaks: 'agreement',
     bounds: { acceptors: acceptors.length, ballots: leaders.length },
     length: actions.length,
