@@ -8,6 +8,7 @@ import { traceProfileOf } from '../../trace/wire/profiles.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { PassedOverLines } from '../evidence/passed-over.js';
 import type { PassedOver, PassOverReason } from '../evidence/types.js';
+import { judgeExecution } from './executions.js';
 import type { Failure } from './failures.js';
 import { FailureIndex, judgeFailure } from './failures.js';
 import { RecentMap } from './recent-map.js';
@@ -34,6 +35,8 @@ export interface ClientMonitorOptions {
   readonly isKnownValue?: (key: string) => boolean;
   /** True if lines may be missing anywhere, so that consecutive lines prove nothing. */
   readonly isLossy?: boolean;
+  /** Returns the commands of a slot, if a replica has logged all of them. */
+  readonly loggedOpsOf?: (slot: number) => readonly string[] | undefined;
 }
 
 export interface ClientReport {
@@ -63,6 +66,8 @@ export class ClientMonitor {
   /** Created at the first `failed` event, because indexing every chosen value is slow. */
   private failedValues: FailureIndex | undefined;
   private readonly violations: ClientViolation[] = [];
+  /** The results of `judgeExecution`. */
+  private readonly wrongExecutions: ClientViolation[] = [];
   private readonly isInOrder: boolean;
   private chosenCount = 0;
   private replyCount = 0;
@@ -79,9 +84,9 @@ export class ClientMonitor {
       for (const answer of answers) this.passedOver.add('too-old', answer);
     };
     this.isInOrder = header.order === 'total' && header.linearized !== true;
-    this.isActive = !this.isInOrder;
     this.logsCommands = header.complete.some((kind) => kind === 'executed' || kind === 'skipped');
-    this.requests = new RequestTable(header, window, isKnownValue);
+    this.isActive = !this.isInOrder || this.logsCommands;
+    this.requests = new RequestTable(header, this.isInOrder, window, isKnownValue);
     this.slots = new SlotContents(window);
     this.waitingReplies = new RecentMap<number, Reply[]>(window, forget);
     this.earlyAnswers = new RecentMap<string, Answer[]>(window, forget);
@@ -190,7 +195,13 @@ export class ClientMonitor {
     const { reached } = commandsOf(content);
     if (reached.get(op) === true) return;
     reached.set(op, source.event.kind === 'executed');
-    if (source.event.kind === 'executed') this.indexOp(op, content, source);
+    if (source.event.kind === 'executed') {
+      this.indexOp(op, content, source);
+      if (!this.namesCommands && this.wrongExecutions.length < MAX_VIOLATIONS) {
+        const violation = judgeExecution(source, op, content, this.requests);
+        if (violation !== undefined) this.wrongExecutions.push(violation);
+      }
+    }
     this.update(content, undefined);
   }
 
@@ -258,19 +269,25 @@ export class ClientMonitor {
   private namesRequest(event: Answer['event'], request: Request | undefined): boolean {
     if (event.kind !== 'returned' || event.slot === undefined) return false;
     if (event.value === undefined || event.value === null) return true;
-    return event.op !== undefined && request !== undefined && request.event.slot === undefined;
+    if (event.op === undefined) return false;
+    return request === undefined
+      ? this.namesCommands || this.logsCommands
+      : request.event.slot === undefined;
   }
 
   private judgeReply(reply: Reply, awaitsCommands: boolean): ReturnType<typeof judgeReply> {
     const content = this.slots.get(slotOf(reply));
-    const outcome = judgeReply(reply, content, this.requests, awaitsCommands);
-    return outcome === 'no-chosen-value' && this.isTooOld(reply.request!) && content === undefined
+    const loggedOps = this.logsCommands ? this.options.loggedOpsOf?.(slotOf(reply)) : undefined;
+    const outcome = judgeReply(reply, content, this.requests, awaitsCommands, loggedOps);
+    return outcome === 'no-chosen-value' && content === undefined && this.isTooOld(reply.request)
       ? 'too-old'
       : outcome;
   }
 
-  private isTooOld({ chosenCount }: Request): boolean {
-    return this.chosenCount - (this.isInOrder ? chosenCount : 0) > this.options.window;
+  private isTooOld(request: Request | undefined): boolean {
+    return (
+      this.chosenCount - (this.isInOrder ? (request?.chosenCount ?? 0) : 0) > this.options.window
+    );
   }
 
   private checkReply(reply: Reply): void {
@@ -298,10 +315,13 @@ export class ClientMonitor {
     }
     this.failureCount += 1;
     if (this.isTooOld(request)) this.passedOver.add('too-old', answer);
-    this.signal(this.failedValues.recordFailure(request.valueKey, answer, request, ofValue));
+    const isAtLeader = this.requests.isLeader(answer.event.at);
+    this.signal(
+      this.failedValues.recordFailure(request.valueKey, answer, request, ofValue, isAtLeader),
+    );
     const { op } = request.event;
     if (op !== undefined && request.namesake === undefined)
-      this.signal(this.failedOps.recordFailure(op, answer, request, ofOp));
+      this.signal(this.failedOps.recordFailure(op, answer, request, ofOp, isAtLeader));
   }
 
   private judgeFailure(
@@ -337,6 +357,9 @@ export class ClientMonitor {
       if (typeof outcome === 'string') passedOver.add(outcome, answer);
       else violations.set(answer.line, outcome);
     };
+    if (!this.namesCommands && !this.requests.hasBatches && !this.requests.mayHaveNamedBatches)
+      for (const violation of this.wrongExecutions)
+        violations.set(violation.finding.line, violation);
     let { replyCount } = this;
     if (
       !this.namesCommands &&

@@ -85,17 +85,22 @@ describe('the corpus entries on clients', () => {
 });
 
 describe('what clients are told', () => {
-  it('counts a failure once that a leader and its client both log, in per-node order', async () => {
-    const events = [
-      ...[X, failed('w1'), X],
-      ...[...ELECTION, ...choose(1, 'x'), failed('w1', 'p1')],
-    ].map((event, index, all) => ({
-      ...event,
-      i: all.slice(0, index).filter(({ at }) => at === event.at).length,
-    }));
-    const trace = traceOf({ ...HEADER, order: 'per-node' }, events);
-    expect((await checkNodeLogs(toNodeLogs([trace]), 'strict')).verdict).toBe('conforms');
-  });
+  it.each([
+    ['conforms', [propose('x', 'w1')], failed('w1', 'p1')],
+    ['unsafe', [], propose('x', 'w1', 'p1')],
+  ])(
+    'counts once what a leader and its client log in per-node order: %s',
+    async (verdict, retries, copy) => {
+      const events = [copy, ...ELECTION, ...choose(1, 'x'), X, failed('w1'), ...retries].map(
+        (event, index, all) => ({
+          ...event,
+          i: all.slice(0, index).filter(({ at }) => at === event.at).length,
+        }),
+      );
+      const trace = traceOf({ ...HEADER, order: 'per-node' }, events);
+      expect((await checkNodeLogs(toNodeLogs([trace]), 'strict')).verdict).toBe(verdict);
+    },
+  );
 
   const [X, Y] = [propose('x', 'w1'), propose('y', 'w2', 'c2')];
   const CASES: readonly (readonly [string, string, TraceEvent[], Partial<TraceHeader>?])[] = [

@@ -23,7 +23,8 @@ export interface Failure {
   /** The first `failed` event, and its request. */
   readonly answer: Answer;
   readonly request: Request;
-  readonly failedAttempts: Set<number>;
+  /** The attempts that clients logged as failed, and those that leaders did. */
+  readonly failedAttempts: readonly [Set<number>, Set<number>];
   readonly effects: Effect[];
 }
 
@@ -55,17 +56,23 @@ export class FailureIndex {
     return failure;
   }
 
-  recordFailure(key: string, answer: Answer, request: Request, attempt: number): Failure {
+  recordFailure(
+    key: string,
+    answer: Answer,
+    request: Request,
+    attempt: number,
+    isAtLeader: boolean,
+  ): Failure {
     const failure =
       this.failures.get(key) ??
       this.failures.set(key, {
         key,
         answer,
         request,
-        failedAttempts: new Set(),
+        failedAttempts: [new Set(), new Set()],
         effects: this.effects.take(key) ?? [],
       });
-    if (attempt <= this.window) failure.failedAttempts.add(attempt);
+    if (attempt <= this.window) failure.failedAttempts[isAtLeader ? 1 : 0].add(attempt);
     return failure;
   }
 }
@@ -96,10 +103,15 @@ export function judgeFailure(
       .map(([, isExecuted]) => isExecuted);
     const isSkipped = outcomes.length > 0 && !outcomes.includes(true);
     const attempts = totalAttempts ?? earlierAttempts;
+    const [atClients, atLeaders] = failedAttempts;
     const context = {
       hasEffect: !isSkipped,
       attempts,
-      failedAttempts: [...failedAttempts].filter((attempt) => attempt <= attempts).length,
+      // Without the real order, a leader's and a client's report of one failure look like two.
+      failedAttempts:
+        totalAttempts === undefined
+          ? new Set([...atClients, ...atLeaders].filter((attempt) => attempt <= attempts)).size
+          : Math.max(atClients.size, atLeaders.size),
     };
     if (allows(failedHasNoEffect, context)) {
       if (!isSkipped && !isByOp && attempts > request.attemptCount) reason = 'same-value';

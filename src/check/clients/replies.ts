@@ -20,30 +20,33 @@ const MAX_SHOWN_COMMANDS = 5;
 /**
  * Returns the reply's violation, the reason why it cannot be judged yet, or undefined if it is
  * valid. `awaitsCommands` is true if a later event may still name the slot's commands.
+ * `loggedOps` are the commands of the slot, if a replica has logged all of them.
  */
 export function judgeReply(
   reply: Reply,
   content: SlotContent | undefined,
   requests: RequestTable,
   awaitsCommands: boolean,
+  loggedOps?: readonly string[],
 ): ClientViolation | PassOverReason | undefined {
   const { request } = reply;
   const op = reply.event.op ?? request?.event.op;
   const { chosen: chosenOps, reached } = content?.commands ?? {};
   if (op !== undefined && (chosenOps?.has(op) === true || reached?.has(op) === true))
     return undefined;
-  if (request === undefined) return 'no-request';
+  const ops = op === undefined ? undefined : (chosenOps ?? loggedOps);
+  if (request === undefined && ops === undefined) return 'no-request';
   if (content?.source === undefined) return 'no-chosen-value';
   const { slot, source, valueKey } = content;
   // The guard takes numbers: 0 stands for the reply's request, and the others follow.
   const violation = (others: readonly string[]): ClientViolation => {
     const context = { request: 0, chosen: others.map((_, index) => index + 1) };
-    const labels = [describeRequest(request), ...others];
+    const labels = [describeRequest(request ?? reply), ...others];
     return createViolation(
       replyIsChosen,
       context,
       reply,
-      [request, source],
+      [request ?? reply, source],
       {
         expected: `a quorum of votes for ${labels[0]!} in slot ${slot!} (see decision-has-quorum)`,
         got: `a reply that names slot ${slot!}, which does not hold the request`,
@@ -51,10 +54,9 @@ export function judgeReply(
       { ...PLAIN_NAMES, value: (index) => labels[index]! },
     );
   };
-  if (op !== undefined && chosenOps !== undefined)
-    return violation([...chosenOps].slice(0, MAX_SHOWN_COMMANDS).map(showValue));
+  if (ops !== undefined) return violation([...ops].slice(0, MAX_SHOWN_COMMANDS).map(showValue));
   if (valueKey === undefined) return 'no-chosen-value';
-  const isHeld = valueKey === request.valueKey;
+  const isHeld = valueKey === request!.valueKey;
   if ((op !== undefined && awaitsCommands) || !(isHeld || requests.isSingleRequest(valueKey)))
     return 'possible-batch';
   if (allows(replyIsChosen, { request: 0, chosen: [isHeld ? 0 : 1] })) return undefined;

@@ -16,11 +16,12 @@ export interface Answer extends TracedEvent {
 /** One submission of a request. */
 export interface Attempt {
   /** The attempt's position, from 1, among those of its request and among those of its value. */
-  readonly ofRequest: number;
-  readonly ofValue: number;
+  ofRequest: number;
+  ofValue: number;
 }
 
-export interface Request extends TracedEvent {
+/** The `Attempt` fields describe the latest open attempt, or else the last one that was answered. */
+export interface Request extends TracedEvent, Attempt {
   /** The request's first `propose` event. */
   readonly event: ProposeEvent;
   readonly valueKey: string;
@@ -29,11 +30,14 @@ export interface Request extends TracedEvent {
   readonly sender: Sender;
   /** An earlier request of another client that uses the same `op` for another value. */
   namesake: Request | undefined;
+  /** True if the `op` was proposed with another value before, by any node. */
+  readonly isAmbiguous: boolean;
   attemptCount: number;
-  /** The attempts that have no answer, latest last. */
-  openAttempts: Attempt[];
-  /** True until a leader logs that it received the client's latest attempt. */
-  mayBeForwarded: boolean;
+  isOpen: boolean;
+  /** The earlier attempts that have no answer, latest last. Most requests never have any. */
+  earlierAttempts: Attempt[] | undefined;
+  /** The clients' `propose` events that no leader has repeated, or minus the reverse. */
+  unforwardedCount: number;
   /** The node that logged the answer to the latest attempt. */
   answeredAt: string | undefined;
 }
@@ -62,10 +66,14 @@ export class RequestTable {
   /** The values that a leader proposed on its own while clients log requests too. */
   private readonly possibleBatches: RecentMap<string, true>;
   private hasClients: boolean;
+  /** True if a leader was the first to propose some value. */
+  private hasLeaderValues = false;
+  private hasClientRequests = false;
 
   /** `isKnownValue` tells whether an earlier `propose` without a slot had the value. */
   constructor(
     header: TraceHeader,
+    private readonly isInOrder: boolean,
     window: number,
     private readonly isKnownValue: ((key: string) => boolean) | undefined,
   ) {
@@ -91,9 +99,13 @@ export class RequestTable {
       chosenCount,
       sender,
       namesake: op === undefined ? undefined : this.namesakesOf(op, sender),
+      isAmbiguous: op !== undefined && this.latestWithOp(op) !== undefined,
       attemptCount: 0,
-      openAttempts: [],
-      mayBeForwarded: false,
+      ofRequest: 0,
+      ofValue: 0,
+      isOpen: false,
+      earlierAttempts: undefined,
+      unforwardedCount: 0,
       answeredAt: undefined,
     };
     if (op !== undefined) {
@@ -101,23 +113,31 @@ export class RequestTable {
       if (request.attemptCount === 0 || request.namesake === undefined)
         this.requestsByOp.set(op, request);
     }
-    const isForwarded = request.mayBeForwarded && sender.isLeader;
-    request.mayBeForwarded = !sender.isLeader;
+    const change = sender.isLeader ? -1 : 1;
+    const isForwarded = request.unforwardedCount * change < 0;
+    // In real order, a leader can repeat only the latest attempt, and only after its client.
+    if (this.isInOrder) request.unforwardedCount = sender.isLeader ? 0 : 1;
+    else request.unforwardedCount += change;
+    if (!sender.isLeader) this.hasClientRequests = true;
     if (isForwarded) return;
     if (sender === request.sender) sender.latestRequest = request;
-    if (request.openAttempts.length === 0) request.sender.openCount += 1;
+    if (!request.isOpen) request.sender.openCount += 1;
+    else
+      request.earlierAttempts = [
+        ...(request.earlierAttempts ?? []).slice(2 - MAX_OPEN_ATTEMPTS),
+        { ofRequest: request.ofRequest, ofValue: request.ofValue },
+      ];
     const ofValue = event.does === 'read' ? 0 : this.countValue(valueKey, event.slot !== undefined);
     if (ofValue === 1 && op === undefined && sender.isLeader && this.hasClients)
       this.possibleBatches.set(valueKey, true);
-    const attempt = { ofRequest: ++request.attemptCount, ofValue };
-    request.openAttempts =
-      request.openAttempts.length === 0
-        ? [attempt]
-        : [...request.openAttempts.slice(1 - MAX_OPEN_ATTEMPTS), attempt];
+    if (ofValue === 1 && sender.isLeader) this.hasLeaderValues = true;
+    request.ofRequest = ++request.attemptCount;
+    request.ofValue = ofValue;
+    request.isOpen = true;
     request.answeredAt = undefined;
   }
 
-  private latestWithOp(op: string): Request | undefined {
+  latestWithOp(op: string): Request | undefined {
     return this.requestsByOp.get(op) ?? this.retiredRequests.get(op);
   }
 
@@ -133,7 +153,7 @@ export class RequestTable {
   private retriedRequest({ op }: ProposeEvent, key: string, sender: Sender): Request | undefined {
     if (op === undefined) {
       const { latestRequest: latest } = sender;
-      const isRetry = latest?.valueKey === key && latest.openAttempts.length > 0;
+      const isRetry = latest?.valueKey === key && latest.isOpen;
       return isRetry && latest.event.op === undefined ? latest : undefined;
     }
     let request = this.latestWithOp(op);
@@ -176,8 +196,17 @@ export class RequestTable {
     return this.latestWithOp(op)?.attemptCount ?? 1;
   }
 
+  isLeader(at: string): boolean {
+    return this.senders.get(at)!.isLeader;
+  }
+
   get hasBatches(): boolean {
     return this.possibleBatches.size > 0;
+  }
+
+  /** True if a leader may have given a batch of its clients' requests an `op` of its own. */
+  get mayHaveNamedBatches(): boolean {
+    return this.hasLeaderValues && this.hasClientRequests;
   }
 
   /** True if the value is the no-op or a request of its own, and so is no batch of requests. */
@@ -190,7 +219,7 @@ export class RequestTable {
     const sender = this.senders.get(at)!;
     if (op === undefined) {
       const { latestRequest: latest, openCount } = sender;
-      return openCount === 1 && latest?.openAttempts.length ? latest : undefined;
+      return openCount === 1 && latest?.isOpen === true ? latest : undefined;
     }
     let request = this.latestWithOp(op);
     if (request?.namesake === undefined) return request;
@@ -198,21 +227,29 @@ export class RequestTable {
     return request;
   }
 
-  /** Ends the attempt that the event answers, and returns it unless it had an answer already. */
+  /**
+   * Ends the attempt that the event answers, and returns it. An attempt can have several answers,
+   * such as `unknown` and then `failed`, or one each at a leader and its client.
+   */
   close({ at, kind, op }: Answer['event'], request: Request | undefined): Attempt | undefined {
     if (request === undefined) {
       const sender = this.senders.get(at)!;
       if (op === undefined && sender.openCount > 0) this.forgetLatest(at, sender.openCount - 1);
       return undefined;
     }
-    // A leader and its client may both log the same answer.
-    if (request.answeredAt !== undefined && request.answeredAt !== at) return undefined;
+    const attempt = { ofRequest: request.ofRequest, ofValue: request.ofValue };
+    // Another node's copy of an answer says nothing about the earlier attempts.
+    if (request.answeredAt !== undefined && request.answeredAt !== at)
+      return request.isOpen ? undefined : attempt;
     request.answeredAt = at;
-    request.mayBeForwarded = false;
-    const attempt = request.openAttempts.pop();
-    if (kind === 'returned') request.openAttempts.length = 0;
-    if (attempt !== undefined && request.openAttempts.length === 0)
+    if (this.isInOrder) request.unforwardedCount = 0;
+    if (kind === 'returned') request.earlierAttempts = undefined;
+    const earlier = request.earlierAttempts?.pop();
+    if (earlier !== undefined) Object.assign(request, earlier);
+    else if (request.isOpen) {
+      request.isOpen = false;
       request.sender.openCount = Math.max(0, request.sender.openCount - 1);
+    }
     return attempt;
   }
 

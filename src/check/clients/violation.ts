@@ -7,7 +7,7 @@ import { shortenWithDigest } from '../../trace/parse/show.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { Finding } from '../rules/finding.js';
-import type { Request } from './requests.js';
+import type { Answer, Request } from './requests.js';
 
 export interface ClientViolation {
   readonly finding: Finding;
@@ -19,20 +19,22 @@ export interface ClientViolation {
 
 export const showValue = (value: unknown): string => shortenWithDigest(canonicalJson(value));
 
-export const describeRequest = ({ event: { op, value } }: Request): string =>
-  op === undefined ? `the request for ${showValue(value)}` : `request ${showValue(op)}`;
+export const describeRequest = ({ event }: Request | Answer): string =>
+  event.op === undefined && 'value' in event
+    ? `the request for ${showValue(event.value)}`
+    : `request ${showValue(event.op)}`;
 
-/** Each guard on clients has one condition, which is named after its rule. */
+/** Without `text.rule`, the rule is the one that the guard's only condition is named after. */
 export function createViolation<C>(
   guard: Guard<C>,
   context: C,
   answer: TracedEvent,
   causes: readonly TracedEvent[],
-  text: Pick<Finding, 'expected' | 'got'>,
+  text: Pick<Finding, 'expected' | 'got'> & Partial<Pick<Finding, 'rule'>>,
   names?: Names,
 ): ClientViolation {
   const blocked = blockedBy(guard, context, names);
-  const { id: rule, severity } = ruleNamed(blocked[0]!.conjunct);
+  const { id: rule, severity } = ruleNamed(text.rule ?? blocked[0]!.conjunct);
   const { line, event } = answer;
   const because = [...new Set(causes.map((cause) => cause.line))]
     .filter((causeLine) => causeLine !== line)

@@ -124,9 +124,18 @@ export class Batches {
     const cursor: Cursor = { slot, position: 0, isAligned: true, executionKind: 'executed' };
     for (const step of steps) this.place(cursor, step!);
     if (end !== null) this.leave(cursor, end, 'a later slot');
+    this.placeDeferred(slot, commands);
     for (const other of steps.length === 0 ? [] : this.cursors())
       if (other?.slot === slot && other.position > 0 && other.position < Infinity)
         other.position = requests.indexOf(loggedRequests[other.position - 1]!) + 1;
+  }
+
+  /** Checks the unplaced steps against the commands that are known by now. */
+  private placeDeferred(slot: number, commands: SlotCommands): void {
+    const { unplacedSteps = [] } = commands;
+    commands.unplacedSteps = undefined;
+    for (const step of unplacedSteps)
+      this.place({ slot, position: 0, isAligned: false, executionKind: 'executed' }, step);
   }
 
   /** Checks a step that is new to its replica, and moves the cursor past it. */
@@ -194,7 +203,10 @@ export class Batches {
       );
       return;
     }
-    if (!cursor.isAligned && end === null) return;
+    if (!cursor.isAligned && end === null) {
+      (commands.unplacedSteps ??= []).push(step);
+      return;
+    }
     const next = steps
       .slice(position)
       .find((other) => !this.isUnloggedSkip(other!.request, other, slot));
@@ -202,6 +214,7 @@ export class Batches {
     if (next === undefined && end === null) {
       requests.push(step.request);
       cursor.position = steps.push(step);
+      this.placeDeferred(slot, commands);
     } else if (step.isExecuted || this.findings.isComplete('skipped'))
       this.compare(commands, slot, step, next ?? { ...end!, request: '', isExecuted: false }, [
         kind,

@@ -189,6 +189,17 @@ describe('commands', () => {
     expect(counts.slice(-4)).toEqual([0, 1, 0, 0]);
   });
 
+  it.each([
+    ['conforms', 'l1 executed 1 b', 'l2 executed 1 a, l2 executed 1 b'],
+    ['same-commands', 'l1 executed 1 b ok', 'l2 executed 1 a, l2 executed 1 b error'],
+    ['applied-is-decided', 'l1 executed 1 c', 'l2 executed 1 a'],
+  ])('gives %s if a restart is followed by %s, and `ops` come late', (expected, own, other) => {
+    const log = chosenBatches([['a', 'b']]);
+    const steps = parse(`l1 snapshot 1, l1 restart, ${own}, ${other}`);
+    const proposals = log.filter(({ kind }) => kind === 'accept');
+    expect(outcomeOf([...log.map(withoutOps), ...steps, ...proposals])).toBe(expected);
+  });
+
   it('judges a slow replica after its slots were packed', () => {
     const batches = Array.from({ length: 300 }, (_, index) => [`r${index + 1}`]);
     const steps = batches.map(([op], index) => replicaEvent(`l1 executed ${index + 1} ${op} ok`));

@@ -11,6 +11,7 @@ import { canonicalJson } from '../../../../trace/wire/values.js';
 import type { Limits } from '../../../evidence/limits.js';
 import { limitOf } from '../../../evidence/limits.js';
 import type { CheckerContext } from '../../../rules/context.js';
+import type { StreamingSymbols } from '../slots/streaming-symbols.js';
 import { keyOfValue } from '../slots/streaming-symbols.js';
 import type { Cursor } from './batches.js';
 import { Batches, describeStep } from './batches.js';
@@ -60,14 +61,16 @@ export class CommandMonitor {
   private readonly replicas = new Map<string, Replica>();
   /** True if some replica has logged a command after the `applied` line of its slot. */
   private logsAppliedFirst = false;
+  private readonly hasCommandVersion: boolean;
 
   /** `startsMidRun` returns true if the node may have run before its first line. */
   constructor(
-    context: CheckerContext,
+    context: CheckerContext<StreamingSymbols>,
     private readonly log: ChosenLog,
     private readonly startsMidRun: (at: string) => boolean,
     limits?: Limits,
   ) {
+    this.hasCommandVersion = !/^1\.[0-3]$/.test(context.symbols.header.version);
     this.store = new CommandStore(limitOf(limits, 'commands'));
     this.findings = new CommandFindings(context, log);
     this.proposals = new ProposedRequests(this.findings, log);
@@ -86,12 +89,20 @@ export class CommandMonitor {
     return this.store.has(slot) ? this.batches.commandsOf(slot).batch?.ops : undefined;
   }
 
+  /** Returns the requests of a slot without `ops`, once a replica has logged all of them. */
+  loggedRequestsIn(slot: number): readonly string[] | undefined {
+    if (!this.store.has(slot) || !this.findings.isComplete('skipped')) return undefined;
+    const { requests, end, isDisputed } = this.store.commandsOf(slot);
+    return end === null || isDisputed ? undefined : requests;
+  }
+
   /** Checks an event, after the replicated log has taken it into account. */
   feed(event: TraceEvent, line: number): void {
     const { at, kind } = event;
     if (kind === 'snapshot') this.loadSnapshot(Number(event.upto), { at, line });
     else if (kind === 'crash' || kind === 'restart' || kind === 'lost') this.interrupt(at, kind);
-    else if (kind === 'propose') this.proposals.propose(event);
+    else if (kind === 'propose')
+      this.proposals.propose(event, this.isActive || this.hasCommandVersion);
     else if (isCommandEvent(event)) this.onCommand(event, line);
     else if (this.isActive || 'ops' in event) this.onSlotEvent(event, line);
   }
@@ -242,11 +253,10 @@ export class CommandMonitor {
     }
     if (cursor?.slot !== slot || isBehind) {
       if (cursor !== undefined && !isBehind) this.moveOn(replica, slot, step);
-      // A recovered state may end within a batch, but only in one that the replica has worked on.
-      const mayResume = isBehind && commands.requests.length > 0;
       const mayLackStart =
-        (cursor === undefined || isBehind) && (replica.hasLostLines || this.startsMidRun(step.at));
-      const isAligned = !mayResume && !mayLackStart;
+        cursor === undefined && (replica.hasLostLines || this.startsMidRun(step.at));
+      // A recovered state may end within a batch.
+      const isAligned = !isBehind && !mayLackStart;
       // Without `ops`, the lines of a replica that logs only its skips do not list the batch.
       const listsBatch = this.logsEveryCommand(replica) || commands.batch !== null;
       cursor = replica.cursor = {

@@ -40,6 +40,8 @@ export interface SlotCommands {
   steps: (Step | null)[];
   /** Until `batch` is known: where a replica first left the slot, which ends `requests`. */
   end: Site | null;
+  /** Until `batch` is known: the steps whose place in `requests` is unknown. */
+  unplacedSteps?: Step[] | undefined;
   /** True after a violation, because further disagreements in the slot follow from it. */
   isDisputed: boolean;
 }
@@ -51,7 +53,8 @@ type PackedSlot = [
   rareFields?: Partial<SlotCommands>,
 ];
 
-function pack({ requests, steps, batch, declarations, end, isDisputed }: SlotCommands): string {
+function pack(commands: SlotCommands): string {
+  const { requests, steps, batch, declarations, end, unplacedSteps, isDisputed } = commands;
   const packed: PackedSlot = [
     requests,
     steps.map(
@@ -64,7 +67,7 @@ function pack({ requests, steps, batch, declarations, end, isDisputed }: SlotCom
     batch && [batch.line, batch.ballot],
   ];
   if (batch?.ops.length !== requests.length || declarations.length > 0 || isDisputed)
-    packed[3] = { batch, declarations, end, isDisputed };
+    packed[3] = { batch, declarations, end, unplacedSteps, isDisputed };
   return JSON.stringify(packed);
 }
 

@@ -12,8 +12,12 @@ import type { Site } from './command-store.js';
 /** The maximum number of earlier slots that are searched for the first copy of a request. */
 const MAX_RETRY_DISTANCE_SLOTS = 100_000;
 
+/** The number of requests after which a trace of an earlier version is taken to have no `ops`. */
+const MAX_REQUESTS_BEFORE_OPS = 50_000;
+
 export class ProposedRequests {
-  private readonly requests = new Set<string>();
+  /** Undefined once no `ops` are expected any more. */
+  private requests: Set<string> | undefined = new Set();
   /** The only request that proposed each value, or null if several did. */
   private readonly requestByValue = new Map<string, string | null>();
   /** The runs of slots that each replica applied, as [first, last]. */
@@ -26,9 +30,10 @@ export class ProposedRequests {
     private readonly log: ChosenLog,
   ) {}
 
-  propose({ op, value }: ProposeEvent): void {
+  propose({ op, value }: ProposeEvent, expectsOps: boolean): void {
     const { findings, requestByValue } = this;
-    if (op !== undefined && findings.isComplete('propose')) this.requests.add(op);
+    if (op !== undefined && findings.isComplete('propose')) this.requests?.add(op);
+    if (!expectsOps && this.requests?.size === MAX_REQUESTS_BEFORE_OPS) this.requests = undefined;
     // Unless both kinds are complete, a replica may leave out any slot.
     if (!findings.isComplete('applied') || !findings.isComplete('snapshot')) return;
     if (op === undefined && requestByValue.size === 0) return;
@@ -38,7 +43,7 @@ export class ProposedRequests {
   }
 
   areProposed(ops: readonly string[]): boolean {
-    return ops.every((request) => this.requests.has(request));
+    return ops.every((request) => this.requests?.has(request) ?? true);
   }
 
   /**

@@ -144,6 +144,7 @@ export class StreamingChecker {
       keyOf: keyOfValue,
       isKnownValue: wasProposed,
       isLossy: blindSpots?.isLossy === true,
+      loggedOpsOf: (slot) => this.commands.loggedRequestsIn(slot),
     });
     this.readChecker = new ReadChecker(
       this.checkerContext,
