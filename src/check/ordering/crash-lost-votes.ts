@@ -6,6 +6,7 @@ import type { Vote } from '../../../model/types.js';
 import { sameVote } from '../../../model/types.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { SymbolTable } from '../rules/symbol-table.js';
+import { promisedBallotIn } from '../rules/reports.js';
 import { translateVotes } from '../rules/symbol-table.js';
 
 /**
@@ -50,8 +51,16 @@ function votesShownBy(symbols: SymbolTable, event: TraceEvent): Vote[] {
       return [{ ballot: symbols.rankOf(event.ballot), value: symbols.valueOf(event.value) }];
     case 'promise':
     case 'restart':
-    case 'state':
-      return translateVotes(symbols, event.votes ?? []);
+    case 'state': {
+      // A ballot above the promise that has no events marks a chosen value, not a vote.
+      const promised = promisedBallotIn(event);
+      return translateVotes(symbols, event.votes ?? []).filter(
+        ({ ballot }) =>
+          promised === undefined ||
+          ballot <= symbols.rankOf(promised) ||
+          symbols.hasEventsIn?.(ballot) !== false,
+      );
+    }
     default:
       return [];
   }

@@ -80,17 +80,15 @@ export function isEventEnabled(
     case 'accepted':
       return isVoteEnabled(checker, event.at, translateVote(checker, event), isRuleRelevant);
     case 'restart':
-    case 'state':
+    case 'state': {
+      const chosenReports = Object.values(chosenReportsIn(checker, event)).flat();
+      const votes = (event.votes ?? []).filter((vote) => !chosenReports.includes(vote));
+      const decisions = [...chosenReports, ...('decided' in event ? event.decided : [])];
       return (
-        areVotesEnabled(
-          checker,
-          event.at,
-          translateVotes(symbols, event.votes ?? []),
-          isRuleRelevant,
-        ) &&
-        (event.kind !== 'state' ||
-          (event.decided ?? []).every(({ value }) => isDecisionEnabled(checker, { value })))
+        areVotesEnabled(checker, event.at, translateVotes(symbols, votes), isRuleRelevant) &&
+        decisions.every(({ value }) => isDecisionEnabled(checker, { value }))
       );
+    }
     case 'nack': {
       const ballot = symbols.rankOf(event.ballot);
       return (

@@ -28,7 +28,7 @@ import type { AcceptedEvent, NackEvent, PromiseEvent } from '../../trace/wire/wi
 import type { CheckerContext, EventSite } from './context.js';
 import { acceptLines, isComplete, valuesProposedIn, checkRule, voteLine } from './context.js';
 import { checkChosenAfterVote, checkChosenReport } from './learner.js';
-import { chosenReportsIn, markIfConclusive } from './reports.js';
+import { effectiveChosenReports, markIfConclusive } from './reports.js';
 import { narrowFoundationsByVote } from './hidden-promises.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
 import { checkProposal } from './leader.js';
@@ -78,11 +78,7 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
   const { at } = event;
   const acceptor = symbols.acceptors.indexOf(at);
   const ballot = symbols.rankOf(event.ballot);
-  const { certain, possible } = chosenReportsIn(checker, event);
-  const chosenReports = [
-    ...certain,
-    ...possible.filter(({ value }) => state.chosen.includes(symbols.valueOf(value))),
-  ];
+  const chosenReports = effectiveChosenReports(checker, event);
   const chosenValues = chosenReports.map(({ value }) => symbols.valueOf(value));
   const [chosenValue] = chosenValues;
   // If the promise event does not log which vote it reported, assume that the acceptor reported the
@@ -100,6 +96,7 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
     chosenValue === undefined
       ? { kind: 'promise', ballot, vote: highestVoteAmong(votes) }
       : promiseOfChosen(ballot, chosenValue),
+    state.accepts,
   );
   const eventSite: EventSite = {
     line,
@@ -130,7 +127,8 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
   checkReportedVotes(checker, acceptor, votes, promise, eventSite);
   const { history } = state.acceptors[acceptor]!;
   const highestCastVote = highestVoteBelow(history, promise.ballot) ?? highestVote(history);
-  for (const value of chosenValues) checkChosenReport(checker, value, eventSite);
+  for (const value of chosenValues)
+    checkChosenReport(checker, 'promise-reports-highest-vote', value, eventSite);
   if (chosenValue === undefined)
     checkRule(
       checker,

@@ -9,14 +9,15 @@ import { loggedEventOf } from '../../trace/logged-event.js';
 import type { CheckerContext } from './context.js';
 import { markExercised, isComplete, checkRule } from './context.js';
 import { onAccepted, onNack, onPromise } from './acceptor.js';
-import { onCrash, onRestart, checkRecoveredState } from './recovery.js';
+import { onCrash, onRestart, checkRecoveredState, checkStoredChosenValue } from './recovery.js';
 import { isBareReply, isEmptyResult, onApplied, onDecided, onReplied } from './learner.js';
 import { onAccept, onPrepare } from './leader.js';
 import { ownEvent } from './prerequisites.js';
 import { isUnknownVotesMarker } from './hidden-votes.js';
 
 function onState(checker: CheckerContext, event: StateEvent, line: number): void {
-  const shown = checkRecoveredState(checker, event.at, event, line, 'a state with');
+  const loggedState = checkStoredChosenValue(checker, event, line);
+  const shown = checkRecoveredState(checker, event.at, loggedState, line, 'a state with');
   // A register's acceptor that deletes a key continues from the state that it shows.
   if (shown !== undefined && 'x-deletion' in event)
     checker.state.acceptors[shown.acceptor]!.state = shown.state;

@@ -26,6 +26,7 @@ import { isNoBallot } from './symbol-table.js';
 
 /** A trace with its symbol table: everything that the rules need to know before the first event. */
 export interface CompiledTrace extends SymbolTable {
+  readonly hasEventsIn: (ballot: number) => boolean;
   readonly trace: Trace;
   /** The number of distinct ballots in the trace. */
   readonly ballots: number;
@@ -236,6 +237,7 @@ export function compileTrace(trace: Trace): CompiledTrace {
       'ops' in event && event.ops.every((op) => requests.has(op)) ? [valueOf(event.value)] : [],
     ),
   );
+  let ballotsWithEvents: Set<number> | undefined;
   const isNoop = (value: Value): boolean =>
     header.noop !== undefined && value === valueOf(header.noop);
   return {
@@ -269,6 +271,10 @@ export function compileTrace(trace: Trace): CompiledTrace {
     // A no-op needs no client request, and a batch needs only those of its commands.
     proposed: (value) => (isNoop(value) || proposedBatches.has(value) ? [value] : []),
     isNoop,
+    hasEventsIn: (ballot) =>
+      (ballotsWithEvents ??= new Set(
+        bareEvents.flatMap((event) => ('ballot' in event ? [rankOf(event.ballot)] : [])),
+      )).has(ballot),
     needsPhase1: (ballot) => ballot > 1,
     hasInferredReports: bareEvents.some(hasInferredReport),
   };

@@ -316,13 +316,18 @@ function checkDecisionWasPossible(
   );
 }
 
-/** Checks a promise that reports a value as chosen. The report counts as the node's decision. */
-export function checkChosenReport(checker: CheckerContext, value: Value, site: EventSite): void {
+/** Checks an event that reports a value as chosen. The report counts as the node's decision. */
+export function checkChosenReport(
+  checker: CheckerContext,
+  rule: 'promise-reports-highest-vote' | 'restart-remembers',
+  value: Value,
+  site: EventSite,
+): void {
   const { state, symbols } = checker;
   if (isComplete(checker, 'accepted'))
     checkRule(
       checker,
-      'promise-reports-highest-vote',
+      rule,
       reportedValueIsChosen,
       { value, chosen: state.chosen },
       true,

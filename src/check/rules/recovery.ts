@@ -5,14 +5,18 @@ import { hasVote, highestPromise, highestVote } from '../../../model/history.js'
 import { restartRemembers } from '../../../model/rules/acceptor-rules.js';
 import type { Vote } from '../../../model/types.js';
 import { showVote } from '../../../model/types.js';
-import type { BallotToken, ReportedVote, RestartEvent } from '../../trace/wire/wire.js';
+import type { RestartEvent, StateEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
 import { isComplete, checkRule, voteLine } from './context.js';
 import { narrowFoundationsByPromise } from './hidden-promises.js';
 import { mayBeUnloggedVote } from './hidden-votes.js';
 import { highestVoteAmong, isNoBallot, translateVotes } from './symbol-table.js';
 import { ownEvent, proposalFor } from './prerequisites.js';
+import { checkChosenReport } from './learner.js';
+import { effectiveChosenReports } from './reports.js';
 import { highestPromiseLine, revealVote } from './acceptor.js';
+
+type LoggedState = Pick<StateEvent, 'promised' | 'votes'>;
 
 /** Records that the acceptor may have stored a vote and crashed before logging it. */
 export function onCrash(checker: CheckerContext, nodeId: string): void {
@@ -23,15 +27,19 @@ export function onCrash(checker: CheckerContext, nodeId: string): void {
 
 export function onRestart(checker: CheckerContext, event: RestartEvent, line: number): void {
   const hasNoDurableState = checker.symbols.header.durable === 'none';
-  const recoveredFields = hasNoDurableState
-    ? { promised: event.promised ?? ([] as []), votes: event.votes ?? [] }
-    : event;
   const { state, symbols } = checker;
   const acceptor = symbols.acceptors.indexOf(event.at);
   // A restart implies a crash. Record that crash if it was not logged, or if an unlogged restart
   // and second crash may have followed the logged crash.
   if (state.acceptors[acceptor]?.isDown !== true || !isComplete(checker, 'restart'))
     onCrash(checker, event.at);
+  const recoveredFields = checkStoredChosenValue(
+    checker,
+    hasNoDurableState
+      ? { ...event, promised: event.promised ?? [], votes: event.votes ?? [] }
+      : event,
+    line,
+  );
   const restoredAcceptor = checkRecoveredState(
     checker,
     event.at,
@@ -49,6 +57,21 @@ export function onRestart(checker: CheckerContext, event: RestartEvent, line: nu
     checker.state.acceptors[restoredAcceptor.acceptor]!.state = restoredAcceptor.state;
 }
 
+/** Checks a chosen value that the acceptor stores in place of its vote. Returns the other fields. */
+export function checkStoredChosenValue(
+  checker: CheckerContext,
+  event: RestartEvent | StateEvent,
+  line: number,
+): LoggedState {
+  const reports = effectiveChosenReports(checker, event);
+  if (reports.length === 0) return event;
+  for (const value of reports.map((report) => checker.symbols.valueOf(report.value))) {
+    const got = (): string => `${checker.symbols.names.value(value)} stored as chosen`;
+    checkChosenReport(checker, 'restart-remembers', value, { line, at: event.at, got });
+  }
+  return event.promised === undefined ? {} : { promised: event.promised };
+}
+
 /**
  * Checks that the state in a `restart` or `state` event covers all earlier promises and votes of
  * the acceptor. Returns that state, or undefined if the event logs no acceptor state.
@@ -56,7 +79,7 @@ export function onRestart(checker: CheckerContext, event: RestartEvent, line: nu
 export function checkRecoveredState(
   checker: CheckerContext,
   at: string,
-  loggedState: { readonly promised?: BallotToken | []; readonly votes?: readonly ReportedVote[] },
+  loggedState: LoggedState,
   line: number,
   verb: string,
   isPossible: (vote: Vote) => boolean = () => true,

@@ -23,11 +23,11 @@ const linesOf = (name: string): Lines =>
 function inSlots([header, ...events]: Lines, count: number): Lines {
   const slots = Array.from({ length: count }, (_, index) => index + 1);
   const slotEvents = events.flatMap((event): TraceEvent[] => {
-    if (event.kind === 'promise')
+    if ('votes' in event)
       return [
         {
           ...event,
-          votes: slots.flatMap((slot) => event.votes!.map((vote) => ({ ...vote, slot }))),
+          votes: slots.flatMap((slot) => event.votes.map((vote) => ({ ...vote, slot }))),
         },
       ];
     return 'value' in event ? slots.map((slot) => ({ ...event, slot })) : [event];
@@ -99,6 +99,23 @@ describe.each(Object.entries(FORMS))('the designs that shorten phase 1, in %s', 
     });
   });
 
+  describe.each(['restart', 'state'] as const)('a %s that shows an infinite ballot', (kind) => {
+    const storing = (value: string): Lines =>
+      followedBy(
+        linesOf('infinite-ballot-kept'),
+        ...(kind === 'restart' ? [{ at: 'a2', kind: 'crash' } as const] : []),
+        { at: 'a2', kind, promised: 2, votes: [{ ballot: 5000, value }] },
+      );
+
+    it('conforms with the chosen value', async () => {
+      expect(await verdictOf(toForm(storing('x')))).toBe('conforms');
+      expect(await verdictOf(toForm(without(storing('x'), 'accepted')))).toBe('conforms');
+    });
+
+    it('is unsafe with another value', async () =>
+      expect(await verdictOf(toForm(storing('y')))).toBe('unsafe'));
+  });
+
   it('accepts a chosen value under the promised ballot', async () => {
     const [header, ...events] = linesOf('chosen-flag-kept');
     const votes = [{ ballot: 2, value: 'x' }];
@@ -140,6 +157,31 @@ describe('reports that need no quorum', () => {
       ...events,
     ]);
     expect([verdict, first?.slot]).toEqual(['unsafe', 2]);
+  });
+
+  it('accepts a chosen value under a nearby unused ballot if votes are not logged', async () => {
+    const [header, ...events] = without(linesOf('chosen-flag-kept'), 'accepted');
+    const votes = [{ ballot: 99, value: 'x' }];
+    const rewritten = events.map((event) =>
+      event.kind === 'promise' && event.ballot === 2 ? { ...event, votes } : event,
+    );
+    expect(await verdictOf([header, ...rewritten])).toBe('conforms');
+  });
+
+  it('needs a quorum after a proposal in a ballot that the header gives to no leader', async () => {
+    const [header, ...events] = linesOf('early-phase-1-broken');
+    events.splice(5, 0, { at: 'p1', kind: 'accept', ballot: 2, value: 'x' });
+    const pairs = ['[1,"p2"]', '[2,"a1"]', '[2,"p1"]'];
+    const rewritten = JSON.parse(
+      JSON.stringify(events).replace(
+        /"ballot":(\d)/g,
+        (_, ballot: string) => `"ballot":${pairs[Number(ballot) - 1]!}`,
+      ),
+    ) as TraceEvent[];
+    const { findings } = await check([{ ...header, ballots: { kind: 'pair' } }, ...rewritten]);
+    expect(findings).toContainEqual(
+      expect.objectContaining({ rule: 'accept-has-quorum', line: 10 }),
+    );
   });
 
   it('does not apply to a register', () => {

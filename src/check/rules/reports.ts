@@ -2,14 +2,24 @@
  * Recognizes the reports that need no quorum (model/rules/report-rules.ts). The rules otherwise see
  * only the order of ballots, but these reports also depend on the distance between two ballots.
  */
-import { hasVote } from '../../../model/history.js';
+import { hasVote, highestPromise, highestVote } from '../../../model/history.js';
 import { isConclusive } from '../../../model/rules/report-rules.js';
-import type { PromiseMessage } from '../../../model/types.js';
-import type { BallotToken, PromiseEvent, PromiseVote, TraceHeader } from '../../trace/wire/wire.js';
+import type { Ballot, PromiseMessage } from '../../../model/types.js';
+import { NO_BALLOT } from '../../../model/types.js';
+import type {
+  BallotToken,
+  PromiseEvent,
+  PromiseVote,
+  RestartEvent,
+  StateEvent,
+  TraceEvent,
+  TraceHeader,
+} from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
+import { isComplete } from './context.js';
 import { mayBeUnloggedVote } from './hidden-votes.js';
 import type { CheckedPromise } from './state.js';
-import { translateVotes } from './symbol-table.js';
+import { isNoBallot, translateVotes } from './symbol-table.js';
 
 export const endsPhase1 = (promise: CheckedPromise): boolean => promise.endsPhase1 === true;
 
@@ -64,47 +74,85 @@ export function notationOf(
   return distance === 1 ? 'previous' : undefined;
 }
 
-/** Marks the promise of this event if its logged report is enough to end phase 1. */
+/**
+ * Marks the promise of this event if its logged report is enough to end phase 1. `proposals` may
+ * show a ballot in between that the header gives to no leader.
+ */
 export function markIfConclusive(
   header: TraceHeader,
   event: PromiseEvent,
   promise: PromiseMessage,
+  proposals: readonly { readonly ballot: Ballot }[] = [],
 ): CheckedPromise {
   if (event.votes === undefined || 'x-inferred-report' in event || !allowsShortcuts(header))
     return promise;
-  const isNextBallot = event.votes.some(
-    (vote) => notationOf(header, event.ballot, vote) === 'previous',
-  );
+  const isNextBallot =
+    event.votes.some((vote) => notationOf(header, event.ballot, vote) === 'previous') &&
+    !proposals.some(({ ballot }) => ballot > promise.vote!.ballot && ballot < promise.ballot);
   return isConclusive(promise, isNextBallot) ? { ...promise, endsPhase1: true } : promise;
 }
 
+/** Returns true if a leader has used the ballot so far. */
+const isUsed = ({ state }: CheckerContext, ballot: Ballot): boolean =>
+  state.prepares.includes(ballot) || state.accepts.some((accept) => accept.ballot === ballot);
+
+type ChosenReports = Record<'certain' | 'possible', PromiseVote[]>;
+
 /**
- * Returns the reports in a promise that can only mean "this value is chosen". `certain` reports say
- * so by their notation. The `possible` ones name the promised ballot or a higher one, in which the
- * acceptor cast no such vote; unless the value is chosen, they count as wrongly reported votes.
+ * Returns the reports that can only mean "this value is chosen". `certain` reports say so by their
+ * notation. The `possible` ones name the promised ballot or a higher one, in which the acceptor cast
+ * no such vote; unless the value is chosen, they count as wrongly reported votes. An acceptor may
+ * also store a chosen value under an unused ballot, which a `restart` or `state` then shows.
  */
 export function chosenReportsIn(
   checker: CheckerContext,
-  event: PromiseEvent,
-): Record<'certain' | 'possible', PromiseVote[]> {
+  event: PromiseEvent | RestartEvent | StateEvent,
+): ChosenReports {
   const { symbols, state } = checker;
   const acceptor = symbols.acceptors.indexOf(event.at);
-  const reports: Record<'certain' | 'possible', PromiseVote[]> = { certain: [], possible: [] };
-  for (const report of allowsShortcuts(symbols.header) ? (event.votes ?? []) : []) {
+  const reports: ChosenReports = { certain: [], possible: [] };
+  if (acceptor < 0 || !allowsShortcuts(symbols.header)) return reports;
+  const { history } = state.acceptors[acceptor]!;
+  const promised = promisedBallotIn(event);
+  const promisedBallot = promised === undefined ? NO_BALLOT : symbols.rankOf(promised);
+  for (const report of event.votes ?? []) {
     const [vote] = translateVotes(symbols, [report]);
     if (vote === undefined) reports.certain.push(report);
-    else if (
-      vote.ballot < symbols.rankOf(event.ballot) ||
-      hasVote(state.acceptors[acceptor]!.history, vote)
-    )
-      continue;
-    else if (
-      notationOf(symbols.header, event.ballot, report) === 'infinite' &&
-      !state.prepares.includes(vote.ballot) &&
-      !state.accepts.some(({ ballot }) => ballot === vote.ballot)
-    )
+    if (vote === undefined || vote.ballot < promisedBallot || hasVote(history, vote)) continue;
+    const isUnused = vote.ballot > promisedBallot && !isUsed(checker, vote.ballot);
+    if (event.kind !== 'promise') {
+      const votedBallot = highestVote(history)?.ballot ?? NO_BALLOT;
+      if (!isUnused || vote.ballot <= Math.max(highestPromise(history), votedBallot)) continue;
+    }
+    const isInfinite =
+      promised !== undefined && notationOf(symbols.header, promised, report) === 'infinite';
+    const lacksProposal =
+      isUnused &&
+      isComplete(checker, 'accept') &&
+      (symbols.isInOrder || symbols.hasEventsIn?.(vote.ballot) === false);
+    if ((isUnused && isInfinite) || (lacksProposal && !isComplete(checker, 'accepted')))
       reports.certain.push(report);
-    else if (!mayBeUnloggedVote(checker, acceptor, vote)) reports.possible.push(report);
+    else if (lacksProposal || !mayBeUnloggedVote(checker, acceptor, vote))
+      reports.possible.push(report);
   }
   return reports;
+}
+
+/** Returns those of `chosenReportsIn` that count as reports of a chosen value at this point. */
+export function effectiveChosenReports(
+  checker: CheckerContext,
+  event: PromiseEvent | RestartEvent | StateEvent,
+): PromiseVote[] {
+  const { certain, possible } = chosenReportsIn(checker, event);
+  const { symbols, state } = checker;
+  return [
+    ...certain,
+    ...possible.filter(({ value }) => state.chosen.includes(symbols.valueOf(value))),
+  ];
+}
+
+/** Returns the ballot that the event promises, or shows as promised. */
+export function promisedBallotIn(event: TraceEvent): BallotToken | undefined {
+  if (event.kind === 'promise') return event.ballot;
+  return 'promised' in event && !isNoBallot(event.promised) ? event.promised : undefined;
 }

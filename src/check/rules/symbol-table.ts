@@ -26,6 +26,8 @@ export interface SymbolTable {
    * True if the events are in their real order; false if the order between nodes was reconstructed.
    */
   readonly isInOrder: boolean;
+  /** Returns true if any event belongs to the ballot. Absent if later events are not known yet. */
+  readonly hasEventsIn?: (ballot: number) => boolean;
   /**
    * Returns true if any event of the trace requests this value. Set only if the order between nodes
    * was reconstructed.

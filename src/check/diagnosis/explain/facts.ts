@@ -18,7 +18,7 @@ import type {
 import type { CompiledTrace } from '../../rules/compile.js';
 import { isUnknownVotesMarker } from '../../rules/hidden-votes.js';
 import { translateDecision } from '../../rules/learner.js';
-import { markIfConclusive, notationOf } from '../../rules/reports.js';
+import { markIfConclusive, notationOf, promisedBallotIn } from '../../rules/reports.js';
 import type { CheckedPromise } from '../../rules/state.js';
 import { highestVoteAmong, isNoBallot, translateVotes } from '../../rules/symbol-table.js';
 
@@ -106,19 +106,15 @@ export function extractFacts(
   }));
   const [proposals, decisions]: [LoggedProposal[], LoggedDecision[]] = [[], []];
   const crashedNodes = new Set<string>();
-  const ledBallots = new Set(
-    compiledTrace.trace.events.flatMap(({ event }) =>
-      'ballot' in event ? [compiledTrace.rankOf(event.ballot)] : [],
-    ),
-  );
   lines.forEach(({ event: loggedEvent }, eventIndex) => {
     const acceptorFacts = acceptors[compiledTrace.acceptors.indexOf(loggedEvent.at)];
     const mayHaveCast = (vote: Vote): boolean =>
-      mayBeUnlogged('accepted') ||
+      (mayBeUnlogged('accepted') &&
+        (mayBeUnlogged('accept') || compiledTrace.hasEventsIn(vote.ballot))) ||
       acceptorFacts!.votes.get(vote.ballot)?.value === vote.value ||
       (acceptorFacts!.crashIndices.length > 0 &&
         (mayBeUnlogged('accept') || proposals.some((proposal) => sameVote(proposal, vote))));
-    const event = withChosenFlags(compiledTrace, loggedEvent, ledBallots, mayHaveCast);
+    const { event, chosenValues } = readChosenReports(compiledTrace, loggedEvent, mayHaveCast);
     if (acceptorFacts !== undefined)
       readAcceptorEvent(
         compiledTrace,
@@ -130,7 +126,10 @@ export function extractFacts(
       );
     if (event.kind === 'accept') proposals.push(toLoggedProposal(compiledTrace, event, eventIndex));
     decisions.push(
-      ...decisionsIn(compiledTrace, event).map((decision) => ({ ...decision, eventIndex })),
+      ...[
+        ...decisionsIn(compiledTrace, event),
+        ...chosenValues.map((value) => translateDecision(compiledTrace, { value })),
+      ].map((decision) => ({ ...decision, eventIndex })),
     );
   });
   return {
@@ -149,32 +148,38 @@ export function extractFacts(
 }
 
 /**
- * Flags the values that a promise reports as chosen by means of a high ballot. `ledBallots` are the
- * ballots that have events of their own. The events violate no rule, so a reported vote that
+ * Returns the values that an event reports as chosen, and the event with those reports flagged (in
+ * a promise) or without its votes (in a state). The events violate no rule, so a reported vote that
  * the acceptor cannot have cast can only be such a report.
  */
-function withChosenFlags(
-  { header, rankOf, valueOf }: CompiledTrace,
+function readChosenReports(
+  { header, rankOf, valueOf, hasEventsIn }: CompiledTrace,
   event: TraceEvent,
-  ledBallots: ReadonlySet<Ballot>,
   mayHaveCast: (vote: Vote) => boolean,
-): TraceEvent {
-  if (event.kind !== 'promise' || event.votes === undefined) return event;
+): { event: TraceEvent; chosenValues: unknown[] } {
+  if (!('votes' in event)) return { event, chosenValues: [] };
+  const promised = promisedBallotIn(event);
   const isChosenReport = (vote: PromiseVote): boolean => {
     if (vote.chosen) return true;
     const ballot = rankOf(vote.ballot!);
+    if (promised !== undefined && ballot < rankOf(promised)) return false;
+    if (event.kind !== 'promise' && hasEventsIn(ballot)) return false;
+    const isInfinite = promised !== undefined && notationOf(header, promised, vote) === 'infinite';
     return (
-      ballot >= rankOf(event.ballot) &&
-      ((notationOf(header, event.ballot, vote) === 'infinite' && !ledBallots.has(ballot)) ||
-        !mayHaveCast({ ballot, value: valueOf(vote.value) }))
+      (isInfinite && !hasEventsIn(ballot)) || !mayHaveCast({ ballot, value: valueOf(vote.value) })
     );
   };
-  return {
-    ...event,
-    votes: event.votes.map((vote) =>
-      isChosenReport(vote) ? { ...vote, chosen: true as const } : vote,
-    ),
-  };
+  const reports: readonly PromiseVote[] = event.votes;
+  const chosenValues = reports.filter(isChosenReport).map(({ value }) => value);
+  if (chosenValues.length === 0) return { event, chosenValues };
+  if (event.kind !== 'promise') {
+    const { votes: _votes, ...eventWithoutVotes } = event;
+    return { event: eventWithoutVotes, chosenValues };
+  }
+  const votes = reports.map((vote) =>
+    isChosenReport(vote) ? { ...vote, chosen: true as const } : vote,
+  );
+  return { event: { ...event, votes }, chosenValues };
 }
 
 const toLoggedProposal = (
@@ -204,10 +209,6 @@ function decisionsIn(
       return event.value === undefined
         ? []
         : [translateDecision(compiledTrace, { value: event.value })];
-    case 'promise':
-      return (event.votes ?? []).flatMap(({ chosen, value }) =>
-        chosen ? [translateDecision(compiledTrace, { value })] : [],
-      );
     case 'state':
       return (event.decided ?? []).map(({ value }) => translateDecision(compiledTrace, { value }));
     default:

@@ -14,7 +14,7 @@ import type { NodeFacts } from '../../../rules/node-facts.js';
 import type { ReplayedPrepare } from '../../../rules/leader.js';
 import type { Ballot } from '../../../../../model/types.js';
 import { withBallots, localNumberOf, relativePositionOf } from './slot-ballots.js';
-import { notationOf } from '../../../rules/reports.js';
+import { notationOf, promisedBallotIn } from '../../../rules/reports.js';
 import { isNoBallot } from '../../../rules/symbol-table.js';
 import { keyOfValue } from './streaming-symbols.js';
 
@@ -156,10 +156,11 @@ export class TransitionKeys {
       allBallots === stateBallots
         ? 0
         : allBallots.flatMap((ballot, index) => (stateBallots.includes(ballot) ? [] : [index]));
+    const promisedBallot = promisedBallotIn(event);
     const reportedValues = votes?.map((vote) => [
       indexOfValue(vote.value),
       this.isProposed(vote.value),
-      event.kind === 'promise' && notationOf(this.symbols.header, event.ballot, vote),
+      promisedBallot !== undefined && notationOf(this.symbols.header, promisedBallot, vote),
     ]);
     const sender = isLeaderEvent(event)
       ? [this.leaderOf(event), event.at, this.declaredOwnerOf(event)]
