@@ -373,11 +373,12 @@ function exploreContinuation(
   let outcome: SearchOutcome = fitsModelChecker
     ? modelCheck(protocol, start, options, maxStates, isLate)
     : { run: undefined, isComplete: false };
-  let isOutOfStates = false;
+  let quorumStates = 0;
+  const isOutOfStates = (): boolean => quorumStates * QUORUM_STATE_COST > maxStates;
   if (outcome.run === undefined && !outcome.isComplete)
     outcome = searchQuorums(protocol, start, options, (stateCount) => {
-      isOutOfStates = stateCount * QUORUM_STATE_COST > maxStates;
-      return isOutOfStates || isLate();
+      quorumStates = stateCount;
+      return isOutOfStates() || isLate();
     });
   const { run, isComplete } = outcome;
   if (run !== undefined) {
@@ -389,7 +390,7 @@ function exploreContinuation(
   }
   if (isComplete) return { kind: 'none', bounds };
   if (isLate()) return { kind: 'unknown', reason: 'the counterexample search ran out of time' };
-  return fitsModelChecker || (isOutOfStates as boolean)
+  return fitsModelChecker || isOutOfStates()
     ? {
         kind: 'unknown',
         limit: 'impact-states',

@@ -31,7 +31,7 @@ export const DEFAULT_LIMITS = {
 export type LimitName = keyof typeof DEFAULT_LIMITS;
 
 /** The limits that differ from their defaults. */
-export type Limits = { readonly [Name in LimitName]?: number | undefined };
+export type Limits = Readonly<Partial<Record<LimitName, number | undefined>>>;
 
 export const limitOf = (limits: Limits | undefined, name: LimitName): number =>
   limits?.[name] ?? DEFAULT_LIMITS[name];

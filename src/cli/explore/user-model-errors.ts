@@ -44,7 +44,7 @@ function findUserLocation(stack: string, modelPath: string): string | undefined 
 function locate(error: unknown, modelPath: string): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const location = locate(error.cause, modelPath) ?? findUserLocation(error.stack ?? '', modelPath);
-  if (location !== undefined || !(error instanceof SyntaxError) || !/js$/.test(modelPath))
+  if (location !== undefined || !(error instanceof SyntaxError) || !modelPath.endsWith('js'))
     return location;
   // A failed import does not say where a syntax error is. `node --check` does, without running the file.
   const { stderr } = spawnSync(process.execPath, ['--check', modelPath], { encoding: 'utf8' });

@@ -41,7 +41,7 @@ function editsOf(value: unknown, part: unknown): unknown[] {
       [...items, part],
       items.slice(1),
       [...items].reverse(),
-      { ...items },
+      Object.fromEntries(items.entries()),
       ...editsOf(items[0] ?? null, part).map((first) => [first, ...items.slice(1)]),
     ];
   }

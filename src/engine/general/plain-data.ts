@@ -75,7 +75,7 @@ const describePrimitive = (value: unknown): string =>
   typeof value === 'number' || value === undefined ? String(value) : `a ${typeof value}`;
 
 const classNameOf = (value: object): string =>
-  (value as { constructor?: { name?: string } }).constructor?.name || 'a class instance';
+  (value as { constructor?: { name?: string } }).constructor?.name ?? 'a class instance';
 
 function notPlainData(found: string, path: readonly (string | number)[]): ModelError {
   const place = path

@@ -47,10 +47,12 @@ export const stepTo = <S, A>(state: S): ProtocolStep<S, A> => ({
   next: state,
 });
 
+const isListOfSteps = (value: unknown): boolean => Array.isArray(value) && value.every(isStep);
+
 /** Returns the protocol's steps from `state`. */
 export function stepsFrom<S, A>(protocol: Protocol<S, A>, state: S): readonly ProtocolStep<S, A>[] {
   const steps = protocol.next(state);
-  if (Array.isArray(steps as unknown) && steps.every(isStep)) return steps;
+  if (isListOfSteps(steps)) return steps;
   throw new ModelError(
     'INVALID_STEPS',
     'The function next must return an array of steps, each of the form { action, next }.',

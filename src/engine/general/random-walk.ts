@@ -40,8 +40,9 @@ export function* walkProtocol<S, A>(
   const walker = new Walker(protocol, options);
   const pacer = new Pacer();
   let limit: StopReason | null = null;
-  while (limit === null && !walker.isFinished) {
-    for (let steps = pacer.startBatch(); steps > 0 && !walker.isFinished; steps--) walker.advance();
+  while (limit === null && !walker.isFinished()) {
+    for (let steps = pacer.startBatch(); steps > 0 && !walker.isFinished(); steps--)
+      walker.advance();
     pacer.endBatch();
     options.progress?.(walker.counts);
     limit = options.interrupted?.() ?? null;
@@ -67,7 +68,7 @@ class Walker<S, A> {
     this.findings = new Findings(protocol, this.frontier);
   }
 
-  get isFinished(): boolean {
+  isFinished(): boolean {
     if (this.findings.hasViolation && this.options.exhaust !== true) return true;
     return this.random === null && this.counts.walks >= this.options.runs;
   }

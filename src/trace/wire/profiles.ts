@@ -51,9 +51,13 @@ export interface TraceProfile {
   readonly canSplitMappedTrace: boolean;
 }
 
+/** Only single-decree Paxos has a form with slots, which the error message can recommend. */
+const checkSynodEvent: EventCheck = (event, position, profile) =>
+  checkSlotlessEvent(event, position, profile, true);
+
 const SYNOD: TraceProfile = {
   headerDefaults: {},
-  eventChecks: [rejectRegisterFields, rejectWholeLogFields, rejectFastFields, checkSlotlessEvent],
+  eventChecks: [rejectRegisterFields, rejectWholeLogFields, rejectFastFields, checkSynodEvent],
   isSingleDecree: true,
   hasSlots: false,
   hasFastBallots: false,

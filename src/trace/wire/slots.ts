@@ -54,11 +54,12 @@ export function checkSlotlessEvent(
   event: TraceEvent & SlotFields,
   position: SourcePosition,
   profile: string,
+  hasMultiSlotForm = false,
 ): void {
   const profileName = `the profile ${showJson(profile)}`;
   const hint =
     `${profileName} has no slots. ` +
-    (profile === 'synod'
+    (hasMultiSlotForm
       ? 'For Multi-Paxos, write "profile": "multi" in the header'
       : event.kind === 'configure'
         ? 'Its acceptors are fixed, so check each membership in a trace of its own'

@@ -7,7 +7,7 @@ import { createChecker } from '../../checker.js';
 import { checkTrace } from '../../pipeline.js';
 
 const entries = registerEntries().filter(({ id }) => id.includes('key-deleted'));
-const { events: _, ...HEADER } = entries[0]!.lines[0] as TraceHeader;
+const { events: _, ...HEADER } = entries[0]!.lines[0];
 const ALL = ['a1', 'a2', 'a3'];
 
 /** The corpus notation, and `a1 deletes 2` for a state with promise 2 and no vote. */
