@@ -23,6 +23,7 @@ export function judgeExecution(
   const context = { request: op, chosenBatch: ['another request'] };
   return createViolation(commandIsChosen, context, execution, [request, source!], {
     rule: 'applied-is-decided',
+    severity: 'consensus',
     expected: `the request whose value is chosen in slot ${slot!}`,
     got: `executed ${describeRequest(request)}, which has another value`,
   });

@@ -13,7 +13,7 @@ export class RecentMap<K, V> {
   }
 
   get(key: K): V | undefined {
-    return this.current.get(key) ?? this.previous.get(key);
+    return this.current.get(key) ?? (this.previous.size === 0 ? undefined : this.previous.get(key));
   }
 
   set(key: K, value: V): V {

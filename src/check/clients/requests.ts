@@ -92,14 +92,15 @@ export class RequestTable {
   propose(event: ProposeEvent, line: number, valueKey: string, chosenCount: number): void {
     const { op } = event;
     const sender = this.senders.get(event.at)!;
-    const request = this.retriedRequest(event, valueKey, sender) ?? {
+    const latest = op === undefined ? undefined : this.latestWithOp(op);
+    const request = this.retriedRequest(event, valueKey, sender, latest) ?? {
       event,
       line,
       valueKey,
       chosenCount,
       sender,
-      namesake: op === undefined ? undefined : this.namesakesOf(op, sender),
-      isAmbiguous: op !== undefined && this.latestWithOp(op) !== undefined,
+      namesake: this.namesakesOf(latest, sender),
+      isAmbiguous: latest !== undefined,
       attemptCount: 0,
       ofRequest: 0,
       ofValue: 0,
@@ -150,20 +151,24 @@ export class RequestTable {
     this.retiredRequests.set(op, request);
   }
 
-  private retriedRequest({ op }: ProposeEvent, key: string, sender: Sender): Request | undefined {
+  private retriedRequest(
+    { op }: ProposeEvent,
+    key: string,
+    sender: Sender,
+    latestWithOp: Request | undefined,
+  ): Request | undefined {
     if (op === undefined) {
       const { latestRequest: latest } = sender;
       const isRetry = latest?.valueKey === key && latest.isOpen;
       return isRetry && latest.event.op === undefined ? latest : undefined;
     }
-    let request = this.latestWithOp(op);
+    let request = latestWithOp;
     while (request !== undefined && request.valueKey !== key) request = request.namesake;
     return request;
   }
 
-  /** Returns the other clients' requests with this `op`. The sender's own is superseded. */
-  private namesakesOf(op: string, sender: Sender): Request | undefined {
-    const latest = this.latestWithOp(op);
+  /** Returns the other clients' requests with the `op` of `latest`. The sender's own is superseded. */
+  private namesakesOf(latest: Request | undefined, sender: Sender): Request | undefined {
     if (latest?.sender === sender) return latest.namesake;
     for (let request = latest; request !== undefined; request = request.namesake)
       if (request.namesake?.sender === sender) request.namesake = request.namesake.namesake;

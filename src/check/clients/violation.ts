@@ -30,7 +30,7 @@ export function createViolation<C>(
   context: C,
   answer: TracedEvent,
   causes: readonly TracedEvent[],
-  text: Pick<Finding, 'expected' | 'got'> & Partial<Pick<Finding, 'rule'>>,
+  text: Pick<Finding, 'expected' | 'got'> & Partial<Pick<Finding, 'rule' | 'severity'>>,
   names?: Names,
 ): ClientViolation {
   const blocked = blockedBy(guard, context, names);
