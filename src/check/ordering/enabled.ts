@@ -83,7 +83,10 @@ export function isEventEnabled(
     case 'state': {
       const chosenReports = Object.values(chosenReportsIn(checker, event)).flat();
       const votes = (event.votes ?? []).filter((vote) => !chosenReports.includes(vote));
-      const decisions = [...chosenReports, ...('decided' in event ? event.decided : [])];
+      const decisions = [
+        ...chosenReports,
+        ...(event.kind === 'state' ? (event.decided ?? []) : []),
+      ];
       return (
         areVotesEnabled(checker, event.at, translateVotes(symbols, votes), isRuleRelevant) &&
         decisions.every(({ value }) => isDecisionEnabled(checker, { value }))

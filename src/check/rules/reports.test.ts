@@ -23,12 +23,13 @@ const linesOf = (name: string): Lines =>
 function inSlots([header, ...events]: Lines, count: number): Lines {
   const slots = Array.from({ length: count }, (_, index) => index + 1);
   const slotEvents = events.flatMap((event): TraceEvent[] => {
-    if ('votes' in event)
+    const { votes } = event as { votes?: readonly object[] };
+    if (votes !== undefined)
       return [
         {
           ...event,
-          votes: slots.flatMap((slot) => event.votes.map((vote) => ({ ...vote, slot }))),
-        },
+          votes: slots.flatMap((slot) => votes.map((vote) => ({ ...vote, slot }))),
+        } as TraceEvent,
       ];
     return 'value' in event ? slots.map((slot) => ({ ...event, slot })) : [event];
   });

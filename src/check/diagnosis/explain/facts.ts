@@ -157,7 +157,8 @@ function readChosenReports(
   event: TraceEvent,
   mayHaveCast: (vote: Vote) => boolean,
 ): { event: TraceEvent; chosenValues: unknown[] } {
-  if (!('votes' in event)) return { event, chosenValues: [] };
+  if (event.kind !== 'promise' && event.kind !== 'restart' && event.kind !== 'state')
+    return { event, chosenValues: [] };
   const promised = promisedBallotIn(event);
   const isChosenReport = (vote: PromiseVote): boolean => {
     if (vote.chosen) return true;
@@ -169,7 +170,7 @@ function readChosenReports(
       (isInfinite && !hasEventsIn(ballot)) || !mayHaveCast({ ballot, value: valueOf(vote.value) })
     );
   };
-  const reports: readonly PromiseVote[] = event.votes;
+  const reports: readonly PromiseVote[] = event.votes ?? [];
   const chosenValues = reports.filter(isChosenReport).map(({ value }) => value);
   if (chosenValues.length === 0) return { event, chosenValues };
   if (event.kind !== 'promise') {
