@@ -15,7 +15,7 @@ import { collectTrace, consumeTraces } from '../../trace/trace.js';
 import { createLineSkipper } from '../../trace/files/skip.js';
 import type { ReportSettings } from './formats.js';
 import { withLogLines } from './log-lines.js';
-import type { Shard } from './shard.js';
+import type { Shard } from '../../base/shard.js';
 import { mayBeInShard, selectShardInput } from './shard.js';
 import { VERSION } from '../terminal/version.js';
 import type { TraceIdentity } from '../../report/check/check-report.js';

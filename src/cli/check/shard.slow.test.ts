@@ -3,8 +3,9 @@ import { bytesOf, storedTraces } from '../../corpus/testing/stored-node.js';
 import { jsonReporter } from '../../report/formats/check-json.js';
 import type { FileOutcome, CheckTask } from './check-file.js';
 import { checkFile } from './check-file.js';
-import type { Shard } from './shard.js';
-import { parseShard, parseShardOption } from './shard.js';
+import type { Shard } from '../../base/shard.js';
+import { parseShard } from '../../base/shard.js';
+import { parseShardOption } from './shard.js';
 
 const reporter = jsonReporter(() => undefined);
 

@@ -1,21 +1,9 @@
 /** Assigns each trace to exactly one shard, by content hash rather than by file name. */
+import type { Shard } from '../../base/shard.js';
+import { parseShard } from '../../base/shard.js';
 import type { TraceFingerprint, TraceHasher } from '../../trace/files/hashes.js';
 import { hashOfText } from '../../trace/files/hashes.js';
 import { UsageError } from '../terminal/usage-error.js';
-
-export interface Shard {
-  /** The one-based shard number. */
-  readonly number: number;
-  readonly shardCount: number;
-}
-
-/** Parses a shard such as `2/4`. Returns null if the text is not a valid shard. */
-export function parseShard(text: string): Shard | null {
-  const [, number, shardCount] = /^([1-9]\d{0,8})\/([1-9]\d{0,8})$/.exec(text)?.map(Number) ?? [];
-  return number === undefined || shardCount === undefined || number > shardCount
-    ? null
-    : { number, shardCount };
-}
 
 /** Parses the `--shard` option. Throws UsageError. */
 export function parseShardOption(text: string): Shard {
@@ -27,8 +15,6 @@ export function parseShardOption(text: string): Shard {
     );
   return shard;
 }
-
-export const formatShard = ({ number, shardCount }: Shard): string => `${number}/${shardCount}`;
 
 /**
  * Returns true if the hash belongs to the shard. Only the first 48 bits of the hash are used: they

@@ -3,7 +3,9 @@
  * network, clock and clients.
  */
 import { plural } from '../../base/base.js';
-import { Option } from '@commander-js/extra-typings';
+import type { Shard } from '../../base/shard.js';
+import { parseShard } from '../../base/shard.js';
+import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type {
   ClusterReport,
   DriveClusterOptions,
@@ -30,63 +32,84 @@ import { formatCommand } from '../../report/text/drive-layout.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { DriveOutput } from './formats.js';
-import { parsePositive, integerParser } from '../terminal/options.js';
+import { MAX_THREADS, parsePositive, integerParser } from '../terminal/options.js';
 import { saveText } from '../terminal/save-text.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { prepareSubjectModule } from './subject-module.js';
 
-const { nodes, actions, proposals, crashes, kills, departures, schedules, runs, quietSteps } =
-  CLUSTER_DEFAULTS;
+const { kills, departures, schedules, quietSteps } = CLUSTER_DEFAULTS;
 
-/** The options that apply only to `--role cluster`. */
+const integerOption = <Usage extends string>(
+  usage: Usage,
+  description: string,
+  [min, max]: readonly [number, number],
+) => new Option(usage, `Cluster: ${description}`).argParser(integerParser(min, max));
+
+/**
+ * The options that apply only to `--role cluster`. None has a default value here, because the
+ * suite must know which bounds the user set: a simulated run draws the other bounds itself.
+ */
 export const CLUSTER_OPTIONS = {
-  nodes: new Option('--nodes <n>', `Cluster: number of nodes, 1 to ${MAX_NODES}`)
-    .argParser(integerParser(1, MAX_NODES))
-    .default(nodes),
-  actions: new Option(
+  nodes: integerOption(
+    '--nodes <n>',
+    `number of nodes, 1 to ${MAX_NODES} (default: 3 or 5, drawn for each simulated run)`,
+    [1, MAX_NODES],
+  ),
+  actions: integerOption(
     '--actions <n>',
-    'Cluster: maximum actions per run, before the liveness check',
-  )
-    .argParser(integerParser(1, 10_000))
-    .default(actions),
-  proposals: new Option('--proposals <n>', 'Cluster: maximum client requests per run')
-    .argParser(integerParser(1, 100))
-    .default(proposals),
-  crashes: new Option('--crashes <n>', 'Cluster: maximum crashes per run')
-    .argParser(integerParser(0, 100))
-    .default(crashes),
-  kills: new Option(
+    'maximum actions per run, before the liveness check (default: drawn for each simulated run)',
+    [1, 1_000_000],
+  ),
+  proposals: integerOption(
+    '--proposals <n>',
+    'maximum client requests per run (default: drawn for each simulated run)',
+    [1, 100_000],
+  ),
+  crashes: integerOption(
+    '--crashes <n>',
+    'maximum crashes per run (default: drawn for each simulated run)',
+    [0, 100_000],
+  ),
+  kills: integerOption(
     '--max-kills, --kills <n>',
-    'Cluster: maximum total of crashes that kill a process',
-  )
-    .argParser(integerParser(0, 1_000_000))
-    .default(kills),
-  departures: new Option(
+    `maximum total of crashes that kill a process (default: ${kills})`,
+    [0, 1_000_000],
+  ),
+  departures: integerOption(
     '--delay-bound, --departures <n>',
-    'Cluster: run all schedules with up to n delays or faults',
-  )
-    .argParser(integerParser(0, 20))
-    .default(departures),
-  schedules: new Option(
+    `run all schedules with up to n delays or faults (default: ${departures})`,
+    [0, 20],
+  ),
+  schedules: integerOption(
     '--max-schedules, --schedules <n>',
-    'Cluster: maximum number of systematic schedules',
-  )
-    .argParser(integerParser(0, 10_000_000))
-    .default(schedules),
-  runs: new Option('--random-runs, --runs <n>', 'Cluster: number of random schedules')
-    .argParser(integerParser(0, 10_000_000))
-    .default(runs),
-  quietSteps: new Option(
+    `maximum number of systematic schedules (default: ${schedules})`,
+    [0, 10_000_000],
+  ),
+  runs: integerOption(
+    '--random-runs, --runs <n>',
+    'number of simulated runs, in all shards',
+    [0, 1_000_000_000],
+  ),
+  quietSteps: integerOption(
     '--liveness-steps, --quiet-steps <n>',
-    'Cluster: steps within which a healed cluster must decide; 0 turns the check off',
-  )
-    .argParser(integerParser(0, 1_000_000))
-    .default(quietSteps),
+    'steps within which a healed cluster must decide; 0 turns the check off ' +
+      `(default: ${quietSteps})`,
+    [0, 1_000_000],
+  ),
   maxSeconds: new Option(
     '--max-seconds <s>',
-    'Cluster: start no new run after this many seconds',
+    'Cluster: start no new run after this many seconds (default: 60 with --module, else 120)',
   ).argParser(parsePositive),
+  threads: integerOption(
+    '--threads <n>',
+    'simulate on n threads, each with its own nodes (default: all cores with --module, else 1)',
+    [1, MAX_THREADS],
+  ),
+  shard: new Option(
+    '--shard <i/n>',
+    'Cluster: run share i of n of the simulated runs; combine the results with "paxcheck merge"',
+  ).argParser(parseShardArgument),
   save: new Option('--save <file>', 'Cluster: write the failing schedule to a file'),
   saveTrace: new Option(
     '--save-trace <file>',
@@ -94,6 +117,12 @@ export const CLUSTER_OPTIONS = {
   ),
   replay: new Option('--replay <file>', 'Cluster: run only this saved schedule'),
 } as const;
+
+function parseShardArgument(text: string): Shard {
+  const shard = parseShard(text);
+  if (shard === null) throw new InvalidArgumentError('Expected i/n, with i from 1 to n.');
+  return shard;
+}
 
 interface ClusterCommandOptions extends Omit<DriveClusterOptions, 'replay'> {
   readonly module?: string | undefined;

@@ -18,6 +18,9 @@ const OMITTED_OPTIONS = [
   'save',
   'saveTrace',
   'replay',
+  'threads',
+  // A run does not depend on its shard, so the unsharded command finds the failure too.
+  'shard',
 ];
 
 /** Returns the flag to show for an option: its standard name if it has two long names. */

@@ -8,7 +8,7 @@ import type { SourcePosition } from '../../../trace/parse/errors.js';
 import { traceError } from '../../../trace/parse/errors.js';
 import { showText } from '../../../trace/parse/show.js';
 import { InputLog } from '../input-log.js';
-import { formatShard } from '../shard.js';
+import { formatShard, missingShards } from '../../../base/shard.js';
 import type { TallyEntry, Tally } from '../tally.js';
 import { addToTally as addVerdictToTally, emptyTally } from '../tally.js';
 import type { LineCounts, ErrorLine, SummaryLine, VerdictLine } from './verdict-lines.js';
@@ -265,10 +265,6 @@ export class VerdictMerger {
   }
 
   private missingShards(shardCount: number, maxListed: number): string[] {
-    const { reportedShards } = this.shards.get(shardCount)!;
-    const shardNames: string[] = [];
-    for (let number = 1; number <= shardCount && shardNames.length < maxListed; number++)
-      if (!reportedShards.has(number)) shardNames.push(formatShard({ number, shardCount }));
-    return shardNames;
+    return missingShards(shardCount, this.shards.get(shardCount)!.reportedShards, maxListed);
   }
 }

@@ -8,8 +8,8 @@ import { LineSplitter } from '../../../trace/parse/lines.js';
 import { parseLine } from '../../../trace/parse/parse.js';
 import type { JsonObject } from '../../../trace/parse/parse.js';
 import { showJson } from '../../../trace/parse/show.js';
-import type { Shard } from '../shard.js';
-import { parseShard } from '../shard.js';
+import type { Shard } from '../../../base/shard.js';
+import { parseShard } from '../../../base/shard.js';
 import type { TallyEntry } from '../tally.js';
 
 /** Returns the verdict's `evidence` field, which is absent in the output of older versions. */
