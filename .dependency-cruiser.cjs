@@ -90,6 +90,7 @@ const subfolderOrder = {
   'src/drive': [
     '.',
     'schedules',
+    'simulation',
     'cluster',
     'roles',
     'scenario',

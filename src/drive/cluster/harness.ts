@@ -50,7 +50,7 @@ export class ClusterHarness {
   /** The number of crashes in finished runs. */
   crashCount = 0;
   private latestCluster: DrivenCluster | null = null;
-  private readonly createRecorder: ReturnType<typeof createRecorderFactory>;
+  private readonly recorderFactories = new Map<number, ReturnType<typeof createRecorderFactory>>();
 
   constructor(
     readonly hosts: NodeHosts,
@@ -58,17 +58,21 @@ export class ClusterHarness {
     readonly options: ClusterOptions,
   ) {
     this.nodes = nodeIds(options.nodes);
-    this.createRecorder = createRecorderFactory(hosts.hello, this.nodes);
   }
 
-  async createCluster(): Promise<DrivenCluster> {
+  /** Starts a run. The hosts must have been opened for at least `nodeCount` nodes. */
+  async createCluster(nodeCount = this.nodes.length): Promise<DrivenCluster> {
+    const nodes = nodeIds(nodeCount);
+    const createRecorder =
+      this.recorderFactories.get(nodeCount) ?? createRecorderFactory(this.hosts.hello, nodes);
+    this.recorderFactories.set(nodeCount, createRecorder);
     this.runCount++;
     this.latestCluster = await DrivenCluster.create(
       this.hosts,
-      this.nodes,
+      nodes,
       this.disks,
       this.options.seed,
-      this.createRecorder(this.hosts.operationTypes.size > 0),
+      createRecorder(this.hosts.operationTypes.size > 0),
     );
     return this.latestCluster;
   }
@@ -78,7 +82,7 @@ export class ClusterHarness {
     return {
       format: 'paxcheck-schedule',
       version: 1,
-      nodes: this.nodes.length,
+      nodes: (this.latestCluster ?? this).nodes.length,
       seed: this.options.seed,
       actions: this.latestCluster?.performedActions ?? [],
     };
@@ -178,8 +182,9 @@ export class ClusterHarness {
     actions: readonly NodeAction[],
     stopCondition: StopCondition,
     skipImpossible = false,
+    nodeCount = this.nodes.length,
   ): Promise<ClusterRun> {
-    const cluster = await this.createCluster();
+    const cluster = await this.createCluster(nodeCount);
     const completedActions: NodeAction[] = [];
     let [stuckNode, impossibleActionIndex]: [StuckNode | null, number | null] = [null, null];
     for (const [actionIndex, action] of actions.entries()) {

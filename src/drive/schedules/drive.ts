@@ -16,8 +16,9 @@ import { openHosts } from '../cluster/hosts.js';
 import { quorumsFor, validateQuorums } from '../cluster/trace-recorder.js';
 import type { NodeModule } from '../module/node.js';
 import { LocalClusterConnection } from '../module/node.js';
+import { ClusterHarness } from '../cluster/harness.js';
 import type { ClusterOptions } from '../cluster/options.js';
-import { CLUSTER_DEFAULTS } from '../cluster/options.js';
+import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../cluster/options.js';
 import { retestClusterIfRegister } from './undeclared-register.js';
 import type { ClusterReport } from './report.js';
 import type { Schedule } from '../cluster/schedule.js';
@@ -33,11 +34,18 @@ export interface DriveClusterOptions
   readonly transcript?: (line: string) => void;
   /** Receives short descriptions of the current activity. */
   readonly progress?: (text: string) => void;
-  /** The time in seconds after which no new run starts. */
+  /**
+   * The time in seconds after which no new run starts. Unless `runs` or `schedules` is given, the
+   * default is 55 for a module and 110 for a command.
+   */
   readonly maxSeconds?: number | undefined;
   /** A schedule to replay instead of running the suite. */
   readonly replay?: Schedule;
 }
+
+/** The default time limits. They leave time to finish the last run within one and two minutes. */
+const MODULE_SECONDS = 55;
+const COMMAND_SECONDS = 110;
 
 /**
  * Runs the cluster suite on an adapter command. The command is started without a shell, either once
@@ -64,6 +72,7 @@ export async function driveClusterCommand(
       }),
     disks,
     options,
+    COMMAND_SECONDS,
   );
 }
 
@@ -78,6 +87,7 @@ export async function driveClusterModule(
     () => new LocalClusterConnection(module, name, createRecorder(options, disks)),
     disks,
     options,
+    MODULE_SECONDS,
   );
 }
 
@@ -91,13 +101,15 @@ function replayOrSearch(
   connect: ConnectToNode,
   disks: Disks,
   options: DriveClusterOptions,
+  defaultSeconds: number,
 ): Promise<ClusterReport> {
-  const { replay, maxSeconds = Infinity } = options;
-  const deadlineMs = performance.now() + 1000 * maxSeconds;
+  const hasExplicitBudget = options.runs !== undefined || options.schedules !== undefined;
+  const { replay, maxSeconds = hasExplicitBudget ? Infinity : defaultSeconds } = options;
+  const startMs = performance.now();
   return withDisks(disks, () =>
     replay === undefined
       ? searchClusterSizes(connect, disks, {
-          isLate: () => performance.now() > deadlineMs,
+          isLate: (timeShare = 1) => performance.now() - startMs > 1000 * maxSeconds * timeShare,
           ...options,
         })
       : withNodes(connect, replay.nodes, (hosts) => replaySchedule(hosts, disks, replay, options)),
@@ -133,8 +145,17 @@ async function searchClusterSizes(
   const runSuite = (
     hosts: NodeHosts,
     overrides?: Partial<ClusterOptions>,
-  ): Promise<ClusterReport> =>
-    runClusterSuite(hosts, disks, { ...options, ...overrides }, options.progress);
+    sizes?: readonly number[],
+  ): Promise<ClusterReport> => {
+    const suiteOptions = { ...options, ...overrides };
+    return runClusterSuite(
+      hosts,
+      disks,
+      suiteOptions,
+      options.progress,
+      simulationBoundsFor(suiteOptions, sizes),
+    );
+  };
   const runHalvesOnly = (hosts: NodeHosts, nodeCount: number): Promise<ClusterReport> =>
     runSuite(hosts, { ...HALVES_ONLY_OPTIONS, nodes: nodeCount });
 
@@ -154,10 +175,34 @@ async function searchClusterSizes(
   )
     return evenSplitReport;
 
-  const { report, hello } = await withNodes(connect, nodes, async (hosts) => ({
-    report: await retestClusterIfRegister(await runSuite(hosts), hosts, disks, options, runSuite),
-    hello: hosts.hello,
-  }));
+  // Declared quorums fix the cluster size, and `evenSplitReport` is null for them.
+  const largeClusterProblem =
+    options.nodes === undefined && options.runs !== 0 && evenSplitReport !== null
+      ? await catchAdapterFailure(() =>
+          withNodes(connect, LARGE_CLUSTER_NODES, (hosts) =>
+            tryLargeCluster(hosts, disks, options),
+          ),
+        )
+      : undefined;
+  const sizes = largeClusterProblem === null ? [nodes, nodes, LARGE_CLUSTER_NODES] : [nodes];
+  const { report, hello } = await withNodes(connect, Math.max(...sizes), async (hosts) => {
+    const runAllSizes = (suiteHosts: NodeHosts): Promise<ClusterReport> =>
+      runSuite(suiteHosts, {}, sizes);
+    const suiteReport = await retestClusterIfRegister(
+      await runAllSizes(hosts),
+      hosts,
+      disks,
+      options,
+      runAllSizes,
+    );
+    return {
+      report:
+        largeClusterProblem instanceof DriverError
+          ? withUncheckedSize(suiteReport, `${LARGE_CLUSTER_NODES} nodes`, largeClusterProblem)
+          : suiteReport,
+      hello: hosts.hello,
+    };
+  });
   if (
     report.verdict !== 'conforms' ||
     evenSplitReport === null ||
@@ -175,6 +220,36 @@ async function searchClusterSizes(
   );
   return mergeExtraNodeReport(report, true, extraNodeReport);
 }
+
+/** Some bugs need a quorum of three, such as counting one acknowledgement twice. */
+const LARGE_CLUSTER_NODES = 5;
+
+/**
+ * Runs a large cluster without faults. Throws DriverError if the adapter supports only the default
+ * size, which must not fail the suite.
+ */
+async function tryLargeCluster(
+  hosts: NodeHosts,
+  disks: Disks,
+  options: Partial<ClusterOptions>,
+): Promise<null> {
+  const harness = new ClusterHarness(hosts, disks, {
+    ...CLUSTER_DEFAULTS,
+    ...options,
+    nodes: LARGE_CLUSTER_NODES,
+  });
+  await harness.finishRun(await harness.createCluster(), harness.nodes.at(-1)!);
+  return null;
+}
+
+const withUncheckedSize = (
+  report: ClusterReport,
+  size: string,
+  { message }: DriverError,
+): ClusterReport => ({
+  ...report,
+  notChecked: [...report.notChecked, `${size} (${message.split('\n')[0]!})`],
+});
 
 const HALVES_ONLY_OPTIONS = { schedules: 0, runs: 0 };
 
@@ -221,14 +296,11 @@ function mergeExtraNodeReport(
 ): ClusterReport {
   const nodes = report.bounds.nodes + 1;
   if (extraNodeReport instanceof DriverError)
-    return {
-      ...report,
-      notChecked: [
-        ...report.notChecked,
-        `${nodes} nodes${ranFullSuite ? '' : ' split into halves'} ` +
-          `(${extraNodeReport.message.split('\n')[0]!})`,
-      ],
-    };
+    return withUncheckedSize(
+      report,
+      `${nodes} nodes${ranFullSuite ? '' : ' split into halves'}`,
+      extraNodeReport,
+    );
   return extraNodeReport.findings.length > 0
     ? extraNodeReport
     : {

@@ -38,6 +38,8 @@ export interface SearchCoverage {
   /** The number of random runs, or null if the random search was skipped. */
   readonly randomRuns: number | null;
   readonly values?: EdgeValueCoverage;
+  /** True if the time limit ended the systematic search or the simulation early. */
+  readonly wasCutShort?: boolean;
 }
 
 /** The edge-case values that were tested, and the one on which a node failed, if any. */

@@ -254,7 +254,7 @@ function summarize(
   wasTested: boolean,
   findings: readonly ClusterFinding[],
 ): string {
-  const { nodes } = harness.options;
+  const nodes = failures[0]?.run.cluster.nodes.length ?? harness.options.nodes;
   const { failureWording } = driveProfileOf(harness.hosts.hello);
   const impossibleActionIndex = replayed?.run.impossibleActionIndex ?? null;
   if (impossibleActionIndex !== null)
@@ -354,11 +354,12 @@ function describeBounds({
   harness,
   coverage: { systematicResult, partialBallotRuns, randomRuns },
   replayed,
+  failures,
 }: ClusterSuiteResults): ClusterReport['bounds'] {
   const { options, hosts, livenessPhaseCount, runCount, stepCount } = harness;
   const { nodes, values, actions, proposals, crashes, seed, quietSteps } = options;
   return {
-    nodes,
+    nodes: failures[0]?.run.cluster.nodes.length ?? nodes,
     values,
     actions,
     proposals,

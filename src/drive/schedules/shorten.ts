@@ -32,7 +32,7 @@ export async function shrinkSchedule(
   const tryActions = async (actions: readonly NodeAction[]): Promise<boolean> => {
     remainingRuns = harness.options.isLate() ? 0 : remainingRuns - 1;
     progress(`shrinking the schedule: ${maxRuns - remainingRuns} runs`);
-    const candidateRun = await harness.run(actions, stopCondition, true);
+    const candidateRun = await harness.run(actions, stopCondition, true, run.cluster.nodes.length);
     if (!hasSameFailure(candidateRun) || candidateRun.actions.length >= shortestRun.actions.length)
       return false;
     shortestRun = candidateRun;

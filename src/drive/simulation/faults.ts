@@ -1,0 +1,132 @@
+/**
+ * Injects the faults of a simulated run. Some strike at random. Others strike a node right after an
+ * unusual step, such as a promise, an election or a snapshot, because bugs tend to need a fault
+ * within a few steps of such a change of state.
+ */
+import { Agenda } from './agenda.js';
+import type { Environment, NodeStep } from './environment.js';
+import type { RandomChoices } from './random-choices.js';
+import type { FaultKind, RunSettings } from './swarm.js';
+
+export class FaultInjector {
+  /** Aimed faults and the ends of faults, by the step in which they are due. */
+  private readonly plannedChanges = new Agenda<() => Promise<void> | void>();
+  private readonly countsByStepShape = new Map<string, number>();
+  private partitionCount = 0;
+
+  constructor(
+    private readonly environment: Environment,
+    private readonly settings: RunSettings,
+    private readonly random: RandomChoices,
+    private readonly mayCrash: () => boolean,
+  ) {}
+
+  /** Plans a fault at the step's node, with a probability that falls as such steps recur. */
+  observe({ node, input, eventKinds, sentCount, timerCount }: NodeStep): void {
+    const { random, settings, environment } = this;
+    if (input === 'restart' || input === 'propose' || (eventKinds.length === 0 && sentCount < 2))
+      return;
+    const shape = `${input} ${[...new Set(eventKinds)].join()} ${Math.min(sentCount, 2)} ${timerCount}`;
+    const count = (this.countsByStepShape.get(shape) ?? 0) + 1;
+    this.countsByStepShape.set(shape, count);
+    if (random.chance(settings.aimRate / Math.sqrt(count)))
+      this.plannedChanges.add(
+        environment.stepCount + Math.floor(random.exponential(settings.aimDelaySteps)),
+        () => this.inject(random.pick(settings.faultKinds), node),
+      );
+  }
+
+  /** Starts and ends the faults that are due before the next step. */
+  async act(): Promise<void> {
+    const { random, settings, environment } = this;
+    while (this.plannedChanges.nextTime <= environment.stepCount) await this.makeNextChange();
+    if (random.chance(settings.faultRate))
+      await this.inject(random.pick(settings.faultKinds), random.pick(environment.cluster.nodes));
+  }
+
+  /** Makes the next planned change now. Returns false if there is none. */
+  async makeNextChange(): Promise<boolean> {
+    const change = this.plannedChanges.takeNext();
+    await change?.();
+    return change !== undefined;
+  }
+
+  private async inject(kind: FaultKind, node: string): Promise<void> {
+    const { environment, random } = this;
+    const { nodes } = environment.cluster;
+    if (!environment.isRunning(node)) return;
+    switch (kind) {
+      case 'isolate':
+        this.partition((from, to) => from === node || to === node);
+        return this.hastenTakeover([node]);
+      case 'mute':
+        this.partition((from) => from === node);
+        return this.hastenTakeover([node]);
+      case 'deafen':
+        return this.partition((_, to) => to === node);
+      case 'split': {
+        const side = [node, ...nodes.slice(3).map(() => random.pick(nodes))];
+        this.partition((from, to) => side.includes(from) !== side.includes(to));
+        return this.hastenTakeover(side);
+      }
+      case 'cut-links': {
+        const cutTargets = new Map(
+          nodes.map((from) => [from, nodes.filter(() => random.chance(0.4))]),
+        );
+        return this.partition((from, to) => cutTargets.get(from)!.includes(to));
+      }
+      case 'pause':
+        if (!this.mayStopNode()) return;
+        environment.pause(node);
+        this.planEnd(() => environment.resume(node));
+        return this.hastenTakeover([node]);
+      case 'crash':
+        if (!this.mayCrash() || !this.mayStopNode()) return;
+        await environment.perform({ do: 'crash', node });
+        this.planEnd(() => environment.restart(node));
+        return this.hastenTakeover([node]);
+      case 'reboot':
+        if (!this.mayCrash()) return;
+        await environment.perform({ do: 'crash', node });
+        await environment.restart(node);
+        if (random.chance(0.5)) await environment.deliverStaleMessages(node);
+        return;
+      case 'timeout':
+        return environment.timeOut(random.pick(nodes));
+      case 'stale-messages':
+        return environment.deliverStaleMessages(node);
+    }
+  }
+
+  /** A cluster without a running majority does little, so most faults leave one. */
+  private mayStopNode(): boolean {
+    const { environment } = this;
+    const { nodes } = environment.cluster;
+    const runningCount = nodes.filter((node) => environment.isRunning(node)).length;
+    return 2 * (runningCount - 1) > nodes.length || this.random.chance(0.2);
+  }
+
+  private partition(isCut: (from: string, to: string) => boolean): void {
+    const partitionNumber = ++this.partitionCount;
+    this.environment.cutLinks(isCut);
+    this.planEnd(() => {
+      if (partitionNumber === this.partitionCount) this.environment.cutLinks(() => false);
+    });
+  }
+
+  private planEnd(end: () => Promise<void> | void): void {
+    const { environment, random, settings } = this;
+    this.plannedChanges.add(
+      environment.stepCount + 1 + random.exponential(settings.faultSteps),
+      end,
+    );
+  }
+
+  /** Saves the steps that the other nodes would spend waiting for the unreachable ones. */
+  private async hastenTakeover(unreachableNodes: readonly string[]): Promise<void> {
+    const { environment, random, settings } = this;
+    const otherNodes = environment.cluster.nodes.filter((node) => !unreachableNodes.includes(node));
+    if (otherNodes.length > 0 && random.chance(settings.takeoverRate))
+      await environment.timeOut(random.pick(otherNodes));
+  }
+}

@@ -1,0 +1,32 @@
+/** The random choices of one simulated run. */
+import type { RandomNumbers } from '../../base/random.js';
+import { randomBelow, randomNumbers } from '../../base/random.js';
+
+export class RandomChoices {
+  private readonly nextRandom: RandomNumbers;
+
+  constructor(seed: number, runNumber: number) {
+    this.nextRandom = randomNumbers(seed, runNumber);
+  }
+
+  /** Returns a number that is at least 0 and less than 1. */
+  fraction(): number {
+    return this.nextRandom() / 2 ** 32;
+  }
+
+  chance(probability: number): boolean {
+    return probability > 0 && this.fraction() < probability;
+  }
+
+  below(count: number): number {
+    return randomBelow(this.nextRandom, count);
+  }
+
+  pick<T>(choices: readonly T[]): T {
+    return choices[this.below(choices.length)]!;
+  }
+
+  exponential(mean: number): number {
+    return -mean * Math.log(1 - this.fraction());
+  }
+}
