@@ -2,6 +2,7 @@
 import type { SourcePosition } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
 import { parseLine } from '../trace/parse/parse.js';
+import { isSafeJson } from '../trace/parse/scan.js';
 import type { TracedEvent } from '../trace/trace.js';
 import type { TraceContext } from '../trace/wire/validate.js';
 import {
@@ -52,7 +53,8 @@ export const createChecker = (header: CheckerHeader, options: CheckOptions = {})
 
 /**
  * Returns a factory of checkers for consecutive runs of the same cluster. The checkers share a
- * cache of state transitions, so a checker must not receive events once the next one exists. Throws
+ * cache of state transitions, so a checker must not receive events once the next one exists. They keep
+ * the events instead of copies, so the caller must pass JSON data and not mutate it. Throws
  * TraceError if the header is invalid.
  */
 export function createCheckerFactory(header: CheckerHeader): (options: CheckOptions) => Checker {
@@ -100,7 +102,9 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
     add(rawEvent) {
       const eventPosition: Required<SourcePosition> = { file: TRACE_NAME, line: events.length + 1 };
       const event = validateEvent(
-        toJsonObject(rawEvent, eventPosition.line),
+        series !== undefined && isSafeJson(rawEvent)
+          ? (rawEvent as unknown as JsonObject)
+          : toJsonObject(rawEvent, eventPosition.line),
         context,
         eventPosition,
       );

@@ -1,7 +1,7 @@
 /**
  * The command-and-answer channel to an implementation under test, in a child process or in-process.
  */
-import type { DriveAnswer, DriveCommand, HelloAnswer } from '../../trace/wire/wire.js';
+import type { DriveAnswer, DriveCommand, HelloAnswer, NodeAnswer } from '../../trace/wire/wire.js';
 import type { DriverError } from './error.js';
 import type { AnsweringRole } from './validate.js';
 import { findAnswerProblem } from './validate.js';
@@ -11,11 +11,22 @@ type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
 /** A command before it is given its id. */
 export type CommandBody = WithoutId<DriveCommand>;
 
+/** A command for one running node. */
+export type NodeRequest = Extract<
+  CommandBody,
+  { command: 'propose' | 'deliver' | 'fire' | 'state' }
+>;
+
 export interface Connection {
   /** Starts the implementation, or restarts it after `kill`, and returns its answer to `hello`. */
   start(): Promise<HelloAnswer>;
   /** Sends the command and waits for its answer. Throws DriverError. */
   call(body: CommandBody): Promise<DriveAnswer>;
+  /**
+   * A faster `call` for a node in this process. Returns undefined, having done nothing, if the
+   * request must go through `call`.
+   */
+  callNode?(node: string, request: NodeRequest): NodeAnswer | Promise<NodeAnswer> | undefined;
   /**
    * Announces the commands that the caller will pass to `call` next, in order, so that the
    * connection can pipeline them. The commands must not depend on answers that are still

@@ -30,7 +30,7 @@ export interface DriverOptions {
   readonly timeout?: number;
   /** Limit in bytes on one answer, and on output that no command asked for. Default: 1 MiB. */
   readonly maxBytes?: number;
-  readonly record?: TranscriptRecorder;
+  readonly record?: TranscriptRecorder | undefined;
   /**
    * The role of the implementation under test, which selects the schema that its answers must
    * match. By default the role is inferred from each command.

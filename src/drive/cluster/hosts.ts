@@ -6,15 +6,11 @@ import type {
   InitCommand,
   NodeAnswer,
 } from '../../trace/wire/wire.js';
-import type { CommandBody, Connection } from '../adapter/connection.js';
+import type { CommandBody, Connection, NodeRequest } from '../adapter/connection.js';
 import { DriverError } from '../adapter/error.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 
-/** A command for one running node. */
-export type NodeRequest = Extract<
-  CommandBody,
-  { command: 'propose' | 'deliver' | 'fire' | 'state' }
->;
+export type { NodeRequest };
 
 /** The fields of a node's `init` command. */
 export type NodeInit = Omit<InitCommand, 'id' | 'command'>;
@@ -31,7 +27,8 @@ export interface NodeHosts {
   pipelineInit?(body: NodeInit): void;
   /** Starts or restarts a node on the given disk. Like the other methods, it throws DriverError. */
   init(body: NodeInit): Promise<NodeAnswer>;
-  callNode(node: string, body: NodeRequest): Promise<NodeAnswer>;
+  /** Returns a promise unless the node is in this process and answers at once. */
+  callNode(node: string, body: NodeRequest): NodeAnswer | Promise<NodeAnswer>;
   /** Crashes the node abruptly, without letting it clean up. */
   crash(node: string): Promise<void>;
   close(): Promise<void>;
@@ -114,8 +111,10 @@ class SingleProcessHosts implements NodeHosts {
     return callExpectingOk(this.connection, { command: 'init', ...body });
   }
 
-  callNode(node: string, body: NodeRequest): Promise<NodeAnswer> {
-    return sendCommand(this.connection, { ...body, node });
+  callNode(node: string, body: NodeRequest): NodeAnswer | Promise<NodeAnswer> {
+    return (
+      this.connection.callNode?.(node, body) ?? sendCommand(this.connection, { ...body, node })
+    );
   }
 
   async crash(node: string): Promise<void> {
@@ -174,8 +173,8 @@ class ProcessPerNodeHosts implements NodeHosts {
  * Sends a command to a node. The cast is safe because the answer was validated against the node
  * schema.
  */
-const sendCommand = async (connection: Connection, body: CommandBody): Promise<NodeAnswer> =>
-  (await connection.call(body)) as unknown as NodeAnswer;
+const sendCommand = (connection: Connection, body: CommandBody): Promise<NodeAnswer> =>
+  connection.call(body) as unknown as Promise<NodeAnswer>;
 
 async function callExpectingOk(connection: Connection, body: CommandBody): Promise<NodeAnswer> {
   const answer = await sendCommand(connection, body);

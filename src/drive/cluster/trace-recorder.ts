@@ -26,7 +26,7 @@ import { fastQuorumRule } from '../scenario/fast.js';
 const HARNESS_EVENT_KINDS = ['propose', 'crash'];
 
 /** The maximum number of events in one run. Exceeding it is an adapter error. */
-const MAX_EVENTS_PER_RUN = 20_000;
+export const MAX_EVENTS_PER_RUN = 1_000_000;
 
 /**
  * Builds the trace header for these nodes. `hasOperationIds` is true if register requests carry ids
@@ -121,6 +121,20 @@ export function createRecorderFactory(
   };
 }
 
+const invalidEventError = (
+  node: string,
+  event: NodeEvent,
+  problem: string,
+  hint?: string,
+): DriverError =>
+  new DriverError(
+    'ADAPTER_INVALID_ANSWER',
+    `The adapter of ${node} reported the invalid event ` +
+      `${JSON.stringify(event).slice(0, 200)}: ${problem}`,
+    {},
+    hint,
+  );
+
 export class TraceRecorder {
   private readonly checker: Checker;
   readonly events: TraceEvent[] = [];
@@ -134,8 +148,11 @@ export class TraceRecorder {
   consensusViolation: Finding | undefined;
   /** The distinct (slot, value) pairs that nodes have reported as decided. */
   private readonly reportedDecisions = new Set<string>();
-  /** Each node's events so far, serialized, for comparing cluster states. */
-  readonly historyByNode = new Map<string, string>();
+  /** The number of events that `reportedDecisions` covers. It is needed only after a violation. */
+  private decisionScanLength = 0;
+  private readonly histories = new Map<string, string>();
+  /** The number of events that `histories` covers. */
+  private historyLength = 0;
   /** Caches the check result until the next event. */
   private cachedResult: CheckResult | undefined;
 
@@ -149,6 +166,15 @@ export class TraceRecorder {
     this.checker = checkerFactory({ explorations: { left: 0 } });
   }
 
+  /** Each node's events so far, serialized, for comparing cluster states. */
+  get historyByNode(): ReadonlyMap<string, string> {
+    const { histories, events } = this;
+    for (const event of events.slice(this.historyLength))
+      histories.set(event.at, `${histories.get(event.at) ?? ''}${JSON.stringify(event)}\n`);
+    this.historyLength = events.length;
+    return histories;
+  }
+
   /** Returns true if the run has met its stop condition. */
   shouldStop(stopCondition: StopCondition): boolean {
     return stopCondition === 'rule'
@@ -158,22 +184,18 @@ export class TraceRecorder {
 
   /** Logs an event that a node reports. Throws DriverError if the event is invalid. */
   logNodeEvent(node: string, event: NodeEvent, step: number): void {
-    const invalidEventError = (problem: string, hint?: string): DriverError =>
-      new DriverError(
-        'ADAPTER_INVALID_ANSWER',
-        `The adapter of ${node} reported the invalid event ` +
-          `${JSON.stringify(event).slice(0, 200)}: ${problem}`,
-        {},
-        hint,
-      );
     if (HARNESS_EVENT_KINDS.includes(event.kind))
       throw invalidEventError(
+        node,
+        event,
         `paxcheck logs ${event.kind} events itself`,
         "Report only the node's own actions: prepare, promise, accept, " +
           'accepted, nack, chosen, decided, applied, executed and skipped.',
       );
     if (event.at !== undefined && event.at !== node)
       throw invalidEventError(
+        node,
+        event,
         `the event belongs to ${event.at}`,
         'A node may report only its own events.',
       );
@@ -184,6 +206,8 @@ export class TraceRecorder {
       !('op' in event)
     )
       throw invalidEventError(
+        node,
+        event,
         'the event names no operation',
         'Copy "op" from the propose command into the event.',
       );
@@ -193,6 +217,8 @@ export class TraceRecorder {
       (event as { op?: unknown }).op === undefined
     )
       throw invalidEventError(
+        node,
+        event,
         'the event names no request',
         'Declare the capability "requests", and copy "op" from the propose command into the event.',
       );
@@ -207,7 +233,7 @@ export class TraceRecorder {
       this.log({ ...event, at: node } as TraceEvent, step);
     } catch (error) {
       if (!(error instanceof TraceError)) throw error;
-      throw invalidEventError(error.message, error.hint);
+      throw invalidEventError(node, event, error.message, error.hint);
     }
   }
 
@@ -217,17 +243,13 @@ export class TraceRecorder {
     this.cachedResult = undefined;
     this.events.push(event);
     this.eventSteps.push(step);
-    this.historyByNode.set(
-      event.at,
-      `${this.historyByNode.get(event.at) ?? ''}${JSON.stringify(event)}\n`,
-    );
-    this.noteFindings(findings);
+    if (findings.length > 0) this.noteFindings(findings);
     // After a violation, the incremental checker stops checking the affected slot, so compute the
     // full result to detect a later disagreement.
     if (
-      this.isNewDecision(event) &&
       this.firstViolation !== undefined &&
-      this.consensusViolation === undefined
+      this.consensusViolation === undefined &&
+      this.isLatestEventNewDecision()
     )
       this.currentResult();
   }
@@ -237,14 +259,16 @@ export class TraceRecorder {
     this.consensusViolation ??= findings.find(({ severity }) => severity === 'consensus');
   }
 
-  private isNewDecision(event: TraceEvent): boolean {
-    if (event.kind !== 'decided' && event.kind !== 'chosen' && event.kind !== 'applied')
-      return false;
-    const decisionCountBefore = this.reportedDecisions.size;
-    return (
-      this.reportedDecisions.add(canonicalJson([event.slot ?? null, event.value])).size >
-      decisionCountBefore
-    );
+  private isLatestEventNewDecision(): boolean {
+    let isNew = false;
+    for (const event of this.events.slice(this.decisionScanLength)) {
+      const countBefore = this.reportedDecisions.size;
+      if (event.kind === 'decided' || event.kind === 'chosen' || event.kind === 'applied')
+        this.reportedDecisions.add(canonicalJson([event.slot ?? null, event.value]));
+      isNew = this.reportedDecisions.size > countBefore;
+    }
+    this.decisionScanLength = this.events.length;
+    return isNew;
   }
 
   /**

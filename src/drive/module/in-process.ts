@@ -11,11 +11,11 @@ import type {
 import type { CommandBody, Connection, TranscriptRecorder } from '../adapter/connection.js';
 import { validateAnswer } from '../adapter/connection.js';
 import { DriverError } from '../adapter/error.js';
+import { copyJson } from '../adapter/json.js';
 import type { AnsweringRole } from '../adapter/validate.js';
 
 /** Copies a message through JSON, as a pipe would, so that both sides may mutate their copy. */
-const copyThroughJson = <T extends object>(message: T): T =>
-  JSON.parse(JSON.stringify(message)) as T;
+const copyThroughJson = <T extends object>(message: T): T => copyJson(message) as T;
 
 /**
  * Builds the answer to command `id` from `body`. An exception in the module becomes an error
@@ -42,12 +42,12 @@ export const operationOf = ({ does, expected, op }: ProposeCommand): ClientOpera
 });
 
 export abstract class InProcessConnection implements Connection {
-  private id = 0;
+  protected id = 0;
 
   /** `role` selects the answer schema if it cannot be inferred from the command. */
   constructor(
     private readonly name: string,
-    private readonly record?: TranscriptRecorder,
+    protected readonly record?: TranscriptRecorder,
     private readonly role?: AnsweringRole,
   ) {}
 
@@ -61,14 +61,21 @@ export abstract class InProcessConnection implements Connection {
     return this.start();
   }
 
-  async call(body: CommandBody): Promise<DriveAnswer> {
-    const command = { id: ++this.id, ...body };
+  call(body: CommandBody): Promise<DriveAnswer> {
+    return this.exchange({ id: ++this.id, ...body }, (command) => this.answer(command));
+  }
+
+  /** Records the command, and validates and records what `respond` answers to a copy of it. */
+  protected async exchange(
+    command: DriveCommand,
+    respond: (command: DriveCommand) => Promise<unknown>,
+  ): Promise<DriveAnswer> {
     this.record?.({ command });
     const fail = (code: DriverError['code'], message: string): DriverError =>
       new DriverError(code, `${this.name} ${message}`, { command: JSON.stringify(command) });
     const answer = validateAnswer(
       command,
-      await this.answer(copyThroughJson(command)),
+      await respond(copyThroughJson(command)),
       fail,
       this.role,
     );

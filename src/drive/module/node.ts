@@ -5,11 +5,14 @@ import type {
   DriveCommand,
   HelloAnswer,
   InitCommand,
+  NodeAnswer,
   NodeEvent,
   NodeTimer,
   SentMessage,
 } from '../../trace/wire/wire.js';
-import type { TranscriptRecorder } from '../adapter/connection.js';
+import type { NodeRequest, TranscriptRecorder } from '../adapter/connection.js';
+import { copyJson } from '../adapter/json.js';
+import { copyUsualEffects } from './effects.js';
 import type { ClientOperation } from './in-process.js';
 import { InProcessConnection, buildAnswer, operationOf } from './in-process.js';
 
@@ -38,9 +41,18 @@ export interface LocalNode {
   state?(): unknown;
 }
 
+/** The argument of `createNode`. */
+export interface LocalNodeInit extends InitCommand {
+  /**
+   * A faster disk than `dir`: an object of this node that survives its crashes and is empty in each
+   * run. Store copies in it, such as JSON text, or unsaved changes survive a crash too.
+   */
+  readonly memory: Record<string, unknown>;
+}
+
 /**
  * The exports of a module that is driven as a cluster. If it declares `crash`, `createNode` must
- * recover the state that it wrote to `init.dir`.
+ * recover the state that it wrote to `init.memory` or `init.dir`.
  */
 export interface NodeModule extends Partial<
   Pick<
@@ -56,7 +68,7 @@ export interface NodeModule extends Partial<
     | 'links'
   >
 > {
-  readonly createNode: (init: InitCommand) => LocalNode | Promise<LocalNode>;
+  readonly createNode: (init: LocalNodeInit) => LocalNode | Promise<LocalNode>;
   readonly capabilities?: DriveCaps;
   /**
    * With the setting `'names'`, `init.dir` is only an identifier and no data folder is created. By
@@ -69,7 +81,9 @@ type NodeCommand = Extract<DriveCommand, { command: 'propose' | 'deliver' | 'fir
 
 /** The adapter side of the driver protocol: answers commands for all nodes of a module. */
 export class NodeResponder {
-  private readonly nodes = new Map<string, LocalNode>();
+  /** Every node that has been started; undefined while it is down. */
+  readonly nodes = new Map<string, LocalNode | undefined>();
+  private readonly memories = new Map<string, Pick<LocalNodeInit, 'dir' | 'memory'>>();
 
   constructor(
     private readonly module: NodeModule,
@@ -85,12 +99,12 @@ export class NodeResponder {
       case 'hello':
         return this.hello();
       case 'init': {
-        const node = await this.module.createNode(command);
+        const node = await this.module.createNode({ ...command, memory: this.memoryFor(command) });
         this.nodes.set(command.node, node);
         return { ok: true, ...(await node.start?.()) };
       }
       case 'crash':
-        this.nodes.delete(command.node!);
+        this.nodes.set(command.node!, undefined);
         return { ok: true };
       case 'stop':
         return { ok: true };
@@ -102,6 +116,12 @@ export class NodeResponder {
       default:
         return { unsupported: true };
     }
+  }
+
+  /** A restart names the node's folder again, whereas a new run names a new one. */
+  private memoryFor({ node, dir }: InitCommand): LocalNodeInit['memory'] {
+    if (this.memories.get(node)?.dir !== dir) this.memories.set(node, { dir, memory: {} });
+    return this.memories.get(node)!.memory;
   }
 
   private async callNode(command: NodeCommand, node: LocalNode | undefined): Promise<object> {
@@ -166,5 +186,38 @@ export class LocalClusterConnection extends InProcessConnection {
 
   protected override answer(command: DriveCommand): Promise<unknown> {
     return this.responder.answer(command);
+  }
+
+  /** Delivers messages and fires timers, which are most steps, without building a command. */
+  callNode(name: string, request: NodeRequest): NodeAnswer | Promise<NodeAnswer> | undefined {
+    const node = this.responder.nodes.get(name);
+    if (node === undefined || this.record !== undefined) return undefined;
+    try {
+      let effects: Effects | Promise<Effects>;
+      if (request.command === 'deliver')
+        effects = node.deliver(copyJson(request.message), request.from!);
+      else if (request.command === 'fire' && node.fire !== undefined)
+        effects = node.fire(request.timer);
+      else return undefined;
+      const answer = copyUsualEffects(this.id + 1, effects, this.responder.nodes);
+      if (answer === undefined) return this.answerBySchema(name, request, () => effects);
+      this.id++;
+      return answer;
+    } catch (error) {
+      return this.answerBySchema(name, request, () => {
+        throw error;
+      });
+    }
+  }
+
+  /** Finishes a call that returned a promise or unusual effects, or that threw. */
+  private answerBySchema(
+    node: string,
+    request: NodeRequest,
+    outcome: () => Effects | Promise<Effects>,
+  ): Promise<NodeAnswer> {
+    return this.exchange({ id: ++this.id, ...request, node }, ({ id }) =>
+      buildAnswer(id, async () => toAnswerBody(await outcome())),
+    ) as unknown as Promise<NodeAnswer>;
   }
 }

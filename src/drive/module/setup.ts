@@ -22,7 +22,7 @@ export interface TranscriptOptions {
 }
 
 /**
- * Creates a recorder that writes the transcript. It replaces the path of the temporary root folder
+ * Creates a recorder that writes the transcript, if one is wanted. It replaces the path of the temporary root folder
  * with `DISK`, so that the text does not depend on the machine. `nodeId` names the node that the
  * adapter process hosts.
  */
@@ -30,8 +30,8 @@ export function createRecorder(
   { transcript }: TranscriptOptions,
   { root }: Disks,
   nodeId?: string,
-): TranscriptRecorder {
-  if (transcript === undefined) return () => undefined;
+): TranscriptRecorder | undefined {
+  if (transcript === undefined) return undefined;
   const folder = JSON.stringify(root).slice(1, -1);
   return (line) =>
     transcript(

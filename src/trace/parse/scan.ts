@@ -41,6 +41,25 @@ export function scanJson(text: string, createError: ScanErrorFactory): void {
     throw createError('INVALID_JSON', cursor.offset, 'the end of the line');
 }
 
+/**
+ * Returns true if `scanJson` would accept the text of this parsed value, and the value has no
+ * undefined field.
+ */
+export function isSafeJson(value: unknown, depth = 0): boolean {
+  if (typeof value === 'number') return Math.abs(value) <= Number.MAX_SAFE_INTEGER;
+  if (typeof value !== 'object') return typeof value === 'string' || typeof value === 'boolean';
+  if (value === null) return true;
+  if (depth === MAX_JSON_DEPTH) return false;
+  if (Array.isArray(value)) return value.every((item) => isSafeJson(item, depth + 1));
+  for (const name in value)
+    if (
+      FORBIDDEN_KEYS.has(name) ||
+      !isSafeJson((value as Record<string, unknown>)[name], depth + 1)
+    )
+      return false;
+  return true;
+}
+
 function scanValue(cursor: Cursor, depth: number): void {
   const nextCharacter = skipSpace(cursor);
   if (nextCharacter === '{' || nextCharacter === '[') {

@@ -1,0 +1,148 @@
+/**
+ * The messages in flight between the nodes of a cluster. Each link has its own queue, so that a
+ * step looks at one link only. network.test.ts compares it with a single list.
+ */
+import { canonicalJson } from '../../trace/wire/values.js';
+import { isSameJson } from '../adapter/json.js';
+import type { Envelope } from './schedule.js';
+
+/** A message in flight. */
+export interface InFlightMessage extends Envelope {
+  /** Equal for equal messages on the same link, regardless of field order. It is slow to compute. */
+  readonly key: string;
+}
+
+class QueuedMessage implements InFlightMessage {
+  private cachedKey: string | undefined;
+
+  /** `rank` is the position in the order of all messages. Ties are in the order of their link. */
+  constructor(
+    readonly from: string,
+    readonly to: string,
+    public message: unknown,
+    public rank: number,
+    readonly queue: QueuedMessage[],
+  ) {}
+
+  get key(): string {
+    return (this.cachedKey ??= `${this.from}>${this.to} ${canonicalJson(this.message)}`);
+  }
+}
+
+export class Network {
+  /** The number of messages in flight. */
+  size = 0;
+  private readonly queuesBySender: ReadonlyMap<string, ReadonlyMap<string, QueuedMessage[]>>;
+  private readonly queues: readonly QueuedMessage[][];
+  private nextRank = 0;
+  private cachedList: readonly QueuedMessage[] | undefined;
+
+  constructor(
+    nodes: readonly string[],
+    private readonly isFifo: boolean,
+  ) {
+    this.queuesBySender = new Map(
+      nodes.map((from) => [from, new Map(nodes.map((to) => [to, []]))]),
+    );
+    this.queues = [...this.queuesBySender.values()].flatMap((queues) => [...queues.values()]);
+  }
+
+  /** Lists all messages, oldest first. */
+  list(): readonly InFlightMessage[] {
+    if (this.cachedList !== undefined) return this.cachedList;
+    const messages: QueuedMessage[] = [];
+    for (const queue of this.queues) for (const message of queue) messages.push(message);
+    return (this.cachedList = messages.sort((a, b) => a.rank - b.rank));
+  }
+
+  oldestOnLink(from: string, to: string): InFlightMessage | undefined {
+    return this.queueOf(from, to)?.[0];
+  }
+
+  /** Returns the oldest message on the links that `isOpen` accepts. */
+  oldest(isOpen: (from: string, to: string) => boolean): InFlightMessage | undefined {
+    let oldest: QueuedMessage | undefined;
+    for (const queue of this.queues) {
+      const head = queue[0];
+      if (head === undefined || head.rank > (oldest?.rank ?? Infinity)) continue;
+      if (isOpen(head.from, head.to)) oldest = head;
+    }
+    return oldest;
+  }
+
+  /** Returns the oldest message that equals the envelope, which is the one that a schedule means. */
+  find({ from, to, message }: Envelope): InFlightMessage | undefined {
+    return this.queueOf(from, to)?.find((queued) => isSameJson(queued.message, message));
+  }
+
+  /**
+   * Makes this object stand for the oldest message that equals it, by exchanging the two. An action
+   * on it then has the same effect as its replay. Returns false if it is no longer in flight.
+   */
+  makeOldestOfEquals(inFlight: InFlightMessage): boolean {
+    const queued = inFlight as QueuedMessage;
+    const { queue, message, rank } = queued;
+    const index = queue.indexOf(queued);
+    for (let olderIndex = 0; olderIndex < index; olderIndex++) {
+      const older = queue[olderIndex]!;
+      if (!isSameJson(older.message, message)) continue;
+      queued.message = older.message;
+      queued.rank = older.rank;
+      older.message = message;
+      older.rank = rank;
+      queue[olderIndex] = queued;
+      queue[index] = older;
+      this.cachedList = undefined;
+      break;
+    }
+    return index >= 0;
+  }
+
+  /** Adds a message. Returns undefined if there is no such link. */
+  send(from: string, to: string, message: unknown): InFlightMessage | undefined {
+    const queue = this.queueOf(from, to);
+    if (queue === undefined) return undefined;
+    const queued = new QueuedMessage(from, to, message, this.nextRank++, queue);
+    queue.push(queued);
+    this.resize(1);
+    return queued;
+  }
+
+  /** Adds a copy at the back of the queue, or right after the original on a FIFO link. */
+  duplicate(original: InFlightMessage): InFlightMessage {
+    const { from, to, message, rank, queue } = original as QueuedMessage;
+    if (!this.isFifo) return this.send(from, to, message)!;
+    const copy = new QueuedMessage(from, to, message, rank, queue);
+    queue.splice(queue.indexOf(original as QueuedMessage) + 1, 0, copy);
+    this.resize(1);
+    return copy;
+  }
+
+  /** Removes a message, which must be in flight. */
+  remove(inFlight: InFlightMessage): void {
+    const { queue } = inFlight as QueuedMessage;
+    // `splice` would allocate its result.
+    for (let index = queue.indexOf(inFlight as QueuedMessage) + 1; index < queue.length; index++)
+      queue[index - 1] = queue[index]!;
+    queue.pop();
+    this.resize(-1);
+  }
+
+  /** Moves a message behind all others. On a FIFO link, all messages of that link move with it. */
+  postpone(inFlight: InFlightMessage): void {
+    const queued = inFlight as QueuedMessage;
+    const { queue } = queued;
+    if (!this.isFifo) queue.push(...queue.splice(queue.indexOf(queued), 1));
+    for (const moved of this.isFifo ? queue : [queued]) moved.rank = this.nextRank++;
+    this.cachedList = undefined;
+  }
+
+  private queueOf(from: string, to: string): QueuedMessage[] | undefined {
+    return this.queuesBySender.get(from)?.get(to);
+  }
+
+  private resize(change: number): void {
+    this.size += change;
+    this.cachedList = undefined;
+  }
+}
