@@ -120,7 +120,7 @@ describe('the mutation score of leaders, learners and clusters', () => {
     expect(suites.map(counts)).toEqual([
       [54, 0, 0, 25],
       [15, 0, 1, 6],
-      [20, 1, 0, 13],
+      [28, 1, 0, 14],
     ]);
     for (const entries of suites)
       expect(new Set(entries.map(({ id }) => id)).size).toBe(entries.length);

@@ -68,7 +68,15 @@ export abstract class BaseNode<Message, Disk extends object> implements LocalNod
    * they do not keep preempting each other.
    */
   protected retryAfter(delay = 100 + 10 * this.nodeIndex): void {
-    this.effects.timers.push({ id: 'retry', after: delay });
+    this.setTimer('retry', delay);
+  }
+
+  /** Sets a timer, or resets it if it is pending. */
+  protected setTimer(id: string, delayMs: number): void {
+    this.effects.timers = [
+      ...this.effects.timers.filter((timer) => timer.id !== id),
+      { id, after: delayMs },
+    ];
   }
 
   protected logEvent(event: NodeEvent): void {

@@ -1,10 +1,10 @@
-/** Test helpers: a three-node cluster harness, and nodes that misread their messages. */
+/** Test helpers: a three-node cluster harness, and nodes that misread messages or report less. */
 import { openHosts } from '../../../src/drive/cluster/hosts.js';
 import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import type { ClusterOptions } from '../../../src/drive/cluster/options.js';
 import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
 import { nodeIds } from '../../../src/drive/cluster/schedule.js';
-import type { NodeModule } from '../../../src/drive/module/node.js';
+import type { Effects, NodeModule } from '../../../src/drive/module/node.js';
 import { LocalClusterConnection } from '../../../src/drive/module/node.js';
 import { createDisksFor } from '../../../src/drive/module/setup.js';
 import { nodeModule } from '../node.js';
@@ -33,6 +33,27 @@ export function withDistortedMessages(distort: (message: unknown) => unknown): N
       return Object.assign(node, {
         deliver: (message: unknown, from: string) => deliver(distort(message), from),
       });
+    },
+  };
+}
+
+/** Removes all events except decisions, so that a bug shows only in conflicting decisions. */
+export function reportingOnlyDecisions(module: NodeModule): NodeModule {
+  const keepOnlyDecisions = (effects: Effects): Effects =>
+    effects === undefined || 'skip' in effects
+      ? effects
+      : { ...effects, events: (effects.events ?? []).filter(({ kind }) => kind === 'decided') };
+  return {
+    ...module,
+    complete: ['decided'],
+    createNode: async (init) => {
+      const node = await module.createNode(init);
+      return {
+        propose: async (value) => keepOnlyDecisions(await node.propose(value)),
+        deliver: async (message, from) => keepOnlyDecisions(await node.deliver(message, from)),
+        fire: async (timer) => keepOnlyDecisions(await node.fire!(timer)),
+        state: () => node.state!(),
+      };
     },
   };
 }

@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
-import { withDistortedMessages } from '../../../conformance/subjects/nodes/test-cluster.js';
+import {
+  reportingOnlyDecisions,
+  withDistortedMessages,
+} from '../../../conformance/subjects/nodes/test-cluster.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import { createMemoryStore } from '../module/model-acceptor.js';
 import type { NodeModule } from '../module/node.js';
@@ -63,25 +66,11 @@ test.each([
 ] as const)(
   'with only decisions reported, the %s node gets the verdict %s',
   async (bug, verdict) => {
-    const module = nodeModule(bug);
-    const keepOnlyDecisions = async (effects: unknown) => {
-      const { events = [], ...otherEffects } = (await effects) as { events?: { kind: string }[] };
-      return { ...otherEffects, events: events.filter(({ kind }) => kind === 'decided') };
-    };
-    const createNode: NodeModule['createNode'] = async (init) => {
-      const node = await module.createNode(init);
-      return {
-        propose: (value) => keepOnlyDecisions(node.propose(value)),
-        fire: (timer) => keepOnlyDecisions(node.fire!(timer)),
-        deliver: (message, from) => keepOnlyDecisions(node.deliver(message, from)),
-      };
-    };
     expect(
-      await driveClusterModule(
-        { ...module, capabilities: { crash: true }, complete: ['decided'], createNode },
-        bug,
-        { schedules: 12, runs: 0 },
-      ),
+      await driveClusterModule(reportingOnlyDecisions(nodeModule(bug)), bug, {
+        schedules: 12,
+        runs: 0,
+      }),
     ).toMatchObject({ verdict });
   },
 );

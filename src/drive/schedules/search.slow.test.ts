@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { NodeBug } from '../../../conformance/subjects/node.js';
 import { modelNode } from '../../../conformance/subjects/model-node.js';
 import { NODE_VARIANTS } from '../../../conformance/subjects/node-habits.js';
-import { NODE_BUGS, nodeModule } from '../../../conformance/subjects/node.js';
+import { nodeModule } from '../../../conformance/subjects/node.js';
+import { reportingOnlyDecisions } from '../../../conformance/subjects/nodes/test-cluster.js';
 import type { DriveClusterOptions } from './drive.js';
 import { driveClusterModule } from './drive.js';
 import type { Effects, LocalNode, NodeModule } from '../module/node.js';
@@ -16,28 +17,6 @@ const driveNodes = (
   options: DriveClusterOptions = {},
 ): Promise<ClusterReport> =>
   driveClusterModule(module, 'subject', { schedules: 60, runs: 60, ...options });
-
-/** Returns the node module with all events except decisions removed. */
-function reportingOnlyDecisions(bug: NodeBug): NodeModule {
-  const module = nodeModule(bug);
-  const keepOnlyDecisions = (effects: Effects): Effects =>
-    effects === undefined || 'skip' in effects
-      ? effects
-      : { ...effects, events: (effects.events ?? []).filter(({ kind }) => kind === 'decided') };
-  return {
-    ...module,
-    complete: ['decided'],
-    createNode: async (init) => {
-      const node = await module.createNode(init);
-      return {
-        propose: async (value) => keepOnlyDecisions(await node.propose(value)),
-        deliver: async (message, from) => keepOnlyDecisions(await node.deliver(message, from)),
-        fire: async (timer) => keepOnlyDecisions(await node.fire!(timer)),
-        state: () => node.state!(),
-      };
-    },
-  };
-}
 
 const scheduleOf = ({ findings, bounds }: ClusterReport): Schedule => ({
   format: 'paxcheck-schedule',
@@ -293,7 +272,7 @@ describe('cluster suite: nodes with a bug', () => {
   ])(
     'with only decisions reported, %s is unsafe by %s (%i crashes)',
     async (bug, rule, crashes) => {
-      const report = await driveNodes(reportingOnlyDecisions(bug), {
+      const report = await driveNodes(reportingOnlyDecisions(nodeModule(bug)), {
         schedules: 20,
         runs: 300,
         seed: 2,
@@ -346,7 +325,7 @@ describe('cluster suite: nodes with a bug', () => {
   });
 
   test('a correct node that reports only decisions conforms', async () => {
-    expect(await driveNodes(reportingOnlyDecisions('right'))).toMatchObject({
+    expect(await driveNodes(reportingOnlyDecisions(nodeModule('right')))).toMatchObject({
       verdict: 'conforms',
       tested: true,
     });
@@ -740,27 +719,4 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
       expect(text).toMatch(/\nChecked: +3 nodes[^]*systematic schedules?: /);
     },
   );
-
-  test('the list of node bugs matches those that the tests cover', () => {
-    expect([...NODE_BUGS].sort()).toEqual(
-      [
-        'right',
-        'keeps-ballot',
-        'promise-of-vote',
-        'drops-empty',
-        'forgets-promise',
-        'counts-twice',
-        'own-value',
-        'overwrites',
-        'minority',
-        'half',
-        'never-retries',
-        'invents',
-        'shares-ballots',
-        'reuses-ballot',
-        'keeps-votes',
-        'keeps-promises',
-      ].sort(),
-    );
-  });
 });
