@@ -6,6 +6,8 @@ import type { ClientDeed } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../adapter/client-request.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { DrivenCluster } from './cluster.js';
+import type { ClusterCoverage } from './coverage.js';
+import { NO_COVERAGE, coverageOfRun, mergeCoverage } from './coverage.js';
 import type { NodeHosts } from './hosts.js';
 import type { StopCondition } from './trace-recorder.js';
 import { createRecorderFactory } from './trace-recorder.js';
@@ -34,6 +36,9 @@ export interface ClusterRun {
  */
 const OPERATION_CYCLE = ['write', 'read', 'compare-and-set', 'read', 'write'] as const;
 
+/** Confirming that a cluster is stuck is slow, and a few such runs are enough for a report. */
+const MAX_STUCK_RUNS = 3;
+
 export class ClusterHarness {
   readonly nodes: readonly string[];
   /** How often each rule has been exercised. */
@@ -49,6 +54,9 @@ export class ClusterHarness {
   livenessPhaseCount = 0;
   /** The number of crashes in finished runs. */
   crashCount = 0;
+  /** What the runs of the search reached. Runs that shrink or replay a schedule do not count. */
+  reached: ClusterCoverage = NO_COVERAGE;
+  private stuckRunCount = 0;
   private latestCluster: DrivenCluster | null = null;
   private readonly recorderFactories = new Map<number, ReturnType<typeof createRecorderFactory>>();
 
@@ -148,18 +156,36 @@ export class ClusterHarness {
 
   /**
    * Ends a run and updates the statistics. If `node` is not null and consensus has not been
-   * violated, first tests that this node can get a value decided once all faults stop.
+   * violated, first runs the liveness phase, starting at this node. `simulated` has the faults and
+   * the time that only a simulator knows of.
    */
-  async finishRun(cluster: DrivenCluster, node: string | null): Promise<ClusterRun> {
+  async finishRun(
+    cluster: DrivenCluster,
+    node: string | null,
+    simulated: Partial<Pick<ClusterCoverage, 'faults' | 'virtualMs'>> = {},
+  ): Promise<ClusterRun> {
+    const measured = coverageOfRun(cluster, this.hosts.hello.complete);
     const actionsBeforeLiveness = [...cluster.performedActions];
     let stuckNode: StuckNode | null = null;
-    if (node !== null && this.options.quietSteps > 0 && !cluster.recorder.shouldStop('consensus')) {
+    const checksLiveness =
+      node !== null &&
+      this.options.quietSteps > 0 &&
+      this.stuckRunCount < MAX_STUCK_RUNS &&
+      !cluster.recorder.shouldStop('consensus');
+    if (checksLiveness) {
       this.livenessPhaseCount++;
       stuckNode = await runLivenessPhase(cluster, this.livenessPhaseAt(node, cluster));
       // A stuck node may be a consequence of a rule violation, so do not report it if a rule was
       // violated.
       if (cluster.recorder.firstViolation !== undefined) stuckNode = null;
+      if (stuckNode !== null) this.stuckRunCount++;
     }
+    this.reached = mergeCoverage(this.reached, {
+      ...measured,
+      faults: { ...measured.faults, ...simulated.faults },
+      virtualMs: Math.round(simulated.virtualMs ?? measured.virtualMs),
+      livenessChecks: Number(checksLiveness),
+    });
     return this.recordStatistics({
       cluster,
       stuckNode,

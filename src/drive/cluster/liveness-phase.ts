@@ -1,14 +1,22 @@
 /**
- * The fault-free liveness phase (a `quiet` action in schedules): the network heals, all nodes
- * restart, and a single node receives client requests. A value must then be decided.
+ * The liveness phase (a `quiet` action in schedules): all faults end, and a client sends new
+ * requests until one completes.
+ *
+ * Paxos promises progress only on a network that is fast compared with the timeouts. Messages
+ * therefore arrive before the next timer fires, which also ends duels between equal timeouts. The
+ * phase uses no randomness, so a `quiet` action replays.
  */
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import type { DrivenCluster, PendingTimer } from './cluster.js';
-import { requestIdFor } from './request-ids.js';
-import type { StopCondition } from './trace-recorder.js';
 import type { ClientRequest } from '../adapter/client-request.js';
+import type { DrivenCluster } from './cluster.js';
+import { MAX_MESSAGES_IN_FLIGHT } from './cluster.js';
+import type { InFlightMessage } from './network.js';
+import { RequestProgress } from './request-progress.js';
+import type { PendingTimer } from './timers.js';
+import type { StopCondition } from './trace-recorder.js';
+import { MAX_EVENTS_PER_RUN } from './trace-recorder.js';
 
-/** A node that failed to get a value decided during the fault-free liveness phase. */
+/** A liveness failure. `node` received the first request. */
 export interface StuckNode {
   readonly node: string;
   readonly steps: number;
@@ -16,105 +24,240 @@ export interface StuckNode {
 }
 
 export interface LivenessPhase {
+  /** The node that the client asks first. */
   readonly node: string;
+  /** The steps that a healthy cluster is expected to need; see `CONFIRMATION_FACTOR`. */
   readonly steps: number;
-  /** The requests that the client sends, cycling through them when it retries. */
+  /** The requests that the client cycles through. A value that is not new is replaced. */
   readonly requests: readonly [ClientRequest, ...ClientRequest[]];
 }
 
 /**
- * A node is stuck if it ignores more than this many requests in a row, with no message in flight
- * and no timer set.
+ * A busy cluster is stuck only after this multiple of the phase's steps. One slow recovery in
+ * thousands of runs must not fail a correct node, and a healthy cluster never uses the extra steps.
  */
-const MAX_IGNORED_REQUESTS = 3;
+export const CONFIRMATION_FACTOR = 40;
 
-/** Event kinds that show work towards a decision. */
-const PROTOCOL_EVENT_KINDS: ReadonlySet<string> = new Set([
-  'prepare',
-  'promise',
-  'accept',
-  'accepted',
-]);
+/** A longer run leaves more queued requests and lagging nodes, so it adds to the step limit. */
+const RECOVERY_STEPS_PER_ACTION = 4;
+
+/** An idle cluster is stuck once every node that the client asks has ignored this many requests. */
+const MAX_IGNORED_REQUESTS = 4;
+
+/** The message delays that fit between two timers at first. Each retry of the client adds one. */
+const MIN_HOPS_BETWEEN_TIMERS = 12;
+
+/** The timers per node that the client waits for at first. Each retry adds one. */
+const MIN_TIMERS_PER_REQUEST = 2;
+
+/** The timers without `after` that may fire in a row before the clock advances. */
+const UNTIMED_FIRINGS_PER_NODE = 10;
+
+const isBallotEvent = ({ kind }: TraceEvent): boolean => kind === 'prepare' || kind === 'accept';
 
 /**
- * Tests that a node gets a value decided once all faults stop. Returns the node if it is stuck, or
- * null if a value is decided or the run's stop condition is met. Each step delivers a message,
- * sends a client request or fires a timer. Timers of other nodes fire only if they may be holding
- * back a reply.
+ * Tests that a new request completes once all faults stop. Returns null if one does, or if the
+ * run's stop condition is met.
  */
 export async function runLivenessPhase(
   cluster: DrivenCluster,
-  { node, steps, requests }: LivenessPhase,
+  phase: LivenessPhase,
   stopCondition: StopCondition = 'consensus',
 ): Promise<StuckNode | null> {
-  const { recorder, profile } = cluster;
-  const isDecision = (kind: string): boolean => profile.completionKinds.includes(kind);
   await cluster.apply({ do: 'heal' });
-  for (const memberNode of cluster.nodes)
-    if (cluster.crashedNodes.has(memberNode))
-      await cluster.apply({ do: 'restart', node: memberNode });
-  // In single-decree Paxos, a node that has decided since its last restart has nothing left to do.
-  const nodeEvents = recorder.events.filter((event) => event.at === node);
-  const hasAlreadyDecided =
-    profile.isSingleDecree &&
-    nodeEvents
-      .slice(nodeEvents.map(({ kind }) => kind).lastIndexOf('restart') + 1)
-      .some(({ kind }) => isDecision(kind));
-  // An idle node that decided before its restart may have recovered the decision from disk and need
-  // not report it again.
-  const mayHaveRecoveredDecision =
-    profile.isSingleDecree && nodeEvents.some(({ kind }) => isDecision(kind));
-  const phaseStartEventIndex = recorder.events.length;
-  const reportsProtocolEvents = recorder.events.some(({ kind }) => PROTOCOL_EVENT_KINDS.has(kind));
-  const nextTimer = (): PendingTimer | undefined =>
-    cluster.timers.find((pendingTimer) => pendingTimer.node === node || pendingTimer.mayDeferReply);
-  // A node with a duplicate table may answer a retry without a new decision.
-  const isAnswerToRetry = (event: TraceEvent): boolean =>
-    event.kind === 'returned' &&
-    event.op === requestIdFor(requests[0].value) &&
-    recorder.events
-      .slice(0, phaseStartEventIndex)
-      .some((earlier) => earlier.kind === 'propose' && earlier.op === event.op);
-  const isDecided = (): boolean =>
-    hasAlreadyDecided ||
-    recorder.events
-      .slice(phaseStartEventIndex)
-      .some((event) => isDecision(event.kind) || isAnswerToRetry(event));
-  let [ignoredRequestCount, requestCount] = [0, 0];
-  // Count the requests and timeouts since the last protocol event. A node that knows the decision
-  // may answer its clients without opening a ballot.
-  let [stepsWithoutEvents, seenEventCount] = [0, phaseStartEventIndex];
-  for (let step = 0; step < steps; step++) {
-    const oldestMessage = step === 0 ? undefined : cluster.inFlightMessages[0];
-    // Keep delivering messages after a value is decided, and stop only when none are left.
-    if (isDecided() && step > 0 && oldestMessage === undefined) return null;
-    const timer = oldestMessage === undefined && step > 0 ? nextTimer() : undefined;
-    if (recorder.events.slice(seenEventCount).some(({ kind }) => kind !== 'propose'))
-      stepsWithoutEvents = 0;
-    seenEventCount = recorder.events.length;
-    if (
-      oldestMessage === undefined &&
-      stepsWithoutEvents++ > MAX_IGNORED_REQUESTS &&
-      mayHaveRecoveredDecision &&
-      reportsProtocolEvents
-    )
-      return null;
-    if (oldestMessage !== undefined) await cluster.apply({ do: 'deliver', ...oldestMessage });
-    else if (timer !== undefined)
-      await cluster.apply({ do: 'fire', node: timer.node, timer: timer.timer });
-    else {
-      await cluster.apply({ do: 'propose', node, ...requests[requestCount++ % requests.length]! });
-      const isIdle = cluster.inFlightMessages.length === 0 && nextTimer() === undefined;
-      ignoredRequestCount = isIdle ? ignoredRequestCount + 1 : 0;
-      if (ignoredRequestCount > MAX_IGNORED_REQUESTS && mayHaveRecoveredDecision) return null;
-      if (ignoredRequestCount > MAX_IGNORED_REQUESTS && !isDecided())
-        return {
-          node,
-          steps: step + 1,
-          reason: 'the node sends no message and sets no timer, although its client retries',
-        };
-    }
-    if (recorder.shouldStop(stopCondition)) return null;
+  for (const node of cluster.nodes)
+    if (cluster.crashedNodes.has(node)) await cluster.apply({ do: 'restart', node });
+  return new HealedCluster(cluster, phase, stopCondition).findStuckNode();
+}
+
+class HealedCluster {
+  private readonly firstStep: number;
+  private readonly firstEventIndex: number;
+  private readonly stepLimit: number;
+  /** Null in single-decree Paxos, where no request after the first can be decided. */
+  private readonly progress: RequestProgress | null;
+  /** The number of timers without a delay that have fired since the clock last advanced. */
+  private untimedFiringCount = 0;
+
+  constructor(
+    private readonly cluster: DrivenCluster,
+    private readonly phase: LivenessPhase,
+    private readonly stopCondition: StopCondition,
+  ) {
+    this.firstStep = cluster.performedActions.length;
+    this.firstEventIndex = cluster.recorder.events.length;
+    this.stepLimit = CONFIRMATION_FACTOR * phase.steps + RECOVERY_STEPS_PER_ACTION * this.firstStep;
+    this.progress = cluster.profile.isSingleDecree ? null : new RequestProgress(cluster);
   }
-  return isDecided() ? null : { node, steps, reason: 'the limit of --liveness-steps was reached' };
+
+  async findStuckNode(): Promise<StuckNode | null> {
+    const { cluster, phase } = this;
+    const { nodes, recorder } = cluster;
+    let { node } = phase;
+    let [request] = phase.requests;
+    let ignoredCount = 0;
+    for (let attempt = 0; this.mayContinue; attempt++) {
+      // Each request is sent twice, so that retries are tested too.
+      if (attempt % 2 === 0) request = this.newRequest(attempt / 2);
+      const [stepsBefore, eventsBefore] = [this.steps, recorder.events.length];
+      await cluster.apply({ do: 'propose', node, ...request });
+      if (await this.awaitCompletion(node, attempt)) return null;
+      if (this.knowsDecisionSilently(node, eventsBefore)) return null;
+      const staysAtNode = this.owesDecision(node);
+      ignoredCount = this.steps === stepsBefore + 1 ? ignoredCount + 1 : 0;
+      if (ignoredCount >= MAX_IGNORED_REQUESTS * (staysAtNode ? 1 : nodes.length))
+        return this.stuck(
+          staysAtNode
+            ? `${node} started a ballot, but sends no message and sets no timer, although its client retries`
+            : 'no node sends a message or sets a timer, although the client retries at each',
+        );
+      if (!staysAtNode) node = nodes[(nodes.indexOf(node) + 1) % nodes.length]!;
+    }
+    // A run that reached the size limits early has not had the time to recover.
+    if (recorder.shouldStop(this.stopCondition) || this.steps < phase.steps) return null;
+    return this.stuck(
+      this.progress?.hasDecidedRequest === true
+        ? 'a new request was decided, but no node applied or answered it'
+        : 'the nodes stay busy, but complete none of the requests that the client keeps sending',
+    );
+  }
+
+  private get steps(): number {
+    return this.cluster.performedActions.length - this.firstStep;
+  }
+
+  /** The phase stays clear of the size limits of a run, which would blame the adapter. */
+  private get mayContinue(): boolean {
+    const { recorder, inFlightCount } = this.cluster;
+    return (
+      this.steps < this.stepLimit &&
+      recorder.events.length < 0.9 * MAX_EVENTS_PER_RUN &&
+      inFlightCount < 0.9 * MAX_MESSAGES_IN_FLIGHT &&
+      !recorder.shouldStop(this.stopCondition)
+    );
+  }
+
+  private stuck(reason: string): StuckNode {
+    return { node: this.phase.node, steps: this.steps, reason };
+  }
+
+  private newRequest(index: number): ClientRequest {
+    const request = this.phase.requests[index % this.phase.requests.length]!;
+    return this.progress?.withUnusedValue(request) ?? request;
+  }
+
+  /** Runs the cluster until the client's patience ends. Returns true if a request completed. */
+  private async awaitCompletion(node: string, attempt: number): Promise<boolean> {
+    const { cluster } = this;
+    const nodeCount = cluster.nodes.length;
+    // Proposers that retry without a timer can duel forever if messages arrive in order. Every
+    // second attempt therefore gives one node the faster links, and each node gets such a turn.
+    const isFavoured = ((attempt % nodeCount) + Math.floor(attempt / nodeCount)) % 2 === 1;
+    const favouredNode = isFavoured ? node : null;
+    const timersAtStart = cluster.timers;
+    for (let waits = nodeCount * (MIN_TIMERS_PER_REQUEST + attempt); ; waits--) {
+      await this.deliverMessages(MIN_HOPS_BETWEEN_TIMERS + attempt, favouredNode);
+      if (this.isComplete(node)) return true;
+      if (waits === 0 || !this.mayContinue) break;
+      const timer = this.nextTimer(favouredNode);
+      if (timer !== undefined) await this.fire(timer);
+      else if (cluster.inFlightCount === 0) break;
+    }
+    // Ticks could use up all steps before a long back-off ends, so skip ahead to a timer that no
+    // node has reset during a whole attempt.
+    if (this.steps > this.phase.steps && this.mayContinue) {
+      const longTimer = timersAtStart.find((timer) => cluster.isPending(timer));
+      if (longTimer !== undefined) await this.fire(longTimer);
+    }
+    return false;
+  }
+
+  /** Delivers the messages in flight and their consequences, up to `hops` messages deep. */
+  private async deliverMessages(hops: number, favouredNode: string | null): Promise<void> {
+    const { cluster } = this;
+    for (let hop = 0; hop < hops && cluster.inFlightCount > 0; hop++)
+      for (let left = cluster.inFlightCount; left > 0 && this.mayContinue; left--) {
+        const favouredMessage = favouredNode === null ? undefined : this.messageOf(favouredNode);
+        await cluster.applyToMessage('deliver', favouredMessage ?? cluster.oldestDeliverable()!);
+      }
+  }
+
+  /** Returns a message from or to the node that is first on its link. */
+  private messageOf(node: string): InFlightMessage | undefined {
+    const { cluster } = this;
+    for (const peer of cluster.nodes) {
+      const message = cluster.oldestOnLink(node, peer) ?? cluster.oldestOnLink(peer, node);
+      if (message !== undefined) return message;
+    }
+    return undefined;
+  }
+
+  /**
+   * Returns the earliest timer of any node. A timer without `after` is always the earliest, so it
+   * must not keep the other timers waiting forever.
+   */
+  private nextTimer(favouredNode: string | null): PendingTimer | undefined {
+    const { cluster } = this;
+    const earliest = cluster.earliestTimer();
+    if (earliest === undefined || earliest.afterMs > 0) return earliest;
+    if (this.untimedFiringCount >= UNTIMED_FIRINGS_PER_NODE * cluster.nodes.length) {
+      this.untimedFiringCount = 0;
+      return cluster.timers.find(({ afterMs }) => afterMs > 0) ?? earliest;
+    }
+    if (favouredNode === null || earliest.mayDeferReply) return earliest;
+    // A reply that waits for a disk flush must leave before the proposer times out.
+    const { timers } = cluster;
+    return (
+      timers.find(({ mayDeferReply }) => mayDeferReply) ??
+      timers.find(({ node }) => node === favouredNode) ??
+      earliest
+    );
+  }
+
+  private async fire({ node, timer, afterMs }: PendingTimer): Promise<void> {
+    this.untimedFiringCount = afterMs > 0 ? 0 : this.untimedFiringCount + 1;
+    await this.cluster.apply({ do: 'fire', node, timer });
+  }
+
+  private isComplete(node: string): boolean {
+    if (this.progress !== null) return this.progress.hasCompletedRequest();
+    return (
+      this.cluster.recorder.events.slice(this.firstEventIndex).some(this.isDecision) ||
+      this.eventsSinceRestart(node).some(this.isDecision)
+    );
+  }
+
+  /**
+   * Returns true if a single-decree node decided before its restart and started no ballot for the
+   * latest request. The node may have the decision on disk, and need not report it again.
+   */
+  private knowsDecisionSilently(node: string, requestEventIndex: number): boolean {
+    const { events } = this.cluster.recorder;
+    return (
+      this.progress === null &&
+      events.some((event) => event.at === node && this.isDecision(event)) &&
+      !events.slice(requestEventIndex).some((event) => event.at === node && isBallotEvent(event))
+    );
+  }
+
+  /**
+   * Returns true if the client should stay with a single-decree node that has started a ballot:
+   * another proposer would hide that this one never retries. A node that has handed over to a
+   * leader keeps the cluster busy, so the client moves on after the phase's steps.
+   */
+  private owesDecision(node: string): boolean {
+    return (
+      this.progress === null &&
+      this.steps < this.phase.steps &&
+      this.eventsSinceRestart(node).some(isBallotEvent)
+    );
+  }
+
+  private readonly isDecision = ({ kind }: TraceEvent): boolean =>
+    this.cluster.profile.completionKinds.includes(kind);
+
+  private eventsSinceRestart(node: string): readonly TraceEvent[] {
+    const events = this.cluster.recorder.events.filter(({ at }) => at === node);
+    return events.slice(events.map(({ kind }) => kind).lastIndexOf('restart') + 1);
+  }
 }

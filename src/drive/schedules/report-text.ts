@@ -12,6 +12,8 @@ import {
 } from '../../report/text/drive-layout.js';
 import { indent } from '../../report/text/lines.js';
 import { describeEvent } from '../../report/text/event.js';
+import { coverageLines } from './coverage-text.js';
+import { CONFIRMATION_FACTOR } from '../cluster/liveness-phase.js';
 import type { ClusterFinding, ClusterReport } from './report.js';
 import { formatNodeAction } from '../cluster/schedule.js';
 
@@ -30,6 +32,7 @@ export function describeClusterReport(
         .slice(shownCount)
         .map((finding) => `${describeScheduleFailure(finding)} (--verbose shows the schedule)`),
       bounds: boundsLines(report),
+      reached: report.verdict === 'unsafe' && options.verbose !== true ? [] : coverageLines(report),
       statistics: statisticsLines(report),
     },
     options,
@@ -73,7 +76,7 @@ export const describeSchedule = ({ actions, events, severity }: ClusterFinding):
 /** Summarizes a failing schedule in one line. */
 export const describeScheduleFailure = ({ actions, rule, at, severity }: ClusterFinding): string =>
   severity === 'liveness'
-    ? `${at ?? 'a node'} gets no value decided after ${plural(actions.length, 'action')}`
+    ? `no request completes after ${plural(actions.length, 'action')}`
     : `${at ?? 'a node'} violates ${rule} in action ${actions.length}`;
 
 function describeFinding(finding: ClusterFinding): string[] {
@@ -96,19 +99,21 @@ function describeFinding(finding: ClusterFinding): string[] {
   ].map(escapeControlCharacters);
 }
 
-function boundsLines({ bounds }: ClusterReport): string[] {
+function boundsLines({ bounds, cutShort }: ClusterReport): string[] {
   const { systematic, random, restarts, replayed, crashes } = bounds;
   if (replayed !== null)
     return [`one schedule of ${plural(replayed, 'action')} on ${plural(bounds.nodes, 'node')}`];
   const crashText =
     restarts === 'none' ? 'no crashes' : `${crashes} ${crashes === 1 ? 'crash' : 'crashes'}`;
   return [
-    `${plural(bounds.nodes, 'node')}, ${plural(bounds.values, 'value')}; per run up to ` +
+    `${plural(bounds.nodes, 'node')}, ${plural(bounds.values, 'value')}; per systematic run up to ` +
       `${plural(bounds.actions, 'action')}, ${plural(bounds.proposals, 'client request')}, ${crashText}`,
     systematic !== null && systematic.schedules > 0 && describeSystematicBounds(systematic),
     random !== null &&
       random.runs > 0 &&
-      `${plural(random.runs, 'random schedule')} (seed ${bounds.seed})`,
+      `${plural(random.runs, 'simulated run')} (seed ${bounds.seed})`,
+    cutShort === true &&
+      'the time limit ended the search early; raise --max-seconds to run the rest',
     bounds.kills !== undefined &&
       `${count(bounds.kills)} process kills in total; raise --max-kills to run the remaining crash schedules`,
   ].filter((line) => line !== false);
@@ -145,6 +150,7 @@ function statisticsLines({ bounds }: ClusterReport): string[] {
     oneMore !== undefined &&
       `The suite was repeated with ${plural(bounds.nodes + 1, 'node')} to test recovery from ` +
         `fast-ballot collisions (${plural(oneMore, 'run')}).`,
-    `The liveness check ran ${plural(quiet.phases, 'time')}, with up to ${plural(quiet.steps, 'step')} each.`,
+    `The liveness check ran ${plural(quiet.phases, 'time')}, and allowed a busy cluster ` +
+      `at least ${plural(CONFIRMATION_FACTOR * quiet.steps, 'step')}.`,
   ].filter((line) => line !== false);
 }

@@ -18,6 +18,8 @@ import {
 import { canonicalJson } from '../../trace/wire/values.js';
 import { describeCheck } from '../../report/check/check-report.js';
 import { driveProfileOf } from '../adapter/profiles.js';
+import type { ClusterCoverage } from '../cluster/coverage.js';
+import { coverageOfRun, missingEvidence } from '../cluster/coverage.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { NodeAction, Schedule } from '../cluster/schedule.js';
 import type { SearchCoverage, ReportedFailure } from './failures.js';
@@ -108,6 +110,11 @@ export interface ClusterReport {
     readonly runs: number;
     readonly steps: number;
   };
+  readonly reached: ClusterCoverage;
+  /** Set if the time limit ended the search early. */
+  readonly cutShort?: true;
+  /** Set if the verdict is `inconclusive` only because the search reached too little. */
+  readonly tooLittleEvidence?: true;
   readonly assumptions: readonly string[];
   readonly notChecked: readonly string[];
   readonly next: readonly string[];
@@ -131,12 +138,22 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     (replayed !== undefined && findings.length > 0) ||
     findings.some(({ severity }) => severity === 'consensus' || severity === 'safety');
   const impossibleActionIndex = replayed?.run.impossibleActionIndex ?? null;
-  const verdict = worstVerdict([
+  const verdictOfRuns = worstVerdict([
     ...findings.map((finding) => finding.verdict),
     ...(wasTested && harness.lostLineCount === 0 && impossibleActionIndex === null
       ? []
       : (['inconclusive'] as const)),
   ]);
+  const reached =
+    replayed === undefined
+      ? harness.reached
+      : coverageOfRun(replayed.run.cluster, harness.hosts.hello.complete);
+  const isCutShort = wasCutShort(results);
+  const evidenceGap =
+    verdictOfRuns === 'conforms' && replayed === undefined
+      ? missingEvidence(reached, isCutShort)
+      : null;
+  const verdict = evidenceGap === null ? verdictOfRuns : 'inconclusive';
   return {
     format: 'paxcheck-drive',
     version: 1,
@@ -144,10 +161,13 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     implementation: harness.hosts.hello.implementation,
     verdict,
     tested: wasTested,
-    summary: summarize(results, verdict, wasTested, findings),
+    summary: evidenceGap ?? summarize(results, verdict, wasTested, findings),
     findings,
     rules: summarizeRules(harness, failures),
     bounds: describeBounds(results),
+    reached,
+    ...(isCutShort && { cutShort: true }),
+    ...(evidenceGap !== null && { tooLittleEvidence: true }),
     assumptions: [
       ...describeLinkGuarantees(harness).map(
         (guarantee) => `The adapter declares that ${guarantee}, so only such schedules were run.`,
@@ -156,7 +176,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
         .sort()
         .map((reason) => `The adapter skipped some inputs: ${reason}`),
     ],
-    notChecked: listUnchecked(results),
+    notChecked: listUnchecked(results, reached),
     next: [
       ...(verdict === 'conforms' && hasIncompletePhase2Log(harness)
         ? [
@@ -167,9 +187,18 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
         : []),
       ...suggestNextSteps(verdict, wasTested, findings, impossibleActionIndex),
       ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
+      ...(evidenceGap !== null && !isCutShort
+        ? [
+            'Raise --random-runs or --actions. If requests still do not complete, check that the ' +
+              'adapter passes them to the node, sets its timers and reports its decisions.',
+          ]
+        : []),
     ],
   };
 }
+
+const wasCutShort = ({ coverage, harness, replayed }: ClusterSuiteResults): boolean =>
+  replayed === undefined && (coverage.wasCutShort === true || harness.options.isLate());
 
 /** Describes the transport guarantees that the adapter declares and the verdict assumes. */
 const describeLinkGuarantees = ({
@@ -209,10 +238,10 @@ function buildFinding({
       because: [],
       check: [],
       sentence:
-        'When all nodes are up and the network is reliable, a ' +
-        'single proposing node gets a value decided.',
+        'When all nodes are up and the network is reliable, a client that retries ' +
+        'gets a new request completed.',
       expected: 'a decision',
-      got: `no decision in ${steps} steps: ${reason}`,
+      got: `no request completed in ${steps} steps: ${reason}`,
     };
   }
   const triggeringFinding = findingFor(run, failureKind);
@@ -274,7 +303,7 @@ function summarize(
             failureWording.possible;
     case 'deviates':
       return primaryFinding!.severity === 'liveness'
-        ? 'the cluster decides nothing after all faults are healed'
+        ? 'the cluster completes no request after all faults are healed'
         : `a node violates ${primaryFinding!.rule}; no tested run ` +
             `${failureWording.actual} as a result, but other runs might`;
     case 'inconclusive':
@@ -303,11 +332,10 @@ const inconclusiveReasons = (failures: readonly ReportedFailure[]): string[] =>
   );
 
 /** Suggests the options that help when a limit was reached. */
-function suggestRaisingLimits({
-  harness: { options, lostLineCount },
-  failures,
-}: ClusterSuiteResults): string[] {
-  if (options.isLate()) return ['Raise --max-seconds.'];
+function suggestRaisingLimits(results: ClusterSuiteResults): string[] {
+  const { harness, failures } = results;
+  const { options, lostLineCount } = harness;
+  if (wasCutShort(results)) return ['Raise --max-seconds.'];
   if (lostLineCount > 0)
     return ['Make the nodes report every event, because a lost event can hide a violation.'];
   if (inconclusiveReasons(failures).length === 0) return [];
@@ -387,11 +415,9 @@ function describeBounds({
 /** Event kinds that must be reported completely for all rules to be checked. */
 const ESSENTIAL_EVENT_KINDS = ['promise', 'accept', 'accepted', 'decided'];
 
-function listUnchecked({
-  harness,
-  replayed,
-  coverage: { values: { testedValues, failure } = { testedValues: [] } },
-}: ClusterSuiteResults): string[] {
+function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): string[] {
+  const { harness, replayed, coverage } = results;
+  const { testedValues = [], failure } = coverage.values ?? {};
   const { hello, canCrash } = harness.hosts;
   const incompleteKinds = ESSENTIAL_EVENT_KINDS.filter(
     (kind) => hello.complete?.includes(kind) !== true,
@@ -415,8 +441,10 @@ function listUnchecked({
     ...(failure === undefined
       ? []
       : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
-    'liveness with competing leaders or ongoing faults',
-    ...(harness.options.isLate() ? ['the schedules that remained when --max-seconds expired'] : []),
+    reached.livenessChecks === 0 && replayed === undefined
+      ? 'liveness'
+      : 'liveness during faults or on a slow network',
+    ...(wasCutShort(results) ? ['the schedules that remained when --max-seconds expired'] : []),
   ];
 }
 

@@ -60,6 +60,8 @@ interface DriveReportSections {
   readonly otherViolations: readonly string[];
   /** The bounds of the test, one kind of test per line. */
   readonly bounds: readonly string[];
+  /** What happened in the tests. */
+  readonly reached?: readonly string[];
   readonly statistics: readonly string[];
 }
 
@@ -128,7 +130,7 @@ const labelledLines = (label: string, lines: readonly string[]): string[] =>
  */
 export function layOutDriveReport(
   report: DriveReportBasics,
-  { failure, commands, otherViolations, bounds, statistics }: DriveReportSections,
+  { failure, commands, otherViolations, bounds, reached = [], statistics }: DriveReportSections,
   options: DriveTextOptions,
 ): string[] {
   const { verbose = false } = options;
@@ -149,6 +151,7 @@ export function layOutDriveReport(
     ...(verdict === 'conforms' ? [] : titledList('Next steps:', next)),
     '',
     ...labelledLines('Checked', bounds),
+    ...labelledLines('Reached', reached),
     ...labelledLines('Assumed', assumptions),
     ...(verbose || verdict !== 'unsafe' ? labelledLines('Untested', untested) : []),
     ...(verdict === 'conforms' ? labelledLines('Next', next) : []),

@@ -1,0 +1,214 @@
+/** Counts what the runs of a cluster search reached, and decides whether that can support a pass. */
+import { count, plural } from '../../base/base.js';
+import { canonicalJson } from '../../trace/wire/values.js';
+import type { TraceEvent } from '../../trace/wire/wire.js';
+import type { DrivenCluster } from './cluster.js';
+import type { NodeAction } from './schedule.js';
+
+type Counts = Readonly<Record<string, number>>;
+
+/**
+ * Sums over the runs of a search, so the results of several searches can be added. A count of
+ * events is null if the adapter neither reported such an event nor declares the kind complete.
+ * Whatever happens in a liveness phase is left out.
+ */
+export interface ClusterCoverage {
+  readonly runs: number;
+  /** The runs that count as evidence; see `isEvidence`. */
+  readonly evidenceRuns: number;
+  readonly runsByClusterSize: Counts;
+  readonly steps: number;
+  readonly virtualMs: number;
+  /** The injected faults by kind. Kinds that never occurred are absent. */
+  readonly faults: Counts;
+  readonly restarts: number;
+  readonly requests: number;
+  /** The ballots in which a node sent a prepare request. */
+  readonly ballots: number | null;
+  /** The ballots in which a leader went on to propose a value. */
+  readonly elections: number | null;
+  /** The slots, or for a register the ballots, with a decision. Single-decree Paxos has one slot. */
+  readonly decisions: number | null;
+  /** The client operations that were answered with a result. */
+  readonly operations: number | null;
+  /** The `snapshot` and `trim` events. */
+  readonly snapshots: number | null;
+  readonly livenessChecks: number;
+}
+
+export const NO_COVERAGE: ClusterCoverage = {
+  runs: 0,
+  evidenceRuns: 0,
+  runsByClusterSize: {},
+  steps: 0,
+  virtualMs: 0,
+  faults: {},
+  restarts: 0,
+  requests: 0,
+  ballots: null,
+  elections: null,
+  decisions: null,
+  operations: null,
+  snapshots: null,
+  livenessChecks: 0,
+};
+
+const addReported = (a: number | null, b: number | null): number | null =>
+  a === null ? b : a + (b ?? 0);
+
+/** Sorts the keys, so that the order of merging does not show in a report. */
+const addCounts = (a: Counts, b: Counts): Counts =>
+  Object.fromEntries(
+    Object.keys({ ...a, ...b })
+      .sort()
+      .map((key) => [key, (a[key] ?? 0) + (b[key] ?? 0)] as const)
+      .filter(([, sum]) => sum > 0),
+  );
+
+export const mergeCoverage = (a: ClusterCoverage, b: ClusterCoverage): ClusterCoverage => ({
+  runs: a.runs + b.runs,
+  evidenceRuns: a.evidenceRuns + b.evidenceRuns,
+  runsByClusterSize: addCounts(a.runsByClusterSize, b.runsByClusterSize),
+  steps: a.steps + b.steps,
+  virtualMs: a.virtualMs + b.virtualMs,
+  faults: addCounts(a.faults, b.faults),
+  restarts: a.restarts + b.restarts,
+  requests: a.requests + b.requests,
+  ballots: addReported(a.ballots, b.ballots),
+  elections: addReported(a.elections, b.elections),
+  decisions: addReported(a.decisions, b.decisions),
+  operations: addReported(a.operations, b.operations),
+  snapshots: addReported(a.snapshots, b.snapshots),
+  livenessChecks: a.livenessChecks + b.livenessChecks,
+});
+
+const FAULT_BY_ACTION: Readonly<Partial<Record<NodeAction['do'], string>>> = {
+  drop: 'drops',
+  duplicate: 'duplicates',
+  crash: 'crashes',
+  partition: 'partitions',
+};
+
+/** A run must complete one in so many of its distinct requests to count as evidence. */
+const REQUESTS_PER_COMPLETION = 10;
+
+/**
+ * Returns true if enough happened in a run to count as evidence. No-ops complete no request, and
+ * single-decree Paxos can complete only one.
+ */
+const isEvidence = (completed: number, requests: number, isSingleDecree: boolean): boolean =>
+  completed > 0 && (isSingleDecree || completed * REQUESTS_PER_COMPLETION >= requests);
+
+const keyOf = (token: unknown): unknown =>
+  typeof token === 'object' ? canonicalJson(token) : token;
+
+/** Collects the distinct requests, ballots and decisions among the events of one run. */
+function tallyEvents(events: readonly TraceEvent[], hasMutableValue: boolean) {
+  const tally = {
+    requests: new Set(),
+    ballots: new Set(),
+    elections: new Set(),
+    decisions: new Set(),
+    decidedRequests: new Set(),
+    operations: new Set(),
+    snapshots: 0,
+  };
+  const proposedValues = new Set();
+  for (const [index, event] of events.entries())
+    switch (event.kind) {
+      case 'propose':
+        tally.requests.add(event.op ?? keyOf(event.value));
+        proposedValues.add(keyOf(event.value));
+        break;
+      case 'prepare':
+        tally.ballots.add(keyOf(event.ballot));
+        break;
+      case 'accept':
+        tally.elections.add(keyOf(event.ballot));
+        break;
+      case 'chosen':
+      case 'decided':
+      case 'applied':
+      case 'executed': {
+        const { slot, upto, ballot, value, op, ops } = event as Partial<DecisionFields>;
+        const position = keyOf(hasMutableValue ? (ballot ?? value) : (slot ?? upto));
+        tally.decisions.add(position);
+        if (event.kind === 'executed') tally.operations.add(op);
+        else if (value === undefined || hasMutableValue) tally.decidedRequests.add(position);
+        else if (proposedValues.has(keyOf(value)) || (ops?.length ?? 0) > 0)
+          tally.decidedRequests.add(keyOf(value));
+        break;
+      }
+      case 'returned':
+        tally.operations.add(event.op ?? index);
+        break;
+      case 'snapshot':
+      case 'trim':
+        tally.snapshots++;
+        break;
+      default:
+    }
+  return tally;
+}
+
+type DecisionFields = Record<'slot' | 'upto' | 'ballot' | 'value' | 'op', unknown> & {
+  ops: readonly unknown[];
+};
+
+/**
+ * Measures a run before its liveness phase, where nothing goes wrong and progress proves little.
+ * `completeKinds` are the event kinds that the adapter always reports.
+ */
+export function coverageOfRun(
+  { recorder, performedActions, profile, nodes, nowMs, proposalCount }: DrivenCluster,
+  completeKinds: readonly string[] = [],
+): ClusterCoverage {
+  const tally = tallyEvents(recorder.events, profile.hasMutableValue);
+  const ifReported = (total: number, ...kinds: string[]): number | null =>
+    total > 0 || kinds.some((kind) => completeKinds.includes(kind)) ? total : null;
+  const faults: Record<string, number> = {};
+  let restarts = 0;
+  for (const action of performedActions) {
+    const fault = FAULT_BY_ACTION[action.do];
+    if (fault !== undefined) faults[fault] = (faults[fault] ?? 0) + 1;
+    if (action.do === 'restart') restarts++;
+  }
+  const completed = Math.max(tally.decidedRequests.size, tally.operations.size);
+  return {
+    runs: 1,
+    evidenceRuns: Number(isEvidence(completed, tally.requests.size, profile.isSingleDecree)),
+    runsByClusterSize: { [nodes.length]: 1 },
+    steps: performedActions.length,
+    virtualMs: Math.round(nowMs),
+    faults,
+    restarts,
+    requests: proposalCount,
+    ballots: ifReported(tally.ballots.size, 'prepare'),
+    elections: ifReported(tally.elections.size, 'accept'),
+    decisions: ifReported(tally.decisions.size, 'decided', 'chosen'),
+    operations: ifReported(tally.operations.size, 'returned', 'executed'),
+    snapshots: ifReported(tally.snapshots, 'snapshot', 'trim'),
+    livenessChecks: 0,
+  };
+}
+
+/** A pass needs this many runs that count as evidence, or one per `RUNS_PER_EVIDENCE_RUN`. */
+const ENOUGH_EVIDENCE_RUNS = 10;
+const RUNS_PER_EVIDENCE_RUN = 100;
+
+/**
+ * Says why a search reached too little to pass, or returns null. Small bounds are the user's choice
+ * and lower the requirement; a time limit that cuts the search short does not.
+ */
+export function missingEvidence(
+  { runs, evidenceRuns }: ClusterCoverage,
+  wasCutShort: boolean,
+): string | null {
+  const required = wasCutShort
+    ? ENOUGH_EVIDENCE_RUNS
+    : Math.min(ENOUGH_EVIDENCE_RUNS, Math.max(1, Math.ceil(runs / RUNS_PER_EVIDENCE_RUN)));
+  return evidenceRuns >= required
+    ? null
+    : `too little happened: ${count(evidenceRuns)} of ${plural(runs, 'run')} completed enough ` +
+        `client requests, and a pass needs ${required}`;
+}

@@ -1,0 +1,100 @@
+/** Follows the events of a run to tell whether new client requests have completed. */
+import { canonicalJson } from '../../trace/wire/values.js';
+import type { TraceEvent } from '../../trace/wire/wire.js';
+import type { ClientRequest } from '../adapter/client-request.js';
+import type { DrivenCluster } from './cluster.js';
+import { clientValueAt } from './options.js';
+
+/** The fields by which a decision or an answer names its request. */
+interface RequestFields {
+  readonly op?: unknown;
+  readonly ops?: readonly unknown[];
+  readonly slot?: unknown;
+  readonly upto?: unknown;
+  readonly ballot?: unknown;
+  readonly value?: unknown;
+}
+
+/** How far a request has come. Nodes need not report the second stage. */
+type Stage = 'decided' | 'served';
+
+const STAGE_BY_KIND: Readonly<Partial<Record<TraceEvent['kind'], Stage>>> = {
+  chosen: 'decided',
+  decided: 'decided',
+  applied: 'served',
+  executed: 'served',
+  returned: 'served',
+};
+
+/**
+ * Tracks the requests to a replicated log or a register that are sent after its creation. Earlier
+ * requests, no-ops and decisions that a restarted node reports again are not progress.
+ */
+export class RequestProgress {
+  private readEventCount = 0;
+  private readonly oldValues = new Set<string>();
+  private readonly newValues = new Set<string>();
+  private readonly newOperations = new Set<unknown>();
+  private readonly reportedPositions = new Set<string>();
+  private readonly stagesOfNewRequests = new Set<Stage>();
+  private reportsServing = false;
+  private nextValueIndex = 0;
+
+  constructor(private readonly cluster: DrivenCluster) {
+    this.readEvents(false);
+  }
+
+  /** Returns the request, with another value if a client has already proposed its value. */
+  withUnusedValue(request: ClientRequest): ClientRequest {
+    if (request.does === 'read') return request;
+    const isUsed = (json: string): boolean => this.oldValues.has(json) || this.newValues.has(json);
+    let { value } = request;
+    while (isUsed(canonicalJson(value))) value = clientValueAt(this.nextValueIndex++);
+    return { ...request, value };
+  }
+
+  /** Returns true if a new request is decided, and also served if the nodes ever report that. */
+  hasCompletedRequest(): boolean {
+    this.readEvents(true);
+    return this.stagesOfNewRequests.has(this.reportsServing ? 'served' : 'decided');
+  }
+
+  /** True if a new request is decided, even if no node has applied or answered it. */
+  get hasDecidedRequest(): boolean {
+    return this.stagesOfNewRequests.has('decided');
+  }
+
+  private readEvents(areNew: boolean): void {
+    const { events } = this.cluster.recorder;
+    for (; this.readEventCount < events.length; this.readEventCount++) {
+      const event = events[this.readEventCount]!;
+      const stage = STAGE_BY_KIND[event.kind];
+      if (event.kind === 'propose') {
+        (areNew ? this.newValues : this.oldValues).add(canonicalJson(event.value ?? null));
+        if (areNew && event.op !== undefined) this.newOperations.add(event.op);
+      } else if (stage !== undefined) {
+        this.reportsServing ||= stage === 'served';
+        const isFirstReport = this.notePosition(stage, event);
+        if (this.concernsNewRequest(event, isFirstReport)) this.stagesOfNewRequests.add(stage);
+      }
+    }
+  }
+
+  /** Returns true unless this stage was reported before for the slot, or the register's ballot. */
+  private notePosition(stage: Stage, { slot, upto, ballot, value }: RequestFields): boolean {
+    const position = this.cluster.profile.hasSlots ? (slot ?? upto) : (ballot ?? value);
+    if (position === undefined) return true;
+    const countBefore = this.reportedPositions.size;
+    return this.reportedPositions.add(stage + canonicalJson(position)).size > countBefore;
+  }
+
+  private concernsNewRequest({ op, ops, value }: RequestFields, isFirstReport: boolean): boolean {
+    if (this.newValues.size === 0) return false;
+    const operations = op === undefined ? ops : [op];
+    if (operations !== undefined && this.newOperations.size > 0)
+      return operations.some((operation) => this.newOperations.has(operation));
+    // A read of a register decides an old value again, and an event may omit the value.
+    if (value === undefined || this.cluster.profile.hasMutableValue) return isFirstReport;
+    return this.newValues.has(canonicalJson(value));
+  }
+}
