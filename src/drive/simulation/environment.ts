@@ -2,20 +2,20 @@
  * The network and the clock of a simulated run. They decide when each message arrives and each
  * timer fires, and perform that as an ordinary schedule action. Messages are opaque.
  */
-import type { DrivenCluster, PendingTimer } from '../cluster/cluster.js';
-import type { Envelope, NodeAction } from '../cluster/schedule.js';
-import { actingNode } from '../cluster/schedule.js';
+import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster/cluster.js';
+import type { NodeAction } from '../cluster/schedule.js';
 import { Agenda } from './agenda.js';
 import type { RandomChoices } from './random-choices.js';
 import type { RunSettings } from './swarm.js';
 
-type SingleAction = Exclude<NodeAction, { do: 'quiet' }>;
+type ActionAtNode = Extract<NodeAction, { do: 'propose' | 'fire' | 'crash' | 'restart' }>;
 
 /** What a node did in one step, as far as can be seen without reading its messages. */
 export interface NodeStep {
   readonly node: string;
-  readonly input: SingleAction['do'];
-  readonly eventKinds: readonly string[];
+  readonly input: ActionAtNode['do'] | 'deliver';
+  /** The index of the step's first event in the trace. */
+  readonly firstEventIndex: number;
   readonly sentCount: number;
   readonly timerCount: number;
 }
@@ -29,16 +29,26 @@ const MAX_TICKS_PER_TIMEOUT = 30;
 export class Environment {
   /** The number of steps so far, in each of which a node handled one input. */
   stepCount = 0;
+  /** The faults that cannot be told from the actions of the run. */
+  readonly faultCounts = {
+    partitions: 0,
+    oneWayPartitions: 0,
+    pauses: 0,
+    delays: 0,
+    earlyTimers: 0,
+  };
   /** Returns true for the links that a partition currently cuts. */
   private isCut: (from: string, to: string) => boolean = () => false;
   private readonly pausedNodes = new Set<string>();
   private nowMs = 0;
-  private readonly dueInputs = new Agenda<Envelope | PendingTimer>();
+  private readonly dueInputs = new Agenda<InFlightMessage | PendingTimer>();
   /** Messages with a long delay, by the step in which they travel on. */
-  private readonly delayedMessages = new Agenda<Envelope>();
+  private readonly delayedMessages = new Agenda<InFlightMessage>();
   /** Inputs that wait for the end of a partition, pause or crash. */
-  private heldInputs: (Envelope | PendingTimer)[] = [];
-  private readonly knownTimers = new WeakSet<PendingTimer>();
+  private heldInputs: (InFlightMessage | PendingTimer)[] = [];
+  /** The messages and timers that the latest action produced. */
+  private sentCount = 0;
+  private timerCount = 0;
   /** The geometric mean of the timer durations so far. */
   private typicalTimerMs = INITIAL_TIMER_MS;
   private timedCount = 0;
@@ -57,49 +67,41 @@ export class Environment {
         from,
         new Map(nodes.map((to) => [to, settings.linkSpread ** (random.fraction() - 0.5)])),
       );
-    this.scheduleNewTimers();
+    for (const timer of cluster.timers) this.startTimer(timer);
     for (const message of cluster.inFlightMessages) this.send(message);
+    cluster.listener = {
+      onSend: (message) => {
+        this.sentCount++;
+        this.send(message);
+      },
+      onTimer: (timer) => {
+        this.timerCount++;
+        this.startTimer(timer);
+      },
+    };
   }
 
   isRunning(node: string): boolean {
     return !this.cluster.crashedNodes.has(node) && !this.pausedNodes.has(node);
   }
 
-  /** Performs an action unless the run is over, and schedules the resulting messages and timers. */
-  async perform(action: SingleAction): Promise<NodeStep | null> {
-    const { cluster } = this;
-    if (this.isOver()) return null;
-    const removedCount = action.do === 'deliver' || action.do === 'drop' ? 1 : 0;
-    const oldMessageCount = cluster.inFlightMessages.length - removedCount;
-    const oldEventCount = cluster.recorder.events.length;
-    if (!(await cluster.apply(action))) return null;
-    const node = actingNode(action);
-    if (node === null || action.do === 'crash') return null;
-    this.stepCount++;
-    const timerCount = this.scheduleNewTimers();
-    const sentMessages = cluster.inFlightMessages.slice(oldMessageCount);
-    for (const message of sentMessages) this.send(message);
-    const step = {
-      node,
-      input: action.do,
-      eventKinds: cluster.recorder.events.slice(oldEventCount).map(({ kind }) => kind),
-      sentCount: sentMessages.length,
-      timerCount,
-    };
-    this.observe(step);
-    return step;
+  /** Performs an action, unless the run is over. */
+  async perform(action: ActionAtNode): Promise<void> {
+    const firstEventIndex = this.beginAction();
+    if (!this.isOver() && (await this.cluster.apply(action)) && action.do !== 'crash')
+      this.endStep(action.node, action.do, firstEventIndex);
   }
 
   /** Advances the clock until a node has handled a message or timer. Returns false if none is due. */
   async advance(): Promise<boolean> {
     const { dueInputs, delayedMessages, stepCount } = this;
-    while (delayedMessages.nextTime <= stepCount)
-      dueInputs.add(this.nowMs, delayedMessages.takeNext()!);
+    while (delayedMessages.nextTime <= stepCount) this.endNextDelay();
     while (this.stepCount === stepCount && !this.isOver()) {
       if (dueInputs.nextTime === Infinity) return false;
       this.nowMs = dueInputs.nextTime;
       const input = dueInputs.takeNext()!;
-      await ('timer' in input ? this.expire(input) : this.arrive(input));
+      const outcome = 'timer' in input ? this.expire(input) : this.arrive(input);
+      if (outcome !== undefined) await outcome;
     }
     return true;
   }
@@ -118,6 +120,7 @@ export class Environment {
   }
 
   pause(node: string): void {
+    this.faultCounts.pauses++;
     this.pausedNodes.add(node);
   }
 
@@ -136,50 +139,57 @@ export class Environment {
     for (let tick = 0; tick < MAX_TICKS_PER_TIMEOUT && this.isRunning(node); tick++) {
       const timers = this.cluster.timers.filter((timer) => timer.node === node);
       if (timers.length === 0) return;
-      const step = await this.perform({ do: 'fire', node, timer: this.random.pick(timers).timer });
-      if (step === null || step.sentCount > 0) return;
+      if (tick === 0) this.faultCounts.earlyTimers++;
+      await this.perform({ do: 'fire', node, timer: this.random.pick(timers).timer });
+      if (this.sentCount > 0) return;
     }
   }
 
   /** Delivers the delayed and held messages for a node now, even across a partition. */
   async deliverStaleMessages(node: string): Promise<void> {
     if (!this.isRunning(node)) return;
-    const isForNode = (input: Envelope | PendingTimer): input is Envelope =>
+    const isForNode = (input: InFlightMessage | PendingTimer): input is InFlightMessage =>
       'to' in input && input.to === node;
     const messages = [
       ...this.delayedMessages.takeAll(isForNode),
       ...this.heldInputs.filter(isForNode),
     ];
     this.heldInputs = this.heldInputs.filter((input) => !isForNode(input));
-    for (const message of messages) await this.actOn('deliver', message);
+    for (const message of messages) await this.deliver(message);
   }
 
-  /** Puts the timers that were set in the last step on the clock, and returns their number. */
-  private scheduleNewTimers(): number {
-    const { cluster, random } = this;
-    let timerCount = 0;
-    for (const timer of cluster.timers) {
-      if (this.knownTimers.has(timer)) continue;
-      this.knownTimers.add(timer);
-      timerCount++;
-      const afterMs = timer.dueTimeMs - cluster.nowMs;
-      if (afterMs > 0)
-        this.typicalTimerMs *= (afterMs / this.typicalTimerMs) ** (1 / ++this.timedCount);
-      // The jitter separates nodes with equal timeouts, and runs with equal node seeds.
-      const delayMs =
-        afterMs > 0
-          ? afterMs * (0.8 + 0.4 * random.fraction())
-          : random.exponential(this.typicalTimerMs);
-      this.dueInputs.add(this.nowMs + delayMs, timer);
-    }
-    return timerCount;
+  /** Returns the index of the action's first event. */
+  private beginAction(): number {
+    this.sentCount = 0;
+    this.timerCount = 0;
+    return this.cluster.recorder.events.length;
   }
 
-  private send(message: Envelope, delayRate = this.settings.delayRate): void {
+  private endStep(node: string, input: NodeStep['input'], firstEventIndex: number): void {
+    const { sentCount, timerCount } = this;
+    this.stepCount++;
+    this.observe({ node, input, firstEventIndex, sentCount, timerCount });
+  }
+
+  private startTimer(timer: PendingTimer): void {
+    const { random } = this;
+    const { afterMs } = timer;
+    if (afterMs > 0)
+      this.typicalTimerMs *= (afterMs / this.typicalTimerMs) ** (1 / ++this.timedCount);
+    // The jitter separates nodes with equal timeouts, and runs with equal node seeds.
+    const delayMs =
+      afterMs > 0
+        ? afterMs * (0.8 + 0.4 * random.fraction())
+        : random.exponential(this.typicalTimerMs);
+    this.dueInputs.add(this.nowMs + delayMs, timer);
+  }
+
+  private send(message: InFlightMessage): void {
     const { random, settings } = this;
-    if (random.chance(delayRate))
+    if (random.chance(settings.delayRate)) {
+      this.faultCounts.delays++;
       this.delayedMessages.add(this.stepCount + random.exponential(settings.delaySteps), message);
-    else {
+    } else {
       const linkFactor = this.linkFactors.get(message.from)!.get(message.to)!;
       const meanDelayMs = settings.latency * this.typicalTimerMs * linkFactor;
       this.dueInputs.add(this.nowMs + random.exponential(meanDelayMs), message);
@@ -196,41 +206,48 @@ export class Environment {
     }
   }
 
-  private isReachable({ from, to }: Envelope): boolean {
+  private isReachable({ from, to }: InFlightMessage): boolean {
     return this.isRunning(to) && (from === to || !this.isCut(from, to));
   }
 
-  private async expire(timer: PendingTimer): Promise<void> {
-    // The timer may have been reset, fired early or lost in a crash.
-    if (!this.cluster.timers.includes(timer)) return;
-    if (this.pausedNodes.has(timer.node)) this.heldInputs.push(timer);
-    else await this.perform({ do: 'fire', node: timer.node, timer: timer.timer });
+  private expire(timer: PendingTimer): Promise<void> | undefined {
+    if (!this.cluster.isPending(timer)) return undefined;
+    if (!this.pausedNodes.has(timer.node))
+      return this.perform({ do: 'fire', node: timer.node, timer: timer.timer });
+    this.heldInputs.push(timer);
+    return undefined;
   }
 
-  private async arrive(message: Envelope): Promise<void> {
-    const { random, settings } = this;
-    if (!this.isReachable(message)) {
-      if (this.pausedNodes.has(message.to) || random.chance(settings.holdRate))
-        this.heldInputs.push(message);
-      else await this.actOn('drop', message);
-    } else if (random.chance(settings.lossRate)) await this.actOn('drop', message);
-    else {
-      if (this.cluster.links.once !== true && random.chance(settings.duplicateRate)) {
-        await this.actOn('duplicate', message);
-        this.send(message, 0.5);
-      }
-      await this.actOn('deliver', message);
+  private arrive(message: InFlightMessage): Promise<void> | undefined {
+    const { cluster, random, settings } = this;
+    const isReachable = this.isReachable(message);
+    if (!isReachable && (this.pausedNodes.has(message.to) || random.chance(settings.holdRate))) {
+      this.heldInputs.push(message);
+      return undefined;
     }
+    // Dropping and duplicating call no node, so they never return a promise.
+    if (!isReachable || random.chance(settings.lossRate)) {
+      void cluster.applyToMessage('drop', this.nextInLine(message));
+      return undefined;
+    }
+    if (cluster.links.once !== true && random.chance(settings.duplicateRate))
+      void cluster.applyToMessage('duplicate', this.nextInLine(message));
+    return this.deliver(message);
   }
 
-  /** Acts on a message. On a FIFO link, the oldest message of the link takes its place. */
-  private actOn(kind: 'deliver' | 'drop' | 'duplicate', envelope: Envelope): Promise<unknown> {
-    const { from, to } = envelope;
-    const { links, inFlightMessages } = this.cluster;
-    const oldest =
-      links.fifo === true
-        ? inFlightMessages.find((other) => other.from === from && other.to === to)
-        : undefined;
-    return this.perform({ do: kind, from, to, message: (oldest ?? envelope).message });
+  private deliver(message: InFlightMessage): Promise<void> | undefined {
+    if (this.isOver()) return undefined;
+    const firstEventIndex = this.beginAction();
+    const outcome = this.cluster.applyToMessage('deliver', this.nextInLine(message));
+    if (outcome instanceof Promise)
+      return outcome.then(() => this.endStep(message.to, 'deliver', firstEventIndex));
+    this.endStep(message.to, 'deliver', firstEventIndex);
+    return undefined;
+  }
+
+  /** On a FIFO link, the oldest message of the link takes the place of the one that is due. */
+  private nextInLine(message: InFlightMessage): InFlightMessage {
+    const { cluster } = this;
+    return cluster.links.fifo === true ? cluster.oldestOnLink(message.from, message.to)! : message;
   }
 }

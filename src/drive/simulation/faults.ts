@@ -11,7 +11,8 @@ import type { FaultKind, RunSettings } from './swarm.js';
 export class FaultInjector {
   /** Aimed faults and the ends of faults, by the step in which they are due. */
   private readonly plannedChanges = new Agenda<() => Promise<void> | void>();
-  private readonly countsByStepShape = new Map<string, number>();
+  private readonly countsByStepShape = new Map<number, number>();
+  private readonly bitsByEventKind = new Map<string, number>();
   private partitionCount = 0;
 
   constructor(
@@ -22,11 +23,15 @@ export class FaultInjector {
   ) {}
 
   /** Plans a fault at the step's node, with a probability that falls as such steps recur. */
-  observe({ node, input, eventKinds, sentCount, timerCount }: NodeStep): void {
+  observe({ node, input, firstEventIndex, sentCount, timerCount }: NodeStep): void {
     const { random, settings, environment } = this;
-    if (input === 'restart' || input === 'propose' || (eventKinds.length === 0 && sentCount < 2))
-      return;
-    const shape = `${input} ${[...new Set(eventKinds)].join()} ${Math.min(sentCount, 2)} ${timerCount}`;
+    const { events } = environment.cluster.recorder;
+    const isRoutine = firstEventIndex === events.length && sentCount < 2;
+    if (isRoutine || input === 'restart' || input === 'propose') return;
+    // Steps have the same shape if they agree in the kinds of their events and in these counts.
+    let shape = 4 * timerCount + (sentCount > 1 ? 2 : 0) + (input === 'fire' ? 1 : 0);
+    for (let index = firstEventIndex; index < events.length; index++)
+      shape |= this.bitOf(events[index]!.kind);
     const count = (this.countsByStepShape.get(shape) ?? 0) + 1;
     this.countsByStepShape.set(shape, count);
     if (random.chance(settings.aimRate / Math.sqrt(count)))
@@ -36,12 +41,14 @@ export class FaultInjector {
       );
   }
 
-  /** Starts and ends the faults that are due before the next step. */
-  async act(): Promise<void> {
+  /** True if a planned change is due before the next step. */
+  get isChangeDue(): boolean {
+    return this.plannedChanges.nextTime <= this.environment.stepCount;
+  }
+
+  injectAtRandom(): Promise<void> {
     const { random, settings, environment } = this;
-    while (this.plannedChanges.nextTime <= environment.stepCount) await this.makeNextChange();
-    if (random.chance(settings.faultRate))
-      await this.inject(random.pick(settings.faultKinds), random.pick(environment.cluster.nodes));
+    return this.inject(random.pick(settings.faultKinds), random.pick(environment.cluster.nodes));
   }
 
   /** Makes the next planned change now. Returns false if there is none. */
@@ -51,29 +58,36 @@ export class FaultInjector {
     return change !== undefined;
   }
 
+  private bitOf(eventKind: string): number {
+    const { bitsByEventKind } = this;
+    if (!bitsByEventKind.has(eventKind))
+      bitsByEventKind.set(eventKind, 256 << bitsByEventKind.size);
+    return bitsByEventKind.get(eventKind)!;
+  }
+
   private async inject(kind: FaultKind, node: string): Promise<void> {
     const { environment, random } = this;
     const { nodes } = environment.cluster;
     if (!environment.isRunning(node)) return;
     switch (kind) {
       case 'isolate':
-        this.partition((from, to) => from === node || to === node);
+        this.partition('partitions', (from, to) => from === node || to === node);
         return this.hastenTakeover([node]);
       case 'mute':
-        this.partition((from) => from === node);
+        this.partition('oneWayPartitions', (from) => from === node);
         return this.hastenTakeover([node]);
       case 'deafen':
-        return this.partition((_, to) => to === node);
+        return this.partition('oneWayPartitions', (_, to) => to === node);
       case 'split': {
         const side = [node, ...nodes.slice(3).map(() => random.pick(nodes))];
-        this.partition((from, to) => side.includes(from) !== side.includes(to));
+        this.partition('partitions', (from, to) => side.includes(from) !== side.includes(to));
         return this.hastenTakeover(side);
       }
       case 'cut-links': {
         const cutTargets = new Map(
           nodes.map((from) => [from, nodes.filter(() => random.chance(0.4))]),
         );
-        return this.partition((from, to) => cutTargets.get(from)!.includes(to));
+        return this.partition('oneWayPartitions', (from, to) => cutTargets.get(from)!.includes(to));
       }
       case 'pause':
         if (!this.mayStopNode()) return;
@@ -106,7 +120,11 @@ export class FaultInjector {
     return 2 * (runningCount - 1) > nodes.length || this.random.chance(0.2);
   }
 
-  private partition(isCut: (from: string, to: string) => boolean): void {
+  private partition(
+    direction: 'partitions' | 'oneWayPartitions',
+    isCut: (from: string, to: string) => boolean,
+  ): void {
+    this.environment.faultCounts[direction]++;
     const partitionNumber = ++this.partitionCount;
     this.environment.cutLinks(isCut);
     this.planEnd(() => {

@@ -16,8 +16,7 @@ import { FaultInjector } from './faults.js';
 import { RandomChoices } from './random-choices.js';
 import { drawSettings } from './swarm.js';
 
-/** A run ends well before the limits at which nodes count as flooding the harness. */
-const MAX_EVENTS = 8000;
+/** A run ends early if its nodes send messages much faster than they can be delivered. */
 const MAX_MESSAGES_IN_FLIGHT = 1000;
 
 /** The most requests to a single-decree cluster, which can decide only one of them. */
@@ -60,8 +59,7 @@ export async function simulateRun(
     hasFailed() ||
     environment.stepCount >= steps ||
     cluster.performedActions.length >= actions ||
-    recorder.events.length >= MAX_EVENTS ||
-    cluster.inFlightMessages.length >= MAX_MESSAGES_IN_FLIGHT;
+    cluster.inFlightCount >= MAX_MESSAGES_IN_FLIGHT;
   const maxCrashes = cluster.canCrash ? Math.min(crashes, killAllowance(harness, runNumber)) : 0;
   const mayCrash = (): boolean => cluster.crashCount < maxCrashes;
 
@@ -73,7 +71,8 @@ export async function simulateRun(
   const clients = new Clients(harness, environment, settings, random, { proposals, values });
 
   while (!isOver()) {
-    await faults.act();
+    while (faults.isChangeDue) await faults.makeNextChange();
+    if (random.chance(settings.faultRate)) await faults.injectAtRandom();
     if (random.chance(settings.requestRate)) await clients.sendRequest();
     if (await environment.advance()) continue;
     // The cluster is idle, so skip ahead to the next request, delayed message or end of a fault.
@@ -85,5 +84,6 @@ export async function simulateRun(
       (await clients.sendRequest());
     if (!hasContinued) break;
   }
+  cluster.listener = undefined;
   return harness.finishRun(cluster, hasFailed() ? null : random.pick(cluster.nodes));
 }
