@@ -66,6 +66,7 @@ const subfolderOrder = {
   'src/prove': ['.', 'system', 'formula'],
   'src/check': [
     '.',
+    'precheck',
     'profiles',
     'clients',
     'single-decree',
@@ -90,7 +91,9 @@ const subfolderOrder = {
   'src/drive': [
     '.',
     'schedules',
+    'parallel',
     'simulation',
+    'shrink',
     'cluster',
     'roles',
     'scenario',

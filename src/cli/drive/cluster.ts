@@ -3,9 +3,7 @@
  * network, clock and clients.
  */
 import { plural } from '../../base/base.js';
-import type { Shard } from '../../base/shard.js';
-import { parseShard } from '../../base/shard.js';
-import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { Option } from '@commander-js/extra-typings';
 import type {
   ClusterReport,
   DriveClusterOptions,
@@ -36,9 +34,10 @@ import { MAX_THREADS, parsePositive, integerParser } from '../terminal/options.j
 import { saveText } from '../terminal/save-text.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
+import { checkShardUsage, parseShardArgument, withShardOrigin } from './shard.js';
 import { prepareSubjectModule } from './subject-module.js';
 
-const { kills, departures, schedules, quietSteps } = CLUSTER_DEFAULTS;
+const { kills, departures, schedules, runs, quietSteps } = CLUSTER_DEFAULTS;
 
 const integerOption = <Usage extends string>(
   usage: Usage,
@@ -88,7 +87,7 @@ export const CLUSTER_OPTIONS = {
   ),
   runs: integerOption(
     '--random-runs, --runs <n>',
-    'number of simulated runs, in all shards',
+    `number of simulated runs, in all shards together (default: ${runs})`,
     [0, 1_000_000_000],
   ),
   quietSteps: integerOption(
@@ -99,7 +98,18 @@ export const CLUSTER_OPTIONS = {
   ),
   maxSeconds: new Option(
     '--max-seconds <s>',
-    'Cluster: start no new run after this many seconds (default: 60 with --module, else 120)',
+    'Cluster: start no new run after this many seconds (default: 55 with --module, else 110; ' +
+      'no limit with --random-runs or --max-schedules)',
+  ).argParser(parsePositive),
+  run: integerOption('--run <k>', 'perform only simulated run k of --seed', [0, 1_000_000_000]),
+  shrinkRuns: integerOption(
+    '--shrink-runs <n>',
+    'maximum runs spent on shrinking a failure',
+    [0, 1_000_000_000],
+  ),
+  shrinkSeconds: new Option(
+    '--shrink-seconds <s>',
+    'Cluster: maximum time spent on shrinking a failure',
   ).argParser(parsePositive),
   threads: integerOption(
     '--threads <n>',
@@ -118,12 +128,6 @@ export const CLUSTER_OPTIONS = {
   replay: new Option('--replay <file>', 'Cluster: run only this saved schedule'),
 } as const;
 
-function parseShardArgument(text: string): Shard {
-  const shard = parseShard(text);
-  if (shard === null) throw new InvalidArgumentError('Expected i/n, with i from 1 to n.');
-  return shard;
-}
-
 interface ClusterCommandOptions extends Omit<DriveClusterOptions, 'replay'> {
   readonly module?: string | undefined;
   readonly save?: string | undefined;
@@ -139,6 +143,7 @@ export async function driveCluster(
   command: readonly string[],
   { module, save, saveTrace, replay: file, ...clusterOptions }: ClusterCommandOptions,
 ): Promise<ClusterReport> {
+  checkShardUsage({ ...clusterOptions, replay: file });
   const replay = file === undefined ? undefined : readScheduleFile(file);
   const options: DriveClusterOptions = { ...clusterOptions, ...(replay && { replay }) };
   const report =
@@ -155,7 +160,7 @@ export async function driveCluster(
   };
   if (save !== undefined && finding !== undefined) saveText(save, `${JSON.stringify(schedule)}\n`);
   if (saveTrace !== undefined && finding !== undefined) saveText(saveTrace, finding.trace);
-  return report;
+  return withShardOrigin(report, module === undefined ? command : [module]);
 }
 
 /** The number of actions printed from the end of the schedule when a node fails. */
@@ -241,11 +246,12 @@ async function driveNodeModule(
   module: string,
   options: DriveClusterOptions,
 ): Promise<ClusterReport> {
-  const { path, name } = await prepareSubjectModule(module);
-  return driveClusterModule(await loadNodeModule(path), name, options);
+  const { name, ...file } = await prepareSubjectModule(module);
+  return driveClusterModule(await loadNodeModule(file.path), name, options, file);
 }
 
-const MAX_SCHEDULE_BYTES = 64 * 2 ** 20;
+/** The length of the longest string, so that every schedule that --save can write can be read. */
+const MAX_SCHEDULE_BYTES = 2 ** 29;
 
 function readScheduleFile(file: string): Schedule {
   const invalidScheduleError = (reason: string): UsageError =>

@@ -39,15 +39,14 @@ export interface DriveOutputOptions {
   readonly file: string;
 }
 
+export const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
+
 /**
  * Guesses the adapter's source file. Returns the `--module` path if given, otherwise the last
  * command argument that names a file, and otherwise the program name.
  */
 export const adapterFile = (command: readonly string[], module?: string): string =>
-  module ??
-  [...command].reverse().find((argument) => existsSync(argument) && statSync(argument).isFile()) ??
-  command[0] ??
-  '';
+  module ?? [...command].reverse().find(isFile) ?? command[0] ?? '';
 
 /**
  * Returns the formatter for the selected format, or null for text and JSON, which print the suite's

@@ -18,6 +18,7 @@ const OMITTED_OPTIONS = [
   'save',
   'saveTrace',
   'replay',
+  'run',
   'threads',
   // A run does not depend on its shard, so the unsharded command finds the failure too.
   'shard',

@@ -4,13 +4,15 @@ import { redirectModuleOutput } from '../terminal/print.js';
 
 /**
  * Keeps the module's output out of the report, and registers the TypeScript loader if the module
- * needs it. Returns the module's absolute path and its name for reports.
+ * needs it. Returns the module's absolute path, its name for reports, and the loader's URL.
  */
 export async function prepareSubjectModule(
   file: string,
-): Promise<{ readonly path: string; readonly name: string }> {
+): Promise<{ readonly path: string; readonly name: string; readonly loader?: string }> {
   const path = resolve(file);
   redirectModuleOutput();
-  if (/\.m?ts$/.test(path)) await import('../loader/register.mjs');
-  return { path, name: basename(path) };
+  const name = basename(path);
+  if (!/\.m?ts$/.test(path)) return { path, name };
+  await import('../loader/register.mjs');
+  return { path, name, loader: new URL('../loader/register.mjs', import.meta.url).href };
 }

@@ -2,6 +2,7 @@
  * Drives complete nodes of an implementation as a cluster. See spec/driver-protocol.md, "Whole
  * clusters".
  */
+import type { Shard } from '../../base/shard.js';
 import type { Connection } from '../adapter/connection.js';
 import { AdapterProcess } from '../adapter/driver.js';
 import type { DriverOptions } from '../adapter/driver.js';
@@ -23,6 +24,9 @@ import { retestClusterIfRegister } from './undeclared-register.js';
 import type { ClusterReport } from './report.js';
 import type { Schedule } from '../cluster/schedule.js';
 import { MAX_NODES, nodeIds } from '../cluster/schedule.js';
+import type { ModuleFile, WorkerSubject } from '../parallel/task.js';
+import { asShardReport } from './shard-report.js';
+import type { WorkSplit } from './simulated-runs.js';
 import { runClusterSuite, replaySchedule } from './search.js';
 
 export interface DriveClusterOptions
@@ -41,6 +45,15 @@ export interface DriveClusterOptions
   readonly maxSeconds?: number | undefined;
   /** A schedule to replay instead of running the suite. */
   readonly replay?: Schedule;
+  /** The number of the only simulated run to perform, as the report of a failure names it. */
+  readonly run?: number | undefined;
+  /** This job's share of the simulated runs. Only the first shard searches systematically. */
+  readonly shard?: Shard | undefined;
+  /**
+   * The number of threads for simulated runs. By default a module file uses all cores if there is
+   * enough work. A command uses one, because its copies could share a port or a database.
+   */
+  readonly threads?: number | undefined;
 }
 
 /** The default time limits. They leave time to finish the last run within one and two minutes. */
@@ -71,16 +84,21 @@ export async function driveClusterCommand(
         record: createRecorder(options, disks, node),
       }),
     disks,
-    options,
+    { ...options, threads: options.threads ?? 1 },
     COMMAND_SECONDS,
+    { command, limits: adapterLimits },
   );
 }
 
-/** Runs the cluster suite on a module in this process. Throws DriverError. */
+/**
+ * Runs the cluster suite on a module in this process. Worker threads are used only if `file` says
+ * where they can load the module. Throws DriverError.
+ */
 export async function driveClusterModule(
   module: NodeModule,
   name: string,
   options: DriveClusterOptions = {},
+  file?: ModuleFile,
 ): Promise<ClusterReport> {
   const disks = createDisksFor(module);
   return replayOrSearch(
@@ -88,6 +106,7 @@ export async function driveClusterModule(
     disks,
     options,
     MODULE_SECONDS,
+    file && { file, name },
   );
 }
 
@@ -97,23 +116,27 @@ type ConnectToNode = (node: string) => Connection;
  * Replays the schedule in `options.replay`, or runs the cluster suite if there is none. Then
  * removes the nodes' data folders.
  */
-function replayOrSearch(
+async function replayOrSearch(
   connect: ConnectToNode,
   disks: Disks,
   options: DriveClusterOptions,
   defaultSeconds: number,
+  subject: WorkerSubject | undefined,
 ): Promise<ClusterReport> {
   const hasExplicitBudget = options.runs !== undefined || options.schedules !== undefined;
   const { replay, maxSeconds = hasExplicitBudget ? Infinity : defaultSeconds } = options;
   const startMs = performance.now();
-  return withDisks(disks, () =>
+  const report = await withDisks(disks, () =>
     replay === undefined
       ? searchClusterSizes(connect, disks, {
           isLate: (timeShare = 1) => performance.now() - startMs > 1000 * maxSeconds * timeShare,
           ...options,
+          // A transcript must contain every run, in order.
+          subject: options.transcript === undefined ? subject : undefined,
         })
       : withNodes(connect, replay.nodes, (hosts) => replaySchedule(hosts, disks, replay, options)),
   );
+  return options.shard === undefined ? report : asShardReport(report, options.shard, options);
 }
 
 /** Starts hosts for `nodeCount` nodes, runs `action` on them and closes them. */
@@ -139,7 +162,7 @@ async function withNodes<R>(
 async function searchClusterSizes(
   connect: ConnectToNode,
   disks: Disks,
-  options: DriveClusterOptions & Pick<ClusterOptions, 'isLate'>,
+  options: DriveClusterOptions & Pick<ClusterOptions, 'isLate'> & WorkSplit,
 ): Promise<ClusterReport> {
   const nodes = options.nodes ?? CLUSTER_DEFAULTS.nodes;
   const runSuite = (
@@ -251,7 +274,7 @@ const withUncheckedSize = (
   notChecked: [...report.notChecked, `${size} (${message.split('\n')[0]!})`],
 });
 
-const HALVES_ONLY_OPTIONS = { schedules: 0, runs: 0 };
+const HALVES_ONLY_OPTIONS = { schedules: 0, runs: 0, run: undefined };
 
 /**
  * Returns true if the cluster has an odd size and needs one more node to be partitioned into equal

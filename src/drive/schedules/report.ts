@@ -22,7 +22,7 @@ import type { ClusterCoverage } from '../cluster/coverage.js';
 import { coverageOfRun, missingEvidence } from '../cluster/coverage.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { NodeAction, Schedule } from '../cluster/schedule.js';
-import type { SearchCoverage, ReportedFailure } from './failures.js';
+import type { SearchCoverage, ReportedFailure, Shrinking } from './failures.js';
 import { findingFor } from './failures.js';
 import { hasIncompletePhase2Log } from './partial-ballots.js';
 import { SYSTEMATIC_KILL_SHARE } from './systematic.js';
@@ -53,6 +53,9 @@ export interface ClusterFinding {
   readonly check: readonly string[];
   /** How a second run of the same schedule differed, if it did. */
   readonly differs?: string;
+  /** The number of the simulated run that failed, as `--run` takes it. */
+  readonly simulatedRun?: number;
+  readonly shrinking?: Shrinking;
   /** The events as a paxos-trace file. */
   readonly trace: string;
 }
@@ -66,6 +69,8 @@ export interface ClusterReport {
   /** False if no node reported a decision. */
   readonly tested: boolean;
   readonly summary: string;
+  /** How two runs of one schedule differed, if the nodes were seen to be nondeterministic. */
+  readonly nondeterminism?: string;
   /**
    * Set if the nodes changed a decided value without declaring the register profile, and were
    * therefore retested under the register rules.
@@ -111,6 +116,15 @@ export interface ClusterReport {
     readonly steps: number;
   };
   readonly reached: ClusterCoverage;
+  /** Present if the job performed only a share of the simulated runs. All shards must agree. */
+  readonly shard?: {
+    /** The shard as `i/n`. */
+    readonly name: string;
+    readonly options: Readonly<Record<string, number>>;
+    /** The version of paxcheck, and a hash of the adapter's files. Only the CLI sets them. */
+    readonly checker?: string;
+    readonly subject?: string;
+  };
   /** Set if the time limit ended the search early. */
   readonly cutShort?: true;
   /** Set if the verdict is `inconclusive` only because the search reached too little. */
@@ -124,11 +138,12 @@ interface ClusterSuiteResults {
   readonly harness: ClusterHarness;
   readonly coverage: SearchCoverage;
   readonly failures: readonly ReportedFailure[];
+  readonly nondeterminism?: string | null;
   readonly replayed?: { readonly schedule: Schedule; readonly run: ClusterRun };
 }
 
 export function composeClusterReport(results: ClusterSuiteResults): ClusterReport {
-  const { harness, failures, replayed } = results;
+  const { harness, failures, replayed, nondeterminism = null } = results;
   const findings = failures
     .map((a) => buildFinding(a))
     .sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
@@ -161,7 +176,10 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     implementation: harness.hosts.hello.implementation,
     verdict,
     tested: wasTested,
-    summary: evidenceGap ?? summarize(results, verdict, wasTested, findings),
+    summary:
+      (evidenceGap ?? summarize(results, verdict, wasTested, findings)) +
+      (nondeterminism === null ? '' : '; the nodes are not deterministic'),
+    ...(nondeterminism !== null && { nondeterminism }),
     findings,
     rules: summarizeRules(harness, failures),
     bounds: describeBounds(results),
@@ -215,6 +233,8 @@ function buildFinding({
   run,
   result,
   rerunDifference,
+  simulatedRun,
+  shrinking,
 }: ReportedFailure): ClusterFinding {
   const { recorder, performedActions } = run.cluster;
   const events = recorder.events.map((event, index) => ({
@@ -226,6 +246,8 @@ function buildFinding({
     events,
     trace: recorder.serialize(),
     ...(rerunDifference !== null && { differs: rerunDifference }),
+    ...(simulatedRun !== undefined && { simulatedRun }),
+    ...(shrinking !== undefined && { shrinking }),
   };
   if (failureKind === 'stuck') {
     const { node, steps, reason } = run.stuckNode!;
@@ -341,6 +363,9 @@ function suggestRaisingLimits(results: ClusterSuiteResults): string[] {
   if (inconclusiveReasons(failures).length === 0) return [];
   return [
     ...(inconclusiveReasons(failures).some(isStateLimitReason) ? ['Raise --max-states.'] : []),
+    ...(inconclusiveReasons(failures).some((reason) => reason.endsWith('out of time'))
+      ? ['Raise --shrink-seconds, which also extends the search for the safety impact.']
+      : []),
     'Fix the violation and test again, or shrink the search for its safety impact with ' +
       (options.nodes > MIN_FAULT_TOLERANT_NODES ? `--nodes ${MIN_FAULT_TOLERANT_NODES}, or ` : '') +
       `--actions below ${options.actions} and --proposals below ${options.proposals}.`,

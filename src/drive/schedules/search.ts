@@ -22,6 +22,8 @@ import { registerMajorityRuns } from './register-majorities.js';
 import { edgeValuesFor, valueAdoptionRuns } from './edge-values.js';
 import { nackAsPromiseRuns } from './nack-as-promise.js';
 import { simulateRun } from '../simulation/simulator.js';
+import type { WorkSplit } from './simulated-runs.js';
+import { SimulatedRuns } from './simulated-runs.js';
 import type { ClusterReport } from './report.js';
 import { composeClusterReport } from './report.js';
 import type { Schedule } from '../cluster/schedule.js';
@@ -45,13 +47,13 @@ export class NodeFailure extends DriverError {
 export async function runClusterSuite(
   hosts: NodeHosts,
   disks: Disks,
-  options: Partial<ClusterOptions> = {},
+  options: Partial<ClusterOptions> & WorkSplit = {},
   progress: (text: string) => void = () => undefined,
   bounds = simulationBoundsFor(options),
 ): Promise<ClusterReport> {
   const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
   try {
-    return await new ClusterSuite(harness, bounds, progress).run();
+    return await new ClusterSuite(harness, bounds, options, progress).run();
   } catch (error) {
     throw error instanceof DriverError ? new NodeFailure(error, harness.latestSchedule) : error;
   }
@@ -100,28 +102,34 @@ const SIMULATION_TIME_SHARE = 0.8;
 
 class ClusterSuite {
   private readonly triage: FailureTriage;
+  private readonly simulatedRuns: SimulatedRuns;
   private wasCutShort = false;
 
   constructor(
     private readonly harness: ClusterHarness,
     private readonly bounds: SimulationBounds,
+    private readonly split: WorkSplit,
     private readonly progress: (text: string) => void,
   ) {
+    this.simulatedRuns = new SimulatedRuns(harness, bounds, split);
     this.triage = new FailureTriage(harness, progress);
   }
 
   async run(): Promise<ClusterReport> {
     for (const runs of [splitClusterRuns, registerMajorityRuns])
       await this.examineAll(runs(this.harness));
-    const systematicResult = this.hasFoundUnsafe ? null : await this.runSystematic();
-    const partialBallotRuns = this.hasFoundUnsafe ? null : await this.runPartialBallots();
+    const skipsSystematic = this.split.run !== undefined || (this.split.shard?.number ?? 1) > 1;
+    const systematicResult =
+      this.hasFoundUnsafe || skipsSystematic ? null : await this.runSystematic();
+    const partialBallotRuns =
+      this.hasFoundUnsafe || skipsSystematic ? null : await this.runPartialBallots();
     const randomRuns = this.hasFoundUnsafe ? null : await this.runSimulation();
     // These scripted schedules run late because the other searches find shorter failing schedules.
     for (const runs of [nackAsPromiseRuns, twoDigitBallotRuns, contestedValueRuns, latePromiseRuns])
       await this.examineAll(runs(this.harness));
     await this.triage.reportMilderFailures();
     const values = await this.runEdgeValues();
-    return composeClusterReport({
+    const report = composeClusterReport({
       harness: this.harness,
       coverage: {
         systematicResult,
@@ -131,7 +139,9 @@ class ClusterSuite {
         wasCutShort: this.wasCutShort,
       },
       failures: this.triage.reportedFailures,
+      nondeterminism: this.triage.nondeterminism,
     });
+    return this.simulatedRuns.withUnrepeatedFailure(report);
   }
 
   private get hasFoundUnsafe(): boolean {
@@ -139,7 +149,7 @@ class ClusterSuite {
   }
 
   private async examineAll(runs: AsyncGenerator<ClusterRun>): Promise<void> {
-    while (!this.hasFoundUnsafe) {
+    while (!this.hasFoundUnsafe && this.split.run === undefined) {
       const nextRun = await runs.next();
       if (nextRun.done === true) return;
       await this.triage.examine(nextRun.value);
@@ -153,7 +163,8 @@ class ClusterSuite {
   private async runEdgeValues(): Promise<EdgeValueCoverage> {
     const testedValues: unknown[] = [];
     for (const value of edgeValuesFor(this.harness)) {
-      if (this.hasFoundUnsafe || this.harness.options.isLate()) break;
+      if (this.hasFoundUnsafe || this.harness.options.isLate() || this.split.run !== undefined)
+        break;
       try {
         await this.examineAll(valueAdoptionRuns(this.harness, value));
         await this.triage.reportLateViolation();
@@ -186,17 +197,21 @@ class ClusterSuite {
   }
 
   private async runSimulation(): Promise<number> {
-    const { harness, bounds } = this;
-    let runCount = 0;
-    while (
-      runCount < bounds.runs &&
-      !this.hasFoundUnsafe &&
-      !this.isOutOfTime(SIMULATION_TIME_SHARE)
-    ) {
-      await this.triage.examine(await simulateRun(harness, bounds, runCount));
-      this.progress(`${++runCount} of ${bounds.runs} simulated runs`);
+    const { harness, bounds, simulatedRuns: runs } = this;
+    try {
+      while (
+        runs.performedCount < runs.plannedCount &&
+        !this.hasFoundUnsafe &&
+        !this.isOutOfTime(SIMULATION_TIME_SHARE)
+      ) {
+        const performed = await runs.next((runNumber) => simulateRun(harness, bounds, runNumber));
+        if (performed !== null) await this.triage.examine(performed.run);
+        this.progress(`${runs.performedCount} of ${runs.plannedCount} simulated runs`);
+      }
+    } finally {
+      await runs.close();
     }
-    return runCount;
+    return runs.performedCount;
   }
 
   private isOutOfTime(timeShare: number): boolean {

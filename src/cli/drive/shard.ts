@@ -1,0 +1,39 @@
+/** The command-line side of `paxcheck drive --shard`. */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { InvalidArgumentError } from '@commander-js/extra-typings';
+import type { Shard } from '../../base/shard.js';
+import { parseShard } from '../../base/shard.js';
+import type { ClusterReport, DriveClusterOptions } from '../../drive/drive.js';
+import { UsageError } from '../terminal/usage-error.js';
+import { VERSION } from '../terminal/version.js';
+import { isFile } from './formats.js';
+
+export function parseShardArgument(text: string): Shard {
+  const shard = parseShard(text);
+  if (shard === null) throw new InvalidArgumentError('Expected i/n, with i from 1 to n.');
+  return shard;
+}
+
+/** Throws UsageError if more than one option selects the runs. */
+export function checkShardUsage(
+  options: Pick<DriveClusterOptions, 'shard' | 'run'> & { readonly replay: string | undefined },
+): void {
+  const [first, second] = (['shard', 'run', 'replay'] as const).filter(
+    (name) => options[name] !== undefined,
+  );
+  if (second !== undefined)
+    throw new UsageError(`--${first} cannot be used with --${second}.`, 'Pass only one of them.');
+}
+
+/**
+ * Adds the version of paxcheck and a hash of the adapter's command to a shard's report. An argument
+ * that names a file counts by its contents, because machines may keep the file at different paths.
+ */
+export function withShardOrigin(report: ClusterReport, command: readonly string[]): ClusterReport {
+  if (report.shard === undefined) return report;
+  const hash = createHash('sha256');
+  for (const argument of command)
+    hash.update(isFile(argument) ? readFileSync(argument) : argument).update('\0');
+  return { ...report, shard: { ...report.shard, checker: VERSION, subject: hash.digest('hex') } };
+}

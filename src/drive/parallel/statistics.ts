@@ -1,0 +1,32 @@
+/** Moves the counters of a run from a worker's harness to the harness of the main thread. */
+import { mergeCoverage } from '../cluster/coverage.js';
+import type { ClusterHarness } from '../cluster/harness.js';
+
+const SUMMED_FIELDS = [
+  'lostLineCount',
+  'runCount',
+  'stepCount',
+  'livenessPhaseCount',
+  'crashCount',
+] as const;
+const FIELDS = [
+  ...SUMMED_FIELDS,
+  'exercisedCounts',
+  'skipReasons',
+  'hasDecided',
+  'reached',
+] as const;
+
+export type RunStatistics = Pick<ClusterHarness, (typeof FIELDS)[number]>;
+
+export const statisticsOf = (harness: ClusterHarness): RunStatistics =>
+  Object.fromEntries(FIELDS.map((field) => [field, harness[field]])) as RunStatistics;
+
+export function addStatistics(harness: ClusterHarness, statistics: RunStatistics): void {
+  for (const field of SUMMED_FIELDS) harness[field] += statistics[field];
+  for (const [rule, count] of statistics.exercisedCounts)
+    harness.exercisedCounts.set(rule, (harness.exercisedCounts.get(rule) ?? 0) + count);
+  for (const reason of statistics.skipReasons) harness.skipReasons.add(reason);
+  harness.hasDecided ||= statistics.hasDecided;
+  harness.reached = mergeCoverage(harness.reached, statistics.reached);
+}

@@ -1,0 +1,64 @@
+/** The entry point of a thread that performs simulated runs for simulated-runs.ts. */
+import assert from 'node:assert/strict';
+import { parentPort, workerData } from 'node:worker_threads';
+import type { Disks } from '../adapter/temp-folder.js';
+import { ClusterHarness } from '../cluster/harness.js';
+import type { NodeHosts } from '../cluster/hosts.js';
+import { openHosts } from '../cluster/hosts.js';
+import { nodeIds } from '../cluster/schedule.js';
+import { withDisks } from '../module/setup.js';
+import { prepareSubject } from '../parallel/connect.js';
+import { statisticsOf } from '../parallel/statistics.js';
+import type { WorkerResult, WorkerTask } from '../parallel/task.js';
+import {
+  NEXT_POSITION,
+  POSITION_LIMIT,
+  STOPPED,
+  runCountOf,
+  runNumberAt,
+} from '../parallel/task.js';
+import { simulateRun } from '../simulation/simulator.js';
+import { classifyFailure } from './failures.js';
+
+const { subject, hello, operationTypes, options, bounds, shard, control } =
+  workerData as WorkerTask;
+
+/** Waits until this worker may start another run. Returns null if the worker must stop. */
+function takePosition(): number | null {
+  const position = Atomics.add(control, NEXT_POSITION, 1);
+  for (;;) {
+    const limit = Atomics.load(control, POSITION_LIMIT);
+    if (limit === STOPPED) return null;
+    if (position < Math.min(limit, runCountOf(shard, bounds.runs))) return position;
+    Atomics.wait(control, POSITION_LIMIT, limit);
+  }
+}
+
+async function performRun(hosts: NodeHosts, disks: Disks, position: number): Promise<WorkerResult> {
+  // A new harness counts only this run.
+  const harness = new ClusterHarness(hosts, disks, { ...options, isLate: () => false });
+  const typesBefore = [...hosts.operationTypes];
+  const run = await simulateRun(harness, bounds, runNumberAt(shard, position));
+  return {
+    position,
+    hasFailed: classifyFailure(run) !== null,
+    statistics: statisticsOf(harness),
+    operationTypes: typesBefore.length === hosts.operationTypes.size ? typesBefore.join() : null,
+  };
+}
+
+const { connect, disks } = await prepareSubject(subject);
+await withDisks(disks, async () => {
+  const hosts = await openHosts(nodeIds(Math.max(...bounds.sizes)), connect);
+  try {
+    assert.deepEqual(hosts.hello, hello);
+    for (const type of hosts.operationTypes)
+      if (!operationTypes.includes(type)) hosts.operationTypes.delete(type);
+    for (let position = takePosition(); position !== null; position = takePosition())
+      parentPort!.postMessage(await performRun(hosts, disks, position));
+  } finally {
+    await hosts.close();
+  }
+});
+// A timer of the module could keep this thread alive. In a worker, `exit` ends only the thread.
+process.exit();
