@@ -202,10 +202,11 @@ export class ClusterHarness {
 
   /**
    * Runs a schedule until the stop condition holds. With `skipImpossible`, actions that cannot be
-   * performed are omitted. Otherwise the run ends at the first such action.
+   * performed are omitted. Otherwise the run ends at the first such action. A function may choose
+   * each action from the state of the running cluster.
    */
   async run(
-    actions: readonly NodeAction[],
+    actions: readonly NodeAction[] | ((cluster: DrivenCluster) => Iterable<NodeAction>),
     stopCondition: StopCondition,
     skipImpossible = false,
     nodeCount = this.nodes.length,
@@ -213,7 +214,7 @@ export class ClusterHarness {
     const cluster = await this.createCluster(nodeCount);
     const completedActions: NodeAction[] = [];
     let [stuckNode, impossibleActionIndex]: [StuckNode | null, number | null] = [null, null];
-    for (const [actionIndex, action] of actions.entries()) {
+    for (const action of typeof actions === 'function' ? actions(cluster) : actions) {
       if (action.do === 'quiet') {
         stuckNode = await runLivenessPhase(
           cluster,
@@ -222,7 +223,7 @@ export class ClusterHarness {
         );
         completedActions.push(action);
       } else if (await cluster.apply(action)) completedActions.push(action);
-      else if (!skipImpossible) impossibleActionIndex ??= actionIndex;
+      else if (!skipImpossible) impossibleActionIndex = completedActions.length;
       if (
         cluster.recorder.shouldStop(stopCondition) ||
         stuckNode !== null ||
@@ -240,7 +241,7 @@ export class ClusterHarness {
 
   private recordStatistics(run: ClusterRun): ClusterRun {
     const { cluster } = run;
-    const { exercised, tested, lost } = cluster.recorder.currentResult();
+    const { exercised, tested, lost } = cluster.recorder.summary();
     for (const [rule, count] of Object.entries(exercised))
       this.exercisedCounts.set(rule, (this.exercisedCounts.get(rule) ?? 0) + count);
     for (const reason of cluster.skipReasons) this.skipReasons.add(reason);

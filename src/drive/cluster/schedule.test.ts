@@ -20,7 +20,7 @@ const ACTION_EXAMPLES: readonly [NodeAction, string][] = [
   [{ do: 'heal' }, 'heal the partition'],
   [
     { do: 'quiet', node: 'n2', steps: 9 },
-    'liveness check: only n2 proposes, and messages arrive in order for up to 9 steps',
+    'liveness check: all faults end, and a client sends new requests, first to n2',
   ],
 ];
 

@@ -60,10 +60,7 @@ export function formatNodeAction(action: NodeAction): string {
     case 'heal':
       return 'heal the partition';
     case 'quiet':
-      return (
-        `liveness check: only ${action.node} proposes, and messages ` +
-        `arrive in order for up to ${action.steps} steps`
-      );
+      return `liveness check: all faults end, and a client sends new requests, first to ${action.node}`;
   }
 }
 

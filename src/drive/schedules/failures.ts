@@ -1,8 +1,4 @@
-/**
- * Classifies failing cluster runs, estimates whether their rule violations can break safety, and
- * compares two runs of one schedule.
- */
-import type { Verdict } from '../../../model/rules/rules.js';
+/** Classifies failing cluster runs, and estimates whether their rule violations can break safety. */
 import type { ImpactSearchLimits } from '../../check/diagnosis/impact-search.js';
 import type { CheckResult } from '../../check/types/result.js';
 import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../check/types/result.js';
@@ -26,6 +22,17 @@ export interface ReportedFailure {
   readonly result: CheckResult;
   /** How a second run of the same schedule differed, or null if it did not. */
   readonly rerunDifference: string | null;
+  readonly simulatedRun?: number | undefined;
+  readonly shrinking?: Shrinking;
+}
+
+/** How a failing run was shrunk. */
+export interface Shrinking {
+  readonly originalActions: number;
+  /** The number of shorter schedules that were tried. */
+  readonly runs: number;
+  /** The option whose limit ended shrinking early, or `error` if a node's failure did. */
+  readonly stoppedBy?: 'shrink-seconds' | 'shrink-runs' | 'max-seconds' | 'error';
 }
 
 export interface SearchCoverage {
@@ -55,7 +62,7 @@ export function classifyFailure({
   if (recorder.consensusViolation !== undefined) return 'consensus';
   if (recorder.firstViolation !== undefined) return 'safety';
   if (stuckNode !== null) return 'stuck';
-  return findDeviation(recorder.currentResult().findings) === undefined ? null : 'deviation';
+  return findDeviation(recorder.summary().findings) === undefined ? null : 'deviation';
 }
 
 const findDeviation = (findings: readonly Finding[]): Finding | undefined =>
@@ -77,7 +84,7 @@ export function findingFor(
     case 'stuck':
       return undefined;
     case 'deviation':
-      return findDeviation(recorder.currentResult().findings);
+      return findDeviation(recorder.summary().findings);
   }
 }
 
@@ -92,37 +99,6 @@ export const hasSameFailure = (
     : classifyFailure(run) === failure &&
       findingFor(run, failure)?.rule === findingFor(originalRun, failure)?.rule;
 
-/** Truncates the run's actions after the step that logged the failing event. */
-export function truncateAtFinding(run: ClusterRun, failure: FailureKind): ClusterRun {
-  const finding = findingFor(run, failure);
-  return finding === undefined
-    ? run
-    : {
-        ...run,
-        actions: run.cluster.performedActions.slice(0, run.cluster.recorder.stepOf(finding) + 1),
-      };
-}
-
-/**
- * Describes the first difference between two runs of one schedule, or returns null if there is
- * none.
- */
-export function describeRunDifference(firstRun: ClusterRun, secondRun: ClusterRun): string | null {
-  if (secondRun.impossibleActionIndex !== null)
-    return `action ${secondRun.impossibleActionIndex + 1} was impossible in the second run`;
-  const [firstAnswers, secondAnswers] = [firstRun, secondRun].map(({ cluster }) =>
-    cluster.answers.map(canonicalJson),
-  ) as [string[], string[]];
-  for (let index = 0; index < Math.max(firstAnswers.length, secondAnswers.length); index++) {
-    if (firstAnswers[index] !== secondAnswers[index])
-      return (
-        `answer ${index + 1} was ${firstAnswers[index] ?? 'missing'} in the first ` +
-        `run and ${secondAnswers[index] ?? 'missing'} in the second`
-      );
-  }
-  return null;
-}
-
 /**
  * Model-checking whether a rule violation can break safety is expensive. The number of such
  * searches is therefore limited, both per group of similar violations and in total.
@@ -132,7 +108,7 @@ const MAX_IMPACT_SEARCHES = 20;
 
 /** Returns the first finding for each violated safety or consensus rule. */
 function firstFindingPerRule(recorder: TraceRecorder): readonly Finding[] {
-  const seriousFindings = recorder.currentResult().findings.filter(isSafetyFinding);
+  const seriousFindings = recorder.summary().findings.filter(isSafetyFinding);
   return seriousFindings.filter(
     ({ rule }, index) =>
       seriousFindings.findIndex((otherFinding) => otherFinding.rule === rule) === index,
@@ -170,40 +146,25 @@ export function violationSignature(recorder: TraceRecorder): string {
  * correctly after the run. If several rules are violated, later violations are examined too,
  * because the first may be harmless.
  */
-export const searchImpactVerdict = (recorder: TraceRecorder, limits: ImpactSearchLimits): Verdict =>
+export const searchImpact = (recorder: TraceRecorder, limits: ImpactSearchLimits): CheckResult =>
   recorder.analyze(
     limits,
     firstFindingPerRule(recorder).length === 1 ? 1 : DEFAULT_MAX_IMPACT_SEARCHES,
-  ).verdict;
+  );
 
-/**
- * Model-checks whether the rule violations of failing runs can break safety. Limits the number of
- * searches and caches their results.
- */
-export class ImpactEstimator {
+/** Limits the number of impact searches. */
+export class ImpactSearchQuota {
   private remainingSearches = MAX_IMPACT_SEARCHES;
   private readonly searchesBySignature = new Map<string, number>();
-  private readonly verdictCache = new WeakMap<ClusterRun, Verdict>();
 
-  constructor(private readonly limits: ImpactSearchLimits) {}
-
-  /**
-   * Returns the verdict on whether the run's rule violations can break safety; `inconclusive` if
-   * the search budget is exhausted.
-   */
-  impactOf(run: ClusterRun): Verdict {
-    const verdict = this.verdictCache.get(run) ?? this.search(run);
-    this.verdictCache.set(run, verdict);
-    return verdict;
-  }
-
-  private search({ cluster: { recorder } }: ClusterRun): Verdict {
+  /** Counts a search for this run, or returns false if none is left for it. */
+  claim({ cluster: { recorder } }: ClusterRun): boolean {
+    if (this.remainingSearches <= 0) return false;
     const signature = violationSignature(recorder);
     const searchCount = this.searchesBySignature.get(signature) ?? 0;
-    if (searchCount >= MAX_SEARCHES_PER_SIGNATURE || this.remainingSearches <= 0)
-      return 'inconclusive';
+    if (searchCount >= MAX_SEARCHES_PER_SIGNATURE) return false;
     this.searchesBySignature.set(signature, searchCount + 1);
     this.remainingSearches--;
-    return searchImpactVerdict(recorder, this.limits);
+    return true;
   }
 }

@@ -3,19 +3,17 @@
  * checker's explanation.
  */
 import { count, plural } from '../../base/base.js';
-import type { DriveTextOptions, LabelledDetail } from '../../report/text/drive-layout.js';
-import {
-  PLACEHOLDER_INVOCATION,
-  formatCommand,
-  formatDetail,
-  layOutDriveReport,
-} from '../../report/text/drive-layout.js';
-import { indent } from '../../report/text/lines.js';
-import { describeEvent } from '../../report/text/event.js';
+import type { DriveTextOptions } from '../../report/text/drive-layout.js';
+import { layOutDriveReport } from '../../report/text/drive-layout.js';
 import { coverageLines } from './coverage-text.js';
 import { CONFIRMATION_FACTOR } from '../cluster/liveness-phase.js';
-import type { ClusterFinding, ClusterReport } from './report.js';
-import { formatNodeAction } from '../cluster/schedule.js';
+import type { ClusterReport } from './report.js';
+import {
+  describeFinding,
+  describeNondeterminism,
+  describeScheduleFailure,
+  reproduceCommands,
+} from './failure-text.js';
 
 export function describeClusterReport(
   report: ClusterReport,
@@ -26,8 +24,13 @@ export function describeClusterReport(
   return layOutDriveReport(
     report,
     {
-      failure: findings.slice(0, shownCount).flatMap(describeFinding),
-      commands: findings.length > 0 ? reproduceCommands(options) : [],
+      failure: [
+        ...findings
+          .slice(0, shownCount)
+          .flatMap((finding) => describeFinding(finding, options.verbose === true)),
+        ...describeNondeterminism(report),
+      ],
+      commands: reproduceCommands(report, options),
       otherViolations: findings
         .slice(shownCount)
         .map((finding) => `${describeScheduleFailure(finding)} (--verbose shows the schedule)`),
@@ -37,66 +40,6 @@ export function describeClusterReport(
     },
     options,
   );
-}
-
-const SUGGESTED_SCHEDULE_FILE = 'schedule.json';
-
-function reproduceCommands({
-  invocation = PLACEHOLDER_INVOCATION,
-}: DriveTextOptions): LabelledDetail[] {
-  if (invocation === null) return [];
-  const { boundArguments, adapterArguments, scheduleFile } = invocation;
-  const commandWith = (...words: readonly string[]): string =>
-    'paxcheck drive --role cluster ' +
-    formatCommand([...boundArguments, ...words, ...adapterArguments]);
-  if (scheduleFile !== undefined) return [['Reproduce', commandWith('--replay', scheduleFile)]];
-  return [
-    ['Reproduce', commandWith('--save', SUGGESTED_SCHEDULE_FILE)],
-    ['Replay', commandWith('--replay', SUGGESTED_SCHEDULE_FILE)],
-  ];
-}
-
-/** Escapes control characters, so that message contents from nodes cannot control the terminal. */
-const escapeControlCharacters = (line: string): string =>
-  line.replace(/[\p{Cc}\p{Cf}]/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
-
-/** Formats a schedule step by step, with the events that each step caused. */
-export const describeSchedule = ({ actions, events, severity }: ClusterFinding): string[] =>
-  actions
-    .flatMap((action, index) => [
-      `${index + 1}. ${formatNodeAction(action)}`,
-      ...events.flatMap((entry, eventIndex) =>
-        entry.action === index && severity !== 'liveness' && entry.event.kind !== 'propose'
-          ? [`     event ${eventIndex + 1}: ${describeEvent(entry.event)}`]
-          : [],
-      ),
-    ])
-    .map(escapeControlCharacters);
-
-/** Summarizes a failing schedule in one line. */
-export const describeScheduleFailure = ({ actions, rule, at, severity }: ClusterFinding): string =>
-  severity === 'liveness'
-    ? `no request completes after ${plural(actions.length, 'action')}`
-    : `${at ?? 'a node'} violates ${rule} in action ${actions.length}`;
-
-function describeFinding(finding: ClusterFinding): string[] {
-  const { expected, got, check, differs, severity, sentence } = finding;
-  const livenessDetails: LabelledDetail[] = [
-    ['Expected', expected],
-    ['Actual', got],
-    ['Rule', sentence],
-  ];
-  const failure = describeScheduleFailure(finding);
-  const explanation =
-    severity === 'liveness'
-      ? ['', `Cause: ${failure}`, ...indent(livenessDetails.map(formatDetail)), '', 'Schedule:']
-      : // The trace checker's first line is its own headline.
-        [...check.slice(1), '', `Schedule (line numbers above are event numbers): ${failure}`];
-  return [
-    ...explanation,
-    ...indent(describeSchedule(finding)),
-    ...(differs === undefined ? [] : ['', `The nodes are not deterministic: ${differs}`]),
-  ].map(escapeControlCharacters);
 }
 
 function boundsLines({ bounds, cutShort }: ClusterReport): string[] {

@@ -5,7 +5,7 @@
  *
  * In this folder, systematic.ts has the delay-bounded search, and partial-ballots.ts and its
  * neighbours have the scripts. triage.ts examines the runs, failures.ts classifies failing ones,
- * shorten.ts shrinks them and report.ts builds the report. drive.ts starts the nodes.
+ * ../shrink shrinks them and report.ts builds the report. drive.ts starts the nodes.
  */
 import type { Disks } from '../adapter/temp-folder.js';
 import { DriverError } from '../adapter/error.js';
@@ -205,7 +205,7 @@ class ClusterSuite {
         !this.isOutOfTime(SIMULATION_TIME_SHARE)
       ) {
         const performed = await runs.next((runNumber) => simulateRun(harness, bounds, runNumber));
-        if (performed !== null) await this.triage.examine(performed.run);
+        if (performed !== null) await this.triage.examine(performed.run, performed.runNumber);
         this.progress(`${runs.performedCount} of ${runs.plannedCount} simulated runs`);
       }
     } finally {

@@ -3,20 +3,22 @@
  * they can be replayed.
  */
 import { VERDICTS } from '../../../model/rules/rules.js';
+import type { ImpactSearchLimits } from '../../check/diagnosis/impact-search.js';
 import type { CheckResult } from '../../check/types/result.js';
+import { DriverError } from '../adapter/error.js';
 import type { StopCondition } from '../cluster/trace-recorder.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
-import type { NodeAction } from '../cluster/schedule.js';
-import { shrinkSchedule } from './shorten.js';
-import type { FailureKind, ReportedFailure } from './failures.js';
+import type { ShrinkTarget } from '../shrink/shrink.js';
+import { shrinkSchedule } from '../shrink/shrink.js';
+import { DeterminismCheck, findRerunDifference } from './determinism.js';
+import type { FailureKind, ReportedFailure, Shrinking } from './failures.js';
 import {
-  ImpactEstimator,
-  searchImpactVerdict,
-  describeRunDifference,
-  hasSameFailure,
-  violationSignature,
-  truncateAtFinding,
+  ImpactSearchQuota,
   classifyFailure,
+  findingFor,
+  hasSameFailure,
+  searchImpact,
+  violationSignature,
 } from './failures.js';
 
 /**
@@ -24,6 +26,43 @@ import {
  * check whether a shorter version is unsafe.
  */
 const MAX_SPECULATIVE_SHRINKS = 8;
+/** The share of `shrinkSeconds` that each of those runs gets. */
+const SPECULATIVE_SHRINK_SHARE = 0.1;
+/** The share of `shrinkSeconds` for cutting an unsafe run off at its first rule violation. */
+const CUT_OFF_TIME_SHARE = 0.7;
+/** Shrinking ends at this share of the suite's time limit, so that the result can still be judged. */
+const SHRINKING_TIME_SHARE = 0.95;
+
+/**
+ * Simulated runs have many ballots, so an impact search may take very long. These limits apply to
+ * one search during the simulation, to all of them, and to the search for the report.
+ */
+const QUICK_IMPACT_SECONDS = 1;
+const TOTAL_QUICK_IMPACT_SECONDS = 5;
+const FINAL_IMPACT_SECONDS = 5;
+
+/** A failing run, with the number of the simulated run that it comes from. */
+interface Candidate {
+  readonly run: ClusterRun;
+  readonly simulatedRun: number | undefined;
+  readonly shrinking: Shrinking;
+  /** False if the nodes did not repeat the failure when they were given the same schedule. */
+  readonly hasRecurred: boolean;
+}
+
+/** The allowances that the systematic and the simulated runs each have for themselves. */
+interface SearchState {
+  readonly determinism: DeterminismCheck;
+  readonly impactQuota: ImpactSearchQuota;
+  /** The rule ids and violation keys (see `violationSignature`) for which a run has been shrunk. */
+  readonly shrunkSignatures: Set<string>;
+}
+
+/** Returns a function that tells whether `seconds` have passed since this call. */
+function deadlineIn(seconds: number): () => boolean {
+  const deadlineMs = performance.now() + 1000 * seconds;
+  return () => performance.now() >= deadlineMs;
+}
 
 export class FailureTriage {
   private readonly failures: ReportedFailure[] = [];
@@ -31,23 +70,28 @@ export class FailureTriage {
    * These fields hold the shortest run found for each kind of failure that is not severe enough to
    * end the search.
    */
-  private stuckRun: ClusterRun | null = null;
-  private deviatingRun: ClusterRun | null = null;
-  private harmlessRun: ClusterRun | null = null;
-  private inconclusiveRun: ClusterRun | null = null;
+  private stuckRun: Candidate | null = null;
+  private deviatingRun: Candidate | null = null;
+  private harmlessRun: Candidate | null = null;
+  private inconclusiveRun: Candidate | null = null;
 
-  private readonly impactEstimator: ImpactEstimator;
-  /**
-   * The rule ids and violation keys (see `violationSignature`) for which a run has already been
-   * shrunk, so that similar runs are not shrunk again.
-   */
-  private readonly shrunkSignatures = new Set<string>();
+  private readonly systematic: SearchState;
+  private readonly simulated: SearchState;
+  /** The analyses that showed a rule violation to be unsafe. A repeated one could run out of time. */
+  private readonly unsafeResults = new WeakMap<ClusterRun, CheckResult>();
+  private quickImpactSecondsLeft = TOTAL_QUICK_IMPACT_SECONDS;
 
   constructor(
     private readonly harness: ClusterHarness,
     private readonly progress: (text: string) => void,
   ) {
-    this.impactEstimator = new ImpactEstimator(harness.options);
+    const createState = (): SearchState => ({
+      determinism: new DeterminismCheck(harness),
+      impactQuota: new ImpactSearchQuota(),
+      shrunkSignatures: new Set(),
+    });
+    this.systematic = createState();
+    this.simulated = createState();
   }
 
   get hasFoundUnsafe(): boolean {
@@ -56,17 +100,29 @@ export class FailureTriage {
 
   /** The reported failures, most severe first. */
   get reportedFailures(): ReportedFailure[] {
-    return sortBySeverity(this.failures);
+    return [...this.failures].sort(
+      (a, b) => VERDICTS.indexOf(a.result.verdict) - VERDICTS.indexOf(b.result.verdict),
+    );
+  }
+
+  /** How two runs of one schedule differed, or null if no difference was seen. */
+  get nondeterminism(): string | null {
+    return (
+      this.failures.find(({ rerunDifference }) => rerunDifference !== null)?.rerunDifference ??
+      this.systematic.determinism.difference ??
+      this.simulated.determinism.difference
+    );
   }
 
   /** Reports the failures that did not end the search, unless an unsafe run has been reported. */
   async reportMilderFailures(): Promise<void> {
-    if (this.hasFoundUnsafe) return;
     const violatingRun = this.inconclusiveRun ?? this.harmlessRun;
-    if (violatingRun !== null) await this.reportFailure(violatingRun);
-    if (this.stuckRun !== null) await this.reportFailure(this.stuckRun);
+    for (const candidate of [violatingRun, this.stuckRun])
+      if (candidate !== null && !this.hasFoundUnsafe) await this.reportFailure(candidate);
     if (this.failures.length === 0 && this.deviatingRun !== null)
       await this.reportFailure(this.deviatingRun);
+    for (const { determinism } of [this.systematic, this.simulated])
+      if (!this.hasFoundUnsafe) await determinism.finish();
   }
 
   /** Reports a rule violation that was found after `reportMilderFailures` had nothing to report. */
@@ -75,148 +131,203 @@ export class FailureTriage {
     if (this.failures.length === 0 && violatingRun !== null) await this.reportFailure(violatingRun);
   }
 
-  /** Reports the run if it is unsafe; otherwise checks whether a shrunk version is. */
-  async examine(run: ClusterRun): Promise<void> {
-    await (this.triage(run) ? this.reportFailure(run) : this.shrinkAndExamine(run));
-  }
-
   /**
-   * Shrinks a run whose rule violation is not known to break safety. The shorter run may turn out
-   * to be unsafe, because fewer values have been decided when its violation occurs.
+   * Reports the run if it or a shrunk version is unsafe. `simulatedRun` is the number of a simulated
+   * run.
    */
-  private async shrinkAndExamine(run: ClusterRun): Promise<void> {
-    const { firstViolation } = run.cluster.recorder;
-    if (classifyFailure(run) !== 'safety' || firstViolation === undefined) return;
-    const signature = violationSignature(run.cluster.recorder);
-    const shrinkTargets = new Map([
-      [firstViolation.rule, (candidate: ClusterRun) => hasSameFailure(run, 'safety', candidate)],
-      [
-        signature,
-        ({ cluster: { recorder } }: ClusterRun) =>
-          recorder.firstViolation !== undefined && violationSignature(recorder) === signature,
-      ],
-    ]);
-    for (const [name, isSameFailure] of shrinkTargets) {
-      if (
-        this.hasFoundUnsafe ||
-        this.shrunkSignatures.has(name) ||
-        this.shrunkSignatures.size >= MAX_SPECULATIVE_SHRINKS
-      )
-        continue;
-      this.shrunkSignatures.add(name);
-      const shrunkRun = await this.shrink(run, 'safety', isSameFailure);
-      if (this.isUnsafe(shrunkRun)) await this.reportFailure(shrunkRun);
-    }
+  async examine(run: ClusterRun, simulatedRun?: number): Promise<void> {
+    const shrinking = { originalActions: run.actions.length, runs: 0 };
+    const candidate = { run, simulatedRun, shrinking, hasRecurred: true };
+    const state = simulatedRun === undefined ? this.systematic : this.simulated;
+    if (this.triage(candidate, state)) return this.reportFailure(candidate);
+    await this.shrinkAndExamine(candidate, state);
+    if (!this.hasFoundUnsafe) await state.determinism.sample(run);
   }
 
   /**
    * Returns true if the run is unsafe. A run with a milder failure is remembered for the report if
    * it is the shortest of its kind.
    */
-  private triage(run: ClusterRun): boolean {
-    const failure = classifyFailure(run);
+  private triage(candidate: Candidate, { impactQuota }: SearchState): boolean {
+    const failure = classifyFailure(candidate.run);
     if (failure === 'consensus') return true;
     if (failure === 'safety') {
-      const impact = this.impactEstimator.impactOf(run);
+      const hasTime = candidate.simulatedRun === undefined || this.quickImpactSecondsLeft > 0;
+      const impact =
+        hasTime && impactQuota.claim(candidate.run)
+          ? this.searchImpactQuickly(candidate).verdict
+          : 'inconclusive';
       if (impact === 'unsafe') return true;
       if (impact === 'inconclusive')
-        this.inconclusiveRun = pickShorterRun(this.inconclusiveRun, run);
-      else this.harmlessRun = pickShorterRun(this.harmlessRun, run);
+        this.inconclusiveRun = pickShorter(this.inconclusiveRun, candidate);
+      else this.harmlessRun = pickShorter(this.harmlessRun, candidate);
     }
-    if (failure === 'stuck') this.stuckRun = pickShorterRun(this.stuckRun, run);
-    if (failure === 'deviation') this.deviatingRun = pickShorterRun(this.deviatingRun, run);
+    if (failure === 'stuck') this.stuckRun = pickShorter(this.stuckRun, candidate);
+    if (failure === 'deviation') this.deviatingRun = pickShorter(this.deviatingRun, candidate);
     return false;
   }
 
   /**
-   * Shrinks a failing run, reruns it twice and adds it to the report. `preShrunkRun` is a version
-   * that fast-check has already shrunk.
+   * Shrinks a run whose rule violation is not known to break safety. The shorter run may turn out
+   * to be unsafe, because fewer values have been decided when its violation occurs.
    */
-  private async reportFailure(run: ClusterRun, preShrunkRun = run): Promise<void> {
-    const { harness } = this;
-    const { failure: failureKind, actions } = await this.shrinkForReport(run, preShrunkRun);
-    const stopCondition = stopConditionFor(failureKind);
-    const [firstRerun, secondRerun] = [
-      await harness.run(actions, stopCondition, false, run.cluster.nodes.length),
-      await harness.run(actions, stopCondition, false, run.cluster.nodes.length),
-    ];
-    const isReproduced =
-      hasSameFailure(run, failureKind, firstRerun) && firstRerun.impossibleActionIndex === null;
-    const rerunDifference = isReproduced
-      ? describeRunDifference(firstRerun, secondRerun)
-      : 'the failure did not recur when the schedule was run again';
-    // If the failure does not recur, report the original run.
-    const reportedRun = isReproduced ? firstRerun : run;
-    this.failures.push({
-      failureKind,
-      run: reportedRun,
-      result: analyzeRun(harness, failureKind, reportedRun),
-      rerunDifference,
-    });
+  private async shrinkAndExamine(
+    candidate: Candidate,
+    { shrunkSignatures }: SearchState,
+  ): Promise<void> {
+    const { run, simulatedRun } = candidate;
+    const { firstViolation } = run.cluster.recorder;
+    if (firstViolation === undefined || shrunkSignatures.size >= MAX_SPECULATIVE_SHRINKS) return;
+    const signature = violationSignature(run.cluster.recorder);
+    const sameRule = targetFor(run, 'safety');
+    const sameSignature: ShrinkTarget = {
+      ...sameRule,
+      hasSameFailure: ({ cluster: { recorder } }) =>
+        recorder.firstViolation !== undefined && violationSignature(recorder) === signature,
+    };
+    // The signature counts the proposed values, so keeping it would keep a simulated run long.
+    const targets =
+      simulatedRun === undefined
+        ? new Map([
+            [firstViolation.rule, sameRule],
+            [signature, sameSignature],
+          ])
+        : new Map([[signature, sameRule]]);
+    const share = simulatedRun === undefined ? 1 : SPECULATIVE_SHRINK_SHARE;
+    for (const [name, target] of targets) {
+      if (this.hasFoundUnsafe || shrunkSignatures.has(name)) continue;
+      shrunkSignatures.add(name);
+      const isLate = deadlineIn(share * this.harness.options.shrinkSeconds);
+      const shrunk = await this.shrink(candidate, target, isLate);
+      if (this.searchImpactQuickly(shrunk).verdict === 'unsafe') await this.reportFailure(shrunk);
+    }
+  }
+
+  /** Shrinks a failing run, checks that it can be replayed and adds it to the report. */
+  private async reportFailure(candidate: Candidate): Promise<void> {
+    const { shrunk, failureKind, result } = await this.shrinkForReport(candidate);
+    const { run, simulatedRun, shrinking } = shrunk;
+    const rerunDifference =
+      (await this.checkReplay(shrunk, result)) ??
+      // A rule violation can also fail to recur because its impact search ran out of time.
+      (shrunk.hasRecurred || failureKind === 'safety'
+        ? null
+        : 'the failure did not recur when the schedule was run again');
+    this.failures.push({ failureKind, run, result, rerunDifference, simulatedRun, shrinking });
   }
 
   /**
    * Shrinks a failing run for the report. If the first rule violation can by itself lead to
    * disagreement, the run is cut off there, which is shorter than continuing until two values are
-   * decided.
+   * decided. An unsafe run stays unsafe.
    */
   private async shrinkForReport(
-    run: ClusterRun,
-    preShrunkRun: ClusterRun,
-  ): Promise<{ readonly failure: FailureKind; readonly actions: readonly NodeAction[] }> {
-    const failure = classifyFailure(run)!;
-    const { firstViolation, consensusViolation } = preShrunkRun.cluster.recorder;
+    candidate: Candidate,
+  ): Promise<{ shrunk: Candidate; failureKind: FailureKind; result: CheckResult }> {
+    const { run } = candidate;
+    const { shrinkSeconds } = this.harness.options;
+    const isLate = deadlineIn(shrinkSeconds);
+    const failureKind = classifyFailure(run)!;
+    const { firstViolation, consensusViolation } = run.cluster.recorder;
+    let target = targetFor(run, failureKind);
     if (firstViolation !== undefined && firstViolation !== consensusViolation) {
-      const shrunkRun = await this.shrink(preShrunkRun, 'safety');
-      if (
-        this.isUnsafe(
-          await this.harness.run(shrunkRun.actions, 'rule', false, run.cluster.nodes.length),
-        )
-      )
-        return { failure: 'safety', actions: shrunkRun.actions };
+      const isUnsafe = this.isKnownUnsafe(run);
+      const shrunk = await this.shrink(
+        candidate,
+        targetFor(run, 'safety'),
+        isUnsafe ? deadlineIn(shrinkSeconds * CUT_OFF_TIME_SHARE) : isLate,
+      );
+      const result = this.analyze(shrunk, 'safety');
+      if (!isUnsafe || (result.verdict === 'unsafe' && shrunk.hasRecurred))
+        return { shrunk, failureKind: 'safety', result };
       // Running the model checker at every shrink step is slow, so do it only if ordinary shrinking
       // produced a run that is no longer unsafe.
-      if (failure === 'safety' && this.isUnsafe(preShrunkRun))
-        return {
-          failure,
-          actions: (
-            await this.shrink(
-              preShrunkRun,
-              failure,
-              (candidate) => hasSameFailure(run, failure, candidate) && this.isUnsafe(candidate),
-            )
-          ).actions,
+      if (failureKind === 'safety')
+        target = {
+          ...target,
+          stopCondition: 'consensus',
+          hasSameFailure: (trialRun) =>
+            hasSameFailure(run, 'safety', trialRun) &&
+            this.searchImpactQuickly({ ...candidate, run: trialRun }).verdict === 'unsafe',
         };
     }
-    return { failure, actions: (await this.shrink(preShrunkRun, failure)).actions };
+    const shrunk = await this.shrink(candidate, target, isLate);
+    return { shrunk, failureKind, result: this.analyze(shrunk, failureKind) };
   }
 
-  private shrink(
-    run: ClusterRun,
-    failureKind: FailureKind,
-    isSameFailure = (candidate: ClusterRun): boolean => hasSameFailure(run, failureKind, candidate),
-  ): Promise<ClusterRun> {
-    return shrinkSchedule(
+  /** Throws DriverError if a node fails in a trial run, unless that would hide an unsafe run. */
+  private async shrink(
+    candidate: Candidate,
+    target: ShrinkTarget,
+    isOutOfShrinkTime: () => boolean,
+  ): Promise<Candidate> {
+    const { shrinkRuns, isLate } = this.harness.options;
+    const { run, runCount, limit, error } = await shrinkSchedule(
       this.harness,
-      truncateAtFinding(run, failureKind),
+      candidate.run,
+      target,
       {
-        stopCondition: stopConditionFor(failureKind),
-        hasSameFailure: isSameFailure,
+        maxRuns: shrinkRuns,
+        isLate: () => isOutOfShrinkTime() || isLate(SHRINKING_TIME_SHARE),
         progress: this.progress,
       },
-      this.harness.options.shrinkRuns,
+    );
+    if (error !== undefined && !this.isKnownUnsafe(candidate.run)) throw error;
+    const { originalActions, runs } = candidate.shrinking;
+    const timeLimit = isOutOfShrinkTime() ? 'shrink-seconds' : 'max-seconds';
+    const stoppedBy =
+      error !== undefined ? 'error' : limit && (limit === 'runs' ? 'shrink-runs' : timeLimit);
+    return {
+      ...candidate,
+      run,
+      hasRecurred: run !== candidate.run || error !== undefined,
+      shrinking: { originalActions, runs: runs + runCount, ...(stoppedBy && { stoppedBy }) },
+    };
+  }
+
+  /** Describes how a replay of the run differs, or returns null if it does not. */
+  private async checkReplay(
+    { run, shrinking }: Candidate,
+    { verdict }: CheckResult,
+  ): Promise<string | null> {
+    if (shrinking.stoppedBy === 'error') return null;
+    try {
+      return await findRerunDifference(this.harness, run);
+    } catch (error) {
+      if (!(error instanceof DriverError) || verdict !== 'unsafe') throw error;
+      return `a node failed only in the second run: ${error.message.split('\n')[0]!}`;
+    }
+  }
+
+  private isKnownUnsafe(run: ClusterRun): boolean {
+    return run.cluster.recorder.consensusViolation !== undefined || this.unsafeResults.has(run);
+  }
+
+  private searchImpactQuickly(candidate: Candidate): CheckResult {
+    const { run, simulatedRun } = candidate;
+    const startMs = performance.now();
+    const result = searchImpact(
+      run.cluster.recorder,
+      this.impactLimits(candidate, QUICK_IMPACT_SECONDS),
+    );
+    if (simulatedRun !== undefined)
+      this.quickImpactSecondsLeft -= (performance.now() - startMs) / 1000;
+    if (result.verdict === 'unsafe') this.unsafeResults.set(run, result);
+    return result;
+  }
+
+  private analyze(candidate: Candidate, failure: FailureKind): CheckResult {
+    const seconds = Math.max(FINAL_IMPACT_SECONDS, this.harness.options.shrinkSeconds / 3);
+    return (
+      this.unsafeResults.get(candidate.run) ??
+      analyzeRun({ options: this.impactLimits(candidate, seconds) }, failure, candidate.run)
     );
   }
 
-  /**
-   * Returns true if the run's violation can break agreement even if all nodes behave correctly
-   * afterwards.
-   */
-  private isUnsafe({ cluster: { recorder } }: ClusterRun): boolean {
-    return (
-      recorder.firstViolation !== undefined &&
-      searchImpactVerdict(recorder, this.harness.options) === 'unsafe'
-    );
+  private impactLimits({ simulatedRun }: Candidate, seconds: number): ImpactSearchLimits {
+    const { maxStates, isLate } = this.harness.options;
+    const isOutOfTime = deadlineIn(simulatedRun === undefined ? Infinity : seconds);
+    return { maxStates, isLate: () => isOutOfTime() || isLate() };
   }
 }
 
@@ -225,7 +336,7 @@ export class FailureTriage {
  * not search for a continuation that does.
  */
 export const analyzeRun = (
-  { options }: ClusterHarness,
+  { options }: { readonly options: ImpactSearchLimits },
   failure: FailureKind,
   { cluster: { recorder } }: ClusterRun,
 ): CheckResult => recorder.analyze(options, failure === 'consensus' ? 0 : undefined);
@@ -233,12 +344,13 @@ export const analyzeRun = (
 const stopConditionFor = (failure: FailureKind): StopCondition =>
   failure === 'safety' ? 'rule' : 'consensus';
 
-const sortBySeverity = (failures: readonly ReportedFailure[]): ReportedFailure[] =>
-  [...failures].sort(
-    (a, b) => VERDICTS.indexOf(a.result.verdict) - VERDICTS.indexOf(b.result.verdict),
-  );
+const targetFor = (run: ClusterRun, failure: FailureKind): ShrinkTarget => ({
+  stopCondition: stopConditionFor(failure),
+  hasSameFailure: (trialRun) => hasSameFailure(run, failure, trialRun),
+  findingOf: (trialRun) => findingFor(trialRun, failure),
+});
 
-const pickShorterRun = (currentRun: ClusterRun | null, candidate: ClusterRun): ClusterRun =>
-  currentRun === null || candidate.actions.length < currentRun.actions.length
+const pickShorter = (current: Candidate | null, candidate: Candidate): Candidate =>
+  current === null || candidate.run.actions.length < current.run.actions.length
     ? candidate
-    : currentRun;
+    : current;

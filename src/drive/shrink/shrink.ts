@@ -1,0 +1,183 @@
+/**
+ * Shrinks a failing schedule by delta debugging. It does not use the minimizer in src/base, because
+ * each attempt is asynchronous and may remove more actions than it was asked to.
+ *
+ * In this folder, adapted-run.ts runs a schedule whose messages have changed, similarity.ts compares
+ * messages, and causal-past.ts finds the actions that a violation can depend on.
+ */
+import type { Finding } from '../../check/rules/finding.js';
+import { DriverError } from '../adapter/error.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
+import type { NodeAction } from '../cluster/schedule.js';
+import { actingNode } from '../cluster/schedule.js';
+import type { StopCondition } from '../cluster/trace-recorder.js';
+import type { Matching, Step } from './adapted-run.js';
+import { AdaptedRun } from './adapted-run.js';
+import { causalPast } from './causal-past.js';
+
+/** The failure that a shrunk schedule must still produce. */
+export interface ShrinkTarget {
+  /** The condition on which each trial run stops early. */
+  readonly stopCondition: StopCondition;
+  readonly hasSameFailure: (run: ClusterRun) => boolean;
+  /** Returns the violation in a failing run, or undefined for a liveness failure. */
+  readonly findingOf: (run: ClusterRun) => Finding | undefined;
+}
+
+export interface ShrinkBudget {
+  readonly maxRuns: number;
+  readonly isLate: () => boolean;
+  readonly progress: (text: string) => void;
+}
+
+export interface ShrinkResult {
+  /** The shortest failing run. It is the original run only if the failure never recurred. */
+  readonly run: ClusterRun;
+  readonly runCount: number;
+  /** The limit that ended shrinking early, if any. */
+  readonly limit?: 'runs' | 'time';
+  /** The failure of a node or its adapter that ended shrinking early, if any. */
+  readonly error?: DriverError;
+}
+
+/** Removes actions from a failing run for as long as the same failure occurs. */
+export async function shrinkSchedule(
+  harness: ClusterHarness,
+  run: ClusterRun,
+  target: ShrinkTarget,
+  budget: ShrinkBudget,
+): Promise<ShrinkResult> {
+  const shrinker = new Shrinker(harness, run, target, budget);
+  try {
+    await shrinker.shrink();
+    return shrinker.result;
+  } catch (error) {
+    if (!(error instanceof DriverError)) throw error;
+    return { ...shrinker.result, error };
+  }
+}
+
+type ActionFilter = (action: NodeAction) => boolean;
+
+const ofKind =
+  (...kinds: NodeAction['do'][]): ActionFilter =>
+  (action) =>
+    kinds.includes(action.do);
+
+const isNetworkFault = ofKind('drop', 'partition', 'heal');
+const isAnyAction: ActionFilter = (action) => action.do !== 'quiet';
+
+/**
+ * The groups of actions from which chunks are removed. Removing a request or a timeout also removes
+ * the messages that follow from it, and leaves the elections around it intact.
+ */
+const ACTION_GROUPS = [
+  ofKind('propose'),
+  ofKind('fire'),
+  ofKind('crash', 'duplicate'),
+  isAnyAction,
+];
+
+/** Losses count half, so that on a FIFO link a loss may replace a delivery. */
+const costOf = (steps: readonly Step[]): number =>
+  steps.reduce((cost, { action }) => cost + (action.do === 'drop' ? 0.5 : 1), 0);
+
+class Shrinker {
+  private steps: readonly Step[];
+  private cost = Infinity;
+  private runCount = 0;
+  private limit: ShrinkResult['limit'];
+
+  constructor(
+    private readonly harness: ClusterHarness,
+    private run: ClusterRun,
+    private readonly target: ShrinkTarget,
+    private readonly budget: ShrinkBudget,
+  ) {
+    this.steps = run.actions.map((action, id) => ({ id, action }));
+  }
+
+  get result(): ShrinkResult {
+    const { run, runCount, limit } = this;
+    return { run, runCount, ...(limit !== undefined && { limit }) };
+  }
+
+  async shrink(): Promise<void> {
+    // This first run finds the origin of each message, and ends the schedule at the violation.
+    if (!(await this.runSteps(this.steps, 'content'))) return;
+    await this.keepCausalPast();
+    await this.tryWithout(({ action }) => isNetworkFault(action), 'origin');
+    for (const node of this.run.cluster.nodes)
+      await this.tryWithout(({ action }) => actingNode(action) === node, 'origin');
+    // Every group loses its large chunks before any group is split finely, because a run costs time
+    // in proportion to its length.
+    for (let chunkCount = 2; chunkCount < this.steps.length && !this.limit; chunkCount *= 2) {
+      const costBefore = this.cost;
+      for (const group of ACTION_GROUPS) await this.removeChunks(group, chunkCount, 'substitute');
+      if (this.cost < costBefore) await this.keepCausalPast();
+    }
+    for (let costBefore = Infinity; this.cost < costBefore && !this.limit;) {
+      costBefore = this.cost;
+      await this.removeChunks(isAnyAction, Infinity, 'origin');
+      await this.removeChunks(isAnyAction, Infinity, 'substitute');
+    }
+  }
+
+  private async keepCausalPast(): Promise<void> {
+    const finding = this.target.findingOf(this.run);
+    if (finding === undefined) return;
+    const { recorder } = this.run.cluster;
+    const indices = [finding.line, ...finding.because].map((line) =>
+      recorder.stepOf({ ...finding, line }),
+    );
+    // A violation may depend on more events than its finding cites, so each result is tested.
+    if (!(await this.trySteps(causalPast(this.steps, indices), 'origin')))
+      await this.trySteps(this.steps.slice(0, indices[0]! + 1), 'origin');
+  }
+
+  /** Splits the group's actions into chunks, and tries to remove each, starting with the last. */
+  private async removeChunks(
+    isInGroup: ActionFilter,
+    chunkCount: number,
+    matching: Matching,
+  ): Promise<void> {
+    const ids = this.steps.filter(({ action }) => isInGroup(action)).map(({ id }) => id);
+    const chunkSize = Math.max(1, Math.ceil(ids.length / chunkCount));
+    for (let end = ids.length; end > 0 && !this.limit; end -= chunkSize) {
+      const chunk = new Set(ids.slice(Math.max(0, end - chunkSize), end));
+      await this.tryWithout(({ id }) => chunk.has(id), matching);
+    }
+  }
+
+  private tryWithout(isRemoved: (step: Step) => boolean, matching: Matching): Promise<boolean> {
+    return this.trySteps(
+      this.steps.filter((step) => !isRemoved(step)),
+      matching,
+    );
+  }
+
+  private async trySteps(steps: readonly Step[], matching: Matching): Promise<boolean> {
+    if (steps.length === this.steps.length) return false;
+    if (this.runCount >= this.budget.maxRuns) this.limit ??= 'runs';
+    if (this.budget.isLate()) this.limit ??= 'time';
+    if (this.limit !== undefined) return false;
+    this.budget.progress(`shrinking the schedule: ${this.steps.length} actions`);
+    this.runCount++;
+    return this.runSteps(steps, matching);
+  }
+
+  /** Runs the steps, and keeps the run if it is shorter and has the same failure. */
+  private async runSteps(steps: readonly Step[], matching: Matching): Promise<boolean> {
+    const adaptedRun = new AdaptedRun(steps, matching);
+    const run = await this.harness.run(
+      (cluster) => adaptedRun.actionsFor(cluster),
+      this.target.stopCondition,
+      true,
+      this.run.cluster.nodes.length,
+    );
+    const cost = costOf(adaptedRun.performedSteps);
+    if (cost >= this.cost || !this.target.hasSameFailure(run)) return false;
+    [this.run, this.steps, this.cost] = [run, adaptedRun.performedSteps, cost];
+    return true;
+  }
+}
