@@ -4,6 +4,8 @@
  */
 import type { ImpactSearchLimits } from '../../check/diagnosis/impact-search.js';
 import type { Checker, CheckerHeader } from '../../check/checker.js';
+import type { CheckSummary, Precheck } from '../../check/precheck/precheck.js';
+import { createPrecheckFactory } from '../../check/precheck/precheck.js';
 import type { CheckResult } from '../../check/types/result.js';
 import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
@@ -112,7 +114,10 @@ export function createRecorderFactory(
   const createFactory = (hasOperationIds: boolean): (() => TraceRecorder) => {
     const header = clusterTraceHeader(hello, nodes, hasOperationIds);
     const checkerFactory = createCheckerFactory(header);
-    return () => new TraceRecorder(driveProfileOf(hello), header, checkerFactory);
+    const { trace, exercised } = createChecker(header).result();
+    const createPrecheck = createPrecheckFactory({ ...trace.header, ...header }, exercised);
+    const profile = driveProfileOf(hello);
+    return () => new TraceRecorder(profile, header, checkerFactory, createPrecheck?.());
   };
   return (hasOperationIds) => {
     if (!factories.has(hasOperationIds))
@@ -135,8 +140,11 @@ const invalidEventError = (
     hint,
   );
 
+const NO_FINDINGS: readonly Finding[] = [];
+
 export class TraceRecorder {
-  private readonly checker: Checker;
+  /** Undefined as long as the precheck accepts the run. */
+  private startedChecker: Checker | undefined;
   readonly events: TraceEvent[] = [];
   /** For each event, the index of the schedule step in which it happened. */
   private readonly eventSteps: number[] = [];
@@ -155,15 +163,31 @@ export class TraceRecorder {
   private historyLength = 0;
   /** Caches the check result until the next event. */
   private cachedResult: CheckResult | undefined;
+  private cachedSummary: CheckSummary | undefined;
 
   constructor(
     private readonly profile: DriveProfile,
     private readonly header: CheckerHeader,
-    checkerFactory: ReturnType<typeof createCheckerFactory>,
+    private readonly checkerFactory: ReturnType<typeof createCheckerFactory>,
+    private precheck: Precheck | undefined,
   ) {
+    if (precheck === undefined) this.startChecker();
+  }
+
+  /** Replaces the precheck by the checker, which first catches up with the events so far. */
+  private startChecker(): Checker {
+    if (this.startedChecker !== undefined) return this.startedChecker;
     // Do not run the model checker on rule violations while the schedule is running. `analyze` does
     // that once, after the failing schedule has been shrunk.
-    this.checker = checkerFactory({ explorations: { left: 0 } });
+    const options = { explorations: { left: 0 } };
+    // The factory's checkers must not overlap, and a later run may have begun by now.
+    const checker =
+      this.precheck === undefined
+        ? this.checkerFactory(options)
+        : createChecker(this.header, options);
+    this.precheck = undefined;
+    for (const event of this.events) this.noteFindings(checker.add(event));
+    return (this.startedChecker = checker);
   }
 
   /** Each node's events so far, serialized, for comparing cluster states. */
@@ -182,7 +206,7 @@ export class TraceRecorder {
       : stopCondition === 'consensus' && this.consensusViolation !== undefined;
   }
 
-  /** Logs an event that a node reports. Throws DriverError if the event is invalid. */
+  /** Logs an event that a node reports, and sets its `at`. Throws DriverError if it is invalid. */
   logNodeEvent(node: string, event: NodeEvent, step: number): void {
     if (HARNESS_EVENT_KINDS.includes(event.kind))
       throw invalidEventError(
@@ -229,18 +253,22 @@ export class TraceRecorder {
         {},
         'Report each event only once. spec/trace-format.md lists the events.',
       );
+    const hasAt = event.at !== undefined;
+    event.at = node;
     try {
-      this.log({ ...event, at: node } as TraceEvent, step);
+      this.log(event as TraceEvent, step);
     } catch (error) {
       if (!(error instanceof TraceError)) throw error;
+      if (!hasAt) delete event.at;
       throw invalidEventError(node, event, error.message, error.hint);
     }
   }
 
   /** Appends an event to the trace and checks it. */
   log(event: TraceEvent, step: number): void {
-    const findings = this.checker.add(event);
-    this.cachedResult = undefined;
+    const findings =
+      this.precheck?.accepts(event) === true ? NO_FINDINGS : this.startChecker().add(event);
+    this.cachedResult = this.cachedSummary = undefined;
     this.events.push(event);
     this.eventSteps.push(step);
     if (findings.length > 0) this.noteFindings(findings);
@@ -277,8 +305,13 @@ export class TraceRecorder {
    */
   currentResult(): CheckResult {
     if (this.cachedResult === undefined)
-      this.noteFindings((this.cachedResult = this.checker.result()).findings);
+      this.noteFindings((this.cachedResult = this.startChecker().result()).findings);
     return this.cachedResult;
+  }
+
+  /** Returns the main parts of `currentResult`, and is much faster if the run is correct. */
+  summary(): CheckSummary {
+    return (this.cachedSummary ??= this.precheck?.summary() ?? this.currentResult());
   }
 
   /**
@@ -305,7 +338,7 @@ export class TraceRecorder {
 
   /** Serializes the trace in the paxos-trace format. */
   serialize(): string {
-    const { header } = this.checker.result().trace;
+    const { header } = this.startChecker().result().trace;
     return writeTrace({ ...header, events: this.events.length }, this.events);
   }
 }

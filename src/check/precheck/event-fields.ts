@@ -1,0 +1,127 @@
+/** Recognizes the events that have only the usual fields, each with a value that the schema allows. */
+import { isSafeJson } from '../../trace/parse/scan.js';
+
+/** An event or a reported vote for which `hasOnlyFields` is true. Ballots are not validated. */
+export interface UsualFields {
+  readonly at: string;
+  readonly kind: string;
+  readonly ballot?: unknown;
+  readonly promised?: unknown;
+  readonly value?: unknown;
+  readonly slot?: number;
+  readonly from?: number;
+  readonly floor?: number;
+  readonly upto?: number;
+  readonly votes?: readonly unknown[];
+  readonly of?: 'prepare' | 'accept';
+  readonly op?: string;
+}
+
+/** Each field is one bit, so that a set of fields is a number. */
+const [AT, KIND, BALLOT, VALUE, SLOT, FROM, FLOOR, UPTO] = [1, 2, 4, 8, 16, 32, 64, 128];
+const [VOTES, OF, PROMISED, OP, DOES, EXPECTED, APPLIED] = [
+  256, 512, 1024, 2048, 4096, 8192, 16384,
+];
+const UNUSUAL = 32768;
+
+export interface FieldSets {
+  readonly required: number;
+  readonly optional: number;
+}
+
+const event = (required = 0, optional = 0): FieldSets => ({
+  required: AT | KIND | required,
+  optional,
+});
+
+export const LOG_VOTE: FieldSets = { required: SLOT | BALLOT | VALUE, optional: 0 };
+export const LOG_EVENTS: ReadonlyMap<string, FieldSets> = new Map([
+  ['propose', event(VALUE)],
+  ['prepare', event(BALLOT, FROM)],
+  ['promise', event(BALLOT | VOTES, FROM | FLOOR)],
+  ['accept', event(BALLOT | SLOT | VALUE)],
+  ['accepted', event(BALLOT | SLOT | VALUE)],
+  ['nack', event(BALLOT | OF, SLOT | PROMISED)],
+  ['chosen', event(SLOT | VALUE, BALLOT)],
+  ['decided', event(SLOT | VALUE, BALLOT)],
+  ['applied', event(SLOT | VALUE)],
+  ['trim', event(UPTO)],
+  ['snapshot', event(UPTO)],
+  ['crash', event()],
+  ['restart', event()],
+]);
+
+export const REGISTER_VOTE: FieldSets = { required: BALLOT | VALUE, optional: 0 };
+export const REGISTER_EVENTS: ReadonlyMap<string, FieldSets> = new Map([
+  ['propose', event(VALUE | OP | DOES, EXPECTED)],
+  ['prepare', event(BALLOT)],
+  ['promise', event(BALLOT | VOTES)],
+  ['accept', event(BALLOT | VALUE)],
+  ['accepted', event(BALLOT | VALUE)],
+  ['nack', event(BALLOT | OF, PROMISED)],
+  ['chosen', event(VALUE, BALLOT)],
+  ['decided', event(VALUE, BALLOT)],
+  ['returned', event(OP, VALUE | APPLIED)],
+  ['unknown', event(OP)],
+  ['crash', event()],
+  ['restart', event()],
+]);
+
+/** Slots index arrays, so higher ones are left to the checker. */
+const MAX_SLOT = 100_000;
+
+/** The depth of the value of a reported vote, which is the deepest value in an event. */
+const VALUE_DEPTH = 3;
+
+const isSlot = (value: unknown): boolean =>
+  Number.isInteger(value) && (value as number) >= 0 && (value as number) <= MAX_SLOT;
+
+const isValue = (value: unknown): boolean =>
+  typeof value === 'string' || isSafeJson(value, VALUE_DEPTH);
+
+function bitOf(name: string, value: unknown): number {
+  switch (name) {
+    case 'at':
+      return AT;
+    case 'kind':
+      return KIND;
+    case 'ballot':
+      return BALLOT;
+    case 'value':
+      return isValue(value) ? VALUE : UNUSUAL;
+    case 'slot':
+      return isSlot(value) ? SLOT : UNUSUAL;
+    case 'from':
+      return isSlot(value) ? FROM : UNUSUAL;
+    case 'floor':
+      return isSlot(value) ? FLOOR : UNUSUAL;
+    case 'upto':
+      return isSlot(value) ? UPTO : UNUSUAL;
+    case 'votes':
+      return Array.isArray(value) ? VOTES : UNUSUAL;
+    case 'of':
+      return value === 'prepare' || value === 'accept' ? OF : UNUSUAL;
+    case 'promised':
+      return PROMISED;
+    case 'op':
+      return typeof value === 'string' && /^[\w-]{1,64}$/.test(value) ? OP : UNUSUAL;
+    case 'does':
+      return value === 'read' || value === 'write' || value === 'compare-and-set' ? DOES : UNUSUAL;
+    case 'expected':
+      return isValue(value) ? EXPECTED : UNUSUAL;
+    case 'applied':
+      return typeof value === 'boolean' ? APPLIED : UNUSUAL;
+    default:
+      return UNUSUAL;
+  }
+}
+
+export function hasOnlyFields(
+  data: unknown,
+  { required, optional }: FieldSets,
+): data is UsualFields {
+  if (typeof data !== 'object' || data === null) return false;
+  let present = 0;
+  for (const name in data) present |= bitOf(name, (data as Record<string, unknown>)[name]);
+  return (present & ~optional) === required;
+}

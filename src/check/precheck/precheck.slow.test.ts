@@ -1,0 +1,285 @@
+import { describe, expect, test } from 'vitest';
+import type { TraceEvent } from '../../trace/wire/wire.js';
+import type { CheckerHeader } from '../checker.js';
+import { createChecker } from '../checker.js';
+import { createPrecheckFactory } from './precheck.js';
+
+type Fields = Record<string, unknown>;
+interface Vote {
+  ballot: number;
+  slot: number;
+  value: unknown;
+}
+interface Setup {
+  profile: 'multi' | 'register';
+  complete: string[];
+  /** The event kinds that the nodes do not report. */
+  omitted: string[];
+  hasPairs?: true;
+}
+
+const NODES = ['n1', 'n2', 'n3'];
+const PROTOCOL = ['prepare', 'promise', 'accept', 'accepted'];
+const RUNS = Number(process.env.PAXCHECK_PRECHECK_RUNS ?? 12);
+
+const SETUPS: Record<string, Setup> = {
+  'a log': {
+    profile: 'multi',
+    complete: [...PROTOCOL, 'decided', 'applied', 'snapshot', 'restart'],
+    omitted: [],
+  },
+  'a log with pairs as ballots': {
+    profile: 'multi',
+    complete: PROTOCOL,
+    omitted: [],
+    hasPairs: true,
+  },
+  'a log without prepares': {
+    profile: 'multi',
+    complete: ['promise', 'accepted'],
+    omitted: ['prepare'],
+  },
+  'a log without declarations': { profile: 'multi', complete: [], omitted: [] },
+  'a log with decisions only': {
+    profile: 'multi',
+    complete: ['decided'],
+    omitted: [...PROTOCOL, 'nack'],
+  },
+  'a register': { profile: 'register', complete: PROTOCOL, omitted: [] },
+  'a register with answers only': {
+    profile: 'register',
+    complete: ['returned'],
+    omitted: [...PROTOCOL, 'nack', 'decided'],
+  },
+};
+
+const headerOf = ({ profile, complete, hasPairs }: Setup): CheckerHeader => ({
+  profile,
+  nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
+  complete: ['propose', ...complete],
+  ...(hasPairs && { ballots: { kind: 'pair', owners: NODES } }),
+  ...(profile === 'multi' ? { noop: 'noop' } : { version: '1.1', initial: null }),
+});
+
+function createRandom(seed: number): (bound: number) => number {
+  let state = seed * 7919 + 1;
+  return (bound) => (state = (state * 48271) % 2147483647) % bound;
+}
+
+/** Runs Paxos with a network that loses, reorders and repeats messages, and returns its events. */
+function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
+  const isLog = setup.profile === 'multi';
+  const events: Fields[] = [];
+  const messages: (() => void)[] = [];
+  const chosen = new Map<number, unknown>();
+  const nodes = NODES.map((id) => ({
+    id,
+    promised: 0,
+    votes: new Map<number, Vote>(),
+    next: 1,
+    floor: 0,
+    life: 0,
+  }));
+  type Node = (typeof nodes)[number];
+  const tokenOf = (ballot: number): unknown =>
+    setup.hasPairs ? [Math.floor(ballot / 3), NODES[ballot % 3]] : ballot;
+  const fieldsOf = ({ ballot, slot, value }: Vote): Fields => ({
+    ballot: tokenOf(ballot),
+    value,
+    ...(isLog && { slot }),
+  });
+  const log = ({ id }: Node, kind: string, fields: Fields = {}): void => {
+    if (!setup.omitted.includes(kind)) events.push({ at: id, kind, ...fields });
+  };
+  const broadcast = (handle: (node: Node) => void): void => {
+    for (const node of nodes) messages.push(() => handle(node));
+  };
+
+  function replicate(leader: Node, vote: Vote, onChosen: () => void): void {
+    const voters = new Set<Node>();
+    log(leader, 'accept', fieldsOf(vote));
+    broadcast((node) => {
+      if (vote.ballot < node.promised) return;
+      if (vote.slot < node.floor) return;
+      node.promised = vote.ballot;
+      node.votes.set(vote.slot, vote);
+      log(node, 'accepted', fieldsOf(vote));
+      if (!voters.has(node) && voters.add(node).size === 2) onChosen();
+    });
+  }
+
+  function lead(leader: Node, ballot: number): void {
+    const { life, next } = leader;
+    const [value, op] = [below(4) === 0 ? { v: ballot } : `v${ballot}`, String(ballot)];
+    const isRead = !isLog && below(2) === 0;
+    log(
+      leader,
+      'propose',
+      isLog ? { value } : isRead ? { value: null, does: 'read', op } : { value, does: 'write', op },
+    );
+    const range = isLog ? { from: next } : {};
+    log(leader, 'prepare', { ballot: tokenOf(ballot), ...range });
+    const replies = new Map<Node, { votes: Vote[]; floor: number }>();
+    broadcast((node) => {
+      if (ballot < node.promised) {
+        if (!isLog || below(2) === 0) log(node, 'nack', { ballot: tokenOf(ballot), of: 'prepare' });
+        return;
+      }
+      node.promised = ballot;
+      const { floor } = node;
+      const votes = [...node.votes.values()].filter(({ slot }) => slot >= Math.max(next, floor));
+      log(node, 'promise', {
+        ballot: tokenOf(ballot),
+        votes: votes.map(fieldsOf),
+        ...range,
+        ...(floor > 0 && { floor }),
+      });
+      if (
+        replies.has(node) ||
+        replies.set(node, { votes, floor }).size !== 2 ||
+        leader.life !== life
+      )
+        return;
+      const reported = [...replies.values()]
+        .flatMap((reply) => reply.votes)
+        .sort((a, b) => b.ballot - a.ballot);
+      const first = Math.max(next, ...[...replies.values()].map((reply) => reply.floor));
+      if (!isLog) {
+        const vote = { ballot, slot: 1, value: isRead ? (reported[0]?.value ?? null) : value };
+        replicate(leader, vote, () => {
+          log(leader, 'decided', fieldsOf(vote));
+          log(leader, 'returned', { op, ...(isRead && { value: vote.value }) });
+        });
+        return;
+      }
+      for (const slot of [first, first + 1]) {
+        const adopted = reported.find((vote) => vote.slot === slot)?.value;
+        const vote = { ballot, slot, value: adopted ?? (slot === first ? value : 'noop') };
+        replicate(leader, vote, () => {
+          chosen.set(slot, vote.value);
+          log(leader, 'decided', { slot, value: vote.value });
+        });
+      }
+    });
+  }
+
+  for (let step = 1; step <= 70; step++) {
+    const index = below(3);
+    const node = nodes[index]!;
+    const choice = below(20);
+    if (messages.length === 0 || choice === 0) lead(node, 3 * step + index);
+    else if (choice === 1) {
+      node.life++;
+      node.next = Math.max(1, node.floor);
+      log(node, 'crash');
+      log(node, 'restart');
+    } else if (choice < 7 && chosen.has(node.next)) {
+      const slot = node.next++;
+      if (choice < 5) {
+        log(node, 'decided', { slot, value: chosen.get(slot) });
+        log(node, 'applied', { slot, value: chosen.get(slot) });
+      } else {
+        log(node, 'snapshot', { upto: slot });
+        log(node, 'trim', { upto: slot });
+        node.floor = slot + 1;
+      }
+    } else {
+      const position = below(Math.min(3, messages.length));
+      (choice === 7 ? messages[position]! : messages.splice(position, 1)[0]!)();
+    }
+  }
+  return events;
+}
+
+/** Removes, moves, repeats or changes one event. */
+function damaged(original: readonly Fields[], below: (bound: number) => number): Fields[] {
+  const events = structuredClone(original) as Fields[];
+  const pick = <T>(items: readonly T[]): T => items[below(items.length)]!;
+  const index = below(events.length);
+  const event = events[index]!;
+  const target =
+    Array.isArray(event.votes) && event.votes.length > 0 && below(2) === 0
+      ? (pick(event.votes) as Fields)
+      : event;
+  const name = pick(Object.keys(target));
+  const changes = [
+    () => events.splice(index, 1),
+    () => events.splice(Math.max(0, index + below(21) - 10), 0, ...events.splice(index, 1)),
+    () => events.splice(index + below(20), 0, structuredClone(event)),
+    () => (target[name] = pick([target, ...events.filter((other) => name in other)])[name]),
+    () =>
+      (target[name] =
+        typeof target[name] === 'number'
+          ? target[name] + pick([-1, 1])
+          : pick([[], 'other', null])),
+    () =>
+      (target[pick([name, 'slot', 'from', 'floor', 'ballot', 'extra'])] = pick([
+        0,
+        1,
+        2,
+        3,
+        -1,
+        0.5,
+        2 ** 60,
+      ])),
+    () => Reflect.deleteProperty(target, name),
+  ];
+  pick(changes)();
+  return events;
+}
+
+function checkFully(header: CheckerHeader, events: readonly Fields[]) {
+  const checker = createChecker(header, { explorations: { left: 0 } });
+  for (const event of events) checker.add(event as unknown as TraceEvent);
+  return checker.result();
+}
+
+const exercisedRules = (counts: Readonly<Record<string, number>>): string[] =>
+  Object.keys(counts).filter((rule) => counts[rule]! > 0);
+
+describe.each(Object.entries(SETUPS))('the precheck of %s', (_, setup) => {
+  const header = headerOf(setup);
+  const empty = createChecker(header).result();
+  const createPrecheck = createPrecheckFactory(
+    { ...empty.trace.header, ...header },
+    empty.exercised,
+  )!;
+
+  /** Returns the longest prefix that the precheck accepts, and its summary. */
+  function precheck(events: readonly Fields[]) {
+    const probe = createPrecheck();
+    const end = events.findIndex((event) => !probe.accepts(event as unknown as TraceEvent));
+    const prefix = end < 0 ? events : events.slice(0, end);
+    const check = createPrecheck();
+    for (const event of prefix) check.accepts(event as unknown as TraceEvent);
+    return { prefix, summary: check.summary() };
+  }
+
+  test('accepts correct runs, and exercises the same rules as the checker', () => {
+    const [claimedRules, expectedRules] = [new Set<string>(), new Set<string>()];
+    for (let seed = 1; seed <= RUNS; seed++) {
+      const events = correctRun(setup, createRandom(seed));
+      const { prefix, summary } = precheck(events);
+      expect(events[prefix.length], `seed ${seed}`).toBeUndefined();
+      const { findings, exercised, tested } = checkFully(header, events);
+      expect(summary).toMatchObject({ findings, tested });
+      for (const rule of exercisedRules(summary!.exercised)) claimedRules.add(rule);
+      for (const rule of exercisedRules(exercised)) expectedRules.add(rule);
+    }
+    expect([...claimedRules].sort()).toEqual([...expectedRules].sort());
+  });
+
+  test('accepts no part of a damaged run that the checker objects to', () => {
+    for (let seed = 1; seed <= RUNS; seed++) {
+      const below = createRandom(seed);
+      const original = correctRun(setup, below);
+      for (let attempt = 0; attempt < 12; attempt++) {
+        const { prefix, summary } = precheck(damaged(original, below));
+        const isChanged =
+          JSON.stringify(prefix) !== JSON.stringify(original.slice(0, prefix.length));
+        if (summary !== undefined && isChanged)
+          expect(checkFully(header, prefix).findings, JSON.stringify(prefix)).toEqual([]);
+      }
+    }
+  });
+});
