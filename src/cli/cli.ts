@@ -54,7 +54,7 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   merge: {
     group: GROUPS.logs,
-    summary: 'Combine the results of several "check --json" runs',
+    summary: 'Combine the JSON results of several check or drive jobs',
     load: async () => (await import('./check/merge/merge.js')).mergeCommand(),
   },
   convert: {

@@ -159,8 +159,8 @@ const INVALID_CALLS: readonly [call: () => unknown, message: string][] = [
     'driveLearner: module: expected an object, got nothing',
   ],
   [
-    () => drive.driveCluster({ createNode: () => ({}) as never }, { run: 5 } as never),
-    'driveCluster: options.run: expected a known option name, got 5 (did you mean "runs"?)',
+    () => drive.driveCluster({ createNode: () => ({}) as never }, { seeds: 5 } as never),
+    'driveCluster: options.seeds: expected a known option name, got 5 (did you mean "seed"?)',
   ],
   [
     () => drive.describeDrive({} as never),

@@ -2,6 +2,8 @@
  * The public API for testing an in-process implementation, equivalent to `paxcheck drive --module`
  * and `paxcheck learn --module`.
  */
+import { basename } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { Verdict } from '../../model/rules/rules.js';
 import type {
   AcceptorModule,
@@ -26,6 +28,7 @@ import {
   driveModule,
   driveRoleModule,
   learnModule,
+  loadNodeModule,
   SUITE_DEFAULTS,
 } from '../drive/drive.js';
 import type { Validator } from './arguments.js';
@@ -41,6 +44,7 @@ import {
   booleanValidator,
   createValidator,
   integerInRange,
+  limitValidator,
   objectWithFields,
 } from './arguments.js';
 
@@ -50,6 +54,11 @@ export type LeaderModule = Omit<NodeModule, 'createLeader'> &
 /** The exports of a module whose learner is tested. */
 export type LearnerModule = Omit<NodeModule, 'createLearner'> &
   Required<Pick<NodeModule, 'createLearner'>>;
+
+/** A `URL` object. These types must compile without the types of Node or the DOM. */
+interface FileUrl {
+  readonly href: string;
+}
 
 /** Options that describe the implementation under test. */
 interface NameOption {
@@ -94,8 +103,19 @@ const roleOptions = strictOptions({
   seed: integerInRange(0),
   ...commonOptions,
 });
+const isValidShard = ({ number, shardCount }: Readonly<Record<string, unknown>>): boolean =>
+  integerInRange(1)(shardCount) === null && integerInRange(1, Number(shardCount))(number) === null;
 const nodeOptions = strictOptions({
   ...validatorsFromDefaults(CLUSTER_DEFAULTS),
+  maxSeconds: limitValidator,
+  shrinkSeconds: limitValidator,
+  maxStates: integerInRange(1),
+  run: integerInRange(0),
+  threads: integerInRange(1),
+  shard: createValidator(
+    'a shard such as { number: 2, shardCount: 4 }',
+    (shard) => isObject(shard) && isValidShard(shard),
+  ),
   replay: describedObject(
     'a schedule',
     { actions: createValidator('actions', Array.isArray) },
@@ -278,6 +298,7 @@ export async function driveLearner(
 /**
  * Runs complete nodes as a cluster with fault injection (delayed, dropped and duplicated messages,
  * and crashes) and checks the events that they report. Throws DriverError if the module fails.
+ * To use several threads, pass the module's `file:` URL, so that each thread can import it.
  *
  * ```ts
  * import { driveCluster } from 'paxcheck/drive';
@@ -290,17 +311,21 @@ export async function driveLearner(
  * ```
  */
 export async function driveCluster(
-  module: ClusterModule,
+  module: ClusterModule | FileUrl,
   options: NodeOptions = {},
 ): Promise<ClusterReport> {
+  const file = module instanceof URL ? { path: fileURLToPath(module) } : undefined;
+  const loadedModule =
+    file === undefined ? (module as ClusterModule) : await loadNodeModule(file.path);
   const [name, driveOptions] = validateAndSplitName(
     'driveCluster',
     'createNode',
-    module,
+    loadedModule,
     options,
     nodeOptions,
   );
-  return driveClusterModule(module, name, driveOptions);
+  const reportedName = file === undefined ? name : (options.name ?? basename(file.path));
+  return driveClusterModule(loadedModule, reportedName, driveOptions, file);
 }
 
 export type AnyReport = AcceptorReport | LearnReport | RoleReport | ClusterReport;

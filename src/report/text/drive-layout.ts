@@ -119,7 +119,7 @@ function formatRule({ id, result, exercised, broken }: DriveReportBasics['rules'
 }
 
 /** Labels the first line, and aligns the other lines below it. */
-const labelledLines = (label: string, lines: readonly string[]): string[] =>
+export const labelledLines = (label: string, lines: readonly string[]): string[] =>
   lines.map((line, index) =>
     index === 0 ? formatDetail([label, line]) : ' '.repeat(LABEL_WIDTH) + line,
   );

@@ -202,10 +202,10 @@ export const TRACE_FILES: InputFileKind = {
     ),
 };
 
-const VERDICT_FORMATS = ['paxcheck-verdict', 'paxcheck-summary'];
+export const VERDICT_FORMATS = ['paxcheck-verdict', 'paxcheck-summary', 'paxcheck-drive'];
 
 export const VERDICT_FILES: InputFileKind = {
-  description: 'output of "paxcheck check --json"',
+  description: 'output of "paxcheck check --json" or "paxcheck drive --json"',
   matchesStart: (text) =>
     startsWithDocument(text, VERDICT_FORMATS, ({ format }) =>
       VERDICT_FORMATS.includes(format as string),

@@ -68,7 +68,7 @@ async function addLines(merger: VerdictMerger, ...lines: readonly string[]): Pro
     })(),
     'v.ndjson',
   ))
-    merger.add(line, { file: 'v.ndjson', line: number });
+    if (line.kind !== 'drive') merger.add(line, { file: 'v.ndjson', line: number });
 }
 
 async function mergeLines(strict: boolean, ...lines: readonly string[]): Promise<VerdictMerger> {

@@ -1,4 +1,4 @@
-/** `paxcheck merge`: combines the results of several `paxcheck check --json` jobs. */
+/** `paxcheck merge`: combines the results of several `check --json` or `drive --json` jobs. */
 import { Command, Option } from '@commander-js/extra-typings';
 import { plural } from '../../../base/base.js';
 import { TraceError } from '../../../trace/parse/errors.js';
@@ -7,6 +7,11 @@ import type { TraceSourceFile } from '../../../trace/files/files.js';
 import { VERDICT_FILES } from '../../../trace/files/folder.js';
 import { EXIT } from '../../terminal/exit-code.js';
 import { RUNS_NOT_CHECKED_WARNING } from '../run.js';
+import { UsageError } from '../../terminal/usage-error.js';
+import type { FailedJob, ShardResult } from './drive-lines.js';
+import { parseDriveLine } from './drive-lines.js';
+import { mergeDriveJobs } from './drive-merger.js';
+import { exitCodeForMergedDrive, printMergedDrive } from './drive-output.js';
 import { VerdictMerger } from './merger.js';
 import { exitCodeForTally, formatTally, countTraces } from '../tally.js';
 import type { LineCounts } from './verdict-lines.js';
@@ -27,19 +32,21 @@ const HELP: HelpPage = {
   notes: [
     'Result files may be compressed. A trace that several jobs checked counts once. If a job did ' +
       'not finish, its summary line is missing and the merged result cannot pass.',
+    'The shards of "paxcheck drive --role cluster --json --shard i/n" must have the same seed, ' +
+      'options and implementation. The result has their worst verdict and their summed coverage.',
   ],
   exitCodes:
     '0 conforms or deviates, 1 unsafe (with --strict, any violation), 2 inconclusive or ' +
-    'incomplete, 3 invalid input, 5 no safety rule exercised, 64 usage error',
+    'incomplete, 3 invalid input, 4 adapter failed, 5 no safety rule exercised, 64 usage error',
 };
 
 const defineMergeCommand = () =>
   new Command('merge')
     .description(
-      'Combine the results of several "paxcheck check --json" runs into one summary and exit code.',
+      'Combine the results of several "check --json" or "drive --json" jobs into one summary and exit code.',
     )
     .argument('<paths...>', 'Result files, folders, or - for standard input')
-    .option('--strict', 'Fail on any violation, and require that every job ran with --strict')
+    .option('--strict', 'Fail on any violation, and require that every check ran with --strict')
     .option('--json', 'Same as --format json')
     .addOption(
       new Option('-f, --format <format>', 'Set the report format')
@@ -50,24 +57,46 @@ const defineMergeCommand = () =>
 export const mergeCommand = () =>
   withHelp(defineMergeCommand(), HELP).action(async (files, options) => {
     const merger = new VerdictMerger(options.strict === true);
+    const isJson = options.json === true || options.format === 'json';
+    const driveJobs: (ShardResult | FailedJob)[] = [];
+    let checkLineCount = 0;
     for (const path of files)
       for await (const source of openInputFiles(path, VERDICT_FILES))
-        await mergeFile(source, merger);
+        checkLineCount += await mergeFile(source, merger, driveJobs);
+    if (driveJobs.length > 0) {
+      if (checkLineCount > 0)
+        throw new UsageError(
+          `${toPrintable(driveJobs[0]!.file)} has a result of "drive", but the input also has results of "check".`,
+          'Merge the results of each command separately.',
+        );
+      const merged = mergeDriveJobs(driveJobs, merger.fileProblems);
+      printMergedDrive(merged, isJson);
+      process.exitCode = exitCodeForMergedDrive(merged, merger.strict);
+      return;
+    }
     printWarnings(merger);
-    console.log(
-      options.json || options.format === 'json'
-        ? toPrintableJson(mergedJson(merger))
-        : formatTally(merger.tally),
-    );
+    console.log(isJson ? toPrintableJson(mergedJson(merger)) : formatTally(merger.tally));
     process.exitCode = mergedExitCode(merger);
   });
 
-async function mergeFile({ file, input }: TraceSourceFile, merger: VerdictMerger): Promise<void> {
+/** Adds a file's results to `merger` or `driveJobs`. Returns the number of lines from `check`. */
+async function mergeFile(
+  { file, input }: TraceSourceFile,
+  merger: VerdictMerger,
+  driveJobs: (ShardResult | FailedJob)[],
+): Promise<number> {
+  let checkLineCount = 0;
+  const earlierJobCount = driveJobs.length;
   let actualCounts = ZERO_LINE_COUNTS;
   let declaredCounts: LineCounts | null = null;
   let isTruncated = false;
   try {
     for await (const { number, line } of readVerdicts(input, file)) {
+      if (line.kind === 'drive') {
+        driveJobs.push(parseDriveLine(line.data, { file, line: number }));
+        continue;
+      }
+      checkLineCount++;
       merger.add(line, { file, line: number });
       if (line.kind === 'summary')
         declaredCounts = addLineCounts(declaredCounts ?? ZERO_LINE_COUNTS, line.declaredCounts);
@@ -83,7 +112,9 @@ async function mergeFile({ file, input }: TraceSourceFile, merger: VerdictMerger
     if (!(error instanceof TraceError) || error.code !== 'TRACE_CUT') throw error;
     isTruncated = true;
   }
-  merger.endFile(file, actualCounts, declaredCounts, isTruncated);
+  if (isTruncated || driveJobs.length === earlierJobCount)
+    merger.endFile(file, actualCounts, declaredCounts, isTruncated);
+  return checkLineCount;
 }
 
 /** Prints the reasons why the merged result may differ from that of a single job. */

@@ -52,7 +52,8 @@ export class VerdictMerger {
       readonly traceSets: Map<string, { readonly traceCount: number; readonly shard: string }>;
     }
   >();
-  private readonly fileProblems: string[] = [];
+  /** Describes the files that hold no complete result. */
+  readonly fileProblems: string[] = [];
   private jobCount = 0;
   private nonStrictJobCount = 0;
 

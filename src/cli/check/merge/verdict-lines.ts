@@ -1,6 +1,7 @@
 /** Parses the output lines of `paxcheck check --json`. */
 import type { Verdict } from '../../../../model/rules/rules.js';
 import type { InputSummary } from '../../../report/formats/inputs.js';
+import { VERDICT_FORMATS } from '../../../trace/files/folder.js';
 import type { SourcePosition } from '../../../trace/parse/errors.js';
 import { traceError } from '../../../trace/parse/errors.js';
 import type { Line } from '../../../trace/parse/lines.js';
@@ -11,6 +12,16 @@ import { showJson } from '../../../trace/parse/show.js';
 import type { Shard } from '../../../base/shard.js';
 import { parseShard } from '../../../base/shard.js';
 import type { TallyEntry } from '../tally.js';
+import {
+  INVALID_LINE_HINT,
+  VERDICT_NAMES,
+  isBoolean,
+  isCount,
+  isList,
+  isShard,
+  isVerdict,
+  requireField,
+} from './fields.js';
 
 /** Returns the verdict's `evidence` field, which is absent in the output of older versions. */
 const readEvidenceField = ({
@@ -81,18 +92,19 @@ export interface SummaryLine {
   readonly inputs: Partial<InputSummary>;
 }
 
-const VERDICTS: Readonly<Record<Verdict, true>> = {
-  conforms: true,
-  deviates: true,
-  unsafe: true,
-  inconclusive: true,
-};
-
 /**
  * The maximum length of an input line. A verdict line holds all findings of a trace and can be
  * long, but paxcheck cannot write a line that exceeds JavaScript's string size limit.
  */
 const MAX_LINE_BYTES = 2 ** 28;
+
+/** An unparsed report of `paxcheck drive`; see drive-lines.ts. */
+interface DriveLine {
+  readonly kind: 'drive';
+  readonly data: JsonObject;
+}
+
+type OutputLine = VerdictLine | ErrorLine | SummaryLine | DriveLine;
 
 /**
  * Yields the parsed lines with their line numbers. Throws TraceError at the first invalid line,
@@ -101,16 +113,14 @@ const MAX_LINE_BYTES = 2 ** 28;
 export async function* readVerdicts(
   input: AsyncIterable<Uint8Array>,
   file: string,
-): AsyncGenerator<{ number: number; line: VerdictLine | ErrorLine | SummaryLine }> {
+): AsyncGenerator<{ number: number; line: OutputLine }> {
   const lines: Line[] = [];
   const splitter = new LineSplitter(
     { tryFastPath: () => 0, line: (line) => lines.push(line) },
     file,
     MAX_LINE_BYTES,
   );
-  const toNumberedLine = (
-    line: Line,
-  ): { number: number; line: VerdictLine | ErrorLine | SummaryLine } => ({
+  const toNumberedLine = (line: Line): { number: number; line: OutputLine } => ({
     number: line.number,
     line: parseOutputLine(line, file),
   });
@@ -122,17 +132,15 @@ export async function* readVerdicts(
   for (const line of lines) yield toNumberedLine(line);
 }
 
-const INVALID_LINE_HINT = 'pass only the unmodified output of "paxcheck check --json"';
-
-function parseOutputLine(line: Line, file: string): VerdictLine | ErrorLine | SummaryLine {
+function parseOutputLine(line: Line, file: string): OutputLine {
   const sourcePosition = { file, line: line.number };
   const data = parseLine(line, file);
-  if (data.format !== 'paxcheck-verdict' && data.format !== 'paxcheck-summary')
+  if (!VERDICT_FORMATS.includes(data.format as string))
     throw traceError(
       'UNKNOWN_FORMAT',
       { ...sourcePosition, field: 'format' },
       {
-        expected: '"paxcheck-verdict" or "paxcheck-summary"',
+        expected: '"paxcheck-verdict", "paxcheck-summary" or "paxcheck-drive"',
         got: showJson(data.format),
         hint: INVALID_LINE_HINT,
       },
@@ -147,6 +155,7 @@ function parseOutputLine(line: Line, file: string): VerdictLine | ErrorLine | Su
         hint: 'merge verdicts with the version of paxcheck that wrote them, or a later one',
       },
     );
+  if (data.format === 'paxcheck-drive') return { kind: 'drive', data };
   if (data.format === 'paxcheck-summary') return parseSummary(data, sourcePosition);
   return data.error === undefined ? parseVerdict(data, sourcePosition) : parseError(data);
 }
@@ -156,13 +165,7 @@ function parseVerdict(data: JsonObject, sourcePosition: SourcePosition): Verdict
     kind: 'verdict',
     sha256: requireString(data, 'sha256', sourcePosition, SHA256_PATTERN, '64 hexadecimal digits'),
     checker: requireString(data, 'checker', sourcePosition),
-    verdict: requireField(
-      data,
-      'verdict',
-      sourcePosition,
-      (value): value is Verdict => typeof value === 'string' && Object.hasOwn(VERDICTS, value),
-      Object.keys(VERDICTS).join(', '),
-    ),
+    verdict: requireField(data, 'verdict', sourcePosition, isVerdict, VERDICT_NAMES.join(', ')),
     isUntested:
       !requireField(data, 'tested', sourcePosition, isBoolean, 'true or false') &&
       data.first === undefined &&
@@ -255,17 +258,10 @@ function isInputs(value: unknown): value is InputSummary {
 
 const SHA256_PATTERN = /^[0-9a-f]{64}$/;
 
-const isBoolean = (value: unknown): value is boolean => typeof value === 'boolean';
-const isShard = (value: unknown): value is string =>
-  typeof value === 'string' && parseShard(value) !== null;
-const isList = (value: unknown): value is unknown[] => Array.isArray(value);
 const isVerdicts = (value: unknown): value is Record<Verdict, number> =>
   typeof value === 'object' &&
   value !== null &&
-  Object.keys(VERDICTS).every((verdict) => isCount((value as Record<string, unknown>)[verdict]));
-const isCount = (value: unknown): value is number =>
-  typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
-
+  VERDICT_NAMES.every((verdict) => isCount((value as Record<string, unknown>)[verdict]));
 const requireString = (
   data: JsonObject,
   name: string,
@@ -280,19 +276,3 @@ const requireString = (
     (value): value is string => typeof value === 'string' && pattern.test(value),
     expected,
   );
-
-function requireField<T>(
-  data: JsonObject,
-  name: string,
-  sourcePosition: SourcePosition,
-  isValid: (value: unknown) => value is T,
-  expected: string,
-): T {
-  const value = data[name];
-  if (isValid(value)) return value;
-  throw traceError(
-    value === undefined ? 'MISSING_FIELD' : 'BAD_VALUE',
-    { ...sourcePosition, field: name },
-    { expected, got: showJson(value), hint: INVALID_LINE_HINT },
-  );
-}
