@@ -92,7 +92,8 @@ export const CLUSTER_OPTIONS = {
   ),
   quietSteps: integerOption(
     '--liveness-steps, --quiet-steps <n>',
-    'steps within which a healed cluster must decide; 0 turns the check off ' +
+    'steps that a healed cluster needs for a request; it is stuck after 40 times as many, ' +
+      'and 0 turns the check off ' +
       `(default: ${quietSteps})`,
     [0, 1_000_000],
   ),

@@ -16,6 +16,9 @@ export interface ClusterCoverage {
   readonly runs: number;
   /** The runs that count as evidence; see `isEvidence`. */
   readonly evidenceRuns: number;
+  /** The simulated runs among `runs` and `evidenceRuns`. */
+  readonly simulatedRuns: number;
+  readonly simulatedEvidenceRuns: number;
   readonly runsByClusterSize: Counts;
   readonly steps: number;
   readonly virtualMs: number;
@@ -39,6 +42,8 @@ export interface ClusterCoverage {
 export const NO_COVERAGE: ClusterCoverage = {
   runs: 0,
   evidenceRuns: 0,
+  simulatedRuns: 0,
+  simulatedEvidenceRuns: 0,
   runsByClusterSize: {},
   steps: 0,
   virtualMs: 0,
@@ -68,6 +73,8 @@ const addCounts = (a: Counts, b: Counts): Counts =>
 export const mergeCoverage = (a: ClusterCoverage, b: ClusterCoverage): ClusterCoverage => ({
   runs: a.runs + b.runs,
   evidenceRuns: a.evidenceRuns + b.evidenceRuns,
+  simulatedRuns: a.simulatedRuns + b.simulatedRuns,
+  simulatedEvidenceRuns: a.simulatedEvidenceRuns + b.simulatedEvidenceRuns,
   runsByClusterSize: addCounts(a.runsByClusterSize, b.runsByClusterSize),
   steps: a.steps + b.steps,
   virtualMs: a.virtualMs + b.virtualMs,
@@ -177,6 +184,8 @@ export function coverageOfRun(
   return {
     runs: 1,
     evidenceRuns: Number(isEvidence(completed, tally.requests.size, profile.isSingleDecree)),
+    simulatedRuns: 0,
+    simulatedEvidenceRuns: 0,
     runsByClusterSize: { [nodes.length]: 1 },
     steps: performedActions.length,
     virtualMs: Math.round(nowMs),
@@ -192,23 +201,40 @@ export function coverageOfRun(
   };
 }
 
-/** A pass needs this many runs that count as evidence, or one per `RUNS_PER_EVIDENCE_RUN`. */
+/** What only the simulator knows of a run. */
+export type SimulatedCoverage = Pick<ClusterCoverage, 'faults' | 'virtualMs'>;
+
+export const asSimulatedRun = (
+  run: ClusterCoverage,
+  { faults, virtualMs }: SimulatedCoverage,
+): ClusterCoverage => ({
+  ...run,
+  simulatedRuns: run.runs,
+  simulatedEvidenceRuns: run.evidenceRuns,
+  faults: addCounts(run.faults, faults),
+  virtualMs: Math.round(virtualMs),
+});
+
+/** A pass needs this many simulated runs that count as evidence, or one per `RUNS_PER_EVIDENCE_RUN`. */
 const ENOUGH_EVIDENCE_RUNS = 10;
-const RUNS_PER_EVIDENCE_RUN = 100;
+const RUNS_PER_EVIDENCE_RUN = 20;
 
 /**
- * Says why a search reached too little to pass, or returns null. Small bounds are the user's choice
- * and lower the requirement; a time limit that cuts the search short does not.
+ * Says why a search reached too little to pass, or returns null. Short schedules cannot make up for
+ * a simulation in which nothing happens. A small number of runs is the user's choice and lowers the
+ * requirement; a time limit that cuts the search short does not.
  */
-export function missingEvidence(
-  { runs, evidenceRuns }: ClusterCoverage,
-  wasCutShort: boolean,
-): string | null {
+export function missingEvidence(reached: ClusterCoverage, wasCutShort: boolean): string | null {
+  const { runs, evidenceRuns, simulatedRuns, simulatedEvidenceRuns } = reached;
   const required = wasCutShort
     ? ENOUGH_EVIDENCE_RUNS
-    : Math.min(ENOUGH_EVIDENCE_RUNS, Math.max(1, Math.ceil(runs / RUNS_PER_EVIDENCE_RUN)));
-  return evidenceRuns >= required
+    : Math.min(ENOUGH_EVIDENCE_RUNS, Math.floor(simulatedRuns / RUNS_PER_EVIDENCE_RUN));
+  if (simulatedEvidenceRuns < required)
+    return (
+      `too little happened: ${count(simulatedEvidenceRuns)} of ` +
+      `${plural(simulatedRuns, 'simulated run')} completed enough client requests, and a pass needs ${required}`
+    );
+  return evidenceRuns > 0
     ? null
-    : `too little happened: ${count(evidenceRuns)} of ${plural(runs, 'run')} completed enough ` +
-        `client requests, and a pass needs ${required}`;
+    : `too little happened: none of ${plural(runs, 'run')} completed enough client requests`;
 }

@@ -6,8 +6,8 @@ import type { ClientDeed } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../adapter/client-request.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { DrivenCluster } from './cluster.js';
-import type { ClusterCoverage } from './coverage.js';
-import { NO_COVERAGE, coverageOfRun, mergeCoverage } from './coverage.js';
+import type { ClusterCoverage, SimulatedCoverage } from './coverage.js';
+import { NO_COVERAGE, asSimulatedRun, coverageOfRun, mergeCoverage } from './coverage.js';
 import type { NodeHosts } from './hosts.js';
 import type { StopCondition } from './trace-recorder.js';
 import { createRecorderFactory } from './trace-recorder.js';
@@ -162,7 +162,7 @@ export class ClusterHarness {
   async finishRun(
     cluster: DrivenCluster,
     node: string | null,
-    simulated: Partial<Pick<ClusterCoverage, 'faults' | 'virtualMs'>> = {},
+    simulated?: SimulatedCoverage,
   ): Promise<ClusterRun> {
     const measured = coverageOfRun(cluster, this.hosts.hello.complete);
     const actionsBeforeLiveness = [...cluster.performedActions];
@@ -181,9 +181,7 @@ export class ClusterHarness {
       if (stuckNode !== null) this.stuckRunCount++;
     }
     this.reached = mergeCoverage(this.reached, {
-      ...measured,
-      faults: { ...measured.faults, ...simulated.faults },
-      virtualMs: Math.round(simulated.virtualMs ?? measured.virtualMs),
+      ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
       livenessChecks: Number(checksLiveness),
     });
     return this.recordStatistics({

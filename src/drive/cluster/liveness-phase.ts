@@ -39,7 +39,7 @@ export interface LivenessPhase {
 export const CONFIRMATION_FACTOR = 40;
 
 /** A longer run leaves more queued requests and lagging nodes, so it adds to the step limit. */
-const RECOVERY_STEPS_PER_ACTION = 4;
+const RECOVERY_STEPS_PER_ACTION = 20;
 
 /** An idle cluster is stuck once every node that the client asks has ignored this many requests. */
 const MAX_IGNORED_REQUESTS = 4;

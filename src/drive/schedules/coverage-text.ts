@@ -18,7 +18,7 @@ const EVENT_COUNTS = [
 
 /** Turns a JSON key such as `earlyTimers` into words. */
 const wordsOf = (key: string): string =>
-  key.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+  key.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`).replace('one way', 'one-way');
 
 const listCounts = (counts: readonly (readonly [string, number])[]): string =>
   counts.map(([label, total]) => `${label} ${count(total)}`).join(', ');
@@ -45,7 +45,7 @@ export function coverageLines({ reached, rules }: CoveredReport): string[] {
       ? []
       : [`not reported by the adapter: ${unreported.map(([, label]) => label).join(', ')}`]),
     `${exercisedCount} of ${plural(rules.length, 'rule')} exercised; ` +
-      `evidence from ${plural(reached.evidenceRuns, 'run')}; ` +
+      `evidence from ${plural(reached.evidenceRuns, 'run')} (${count(reached.simulatedEvidenceRuns)} simulated); ` +
       plural(reached.livenessChecks, 'liveness check'),
   ];
 }
