@@ -50,12 +50,13 @@ export class DeterminismCheck {
 
   constructor(private readonly harness: ClusterHarness) {}
 
-  async sample(run: ClusterRun): Promise<void> {
+  /** Repeats a share of the runs that it receives, and every run for which `isSample` is true. */
+  async sample(run: ClusterRun, isSample: boolean): Promise<void> {
     const maxActions = this.firstRun === undefined ? MAX_FIRST_RUN_ACTIONS : Infinity;
     const { length } = run.cluster.performedActions;
     this.firstRun ??= run;
     this.stepsUntilRerun -= length;
-    if (this.stepsUntilRerun > 0) return;
+    if (this.stepsUntilRerun > 0 && !isSample) return;
     this.stepsUntilRerun = Math.min(length, maxActions) * STEPS_PER_REPEATED_STEP;
     await this.repeat(run, maxActions);
   }

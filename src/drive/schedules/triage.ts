@@ -35,11 +35,12 @@ const SHRINKING_TIME_SHARE = 0.95;
 
 /**
  * Simulated runs have many ballots, so an impact search may take very long. These limits apply to
- * one search during the simulation, to all of them, and to the search for the report.
+ * one search during the simulation and to the search for the report.
  */
-const QUICK_IMPACT_SECONDS = 1;
-const TOTAL_QUICK_IMPACT_SECONDS = 5;
+const QUICK_IMPACT_SECONDS = 2;
 const FINAL_IMPACT_SECONDS = 5;
+/** The total time for judging the rule violations of simulated runs while the search goes on. */
+const JUDGING_SECONDS = 10;
 
 /** A failing run, with the number of the simulated run that it comes from. */
 interface Candidate {
@@ -79,7 +80,7 @@ export class FailureTriage {
   private readonly simulated: SearchState;
   /** The analyses that showed a rule violation to be unsafe. A repeated one could run out of time. */
   private readonly unsafeResults = new WeakMap<ClusterRun, CheckResult>();
-  private quickImpactSecondsLeft = TOTAL_QUICK_IMPACT_SECONDS;
+  private judgingSecondsLeft = JUDGING_SECONDS;
 
   constructor(
     private readonly harness: ClusterHarness,
@@ -138,43 +139,50 @@ export class FailureTriage {
   async examine(run: ClusterRun, simulatedRun?: number): Promise<void> {
     const shrinking = { originalActions: run.actions.length, runs: 0 };
     const candidate = { run, simulatedRun, shrinking, hasRecurred: true };
-    const state = simulatedRun === undefined ? this.systematic : this.simulated;
-    if (this.triage(candidate, state)) return this.reportFailure(candidate);
-    await this.shrinkAndExamine(candidate, state);
-    if (!this.hasFoundUnsafe) await state.determinism.sample(run);
+    const failure = classifyFailure(run);
+    if (failure === 'consensus') return this.reportFailure(candidate);
+    if (failure === 'safety') await this.judgeViolation(candidate);
+    if (failure === 'stuck') this.stuckRun = pickShorter(this.stuckRun, candidate);
+    if (failure === 'deviation') this.deviatingRun = pickShorter(this.deviatingRun, candidate);
+    if (this.hasFoundUnsafe) return;
+    // The simulation passes on only a sample of its passing runs.
+    const isSample = simulatedRun !== undefined && failure === null;
+    await this.stateFor(candidate).determinism.sample(run, isSample);
+  }
+
+  private stateFor({ simulatedRun }: Candidate): SearchState {
+    return simulatedRun === undefined ? this.systematic : this.simulated;
   }
 
   /**
-   * Returns true if the run is unsafe. A run with a milder failure is remembered for the report if
-   * it is the shortest of its kind.
+   * Reports a rule violation if it is unsafe. Otherwise the run is remembered for the report if it
+   * is the shortest of its kind.
    */
-  private triage(candidate: Candidate, { impactQuota }: SearchState): boolean {
-    const failure = classifyFailure(candidate.run);
-    if (failure === 'consensus') return true;
-    if (failure === 'safety') {
-      const hasTime = candidate.simulatedRun === undefined || this.quickImpactSecondsLeft > 0;
-      const impact =
-        hasTime && impactQuota.claim(candidate.run)
-          ? this.searchImpactQuickly(candidate).verdict
-          : 'inconclusive';
-      if (impact === 'unsafe') return true;
-      if (impact === 'inconclusive')
-        this.inconclusiveRun = pickShorter(this.inconclusiveRun, candidate);
-      else this.harmlessRun = pickShorter(this.harmlessRun, candidate);
-    }
-    if (failure === 'stuck') this.stuckRun = pickShorter(this.stuckRun, candidate);
-    if (failure === 'deviation') this.deviatingRun = pickShorter(this.deviatingRun, candidate);
-    return false;
+  private async judgeViolation(candidate: Candidate): Promise<void> {
+    const isSimulated = candidate.simulatedRun !== undefined;
+    const hasTime = !isSimulated || this.judgingSecondsLeft > 0;
+    const startMs = performance.now();
+    // Shrinking a simulated run is faster than an impact search with all of its ballots.
+    if (isSimulated && hasTime) await this.shrinkAndExamine(candidate);
+    if (this.hasFoundUnsafe) return;
+    const impact =
+      hasTime && this.stateFor(candidate).impactQuota.claim(candidate.run)
+        ? this.searchImpactQuickly(candidate).verdict
+        : 'inconclusive';
+    if (impact === 'unsafe') return this.reportFailure(candidate);
+    if (impact === 'inconclusive')
+      this.inconclusiveRun = pickShorter(this.inconclusiveRun, candidate);
+    else this.harmlessRun = pickShorter(this.harmlessRun, candidate);
+    if (isSimulated) this.judgingSecondsLeft -= (performance.now() - startMs) / 1000;
+    else await this.shrinkAndExamine(candidate);
   }
 
   /**
    * Shrinks a run whose rule violation is not known to break safety. The shorter run may turn out
    * to be unsafe, because fewer values have been decided when its violation occurs.
    */
-  private async shrinkAndExamine(
-    candidate: Candidate,
-    { shrunkSignatures }: SearchState,
-  ): Promise<void> {
+  private async shrinkAndExamine(candidate: Candidate): Promise<void> {
+    const { shrunkSignatures } = this.stateFor(candidate);
     const { run, simulatedRun } = candidate;
     const { firstViolation } = run.cluster.recorder;
     if (firstViolation === undefined || shrunkSignatures.size >= MAX_SPECULATIVE_SHRINKS) return;
@@ -304,14 +312,11 @@ export class FailureTriage {
   }
 
   private searchImpactQuickly(candidate: Candidate): CheckResult {
-    const { run, simulatedRun } = candidate;
-    const startMs = performance.now();
+    const { run } = candidate;
     const result = searchImpact(
       run.cluster.recorder,
       this.impactLimits(candidate, QUICK_IMPACT_SECONDS),
     );
-    if (simulatedRun !== undefined)
-      this.quickImpactSecondsLeft -= (performance.now() - startMs) / 1000;
     if (result.verdict === 'unsafe') this.unsafeResults.set(run, result);
     return result;
   }
