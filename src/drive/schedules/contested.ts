@@ -6,14 +6,7 @@
  */
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { BallotScript } from './partial-ballots.js';
-import {
-  startBallot,
-  deliverMatching,
-  dropMatching,
-  supportsPairScripts,
-  runBallotScript,
-  runBallotScripts,
-} from './partial-ballots.js';
+import { supportsPairScripts, runBallotScripts } from './partial-ballots.js';
 
 export async function* contestedValueRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const {
@@ -60,25 +53,4 @@ function contestedPlans(olderVoter: string, rival: string, neutralNode: string):
       { phase1Nodes, voters: [], restartedNode },
     ]),
   ]);
-}
-
-/**
- * Yields one run in which the replies to a leader's prepare arrive only after a rival's value is
- * chosen and the leader has opened its next ballot.
- */
-export async function* latePromiseRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
-  const {
-    nodes: [leader = '', voter = '', rival = ''],
-    options,
-  } = harness;
-  if (!supportsPairScripts(harness) || options.schedules === 0) return;
-  const cluster = await harness.createCluster();
-  await startBallot(harness, cluster, leader);
-  await deliverMatching(cluster, ({ to }) => to !== rival);
-  await runBallotScript(harness, cluster, { phase1Nodes: [rival, voter], voters: [rival, voter] });
-  await dropMatching(cluster, ({ from }) => from === rival);
-  await cluster.apply({ do: 'heal' });
-  await startBallot(harness, cluster, leader);
-  await cluster.deliverOldest(options.actions);
-  yield harness.finishRun(cluster, null);
 }

@@ -1,17 +1,8 @@
 import { expect, test } from 'vitest';
-import {
-  createThreeNodeHarness,
-  withDistortedMessages,
-} from '../../../conformance/subjects/nodes/test-cluster.js';
+import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import type { NodeModule } from '../module/node.js';
 import { nackAsPromiseRuns } from './nack-as-promise.js';
-
-/** Nodes that treat a nack as a promise without a vote. */
-const nackCountingNodes = withDistortedMessages((message) => {
-  const { kind, ballot } = message as { readonly kind: string; readonly ballot: number };
-  return kind === 'nack' ? { kind: 'promise', ballot, vote: null } : message;
-});
 
 /** Returns, for each run, the first consensus violation and the first safety violation. */
 async function violatedRules(module: NodeModule): Promise<(string | undefined)[][]> {
@@ -24,7 +15,9 @@ async function violatedRules(module: NodeModule): Promise<(string | undefined)[]
 }
 
 test('catches nodes that count a nack as a promise choosing two values', async () => {
-  expect(await violatedRules(nackCountingNodes)).toEqual([['agreement', 'accept-has-quorum']]);
+  expect(await violatedRules(nodeModule('nack-as-promise'))).toEqual([
+    ['agreement', 'accept-has-quorum'],
+  ]);
 });
 
 test('correct nodes violate no rule in the nack schedule', async () => {

@@ -31,7 +31,6 @@ const SCRIPTED_CLUSTER_SIZE = 3;
 /**
  * Returns true if this file's scripted schedules apply to the cluster. They need three nodes with
  * majority quorums, at least two client proposals and no register operations.
- * register-majorities.ts covers registers.
  */
 export const supportsPairScripts = ({
   nodes,

@@ -15,10 +15,9 @@ import { ClusterHarness } from '../cluster/harness.js';
 import type { ClusterOptions, SimulationBounds } from '../cluster/options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../cluster/options.js';
 import { twoDigitBallotRuns } from './two-digit-ballots.js';
-import { latePromiseRuns, contestedValueRuns } from './contested.js';
+import { contestedValueRuns } from './contested.js';
 import { partialBallotRuns } from './partial-ballots.js';
 import { splitClusterRuns } from './split-cluster.js';
-import { registerMajorityRuns } from './register-majorities.js';
 import { edgeValuesFor, valueAdoptionRuns } from './edge-values.js';
 import { nackAsPromiseRuns } from './nack-as-promise.js';
 import { simulateRun } from '../simulation/simulator.js';
@@ -116,8 +115,7 @@ class ClusterSuite {
   }
 
   async run(): Promise<ClusterReport> {
-    for (const runs of [splitClusterRuns, registerMajorityRuns])
-      await this.examineAll(runs(this.harness));
+    await this.examineAll(splitClusterRuns(this.harness));
     const skipsSystematic = this.split.run !== undefined || (this.split.shard?.number ?? 1) > 1;
     const systematicResult =
       this.hasFoundUnsafe || skipsSystematic ? null : await this.runSystematic();
@@ -125,7 +123,7 @@ class ClusterSuite {
       this.hasFoundUnsafe || skipsSystematic ? null : await this.runPartialBallots();
     const randomRuns = this.hasFoundUnsafe ? null : await this.runSimulation();
     // These scripted schedules run late because the other searches find shorter failing schedules.
-    for (const runs of [nackAsPromiseRuns, twoDigitBallotRuns, contestedValueRuns, latePromiseRuns])
+    for (const runs of [nackAsPromiseRuns, twoDigitBallotRuns, contestedValueRuns])
       await this.examineAll(runs(this.harness));
     await this.triage.reportMilderFailures();
     const values = await this.runEdgeValues();

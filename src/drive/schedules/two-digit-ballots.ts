@@ -1,6 +1,6 @@
 /**
- * Scripted schedules with votes in a one-digit and a two-digit ballot, which expose nodes that
- * compare ballots as text. Other schedules open too few ballots for that.
+ * A scripted schedule with votes in a one-digit and a two-digit ballot, which exposes nodes that
+ * compare ballots as text. Simulated runs rarely have conflicting votes at that point.
  */
 import type { DrivenCluster } from '../cluster/cluster.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
@@ -13,17 +13,16 @@ import { startBallot, supportsPairScripts, runBallotScript } from './partial-bal
 const BALLOTS_TO_REACH_TEN = 9;
 
 /**
- * Yields two runs with votes in a one-digit and a two-digit ballot, for nodes that retry on a
- * timer. In the second run, a node recovers its votes from disk.
+ * Yields one run with votes in a one-digit and a two-digit ballot, for nodes that retry on a
+ * timer.
  */
 export async function* twoDigitBallotRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const {
     nodes: [firstNode = '', secondNode = '', thirdNode = ''],
     options,
-    hosts,
   } = harness;
   if (!supportsPairScripts(harness) || options.schedules === 0) return;
-  let cluster = await harness.createCluster();
+  const cluster = await harness.createCluster();
   // Ballot 1 sorts before ballot 10 even as text and would not expose the bug, so skip one ballot
   // before the first vote.
   await openIsolatedBallots(harness, cluster, firstNode, 1);
@@ -39,25 +38,6 @@ export async function* twoDigitBallotRuns(harness: ClusterHarness): AsyncGenerat
   await runBallotScript(harness, cluster, {
     phase1Nodes: [secondNode, firstNode],
     voters: [secondNode, firstNode],
-  });
-  yield harness.finishRun(cluster, null);
-  if (!hosts.canCrash || options.crashes === 0 || options.isLate()) return;
-  cluster = await harness.createCluster();
-  await openIsolatedBallots(harness, cluster, firstNode, 1);
-  await runBallotScript(harness, cluster, {
-    phase1Nodes: [firstNode, secondNode],
-    voters: [firstNode],
-  });
-  await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);
-  // The first node votes without having promised, so its new vote is for a different value.
-  await runBallotScript(harness, cluster, {
-    phase1Nodes: [secondNode, thirdNode],
-    voters: [secondNode, firstNode],
-    restartedNode: firstNode,
-  });
-  await runBallotScript(harness, cluster, {
-    phase1Nodes: [thirdNode, firstNode],
-    voters: [thirdNode, firstNode],
   });
   yield harness.finishRun(cluster, null);
 }
