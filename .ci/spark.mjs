@@ -64,7 +64,10 @@ function splitSimulatedRuns() {
   const attempts = readFileSync(join(shell.folder, 'calls.txt'), 'utf8').match(/--shard \S+/g);
   assert.deepEqual(attempts.sort(), ['--shard 1/2', '--shard 2/2', '--shard 2/2']);
   const merged = JSON.parse(shell.run('"$PAXCHECK" merge --json results'));
-  assert.deepEqual([merged.verdict, merged.complete, merged.simulatedRuns], ['conforms', true, 10]);
+  assert.deepEqual(
+    [merged.verdict, merged.complete, merged.reached.simulatedRuns],
+    ['conforms', true, 10],
+  );
 }
 
 /** An unsafe verdict must reach the exit code, and must not be retried. */

@@ -105,12 +105,12 @@ export const CLUSTER_OPTIONS = {
   run: integerOption('--run <k>', 'perform only simulated run k of --seed', [0, 1_000_000_000]),
   shrinkRuns: integerOption(
     '--shrink-runs <n>',
-    'maximum runs spent on shrinking a failure',
+    `maximum runs spent on shrinking a failure (default: ${CLUSTER_DEFAULTS.shrinkRuns})`,
     [0, 1_000_000_000],
   ),
   shrinkSeconds: new Option(
     '--shrink-seconds <s>',
-    'Cluster: maximum time spent on shrinking a failure',
+    `Cluster: maximum time spent on shrinking a failure (default: ${CLUSTER_DEFAULTS.shrinkSeconds})`,
   ).argParser(parsePositive),
   threads: integerOption(
     '--threads <n>',

@@ -56,7 +56,7 @@ export class ClusterHarness {
   crashCount = 0;
   /** What the runs of the search reached. Runs that shrink or replay a schedule do not count. */
   reached: ClusterCoverage = NO_COVERAGE;
-  private stuckRunCount = 0;
+  stuckRunCount = 0;
   private latestCluster: DrivenCluster | null = null;
   private readonly recorderFactories = new Map<number, ReturnType<typeof createRecorderFactory>>();
 
@@ -210,6 +210,7 @@ export class ClusterHarness {
     nodeCount = this.nodes.length,
   ): Promise<ClusterRun> {
     const cluster = await this.createCluster(nodeCount);
+    cluster.recorder.endsAtFirstViolation = stopCondition === 'rule';
     const completedActions: NodeAction[] = [];
     let [stuckNode, impossibleActionIndex]: [StuckNode | null, number | null] = [null, null];
     for (const action of typeof actions === 'function' ? actions(cluster) : actions) {

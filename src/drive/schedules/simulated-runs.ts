@@ -67,6 +67,8 @@ export class SimulatedRuns {
     const { harness } = this;
     // Nodes in this process never wait, so Ctrl-C would otherwise not be handled.
     await nextTurn();
+    // After stuck runs the harness omits the liveness phase, which workers would still perform.
+    if (harness.stuckRunCount > 0) await this.close();
     if (!this.isClosed) this.pool ??= this.startPoolIfUseful();
     const position = this.performedCount++;
     const result = await this.pool?.resultAt(position, harness.options.isLate);
@@ -80,9 +82,10 @@ export class SimulatedRuns {
     const run = await simulate(runNumber);
     const hasFailed = classifyFailure(run) !== null;
     const isUnrepeated = isUsable && result.hasFailed && !hasFailed;
-    if (isUnrepeated) this.unrepeatedRunNumber = runNumber;
-    // After stuck runs the harness omits the liveness phase, which workers would still perform.
-    if (isUnrepeated || run.stuckNode !== null) await this.close();
+    if (isUnrepeated) {
+      this.unrepeatedRunNumber = runNumber;
+      await this.close();
+    }
     return hasFailed || isSample ? { run, runNumber } : null;
   }
 

@@ -50,10 +50,6 @@ const FIELDS: Readonly<Record<string, readonly [Test, string]>> = {
   summary: [isString, 'a string'],
   findings: [listOf(objectWith({ rule: isString })), 'a list of findings'],
   rules: [listOf(objectWith({ id: isString, exercised: isCount })), 'a list of rules'],
-  bounds: [
-    objectWith({ random: (value) => value === null || objectWith({ runs: isCount })(value) }),
-    'the bounds of the search',
-  ],
   reached: [isCoverage, 'the counters of the search'],
   assumptions: [listOf(isString), 'a list of strings'],
   notChecked: [listOf(isString), 'a list of strings'],

@@ -14,8 +14,13 @@ const job = (name: string, fields: object = {}, options: object = { seed: 1 }) =
       summary: `summary of ${name}`,
       findings: [],
       rules: [{ id: 'agreement', exercised: 2, result: 'kept' }],
-      bounds: { random: { runs: 10 } },
-      reached: { ...NO_COVERAGE, runs: 10, evidenceRuns: 6 },
+      reached: {
+        ...NO_COVERAGE,
+        runs: 10,
+        evidenceRuns: 6,
+        simulatedRuns: 10,
+        simulatedEvidenceRuns: 6,
+      },
       assumptions: [],
       notChecked: [],
       ...fields,
@@ -30,7 +35,6 @@ describe('merging the shards of a cluster search', () => {
     expect(merge(job('2/2'), job('1/2'), job('2/2'))).toMatchObject({
       verdict: 'conforms',
       duplicates: 1,
-      simulatedRuns: 20,
       reached: { runs: 20, evidenceRuns: 12 },
       rules: [{ exercised: 4 }],
     });

@@ -25,7 +25,6 @@ export interface MergedDrive {
     ClusterReport,
     'verdict' | 'summary' | 'findings'
   >)[];
-  readonly simulatedRuns: number;
   readonly reached: ClusterCoverage;
   readonly rules: ClusterReport['rules'];
   readonly assumptions: readonly string[];
@@ -122,7 +121,6 @@ export function mergeDriveJobs(
     ...allResults.flatMap((result) => describeMismatch(results[0]!, result)),
   ];
   const reached = reports.reduce((sum, report) => mergeCoverage(sum, report.reached), NO_COVERAGE);
-  const simulatedRuns = reports.reduce((sum, { bounds }) => sum + (bounds.random?.runs ?? 0), 0);
   const wasCutShort = reports.some(({ cutShort }) => cutShort === true);
   const doubt =
     incomplete.length > 0 ? 'the results are incomplete' : missingEvidence(reached, wasCutShort);
@@ -139,7 +137,7 @@ export function mergeDriveJobs(
     tested: reports.some(({ tested }) => tested),
     summary:
       verdict === 'conforms'
-        ? `no violations in ${plural(results.length, 'shard')} with ${plural(simulatedRuns, 'simulated run')}`
+        ? `no violations in ${plural(results.length, 'shard')} with ${plural(reached.simulatedRuns, 'simulated run')}`
         : (decisiveResult?.report.summary ?? doubt!),
     complete: incomplete.length === 0,
     incomplete,
@@ -153,7 +151,6 @@ export function mergeDriveJobs(
       summary: result.report.summary,
       findings: result.report.findings,
     })),
-    simulatedRuns,
     reached,
     rules: mergeRules(reports),
     assumptions: [...new Set(reports.flatMap(({ assumptions }) => assumptions))],
