@@ -45,10 +45,16 @@ export interface Checker {
   readonly result: () => CheckResult;
 }
 
+/** A checker for callers that do not need every violation as soon as it occurs. */
+export interface BatchChecker extends Checker {
+  /** Like `add`, but leaves the diagnosis, which examines the whole trace, to `result`. */
+  readonly append: (event: TraceEvent) => void;
+}
+
 const TRACE_NAME = 'events';
 
 /** Creates a checker for one run. Throws TraceError if the header is invalid. */
-export const createChecker = (header: CheckerHeader, options: CheckOptions = {}): Checker =>
+export const createChecker = (header: CheckerHeader, options: CheckOptions = {}): BatchChecker =>
   buildChecker(createTraceContext(header), options);
 
 /**
@@ -57,7 +63,9 @@ export const createChecker = (header: CheckerHeader, options: CheckOptions = {})
  * the events instead of copies, so the caller must pass JSON data and not mutate it. Throws
  * TraceError if the header is invalid.
  */
-export function createCheckerFactory(header: CheckerHeader): (options: CheckOptions) => Checker {
+export function createCheckerFactory(
+  header: CheckerHeader,
+): (options: CheckOptions) => BatchChecker {
   const context = createTraceContext(header);
   return (options) => buildChecker(context, options, context);
 }
@@ -78,7 +86,7 @@ function createTraceContext(header: CheckerHeader): TraceContext {
   return validateHeader(toJsonObject(fullHeader, 0), { file: TRACE_NAME, line: 0 });
 }
 
-function buildChecker(context: TraceContext, options: CheckOptions, series?: object): Checker {
+function buildChecker(context: TraceContext, options: CheckOptions, series?: object): BatchChecker {
   const profile = checkProfileOf(context.header);
   const check = new TraceCheck(profile, context.header, 'harness', options, {
     isLive: true,
@@ -97,22 +105,25 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
       trace: needsNewVersion ? { ...trace, header: withCommandsVersion(trace.header) } : trace,
     };
   };
+  /** Returns true if the event may have introduced a violation. */
+  const push = (rawEvent: TraceEvent): boolean => {
+    const eventPosition: Required<SourcePosition> = { file: TRACE_NAME, line: events.length + 1 };
+    const event = validateEvent(
+      series !== undefined && isSafeJson(rawEvent)
+        ? (rawEvent as unknown as JsonObject)
+        : toJsonObject(rawEvent, eventPosition.line),
+      context,
+      eventPosition,
+    );
+    needsNewVersion ||= needsCommandsVersion(event);
+    events.push({ event, line: eventPosition.line });
+    return check.push(event, eventPosition.line);
+  };
   return {
     result,
-    add(rawEvent) {
-      const eventPosition: Required<SourcePosition> = { file: TRACE_NAME, line: events.length + 1 };
-      const event = validateEvent(
-        series !== undefined && isSafeJson(rawEvent)
-          ? (rawEvent as unknown as JsonObject)
-          : toJsonObject(rawEvent, eventPosition.line),
-        context,
-        eventPosition,
-      );
-      needsNewVersion ||= needsCommandsVersion(event);
-      events.push({ event, line: eventPosition.line });
-      if (!check.push(event, eventPosition.line)) return [];
-      return result().findings.filter((finding) => markReported(reportedKeys, finding));
-    },
+    append: push,
+    add: (event) =>
+      push(event) ? result().findings.filter((finding) => markReported(reportedKeys, finding)) : [],
   };
 }
 

@@ -3,7 +3,7 @@
  * checked incrementally.
  */
 import type { ImpactSearchLimits } from '../../check/diagnosis/impact-search.js';
-import type { Checker, CheckerHeader } from '../../check/checker.js';
+import type { BatchChecker, CheckerHeader } from '../../check/checker.js';
 import type { CheckSummary, Precheck } from '../../check/precheck/precheck.js';
 import { createPrecheckFactory } from '../../check/precheck/precheck.js';
 import type { CheckResult } from '../../check/types/result.js';
@@ -144,7 +144,7 @@ const NO_FINDINGS: readonly Finding[] = [];
 
 export class TraceRecorder {
   /** Undefined as long as the precheck accepts the run. */
-  private startedChecker: Checker | undefined;
+  private startedChecker: BatchChecker | undefined;
   readonly events: TraceEvent[] = [];
   /** For each event, the index of the schedule step in which it happened. */
   private readonly eventSteps: number[] = [];
@@ -154,6 +154,11 @@ export class TraceRecorder {
    * The first consensus violation, if any: two decided values, or a value that was never proposed.
    */
   consensusViolation: Finding | undefined;
+  /**
+   * Set for a run that ends at its first violation. The other events of that step, which may all be
+   * wrong too, are then diagnosed together when the run ends.
+   */
+  endsAtFirstViolation = false;
   /** The distinct (slot, value) pairs that nodes have reported as decided. */
   private readonly reportedDecisions = new Set<string>();
   /** The number of events that `reportedDecisions` covers. It is needed only after a violation. */
@@ -175,7 +180,7 @@ export class TraceRecorder {
   }
 
   /** Replaces the precheck by the checker, which first catches up with the events so far. */
-  private startChecker(): Checker {
+  private startChecker(): BatchChecker {
     if (this.startedChecker !== undefined) return this.startedChecker;
     // Do not run the model checker on rule violations while the schedule is running. `analyze` does
     // that once, after the failing schedule has been shrunk.
@@ -266,8 +271,12 @@ export class TraceRecorder {
 
   /** Appends an event to the trace and checks it. */
   log(event: TraceEvent, step: number): void {
+    const isDeferred = this.endsAtFirstViolation && this.firstViolation !== undefined;
+    if (isDeferred) this.startChecker().append(event);
     const findings =
-      this.precheck?.accepts(event) === true ? NO_FINDINGS : this.startChecker().add(event);
+      isDeferred || this.precheck?.accepts(event) === true
+        ? NO_FINDINGS
+        : this.startChecker().add(event);
     this.cachedResult = this.cachedSummary = undefined;
     this.events.push(event);
     this.eventSteps.push(step);
@@ -275,6 +284,7 @@ export class TraceRecorder {
     // After a violation, the incremental checker stops checking the affected slot, so compute the
     // full result to detect a later disagreement.
     if (
+      !isDeferred &&
       this.firstViolation !== undefined &&
       this.consensusViolation === undefined &&
       this.isLatestEventNewDecision()
@@ -324,7 +334,7 @@ export class TraceRecorder {
   ): CheckResult {
     const explorations = { left: 0, isLate, maxStates };
     const checker = createChecker(this.header, { explorations });
-    for (const event of this.events) checker.add(event);
+    for (const event of this.events) checker.append(event);
     // Allow counterexample searches only after all events are added, so that the searches run once
     // rather than after every event.
     explorations.left = maxImpactSearches * this.profile.searchesPerViolation;

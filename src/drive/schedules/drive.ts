@@ -226,12 +226,10 @@ async function searchClusterSizes(
       hello: hosts.hello,
     };
   });
-  if (
-    report.verdict !== 'conforms' ||
-    evenSplitReport === null ||
-    !usesMajorityQuorums(hello) ||
-    options.isLate()
-  )
+  // A single run is too little evidence to conform, but its failure may need the extra node.
+  const hasPassed =
+    report.verdict === 'conforms' || (options.run !== undefined && report.findings.length === 0);
+  if (!hasPassed || evenSplitReport === null || !usesMajorityQuorums(hello) || options.isLate())
     return report;
   if (!driveProfileOf(hello).hasFastBallots)
     return mergeExtraNodeReport(report, false, evenSplitReport);

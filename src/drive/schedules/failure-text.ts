@@ -12,8 +12,6 @@ import { formatNodeAction } from '../cluster/schedule.js';
 import type { Shrinking } from './failures.js';
 import type { ClusterFinding, ClusterReport } from './report.js';
 
-const SUGGESTED_SCHEDULE_FILE = 'schedule.json';
-
 /** Lists the commands that repeat the report's first failure. */
 export function reproduceCommands(
   { findings: [finding], bounds: { seed } }: ClusterReport,
@@ -33,8 +31,8 @@ export function reproduceCommands(
   const runArguments = simulatedRun === undefined ? [] : ['--run', String(simulatedRun)];
   return [
     ...found,
-    ['Reproduce', commandWith(...runArguments, '--save', SUGGESTED_SCHEDULE_FILE)],
-    ['Replay', commandWith('--replay', SUGGESTED_SCHEDULE_FILE)],
+    ['Reproduce', commandWith(...runArguments)],
+    ['Save', 'add --save FILE to write the schedule, and rerun it with --replay FILE'],
   ];
 }
 
@@ -43,11 +41,14 @@ const escapeControlCharacters = (line: string): string =>
   line.replace(/[\p{Cc}\p{Cf}]/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
 
 /** Returns the lines of each action: the action, then the events that it caused. */
-function describeActions({ actions, events, severity }: ClusterFinding): string[][] {
+function describeActions(
+  { actions, events, severity }: ClusterFinding,
+  showsEvent: (line: number) => boolean = () => true,
+): string[][] {
   const lines = actions.map((action, index) => [`${index + 1}. ${formatNodeAction(action)}`]);
   if (severity !== 'liveness')
     for (const [index, { action, event }] of events.entries())
-      if (event.kind !== 'propose')
+      if (event.kind !== 'propose' && showsEvent(index + 1))
         lines[action]?.push(`     event ${index + 1}: ${describeEvent(event)}`);
   return lines;
 }
@@ -61,22 +62,21 @@ const MAX_FULL_SCHEDULE_ACTIONS = 30;
 const SHOWN_LAST_ACTIONS = 5;
 const MAX_SHOWN_CITED_EVENTS = 8;
 
-/** Formats the end of a schedule and the actions that caused the events which the finding cites. */
+/** Formats the last actions of a schedule, and the events that the finding cites with their actions. */
 function describeScheduleExcerpt(finding: ClusterFinding): string[] {
   const { actions, events, because, line } = finding;
-  const citedActions = new Set(
-    [...because.slice(-MAX_SHOWN_CITED_EVENTS), line ?? 0].map(
-      (cited) => events[cited - 1]?.action,
-    ),
-  );
+  const citedLines = [...because.slice(-MAX_SHOWN_CITED_EVENTS), line ?? 0];
+  const citedActions = new Set(citedLines.map((cited) => events[cited - 1]?.action));
   const isShown = (index: number): boolean =>
     index >= actions.length - SHOWN_LAST_ACTIONS || citedActions.has(index);
   const hiddenCount = actions.filter((_, index) => !isShown(index)).length;
   return [
-    ...describeActions(finding).flatMap((lines, index) => {
-      if (isShown(index)) return lines;
-      return index === 0 || isShown(index - 1) ? ['...'] : [];
-    }),
+    ...describeActions(finding, (eventLine) => citedLines.includes(eventLine)).flatMap(
+      (lines, index) => {
+        if (isShown(index)) return lines;
+        return index === 0 || isShown(index - 1) ? ['...'] : [];
+      },
+    ),
     `${count(hiddenCount)} of ${plural(actions.length, 'action')} hidden; --verbose and --save give all.`,
   ];
 }
