@@ -207,7 +207,7 @@ async function searchClusterSizes(
           ),
         )
       : undefined;
-  const sizes = largeClusterProblem === null ? [nodes, nodes, LARGE_CLUSTER_NODES] : [nodes];
+  const sizes = largeClusterProblem === null ? [nodes, nodes, nodes, LARGE_CLUSTER_NODES] : [nodes];
   const { report, hello } = await withNodes(connect, Math.max(...sizes), async (hosts) => {
     const runAllSizes = (suiteHosts: NodeHosts): Promise<ClusterReport> =>
       runSuite(suiteHosts, {}, sizes);

@@ -99,6 +99,8 @@ export async function replaySchedule(
 const SYSTEMATIC_TIME_SHARE = 0.25;
 const SIMULATION_TIME_SHARE = 0.8;
 
+const MAX_STOPPED_RUNS_PER_RULE = 3;
+
 class ClusterSuite {
   private readonly triage: FailureTriage;
   private readonly simulatedRuns: SimulatedRuns;
@@ -196,13 +198,22 @@ class ClusterSuite {
 
   private async runSimulation(): Promise<number> {
     const { harness, bounds, simulatedRuns: runs } = this;
+    // A frequent violation that is not known to be unsafe would end every run early and hide other
+    // bugs, so later runs continue past it. A single run must get as far as it did in the search.
+    const stoppedRunsByRule = new Map<string, number>();
+    const stopsAt = ({ rule }: { readonly rule: string }): boolean =>
+      runs.plannedCount > 1 && (stoppedRunsByRule.get(rule) ?? 0) < MAX_STOPPED_RUNS_PER_RULE;
     try {
       while (
         runs.performedCount < runs.plannedCount &&
         !this.hasFoundUnsafe &&
         !this.isOutOfTime(SIMULATION_TIME_SHARE)
       ) {
-        const performed = await runs.next((runNumber) => simulateRun(harness, bounds, runNumber));
+        const performed = await runs.next((runNumber) =>
+          simulateRun(harness, bounds, runNumber, stopsAt),
+        );
+        const rule = performed?.run.cluster.recorder.firstViolation?.rule;
+        if (rule !== undefined) stoppedRunsByRule.set(rule, (stoppedRunsByRule.get(rule) ?? 0) + 1);
         if (performed !== null) await this.triage.examine(performed.run, performed.runNumber);
         this.progress(`${runs.performedCount} of ${runs.plannedCount} simulated runs`);
       }

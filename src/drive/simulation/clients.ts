@@ -9,14 +9,13 @@ import type { RunSettings } from './swarm.js';
 /** The probability that a request repeats a recent value, as a client does when it retries. */
 const RETRY_RATE = 0.1;
 
-const OPERATION_CHOICES = ['read', 'read', 'write', 'write', 'compare-and-set'] as const;
+const ANSWER_KINDS: ReadonlySet<string> = new Set(['returned', 'unknown', 'failed']);
+
+const UPDATE_CHOICES = ['write', 'write', 'compare-and-set'] as const;
 
 export class Clients {
-  /**
-   * The last two nodes that broadcast a message. The earlier one may be a deposed leader that still
-   * serves clients.
-   */
-  private recentLeaders: readonly string[] = [];
+  /** The steps in which the unanswered register operations began, oldest first. */
+  private readonly openOperationsByNode = new Map<string, number[]>();
 
   constructor(
     private readonly harness: ClusterHarness,
@@ -26,24 +25,52 @@ export class Clients {
     private readonly limits: { readonly proposals: number; readonly values: number },
   ) {}
 
-  observe({ node, sentCount }: NodeStep): void {
-    if (sentCount > 1 && this.recentLeaders[0] !== node)
-      this.recentLeaders = [node, ...this.recentLeaders.slice(0, 1)];
+  observe({ node, input, firstEventIndex }: NodeStep): void {
+    const openOperations = this.openOperationsByNode.get(node);
+    if (openOperations === undefined) return;
+    if (input === 'restart') openOperations.length = 0;
+    const { events } = this.environment.cluster.recorder;
+    for (let index = firstEventIndex; index < events.length; index++)
+      if (ANSWER_KINDS.has(events[index]!.kind)) openOperations.shift();
   }
 
-  /** Sends one request. Returns false if no more are allowed or no node is running. */
-  async sendRequest(): Promise<boolean> {
+  /** Sends one request. Returns false if the chosen node cannot take one now. */
+  sendRequest(): Promise<boolean> {
     const { environment, random, settings } = this;
-    const { cluster } = environment;
-    const isRunning = (node: string): boolean => environment.isRunning(node);
-    const leaders = this.recentLeaders.filter(isRunning);
-    const targets =
-      leaders.length > 0 && random.chance(settings.leaderAffinity)
-        ? leaders
-        : cluster.nodes.filter(isRunning);
-    if (targets.length === 0 || cluster.proposalCount >= this.limits.proposals) return false;
-    await environment.perform({ do: 'propose', node: random.pick(targets), ...this.nextRequest() });
+    const leaders = environment.leaders.filter((node) => this.canTakeRequest(node));
+    const prefersLeader = leaders.length > 0 && random.chance(settings.leaderAffinity);
+    return this.sendRequestTo(random.pick(prefersLeader ? leaders : environment.cluster.nodes));
+  }
+
+  /** Sends one request. Returns false if no node can take one. */
+  async sendRequestAnywhere(): Promise<boolean> {
+    const nodes = this.environment.cluster.nodes.filter((node) => this.canTakeRequest(node));
+    return nodes.length > 0 && this.sendRequestTo(this.random.pick(nodes));
+  }
+
+  async sendRequestTo(node: string): Promise<boolean> {
+    const { environment } = this;
+    if (!this.canTakeRequest(node)) return false;
+    const request = this.nextRequest();
+    if (request.does !== undefined)
+      this.openOperationsByNode.set(node, [
+        ...(this.openOperationsByNode.get(node) ?? []),
+        environment.stepCount,
+      ]);
+    await environment.perform({ do: 'propose', node, ...request });
     return true;
+  }
+
+  /**
+   * A register's clients wait for their answers, up to a timeout. Operations that overlap constrain
+   * each other little, so a backlog would hide anomalies and slow the linearizability check.
+   */
+  private canTakeRequest(node: string): boolean {
+    const { environment, settings } = this;
+    if (!environment.isRunning(node) || environment.cluster.proposalCount >= this.limits.proposals)
+      return false;
+    const startStep = this.openOperationsByNode.get(node)?.at(-settings.clientsPerNode);
+    return startStep === undefined || environment.stepCount - startStep > settings.patienceSteps;
   }
 
   private nextRequest(): ClientRequest {
@@ -51,7 +78,10 @@ export class Clients {
     const { cluster } = this.environment;
     const { proposalCount } = cluster;
     if (harness.hosts.operationTypes.size > 0)
-      return harness.registerRequest(random.pick(OPERATION_CHOICES), cluster);
+      return harness.registerRequest(
+        random.chance(this.settings.readShare) ? 'read' : random.pick(UPDATE_CHOICES),
+        cluster,
+      );
     const index = random.chance(RETRY_RATE)
       ? Math.max(0, proposalCount - 1 - random.below(4))
       : proposalCount;

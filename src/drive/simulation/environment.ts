@@ -8,6 +8,8 @@ import { Agenda } from './agenda.js';
 import type { RandomChoices } from './random-choices.js';
 import type { RunSettings } from './swarm.js';
 
+export type LinkTest = (from: string, to: string) => boolean;
+
 type ActionAtNode = Extract<NodeAction, { do: 'propose' | 'fire' | 'crash' | 'restart' }>;
 
 /** What a node did in one step, as far as can be seen without reading its messages. */
@@ -29,6 +31,11 @@ const MAX_TICKS_PER_TIMEOUT = 30;
 export class Environment {
   /** The number of steps so far, in each of which a node handled one input. */
   stepCount = 0;
+  /**
+   * The latest two nodes that broadcast in response to a message or request, as leaders do. The
+   * second may be a deposed leader that still serves clients.
+   */
+  leaders: readonly string[] = [];
   /** The faults that cannot be told from the actions of the run. */
   readonly faultCounts = {
     partitions: 0,
@@ -38,9 +45,9 @@ export class Environment {
     earlyTimers: 0,
   };
   /** Returns true for the links that a partition currently cuts. */
-  private isCut: (from: string, to: string) => boolean = () => false;
+  private isCut: LinkTest | null = null;
   private readonly pausedNodes = new Set<string>();
-  private nowMs = 0;
+  nowMs = 0;
   private readonly dueInputs = new Agenda<InFlightMessage | PendingTimer>();
   /** Messages with a long delay, by the step in which they travel on. */
   private readonly delayedMessages = new Agenda<InFlightMessage>();
@@ -81,6 +88,10 @@ export class Environment {
     };
   }
 
+  get isPartitioned(): boolean {
+    return this.isCut !== null;
+  }
+
   isRunning(node: string): boolean {
     return !this.cluster.crashedNodes.has(node) && !this.pausedNodes.has(node);
   }
@@ -113,8 +124,8 @@ export class Environment {
     return message !== undefined;
   }
 
-  /** Replaces the current partition. */
-  cutLinks(isCut: (from: string, to: string) => boolean): void {
+  /** Replaces the current partition, or heals it. */
+  cutLinks(isCut: LinkTest | null): void {
     this.isCut = isCut;
     this.releaseHeldInputs();
   }
@@ -168,6 +179,8 @@ export class Environment {
   private endStep(node: string, input: NodeStep['input'], firstEventIndex: number): void {
     const { sentCount, timerCount } = this;
     this.stepCount++;
+    if (sentCount > 1 && input !== 'fire' && node !== this.leaders[0])
+      this.leaders = [node, ...this.leaders.slice(0, 1)];
     this.observe({ node, input, firstEventIndex, sentCount, timerCount });
   }
 
@@ -207,7 +220,7 @@ export class Environment {
   }
 
   private isReachable({ from, to }: InFlightMessage): boolean {
-    return this.isRunning(to) && (from === to || !this.isCut(from, to));
+    return this.isRunning(to) && (from === to || this.isCut?.(from, to) !== true);
   }
 
   private expire(timer: PendingTimer): Promise<void> | undefined {

@@ -4,25 +4,37 @@
  * within a few steps of such a change of state.
  */
 import { Agenda } from './agenda.js';
-import type { Environment, NodeStep } from './environment.js';
+import type { Clients } from './clients.js';
+import type { Environment, LinkTest, NodeStep } from './environment.js';
 import type { RandomChoices } from './random-choices.js';
 import type { FaultKind, RunSettings } from './swarm.js';
 
+const MEAN_STEPS_TO_HEAL = 20;
+
 export class FaultInjector {
   /** Aimed faults and the ends of faults, by the step in which they are due. */
-  private readonly plannedChanges = new Agenda<() => Promise<void> | void>();
+  private readonly plannedChanges = new Agenda<() => unknown>();
   private readonly countsByStepShape = new Map<number, number>();
   private readonly bitsByEventKind = new Map<string, number>();
+  /** The counts start anew with each leader. */
+  private countedLeader: string | undefined;
   private partitionCount = 0;
+  private readonly completionBits: number;
+  /** The latest step in which a node decided a value or answered a client. */
+  lastProgressStep = 0;
 
   constructor(
     private readonly environment: Environment,
+    private readonly clients: Clients,
     private readonly settings: RunSettings,
     private readonly random: RandomChoices,
     private readonly mayCrash: () => boolean,
-  ) {}
+  ) {
+    const { completionKinds } = environment.cluster.profile;
+    this.completionBits = completionKinds.reduce((bits, kind) => bits | this.bitOf(kind), 0);
+  }
 
-  /** Plans a fault at the step's node, with a probability that falls as such steps recur. */
+  /** Plans a request or a fault after a step, with a probability that falls as such steps recur. */
   observe({ node, input, firstEventIndex, sentCount, timerCount }: NodeStep): void {
     const { random, settings, environment } = this;
     const { events } = environment.cluster.recorder;
@@ -32,9 +44,21 @@ export class FaultInjector {
     let shape = 4 * timerCount + (sentCount > 1 ? 2 : 0) + (input === 'fire' ? 1 : 0);
     for (let index = firstEventIndex; index < events.length; index++)
       shape |= this.bitOf(events[index]!.kind);
+    if ((shape & this.completionBits) !== 0) this.noteProgress();
+    if (environment.leaders[0] !== this.countedLeader) {
+      this.countedLeader = environment.leaders[0];
+      this.countsByStepShape.clear();
+    }
     const count = (this.countsByStepShape.get(shape) ?? 0) + 1;
     this.countsByStepShape.set(shape, count);
-    if (random.chance(settings.aimRate / Math.sqrt(count)))
+    const novelty = 1 / count ** 3;
+    if (random.chance(settings.aimedRequestRate * novelty)) {
+      const target = random.chance(0.5) ? node : (environment.leaders[1] ?? node);
+      this.plannedChanges.add(environment.stepCount, () => this.clients.sendRequestTo(target));
+    }
+    const aimRate =
+      node === environment.leaders[0] ? settings.leaderAimRate : settings.followerAimRate;
+    if (random.chance(aimRate * novelty))
       this.plannedChanges.add(
         environment.stepCount + Math.floor(random.exponential(settings.aimDelaySteps)),
         () => this.inject(random.pick(settings.faultKinds), node),
@@ -48,7 +72,11 @@ export class FaultInjector {
 
   injectAtRandom(): Promise<void> {
     const { random, settings, environment } = this;
-    return this.inject(random.pick(settings.faultKinds), random.pick(environment.cluster.nodes));
+    const leader = random.chance(settings.faultAffinity) ? environment.leaders[0] : undefined;
+    return this.inject(
+      random.pick(settings.faultKinds),
+      leader ?? random.pick(environment.cluster.nodes),
+    );
   }
 
   /** Makes the next planned change now. Returns false if there is none. */
@@ -56,6 +84,13 @@ export class FaultInjector {
     const change = this.plannedChanges.takeNext();
     await change?.();
     return change !== undefined;
+  }
+
+  /** Once one side of a partition has moved on, the sides differ, and their reunion is a test. */
+  private noteProgress(): void {
+    const { environment, random, settings } = this;
+    this.lastProgressStep = environment.stepCount;
+    if (random.chance(settings.healRate)) this.planHeal(MEAN_STEPS_TO_HEAL);
   }
 
   private bitOf(eventKind: string): number {
@@ -120,29 +155,31 @@ export class FaultInjector {
     return 2 * (runningCount - 1) > nodes.length || this.random.chance(0.2);
   }
 
-  private partition(
-    direction: 'partitions' | 'oneWayPartitions',
-    isCut: (from: string, to: string) => boolean,
-  ): void {
+  private partition(direction: 'partitions' | 'oneWayPartitions', isCut: LinkTest): void {
     this.environment.faultCounts[direction]++;
-    const partitionNumber = ++this.partitionCount;
+    this.partitionCount++;
     this.environment.cutLinks(isCut);
-    this.planEnd(() => {
-      if (partitionNumber === this.partitionCount) this.environment.cutLinks(() => false);
-    });
+    this.planHeal(this.settings.faultSteps);
   }
 
-  private planEnd(end: () => Promise<void> | void): void {
-    const { environment, random, settings } = this;
-    this.plannedChanges.add(
-      environment.stepCount + 1 + random.exponential(settings.faultSteps),
-      end,
-    );
+  /** Plans the end of the current partition, if no other has replaced it by then. */
+  private planHeal(meanSteps: number): void {
+    const { environment, partitionCount } = this;
+    if (!environment.isPartitioned) return;
+    this.planEnd(() => {
+      if (partitionCount === this.partitionCount) environment.cutLinks(null);
+    }, meanSteps);
+  }
+
+  private planEnd(end: () => unknown, meanSteps = this.settings.faultSteps): void {
+    const { environment, random } = this;
+    this.plannedChanges.add(environment.stepCount + 1 + random.exponential(meanSteps), end);
   }
 
   /** Saves the steps that the other nodes would spend waiting for the unreachable ones. */
   private async hastenTakeover(unreachableNodes: readonly string[]): Promise<void> {
     const { environment, random, settings } = this;
+    if (random.chance(settings.strandRate)) await this.clients.sendRequestTo(unreachableNodes[0]!);
     const otherNodes = environment.cluster.nodes.filter((node) => !unreachableNodes.includes(node));
     if (otherNodes.length > 0 && random.chance(settings.takeoverRate))
       await environment.timeOut(random.pick(otherNodes));

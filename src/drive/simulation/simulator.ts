@@ -19,6 +19,9 @@ import { drawSettings } from './swarm.js';
 /** A run ends early if its nodes send messages much faster than they can be delivered. */
 const MAX_MESSAGES_IN_FLIGHT = 1000;
 
+/** Faults that prevent all progress for this long test little, so the run ends. */
+const MAX_STEPS_WITHOUT_PROGRESS = 500;
+
 /** The most requests to a single-decree cluster, which can decide only one of them. */
 const MAX_SINGLE_DECREE_REQUESTS = 6;
 
@@ -58,6 +61,7 @@ export async function simulateRun(
   const isOver = (): boolean =>
     hasFailed() ||
     environment.stepCount >= steps ||
+    environment.stepCount - faults.lastProgressStep > MAX_STEPS_WITHOUT_PROGRESS ||
     cluster.performedActions.length >= actions ||
     cluster.inFlightCount >= MAX_MESSAGES_IN_FLIGHT;
   const maxCrashes = cluster.canCrash ? Math.min(crashes, killAllowance(harness, runNumber)) : 0;
@@ -67,8 +71,8 @@ export async function simulateRun(
     faults.observe(step);
     clients.observe(step);
   });
-  const faults = new FaultInjector(environment, settings, random, mayCrash);
   const clients = new Clients(harness, environment, settings, random, { proposals, values });
+  const faults: FaultInjector = new FaultInjector(environment, clients, settings, random, mayCrash);
 
   while (!isOver()) {
     while (faults.isChangeDue) await faults.makeNextChange();
@@ -81,9 +85,16 @@ export async function simulateRun(
       (random.chance(0.5) && environment.endNextDelay()) ||
       (await faults.makeNextChange()) ||
       environment.endNextDelay() ||
-      (await clients.sendRequest());
+      (await clients.sendRequestAnywhere());
     if (!hasContinued) break;
   }
   cluster.listener = undefined;
-  return harness.finishRun(cluster, hasFailed() ? null : random.pick(cluster.nodes));
+  return harness.finishRun(
+    cluster,
+    hasFailed() || !random.chance(settings.livenessRate) ? null : random.pick(cluster.nodes),
+    {
+      faults: environment.faultCounts,
+      virtualMs: environment.nowMs,
+    },
+  );
 }
