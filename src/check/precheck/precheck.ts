@@ -12,6 +12,7 @@ import type { TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { checkLinearizability } from '../linearizability/linearizability.js';
+import { ValueIds, effectOf, parseOperations } from '../linearizability/operations.js';
 import type { CheckResult } from '../types/result.js';
 import { isTested } from '../types/result.js';
 import type { UsualFields } from './event-fields.js';
@@ -25,6 +26,7 @@ import {
 import { createRuleCounts, reportableCounts } from './rule-counts.js';
 import type { Report } from './textbook-paxos.js';
 import { TextbookPaxos } from './textbook-paxos.js';
+import { hasPlainLinearization } from './unique-writes.js';
 
 /** The part of a check result that the precheck can give. */
 export type CheckSummary = Pick<CheckResult, 'findings' | 'exercised' | 'tested' | 'lost'>;
@@ -162,14 +164,23 @@ export class Precheck {
       ...reportableCounts(this.exercised, this.header.complete),
     };
     if (!this.isRegister) return { findings: [], exercised, tested: isTested(exercised), lost: 0 };
-    const { isLinearizable, operations } = checkLinearizability(
-      this.clientEvents,
-      this.header.initial,
-    );
-    if (isLinearizable !== true) return undefined;
+    if (!this.isLinearizable()) return undefined;
+    const operations = this.clientEvents.filter(({ event }) => event.kind === 'returned').length;
     exercised.agreement = Math.max(0, this.paxos.choiceCount - 1);
     if (operations > 0) exercised[LINEARIZABILITY_RULE.id] = operations;
     return { findings: [], exercised, tested: operations > 0 || isTested(exercised), lost: 0 };
+  }
+
+  private isLinearizable(): boolean {
+    const { initial } = this.header;
+    const valueIds = new ValueIds();
+    const effects = parseOperations(this.clientEvents, valueIds)
+      .map((operation) => effectOf(operation, true))
+      .filter((effect) => effect !== null);
+    return (
+      (initial !== undefined && hasPlainLinearization(effects, valueIds.idOf(initial))) ||
+      checkLinearizability(this.clientEvents, initial).isLinearizable === true
+    );
   }
 
   private takeProtocolStep(node: NodeState, event: UsualFields): boolean {

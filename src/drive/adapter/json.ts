@@ -12,7 +12,7 @@ const MAX_DIRECT_DEPTH = 32;
 export const isPlainObject = (value: unknown): value is Readonly<Fields> =>
   typeof value === 'object' &&
   value !== null &&
-  Object.getPrototypeOf(value) === Object.prototype &&
+  value.constructor === Object &&
   (value as Fields).toJSON === undefined;
 
 /**
@@ -32,29 +32,32 @@ function copyPlainData(value: unknown, depth: number): unknown {
   // Adding 0 turns -0 into 0.
   if (typeof value === 'number') return Number.isFinite(value) ? value + 0 : null;
   if (depth === MAX_DIRECT_DEPTH) return undefined;
-  if (Array.isArray(value)) return 'toJSON' in value ? undefined : copyItems(value, depth + 1);
+  if (Array.isArray(value))
+    return value.constructor === Array && !('toJSON' in value)
+      ? copyItems(value, depth + 1)
+      : undefined;
   return isPlainObject(value) ? copyFields(value, depth + 1) : undefined;
 }
 
+// Cloning and then replacing the few nested parts is faster than building a copy part by part.
 function copyItems(items: readonly unknown[], depth: number): unknown[] | undefined {
-  const copy = new Array<unknown>(items.length);
-  for (let index = 0; index < items.length; index++) {
-    const item = items[index];
-    const itemCopy = typeof item === 'string' ? item : copyPlainData(item, depth);
-    if (itemCopy === undefined) return undefined;
-    copy[index] = itemCopy;
+  const copy = items.slice();
+  for (let index = 0; index < copy.length; index++) {
+    const item = copy[index];
+    if (typeof item !== 'string' && (copy[index] = copyPlainData(item, depth)) === undefined)
+      return undefined;
   }
   return copy;
 }
 
 function copyFields(fields: Readonly<Fields>, depth: number): Fields | undefined {
-  const copy: Fields = {};
-  for (const name in fields) {
-    const field = fields[name];
-    if (field === undefined) continue;
-    const fieldCopy = typeof field === 'string' ? field : copyPlainData(field, depth);
-    if (fieldCopy === undefined || name === '__proto__') return undefined;
-    copy[name] = fieldCopy;
+  const copy = { ...fields };
+  for (const name in copy) {
+    const field = copy[name];
+    if (typeof field === 'string' || (typeof field === 'number' && field > 0 && field < Infinity))
+      continue;
+    if (field === undefined) Reflect.deleteProperty(copy, name);
+    else if ((copy[name] = copyPlainData(field, depth)) === undefined) return undefined;
   }
   return copy;
 }

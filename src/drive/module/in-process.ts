@@ -35,11 +35,13 @@ export async function buildAnswer(id: number, body: () => Promise<object>): Prom
 /** A client request's id (`op`) and, for a register, its type (`does`) and expected value. */
 export type ClientOperation = Pick<ProposeCommand, 'does' | 'expected' | 'op'>;
 
-export const operationOf = ({ does, expected, op }: ProposeCommand): ClientOperation => ({
-  ...(does !== undefined && { does }),
-  ...(expected !== undefined && { expected }),
-  ...(op !== undefined && { op }),
-});
+export function operationOf({ does, expected, op }: ClientOperation): ClientOperation {
+  const operation: ClientOperation = {};
+  if (does !== undefined) operation.does = does;
+  if (expected !== undefined) operation.expected = expected;
+  if (op !== undefined) operation.op = op;
+  return operation;
+}
 
 export abstract class InProcessConnection implements Connection {
   protected id = 0;

@@ -188,7 +188,7 @@ export class LocalClusterConnection extends InProcessConnection {
     return this.responder.answer(command);
   }
 
-  /** Delivers messages and fires timers, which are most steps, without building a command. */
+  /** Passes an input to a running node without building a command. */
   callNode(name: string, request: NodeRequest): NodeAnswer | Promise<NodeAnswer> | undefined {
     const node = this.responder.nodes.get(name);
     if (node === undefined || this.record !== undefined) return undefined;
@@ -198,6 +198,11 @@ export class LocalClusterConnection extends InProcessConnection {
         effects = node.deliver(copyJson(request.message), request.from!);
       else if (request.command === 'fire' && node.fire !== undefined)
         effects = node.fire(request.timer);
+      else if (request.command === 'propose')
+        effects = node.propose(
+          copyJson(request.value),
+          copyJson(operationOf(request)) as ClientOperation,
+        );
       else return undefined;
       const answer = copyUsualEffects(this.id + 1, effects, this.responder.nodes);
       if (answer === undefined) return this.answerBySchema(name, request, () => effects);

@@ -54,6 +54,10 @@ describe('register clusters', () => {
     ['a value to propose', [undefined]],
   ])('uses only the supported operations on nodes that support %s', async (_, supportedTypes) => {
     class RestrictedNodes extends LocalClusterConnection {
+      override callNode(): undefined {
+        return undefined;
+      }
+
       protected override answer(command: DriveCommand): Promise<unknown> {
         return command.command === 'propose' && !supportedTypes.includes(command.does)
           ? Promise.resolve({ id: command.id, unsupported: true })
