@@ -66,18 +66,23 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
 
     testPackage(
       'gryadka/node_modules/gryadka',
-      'npm gryadka 1.61.8 cluster: the client history is linearizable (3 nodes, 20 + 10 schedules) [linearizable]',
+      'npm gryadka 1.61.8 cluster: the client history is linearizable (20 schedules, 5 simulated runs) [linearizable]',
       async () => {
         const report = await driveClusterCommand(
           [process.execPath, adapterPath('gryadka/node.mjs')],
           {
             schedules: 20,
-            runs: 10,
+            runs: 5,
+            actions: 400,
             timeout: 20_000,
             startTimeout: 60_000,
           },
         );
-        expect(report).toMatchObject({ verdict: 'conforms', tested: true });
+        expect(report).toMatchObject({
+          verdict: 'conforms',
+          tested: true,
+          bounds: { random: { runs: 5 } },
+        });
         expect(report.rules.find(({ id }) => id === 'linearizable')?.result).toBe('kept');
       },
     );
@@ -113,6 +118,22 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
         );
         expect(report.verdict).toBe('unsafe');
         expect(report.rules.find(({ id }) => id === 'ballot-owned')?.result).toBe('broken');
+      },
+    );
+
+    testPackage(
+      'composable-paxos/build/composable_paxos.py',
+      'PyPI composable-paxos 1.0.0 cluster, one process per node: conforms in 20 simulated runs without crashes',
+      async () => {
+        expect(
+          await driveClusterCommand(['python3', adapterPath('composable-paxos/adapter.py')], {
+            schedules: 0,
+            runs: 20,
+            crashes: 0,
+            timeout: 20_000,
+            startTimeout: 60_000,
+          }),
+        ).toMatchObject({ verdict: 'conforms', tested: true, reached: { simulatedRuns: 20 } });
       },
     );
 

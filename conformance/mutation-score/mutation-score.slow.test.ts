@@ -143,13 +143,14 @@ describe('the mutation score of leaders, learners and clusters', () => {
     );
   });
 
-  test('Multi-Paxos nodes that batch their messages conform (3 nodes, 10 schedules)', async () => {
+  test('Multi-Paxos nodes that batch their messages conform (10 simulated runs)', async () => {
     const { module } = NODE_VARIANTS.find(({ id }) => id === 'batches')!;
     const transcriptLines: string[] = [];
     expect(
       await driveClusterModule(module(), 'batches', {
         schedules: 0,
         runs: 10,
+        actions: 100,
         transcript: (line) => transcriptLines.push(line),
       }),
     ).toMatchObject({ verdict: 'conforms', tested: true, findings: [] });

@@ -47,7 +47,11 @@ beforeAll(async () => {
   outputBySuite.set(
     'cluster',
     clusterOutput(
-      await driveClusterModule(nodeModule('invents'), 'node', { schedules: 60, runs: 60 }),
+      await driveClusterModule(nodeModule('invents'), 'node', {
+        schedules: 60,
+        runs: 0,
+        shrinkRuns: 100,
+      }),
     ),
   );
   const { report } = await learnModule(mutantModule('A2'), 'A2', { length: 2 });

@@ -3,7 +3,7 @@ import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import type { NodeBug } from '../../../conformance/subjects/node.js';
 import { contestedValueRuns } from './contested.js';
-import { searchImpactVerdict } from './failures.js';
+import { searchImpact } from './failures.js';
 
 async function worstVerdict(bug: NodeBug): Promise<string> {
   const module = nodeModule(bug);
@@ -17,7 +17,7 @@ async function worstVerdict(bug: NodeBug): Promise<string> {
     cluster: { recorder },
   } of contestedValueRuns(harness))
     if (recorder.firstViolation !== undefined && verdict !== 'unsafe')
-      verdict = searchImpactVerdict(recorder, harness.options);
+      verdict = searchImpact(recorder, harness.options).verdict;
   return verdict;
 }
 

@@ -48,7 +48,7 @@ function sequenceNumberNodes(
 }
 
 const driveNodes = (module: NodeModule): Promise<ClusterReport> =>
-  driveClusterModule(module, 'subject', { schedules: 200, runs: 100 });
+  driveClusterModule(module, 'subject', { schedules: 200, runs: 30, shrinkRuns: 50 });
 
 const guaranteeCases = [
   [

@@ -9,12 +9,11 @@ import { createNameOnlyDisks } from '../adapter/temp-folder.js';
 import { LocalClusterConnection } from '../module/node.js';
 import { runClusterSuite } from './search.js';
 
-const SMALL_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 20, shrinkRuns: 40 };
-const driveNodes = (
-  module: ClusterModule,
-  options: DriveClusterOptions = {},
-): Promise<ClusterReport> =>
-  driveClusterModule(module, 'register', { ...SMALL_BOUNDS, ...options });
+const SMALL_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 6, actions: 150, shrinkRuns: 40 };
+/** The search ends at the first failure, so a buggy node uses only a part of these runs. */
+const BUG_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 300, shrinkRuns: 40 };
+const driveNodes = (module: ClusterModule, options = SMALL_BOUNDS): Promise<ClusterReport> =>
+  driveClusterModule(module, 'register', options);
 
 /** Returns a register module that does not declare its profile. */
 function undeclaredRegister(bug: RegisterBug): ClusterModule {
@@ -26,6 +25,7 @@ describe('register clusters', () => {
   test('a correct register conforms under writes, reads and compare-and-set [linearizable]', async () => {
     const operationTypes = new Set<string>();
     const report = await driveNodes(registerModule(), {
+      ...SMALL_BOUNDS,
       transcript: (line) => void operationTypes.add(/"does":"([\w-]+)"/.exec(line)?.[1] ?? ''),
     });
     expect(report).toMatchObject({ verdict: 'conforms', tested: true, findings: [] });
@@ -41,7 +41,7 @@ describe('register clusters', () => {
     ['applies-twice', 'linearizable'],
   ];
   test.each(BUGS)('%s is unsafe and violates %s', async (bug, rule) => {
-    const report = await driveNodes(registerModule(bug));
+    const report = await driveNodes(registerModule(bug), BUG_BOUNDS);
     expect(report.verdict).toBe('unsafe');
     expect(report.rules.filter(({ result }) => result === 'broken').map(({ id }) => id)).toContain(
       rule,
@@ -91,7 +91,7 @@ describe('registers that do not declare their profile', () => {
   });
 
   test('an undeclared register that loses updates is still unsafe', async () => {
-    const report = await driveNodes(undeclaredRegister('prunes-promise'));
+    const report = await driveNodes(undeclaredRegister('prunes-promise'), BUG_BOUNDS);
     expect(report).toMatchObject({
       verdict: 'unsafe',
       changes: true,

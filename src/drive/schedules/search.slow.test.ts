@@ -10,13 +10,14 @@ import type { Effects, LocalNode, NodeModule } from '../module/node.js';
 import { describeClusterReport } from './report-text.js';
 import type { ClusterReport } from './report.js';
 import type { Schedule } from '../cluster/schedule.js';
+import { MAX_EVENTS_PER_RUN } from '../cluster/trace-recorder.js';
 import type { NodeFailure } from './search.js';
 
 const driveNodes = (
   module: NodeModule,
   options: DriveClusterOptions = {},
 ): Promise<ClusterReport> =>
-  driveClusterModule(module, 'subject', { schedules: 60, runs: 60, ...options });
+  driveClusterModule(module, 'subject', { schedules: 60, runs: 60, shrinkRuns: 400, ...options });
 
 const scheduleOf = ({ findings, bounds }: ClusterReport): Schedule => ({
   format: 'paxcheck-schedule',
@@ -672,7 +673,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
       'messages without end',
       {
         deliver: (message) => ({
-          out: Array.from({ length: 3000 }, () => ({ to: 'n1', message })),
+          out: Array.from({ length: 30_000 }, () => ({ to: 'n1', message })),
         }),
         propose: () => ({ out: [{ to: 'n1', message: 0 }] }),
       },
@@ -681,15 +682,20 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
     ],
     [
       'timers without end',
-      { propose: () => ({ timers: Array.from({ length: 1001 }, (_, id) => ({ id: `t${id}` })) }) },
+      {
+        propose: () => ({ timers: Array.from({ length: 10_001 }, (_, id) => ({ id: `t${id}` })) }),
+      },
       'ADAPTER_FLOOD',
       /timers/,
     ],
     [
       'events without end',
       {
-        propose: () => ({
-          events: Array.from({ length: 20_001 }, () => ({ kind: 'decided', value: 1 })),
+        propose: (value) => ({
+          events: Array.from({ length: MAX_EVENTS_PER_RUN + 1 }, () => ({
+            kind: 'decided',
+            value,
+          })),
         }),
       },
       'ADAPTER_FLOOD',
