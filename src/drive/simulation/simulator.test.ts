@@ -1,0 +1,148 @@
+import { describe, expect, it } from 'vitest';
+import { createNameOnlyDisks } from '../adapter/temp-folder.js';
+import type { ClusterRun } from '../cluster/harness.js';
+import { ClusterHarness } from '../cluster/harness.js';
+import { openHosts } from '../cluster/hosts.js';
+import type { ClusterOptions } from '../cluster/options.js';
+import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../cluster/options.js';
+import { nodeIds } from '../cluster/schedule.js';
+import type { NodeModule } from '../module/node.js';
+import { LocalClusterConnection } from '../module/node.js';
+import { simulateRun } from './simulator.js';
+
+/** Nodes that broadcast a rising number on each request and timer. They never decide. */
+const chatteringNodes = (declarations: Partial<NodeModule> = {}): NodeModule => {
+  let counter = 0;
+  return {
+    profiles: ['multi'],
+    capabilities: { crash: true },
+    disks: 'names',
+    ...declarations,
+    createNode: ({ node, nodes }) => {
+      const broadcast = () => ({
+        out: nodes.filter((to) => to !== node).map((to) => ({ to, message: ++counter })),
+        timers: [{ id: 'tick', after: 50 }],
+      });
+      return { start: broadcast, propose: broadcast, fire: broadcast, deliver: () => undefined };
+    },
+  };
+};
+
+async function createHarness(
+  module: NodeModule,
+  options: Partial<ClusterOptions> = {},
+): Promise<ClusterHarness> {
+  const hosts = await openHosts(nodeIds(5), () => new LocalClusterConnection(module, 'nodes'));
+  return new ClusterHarness(hosts, createNameOnlyDisks(), {
+    ...CLUSTER_DEFAULTS,
+    quietSteps: 0,
+    ...options,
+  });
+}
+
+async function simulateRuns(
+  harness: ClusterHarness,
+  options: Partial<ClusterOptions> = {},
+): Promise<ClusterRun[]> {
+  const bounds = simulationBoundsFor({ actions: 200, ...options }, [3, 5]);
+  const runs: ClusterRun[] = [];
+  for (let runNumber = 0; runNumber < 30; runNumber++)
+    runs.push(await simulateRun(harness, bounds, runNumber));
+  return runs;
+}
+
+/** Returns how each delivered number compares with the earlier ones on its link. */
+function deliveryOrders(runs: readonly ClusterRun[]): string[] {
+  const orders = new Set<string>();
+  for (const { actions } of runs) {
+    const numbersByLink = new Map<string, number[]>();
+    for (const action of actions) {
+      if (action.do !== 'deliver') continue;
+      const [link, number] = [`${action.from} ${action.to}`, action.message as number];
+      const earlier = numbersByLink.get(link) ?? [];
+      if (earlier.includes(number)) orders.add('repeated');
+      if (number < Math.max(...earlier)) orders.add('overtaken');
+      numbersByLink.set(link, [...earlier, number]);
+    }
+  }
+  return [...orders].sort();
+}
+
+const countActions = ({ actions }: ClusterRun, kind: string): number =>
+  actions.filter((action) => action.do === kind).length;
+
+describe('the simulator', () => {
+  const bounds = simulationBoundsFor({ actions: 200 }, [3, 5]);
+  const actionsOf = async (seed: number, runNumber: number) =>
+    (await simulateRun(await createHarness(chatteringNodes(), { seed }), bounds, runNumber))
+      .actions;
+
+  it('derives a run from the seed and the run number', async () => {
+    const actions = await actionsOf(1, 7);
+    expect(await actionsOf(1, 7)).toEqual(actions);
+    expect(await actionsOf(2, 7)).not.toEqual(actions);
+    expect(await actionsOf(1, 8)).not.toEqual(actions);
+  });
+
+  it.each([{}, { fifo: true }])('records schedules that replay (links %j)', async (links) => {
+    for (let runNumber = 0; runNumber < 8; runNumber++) {
+      const run = await simulateRun(
+        await createHarness(chatteringNodes({ links })),
+        bounds,
+        runNumber,
+      );
+      const harness = await createHarness(chatteringNodes({ links }));
+      const replay = await harness.run(run.actions, 'none', false, run.cluster.nodes.length);
+      expect(replay.impossibleActionIndex).toBeNull();
+      expect(replay.cluster.answers).toEqual(run.cluster.answers);
+    }
+  });
+
+  it.each([
+    [{}, ['overtaken', 'repeated']],
+    [{ fifo: true }, ['repeated']],
+    [{ once: true }, ['overtaken']],
+    [{ fifo: true, once: true }, []],
+  ])('with links %j delivers messages that are %j', async (links, expected) => {
+    const runs = await simulateRuns(await createHarness(chatteringNodes({ links })));
+    expect(deliveryOrders(runs)).toEqual(expected);
+  });
+
+  it('uses every kind of fault and both cluster sizes', async () => {
+    const harness = await createHarness(chatteringNodes());
+    const runs = await simulateRuns(harness);
+    expect(new Set(runs.map(({ cluster }) => cluster.nodes.length))).toEqual(new Set([3, 5]));
+    for (const kind of ['drop', 'duplicate', 'crash', 'restart'])
+      expect(
+        runs.some((run) => countActions(run, kind) > 0),
+        kind,
+      ).toBe(true);
+    const { partitions, oneWayPartitions, pauses, longDelays, earlyTimeouts } =
+      harness.reached.faults;
+    expect([partitions, oneWayPartitions, pauses, longDelays, earlyTimeouts]).not.toContain(0);
+  });
+
+  it('keeps to explicit bounds', async () => {
+    const harness = await createHarness(chatteringNodes());
+    const runs = await simulateRuns(harness, { actions: 150, proposals: 2, crashes: 1 });
+    expect(Math.max(...runs.map(({ actions }) => actions.length))).toBe(150);
+    expect(Math.max(...runs.map((run) => countActions(run, 'propose')))).toBe(2);
+    expect(Math.max(...runs.map((run) => countActions(run, 'crash')))).toBe(1);
+  });
+
+  it('crashes no node that cannot recover', async () => {
+    const runs = await simulateRuns(await createHarness(chatteringNodes({ capabilities: {} })));
+    expect(runs.filter((run) => countActions(run, 'crash') > 0)).toEqual([]);
+  });
+
+  it('stops at the step that violates agreement', async () => {
+    const harness = await createHarness({
+      createNode: () => ({
+        propose: (value) => ({ events: [{ kind: 'decided', value }] }),
+        deliver: () => undefined,
+      }),
+    });
+    const { actions, cluster } = await simulateRun(harness, bounds, 0);
+    expect(cluster.recorder.stepOf(cluster.recorder.consensusViolation!)).toBe(actions.length - 1);
+  });
+});
