@@ -82,10 +82,17 @@ function describeScheduleExcerpt(finding: ClusterFinding): string[] {
 }
 
 /** Summarizes a failing schedule in one line. */
-export const describeScheduleFailure = ({ actions, rule, at, severity }: ClusterFinding): string =>
+export const describeScheduleFailure = ({
+  actions,
+  events,
+  line = 0,
+  rule,
+  at,
+  severity,
+}: ClusterFinding): string =>
   severity === 'liveness'
     ? `no request completes after ${plural(actions.length, 'action')}`
-    : `${at ?? 'a node'} violates ${rule} in action ${actions.length}`;
+    : `${at ?? 'a node'} violates ${rule} in action ${(events[line - 1]?.action ?? actions.length - 1) + 1}`;
 
 function describeEarlyStop({ actions, shrinking }: ClusterFinding): string[] {
   if (shrinking?.stoppedBy === undefined) return [];

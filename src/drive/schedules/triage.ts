@@ -65,6 +65,14 @@ function deadlineIn(seconds: number): () => boolean {
   return () => performance.now() >= deadlineMs;
 }
 
+/** Like `deadlineIn`, but counts processor time, so that a busy machine does not change a verdict. */
+function processorDeadlineIn(seconds: number): () => boolean {
+  const start = process.cpuUsage();
+  // The processor time includes worker threads, so the real time must have passed too.
+  const hasTimePassed = deadlineIn(seconds);
+  return () => hasTimePassed() && process.cpuUsage(start).user >= 1e6 * seconds;
+}
+
 export class FailureTriage {
   private readonly failures: ReportedFailure[] = [];
   /**
@@ -331,7 +339,7 @@ export class FailureTriage {
 
   private impactLimits({ simulatedRun }: Candidate, seconds: number): ImpactSearchLimits {
     const { maxStates, isLate } = this.harness.options;
-    const isOutOfTime = deadlineIn(simulatedRun === undefined ? Infinity : seconds);
+    const isOutOfTime = processorDeadlineIn(simulatedRun === undefined ? Infinity : seconds);
     return { maxStates, isLate: () => isOutOfTime() || isLate() };
   }
 }

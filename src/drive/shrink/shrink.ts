@@ -103,8 +103,7 @@ class Shrinker {
   }
 
   async shrink(): Promise<void> {
-    // This first run finds the origin of each message, and ends the schedule at the violation.
-    if (!(await this.runSteps(this.steps, 'content'))) return;
+    if (!(await this.findOrigins())) return;
     await this.keepCausalPast();
     await this.tryWithout(({ action }) => isNetworkFault(action), 'origin');
     for (const node of this.run.cluster.nodes)
@@ -121,6 +120,20 @@ class Shrinker {
       await this.removeChunks(isAnyAction, Infinity, 'origin');
       await this.removeChunks(isAnyAction, Infinity, 'substitute');
     }
+  }
+
+  /**
+   * Repeats the run up to its violation, to find the origin of each message. Returns false if the
+   * failure does not recur.
+   */
+  private async findOrigins(): Promise<boolean> {
+    const { run, steps } = this;
+    const finding = this.target.findingOf(run);
+    const end = finding === undefined ? steps.length : run.cluster.recorder.stepOf(finding) + 1;
+    return (
+      (await this.runSteps(steps.slice(0, end), 'content')) ||
+      (end < steps.length && (await this.runSteps(steps, 'content')))
+    );
   }
 
   private async keepCausalPast(): Promise<void> {
