@@ -50,6 +50,9 @@ const MIN_HOPS_BETWEEN_TIMERS = 12;
 /** The timers per node that the client waits for at first. Each retry adds one. */
 const MIN_TIMERS_PER_REQUEST = 2;
 
+/** After this many steps, the phase ends as soon as a request completes. */
+const SETTLING_STEPS = 60;
+
 /** The timers without `after` that may fire in a row before the clock advances. */
 const UNTIMED_FIRINGS_PER_NODE = 10;
 
@@ -97,8 +100,8 @@ class HealedCluster {
     let [request] = phase.requests;
     let ignoredCount = 0;
     for (let attempt = 0; this.mayContinue; attempt++) {
-      // Each request is sent twice, so that retries are tested too.
-      if (attempt % 2 === 0) request = this.newRequest(attempt / 2);
+      // A log receives each request twice, to test retries. Each write to a register is unique.
+      if (attempt % 2 === 0 || cluster.profile.hasMutableValue) request = this.newRequest(attempt);
       const [stepsBefore, eventsBefore] = [this.steps, recorder.events.length];
       await cluster.apply({ do: 'propose', node, ...request });
       if (await this.awaitCompletion(node, attempt)) return null;
@@ -172,14 +175,19 @@ class HealedCluster {
     return false;
   }
 
-  /** Delivers the messages in flight and their consequences, up to `hops` messages deep. */
+  /**
+   * Delivers the messages in flight and their consequences, up to `hops` messages deep. Delivery
+   * briefly continues after a completed request, because other nodes may still decide differently.
+   */
   private async deliverMessages(hops: number, favouredNode: string | null): Promise<void> {
     const { cluster } = this;
-    for (let hop = 0; hop < hops && cluster.inFlightCount > 0; hop++)
+    for (let hop = 0; hop < hops && cluster.inFlightCount > 0; hop++) {
+      if (this.steps > SETTLING_STEPS && this.progress?.hasCompletedRequest() === true) return;
       for (let left = cluster.inFlightCount; left > 0 && this.mayContinue; left--) {
         const favouredMessage = favouredNode === null ? undefined : this.messageOf(favouredNode);
         await cluster.applyToMessage('deliver', favouredMessage ?? cluster.oldestDeliverable()!);
       }
+    }
   }
 
   /** Returns a message from or to the node that is first on its link. */
