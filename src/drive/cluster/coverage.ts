@@ -162,14 +162,10 @@ type DecisionFields = Record<'slot' | 'upto' | 'ballot' | 'value' | 'op', unknow
   ops: readonly unknown[];
 };
 
-/**
- * Measures a run before its liveness phase, where nothing goes wrong and progress proves little.
- * `completeKinds` are the event kinds that the adapter always reports.
- */
-export function coverageOfRun(
-  { recorder, performedActions, profile, nodes, nowMs, proposalCount }: DrivenCluster,
-  completeKinds: readonly string[] = [],
-): ClusterCoverage {
+/** Measures a run before its liveness phase, where nothing goes wrong and progress proves little. */
+export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
+  const { recorder, performedActions, profile, nodes, nowMs, proposalCount, completeKinds } =
+    cluster;
   const tally = tallyEvents(recorder.events, profile.hasMutableValue);
   const ifReported = (total: number, ...kinds: string[]): number | null =>
     total > 0 || kinds.some((kind) => completeKinds.includes(kind)) ? total : null;

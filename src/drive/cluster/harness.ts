@@ -164,7 +164,7 @@ export class ClusterHarness {
     node: string | null,
     simulated?: SimulatedCoverage,
   ): Promise<ClusterRun> {
-    const measured = coverageOfRun(cluster, this.hosts.hello.complete);
+    const measured = coverageOfRun(cluster);
     const actionsBeforeLiveness = [...cluster.performedActions];
     let stuckNode: StuckNode | null = null;
     const checksLiveness =

@@ -175,7 +175,7 @@ describe('a cluster is stuck', () => {
     ).toMatchObject({ reason: expect.stringContaining('stay busy') });
   });
 
-  test('if new requests are decided behind a gap, and never applied', async () => {
+  test('if new requests are decided behind a gap, and `applied` is complete', async () => {
     let slot = 0;
     const module = logOf(() => ({
       propose: (value) => ({
@@ -187,7 +187,9 @@ describe('a cluster is stuck', () => {
       }),
       fire: () => undefined,
     }));
-    expect(await stuckAfter(module, [request('n1')])).toMatchObject({
+    expect(await stuckAfter(module, [request('n1')])).toBeNull();
+    slot = 0;
+    expect(await stuckAfter({ ...module, complete: ['applied'] }, [request('n1')])).toMatchObject({
       reason: expect.stringContaining('no node applied or answered'),
     });
   });

@@ -53,7 +53,7 @@ export class RequestProgress {
     return { ...request, value };
   }
 
-  /** Returns true if a new request is decided, and also served if the nodes ever report that. */
+  /** Returns true if a new request is decided, and also served if the nodes report that. */
   hasCompletedRequest(): boolean {
     this.readEvents(true);
     return this.stagesOfNewRequests.has(this.reportsServing ? 'served' : 'decided');
@@ -65,7 +65,8 @@ export class RequestProgress {
   }
 
   private readEvents(areNew: boolean): void {
-    const { events } = this.cluster.recorder;
+    const { recorder, profile, completeKinds } = this.cluster;
+    const { events } = recorder;
     for (; this.readEventCount < events.length; this.readEventCount++) {
       const event = events[this.readEventCount]!;
       const stage = STAGE_BY_KIND[event.kind];
@@ -73,7 +74,10 @@ export class RequestProgress {
         (areNew ? this.newValues : this.oldValues).add(canonicalJson(event.value ?? null));
         if (areNew && event.op !== undefined) this.newOperations.add(event.op);
       } else if (stage !== undefined) {
-        this.reportsServing ||= stage === 'served';
+        // A missing event proves nothing unless its kind is complete. Registers are the exception,
+        // because only an answer shows that a read has completed.
+        this.reportsServing ||=
+          stage === 'served' && (profile.hasMutableValue || completeKinds.includes(event.kind));
         const isFirstReport = this.notePosition(stage, event);
         if (this.concernsNewRequest(event, isFirstReport)) this.stagesOfNewRequests.add(stage);
       }

@@ -159,10 +159,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
       ? []
       : (['inconclusive'] as const)),
   ]);
-  const reached =
-    replayed === undefined
-      ? harness.reached
-      : coverageOfRun(replayed.run.cluster, harness.hosts.hello.complete);
+  const reached = replayed === undefined ? harness.reached : coverageOfRun(replayed.run.cluster);
   const isCutShort = wasCutShort(results);
   const evidenceGap =
     verdictOfRuns === 'conforms' && replayed === undefined
