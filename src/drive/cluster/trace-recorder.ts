@@ -211,8 +211,19 @@ export class TraceRecorder {
       : stopCondition === 'consensus' && this.consensusViolation !== undefined;
   }
 
-  /** Logs an event that a node reports, and sets its `at`. Throws DriverError if it is invalid. */
-  logNodeEvent(node: string, event: NodeEvent, step: number): void {
+  /** Logs the events of one answer, and sets their `at`. Throws DriverError if one is invalid. */
+  logNodeEvents(node: string, events: readonly NodeEvent[], step: number): void {
+    if (this.events.length + events.length > MAX_EVENTS_PER_RUN)
+      throw new DriverError(
+        'ADAPTER_FLOOD',
+        `The nodes reported more than ${MAX_EVENTS_PER_RUN} events in one run`,
+        {},
+        'Report each event only once. spec/trace-format.md lists the events.',
+      );
+    for (const event of events) this.logNodeEvent(node, event, step);
+  }
+
+  private logNodeEvent(node: string, event: NodeEvent, step: number): void {
     if (HARNESS_EVENT_KINDS.includes(event.kind))
       throw invalidEventError(
         node,
@@ -250,13 +261,6 @@ export class TraceRecorder {
         event,
         'the event names no request',
         'Declare the capability "requests", and copy "op" from the propose command into the event.',
-      );
-    if (this.events.length >= MAX_EVENTS_PER_RUN)
-      throw new DriverError(
-        'ADAPTER_FLOOD',
-        `The nodes reported more than ${MAX_EVENTS_PER_RUN} events in one run`,
-        {},
-        'Report each event only once. spec/trace-format.md lists the events.',
       );
     const hasAt = event.at !== undefined;
     event.at = node;

@@ -92,7 +92,7 @@ test('a node may mutate the messages and events that it received and returned', 
 
 test('init.memory survives a crash, and is new for each node and run', async () => {
   const startCounts: number[] = [];
-  const createNode = ({ memory }: LocalNodeInit) => {
+  const createNode = ({ memory = {} }: LocalNodeInit) => {
     startCounts.push((memory.starts = Number(memory.starts ?? 0) + 1));
     return { propose: () => undefined, deliver: () => undefined };
   };

@@ -46,8 +46,9 @@ export interface LocalNodeInit extends InitCommand {
   /**
    * A faster disk than `dir`: an object of this node that survives its crashes and is empty in each
    * run. Store copies in it, such as JSON text, or unsaved changes survive a crash too.
+   * paxcheck always sets it.
    */
-  readonly memory: Record<string, unknown>;
+  readonly memory?: Record<string, unknown>;
 }
 
 /**
@@ -83,7 +84,7 @@ type NodeCommand = Extract<DriveCommand, { command: 'propose' | 'deliver' | 'fir
 export class NodeResponder {
   /** Every node that has been started; undefined while it is down. */
   readonly nodes = new Map<string, LocalNode | undefined>();
-  private readonly memories = new Map<string, Pick<LocalNodeInit, 'dir' | 'memory'>>();
+  private readonly memories = new Map<string, { dir: string; memory: Record<string, unknown> }>();
 
   constructor(
     private readonly module: NodeModule,
@@ -119,7 +120,7 @@ export class NodeResponder {
   }
 
   /** A restart names the node's folder again, whereas a new run names a new one. */
-  private memoryFor({ node, dir }: InitCommand): LocalNodeInit['memory'] {
+  private memoryFor({ node, dir }: InitCommand): Record<string, unknown> {
     if (this.memories.get(node)?.dir !== dir) this.memories.set(node, { dir, memory: {} });
     return this.memories.get(node)!.memory;
   }

@@ -226,8 +226,8 @@ function nextMessageIndex(cluster: DrivenCluster, deliversSelfLast: boolean): nu
 }
 
 /** Returns true if the latest answer contained a message or an event. */
-function lastAnswerHadOutput({ answers }: DrivenCluster): boolean {
-  const { out = [], events = [] } = answers.at(-1) as {
+function lastAnswerHadOutput({ lastAnswer }: DrivenCluster): boolean {
+  const { out = [], events = [] } = lastAnswer as {
     readonly out?: readonly unknown[];
     readonly events?: readonly unknown[];
   };

@@ -7,6 +7,7 @@
  * - peers/ has the programs that are measured, and loops/ the microbenchmarks;
  * - results.ts is the file format, results-text.ts the report, and compare-results.ts the
  *   comparison with an earlier run;
+ * - cluster-main.ts is `npm run bench:cluster`, which compares two cluster simulators.
  * - main.ts is `npm run bench`, and logs-main.ts is `npm run bench:logs`, which measures trace
  *   checking.
  */
