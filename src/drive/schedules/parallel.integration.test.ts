@@ -25,10 +25,8 @@ export function createNode(init) {
   if (!hasSpoken) console.log('a worker runs');
   hasSpoken = true;
   if (FAULT === 'worker-run' && !isMainThread) process.chdir('.');
-  const isRestart = init.memory.hasStarted;
-  init.memory.hasStarted = true;
   const isFaulty =
-    (FAULT === 'restart' && isRestart && init.nodes.length === 5) ||
+    (FAULT === 'five-nodes' && init.nodes.length === 5) ||
     (FAULT === 'worker-decision' && !isMainThread);
   const decide = () => ({ events: [{ kind: 'decided', value: 'never proposed' }] });
   return isFaulty ? { propose: decide, deliver: decide } : correct.createNode(init);
@@ -53,7 +51,7 @@ const singleThreaded = drive('--threads 1');
 describe('drive --threads', () => {
   it.each([
     ['', 0],
-    ['restart', 1],
+    ['five-nodes', 1],
   ])('gives the report of one thread (fault: "%s")', (fault, status) => {
     const expected = fault === '' ? singleThreaded : drive('--threads 1', fault);
     const actual = drive('--threads 3', fault);
@@ -146,7 +144,7 @@ describe('drive --shard and merge', () => {
   });
 
   it('reports an unsafe shard', () => {
-    save('unsafe.json', '--shard 1/1', 'restart');
+    save('unsafe.json', '--shard 1/1', 'five-nodes');
     const { status, stdout } = paxcheck('merge unsafe.json');
     expect([status, stdout.slice(0, 6)]).toEqual([1, 'UNSAFE']);
   });

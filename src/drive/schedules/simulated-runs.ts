@@ -33,9 +33,9 @@ const ONLY_SHARD: Shard = { number: 1, shardCount: 1 };
 /** One run in this many is handed to the caller even if it passes, for the test of determinism. */
 const SAMPLE_INTERVAL = 40;
 /** The time spent on the main thread before its speed is used for an estimate. */
-const MEASURING_MS = 500;
+const MEASURING_MS = 1000;
 /** A worker must load and optimize the code anew, so each needs this much work to be worthwhile. */
-const MIN_MS_PER_WORKER = 2000;
+const MIN_MS_PER_WORKER = 4000;
 
 export class SimulatedRuns {
   /** The number of runs that this shard should perform. */
