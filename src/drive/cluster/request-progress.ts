@@ -7,6 +7,7 @@ import { clientValueAt } from './options.js';
 
 /** The fields by which a decision or an answer names its request. */
 interface RequestFields {
+  readonly kind: string;
   readonly op?: unknown;
   readonly ops?: readonly unknown[];
   readonly slot?: unknown;
