@@ -52,8 +52,8 @@ const LONG_RUN_CHOICES = {
   /** The probability of a request to a node that has just become unreachable. */
   strandRate: [0, 0.5, 1],
   /** For a register: the share of reads, the clients of each node and their timeout. */
-  readShare: [0.4, 0.5, 0.7],
-  clientsPerNode: [1, 2, 4],
+  readShare: [0.3, 0.35, 0.55],
+  clientsPerNode: [1, 1, 2, 4],
   patienceSteps: [30, 150],
   /** The probability of a fault in each step, and the probability that it strikes the leader. */
   faultRate: [0.005, 0.015, 0.04],
@@ -85,12 +85,23 @@ const SHORT_RUN_CHOICES: typeof LONG_RUN_CHOICES = {
   faultSteps: [5, 15, 30],
 };
 
+/** A register's history is checked at the end of a run, at a cost that grows faster than its length. */
+const REGISTER_RUN_CHOICES: typeof LONG_RUN_CHOICES = {
+  ...LONG_RUN_CHOICES,
+  steps: [200, 300, 400, 700],
+  livenessRate: [0.3],
+};
+
 export type RunSettings = Readonly<Record<keyof typeof LONG_RUN_CHOICES, number>> & {
   readonly faultKinds: readonly FaultKind[];
 };
 
 export function drawSettings(random: RandomChoices, profile: DriveProfile): RunSettings {
-  const choices = profile.isSingleDecree ? SHORT_RUN_CHOICES : LONG_RUN_CHOICES;
+  const choices = profile.isSingleDecree
+    ? SHORT_RUN_CHOICES
+    : profile.hasMutableValue
+      ? REGISTER_RUN_CHOICES
+      : LONG_RUN_CHOICES;
   const numbers = Object.fromEntries(
     Object.entries(choices).map(([name, values]) => [name, random.pick(values)]),
   ) as Record<keyof typeof choices, number>;
