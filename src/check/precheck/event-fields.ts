@@ -24,7 +24,7 @@ const [VOTES, OF, PROMISED, OP, DOES, EXPECTED, APPLIED] = [
 ];
 const UNUSUAL = 32768;
 
-export interface FieldSets {
+interface FieldSets {
   readonly required: number;
   readonly optional: number;
 }
