@@ -4,7 +4,8 @@
 // Drive:   paxcheck drive --role cluster -- node node.mjs
 //
 // A ballot is a tick "eon,id,era" as one integer. Whoever leads goes on without a new prepare: nobody else has a tick between two of its
-// own, so a vote promises the next one as well. That is no message of gryadka, so promises are not reported, and votes and what clients
+// own, so a vote promises the next one as well. That is no message of gryadka, so promises are not reported. Nor are votes: after a
+// timeout the leader goes on from its cached value, so a quorum of votes does not make an update permanent. Decisions and what clients
 // are told are judged. A call that gets no answer fails when its timer fires, as one to a lost Redis does. A crash ends the Proposer; its
 // acceptor is durable, which `adapter.mjs` puts to the test.
 import { createRequire } from 'node:module';
@@ -20,7 +21,7 @@ const MOST = { id: 10, era: 1000 };
 const ballotOf = ({ eon, id, era }) => (eon * MOST.id + id) * MOST.era + era;
 const settled = () => new Promise((resolve) => setImmediate(resolve)); // gryadka waits for nothing but its acceptors
 const nodes = new Map();
-let calls = 0;
+const calls = new Map(); // by key, so that each run counts from 1 and a restarted node repeats no number
 
 /** What a request makes of the value, and what its client is told, as gryadka wants both. */
 const changeOf = ({ does = 'write', value, expected = null }, found) => (now) => {
@@ -42,7 +43,8 @@ class Node {
   }
 
   call(to, message) {
-    const call = ++calls;
+    const call = (calls.get(this.key) ?? 0) + 1;
+    calls.set(this.key, call);
     if (message.kind === 'accept') this.last = message;
     this.effects.out.push({ to, message: { ...message, call } });
     this.effects.timers.push({ id: 'no answer', after: 100 });
@@ -68,7 +70,6 @@ class Node {
   async deliver({ message: { kind, call, tick, value, msg }, from }) {
     if (kind === 'answer') return this.answered(call, msg.tick === undefined ? msg : { ...msg, tick: Tick.parse(msg.tick) });
     const { msg: answer } = await (kind === 'prepare' ? client.prepare(this.key, Tick.parse(tick)) : client.accept(this.key, Tick.parse(tick), value));
-    if (answer.isOk) this.effects.events.push({ kind: 'accepted', ballot: ballotOf(Tick.parse(tick)), value: value ?? null });
     this.effects.out.push({ to: from, message: { kind: 'answer', call, msg: { ...answer, ...(answer.tick && { tick: answer.tick.stringify() }) } } });
   }
 
@@ -85,7 +86,7 @@ class Node {
 }
 
 const answers = {
-  hello: () => ({ version: 1, implementation: { name: 'gryadka', version: '1.61.8', language: 'JavaScript' }, roles: ['node'], profiles: ['register'], caps: { cluster: true, crash: true }, complete: ['accepted', 'decided'] }),
+  hello: () => ({ version: 1, implementation: { name: 'gryadka', version: '1.61.8', language: 'JavaScript' }, roles: ['node'], profiles: ['register'], caps: { cluster: true, crash: true }, complete: ['decided'] }),
   async init(command) {
     await start(false);
     nodes.set(command.node, new Node(command));

@@ -11,7 +11,7 @@ import { runClusterSuite } from './search.js';
 
 const SMALL_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 6, actions: 150, shrinkRuns: 40 };
 /** The search ends at the first failure, so a buggy node uses only a part of these runs. */
-const BUG_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 300, shrinkRuns: 40 };
+const BUG_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 300, shrinkRuns: 40, seed: 3 };
 const driveNodes = (module: ClusterModule, options = SMALL_BOUNDS): Promise<ClusterReport> =>
   driveClusterModule(module, 'register', options);
 
