@@ -13,6 +13,7 @@ export interface UsualFields {
   readonly floor?: number;
   readonly upto?: number;
   readonly votes?: readonly unknown[];
+  readonly quorum?: readonly unknown[];
   readonly of?: 'prepare' | 'accept';
   readonly op?: string;
 }
@@ -22,7 +23,7 @@ const [AT, KIND, BALLOT, VALUE, SLOT, FROM, FLOOR, UPTO] = [1, 2, 4, 8, 16, 32, 
 const [VOTES, OF, PROMISED, OP, DOES, EXPECTED, APPLIED] = [
   256, 512, 1024, 2048, 4096, 8192, 16384,
 ];
-const UNUSUAL = 32768;
+const [QUORUM, UNUSUAL] = [32768, 65536];
 
 interface FieldSets {
   readonly required: number;
@@ -39,7 +40,7 @@ export const LOG_EVENTS: ReadonlyMap<string, FieldSets> = new Map([
   ['propose', event(VALUE)],
   ['prepare', event(BALLOT, FROM)],
   ['promise', event(BALLOT | VOTES, FROM | FLOOR)],
-  ['accept', event(BALLOT | SLOT | VALUE)],
+  ['accept', event(BALLOT | SLOT | VALUE, QUORUM)],
   ['accepted', event(BALLOT | SLOT | VALUE)],
   ['nack', event(BALLOT | OF, SLOT | PROMISED)],
   ['chosen', event(SLOT | VALUE, BALLOT)],
@@ -56,7 +57,7 @@ export const REGISTER_EVENTS: ReadonlyMap<string, FieldSets> = new Map([
   ['propose', event(VALUE | OP | DOES, EXPECTED)],
   ['prepare', event(BALLOT)],
   ['promise', event(BALLOT | VOTES)],
-  ['accept', event(BALLOT | VALUE)],
+  ['accept', event(BALLOT | VALUE, QUORUM)],
   ['accepted', event(BALLOT | VALUE)],
   ['nack', event(BALLOT | OF, PROMISED)],
   ['chosen', event(VALUE, BALLOT)],
@@ -99,6 +100,8 @@ function bitOf(name: string, value: unknown): number {
       return isSlot(value) ? UPTO : UNUSUAL;
     case 'votes':
       return Array.isArray(value) ? VOTES : UNUSUAL;
+    case 'quorum':
+      return Array.isArray(value) ? QUORUM : UNUSUAL;
     case 'of':
       return value === 'prepare' || value === 'accept' ? OF : UNUSUAL;
     case 'promised':

@@ -95,9 +95,9 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
     for (const node of nodes) messages.push(() => handle(node));
   };
 
-  function replicate(leader: Node, vote: Vote, onChosen: () => void): void {
+  function replicate(leader: Node, vote: Vote, quorum: string[], onChosen: () => void): void {
     const voters = new Set<Node>();
-    log(leader, 'accept', fieldsOf(vote));
+    log(leader, 'accept', { ...fieldsOf(vote), ...(below(2) === 0 && { quorum }) });
     broadcast((node) => {
       if (vote.ballot < node.promised) return;
       if (vote.slot < node.floor) return;
@@ -144,9 +144,10 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
         .flatMap((reply) => reply.votes)
         .sort((a, b) => b.ballot - a.ballot);
       const first = Math.max(next, ...[...replies.values()].map((reply) => reply.floor));
+      const quorum = [...replies.keys()].map(({ id }) => id);
       if (!isLog) {
         const vote = { ballot, slot: 1, value: isRead ? (reported[0]?.value ?? null) : value };
-        replicate(leader, vote, () => {
+        replicate(leader, vote, quorum, () => {
           log(leader, 'decided', fieldsOf(vote));
           log(leader, 'returned', { op, ...(isRead && { value: vote.value }) });
         });
@@ -155,7 +156,7 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
       for (const slot of [first, first + 1]) {
         const adopted = reported.find((vote) => vote.slot === slot)?.value;
         const vote = { ballot, slot, value: adopted ?? (slot === first ? value : 'noop') };
-        replicate(leader, vote, () => {
+        replicate(leader, vote, quorum, () => {
           chosen.set(slot, vote.value);
           log(leader, 'decided', { slot, value: vote.value });
         });

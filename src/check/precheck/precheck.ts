@@ -202,7 +202,7 @@ export class Precheck {
         return (
           mayLead(event) &&
           (this.isRegister || this.validValues.has(value)) &&
-          paxos.accept(node.incarnation, ballot, event.slot ?? 0, value)
+          paxos.accept(node.incarnation, ballot, event.slot ?? 0, value, this.setOf(event.quorum))
         );
       }
       case 'prepare':
@@ -222,6 +222,18 @@ export class Precheck {
         this.exercised['needless-refusal']++;
         return paxos.mustRefuse(node.index, ballot, event.slot ?? 0, event.of === 'prepare');
     }
+  }
+
+  /** Returns the nodes as a bit set: all if none are named, and none if the list is invalid. */
+  private setOf(ids: readonly unknown[] | undefined): number {
+    if (ids === undefined) return -1;
+    let members = 0;
+    for (const id of ids) {
+      const node = this.nodes.get(id as string);
+      if (node === undefined || (members & (1 << node.index)) !== 0) return 0;
+      members |= 1 << node.index;
+    }
+    return members;
   }
 
   private reportsOf(votes: readonly unknown[]): Report[] | undefined {

@@ -110,16 +110,16 @@ export class TextbookPaxos {
     return true;
   }
 
-  accept(leader: number, ballot: number, slot: number, value: unknown): boolean {
+  /** `heard` is the bit set of acceptors whose promises the leader may have used. */
+  accept(leader: number, ballot: number, slot: number, value: unknown, heard: number): boolean {
     const record = this.preparedBallot(ballot, slot);
     if (record === undefined || !this.claim(record, leader)) return false;
     const earlier = record.proposals.get(slot);
-    if (earlier !== undefined) {
-      this.exercised['one-value-per-ballot']++;
-      return earlier.value === value;
-    }
-    record.proposals.set(slot, { ballot, value, voters: 0 });
-    return this.isSafe(record.promises, slot, value);
+    if (earlier === undefined) record.proposals.set(slot, { ballot, value, voters: 0 });
+    else if (earlier.value === value) this.exercised['one-value-per-ballot']++;
+    else return false;
+    const promises = record.promises.filter(({ acceptor }) => (heard & (1 << acceptor)) !== 0);
+    return this.isSafe(promises, slot, value);
   }
 
   vote(acceptor: number, ballot: number, slot: number, value: unknown): boolean {
