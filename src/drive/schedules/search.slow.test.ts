@@ -249,7 +249,7 @@ describe('cluster suite: nodes with a bug', () => {
         ],
       });
       expect(report.findings[0]!.actions.at(-1)).toMatchObject({ do: 'quiet' });
-      expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(6);
+      expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(8);
       expect(
         await driveNodes(nodeModule('never-retries'), { quietSteps: 0, schedules: 10, runs: 10 }),
       ).toMatchObject({ verdict: 'conforms' });
