@@ -320,7 +320,7 @@ function isCorrect(batches: Batches, replicas: readonly string[][]): boolean {
 }
 
 describe('random runs of two replicas (5 slots, 6 requests)', () => {
-  const runs = process.env['PAXCHECK_SLOW'] === undefined ? 40 : 400;
+  const runs = process.env.PAXCHECK_SLOW === undefined ? 40 : 400;
 
   it('get the verdict of the reference, in total and per-node order', async () => {
     const verdicts = new Set<string>();
