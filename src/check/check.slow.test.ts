@@ -392,6 +392,7 @@ describe('incomplete traces', () => {
   });
 
   it('finds an unsafe violation after an earlier harmless one', () => {
+    // Ballot 2 is skipped, because a vote in the preceding ballot would make the quorum unnecessary.
     const before = [
       'p1 prepare 1',
       'a1 promise 1',
@@ -399,14 +400,14 @@ describe('incomplete traces', () => {
       'p1 accept 1 x',
       'a1 accepted 1 x',
       'a2 accepted 1 x',
-      'p2 prepare 2',
-      'a2 promise 2 1:x',
-      'a3 promise 2',
+      'p2 prepare 3',
+      'a2 promise 3 1:x',
+      'a3 promise 3',
     ].map(eventOf);
     const harmlessAccept: TraceEvent = {
       at: 'p2',
       kind: 'accept',
-      ballot: 2,
+      ballot: 3,
       value: 'x',
       quorum: ['a2'],
     };
@@ -415,8 +416,8 @@ describe('incomplete traces', () => {
         header(ALL_KINDS),
         ...before,
         harmlessAccept,
-        eventOf('p1 prepare 3'),
-        eventOf('a1 promise 3'),
+        eventOf('p1 prepare 4'),
+        eventOf('a1 promise 4'),
       ]),
     );
     expect(result).toMatchObject({
@@ -468,19 +469,20 @@ describe('incomplete traces', () => {
       'a2 accepted 2 y',
       'a1 accepted 2 y',
     ];
+    // Ballot 3 is skipped, because a vote in the preceding ballot would make the quorum unnecessary.
     const acceptWithoutQuorum: TraceEvent = {
       at: 'p1',
       kind: 'accept',
-      ballot: 3,
+      ballot: 4,
       value: 'y',
       quorum: ['a2'],
     };
-    const thirdBallotEvents = ['p1 prepare 3', 'a2 promise 3 2:y', 'a3 promise 3'];
+    const lastBallotEvents = ['p1 prepare 4', 'a2 promise 4 2:y', 'a3 promise 4'];
     expect(
       check(
         toTrace([
           header(ALL_KINDS),
-          ...[...ballots, 'a1 accepted 1 x', ...thirdBallotEvents].map(eventOf),
+          ...[...ballots, 'a1 accepted 1 x', ...lastBallotEvents].map(eventOf),
           acceptWithoutQuorum,
         ]),
       ).verdict,

@@ -14,7 +14,7 @@ import type { CheckerContext, EventSite } from './context.js';
 import { acceptLines, isComplete, valuesProposedIn, checkRule } from './context.js';
 import { inferHiddenPromises } from './hidden-promises.js';
 import { crashLostVotesOf } from './hidden-votes.js';
-import { endsPhase1 } from './reports.js';
+import { endsPhase1, followsDirectly } from './reports.js';
 import type { AcceptorRecord } from './state.js';
 import type { CrashLostVotes } from './crash-lost-votes.js';
 import type { Prerequisite } from './prerequisites.js';
@@ -224,7 +224,13 @@ function prerequisitesOfProposal(
     return rule === 'accept-has-quorum' ? [] : anyPhase2Event(checker);
   const { symbols, state } = checker;
   const alternatives = [
-    furtherPromises(checker, leaderGuard(checker, rule), context, usedAcceptors),
+    furtherPromises(
+      checker,
+      leaderGuard(checker, rule),
+      context,
+      usedAcceptors,
+      followsDirectly(checker, context.ballot),
+    ),
   ];
   if (rule === 'accept-takes-highest-vote') alternatives.push(...unknownFastBallots(checker));
   if (rule === 'accept-takes-highest-vote' && symbols.hasInferredReports === true)

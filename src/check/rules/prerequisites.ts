@@ -171,16 +171,25 @@ export function quorumOfVotes(
   });
 }
 
-/** Describes the additional promises that would make the proposal valid. */
+/**
+ * Describes the additional promises that would make the proposal valid. If `mayEndEarly` is true,
+ * one promise that reports the value from the next lower ballot is enough.
+ */
 export function furtherPromises(
   context: PrerequisiteContext,
   guard: Guard<ProposalContext>,
   proposal: ProposalContext,
   usedAcceptors: readonly number[] | undefined,
+  mayEndEarly: boolean,
 ): Prerequisite {
   const { symbols, state } = context;
-  const { ballot, heard } = proposal;
+  const { ballot, value, heard } = proposal;
+  const mayReportPreviousBallot = (node: string): boolean =>
+    possiblePromises(context, symbols.acceptors.indexOf(node), proposal).some(
+      ({ vote }) => vote?.ballot === ballot - 1 && vote.value === value,
+    );
   const suffices: Prerequisite['suffices'] = (nodes, withUnknownMember) => {
+    if (mayEndEarly && nodes.some(mayReportPreviousBallot)) return true;
     const quorums = withUnknownMember ? quorumsWithUnknownMember(context) : state.quorums;
     const unloggedAcceptors = acceptorSet(
       context,

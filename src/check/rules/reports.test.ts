@@ -117,6 +117,26 @@ describe.each(Object.entries(FORMS))('the designs that shorten phase 1, in %s', 
       expect(await verdictOf(toForm(storing('y')))).toBe('unsafe'));
   });
 
+  it('ends phase 1 early at a promise whose report is omitted', async () => {
+    const [formHeader, ...formEvents] = toForm(linesOf('early-phase-1-kept'));
+    const withoutReports = formEvents.map((event) => {
+      if (event.kind !== 'promise') return event;
+      const { votes: _, ...promise } = event;
+      return promise;
+    });
+    expect(await verdictOf([formHeader, ...withoutReports])).toBe('conforms');
+  });
+
+  it("leaves an early proposal unresolved if the promising node's trace is missing", async () => {
+    const [header, ...events] = linesOf('early-phase-1-kept');
+    const promiser = events.find((event) => event.kind === 'promise' && event.ballot === 2)!.at;
+    const [{ events: _, ...openHeader }, ...otherEvents] = toForm([
+      header,
+      ...events.filter(({ at }) => at !== promiser),
+    ]);
+    expect(await verdictOf([openHeader, ...otherEvents])).toBe('inconclusive');
+  });
+
   it('accepts a chosen value under the promised ballot', async () => {
     const [header, ...events] = linesOf('chosen-flag-kept');
     const votes = [{ ballot: 2, value: 'x' }];

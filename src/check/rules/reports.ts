@@ -75,7 +75,7 @@ export function notationOf(
 }
 
 /**
- * Marks the promise of this event if its logged report is enough to end phase 1. `proposals` may
+ * Marks the promise of this event if its report is enough to end phase 1. `proposals` may
  * show a ballot in between that the header gives to no leader.
  */
 export function markIfConclusive(
@@ -84,12 +84,18 @@ export function markIfConclusive(
   promise: PromiseMessage,
   proposals: readonly { readonly ballot: Ballot }[] = [],
 ): CheckedPromise {
-  if (event.votes === undefined || 'x-inferred-report' in event || !allowsShortcuts(header))
-    return promise;
+  if (event.votes === undefined || !allowsShortcuts(header)) return promise;
   const isNextBallot =
     event.votes.some((vote) => notationOf(header, event.ballot, vote) === 'previous') &&
     !proposals.some(({ ballot }) => ballot > promise.vote!.ballot && ballot < promise.ballot);
   return isConclusive(promise, isNextBallot) ? { ...promise, endsPhase1: true } : promise;
+}
+
+/** Returns true if no leader can have a ballot between this one and the next lower one. */
+export function followsDirectly({ symbols }: CheckerContext, ballot: Ballot): boolean {
+  const [lower, higher] = [symbols.tokenOf?.(ballot - 1), symbols.tokenOf?.(ballot)];
+  if (lower === undefined || higher === undefined) return false;
+  return notationOf(symbols.header, higher, { ballot: lower, value: null }) === 'previous';
 }
 
 /** Returns true if a leader has used the ballot so far. */

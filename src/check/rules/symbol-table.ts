@@ -26,6 +26,8 @@ export interface SymbolTable {
    * True if the events are in their real order; false if the order between nodes was reconstructed.
    */
   readonly isInOrder: boolean;
+  /** Returns the trace's own notation for a ballot. Absent for a streamed trace. */
+  readonly tokenOf?: (ballot: Ballot) => BallotToken | undefined;
   /** Returns true if any event belongs to the ballot. Absent if later events are not known yet. */
   readonly hasEventsIn?: (ballot: number) => boolean;
   /**

@@ -260,13 +260,25 @@ export class SlotRules implements CompletionRules<SlotState> {
     if ((state.proposals[ballot] ?? value) !== value) return [];
     if (this.needsPhase1(ballot)) {
       const quorums = NODES.map((absentNode) => NODES.filter((member) => member !== absentNode));
-      const isAllowed = quorums.some((quorum) =>
-        this.quorumAllowsValue(state, quorum, ballot, value),
-      );
+      const isAllowed =
+        this.mayEndPhase1Early(state, ballot, value) ||
+        quorums.some((quorum) => this.quorumAllowsValue(state, quorum, ballot, value));
       if (!isAllowed || !this.isBallotPrepared(state, ballot)) return [];
     }
     const proposals = { ...state.proposals, [ballot]: value };
     return this.assignLeader({ ...state, proposals }, node, ballot);
+  }
+
+  /**
+   * Returns true if a promise reports the value from the preceding ballot or a higher one ("Reports
+   * that need no quorum" in spec/synod.md).
+   */
+  private mayEndPhase1Early({ acceptors }: SlotState, ballot: number, value: string): boolean {
+    if (this.log.profile !== 'synod' && this.log.profile !== 'multi') return false;
+    return Object.values(acceptors).some(({ promises, votes }) => {
+      const reportedBallot = promises[ballot] ?? 0;
+      return reportedBallot >= ballot - 1 && votes[reportedBallot] === value;
+    });
   }
 
   private quorumAllowsValue(

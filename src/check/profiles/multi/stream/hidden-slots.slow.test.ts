@@ -153,9 +153,10 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
       vote(0),
       { ...vote(0), at: 'a2' },
       { at: 'p2', kind: 'decided', slot: 0, value: 'z' },
-      { at: 'p2', kind: 'prepare', ballot: 2 },
-      { at: 'a1', kind: 'promise', ballot: 2, votes: [{ slot: 0, ballot: 1, value: 'z' }] },
-      { at: 'p2', kind: 'accept', slot: 0, ballot: 2, value: 'z' },
+      // In ballot 2, the one promise would be enough to end phase 1.
+      { at: 'p2', kind: 'prepare', ballot: 3 },
+      { at: 'a1', kind: 'promise', ballot: 3, votes: [{ slot: 0, ballot: 1, value: 'z' }] },
+      { at: 'p2', kind: 'accept', slot: 0, ballot: 3, value: 'z' },
     ] as TraceEvent[];
     const completeKinds = EVENT_KINDS.filter((kind) => kind !== 'propose');
     const minimized = shrink(toTrace(events, completeKinds))!;
