@@ -54,13 +54,22 @@ describe('the in-process checker', () => {
         fullResult.explanation?.outcome === 'none'
       )
         return;
+      // A false answer to a client is a violation only from the event that refutes it.
+      let expectedAt = Math.max(expectedFinding.line, ...expectedFinding.because);
+      // `skipped` events may follow an `applied` event, so its commands are checked only when the
+      // replica moves on or stops.
+      const lastEvent = events.at(-1)!.event;
+      if (expectedAt === events.length && lastEvent.kind === 'applied' && 'ops' in lastEvent) {
+        expectedAt += 1;
+        for (const finding of checker.add({ at: lastEvent.at, kind: 'crash' }))
+          reportedFindings.push({ finding, at: expectedAt });
+      }
       const matchingReport = reportedFindings.find(
         ({ finding }) =>
           finding.line === expectedFinding.line && finding.rule === expectedFinding.rule,
       );
       expect(matchingReport).toBeDefined();
-      if (expectedFinding.rule !== 'accept-has-quorum')
-        expect(matchingReport!.at).toBe(expectedFinding.line);
+      if (expectedFinding.rule !== 'accept-has-quorum') expect(matchingReport!.at).toBe(expectedAt);
     },
   );
 
@@ -198,6 +207,37 @@ describe('add', () => {
       { rule: 'one-vote-per-ballot', line: 502 },
     ]);
     expect(analysisCount).toBeGreaterThan(0);
+  });
+
+  it('does not reanalyse a register for failed requests that take no effect', () => {
+    let analysisCount = 0;
+    const options = {
+      get maxErrors(): number {
+        analysisCount += 1;
+        return 10;
+      },
+    };
+    const checker = createChecker(
+      { ...header, version: '1.1', profile: 'register', complete: ['propose', 'accepted'] },
+      options,
+    );
+    const write = (ballot: number, value: string): TraceEvent[] => [
+      { at: 'p1', kind: 'propose', op: `w${ballot}`, value },
+      { at: 'p1', kind: 'accept', ballot, value },
+      { at: 'a1', kind: 'accepted', ballot, value },
+      { at: 'a2', kind: 'accepted', ballot, value },
+    ];
+    for (let ballot = 1; ballot <= 20; ballot++) {
+      const [op, value] = [`f${ballot}`, `v${ballot % 3}`];
+      checker.add({ at: 'p1', kind: 'propose', op, value });
+      checker.add({ at: 'p1', kind: 'failed', op });
+      for (const event of write(ballot, value)) checker.add(event);
+    }
+    for (const event of write(21, 'new')) checker.add(event);
+    expect(analysisCount).toBe(0);
+    expect(checker.add({ at: 'p1', kind: 'failed', op: 'w21' })).toMatchObject([
+      { rule: 'failed-has-no-effect', line: 125 },
+    ]);
   });
 
   it('reports a whole-log violation at the event that causes it', () => {

@@ -33,6 +33,10 @@ export interface Checker {
   /**
    * Checks the next event and returns the new findings, usually none. A finding's `line` is the
    * event's number, counted from 1. Throws TraceError if the event is malformed.
+   *
+   * Two kinds of finding concern an earlier event. A false answer to a client is reported when a
+   * later event refutes it. The commands of an `applied` event are checked when the replica moves
+   * on, because `skipped` events may follow.
    */
   readonly add: (event: TraceEvent) => readonly Finding[];
   /**

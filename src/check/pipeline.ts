@@ -146,12 +146,12 @@ function checkNodeTracesWith(
   surveyNodeTraces(traces, context.blindSpots);
   const analysis = profile.analyzeNodeTraces(traces, context);
   if (orderConsumer !== undefined) {
-    const orderedTrace = profile.orderedTraceOf(analysis);
+    const orderedTrace = profile.orderedTraceOf(analysis, context.header);
     orderConsumer.begin(orderedTrace.header);
     for (const { event, line } of orderedTrace.events)
       orderConsumer.event(event, positionInTrace(orderedTrace, line));
   }
-  const loggedTrace = (): Trace => profile.orderedTraceOf(analysis);
+  const loggedTrace = (): Trace => profile.orderedTraceOf(analysis, context.header);
   return decideVerdict(withSlotlessClientRules(analysis, loggedTrace, context), context.blindSpots);
 }
 

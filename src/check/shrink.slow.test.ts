@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { mayDeleteVote } from '../../model/deletion/guard.js';
 import { storedCorpus, traceIn } from '../corpus/testing/stored-node.js';
+import type { Trace, TracedEvent } from '../trace/trace.js';
 import { writeTrace } from '../trace/write.js';
 import { check, checkWithBlindSpots } from './testing/harness.js';
 import { compileTrace } from './rules/compile.js';
+import type { Finding } from './rules/finding.js';
 import { insufficientQuorumLines, findViolations } from './diagnosis/contradiction.js';
 import { mergeIntoTotalOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
@@ -16,7 +19,17 @@ const violatingTraces = corpus.filter(([, trace]) => shrink(trace) !== null);
 const isSerious = ({ severity }: { severity: string }): boolean =>
   severity === 'safety' || severity === 'consensus';
 
+/** A false answer to a client is a violation only from the line that refutes it. */
+const lastLineOf = ({ line, because }: Finding): number => Math.max(line, ...because);
+const conjunctsOf = ({ blocked }: Finding): string =>
+  blocked.map(({ conjunct }) => conjunct).join();
+
 describe('trace minimization', () => {
+  it('keeps a failed request that takes effect when it merges per-node register traces', () => {
+    const [, trace] = corpus.find(([file]) => file.includes('register-failed-then-chosen-per'))!;
+    expect(shrink(trace)?.finding.rule).toBe('failed-has-no-effect');
+  });
+
   it('minimizes most rejected traces, and returns null for traces without a violation', () => {
     expect(violatingTraces.length).toBeGreaterThan(60);
     for (const [file, trace] of corpus)
@@ -35,7 +48,7 @@ describe('trace minimization', () => {
         twiceMinimizedTrace.finding.at,
         twiceMinimizedTrace.events.length,
       ]).toEqual([finding.rule, finding.at, events.length]);
-      expect(twiceMinimizedTrace.finding.line).toBe(minimizedTrace.events.at(-1)!.line);
+      expect(lastLineOf(twiceMinimizedTrace.finding)).toBe(minimizedTrace.events.at(-1)!.line);
       const evidenceLines = insufficientQuorumLines(twiceMinimizedTrace.finding);
       for (let removedPosition = 0; removedPosition < events.length - 1; removedPosition++) {
         if (evidenceLines.includes(minimizedTrace.events[removedPosition]!.line)) continue;
@@ -52,7 +65,7 @@ describe('trace minimization', () => {
         const checked = checkWithBlindSpots(reducedTrace);
         const isSameViolation =
           reducedResult?.finding.rule === finding.rule &&
-          reducedResult.finding.line === remainingEvents.length + 1 &&
+          lastLineOf(reducedResult.finding) === remainingEvents.length + 1 &&
           !checked.evidence!.gaps.some(({ kind }) => kind === 'unresolved') &&
           checked.findings.some(({ rule }) => rule === finding.rule);
         expect(isSameViolation, `line ${removedPosition + 2} of the small trace can go`).toBe(
@@ -79,7 +92,54 @@ it('drops event kinds without remaining events from `complete`, unless the findi
   expect(new Set(header.complete)).toEqual(new Set(events.map(({ kind }) => kind)));
 });
 
+/** The rules on what replicas and clients do with the chosen values. */
+const SERVICE_RULES = [
+  ...['executed-once', 'same-commands', 'batch-is-whole', 'snapshot-is-chosen'],
+  ...['reply-is-chosen', 'failed-has-no-effect'],
+];
+const CONSENSUS_KINDS = ['prepare', 'promise', 'accept', 'accepted'];
+
+/**
+ * A finding of a service rule does not cite all that makes its lines valid. That background is the
+ * consensus on the values, the other clients' requests, and each replica's earlier steps in a
+ * cited slot. With the background, the cited lines must suffice, and each must be necessary.
+ */
+function expectCausesOfServiceFinding(trace: Trace, finding: Finding): void {
+  const cited = trace.events.filter(({ line }) =>
+    [finding.line, ...finding.because].includes(line),
+  );
+  const placeOf = ({ event }: TracedEvent): string =>
+    `${event.at} ${'slot' in event ? String(event.slot) : ''}`;
+  const isBackground = (entry: TracedEvent): boolean => {
+    const { event, line } = entry;
+    if (event.kind === 'propose') return event.at !== finding.at;
+    if (event.kind === 'executed' || event.kind === 'skipped')
+      return cited.some((other) => other.line > line && placeOf(other) === placeOf(entry));
+    return CONSENSUS_KINDS.includes(event.kind);
+  };
+  // `expected` is compared because a line may be cited for the likely cause that it names.
+  const keyOf = (candidate: Finding): string =>
+    [candidate.line, candidate.rule, conjunctsOf(candidate), candidate.expected].join();
+  const reproducesWithout = (removedLine?: number): boolean => {
+    const events = trace.events.filter(
+      (entry) => entry.line !== removedLine && (cited.includes(entry) || isBackground(entry)),
+    );
+    return check({ ...trace, events }, { explorations: { left: 0 } })
+      .findings.map(keyOf)
+      .includes(keyOf(finding));
+  };
+  expect(reproducesWithout()).toBe(true);
+  for (const line of finding.because)
+    expect(reproducesWithout(line), `line ${line} can go`).toBe(false);
+}
+
 describe('the causes of a finding (`because`)', () => {
+  it('cites the line that lists the batch which refutes a reply', () => {
+    const [, trace] = corpus.find(([file]) => file.endsWith('multi-reply-outside-batch.ndjson'))!;
+    const { line } = trace.events.find(({ event }) => 'ops' in event)!;
+    expect(check(trace).first!.because).toContain(line);
+  });
+
   it.each(violatingTraces)(
     'lists lines of %s that suffice for the violation and are all necessary',
     (_file, trace) => {
@@ -90,7 +150,13 @@ describe('the causes of a finding (`because`)', () => {
       // Skip whole-log and linearizability findings, which `findViolations` does not check.
       if (trace.header.profile === 'whole-log' || result.first?.rule === 'linearizable') return;
       for (const finding of result.findings.filter(isSerious)) {
+        if (SERVICE_RULES.includes(finding.rule)) {
+          expectCausesOfServiceFinding(trace, finding);
+          continue;
+        }
         const { line, slot, because, blocked } = finding;
+        // A faulty deletion is a forgotten vote, whose conditions the register check replaces.
+        const isDeletion = blocked.some(({ conjunct }) => conjunct in mayDeleteVote);
         // In per-node traces, a finding's line numbers refer to the merged trace. In Multi-Paxos,
         // they refer to the trace of the finding's slot.
         const checked = slot === undefined ? result.trace : result.slots!.get(slot)!;
@@ -103,8 +169,9 @@ describe('the causes of a finding (`because`)', () => {
           ).some(
             (candidate) =>
               candidate.line === line &&
-              String(candidate.blocked.map(({ conjunct }) => conjunct)) ===
-                String(blocked.map(({ conjunct }) => conjunct)),
+              (isDeletion
+                ? candidate.rule === finding.rule
+                : conjunctsOf(candidate) === conjunctsOf(finding)),
           );
         if (line === trace.headerLine || !events.some((event) => event.line === line)) continue;
         expect(reproduces([...because, line])).toBe(true);

@@ -16,7 +16,7 @@ import type { Reply } from './replies.js';
 import { findConflictingReply, judgeReply } from './replies.js';
 import type { Answer, Request } from './requests.js';
 import { RequestTable } from './requests.js';
-import type { SlotContent } from './slot-contents.js';
+import type { CommandList, SlotContent } from './slot-contents.js';
 import {
   commandsOf,
   createContent,
@@ -178,8 +178,8 @@ export class ClientMonitor {
     const valueKey = event.value === undefined ? undefined : this.options.keyOf(event.value);
     const isDecision = event.kind !== 'accept' && event.kind !== 'accepted';
     if (isDecision) content.source ??= source;
-    else recordProposedCommands(content, event, valueKey, ops);
-    this.update(content, isDecision ? ops : findChosenCommands(content));
+    else recordProposedCommands(content, source, valueKey, ops);
+    this.update(content, isDecision ? { ops, source } : findChosenCommands(content));
   }
 
   private recordApplied(slot: number): void {
@@ -211,10 +211,12 @@ export class ClientMonitor {
   }
 
   /** Takes note of the slot's chosen commands, and judges the replies that waited for the slot. */
-  private update(content: SlotContent, chosenOps: readonly string[] | undefined): void {
-    if (chosenOps !== undefined && content.commands?.chosen === undefined) {
-      commandsOf(content).chosen = new Set(chosenOps);
-      for (const op of chosenOps) this.indexOp(op, content, content.source!);
+  private update(content: SlotContent, chosen: CommandList | undefined): void {
+    if (chosen !== undefined && content.commands?.chosen === undefined) {
+      const commands = commandsOf(content);
+      commands.chosen = new Set(chosen.ops);
+      commands.declaration = chosen.source;
+      for (const op of chosen.ops) this.indexOp(op, content, content.source!);
     }
     this.checkWaitingReplies(content.slot!);
   }

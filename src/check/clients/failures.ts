@@ -123,7 +123,8 @@ export function judgeFailure(
         expected: 'no effect, or "unknown" instead of "failed"',
         got: `${describeRequest(request)} is reported as failed, but is ${verb}${slot === undefined ? '' : ` in slot ${slot}`}`,
       };
-      const causes = [request, source];
+      const declaration = isByOp && source === content.source ? commands?.declaration : undefined;
+      const causes = [request, declaration ?? source, source];
       return {
         ...createViolation(failedHasNoEffect, context, answer, causes, text),
         effect: source,

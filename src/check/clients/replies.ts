@@ -31,13 +31,16 @@ export function judgeReply(
 ): ClientViolation | PassOverReason | undefined {
   const { request } = reply;
   const op = reply.event.op ?? request?.event.op;
-  const { chosen: chosenOps, reached } = content?.commands ?? {};
+  const { chosen: chosenOps, declaration, reached } = content?.commands ?? {};
   if (op !== undefined && (chosenOps?.has(op) === true || reached?.has(op) === true))
     return undefined;
   const ops = op === undefined ? undefined : (chosenOps ?? loggedOps);
   if (request === undefined && ops === undefined) return 'no-request';
   if (content?.source === undefined) return 'no-chosen-value';
   const { slot, source, valueKey } = content;
+  // Against `ops`, a reply with an `op` is false whatever its request was.
+  const needsRequest = ops === undefined || reply.event.op === undefined;
+  const causes = [needsRequest ? request : undefined, ops && declaration, source];
   // The guard takes numbers: 0 stands for the reply's request, and the others follow.
   const violation = (others: readonly string[]): ClientViolation => {
     const context = { request: 0, chosen: others.map((_, index) => index + 1) };
@@ -46,7 +49,7 @@ export function judgeReply(
       replyIsChosen,
       context,
       reply,
-      [request ?? reply, source],
+      causes.filter((cause) => cause !== undefined),
       {
         expected: `a quorum of votes for ${labels[0]!} in slot ${slot!} (see decision-has-quorum)`,
         got: `a reply that names slot ${slot!}, which does not hold the request`,

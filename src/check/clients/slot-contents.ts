@@ -4,10 +4,14 @@ import type { TraceEvent } from '../../trace/wire/wire.js';
 import { RecentMap } from './recent-map.js';
 
 /** The commands that an event says a value holds. */
-interface CommandList {
+export interface CommandList {
+  readonly ops: readonly string[];
+  readonly source: TracedEvent;
+}
+
+interface ProposedCommands extends CommandList {
   readonly ballot: string;
   readonly valueKey: string | undefined;
-  readonly ops: readonly string[];
 }
 
 export interface SlotContent {
@@ -24,8 +28,10 @@ export interface SlotContent {
 }
 
 interface SlotCommands {
-  readonly proposed: CommandList[];
+  readonly proposed: ProposedCommands[];
   chosen?: ReadonlySet<string>;
+  /** The event whose `ops` are the chosen commands. */
+  declaration?: TracedEvent;
   /** Maps each command that a replica has reached to whether any replica executed it. */
   readonly reached: Map<string, boolean>;
   isApplied?: true;
@@ -131,23 +137,22 @@ const ballotKeyOf = (event: TraceEvent): string => ('ballot' in event ? String(e
 
 export function recordProposedCommands(
   content: SlotContent,
-  event: TraceEvent,
+  source: TracedEvent,
   valueKey: string | undefined,
   ops: readonly string[],
 ): void {
   const { proposed } = commandsOf(content);
-  const ballot = ballotKeyOf(event);
-  if (!proposed.some((list) => list.ballot === ballot)) proposed.push({ ballot, valueKey, ops });
+  const ballot = ballotKeyOf(source.event);
+  if (!proposed.some((list) => list.ballot === ballot))
+    proposed.push({ ballot, valueKey, ops, source });
 }
 
 /** Returns the commands of the chosen value, if the slot's proposals and votes determine them. */
-export function findChosenCommands(content: SlotContent): readonly string[] | undefined {
+export function findChosenCommands(content: SlotContent): CommandList | undefined {
   const { source, valueKey, commands } = content;
   if (source === undefined || commands === undefined) return undefined;
   const ofBallot = commands.proposed.find(({ ballot }) => ballot === ballotKeyOf(source.event));
-  if (ofBallot !== undefined) return ofBallot.ops;
+  if (ofBallot !== undefined) return ofBallot;
   const lists = commands.proposed.filter((list) => list.valueKey === valueKey);
-  return new Set(lists.map(({ ops }) => JSON.stringify(ops))).size === 1
-    ? lists[0]!.ops
-    : undefined;
+  return new Set(lists.map(({ ops }) => JSON.stringify(ops))).size === 1 ? lists[0] : undefined;
 }

@@ -16,7 +16,8 @@ export interface Finding {
   readonly expected: string;
   readonly got: string;
   /**
-   * The earlier lines that this event contradicts, ascending. For safety findings the set is
+   * The lines that this event contradicts, ascending. They are earlier lines, except that a later
+   * line may refute an answer to a client. For safety findings of the consensus rules, the set is
    * minimized (see contradiction.ts).
    */
   readonly because: readonly number[];

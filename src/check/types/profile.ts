@@ -98,9 +98,9 @@ export interface CheckProfile {
   analyzeNodeTraces(traces: readonly Trace[], context: CheckContext): Analysis;
   /**
    * Returns the events of an `analyzeNodeTraces` result in their merged order, with their original
-   * fields and values.
+   * fields and values. `header` is that of the per-node traces.
    */
-  orderedTraceOf(analysis: Analysis): Trace;
+  orderedTraceOf(analysis: Analysis, header: TraceHeader): Trace;
   /**
    * Replaces `analyzeNodeTraces` and `orderedTraceOf` for families that merge per-node logs while
    * reading them.

@@ -44,7 +44,7 @@ const EFFECT_KINDS: ReadonlySet<string> = new Set([
   'returned',
 ]);
 
-/** A register's run may be long, so its clients are checked only when a result is requested. */
+/** A register's run may be long, so it has a more selective detector (live-failures.ts). */
 const mayShowFailedEffect = ({ header, blindSpots }: CheckContext, { kind }: TraceEvent): boolean =>
   blindSpots.survey.kinds.has('failed') &&
   EFFECT_KINDS.has(kind) &&

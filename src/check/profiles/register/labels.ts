@@ -50,13 +50,17 @@ export class IncrementalRelabeller {
   }
 }
 
-/** Restores the original register events of a relabelled trace, keeping its order. */
-export const restoreRegisterTrace = (trace: Trace): Trace => {
+/** Undoes the relabelling of a trace's events and `toSingleDecreeHeader`, keeping the order. */
+export const restoreRegisterTrace = (trace: Trace, { complete }: TraceHeader): Trace => {
   const { events, header: markedHeader, ...otherFields } = asLogged(trace);
   const { 'x-register': _, ...header } = markedHeader as TraceHeader & { 'x-register'?: true };
   return {
     ...otherFields,
-    header: { ...header, profile: 'register' },
+    header: {
+      ...header,
+      profile: 'register',
+      complete: [...complete.filter((kind) => kind === 'propose'), ...header.complete],
+    },
     events: events.map(({ event, line }) => ({ event: loggedEventOf(event), line })),
   };
 };

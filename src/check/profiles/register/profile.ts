@@ -9,6 +9,7 @@ import {
 import { votesOf } from '../../single-decree/partial-events.js';
 import { isTombstoneIn, showsNoVote } from './deletion-replay.js';
 import { createTombstoneRestorer } from './live-deletions.js';
+import { createFailedEffectDetector } from './live-failures.js';
 import { restoreRegisterTrace, IncrementalRelabeller } from './labels.js';
 import { analyzeRegister } from './register.js';
 import { findSingleDecreeViolations } from '../../single-decree/findings.js';
@@ -25,17 +26,18 @@ export const registerProfile: CheckProfile = {
       options.isLive === true ? createRegisterDetector(context, options) : undefined,
     ),
   analyzeNodeTraces: analyzeRegister,
-  orderedTraceOf: ({ trace }) => restoreRegisterTrace(trace),
+  orderedTraceOf: ({ trace }, header) => restoreRegisterTrace(trace, header),
 };
 
 /**
- * Detects violations by acceptors and leaders. Only the full analysis checks the responses to
- * clients.
+ * Detects violations by acceptors and leaders, and failed requests that take effect. Only the full
+ * analysis checks linearizability.
  */
 function createRegisterDetector(context: CheckContext, options: MonitorOptions): Detector {
   const relabeller = new IncrementalRelabeller(context.header);
   const detect = createClassicDetector({ ...context, header: relabeller.header }, options);
   const restoreTombstone = createTombstoneRestorer(context.header);
+  const detectFailedEffect = createFailedEffectDetector(context.header);
   // The detector reports only its first violation. If that may be an allowed deletion, every later
   // event needs the full analysis.
   let isSpent = false;
@@ -45,6 +47,6 @@ function createRegisterDetector(context: CheckContext, options: MonitorOptions):
     const mayViolate = detect(relabeller.relabel(restoreTombstone(event)), line);
     isSpent ||= mayViolate && showsNoVote(event) && hasTombstone;
     hasTombstone ||= votesOf(event).some(({ value }) => isTombstone(value));
-    return mayViolate || isSpent;
+    return detectFailedEffect(event, line) || mayViolate || isSpent;
   };
 }

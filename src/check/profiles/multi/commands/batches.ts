@@ -22,6 +22,8 @@ export interface Cursor {
   isAligned: boolean;
   /** The kind of event with which the replica logs an execution. */
   executionKind: EventKind;
+  /** The line of the replica's latest step in the slot. */
+  line?: number;
   /** The requests that the replica passed over, with the step that did so and its finding. */
   passed?: { requests: readonly string[]; step: Step; findingIndex: number };
 }
@@ -175,6 +177,7 @@ export class Batches {
         cursor.passed = { requests: requests.slice(position, index), step, findingIndex };
     }
     [cursor.position, cursor.isAligned] = [index + 1, true];
+    cursor.line = step.line;
     const agreed = steps[index] ?? undefined;
     if (agreed !== undefined)
       this.compare(commands, slot, step, agreed, isCertain ? [] : ['skipped']);
@@ -214,6 +217,7 @@ export class Batches {
     if (next === undefined && end === null) {
       requests.push(step.request);
       cursor.position = steps.push(step);
+      cursor.line = step.line;
       this.placeDeferred(slot, commands);
     } else if (step.isExecuted || this.findings.isComplete('skipped'))
       this.compare(commands, slot, step, next ?? { ...end!, request: '', isExecuted: false }, [
@@ -266,7 +270,7 @@ export class Batches {
 
   /** Checks that the replica may go from its position to `end` without logging a step. */
   private passOver(
-    { slot, position, executionKind }: Cursor,
+    { slot, position, executionKind, line }: Cursor,
     end: number,
     site: Site,
     got: string,
@@ -298,7 +302,7 @@ export class Batches {
         return {
           got,
           expected: `request ${omitted.join(', ')} of slot ${slot} to be executed or skipped first`,
-          because: [batch?.line, execution?.line],
+          because: [batch?.line, execution?.line, line],
           // An unlogged skip is no excuse if another replica executed the command.
           assumes: execution ? kinds : [...kinds, 'skipped'],
         };
