@@ -88,6 +88,8 @@ export interface TraceAssumptions {
    * missing from the trace.
    */
   readonly promises: boolean;
+  /** True if a guessed value may be all that lets a proposal end phase 1 without a quorum. */
+  readonly earlyEnd?: boolean;
   /**
    * True if a different guess for the fields that the trace omits might let more of its events pass
    * the check.

@@ -18,7 +18,7 @@ import { createClassifyingContext } from '../diagnosis/classify.js';
 import { checkUnrequestedValues } from '../diagnosis/unrequested-values.js';
 import { isUnknownVotesMarker } from '../rules/hidden-votes.js';
 import { checkEvent } from '../rules/check-event.js';
-import { needsPromises } from './needs-promises.js';
+import { mayEndPhase1Early, needsPromises } from './needs-promises.js';
 import type { ValuesByBallot } from './ballot-values.js';
 import { BallotValueGuesser } from './ballot-values.js';
 
@@ -62,6 +62,7 @@ function findBestGuess<T extends { readonly trace: Trace }>(
       supposed: {
         values: valueGuesser.unknownBallots.length > 0,
         promises: hasDroppedPromises,
+        earlyEnd: valueGuesser.unknownBallots.length > 0 && mayEndPhase1Early(candidate.trace),
         isOpen,
       },
     },

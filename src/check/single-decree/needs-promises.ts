@@ -4,9 +4,11 @@
  * vote.
  */
 import { includesQuorum } from '../../../model/quorum.js';
+import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { CompiledTrace } from '../rules/compile.js';
 import { compileTrace } from '../rules/compile.js';
+import { notationOf } from '../rules/reports.js';
 
 /**
  * Returns true if a proposal lacks a quorum of promises, or an acceptor casts a new vote in a lower
@@ -25,6 +27,16 @@ export function needsPromises(header: TraceHeader, events: readonly TraceEvent[]
     (compiledTrace.isComplete('promise') && lacksQuorum(compiledTrace, events)) ||
     (compiledTrace.isComplete('accepted') && votesBelowPromise(compiledTrace, events))
   );
+}
+
+/** Returns true if a proposal lacks a quorum, and a promise reports a vote in the previous ballot. */
+export function mayEndPhase1Early(trace: Trace): boolean {
+  const events = trace.events.map(({ event }) => event);
+  const reportsPreviousBallot = (event: TraceEvent): boolean =>
+    event.kind === 'promise' &&
+    event.votes?.some((vote) => notationOf(trace.header, event.ballot, vote) === 'previous') ===
+      true;
+  return events.some(reportsPreviousBallot) && lacksQuorum(compileTrace(trace), events);
 }
 
 function lacksQuorum(

@@ -144,12 +144,13 @@ export class OmissionCounter {
    */
   realCoverage(
     exerciseCounts: ExerciseCounts,
-    { values, promises }: Pick<TraceAssumptions, 'values' | 'promises'>,
+    { values, promises, earlyEnd }: Omit<TraceAssumptions, 'isOpen'>,
     violatedRules: ReadonlySet<string>,
   ): ExerciseCounts {
     const unverifiedRules = new Set([
       ...(values ? VALUE_RULES : []),
       ...(promises ? PROMISE_RULES : []),
+      ...(earlyEnd === true ? ['accept-has-quorum'] : []),
     ]);
     const adjustedCount = (rule: string, count: number): number =>
       violatedRules.has(rule)
@@ -170,7 +171,7 @@ export class OmissionCounter {
 export function withoutAssumedCoverage(
   analysis: Analysis,
   omissions: OmissionCounter,
-  assumptions: readonly (Pick<TraceAssumptions, 'values' | 'promises'> | undefined)[],
+  assumptions: readonly (Omit<TraceAssumptions, 'isOpen'> | undefined)[],
 ): Analysis {
   if (omissions.partialEventCount === 0) return analysis;
   const hasAssumedValues = assumptions.some((assumption) => assumption?.values === true);
@@ -178,7 +179,11 @@ export function withoutAssumedCoverage(
   const violatedRules = new Set(analysis.findings.map(({ rule }) => rule));
   const exerciseCounts = omissions.realCoverage(
     analysis.exercised,
-    { values: hasAssumedValues, promises: hasDroppedPromises },
+    {
+      values: hasAssumedValues,
+      promises: hasDroppedPromises,
+      earlyEnd: assumptions.some((assumption) => assumption?.earlyEnd === true),
+    },
     violatedRules,
   );
   return {
