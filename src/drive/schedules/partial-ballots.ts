@@ -182,7 +182,7 @@ function threeBallotPlans(nodes: readonly string[]): BallotScript[][] {
 /**
  * Runs one scripted ballot. Messages left over from earlier ballots are delivered only at its end.
  */
-export async function runBallotScript(
+async function runBallotScript(
   harness: ClusterHarness,
   cluster: DrivenCluster,
   { phase1Nodes, voters, restartedNode, request }: BallotScript,
@@ -241,7 +241,7 @@ export async function runBallotScript(
  * has received no request since it started gets one even if it has a timer, because that timer may
  * not be a retry timer.
  */
-export async function startBallot(
+async function startBallot(
   harness: ClusterHarness,
   cluster: DrivenCluster,
   leader: string,

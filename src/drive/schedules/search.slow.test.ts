@@ -194,6 +194,15 @@ describe('cluster suite: nodes with a bug', () => {
     ).toMatchObject({ verdict: 'unsafe' });
   });
 
+  test.each<NodeBug>(['ballots-as-text', 'stores-as-text'])(
+    'simulated runs reach two-digit ballots, in which %s is unsafe',
+    async (bug) => {
+      expect(await driveNodes(nodeModule(bug), { schedules: 0, runs: 1000 })).toMatchObject({
+        verdict: 'unsafe',
+      });
+    },
+  );
+
   test('a late vote exposes a node that overwrites its higher vote as unsafe [promise-reports-highest-vote]', async () => {
     const report = await driveNodes(nodeModule('overwrites'), {
       schedules: 600,

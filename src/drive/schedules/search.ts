@@ -14,7 +14,6 @@ import type { ClusterRun } from '../cluster/harness.js';
 import { ClusterHarness } from '../cluster/harness.js';
 import type { ClusterOptions, SimulationBounds } from '../cluster/options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../cluster/options.js';
-import { twoDigitBallotRuns } from './two-digit-ballots.js';
 import { contestedValueRuns } from './contested.js';
 import { partialBallotRuns } from './partial-ballots.js';
 import { splitClusterRuns } from './split-cluster.js';
@@ -125,7 +124,7 @@ class ClusterSuite {
       this.hasFoundUnsafe || skipsSystematic ? null : await this.runPartialBallots();
     const randomRuns = this.hasFoundUnsafe ? null : await this.runSimulation();
     // These scripted schedules run late because the other searches find shorter failing schedules.
-    for (const runs of [nackAsPromiseRuns, twoDigitBallotRuns, contestedValueRuns])
+    for (const runs of [nackAsPromiseRuns, contestedValueRuns])
       await this.examineAll(runs(this.harness));
     await this.triage.reportMilderFailures();
     const values = await this.runEdgeValues();
