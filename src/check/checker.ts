@@ -100,8 +100,10 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
   const reportedKeys = new Set<string>();
   const { header } = context;
   let needsNewVersion = header.complete.some(isCommandKind);
+  const checkEvents = (expectsMore: boolean): CheckResult =>
+    check.result({ file: TRACE_NAME, header, headerLine: 0, events, warnings: [] }, expectsMore);
   const result = (): CheckResult => {
-    const checked = check.result({ file: TRACE_NAME, header, headerLine: 0, events, warnings: [] });
+    const checked = checkEvents(false);
     // A streaming check keeps no events, but `shrink` and the report need them.
     const trace = profile.isStreaming ? { ...checked.trace, events } : checked.trace;
     return {
@@ -127,7 +129,9 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
     result,
     append: push,
     add: (event) =>
-      push(event) ? result().findings.filter((finding) => markReported(reportedKeys, finding)) : [],
+      push(event)
+        ? checkEvents(true).findings.filter((finding) => markReported(reportedKeys, finding))
+        : [],
   };
 }
 

@@ -78,9 +78,9 @@ export class TraceCheck {
     return this.monitor.push(event, line);
   }
 
-  diagnose(trace: TraceInfo): PendingResult {
+  diagnose(trace: TraceInfo, expectsMore = false): PendingResult {
     const { header, blindSpots } = this.context;
-    const diagnosis = this.monitor.diagnose({ ...trace, header });
+    const diagnosis = this.monitor.diagnose({ ...trace, header }, expectsMore);
     return {
       replay: diagnosis.replay,
       finish: () => decideVerdict(diagnosis.finish(), blindSpots),
@@ -88,8 +88,8 @@ export class TraceCheck {
   }
 
   /** Returns the result for `trace`, which must contain all events that were pushed. */
-  result(trace: Trace): CheckResult {
-    const { replay, finish } = this.diagnose(trace);
+  result(trace: Trace, expectsMore = false): CheckResult {
+    const { replay, finish } = this.diagnose(trace, expectsMore);
     if (replay !== undefined) for (const { event, line } of trace.events) replay(event, line);
     return finish();
   }

@@ -45,6 +45,48 @@ describe('commands in the library', () => {
     expect(checker.result().verdict).toBe('conforms');
   });
 
+  it.each([
+    ['skipped', [], []],
+    ['not skipped', ['executed-once'], ['executed-once']],
+  ])('judges an applied retry that is %s only when the replica moves on', (name, added, final) => {
+    const checker = newChecker();
+    const applied = (slot: number, op: string): TraceEvent[] => [
+      ...choose(slot, [op]),
+      { at: 'n1', kind: 'applied', slot, value: op, ops: [op] },
+    ];
+    const rulesOf = (findings: readonly { rule: string }[]) =>
+      findings.map(({ rule }) => rule).filter((rule) => rule !== 'needless-refusal');
+    // The needless refusal makes `add` diagnose the trace while the `skipped` event is outstanding.
+    const refusal: TraceEvent = { at: 'n1', kind: 'nack', ballot: 1, of: 'accept', slot: 5 };
+    expect(rulesOf([...applied(0, 'a'), ...applied(1, 'a'), refusal].flatMap(checker.add))).toEqual(
+      [],
+    );
+    if (name === 'skipped') checker.add({ at: 'n1', kind: 'skipped', slot: 1, op: 'a' });
+    expect(rulesOf(applied(2, 'b').flatMap(checker.add))).toEqual(added);
+    expect(rulesOf(checker.result().findings)).toEqual(final);
+  });
+
+  it('awaits the skip of a duplicate whose first attempt failed', () => {
+    const checker = createChecker({
+      profile: 'multi',
+      nodes: [{ id: 'n1', roles: ['acceptor', 'leader', 'learner'] }],
+      complete: ['skipped'],
+    });
+    const request: TraceEvent = { at: 'n1', kind: 'propose', value: 'a', op: 'a' };
+    const events: TraceEvent[] = [
+      request,
+      { at: 'n1', kind: 'failed', op: 'a' },
+      request,
+      { at: 'n1', kind: 'decided', slot: 1, value: 'a', ops: ['a'] },
+      { at: 'n1', kind: 'applied', slot: 1, value: 'a', ops: ['a'] },
+      { at: 'n1', kind: 'decided', slot: 2, value: 'a', ops: ['a'] },
+      { at: 'n1', kind: 'applied', slot: 2, value: 'a', ops: ['a'] },
+      { at: 'n1', kind: 'skipped', slot: 2, op: 'a' },
+    ];
+    expect(events.flatMap(checker.add)).toEqual([]);
+    expect(checker.result().findings).toEqual([]);
+  });
+
   it('reports an executed retry at once, and shrinks to a trace that still shows it', async () => {
     const checker = checkerBeforeRetry();
     const findings = checker.add({ at: 'n1', kind: 'executed', slot: 2, op: 'a' });

@@ -40,8 +40,11 @@ export interface Monitor {
   push(event: TraceEvent, line: number): boolean;
   /** A fast path that consumes lines directly from the bytes of a file. */
   readonly skip?: LineSkipper;
-  /** Starts the diagnosis of the events so far. It may be called repeatedly while events arrive. */
-  diagnose(trace: TraceInfo): Diagnosis;
+  /**
+   * Starts the diagnosis of the events so far. It may be called repeatedly while events arrive.
+   * With `expectsMore`, it leaves out the commands that a `skipped` event may still follow.
+   */
+  diagnose(trace: TraceInfo, expectsMore?: boolean): Diagnosis;
 }
 
 export interface Diagnosis {

@@ -72,8 +72,8 @@ export function createMultiPaxosMonitor(
       return mayHaveViolation;
     },
     skip: (bytes, start, line) => fastPath?.skip(bytes, start, line) ?? null,
-    diagnose(traceInfo) {
-      const firstPass = finishFirstPass(checker, blindSpots);
+    diagnose(traceInfo, expectsMore) {
+      const firstPass = finishFirstPass(checker, blindSpots, expectsMore);
       const projector = createProjector(firstPass);
       const citedLines = checker.commands.citedLines();
       const citedEvents: TracedEvent[] = [];

@@ -52,8 +52,12 @@ const MAX_REPROPOSED_SLOTS = 200;
  */
 const MAX_GROUPS = 300;
 
-export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpots): FirstPass {
-  const ruleCoverage = checker.end();
+export function finishFirstPass(
+  checker: StreamingChecker,
+  blindSpots?: BlindSpots,
+  expectsMore = false,
+): FirstPass {
+  const ruleCoverage = checker.end(expectsMore);
   const maxSeriousSlots = limitOf(checker.limits, 'suspect-slots');
   const scaled = (bound: number): number => scaledByLimit(checker.limits, 'suspect-slots', bound);
   const candidatesByLine = [...checker.candidateViolations.values()].sort(

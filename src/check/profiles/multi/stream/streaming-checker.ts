@@ -392,10 +392,10 @@ export class StreamingChecker {
 
   /**
    * Completes the checks for the events so far, and returns the rule coverage of all slots. More
-   * events may follow.
+   * events may follow. With `expectsMore`, commands that may still be skipped stay unchecked.
    */
-  end(): ExerciseCounts {
-    this.commands.end();
+  end(expectsMore = false): ExerciseCounts {
+    if (!expectsMore) this.commands.end();
     this.values.reviewBatches();
     const savedCoverage = { ...this.ruleCoverage };
     this.slots.catchUp(Infinity, true);
