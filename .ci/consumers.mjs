@@ -34,7 +34,7 @@ function unpackPackage() {
 /** Copies the consumer programs and writes one file per docstring example. */
 function writePrograms() {
   cpSync(join(root, '.ci/consumer'), folder, { recursive: true });
-  const examples = ['check', 'drive', 'explore', 'traces'].flatMap((name) =>
+  const examples = ['check', 'drive', 'explore', 'explore-protocol', 'traces'].flatMap((name) =>
     examplesIn(readFileSync(join(root, `src/library/${name}.ts`), 'utf8')),
   );
   for (const { name, text } of examples) writeFileSync(join(folder, `example-${name}.ts`), text);

@@ -81,6 +81,10 @@ describe('TLA+ records', () => {
         // calls this exporter.
         if (file.includes('no-values')) continue;
         const trace = corpusTrace(`${folder}/${file.replace('.ndjson', '')}`);
+        if (JSON.stringify(trace.events).includes('"chosen":true')) {
+          expect(() => recordsOf(trace)).toThrow('a value reported as chosen');
+          continue;
+        }
         const records = recordsOf(trace);
         expect(records).toHaveLength(trace.events.length);
         for (const record of records) {

@@ -606,7 +606,7 @@ describe('lesson flow', () => {
       ['See what happens', 'Show answer', 'Next lesson'].map(
         (label) => labels.filter((candidate) => candidate === label).length,
       ),
-    ).toEqual([16, 16, 15]);
+    ).toEqual([17, 17, 16]);
     // After the last lesson, the page opens a challenge in which the user must exploit one mutant.
     expect([labels.at(-1), state.lesson, currentRun(state).config.mutants.length]).toEqual([
       'Try a challenge',

@@ -49,8 +49,11 @@ describe('the compiled-code cache', () => {
 
   it('is not used for a different source of the same length', () => {
     expect(explore()).toContain('safe within');
-    const script = join(root, 'scripts/explore.cjs');
-    writeFileSync(script, readFileSync(script, 'utf8').replaceAll('safe within', 'SAFE WITHIN'));
+    // The bundler decides which of the command's scripts holds the text.
+    for (const name of readdirSync(join(root, 'scripts'))) {
+      const script = join(root, 'scripts', name);
+      writeFileSync(script, readFileSync(script, 'utf8').replaceAll('safe within', 'SAFE WITHIN'));
+    }
     expect(explore()).toContain('SAFE WITHIN');
   });
 
