@@ -9,6 +9,7 @@
  */
 import { LINEARIZABILITY_RULE } from '../../../model/rules/rules.js';
 import type { TracedEvent } from '../../trace/trace.js';
+import { isMultiPaxos, isRegister } from '../../trace/wire/profiles.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { checkLinearizability } from '../linearizability/linearizability.js';
@@ -50,7 +51,7 @@ export function createPrecheckFactory(
   zeroCounts: CheckResult['exercised'],
 ): (() => Precheck) | undefined {
   const isSupported =
-    (header.profile === 'multi' || header.profile === 'register') &&
+    (isMultiPaxos(header) || isRegister(header)) &&
     header.quorums.kind === 'majority' &&
     header.ballots.kind !== 'list' &&
     header.complete.includes('propose') &&
@@ -94,8 +95,8 @@ export class Precheck {
     private readonly header: RunHeader,
     private readonly zeroCounts: CheckResult['exercised'],
   ) {
-    const { nodes, noop, profile } = header;
-    this.isRegister = profile === 'register';
+    const { nodes, noop } = header;
+    this.isRegister = isRegister(header);
     this.nodes = new Map(
       nodes.map(({ id }, index) => [
         id,

@@ -12,10 +12,16 @@ export interface InFlightMessage extends Envelope {
   readonly key: string;
 }
 
-class QueuedMessage implements InFlightMessage {
+interface QueuedMessage extends InFlightMessage {
+  message: unknown;
+  /** The position in the order of all messages. Ties are in the order of their link. */
+  rank: number;
+  readonly queue: QueuedMessage[];
+}
+
+class MessageWithLazyKey implements QueuedMessage {
   private cachedKey: string | undefined;
 
-  /** `rank` is the position in the order of all messages. Ties are in the order of their link. */
   constructor(
     readonly from: string,
     readonly to: string,
@@ -102,7 +108,7 @@ export class Network {
   send(from: string, to: string, message: unknown): InFlightMessage | undefined {
     const queue = this.queueOf(from, to);
     if (queue === undefined) return undefined;
-    const queued = new QueuedMessage(from, to, message, this.nextRank++, queue);
+    const queued = new MessageWithLazyKey(from, to, message, this.nextRank++, queue);
     queue.push(queued);
     this.resize(1);
     return queued;
@@ -112,7 +118,7 @@ export class Network {
   duplicate(original: InFlightMessage): InFlightMessage {
     const { from, to, message, rank, queue } = original as QueuedMessage;
     if (!this.isFifo) return this.send(from, to, message)!;
-    const copy = new QueuedMessage(from, to, message, rank, queue);
+    const copy = new MessageWithLazyKey(from, to, message, rank, queue);
     queue.splice(queue.indexOf(original as QueuedMessage) + 1, 0, copy);
     this.resize(1);
     return copy;

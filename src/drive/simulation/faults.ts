@@ -112,7 +112,8 @@ export class FaultInjector {
         this.partition('oneWayPartitions', (from) => from === node);
         return this.hastenTakeover([node]);
       case 'deafen':
-        return this.partition('oneWayPartitions', (_, to) => to === node);
+        this.partition('oneWayPartitions', (_, to) => to === node);
+        return;
       case 'split': {
         const side = [node, ...nodes.slice(3).map(() => random.pick(nodes))];
         this.partition('partitions', (from, to) => side.includes(from) !== side.includes(to));
@@ -122,7 +123,8 @@ export class FaultInjector {
         const cutTargets = new Map(
           nodes.map((from) => [from, nodes.filter(() => random.chance(0.4))]),
         );
-        return this.partition('oneWayPartitions', (from, to) => cutTargets.get(from)!.includes(to));
+        this.partition('oneWayPartitions', (from, to) => cutTargets.get(from)!.includes(to));
+        return;
       }
       case 'pause':
         if (!this.mayStopNode()) return;

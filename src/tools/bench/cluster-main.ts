@@ -127,15 +127,16 @@ if (
   subjectWords.length === 0 ||
   !numbers.every((n) => Number.isInteger(n) && n > 0)
 ) {
-  console.error(USAGE);
+  process.stderr.write(`${USAGE}\n`);
   process.exit(2);
 }
 const [seedCount, maxSteps, roundCount] = numbers as [number, number, number];
 const peer = (await import(pathToFileURL(peerPath).href)) as Peer;
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const format = (figure: number): string =>
   figure === Infinity ? `over ${count(maxSteps)}` : count(Math.round(figure));
 
-console.log(
+print(
   options.detect ? `median steps to detection over ${seedCount} seeds` : 'steps per CPU second',
 );
 const settings: string[] = [];
@@ -157,7 +158,7 @@ for (const [index, word] of subjectWords.entries()) {
   });
   const ratio =
     ownFigure + peerFigure < Infinity ? `, ratio ${(ownFigure / peerFigure).toFixed(2)}` : '';
-  console.log(
+  print(
     `${[...settings.splice(0), basename(word)].join(' ')}: ` +
       `paxcheck ${format(ownFigure)}, peer ${format(peerFigure)}${ratio}`,
   );
