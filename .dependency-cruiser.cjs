@@ -47,6 +47,7 @@ const subfolderOrder = {
     'nodes',
     'liveness',
     '.',
+    'util',
   ],
   'src/engine': [
     'threads',

@@ -10,6 +10,7 @@ import type { Protocol, ProtocolStep } from '../protocol.js';
 import { includesQuorum, majorities, membersOf, setOf } from '../quorum.js';
 import type { Ballot } from '../types.js';
 import { NO_BALLOT } from '../types.js';
+import { replaceAt } from '../util/lists.js';
 import type { DeletionContext } from './guard.js';
 import { mayDeleteVote } from './guard.js';
 
@@ -33,9 +34,6 @@ export interface KeyState {
 }
 
 type KeyStep = ProtocolStep<KeyState, string>;
-
-const replaceAt = <T>(items: readonly T[], index: number, item: T): T[] =>
-  items.map((other, position) => (position === index ? item : other));
 
 const valueOf = ({ proposals }: KeyState, ballot: Ballot): number =>
   proposals[ballot]?.value ?? EMPTY;

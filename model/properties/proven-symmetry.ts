@@ -13,12 +13,6 @@ const functionsOf = <S, A>({ exchanges = [], properties }: Protocol<S, A>): unkn
   ...properties.map(({ holds }) => holds),
 ];
 
-/** Returns a copy of the list in which the items at `index` and `index + 1` have changed places. */
-export const swapWithNext = <T>(list: readonly T[], index: number): T[] =>
-  list.map((item, position) =>
-    position === index ? list[index + 1]! : position === index + 1 ? list[index]! : item,
-  );
-
 export function withProvenSymmetry<S, A>(protocol: Protocol<S, A>): Protocol<S, A> {
   provenFunctions.set(protocol.next, new Set(functionsOf(protocol)));
   return protocol;

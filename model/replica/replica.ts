@@ -5,7 +5,8 @@
  */
 import { allows } from '../guard.js';
 import type { Protocol, ProtocolStep } from '../protocol.js';
-import { swapWithNext, withProvenSymmetry } from '../properties/proven-symmetry.js';
+import { withProvenSymmetry } from '../properties/proven-symmetry.js';
+import { swapWithNext } from '../util/lists.js';
 import { appliedInOrder } from '../rules/log-rules.js';
 
 /**

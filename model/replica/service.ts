@@ -8,7 +8,8 @@
  */
 import { allows } from '../guard.js';
 import type { Protocol, ProtocolStep } from '../protocol.js';
-import { swapWithNext, withProvenSymmetry } from '../properties/proven-symmetry.js';
+import { withProvenSymmetry } from '../properties/proven-symmetry.js';
+import { replaceAt, swapWithNext } from '../util/lists.js';
 import { serviceProperties } from './service-properties.js';
 import type {
   Batch,
@@ -48,9 +49,6 @@ const referenceParts: ServiceParts = {
 };
 
 type ServiceStep = ProtocolStep<Service, ServiceAction>;
-
-const replaceAt = <T>(items: readonly T[], index: number, item: T): T[] =>
-  items.map((old, position) => (position === index ? item : old));
 
 /** Returns the no-op and every batch of one or two different requests. */
 const batchesOf = (requests: readonly number[]): Batch[] => [

@@ -7,7 +7,8 @@
  * those parts.
  */
 import type { Protocol, ProtocolStep } from '../protocol.js';
-import { swapWithNext, withProvenSymmetry } from '../properties/proven-symmetry.js';
+import { withProvenSymmetry } from '../properties/proven-symmetry.js';
+import { swapWithNext } from '../util/lists.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
 import { includesQuorum, majorities, membersOf, setsOfSize } from '../quorum.js';
 import type { Ballot } from '../types.js';

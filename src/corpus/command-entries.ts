@@ -2,9 +2,9 @@
  * Corpus entries for the rules on commands. The expected verdicts and lines follow from the stated
  * reasons, not from the checker's output.
  */
-import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import { logHeader } from './log-headers.js';
+import { handwrittenLines, logHeader } from './log-headers.js';
 
 /** Returns the events that choose one batch in each slot from 1 on. A value joins its requests. */
 export const chosenBatches = (batches: readonly (readonly string[])[]): TraceEvent[] => [
@@ -41,17 +41,10 @@ const RETRY = chosenBatches([['r1'], ['r1', 'r2'], ['r3']]);
 /** In an entry with a violated rule, the last step is the violation. */
 function entry(id: string, about: string, steps: readonly string[], rule?: string): CorpusEntry {
   const events = [...RETRY, ...steps.map(replicaEvent)];
-  const header: TraceHeader = {
-    ...logHeader(about, COMMAND_KINDS),
-    version: '1.4',
-    id,
-    source: { implementation: 'written by hand' },
-    events: events.length,
-  };
   return {
     id,
     about,
-    lines: [header, ...events],
+    lines: handwrittenLines({ ...logHeader(about, COMMAND_KINDS), version: '1.4' }, id, events),
     bounds: { acceptors: 3, ballots: 2, values: 3 },
     expectedVerdict: rule === undefined ? 'conforms' : 'unsafe',
     ...(rule !== undefined && { firstViolation: { line: events.length + 1, rule } }),

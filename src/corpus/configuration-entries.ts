@@ -4,7 +4,7 @@
  */
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import { configuredHeader } from './log-headers.js';
+import { configuredHeader, handwrittenLines } from './log-headers.js';
 import { partialForm } from './rule-forms.js';
 
 const OLD_MEMBERS = ['a1', 'a2', 'a3'];
@@ -127,16 +127,10 @@ const EXAMPLES: readonly Example[] = [
 ];
 
 function entryOf({ id, about, events, expectedVerdict, firstViolation }: Example): CorpusEntry {
-  const header = {
-    ...configuredHeader(about),
-    id,
-    source: { implementation: 'written by hand' },
-    events: events.length,
-  };
   return {
     id,
     about,
-    lines: [header, ...events],
+    lines: handwrittenLines(configuredHeader(about), id, events),
     bounds: { acceptors: 5, ballots: 1, values: 3 },
     expectedVerdict,
     ...(firstViolation !== undefined && { firstViolation }),

@@ -1,9 +1,9 @@
 /**
  * Handwritten Multi-Paxos traces: for each rule, one that satisfies it and one that violates it.
  */
-import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import { logHeader } from './log-headers.js';
+import { handwrittenLines, logHeader } from './log-headers.js';
 
 interface LogExample {
   readonly rule: string;
@@ -132,17 +132,10 @@ function entryOf(
   const about = satisfiesRule ? `satisfies ${rule}` : `violates ${rule}: ${explanation}`;
   const events = satisfiesRule ? validEvents : violatingEvents;
   const version = events.some(({ kind }) => kind === 'read') ? '1.1' : '1.0';
-  const header: TraceHeader = {
-    ...logHeader(about),
-    version,
-    id,
-    source: { implementation: 'written by hand' },
-    events: events.length,
-  };
   return {
     id,
     about,
-    lines: [header, ...events],
+    lines: handwrittenLines({ ...logHeader(about), version }, id, events),
     bounds: { acceptors: 3, ballots: 2, values: 3 },
     expectedVerdict: satisfiesRule ? 'conforms' : 'unsafe',
     ...(!satisfiesRule && { firstViolation: { line, rule } }),

@@ -1,5 +1,5 @@
 /** The nodes and trace headers shared by the handwritten and the simulated Multi-Paxos traces. */
-import type { TraceHeader } from '../trace/wire/wire.js';
+import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 
 export const ACCEPTORS = ['a1', 'a2', 'a3'];
 export const LEADERS = ['p1', 'p2'];
@@ -67,3 +67,13 @@ export const configuredHeader = (
     },
   };
 };
+
+/** Returns the lines of a handwritten trace: the header with its id and event count, then the events. */
+export const handwrittenLines = (
+  header: TraceHeader,
+  id: string,
+  events: readonly TraceEvent[],
+): [TraceHeader, ...TraceEvent[]] => [
+  { ...header, id, source: { implementation: 'written by hand' }, events: events.length },
+  ...events,
+];

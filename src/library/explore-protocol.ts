@@ -13,22 +13,16 @@ import {
   oneOf,
   optional,
   strictOptions,
-  stringValidator,
   validateArguments,
 } from './arguments.js';
+import { PROPERTY_FIELDS } from './validators.js';
 
 /** The call blocks, so an infinite model must end soon unless the caller asks for more. */
 const DEFAULT_MAX_STATES = 1_000_000;
 
 const protocolValidator = objectWithFields({
   next: functionValidator,
-  properties: listOf(
-    objectWithFields({
-      name: stringValidator,
-      kind: oneOf(['state', 'step', 'possibility']),
-      holds: functionValidator,
-    }),
-  ),
+  properties: listOf(objectWithFields(PROPERTY_FIELDS)),
   exchanges: optional(listOf(functionValidator)),
 });
 const optionsValidator = strictOptions({

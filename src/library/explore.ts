@@ -36,6 +36,7 @@ import {
   objectWithFields,
 } from './arguments.js';
 import {
+  PROPERTY_FIELDS,
   leaderValidator,
   acceptorValidator,
   runValidator,
@@ -116,11 +117,8 @@ export function clusterOf(parts: ClusterParts = {}): Synod {
     : synodWith(mutantNamed(mutant)!, acceptors, ballots, values, overrides);
 }
 
-const PROPERTY_KINDS = ['state', 'step', 'possibility'];
 const propertyValidator = objectWithFields({
-  name: stringValidator,
-  kind: oneOf(PROPERTY_KINDS),
-  holds: functionValidator,
+  ...PROPERTY_FIELDS,
   because: optional(functionValidator),
 });
 const exploreOptionsValidator = lenientOptions({

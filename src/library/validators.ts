@@ -6,6 +6,7 @@ import { validateEvent, validateHeader } from '../trace/wire/validate.js';
 import type { Validator } from './arguments.js';
 import {
   functionValidator,
+  oneOf,
   stringValidator,
   describedObject,
   isObject,
@@ -102,3 +103,10 @@ const toJsonObject = (value: object, fields?: readonly string[]): JsonObject =>
   JSON.parse(
     JSON.stringify(fields === undefined ? value : pickKnownFields(value, fields)),
   ) as JsonObject;
+
+/** The fields that a property of a cluster and a property of a protocol have in common. */
+export const PROPERTY_FIELDS = {
+  name: stringValidator,
+  kind: oneOf(['state', 'step', 'possibility']),
+  holds: functionValidator,
+};

@@ -1,11 +1,10 @@
 /** Defines plain data, the values that a state may contain, and when two states are equal. */
+import { isObjectLiteral } from '../../../model/nodes/text.js';
 import { ModelError } from './model-error.js';
 
 /** Returns true for an object literal, also one from another realm or without a prototype. */
 export function isPlainObject(value: object): value is Readonly<Record<string, unknown>> {
-  if (value.constructor === Object) return true;
-  const prototype = Object.getPrototypeOf(value) as object | null;
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
+  return value.constructor === Object || isObjectLiteral(value);
 }
 
 /**
