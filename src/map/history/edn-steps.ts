@@ -8,7 +8,7 @@ import { showText } from '../../trace/parse/show.js';
 import type { Syntax } from './edn.js';
 import { EdnReader, EdnSyntaxError, EdnTruncatedError, tryReading } from './edn.js';
 import { MAX_STEP_CHARACTERS, stepTooLongError } from './limits.js';
-import type { ParsedHistory, StepType } from './step.js';
+import type { ParsedHistory, Stamp, StepType } from './step.js';
 import { isClientStep, markUnreadable, nameOf } from './step.js';
 
 const CLOSING_BRACKETS: Readonly<Record<string, string>> = { '[': ']', '(': ')' };
@@ -20,6 +20,8 @@ interface EntryFields {
   value: unknown;
   key: unknown;
   error: unknown;
+  index: Stamp | undefined;
+  time: Stamp | undefined;
   initialValue: unknown;
 }
 
@@ -27,6 +29,15 @@ const STEP_TYPES: readonly StepType[] = ['invoke', 'ok', 'fail', 'info'];
 /** Returns a constant string, which compares faster than a piece of the input. */
 export const stepTypeOf = (name: string): StepType | undefined =>
   STEP_TYPES.find((type) => type === name);
+
+/** Reads a number or an ISO 8601 time. Jepsen writes -1 for an unknown index or time. */
+function stampOf(value: unknown): Stamp | undefined {
+  if (typeof value === 'number') return value < 0 ? undefined : value;
+  if (typeof value !== 'string') return undefined;
+  if (/^\d{1,30}$/.test(value)) return BigInt(value);
+  const stamp = /^\d{4}-\d\d-\d\d[T ]/.test(value) ? Date.parse(value) : Number(value || NaN);
+  return stamp >= 0 ? stamp : undefined;
+}
 
 /** Reads the fields of one entry. They are all missing if the next value is not a map. */
 function readFields(reader: EdnReader): EntryFields {
@@ -37,6 +48,8 @@ function readFields(reader: EdnReader): EntryFields {
     value: null,
     key: null,
     error: null,
+    index: undefined,
+    time: undefined,
     initialValue: undefined,
   };
   if (!reader.enterMap()) return fields;
@@ -62,6 +75,12 @@ function readFields(reader: EdnReader): EntryFields {
         break;
       case 'error':
         fields.error = value;
+        break;
+      case 'index':
+        fields.index = stampOf(value);
+        break;
+      case 'time':
+        fields.time = stampOf(value);
         break;
       case 'initial-value':
         fields.initialValue = value;
@@ -141,10 +160,12 @@ export class EdnStepReader {
   }
 
   /** Returns false if the fields are not those of a history entry. */
-  private addStep({ process, type, f, value, key, error, initialValue }: EntryFields): boolean {
+  private addStep(fields: EntryFields): boolean {
+    const { process, type, value, key, error, index, time, initialValue } = fields;
     if (type === undefined || (typeof process !== 'number' && typeof process !== 'string'))
       return false;
-    const step = { line: this.line, process, type, f: nameOf(f ?? 'nil'), value, key, error };
+    const f = nameOf(fields.f ?? 'nil');
+    const step = { line: this.line, process, type, f, value, key, error, index, time };
     if (initialValue !== undefined) this.history.initialValue = initialValue;
     if (isClientStep(step)) this.history.steps.push(step);
     return true;

@@ -3,6 +3,9 @@ import { canonicalJson } from '../../trace/wire/values.js';
 
 export type StepType = 'invoke' | 'ok' | 'fail' | 'info';
 
+/** An entry's `:index` or `:time`. Nanoseconds since 1970 need a bigint. */
+export type Stamp = number | bigint;
+
 /** One entry: a client invokes an operation or learns its outcome. */
 export interface HistoryStep {
   readonly line: number;
@@ -15,6 +18,8 @@ export interface HistoryStep {
   /** The register that a field of the entry names, or null. */
   readonly key: unknown;
   readonly error: unknown;
+  readonly index?: Stamp | undefined;
+  readonly time?: Stamp | undefined;
 }
 
 /** An invocation and, if the history has it, its completion. `start` and `end` are their indices. */

@@ -7,6 +7,7 @@ import { peekInput } from '../../trace/log-lines/peek.js';
 import { unwrapLog, unwrapSample } from '../../trace/log-lines/unwrapped-text.js';
 import { EdnStepReader, entrySyntaxOf } from './edn-steps.js';
 import { MAX_STEP_CHARACTERS, MAX_STEPS, stepTooLongError, tooManyStepsError } from './limits.js';
+import { orderedSteps } from './order.js';
 import { PrefixedStepReader, prefixedSyntaxOf } from './prefixed-steps.js';
 import type { ParsedHistory } from './step.js';
 import { markUnreadable } from './step.js';
@@ -28,7 +29,7 @@ export function isJepsenHistory(leadingText: string): boolean {
 
 const hasTextStep = (text: string): boolean => text.split('\n').some(isTextStep);
 
-/** Reads the clients' steps. Throws a TraceError with the line if the history is invalid. */
+/** Reads the clients' steps, in real-time order. Throws a TraceError if the history is invalid. */
 export async function readSteps(
   input: AsyncIterable<Uint8Array>,
   file: string,
@@ -43,10 +44,7 @@ export async function readSteps(
   const syntax = entrySyntaxOf(sample.text);
   if (syntax === undefined) await readLines(sample, file, history);
   else await readMaps(sample.input, new EdnStepReader(file, syntax, history), file, history);
-  const { steps, unreadable } = history;
-  return unreadable === undefined
-    ? history
-    : { ...history, steps: steps.filter(({ line }) => line <= unreadable.line) };
+  return { ...history, steps: orderedSteps(history, file) };
 }
 
 /** Enough text to hold the first entry, and the whole input. */
