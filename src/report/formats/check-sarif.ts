@@ -15,6 +15,7 @@ import type { SarifNotification, SarifResult } from './sarif.js';
 import {
   SARIF_LEVELS,
   sarifLocation,
+  sarifMessage,
   MAX_LOCATIONS,
   formatSarif,
   parseSourceLocation,
@@ -28,7 +29,7 @@ import {
 function relatedLocations({ trace, line, relatedLines }: Problem): object[] {
   const relatedLocation = (position: SourcePosition, text: string): object => ({
     ...sarifLocation(position),
-    message: { text },
+    message: sarifMessage(text),
   });
   const sourceLocations = (traceLine: number, text: string): object[] => {
     const position = parseSourceLocation(eventAt(trace, traceLine)?.loc ?? '');
@@ -54,7 +55,7 @@ function problemResult(
   return {
     ruleId: problem.id,
     level: SARIF_LEVELS[problem.severityRank],
-    message: { text: problem.text },
+    message: sarifMessage(problem.text),
     locations: [sarifLocation(placeOfProblem(result, problem))],
     relatedLocations: relatedLocations(problem).slice(0, MAX_LOCATIONS),
     properties: { verdict: result.verdict },
@@ -64,13 +65,15 @@ function problemResult(
 const errorResult = (position: SourcePosition, ruleId: string, text: string): SarifResult => ({
   ruleId,
   level: SARIF_LEVELS[0],
-  message: { text },
+  message: sarifMessage(text),
   locations: [sarifLocation(position)],
 });
 
 const evidenceNotification = (result: CheckResult): SarifNotification => ({
   level: SARIF_LEVELS[2],
-  message: { text: [result.verdict, ...evidenceRows(result).map(formatEvidenceRow)].join('\n') },
+  message: sarifMessage(
+    [result.verdict, ...evidenceRows(result).map(formatEvidenceRow)].join('\n'),
+  ),
   locations: [sarifLocation(headerPlace(result))],
 });
 
@@ -116,7 +119,8 @@ export function sarifReporter(version: string): CheckReporter {
       ),
     inputs: (summary) => {
       const text = inputRows(summary).map(formatEvidenceRow).join('\n');
-      if (text !== '') notifications.unshift({ level: SARIF_LEVELS[2], message: { text } });
+      if (text !== '')
+        notifications.unshift({ level: SARIF_LEVELS[2], message: sarifMessage(text) });
       for (const skippedFile of skippedWithEvents(summary))
         results.push({
           ...errorResult(
@@ -130,7 +134,7 @@ export function sarifReporter(version: string): CheckReporter {
     end: () => {
       const text = `The evidence of ${plural(omittedCount, 'more trace')} is omitted; --format json lists all.`;
       const omissionNotices =
-        omittedCount === 0 ? [] : [{ level: SARIF_LEVELS[2], message: { text } }];
+        omittedCount === 0 ? [] : [{ level: SARIF_LEVELS[2], message: sarifMessage(text) }];
       return formatSarif(version, results, [...notifications, ...omissionNotices]);
     },
   };

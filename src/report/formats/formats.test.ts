@@ -111,6 +111,24 @@ describe('SARIF requirements of GitHub code scanning', () => {
   });
 });
 
+describe('SARIF messages', () => {
+  const messageFor = (got: string): string => {
+    const reporter = sarifReporter('1');
+    reporter.error(traceError('BAD_VALUE', { file: 'a' }, { expected: 'x', got, hint: 'y' }));
+    return parseSarifRun(reporter.end()).results[0]!.message.text;
+  };
+
+  it.each([
+    ['a link', 'see [here](https://example.org)', 'see \\[here\\](https://example.org)'],
+    ['a link after a backslash', '\\[a](1)', '\\\\\\[a\\](1)'],
+    ['a placeholder', '{0}', '{{0}}'],
+    ['an object', '{"a":{"b":1}}', '{{"a":{{"b":1}}}}'],
+    ['brackets that form no link', '[1,"n\\1"] (x)', '[1,"n\\1"] (x)'],
+  ])('show %s in a value literally', (_, value, escaped) => {
+    expect(messageFor(value)).toContain(escaped);
+  });
+});
+
 describe('GitHub step summary', () => {
   it('keeps the most important rows within the size limit and counts the omitted ones', () => {
     const rows = Array.from({ length: 20_000 }, (_, index) => ({

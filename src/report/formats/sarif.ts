@@ -26,6 +26,16 @@ export const MAX_RESULTS = 25_000;
 /** GitHub code scanning rejects a result with more locations than this. */
 export const MAX_LOCATIONS = 1000;
 
+/**
+ * Returns a SARIF message that viewers show literally. SARIF 2.1.0 requires braces to be doubled
+ * (section 3.11.5), and reads `[text](target)` as a link (3.11.6). Brackets and backslashes are
+ * escaped only in a text that could hold a link, because some viewers would show the escapes.
+ */
+export function sarifMessage(text: string): { readonly text: string } {
+  const withoutLinks = text.includes('](') ? text.replace(/[[\]\\]/g, '\\$&') : text;
+  return { text: withoutLinks.replace(/[{}]/g, '$&$&') };
+}
+
 export interface SarifResult {
   readonly ruleId: string;
   readonly level: string;
@@ -42,9 +52,9 @@ const IMPACT_BY_SEVERITY: Readonly<Record<Severity, string>> = {
 
 const ruleDescriptor = (id: string, sentence: string, help: string, level: string): object => ({
   id,
-  shortDescription: { text: sentence },
-  fullDescription: { text: sentence },
-  help: { text: help },
+  shortDescription: sarifMessage(sentence),
+  fullDescription: sarifMessage(sentence),
+  help: sarifMessage(help),
   defaultConfiguration: { level },
 });
 

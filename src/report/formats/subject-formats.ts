@@ -6,7 +6,7 @@ import { html, EMPTY_HTML } from '../html/html.js';
 import type { SubjectFailure, SubjectFinding, SubjectReport } from './subject-report.js';
 import { formatSubjectFinding, programNounOf } from './subject-report.js';
 import type { SarifResult } from './sarif.js';
-import { SARIF_LEVELS, sarifLocation, formatSarif } from './sarif.js';
+import { SARIF_LEVELS, sarifLocation, sarifMessage, formatSarif } from './sarif.js';
 import type { SummaryRow } from './github-actions.js';
 import {
   createAnnotation,
@@ -142,7 +142,7 @@ export function sarifFormat(version: string, file: string): SubjectFormat {
   ): SarifResult => ({
     ruleId,
     level: SARIF_LEVELS[severityRank],
-    message: { text },
+    message: sarifMessage(text),
     locations: [
       { ...sarifLocation({ file, line: 1 }), logicalLocations: [{ name, kind: 'module' }] },
     ],
