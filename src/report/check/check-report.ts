@@ -12,7 +12,7 @@ import { impactJson, findingWithImpact } from './impact.js';
 import { registerJson } from './safety-failure.js';
 import { describeGap } from './evidence.js';
 import { evidenceJson } from './evidence-json.js';
-import { formatLineReference, formatPlace } from './places.js';
+import { formatLineReference, formatPlace, inputPlace } from './places.js';
 import { describeOutcome, describeSeverity, findCause } from './summary.js';
 import type { CheckTextOptions } from './summary-text.js';
 import { formatTraceReport } from './summary-text.js';
@@ -55,11 +55,13 @@ export const describeCheck = (result: CheckResult, options: CheckTextOptions = {
   formatTraceReport(result, options);
 
 /**
- * Returns a trace line's location for JSON output. The file name is included only if the trace
- * records a source file for each line, as a merged trace does.
+ * Returns the input line behind a trace line, for JSON output. The file name is included only if
+ * the trace was merged from several files, or if the line is in another file.
  */
-const lineJson = (trace: CheckResult['trace'], line: number): { line: number; file?: string } =>
-  trace.places === undefined ? { line } : positionInTrace(trace, line);
+function lineJson(trace: CheckResult['trace'], line: number): { line: number; file?: string } {
+  const place = inputPlace(trace, line);
+  return trace.places === undefined && place.file === trace.file ? { line: place.line } : place;
+}
 
 /**
  * Returns a trace line for JSON output: its location, its event, and the source location that
@@ -78,18 +80,14 @@ function findingJson(result: CheckResult, finding: Finding): object {
   const trace = traceOfFinding(result, finding);
   const waitChain = result.unexplained.get(finding.line);
   const loc = eventAt(trace, finding.line)?.loc;
+  const relatedLineJson = (line: number): number | object =>
+    trace.places === undefined ? inputPlace(trace, line).line : inputPlace(trace, line);
   return {
     ...finding,
     ...lineJson(trace, finding.line),
     ...(loc !== undefined && { loc }),
-    because: finding.because.map((line) =>
-      trace.places === undefined ? line : positionInTrace(trace, line),
-    ),
-    ...(finding.later !== undefined && {
-      later: finding.later.map((line) =>
-        trace.places === undefined ? line : positionInTrace(trace, line),
-      ),
-    }),
+    because: finding.because.map(relatedLineJson),
+    ...(finding.later !== undefined && { later: finding.later.map(relatedLineJson) }),
     see: finding.because.map((line) => traceLineJson(trace, line)),
     ...(waitChain && { waits: waitChain }),
   };
@@ -123,11 +121,13 @@ export function checkJson(result: CheckResult, identity?: TraceIdentity): object
     statement: describeVerdict(result),
     tested: result.tested,
     events: result.events,
-    ...(first !== undefined && { first: { ...lineJson(trace, first.line), rule: first.rule } }),
+    ...(first !== undefined && {
+      first: { ...lineJson(traceOfFinding(result, first), first.line), rule: first.rule },
+    }),
     findings: findings.map((finding) => findingJson(result, finding)),
     ...(impactFinding !== undefined && {
       consequence: {
-        ...lineJson(trace, impactFinding.line),
+        ...lineJson(traceOfFinding(result, impactFinding), impactFinding.line),
         rule: impactFinding.rule,
         ...impactJson(result),
       },

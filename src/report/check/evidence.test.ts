@@ -349,3 +349,23 @@ describe('evidence in JSON output', () => {
     expect(evidence.gaps[0]).toMatchObject({ file: 'n2.log', line: 700 });
   });
 });
+
+it('JSON gives the lines of the input behind a mapped trace, as the statement does', () => {
+  const { trace, first } = unsafeResult;
+  const events = trace.events.map(({ line, event }) => ({
+    line,
+    event: { ...event, loc: `run.ndjson:${line * 100}` },
+  }));
+  const mappedTrace = { ...trace, header: { ...trace.header, 'x-mapped': true }, events };
+  const line = first!.line * 100;
+  const json = checkJson({ ...unsafeResult, trace: mappedTrace }) as {
+    statement: string;
+    findings: object[];
+  };
+  expect(json.statement).toContain(`run.ndjson:${line} violates`);
+  expect(json).toMatchObject({ first: { line }, consequence: { line } });
+  expect(json.findings[0]).toMatchObject({
+    line,
+    because: first!.because.map((earlierLine) => earlierLine * 100),
+  });
+});
