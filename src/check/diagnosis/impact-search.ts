@@ -41,12 +41,14 @@ import { renumber, withPrepares, namesOf } from './renumbering.js';
 export type { ImpactSearchLimits };
 
 /**
- * The largest model for the model checker, which finds a shortest counterexample. Larger models go
- * to the search over quorums.
+ * The largest model for the model checker. The search over quorums is far cheaper and runs first; the
+ * model checker then looks for a shortest counterexample, or decides what that search left open.
  */
 const MAX_ACCEPTORS = 5;
 const MAX_BALLOTS = 6;
 const MAX_VALUES = 3;
+/** Once a counterexample is known, a shorter one is worth only this many states. */
+const MAX_SHORTENING_STATES = 20_000;
 /** A state of the search over quorums takes about this many times as long as one of the model checker. */
 const QUORUM_STATE_COST = 20;
 /**
@@ -370,16 +372,18 @@ function exploreContinuation(
     bounds.acceptors <= MAX_ACCEPTORS &&
     bounds.ballots <= MAX_BALLOTS &&
     bounds.values <= MAX_VALUES;
-  let outcome: SearchOutcome = fitsModelChecker
-    ? modelCheck(protocol, start, options, maxStates, isLate)
-    : { run: undefined, isComplete: false };
   let quorumStates = 0;
   const isOutOfStates = (): boolean => quorumStates * QUORUM_STATE_COST > maxStates;
-  if (outcome.run === undefined && !outcome.isComplete)
-    outcome = searchQuorums(protocol, start, options, (stateCount) => {
-      quorumStates = stateCount;
-      return isOutOfStates() || isLate();
-    });
+  let outcome = searchQuorums(protocol, start, options, (stateCount) => {
+    quorumStates = stateCount;
+    return isOutOfStates() || isLate();
+  });
+  if (fitsModelChecker && !outcome.isComplete) {
+    const stateLimit =
+      outcome.run === undefined ? maxStates : Math.min(maxStates, MAX_SHORTENING_STATES);
+    const modelOutcome = modelCheck(protocol, start, options, stateLimit, isLate);
+    if (outcome.run === undefined || modelOutcome.run !== undefined) outcome = modelOutcome;
+  }
   const { run, isComplete } = outcome;
   if (run !== undefined) {
     const end = run.transitions.at(-1)?.next ?? start;

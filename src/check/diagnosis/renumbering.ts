@@ -43,10 +43,11 @@ export function namesOf({ names, trace }: CompiledTrace, renumbering: Renumberin
     const distanceAboveTop =
       index -
       (highestTraceBallot === undefined ? -1 : renumbering.ballots.indexOf(highestTraceBallot));
+    // A witness has integer ballots, but takes their names from a trace with any kind of ballot.
     if (
       distanceAboveTop > 0 &&
       trace.header.ballots.kind === 'integer' &&
-      highestBallotName.length < 30
+      /^\d{1,29}$/.test(highestBallotName)
     )
       return String(BigInt(highestBallotName) + BigInt(distanceAboveTop));
     return renumbering.ballots.filter((ballot) => ballot === null).length === 1

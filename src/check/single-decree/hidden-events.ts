@@ -32,6 +32,7 @@ import type {
 import { findExplanation, needsExplanationSearch } from '../diagnosis/explain/find-explanation.js';
 import { extractFacts } from '../diagnosis/explain/facts.js';
 import type { Witness } from '../diagnosis/explain/witness.js';
+import { compileWitness } from '../diagnosis/explain/witness.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import { checkEvent } from '../rules/check-event.js';
@@ -348,7 +349,7 @@ function searchImpactOfContradiction(
   if (witness === undefined)
     return { kind: 'unknown', reason: 'the search found no run that explains the earlier events' };
   const events = [...witness.trace.events, { event: witness.translateEvent(line.event), line: 0 }];
-  const compiledWitness = { ...compileTrace({ ...witness.trace, events }), names: witness.names };
+  const compiledWitness = compileWitness(witness, events);
   const checker = createCheckerContext(compiledWitness);
   for (const tracedEvent of events) checkEvent(checker, tracedEvent.event, tracedEvent.line);
   const impactResult = searchImpact(compiledWitness, {

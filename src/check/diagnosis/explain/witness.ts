@@ -91,6 +91,25 @@ export function buildWitness(steps: CandidateRun): Witness {
   };
 }
 
+/**
+ * Compiles `events`, which use the witness's ballot and value numbers, with the names of the original
+ * trace. Compiling numbers the ballots and values again, so each name takes two lookups.
+ */
+export function compileWitness(
+  { trace, names }: Witness,
+  events: readonly TracedEvent[],
+): CompiledTrace {
+  const compiledWitness = compileTrace({ ...trace, events });
+  return {
+    ...compiledWitness,
+    names: {
+      ...names,
+      ballot: (ballot) => names.ballot(Number(compiledWitness.tokenOf(ballot) ?? ballot)),
+      value: (value) => names.value(Number(compiledWitness.names.value(value))),
+    },
+  };
+}
+
 /** Yields the logged events and the assumed steps in a topological order. */
 function* witnessEvents(
   steps: CandidateRun,
