@@ -112,7 +112,7 @@ const subfolderOrder = {
   'src/cli': ['.', 'check', 'drive', 'explore', 'init', 'terminal', 'loader'],
   'src/tools': ['site', 'results', 'tla', 'bench'],
   'src/tools/bench': ['histories', '.', 'loops', 'peers'],
-  conformance: ['vectors', 'systems', 'mutation-score', 'subjects', 'adapters', 'starters'],
+  conformance: ['erasure', 'vectors', 'systems', 'mutation-score', 'subjects', 'adapters', 'starters'],
 };
 
 /** Keeps folders small enough to survey. */

@@ -1,11 +1,13 @@
 /** A server's acceptor. All of its state is on disk, so the object outlives a crash. */
-import type { Environment, Snapshot, Vote } from './messages.js';
+import type { Batch, Environment, Snapshot, Vote } from './messages.js';
 import { batchFields, voteFields } from './messages.js';
 
 export class Acceptor {
   promised = 0;
   /** The server's latest snapshot. It replaces the votes in the slots that it covers. */
   snapshot: Snapshot = { lastSlot: 0, data: new Map(), answers: new Map() };
+  /** The replica's decisions after the snapshot, if it stores them. */
+  readonly decisions = new Map<number, Batch>();
   private readonly votes = new Map<number, Vote>();
 
   constructor(private readonly env: Environment) {}
@@ -22,7 +24,7 @@ export class Acceptor {
 
   onAccept(leader: string, { slot, ballot, batch }: Vote): void {
     if (ballot < this.promised) return;
-    if (slot <= this.snapshot.lastSlot) {
+    if (slot <= this.snapshot.lastSlot && this.env.bug !== 'ignores-floor') {
       this.env.send(leader, { kind: 'snapshot', snapshot: this.snapshot });
       return;
     }

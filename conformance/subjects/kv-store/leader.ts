@@ -33,7 +33,7 @@ export class Leader {
   /** The replica must have installed the promise's snapshot, so that trimmed slots are left alone. */
   onPromise(acceptor: string, votes: readonly Vote[]): void {
     if (this.isElected) return;
-    this.promises.set(acceptor, votes);
+    this.promises.set(acceptor, this.env.bug === 'ignores-reports' ? [] : votes);
     if (this.isMajority(this.promises.size)) this.finishEarlierBallots();
   }
 
@@ -56,7 +56,7 @@ export class Leader {
     this.broadcast({ kind: 'heartbeat', ballot, lastSlot: replica.lastSlot });
     for (const [slot, { batch }] of this.proposals)
       if (slot <= replica.lastSlot) this.proposals.delete(slot);
-      else this.broadcast({ kind: 'accept', slot, ballot, batch });
+      else this.sendAccept(slot, batch, this.env.settings.logsResends);
     if (this.queue.length === 0) return;
     const batch = this.queue.splice(0, MAX_BATCH_SIZE);
     const slot = this.nextSlot++;
@@ -79,9 +79,13 @@ export class Leader {
   }
 
   private propose(slot: number, batch: Batch): void {
-    const { ballot } = this;
     this.proposals.set(slot, { batch, voters: new Set() });
-    this.env.log('accept', { slot, ballot, ...batchFields(batch) });
+    this.sendAccept(slot, batch, true);
+  }
+
+  private sendAccept(slot: number, batch: Batch, isLogged: boolean): void {
+    const { ballot } = this;
+    if (isLogged) this.env.log('accept', { slot, ballot, ...batchFields(batch) });
     this.broadcast({ kind: 'accept', slot, ballot, batch });
   }
 

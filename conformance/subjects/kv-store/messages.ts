@@ -50,10 +50,28 @@ export type Message =
   | { readonly kind: 'catch-up'; readonly from: number }
   | { readonly kind: 'snapshot'; readonly snapshot: Snapshot };
 
-export type Bug = 'no-duplicate-table' | 'table-not-in-snapshot' | 'reply-before-quorum';
+export type Bug =
+  | 'no-duplicate-table'
+  | 'table-not-in-snapshot'
+  | 'reply-before-quorum'
+  | 'ignores-floor'
+  | 'ignores-reports'
+  | 'loses-disk';
+
+/** The ways in which correct stores and their runs differ. */
+export interface Settings {
+  readonly serverCount: number;
+  readonly durationMs: number;
+  /** Whether a leader logs every copy of an accept, or only the first. */
+  readonly logsResends: boolean;
+  readonly slotsPerSnapshot: number;
+  /** Whether a replica keeps its decisions on disk, and applies them again after a restart. */
+  readonly storesDecisions: boolean;
+}
 
 export interface Environment {
   readonly servers: readonly string[];
+  readonly settings: Settings;
   readonly bug: Bug | undefined;
   readonly send: (to: string, message: Message) => void;
   /** Writes one event of this node to the trace. */

@@ -3,8 +3,6 @@ import type { Acceptor } from './acceptor.js';
 import type { Answer, Batch, Command, Environment, Snapshot } from './messages.js';
 import { batchFields, requestId } from './messages.js';
 
-const SLOTS_PER_SNAPSHOT = 4;
-
 export class Replica {
   /** The last slot that the state reflects. */
   lastSlot = 0;
@@ -12,13 +10,15 @@ export class Replica {
   readonly waitingClients = new Set<string>();
   private data = new Map<string, string>();
   private answers = new Map<string, Answer>();
-  private readonly decisions = new Map<number, Batch>();
+  private readonly decisions: Map<number, Batch>;
 
   constructor(
     private readonly env: Environment,
     private readonly disk: Acceptor,
   ) {
+    this.decisions = env.settings.storesDecisions ? disk.decisions : new Map<number, Batch>();
     this.restore(disk.snapshot);
+    this.applyDecisions();
   }
 
   onDecide(slot: number, batch: Batch): void {
@@ -47,7 +47,7 @@ export class Replica {
       const slot = ++this.lastSlot;
       for (const command of batch) this.applyCommand(slot, command);
       this.env.log('applied', { slot, ...batchFields(batch) });
-      if (slot - this.disk.snapshot.lastSlot >= SLOTS_PER_SNAPSHOT)
+      if (slot - this.disk.snapshot.lastSlot >= this.env.settings.slotsPerSnapshot)
         this.saveAndTrim({
           lastSlot: slot,
           data: new Map(this.data),

@@ -7,7 +7,7 @@ import { Replica } from './replica.js';
 const MIN_ELECTION_TICKS = 3;
 
 export class Server {
-  private readonly acceptor: Acceptor;
+  private acceptor: Acceptor;
   private replica: Replica;
   private leader: Leader | undefined;
   private ticksUntilElection = 0;
@@ -23,6 +23,7 @@ export class Server {
   }
 
   restart(): void {
+    if (this.env.bug === 'loses-disk') this.acceptor = new Acceptor(this.env);
     this.acceptor.logRecovery();
     this.replica = new Replica(this.env, this.acceptor);
     this.leader = undefined;
@@ -53,7 +54,7 @@ export class Server {
         acceptor.onPrepare(sender, message.ballot, message.from);
         break;
       case 'promise':
-        replica.onSnapshot(message.snapshot);
+        if (this.env.bug !== 'ignores-floor') replica.onSnapshot(message.snapshot);
         if (message.ballot === leader?.ballot) leader.onPromise(sender, message.votes);
         break;
       case 'accept':

@@ -4,12 +4,17 @@
  */
 import { randomBelow, randomSequence } from '../../../src/base/random.js';
 import { Client } from './client.js';
-import type { Bug, Environment, Message } from './messages.js';
+import type { Bug, Environment, Message, Settings } from './messages.js';
 import { Server } from './server.js';
 
-const SERVERS = ['n1', 'n2', 'n3'];
+const DEFAULT_SETTINGS: Settings = {
+  serverCount: 3,
+  durationMs: 600,
+  logsResends: false,
+  slotsPerSnapshot: 4,
+  storesDecisions: false,
+};
 const CLIENTS = ['c1', 'c2', 'c3'];
-const DURATION_MS = 600;
 const TICK_MS = 10;
 const MAX_DELAY_MS = 8;
 /** One server at a time crashes or is cut off, for this long. */
@@ -27,8 +32,12 @@ export interface StoreEvent {
   readonly ops?: readonly string[];
 }
 
+const serverNamesOf = ({ serverCount }: Settings): string[] =>
+  Array.from({ length: serverCount }, (_, index) => `n${index + 1}`);
+
 /** Returns the events of one run, in the order in which they happened. */
-export function runStore(seed: number, bug?: Bug): StoreEvent[] {
+export function runStore(seed: number, bug?: Bug, settings = DEFAULT_SETTINGS): StoreEvent[] {
+  const serverNames = serverNamesOf(settings);
   const numbers = randomSequence(seed);
   const random = (count: number): number => randomBelow(numbers, count);
   const events: StoreEvent[] = [];
@@ -45,7 +54,7 @@ export function runStore(seed: number, bug?: Bug): StoreEvent[] {
   }
 
   function send(from: string, to: string, message: Message): void {
-    const isBetweenServers = from !== to && SERVERS.includes(from) && SERVERS.includes(to);
+    const isBetweenServers = from !== to && serverNames.includes(from) && serverNames.includes(to);
     if (isBetweenServers && (from === cutOff || to === cutOff)) return;
     if (from !== to && random(100) < LOSS_PERCENT) return;
     do (deliveriesByTime[now + 1 + random(MAX_DELAY_MS)] ??= []).push({ from, to, message });
@@ -53,26 +62,27 @@ export function runStore(seed: number, bug?: Bug): StoreEvent[] {
   }
 
   const environmentOf = (name: string): Environment => ({
-    servers: SERVERS,
+    servers: serverNames,
+    settings,
     bug,
     random,
     send: (to, message) => send(name, to, message),
     log: (kind, fields) => log(name, kind, fields),
   });
   const servers = new Map(
-    SERVERS.map((name, index) => [name, new Server(environmentOf(name), index)]),
+    serverNames.map((name, index) => [name, new Server(environmentOf(name), index)]),
   );
   const nodes = new Map<string, Server | Client>(servers);
   for (const name of CLIENTS) nodes.set(name, new Client(environmentOf(name), name));
 
   function changeFault(): void {
     if (crashed !== undefined) servers.get(crashed)!.restart();
-    const victim = SERVERS[random(SERVERS.length)];
+    const victim = serverNames[random(serverNames.length)];
     [crashed, cutOff] = random(2) === 0 ? [victim, undefined] : [undefined, victim];
     if (crashed !== undefined) log(crashed, 'crash');
   }
 
-  while (++now <= DURATION_MS) {
+  while (++now <= settings.durationMs) {
     if (now % FAULT_MS === 0) changeFault();
     for (const { from, to, message } of deliveriesByTime[now] ?? [])
       if (to !== crashed) nodes.get(to)!.receive(from, message);
@@ -84,13 +94,17 @@ export function runStore(seed: number, bug?: Bug): StoreEvent[] {
 }
 
 /** Returns a run as a trace. In `per-node` order, each node's events form one block. */
-export function storeTrace(events: readonly StoreEvent[], order: 'total' | 'per-node'): string {
+export function storeTrace(
+  events: readonly StoreEvent[],
+  order: 'total' | 'per-node',
+  settings = DEFAULT_SETTINGS,
+): string {
   const header = {
     format: 'paxos-trace',
     version: '1.4',
     profile: 'multi',
     nodes: [
-      ...SERVERS.map((id) => ({ id, roles: ['leader', 'acceptor', 'learner'] })),
+      ...serverNamesOf(settings).map((id) => ({ id, roles: ['leader', 'acceptor', 'learner'] })),
       ...CLIENTS.map((id) => ({ id, roles: ['client'] })),
     ],
     quorums: { kind: 'majority' },

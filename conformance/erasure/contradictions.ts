@@ -1,0 +1,100 @@
+/** Finds pairs of lines that no correct run can contain, whatever else is missing from the trace. */
+import type { ErasureProfile } from './profiles.js';
+import { profileOf } from './profiles.js';
+import type { Run, RunEvent } from './run.js';
+import { isDecision } from './run.js';
+
+type PairTest = (earlier: RunEvent, later: RunEvent, profile: ErasureProfile) => boolean;
+
+function somePair({ header, events }: Run, test: PairTest): boolean {
+  const profile = profileOf(header);
+  return events.some((earlier, index) =>
+    events.some((later, laterIndex) => laterIndex > index && test(earlier, later, profile)),
+  );
+}
+
+const valuesDiffer = (a: RunEvent, b: RunEvent): boolean =>
+  a.slot === b.slot &&
+  a.value !== undefined &&
+  b.value !== undefined &&
+  JSON.stringify(a.value) !== JSON.stringify(b.value);
+
+const coversSlot = ({ from = 0, floor = 0 }: RunEvent, slot = 0): boolean =>
+  Math.max(from, floor) <= slot;
+
+/** Returns the highest ballot that a promise reports for the slot, or Infinity if not logged. */
+const reportedBallot = ({ votes }: RunEvent, slot: number | undefined): number =>
+  votes === undefined
+    ? Infinity
+    : Math.max(0, ...votes.filter((vote) => vote.slot === slot).map(({ ballot }) => ballot));
+
+const showsDecision = (event: RunEvent): boolean => isDecision(event) || event.kind === 'applied';
+
+const decisionsDiffer: PairTest = (a, b, { decides }) =>
+  showsDecision(a) &&
+  showsDecision(b) &&
+  (decides !== 'ballots' || (a.ballot !== undefined && a.ballot === b.ballot)) &&
+  valuesDiffer(a, b);
+
+/** Two votes alone are no contradiction in Fast Paxos, where a fast ballot may have several values. */
+const twoValuesInBallot: PairTest = (a, b, { hasFastBallots, decides }) =>
+  decides !== 'prefixes' &&
+  a.ballot !== undefined &&
+  a.ballot === b.ballot &&
+  (hasFastBallots !== true || a.kind === 'accept' || b.kind === 'accept') &&
+  valuesDiffer(a, b);
+
+const isVoteBelowPromise = (vote: RunEvent, promise: RunEvent): boolean =>
+  promise.kind === 'promise' &&
+  vote.kind === 'accepted' &&
+  promise.at === vote.at &&
+  vote.ballot! < promise.ballot! &&
+  coversSlot(promise, vote.slot);
+
+/**
+ * Except in whole-log protocols, an acceptor may repeat an old vote, so the promise's report must
+ * show that the vote is new.
+ */
+const voteViolatesPromise: PairTest = (promise, vote, { decides }) =>
+  isVoteBelowPromise(vote, promise) &&
+  (decides === 'prefixes' || reportedBallot(promise, vote.slot) < vote.ballot!);
+
+const promiseOmitsVote: PairTest = (vote, promise, { decides }) =>
+  isVoteBelowPromise(vote, promise) &&
+  (decides === 'prefixes'
+    ? vote.upto! > 0 && typeof promise.last === 'object' && promise.last[1] === 0
+    : reportedBallot(promise, vote.slot) < vote.ballot!);
+
+const restartForgetsPromise: PairTest = (promise, { kind, at, promised = Infinity }) =>
+  promise.kind === 'promise' &&
+  kind === 'restart' &&
+  promise.at === at &&
+  (typeof promised === 'object' || promised < promise.ballot!);
+
+const leaderLacksChosen = (chosen: RunEvent, accept: RunEvent): boolean =>
+  chosen.kind === 'chosen' &&
+  accept.kind === 'accept' &&
+  accept.ballot! > chosen.ballot! &&
+  accept.upto! < chosen.upto!;
+
+const losesChosenEntries: PairTest = (a, b, { decides }) =>
+  decides === 'prefixes' && (leaderLacksChosen(a, b) || leaderLacksChosen(b, a));
+
+const DISAGREEMENTS = [decisionsDiffer, losesChosenEntries];
+const RULE_VIOLATIONS = [
+  twoValuesInBallot,
+  voteViolatesPromise,
+  promiseOmitsVote,
+  restartForgetsPromise,
+];
+
+/** Returns true if two lines show that agreement is violated. */
+export const hasDisagreement = (run: Run): boolean =>
+  DISAGREEMENTS.some((test) => somePair(run, test));
+
+/**
+ * Returns true if two lines contradict each other. Unless they show a disagreement, the violation
+ * may have no safety impact. No test depends on the order of events between nodes.
+ */
+export const isContradictory = (run: Run): boolean =>
+  hasDisagreement(run) || RULE_VIOLATIONS.some((test) => somePair(run, test));

@@ -1,0 +1,47 @@
+/** The situations that make a run realistic, as recognised from its lines. */
+import type { Run, RunEvent } from './run.js';
+import { isDecision } from './run.js';
+
+/** Returns true if a node logs the same event of this kind twice. */
+function repeats({ events }: Run, kind: string): boolean {
+  const keys = events
+    .filter((event) => event.kind === kind)
+    .map(({ at, ballot, slot, upto }) => JSON.stringify([at, ballot, slot, upto]));
+  return new Set(keys).size < keys.length;
+}
+
+const hasKind = ({ events }: Run, kind: string): boolean =>
+  events.some((event) => event.kind === kind);
+
+const acceptorCount = ({ header }: Run): number =>
+  header.nodes.filter(({ roles }) => roles.includes('acceptor')).length;
+
+/** Returns true if a node learns a decision for which it has not voted. */
+function hasCatchUp({ events }: Run): boolean {
+  const covers = (vote: RunEvent, { at, slot, upto = 0 }: RunEvent): boolean =>
+    vote.kind === 'accepted' && vote.at === at && vote.slot === slot && (vote.upto ?? 0) >= upto;
+  return events.some(
+    (event, line) =>
+      'installed' in event ||
+      (event.kind === 'decided' && !events.slice(0, line).some((vote) => covers(vote, event))),
+  );
+}
+
+const FEATURES: Readonly<Record<string, (run: Run) => boolean>> = {
+  'three nodes': (run) => acceptorCount(run) === 3,
+  'five nodes': (run) => acceptorCount(run) === 5,
+  decision: ({ events }) => events.some(isDecision),
+  'several leaders': ({ events }) =>
+    new Set(events.filter(({ kind }) => kind === 'accept').map(({ at }) => at)).size > 1,
+  resend: (run) => repeats(run, 'accept'),
+  'repeated vote': (run) => repeats(run, 'accepted'),
+  'catch-up': hasCatchUp,
+  restart: (run) => hasKind(run, 'restart'),
+  replay: (run) => repeats(run, 'applied'),
+  snapshot: (run) => hasKind(run, 'snapshot'),
+  trimming: (run) => hasKind(run, 'trim'),
+  reconfiguration: (run) => hasKind(run, 'configure'),
+};
+
+export const featuresOf = (run: Run): string[] =>
+  Object.keys(FEATURES).filter((name) => FEATURES[name]!(run));

@@ -1,0 +1,72 @@
+/** The sources of runs, for every profile. */
+import type { NodeModule } from '../../src/drive/module/node.js';
+import { fastNode } from '../subjects/fast/node.js';
+import type { Bug } from '../subjects/kv-store/messages.js';
+import { runStore, storeTrace } from '../subjects/kv-store/simulation.js';
+import { logModule } from '../subjects/log-node.js';
+import { NODE_BUGS, nodeModule } from '../subjects/node.js';
+import { withResends } from '../subjects/nodes/resending.js';
+import { REGISTER_BUGS, registerModule } from '../subjects/registers/node.js';
+import { clusterRun } from './cluster-runs.js';
+import type { Run, RunSource } from './run.js';
+import { parseRun } from './run.js';
+
+const pick = <Item>(items: readonly Item[], seed: number): Item => items[seed % items.length]!;
+
+/** The nodes of two runs in three resend their requests. */
+const simulate = (module: NodeModule, seed: number, actions: number): Promise<Run> =>
+  clusterRun(seed % 3 === 0 ? module : withResends(module), seed, actions);
+
+function storeRun(seed: number, bug?: Bug): Run {
+  const settings = {
+    serverCount: pick([3, 3, 5], seed),
+    durationMs: 320,
+    logsResends: pick([true, true, true, false], seed),
+    slotsPerSnapshot: pick([2, 4, 4, Infinity, Infinity], seed),
+    storesDecisions: pick([true, true, true, true, false, false, false], seed),
+  };
+  return parseRun(storeTrace(runStore(seed, bug, settings), 'total', settings));
+}
+
+const STORE_BUGS = ['ignores-floor', 'ignores-reports', 'loses-disk'] as const;
+
+const CLUSTER_FEATURES = ['three nodes', 'five nodes', 'decision', 'several leaders', 'resend'];
+
+export const SOURCES: readonly RunSource[] = [
+  {
+    name: 'synod',
+    healthyRun: (seed) => simulate(nodeModule('right'), seed, 100),
+    faultyRun: (seed) => simulate(nodeModule(pick(NODE_BUGS.slice(1), seed)), seed, 100),
+    features: [...CLUSTER_FEATURES, 'restart'],
+    minConformingPercent: { total: 0, 'per-node': 0 },
+  },
+  {
+    name: 'fast',
+    healthyRun: (seed) => simulate(fastNode('right'), seed, 120),
+    faultyRun: (seed) => simulate(fastNode(pick(['F1', 'F2', 'F3'], seed >> 2)), seed, 120),
+    features: [...CLUSTER_FEATURES, 'restart'],
+    minConformingPercent: { total: 0, 'per-node': 0 },
+  },
+  {
+    name: 'register',
+    healthyRun: (seed) =>
+      simulate(registerModule(pick(['right', 'reads-agreed'], seed)), seed, 250),
+    faultyRun: (seed) =>
+      simulate(registerModule(pick(REGISTER_BUGS.slice(1), seed >> 2)), seed, 250),
+    features: [...CLUSTER_FEATURES, 'restart'],
+    minConformingPercent: { total: 0, 'per-node': 0 },
+  },
+  {
+    name: 'multi-log',
+    healthyRun: (seed) => simulate(logModule({ beginsWithNoop: seed % 2 === 0 }), seed, 250),
+    features: [...CLUSTER_FEATURES, 'restart', 'catch-up'],
+    minConformingPercent: { total: 0, 'per-node': 0 },
+  },
+  {
+    name: 'multi-store',
+    healthyRun: (seed) => storeRun(seed),
+    faultyRun: (seed) => storeRun(seed, pick(STORE_BUGS, seed >> 2)),
+    features: [...CLUSTER_FEATURES, 'restart', 'catch-up', 'replay', 'snapshot', 'trimming'],
+    minConformingPercent: { total: 0, 'per-node': 0 },
+  },
+];
