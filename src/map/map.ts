@@ -4,8 +4,9 @@
  *
  * records.ts splits a log file into records, matcher.ts matches them, record-order.ts sorts and
  * joins them, and interpreter.ts turns them into events. mapping-pass.ts tracks what all traces
- * share, trace-collector.ts gathers one trace, and trace-lines.ts writes it. The built-in maps are
- * in maps/, with sample log files in samples/, and propose/ drafts a new map.
+ * share, trace-collector.ts gathers one trace, file-order.ts orders its files, and trace-lines.ts
+ * writes it. The built-in maps are in maps/, with sample log files in samples/, and propose/ drafts
+ * a new map.
  */
 import { traceError } from '../trace/parse/errors.js';
 import type { MappedEvent, RecordResult } from './interpreter.js';
@@ -41,6 +42,8 @@ export interface MappingResult {
   /** The number of log records that might be events but cannot be read, grouped by the reason. */
   readonly unreadableCountByReason: ReadonlyMap<string, number>;
   readonly traceSummaryOf: (key: string) => TraceFacts;
+  /** The position of each event's log file in reading order. */
+  readonly fileIndexByEvent: ReadonlyMap<MappedEvent, number>;
 }
 
 const MAX_EVENTS = 2_000_000;
@@ -58,8 +61,10 @@ export async function mapLogs(
   const matchCounts = new Map<LineRule, number>(map.lines.map((rule) => [rule, 0]));
   let recordCount = 0;
   const collectors = new Map<string, TraceCollector>();
+  const fileIndexByEvent = new Map<MappedEvent, number>();
   const createCollector = (key: string): TraceCollector =>
-    new TraceCollector(pass.logFiles, (_, events) => {
+    new TraceCollector(pass.logFiles, (fileIndex, events) => {
+      for (const event of events) fileIndexByEvent.set(event, fileIndex);
       const trace = traces.get(key);
       if (trace === undefined) traces.set(key, [...events]);
       else trace.push(...events);
@@ -72,7 +77,7 @@ export async function mapLogs(
     recordCount++;
     onRecord?.(file, record, result);
     for (const rule of result.rules) matchCounts.set(rule, matchCounts.get(rule)! + 1);
-    pass.addResult(result);
+    pass.addResult(record, result);
     if (pass.events > MAX_EVENTS)
       throw traceError(
         'TOO_MANY_EVENTS',
@@ -103,6 +108,7 @@ export async function mapLogs(
     missingCaptureCounts,
     unreadableCountByReason,
     traceSummaryOf,
+    fileIndexByEvent,
   };
 }
 
@@ -143,11 +149,19 @@ const ENCODER = new TextEncoder();
 
 /** Yields the mapped traces as the bytes of one trace file. */
 export async function* asTraceFile(
-  { traces, traceSummaryOf }: MappingResult,
+  { traces, traceSummaryOf, fileIndexByEvent }: MappingResult,
   map: LogMap,
 ): AsyncGenerator<Uint8Array> {
-  for (const [key, events] of [...traces].sort(([a], [b]) => (a < b ? -1 : 1)))
-    yield* encodeLines(mappedTraceLines(events, map.source, traceSummaryOf(key)));
+  for (const key of [...traces.keys()].sort()) {
+    const facts = traceSummaryOf(key);
+    const events = facts.groups
+      .flat()
+      .flatMap(({ fileIndex, gaps }) => [
+        ...gaps,
+        ...traces.get(key)!.filter((event) => fileIndexByEvent.get(event) === fileIndex),
+      ]);
+    yield* encodeLines(mappedTraceLines(events, map.source, facts));
+  }
 }
 
 /** Encodes lines as newline-terminated UTF-8, in chunks of about 64 KiB. */

@@ -3,11 +3,14 @@
  * without a trace. It keeps nothing for each trace, so its size does not depend on their number.
  */
 import type { MapProvenance } from '../trace/provenance.js';
+import type { FileOrder, ReadFile } from './file-order.js';
+import { orderFiles } from './file-order.js';
 import type { LogFileName, MappedEvent, RecordResult } from './interpreter.js';
 import type { LogMap } from './map-file.js';
 import { limitationsOf } from './map-file.js';
 import type { Membership } from './members.js';
 import { MembershipTracker } from './members.js';
+import type { LogRecord } from './records.js';
 import type { TraceCollector, TraceEntry } from './trace-collector.js';
 import { increment } from './trace-collector.js';
 
@@ -21,7 +24,7 @@ export interface LogFile extends LogFileName {
  * Summary data about one trace, such as its nodes, that is available only after all log files have
  * been read.
  */
-export interface TraceFacts {
+export interface TraceFacts extends FileOrder {
   readonly key: string;
   /** The nodes that have events. */
   readonly nodes: ReadonlySet<string>;
@@ -38,10 +41,13 @@ export interface TraceFacts {
  */
 const ESSENTIAL_KINDS = ['accept', 'accepted', 'chosen', 'decided', 'executed'];
 
+const PER_NODE_LIMITATION =
+  'It expects one shared log file. These nodes have separate files, so only the order within each node was used.';
+
 export class MappingPass {
   events = 0;
   /** The log files opened so far. */
-  readonly logFiles: LogFileName[] = [];
+  readonly logFiles: ReadFile[] = [];
   /**
    * For each capture group name, the number of log records that could not be converted to events
    * because no line had yet supplied a value for that name.
@@ -77,13 +83,15 @@ export class MappingPass {
     if (rotationPredecessor !== 'previous-file') this.membershipTracker?.endLogFile();
   }
 
-  addResult({
-    trace: key,
-    events,
-    missingCaptureName,
-    unreadableReason,
-    members,
-  }: RecordResult): void {
+  addResult(
+    record: LogRecord,
+    { trace: key, events, missingCaptureName, unreadableReason, members }: RecordResult,
+  ): void {
+    if (events.length > 0) {
+      const logFile = this.logFiles.at(-1)!;
+      logFile.firstRecord ??= record;
+      logFile.lastRecord = record;
+    }
     if (members !== undefined) this.membershipTracker?.add(members);
     if (missingCaptureName !== undefined) increment(this.missingCaptureCounts, missingCaptureName);
     if (unreadableReason !== undefined) {
@@ -115,13 +123,17 @@ export class MappingPass {
     this.sink(key, { fileIndex: this.logFiles.length - 1, events, unreadableReason });
   }
 
+  /** Throws a TraceError if the trace's files cannot be ordered. */
   factsOf(key: string, collector: TraceCollector): TraceFacts {
     const { nodes, voters, hasStatedVoters, files, unreadableCountByReason } = collector;
     const { name, source } = this.map;
     const membership = this.membershipTracker?.membership();
     const counts = new Map(this.unreadableCountsWithoutTrace);
     for (const [reason, count] of unreadableCountByReason) increment(counts, reason, count);
+    const fileOrder = orderFiles(source, this.logFiles, collector);
+    const hasLostOrder = source.header.order === 'total' && fileOrder.order !== 'total';
     return {
+      ...fileOrder,
       key,
       nodes,
       voters,
@@ -134,7 +146,7 @@ export class MappingPass {
         hasInferredMembers:
           source.header.nodes === undefined && (membership?.isInferred ?? !hasStatedVoters),
         isLossy: source.lossy === true,
-        limits: limitationsOf(source),
+        limits: [...limitationsOf(source), ...(hasLostOrder ? [PER_NODE_LIMITATION] : [])],
         neverLogged: ESSENTIAL_KINDS.filter(
           (kind) => source.header.complete?.includes(kind) === true && !this.loggedKinds.has(kind),
         ),

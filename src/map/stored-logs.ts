@@ -56,7 +56,7 @@ export async function storeLogs(
       readCandidateRecords(log.input, map, log.file, (lines) => (recordCount += lines)),
     keepsLines: ({ isPipe }) => isPipe === true || !hasPlainLines(map),
     onFile: (log) => pass.openFile(log),
-    onResult: (_file, _record, result) => pass.addResult(result),
+    onResult: (_file, record, result) => pass.addResult(record, result),
   });
   pass.finish();
   const { events, unreadableCountByReason } = pass;

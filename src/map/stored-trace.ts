@@ -2,6 +2,7 @@
 import { Spool } from '../trace/files/spool.js';
 import { traceError } from '../trace/parse/errors.js';
 import { traceProfileOf } from '../trace/wire/profiles.js';
+import type { PlacedFile } from './file-order.js';
 import type { MappedEvent } from './interpreter.js';
 import type { LogMap } from './map-file.js';
 import { encodeLines } from './map.js';
@@ -38,8 +39,6 @@ const MIN_EVENTS_TO_CACHE = 20_000;
 
 export class StoredTrace {
   private readonly collector: TraceCollector;
-  /** The nodes of each log file with events, by the file's index, which also names its list. */
-  private readonly nodesByList = new Map<string, Set<string>>();
   /** Whether events are stored as finished trace lines, which saves parsing them again. */
   private readonly storesFinalLines: boolean;
   private readonly maxEvents: number;
@@ -55,7 +54,7 @@ export class StoredTrace {
     this.storesFinalLines = hasSelfContainedEvents(map.source);
     this.maxEvents = needsSorting(map.source) ? MAX_SORTED_EVENTS : Infinity;
     this.collector = new TraceCollector(pass.logFiles, (fileIndex, events) =>
-      this.storeEvents(String(fileIndex), events),
+      this.storeEvents(fileIndex, events),
     );
   }
 
@@ -63,46 +62,47 @@ export class StoredTrace {
     this.collector.add(entry);
   }
 
-  /** Ends the trace. It has no parts if it has no events. */
+  /** Ends the trace. It has no parts if it has no events. Throws a TraceError as `factsOf` does. */
   finish(): StoredPart[] {
     this.collector.finish();
-    const lists = [...this.nodesByList.keys()];
-    if (lists.length === 0) return [];
+    if (this.eventCount === 0) return [];
+    const { source } = this.map;
+    const facts = this.pass.factsOf(this.key, this.collector);
+    const { groups } = facts;
+    const allFiles = groups.flat();
     let cachedWriter: MappedTraceWriter | undefined;
     const getWriter = (): MappedTraceWriter =>
-      (cachedWriter ??= new MappedTraceWriter(
-        this.eventsOf(lists),
-        this.map.source,
-        this.pass.factsOf(this.key, this.collector),
-      ));
+      (cachedWriter ??= new MappedTraceWriter(this.eventsOf(allFiles), source, facts));
     if (hasReplies(this.map.source) && getWriter().isOmitted) return [];
-    return this.groupByNodes(lists).map((group) => ({
-      files: group.map((list) => this.fileOf(list)),
+    // Files of different nodes stay separate so that they can be read in parallel.
+    const canSplit = traceProfileOf(source.header).canSplitMappedTrace && !needsSorting(source);
+    return (canSplit ? groups : [allFiles]).map((group) => ({
+      files: group.map(({ fileIndex }) => this.fileOf(fileIndex)),
       open: this.storesFinalLines
         ? () => this.streamStoredLines(getWriter().header, group)
         : cacheOnDisk(
             () => encodeLines(getWriter().linesOf(this.eventsOf(group))),
-            group.some((list) => this.store.sizeOf(list) > MIN_EVENTS_TO_CACHE),
+            group.some(
+              ({ fileIndex }) => this.store.sizeOf(String(fileIndex)) > MIN_EVENTS_TO_CACHE,
+            ),
           ),
     }));
   }
 
-  private storeEvents(list: string, events: readonly MappedEvent[]): void {
-    let nodes = this.nodesByList.get(list);
-    if (nodes === undefined) this.nodesByList.set(list, (nodes = new Set()));
+  private storeEvents(fileIndex: number, events: readonly MappedEvent[]): void {
+    const list = String(fileIndex);
     for (const event of events) {
       if (this.storesFinalLines) {
         const i = this.eventCountByNode.get(event.at) ?? 0;
         this.eventCountByNode.set(event.at, i + 1);
         this.store.addLine(list, serializeSelfContainedEvent(event, i));
       } else this.store.add(list, event);
-      nodes.add(event.at);
     }
     this.eventCount += events.length;
     if (this.eventCount > this.maxEvents)
       throw traceError(
         'TOO_MANY_EVENTS',
-        { file: this.fileOf(list) },
+        { file: this.fileOf(fileIndex) },
         {
           expected: `at most ${MAX_SORTED_EVENTS} events in one trace, because the map sorts them`,
           got: 'more',
@@ -111,50 +111,26 @@ export class StoredTrace {
       );
   }
 
-  private fileOf(list: string): string {
-    return this.pass.logFiles[Number(list)]!.file;
+  private fileOf(fileIndex: number): string {
+    return this.pass.logFiles[fileIndex]!.file;
   }
 
-  private eventsOf(lists: readonly string[]): Iterable<MappedEvent> {
+  private eventsOf(files: readonly PlacedFile[]): Iterable<MappedEvent> {
     return {
-      [Symbol.iterator]: () => concatIterables(lists.map((list) => this.store.itemsOf(list))),
+      [Symbol.iterator]: () =>
+        concatIterables(
+          files.flatMap(({ fileIndex, gaps }) => [gaps, this.store.itemsOf(String(fileIndex))]),
+        ),
     };
   }
 
   private async *streamStoredLines(
     header: string,
-    lists: readonly string[],
+    files: readonly PlacedFile[],
   ): AsyncGenerator<Uint8Array> {
     yield* encodeLines([header]);
-    for (const list of lists)
-      for (const lines of this.store.linesOf(list)) yield await Promise.resolve(lines);
-  }
-
-  /**
-   * Groups files that share a node, keeping their order. Files of different nodes stay separate so
-   * that they can be read in parallel.
-   */
-  private groupByNodes(lists: readonly string[]): readonly (readonly string[])[] {
-    const { source } = this.map;
-    if (
-      source.header.order === 'total' ||
-      !traceProfileOf(source.header).canSplitMappedTrace ||
-      needsSorting(source)
-    )
-      return [lists];
-    const groups: { readonly lists: string[]; readonly nodes: Set<string> }[] = [];
-    for (const list of lists) {
-      const nodes = this.nodesByList.get(list)!;
-      const overlappingGroups = groups.filter((group) =>
-        [...nodes].some((node) => group.nodes.has(node)),
-      );
-      for (const group of overlappingGroups) groups.splice(groups.indexOf(group), 1);
-      groups.push({
-        lists: [...overlappingGroups.flatMap((group) => group.lists), list],
-        nodes: new Set([...overlappingGroups.flatMap((group) => [...group.nodes]), ...nodes]),
-      });
-    }
-    return groups.map((group) => group.lists.sort((a, b) => Number(a) - Number(b)));
+    for (const { fileIndex } of files)
+      for (const lines of this.store.linesOf(String(fileIndex))) yield await Promise.resolve(lines);
   }
 }
 

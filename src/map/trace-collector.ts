@@ -21,6 +21,12 @@ export class TraceCollector {
   hasStatedVoters = false;
   /** The log files that have events. */
   readonly files = new Set<string>();
+  /** True if each log file with events has brought exactly one new node. */
+  hasOneFilePerNode = true;
+  /** The nodes with events or gaps in each log file, by the file's index. */
+  readonly nodesByFile = new Map<number, Set<string>>();
+  /** True if an event has a value for the map's `sort`. */
+  hasSortKeys = false;
   readonly unreadableCountByReason = new Map<string, number>();
   /**
    * The nodes seen so far in the current series of rotated files. Each node maps to whether it has
@@ -42,10 +48,19 @@ export class TraceCollector {
     this.files.add(this.logFiles[fileIndex]!.file);
     for (const event of events) {
       this.nodes.add(event.at);
+      this.hasOneFilePerNode &&= this.nodes.size === this.files.size;
+      this.hasSortKeys ||= event.order !== undefined;
       this.nodesInLog.set(event.at, true);
       if (event.kind === 'configure') this.addVoters(event);
     }
-    this.sink(fileIndex, events);
+    this.emit(events);
+  }
+
+  private emit(events: readonly MappedEvent[]): void {
+    let nodes = this.nodesByFile.get(this.fileIndex);
+    if (nodes === undefined) this.nodesByFile.set(this.fileIndex, (nodes = new Set()));
+    for (const { at } of events) nodes.add(at);
+    this.sink(this.fileIndex, events);
   }
 
   private addVoters({ members = [], outgoing = [], from = '0', pending }: MappedEvent): void {
@@ -76,7 +91,7 @@ export class TraceCollector {
       if (hasEvents || !isJoin) events.push({ at, kind: 'lost', ...gap, loc: `${file}:1` });
       this.nodesInLog.set(at, false);
     }
-    if (events.length > 0) this.sink(this.fileIndex, events);
+    if (events.length > 0) this.emit(events);
   }
 }
 

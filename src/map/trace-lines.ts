@@ -39,6 +39,7 @@ export class MappedTraceWriter {
    * has a vote, all are kept, so that the report can name the missing log setting.
    */
   readonly isOmitted: boolean;
+  private readonly isPerNode: boolean;
   private readonly values: ValueResolver;
   /**
    * The `configure` events (membership changes) that are inserted at the start of each node's
@@ -55,6 +56,7 @@ export class MappedTraceWriter {
     private readonly source: MapFile,
     facts: TraceFacts,
   ) {
+    this.isPerNode = facts.order === 'per-node';
     this.values = new ValueResolver(source);
     const ballots = new Set<string>();
     const needsBallotList = !hasIntegerBallots(source);
@@ -92,7 +94,7 @@ export class MappedTraceWriter {
     if (this.isOmitted) return;
     yield this.header;
     const countsByNode = new Map<string, number>();
-    const isPerNode = this.source.header.order !== 'total';
+    const { isPerNode } = this;
     const hasNumericBallots = hasIntegerBallots(this.source);
     const toLine = ignoresValues(this.source) ? toLineAsLogged : toLineWithValues;
     for (const event of this.sortIfNeeded(part)) {
@@ -376,10 +378,9 @@ function mappedKindsOf(source: MapFile): string[] {
 
 function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<string>): object {
   const { name = 'log', header, ballots = 'integer' } = source;
-  const { key, provenance } = facts;
+  const { key, order, provenance } = facts;
   const {
     profile,
-    order = 'per-node',
     complete = [],
     durable = 'before-send',
     noop,
