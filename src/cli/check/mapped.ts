@@ -146,7 +146,10 @@ function noEventsError(
     { file: describeFiles(files) },
     {
       expected: `lines that match the map "${name}"`,
-      got: `none in ${plural(recordCount, 'line')}`,
+      got:
+        source.input === 'csv' && recordCount === 0
+          ? 'a table that has no rows'
+          : `none in ${plural(recordCount, 'line')}`,
       hint: advice.filter((sentence) => sentence !== undefined).join(' '),
     },
   );

@@ -26,3 +26,15 @@ it("lists a quiet node's log file as skipped if the other files are recognized",
     { read: [{ file: busy, map: 'scylla' }] },
   ]);
 });
+
+it.each([
+  ['events.csv', 'session_id,event_id,activity,source,source_elapsed,thread\r\n'],
+  [
+    'select.txt',
+    '\n session_id | event_id | activity | source\n------------+----------+----------+--------\n\n(0 rows)\n',
+  ],
+])('says that the Cassandra export %s has no rows', async (name, text) => {
+  const failures = [];
+  for await (const source of recognisedSources([fileWith(name, text)])) failures.push(source);
+  expect(JSON.stringify(failures)).toContain('a table that has no rows');
+});
