@@ -16,11 +16,12 @@ export const hasBallotBetween = (
  * MAX_COUNTED_BALLOTS. Without `low`, integer ballots start above `lowerBound`.
  */
 export function countBallotsBetween(
-  { ballots, nodes }: Pick<TraceHeader, 'ballots' | 'nodes'>,
+  header: Pick<TraceHeader, 'ballots' | 'nodes'>,
   lowerBallot: BallotToken | undefined,
   upperBallot: BallotToken | undefined,
   lowerBound = DEFAULT_LOWER_BOUND,
 ): number {
+  const { ballots, nodes } = header;
   switch (ballots.kind) {
     case 'integer':
       return countIntegersBetween(lowerBallot, upperBallot, lowerBound);
@@ -31,6 +32,8 @@ export function countBallotsBetween(
         upperBallot,
       );
     case 'list':
+      // A map lists only the ballots that the log files mention.
+      if ('x-mapped' in header) return MAX_COUNTED_BALLOTS;
       return Math.min(
         MAX_COUNTED_BALLOTS,
         indexInOrder(ballots, upperBallot, ballots.order.length) -

@@ -43,6 +43,7 @@ import type { Analysis } from '../types/analysis.js';
 import { impactOfSearch } from '../types/analysis.js';
 import type { Visibility } from '../diagnosis/classify.js';
 import { anyCompleteEvent, FindingClassifier } from '../diagnosis/classify.js';
+import { allGuesses, asLogged } from './infer-fields.js';
 
 /** The kinds of unlogged event that the search may assume in order to explain a trace. */
 const SEARCHED_KINDS = ['promise', 'accept', 'accepted'] as const;
@@ -89,7 +90,7 @@ export function withHiddenEvents(
   const isTooLong = trace.events.length > limitOf(limits, 'unlogged-events');
   const outcome: ExplanationOutcome = isTooLong
     ? { kind: 'spent' }
-    : findExplanation(compiledTrace, trace.events, budget);
+    : explainUnderAnyGuess(compiledTrace, budget);
   const explanation = { steps: stepLimit - budget.left, hidden: hiddenKinds };
   if (outcome.kind === 'explained')
     return { ...analysis, explanation: { outcome: 'found', ...explanation } };
@@ -135,6 +136,31 @@ export function withHiddenEvents(
     explanation: { outcome: 'none', ...explanation },
   };
 }
+
+/**
+ * Searches for a run that explains the trace. The event-by-event rules may accept several guesses at
+ * the omitted fields, so the trace is contradictory only if it is so under every guess.
+ */
+function explainUnderAnyGuess(
+  compiledTrace: CompiledTrace,
+  budget: ExplanationBudget,
+): ExplanationOutcome {
+  const { trace } = compiledTrace;
+  const outcome = findExplanation(compiledTrace, trace.events, budget);
+  if (outcome.kind !== 'contradiction' || trace.supposed?.isOpen !== true) return outcome;
+  for (const guess of allGuesses(asLogged(trace))) {
+    budget.left -= STEPS_PER_CHECKED_EVENT * guess.events.length;
+    if (budget.left < 0) return { kind: 'spent' };
+    const compiledGuess = compileTrace(guess);
+    if (findViolations(compiledGuess, guess.events).some(isSafetyFinding)) continue;
+    const guessOutcome = findExplanation(compiledGuess, guess.events, budget);
+    if (guessOutcome.kind !== 'contradiction') return guessOutcome;
+  }
+  return outcome;
+}
+
+/** Checking one event against the rules takes about as long as this many search steps. */
+const STEPS_PER_CHECKED_EVENT = 10;
 
 /**
  * Finds the longest prefix of the trace for which `isTooLong` is false, by binary search. The test

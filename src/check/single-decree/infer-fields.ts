@@ -112,15 +112,28 @@ function promiseDropOptions(
     : [false];
 }
 
+const completedTrace = (trace: Trace, { header, fillIn }: Completion): Trace => ({
+  ...trace,
+  header,
+  events: trace.events.map(({ event, line }) => ({ event: fillIn(event), line })),
+});
+
+/** Yields the trace under every guess at its omitted fields. There may be exponentially many. */
+export function* allGuesses(trace: Trace): Generator<Trace> {
+  const { header } = trace;
+  const events = trace.events.map(({ event }) => event);
+  const valueGuesser = new BallotValueGuesser(header, events);
+  const dropOptions = promiseDropOptions(header, events);
+  for (const values of valueGuesser.assignments())
+    for (const drops of dropOptions)
+      yield completedTrace(trace, completionOf(header, events, valueGuesser, values, drops));
+}
+
 /** Returns the trace of one consensus instance with its omitted fields filled in. */
 export function inferOmittedFields(trace: Trace, visibility?: Visibility): Trace {
   const bareEvents = trace.events.map(({ event }) => event);
-  const build = ({ header, fillIn }: Completion): { trace: Trace } => ({
-    trace: {
-      ...trace,
-      header,
-      events: trace.events.map(({ event, line }) => ({ event: fillIn(event), line })),
-    },
+  const build = (completion: Completion): { trace: Trace } => ({
+    trace: completedTrace(trace, completion),
   });
   return bareEvents.some(isPartiallyLogged)
     ? findBestGuess(trace.header, bareEvents, build, (candidate) =>

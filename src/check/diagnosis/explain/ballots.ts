@@ -20,10 +20,10 @@ export interface UnseenBallots {
 }
 
 /**
- * The largest number of unmentioned ballots that the search assumes between two consecutive ballots
- * of the trace.
+ * The number of unmentioned ballots that the search assumes between two consecutive ballots of the
+ * trace. A trace with more values gets one ballot for each value.
  */
-const MAX_BALLOTS_PER_GAP = 3;
+const BALLOTS_PER_GAP = 3;
 
 /**
  * The number given to a ballot that the trace never mentions and that is lower than all its
@@ -50,7 +50,7 @@ export function* unseenBallotOptions({
   const gapCapacities = Array.from({ length: ballots + 1 }, (_, gapIndex) =>
     countBallotsBetween(header, tokenOf(gapIndex), tokenOf(gapIndex + 1), -1n),
   );
-  for (const maxPerGap of [1, MAX_BALLOTS_PER_GAP]) {
+  for (const maxPerGap of [1, Math.max(BALLOTS_PER_GAP, compiledTrace.values)]) {
     const cappedCapacities = gapCapacities.map((count, gapIndex) =>
       gapIndex === 0 ? 0 : Math.min(count, maxPerGap),
     );

@@ -6,7 +6,8 @@
  * - If an acceptor promises ballot b and reports a vote in ballot r, it has no vote between r and
  *   b. The promise follows all its votes below b. Its votes from b upwards are unconstrained.
  * - A proposal follows a quorum of promises that allow it. An unlogged promise is placed just
- *   before its proposal, because an earlier position would only forbid more votes.
+ *   before its proposal, because an earlier position would only forbid more votes. In Multi-Paxos, a
+ *   proposal may instead follow a quorum of votes for its value.
  * - A decision follows a quorum of votes.
  * - A logged acceptor state follows the promises and votes that it covers, and precedes all higher
  *   ones.
@@ -104,6 +105,8 @@ export class CandidateRun {
   readonly votes: readonly Map<Ballot, AssumedStep & Vote>[];
   readonly promises: readonly HiddenPromise[][];
   readonly chosenVotes: (Vote & { readonly choicePoint: number })[] = [];
+  /** The proposals whose leader had already decided the value, and so needed no promises. */
+  readonly leaderDecisions: (Vote & { readonly step: number })[] = [];
   /**
    * The requirements that the logged events impose, in the order in which the search meets them.
    */
@@ -420,6 +423,11 @@ export class CandidateRun {
       ),
       ...votes.map((vote) => [vote.step, step] as const),
     ]);
+  }
+
+  assumeLeaderDecision(proposal: Vote & { readonly step: number }): void {
+    this.leaderDecisions.push(proposal);
+    this.undoLog.push(() => this.leaderDecisions.pop());
   }
 
   /**

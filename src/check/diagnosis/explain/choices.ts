@@ -8,6 +8,7 @@ import type { Ballot, Value } from '../../../../model/types.js';
 import type { GapCapacities } from './ballots.js';
 import { newBallotsForValue } from './ballots.js';
 import type { LoggedPromise } from './facts.js';
+import { leaderMayHaveDecided } from './facts.js';
 import type { ConflictSet } from './partial-order.js';
 import type { ProposalObligation, Obligation, CandidateRun } from './candidate-run.js';
 import { conflictWith } from './candidate-run.js';
@@ -66,7 +67,12 @@ export function* choicesFor(
         );
       break;
     case 'decide':
-      yield* decisionChoices(candidateRun, obligation, options, conflicts);
+      yield* decisionChoices(
+        candidateRun,
+        { ...obligation, step: candidateRun.eventSteps[obligation.at]! },
+        options,
+        conflicts,
+      );
       break;
     case 'found':
       yield* earlyProposalChoices(candidateRun, obligation);
@@ -87,8 +93,27 @@ export function* choicesFor(
               options,
               conflicts,
             );
+      yield* repeatedDecisionChoices(candidateRun, obligation, options, conflicts);
       break;
   }
+}
+
+/**
+ * Yields the ways in which the proposed value was chosen before the proposal. A Multi-Paxos leader
+ * that has decided the value needs no promises to propose it again.
+ */
+function* repeatedDecisionChoices(
+  candidateRun: CandidateRun,
+  { ballot, value, step }: ProposalObligation,
+  options: ChoiceOptions,
+  conflicts: Set<number>,
+): Generator<Choice> {
+  if (!leaderMayHaveDecided(candidateRun.facts, { ballot, value })) return;
+  for (const choose of decisionChoices(candidateRun, { step, value }, options, conflicts))
+    yield (choicePoint) => {
+      candidateRun.assumeLeaderDecision({ ballot, value, step });
+      return choose(choicePoint);
+    };
 }
 
 /** Yields the logged promises that justify the proposal without a quorum. */
@@ -152,17 +177,24 @@ function ballotsForValue(
   return [...ballots.sort((a, b) => b - a), ...unassignedBallots];
 }
 
+/** A value that a quorum must have chosen before `step`. */
+interface RequiredChoice {
+  readonly step: number;
+  readonly value: Value;
+  readonly loggedBallot?: Ballot | undefined;
+  readonly countedVoters?: AcceptorSet | undefined;
+}
+
 /**
  * Yields the ballots and quorums that may have chosen a decided value. Ballots that are already
  * assumed to have chosen the value come first, followed by the others from the highest down.
  */
 function* decisionChoices(
   candidateRun: CandidateRun,
-  obligation: Extract<Obligation, { kind: 'decide' }>,
+  { step, value, loggedBallot, countedVoters }: RequiredChoice,
   options: ChoiceOptions,
   conflicts: Set<number>,
 ): Generator<Choice> {
-  const { at, value, loggedBallot, countedVoters } = obligation;
   const { quorums } = candidateRun.facts.compiledTrace;
   const chosenBallots = candidateRun.chosenVotes
     .filter((vote) => vote.value === value)
@@ -175,7 +207,7 @@ function* decisionChoices(
     const vote = { ballot, value };
     const voteConflicts = candidateRun.facts.acceptors.map((_, acceptor) =>
       probe(candidateRun, () =>
-        requireVoteBefore(candidateRun, acceptor, vote, at, PROBE_DECISION),
+        requireVoteBefore(candidateRun, acceptor, vote, step, PROBE_DECISION),
       ),
     );
     const eligibleAcceptors = setOf(
@@ -190,7 +222,7 @@ function* decisionChoices(
     for (const set of candidateQuorums) {
       yield (choicePoint) => {
         for (const acceptor of membersOf(set)) {
-          const failure = requireVoteBefore(candidateRun, acceptor, vote, at, choicePoint);
+          const failure = requireVoteBefore(candidateRun, acceptor, vote, step, choicePoint);
           if (failure !== null) return failure;
         }
         // A chosen value constrains higher ballots only if leaders follow all rules, so it is not
@@ -204,23 +236,22 @@ function* decisionChoices(
 }
 
 /**
- * Requires that the acceptor cast the vote before the given event. If the trace logs every vote,
+ * Requires that the acceptor cast the vote before the given step. If the trace logs every vote,
  * the vote must appear in the trace; otherwise it may be assumed.
  */
 function requireVoteBefore(
   candidateRun: CandidateRun,
   acceptor: number,
   vote: { readonly ballot: Ballot; readonly value: Value },
-  eventIndex: number,
+  laterStep: number,
   choicePoint: number,
 ): ConflictSet | null {
-  const eventStep = candidateRun.eventSteps[eventIndex]!;
   if (!candidateRun.facts.mayBeUnlogged.votes) {
     const loggedVote = candidateRun.facts.acceptors[acceptor]!.votes.get(vote.ballot);
     return loggedVote?.value === vote.value
       ? candidateRun.order.requireBefore(
           candidateRun.eventSteps[loggedVote.firstMentionIndex]!,
-          eventStep,
+          laterStep,
           choicePoint,
         )
       : new Set();
@@ -229,7 +260,7 @@ function requireVoteBefore(
     candidateRun.assumeVote(acceptor, vote, choicePoint) ??
     candidateRun.order.requireBefore(
       candidateRun.votes[acceptor]!.get(vote.ballot)!.step,
-      eventStep,
+      laterStep,
       choicePoint,
     )
   );

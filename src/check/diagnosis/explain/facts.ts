@@ -8,6 +8,7 @@ import { promiseOfChosen } from '../../../../model/rules/report-rules.js';
 import type { Ballot, Vote } from '../../../../model/types.js';
 import { sameVote } from '../../../../model/types.js';
 import type { TracedEvent } from '../../../trace/trace.js';
+import { traceProfileOf } from '../../../trace/wire/profiles.js';
 import type {
   AcceptEvent,
   PromiseVote,
@@ -217,6 +218,21 @@ function decisionsIn(
   }
 }
 
+/** Returns true if the trace is a slot in which the proposal's leader may have decided its value. */
+export function leaderMayHaveDecided(
+  { compiledTrace, lines, proposals }: TraceFacts,
+  { ballot, value }: Vote,
+): boolean {
+  if (!traceProfileOf(compiledTrace.header).hasSlots) return false;
+  if (!compiledTrace.isComplete('decided')) return true;
+  const leader = proposals.find((proposal) => proposal.ballot === ballot)?.node;
+  return lines.some(
+    ({ event }) =>
+      (leader === undefined || event.at === leader) &&
+      decisionsIn(compiledTrace, event).some((decision) => decision.value === value),
+  );
+}
+
 /**
  * Drops decision events that repeat an earlier one. An event that names neither a ballot nor its
  * voters counts as a repeat of any earlier decision event.
@@ -237,6 +253,13 @@ function withoutRepeats(
   });
 }
 
+/**
+ * Returns true for a promise that omits this slot because the acceptor has trimmed it. The acceptor
+ * may have cast any vote in the slot, and no leader may count the promise, so the search ignores it.
+ */
+export const isTrimmedPromise = (event: TraceEvent): boolean =>
+  event.kind === 'promise' && event.floor !== undefined;
+
 function readAcceptorEvent(
   compiledTrace: CompiledTrace,
   acceptorFacts: AcceptorFacts,
@@ -256,6 +279,7 @@ function readAcceptorEvent(
   };
   switch (event.kind) {
     case 'promise': {
+      if (isTrimmedPromise(event)) break;
       const votes = translateVotes(compiledTrace, event.votes ?? []);
       const ballot = compiledTrace.rankOf(event.ballot);
       const chosenReport = event.votes?.find(({ chosen }) => chosen);

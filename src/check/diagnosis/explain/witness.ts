@@ -19,6 +19,7 @@ import { compileTrace } from '../../rules/compile.js';
 import { findViolations } from '../contradiction.js';
 import { isReplyWithoutValue } from '../../rules/learner.js';
 import type { CandidateRun } from './candidate-run.js';
+import { isTrimmedPromise } from './facts.js';
 import { isNoBallot } from '../../rules/symbol-table.js';
 
 /**
@@ -142,6 +143,7 @@ function* witnessEvents(
     ),
   );
   const proposals = groupByStep([...steps.proposals].map(([ballot, step]) => ({ ballot, step })));
+  const leaderDecisions = groupByStep(steps.leaderDecisions);
   for (const step of steps.order.sortedSteps()) {
     const loggedEvent = eventsByStep.get(step);
     for (const { acceptor, ballot, maxReportedBallot } of promises.get(step) ?? [])
@@ -151,6 +153,8 @@ function* witnessEvents(
         rankOf(maxReportedBallot),
         castVotes[acceptor]!,
       );
+    for (const { ballot, value } of leaderDecisions.get(step) ?? [])
+      yield { at: leaders.get(ballot) ?? anyLeader, kind: 'decided', value };
     for (const { ballot } of loggedEvent === undefined ? (proposals.get(step) ?? []) : [])
       yield {
         at: leaders.get(ballot) ?? anyLeader,
@@ -164,7 +168,8 @@ function* witnessEvents(
         yield { at: acceptorIds[acceptor]!, kind: 'accepted', ballot: rankOf(ballot), value };
     }
     // The completed trace contains the events that were lost, so the `lost` markers are dropped.
-    if (loggedEvent !== undefined && loggedEvent.kind !== 'lost') yield translateEvent(loggedEvent);
+    if (loggedEvent === undefined || loggedEvent.kind === 'lost') continue;
+    if (!isTrimmedPromise(loggedEvent)) yield translateEvent(loggedEvent);
   }
 }
 

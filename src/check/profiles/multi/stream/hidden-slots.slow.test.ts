@@ -152,17 +152,17 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
       accept(0),
       vote(0),
       { ...vote(0), at: 'a2' },
-      { at: 'p2', kind: 'decided', slot: 0, value: 'z' },
-      // In ballot 2, the one promise would be enough to end phase 1.
+      // Only a later line shows that this is a vote before its proposal, and not a chosen value.
+      { at: 'a2', kind: 'restart', votes: [{ slot: 0, ballot: 3, value: 'z' }] },
       { at: 'p2', kind: 'prepare', ballot: 3 },
-      { at: 'a1', kind: 'promise', ballot: 3, votes: [{ slot: 0, ballot: 1, value: 'z' }] },
       { at: 'p2', kind: 'accept', slot: 0, ballot: 3, value: 'z' },
     ] as TraceEvent[];
-    const completeKinds = EVENT_KINDS.filter((kind) => kind !== 'propose');
+    const completeKinds = EVENT_KINDS.filter((kind) => kind !== 'propose' && kind !== 'promise');
+    expect(check(toTrace(events, completeKinds)).explanation?.outcome).toBe('none');
     const minimized = shrink(toTrace(events, completeKinds))!;
     expect(minimized.events.length).toBeLessThan(events.length);
     expect(check(toTrace(minimized.events, minimized.header.complete)).first?.rule).toBe(
-      'accept-has-quorum',
+      'restart-remembers',
     );
   });
 
