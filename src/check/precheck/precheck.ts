@@ -88,6 +88,8 @@ export class Precheck {
   private firstUncoveredSlot = 0;
   /** A log may start at slot 0 or 1. */
   private usesSlotZero = false;
+  /** True if some state machine began above slot 0. */
+  private hasPassedSlotZero = false;
   private readonly clientEvents: TracedEvent[] = [];
   private readonly pendingOperations = new Set<string | undefined>();
 
@@ -125,7 +127,8 @@ export class Precheck {
       return false;
     if (node.isDown !== (event.kind === 'restart')) return false;
     if (data.slot === 0) {
-      if (!this.usesSlotZero && this.firstUncoveredSlot > 0) return false;
+      if (!this.usesSlotZero && (this.firstUncoveredSlot > 0 || this.hasPassedSlotZero))
+        return false;
       this.usesSlotZero = true;
     }
     switch (event.kind) {
@@ -285,10 +288,11 @@ export class Precheck {
 
   private apply(node: NodeState, event: UsualFields): boolean {
     const slot = event.slot!;
-    const { nextSlot = slot } = node;
+    const { nextSlot = this.usesSlotZero ? 0 : 1 } = node;
     if (slot < nextSlot && !node.mayRepeat) return false;
     if (slot > nextSlot && this.isComplete('applied') && this.isComplete('snapshot')) return false;
     if (node.nextSlot !== undefined) this.exercised['applied-in-order']++;
+    else if (slot > 0) this.hasPassedSlotZero = true;
     node.nextSlot = slot + 1;
     node.mayRepeat = false;
     if (this.isComplete('accepted')) this.exercised['applied-is-decided']++;

@@ -9,6 +9,8 @@ import type { ChosenSlots, UnchosenSlot } from '../trimming/covered-slots.js';
 export interface ChosenLog {
   /** Lower slots began before the trace, and are not checked. */
   readonly firstSlot: number;
+  /** The lowest slot that has events so far. */
+  readonly lowestUsedSlot: () => number;
   /** `open` means that no value is chosen yet, and that the trace would show one. */
   readonly statusOf: (slot: number) => 'chosen' | 'no-op' | 'open' | 'unknown';
   readonly isChosen: (slot: number, valueKey: string) => boolean;
@@ -37,6 +39,7 @@ export function chosenLogOf(
       : []);
   return {
     firstSlot,
+    lowestUsedSlot: chosenSlots.firstSlot,
     needsOf,
     valuesIn,
     rankOf: (ballot) => context.symbols.ranks.rankOf(ballot),

@@ -73,10 +73,13 @@ describe('commands', () => {
     ['conforms', 'l1 applied 1 a, l1 applied 2 a+b, l1 executed 1 a, l1 skipped 2 a'],
     ['conforms', 'l1 executed 1 a, l1 restart, l1 skipped 1 a, l1 skipped 2 a, l1 executed 2 b'],
     ['conforms', 'l1 executed 1 a, l1 skipped 2 a, l1 snapshot 3, l1 executed 5 d'],
-    ['conforms', 'l1 executed 3 c, l1 executed 5 d, l1 skipped 5 d, l1 executed 6 e'],
-    ['conforms', 'l1 applied 3 c, l1 skipped 5 d, l1 applied 5 d+d, l1 applied 6 e'],
-    ['executed-once', 'l1 applied 5 d+d'],
-    ['executed-once', 'l1 executed 5 d, l1 executed 5 d'],
+    [
+      'conforms',
+      'l1 snapshot 2, l1 executed 3 c, l1 executed 5 d, l1 skipped 5 d, l1 executed 6 e',
+    ],
+    ['conforms', 'l1 snapshot 2, l1 applied 3 c, l1 skipped 5 d, l1 applied 5 d+d, l1 applied 6 e'],
+    ['executed-once', 'l1 snapshot 4, l1 applied 5 d+d'],
+    ['executed-once', 'l1 snapshot 4, l1 executed 5 d, l1 executed 5 d'],
     ['executed-once', 'l1 executed 1 a, l1 executed 1 a'],
     ['executed-once', 'l1 executed 1 a, l1 restart, l1 snapshot 1, l1 executed 1 a'],
     ['same-commands', 'l1 executed 1 a, l1 executed 2 b, l1 skipped 2 a'],
@@ -88,7 +91,7 @@ describe('commands', () => {
     ['batch-is-whole', 'l1 executed 1 a, l1 skipped 2 a, l1 applied 2 a+b'],
     ['applied-in-order', 'l1 executed 1 a, l1 executed 3 c'],
     ['applied-is-decided', 'l1 executed 1 c'],
-    ['applied-is-decided', 'l1 executed 7 f'],
+    ['applied-is-decided', 'l1 snapshot 6, l1 executed 7 f'],
   ])('gives %s for %s', (expected, steps) => {
     expect(outcomeOf([...RETRY, ...parse(steps)])).toBe(expected);
   });
@@ -170,9 +173,11 @@ describe('commands', () => {
   it('is not unsafe if the votes for an executed slot may be among lost lines', () => {
     const verdictOf = (steps: string): string =>
       checkWithBlindSpots(traceOf([...RETRY, ...parse(steps)])).verdict;
-    expect(verdictOf('p1 lost, a1 lost, a2 lost, l1 executed 7 f')).toBe('inconclusive');
+    expect(verdictOf('p1 lost, a1 lost, a2 lost, l1 snapshot 6, l1 executed 7 f')).toBe(
+      'inconclusive',
+    );
     // The silent acceptor a3 is no quorum on its own.
-    expect(verdictOf('l1 executed 7 f')).toBe('unsafe');
+    expect(verdictOf('l1 snapshot 6, l1 executed 7 f')).toBe('unsafe');
   });
 
   it('withdraws an early verdict when the skip follows the `applied` line', () => {
@@ -224,6 +229,74 @@ describe('commands', () => {
     const [batch, complete] = [chosenBatches([['a', 'b']]), [...COMMAND_KINDS, 'propose']];
     expect(outcomeOf([propose('a'), propose('b'), ...batch], complete)).toBe('conforms');
     expect(outcomeOf([propose('a'), ...batch], complete)).toBe('validity');
+  });
+});
+
+describe("a replica's first slot [applied-in-order]", () => {
+  const log = chosenBatches([['a'], ['b'], ['c']]);
+  const firstViolationIn = (trace: Trace): string | undefined => {
+    const { first } = checkWithBlindSpots(trace);
+    return first && `${first.rule} ${first.at}`;
+  };
+
+  it.each([
+    'l1 applied 2 b',
+    'l1 executed 2 b',
+    'l1 restart, l1 applied 2 b, l1 applied 3 c',
+    'l1 restart, l1 executed 3 c, l1 snapshot 3',
+  ])('must be the first chosen slot, unlike in %s', async (steps) => {
+    const trace = traceOf([...log, ...parse(steps)]);
+    const withoutBatches = traceOf([...log, ...parse(`l2 executed 1 a, ${steps}`)].map(withoutOps));
+    expect(firstViolationIn(trace)).toBe('applied-in-order l1');
+    expect(firstViolationIn(withoutBatches)).toBe('applied-in-order l1');
+    expect((await checkMultiPaxosNodeLogs(nodeLogsOf(trace))).first?.rule).toBe('applied-in-order');
+  });
+
+  it('is late also if the omitted slot is chosen afterwards', () => {
+    const isLastVote = (event: TraceEvent): boolean =>
+      event.kind === 'accepted' && event.at === 'a2' && event.slot === 1;
+    const events = log.filter((event) => !isLastVote(event));
+    const trace = traceOf([...events, ...parse('l1 applied 2 b'), ...log.filter(isLastVote)]);
+    expect(firstViolationIn(trace)).toBe('applied-in-order l1');
+  });
+
+  it.each([
+    ['l1 snapshot 1, l1 applied 2 b', []],
+    ['l1 lost, l1 applied 2 b', []],
+    ['l1 applied 2 b', ['snapshot']],
+    ['l1 applied 2 b', ['applied']],
+    ['l1 executed 2 b', ['executed', 'applied']],
+  ])('may be late in %s, if %j may be unlogged', (steps, kinds) => {
+    expect(firstViolationIn(traceOf([...log, ...parse(steps)], without(...kinds)))).toBeUndefined();
+  });
+
+  it.each([
+    [0, 'applied-in-order l1'],
+    [1, 'applied-in-order l1'],
+    [500, undefined],
+  ])('is compared with slot %i only if the run starts there', (firstSlot, expected) => {
+    const startingWith = (steps: string): Trace =>
+      traceOf(
+        [...log, ...parse(steps)].map((event) =>
+          'slot' in event ? { ...event, slot: Number(event.slot) - 1 + firstSlot } : event,
+        ),
+      );
+    expect(firstViolationIn(startingWith('l1 applied 1 a'))).toBeUndefined();
+    expect(firstViolationIn(startingWith('l1 applied 2 b'))).toBe(expected);
+  });
+
+  it.each([
+    ['l1 applied 2 b', undefined],
+    ['l1 snapshot 0, l1 applied 1 a, l1 applied 2 b', undefined],
+    ['l1 applied 1 a, l1 applied 3 c', 'applied-in-order l1'],
+  ])('is the slot that `since` names, in %s', (steps, expected) => {
+    const trace = traceOf([...log, ...parse(steps)]);
+    expect(firstViolationIn({ ...trace, header: { ...trace.header, since: 2 } })).toBe(expected);
+  });
+
+  it('may follow a slot without commands', () => {
+    const events = [...chosenBatches([[], ['b']]), ...parse('l1 applied 2 b, l2 executed 2 b')];
+    expect(outcomeOf(events)).toBe('conforms');
   });
 });
 
@@ -292,7 +365,7 @@ function isCorrect(batches: Batches, replicas: readonly string[][]): boolean {
   const startOf = (slot: number): number => batches.slice(0, slot - 1).flat().length;
   const kinds = commands.map(() => new Set<string>());
   for (const steps of replicas) {
-    let next: number | undefined;
+    let next = 0;
     let [lastSlot, hasRestarted] = [0, false];
     for (const event of steps.map(replicaEvent)) {
       if (event.kind === 'restart') hasRestarted = true;
@@ -307,7 +380,6 @@ function isCorrect(batches: Batches, replicas: readonly string[][]): boolean {
       const index = commands.findIndex(
         (command) => command.slot === slot && command.op === event.op,
       );
-      next ??= startOf(slot);
       if (event.kind === 'skipped' && index >= 0 && index < next) continue;
       if (index < 0 || index > next || (index < next && !hasRestarted)) return false;
       [next, lastSlot] = [index + 1, slot];

@@ -19,10 +19,9 @@ import type { ChosenLog } from './chosen-log.js';
 import { CommandFindings } from './command-findings.js';
 import type { Effect, Site, Step } from './command-store.js';
 import { CommandStore } from './command-store.js';
+import type { FirstStep } from './first-slots.js';
+import { FirstSlots, MAX_GAP_SLOTS } from './first-slots.js';
 import { ProposedRequests } from './proposed-requests.js';
-
-/** The maximum number of slots that are examined when a replica jumps ahead. */
-const MAX_GAP_SLOTS = 100_000;
 
 /**
  * The lines of one slot at a replica that logs no `executed` events. They are checked when the
@@ -56,6 +55,7 @@ export class CommandMonitor {
   isActive = false;
   readonly findings: CommandFindings;
   readonly proposals: ProposedRequests;
+  readonly firstSlots: FirstSlots;
   private readonly store: CommandStore;
   private readonly batches: Batches;
   private readonly replicas = new Map<string, Replica>();
@@ -74,6 +74,9 @@ export class CommandMonitor {
     this.store = new CommandStore(limitOf(limits, 'commands'));
     this.findings = new CommandFindings(context, log);
     this.proposals = new ProposedRequests(this.findings, log);
+    this.firstSlots = new FirstSlots(this.findings, log, startsMidRun, (step, slot) =>
+      this.needsLine(step, slot),
+    );
     this.batches = new Batches(this.store, this.findings, log, () =>
       Array.from(this.replicas.values(), ({ cursor }) => cursor),
     );
@@ -99,6 +102,7 @@ export class CommandMonitor {
   /** Checks an event, after the replicated log has taken it into account. */
   feed(event: TraceEvent, line: number): void {
     const { at, kind } = event;
+    this.firstSlots.record(event, line);
     if (kind === 'snapshot') this.loadSnapshot(Number(event.upto), { at, line });
     else if (kind === 'crash' || kind === 'restart' || kind === 'lost') this.interrupt(at, kind);
     else if (kind === 'propose')
@@ -430,6 +434,28 @@ export class CommandMonitor {
     );
   }
 
+  /** Returns true if the replica would have logged a line on passing the chosen slot. */
+  private needsLine({ at, kind }: FirstStep, slot: number): boolean {
+    const { isComplete } = this.findings;
+    const replica = this.replicaOf(at);
+    const commands = this.store.has(slot) ? this.batches.commandsOf(slot) : undefined;
+    const logsEverySlot = isComplete('applied') && (kind === 'applied' || replica.logsApplied);
+    if (commands === undefined || (commands.batch === null && commands.requests.length === 0))
+      return logsEverySlot && this.log.valuesIn(slot) !== null;
+    // After `since`, any request may repeat an earlier one, and be skipped without a line.
+    const mayRepeat = !isComplete('skipped') && this.log.firstSlot > 1;
+    const hasCommand = commands.requests.some(
+      (request, index) =>
+        commands.steps[index]?.isExecuted ??
+        (!mayRepeat && !this.batches.isUnloggedSkip(request, undefined, slot)),
+    );
+    const logsCommands = kind !== 'applied' || replica.logsExecuted;
+    return (
+      hasCommand &&
+      (logsEverySlot || (logsCommands && this.logsEveryCommand(replica) && isComplete('executed')))
+    );
+  }
+
   /** For per-node traces: returns true if the slots up to the event's are no longer open. */
   isReady({ at, slot }: ExecutedEvent | SkippedEvent): boolean {
     const last = Number(slot);
@@ -449,11 +475,15 @@ export class CommandMonitor {
     return new Set(findings.flatMap(({ line, because }) => [line, ...because]));
   }
 
-  /** Checks the pending slots as if the trace ended here. `resume` undoes that. */
-  end(): void {
+  /**
+   * Completes the checks as if the trace ended here, which `resume` undoes. With `expectsMore`,
+   * commands that may still be skipped stay unchecked.
+   */
+  end(expectsMore = false): void {
     this.resume();
-    if (!this.isActive || this.logsAppliedFirst) return;
     const undoLog = (this.store.undoLog = [this.findings.checkpoint()]);
+    this.firstSlots.check();
+    if (expectsMore || this.logsAppliedFirst) return;
     for (const [at, replica] of this.replicas) {
       if (replica.pending === undefined) continue;
       const saved = { ...replica, cursor: replica.cursor && { ...replica.cursor } };

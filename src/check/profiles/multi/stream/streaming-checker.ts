@@ -204,8 +204,13 @@ export class StreamingChecker {
     this.applyOrder = new ApplyOrder(
       this.checkerContext,
       (from, to, knowsVotes, site) =>
-        this.values.areNoOps(from, to, this.droppedUpTo, knowsVotes, valuesIn, (slot) =>
-          this.commands.mayLeaveOut(slot, site),
+        this.values.areNoOps(
+          Math.max(from, this.excludedSlots.firstCheckedSlot),
+          to,
+          this.droppedUpTo,
+          knowsVotes,
+          valuesIn,
+          (slot) => this.commands.mayLeaveOut(slot, site),
         ),
       this.commands.proposals,
     );
@@ -235,13 +240,22 @@ export class StreamingChecker {
   feed(event: TraceEvent, line: number): boolean {
     this.commands.resume();
     this.recordProposedBatch(event);
-    const findingCountBefore = this.findings.length + this.slots.candidateViolations.changeCount;
+    const changeCountBefore = this.changeCount;
     this.checkEvent(event, line);
     if (!this.isSingleDecree) this.commands.feed(event, line);
     this.affectedSlotSelector?.recordBallots(event);
     return (
       (!this.isSingleDecree && this.coveredSlots.record(event, line)) ||
-      this.findings.length + this.slots.candidateViolations.changeCount > findingCountBefore
+      this.changeCount > changeCountBefore
+    );
+  }
+
+  /** Increases whenever an event may have introduced a violation. */
+  private get changeCount(): number {
+    return (
+      this.findings.length +
+      this.slots.candidateViolations.changeCount +
+      this.commands.firstSlots.lateStartCount
     );
   }
 
@@ -397,7 +411,7 @@ export class StreamingChecker {
    * events may follow. With `expectsMore`, commands that may still be skipped stay unchecked.
    */
   end(expectsMore = false): ExerciseCounts {
-    if (!expectsMore) this.commands.end();
+    this.commands.end(expectsMore);
     this.values.reviewBatches();
     const savedCoverage = { ...this.ruleCoverage };
     this.slots.catchUp(Infinity, true);

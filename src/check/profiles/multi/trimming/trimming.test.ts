@@ -69,10 +69,11 @@ describe('late events in trimmed slots', () => {
   ];
 
   it.each<[string, object[], string]>([
-    ['the chosen value', [late('applied', 2, 'v2'), late('decided', 2, 'v2')], 'conforms'],
-    ['another applied value', [late('applied', 2, 'v3')], 'unsafe applied-is-decided'],
+    ['the chosen value', [late('applied', 1, 'v1'), late('decided', 2, 'v2')], 'conforms'],
+    ['another applied value', [late('applied', 1, 'v3')], 'unsafe applied-is-decided'],
     ['another decided value', [late('decided', 2, 'z')], 'unsafe decision-has-quorum'],
-    ['a skipped no-op', [late('applied', 3, 'v3'), late('applied', 5, 'v5')], 'conforms'],
+    ['a skipped no-op', [1, 2, 3, 5].map((slot) => late('applied', slot, `v${slot}`)), 'conforms'],
+    ['a skipped first value', [late('applied', 2, 'v2')], 'unsafe applied-in-order'],
     [
       'a skipped value',
       [late('applied', 1, 'v1'), late('applied', 3, 'v3')],

@@ -114,7 +114,11 @@ export class ServiceMonitors {
 
   /** Increases whenever an event may have introduced a violation. */
   get changeCount(): number {
-    return this.context.findings.length + this.clients.changeCount;
+    return (
+      this.context.findings.length +
+      this.clients.changeCount +
+      this.commands.firstSlots.lateStartCount
+    );
   }
 
   /** No entry counts as open, because `ChosenPrefix` checks that the entries are chosen. */
@@ -122,6 +126,7 @@ export class ServiceMonitors {
     const keyIn = (slot: number): string | undefined => this.values.get(slot)?.key;
     return {
       firstSlot: 1,
+      lowestUsedSlot: () => Number(this.context.symbols.header.since ?? 1),
       statusOf: (slot) => {
         if (slot > chosenLength()) return 'unknown';
         return this.noopKey !== undefined && keyIn(slot) === this.noopKey ? 'no-op' : 'chosen';

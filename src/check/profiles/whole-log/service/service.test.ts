@@ -344,17 +344,27 @@ describe('commands', () => {
       ],
       [
         'refuses to leave out an entry that another replica applies',
-        `${FOUR_CHOSEN} n1 applied slot=1 value="x"; n1 applied slot=3 value="z"; n2 applied slot=2 value="y"`,
+        `${FOUR_CHOSEN} n1 applied slot=1 value="x"; n1 applied slot=3 value="z"; n2 applied slot=1 value="x"; n2 applied slot=2 value="y"`,
+        'unsafe applied-in-order n1',
+      ],
+      [
+        'refuses to begin after an entry that another replica applies',
+        `${TWO_CHOSEN} n1 restart; n1 applied slot=2 value="y"; n2 applied slot=1 value="x"`,
+        'unsafe applied-in-order n1',
+      ],
+      [
+        'refuses to begin after an entry that another replica executes',
+        `${TWO_CHOSEN} n2 executed slot=1 op="a"; n1 executed slot=2 op="b"`,
         'unsafe applied-in-order n1',
       ],
       [
         'lets only an installed snapshot stand for applied entries',
-        `${FOUR_CHOSEN} n1 applied slot=1 value="x"; n1 snapshot 2; n1 applied slot=3 value="z"; n2 applied slot=2 value="y"`,
+        `${FOUR_CHOSEN} n1 applied slot=1 value="x"; n1 snapshot 2; n1 applied slot=3 value="z"; n2 applied slot=1 value="x"; n2 applied slot=2 value="y"`,
         'unsafe applied-in-order n1',
       ],
       [
         'continues after its own snapshot when it restarts',
-        `${FOUR_CHOSEN} n1 applied slot=1 value="x"; n1 restart; n1 snapshot 2; n1 applied slot=3 value="z"; n2 applied slot=2 value="y"`,
+        `${FOUR_CHOSEN} n1 applied slot=1 value="x"; n1 restart; n1 snapshot 2; n1 applied slot=3 value="z"; n2 applied slot=1 value="x"; n2 applied slot=2 value="y"`,
         'conforms',
       ],
       [
