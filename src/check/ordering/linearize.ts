@@ -61,6 +61,14 @@ export type WaitChain = readonly {
  */
 const MAX_WAIT_CHAINS = 50;
 
+/** Divides the events into numbered phases, which must not decrease within a node. */
+export type PhaseOf = (event: TraceEvent) => number;
+
+/** Per-node logs to merge. With `phaseOf`, each phase is merged completely before the next one. */
+export interface PartsToMerge extends JoinedParts {
+  readonly phaseOf?: PhaseOf | undefined;
+}
+
 /** One node's events and the position of its next event. */
 interface NodeCursor {
   readonly node: string;
@@ -81,7 +89,7 @@ interface NodeCursor {
  * Merges per-node log files into one trace. Without `visibility`, the files are assumed to cover
  * the whole run.
  */
-export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTrace {
+export function linearize(parts: PartsToMerge, visibility?: Visibility): MergedTrace {
   const allEvents = [...parts.eventsByNode.values()].flat();
   const compiledTrace = compileTrace(traceOf(parts, allEvents));
   const areVotesComplete = compiledTrace.isComplete('accepted');
@@ -107,12 +115,10 @@ export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTr
   const rankOf = (event: TraceEvent & BallotAndValue): number =>
     event.ballot === undefined ? 0 : compiledTrace.rankOf(event.ballot);
   while (order.length < allEvents.length) {
-    const activeCursors = cursors
-      .filter(({ events, nextEventIndex }) => nextEventIndex < events.length)
-      .sort(
-        (a, b) =>
-          rankOf(a.events[a.nextEventIndex]!.event) - rankOf(b.events[b.nextEventIndex]!.event),
-      );
+    const activeCursors = cursorsInCurrentPhase(cursors, parts.phaseOf).sort(
+      (a, b) =>
+        rankOf(a.events[a.nextEventIndex]!.event) - rankOf(b.events[b.nextEventIndex]!.event),
+    );
     const enabledCursor = activeCursors.find((cursor) =>
       isCursorEnabled(checker, cursors, cursor, everyRule),
     );
@@ -126,6 +132,15 @@ export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTr
     checkEvent(checker, event.event, order.length);
   }
   return { trace: traceOf(parts, order), unexplained: waitChainByLine };
+}
+
+function cursorsInCurrentPhase(cursors: readonly NodeCursor[], phaseOf?: PhaseOf): NodeCursor[] {
+  const unfinished = cursors.filter(({ events, nextEventIndex }) => nextEventIndex < events.length);
+  if (phaseOf === undefined) return unfinished;
+  const phases = unfinished.map(({ events, nextEventIndex }) =>
+    phaseOf(events[nextEventIndex]!.event),
+  );
+  return unfinished.filter((_, index) => phases[index] === Math.min(...phases));
 }
 
 /**

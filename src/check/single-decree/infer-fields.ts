@@ -3,14 +3,13 @@
  * proposal, and a promise without a report reports the correct vote. If no event gives a ballot's
  * value, up to MAX_GUESSES assignments are tried until one explains the trace.
  */
-import type { JoinedParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
 import type { PromiseEvent, ReportedVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { derivedFrom } from '../../trace/logged-event.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import { compileTrace } from '../rules/compile.js';
 
-import type { MergedTrace } from '../ordering/linearize.js';
+import type { MergedTrace, PartsToMerge } from '../ordering/linearize.js';
 import { linearize } from '../ordering/linearize.js';
 import { isPartiallyLogged, withValues } from './partial-events.js';
 import type { Visibility } from '../diagnosis/classify.js';
@@ -144,7 +143,7 @@ export function inferOmittedFields(trace: Trace, visibility?: Visibility): Trace
 
 /** Merges per-node logs into one trace and fills in their omitted fields. */
 export function linearizeWithInferredFields(
-  parts: JoinedParts,
+  parts: PartsToMerge,
   visibility?: Visibility,
 ): MergedTrace {
   const bareEvents = [...parts.eventsByNode.values()].flat().map(({ event }) => event);

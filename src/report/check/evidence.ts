@@ -320,11 +320,13 @@ function noValidOrderNote({ trace, unexplained }: CheckResult): EvidenceNote {
   if (firstUnexplainedEntry === undefined)
     return {
       text: 'no interleaving of these traces is valid in all slots at once',
-      remedy: 'log "slot" instead of "upto" in votes, and do not change the files during the check',
+      remedy:
+        'log all nodes to one file with "order": "total"; if votes have "upto", log "slot" instead',
     };
   return {
     text: `${formatLineReference(trace, firstUnexplainedEntry[0])}: ${describeWaitChain(firstUnexplainedEntry[1])}`,
-    remedy: "check that the files come from one run and keep each node's events in order",
+    remedy:
+      "check that the files come from one run and keep each node's events in order; if they are complete, pass --strict",
   };
 }
 

@@ -16,6 +16,7 @@ import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { WaitChain } from '../../../ordering/linearize.js';
 import { RepeatedLineFastPath } from '../stream/fast-path.js';
 import { StreamingChecker } from '../stream/streaming-checker.js';
+import type { Deadlock } from './cycles.js';
 import type { AwaitedCause } from './merge.js';
 import { NodeLogMerger } from './merge.js';
 import { BallotRanks } from '../slots/ranks.js';
@@ -77,6 +78,8 @@ export interface MergeResult {
    * field), keyed by line number. Only the first few are stored.
    */
   readonly eventsBeforeCause: ReadonlyMap<number, WaitChain>;
+  /** The first deadlocks in which several nodes were blocked. */
+  readonly deadlocks: readonly Deadlock[];
 }
 
 /**
@@ -86,6 +89,8 @@ export interface MergeResult {
 const MIN_FAST_PATH_EVENTS = 500;
 /** The maximum number of events that are reported as preceding their cause. */
 const MAX_REPORTED_EARLY_EVENTS = 50;
+/** A trace that starts in mid-run has a deadlock for each missing prerequisite. */
+const MAX_RECORDED_DEADLOCKS = 20_000;
 
 /** Reads, merges and checks all logs in one pass. Throws TraceError. */
 export async function mergeNodeLogs(
@@ -100,6 +105,7 @@ export async function mergeNodeLogs(
   const checker = new StreamingChecker(header, { blindSpots, limits });
   const ranks = new BallotRanks(header);
   const eventsBeforeCause = new Map<number, WaitChain>();
+  const deadlocks: Deadlock[] = [];
 
   orderConsumer?.begin(header);
   const files = nodeLogs.map(({ trace }) => trace.file);
@@ -142,6 +148,12 @@ export async function mergeNodeLogs(
       if (cause !== null && eventsBeforeCause.size < MAX_REPORTED_EARLY_EVENTS)
         eventsBeforeCause.set(lineNumbers.globalLineOf(logIndex, line), describeWait(cause, files));
     },
+    onDeadlock: (heads) => {
+      if (heads.length > 1 && deadlocks.length < MAX_RECORDED_DEADLOCKS)
+        deadlocks.push(
+          heads.map(({ line: { event, line }, part }) => ({ event, line, file: files[part]! })),
+        );
+    },
     rankOf,
     compare: (a, b) => compareByBallotAndSlot(ranks, a, b),
     lineOf: lineNumbers.globalLineOf,
@@ -160,7 +172,7 @@ export async function mergeNodeLogs(
   }
   for (const [logIndex, { trace }] of nodeLogs.entries())
     blindSpots.addLogFile(trace, [...readers[logIndex]!.queues.keys()]);
-  return { checker, lastEventIndexByNode: merger.lastEventIndices(), eventsBeforeCause };
+  return { checker, lastEventIndexByNode: merger.lastEventIndices(), eventsBeforeCause, deadlocks };
 }
 
 type SortableEvent = TraceEvent & {

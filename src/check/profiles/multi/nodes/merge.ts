@@ -34,6 +34,8 @@ export interface MergeConsumer {
    * describes that event.
    */
   readonly onForcedMerge?: (line: PartLine, part: number, cause: AwaitedCause) => void;
+  /** Receives the next events of the blocked nodes, starting with the one that is merged anyway. */
+  readonly onDeadlock?: (heads: readonly { line: PartLine; part: number }[]) => void;
   /**
    * Returns a number by which an event's ballot can be sorted. The function is provided only if
    * promises are not logged. The merge then takes ready events in ballot order, lowest first.
@@ -285,6 +287,7 @@ export class NodeLogMerger {
       constraints === undefined ? this.findRootBlockers(blockedCursors) : blockedCursors;
     const safeCursor = rootBlockers.find((cursor) => this.isReady(cursor, 'safety'));
     if (safeCursor !== undefined) {
+      this.reportDeadlock(safeCursor, blockedCursors);
       this.mergeEvent(safeCursor);
       return;
     }
@@ -303,7 +306,17 @@ export class NodeLogMerger {
       cursor.logIndex,
       this.isCauseTaken(line) ? null : this.describeAwaitedCause(line),
     );
+    this.reportDeadlock(cursor, blockedCursors);
     this.mergeEvent(cursor);
+  }
+
+  private reportDeadlock(forcedCursor: NodeCursor, blockedCursors: readonly NodeCursor[]): void {
+    this.consumer.onDeadlock?.(
+      [...new Set([forcedCursor, ...blockedCursors])].map((cursor) => ({
+        line: this.peekNextEvent(cursor)!,
+        part: cursor.logIndex,
+      })),
+    );
   }
 
   /**

@@ -11,6 +11,9 @@ import type { TracedEvent } from '../../../../trace/trace.js';
 import { consumeTraces } from '../../../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { derivedFrom } from '../../../../trace/logged-event.js';
+import type { WaitChain } from '../../../ordering/linearize.js';
+import type { SlotOrderer } from './cycles.js';
+import { findCycle } from './cycles.js';
 import type { SlotOrder } from './slot-orders.js';
 import { OrderConstraints } from './slot-orders.js';
 
@@ -48,7 +51,7 @@ export async function analyzeNodeLogs(
   for (const { trace } of nodeLogs) assertSameRun(firstLog.trace, trace);
   const header = mergedHeaderOf(nodeLogs);
   const lineNumbers = new LineNumbers(nodeLogs.map(({ trace }) => trace.file));
-  const { checker, lastEventIndexByNode, eventsBeforeCause } = await mergeNodeLogs(
+  const { checker, lastEventIndexByNode, eventsBeforeCause, deadlocks } = await mergeNodeLogs(
     nodeLogs,
     header,
     lineNumbers,
@@ -63,32 +66,49 @@ export async function analyzeNodeLogs(
     blindSpots.mayLackEvents && firstPass.suspectSlots.length > 0
       ? new CausalHorizon(header)
       : undefined;
-  const eventsInSlot = await collectSlotEvents(nodeLogs, firstPass.examinedSlots, header, {
-    implicitPromises,
-    cumulativeVotes: checker.cumulativeVotes,
-    causalHorizon,
-  });
-  if (causalHorizon !== undefined)
-    for (const nodeLog of nodeLogs)
-      await forEachEvent(nodeLog, ({ event }) => causalHorizon.recordLeaderMessage(event));
-
   const places: Required<SourcePosition>[] = [
     { file: firstLog.trace.file, line: firstLog.trace.headerLine },
   ];
-  const slots = firstPass.examinedSlots.map((slot): SlotTrace => {
-    const slotHeader = checker.configurations.headerForSlot(slot);
-    const { trace, unexplained } = linearizeWithInferredFields(
-      {
-        header: slotHeader,
-        firstHeaderPosition: places[0]!,
-        eventsByNode: eventsInSlot(slot, slotHeader),
-        lastIndexByNode: lastEventIndexByNode,
-        warnings: [],
-      },
-      { spots: blindSpots, slot, horizon: causalHorizon },
-    );
+  const readSlots = async (
+    slots: readonly number[],
+    horizon?: CausalHorizon,
+  ): Promise<SlotOrderer> => {
+    const eventsInSlot = await collectSlotEvents(nodeLogs, slots, header, {
+      implicitPromises,
+      cumulativeVotes: checker.cumulativeVotes,
+      causalHorizon: horizon,
+    });
+    return (slot, phaseOf) => {
+      const slotHeader = checker.configurations.headerForSlot(slot);
+      return linearizeWithInferredFields(
+        {
+          header: slotHeader,
+          firstHeaderPosition: places[0]!,
+          eventsByNode: eventsInSlot(slot, slotHeader),
+          lastIndexByNode: lastEventIndexByNode,
+          warnings: [],
+          phaseOf,
+        },
+        { spots: blindSpots, slot, horizon: causalHorizon },
+      );
+    };
+  };
+  const orderSlot = await readSlots(firstPass.examinedSlots, causalHorizon);
+  if (causalHorizon !== undefined)
+    for (const nodeLog of nodeLogs)
+      await forEachEvent(nodeLog, ({ event }) => causalHorizon.recordLeaderMessage(event));
+  const orderBySlot = new Map(firstPass.examinedSlots.map((slot) => [slot, orderSlot(slot)]));
+  const cycle = await findCycle(deadlocks, orderBySlot, readSlots, {
+    spots: blindSpots,
+    horizon: causalHorizon,
+  });
+  if (cycle !== undefined) orderBySlot.set(cycle.slot, cycle.order);
+
+  const prematureEvents = new Map<number, WaitChain>();
+  const slots = [...orderBySlot].map(([slot, { trace, unexplained }]): SlotTrace => {
     const offset = places.length - 1;
     places.push(...trace.places!.slice(1));
+    if (slot === cycle?.slot) prematureEvents.set(cycle.line + offset, cycle.waitChain);
     const events = trace.events.map(({ event, line }) => ({ event, line: line + offset }));
     return {
       slot,
@@ -99,13 +119,9 @@ export async function analyzeNodeLogs(
       trace: { ...trace, events, places },
     };
   });
-  const prematureEvents = new Map(
-    [...eventsBeforeCause].map(([line, waitChain]) => [
-      places.push(lineNumbers.sourcePositionOf(line)) - 1,
-      waitChain,
-    ]),
-  );
-  relocateFindings(checker, lineNumbers, places);
+  const placeOf = (line: number): number => places.push(lineNumbers.sourcePositionOf(line)) - 1;
+  for (const [line, waitChain] of eventsBeforeCause) prematureEvents.set(placeOf(line), waitChain);
+  relocateFindings(checker, placeOf);
   const citedEvents = await readEventsAt(nodeLogs, checker.commands.citedLines(), places);
   const warnings = nodeLogs.flatMap(({ trace: { file, warnings: fileWarnings } }) =>
     fileWarnings.map((warning) => ({ ...warning, file })),
@@ -129,7 +145,6 @@ export async function analyzeNodeLogs(
       orderConsumer,
       buildOrderConstraints(slots, analysis, lineNumbers),
     );
-  const placeOf = (line: number): number => places.push(lineNumbers.sourcePositionOf(line)) - 1;
   return withClientRules(analysis, checker.clients.report(), context, placeOf);
 }
 
@@ -354,12 +369,7 @@ function expandCumulativeVotes(
  * number, which is unique across all log files, is replaced by an index into `places`, the list of
  * source positions.
  */
-function relocateFindings(
-  checker: StreamingChecker,
-  lineNumbers: LineNumbers,
-  places: Required<SourcePosition>[],
-): void {
-  const placeOf = (line: number): number => places.push(lineNumbers.sourcePositionOf(line)) - 1;
+function relocateFindings(checker: StreamingChecker, placeOf: (line: number) => number): void {
   const relocatedFindings = new Map(
     checker.findings.map((finding) => [
       finding,
