@@ -116,6 +116,12 @@ function clusterWithLeader(): Cluster {
   return cluster;
 }
 
+it('does not blame a commit whose acknowledgements a sampling logger dropped', async () => {
+  const cluster = clusterWithLeader();
+  cluster.write(1, 'Commit', { log: 40, commit: 39 });
+  expect(await cluster.check()).toBe('inconclusive');
+});
+
 describe('a response that a restart undoes', () => {
   it.each(['before', 'after'])('is no acknowledgement if the crash is %s Ready', async (time) => {
     const cluster = clusterWithLeader();
