@@ -170,6 +170,7 @@ describe('a response that a restart undoes', () => {
     if (isReceived) cluster.receive(response);
     cluster.start(2, { term: 2, vote: 0 });
     cluster.vote(2, 3, 2);
+    cluster.elect(3, 3, [2]);
     expect(await cluster.check()).toBe(expected);
   });
 });

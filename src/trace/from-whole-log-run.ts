@@ -115,6 +115,7 @@ export function traceOfWholeLogRun(
       quorums: { kind: 'majority' },
       ballots: { kind: 'integer' },
       order: 'total',
+      complete: ['promise', 'accept', 'accepted', 'restart', 'snapshot'],
       source: { implementation: 'paxcheck explore' },
       events: events.length,
     },

@@ -38,6 +38,8 @@ export type BlindSpot =
    * anywhere.
    */
   | { readonly kind: 'lossy' }
+  /** Events of this kind omit an optional field, which leaves several runs possible. */
+  | { readonly kind: 'omitted-field'; readonly eventKind: string; readonly field: string }
   /**
    * The header does not declare these kinds of event fully logged. The checker infers such events,
    * so it can check less but reports no false violation.

@@ -126,19 +126,23 @@ const EXAMPLES: readonly Example[] = [
 ];
 
 function examplesOf({ rule, variant, header, start, kept, broken }: RulePair): Example[] {
+  const complete = [
+    ...new Set([...(header?.complete ?? HEADER.complete), 'snapshot', 'configure']),
+  ];
+  const pairHeader = { version: '1.5', ...header, complete };
   const name = variant === undefined ? rule : `${rule}-${variant}`;
   const { before = [], violation, after } = broken;
   return [
     {
       id: `${name}-kept`,
       about: kept.about,
-      header: { version: '1.5', ...header },
+      header: pairHeader,
       events: [...start, ...kept.lines].map(eventOf),
     },
     {
       id: `${name}-broken`,
       about: broken.about,
-      header: { version: '1.5', ...header },
+      header: pairHeader,
       ...violatingLine(rule, [...start, ...before], violation, after),
       // Another interleaving may avoid the violation, or put another one first.
       needsTotalOrder: true,

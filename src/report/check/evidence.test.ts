@@ -66,6 +66,7 @@ const BLIND_SPOTS = Object.values({
   'unknown-member': { kind: 'unknown-member' },
   'never-logged': { kind: 'never-logged', eventKind: 'chosen' },
   lossy: { kind: 'lossy' },
+  'omitted-field': { kind: 'omitted-field', eventKind: 'accepted', field: 'last' },
   'inferred-events': { kind: 'inferred-events', eventKinds: ['prepare'] },
 } satisfies Examples<BlindSpot>);
 const ASSUMPTIONS = Object.values({

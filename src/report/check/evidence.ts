@@ -89,9 +89,7 @@ function missingEventsRemedy(kinds: readonly string[], result: CheckResult): str
   const absentNodes = absentMembers(result);
   if (absentNodes.length > 0) return `supply ${formatNodeLogs(absentNodes)}`;
   const advice = `log every ${kinds.length === 0 ? '' : `${formatList(kinds)} `}event`;
-  return isWholeLog(result.trace.header)
-    ? advice
-    : `${advice}, and list each logged kind under "complete" in the header`;
+  return `${advice}, and list each logged kind under "complete" in the header`;
 }
 
 function neverLoggedNote(kinds: readonly string[], result: CheckResult): EvidenceNote {
@@ -196,6 +194,15 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
     text: 'the map declares that lines may be sampled or dropped anywhere',
     remedy: 'turn off sampling and rate limits, and pass --strict once no line is missing',
   }),
+  'omitted-field': (_, { blindSpots }) => {
+    const fields = blindSpots.flatMap((blindSpot) =>
+      blindSpot.kind === 'omitted-field' ? `"${blindSpot.field}" of ${blindSpot.eventKind}` : [],
+    );
+    return {
+      text: `some events omit ${formatList(fields)}`,
+      remedy: `log ${formatList(fields)} events in full`,
+    };
+  },
   'inferred-events': ({ eventKinds }, { result }) => ({
     text: `${formatList(eventKinds)} events may be unlogged, so they were inferred`,
     ...(absentMembers(result).length === 0 && { remedy: missingEventsRemedy(eventKinds, result) }),

@@ -1,6 +1,8 @@
 /** Checks the events of acceptors in whole-log protocols: promises, votes and restarts. */
+import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
 import {
   isLogPrefixOf,
+  compareEnds,
   commonPrefixLength,
   onePromisePerBallot,
   promiseIsHighest,
@@ -11,20 +13,56 @@ import {
   voteKeepsLog,
   voteKeepsPromise,
 } from '../../../../model/whole-log/whole-log.js';
-import { NO_BALLOT } from '../../../../model/types.js';
 import type { AcceptedEvent, PromiseEvent, RestartEvent } from '../../../trace/wire/wire.js';
-import type { WholeLogCheckerState } from './state.js';
+import type { BlindSpot } from '../../evidence/types.js';
+import type { NodeState, Proof, WholeLogCheckerState } from './state.js';
 import { inferLeaderLog } from './leaders.js';
 import { recordVote } from './learners.js';
 import type { BallotState } from './ballot-states.js';
 import {
   differAtEntry,
+  doubtsAboutCrash,
+  doubtsAboutTail,
   logOfFalseReport,
   recoveredLogOf,
+  reportedLogOf,
+  unloggedKind,
   withUnknownEntries,
 } from './reconstruction/logs.js';
 import type { SharedLog } from './shared-log.js';
 import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
+import { proofOfLoss } from './stated/lost-entries.js';
+
+/** The promise of the lowest ballot is only assumed, until the node logs an event in that ballot. */
+function proofOfPromise({ initialBallot }: WholeLogCheckerState, node: NodeState): Proof {
+  const isAssumed =
+    node.promisedBallot === initialBallot &&
+    Math.max(node.lastPromise.ballot, node.lastVote.ballot) < initialBallot;
+  return isAssumed ? { sources: ['promises'] } : { isDefinite: true };
+}
+
+/** Returns the omissions that may have given a correct node the log that its promise reports. */
+function explanationsOfReport(
+  checkerState: WholeLogCheckerState,
+  nodeId: string,
+  end: LogEnd,
+): BlindSpot[] {
+  const { log: nodeLog, votedPrefix } = checkerState.node(nodeId);
+  const { stamp } = checkerState.symbols;
+  const log = checkerState.logEndingAt(end, nodeLog);
+  const isInitialLog = checkerState.ballots.stateOf(end.ballot).log === undefined;
+  const isLeaderLog = compareEnds(endOfSharedLog(log, stamp), end) === 0;
+  if (!isLeaderLog || (isInitialLog && votedPrefix.length > 0 && end.length > 0)) return [];
+  const keepsVotes = isLogPrefixOf(...toComparableLogs(votedPrefix, log));
+  const isNewer = compareEnds(end, endOfSharedLog(votedPrefix, stamp)) >= 0;
+  const isSnapshot =
+    isLogPrefixOf(...toComparableLogs(log, checkerState.chosen.log)) &&
+    !isLogPrefixOf(...toComparableLogs(log, nodeLog));
+  return [
+    ...(isNewer || (keepsVotes && stamp === 'entry') ? doubtsAboutTail(checkerState, nodeId) : []),
+    ...(isSnapshot ? unloggedKind(checkerState, 'snapshot') : []),
+  ];
+}
 
 export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEvent): void {
   const { stamp, rankOf, endOf } = checkerState.symbols;
@@ -50,6 +88,7 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
     () => ({
       expected: 'no promise below an earlier one',
       got: describePromise(),
+      ...proofOfPromise(checkerState, node),
     }),
   );
   if (to !== '')
@@ -74,6 +113,8 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
             'before the trace began, log a restart event with them first)'
           : "a report of the acceptor's current replicated log",
         got: `${describePromise()} that reports a different log`,
+        explainedBy: explanationsOfReport(checkerState, event.at, reportedEnd),
+        ...proofOfLoss(checkerState, event, reportedEnd.length),
       }),
     );
     // If the node's votes may be unlogged, the log position that it reports is all that is known
@@ -82,7 +123,7 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
       !isReportAccurate &&
       (checkerState.isLastFindingUnresolved || !checkerState.seenKinds.has('accepted'))
     )
-      node.log = checkerState.logEndingAt(reportedEnd, node.log);
+      node.log = reportedLogOf(checkerState, reportedEnd, node.log);
     else isReportFalse = !isReportAccurate;
   }
   if (ballot >= node.promisedBallot) {
@@ -96,6 +137,7 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
     log: isReportFalse
       ? logOfFalseReport(checkerState, reportedEnd, node.log)
       : checkerState.logEndingAt(reportedEnd, node.log),
+    isStated: event.last !== undefined,
   });
 }
 
@@ -113,9 +155,15 @@ export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEv
     () => ({
       expected: `no vote below ${checkerState.formatBallot(node.promisedBallot)}`,
       got: describeVote(),
+      ...proofOfPromise(checkerState, node),
     }),
   );
   node.promisedBallot = Math.max(node.promisedBallot, ballot);
+  if (
+    ballot > node.lastVote.ballot ||
+    (ballot === node.lastVote.ballot && upto > node.lastVote.length)
+  )
+    node.lastVote = { ballot, length: upto };
   if (!checkerState.seenKinds.has('accept')) inferLeaderLog(checkerState, ballotState, upto);
   if (
     !checkerState.checkRule(
@@ -149,11 +197,19 @@ export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEv
     expected: `a replicated log of length ${requiredLength} or more`,
     got: `${describeVote()}, leaving a log of length ${length}`,
     because: [checkerState.chosen.line],
+    explainedBy:
+      length < Math.min(requiredLength, node.votedPrefix.length)
+        ? []
+        : doubtsAboutCrash(checkerState, event.at),
+    ...proofOfLoss(checkerState, event, length),
   }));
   if (!keepsOwnLog) node.log = checkOverwrite(checkerState, event, ballotState.log!, length);
   else if (length > log.length && length <= ballotState.log!.length)
     node.log = logPrefix(ballotState.log!, length);
   else node.log = logPrefix(log, length);
+  if (event.last !== undefined) node.lengthOmittedBy = undefined;
+  else if (node.log.length === upto || node.lengthOmittedBy === undefined)
+    node.lengthOmittedBy = 'accepted';
   if (
     stamp === 'entry' ||
     keepsOwnLog ||
@@ -202,6 +258,16 @@ function checkOverwrite(
   const isCut = checkerState.checkRule(voteCutsStaleTail, { length, maxLength }, event, () => ({
     expected: `a replicated log of length ${maxLength}, because the later entries conflict with the leader's`,
     got: `a vote for the entries up to ${upto}, leaving a log of length ${length}`,
+    // The entries cannot be the leader's if it has fewer at a later time.
+    isConfirmedBy:
+      checkerState.symbols.header.linearized === true
+        ? undefined
+        : (later) =>
+            later.kind === 'accept' &&
+            checkerState.symbols.rankOf(later.ballot) === leaderLog.last.ballot &&
+            Number(later.upto) < length &&
+            (stamp === 'history' ||
+              upto > (checkerState.stated.find(leaderLog.last.ballot)?.start.length ?? Infinity)),
   }));
   if (isCut) return mayBeLeaderEntries ? logPrefix(leaderLog, length) : leaderPrefix;
   if (checkerState.isLastFindingUnresolved || !checkerState.seenKinds.has('accept'))
@@ -248,6 +314,8 @@ function checkRecoveredEntries(
   const isAccountedFor =
     leader === at ||
     end.length <= leaderLog.length ||
+    // A trace without votes need not log every append either.
+    (!symbols.isComplete('accept') && !checkerState.seenKinds.has('accepted')) ||
     [...nodes.values()].some((node) => isLogPrefixOf(...toComparableLogs(log, node.log)));
   if (isAccountedFor) return log;
   // The same missing `accept` events would explain a vote for these entries.
@@ -270,6 +338,22 @@ function checkRecoveredEntries(
     : withUnknownEntries(checkerState, leaderLog, end);
 }
 
+/** Returns what proves that a node did not recover the entries that it voted for. */
+function proofOfRecovery(checkerState: WholeLogCheckerState, event: RestartEvent): Proof {
+  if (event.log === undefined) return {};
+  const ends = event.log.map(checkerState.symbols.endOf);
+  // No leader has such a log: an older ballot's entries reach beyond the next leader's initial log.
+  const hasStaleEntries = ends.some(
+    ({ ballot }, index) =>
+      index > 0 &&
+      ends[index - 1]!.ballot < ballot &&
+      ends[index - 1]!.length > (checkerState.stated.find(ballot)?.start.length ?? Infinity),
+  );
+  return hasStaleEntries
+    ? { isDefinite: true }
+    : proofOfLoss(checkerState, event, ends.at(-1)?.length ?? 0);
+}
+
 export function onRestart(checkerState: WholeLogCheckerState, event: RestartEvent): void {
   const { symbols } = checkerState;
   const reportedLog =
@@ -282,11 +366,7 @@ export function onRestart(checkerState: WholeLogCheckerState, event: RestartEven
   const node = checkerState.node(event.at, reportedLog);
   const log = reportedLog ?? node.log;
   const recoveredBallot =
-    event.promised === undefined
-      ? node.promisedBallot
-      : Array.isArray(event.promised) && event.promised.length === 0
-        ? NO_BALLOT
-        : symbols.rankOf(event.promised);
+    event.promised === undefined ? node.promisedBallot : symbols.promisedBallotOf(event.promised);
   const [votedLog, recoveredLog] = toComparableLogs(node.votedPrefix, log);
   checkerState.checkRule(
     restartRemembersLog,
@@ -302,10 +382,13 @@ export function onRestart(checkerState: WholeLogCheckerState, event: RestartEven
     () => ({
       expected: 'the promise and the entries from before the crash',
       got: 'a restart with a lower promise or an older replicated log',
-      isDefinite: recoveredBallot < node.promisedBallot,
+      ...(recoveredBallot < node.promisedBallot
+        ? proofOfPromise(checkerState, node)
+        : proofOfRecovery(checkerState, event)),
     }),
   );
   node.log = log;
   node.votedPrefix = logPrefix(node.votedPrefix, commonPrefixLength(votedLog, recoveredLog));
   node.promisedBallot = recoveredBallot;
+  node.lengthOmittedBy = event.log === undefined ? 'restart' : undefined;
 }

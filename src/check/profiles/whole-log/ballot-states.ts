@@ -13,6 +13,8 @@ export interface ReceivedPromise {
   readonly to: string;
   readonly last: LogEnd;
   readonly log: SharedLog;
+  /** False if the event omits `last`, so that the report is the checker's reconstruction. */
+  readonly isStated: boolean;
 }
 
 export interface BallotState {
@@ -21,6 +23,12 @@ export interface BallotState {
   readonly promises: Map<string, ReceivedPromise>;
   leader?: string;
   log?: SharedLog;
+  /** The line of the leader's first logged `accept`. Without it, `leader` and `log` are inferred. */
+  firstAcceptLine?: number;
+  /** The most entries that an `accept` of the leader states. */
+  statedLength: number;
+  /** The end of the log that the leader adopted, if an event states it. */
+  statedAdoption?: LogEnd | undefined;
   readonly votes: Map<string, number>;
   /** The number of entries that a quorum has voted for. */
   chosenLength: number;
@@ -71,6 +79,7 @@ export class BallotStates {
       ballot,
       promises: new Map<string, ReceivedPromise>(),
       votes: new Map<string, number>(),
+      statedLength: 0,
       chosenLength: 0,
       comparedLeaderCount: 0,
       commonPrefixLength: Infinity,

@@ -5,6 +5,7 @@ import type { WholeLogCheckerState } from './state.js';
 import { onAccept } from './leaders.js';
 import { onChosen, onDecided } from './learners.js';
 import { afterRecovery, onConfigure } from './membership/changes.js';
+import { recordStatements } from './stated/statements.js';
 
 export function checkWholeLogEvent(
   checkerState: WholeLogCheckerState,
@@ -46,4 +47,5 @@ export function checkWholeLogEvent(
       break;
     default:
   }
+  recordStatements(checkerState, event);
 }

@@ -66,12 +66,8 @@ export class WholeLogChecker {
     this.service = new ServiceChecker(checkerState, {
       blindSpots,
       limits: options.limits,
-      areLogsUncertain: () => this.classifier.areLogsUncertain,
+      areLogsUncertain: () => this.classifier.areLogsGuessed,
     });
-    checkerState.isUnresolved = (finding, event, countedNodes) =>
-      this.classifier.classify(finding, { event, line: checkerState.line }, countedNodes);
-    checkerState.isLogUnknown = (node) => this.classifier.isLogUnknown(node);
-    checkerState.startsAtFirstBallot = () => blindSpots.latestSlot < 0;
   }
 
   /**
@@ -83,7 +79,9 @@ export class WholeLogChecker {
     const { checkerState } = this;
     this.eventCount++;
     if (event.kind === 'nack') this.passedOver.add('no-rule', { event, line });
-    const mayConfirm = checkerState.findings.length > 0 && !checkerState.seenKinds.has(event.kind);
+    const mayConfirm =
+      checkerState.findings.length > 0 &&
+      (this.classifier.confirmFinding(event) || !checkerState.seenKinds.has(event.kind));
     checkWholeLogEvent(checkerState, event, line);
     const mayViolateService = this.service.feed(event, line);
     this.classifier.afterEvent({ event, line });
@@ -196,7 +194,9 @@ export class WholeLogChecker {
       extent: this.extentOf(unresolved),
       gaps: [],
       passedOver: this.passedOver.list(),
-      inferredKinds: ['promise', 'accept', 'accepted'].filter((kind) => !seenKinds.has(kind)),
+      inferredKinds: ['promise', 'accept', 'accepted'].filter(
+        (kind) => !seenKinds.has(kind) || !this.checkerState.symbols.isComplete(kind),
+      ),
       lacking: notTested
         .map((rule) => ({
           rule,

@@ -17,75 +17,13 @@ import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
 import { resolveFinding } from '../../evidence/resolution.js';
 import type { BlindSpot } from '../../evidence/types.js';
-import type { WholeLogCheckerState, WholeLogFinding } from './state.js';
+import type { Source } from './basis.js';
+import { KINDS_BY_SOURCE, sourcesOf } from './basis.js';
+import type { ViolationDetails, WholeLogCheckerState, WholeLogFinding } from './state.js';
 import { describeMissingEvents, VoteProgress } from './missing.js';
 import { UnseenChanges } from './membership/unseen-changes.js';
 import type { BallotState } from './ballot-states.js';
 import { toComparableLogs } from './shared-log.js';
-
-/** The rules that require earlier events of other nodes. */
-const PREREQUISITE_RULES: ReadonlySet<string> = new Set([
-  'leader-has-quorum',
-  'adopts-most-up-to-date',
-  'vote-has-accept',
-  'chosen-has-votes',
-  'decided-is-chosen',
-  'one-change-at-a-time',
-  'commit-before-change',
-  'activation-is-due',
-  'snapshot-is-chosen',
-  'trim-is-chosen',
-  'reply-is-chosen',
-  'applied-is-decided',
-]);
-
-/**
- * The rules that compare the contents of replicated logs, which the checker reconstructs from
- * earlier events.
- */
-const LOG_CONTENT_RULES: ReadonlySet<string> = new Set([
-  'promise-reports-log',
-  'adopts-most-up-to-date',
-  'leader-has-chosen',
-  'leader-only-appends',
-  'vote-keeps-log',
-  'chosen-has-votes',
-  'decided-is-chosen',
-  'restart-remembers',
-  'agreement',
-  'vote-cuts-stale-tail',
-  'one-change-at-a-time',
-  'commit-before-change',
-  'configuration-is-current',
-  'configuration-of-slot',
-  'stop-sign-is-last',
-  'activation-is-due',
-  'snapshot-is-chosen',
-  'snapshot-keeps-log',
-  'trim-is-chosen',
-  'reply-is-chosen',
-  'applied-is-decided',
-]);
-
-/** The rules that depend on the configuration in force, or on the entries that its quorums chose. */
-const CONFIGURATION_RULES: ReadonlySet<string> = new Set([
-  'leader-has-quorum',
-  'adopts-most-up-to-date',
-  'configurations-intersect',
-  'leader-has-chosen',
-  'chosen-has-votes',
-  'decided-is-chosen',
-  'agreement',
-  'one-change-at-a-time',
-  'commit-before-change',
-  'configuration-is-current',
-  'stop-sign-is-last',
-  'activation-is-due',
-  'snapshot-is-chosen',
-  'trim-is-chosen',
-  'reply-is-chosen',
-  'applied-is-decided',
-]);
 
 /** The rules whose unresolved findings show entries that no logged `accept` accounts for. */
 const UNSEEN_ENTRY_RULES: ReadonlySet<string> = new Set([
@@ -107,6 +45,19 @@ const PROVISIONAL_BLIND_SPOTS: ReadonlySet<BlindSpot['kind']> = new Set([
 
 type UnresolvedWholeLogFinding = UnresolvedFinding & { readonly finding: WholeLogFinding };
 
+/** Unlogged promises and changes decide which nodes form a quorum, but alter no replicated log. */
+const affectsOnlyQuorums = (blindSpot: BlindSpot): boolean =>
+  blindSpot.kind === 'inferred-events' &&
+  blindSpot.eventKinds.every((kind) => kind === 'promise' || kind === 'configure');
+
+function resolutionBy(omissions: readonly BlindSpot[]): Resolution | undefined {
+  const needs = omissions.flatMap((omission) => {
+    if (omission.kind === 'inferred-events') return omission.eventKinds;
+    return omission.kind === 'omitted-field' ? omission.eventKind : [];
+  });
+  return omissions.length === 0 ? undefined : { needs: [...new Set(needs)], blindSpots: omissions };
+}
+
 export class WholeLogClassifier {
   /**
    * The first finding of each group of findings that missing events may explain. Findings are
@@ -124,9 +75,19 @@ export class WholeLogClassifier {
    * with certainty. Events missing before the start of a log file are tracked separately.
    */
   private readonly pendingBlindSpots = new Map<string, BlindSpot>();
+  /** The omissions that made the checker guess a log since the logs were last known. */
+  private readonly guesses = new Map<string, BlindSpot>();
+  /**
+   * A finding that only omitted lines can explain, unless a later event rules that out. The checker
+   * continues as after a violation, so that the finding has its safety impact if it is confirmed.
+   */
+  private unconfirmed:
+    | { readonly finding: WholeLogFinding; readonly isConfirmedBy: (event: TraceEvent) => boolean }
+    | undefined;
   /** The nodes that have lost log lines and have not voted for a leader's whole log since then. */
   private readonly nodesAfterGap = new Set<string>();
   private wereLogsFixed = false;
+  private areQuorumsUncertain = false;
   /**
    * The nodes whose replicated logs stayed uncertain when those of all voters became known, with the
    * reasons. A node that was removed or has not joined yet may never vote.
@@ -137,42 +98,71 @@ export class WholeLogClassifier {
   private readonly unseenChanges: UnseenChanges;
   private readonly prepares = new Map<BallotState, TracedEvent>();
 
-  /** `lastLines` gives each node's last line, if the full trace is known in advance. */
+  /**
+   * Classifies the findings of `checkerState` from now on. `lastLines` gives each node's last line,
+   * if the full trace is known in advance.
+   */
   constructor(
     private readonly checkerState: WholeLogCheckerState,
     private readonly blindSpots: BlindSpots,
     private readonly lastLines: ReadonlyMap<string, number> | undefined,
   ) {
     this.unseenChanges = new UnseenChanges(checkerState, blindSpots);
+    checkerState.isUnresolved = (finding, event, details) =>
+      this.classify(finding, { event, line: checkerState.line }, details);
+    checkerState.guessLogs = (omissions) => this.guessLogs(omissions);
+    checkerState.isLogUnknown = (node) => this.isLogUnknown(node);
+    checkerState.startsAtFirstBallot = () => blindSpots.latestSlot < 0;
   }
 
   /**
    * Returns true, and records the finding as unresolved, if events missing from the trace may
    * explain it.
    */
-  classify(
+  private classify(
     finding: WholeLogFinding,
     tracedEvent: TracedEvent,
-    countedAcceptors: AcceptorSet,
+    details: ViolationDetails,
   ): boolean {
-    if (!this.blindSpots.mayLackEvents) return false;
-    const resolveAgain = this.prerequisiteTest(finding, tracedEvent, countedAcceptors);
+    const { sources = sourcesOf(finding.rule), countedAcceptors = 0, isConfirmedBy } = details;
+    const { mayLackEvents } = this.blindSpots;
+    const resolveAgain =
+      mayLackEvents && sources.includes('prerequisite')
+        ? this.prerequisiteTest(tracedEvent, countedAcceptors)
+        : () => undefined;
     const prerequisiteResolution = resolveAgain();
     const isProvisional =
       this.lastLines === undefined &&
       prerequisiteResolution?.blindSpots.some(({ kind }) => PROVISIONAL_BLIND_SPOTS.has(kind)) ===
         true;
-    const resolveByConfiguration = this.configurationTest(finding, tracedEvent);
+    const resolveByConfiguration =
+      mayLackEvents && sources.includes('configuration')
+        ? this.configurationTest(tracedEvent)
+        : () => undefined;
+    const resolveByOmissions = this.omissionTest(sources, tracedEvent, details.explainedBy ?? []);
     const resolution =
       (isProvisional ? undefined : prerequisiteResolution) ??
-      this.resolveByLogContents(finding, tracedEvent) ??
-      resolveByConfiguration();
+      (sources.includes('logs') ? this.resolveByLogContents(finding, tracedEvent) : undefined) ??
+      resolveByConfiguration() ??
+      (isConfirmedBy !== undefined && this.unconfirmed === undefined
+        ? undefined
+        : resolveByOmissions());
     if (resolution === undefined) {
       if (this.reclassifiers.size <= this.checkerState.findings.length)
-        this.reclassifiers.set(finding, () => resolveAgain() ?? resolveByConfiguration());
+        this.reclassifiers.set(
+          finding,
+          () => resolveAgain() ?? resolveByConfiguration() ?? resolveByOmissions(),
+        );
+      if (isConfirmedBy !== undefined && resolveByOmissions() !== undefined)
+        this.unconfirmed = { finding, isConfirmedBy };
       return false;
     }
-    if (finding.missingKinds.length === 0) this.addPendingBlindSpots(resolution.blindSpots);
+    if (resolution.blindSpots.every(affectsOnlyQuorums))
+      this.areQuorumsUncertain ||= finding.missingKinds.length === 0;
+    else {
+      this.checkerState.hasGuessedEntries = true;
+      if (finding.missingKinds.length === 0) this.addPendingBlindSpots(resolution.blindSpots);
+    }
     if (UNSEEN_ENTRY_RULES.has(finding.rule))
       this.unseenChanges.hideEntriesOf(tracedEvent.event, resolution.blindSpots);
     const key = JSON.stringify([finding.rule, finding.missingKinds, resolution]);
@@ -185,26 +175,61 @@ export class WholeLogClassifier {
     return true;
   }
 
-  /** The test can change its result, because a later event may show that members change at all. */
-  private configurationTest(
-    { rule }: WholeLogFinding,
-    tracedEvent: TracedEvent,
+  /** Call it before each event is checked. Returns true if the event makes a finding definite. */
+  confirmFinding(event: TraceEvent): boolean {
+    if (this.unconfirmed?.isConfirmedBy(event) !== true) return false;
+    this.checkerState.definiteFindings.add(this.unconfirmed.finding);
+    this.unconfirmed = undefined;
+    return true;
+  }
+
+  /** See `WholeLogCheckerState.guessLogs`. */
+  private guessLogs(omissions: readonly BlindSpot[]): void {
+    for (const omission of omissions) this.guesses.set(JSON.stringify(omission), omission);
+    this.checkerState.hasGuessedEntries ||= omissions.length > 0;
+  }
+
+  /**
+   * Tests whether lines of a kind that is not declared complete may explain a finding. The test can
+   * change its result, because a later event may show that the nodes use snapshots or change members.
+   */
+  private omissionTest(
+    sources: readonly Source[],
+    { event }: TracedEvent,
+    otherOmissions: readonly BlindSpot[],
   ): () => Resolution | undefined {
-    const blindSpots = CONFIGURATION_RULES.has(rule)
-      ? this.unseenChanges.blindSpotsOf(tracedEvent.event, this.ballotStateOf(tracedEvent))
-      : [];
+    const { chosen, membership, nodes, seenKinds, symbols } = this.checkerState;
+    const ownLog = nodes.get(event.at)?.log ?? this.checkerState.logs.emptyLog;
+    const lacksChosenEntries = !isLogPrefixOf(...toComparableLogs(chosen.log, ownLog));
+    const mayOccur = (kind: string): boolean => {
+      if (kind === 'configure') return membership.mayChange;
+      if (kind !== 'snapshot') return true;
+      return lacksChosenEntries && (seenKinds.has('snapshot') || seenKinds.has('trim'));
+    };
+    return () => {
+      const needs = sources
+        .flatMap((source) => KINDS_BY_SOURCE[source])
+        .filter((kind) => !symbols.isComplete(kind) && mayOccur(kind));
+      return needs.length > 0
+        ? { needs, blindSpots: [{ kind: 'inferred-events', eventKinds: needs }] }
+        : resolutionBy(otherOmissions);
+    };
+  }
+
+  /** The test can change its result, because a later event may show that members change at all. */
+  private configurationTest(tracedEvent: TracedEvent): () => Resolution | undefined {
+    const { event } = tracedEvent;
+    const blindSpots = this.unseenChanges.blindSpotsOf(event, this.ballotStateOf(tracedEvent));
     return () =>
-      blindSpots.length > 0 && this.unseenChanges.isPossible
+      blindSpots.length > 0 && this.checkerState.membership.mayChange
         ? { needs: ['configure'], blindSpots }
         : undefined;
   }
 
   private prerequisiteTest(
-    { rule }: WholeLogFinding,
     tracedEvent: TracedEvent,
     countedAcceptors: AcceptorSet,
   ): () => Resolution | undefined {
-    if (!PREREQUISITE_RULES.has(rule)) return () => undefined;
     const { checkerState, blindSpots } = this;
     const ballotState = this.ballotStateOf(tracedEvent);
     const { kind } = tracedEvent.event;
@@ -258,7 +283,6 @@ export class WholeLogClassifier {
     { rule }: WholeLogFinding,
     { event }: TracedEvent,
   ): Resolution | undefined {
-    if (!LOG_CONTENT_RULES.has(rule)) return undefined;
     const needs = ['accepted'];
     // If the node's log file starts mid-run, the first report of its replicated log cannot be
     // verified and is accepted.
@@ -274,14 +298,16 @@ export class WholeLogClassifier {
     const blindSpots = [
       ...new Set([...this.relevantBlindSpots(), ...(this.uncertainLearners.get(event.at) ?? [])]),
     ];
-    return blindSpots.length === 0 ? undefined : { needs, blindSpots };
+    return blindSpots.length === 0
+      ? resolutionBy([...this.guesses.values()])
+      : { needs, blindSpots };
   }
 
   /**
    * Returns true if the node's log file starts mid-run and no event has yet revealed the node's
    * replicated log.
    */
-  isLogUnknown(node: string): boolean {
+  private isLogUnknown(node: string): boolean {
     return this.hasUnknownStart(node) && this.checkerState.node(node).log.length === 0;
   }
 
@@ -326,8 +352,21 @@ export class WholeLogClassifier {
     ];
   }
 
+  /** True if the reconstructed logs may belong to no run that the trace allows. */
   get areLogsUncertain(): boolean {
-    return this.blindSpots.mayLackEvents && this.relevantBlindSpots().length > 0;
+    return (
+      this.areQuorumsUncertain ||
+      this.relevantBlindSpots().length > 0 ||
+      (this.unconfirmed?.finding.line ?? Infinity) < this.checkerState.line
+    );
+  }
+
+  /** True if the reconstructed logs may differ from those of the real run. */
+  get areLogsGuessed(): boolean {
+    const { isComplete } = this.checkerState.symbols;
+    return (
+      this.guesses.size > 0 || !KINDS_BY_SOURCE.logs.every(isComplete) || this.areLogsUncertain
+    );
   }
 
   private addPendingBlindSpots(newBlindSpots: readonly BlindSpot[]): void {
@@ -364,18 +403,20 @@ export class WholeLogClassifier {
     const isSettled =
       this.wereLogsFixed &&
       this.pendingBlindSpots.size === 0 &&
+      this.guesses.size === 0 &&
       !this.unseenChanges.hasCountedVotes;
     if (event.kind !== 'accepted' || (isSettled && !this.uncertainLearners.has(event.at))) return;
     const ballotState = this.ballotStateOf(tracedEvent)!;
     if (Number(event.upto) >= (ballotState.log?.length ?? 0)) this.nodesAfterGap.delete(event.at);
     if (this.hasVotedForNewEntries(event.at, ballotState)) this.uncertainLearners.delete(event.at);
     if (isSettled || !this.determinesVoterLogs(ballotState)) return;
-    const blindSpots = this.relevantBlindSpots();
+    const blindSpots = [...this.relevantBlindSpots(), ...this.guesses.values()];
     for (const node of this.checkerState.symbols.acceptors)
       if (blindSpots.length > 0 && !this.hasVotedForNewEntries(node, ballotState))
         this.uncertainLearners.set(node, blindSpots);
     this.wereLogsFixed = true;
     this.pendingBlindSpots.clear();
+    this.guesses.clear();
     if (!this.unseenChanges.isInDoubt(ballotState)) this.unseenChanges.forgetCountedVotes();
   }
 
@@ -448,10 +489,10 @@ export class WholeLogClassifier {
     const definiteFindings: WholeLogFinding[] = [];
     let inheritedResolution: Resolution | undefined;
     for (const finding of findings) {
-      const comparesContents =
-        LOG_CONTENT_RULES.has(finding.rule) && !this.checkerState.definiteFindings.has(finding);
-      const resolution =
-        this.reclassifiers.get(finding)?.() ?? (comparesContents ? inheritedResolution : undefined);
+      const resolution = this.checkerState.definiteFindings.has(finding)
+        ? undefined
+        : (this.reclassifiers.get(finding)?.() ??
+          (sourcesOf(finding.rule).includes('logs') ? inheritedResolution : undefined));
       if (resolution === undefined) definiteFindings.push(finding);
       else unresolvedFindings.push({ finding, resolution, count: 1 });
       if (resolution !== undefined)

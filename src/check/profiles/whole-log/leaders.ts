@@ -9,13 +9,20 @@ import {
   oneLeaderPerBallot,
 } from '../../../../model/whole-log/whole-log.js';
 import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
+import { includesQuorum } from '../../../../model/quorum.js';
 import { NO_BALLOT } from '../../../../model/types.js';
 import type { AcceptEvent } from '../../../trace/wire/wire.js';
 import type { NodeState, WholeLogCheckerState } from './state.js';
 import type { ReceivedPromise, BallotState } from './ballot-states.js';
 import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
 import type { SharedLog } from './shared-log.js';
-import { checkLeaderLength } from './lengths.js';
+import {
+  doubtsAboutCrash,
+  doubtsAboutTail,
+  omittedField,
+  reportedLogOf,
+  unloggedKind,
+} from './reconstruction/logs.js';
 import { updateChosenLog } from './learners.js';
 import { checkCurrentConfiguration, checkStopSign } from './membership/rules.js';
 
@@ -25,11 +32,11 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
   const node = checkerState.node(event.at);
   const upto = Number(event.upto);
   // A leader that was only inferred from promises may have been the ballot's losing candidate.
-  const isLeaderInferred =
-    ballotState.log !== undefined &&
-    checkerState.membership.leadershipOf(ballotState) === undefined;
-  if (isLeaderInferred && [...ballotState.promises.values()].some(({ to }) => to === event.at))
+  if (ballotState.firstAcceptLine === undefined) {
+    ballotState.firstAcceptLine = checkerState.line;
     ballotState.leader = event.at;
+    ballotState.statedAdoption = statedAdoptionOf(checkerState, event, ballotState);
+  }
   if (
     !checkerState.checkRule(
       oneLeaderPerBallot,
@@ -50,12 +57,12 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
     return;
   }
   if (ballotState.log === undefined) checkFirstAccept(checkerState, event, ballotState, node);
-  ballotState.leader ??= event.at;
   const { length } = ballotState.log!;
   if (
     !checkerState.checkRule(leaderOnlyAppends, { newLength: upto, length }, event, () => ({
       expected: `a replicated log of length ${length} or more`,
       got: `a log of length ${upto}`,
+      isDefinite: upto < ballotState.statedLength,
     }))
   )
     ballotState.secondLeaderLog ??= logs.createLeaderLog(
@@ -63,6 +70,7 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
       logPrefix(ballotState.log!, upto),
       1,
     );
+  ballotState.statedLength = Math.max(ballotState.statedLength, upto);
   if (upto > length) ballotState.log = { ...ballotState.log!, length: upto };
   // The leader has written the entries to its own log, but they count as its vote only once it logs
   // an `accepted` or `chosen` event.
@@ -73,8 +81,68 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
   if (upto > length) checkStopSign(checkerState, event, ballotState);
 }
 
-/** The log position that a promise reports when the node's log is empty. */
-const EMPTY_REPORT = { last: { ballot: NO_BALLOT, length: 0 } };
+/** Returns the end of the log that a leader adopted, if an event states it. */
+function statedAdoptionOf(
+  { symbols }: WholeLogCheckerState,
+  { at, last }: AcceptEvent,
+  { promises }: BallotState,
+): LogEnd | undefined {
+  if (last !== undefined) return symbols.endOf(last);
+  // In Raft, a leader keeps the log with which it stood for election.
+  return symbols.stamp === 'entry'
+    ? [...promises.values()].find(({ node, isStated }) => node === at && isStated)?.last
+    : undefined;
+}
+
+const mostUpToDateOf = (reports: readonly ReceivedPromise[]): ReceivedPromise =>
+  reports.reduce((best, report) => (compareEnds(report.last, best.last) > 0 ? report : best));
+
+/**
+ * Returns the end of the log that a leader adopted. `reports` starts with the leader's own log. If
+ * no event states the adopted log and there are several possibilities, the result is a guess.
+ */
+function adoptedLogEndOf(
+  checkerState: WholeLogCheckerState,
+  event: AcceptEvent,
+  { statedAdoption }: BallotState,
+  reports: readonly ReceivedPromise[],
+): LogEnd {
+  const { ballots, membership, symbols } = checkerState;
+  const upto = Number(event.upto);
+  if (event.last !== undefined) {
+    const emptyReports = reports.filter(({ last }) => last.length === 0);
+    if (Number(event.last[1]) > 0) return symbols.endOf(event.last);
+    return emptyReports.length > 0
+      ? mostUpToDateOf(emptyReports).last
+      : { ballot: NO_BALLOT, length: 0 };
+  }
+  // A leader needs only a quorum of promises. It may not have received the others.
+  const isBestOfQuorum = ({ last }: ReceivedPromise): boolean =>
+    last.length <= upto &&
+    includesQuorum(
+      membership.quorumsAt(event.at).phase1,
+      checkerState.acceptorSetOf(
+        reports.filter((other) => compareEnds(other.last, last) <= 0).map(({ node }) => node),
+      ),
+    );
+  const candidates = symbols.stamp === 'entry' ? [reports[0]!] : reports.filter(isBestOfQuorum);
+  const { node, last, isStated } = mostUpToDateOf(candidates.length > 0 ? candidates : reports);
+  if (statedAdoption !== undefined) return last;
+  if (candidates.some((candidate) => compareEnds(candidate.last, last) !== 0))
+    checkerState.guessLogs([omittedField('accept', 'last')]);
+  if (
+    symbols.stamp === 'history' &&
+    checkerState.seenKinds.has('accepted') &&
+    !symbols.isComplete('promise') &&
+    new Set(reports.map((report) => report.node)).size < symbols.acceptors.length &&
+    upto > last.length
+  )
+    checkerState.guessLogs(unloggedKind(checkerState, 'promise'));
+  const mayHaveMore =
+    upto > last.length && (ballots.stateOf(last.ballot).log?.length ?? 0) > last.length;
+  if (!isStated && mayHaveMore) checkerState.guessLogs(doubtsAboutTail(checkerState, node));
+  return last;
+}
 
 /** Checks a leader's first `accept`: its quorum of promises and the log that it adopts. */
 function checkFirstAccept(
@@ -83,33 +151,28 @@ function checkFirstAccept(
   ballotState: BallotState,
   node: NodeState,
 ): void {
-  const {
-    ballots,
-    symbols: { stamp, endOf },
-  } = checkerState;
+  const { ballots, symbols } = checkerState;
   const { ballot } = ballotState;
   if (checkerState.isLogUnknown(event.at))
     node.log = logPrefix(bestKnownLog(checkerState, ballotState), Number(event.upto));
-  const adoptsEmptyLog = event.last !== undefined && Number(event.last[1]) === 0;
   const ownPromise: ReceivedPromise = {
     node: event.at,
     to: event.at,
-    last: endOfSharedLog(node.log, stamp),
+    last: endOfSharedLog(node.log, symbols.stamp),
     log: node.log,
+    isStated: ballotState.statedAdoption !== undefined,
   };
   const usablePromises = promisesUsableBy(checkerState, event, ballotState, ownPromise);
-  const bestReport = [ownPromise, ...usablePromises]
-    .filter(({ last }) => !adoptsEmptyLog || last.length === 0)
-    .reduce<Pick<ReceivedPromise, 'last'>>(
-      (bestSoFar, promise) => (compareEnds(promise.last, bestSoFar.last) > 0 ? promise : bestSoFar),
-      adoptsEmptyLog ? EMPTY_REPORT : ownPromise,
-    );
-  const adoptedLogEnd =
-    event.last !== undefined && !adoptsEmptyLog
-      ? endOf(event.last)
-      : stamp === 'entry' && !adoptsEmptyLog
-        ? ownPromise.last
-        : bestReport.last;
+  const reports = [ownPromise, ...usablePromises];
+  // A node may have lost the entries for which it had not voted in a crash.
+  for (const { node: id, log, isStated } of reports)
+    if (
+      !isStated &&
+      log.length > checkerState.node(id).votedPrefix.length &&
+      log !== checkerState.node(id).initialLog
+    )
+      checkerState.guessLogs(doubtsAboutCrash(checkerState, id));
+  const adoptedLogEnd = adoptedLogEndOf(checkerState, event, ballotState, reports);
   const description = `the first accept of ${checkerState.formatBallot(ballot)}`;
   if (needsNoPromises(checkerState, ballotState)) {
     if (checkerState.startsAtFirstBallot()) checkerState.initialBallot = ballot;
@@ -121,9 +184,10 @@ function checkFirstAccept(
   } else checkElection(checkerState, event, usablePromises, adoptedLogEnd, description);
   const previouslyChosenLog = ballots.longestChosenLogBelow(ballot);
   const adoptedLog =
-    [ownPromise, ...usablePromises].find(
-      (promise) => compareEnds(promise.last, adoptedLogEnd) === 0,
-    )?.log ?? checkerState.logEndingAt(adoptedLogEnd, node.log);
+    reports.find(({ last }) => compareEnds(last, adoptedLogEnd) === 0)?.log ??
+    (symbols.isComplete('accept')
+      ? checkerState.logEndingAt(adoptedLogEnd, node.log)
+      : reportedLogOf(checkerState, adoptedLogEnd, node.log));
   const dropsChosenEntries = Number(event.upto) < (previouslyChosenLog?.log.length ?? 0);
   const log = checkerState.logs.createLeaderLog(
     ballot,
@@ -138,7 +202,6 @@ function checkFirstAccept(
       because: [previouslyChosenLog.line],
     }));
   }
-  checkLeaderLength(checkerState, event);
   ballots.startLeader(ballotState, event.at, log);
   node.votedPrefix = logPrefix(
     node.votedPrefix,
@@ -178,6 +241,10 @@ function checkElection(
       expected: 'a log as up to date as every reported log',
       countedAcceptors: election.promisersWithoutNewerLog,
       got: `${description}, which extends a less up-to-date log`,
+      sources:
+        event.last !== undefined && usablePromises.every(({ isStated }) => isStated)
+          ? ['promises', 'configuration', 'prerequisite']
+          : undefined,
     }));
   }
 }

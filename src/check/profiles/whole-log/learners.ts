@@ -16,7 +16,6 @@ import type { NodeState, WholeLogCheckerState } from './state.js';
 import type { BallotState } from './ballot-states.js';
 import type { SharedLog } from './shared-log.js';
 import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
-import { checkChosenLength } from './lengths.js';
 
 const votersOf = (
   checkerState: WholeLogCheckerState,
@@ -74,6 +73,13 @@ export function updateChosenLog(
   );
   if (length <= ballotState.chosenLength) return;
   const log = ballots.recordChosenLog(ballotState, length, line);
+  // Under `entry`, a vote counts only if its last entry is known to be from this ballot.
+  const { stated, symbols } = checkerState;
+  const isVoteStated =
+    symbols.stamp === 'history' ||
+    length > (stated.find(ballotState.ballot)?.start.length ?? length);
+  if (isVoteStated && !membership.mayChange)
+    stated.addChosen(ballotState.ballot, length, line, true);
   const actualDescription = `${length} entries chosen in ${checkerState.formatBallot(ballotState.ballot)}`;
   const [newLog, earlierLog] = toComparableLogs(log, checkerState.chosen.log);
   checkerState.checkRule(logsAgree, { firstLog: newLog, secondLog: earlierLog }, event, () => ({
@@ -136,7 +142,10 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
     event.ballot === undefined
       ? undefined
       : checkerState.ballots.stateOf(checkerState.symbols.rankOf(event.ballot));
-  const log = logPrefix(ballotState?.log ?? checkerState.node(event.at).log, upto);
+  const knownLog = logPrefix(ballotState?.log ?? checkerState.node(event.at).log, upto);
+  // The leader may have appended the further entries without logging that.
+  const mayBeLonger = ballotState?.log !== undefined && !checkerState.symbols.isComplete('accept');
+  const log = mayBeLonger ? { last: knownLog.last, length: upto } : knownLog;
   if (ballotState !== undefined) {
     const { membership } = checkerState;
     if (event.at === ballotState.leader && membership.lead(event.at, ballotState))
@@ -164,8 +173,6 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
       }));
     if (hasVotes && leadership !== undefined)
       leadership.countedLength = Math.max(leadership.countedLength, upto);
-    if (hasVotes || checkerState.isLastFindingUnresolved || !checkerState.seenKinds.has('accepted'))
-      checkChosenLength(checkerState, event, ballotState.ballot);
   }
   recordBelievedChosen(checkerState, event, log);
 }
@@ -185,6 +192,12 @@ function inferVote(
   node.log = decidedLog;
   node.followedBallot = ballot;
 }
+
+const isInEveryQuorum = (checkerState: WholeLogCheckerState, nodeId: string): boolean =>
+  !checkerState.membership.mayChange &&
+  checkerState.symbols.quorums.phase2.every(
+    (quorum) => (quorum & checkerState.acceptorSetOf([nodeId])) !== 0,
+  );
 
 export function onDecided(checkerState: WholeLogCheckerState, event: DecidedEvent): void {
   const upto = Number(event.upto);
@@ -211,6 +224,14 @@ export function onDecided(checkerState: WholeLogCheckerState, event: DecidedEven
     () => ({
       expected: 'only chosen entries',
       got: `${upto} entries declared decided`,
+      // A node that is in every quorum must have voted for the entries, and so cannot lose them.
+      isConfirmedBy: isInEveryQuorum(checkerState, event.at)
+        ? (later) =>
+            later.kind === 'restart' &&
+            later.at === event.at &&
+            later.log !== undefined &&
+            Number(later.log.at(-1)?.[1] ?? 0) < upto
+        : undefined,
     }),
   );
   recordBelievedChosen(checkerState, event, log);
@@ -226,6 +247,7 @@ function recordBelievedChosen(
     expected: 'the same entries that were decided earlier',
     got: `a conflicting log of length ${log.length}`,
     because: [checkerState.claimedChosenLog.line],
+    sources: ['logs', 'own-log'],
   }));
   if (log.length > checkerState.claimedChosenLog.log.length)
     checkerState.claimedChosenLog = { log, line: checkerState.line };

@@ -5,29 +5,36 @@
 import { minimizeList } from '../../../base/minimize.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
+import { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Finding } from '../../rules/finding.js';
 import { confirmedFindings, WholeLogCheckerState } from './state.js';
 import { checkWholeLogEvent } from './check-event.js';
+import { WholeLogClassifier } from './classify.js';
 import { coveredLengthOf } from './service/covered-length.js';
 import { ServiceChecker } from './service/service-checker.js';
 
 /**
- * Returns every finding of these events. It does not consider whether missing events could explain
- * a finding, and does not search for its safety impact.
+ * Returns every finding of these events. It assumes that only the header's undeclared kinds can be
+ * missing, and does not search for the safety impact of a finding.
  */
 export function findWholeLogViolations(
   header: TraceHeader,
   events: readonly TracedEvent[],
 ): readonly Finding[] {
   const checkerState = new WholeLogCheckerState(header);
-  const service = new ServiceChecker(checkerState);
+  const blindSpots = new BlindSpots(header, 'harness', 'slot');
+  const classifier = new WholeLogClassifier(checkerState, blindSpots, undefined);
+  const service = new ServiceChecker(checkerState, {
+    areLogsUncertain: () => classifier.areLogsGuessed,
+  });
   for (const { event, line } of events) {
+    classifier.confirmFinding(event);
     checkWholeLogEvent(checkerState, event, line);
     service.feed(event, line);
+    classifier.afterEvent({ event, line });
   }
-  return [...confirmedFindings(checkerState), ...service.findings()].sort(
-    (a, b) => a.line - b.line,
-  );
+  const { definite } = classifier.finish(confirmedFindings(checkerState));
+  return [...definite, ...service.findings()].sort((a, b) => a.line - b.line);
 }
 
 /**

@@ -13,13 +13,17 @@ import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
 import { compareEnds } from '../../../../model/whole-log/whole-log.js';
 import type { Ballot } from '../../../../model/types.js';
 import { NO_BALLOT } from '../../../../model/types.js';
-import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
+import type { RestartEvent, TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
+import type { BlindSpot } from '../../evidence/types.js';
 import type { Finding } from '../../rules/finding.js';
+import type { Source } from './basis.js';
 import type { ChosenLog } from './ballot-states.js';
 import { BallotStates } from './ballot-states.js';
 import { Membership } from './membership/membership.js';
 import type { SharedLog } from './shared-log.js';
 import { logPrefix, endOfSharedLog, SharedLogFactory } from './shared-log.js';
+import type { StatedLength } from './stated/stated-logs.js';
+import { StatedLogs } from './stated/stated-logs.js';
 import { REQUIRED_KINDS, WholeLogSymbols } from './symbols.js';
 
 export interface NodeState {
@@ -39,6 +43,12 @@ export interface NodeState {
    * decided.
    */
   readonly initialLog: SharedLog;
+  /** The longest vote that the node has logged in its highest ballot. */
+  lastVote: LogEnd;
+  /** The most entries that the node has decided or applied since its last restart. */
+  decided: StatedLength;
+  /** The kind of the event since which the node's exact length is not stated, if there is one. */
+  lengthOmittedBy: 'accepted' | 'restart' | undefined;
 }
 
 /**
@@ -48,26 +58,33 @@ export interface NodeState {
  */
 export type WholeLogFinding = Finding & { readonly missingKinds: readonly string[] };
 
-/** The details of a rule violation. */
-type ViolationDetails = Pick<Finding, 'expected' | 'got'> & {
-  readonly because?: readonly number[];
-  /**
-   * For a rule that requires a quorum: the acceptors whose promises or votes count toward that
-   * quorum.
-   */
-  readonly countedAcceptors?: AcceptorSet;
+/**
+ * How far a finding is proven. By default, it is definite only if the trace completely shows the
+ * sources that basis.ts lists for its rule.
+ */
+export interface Proof {
   /** True if the finding follows from logged fields alone, so that no missing event can explain it. */
   readonly isDefinite?: boolean;
-  /** Overrides the rule's severity. */
-  readonly severity?: Finding['severity'];
-};
-
-/** The length of a replicated log as an event states it, with that event's ballot and line. */
-export interface LoggedLength {
-  readonly ballot: Ballot;
-  readonly length: number;
-  readonly line: number;
+  /** Recognizes a later event that makes the finding definite. */
+  readonly isConfirmedBy?: ((laterEvent: TraceEvent) => boolean) | undefined;
+  /** Replaces the rule's sources. */
+  readonly sources?: readonly Source[] | undefined;
+  /** Further omissions that would explain this finding. */
+  readonly explainedBy?: readonly BlindSpot[];
 }
+
+/** The details of a rule violation. */
+export type ViolationDetails = Pick<Finding, 'expected' | 'got'> &
+  Proof & {
+    readonly because?: readonly number[];
+    /**
+     * For a rule that requires a quorum: the acceptors whose promises or votes count toward that
+     * quorum.
+     */
+    readonly countedAcceptors?: AcceptorSet;
+    /** Overrides the rule's severity. */
+    readonly severity?: Finding['severity'];
+  };
 
 /**
  * The maximum number of findings that are stored. The first agreement violation is stored even
@@ -92,12 +109,8 @@ export class WholeLogCheckerState {
    */
   chosen: ChosenLog = { log: this.logs.emptyLog, line: 0 };
   claimedChosenLog: ChosenLog = this.chosen;
-  /**
-   * Two log lengths as stated by events, which lengths.ts compares: the length of the longest
-   * chosen log, and the length of the log that the highest ballot's leader started with.
-   */
-  longestChosenLength: LoggedLength | undefined;
-  latestLeaderLogLength: LoggedLength | undefined;
+  readonly stated = new StatedLogs();
+  lastRestart: RestartEvent | undefined;
   /**
    * The findings that follow from logged fields alone, so that no missing event can explain them.
    */
@@ -114,13 +127,23 @@ export class WholeLogCheckerState {
    * Returns true for a finding that events missing from the trace may explain. Such a finding is
    * not added to `findings`.
    */
-  isUnresolved: (finding: WholeLogFinding, event: TraceEvent, counted: AcceptorSet) => boolean =
-    () => false;
+  isUnresolved: (
+    finding: WholeLogFinding,
+    event: TraceEvent,
+    details: ViolationDetails,
+  ) => boolean = () => false;
   /**
    * True if missing events may explain the most recent finding. The checker then continues as if
    * those events had happened.
    */
   isLastFindingUnresolved = false;
+  /**
+   * Notes that the reconstructed logs are only one of several possibilities, because of these
+   * omissions. Findings about log contents are unresolved until the logs are known again.
+   */
+  guessLogs: (omissions: readonly BlindSpot[]) => void = () => undefined;
+  /** True once the ballots of some entries may have been reconstructed wrongly. */
+  hasGuessedEntries = false;
   /** Returns true for a node whose replicated log may have entries that no event has revealed. */
   isLogUnknown: (node: string) => boolean = () => false;
   /** Returns false if some node's log file may start after the first ballot. */
@@ -150,14 +173,14 @@ export class WholeLogCheckerState {
       this.countExercised(rule);
       return true;
     }
+    const details = describeViolation();
     const {
       expected,
       got,
       because = [],
-      countedAcceptors = 0,
       isDefinite = false,
       severity = ruleNamed(rule).severity,
-    } = describeViolation();
+    } = details;
     const missingKinds = isDefinite
       ? []
       : (REQUIRED_KINDS[rule] ?? []).filter((kind) => !this.seenKinds.has(kind));
@@ -174,17 +197,31 @@ export class WholeLogCheckerState {
       missingKinds,
     };
     if (isDefinite) this.definiteFindings.add(finding);
-    this.isLastFindingUnresolved =
-      !isDefinite && this.isUnresolved(finding, event, countedAcceptors);
+    this.isLastFindingUnresolved = !isDefinite && this.isUnresolved(finding, event, details);
     const isFirstDisagreement =
       severity === 'consensus' &&
-      !this.findings.some((earlierFinding) => earlierFinding.severity === 'consensus');
+      !this.findings.some(
+        (earlier) =>
+          earlier.severity === 'consensus' && (!isDefinite || this.definiteFindings.has(earlier)),
+      );
     if (
       !this.isLastFindingUnresolved &&
       (this.findings.length < MAX_FINDINGS || isFirstDisagreement)
     )
       this.findings.push(finding);
     return false;
+  }
+
+  /**
+   * Call it when logged fields alone prove a violation of the rule. Returns true if the violation
+   * needs no finding, because the rule has one, which is now definite.
+   */
+  confirmReported(rule: string): boolean {
+    const ofRule = this.findings.filter((finding) => finding.rule === rule);
+    if (ofRule.some((finding) => this.definiteFindings.has(finding))) return true;
+    const current = ofRule.find(({ line }) => line === this.line);
+    if (current !== undefined) this.definiteFindings.add(current);
+    return current !== undefined;
   }
 
   /** A rule that needs optional events, such as `configure`, is listed only once it is checked. */
@@ -200,6 +237,9 @@ export class WholeLogCheckerState {
       votedPrefix: this.logs.emptyLog,
       followedBallot: NO_BALLOT,
       initialLog,
+      lastVote: { ballot: NO_BALLOT, length: 0 },
+      decided: { length: 0, line: 0 },
+      lengthOmittedBy: undefined,
     };
     this.nodes.set(id, nodeState);
     return nodeState;

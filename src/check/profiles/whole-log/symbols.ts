@@ -8,7 +8,12 @@ import type { Ballot, Names } from '../../../../model/types.js';
 import { NO_BALLOT } from '../../../../model/types.js';
 import { shortenWithDigest } from '../../../trace/parse/show.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
-import type { BallotToken, LogEnd as WireEnd, TraceHeader } from '../../../trace/wire/wire.js';
+import type {
+  BallotToken,
+  LogEnd as WireEnd,
+  RestartEvent,
+  TraceHeader,
+} from '../../../trace/wire/wire.js';
 import { acceptorsOf, quorumsOf } from '../../rules/compile.js';
 import { BallotRanks } from '../multi/slots/ranks.js';
 
@@ -58,6 +63,10 @@ export class WholeLogSymbols {
         : this.rankOf(ballotToken),
     length: Number(length),
   });
+
+  /** Parses the `promised` field of a restart, in which an empty list means no promise. */
+  readonly promisedBallotOf = (token: NonNullable<RestartEvent['promised']>): Ballot =>
+    Array.isArray(token) && token.length === 0 ? NO_BALLOT : this.rankOf(token);
 
   readonly isComplete = (kind: string): boolean =>
     (this.header.complete as readonly string[]).includes(kind);

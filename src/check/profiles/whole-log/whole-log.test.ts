@@ -5,6 +5,8 @@ import { check, checkNodeTraces } from '../../testing/harness.js';
 import { shrink } from '../../shrink.js';
 import { readTraces } from '../../../index.js';
 import type { Trace } from '../../../trace/trace.js';
+import { sourcesOf } from './basis.js';
+import { RECONSTRUCTED_KINDS } from './testing/scripts.js';
 
 type Line = Readonly<Record<string, unknown>>;
 type LogEnd = readonly [ballot: number, length: number];
@@ -18,6 +20,7 @@ const header = (stamp: Stamp, overrides: Line = {}): Line => ({
   quorums: { kind: 'majority' },
   ballots: { kind: 'integer' },
   nodes: ['n1', 'n2', 'n3'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
+  complete: RECONSTRUCTED_KINDS,
   ...overrides,
 });
 const promise = (ballot: number, to: string, reports: Readonly<Record<string, LogEnd>>): Line[] =>
@@ -220,8 +223,12 @@ describe('whole-log traces', () => {
   it.each(VIOLATIONS)(
     'minimizes a violation of %s at line %i (%s) to events that are all necessary',
     async (rule, line, stamp, events) => {
+      // Complete promises would keep every election in the trace, whichever rule is violated.
+      const complete = RECONSTRUCTED_KINDS.filter(
+        (kind) => kind !== 'promise' || sourcesOf(rule).includes('promises'),
+      );
       const minimizedTrace = shrink(
-        await parseTrace([{ ...header(stamp), events: events.length }, ...events]),
+        await parseTrace([header(stamp, { events: events.length, complete }), ...events]),
       )!;
       expect([minimizedTrace.finding.rule, minimizedTrace.finding.line]).toEqual([rule, line]);
       const { events: _, ...first } = { ...minimizedTrace.header };

@@ -113,6 +113,7 @@ export function traceOfMembershipRun(
     quorums: { kind: 'majority' },
     ballots: { kind: 'integer' },
     order: 'total',
+    complete: ['promise', 'accept', 'accepted', 'restart', 'configure'],
     source: { implementation: 'paxcheck explore' },
     events: events.length,
   };

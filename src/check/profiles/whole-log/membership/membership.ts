@@ -68,13 +68,18 @@ export class Membership {
   readonly ledBallots = new Map<string, BallotState>();
 
   constructor(
-    symbols: WholeLogSymbols,
+    private readonly symbols: WholeLogSymbols,
     private readonly logOf: (node: string) => SharedLog,
   ) {
     this.activation = symbols.header.activation ?? 'append';
     this.votersTable = new VotersTable(symbols);
     this.initialAdoption = { voters: this.votersTable.initial, from: 0, line: 0, appliedUpto: 0 };
     this.latestAdoption = this.initialAdoption;
+  }
+
+  /** A trace that neither declares `activation` nor has a `configure` event has fixed members. */
+  get mayChange(): boolean {
+    return this.isUsed || this.symbols.header.activation !== undefined;
   }
 
   addVoters({ members, outgoing = 0 }: NamedVoters): void {

@@ -39,11 +39,6 @@ export class UnseenChanges {
     private readonly blindSpots: BlindSpots,
   ) {}
 
-  /** A trace that neither declares `activation` nor has a `configure` event has fixed members. */
-  get isPossible(): boolean {
-    return this.checkerState.membership.isUsed || this.blindSpots.header.activation !== undefined;
-  }
-
   /** True if the checker may have counted votes under the wrong configuration. */
   get hasCountedVotes(): boolean {
     return this.countingBlindSpots.size > 0;

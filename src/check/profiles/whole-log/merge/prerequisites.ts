@@ -7,6 +7,7 @@ import { compareEnds } from '../../../../../model/whole-log/whole-log.js';
 import type { PartEvent } from '../../../../trace/parts.js';
 import type {
   AcceptEvent,
+  BallotToken,
   PromiseEvent,
   RestartEvent,
   TraceEvent,
@@ -140,7 +141,12 @@ export class Prerequisites {
     const { event, ballot = 0, upto } = head;
     switch (event.kind) {
       case 'promise':
-        return !this.isLed(ballot) && this.isUnusedByLeader(event, ballot);
+        return (
+          (!this.isLed(ballot) && this.isUnusedByLeader(event, ballot)) ||
+          this.precedesElection(event.last?.[0])
+        );
+      case 'chosen':
+        return this.precedesElection(event.ballot);
       case 'accept':
         return !this.isLed(ballot) && this.mayUseLaterPromise(head, event);
       case 'accepted':
@@ -157,7 +163,7 @@ export class Prerequisites {
           this.allMessages.decidedLength > 0
         );
       case 'restart':
-        return this.holdsLaterProposal(event);
+        return this.precedesElection(event.log?.at(-1)?.[0]) || this.holdsLaterProposal(event);
       default:
         return false;
     }
@@ -198,6 +204,13 @@ export class Prerequisites {
     if (lastEnd === undefined || !this.checkerState.nodes.has(at)) return false;
     const { ballot, length } = this.allMessages.symbols.endOf(lastEnd);
     return this.allMessages.inBallot(ballot).leader !== at && this.isProposedLater(ballot, length);
+  }
+
+  /** Returns true if an event names entries of a ballot whose leader's election is yet to be merged. */
+  private precedesElection(token: BallotToken | undefined): boolean {
+    if (token === undefined || token === 0 || token === '0') return false;
+    const ballot = this.allMessages.symbols.rankOf(token);
+    return !this.isLed(ballot) && this.allMessages.inBallot(ballot).leader !== undefined;
   }
 
   private isProposedLater(ballot: Ballot, length: number): boolean {

@@ -20,6 +20,7 @@ const HEADER = {
   ],
   quorums: { kind: 'majority' },
   ballots: { kind: 'integer' },
+  complete: ['promise', 'accept', 'accepted'],
 };
 
 interface Line {

@@ -12,6 +12,7 @@ import {
   isLogPrefixOf,
 } from '../../../../../model/whole-log/whole-log.js';
 import type { AcceptedEvent, ChosenEvent, DecidedEvent } from '../../../../trace/wire/wire.js';
+import type { BlindSpot } from '../../../evidence/types.js';
 import type { LogSegment, SharedLog } from '../shared-log.js';
 import { endOfSharedLog, logPrefix, toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
@@ -25,6 +26,41 @@ export const withUnknownEntries = (
   prefix: SharedLog,
   { ballot, length }: LogEnd,
 ): SharedLog => ({ ...logs.createLeaderLog(ballot, prefix, UNKNOWN_WRITER), length });
+
+/** Returns the blind spot of an event kind that the header does not declare complete. */
+export const unloggedKind = ({ symbols }: WholeLogCheckerState, kind: string): BlindSpot[] =>
+  symbols.isComplete(kind) ? [] : [{ kind: 'inferred-events', eventKinds: [kind] }];
+
+export const omittedField = (eventKind: string, field: string): BlindSpot => ({
+  kind: 'omitted-field',
+  eventKind,
+  field,
+});
+
+const VOTE_WITHOUT_LAST = omittedField('accepted', 'last');
+const RESTART_WITHOUT_LOG = omittedField('restart', 'log');
+
+/** Returns the omissions that may hide a crash, which can lose the entries beyond a node's votes. */
+export const doubtsAboutCrash = (
+  checkerState: WholeLogCheckerState,
+  nodeId: string,
+): BlindSpot[] =>
+  checkerState.node(nodeId).lengthOmittedBy === 'restart'
+    ? [RESTART_WITHOUT_LOG]
+    : unloggedKind(checkerState, 'restart');
+
+/** Returns the omissions that may hide entries which a node stored without acknowledging them. */
+export const doubtsAboutTail = (checkerState: WholeLogCheckerState, nodeId: string): BlindSpot[] =>
+  checkerState.node(nodeId).lengthOmittedBy === 'accepted'
+    ? [VOTE_WITHOUT_LAST]
+    : doubtsAboutCrash(checkerState, nodeId);
+
+/** Returns the log that ends at `end`, even if its leader has not logged all of those entries. */
+export const reportedLogOf = (
+  checkerState: WholeLogCheckerState,
+  end: LogEnd,
+  nodeLog: SharedLog,
+): SharedLog => ({ last: checkerState.logEndingAt(end, nodeLog).last, length: end.length });
 
 /**
  * Returns the log that a leader gets if it adopts a report which is not the end of the node's log.
@@ -108,14 +144,23 @@ export function recoveredLogOf(
     last: log.last.ballot === ballot ? log.last : logs.createLeaderLog(ballot, log).last,
     length,
   });
-  const knownLogs = [
-    nodes.get(nodeId)?.log,
-    ballots.stateOf(firstEnd.ballot).log,
-    ...[...nodes.values()].map(({ log }) => log),
-  ].flatMap((log) => log ?? []);
-  const snapshotLog = knownLogs
-    .map((log) => logEndingAtEntry(log, firstEnd))
-    .find((log) => compareEnds(endOfSharedLog(log, symbols.stamp), firstEnd) === 0);
+  const nodeLogs = [...nodes.values()].map(({ log }) => log);
+  const knownLogEndingAt = (end: LogEnd): SharedLog | undefined =>
+    [nodes.get(nodeId)?.log, ballots.stateOf(end.ballot).log, ...nodeLogs]
+      .flatMap((log) => (log === undefined ? [] : logEndingAtEntry(log, end)))
+      .find((log) => compareEnds(endOfSharedLog(log, symbols.stamp), end) === 0);
+  // The earlier positions would contradict a wrong guess, and the last one identifies the log.
+  const guessedLog = checkerState.hasGuessedEntries ? knownLogEndingAt(ends.at(-1)!) : undefined;
+  if (guessedLog !== undefined) return guessedLog;
+  const snapshotLog = knownLogEndingAt(firstEnd);
+  // No known log shows which ballots the entries before the first position have.
+  if (
+    snapshotLog === undefined &&
+    firstEnd.length > 0 &&
+    nodeLogs.some((log) => log.length > 0) &&
+    (firstEnd.length > 1 || symbols.stamp === 'history')
+  )
+    checkerState.guessLogs([RESTART_WITHOUT_LOG]);
   return ends.reduce(append, snapshotLog ?? logs.emptyLog);
 }
 

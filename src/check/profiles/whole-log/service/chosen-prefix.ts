@@ -33,10 +33,16 @@ export class ChosenPrefix {
 
   /** Takes note of newly chosen entries, and returns true if there are any. */
   advance(): boolean {
-    const { length } = this.log;
+    const { last, length } = this.log;
     if (length <= this.knownLength) return false;
+    if (this.areLogsUncertain()) {
+      // Events may still state that the latest leader wrote the entries, and that they are chosen.
+      const stated = this.checkerState.stated.find(last.ballot);
+      const isStated = stated !== undefined && stated.chosen.length >= length;
+      const doubtfulLength = isStated ? Math.min(length, stated.start.length) : length;
+      if (doubtfulLength > this.knownLength) this.doubtfulLength = doubtfulLength;
+    }
     this.knownLength = length;
-    if (this.areLogsUncertain()) this.doubtfulLength = length;
     return true;
   }
 

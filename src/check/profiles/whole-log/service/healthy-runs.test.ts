@@ -4,7 +4,7 @@ import { randomBelow, randomSequence } from '../../../../base/random.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import type { CheckResult } from '../../../pipeline.js';
 import { checkNodeTraces, checkTrace } from '../../../pipeline.js';
-import { traceBuilder } from '../testing/scripts.js';
+import { RECONSTRUCTED_KINDS, traceBuilder } from '../testing/scripts.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 const RUN_COUNT = process.env.PAXCHECK_SLOW === undefined ? 10 : 100;
@@ -144,7 +144,7 @@ function runOf(below: (count: number) => number): TraceEvent[] {
 
 const traceOf = traceBuilder(IDS, {
   stamp: 'entry',
-  complete: ['propose', 'applied', 'executed', 'skipped', 'snapshot', 'restart'],
+  complete: [...RECONSTRUCTED_KINDS, 'propose', 'applied', 'executed', 'skipped'],
 });
 
 type Cut = (

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TraceHeader } from '../../../../trace/wire/wire.js';
-import { outcomesOf } from '../testing/scripts.js';
+import { outcomesOf, RECONSTRUCTED_KINDS } from '../testing/scripts.js';
 
 /** The outcomes are patterns. */
 type Case = readonly [title: string, script: string, outcome: string, perNodeOutcome?: string];
@@ -151,11 +151,11 @@ describe('installing a snapshot while catching up with a new leader', () => {
 
 describe('a trace without votes', () => {
   const script = 'n1 accept 1 1; n1 snapshot 1';
-  checkCases([['cannot show that an entry is unchosen', script, 'conforms']]);
+  checkCases([['cannot show that an entry is unchosen', script, 'conforms']], { complete: [] });
   checkCases(
     [['shows it if votes are logged completely', script, 'unsafe snapshot-is-chosen n1']],
     {
-      complete: ['accepted'],
+      complete: ['accept', 'accepted'],
     },
   );
 });
@@ -293,7 +293,7 @@ describe('replies', () => {
         'unsafe failed-has-no-effect n1',
       ],
     ],
-    { complete: ['propose'] },
+    { complete: [...RECONSTRUCTED_KINDS, 'propose'] },
   );
 });
 
@@ -404,6 +404,6 @@ describe('commands', () => {
         'conforms',
       ],
     ],
-    { complete: ['applied', 'executed', 'skipped', 'snapshot', 'restart'] },
+    { complete: [...RECONSTRUCTED_KINDS, 'applied', 'executed', 'skipped'] },
   );
 });

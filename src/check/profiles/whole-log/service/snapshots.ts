@@ -20,6 +20,7 @@ import { withUnknownEntries } from '../reconstruction/logs.js';
 import type { SharedLog } from '../shared-log.js';
 import { endOfSharedLog, logPrefix, toComparableLogs } from '../shared-log.js';
 import type { NodeState, WholeLogCheckerState } from '../state.js';
+import { proofOfLoss } from '../stated/lost-entries.js';
 import type { ChosenPrefix } from './chosen-prefix.js';
 
 const sharedLengthOf = (a: SharedLog, b: SharedLog): number =>
@@ -135,6 +136,7 @@ export class Snapshots {
           : `a replicated log of length ${context.requiredLength} or more, as acknowledged`,
         got: `an installed snapshot up to entry ${upto}, leaving a log of length ${length}`,
         because: [checkerState.chosen.line],
+        ...proofOfLoss(checkerState, event, length),
       }));
     if (!isValid && context.keepsConflictingTail && !checkerState.isLastFindingUnresolved)
       log = withUnknownEntries(

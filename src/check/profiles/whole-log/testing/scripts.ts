@@ -26,6 +26,16 @@ function parseEvent(text: string): TraceEvent {
   } as TraceEvent;
 }
 
+/** The kinds from which the checker reconstructs replicated logs and quorums. */
+export const RECONSTRUCTED_KINDS = [
+  'promise',
+  'accept',
+  'accepted',
+  'restart',
+  'snapshot',
+  'configure',
+];
+
 /** Returns a function that builds whole-log traces of these nodes, with majority quorums. */
 export const traceBuilder =
   (ids: readonly string[], fields: Partial<TraceHeader>) =>
@@ -40,7 +50,7 @@ export const traceBuilder =
       nodes: ids.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
       quorums: { kind: 'majority' },
       ballots: { kind: 'integer' },
-      complete: [],
+      complete: RECONSTRUCTED_KINDS,
       durable: 'before-send',
       source: { implementation: 'by hand' },
       order,

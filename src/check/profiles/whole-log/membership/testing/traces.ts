@@ -4,6 +4,7 @@ import type { Trace } from '../../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../../trace/wire/wire.js';
 import type { CheckOptions, CheckResult } from '../../../../pipeline.js';
 import { checkNodeTraces, checkTrace } from '../../../../pipeline.js';
+import { RECONSTRUCTED_KINDS } from '../../testing/scripts.js';
 
 /** These tests are about findings, so they skip the search for a counterexample. */
 const OPTIONS: CheckOptions = { limits: { 'impact-searches': 0 } };
@@ -18,7 +19,7 @@ export const headerOf = (activation: Activation, ids: readonly string[]): TraceH
   quorums: { kind: 'majority' },
   ballots: { kind: 'integer' },
   order: 'total',
-  complete: [],
+  complete: RECONSTRUCTED_KINDS,
   durable: 'before-send',
   source: { implementation: 'test' },
 });
