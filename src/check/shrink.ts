@@ -8,6 +8,7 @@ import { minimizeList } from '../base/minimize.js';
 import type { SourcePosition } from '../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
 import { positionInTrace } from '../trace/trace.js';
+import { declaringRunStart } from '../trace/wire/versions.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { compileTrace } from './rules/compile.js';
 import { insufficientQuorumLines } from './diagnosis/contradiction.js';
@@ -61,8 +62,8 @@ function staysDefinite(trace: Trace, events: readonly TracedEvent[], maxSteps = 
 }
 
 /**
- * Returns the header with an `events` count, which declares that no events are missing at the
- * trace's start or end.
+ * Returns the header with `since` and an `events` count, which declare that no events are missing at
+ * the trace's start or end.
  */
 function closedHeader(header: TraceHeader, events: number): TraceHeader {
   const {
@@ -70,7 +71,7 @@ function closedHeader(header: TraceHeader, events: number): TraceHeader {
     'x-open-ended': __,
     ...headerFields
   } = header as TraceHeader & { 'x-open-ended'?: true };
-  return { ...headerFields, events };
+  return { ...declaringRunStart(headerFields), events };
 }
 
 /**

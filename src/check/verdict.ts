@@ -120,6 +120,8 @@ function assumptionsOf(analysis: Analysis, blindSpots: BlindSpots): Assumption[]
   const { untold, clocks, log, unresolved: unresolvedFindings } = analysis;
   const { provenance, header, survey } = blindSpots;
   const assumptions: Assumption[] = [];
+  if (analysis.findings.some(({ at }) => at !== undefined && blindSpots.assumesRunStart(at)))
+    assumptions.push({ kind: 'run-start' });
   if (unresolvedFindings.some(isExcused)) {
     const since = firstFullyChecked(analysis, blindSpots);
     const lacksPhase1 = unresolvedFindings.some(

@@ -6,6 +6,7 @@ import type { MapProvenance } from '../../trace/provenance.js';
 import { provenanceOf } from '../../trace/provenance.js';
 import type { BallotToken, TraceHeader } from '../../trace/wire/wire.js';
 import type { LogStart } from './log-start.js';
+import { HIGHEST_INITIAL_NUMBER } from './opening.js';
 import type { Gap } from './survey.js';
 import { Survey } from './survey.js';
 import type { BlindSpot, GapCause, Trust } from './types.js';
@@ -17,11 +18,17 @@ import type { Trace } from '../../trace/trace.js';
  */
 export type ProgressUnit = 'slot' | 'ballot' | 'none';
 
-/** Implementations number their slots and ballots from 0 or from 1. */
-const HIGHEST_INITIAL_NUMBER = 1;
-
 /** The kinds of event that other events depend on. */
 const PREREQUISITE_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'propose'] as const;
+
+/**
+ * The number of slots that a leader may have in progress at once. Nothing in a trace marks a
+ * message as a first copy, so without this bound no missing vote after an open start is definite.
+ */
+const MAX_SLOTS_IN_PROGRESS = 256;
+
+const hasStartingPoint = ({ firstSlot, firstBallot }: LogStart): boolean =>
+  firstSlot !== undefined || firstBallot !== undefined;
 
 const GAP_CAUSES: readonly GapCause[] = ['lost', 'unreadable', 'join'];
 
@@ -40,10 +47,13 @@ export class BlindSpots {
    */
   readonly isTotalOrder: boolean;
   /**
-   * The nodes whose log files are known to cover the whole run, because the header gives an event
-   * count or the input is trusted to be complete.
+   * The nodes whose log files are known to reach the end of the run, because the header gives an
+   * event count or the input is trusted to be complete. A count says nothing about the start.
    */
-  private fullyCoveredNodes: Set<string> | 'all';
+  private nodesWithClosedEnd: Set<string> | 'all';
+  private readonly nodesBlamedForRunStart = new Set<string>();
+  /** True only during `testRunStartAssumption`. */
+  private doubtsRunStart = false;
 
   constructor(
     readonly header: TraceHeader,
@@ -54,7 +64,7 @@ export class BlindSpots {
     this.provenance = provenanceOf(header);
     this.isTotalOrder = header.order === 'total' && header.linearized !== true;
     const hasEventCount = header.order === 'total' && header.events !== undefined;
-    this.fullyCoveredNodes =
+    this.nodesWithClosedEnd =
       trust !== 'log' || (hasEventCount && !('x-open-ended' in header)) ? 'all' : new Set();
   }
 
@@ -64,13 +74,13 @@ export class BlindSpots {
    */
   addLogFile({ file, header }: Pick<Trace, 'file' | 'header'>, nodes: readonly string[]): void {
     this.files.add(file);
-    if (header.events === undefined || this.fullyCoveredNodes === 'all') return;
-    if (nodes.length > 1) this.fullyCoveredNodes = 'all';
-    else for (const node of nodes) this.fullyCoveredNodes.add(node);
+    if (header.events === undefined || this.nodesWithClosedEnd === 'all') return;
+    if (nodes.length > 1) this.nodesWithClosedEnd = 'all';
+    else for (const node of nodes) this.nodesWithClosedEnd.add(node);
   }
 
-  private coversWholeRun(node: string): boolean {
-    return this.fullyCoveredNodes === 'all' || this.fullyCoveredNodes.has(node);
+  private hasClosedEnd(node: string): boolean {
+    return this.nodesWithClosedEnd === 'all' || this.nodesWithClosedEnd.has(node);
   }
 
   /** True if the input may be missing events of a kind that its header declares fully logged. */
@@ -78,34 +88,102 @@ export class BlindSpots {
     return this.trust === 'log' || this.survey.hasGaps;
   }
 
-  /** Returns the start of the node's log file if the node may have been running before it. */
-  openStartOf(node: string): LogStart | undefined {
-    if (this.coversWholeRun(node) || this.header.since !== undefined) return undefined;
-    const start = this.isTotalOrder ? this.survey.traceStart : this.survey.nodes.get(node)?.start;
-    return start !== undefined && this.isMidRun(start) ? start : undefined;
+  private get isStartDeclared(): boolean {
+    return this.trust !== 'log' || this.header.since !== undefined;
   }
 
-  private isMidRun({ firstSlot, firstBallot }: LogStart): boolean {
+  private logStartOf(node: string): LogStart | undefined {
+    return this.isTotalOrder ? this.survey.traceStart : this.survey.nodes.get(node)?.start;
+  }
+
+  /** Returns the start of the node's log file if the node may have been running before it. */
+  openStartOf(node: string): LogStart | undefined {
+    const start = this.isStartDeclared ? undefined : this.logStartOf(node);
+    if (start === undefined) return undefined;
+    if (this.doubtsRunStart) return start;
+    // A client's events show no starting point, so its counted file starts where the others do.
+    if (this.hasClosedEnd(node) && !hasStartingPoint(start))
+      return this.startsWithPoint.some((other) => this.isOpen(other)) ? start : undefined;
+    return this.isOpen(start) ? start : undefined;
+  }
+
+  private isOpen(start: LogStart): boolean {
+    return this.isMidRun(start) || this.isUnclear(start);
+  }
+
+  private get startsWithPoint(): LogStart[] {
+    return [...this.survey.nodes.values()].map(({ start }) => start).filter(hasStartingPoint);
+  }
+
+  /**
+   * Returns true if the node's missing events from before its open start may be excused, so that
+   * the trace can still conform.
+   */
+  excusesStartOf(node: string): boolean {
+    const start = this.openStartOf(node);
+    if (start === undefined || !this.isMidRun(start)) return false;
+    // Counted files that otherwise begin with the run more likely had a node that was cut off.
+    return this.isTotalOrder || !this.hasClosedEnd(node) || this.startsInMidRun;
+  }
+
+  /** Returns true if the first slot or ballot of a log file is not the first of a run. */
+  private isMidRun(start: LogStart): boolean {
+    const { firstSlot, firstBallot, lastInProgressSlot = 0, opening } = start;
     switch (this.unit) {
       case 'slot':
-        return firstSlot === undefined || firstSlot > HIGHEST_INITIAL_NUMBER;
-      case 'ballot':
+        if (firstSlot === undefined || firstSlot > HIGHEST_INITIAL_NUMBER) return true;
+        // In total order, the first vote or proposal shows how far the cluster is. One node's
+        // first vote does not, because the node may have been cut off until then.
+        return this.isTotalOrder && opening.skipsAhead && lastInProgressSlot > firstSlot + 1;
+      case 'ballot': {
+        const { lowestBallot, isInitialBallot, compareBallots } = this.survey;
         // A trace with only client events has no ballots, so it is taken to start at the beginning
         // of the run.
-        if (firstBallot === undefined) return this.survey.traceStart.firstBallot !== undefined;
-        return !this.isInitialBallot(firstBallot);
+        if (firstBallot === undefined) return lowestBallot !== undefined;
+        // A system that is read through a map may clear its votes once a value is decided.
+        if (opening.showsRunStart && this.provenance === undefined) return false;
+        return !isInitialBallot(firstBallot) || compareBallots(lowestBallot!, firstBallot) < 0;
+      }
       case 'none':
         return this.provenance !== undefined;
     }
   }
 
-  private isInitialBallot(ballot: BallotToken): boolean {
-    const { ballots } = this.header;
-    if (ballots.kind !== 'list')
-      return Number(Array.isArray(ballot) ? ballot[0] : ballot) <= HIGHEST_INITIAL_NUMBER;
-    // For log files converted by a log map, the header lists only the ballots that were seen, so
-    // its first ballot need not be the run's first ballot.
-    return this.provenance === undefined && ballots.order[0] === ballot;
+  /** Returns true if a log file begins with the first slot, but shows signs of an earlier history. */
+  private isUnclear(start: LogStart): boolean {
+    if (this.unit !== 'slot') return false;
+    const { opening, firstAcceptorBallot } = start;
+    if (opening.skipsAhead || (!this.isTotalOrder && this.startsInMidRun)) return true;
+    const olderBallot = this.survey.lowestBallotAfterFirstSlot;
+    if (opening.showsRunStart || olderBallot === undefined) return false;
+    return (
+      firstAcceptorBallot !== undefined &&
+      this.survey.compareBallots(olderBallot, firstAcceptorBallot) < 0
+    );
+  }
+
+  /** True if most acceptors' log files start in mid-run, which shows that the files were cut. */
+  private get startsInMidRun(): boolean {
+    const starts = this.header.nodes.flatMap(({ id, roles }) =>
+      roles.includes('acceptor') ? (this.survey.nodes.get(id)?.start ?? []) : [],
+    );
+    const midRunStarts = starts.filter((start) => this.isMidRun(start) || start.opening.skipsAhead);
+    return midRunStarts.length > starts.length / 2;
+  }
+
+  /**
+   * Tests whether a violation by the node depends on the assumption that the trace begins with the
+   * run. It does if `isExplained` holds while every start that the user did not declare is open.
+   */
+  testRunStartAssumption(node: string, isExplained: () => boolean): void {
+    if (this.isStartDeclared || this.nodesBlamedForRunStart.has(node)) return;
+    this.doubtsRunStart = true;
+    if (isExplained()) this.nodesBlamedForRunStart.add(node);
+    this.doubtsRunStart = false;
+  }
+
+  assumesRunStart(node: string): boolean {
+    return this.nodesBlamedForRunStart.has(node);
   }
 
   private get midRunLogStarts(): LogStart[] {
@@ -135,8 +213,16 @@ export class BlindSpots {
       .at(-1);
   }
 
+  /** Returns true if a leader may have proposed in the slot before a log file's open start. */
+  mayHaveBeenInProgress(slot: number): boolean {
+    return this.midRunLogStarts.some(
+      ({ firstActiveSlot, opening }) =>
+        slot <= Math.max(firstActiveSlot, opening.highestSlot) + MAX_SLOTS_IN_PROGRESS,
+    );
+  }
+
   hasOpenEnd(node: string): boolean {
-    return !this.isTotalOrder && !this.coversWholeRun(node) && this.survey.nodes.has(node);
+    return !this.isTotalOrder && !this.hasClosedEnd(node) && this.survey.nodes.has(node);
   }
 
   gapsOf(node: string): readonly Gap[] {
@@ -144,7 +230,12 @@ export class BlindSpots {
   }
 
   isAbsent(node: string): boolean {
-    return !this.coversWholeRun(node) && !this.survey.nodes.has(node);
+    if (this.survey.nodes.has(node)) return false;
+    if (!this.hasClosedEnd(node)) return true;
+    // The node has no events in the counted file, but it may have had some before the file starts.
+    return (
+      !this.isTotalOrder && !this.isStartDeclared && (this.doubtsRunStart || this.startsInMidRun)
+    );
   }
 
   /** True if the cluster may have a member that no log mentions. */

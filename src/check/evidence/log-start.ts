@@ -3,12 +3,16 @@
  * in mid-run.
  */
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
+import type { OpeningRules } from './opening.js';
+import { Opening } from './opening.js';
 
 /** The fields with which events of any profile show how far the replicated log has advanced. */
 interface ProgressFields {
   readonly ballot?: BallotToken;
   readonly slot?: number | string;
   readonly upto?: number | string;
+  readonly from?: number | string;
+  readonly floor?: number | string;
   readonly votes?: readonly { readonly slot?: number | string }[];
   /** In the whole-log profile, a promise's `[ballot, length]`. */
   readonly last?: unknown;
@@ -20,7 +24,7 @@ interface ProgressFields {
 }
 
 /** Returns the highest slot or log length that the event names. */
-function slotOf(event: TraceEvent): number | undefined {
+export function slotOf(event: TraceEvent): number | undefined {
   const { slot, upto, votes = [], last, log } = event as ProgressFields;
   if (slot !== undefined || upto !== undefined) return Number(slot ?? upto);
   if (Array.isArray(last)) return Number(last[1]);
@@ -32,7 +36,16 @@ function slotOf(event: TraceEvent): number | undefined {
   );
 }
 
+/** Returns the highest slot that a prepare or promise leaves out because it is decided. */
+function highestDecidedSlotOf(event: TraceEvent): number | undefined {
+  if (event.kind !== 'prepare' && event.kind !== 'promise') return undefined;
+  const { from = 0, floor = 0 } = event as ProgressFields;
+  const slot = Math.max(Number(from), Number(floor)) - 1;
+  return slot > 0 ? slot : undefined;
+}
+
 export class LogStart {
+  readonly opening: Opening;
   firstSlot: number | undefined;
   firstBallot: BallotToken | undefined;
   /** The ballot of the first promise or vote. */
@@ -43,20 +56,26 @@ export class LogStart {
    * considered as well as decided slots.
    */
   lastInProgressSlot: number | undefined;
+  /** The higher of the slots of the first vote and the first proposal, in any ballot. */
+  firstActiveSlot = 0;
   private hasVote = false;
   private hasProposal = false;
 
-  constructor(private readonly compare: (a: BallotToken, b: BallotToken) => number) {}
-
-  /**
-   * True once a vote and a proposal have both been seen, after which further events cannot change
-   * the estimated starting point.
-   */
-  get isEstimateFinal(): boolean {
-    return this.hasVote && this.hasProposal;
+  constructor(
+    private readonly compare: (a: BallotToken, b: BallotToken) => number,
+    openingRules: OpeningRules,
+  ) {
+    this.opening = new Opening(openingRules);
   }
 
   recordEvent(event: TraceEvent): void {
+    if (!this.opening.isOver)
+      this.opening.recordEvent(event, slotOf(event) ?? highestDecidedSlotOf(event));
+    // After the first vote and the first proposal, no event changes the starting point.
+    if (!this.hasVote || !this.hasProposal) this.updateStartingPoint(event);
+  }
+
+  private updateStartingPoint(event: TraceEvent): void {
     const { kind } = event;
     const { ballot } = event as ProgressFields;
     this.firstBallot ??= ballot;
@@ -66,6 +85,8 @@ export class LogStart {
     const isFirstProposal = kind === 'accept' && !this.hasProposal;
     this.hasVote ||= isFirstVote;
     this.hasProposal ||= isFirstProposal;
+    if (isFirstVote || isFirstProposal)
+      this.firstActiveSlot = Math.max(this.firstActiveSlot, slotOf(event) ?? 0);
     const wasInProgress =
       (isFirstVote || isFirstProposal) && this.compare(ballot!, this.firstBallot!) <= 0;
     if (this.firstSlot !== undefined && !wasInProgress) return;

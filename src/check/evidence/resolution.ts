@@ -10,7 +10,7 @@
  */
 import type { TracedEvent } from '../../trace/trace.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
-import type { BallotToken } from '../../trace/wire/wire.js';
+import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import type { BlindSpots } from './blind-spots.js';
 import type { Gap } from './survey.js';
 import { indexOf } from './survey.js';
@@ -49,6 +49,8 @@ export interface MissingEvents {
    * the log's length instead.
    */
   readonly slot?: number | undefined;
+  /** True if the trace shows that the ballot had no event of this kind before the trace began. */
+  readonly startsInTrace?: boolean;
   readonly candidates: readonly CandidateNode[];
   /** The logged event that the missing ones must follow. */
   readonly after?: TracedEvent | undefined;
@@ -94,7 +96,20 @@ export function resolveFinding(
   alternatives: readonly MissingEvents[],
   spots: BlindSpots,
 ): Resolution | undefined {
-  if (!spots.mayLackEvents) return undefined;
+  if (!spots.mayLackEvents || alternatives[0] === undefined) return undefined;
+  const resolution = findResolution(alternatives, spots);
+  if (resolution === undefined)
+    spots.testRunStartAssumption(
+      alternatives[0].before.event.at,
+      () => findResolution(alternatives, spots) !== undefined,
+    );
+  return resolution;
+}
+
+function findResolution(
+  alternatives: readonly MissingEvents[],
+  spots: BlindSpots,
+): Resolution | undefined {
   for (const strategy of [resolveByMidRunStart, resolveWithoutRepeats, resolveWithRepeats]) {
     for (const missingEvents of alternatives) {
       const resolution = strategy(missingEvents, spots);
@@ -111,6 +126,7 @@ function resolveByMidRunStart(
   const openStartCandidates = missingEvents.candidates.filter(
     (candidate) =>
       candidate.isLoggedLater !== true &&
+      spots.excusesStartOf(candidate.node) &&
       fitsBeforeStart(missingEvents, candidate, spots) &&
       !startsBelowPromise(missingEvents, candidate.node, spots),
   );
@@ -143,25 +159,53 @@ function resolveWithoutRepeats(
 
 /**
  * Tries to explain a finding by treating logged events as retransmissions. Leaders resend messages,
- * so the first copy may lie just before the start of the log file or in a gap.
+ * so the first copy may lie before the start of the log file or in a gap. That applies to the
+ * missing event itself, and to the message that it answers.
  */
 function resolveWithRepeats(
   missingEvents: MissingEvents,
   spots: BlindSpots,
 ): Resolution | undefined {
+  const { after } = missingEvents;
+  const isAnswerToResend = after !== undefined && mayBeResend(after.event, missingEvents, spots);
+  const earlierEvents = isAnswerToResend ? { ...missingEvents, after: undefined } : missingEvents;
   const resolution = placeInBlindSpots(missingEvents, spots, (candidate) =>
-    findBlindSpots(missingEvents, candidate, spots).filter(
+    findBlindSpots(earlierEvents, candidate, spots).filter(
       ({ kind }) =>
         candidate.isLoggedLater !== true ||
         kind === 'gap' ||
         kind === 'lossy' ||
-        (kind === 'open-start' &&
-          !spots.isTotalOrder &&
-          (isEarly(missingEvents, spots) ||
-            wasRunningAtStart(missingEvents, candidate.node, spots))),
+        (kind === 'open-start' && mayHaveBeenInProgress(missingEvents, candidate.node, spots)),
     ),
   );
   return resolution && { ...resolution, assumesRetransmission: true };
+}
+
+/** Returns true if the first copy of a logged prepare or proposal may precede the log files. */
+function mayBeResend(
+  message: TraceEvent,
+  missingEvents: MissingEvents,
+  spots: BlindSpots,
+): boolean {
+  return (
+    (message.kind === 'prepare' || message.kind === 'accept') &&
+    spots.openStartOf(message.at) !== undefined &&
+    mayHaveBeenInProgress(missingEvents, message.at, spots)
+  );
+}
+
+/**
+ * Returns true if the missing event's slot and ballot may have been in progress when the node's log
+ * file starts.
+ */
+function mayHaveBeenInProgress(
+  missingEvents: MissingEvents,
+  node: string,
+  spots: BlindSpots,
+): boolean {
+  if (isEarly(missingEvents, spots) || wasRunningAtStart(missingEvents, node, spots)) return true;
+  const { slot = 0, startsInTrace } = missingEvents;
+  return startsInTrace !== true && spots.mayHaveBeenInProgress(slot);
 }
 
 function placeInBlindSpots(

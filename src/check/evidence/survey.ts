@@ -2,10 +2,12 @@
  * Collects, while events are read, the facts needed to tell which parts of the run the input does
  * not show. Memory use grows only with the number of gaps in the log files.
  */
-import { gapCauseOf } from '../../trace/provenance.js';
+import { gapCauseOf, provenanceOf } from '../../trace/provenance.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { LogStart } from './log-start.js';
+import { LogStart, slotOf } from './log-start.js';
+import type { OpeningRules } from './opening.js';
+import { HIGHEST_INITIAL_NUMBER } from './opening.js';
 import type { GapCause } from './types.js';
 
 /** A stretch of missing lines in one node's events. */
@@ -32,7 +34,39 @@ export interface NodeSurvey {
 /** Returns the position of an event among those of its node. Traces in total order may have no `i`. */
 export const indexOf = (event: TraceEvent, line: number): number => Number(event.i ?? line);
 
+/** The fields of any event that name ballots. */
+interface BallotFields {
+  readonly ballot?: BallotToken;
+  readonly votes?: readonly { readonly ballot?: BallotToken; readonly slot?: number | string }[];
+}
+
+const NO_VOTES: NonNullable<BallotFields['votes']> = [];
+
 const BYTE_SIZE_PATTERN = /^\d+ ?(?:bytes?|octets?|[kKMG]i?B|B)$/;
+
+/** Returns true if no ballot can be lower, or only ballot 0. */
+function isInitialBallot(header: TraceHeader, ballot: BallotToken): boolean {
+  const { ballots } = header;
+  if (ballots.kind !== 'list')
+    return Number(Array.isArray(ballot) ? ballot[0] : ballot) <= HIGHEST_INITIAL_NUMBER;
+  // For log files converted by a log map, the header lists only the ballots that were seen, so
+  // its first ballot need not be the run's first ballot.
+  return provenanceOf(header) === undefined && ballots.order[0] === ballot;
+}
+
+/** The kinds of event that concern a slot, in the order in which they first occur in it. */
+const SLOT_KINDS = ['accept', 'accepted', 'chosen', 'decided', 'applied', 'executed', 'skipped'];
+
+/**
+ * Returns the kinds of event with which a slot can first appear: those up to the first complete
+ * kind among `witnessedKinds`, which the events in question must include.
+ */
+function slotOpeningKinds({ complete }: TraceHeader, witnessedKinds: readonly string[]): string[] {
+  const firstCompleteKind = witnessedKinds.find((kind) => complete.includes(kind));
+  return firstCompleteKind === undefined
+    ? SLOT_KINDS
+    : SLOT_KINDS.slice(0, SLOT_KINDS.indexOf(firstCompleteKind) + 1);
+}
 
 export class Survey {
   readonly kinds = new Set<string>();
@@ -51,11 +85,29 @@ export class Survey {
    */
   areValuesSizes: boolean | undefined;
   readonly compareBallots: (a: BallotToken, b: BallotToken) => number;
+  readonly isInitialBallot: (ballot: BallotToken) => boolean;
+  /** The lowest ballot of any event. */
+  lowestBallot: BallotToken | undefined;
+  /** The lowest ballot with a logged or reported vote in a slot after the first. */
+  lowestBallotAfterFirstSlot: BallotToken | undefined;
+  private readonly nodeOpeningRules: OpeningRules;
 
   constructor(header: TraceHeader) {
     const order = ballotOrder(header);
     this.compareBallots = (a, b) => order.compare(a, b);
-    this.traceStart = new LogStart(this.compareBallots);
+    this.isInitialBallot = (ballot) => isInitialBallot(header, ballot);
+    const acceptors = header.nodes.filter(({ roles }) => roles.includes('acceptor'));
+    this.traceStart = new LogStart(this.compareBallots, {
+      slotOpeningKinds: slotOpeningKinds(header, ['accept', 'accepted']),
+      witnessCount: Math.floor(acceptors.length / 2) + 1,
+      isInitialBallot: this.isInitialBallot,
+    });
+    this.nodeOpeningRules = {
+      // A follower's events do not include the proposals.
+      slotOpeningKinds: slotOpeningKinds(header, ['accepted']),
+      witnessCount: 1,
+      isInitialBallot: this.isInitialBallot,
+    };
   }
 
   /**
@@ -80,15 +132,36 @@ export class Survey {
       for (const gap of node.trailingGaps) gap.nextLine = line;
       node.trailingGaps = [];
     }
-    if (!node.start.isEstimateFinal) node.start.recordEvent(event);
-    if (!this.traceStart.isEstimateFinal) this.traceStart.recordEvent(event);
+    node.start.recordEvent(event);
+    this.traceStart.recordEvent(event);
+    this.recordBallots(event);
     if (this.areValuesSizes !== false && 'value' in event && event.value !== undefined)
       this.areValuesSizes = typeof event.value === 'string' && BYTE_SIZE_PATTERN.test(event.value);
   }
 
+  private recordBallots(event: TraceEvent): void {
+    const { ballot, votes = NO_VOTES } = event as BallotFields;
+    this.lowestBallot = this.lowerBallot(this.lowestBallot, ballot);
+    if (event.kind === 'accepted') this.recordVote(ballot, slotOf(event));
+    for (const vote of votes) {
+      this.lowestBallot = this.lowerBallot(this.lowestBallot, vote.ballot);
+      this.recordVote(vote.ballot, Number(vote.slot ?? slotOf(event)));
+    }
+  }
+
+  private recordVote(ballot: BallotToken | undefined, slot = 0): void {
+    if (slot > HIGHEST_INITIAL_NUMBER)
+      this.lowestBallotAfterFirstSlot = this.lowerBallot(this.lowestBallotAfterFirstSlot, ballot);
+  }
+
+  private lowerBallot(a?: BallotToken, b?: BallotToken): BallotToken | undefined {
+    if (a === undefined || b === undefined || a === b) return a ?? b;
+    return this.compareBallots(b, a) < 0 ? b : a;
+  }
+
   private addNode(id: string): NodeSurvey {
     const node = {
-      start: new LogStart(this.compareBallots),
+      start: new LogStart(this.compareBallots, this.nodeOpeningRules),
       gaps: [],
       lastLine: 0,
       trailingGaps: [],

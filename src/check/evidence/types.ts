@@ -72,6 +72,11 @@ export type Assumption =
       readonly lacksPhase1: boolean;
     }
   /**
+   * The trace was taken to begin with the run, and a reported violation depends on this. Events from
+   * before the first line could explain the violation, but the trace shows no sign of any.
+   */
+  | { readonly kind: 'run-start' }
+  /**
    * The header's `since` field names the first slot to check. `slots` counts the lower slots that
    * were skipped.
    */

@@ -14,7 +14,7 @@ import type { HelloAnswer, NodeEvent, QuorumRule, TraceEvent } from '../../trace
 import { createCheckerFactory, createChecker } from '../../check/checker.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import { isCommandKind } from '../../trace/wire/versions.js';
+import { declaringRunStart, isCommandKind } from '../../trace/wire/versions.js';
 import { writeTrace } from '../../trace/write.js';
 import { DriverError } from '../adapter/error.js';
 import type { DriveProfile } from '../adapter/profiles.js';
@@ -353,6 +353,6 @@ export class TraceRecorder {
   /** Serializes the trace in the paxos-trace format. */
   serialize(): string {
     const { header } = this.startChecker().result().trace;
-    return writeTrace({ ...header, events: this.events.length }, this.events);
+    return writeTrace({ ...declaringRunStart(header), events: this.events.length }, this.events);
   }
 }

@@ -266,6 +266,12 @@ export const describeAssumption = dispatchByKind<Assumption, CheckResult>({
       remedy: `${REMEDY_SUPPLY_START}; if nothing precedes these logs, pass --strict`,
     };
   },
+  'run-start': (_, { evidence }) => ({
+    text: 'the trace begins with the run; otherwise, earlier events could explain the violation',
+    remedy:
+      'if the trace was cut, supply its earlier lines or begin it with a "lost" event of each ' +
+      `node; if not, declare "since": 0 in the ${evidence?.map === undefined ? '' : "map's "}header`,
+  }),
   since: ({ since, slots }) => ({
     text:
       `the logs are complete from slot ${since} ("since"); ` +

@@ -33,11 +33,11 @@ import type {
 
 export const TRACE_FORMAT = 'paxos-trace';
 export const TRACE_VERSION = '1.0';
-export const LATEST_VERSION = '1.5';
+export const LATEST_VERSION = '1.6';
 
 /** Returns true if this reader supports every feature of the format version. */
 export const isKnownVersion = (version: string): boolean =>
-  [TRACE_VERSION, '1.1', '1.2', '1.3', '1.4', LATEST_VERSION].includes(version);
+  [TRACE_VERSION, '1.1', '1.2', '1.3', '1.4', '1.5', LATEST_VERSION].includes(version);
 
 /** A validated header with the derived data that is needed to validate events. */
 export interface TraceContext extends DeclaredNodes {
@@ -108,14 +108,14 @@ function checkOrder({ order, linearized }: TraceHeader, position: SourcePosition
 
 function checkSince({ profile, since }: TraceHeader, position: SourcePosition): void {
   if (since === undefined) return;
-  if (!traceProfileOf({ profile }).hasSlots)
+  if (!traceProfileOf({ profile }).hasSlots && Number(since) !== 0)
     throw traceError(
       'NOT_IN_PROFILE',
       { ...position, field: 'since' },
       {
-        expected: `no such field in the profile ${showJson(profile)}`,
-        got: 'the field',
-        hint: '"since" applies only to traces with slots. To mark missing lines, add a "lost" event',
+        expected: `0 or no such field in the profile ${showJson(profile)}`,
+        got: showJson(since),
+        hint: 'only a trace with slots can start at a later one. To mark missing lines, add a "lost" event',
       },
     );
   checkSafeInteger(since, ['since'], position);

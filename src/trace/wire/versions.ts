@@ -1,4 +1,5 @@
 /** Tells which lines need a recent version of the format, so that writers declare the lowest one. */
+import { traceProfileOf } from './profiles.js';
 import type { TraceHeader } from './wire.js';
 
 /** The version that added commands, and chosen values in promises. */
@@ -57,8 +58,19 @@ export function versionNeededBy(
 
 const minorVersionOf = (version: string): number => Number(version.split('.')[1]);
 
+const withVersionAtLeast = (header: TraceHeader, version: string): TraceHeader =>
+  minorVersionOf(version) > minorVersionOf(header.version) ? { ...header, version } : header;
+
 /** Returns the header, with its version raised if these events need a later one. */
-export function withNeededVersion(header: TraceHeader, events: readonly EventLike[]): TraceHeader {
-  const version = versionNeededBy(header, events) ?? header.version;
-  return minorVersionOf(version) > minorVersionOf(header.version) ? { ...header, version } : header;
+export const withNeededVersion = (header: TraceHeader, events: readonly EventLike[]): TraceHeader =>
+  withVersionAtLeast(header, versionNeededBy(header, events) ?? header.version);
+
+/**
+ * Returns the header of a trace that begins with its run, and says so with `since`. A single-decree
+ * trace is taken to begin there anyway, and stays readable by earlier versions.
+ */
+export function declaringRunStart(header: TraceHeader): TraceHeader {
+  const { isSingleDecree, hasSlots } = traceProfileOf(header);
+  if (isSingleDecree || header.since !== undefined) return header;
+  return withVersionAtLeast({ ...header, since: 0 }, hasSlots ? '1.1' : '1.6');
 }

@@ -138,12 +138,13 @@ export class CoveredSlots {
     const { blindSpots } = this;
     if (blindSpots === undefined) return undefined;
     const { slot } = unchosen;
-    // A logged proposal counts as the first one, so the slot's votes follow it.
     const isProposed = this.log.hasProposal(slot);
+    // Near an open start, a logged proposal may be a resend or follow an earlier ballot's proposal.
+    const isFirstProposal = isProposed && !blindSpots.mayHaveBeenInProgress(slot);
     const resolutions = unchosen.needs.map(({ kind, nodes, suffices }) => {
       const candidates = nodes.map((node) => ({
         node,
-        fitsBeforeStart: !isProposed || (kind === 'accepted' && !blindSpots.isTotalOrder),
+        fitsBeforeStart: !isFirstProposal || (kind === 'accepted' && !blindSpots.isTotalOrder),
         fitsAfterEnd: !isProposed || kind === 'accepted',
       }));
       return resolveFinding(

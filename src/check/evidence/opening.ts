@@ -1,0 +1,75 @@
+/**
+ * Follows the opening of a trace, which is its first events, to tell whether the run had a history
+ * before them. A first line about slot 1 does not settle this: a restarted node replays its
+ * replicated log, a delayed message arrives, or a new leader proposes old slots again.
+ */
+import type { BallotToken, PromiseEvent, TraceEvent } from '../../trace/wire/wire.js';
+
+/** Implementations number their slots and ballots from 0 or from 1. */
+export const HIGHEST_INITIAL_NUMBER = 1;
+
+/** The opening ends after this many events about slots. Message loss explains later jumps. */
+const MAX_OPENING_EVENTS = 16;
+
+/** How the opening of one node's events, or of a totally ordered trace, is read. */
+export interface OpeningRules {
+  /** The kinds of event with which a slot can first appear if no event is missing. */
+  readonly slotOpeningKinds: readonly string[];
+  /** The number of acceptors that must show the start of the run. */
+  readonly witnessCount: number;
+  readonly isInitialBallot: (ballot: BallotToken) => boolean;
+}
+
+export class Opening {
+  /** True if a slot after the first appears before the events that lead up to it. */
+  skipsAhead = false;
+  /** The highest slot that the opening names. */
+  highestSlot = 0;
+  private readonly repliers = new Set<string>();
+  /** The acceptors whose first reply is a promise that shows that they had never voted. */
+  private readonly freshAcceptors = new Set<string>();
+  /** The acceptors whose first reply is a vote in the initial ballot, which needs no phase 1. */
+  private readonly initialVoters = new Set<string>();
+  private slotEventCount = 0;
+
+  constructor(private readonly rules: OpeningRules) {}
+
+  /** True if enough acceptors show that they had never voted, so nothing was chosen earlier. */
+  get showsRunStart(): boolean {
+    return !this.skipsAhead && this.freshAcceptors.size >= this.rules.witnessCount;
+  }
+
+  get isOver(): boolean {
+    // One vote in the initial ballot may answer a delayed message.
+    const hasInitialQuorum = this.initialVoters.size >= Math.max(2, this.rules.witnessCount);
+    return (
+      this.slotEventCount >= MAX_OPENING_EVENTS ||
+      this.showsRunStart ||
+      (hasInitialQuorum && !this.skipsAhead)
+    );
+  }
+
+  /** `slot` is the highest slot that the event names. */
+  recordEvent(event: TraceEvent, slot: number | undefined): void {
+    if ((event.kind === 'promise' || event.kind === 'accepted') && !this.repliers.has(event.at)) {
+      this.repliers.add(event.at);
+      if (event.kind === 'promise' && this.showsNoVote(event)) this.freshAcceptors.add(event.at);
+      if (event.kind === 'accepted' && this.rules.isInitialBallot(event.ballot))
+        this.initialVoters.add(event.at);
+    }
+    if (slot === undefined) return;
+    this.slotEventCount += 1;
+    const opensSlot = this.rules.slotOpeningKinds.includes(event.kind);
+    const highestExpectedSlot = opensSlot ? this.highestSlot + 1 : this.highestSlot;
+    if (slot > Math.max(HIGHEST_INITIAL_NUMBER, highestExpectedSlot)) this.skipsAhead = true;
+    this.highestSlot = Math.max(this.highestSlot, slot);
+  }
+
+  /** Returns true if the promise covers every slot and the acceptor has no vote to report. */
+  private showsNoVote({ ballot, votes, last, slot, from, floor }: PromiseEvent): boolean {
+    if ([slot, from, floor].some((bound = 0) => Number(bound) > HIGHEST_INITIAL_NUMBER))
+      return false;
+    if (last !== undefined) return Number(last[1]) === 0;
+    return votes === undefined ? this.rules.isInitialBallot(ballot) : votes.length === 0;
+  }
+}
