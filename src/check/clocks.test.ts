@@ -16,15 +16,15 @@ const header: TraceHeader = {
   source: { implementation: 'by hand' },
 };
 
-const checkAsMultiPaxos = (events: readonly TraceEvent[]): CheckResult =>
+const checkAsMultiPaxos = (events: readonly TraceEvent[], since?: number): CheckResult =>
   checkWithBlindSpots({
     file: 'log',
-    header,
+    header: { ...header, ...(since !== undefined && { since }) },
     headerLine: 1,
     warnings: [],
     events: events.map((event, at) => ({ event, line: at + 2 })),
   });
-const checkAsSingleDecree = (events: readonly TraceEvent[]): CheckResult =>
+const checkAsSingleDecree: typeof checkAsMultiPaxos = (events) =>
   checkWithBlindSpots({
     file: 'log',
     header: { ...header, profile: 'synod' },
@@ -107,6 +107,7 @@ describe.each([
       ],
     ],
   ])('is unsafe if %s', (__, events) => {
-    expect(checkEvents(events)).toMatchObject({ verdict: 'unsafe' });
+    // After an open start, the proposal could be a resend of one that had its votes already.
+    expect(checkEvents(events, 3)).toMatchObject({ verdict: 'unsafe' });
   });
 });

@@ -213,6 +213,12 @@ export class BlindSpots {
       .at(-1);
   }
 
+  /** Returns true if the acceptor's first promise shows that it cast no vote before its log file. */
+  hadNeverVoted(node: string): boolean {
+    const opening = this.survey.nodes.get(node)?.start.opening;
+    return this.unit === 'slot' && opening?.acceptorsWithoutVotes.has(node) === true;
+  }
+
   /** Returns true if a leader may have proposed in the slot before a log file's open start. */
   mayHaveBeenInProgress(slot: number): boolean {
     return this.midRunLogStarts.some(

@@ -39,6 +39,13 @@ const decision = (at: string, slot: number, value = `v${slot}`): TraceEvent => (
   slot,
   value,
 });
+const proposal = (slot: number, ballot = 1): TraceEvent => ({
+  at: 'a',
+  kind: 'accept',
+  slot,
+  ballot,
+  value: `v${slot}`,
+});
 const completeSlot = (slot: number): TraceEvent[] => [
   vote('a', slot),
   vote('b', slot),
@@ -168,16 +175,92 @@ describe('a decision without votes after the start', () => {
     });
   });
 
-  test('is a violation if it names a logged proposal, because the votes must follow that', () => {
-    const proposal: TraceEvent = { at: 'a', kind: 'accept', ballot: 1, slot: 14, value: 'v14' };
-    const chosenEvent: TraceEvent = { at: 'a', kind: 'chosen', ballot: 1, slot: 14, value: 'v14' };
-    // A decision that names no ballot may be based on unlogged votes from an earlier ballot.
-    expect(checkLines([...midRunEvents, proposal, ...lateDecision]).verdict).toBe('inconclusive');
-    expect(
-      checkLines([...midRunEvents, proposal, vote('a', 14), chosenEvent, ...completeSlot(15)]),
-    ).toMatchObject({
+  const withProposal = (slot: number): TraceEvent[] => [
+    ...midRunEvents,
+    ...Array.from({ length: slot - 14 }, (_, index) => 14 + index).flatMap((earlierSlot) => [
+      proposal(earlierSlot),
+      ...completeSlot(earlierSlot),
+    ]),
+    proposal(slot),
+    vote('a', slot),
+    { at: 'a', kind: 'chosen', ballot: 1, slot, value: `v${slot}` },
+    ...completeSlot(slot + 1),
+  ];
+
+  test('is unresolved near the start, where its logged proposal may be a resend', () => {
+    expect(checkLines(withProposal(14))).toMatchObject({
+      verdict: 'inconclusive',
+      first: undefined,
+      evidence: { gaps: [{ kind: 'unresolved', rule: 'decision-has-quorum', slot: 14 }] },
+    });
+  });
+
+  test('is a violation if it names a logged proposal far from the start', () => {
+    expect(checkLines(withProposal(400))).toMatchObject({
+      verdict: 'unsafe',
+      first: { rule: 'decision-has-quorum', slot: 400 },
+    });
+  });
+
+  test('is unresolved if it names no ballot, because an earlier ballot may have chosen its value', () => {
+    const events = [...midRunEvents, proposal(400), vote('a', 400), decision('a', 400)];
+    expect(checkLines(events).verdict).toBe('inconclusive');
+  });
+
+  test('is a violation near the start if its ballot was prepared in the trace', () => {
+    const events: TraceEvent[] = [
+      ...midRunEvents,
+      { at: 'a', kind: 'prepare', ballot: 2, from: 14 },
+      { at: 'a', kind: 'promise', ballot: 2, from: 14 },
+      { at: 'b', kind: 'promise', ballot: 2, from: 14 },
+      proposal(14, 2),
+      vote('a', 14, 'v14', 2),
+      { at: 'a', kind: 'chosen', ballot: 2, slot: 14, value: 'v14' },
+    ];
+    expect(checkLines(events)).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'decision-has-quorum', slot: 14 },
     });
   });
+});
+
+describe('a first line about slot 1', () => {
+  const replay: TraceEvent[] = [
+    { at: 'c', kind: 'restart' },
+    { at: 'c', kind: 'applied', slot: 1, value: 'v1' },
+  ];
+  const laterSlots = [500, 501, 502, 503].flatMap(completeSlot);
+
+  test.each([
+    ['a replay after a restart', replay],
+    ['a delayed vote', [vote('c', 1), decision('c', 1)]],
+  ])('is not the start of the run if it is %s and later slots follow', (_, firstLines) => {
+    expect(checkLines([...firstLines, ...laterSlots]).findings).toEqual([]);
+  });
+
+  test('is taken for the start of the run otherwise, and a violation names that assumption', () => {
+    const events = [vote('c', 1), decision('c', 1), ...completeSlot(2)];
+    const result = checkLines(events);
+    expect(result).toMatchObject({
+      verdict: 'unsafe',
+      evidence: { assumptions: [{ kind: 'run-start' }] },
+    });
+    expect(describeCheck(result).join('\n')).toContain('"since": 0');
+    expect(checkLines(events, 0)).toMatchObject({
+      verdict: 'unsafe',
+      evidence: { assumptions: [] },
+    });
+  });
+
+  test('is no assumption of a violation that earlier events could not explain', () => {
+    const events = [...completeSlot(1), vote('a', 1, 'other'), vote('b', 1, 'other')];
+    expect(checkLines(events)).toMatchObject({ verdict: 'unsafe', evidence: { assumptions: [] } });
+  });
+});
+
+test('an event count does not declare that a trace begins with the run', () => {
+  const events = midRunEvents.map((event, at) => ({ event, line: at + 2 }));
+  const countedHeader = { ...header, events: events.length };
+  const trace = { file: 'log', header: countedHeader, headerLine: 1, warnings: [], events };
+  expect(checkWithBlindSpots(trace).verdict).toBe('conforms');
 });

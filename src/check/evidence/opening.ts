@@ -25,11 +25,14 @@ export class Opening {
   skipsAhead = false;
   /** The highest slot that the opening names. */
   highestSlot = 0;
+  /** The acceptors whose first reply is a promise that reports no vote in any slot. */
+  readonly acceptorsWithoutVotes = new Set<string>();
   private readonly repliers = new Set<string>();
-  /** The acceptors whose first reply is a promise that shows that they had never voted. */
+  /** The acceptors whose first reply is a promise that shows no vote in the first slot. */
   private readonly freshAcceptors = new Set<string>();
   /** The acceptors whose first reply is a vote in the initial ballot, which needs no phase 1. */
   private readonly initialVoters = new Set<string>();
+  private hasInitialPrepare = false;
   private slotEventCount = 0;
 
   constructor(private readonly rules: OpeningRules) {}
@@ -45,7 +48,7 @@ export class Opening {
     return (
       this.slotEventCount >= MAX_OPENING_EVENTS ||
       this.showsRunStart ||
-      (hasInitialQuorum && !this.skipsAhead)
+      ((hasInitialQuorum || this.hasInitialPrepare) && !this.skipsAhead)
     );
   }
 
@@ -53,10 +56,11 @@ export class Opening {
   recordEvent(event: TraceEvent, slot: number | undefined): void {
     if ((event.kind === 'promise' || event.kind === 'accepted') && !this.repliers.has(event.at)) {
       this.repliers.add(event.at);
-      if (event.kind === 'promise' && this.showsNoVote(event)) this.freshAcceptors.add(event.at);
-      if (event.kind === 'accepted' && this.rules.isInitialBallot(event.ballot))
-        this.initialVoters.add(event.at);
+      if (event.kind === 'promise') this.recordFirstPromise(event);
+      else if (this.rules.isInitialBallot(event.ballot)) this.initialVoters.add(event.at);
     }
+    if (event.kind === 'prepare' && this.slotEventCount === 0)
+      this.hasInitialPrepare ||= this.rules.isInitialBallot(event.ballot);
     if (slot === undefined) return;
     this.slotEventCount += 1;
     const opensSlot = this.rules.slotOpeningKinds.includes(event.kind);
@@ -65,11 +69,11 @@ export class Opening {
     this.highestSlot = Math.max(this.highestSlot, slot);
   }
 
-  /** Returns true if the promise covers every slot and the acceptor has no vote to report. */
-  private showsNoVote({ ballot, votes, last, slot, from, floor }: PromiseEvent): boolean {
-    if ([slot, from, floor].some((bound = 0) => Number(bound) > HIGHEST_INITIAL_NUMBER))
-      return false;
-    if (last !== undefined) return Number(last[1]) === 0;
-    return votes === undefined ? this.rules.isInitialBallot(ballot) : votes.length === 0;
+  private recordFirstPromise({ at, ballot, votes, last, slot, from, floor }: PromiseEvent): void {
+    if ([slot, from, floor].some((bound = 0) => Number(bound) > HIGHEST_INITIAL_NUMBER)) return;
+    const report = last === undefined ? votes?.length : Number(last[1]);
+    if (report === 0 || (report === undefined && this.rules.isInitialBallot(ballot)))
+      this.freshAcceptors.add(at);
+    if (votes?.length === 0 && slot === undefined) this.acceptorsWithoutVotes.add(at);
   }
 }

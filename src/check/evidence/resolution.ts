@@ -254,11 +254,12 @@ function findBlindSpots(
 }
 
 function fitsBeforeStart(
-  { after }: MissingEvents,
+  { kind, after }: MissingEvents,
   candidate: CandidateNode,
   spots: BlindSpots,
 ): boolean {
   const { node } = candidate;
+  if (kind === 'accepted' && spots.hadNeverVoted(node)) return false;
   const startsBeforeCause = after !== undefined && (spots.isTotalOrder || after.event.at === node);
   return candidate.fitsBeforeStart && !startsBeforeCause && spots.openStartOf(node) !== undefined;
 }

@@ -70,7 +70,11 @@ const FORMS: Record<string, (lines: Lines) => Lines> = {
   synod: (lines) => lines,
   multi: (lines) => inSlots(lines, 2),
   'per-node synod': perNode,
-  'per-node multi': (lines) => perNode(inSlots(lines, 2)),
+  'per-node multi': (lines) => {
+    // Without `since`, an acceptor whose first line reports slot 2 may have voted before that line.
+    const [header, ...events] = perNode(inSlots(lines, 2));
+    return [{ ...header, since: 0 }, ...events];
+  },
 };
 
 describe.each(Object.entries(FORMS))('the designs that shorten phase 1, in %s', (_, toForm) => {

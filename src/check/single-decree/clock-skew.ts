@@ -6,11 +6,12 @@
  */
 import type { PartEvent } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
-import type { Analysis } from '../types/analysis.js';
+import type { Analysis, UnresolvedFinding } from '../types/analysis.js';
 import { isClean, isExcused } from '../types/analysis.js';
 import type { CheckContext } from '../types/profile.js';
 import type { ClockSkew } from '../types/result.js';
 import { findViolations } from '../diagnosis/contradiction.js';
+import { findLatePrerequisites } from '../diagnosis/late-prerequisites.js';
 import type { MergedTrace } from '../ordering/linearize.js';
 import { linearize } from '../ordering/linearize.js';
 import { compileTrace } from '../rules/compile.js';
@@ -42,9 +43,31 @@ interface PrematureUse {
 export function withClockSkew(analysis: Analysis, { blindSpots }: CheckContext): Analysis {
   const mayBeSkewed =
     blindSpots.trust !== 'harness' &&
-    analysis.first !== undefined &&
-    analysis.unresolved.every(isExcused);
-  return (mayBeSkewed ? reanalyzeInNodeOrder(analysis) : undefined) ?? analysis;
+    (analysis.first !== undefined || analysis.unresolved.some(assumesResend)) &&
+    analysis.unresolved.every((entry) => isExcused(entry) || assumesResend(entry));
+  return (mayBeSkewed ? reanalyzeInNodeOrder(withoutResends(analysis)) : undefined) ?? analysis;
+}
+
+const assumesResend = ({ resolution }: UnresolvedFinding): boolean =>
+  resolution.assumesRetransmission === true;
+
+const traceOfFinding = ({ trace, slots }: Analysis, { slot }: Finding): Trace =>
+  (slot === undefined ? undefined : slots?.get(slot)) ?? trace;
+
+/**
+ * Near an open start, a message that is used before it is sent may have been resent, so the finding
+ * is unresolved. This function makes it a finding again, to test whether clock skew explains it.
+ */
+function withoutResends(analysis: Analysis): Analysis {
+  const findings = analysis.unresolved.filter(assumesResend).map(({ finding }) => ({
+    ...finding,
+    later: findLatePrerequisites(compileTrace(traceOfFinding(analysis, finding)), finding),
+  }));
+  return {
+    ...analysis,
+    findings: [...findings, ...analysis.findings],
+    unresolved: analysis.unresolved.filter((entry) => !assumesResend(entry)),
+  };
 }
 
 /**
@@ -60,10 +83,8 @@ function reanalyzeInNodeOrder(result: Analysis): Analysis | undefined {
     (log?.unexplored ?? 0) > 0
   )
     return undefined;
-  const traceOfFinding = ({ slot }: Finding): Trace =>
-    (slot === undefined ? undefined : slots?.get(slot)) ?? trace;
   const prematureUses = findings.flatMap((finding) =>
-    findPrematureUse(finding, traceOfFinding(finding)),
+    findPrematureUse(finding, traceOfFinding(result, finding)),
   );
   if (
     prematureUses.length === 0 ||

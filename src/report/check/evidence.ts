@@ -267,7 +267,7 @@ export const describeAssumption = dispatchByKind<Assumption, CheckResult>({
     };
   },
   'run-start': (_, { evidence }) => ({
-    text: 'the trace begins with the run; otherwise, earlier events could explain the violation',
+    text: 'the trace begins with the run; if it was cut, the missing events may precede it',
     remedy:
       'if the trace was cut, supply its earlier lines or begin it with a "lost" event of each ' +
       `node; if not, declare "since": 0 in the ${evidence?.map === undefined ? '' : "map's "}header`,
