@@ -142,7 +142,7 @@ describe('a rule that is untested because an event kind is incomplete', () => {
     .concat([appliedEvent(1), appliedEvent(3)]);
 
   it('is listed with the missing kind, even in a passing report', () => {
-    const result = check(toTrace({ complete: ['accepted', 'applied'] }, events));
+    const result = check(toTrace({ complete: ['accepted', 'applied', 'restart'] }, events));
     expect(result.lacking).toContainEqual({ rule: 'applied-in-order', kinds: ['snapshot'] });
     expect(describeCheck(result).join('\n')).toContain(
       'applied-in-order (needs snapshot under "complete" in the header)',

@@ -16,6 +16,7 @@ import type {
   UnresolvedPrerequisite,
 } from './evidence/types.js';
 import { unknownKindsIn } from './evidence/passed-over.js';
+import { withUntestedRules } from './rules/untested.js';
 
 function verdictOf({ first, impact, tested }: Analysis, gaps: readonly EvidenceGap[]): Verdict {
   if (impact === 'counterexample') return 'unsafe';
@@ -29,7 +30,7 @@ export const isUntested = ({ verdict, tested, first, evidence }: CheckResult): b
   verdict === 'inconclusive' && !tested && first === undefined && evidence?.gaps.length === 0;
 
 export function decideVerdict(rawAnalysis: Analysis, blindSpots: BlindSpots): CheckResult {
-  const analysis = withViolationsExercised(rawAnalysis);
+  const analysis = withUntestedRules(withViolationsExercised(rawAnalysis), blindSpots);
   const {
     impact: _impact,
     unresolved: unresolvedFindings,

@@ -20,8 +20,7 @@ export const PREREQUISITE_KINDS_BY_RULE: Readonly<Record<string, readonly EventK
 
 /**
  * Each entry names a rule, the kinds of event that exercise it, and the kinds that must be fully
- * logged for it to be checked. If the last list is empty, the rule can go unchecked for another
- * reason, which a comment gives.
+ * logged for it to be checked.
  */
 const RULE_REQUIREMENTS: readonly (readonly [
   rule: string,
@@ -33,14 +32,11 @@ const RULE_REQUIREMENTS: readonly (readonly [
   ['ballot-opened', ['accept'], ['prepare']],
   ['accept-has-quorum', ['accept', 'accepted'], ['promise']],
   ['vote-has-proposal', ['accepted'], ['accept']],
+  ['vote-monotone', ['accepted'], ['accepted']],
   ['decision-has-quorum', ['chosen', 'decided', 'returned'], ['accepted']],
   ['validity', ['accepted', 'chosen', 'decided', 'applied'], ['propose']],
   ['applied-is-decided', ['applied'], ['accepted']],
-  ['applied-in-order', ['applied'], ['applied', 'snapshot']],
   ['down-is-silent', ['crash'], ['restart']],
-  // This rule goes unchecked if no client is known to have observed a slot before the read.
-  // Observations at other nodes do not count if their order relative to the read is unknown.
-  ['read-is-fresh', ['read'], []],
 ];
 
 /**
@@ -54,7 +50,7 @@ export const rulesLackingEvents = (
 ): { readonly rule: string; readonly kinds: readonly string[] }[] =>
   RULE_REQUIREMENTS.flatMap(([rule, triggerKinds, requiredKinds]) => {
     const kinds = requiredKinds.filter((kind) => !complete.includes(kind));
-    return (kinds.length > 0 || requiredKinds.length === 0) &&
+    return kinds.length > 0 &&
       untestedRules.includes(rule) &&
       triggerKinds.some((kind) => seenKinds.has(kind))
       ? [{ rule, kinds }]

@@ -41,8 +41,8 @@ export interface CheckResult {
   readonly exercised: Readonly<Record<string, number>>;
   readonly notTested: readonly string[];
   /**
-   * The rules that were not tested, but would have been if the listed event kinds had been logged
-   * completely.
+   * The rules that were not tested, or only in part, but would have been if the listed event kinds
+   * had been logged completely.
    */
   readonly lacking: readonly { readonly rule: string; readonly kinds: readonly string[] }[];
   /** The number of lines that the trace reports as lost or unreadable. */

@@ -157,13 +157,16 @@ export const evidenceRows = (result: CheckResult): EvidenceRow[] => [
   ...limitationRows(result),
   ...unsearchedSlotRows(result),
   ...labelNotes('unjudged', passedOverNotes(result)),
-  ...untestedRows(result.notTested, result),
+  ...untestedRows(
+    [...new Set([...result.notTested, ...result.lacking.map(({ rule }) => rule)])],
+    result,
+  ),
 ];
 
 /**
  * Returns the limitations that the brief report shows. A test harness observes the whole run, so
- * only the rows that affect its verdict matter. Untested rules appear only for a conforming trace,
- * and only if more logging would have exercised them.
+ * only the rows that affect its verdict matter. Untested rules appear only if more logging would
+ * have exercised them.
  */
 export function briefLimitationRows(result: CheckResult): EvidenceRow[] {
   const { verdict, evidence, lacking } = result;
@@ -176,7 +179,10 @@ export function briefLimitationRows(result: CheckResult): EvidenceRow[] {
     ...limitationRows(result).filter(isRelevant),
     ...unsearchedSlotRows(result),
     ...briefPassedOverRows(result),
-    ...untestedRows(verdict === 'conforms' ? lacking.map(({ rule }) => rule) : [], result),
+    ...untestedRows(
+      lacking.map(({ rule }) => rule),
+      result,
+    ),
   ];
 }
 

@@ -425,10 +425,13 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
 export function describeUntestedRule(rule: string, result: CheckResult): string {
   const kinds = result.lacking.find((entry) => entry.rule === rule)?.kinds.join(' and ') ?? '';
   if (kinds === '') return rule;
-  if (isWholeLog(result.trace.header)) return `${rule} (needs ${kinds} events)`;
+  const name = result.notTested.includes(rule) ? rule : `part of ${rule}`;
+  // The other whole-log rules ask only whether a kind occurs.
+  if (isWholeLog(result.trace.header) && rule !== 'applied-in-order')
+    return `${name} (needs ${kinds} events)`;
   return absentMembers(result).length > 0
-    ? `${rule} (needs every ${kinds} event)`
-    : `${rule} (needs ${kinds} under "complete" in the header)`;
+    ? `${name} (needs every ${kinds} event)`
+    : `${name} (needs ${kinds} under "complete" in the header)`;
 }
 
 /** Summarises coverage, as in "16 of 25 rules exercised (23 events, 7 slots)". */
