@@ -2,8 +2,10 @@
 import { toPrintable } from '../../trace/parse/show.js';
 import type { LogFieldRoles } from './fields.js';
 import { nodePrefixPattern } from './prefix.js';
-import type { DraftRule, DraftRules } from './rules.js';
-import { draftRules, STEP_KINDS, STEP_MEANINGS } from './rules.js';
+import { draftRaftRules } from './raft-rules.js';
+import { isRaftLog } from './raft-vocabulary.js';
+import type { DraftEvent, DraftRule, DraftRules, Template } from './rules.js';
+import { draftRules } from './rules.js';
 import type { MessageShape } from './shapes.js';
 import { DRAFT_PATTERNS } from './tokens.js';
 
@@ -39,25 +41,52 @@ const quote = (text: string): string =>
 const comment = (text: string): string => `# ${toPrintable(text.replace(/\s+/g, ' '))}`;
 const confirm = (text: string): string => comment(`CONFIRM: ${text}`);
 const formatName = (name: string): string => (/^\w+$/.test(name) ? name : quote(name));
-const formatObject = (object: Readonly<Record<string, string>>): string =>
+const formatTemplate = (template: Template): string =>
+  typeof template === 'string'
+    ? formatName(template)
+    : `[${template.map(formatTemplate).join(', ')}]`;
+const formatObject = (object: DraftEvent): string =>
   `{ ${Object.entries(object)
-    .map(([name, text]) => `${formatName(name)}: ${formatName(text)}`)
+    .map(([name, text]) => `${formatName(name)}: ${formatTemplate(text)}`)
     .join(', ')} }`;
 
-function headerLines({ rules, hasSlots, trace, ballots }: DraftRules): string[] {
-  const isMulti = hasSlots || rules.length === 0;
-  const singleDecree =
-    trace === undefined
-      ? 'The logs hold one decision. Use "register" for a value that changes.'
-      : 'Each key is one single-decree Paxos instance.';
+interface ProfileText {
+  readonly guess: string;
+  readonly header: string;
+  /** An event, for a draft that has none. */
+  readonly example: string;
+  readonly hasValues: boolean;
+}
+
+const MULTI_TEXT: ProfileText = {
+  guess: 'The logs hold one replicated log. If they hold several, add "trace".',
+  header: 'profile: multi',
+  example: "{ kind: accepted, ballot: '{ballot}', slot: '{slot}', value: '{value}' }",
+  hasValues: true,
+};
+
+const PROFILE_TEXTS: Readonly<Record<DraftRules['profile'], ProfileText>> = {
+  multi: MULTI_TEXT,
+  synod: {
+    ...MULTI_TEXT,
+    guess: 'The logs hold one decision. Use "register" for a value that changes.',
+    header: 'profile: synod',
+  },
+  'whole-log': {
+    guess:
+      'The logs hold one Raft group, whose terms are the ballots. If they hold several, add "trace".',
+    header: 'profile: whole-log, stamp: entry',
+    example: "{ kind: accept, ballot: '{term}', upto: '{lastIndex}' }",
+    hasValues: false,
+  },
+};
+
+function headerLines({ profile, trace, ballots }: DraftRules): string[] {
+  const { guess, header } = PROFILE_TEXTS[profile];
   return [
-    confirm(
-      isMulti
-        ? 'The logs hold one replicated log. If they hold several, add "trace".'
-        : singleDecree,
-    ),
+    confirm(trace === undefined ? guess : 'Each key is one single-decree Paxos instance.'),
     comment('In "complete", list the event kinds that are always logged.'),
-    `header: { profile: ${isMulti ? 'multi' : 'synod'}, complete: [] }`,
+    `header: { ${header}, complete: [] }`,
     ...(trace === undefined ? [] : [`trace: ${quote(trace)}`]),
     ...(ballots === 'integer' ? [] : [confirm(BALLOT_ORDERS[ballots]), `ballots: ${ballots}`]),
   ];
@@ -94,7 +123,7 @@ function nodeLines({ fields, nodes }: LogFormat): string[] {
 }
 
 function ruleLines(
-  { shapes, match, lists, event, guesses }: DraftRule,
+  { shapes, match, lists, events, guesses }: DraftRule,
   nodeField: string | undefined,
 ): string[] {
   const at = nodeField === undefined ? {} : { at: `{${nodeField}}` };
@@ -104,7 +133,9 @@ function ruleLines(
     `  - match: ${quote(`%{start}${match}`)}`,
     `    sample: ${quote(shapes[0]!.sample)}`,
     ...(lists === undefined ? [] : [`    lists: ${formatObject(lists)}`]),
-    ...(event === undefined ? [] : [`    events: [${formatObject({ ...at, ...event })}]`]),
+    ...(events.length === 0
+      ? []
+      : [`    events: [${events.map((event) => formatObject({ ...at, ...event })).join(', ')}]`]),
   ];
 }
 
@@ -113,23 +144,28 @@ const placeholderRules = (shapes: readonly MessageShape[]): DraftRule[] =>
   shapes.slice(0, MAX_LISTED_SHAPES).map((shape) => ({
     shapes: [shape],
     match: shape.tokens.map(({ pattern }) => pattern).join(''),
+    events: [],
     guesses: [],
   }));
 
-function missingPartLines(rules: readonly DraftRule[]): string[] {
-  const events = rules.flatMap(({ event }) => (event === undefined ? [] : [event]));
+function missingPartLines({ rules, profile, stepMeanings }: DraftRules): string[] {
+  const { example, hasValues } = PROFILE_TEXTS[profile];
+  const kinds = Object.keys(stepMeanings);
+  const events = rules.flatMap((rule) => rule.events);
   if (events.length === 0)
     return [
       comment('No message was recognised as a Paxos step. The rules below have no events yet.'),
       comment('Check the log level. Then capture fields, as in %{int:slot}, and add events:'),
-      "#   events: [{ kind: accepted, ballot: '{ballot}', slot: '{slot}', value: '{value}' }]",
-      comment(`The main kinds are ${STEP_KINDS.join(', ')}.`),
+      `#   events: [${example}]`,
+      comment(`The main kinds are ${kinds.join(', ')}.`),
     ];
   return [
-    ...STEP_KINDS.filter((kind) => !events.some((event) => event.kind === kind)).map((kind) =>
-      comment(`MISSING: No line was found in which a node ${STEP_MEANINGS[kind]} (${kind}).`),
-    ),
-    ...(events.some((event) => 'value' in event)
+    ...kinds
+      .filter((kind) => !events.some((event) => event.kind === kind))
+      .map((kind) =>
+        comment(`MISSING: No line was found in which a node ${stepMeanings[kind]!} (${kind}).`),
+      ),
+    ...(!hasValues || events.some((event) => 'value' in event)
       ? []
       : [
           comment(
@@ -168,7 +204,7 @@ function describeShape({ count, sample, variables }: MessageShape): string {
 
 /** Returns a draft map in YAML. `shapes` must be sorted by descending frequency. */
 export function draftMap(shapes: readonly MessageShape[], format: LogFormat): string {
-  const draft = draftRules(shapes);
+  const draft = isRaftLog(shapes) ? draftRaftRules(shapes) : draftRules(shapes);
   const rules = draft.rules.length > 0 ? draft.rules : placeholderRules(shapes);
   const followsWord = rules.some((rule) => rule.shapes.some((shape) => shape.followsWord));
   const settings = [...headerLines(draft), ...formatLines(format), ...nodeLines(format)];
@@ -179,7 +215,7 @@ export function draftMap(shapes: readonly MessageShape[], format: LogFormat): st
   return [
     comment('A draft from "paxcheck map new". Each CONFIRM comment marks a guess.'),
     comment('Compare each guess with the source code and the output of "paxcheck map try".'),
-    ...missingPartLines(rules),
+    ...missingPartLines(draft),
     'format: paxcheck-map',
     'version: 1',
     'name: draft',

@@ -13,6 +13,8 @@ const LOGGER_ASSIGNMENT = /^(?:time|timestamp|ts|pid|tid|thread|logger|caller)=/
 const MESSAGE_WORD = /^(?:[A-Za-z][A-Za-z_'-]*(?:[:,]*$|=)|(?:phase|p)[12][ab]?\b)/i;
 /** The name in `Accept(`, `Accept{` or `Proposer::Accept`. */
 const CALL_NAME = /^(\w+)[({]|::(\w+)$/;
+/** Raft messages often start with the node's state, as in `[n1 term=3]`. */
+const BRACKETED_TERM = /^\[[^\]]*term\W{1,2}[0-9]/i;
 const MAX_PREFIX_CHUNKS = 8;
 
 interface Chunk {
@@ -51,6 +53,7 @@ function afterLevel(chunks: readonly Chunk[]): readonly Chunk[] {
 
 function startsMessage(text: string, nextText = ''): boolean {
   if ([LEVEL, CALENDAR_WORD, LOGGER_ASSIGNMENT].some((pattern) => pattern.test(text))) return false;
+  if (BRACKETED_TERM.test(text)) return true;
   const isLoggerName = /^[-|]$/.test(nextText) && guessStep(text) === undefined;
   if (MESSAGE_WORD.test(text)) return !isLoggerName;
   const [, callName, methodName] = CALL_NAME.exec(text) ?? [];

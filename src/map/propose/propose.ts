@@ -2,7 +2,8 @@
  * Drafts a map for log files that no built-in map fits, without knowledge of any particular system.
  *
  * fields.ts guesses the file format, prefix.ts and tokens.ts take a line apart, shapes.ts groups the
- * messages, roles.ts and rules.ts guess their meaning, and draft.ts writes the YAML.
+ * messages, roles.ts and rules.ts guess their meaning (raft-rules.ts for Raft), and draft.ts writes
+ * the YAML.
  */
 import type { LogFile } from '../map.js';
 import type { LogRecord } from '../records.js';

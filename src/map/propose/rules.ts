@@ -1,10 +1,8 @@
 /** Selects the messages that best stand for each protocol step, and drafts a map rule for each. */
-import { compilePattern } from '../syntax/patterns.js';
+import { shortestPattern } from './message-pattern.js';
 import type { RoleGuess, Roles } from './roles.js';
 import { RoleGuesser } from './roles.js';
 import type { MessageShape } from './shapes.js';
-import { fixedTextOf } from './shapes.js';
-import { DRAFT_PATTERNS } from './tokens.js';
 import type { Role, StepKind } from './vocabulary.js';
 import { CONFIDENCE, guessStep } from './vocabulary.js';
 
@@ -15,32 +13,37 @@ interface Candidate {
   readonly roles: Roles;
 }
 
+export type Template = string | readonly Template[];
+export type DraftEvent = Readonly<Record<string, Template>>;
+
 export interface DraftRule {
   readonly shapes: MessageShape[];
   readonly match: string;
   readonly lists?: Readonly<Record<string, string>>;
-  /** Undefined if the rule only captures the ballot for later lines. */
-  readonly event?: Readonly<Record<string, string>>;
+  /** Empty if the rule only captures fields for later lines. */
+  readonly events: readonly DraftEvent[];
   /** Sentences that state each guess for the user to confirm. */
   readonly guesses: readonly string[];
 }
 
 export interface DraftRules {
   readonly rules: readonly DraftRule[];
-  readonly hasSlots: boolean;
+  readonly profile: 'multi' | 'synod' | 'whole-log';
+  /** For each event kind that the map should have, what a node does in it. */
+  readonly stepMeanings: Readonly<Record<string, string>>;
   /** The template of the trace key, if every event has a key and none has a slot. */
   readonly trace: string | undefined;
   readonly ballots: 'integer' | 'numbers' | 'timeuuid';
 }
 
-export const STEP_MEANINGS: Readonly<Record<StepKind, string>> = {
+const STEP_MEANINGS: Readonly<Record<StepKind, string>> = {
   prepare: 'starts a ballot as leader',
   promise: 'promises a ballot as acceptor',
   accept: 'proposes a value as leader',
   accepted: 'votes as acceptor',
   decided: 'learns the chosen value',
 };
-export const STEP_KINDS = Object.keys(STEP_MEANINGS) as readonly StepKind[];
+const STEP_KINDS = Object.keys(STEP_MEANINGS) as readonly StepKind[];
 const MAX_RULES_PER_STEP = 3;
 /** An event is useless without its slot, so a labelled slot outweighs all other evidence. */
 const SLOT_BONUS = 10;
@@ -143,14 +146,14 @@ class RuleDrafter {
       guesses.push(`The ${kind} covers all slots. Otherwise add "slot" or "from".`);
     const match = this.patternOf(candidate, this.hasKeys ? [...usedRoles, 'key'] : usedRoles);
     if (!usedRoles.includes('slot') || roles.slot?.variable.type !== 'list')
-      return { shapes: [shape], match, event, guesses };
+      return { shapes: [shape], match, events: [event], guesses };
     const list = this.nameOf('slot', roles.slot);
     const lists = { [list]: '%{int:slot}' };
     return {
       shapes: [shape],
       match,
       lists,
-      event: { each: list, ...event, slot: '{slot}' },
+      events: [{ each: list, ...event, slot: '{slot}' }],
       guesses,
     };
   }
@@ -159,6 +162,7 @@ class RuleDrafter {
     return {
       shapes: [candidate.shape],
       match: this.patternOf(candidate, ['ballot']),
+      events: [],
       guesses: [
         'This line logs a received message, so it is not an event.',
         `The ballot ${candidate.roles.ballot!.reason}, and applies to later lines that have none.`,
@@ -177,42 +181,29 @@ class RuleDrafter {
     ];
   }
 
-  /**
-   * Returns the shortest start of the message that has the keyword and all captures, and matches no
-   * message of another step. The rest of a message often holds data that differs between runs.
-   */
   private patternOf({ shape, roles }: Candidate, usedRoles: readonly Role[]): string {
-    const { tokens, step } = shape;
-    const parts = tokens.map(({ pattern }) => pattern);
-    let length = 1;
-    for (const role of usedRoles) {
-      const index = roles[role]?.variable.tokenIndex;
-      if (index === undefined) continue;
-      parts[index] = parts[index]!.replace('}', `:${this.nameOf(role, roles[role])}}`);
-      length = Math.max(length, index + 1);
-    }
-    const otherSamples = this.shapes
-      .filter(
-        (other) => other.step?.kind !== step!.kind || other.step.isReceived !== step!.isReceived,
-      )
-      .map(({ sample }) => sample);
-    for (; length <= tokens.length; length++) {
-      if (guessStep(fixedTextOf(tokens.slice(0, length)))?.keyword !== step!.keyword) continue;
-      const end = /\w$/.test(parts[length - 1]!) ? '\\b' : '';
-      const pattern = parts.slice(0, length).join('') + end;
-      const expression = compilePattern(`^${pattern}`, DRAFT_PATTERNS);
-      if (!otherSamples.some((sample) => expression.test(sample))) return pattern;
-    }
-    return `${parts.join('')}\\s*$`;
+    const { kind, keyword, isReceived } = shape.step!;
+    return shortestPattern(shape, {
+      captures: new Map(
+        usedRoles.flatMap((role) => {
+          const index = roles[role]?.variable.tokenIndex;
+          return index === undefined ? [] : [[index, this.nameOf(role, roles[role])]];
+        }),
+      ),
+      hasKeyword: (start) => guessStep(start)?.keyword === keyword,
+      otherShapes: this.shapes.filter(
+        ({ step }) => step?.kind !== kind || step.isReceived !== isReceived,
+      ),
+    });
   }
 }
 
 /** Merges rules with equal patterns, and keeps the most frequent rules of each step. */
-function mergeRules(rules: readonly DraftRule[]): DraftRule[] {
+export function mergeRules(rules: readonly DraftRule[]): DraftRule[] {
   const merged: DraftRule[] = [];
   for (const rule of rules) {
     const twin = merged.find(({ match }) => match === rule.match);
-    const sameStep = merged.filter(({ event }) => event?.kind === rule.event?.kind);
+    const sameStep = merged.filter(({ events }) => events[0]?.kind === rule.events[0]?.kind);
     if (twin !== undefined) twin.shapes.push(...rule.shapes);
     else if (sameStep.length < MAX_RULES_PER_STEP) merged.push(rule);
   }
@@ -264,7 +255,8 @@ export function draftRules(shapes: readonly MessageShape[]): DraftRules {
         .filter((candidate) => !events.includes(candidate))
         .map((candidate) => drafter.ballotRule(candidate)),
     ]),
-    hasSlots,
+    profile: hasSlots || events.length === 0 ? 'multi' : 'synod',
+    stepMeanings: STEP_MEANINGS,
     trace: hasKeys ? `{${drafter.nameOf('key', events[0]!.roles.key)}}` : undefined,
     ballots: ballotOrderOf(
       ballots.length > 0 ? ballots : ballotSources.map(({ roles }) => roles.ballot!),

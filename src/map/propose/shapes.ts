@@ -25,7 +25,7 @@ export interface MessageShape {
   readonly step: Step | undefined;
   readonly variables: Variable[];
   count: number;
-  /** True if the prefix of some line ends in a word, such as a log level. */
+  /** True if the prefix of some line ends in a word, such as a log level or a hexadecimal id. */
   followsWord: boolean;
 }
 
@@ -52,7 +52,7 @@ export class MessageShapes {
     const shape = this.shapeOf(message, tokens);
     if (shape === undefined) return;
     shape.count++;
-    shape.followsWord ||= /[A-Za-z] $/.test(text.slice(0, offset));
+    shape.followsWord ||= /(?:[A-Za-z]|\b[0-9a-f]{12,}) $/.test(text.slice(0, offset));
     for (const [label, value] of Object.entries(fields)) {
       if (value === '' || label === this.messageField || isLoggerField(label)) continue;
       if (!shape.variables.some((known) => known.tokenIndex === undefined && known.label === label))

@@ -31,7 +31,7 @@ const KEYWORDS: readonly (readonly [RegExp, StepKind])[] = [
 ];
 
 /** Splits snake_case and camelCase, so that `\b` finds the words inside identifiers. */
-const splitIdentifiers = (text: string): string =>
+export const splitIdentifiers = (text: string): string =>
   text.replace(/_|(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase();
 
 /** A compound label such as `last_committed:` names a variable, not an action. */
