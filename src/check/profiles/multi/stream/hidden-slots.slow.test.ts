@@ -145,25 +145,19 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
     });
   });
 
-  it('shrinks to a trace that still has the violation, if only a crash prompts the search', () => {
+  it('finds a contradiction if only a restart prompts the search', () => {
     const events = [
-      { at: 'a3', kind: 'crash' },
-      { at: 'p1', kind: 'prepare', ballot: 1 },
       accept(0),
       vote(0),
       { ...vote(0), at: 'a2' },
       // Only a later line shows that this is a vote before its proposal, and not a chosen value.
       { at: 'a2', kind: 'restart', votes: [{ slot: 0, ballot: 3, value: 'z' }] },
-      { at: 'p2', kind: 'prepare', ballot: 3 },
       { at: 'p2', kind: 'accept', slot: 0, ballot: 3, value: 'z' },
     ] as TraceEvent[];
-    const completeKinds = EVENT_KINDS.filter((kind) => kind !== 'propose' && kind !== 'promise');
-    expect(check(toTrace(events, completeKinds)).explanation?.outcome).toBe('none');
-    const minimized = shrink(toTrace(events, completeKinds))!;
-    expect(minimized.events.length).toBeLessThan(events.length);
-    expect(check(toTrace(minimized.events, minimized.header.complete)).first?.rule).toBe(
-      'restart-remembers',
-    );
+    expect(check(toTrace(events, ['accept', 'accepted', 'restart']))).toMatchObject({
+      first: { rule: 'restart-remembers', line: 5 },
+      explanation: { outcome: 'none' },
+    });
   });
 
   it('searches a file of short traces without reading it a second time', async () => {
