@@ -41,23 +41,16 @@ export const createCheckingConsumer =
       );
     const check = new TraceCheck(checkProfileOf(header), header, trust, options);
     let lastLine = headerPosition.line;
+    const deferred = new DeferredFailure(headerPosition);
     const skipLines: LineSkipper = (bytes, start, line) => {
-      try {
-        const skipResult = check.skip!(bytes, start, line);
-        if (skipResult !== null) lastLine = line + skipResult.lines - 1;
-        return skipResult;
-      } catch (error) {
-        throw asTraceError(error, headerPosition, line);
-      }
+      const skipResult = deferred.attempt(() => check.skip!(bytes, start, line), line) ?? null;
+      if (skipResult !== null) lastLine = line + skipResult.lines - 1;
+      return skipResult;
     };
     return {
       event: (event, line) => {
         lastLine = line;
-        try {
-          check.push(event, line);
-        } catch (error) {
-          throw asTraceError(error, headerPosition, line);
-        }
+        deferred.attempt(() => check.push(event, line), line);
       },
       // The fast path consumes repetitive lines without parsing them. It is disabled if the header
       // declares an event count, because the trace reader must see every event to verify that
@@ -70,31 +63,61 @@ export const createCheckingConsumer =
           headerLine: headerPosition.line,
           warnings,
         };
-        try {
-          onDone({ traceInfo, lastLine, ...check.diagnose(traceInfo) });
-        } catch (error) {
-          throw asTraceError(error, headerPosition, lastLine);
-        }
+        onDone({ traceInfo, lastLine, ...deferred.diagnose(check, traceInfo, lastLine) });
       },
     };
   };
 
 /**
- * Converts a LimitError into a TraceError for the current trace only, so that the other traces are
- * still checked.
+ * Holds back a checker's unexpected exception until its trace's result is asked for, so that the
+ * file's other traces are still read.
  */
-const asTraceError = (error: unknown, headerPosition: SourcePosition, line: number): unknown =>
-  error instanceof LimitError
-    ? traceError(
+export class DeferredFailure {
+  private hasFailed = false;
+  private error: unknown;
+
+  constructor(private readonly headerPosition: SourcePosition) {}
+
+  /** Keeps the exception for later. An input error or a limit ends the reading at once. */
+  private record(error: unknown, line: number): void {
+    if (error instanceof TraceError) throw error;
+    if (error instanceof LimitError)
+      throw traceError(
         'LIMIT',
-        { ...headerPosition, line },
+        { ...this.headerPosition, line },
         {
           expected: 'a trace small enough to check in memory',
           got: error.message,
           hint: error.hint,
         },
-      )
-    : error;
+      );
+    this.hasFailed = true;
+    this.error = error;
+  }
+
+  /** Diagnoses the trace. Only the result's `finish` throws an unexpected exception. */
+  diagnose(check: TraceCheck, traceInfo: TraceInfo, lastLine: number): PendingResult {
+    const pending = this.attempt(() => check.diagnose(traceInfo), lastLine);
+    const replay = pending?.replay;
+    return {
+      replay: replay && ((event, line) => this.attempt(() => replay(event, line), line)),
+      finish: () => {
+        if (this.hasFailed) throw this.error;
+        return pending!.finish();
+      },
+    };
+  }
+
+  /** Runs the action unless an earlier one has failed. */
+  attempt<Result>(action: () => Result, line: number): Result | undefined {
+    try {
+      return this.hasFailed ? undefined : action();
+    } catch (error) {
+      this.record(error, line);
+      return undefined;
+    }
+  }
+}
 
 /**
  * Reads a file a second time for those of its traces whose diagnosis needs the events again.

@@ -35,6 +35,8 @@ async function withDelayedOptimization(action: () => Promise<unknown>): Promise<
 /** Parses the arguments, runs the named command and sets the exit code. */
 export async function start(commandName: string | undefined): Promise<void> {
   ignoreBrokenPipes();
+  // Node's own exit code for an uncaught exception is 1, which means `unsafe`.
+  process.on('uncaughtException', (error) => process.exit(reportFailure(error)));
   try {
     goToUserFolder();
     const rootCommand = await createProgram(commandName);

@@ -5,8 +5,12 @@
 import type { Limits } from '../../check/evidence/limits.js';
 import { limitOf } from '../../check/evidence/limits.js';
 import type { CheckReporter } from '../../report/formats/check-reporter.js';
-import type { ErrorDetails, TraceErrorCode, TraceLocation } from '../../trace/parse/errors.js';
-import { TraceError } from '../../trace/parse/errors.js';
+import type {
+  ErrorDetails,
+  TraceError,
+  TraceErrorCode,
+  TraceLocation,
+} from '../../trace/parse/errors.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import type { TraceFingerprint } from '../../trace/files/hashes.js';
 import { addHash, TraceHasher } from '../../trace/files/hashes.js';
@@ -18,6 +22,8 @@ import type { ReportSettings } from './formats.js';
 import { withLogLines } from './log-lines.js';
 import type { Shard } from '../../base/shard.js';
 import { mayBeInShard, selectShardInput } from './shard.js';
+import { toInputError, toTraceError } from '../terminal/failure.js';
+import type { TraceInfo } from '../../check/types/profile.js';
 import { VERSION } from '../terminal/version.js';
 import type { TraceIdentity } from '../../report/check/check-report.js';
 import type { Trust } from '../../check/evidence/types.js';
@@ -54,12 +60,14 @@ export interface CheckedTrace extends TallyEntry {
   readonly reportFragment: unknown;
 }
 
-/** An input error, as plain data that can be sent between threads. */
+/** An input error or internal error, as plain data that can be sent between threads. */
 export interface InputFailure {
   readonly kind: 'misread';
   readonly code: TraceErrorCode;
   readonly location: TraceLocation;
   readonly finding: ErrorDetails;
+  /** True if the error concerns one complete trace, so that the rest of the file is still read. */
+  readonly isConfinedToTrace?: true;
 }
 
 /**
@@ -223,8 +231,8 @@ export async function* checkFile(
         if (fingerprint.line === shardInput.lastHeaderLine) break;
       }
     }
-  } catch (error) {
-    if (!(error instanceof TraceError)) throw error;
+  } catch (thrown) {
+    const error = toInputError(thrown, { file });
     yield* pendingTraces.results();
     const { line = 0 } = error.location;
     const failingTrace = traceHasher.fingerprints
@@ -368,18 +376,19 @@ class PendingTraces {
         this.reopen,
       );
     } catch (error) {
-      // The first pass read the file without error, so the file must have changed between the two
-      // passes.
-      if (!(error instanceof TraceError)) throw error;
-      yield toInputFailure(error);
+      // The first pass read the file without error, so the file has probably changed since.
+      yield toInputFailure(
+        toInputError(error, { file: pendingTraces[0]!.firstPass.traceInfo.file }),
+      );
       return;
     }
     for (const { firstPass, fingerprint } of pendingTraces) {
       if (isRefused(firstPass.traceInfo, task))
         yield { kind: 'refused', trace: { ...firstPass.traceInfo, events: [] } };
       else
-        yield toCheckedTrace(
-          await withLogLines(firstPass.finish()),
+        yield await outcomeOfCheck(
+          firstPass.traceInfo,
+          firstPass.finish,
           { checker: VERSION, sha256: fingerprint.sha256 },
           this.reporter,
         );
@@ -405,19 +414,26 @@ export const trustOf = ({ strict }: Pick<CheckTask, 'strict'>): Trust =>
 const isRefused = ({ warnings }: Pick<Trace, 'warnings'>, { strict }: CheckTask): boolean =>
   strict && warnings.length > 0;
 
-export function toCheckedTrace(
-  result: CheckResult,
+/** Finishes the check of one trace and renders its result. A failure affects no other trace. */
+export async function outcomeOfCheck(
+  trace: TraceInfo,
+  finish: () => CheckResult | Promise<CheckResult>,
   identity: TraceIdentity,
   reporter: CheckReporter,
-): CheckedTrace {
-  return {
-    kind: 'judged',
-    file: result.trace.file,
-    line: result.trace.headerLine,
-    ...toTallyEntry(result),
-    reportFragment:
-      reporter.fragments === null ? result : reporter.fragments.render(result, identity),
-  };
+): Promise<CheckedTrace | InputFailure> {
+  try {
+    const result = await withLogLines(await finish());
+    return {
+      kind: 'judged',
+      file: result.trace.file,
+      line: result.trace.headerLine,
+      ...toTallyEntry(result),
+      reportFragment:
+        reporter.fragments === null ? result : reporter.fragments.render(result, identity),
+    };
+  } catch (error) {
+    return { ...toInputFailure(toTraceError(error, trace)), isConfinedToTrace: true };
+  }
 }
 
 export const toInputFailure = ({

@@ -25,7 +25,15 @@ import { createProgressLine } from '../terminal/progress.js';
 import { parseShardOption } from './shard.js';
 import { shippedPath } from '../terminal/shipped.js';
 import { textWidth, wantsColour } from '../terminal/terminal.js';
-import { addToTally, toTallyEntry, emptyTally, exitCodeForTally, formatTally } from './tally.js';
+import { TraceError } from '../../trace/parse/errors.js';
+import {
+  addErrorToTally,
+  addToTally,
+  toTallyEntry,
+  emptyTally,
+  exitCodeForTally,
+  formatTally,
+} from './tally.js';
 import { assertNotAnInput } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
 
@@ -155,10 +163,10 @@ async function checkFiles(
     else if (shard !== null) console.error(run.summary);
     process.exitCode = exitCodeForTally(run.tally, strict);
     // Save the `--linearize` output last, so that the findings are reported even if saving fails.
-    if (run.tally.badFiles === 0) orderOutput?.save();
+    if (run.tally.badFiles + run.tally.internalErrors === 0) orderOutput?.save();
     else if (orderOutput !== undefined)
       console.error(
-        `paxcheck: ${options.linearize} was not written, because some input files are invalid.`,
+        `paxcheck: ${options.linearize} was not written, because some input could not be checked.`,
       );
   } finally {
     orderOutput?.remove();
@@ -215,8 +223,9 @@ async function checkLive(
         options,
         createInterruptSignal(),
       ))) {
-    printLiveResult(result, options);
-    addToTally(tally, toTallyEntry(result));
+    const printed = printLiveResult(result, options);
+    if (printed instanceof TraceError) addErrorToTally(tally, printed);
+    else addToTally(tally, toTallyEntry(printed));
   }
   if (options.format === 'text') console.log(formatTally(tally));
   process.exitCode = exitCodeForTally(tally, options.strict);

@@ -8,10 +8,10 @@ import { stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { LogMap } from '../../map/map-file.js';
-import { TraceError } from '../../trace/parse/errors.js';
+import { isInternalError, TraceError } from '../../trace/parse/errors.js';
 import { createProgressLine } from '../terminal/progress.js';
-import type { FollowOptions } from './follow.js';
-import { printLiveResult } from './follow.js';
+import type { FollowOptions, LiveResult } from './follow.js';
+import { findingsKeyOf, printLiveResult } from './follow.js';
 import { mappedSources } from './mapped.js';
 import { CheckRun } from './run.js';
 
@@ -32,7 +32,7 @@ export async function followLogs(
   map: LogMap,
   options: FollowOptions,
   stopSignal: AbortSignal,
-): Promise<CheckResult[]> {
+): Promise<LiveResult[]> {
   let [reportedFindings, checkedSizes] = ['', ''];
   for (;;) {
     const isFinalCheck = stopSignal.aborted;
@@ -42,10 +42,8 @@ export async function followLogs(
       checkedSizes = sizes;
       const results = await checkCurrentContents(files, map, options, isFinalCheck);
       if (isFinalCheck) return results;
-      const failingResults = results.filter(({ findings }) => findings.length > 0);
-      const currentFindings = JSON.stringify(
-        failingResults.map(({ findings }) => findings.map(({ rule, line }) => [rule, line])),
-      );
+      const failingResults = results.filter((result) => findingsKeyOf(result) !== '');
+      const currentFindings = JSON.stringify(failingResults.map(findingsKeyOf));
       if (currentFindings !== reportedFindings)
         for (const result of failingResults) printLiveResult(result, options);
       reportedFindings = currentFindings;
@@ -73,15 +71,15 @@ async function checkCurrentContents(
   map: LogMap,
   { json: _, ...options }: FollowOptions,
   isFinalCheck: boolean,
-): Promise<CheckResult[]> {
-  const results: CheckResult[] = [];
-  const rethrow = (error: unknown): never => {
-    throw error;
-  };
+): Promise<LiveResult[]> {
+  const results: LiveResult[] = [];
   const reporter = {
     result: (result: CheckResult) => void results.push(result),
     fragments: null,
-    error: rethrow,
+    error: (error: TraceError) => {
+      if (!isInternalError(error)) throw error;
+      results.push(error);
+    },
     strictError: () => undefined,
     end: () => '',
   };

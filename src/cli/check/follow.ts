@@ -6,7 +6,9 @@ import { checkJson } from '../../report/check/check-report.js';
 import { formatTraceReport } from '../../report/check/summary-text.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
 import { nextCommandsFor } from '../terminal/next-commands.js';
-import { traceError } from '../../trace/parse/errors.js';
+import { jsonReporter } from '../../report/formats/check-json.js';
+import { reportFailure, toTraceError } from '../terminal/failure.js';
+import { TraceError, traceError } from '../../trace/parse/errors.js';
 import { openTrace } from '../../trace/files/files.js';
 import { followFile } from '../../trace/files/live-file.js';
 import { extractEmbeddedTrace } from '../../trace/files/embedded-trace.js';
@@ -19,7 +21,7 @@ import { paintVerdict } from '../terminal/terminal.js';
 import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
 import { TraceCheck } from '../../check/pipeline.js';
 import { checkProfileOf } from '../../check/profiles/profiles.js';
-import { replayAll } from '../../check/read.js';
+import { DeferredFailure, replayAll } from '../../check/read.js';
 import { checkOptionsOf, trustOf } from './check-file.js';
 
 export interface FollowOptions extends CheckOptions {
@@ -30,11 +32,15 @@ export interface FollowOptions extends CheckOptions {
   readonly map?: string | undefined;
 }
 
+/** A trace's result, or the internal error that prevented it. */
+export type LiveResult = CheckResult | TraceError;
+
 /** The state of the trace that is currently being written. */
 interface LiveTrace {
   readonly header: TraceHeader;
   readonly headerLine: number;
   readonly check: TraceCheck;
+  readonly deferredFailure: DeferredFailure;
   lastLine: number;
   /** True if an event since the last report may have introduced a violation. */
   mayHaveNewViolation: boolean;
@@ -53,8 +59,8 @@ export async function followTraceFile(
   file: string,
   options: FollowOptions,
   stopSignal: AbortSignal,
-): Promise<CheckResult[]> {
-  const results: CheckResult[] = [];
+): Promise<LiveResult[]> {
+  const results: LiveResult[] = [];
   let currentTrace: LiveTrace | undefined;
   let endedTraces: LiveTrace[] = [];
   const openLiveTrace: TraceOpener = (context, headerLocation) => {
@@ -88,6 +94,7 @@ export async function followTraceFile(
         checkOptionsOf(options),
         { isLive: true },
       ),
+      deferredFailure: new DeferredFailure(headerLocation),
       lastLine: headerLocation.line,
       mayHaveNewViolation: false,
       reportedFindings: '',
@@ -96,7 +103,9 @@ export async function followTraceFile(
     return {
       event: (event, line) => {
         liveTrace.lastLine = line;
-        if (liveTrace.check.push(event, line)) liveTrace.mayHaveNewViolation = true;
+        const { check, deferredFailure } = liveTrace;
+        if (deferredFailure.attempt(() => check.push(event, line), line) !== false)
+          liveTrace.mayHaveNewViolation = true;
       },
       end: () => undefined,
     };
@@ -135,30 +144,52 @@ async function reportNewFindings(
   if (!currentTrace.mayHaveNewViolation) return;
   currentTrace.mayHaveNewViolation = false;
   const result = await currentCheckResult(file, currentTrace);
-  const findings = result.findings.map(({ line, rule }) => `${line} ${rule}`).join();
+  const findings = findingsKeyOf(result);
   if (findings === currentTrace.reportedFindings) return;
   currentTrace.reportedFindings = findings;
   printLiveResult(result, options);
 }
 
-export function printLiveResult(result: CheckResult, options: FollowOptions): void {
-  if (options.json) {
-    console.log(toPrintableJson(checkJson(result)));
-    return;
+/** Returns a text that changes with a result's violations or error. It is empty if there are none. */
+export const findingsKeyOf = (result: LiveResult): string =>
+  result instanceof TraceError
+    ? result.code
+    : result.findings.map(({ line, rule }) => `${line} ${rule}`).join();
+
+/** Prints a result and returns it. If it cannot be rendered, prints and returns that error. */
+export function printLiveResult(result: LiveResult, options: FollowOptions): LiveResult {
+  if (result instanceof TraceError) {
+    if (options.json) jsonReporter(console.log).error(result);
+    else reportFailure(result);
+    return result;
   }
+  try {
+    console.log(formatLiveResult(result, options));
+    return result;
+  } catch (error) {
+    return printLiveResult(toTraceError(error, result.trace), options);
+  }
+}
+
+function formatLiveResult(result: CheckResult, options: FollowOptions): string {
+  if (options.json) return toPrintableJson(checkJson(result));
   const textOptions = { paint: paintVerdict, width: options.width };
-  const lines = formatTraceReport(result, textOptions, nextCommandsFor(result, options));
-  console.log(`${lines.join('\n')}\n`);
+  return `${formatTraceReport(result, textOptions, nextCommandsFor(result, options)).join('\n')}\n`;
 }
 
 async function currentCheckResult(
   file: string,
-  { header, headerLine, check, lastLine }: LiveTrace,
-): Promise<CheckResult> {
+  { header, headerLine, check, deferredFailure, lastLine }: LiveTrace,
+): Promise<LiveResult> {
   const traceInfo = { file, header, headerLine, warnings: [] };
-  const pendingDiagnosis = check.diagnose(traceInfo);
+  const pendingDiagnosis = deferredFailure.diagnose(check, traceInfo, lastLine);
   await replayAll([{ traceInfo, lastLine, ...pendingDiagnosis }], () => openTrace(file).input);
-  return pendingDiagnosis.finish();
+  try {
+    return pendingDiagnosis.finish();
+  } catch (error) {
+    if (error instanceof TraceError) throw error;
+    return toTraceError(error, traceInfo);
+  }
 }
 
 /**

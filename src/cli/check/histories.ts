@@ -3,13 +3,12 @@ import { createHash } from 'node:crypto';
 import { checkTrace } from '../../check/pipeline.js';
 import { readHistoryFile } from '../../map/history/history-file.js';
 import type { CheckReporter } from '../../report/formats/check-reporter.js';
-import { TraceError } from '../../trace/parse/errors.js';
 import { addHash, hashOfText } from '../../trace/files/hashes.js';
 import type { Trace } from '../../trace/trace.js';
+import { toInputError } from '../terminal/failure.js';
 import { VERSION } from '../terminal/version.js';
 import type { FileOutcome, CheckTask } from './check-file.js';
-import { toCheckedTrace, toInputFailure, checkOptionsOf } from './check-file.js';
-import { withLogLines } from './log-lines.js';
+import { outcomeOfCheck, toInputFailure, checkOptionsOf } from './check-file.js';
 import { isInShard } from './shard.js';
 
 /** A history file that has not been opened yet. */
@@ -28,8 +27,7 @@ export async function* checkHistory(
   try {
     registers = await readHistoryFile(file, task, (chunk) => hash.update(chunk));
   } catch (error) {
-    if (!(error instanceof TraceError)) throw error;
-    yield toInputFailure(error);
+    yield toInputFailure(toInputError(error, { file }));
     return;
   }
   const fileHash = hash.digest('hex');
@@ -39,8 +37,9 @@ export async function* checkHistory(
     const sha256 = id === undefined ? fileHash : hashOfText(`${fileHash} ${id}`);
     hashSum = addHash(hashSum, sha256);
     if (isInShard(task.shard, sha256))
-      yield toCheckedTrace(
-        await withLogLines(checkTrace(trace, 'log', checkOptionsOf(task))),
+      yield await outcomeOfCheck(
+        trace,
+        () => checkTrace(trace, 'log', checkOptionsOf(task)),
         { checker: VERSION, sha256 },
         reporter,
       );

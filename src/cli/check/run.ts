@@ -7,7 +7,8 @@ import { formatStrictError, listStrictErrors } from '../../report/check/problems
 import type { TraceIdentity } from '../../report/check/check-report.js';
 import type { CheckReporter } from '../../report/formats/check-reporter.js';
 import type { InputSummary, ReadFile } from '../../report/formats/inputs.js';
-import { TraceError, traceError } from '../../trace/parse/errors.js';
+import type { TraceError } from '../../trace/parse/errors.js';
+import { traceError } from '../../trace/parse/errors.js';
 import { showText } from '../../trace/parse/show.js';
 import { openTrace } from '../../trace/files/files.js';
 import type { TraceFingerprint } from '../../trace/files/hashes.js';
@@ -22,21 +23,20 @@ import type {
   NodeLogPart,
   CheckTask,
 } from './check-file.js';
-import { checkFile, toCheckedTrace, checkOptionsOf, trustOf } from './check-file.js';
+import { checkFile, outcomeOfCheck, checkOptionsOf, trustOf } from './check-file.js';
 import { reporterFor } from './formats.js';
 import type { CheckSource } from './sources.js';
 import { maxUsableThreads, planThreads, findShareableFile } from './sources.js';
 import { checkInThreads, checkSharedFile } from './threads.js';
-import { reportFailure } from '../terminal/failure.js';
+import { reportFailure, toInputError } from '../terminal/failure.js';
 import { checkHistory } from './histories.js';
-import { withLogLines } from './log-lines.js';
 import type { OrderFile } from './order-file.js';
 import type { ProgressLine } from '../terminal/progress.js';
 import { InputLog } from './input-log.js';
 import { repeatedHeaderError, LineRelocator } from './rotated.js';
 import { formatShard } from '../../base/shard.js';
 import { isInShard } from './shard.js';
-import { addToTally, emptyTally, formatTally, countTraces } from './tally.js';
+import { addErrorToTally, addToTally, emptyTally, formatTally, countTraces } from './tally.js';
 import { VERSION } from '../terminal/version.js';
 import type { NodeLog } from '../../check/types/profile.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -76,8 +76,8 @@ export class CheckRun {
   private lastMappedRunKey: string | undefined;
   /** The per-node logs of the run that a map is producing. */
   private readonly mappedRunLogs: Trace[] = [];
-  /** The number of input errors that were found while checking a run, and so affect no other run. */
-  private invalidRunCount = 0;
+  /** The number of errors that occurred while checking one trace, and so affect no other trace. */
+  private confinedErrorCount = 0;
   /**
    * For each input that was translated from application logs, the name of the map (log-format
    * definition) used.
@@ -161,7 +161,7 @@ export class CheckRun {
    */
   get summaryJson(): Readonly<Record<string, unknown>> & { readonly inputs: InputSummary } {
     const { shard, strict } = this.task;
-    const { verdicts, badFiles, untested } = this.tally;
+    const { verdicts, badFiles, internalErrors, untested } = this.tally;
     return {
       format: 'paxcheck-summary',
       version: 1,
@@ -174,6 +174,7 @@ export class CheckRun {
       contents: this.hashSum.toString(16).padStart(64, '0'),
       verdicts,
       notUnderstood: badFiles,
+      ...(internalErrors > 0 && { internalErrors }),
       untested,
       ...(this.skippedLineCount > 0 && { passedOver: this.skippedLineCount }),
       inputs: this.inputs.summary,
@@ -267,6 +268,7 @@ export class CheckRun {
         this.recordCheckedTrace(outcome);
         break;
       case 'misread':
+        if (outcome.isConfinedToTrace === true) this.confinedErrorCount++;
         if (outcome.code === 'FILE_NOT_READABLE') this.inputs.removeReadFile(outcome.location.file);
         this.reportRelocatedError(traceError(outcome.code, outcome.location, outcome.finding));
         break;
@@ -325,10 +327,16 @@ export class CheckRun {
   }
 
   private recordCheckedTrace({ reportFragment, ...tallyEntry }: CheckedTrace): void {
-    addToTally(this.tally, tallyEntry);
-    if (this.reporter.fragments === null)
-      this.reporter.result(this.relocator.result(reportFragment as CheckResult));
-    else this.reporter.fragments.add(reportFragment);
+    try {
+      if (this.reporter.fragments === null)
+        this.reporter.result(this.relocator.result(reportFragment as CheckResult));
+      else this.reporter.fragments.add(reportFragment);
+      addToTally(this.tally, tallyEntry);
+    } catch (error) {
+      this.confinedErrorCount++;
+      const { file, line } = tallyEntry;
+      this.reportRelocatedError(toInputError(error, { file, line }));
+    }
   }
 
   private recordRefusedTrace(trace: Trace): void {
@@ -344,9 +352,9 @@ export class CheckRun {
     this.reportError(this.relocator.error(error));
   }
 
-  /** Counts and reports an input error. */
+  /** Counts and reports an input error or an internal error. */
   private reportError(error: TraceError): void {
-    this.tally.badFiles++;
+    addErrorToTally(this.tally, error);
     this.reporter.error(error);
     if (this.task.format !== 'json') reportFailure(error);
   }
@@ -365,7 +373,7 @@ export class CheckRun {
   }
 
   private get mayLackNodeLogs(): boolean {
-    return this.tally.badFiles > this.invalidRunCount;
+    return this.tally.badFiles + this.tally.internalErrors > this.confinedErrorCount;
   }
 
   /**
@@ -421,23 +429,19 @@ export class CheckRun {
     runLogs: readonly [Trace, ...Trace[]],
     identity: TraceIdentity,
   ): Promise<void> {
-    try {
-      const logs = runLogs.map((trace) => this.toNodeLog(trace));
+    const finish = async (): Promise<CheckResult> => {
       const result = await checkNodeLogs(
-        logs,
+        runLogs.map((trace) => this.toNodeLog(trace)),
         trustOf(this.task),
         checkOptionsOf(this.task),
         this.orderOutput,
       );
       this.orderOutput?.end();
-      this.recordCheckedTrace(
-        toCheckedTrace(await withLogLines(result), identity, this.relocatingReporter),
-      );
-    } catch (error) {
-      if (!(error instanceof TraceError)) throw error;
-      this.invalidRunCount++;
-      this.reportRelocatedError(error);
-    }
+      return result;
+    };
+    const outcome = await outcomeOfCheck(runLogs[0], finish, identity, this.relocatingReporter);
+    if (outcome.kind === 'judged') this.recordCheckedTrace(outcome);
+    else this.recordOutcome(outcome);
   }
 
   private toNodeLog(trace: Trace): NodeLog {

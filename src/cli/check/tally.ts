@@ -1,6 +1,8 @@
 /** Counts the verdicts of many traces, and derives the summary line and the exit code. */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
+import type { TraceError } from '../../trace/parse/errors.js';
+import { isInternalError } from '../../trace/parse/errors.js';
 import { EXIT, exitCodeOf } from '../terminal/exit-code.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -9,6 +11,8 @@ import { isUntested } from '../../check/verdict.js';
 export interface Tally {
   readonly verdicts: Record<Verdict, number>;
   badFiles: number;
+  /** The number of traces or files that have no verdict because of a bug in paxcheck. */
+  internalErrors: number;
   /** The number of traces that exercised no rule. They also count as inconclusive. */
   untested: number;
   /**
@@ -32,6 +36,7 @@ export interface Tally {
 export const emptyTally = (): Tally => ({
   verdicts: { conforms: 0, deviates: 0, unsafe: 0, inconclusive: 0 },
   badFiles: 0,
+  internalErrors: 0,
   untested: 0,
   untestedKeys: 0,
   violations: 0,
@@ -66,6 +71,11 @@ export function addToTally(tally: Tally, entry: TallyEntry): void {
   if (entry.isUntested && entry.isPerKeyTrace) tally.untestedKeys++;
 }
 
+export function addErrorToTally(tally: Tally, error: TraceError): void {
+  if (isInternalError(error)) tally.internalErrors++;
+  else tally.badFiles++;
+}
+
 export const countTraces = ({ verdicts }: Tally): number =>
   Object.values(verdicts).reduce((sum, traceCount) => sum + traceCount, 0);
 
@@ -73,11 +83,9 @@ export const countTraces = ({ verdicts }: Tally): number =>
  * Returns the exit code for a tally. `isComplete` is false if some traces may be missing, in which
  * case the check cannot pass.
  */
-export function exitCodeForTally(
-  { verdicts, badFiles, untested, untestedKeys, violations, skippedWithEvents }: Tally,
-  strict: boolean,
-  isComplete = true,
-): number {
+export function exitCodeForTally(tally: Tally, strict: boolean, isComplete = true): number {
+  const { verdicts, badFiles, untested, untestedKeys, violations, skippedWithEvents } = tally;
+  if (tally.internalErrors > 0) return EXIT.internalError;
   if (verdicts.unsafe > 0) return EXIT.unsafe;
   if (badFiles > 0) return EXIT.badInput;
   if (violations > 0 && strict) return exitCodeOf('deviates', strict);
@@ -95,8 +103,9 @@ export function formatTally(tally: Tally, totalTraces = countTraces(tally)): str
   const parts = (Object.entries(tally.verdicts) as [Verdict, number][])
     .filter(([, traceCount]) => traceCount > 0)
     .map(([verdict, traceCount]) => `${traceCount} ${paintVerdict(verdict)}`);
-  const { badFiles, untested, skippedWithEvents } = tally;
+  const { badFiles, internalErrors, untested, skippedWithEvents } = tally;
   if (badFiles > 0) parts.push(`${plural(badFiles, 'file')} not understood`);
+  if (internalErrors > 0) parts.push(plural(internalErrors, 'internal error'));
   if (untested > 0) parts.push(`${untested} exercised no safety rule`);
   const skippedNote =
     skippedWithEvents > 0

@@ -118,7 +118,8 @@ export async function* checkSharedFile(
         // Every thread produces the same file summary, so yield it only once.
         if (outcome.kind !== 'census' || earliestShare === pendingShares[0]) yield outcome;
         if (outcome.kind === 'census') return;
-        if (outcome.kind === 'misread') shares.splice(0, shares.length, earliestShare);
+        if (outcome.kind === 'misread' && outcome.isConfinedToTrace !== true)
+          shares.splice(0, shares.length, earliestShare);
       }
       await pool.nextMessage();
     }

@@ -48,4 +48,4 @@ export const FORMAT_NOTE =
 
 export const SUITE_EXIT_CODES =
   '0 conforms or deviates, 1 unsafe, 2 inconclusive, 3 invalid input file, ' +
-  '4 adapter failed, 5 nothing tested, 64 wrong usage.';
+  '4 adapter failed, 5 nothing tested, 64 usage error';

@@ -27,7 +27,7 @@ const HELP: HelpPage = {
       'the new ballot only exceeds its previous ballot. With never, the leader gives up.',
     'This command does not check safety; use paxcheck explore for that.',
   ],
-  exitCodes: '0 live, 1 stuck, 2 state limit reached, 64 usage error.',
+  exitCodes: '0 live, 1 stuck, 2 state limit reached, 64 usage error',
 };
 
 export const liveCommand = () =>

@@ -28,8 +28,7 @@ const HELP: HelpPage = {
       'the role "legitimate" are safe variants that correct implementations use.',
     `${PROTOCOLS_HELP} whole-log is a Raft-like protocol; membership, snapshots and reads add those features to it. execution models state machines that execute a replicated log. commands models client retries, batches and replies. deletion is a register whose key can be deleted.`,
   ],
-  exitCodes:
-    '0 all verdicts are as expected, 1 a mutant got an unexpected verdict, 64 usage error.',
+  exitCodes: '0 all verdicts are as expected, 1 a mutant got an unexpected verdict, 64 usage error',
 };
 
 const LIST_FOOTER = `

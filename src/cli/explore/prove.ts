@@ -48,7 +48,7 @@ const HELP: HelpPage = {
       'intersects every phase 2 quorum. With any, quorums need not intersect, so the proof fails.',
   ],
   exitCodes:
-    '0 proved, 1 an obligation fails, 2 inconclusive, 5 Z3 is not installed, 64 usage error.',
+    '0 proved, 1 an obligation fails, 2 inconclusive, 5 Z3 is not installed, 64 usage error',
 };
 
 const EXIT_CODE_BY_VERDICT: Readonly<Record<Proof['verdict'], number>> = {

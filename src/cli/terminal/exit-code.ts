@@ -9,6 +9,7 @@ export const EXIT = {
   adapterFailed: 4,
   nothingTested: 5,
   usage: 64,
+  internalError: 70,
 } as const;
 
 /**

@@ -3,7 +3,15 @@ import { CheckpointError } from '../../engine/threads/errors.js';
 import { ModelError } from '../../engine/general/model-error.js';
 import { LimitError } from '../../base/base.js';
 import { TempFolderError } from '../../base/temp-error.js';
-import { TraceError, describeError } from '../../trace/parse/errors.js';
+import type { SourcePosition } from '../../trace/parse/errors.js';
+import {
+  TraceError,
+  describeError,
+  isInternalError,
+  traceError,
+} from '../../trace/parse/errors.js';
+import { showJson, toPrintable } from '../../trace/parse/show.js';
+import type { Trace } from '../../trace/trace.js';
 import { escapeWorkflowCommands } from '../../report/text/terminal.js';
 import { EXIT } from './exit-code.js';
 import { UsageError } from './usage-error.js';
@@ -11,27 +19,58 @@ import { UsageError } from './usage-error.js';
 /** Errors can quote log text, which a CI runner must not take for a command. */
 const printSafely = (text: string): void => console.error(escapeWorkflowCommands(text));
 
-function printError(error: Error & { readonly hint: string }, exitCode: number): number {
-  printSafely(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
-  return exitCode;
+/** Returns the exit code for an error that a user can fix, or undefined for any other error. */
+function exitCodeForError(error: unknown): number | undefined {
+  if (error instanceof UsageError) return EXIT.usage;
+  if (error instanceof ModelError) return EXIT.badInput;
+  if (error instanceof LimitError) return EXIT.inconclusive;
+  if (error instanceof CheckpointError)
+    return error.code === 'NOT_WRITABLE' ? EXIT.usage : EXIT.badInput;
+  if (error instanceof TempFolderError) return error.isFull ? EXIT.inconclusive : EXIT.usage;
+  return undefined;
 }
+
+const stackOf = (error: unknown): string =>
+  error instanceof Error ? (error.stack ?? error.message) : String(error);
 
 /** Prints the error to stderr and returns the exit code for it. */
 export function reportFailure(error: unknown): number {
   if (error instanceof TraceError) {
     printSafely(describeError(error));
-    return EXIT.badInput;
+    return isInternalError(error) ? EXIT.internalError : EXIT.badInput;
   }
-  if (error instanceof UsageError) return printError(error, EXIT.usage);
-  if (error instanceof ModelError) return printError(error, EXIT.badInput);
-  if (error instanceof LimitError) return printError(error, EXIT.inconclusive);
-  if (error instanceof CheckpointError)
-    return printError(error, error.code === 'NOT_WRITABLE' ? EXIT.usage : EXIT.badInput);
-  if (error instanceof TempFolderError)
-    return printError(error, error.isFull ? EXIT.inconclusive : EXIT.usage);
-  console.error(
-    'paxcheck: An internal error occurred. Please report it, with this stack trace:\n' +
-      (error instanceof Error ? (error.stack ?? error.message) : String(error)),
+  const exitCode = exitCodeForError(error);
+  if (exitCode !== undefined) {
+    const { message, hint } = error as Error & { readonly hint: string };
+    printSafely(`paxcheck: ${message}\n  hint: ${hint}`);
+    return exitCode;
+  }
+  printSafely(
+    `paxcheck: An internal error occurred. Please report it, with this stack trace:\n${stackOf(error)}`,
   );
-  return EXIT.inconclusive;
+  return EXIT.internalError;
 }
+
+/** The message, and enough calls to locate a bug. */
+const REPORTED_STACK_LINES = 6;
+
+/**
+ * Converts what was thrown while one input was checked into an error about that input, so that the
+ * other inputs can still be checked. Rethrows the errors that end the whole command.
+ */
+export function toInputError(error: unknown, position: SourcePosition, id?: string): TraceError {
+  if (error instanceof TraceError) return error;
+  if (exitCodeForError(error) !== undefined) throw error;
+  const stackLines = stackOf(error).split(/\n\s*/).slice(0, REPORTED_STACK_LINES);
+  return traceError('INTERNAL_ERROR', position, {
+    expected: id === undefined ? 'a verdict' : `a verdict for the trace ${showJson(id)}`,
+    got: toPrintable(stackLines.join(' ')),
+    hint: 'this is a bug in paxcheck; please report it, with this message and the input',
+  });
+}
+
+/** Calls `toInputError` with the position and ID of a trace. */
+export const toTraceError = (
+  error: unknown,
+  { file, headerLine, header }: Pick<Trace, 'file' | 'headerLine' | 'header'>,
+): TraceError => toInputError(error, { file, line: headerLine }, header.id);

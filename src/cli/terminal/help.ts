@@ -1,6 +1,7 @@
 /** Gives a command a short `--help` and a complete `--help-all`. */
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { CommanderError, Option } from '@commander-js/extra-typings';
+import { EXIT } from './exit-code.js';
 
 export interface HelpPage {
   /** The long flags that `--help` lists. Default: all options. */
@@ -9,7 +10,7 @@ export interface HelpPage {
   readonly examples: readonly (readonly [purpose: string, command: string])[];
   /** Paragraphs that only `--help-all` shows. */
   readonly notes?: readonly string[];
-  /** The meaning of each exit code. Only commands that give a verdict list them. */
+  /** The meaning of each exit code but that of an internal error. Only commands that give a verdict list them. */
   readonly exitCodes?: string;
 }
 
@@ -43,7 +44,9 @@ function formatFooter(command: CommandUnknownOpts, page: HelpPage, isComplete: b
       '\n',
     ),
     ...(isComplete ? (page.notes ?? []).map(wrap) : []),
-    ...(page.exitCodes === undefined ? [] : [wrap(`Exit codes: ${page.exitCodes}`)]),
+    ...(page.exitCodes === undefined
+      ? []
+      : [wrap(`Exit codes: ${page.exitCodes}, ${EXIT.internalError} internal error.`)]),
   ];
   return `\n${sections.join('\n\n')}`;
 }

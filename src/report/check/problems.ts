@@ -9,6 +9,7 @@ import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { EvidenceGap } from '../../check/evidence/types.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
+import { isInternalError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { escapeWorkflowCommands } from '../text/terminal.js';
@@ -151,3 +152,9 @@ export function strictErrorJson(trace: Trace): object {
     warnings: trace.warnings,
   };
 }
+
+/** What a summary table shows in place of a verdict. */
+export type ErrorStatus = 'not understood' | 'internal error';
+
+export const errorStatusOf = (error: { readonly code: string }): ErrorStatus =>
+  isInternalError(error) ? 'internal error' : 'not understood';

@@ -4,7 +4,13 @@ import { VERDICTS } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import { toPrintable } from '../../trace/parse/show.js';
-import { placeOfProblem, listProblems, listStrictErrors } from '../check/problems.js';
+import type { ErrorStatus } from '../check/problems.js';
+import {
+  errorStatusOf,
+  placeOfProblem,
+  listProblems,
+  listStrictErrors,
+} from '../check/problems.js';
 import type { CheckReporter, FragmentReporter } from './check-reporter.js';
 import { reportInFragments } from './check-reporter.js';
 import { describeVerdict, formatTraceTitle } from '../check/check-report.js';
@@ -31,7 +37,7 @@ interface TraceFragment {
 
 const summaryRow = (
   file: string,
-  verdict: Verdict | 'not understood',
+  verdict: Verdict | ErrorStatus,
   ...lines: string[]
 ): SummaryRow => ({
   priorityRank: (VERDICTS as readonly string[]).indexOf(verdict),
@@ -57,8 +63,11 @@ export function githubReporter(): GithubReporter {
   const mostSevereTraces: TraceFragment[] = [];
   let traceCount = 0;
   let inputLines: readonly string[] = [];
-  const addErrorRow = (file: string, statement: string): void =>
-    void rows.push(summaryRow(file, 'not understood', statement));
+  const addErrorRow = (
+    file: string,
+    statement: string,
+    status: ErrorStatus = 'not understood',
+  ): void => void rows.push(summaryRow(file, status, statement));
   const fragments: FragmentReporter<TraceFragment> = {
     render: (result) => {
       const { verdict } = result;
@@ -95,7 +104,7 @@ export function githubReporter(): GithubReporter {
       annotations.push(
         createAnnotation(0, error.location, error.code, `${error.message}\n${error.hint}`),
       );
-      addErrorRow(error.location.file, error.message);
+      addErrorRow(error.location.file, error.message, errorStatusOf(error));
     },
     strictError: (trace) => {
       for (const { place, code, message } of listStrictErrors(trace))

@@ -7,7 +7,7 @@ import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { positionInTrace } from '../../trace/trace.js';
 import type { CheckReporter } from './check-reporter.js';
-import { listStrictErrors } from '../check/problems.js';
+import { errorStatusOf, listStrictErrors } from '../check/problems.js';
 import { describeVerdict, formatTraceTitle } from '../check/check-report.js';
 import { evidenceRows } from '../check/evidence-rows.js';
 import { formatTraceName, inputFilesOf } from '../check/places.js';
@@ -30,6 +30,7 @@ const MAX_ROWS = 1000;
 
 const STATUSES_BY_SEVERITY = [
   'unsafe',
+  'internal error',
   'not understood',
   'deviates',
   'inconclusive',
@@ -57,7 +58,7 @@ const errorRow = (
   title: string,
   { code, message }: { readonly code: string; readonly message: string },
 ): Omit<Row, 'id' | 'evidence'> => ({
-  status: 'not understood',
+  status: errorStatusOf({ code }),
   causeKey: code,
   rank: 0,
   title,

@@ -6,7 +6,7 @@ import { PALETTE } from './palette.js';
  * styles.
  */
 export const TRACE_SECTION_STYLE = `.changed td { font-weight: bold; }
-.unsafe, .wrong-word, .not-understood { color: var(--bad); font-weight: bold; }
+.unsafe, .wrong-word, .not-understood, .internal-error { color: var(--bad); font-weight: bold; }
 .deviates, .inconclusive { color: var(--odd); font-weight: bold; }
 .conforms { color: var(--good); font-weight: bold; }
 dl { display: grid; grid-template-columns: max-content 1fr; gap: .25rem 1rem; }

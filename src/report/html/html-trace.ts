@@ -4,7 +4,7 @@ import type { Finding } from '../../check/rules/finding.js';
 import { plural } from '../../base/base.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
-import { listStrictErrors } from '../check/problems.js';
+import { errorStatusOf, listStrictErrors } from '../check/problems.js';
 import { describeOtherFindings, summarizeTrace } from '../check/summary.js';
 import type { NextCommand } from '../check/summary-text.js';
 import type { ViolationSummary } from '../check/violation.js';
@@ -151,7 +151,7 @@ export const errorSection = (
 ): Html =>
   section(
     id,
-    html`<span class="not-understood">NOT UNDERSTOOD</span> ${[file, line, column].filter((part) => part !== undefined).join(':')}`,
+    html`<span class="not-understood">${errorStatusOf({ code }).toUpperCase()}</span> ${[file, line, column].filter((part) => part !== undefined).join(':')}`,
     html`<p>${message}.</p>
 <dl><dt>Expected</dt><dd>${expected}</dd><dt>Actual</dt><dd>${got}</dd>
 <dt>To fix</dt><dd>${hint}</dd><dt>Code</dt><dd><code>${code}</code></dd></dl>`,

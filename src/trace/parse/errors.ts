@@ -1,12 +1,12 @@
 /**
- * Errors in the format of a trace file. A protocol violation in the recorded run is reported as a
+ * Errors that leave a trace file without a verdict. A protocol violation in the recorded run is reported as a
  * finding, never as one of these errors. The error codes are part of the format and are listed in
  * spec/trace-format.md.
  */
 import { toPrintable } from './show.js';
 
 export const TRACE_ERROR_CODES = {
-  TraceError: ['FILE_NOT_READABLE', 'NO_FILES'],
+  TraceError: ['FILE_NOT_READABLE', 'NO_FILES', 'INTERNAL_ERROR'],
   TraceSyntaxError: [
     'INVALID_UTF8',
     'LINE_TOO_LONG',
@@ -128,10 +128,15 @@ export function traceError(
   return new ERROR_CLASSES[name](code, location, details);
 }
 
+/** Returns true if the error is paxcheck's fault, and not the input's. */
+export const isInternalError = ({ code }: { readonly code?: unknown }): boolean =>
+  code === 'INTERNAL_ERROR';
+
 /** The first sentence of each error. Maps, histories and imports share these codes with traces. */
 const SUMMARIES: Readonly<Record<TraceErrorCode, string>> = {
   FILE_NOT_READABLE: 'The file cannot be read',
   NO_FILES: 'The folder contains no file in a known format',
+  INTERNAL_ERROR: 'An internal error occurred',
   INVALID_UTF8: 'The file cannot be read as text',
   LINE_TOO_LONG: 'The line is too long',
   TRACE_CUT: 'The file ends in the middle of a line',

@@ -183,6 +183,7 @@ describe('merging verdict lines', () => {
       {
         verdicts: { conforms: 1, deviates: 1, unsafe: 0, inconclusive: 0 },
         badFiles: 0,
+        internalErrors: 0,
         untested: 0,
         untestedKeys: 0,
         violations: 0,

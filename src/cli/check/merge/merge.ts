@@ -98,13 +98,17 @@ async function mergeFile(
       }
       checkLineCount++;
       merger.add(line, { file, line: number });
+      if (line.kind === 'error' && line.countedAs === 'internalErrors')
+        console.error(
+          `paxcheck: ${toPrintable(file)}:${number} reports an internal error in ${line.place}`,
+        );
       if (line.kind === 'summary')
         declaredCounts = addLineCounts(declaredCounts ?? ZERO_LINE_COUNTS, line.declaredCounts);
       else
         actualCounts = addLineCounts(actualCounts, {
           ...ZERO_LINE_COUNTS,
           lines: 1,
-          [line.kind === 'error' ? 'notUnderstood' : line.verdict]: 1,
+          [line.kind === 'error' ? line.countedAs : line.verdict]: 1,
         });
     }
   } catch (error) {
@@ -153,6 +157,7 @@ function mergedJson(merger: VerdictMerger): object {
     traces: countTraces(tally),
     verdicts: tally.verdicts,
     notUnderstood: tally.badFiles,
+    ...(tally.internalErrors > 0 && { internalErrors: tally.internalErrors }),
     untested: tally.untested,
     duplicates: duplicateCount,
     complete: incompletenessReasons.length === 0,

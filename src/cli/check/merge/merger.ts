@@ -19,13 +19,21 @@ interface RecordedVerdict
     Pick<VerdictLine, 'checker' | 'isRun' | 'filesWithWarnings'>,
     Required<SourcePosition> {}
 
-const LINE_KINDS = ['unsafe', 'inconclusive', 'deviates', 'conforms', 'notUnderstood'] as const;
+const LINE_KINDS = [
+  'unsafe',
+  'inconclusive',
+  'deviates',
+  'conforms',
+  'notUnderstood',
+  'internalErrors',
+] as const;
 const LINE_KIND_LABELS: Readonly<Record<(typeof LINE_KINDS)[number], string>> = {
   unsafe: 'unsafe',
   inconclusive: 'inconclusive',
   deviates: 'deviating',
   conforms: 'conforming',
   notUnderstood: 'error',
+  internalErrors: 'internal error',
 };
 
 export class VerdictMerger {
@@ -38,7 +46,7 @@ export class VerdictMerger {
   strict: boolean;
   readonly inputs = new InputLog();
   private readonly verdictByHash = new Map<string, RecordedVerdict>();
-  private readonly errors = new Set<string>();
+  private readonly errors = { notUnderstood: new Set<string>(), internalErrors: new Set<string>() };
   private readonly versions = new Map<string, string>();
   /**
    * Tracks jobs that ran with `--shard i/n`. For each n, it records which shards wrote a summary
@@ -66,7 +74,7 @@ export class VerdictMerger {
    * trace a different verdict.
    */
   add(line: VerdictLine | ErrorLine | SummaryLine, sourcePosition: Required<SourcePosition>): void {
-    if (line.kind === 'error') this.errors.add(line.key);
+    if (line.kind === 'error') this.errors[line.countedAs].add(line.key);
     else if (line.kind === 'summary') this.addSummary(line);
     else this.addVerdict(line, sourcePosition);
   }
@@ -153,7 +161,12 @@ export class VerdictMerger {
    */
   get tally(): Tally {
     const { badFiles } = this;
-    const tally = { ...emptyTally(), badFiles, skippedWithEvents: this.inputs.skippedWithEvents };
+    const tally = {
+      ...emptyTally(),
+      badFiles,
+      internalErrors: this.errors.internalErrors.size,
+      skippedWithEvents: this.inputs.skippedWithEvents,
+    };
     for (const recordedVerdict of this.verdictByHash.values()) {
       if (
         !(recordedVerdict.isRun && badFiles > 0) &&
@@ -165,7 +178,7 @@ export class VerdictMerger {
   }
 
   private get badFiles(): number {
-    let badFileCount = this.errors.size;
+    let badFileCount = this.errors.notUnderstood.size;
     for (const { filesWithWarnings } of this.verdictByHash.values())
       if (this.areWarningsErrors(filesWithWarnings)) badFileCount += filesWithWarnings;
     return badFileCount;

@@ -3,7 +3,8 @@ import type { Verdict } from '../../../../model/rules/rules.js';
 import type { InputSummary } from '../../../report/formats/inputs.js';
 import { VERDICT_FORMATS } from '../../../trace/files/folder.js';
 import type { SourcePosition } from '../../../trace/parse/errors.js';
-import { traceError } from '../../../trace/parse/errors.js';
+import { toPrintable } from '../../../trace/parse/show.js';
+import { isInternalError, traceError } from '../../../trace/parse/errors.js';
 import type { Line } from '../../../trace/parse/lines.js';
 import { LineSplitter } from '../../../trace/parse/lines.js';
 import { parseLine } from '../../../trace/parse/parse.js';
@@ -56,15 +57,18 @@ export interface VerdictLine extends TallyEntry {
   readonly filesWithWarnings: number;
 }
 
-/** A line that reports an input error. */
+/** A line that reports an input error or an internal error. */
 export interface ErrorLine {
   readonly kind: 'error';
   /** A deduplication key, equal for the same error at the same location. */
   readonly key: string;
+  /** The input file and line, safe to print. */
+  readonly place: string;
+  readonly countedAs: 'notUnderstood' | 'internalErrors';
 }
 
 /** The number of output lines per verdict, of error lines, and of all lines. */
-export type LineCounts = Readonly<Record<Verdict | 'notUnderstood' | 'lines', number>>;
+export type LineCounts = Readonly<Record<Verdict | ErrorLine['countedAs'] | 'lines', number>>;
 
 export const ZERO_LINE_COUNTS: LineCounts = {
   lines: 0,
@@ -73,6 +77,7 @@ export const ZERO_LINE_COUNTS: LineCounts = {
   unsafe: 0,
   inconclusive: 0,
   notUnderstood: 0,
+  internalErrors: 0,
 };
 
 const COUNT_KEYS = Object.keys(ZERO_LINE_COUNTS) as (keyof LineCounts)[];
@@ -205,6 +210,13 @@ const pickVerdictCounts = ({
 const parseError = ({ file, line, field, error }: JsonObject): ErrorLine => ({
   kind: 'error',
   key: JSON.stringify([file, line, field, error]),
+  place: toPrintable(
+    [file, line]
+      .filter((part) => part !== undefined)
+      .map(String)
+      .join(':'),
+  ),
+  countedAs: isInternalError(error ?? {}) ? 'internalErrors' : 'notUnderstood',
 });
 
 function parseSummary(data: JsonObject, sourcePosition: SourcePosition): SummaryLine {
@@ -230,6 +242,10 @@ function parseSummary(data: JsonObject, sourcePosition: SourcePosition): Summary
         isCount,
         'a number of files',
       ),
+      internalErrors:
+        data.internalErrors === undefined
+          ? 0
+          : requireField(data, 'internalErrors', sourcePosition, isCount, 'a number of errors'),
     },
     totalTraces: requireField(data, 'of', sourcePosition, isCount, 'a number of traces'),
     contents: requireString(
