@@ -17,7 +17,7 @@ const pick = <Item>(items: readonly Item[], seed: number): Item => items[seed % 
 const simulate = (module: NodeModule, seed: number, actions: number): Promise<Run> =>
   clusterRun(seed % 3 === 0 ? module : withResends(module), seed, actions);
 
-function storeRun(seed: number, bug?: Bug): Run {
+function storeRun(seed: number, bug?: Bug, stretch = 1): Run {
   const settings = {
     serverCount: pick([3, 3, 5], seed),
     durationMs: 320,
@@ -25,12 +25,23 @@ function storeRun(seed: number, bug?: Bug): Run {
     slotsPerSnapshot: pick([2, 4, 4, Infinity, Infinity], seed),
     storesDecisions: pick([true, true, true, true, false, false, false], seed),
   };
-  return parseRun(storeTrace(runStore(seed, bug, settings), 'total', settings));
+  const run = runStore(seed, bug, { ...settings, durationMs: stretch * settings.durationMs });
+  return parseRun(storeTrace(run, 'total', settings));
 }
 
 const STORE_BUGS = ['ignores-floor', 'ignores-reports', 'loses-disk'] as const;
 
 const CLUSTER_FEATURES = ['three nodes', 'five nodes', 'decision', 'several leaders', 'resend'];
+
+/** Multi-Paxos runs of up to several thousand events, which are too slow for the properties. */
+export const LONG_SOURCES: readonly Pick<RunSource, 'name' | 'healthyRun' | 'faultyRun'>[] = [
+  { name: 'long multi-log', healthyRun: (seed) => simulate(logModule({}), seed, 1500) },
+  {
+    name: 'long multi-store',
+    healthyRun: (seed) => storeRun(seed, undefined, 6),
+    faultyRun: (seed) => storeRun(seed, pick(STORE_BUGS, seed >> 2), 6),
+  },
+];
 
 export const SOURCES: readonly RunSource[] = [
   {

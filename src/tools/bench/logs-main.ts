@@ -1,4 +1,9 @@
-/** `npm run bench:logs`: measures checking long traces against JSON.parse of the same lines. */
+/**
+ * `npm run bench:logs`: measures checking long traces against JSON.parse of the same lines, and then
+ * the time to a verdict on short traces.
+ */
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { Command, CommanderError, InvalidArgumentError } from '@commander-js/extra-typings';
 import { createBuiltCopy } from './peers/dist.js';
 import { TempDirs } from './peers/files.js';
@@ -25,6 +30,9 @@ for (const file of process.argv.slice(1)) {
     rest = text.slice(start);
   }
 }`;
+
+/** Runs as a process of its own, because src does not import the test subjects. */
+const SHORT_TRACES_SCRIPT = new URL('../../../conformance/erasure/bench.ts', import.meta.url);
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -187,7 +195,7 @@ try {
   const options = new Command('npm run bench:logs --')
     .description(
       'Time paxcheck check on generated Multi-Paxos traces with five acceptors, ' +
-        'and compare it with JSON.parse on the same lines.',
+        'and compare it with JSON.parse on the same lines. Then time the verdicts of short simulated traces.',
     )
     .option(
       '--events <n>',
@@ -200,6 +208,12 @@ try {
       'Run each case n times, alternating between cases',
       parsePositiveInteger,
       3,
+    )
+    .option(
+      '--short-runs <n>',
+      'Simulate n runs of each kind for the short traces',
+      parsePositiveInteger,
+      20,
     )
     .option('--max-seconds <s>', 'Stop a run after this many seconds', parsePositiveInteger, 900)
     .exitOverride()
@@ -223,6 +237,11 @@ try {
         `${(largeTraceSeconds.get(name)! / smallTraceSeconds.get(name)!).toFixed(1)} ` +
         `times as long (${name}).`,
     );
+  execFileSync(
+    process.execPath,
+    [...process.execArgv, fileURLToPath(SHORT_TRACES_SCRIPT), String(options.shortRuns)],
+    { stdio: 'inherit' },
+  );
 } catch (error) {
   if (!(error instanceof CommanderError)) throw error;
   process.exitCode = error.exitCode === 0 ? 0 : 64;
