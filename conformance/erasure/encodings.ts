@@ -44,6 +44,7 @@ function rename(line: object, renaming: Renaming): object {
   );
 }
 
+/** Returns all integers up to the highest ballot of the events. */
 function ballotsOf(events: readonly RunEvent[]): number[] {
   const ballots = new Set<number>();
   const collector: Renaming = {
@@ -52,7 +53,9 @@ function ballotsOf(events: readonly RunEvent[]): number[] {
     value: (value) => value,
   };
   for (const event of events) rename(event, collector);
-  return [...ballots].sort((a, b) => a - b);
+  // A list says that no ballot lies between its names, which unused integers do not say.
+  const lowest = Math.min(1, ...ballots);
+  return Array.from({ length: Math.max(0, ...ballots) - lowest + 1 }, (_, index) => lowest + index);
 }
 
 /**

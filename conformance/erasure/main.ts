@@ -15,7 +15,6 @@ import { SOURCES } from './sources.js';
 import type { Failure } from './survey.js';
 import { percentOf, survey } from './survey.js';
 
-const CASES_PER_RUN = 20;
 /** Shrinking is slow, so only the first failures with each problem are shrunk and written. */
 const SHRUNK_PER_PROBLEM = 4;
 
@@ -56,8 +55,7 @@ for (const source of SOURCES.filter(({ name }) => name.includes(options.source))
     const result = await survey(checker, source, {
       order,
       seed: Number(options.seed),
-      runCount: Math.ceil(Number(options.cases) / CASES_PER_RUN),
-      casesPerRun: CASES_PER_RUN,
+      caseCount: Number(options.cases),
     });
     const { failures } = result;
     const share = percentOf(result, 'cut conforms', 'cut case');

@@ -14,6 +14,7 @@ export type Checker = Pick<typeof Paxcheck, 'readTraces' | 'checkAll'>;
 
 /** No property depends on a search that succeeds, so low limits leave time for more cases. */
 const SEARCH_LIMITS = {
+  'impact-searches': 1,
   'impact-states': 2000,
   'unlogged-steps': 5000,
   'linearizability-steps': 50_000,
@@ -65,7 +66,7 @@ export const checkedRunsOf = (testCase: Case): Run[] =>
   filesOf({ ...testCase, hasFilePerNode: testCase.hasFilePerNode && testCase.order === 'total' });
 
 const verdictsOf = (results: readonly CheckResult[]): string =>
-  [...new Set(results.map(({ verdict }) => verdict))].join(' and ');
+  results.map(({ verdict }) => verdict).join(' and ');
 
 /** Re-encoding: other ballots, node names and values leave the verdict unchanged. */
 export async function changedVerdict(

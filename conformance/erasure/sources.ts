@@ -20,7 +20,7 @@ const simulate = (module: NodeModule, seed: number, actions: number): Promise<Ru
 function storeRun(seed: number, bug?: Bug, stretch = 1): Run {
   const settings = {
     serverCount: pick([3, 3, 5], seed),
-    durationMs: 320,
+    durationMs: 230,
     logsResends: pick([true, true, true, false], seed),
     slotsPerSnapshot: pick([2, 4, 4, Infinity, Infinity], seed),
     storesDecisions: pick([true, true, true, true, false, false, false], seed),

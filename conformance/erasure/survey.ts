@@ -31,9 +31,7 @@ export interface Survey {
 export interface SurveyOptions {
   readonly order: Order;
   readonly seed: number;
-  readonly runCount: number;
-  /** Simulating a run costs more than checking it, so each run serves many cases. */
-  readonly casesPerRun: number;
+  readonly caseCount: number;
 }
 
 export async function runTrial(
@@ -51,20 +49,17 @@ export async function runTrial(
   }
 }
 
+/** Simulating a run costs more than checking it, so each run serves several cases. */
+const CASES_PER_RUN = 10;
+
 /** One case in this many is also re-encoded. */
-const CASES_PER_ENCODING = 4;
+const CASES_PER_ENCODING = 5;
 
 /** Returns the complete run, followed by erased copies. */
-function trialsOf(
-  run: Run,
-  isHealthy: boolean,
-  order: Order,
-  seed: number,
-  count: number,
-): Trial[] {
+function trialsOf(run: Run, isHealthy: boolean, order: Order, seed: number): Trial[] {
   const pairs = fc.sample(fc.tuple(casesFor(run, order), fc.noBias(encodings)), {
     seed,
-    numRuns: count,
+    numRuns: CASES_PER_RUN,
   });
   return pairs.map(([testCase, encoding], index) => ({
     testCase:
@@ -107,21 +102,24 @@ const RUNS_PER_FAULTY_RUN = 4;
 export async function survey(
   checker: Checker,
   source: RunSource,
-  { order, seed, runCount, casesPerRun }: SurveyOptions,
+  { order, seed, caseCount }: SurveyOptions,
 ): Promise<Survey> {
   const failures: Failure[] = [];
   const counts = new Map<string, number>();
   const count = (names: readonly string[]): void => {
     for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
   };
-  const runSeeds = fc.sample(fc.noBias(fc.nat({ max: 1_000_000 })), { seed, numRuns: runCount });
+  const runSeeds = fc.sample(fc.noBias(fc.nat({ max: 1_000_000 })), {
+    seed,
+    numRuns: Math.ceil(caseCount / CASES_PER_RUN),
+  });
   for (const [index, runSeed] of runSeeds.entries()) {
     const faultyRun =
       (index + 1) % RUNS_PER_FAULTY_RUN === 0 ? await faultyRunOf(source, runSeed) : undefined;
     const run = faultyRun ?? (await source.healthyRun(runSeed));
     if (run.events.length === 0) continue;
     if (faultyRun === undefined) count(['healthy run', ...featuresOf(run)]);
-    for (const trial of trialsOf(run, faultyRun === undefined, order, runSeed, casesPerRun)) {
+    for (const trial of trialsOf(run, faultyRun === undefined, order, runSeed)) {
       const { problem, results } = await runTrial(checker, trial);
       if (problem !== undefined) failures.push({ ...trial, problem });
       count(outcomesOf(trial, results));

@@ -42,7 +42,11 @@ export class OracleBlindSpots {
     if (nextEvent?.kind === 'lost' && nextEvent.at === node) return true;
     if (hasEventCount) return false;
     if (nextEvent === undefined && order === 'per-node') return true;
-    return progress[index] === 0 && this.hasOpenStart[index]!;
+    return progress[index] === 0 && this.startsLate(node);
+  }
+
+  startsLate(node: NodeId): boolean {
+    return this.hasOpenStart[this.sequenceOf(node)]!;
   }
 
   isKindUnlogged(kind: Kind): boolean {

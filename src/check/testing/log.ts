@@ -66,7 +66,7 @@ export interface GeneratedLog extends SimulatedRun {
   readonly id?: string;
   readonly order: Order;
   /**
-   * True if the header has an `events` count, which declares that no events are missing at the
+   * True if the header has `since: 0` and an `events` count, which declare that no events are missing at the
    * start or end of the log.
    */
   readonly hasEventCount: boolean;

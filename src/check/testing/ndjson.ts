@@ -41,7 +41,10 @@ export const eventsByNode = ({ events }: GeneratedLog): LogEvent[][] =>
 
 /** Returns a trace file with the log's header and these events. */
 export function traceFile(log: GeneratedLog, events: readonly LogEvent[]): string {
-  const header = { ...headerOf(log), ...(log.hasEventCount && { events: events.length }) };
+  const header = {
+    ...headerOf(log),
+    ...(log.hasEventCount && { version: '1.6', since: 0, events: events.length }),
+  };
   return [header, ...events].map((line) => `${JSON.stringify(line)}\n`).join('');
 }
 

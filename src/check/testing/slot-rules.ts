@@ -87,7 +87,9 @@ export class SlotRules implements CompletionRules<SlotState> {
       case 'prepare':
         return this.assignLeader(state, at, ballot);
       case 'promise':
-        return this.reportsLastVote(state, event) ? this.promise(state, at, ballot) : [];
+        return this.reportsLastVote(state, event)
+          ? this.promise(state, at, ballot, event.votes?.length === 0)
+          : [];
       case 'accept':
         return values.flatMap((value) => this.propose(state, at, ballot, value));
       case 'accepted':
@@ -178,7 +180,12 @@ export class SlotRules implements CompletionRules<SlotState> {
       this.eventsAndVotes.filter((mention) => mention.ballot === ballot),
     );
     if (valuesInBallot.length > 0 && this.log.profile !== 'fast') return valuesInBallot;
-    const valuesInSlot = this.log.profile === 'register' ? [] : valuesOf(this.eventsAndVotes);
+    if (this.log.profile === 'register')
+      return [
+        ...valuesOf(this.events.filter((event) => event.ballot === undefined)),
+        UNNAMED_VALUE,
+      ];
+    const valuesInSlot = valuesOf(this.eventsAndVotes);
     return valuesInSlot.length > 0 ? valuesInSlot : [UNNAMED_VALUE];
   }
 
@@ -206,14 +213,19 @@ export class SlotRules implements CompletionRules<SlotState> {
   /**
    * Applies a promise, which reports the acceptor's last vote (rules S3 and S9 in spec/synod.md).
    */
-  private promise(state: SlotState, node: NodeId, ballot: number): SlotState[] {
+  private promise(
+    state: SlotState,
+    node: NodeId,
+    ballot: number,
+    reportsNoVote = false,
+  ): SlotState[] {
     const { promises, votes } = state.acceptors[node];
     if (!this.isBallotPrepared(state, ballot)) return [];
     if (ballot < highestBallotIn(promises) && promises[ballot] === undefined) return [];
     const promisedState = withAcceptor(state, node, {
       promises: { ...promises, [ballot]: highestBallotIn(votes) },
     });
-    return [announce(promisedState, node, highestBallotIn(votes))];
+    return [reportsNoVote ? promisedState : announce(promisedState, node, highestBallotIn(votes))];
   }
 
   /**

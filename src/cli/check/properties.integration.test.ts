@@ -1,7 +1,6 @@
 /**
- * Property-based tests that a verdict is unchanged by log rotation (property 4), and is the same
- * however the checker is invoked (property 5). The other numbered properties are tested in
- * src/check/evidence/properties.slow.test.ts. Starting the CLI is slow, so each invocation checks
+ * Property-based tests that a verdict is unchanged by log rotation, and is the same however the
+ * checker is invoked. Starting the CLI is slow, so each invocation checks
  * many generated runs. A failure prints the shortest failing run.
  */
 import { spawn } from 'node:child_process';
@@ -11,9 +10,9 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../../.ci/bundled.mjs';
+import { hasDisagreement, isContradictory } from '../../../conformance/erasure/contradictions.js';
 import { BranchCounts } from '../../check/testing/branch-counts.js';
-import { hasDifferentDecisions, isContradictory } from '../../check/testing/contradictions.js';
-import { cutLog, cutsFor } from '../../check/testing/cuts.js';
+import { asRun, cutLogsOf } from '../../check/testing/cuts.js';
 import type { GeneratedLog, Order } from '../../check/testing/log.js';
 import { ORDERS, PROFILES } from '../../check/testing/log.js';
 import { headerOf, singleFile } from '../../check/testing/ndjson.js';
@@ -52,11 +51,11 @@ function sampleLogs(order: Order): GeneratedLog[] {
   const logs = PROFILES.flatMap((profile) => {
     const run = fc.oneof(
       correctOptions(100).map((options) => simulate(profile, options)),
-      mutantOptions(100).map((options) => simulateUntil(profile, options, isContradictory)),
+      mutantOptions(100).map((options) =>
+        simulateUntil(profile, options, (faultyRun) => isContradictory(asRun(faultyRun))),
+      ),
     );
-    const log = fc
-      .tuple(run, cutsFor(profile))
-      .map(([fullLog, cuts]) => cutLog(fullLog, order, cuts));
+    const log = run.chain((fullLog) => cutLogsOf(fullLog, order));
     // Exclude logs that are marked as possibly missing lines. Only a map (log-format definition)
     // can declare that, and these files are read as plain traces.
     const losslessLog = log.filter(({ events, isLossy }) => events.length > 0 && !isLossy);
@@ -129,7 +128,7 @@ const END_MARKER = singleFile({
 });
 
 describe.each(ORDERS)('every profile in %s order', (order) => {
-  it('property 4: rotating files and shuffling arguments preserves passes and contradictions', async () => {
+  it('rotating files and shuffling arguments preserves passes and contradictions', async () => {
     const random = new Random(fc.sample(fc.nat(), 1)[0]!);
     const cases = sampleLogs(order).map((log) => ({
       log,
@@ -148,11 +147,11 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
         branches.add('pass');
         expect(rotatedOutcome?.verdict, message).toBe('conforms');
       }
-      if (isContradictory(log) && unrotatedOutcome.findings.length > 0) {
+      if (isContradictory(asRun(log)) && unrotatedOutcome.findings.length > 0) {
         branches.add('contradiction');
         expect(rotatedOutcome?.findings.length ?? 0, message).toBeGreaterThan(0);
       }
-      if (hasDifferentDecisions(log))
+      if (hasDisagreement(asRun(log)))
         expect(rotatedOutcome?.verdict, message).toBe(unrotatedOutcome.verdict);
     }
     branches.assertReached('pass', 10);
@@ -163,7 +162,7 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
   // per-node logs.
   const entryPointNames =
     order === 'total' ? 'check, --follow, checkAll and createChecker' : 'check and checkAll';
-  it(`property 5: ${entryPointNames} agree on a trace with an event count`, async () => {
+  it(`${entryPointNames} agree on a trace with an event count`, async () => {
     const logs = sampleLogs(order).map((log) => ({
       ...log,
       hasEventCount: true,
