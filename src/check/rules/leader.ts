@@ -77,7 +77,8 @@ function checkOwnership(
     'ballot-owned',
     ballotOwned,
     { ballot, node, owner },
-    owner !== undefined,
+    // A pair that names its sender tests no more than an integer would.
+    knownOwner !== undefined || (owner ?? node) !== node,
     site.line,
     () => ({
       at,
