@@ -41,19 +41,24 @@ export class BallotValueGuesser {
     );
     this.unknownBallots.push(...[...unknownBallots.values()].sort(this.compareBallots));
     const loggedValues = [
+      // Every ballot from the chosen one on has the decided value, so that value is the best guess.
+      ...events.flatMap((event) =>
+        (event.kind === 'decided' || event.kind === 'chosen') && event.value !== undefined
+          ? [event.value]
+          : [],
+      ),
       ...this.knownValues.values(),
       ...events.flatMap((event) =>
         'value' in event && event.value !== undefined ? [event.value] : [],
       ),
     ];
-    const mayHaveUnloggedValue =
-      !header.complete.includes('propose') || events.some(({ kind }) => kind === 'lost');
     this.values = [
       ...new Map(
         [
           ...loggedValues,
           ...(header.noop === undefined ? [] : [header.noop]),
-          ...(mayHaveUnloggedValue ? [UNLOGGED_VALUE] : []),
+          // Even if requests are complete, one may lie in a blind spot.
+          UNLOGGED_VALUE,
         ].map((value) => [canonicalJson(value), value]),
       ).values(),
     ];
@@ -66,7 +71,7 @@ export class BallotValueGuesser {
   *assignments(): Generator<ValuesByBallot> {
     yield this.likeliestAssignment();
     const { length } = this.unknownBallots;
-    if (length === 0 || this.values.length === 0) return;
+    if (length === 0) return;
     const valueIndices = this.unknownBallots.map(() => 0);
     for (;;) {
       yield new Map([
@@ -99,7 +104,7 @@ export class BallotValueGuesser {
         if (!highestReports.has(key) || this.compareBallots(ballot, highestReports.get(key)!) > 0)
           highestReports.set(key, ballot);
     }
-    let previousValue: unknown = this.values[0] ?? UNLOGGED_VALUE;
+    let previousValue: unknown = this.values[0];
     for (const ballot of this.unknownBallots) {
       const highestReportedBallot = highestReports.get(this.keyOf(ballot));
       const value =

@@ -12,12 +12,19 @@ import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Analysis } from '../types/analysis.js';
+import { impactOfSearch } from '../types/analysis.js';
 import type { CheckOptions } from '../types/result.js';
 import { createImpactBudget } from '../types/result.js';
 import type { Visibility } from '../diagnosis/classify.js';
 import type { MergedTrace } from '../ordering/linearize.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import { onlyDecisions } from './decisions-only.js';
+import {
+  dependsOnValues,
+  mayHaveWrongGuess,
+  UNLOGGED_PROPOSAL,
+  withoutUnknownValues,
+} from './guessed-values.js';
 import { withHiddenEvents } from './hidden-events.js';
 import { readDecision } from './reading.js';
 import { asLogged, inferOmittedFields } from './infer-fields.js';
@@ -57,7 +64,7 @@ export function analyzeDecision(trace: Trace, overrides: DecisionOptions): Analy
   const isUndecided = closedReading.unresolved.length > 0 && !hasViolation(closedReading);
   const analysis = isUndecided
     ? withOpenReading(closedReading, options)
-    : downgradeGuessedCounterexample(closedReading);
+    : withoutGuessedViolations(closedReading, options);
   return withUnexplainedEvents(withProbableCauses(analysis), overrides.unexplained);
 }
 
@@ -87,9 +94,16 @@ function withOpenReading(closedReading: Analysis, options: DecisionOptions): Ana
   }
   const openReading = checkWithAllKindsIncomplete(trace, openOptions);
   if (!hasViolation(openReading)) return closedReading;
-  const { findings, first, consequence, impact } = downgradeGuessedCounterexample(openReading);
-  return { ...closedReading, findings, first, consequence, impact };
+  const definiteReading = withoutGuessedViolations(openReading, openOptions);
+  return hasViolation(definiteReading)
+    ? withViolationsOf(definiteReading, closedReading)
+    : closedReading;
 }
+
+const withViolationsOf = (
+  { findings, first, consequence, impact }: Analysis,
+  analysis: Analysis,
+): Analysis => ({ ...analysis, findings, first, consequence, impact });
 
 function checkWithAllKindsIncomplete(trace: Trace, options: CheckOptions): Analysis {
   const loggedTrace = asLogged(trace);
@@ -108,12 +122,34 @@ const withUnknownMember = (header: TraceHeader): TraceHeader => ({
 });
 
 /**
- * Downgrades a counterexample to an unknown impact if it depends on guessed values and a different
- * guess might explain the trace.
+ * Handles a trace for which another guess at the omitted fields might fit better. The lines that
+ * need no guessed value are checked alone. If they show no violation, the findings that depend on
+ * values are unresolved, and a counterexample has unknown impact.
  */
-function downgradeGuessedCounterexample(analysis: Analysis): Analysis {
-  const isGuess = analysis.trace.supposed?.isOpen === true && analysis.impact === 'counterexample';
-  return isGuess ? { ...analysis, impact: 'unknown' } : analysis;
+function withoutGuessedViolations(analysis: Analysis, options: CheckOptions): Analysis {
+  const { trace, findings, impact } = analysis;
+  if (trace.supposed?.isOpen !== true) return analysis;
+  const uncertainAnalysis: Analysis =
+    impact === 'counterexample' ? { ...analysis, impact: 'unknown' } : analysis;
+  if (!hasViolation(analysis) || !mayHaveWrongGuess(trace)) return uncertainAnalysis;
+
+  const certainReading = checkWithAllKindsIncomplete(withoutUnknownValues(trace), options);
+  if (hasViolation(certainReading)) return withViolationsOf(certainReading, analysis);
+  const guessedFindings = findings.filter(dependsOnValues);
+  if (findings.some((finding) => isSafetyFinding(finding) && !dependsOnValues(finding)))
+    return uncertainAnalysis;
+  const otherFindings = findings.filter((finding) => !dependsOnValues(finding));
+  return {
+    ...analysis,
+    findings: otherFindings,
+    first: otherFindings.find(({ severity }) => severity === 'deviation'),
+    consequence: undefined,
+    impact: impactOfSearch(undefined),
+    unresolved: [
+      ...analysis.unresolved,
+      ...guessedFindings.map((finding) => ({ finding, resolution: UNLOGGED_PROPOSAL, count: 1 })),
+    ],
+  };
 }
 
 /**

@@ -11,7 +11,7 @@ import { compileTrace } from '../rules/compile.js';
 
 import type { MergedTrace, PartsToMerge } from '../ordering/linearize.js';
 import { linearize } from '../ordering/linearize.js';
-import { isPartiallyLogged, withValues } from './partial-events.js';
+import { isPartiallyLogged, votesOf, withValues } from './partial-events.js';
 import type { Visibility } from '../diagnosis/classify.js';
 import { createClassifyingContext } from '../diagnosis/classify.js';
 import { checkUnrequestedValues } from '../diagnosis/unrequested-values.js';
@@ -225,8 +225,9 @@ function completionOf(
     const filledEvent = !isPartiallyLogged(event)
       ? event
       : markInferred(withValues(event, (ballot) => valuesByBallot.get(valueGuesser.keyOf(ballot))));
-    if (filledEvent.kind === 'accepted')
-      nodeVotes.push({ ballot: filledEvent.ballot, value: filledEvent.value });
+    // A promise, restart or state also shows votes that precede the trace or were not logged.
+    if (filledEvent.kind === 'accepted' || 'votes' in filledEvent)
+      nodeVotes.push(...votesOf(filledEvent));
     filledEvents.set(event, filledEvent);
   }
   const complete = dropsPromises

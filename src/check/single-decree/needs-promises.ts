@@ -9,10 +9,11 @@ import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { CompiledTrace } from '../rules/compile.js';
 import { compileTrace } from '../rules/compile.js';
 import { notationOf } from '../rules/reports.js';
+import { isNoBallot } from '../rules/symbol-table.js';
 
 /**
- * Returns true if a proposal lacks a quorum of promises, or an acceptor casts a new vote in a lower
- * ballot than it has promised. Each node's events must be in that node's order.
+ * Returns true if a proposal lacks a quorum of promises, or an acceptor votes, promises or restarts
+ * below a ballot that it has promised. Each node's events must be in that node's order.
  */
 export function needsPromises(header: TraceHeader, events: readonly TraceEvent[]): boolean {
   const tracedEvents = events.map((event, line) => ({ event, line }));
@@ -25,7 +26,7 @@ export function needsPromises(header: TraceHeader, events: readonly TraceEvent[]
   });
   return (
     (compiledTrace.isComplete('promise') && lacksQuorum(compiledTrace, events)) ||
-    (compiledTrace.isComplete('accepted') && votesBelowPromise(compiledTrace, events))
+    goesBelowPromise(compiledTrace, events)
   );
 }
 
@@ -62,22 +63,27 @@ function lacksQuorum(
   });
 }
 
-function votesBelowPromise({ rankOf }: CompiledTrace, events: readonly TraceEvent[]): boolean {
+function goesBelowPromise(
+  { header, rankOf, isComplete }: CompiledTrace,
+  events: readonly TraceEvent[],
+): boolean {
   const highestPromises = new Map<string, number>();
-  const castVotes = new Set<string>();
+  const answers = new Set<string>();
   return events.some((event) => {
-    if (event.kind !== 'promise' && event.kind !== 'accepted') return false;
-    const [ballot, highestPromisedBallot] = [
-      rankOf(event.ballot),
-      highestPromises.get(event.at) ?? 0,
-    ];
-    if (event.kind === 'promise') {
-      highestPromises.set(event.at, Math.max(highestPromisedBallot, ballot));
-      return false;
+    const highestPromisedBallot = highestPromises.get(event.at) ?? 0;
+    if (event.kind === 'restart' || event.kind === 'state') {
+      const losesState = event.kind === 'restart' && header.durable === 'none';
+      const { promised = losesState ? [] : undefined } = event;
+      if (promised === undefined) return false;
+      return (isNoBallot(promised) ? 0 : rankOf(promised)) < highestPromisedBallot;
     }
-    const voteKey = `${ballot} ${event.at}`;
-    const isNewVote = !castVotes.has(voteKey);
-    castVotes.add(voteKey);
-    return isNewVote && ballot < highestPromisedBallot;
+    if (event.kind !== 'promise' && event.kind !== 'accepted') return false;
+    const ballot = rankOf(event.ballot);
+    if (event.kind === 'promise')
+      highestPromises.set(event.at, Math.max(highestPromisedBallot, ballot));
+    const key = `${event.kind} ${ballot} ${event.at}`;
+    const isNew = !answers.has(key) && isComplete(event.kind);
+    answers.add(key);
+    return isNew && ballot < highestPromisedBallot;
   });
 }

@@ -102,7 +102,7 @@ const AFFECTED_RULES_BY_KIND: Readonly<Partial<Record<TraceEvent['kind'], readon
 };
 
 /** The rules that compare the values of ballots. */
-const VALUE_RULES = [
+export const VALUE_RULES = [
   'agreement',
   'validity',
   'accept-takes-highest-vote',

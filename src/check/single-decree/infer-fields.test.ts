@@ -1,0 +1,89 @@
+import { describe, expect, it } from 'vitest';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type { CheckResult } from '../testing/harness.js';
+import { checkWithBlindSpots } from '../testing/harness.js';
+
+const HEADER: TraceHeader = {
+  format: 'paxos-trace',
+  version: '1.1',
+  profile: 'synod',
+  nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
+  quorums: { kind: 'majority' },
+  ballots: { kind: 'integer' },
+  order: 'total',
+  complete: ['promise', 'accept', 'accepted'],
+  durable: 'before-send',
+  source: { implementation: 'by hand' },
+};
+
+const check = (events: readonly TraceEvent[], header: Partial<TraceHeader> = {}): CheckResult =>
+  checkWithBlindSpots({
+    file: 'log',
+    header: { ...HEADER, ...header },
+    headerLine: 1,
+    warnings: [],
+    events: events.map((event, index) => ({ event, line: index + 2 })),
+  });
+
+const blamedRules = (events: readonly TraceEvent[], header?: Partial<TraceHeader>): string[] =>
+  check(events, header).findings.map(({ rule }) => rule);
+
+const promise = (at: string, ballot: number): TraceEvent => ({ at, kind: 'promise', ballot });
+
+describe('a promise that omits its votes', () => {
+  it('must be remembered across a restart [restart-remembers]', () => {
+    const events: TraceEvent[] = [
+      ...['a', 'b', 'c'].map((at) => promise(at, 2)),
+      { at: 'a', kind: 'restart', promised: [] },
+    ];
+    expect(blamedRules(events)).toContain('restart-remembers');
+    expect(blamedRules(events, { complete: [] })).toContain('restart-remembers');
+  });
+
+  it('reports a vote that only a restart shows', () => {
+    const events: TraceEvent[] = [
+      { at: 'c', kind: 'accept', ballot: 1, value: 'x' },
+      { at: 'a', kind: 'restart', promised: 1, votes: [{ ballot: 1, value: 'x' }] },
+      promise('a', 2),
+      { at: 'a', kind: 'accept', ballot: 2, value: 'x' },
+    ];
+    expect(blamedRules(events)).toEqual([]);
+  });
+});
+
+describe('a run with too many ballots of unknown value to try every guess', () => {
+  const VALUES = ['u', 'v', 'w', 'x', 'y', 'z'];
+  const ballotOf = (
+    ballot: number,
+    voters: string[],
+    value?: string,
+    promisers = ['b', 'c'],
+  ): TraceEvent[] => [
+    ...promisers.map((at) => promise(at, ballot)),
+    { at: 'a', kind: 'accept', ballot, ...(value !== undefined && { value }) },
+    ...voters.map((at): TraceEvent => ({ at, kind: 'accepted', ballot })),
+  ];
+  const requests = VALUES.map((value): TraceEvent => ({ at: 'a', kind: 'propose', value }));
+
+  it('is not blamed for a wrong guess', () => {
+    // Ballots 1 to 4 had "y", which ballot 5 adopts. Ballot 6 misses those votes and chooses "x".
+    const events: TraceEvent[] = [
+      ...requests,
+      ...[1, 2, 3, 4].flatMap((ballot) => ballotOf(ballot, ['c'])),
+      ...ballotOf(5, [], 'y'),
+      ...[6, 7, 8, 9].flatMap((ballot) => ballotOf(ballot, ['a', 'b'], undefined, ['a', 'b'])),
+      { at: 'a', kind: 'decided', value: 'x' },
+    ];
+    expect(blamedRules(events)).toEqual([]);
+  });
+
+  it('is still unsafe if two logged decisions differ [agreement]', () => {
+    const events: TraceEvent[] = [
+      ...requests,
+      ...[1, 2, 3, 4, 5].flatMap((ballot) => ballotOf(ballot, ['b', 'c'])),
+      { at: 'a', kind: 'decided', value: 'x' },
+      { at: 'b', kind: 'decided', value: 'y' },
+    ];
+    expect(check(events).verdict).toBe('unsafe');
+  });
+});
