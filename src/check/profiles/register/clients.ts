@@ -2,13 +2,15 @@
 import type { Limits } from '../../evidence/limits.js';
 import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
 import { shortenWithDigest } from '../../../trace/parse/show.js';
-import type { Trace, TracedEvent } from '../../../trace/trace.js';
+import type { Trace } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { Analysis } from '../../types/analysis.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
 import { resolveFinding } from '../../evidence/resolution.js';
+import type { Violation } from './earlier-writes.js';
+import { violationDespiteEarlierWrites } from './earlier-writes.js';
 import { checkLinearizability } from '../../linearizability/linearizability.js';
 import type { Finding } from '../../rules/finding.js';
 import { isSafetyFinding } from '../../rules/finding.js';
@@ -54,18 +56,7 @@ export function withLinearizability(
       gaps: [...checkedAnalysis.gaps, { kind: 'linearizability-limit' }],
     };
 
-  const response = events.find((tracedEvent) => tracedEvent.line === line)!;
-  const finding: Finding = {
-    line,
-    rule: LINEARIZABILITY_RULE.id,
-    severity: LINEARIZABILITY_RULE.severity,
-    at: response.event.at,
-    blocked: [],
-    because,
-    expected: 'a result that some sequential order of the operations explains',
-    got: describeReturn(response.event),
-  };
-  const resolution = resolveMissingWrite(response, trace!, blindSpots);
+  const { finding, resolution } = explainViolation({ line, because }, trace!, blindSpots, limits);
   if (resolution !== undefined)
     return {
       ...checkedAnalysis,
@@ -81,33 +72,50 @@ export function withLinearizability(
 }
 
 /**
- * Checks whether an unlogged write could explain a non-linearizable response. A write in lost log
- * lines explains any response. A write before the start of the trace explains only a value that no
- * logged write has.
+ * Checks whether unlogged writes could explain a violation. A write in lost lines or at an absent
+ * client explains any response. If writes before the start of the trace explain only this violation,
+ * the next one is returned instead.
  */
-function resolveMissingWrite(
-  response: TracedEvent,
-  { header, events }: Trace,
+function explainViolation(
+  violation: Violation,
+  trace: Trace,
   blindSpots: BlindSpots,
-): Resolution | undefined {
-  const returnedValue = 'value' in response.event ? canonicalJson(response.event.value) : undefined;
-  const isWritten = events.some(
-    ({ event }) => event.kind === 'propose' && canonicalJson(event.value) === returnedValue,
-  );
-  const candidates = header.nodes
-    .filter(
-      ({ id, roles }) =>
-        (roles.includes('client') || roles.includes('leader')) && !blindSpots.isAbsent(id),
-    )
-    .map(({ id }) => ({
-      node: id,
-      fitsBeforeStart: returnedValue !== undefined && !isWritten,
-      fitsAfterEnd: false,
-    }));
-  return resolveFinding(
+  limits: Limits | undefined,
+): { finding: Finding; resolution: Resolution | undefined } {
+  const clients = clientsOf(trace, blindSpots);
+  const startsLate = clients.some((node) => blindSpots.openStartOf(node) !== undefined);
+  const remaining = startsLate ? violationDespiteEarlierWrites(trace, limits) : violation;
+  const { line, because } = remaining ?? violation;
+  const response = trace.events.find((tracedEvent) => tracedEvent.line === line)!;
+  const finding: Finding = {
+    line,
+    rule: LINEARIZABILITY_RULE.id,
+    severity: LINEARIZABILITY_RULE.severity,
+    at: response.event.at,
+    blocked: [],
+    because,
+    expected: 'a result that some sequential order of the operations explains',
+    got: describeReturn(response.event),
+  };
+  const fitsBeforeStart = remaining === undefined;
+  const candidates = clients.map((node) => ({ node, fitsBeforeStart, fitsAfterEnd: false }));
+  const resolution = resolveFinding(
     [{ kind: 'propose', candidates, before: response, suffices: (nodes) => nodes.length > 0 }],
     blindSpots,
   );
+  return { finding, resolution };
+}
+
+/** Returns the nodes that may log requests. An absent leader counts only if leaders log requests. */
+function clientsOf({ header, events }: Trace, blindSpots: BlindSpots): string[] {
+  const withRole = (role: 'client' | 'leader'): string[] =>
+    header.nodes.filter(({ roles }) => roles.includes(role)).map(({ id }) => id);
+  const [clients, leaders] = [withRole('client'), withRole('leader')];
+  const doLeadersLogRequests = events.some(
+    ({ event }) => event.kind === 'propose' && leaders.includes(event.at),
+  );
+  const loggingLeaders = leaders.filter((id) => doLeadersLogRequests || !blindSpots.isAbsent(id));
+  return [...new Set([...clients, ...loggingLeaders])];
 }
 
 const describeReturn = (event: TraceEvent): string =>

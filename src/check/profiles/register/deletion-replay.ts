@@ -162,7 +162,7 @@ export class DeletionReplay {
   }
 
   /** Describes the deletion of a later tombstone, if the acceptor's vote for it may be unlogged. */
-  private unloggedDeletionIn(event: TraceEvent): DeletionContext | undefined {
+  private unloggedDeletionIn(event: TraceEvent, canWait = false): DeletionContext | undefined {
     const acceptor = this.recordOf(event);
     if (acceptor === undefined || !showsNoVote(event)) return undefined;
     const { rankOf, isComplete } = this.symbols;
@@ -171,19 +171,27 @@ export class DeletionReplay {
       event.kind === 'promise'
         ? rankOf(event.ballot) - 1
         : (this.shownPromise(event) ?? Math.max(acceptor.promised, this.latestProposal));
-    const ballot =
+    let ballot =
       this.lastTombstones[
         Math.min(highestPossibleVote, this.isInOrder ? this.latestProposal : Infinity)
       ]!;
+    while (!canWait && this.isProposedLater(ballot)) ballot = this.lastTombstones[ballot - 1]!;
     return ballot > acceptor.voted && ballot >= acceptor.reportedTo
       ? this.deletionIn(event, ballot)
       : undefined;
   }
 
+  private isProposedLater(ballot: Ballot): boolean {
+    return this.proposalByBallot.has(ballot) && !this.proposedBallots.has(ballot);
+  }
+
   /** Returns true for a deletion that further events of other nodes may yet allow. */
   readonly mustWait = (event: TraceEvent): boolean => {
-    const context = this.unloggedDeletionIn(event) ?? this.deletionIn(event);
-    return context?.isTombstone === true && !allows(mayDeleteVote, context);
+    const context = this.unloggedDeletionIn(event, true) ?? this.deletionIn(event);
+    return (
+      context?.isTombstone === true &&
+      (this.isProposedLater(context.ballot) || !allows(mayDeleteVote, context))
+    );
   };
 
   /** Returns the tombstone that the event may be assumed to show, and any objection to that. */

@@ -8,6 +8,8 @@ import { ballotOrder } from '../../../trace/wire/ballots.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type {
   BallotToken,
+  ChosenEvent,
+  DecidedEvent,
   ReportedVote,
   TraceEvent,
   TraceHeader,
@@ -78,13 +80,17 @@ export const toSingleDecreeHeader = (header: TraceHeader): TraceHeader => ({
   complete: header.complete.filter((kind) => kind !== 'propose'),
 });
 
+export const isDecisionWithoutBallot = (event: TraceEvent): event is ChosenEvent | DecidedEvent =>
+  (event.kind === 'chosen' || event.kind === 'decided') && event.ballot === undefined;
+
 /** Records the value that each ballot proposed, as far as the trace shows it. */
 export class BallotValues {
   private readonly keyOf: (token: BallotToken) => string;
   private readonly firstValueByBallot = new Map<string, string>();
   /** Maps a value to the ballot that proposed it, or to null if several ballots did. */
   private readonly ballotByValue = new Map<string, BallotToken | null>();
-  private readonly areAllValuesLogged: boolean;
+  /** True if every ballot that can be chosen shows its value, blind spots aside. */
+  readonly areAllValuesLogged: boolean;
   private readonly noop: string | undefined;
   /**
    * The decisions whose value may have been proposed by a ballot that is missing from the trace.
@@ -97,9 +103,13 @@ export class BallotValues {
     const { complete, noop } = header;
     this.noop = noop === undefined ? undefined : canonicalJson(noop);
     this.keyOf = (token) => order.key(token);
-    this.areAllValuesLogged = complete.includes('accept') || complete.includes('accepted');
     for (const event of [...events.filter(({ kind }) => kind === 'accept'), ...events])
       this.record(event);
+    this.areAllValuesLogged =
+      (complete.includes('accept') || complete.includes('accepted')) &&
+      events
+        .flatMap(votesOf)
+        .every(({ ballot }) => this.firstValueByBallot.has(this.keyOf(ballot)));
   }
 
   record(event: TraceEvent): void {
@@ -122,9 +132,11 @@ export class BallotValues {
    * are logged.
    */
   hasUnproposedValue(event: TraceEvent): boolean {
-    if ((event.kind !== 'chosen' && event.kind !== 'decided') || event.ballot !== undefined)
-      return false;
-    return this.areAllValuesLogged && !this.ballotByValue.has(canonicalJson(event.value));
+    return (
+      isDecisionWithoutBallot(event) &&
+      this.areAllValuesLogged &&
+      !this.ballotByValue.has(canonicalJson(event.value))
+    );
   }
 
   /** Returns true if both ballots are known to have proposed the same value. */
@@ -185,9 +197,10 @@ export class BallotValues {
       }
       case 'chosen':
       case 'decided': {
+        if (this.unattributedDecisions.has(event)) return toPlaceholder(event);
         const ballot = event.ballot ?? this.ballotByValue.get(canonicalJson(event.value));
         if (ballot == null)
-          return this.hasUnproposedValue(event) && !this.unattributedDecisions.has(event)
+          return this.hasUnproposedValue(event)
             ? { ...event, value: UNPROPOSED_VALUE_LABEL }
             : toPlaceholder(event);
         const value = labelOf({ ...event, ballot });

@@ -25,7 +25,12 @@ import { isClientEvent, withLinearizability } from './clients.js';
 import { analyzeWithDeletions } from './deletions.js';
 import { eventsInNodeOrder } from './causal-order.js';
 import type { ValueLabeller } from './labels.js';
-import { BallotValues, uniformLabel, toSingleDecreeHeader } from './labels.js';
+import {
+  BallotValues,
+  isDecisionWithoutBallot,
+  uniformLabel,
+  toSingleDecreeHeader,
+} from './labels.js';
 import { withOlderVotes } from './older-votes.js';
 import {
   resolveUnloggedDecision,
@@ -55,10 +60,22 @@ export function analyzeRegister(traces: readonly Trace[], context: CheckContext)
     traces[0]!.events.every(({ event }) => isClientEvent(event) || event.kind === 'lost');
   const analysis = hasOnlyClients
     ? analyzeClientOnlyTrace(traces[0]!, context)
-    : analyzeWithDeletions(traces, context.blindSpots, (run) =>
-        new RegisterRun(run, context).analyze(),
-      );
+    : analyzeWithDeletions(traces, context.blindSpots, (run) => analyzeNodes(run, context));
   return withLinearizability(analysis, traces, context.blindSpots, context.options.limits);
+}
+
+/**
+ * A decision without a ballot is first attributed to the logged ballot with its value. A ballot that
+ * the trace does not show may have had the same value, so a violation must not depend on that guess.
+ */
+function analyzeNodes(traces: readonly Trace[], context: CheckContext): Analysis {
+  const analysis = new RegisterRun(traces, context, false).analyze();
+  const hasGuess = traces.some(({ events }) =>
+    events.some(({ event }) => isDecisionWithoutBallot(event)),
+  );
+  if (!hasGuess || !analysis.findings.some(isSafetyFinding)) return analysis;
+  const cautiousAnalysis = new RegisterRun(traces, context, true).analyze();
+  return cautiousAnalysis.findings.some(isSafetyFinding) ? analysis : cautiousAnalysis;
 }
 
 const analyzeRelabelled = (traces: readonly Trace[], context: CheckContext): Analysis =>
@@ -88,6 +105,7 @@ class RegisterRun {
   constructor(
     private readonly traces: readonly Trace[],
     private readonly context: CheckContext,
+    doubtsKnownValues: boolean,
   ) {
     const { header } = traces[0]!;
     const tracedEvents = eventsInNodeOrder(traces);
@@ -97,6 +115,7 @@ class RegisterRun {
       tracedEvents,
       this.values,
       context.blindSpots,
+      doubtsKnownValues,
     );
     for (const event of this.unattributedDecisions.keys())
       this.values.unattributedDecisions.add(event);

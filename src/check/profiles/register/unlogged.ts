@@ -12,18 +12,22 @@ import type { Analysis, UnresolvedFinding } from '../../types/analysis.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
 import { resolveFinding } from '../../evidence/resolution.js';
+import { UNLOGGED_PROPOSAL } from '../../single-decree/guessed-values.js';
 import type { BallotValues } from './labels.js';
+import { isDecisionWithoutBallot } from './labels.js';
 import type { Ballot } from '../../../../model/types.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 
 /**
  * Returns the decisions that name no ballot and whose value may have been proposed in a part of the
- * run that was not logged. `events` must keep each node's event order.
+ * run that was not logged. Unless `doubtsKnownValues` is true, a value that a logged ballot
+ * proposed is attributed to that ballot. `events` must keep each node's event order.
  */
 export function findUnattributedDecisions(
   events: readonly TracedEvent[],
   values: BallotValues,
   blindSpots: BlindSpots,
+  doubtsKnownValues: boolean,
 ): Map<TraceEvent, Resolution> {
   const leaders = blindSpots.header.nodes.filter(({ roles }) => roles.includes('leader'));
   const candidates = leaders.map(({ id }) => ({
@@ -36,15 +40,17 @@ export function findUnattributedDecisions(
   for (const tracedEvent of events) {
     const { event } = tracedEvent;
     if ('ballot' in event) lastBallots.set(event.at, event.ballot);
-    if (!values.hasUnproposedValue(event)) continue;
+    if (!(doubtsKnownValues ? isDecisionWithoutBallot(event) : values.hasUnproposedValue(event)))
+      continue;
     // The decision's ballot is unknown, so the node's latest ballot approximates it.
     const ballot = lastBallots.get(event.at) ?? blindSpots.latestBallot;
     const suffices = (nodes: readonly string[], includesUnknownNodes: boolean): boolean =>
       nodes.length > 0 || includesUnknownNodes;
-    const resolution = resolveFinding(
-      [{ kind: 'accept', ballot, candidates, before: tracedEvent, suffices }],
-      blindSpots,
-    );
+    const resolution =
+      resolveFinding(
+        [{ kind: 'accept', ballot, candidates, before: tracedEvent, suffices }],
+        blindSpots,
+      ) ?? (values.areAllValuesLogged ? undefined : UNLOGGED_PROPOSAL);
     if (resolution !== undefined) unattributedDecisions.set(event, resolution);
   }
   return unattributedDecisions;
