@@ -351,7 +351,7 @@ function minimizeContradiction(
   offendingEvent: TracedEvent,
   maxSteps: number,
 ): readonly TracedEvent[] {
-  const budget: ExplanationBudget = { left: maxSteps };
+  const budget: ExplanationBudget = { left: maxSteps / MINIMIZATION_BUDGET_DIVISOR };
   return minimizeList(
     precedingEvents,
     (subset) =>
@@ -359,6 +359,9 @@ function minimizeContradiction(
     MAX_EXAMINED_EVENTS,
   );
 }
+
+/** Minimization only shortens the report, so it gets a fraction of the search's budget. */
+const MINIMIZATION_BUDGET_DIVISOR = 4;
 
 /** The total number of events that minimization may examine. */
 const MAX_EXAMINED_EVENTS = 300_000;

@@ -53,16 +53,17 @@ export function removeIdleBallots(
 }
 
 /** Returns the ballots for which the state holds a prepare, an owner or a promise. */
-export const activeBallotsOf = ({
+export function activeBallotsOf({
   prepares,
   ballotOwners,
   acceptors,
-}: CheckState): ReadonlySet<Ballot> =>
-  new Set([
-    ...prepares,
-    ...ballotOwners.map(({ ballot }) => ballot),
-    ...acceptors.flatMap(({ history }) => history.promises.map(({ ballot }) => ballot)),
-  ]);
+}: CheckState): ReadonlySet<Ballot> {
+  const ballots = new Set(prepares);
+  for (const { ballot } of ballotOwners) ballots.add(ballot);
+  for (const { history } of acceptors)
+    for (const { ballot } of history.promises) ballots.add(ballot);
+  return ballots;
+}
 
 /** Restores an archived ballot into the state, which must hold nothing about that ballot. */
 export function restoreBallot(

@@ -21,7 +21,7 @@ describe('ListIds', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const ids = new ListIds();
-        const lists: (readonly unknown[])[] = [[]];
+        const lists: (readonly unknown[])[] = [[], Array.from({ length: 16 }, () => 0)];
         for (const { from, item: newItem, operation } of steps) {
           const baseList = lists[from % lists.length]!;
           const derivedList = {

@@ -1,9 +1,9 @@
 /**
- * Interns lists as numeric ids, so that equal lists get equal ids. The ids form a trie, because
- * most lists extend an earlier one.
+ * Interns lists as numeric ids, so that equal lists get equal ids. The ids of long lists form a
+ * trie, because most lists extend an earlier one.
  */
 export class ListIds {
-  /** Maps the id of a list's prefix and its last item to the list's id. */
+  /** The key is a short list's JSON, or the id of a long list's prefix and its last item. */
   private readonly ids = new Map<string, number>();
   private readonly idByList = new WeakMap<readonly unknown[], number>();
   private readonly serializedItems = new WeakMap<object, string>();
@@ -16,19 +16,27 @@ export class ListIds {
   readonly idOf = (list: readonly unknown[]): number => {
     const cachedId = this.idByList.get(list);
     if (cachedId !== undefined) return cachedId;
+    const id =
+      list.length <= MAX_SHORT_LENGTH ? this.idOfKey(JSON.stringify(list)) : this.idInTrie(list);
+    this.idByList.set(list, id);
+    return id;
+  };
+
+  private idOfKey(key: string): number {
+    let id = this.ids.get(key);
+    if (id === undefined) this.ids.set(key, (id = this.ids.size + 1));
+    return id;
+  }
+
+  private idInTrie(list: readonly unknown[]): number {
     const prefix = this.longestRecentPrefix(list);
     let id = prefix === undefined ? 0 : this.idByList.get(prefix)!;
-    for (let index = prefix?.length ?? 0; index < list.length; index++) {
-      const key = `${id} ${this.serialize(list[index])}`;
-      let childId = this.ids.get(key);
-      if (childId === undefined) this.ids.set(key, (childId = this.ids.size + 1));
-      id = childId;
-    }
-    this.idByList.set(list, id);
+    for (let index = prefix?.length ?? 0; index < list.length; index++)
+      id = this.idOfKey(`${id} ${this.serialize(list[index])}`);
     this.recentLists.unshift(list);
     if (this.recentLists.length > MAX_RECENT_LISTS) this.recentLists.pop();
     return id;
-  };
+  }
 
   /**
    * Returns the longest recently interned list that is a prefix of `list`. Comparing the lists
@@ -50,6 +58,8 @@ export class ListIds {
   }
 }
 
+/** Up to this length, serializing a whole list is faster than a lookup for each item. */
+const MAX_SHORT_LENGTH = 16;
 const MAX_RECENT_LISTS = 16;
 
 /**

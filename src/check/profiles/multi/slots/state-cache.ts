@@ -373,7 +373,7 @@ export class SlotStateCache {
     assumedLowest = this.symbols.assumedLowestBallot,
   ): { readonly nextState: CanonicalState; readonly keptBallots: readonly Ballot[] } {
     const { lowestBallot } = this.symbols;
-    const mentionedBallots = new Set([lowestBallot, assumedLowest, ...ballotsInState(state)]);
+    const mentionedBallots = ballotsInState(state).add(lowestBallot).add(assumedLowest);
     const keptBallots = [...mentionedBallots]
       .filter((localNumber) => localNumber !== 0 && localNumber !== Infinity)
       .sort((a, b) => a - b);

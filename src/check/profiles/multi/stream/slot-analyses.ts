@@ -35,18 +35,21 @@ export function analyzeSlots(
   options: DecisionOptions & { readonly explorations: ImpactSearchBudget },
 ): SlotAnalyses {
   let explanation: Explanation | undefined;
+  let isUnsafe = false;
   const analyses = slots.map(({ slot, trace, implicitPromiseLines, unexplained }) => {
     const { outcome = 'found', steps = 0, hidden = [] } = explanation ?? {};
     const analysis = analyzeDecision(trace, {
       ...options,
       visibility: { ...visibility, slot },
-      shouldSearchHiddenEvents: searchedSlots.has(slot) && outcome === 'found',
-      maxSteps: (options.maxSteps ?? limitOf(options.limits, 'unlogged-steps')) - steps,
+      shouldSearchHiddenEvents: searchedSlots.has(slot) && outcome === 'found' && !isUnsafe,
+      maxSteps: isUnsafe
+        ? 0
+        : (options.maxSteps ?? limitOf(options.limits, 'unlogged-steps')) - steps,
       ...(unexplained !== undefined && { unexplained }),
     });
-    // One counterexample makes the verdict `unsafe`, so skip the counterexample search in the
-    // remaining slots.
-    if (analysis.impact === 'counterexample') options.explorations.left = 0;
+    // One counterexample makes the verdict `unsafe`, so skip both searches in the remaining slots.
+    isUnsafe ||= analysis.impact === 'counterexample';
+    if (isUnsafe) options.explorations.left = 0;
     const slotExplanation = analysis.explanation;
     if (slotExplanation !== undefined)
       explanation = {
