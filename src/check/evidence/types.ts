@@ -149,6 +149,8 @@ export type EvidenceGap =
   | { readonly kind: 'never-logged'; readonly eventKinds: readonly string[] }
   /** A slot is chosen in one ballot and proposed in a later one, and their values are not logged. */
   | { readonly kind: 'values-not-comparable'; readonly slot?: number }
+  /** No client proposed the slot's value, which has no `ops` but may be a batch of requests. */
+  | { readonly kind: 'unlisted-batch'; readonly slot: number }
   /**
    * The log files start in mid-run, so their earliest slots could not be fully checked, and those
    * slots are at least as many as the checked ones.

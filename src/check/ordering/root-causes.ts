@@ -93,6 +93,8 @@ export function needsEvent(
     case 'decided':
     case 'returned':
     case 'applied':
+    case 'executed':
+    case 'skipped':
       if (candidate.kind === 'propose')
         return event.value !== undefined && sameValue(event, candidate);
       if (candidate.kind !== 'accepted' && candidate.kind !== 'accept') return false;

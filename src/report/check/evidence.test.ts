@@ -90,6 +90,7 @@ const GAPS = Object.values({
   },
   'never-logged': { kind: 'never-logged', eventKinds: ['chosen'] },
   'ambiguous-logs': { kind: 'ambiguous-logs', reasons: ['There may be two holders.'] },
+  'unlisted-batch': { kind: 'unlisted-batch', slot: 4 },
   'values-not-comparable': { kind: 'values-not-comparable', slot: 4 },
   'mostly-excused': { kind: 'mostly-excused', excused: 5, checked: 2 },
   'decisions-only': { kind: 'decisions-only', eventKinds: ['accepted'] },

@@ -376,6 +376,10 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
     remedy: "read the cited lines, and supply every node's log files, also the later ones",
   }),
   'never-logged': ({ eventKinds }, result) => neverLoggedNote(eventKinds, result),
+  'unlisted-batch': ({ slot }) => ({
+    text: `cannot check validity${slotSuffix(slot)}: no client proposed its value, which may be a batch of requests`,
+    remedy: 'list the requests of each value in "ops"',
+  }),
   'values-not-comparable': ({ slot }) => ({
     text:
       `a value was chosen${slotSuffix(slot)} and a later ballot proposed again, ` +

@@ -3,6 +3,7 @@ import type { Guard } from '../../../../../model/guard.js';
 import { allows } from '../../../../../model/guard.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
+import type { Resolution } from '../../../evidence/resolution.js';
 import { resolveFinding } from '../../../evidence/resolution.js';
 import type { CheckerContext, ViolationDetails } from '../../../rules/context.js';
 import { checkRule, isComplete } from '../../../rules/context.js';
@@ -26,11 +27,21 @@ export interface CommandViolation extends Omit<ViolationDetails, 'at' | 'needs'>
 interface Doubt {
   readonly unloggedKinds: readonly EventKind[];
   readonly needs: UnchosenSlot['needs'];
+  /** Set if the finding holds only if this replica logged nothing before its first line. */
+  readonly startOf: string | undefined;
+}
+
+/** A line that the checker read on the assumption that the replica logged nothing before it. */
+interface FirstLine {
+  readonly at: string;
+  /** The rules whose findings depend on that assumption if they cite the line. */
+  readonly rules: readonly string[];
 }
 
 export class CommandFindings {
   /** The doubts by index in the checker's findings. */
   private readonly doubts = new Map<number, Doubt>();
+  readonly firstLines = new Map<number, FirstLine>();
   private definiteCount = 0;
 
   constructor(
@@ -70,7 +81,11 @@ export class CommandFindings {
       ...(unchosenSlot !== undefined && { slot: unchosenSlot }),
     });
     const needs = unchosenSlot === undefined ? [] : this.log.needsOf(unchosenSlot);
-    if (!isDefinite) this.doubts.set(findings.length - 1, { unloggedKinds, needs });
+    const startOf = [line, ...(details.because ?? [])]
+      .map((citedLine) => this.firstLines.get(citedLine ?? 0))
+      .find((firstLine) => firstLine?.rules.includes(rule))?.at;
+    if (!isDefinite || startOf !== undefined)
+      this.doubts.set(findings.length - 1, { unloggedKinds, needs, startOf });
     return isDefinite;
   }
 
@@ -78,7 +93,10 @@ export class CommandFindings {
   replaceWithLatest(index: number): void {
     const { findings } = this.context;
     findings[index] = findings.pop()!;
-    this.doubts.delete(index);
+    const doubt = this.doubts.get(findings.length);
+    this.doubts.delete(findings.length);
+    if (doubt === undefined) this.doubts.delete(index);
+    else this.doubts.set(index, doubt);
   }
 
   /** Returns a function that removes the findings that were added after this call. */
@@ -97,7 +115,7 @@ export class CommandFindings {
 
   /** Returns the findings that missing events may explain. */
   unresolved(blindSpots: BlindSpots): UnresolvedFinding[] {
-    return [...this.doubts].flatMap(([index, { unloggedKinds, needs }]) => {
+    return [...this.doubts].flatMap(([index, { unloggedKinds, needs, startOf }]) => {
       const finding = this.context.findings[index]!;
       const { at = '', line, slot } = finding;
       const before = { event: { at, kind: 'state' as const, i: 2 ** 31 - 1 }, line };
@@ -118,7 +136,18 @@ export class CommandFindings {
           : resolutions.includes(undefined)
             ? undefined
             : resolutions.at(-1);
-      return resolution === undefined ? [] : [{ finding, resolution, count: 1 }];
+      const explanation = resolution ?? resolveByOpenStart(startOf, blindSpots);
+      return explanation === undefined ? [] : [{ finding, resolution: explanation, count: 1 }];
     });
   }
+}
+
+/** Only the end of a trace settles whether a replica may have run before its first line. */
+function resolveByOpenStart(at: string | undefined, spots: BlindSpots): Resolution | undefined {
+  if (at === undefined) return undefined;
+  const isOpen = (): boolean => spots.openStartOf(at) !== undefined;
+  if (isOpen())
+    return { needs: ['executed', 'skipped'], blindSpots: [spots.describeOpenStart(at)] };
+  spots.testRunStartAssumption(at, isOpen);
+  return undefined;
 }

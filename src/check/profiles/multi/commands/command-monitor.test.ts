@@ -103,7 +103,12 @@ describe('commands', () => {
     ['inconclusive', [], 'l1 executed 1 a, l1 lost, l1 executed 2 b, l1 executed 3 c'],
     ['conforms', ['restart'], 'l1 executed 1 a, l1 executed 1 a'],
     ['executed-once', ['executed', 'skipped', 'restart'], 'l1 executed 1 a, l1 executed 2 a'],
-    ['executed-once', ['executed', 'skipped'], 'l1 applied 1 a, l1 applied 2 a+b'],
+    ['executed-once', ['executed'], 'l1 applied 1 a, l1 applied 2 a+b'],
+    ['inconclusive', ['skipped'], 'l1 applied 1 a, l1 applied 2 a+b'],
+    ['inconclusive', ['restart'], 'l1 executed 1 a, l1 skipped 2 a, l1 snapshot 2'],
+    ['inconclusive', ['restart', 'snapshot'], 'l1 executed 1 a, l1 skipped 2 a, l1 executed 3 c'],
+    ['inconclusive', [], 'l2 executed 1 a, l1 lost, l1 applied 2 a+b'],
+    ['inconclusive', [], 'l1 lost, l1 snapshot 1, l1 executed 3 c, l1 applied 3 c'],
   ])('gives %s if %j may be unlogged, for %s', (expected, kinds, steps) => {
     expect(outcomeOf([...RETRY, ...parse(steps)], without(...kinds))).toBe(expected);
   });
@@ -229,7 +234,47 @@ describe('commands', () => {
     const [batch, complete] = [chosenBatches([['a', 'b']]), [...COMMAND_KINDS, 'propose']];
     expect(outcomeOf([propose('a'), propose('b'), ...batch], complete)).toBe('conforms');
     expect(outcomeOf([propose('a'), ...batch], complete)).toBe('validity');
+
+    const withoutLists = [propose('a'), ...batch.map(withoutOps), ...parse('l1 executed 1 a')];
+    expect(checkMultiPaxos(traceOf(withoutLists, complete))).toMatchObject({
+      findings: [],
+      evidence: { gaps: [{ kind: 'unlisted-batch', slot: 1 }] },
+    });
   });
+
+  it('does not take a batch for a single request in a slot without `ops`', () => {
+    const events: TraceEvent[] = [
+      ...['a', 'b'].map((op): TraceEvent => ({ at: 'p1', kind: 'propose', op, value: op })),
+      ...chosenBatches([
+        ['a', 'b'],
+        ['a', 'b'],
+      ]).map((event) => ('slot' in event && event.slot === 2 ? withoutOps(event) : event)),
+      { at: 'p1', kind: 'returned', op: 'a', slot: 2 },
+    ];
+    expect(outcomeOf(events, [...COMMAND_KINDS, 'propose'])).toBe('conforms');
+  });
+
+  it.each([
+    'l1 applied 2 a+b, l2 executed 1 a, l2 skipped 2 a, l2 executed 2 b',
+    'l1 executed 2 b, l1 executed 3 c',
+    'l1 snapshot 1, l1 executed 3 c, l1 applied 3 c',
+  ])('accepts a trace that starts in mid-run with %s', (steps) => {
+    const events = [...RETRY, ...parse(steps)].map((event) => {
+      const field = 'upto' in event ? 'upto' : 'slot';
+      const { [field]: slot } = event as { slot?: number; upto?: number };
+      return slot === undefined ? event : { ...event, [field]: slot + 500 };
+    });
+    expect(checkWithBlindSpots(traceOf(events)).findings).toEqual([]);
+  });
+
+  it.each(['l1 executed 2 b', 'l1 applied 2 a+b'])(
+    'says that blaming %s as a first line assumes the start of the run',
+    (step) => {
+      const { verdict, evidence } = checkWithBlindSpots(traceOf([...RETRY, ...parse(step)]));
+      expect(verdict).toBe('unsafe');
+      expect(evidence!.assumptions.map(({ kind }) => kind)).toContain('run-start');
+    },
+  );
 });
 
 describe("a replica's first slot [applied-in-order]", () => {

@@ -5,7 +5,12 @@
  */
 import { commandIsChosen, executedOnce } from '../../../../../model/rules/command-rules.js';
 import { appliedInOrder } from '../../../../../model/rules/log-rules.js';
-import type { ExecutedEvent, SkippedEvent, TraceEvent } from '../../../../trace/wire/wire.js';
+import type {
+  ExecutedEvent,
+  SkippedEvent,
+  SnapshotEvent,
+  TraceEvent,
+} from '../../../../trace/wire/wire.js';
 import { shortenWithDigest } from '../../../../trace/parse/show.js';
 import { canonicalJson } from '../../../../trace/wire/values.js';
 import type { Limits } from '../../../evidence/limits.js';
@@ -23,6 +28,10 @@ import type { FirstStep } from './first-slots.js';
 import { FirstSlots, MAX_GAP_SLOTS } from './first-slots.js';
 import { ProposedRequests } from './proposed-requests.js';
 
+/** The rules that can fail because a slot's first lines are missing. */
+const FIRST_STEP_RULES = ['batch-is-whole', 'same-commands'];
+const INFERRED_STEP_RULES = [...FIRST_STEP_RULES, 'executed-once'];
+
 /**
  * The lines of one slot at a replica that logs no `executed` events. They are checked when the
  * replica moves on, because a `skipped` line may precede or follow the `applied` line.
@@ -30,7 +39,7 @@ import { ProposedRequests } from './proposed-requests.js';
 interface PendingSlot {
   readonly slot: number;
   readonly skips: Step[];
-  applied?: Site & { readonly hasOps: boolean };
+  applied?: Site;
 }
 
 interface Replica {
@@ -59,6 +68,8 @@ export class CommandMonitor {
   private readonly store: CommandStore;
   private readonly batches: Batches;
   private readonly replicas = new Map<string, Replica>();
+  /** The requests whose first execution is only inferred. */
+  private readonly uncertainEffects = new Set<string>();
   /** True if some replica has logged a command after the `applied` line of its slot. */
   private logsAppliedFirst = false;
   private readonly hasCommandVersion: boolean;
@@ -103,7 +114,7 @@ export class CommandMonitor {
   feed(event: TraceEvent, line: number): void {
     const { at, kind } = event;
     this.firstSlots.record(event, line);
-    if (kind === 'snapshot') this.loadSnapshot(Number(event.upto), { at, line });
+    if (kind === 'snapshot') this.loadSnapshot(event, { at, line });
     else if (kind === 'crash' || kind === 'restart' || kind === 'lost') this.interrupt(at, kind);
     else if (kind === 'propose')
       this.proposals.propose(event, this.isActive || this.hasCommandVersion);
@@ -138,7 +149,7 @@ export class CommandMonitor {
       return;
     }
     if (replica.pending?.applied !== undefined) this.settle(replica);
-    this.pendingSlot(replica, slot).applied = { at, line, hasOps: ops !== undefined };
+    this.pendingSlot(replica, slot).applied = { at, line };
   }
 
   private onCommand(event: ExecutedEvent | SkippedEvent, line: number): void {
@@ -210,7 +221,12 @@ export class CommandMonitor {
     const { slot, skips, applied } = replica.pending;
     replica.pending = undefined;
     const ops = this.requestsIn(slot);
-    if (applied === undefined || ops === undefined) {
+    // The `skipped` lines of a replica's first slot may precede the trace, or be lost.
+    if (
+      applied === undefined ||
+      ops === undefined ||
+      this.mayLackStart(replica, applied, INFERRED_STEP_RULES)
+    ) {
       for (const skip of skips) this.takeStep(replica, slot, skip);
       if (applied !== undefined) this.finishUnseen(replica, slot);
       return;
@@ -224,7 +240,7 @@ export class CommandMonitor {
       if (index >= 0) steps[index] = skip;
       else steps.push(skip);
     }
-    const isCertain = applied.hasOps || this.findings.isComplete('skipped');
+    const isCertain = this.findings.isComplete('skipped');
     for (const step of steps) this.takeStep(replica, slot, step, isCertain || !step.isExecuted);
     if (steps.length === 0) this.finishUnseen(replica, slot);
   }
@@ -235,7 +251,7 @@ export class CommandMonitor {
       replica.cursor = { slot, position: Infinity, isAligned: true, executionKind: 'applied' };
   }
 
-  /** `isCertain` is false for an execution that is only inferred from a plain `applied` line. */
+  /** `isCertain` is false for an execution that is inferred from `applied` while skips may be unlogged. */
   private takeStep(replica: Replica, slot: number, step: Step, isCertain = true): void {
     const { request, isExecuted } = step;
     const commands = this.batches.commandsOf(slot);
@@ -257,8 +273,7 @@ export class CommandMonitor {
     }
     if (cursor?.slot !== slot || isBehind) {
       if (cursor !== undefined && !isBehind) this.moveOn(replica, slot, step);
-      const mayLackStart =
-        cursor === undefined && (replica.hasLostLines || this.startsMidRun(step.at));
+      const mayLackStart = this.mayLackStart(replica, step, FIRST_STEP_RULES);
       // A recovered state may end within a batch.
       const isAligned = !isBehind && !mayLackStart;
       // Without `ops`, the lines of a replica that logs only its skips do not list the batch.
@@ -276,6 +291,18 @@ export class CommandMonitor {
       this.recordEffect(slot, step, isCertain);
     }
     this.batches.place(cursor, step, isCertain);
+  }
+
+  /**
+   * Returns true if the replica may have handled commands before `site` without a line. If that
+   * turns out only later, the findings of `rules` that cite the line become unresolved.
+   */
+  private mayLackStart(replica: Replica, { at, line }: Site, rules: readonly string[]): boolean {
+    if (replica.cursor !== undefined) return false;
+    if (replica.hasLostLines || this.startsMidRun(at)) return true;
+    const { firstLines } = this.findings;
+    firstLines.set(line, { at, rules: [...(firstLines.get(line)?.rules ?? []), ...rules] });
+    return false;
   }
 
   private logsEveryCommand({ logsExecuted, logsApplied }: Replica): boolean {
@@ -316,7 +343,8 @@ export class CommandMonitor {
   private moveOn(replica: Replica, slot: number, step: Step): void {
     const cursor = replica.cursor!;
     const got = describeStep(step, slot);
-    this.batches.leave(cursor, step, got, replica.mayRepeat ? ['snapshot'] : []);
+    const mayHaveCrashed = replica.mayRepeat || !this.findings.isComplete('restart');
+    this.batches.leave(cursor, step, got, mayHaveCrashed ? ['snapshot'] : []);
     // An unlogged snapshot explains any jump. Jumps between `applied` lines have their own check.
     if (!this.logsEveryCommand(replica) || !this.findings.isComplete('snapshot')) return;
     const end = Math.min(slot, cursor.slot + MAX_GAP_SLOTS);
@@ -358,12 +386,19 @@ export class CommandMonitor {
   private recordEffect(slot: number, step: Step, isCertain: boolean): void {
     const { request, at, line } = step;
     const [known, effect] = [this.store.effectOf(request), { at, line, slot }];
+    const wasCertain = !this.uncertainEffects.has(request);
+    if (known?.slot === slot && isCertain) this.uncertainEffects.delete(request);
     if (known?.slot === slot) return;
     // Per-node traces may show the execution in the later slot first.
     const isFirst = known === undefined || slot < known.slot;
-    if (isFirst) this.store.setEffect(request, slot, step);
-    if (known !== undefined && isFirst) this.checkOnce(request, effect, known, isCertain);
-    else this.checkOnce(request, known, effect, isCertain);
+    if (isFirst) {
+      this.store.setEffect(request, slot, step);
+      if (isCertain) this.uncertainEffects.delete(request);
+      else this.uncertainEffects.add(request);
+    }
+    if (known !== undefined && isFirst)
+      this.checkOnce(request, effect, known, isCertain && wasCertain);
+    else this.checkOnce(request, known, effect, isCertain && wasCertain);
   }
 
   private checkOnce(
@@ -395,8 +430,16 @@ export class CommandMonitor {
     if (isViolated) this.store.commandsOf(second.slot).isDisputed = true;
   }
 
-  private loadSnapshot(upto: number, site: Site): void {
-    const replica = this.replicaOf(site.at);
+  /** Returns true if the snapshot may be a late one, of slots that the replica passed without a line. */
+  mayBeBehindReplica({ at, installed }: SnapshotEvent): boolean {
+    const { cursor, pending, mayRepeat, hasLostLines } = this.replicaOf(at);
+    const isPositionKnown = installed === true || cursor !== undefined || pending !== undefined;
+    return !isPositionKnown && (hasLostLines || (!mayRepeat && this.startsMidRun(at)));
+  }
+
+  private loadSnapshot(event: SnapshotEvent, site: Site): void {
+    if (this.mayBeBehindReplica(event)) return;
+    const [replica, upto] = [this.replicaOf(site.at), Number(event.upto)];
     if (!replica.mayRepeat && upto < (replica.pending?.slot ?? 0)) return;
     this.settle(replica);
     const { cursor, mayRepeat } = replica;
@@ -406,7 +449,7 @@ export class CommandMonitor {
       // Only the latest snapshot matters in a trace without commands.
       if (!this.isActive || mayRepeat) replica.snapshots = [];
       replica.snapshots.push({ line: site.line, upto });
-    } else this.batches.leave(cursor, site, `a snapshot up to slot ${upto}`);
+    } else this.batches.leave(cursor, site, `a snapshot up to slot ${upto}`, ['restart']);
     replica.cursor = { slot: upto, position: Infinity, isAligned: true, executionKind: 'executed' };
     replica.mayRepeat = false;
   }

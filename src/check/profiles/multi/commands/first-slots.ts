@@ -44,6 +44,7 @@ export class FirstSlots {
     const step: FirstStep = { at, line, kind, slot: Number(event.slot) };
     if (step.slot < this.log.firstSlot) return;
     this.firstSteps.set(at, step);
+    this.findings.firstLines.set(line, { at, rules: ['applied-in-order'] });
     step.omittedSlot = this.findOmittedSlot(step);
     if (step.omittedSlot !== undefined) this.lateStartCount += 1;
   }

@@ -23,6 +23,7 @@ import { acceptorsOf } from '../../../rules/compile.js';
 import type { Finding } from '../../../rules/finding.js';
 import { isSafetyFinding } from '../../../rules/finding.js';
 import { rulesLackingEvents } from '../../../rules/unlogged.js';
+import { allowUnlistedBatches } from '../commands/unlisted-batches.js';
 import type { ConfigurationConflict } from '../configurations/conflicts.js';
 import { findDisjointQuorumRule } from '../configurations/conflicts.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
@@ -63,8 +64,9 @@ export function analyzeReplicatedLog(
   const conflicts = assessConflicts(checker.configurations.conflicts, trace, options);
   if (headerAnalysis.impact === 'counterexample') options.explorations.left = 0;
   const visibility = { spots: blindSpots, horizon: secondPass.causalHorizon };
+  const { slots, unlistedBatchSlot } = allowUnlistedBatches(secondPass.slots, checker);
   const { analyses, explanation } = analyzeSlots(
-    secondPass.slots,
+    slots,
     firstPass.searchedSlots,
     visibility,
     options,
@@ -131,7 +133,11 @@ export function analyzeReplicatedLog(
     unresolved: unresolvedFindings,
     extent: { excused: countExcusedSlots(unresolvedFindings), total: checker.slotCount },
     gaps: [
+      ...(unlistedBatchSlot === undefined
+        ? []
+        : [{ kind: 'unlisted-batch' as const, slot: unlistedBatchSlot }]),
       ...(firstFinding === undefined &&
+      unlistedBatchSlot === undefined &&
       hasNoValidOrder(firstPass, analyses, unorderableEvents, blindSpots.latestSlot)
         ? [{ kind: 'no-valid-order' as const }]
         : []),

@@ -121,6 +121,10 @@ export class ApplyOrder {
     });
   }
 
+  knowsPositionOf(at: string): boolean {
+    return this.progressByNode.get(at)?.next !== undefined;
+  }
+
   /** Records that the state machine continues from a snapshot. */
   loadSnapshot(at: string, upto: number, line: number): void {
     const { next = 0, mayRepeat } = this.progressByNode.get(at) ?? INITIAL_POSITION;

@@ -18,6 +18,8 @@ export class ProposedValues {
   /** The key of the no-op value, if the header names one. */
   readonly noopKey: string | undefined;
   private readonly proposedValueKeys = new Set<string>();
+  /** The batches whose requests were all proposed. */
+  private readonly batchKeys = new Set<string>();
   /** The batches that appeared before one of their requests, by value key. */
   private readonly earlyBatches = new Map<string, () => void>();
 
@@ -32,8 +34,12 @@ export class ProposedValues {
    * Returns true if a client proposed the value, or if it is the no-op, which needs no proposal.
    * The value behind a digest was checked before its slot was trimmed.
    */
-  readonly wasProposed = (key: string): boolean =>
+  readonly wasProposedAlone = (key: string): boolean =>
     key === this.noopKey || this.proposedValueKeys.has(key) || isDigestKey(key);
+
+  /** Also accepts a batch of proposed requests. */
+  readonly wasProposed = (key: string): boolean =>
+    this.wasProposedAlone(key) || this.batchKeys.has(key);
 
   /**
    * Returns true if every slot in [from, to) decided a no-op or is exempt. If `areVotesComplete` is false, a
@@ -69,7 +75,7 @@ export class ProposedValues {
     const review = (): void => {
       if (!areRequestsProposed()) return;
       this.earlyBatches.delete(key);
-      this.propose(value);
+      this.add(this.batchKeys, key);
     };
     if (this.wasProposed(key)) return;
     this.earlyBatches.set(key, review);
@@ -83,9 +89,13 @@ export class ProposedValues {
 
   /** Records a client's proposal. Throws LimitError if there are too many. */
   propose(value: unknown): void {
-    this.proposedValueKeys.add(keyOfValue(value));
+    this.add(this.proposedValueKeys, keyOfValue(value));
+  }
+
+  private add(keys: Set<string>, key: string): void {
+    keys.add(key);
     const maxValues = limitOf(this.limits, 'proposed-values');
-    if (this.proposedValueKeys.size > maxValues)
+    if (this.proposedValueKeys.size + this.batchKeys.size > maxValues)
       throw new LimitError(
         'TOO_MANY_PROPOSED',
         `more than ${maxValues} distinct proposed values`,

@@ -138,7 +138,7 @@ export class StreamingChecker {
     this.clients = new ClientMonitor(header, {
       window: limitOf(limits, 'client-window'),
       keyOf: keyOfValue,
-      isKnownValue: wasProposed,
+      isKnownValue: this.values.wasProposedAlone,
       isLossy: blindSpots?.isLossy === true,
       loggedOpsOf: (slot) => this.commands.loggedRequestsIn(slot),
     });
@@ -342,7 +342,8 @@ export class StreamingChecker {
         break;
       case 'snapshot':
         this.snapshotStates.checkEvent(event, line);
-        this.applyOrder.loadSnapshot(event.at, Number(event.upto), line);
+        if (this.applyOrder.knowsPositionOf(event.at) || !this.commands.mayBeBehindReplica(event))
+          this.applyOrder.loadSnapshot(event.at, Number(event.upto), line);
         break;
       default:
         break;
