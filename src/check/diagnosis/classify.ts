@@ -40,8 +40,6 @@ const CAUSE_KINDS: Readonly<Record<string, string>> = {
 interface NodeIndex {
   lastLine: number;
   hasCrashed: boolean;
-  /** The ballot of the node's first prepare or proposal. */
-  firstLedBallot?: Ballot;
   lowestPromise: Ballot;
   /** The highest ballot that the node promised or voted in. */
   highestBallot: Ballot;
@@ -79,7 +77,6 @@ class DecisionIndex {
     const ballot = this.compiledTrace.rankOf(event.ballot);
     for (const key of [`${event.kind} ${ballot} `, `${event.kind} ${ballot} ${event.at}`])
       if (!this.firstEvents.has(key)) this.firstEvents.set(key, tracedEvent);
-    if (event.kind === 'prepare' || event.kind === 'accept') node.firstLedBallot ??= ballot;
     if (event.kind !== 'promise' && event.kind !== 'accepted') return;
     node.highestBallot = Math.max(node.highestBallot, ballot);
     if (event.kind !== 'promise') return;
@@ -97,21 +94,6 @@ class DecisionIndex {
     const node = this.nodes.get(id) ?? newNodeIndex();
     this.nodes.set(id, node);
     return node;
-  }
-
-  /**
-   * Returns true if the ballot can have had no event of this kind before the trace began. A leader
-   * proposes only after it has stopped resending its prepare, and it prepares only after it has
-   * given up its lower ballots.
-   */
-  startsInTrace(kind: string, ballot: Ballot): boolean {
-    const prepare = this.findFirstEvent('prepare', ballot);
-    const firstMessage = prepare ?? this.findFirstEvent('accept', ballot);
-    if (firstMessage === undefined) return false;
-    if (this.node(firstMessage.event.at).firstLedBallot! < ballot) return true;
-    const isPhase2 = kind === 'accept' || kind === 'accepted';
-    const firstVoteLine = this.findFirstEvent('accepted', ballot)?.line ?? Infinity;
-    return isPhase2 && prepare !== undefined && prepare.line < firstVoteLine;
   }
 
   /** Returns the first event of this kind and ballot, at the given node or at any. */
@@ -210,7 +192,7 @@ export class FindingClassifier {
       kind,
       ballot: ballot === undefined ? undefined : this.compiledTrace.tokenOf(ballot),
       slot: this.visibility.slot,
-      startsInTrace: ballot !== undefined && index.startsInTrace(kind, ballot),
+      isPrepared: index.findFirstEvent('prepare', ballot) !== undefined,
       candidates: nodes.flatMap(
         (node) => this.describeCandidateNode(prerequisite, node, mayHaveEnded(node)) ?? [],
       ),

@@ -48,6 +48,8 @@ export class LogStart {
   readonly opening: Opening;
   firstSlot: number | undefined;
   firstBallot: BallotToken | undefined;
+  /** The ballot of the first prepare or proposal. */
+  firstLedBallot: BallotToken | undefined;
   /** The ballot of the first promise or vote. */
   firstAcceptorBallot: BallotToken | undefined;
   /**
@@ -78,7 +80,9 @@ export class LogStart {
   private updateStartingPoint(event: TraceEvent): void {
     const { kind } = event;
     const { ballot } = event as ProgressFields;
-    this.firstBallot ??= ballot;
+    // A refused ballot is an old one, and says nothing about the node's own progress.
+    if (kind !== 'nack') this.firstBallot ??= ballot;
+    if (kind === 'prepare' || kind === 'accept') this.firstLedBallot ??= ballot;
     if (kind === 'promise' || kind === 'accepted') this.firstAcceptorBallot ??= ballot;
 
     const isFirstVote = kind === 'accepted' && !this.hasVote;

@@ -49,8 +49,8 @@ export interface MissingEvents {
    * the log's length instead.
    */
   readonly slot?: number | undefined;
-  /** True if the trace shows that the ballot had no event of this kind before the trace began. */
-  readonly startsInTrace?: boolean;
+  /** True if the trace has a prepare for the ballot. */
+  readonly isPrepared?: boolean;
   readonly candidates: readonly CandidateNode[];
   /** The logged event that the missing ones must follow. */
   readonly after?: TracedEvent | undefined;
@@ -204,8 +204,24 @@ function mayHaveBeenInProgress(
   spots: BlindSpots,
 ): boolean {
   if (isEarly(missingEvents, spots) || wasRunningAtStart(missingEvents, node, spots)) return true;
-  const { slot = 0, startsInTrace } = missingEvents;
-  return startsInTrace !== true && spots.mayHaveBeenInProgress(slot);
+  const { slot = 0 } = missingEvents;
+  return !beginsInTrace(missingEvents, node, spots) && spots.mayHaveBeenInProgress(slot);
+}
+
+/**
+ * Returns true if the node's log file starts before the missing event's ballot did: the node first
+ * leads a lower ballot, or it first answers a lower ballot and the prepare is logged. A prepare
+ * alone does not show this, because a leader may resend it while it proposes.
+ */
+function beginsInTrace(
+  { ballot, isPrepared }: MissingEvents,
+  node: string,
+  { survey }: BlindSpots,
+): boolean {
+  const { firstLedBallot, firstAcceptorBallot } = survey.nodes.get(node)?.start ?? {};
+  const isLower = (first: BallotToken | undefined): boolean =>
+    first !== undefined && ballot !== undefined && survey.compareBallots(first, ballot) < 0;
+  return isLower(firstLedBallot) || (isPrepared === true && isLower(firstAcceptorBallot));
 }
 
 function placeInBlindSpots(
