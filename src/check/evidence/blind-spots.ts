@@ -131,6 +131,7 @@ export class BlindSpots {
     const { firstSlot, firstBallot, lastInProgressSlot = 0, opening } = start;
     switch (this.unit) {
       case 'slot':
+        if (opening.showsRunStart && this.isFirstReportTrusted) return false;
         if (firstSlot === undefined || firstSlot > HIGHEST_INITIAL_NUMBER) return true;
         // In total order, the first vote or proposal shows how far the cluster is. One node's
         // first vote does not, because the node may have been cut off until then.
@@ -140,13 +141,17 @@ export class BlindSpots {
         // A trace with only client events has no ballots, so it is taken to start at the beginning
         // of the run.
         if (firstBallot === undefined) return lowestBallot !== undefined;
-        // A system that is read through a map may clear its votes once a value is decided.
-        if (opening.showsRunStart && this.provenance === undefined) return false;
+        if (opening.showsRunStart && this.isFirstReportTrusted) return false;
         return !isInitialBallot(firstBallot) || compareBallots(lowestBallot!, firstBallot) < 0;
       }
       case 'none':
         return this.provenance !== undefined;
     }
+  }
+
+  /** False for a system that is read through a map, which may clear its votes after a decision. */
+  private get isFirstReportTrusted(): boolean {
+    return this.provenance === undefined;
   }
 
   /** Returns true if a log file begins with the first slot, but shows signs of an earlier history. */
