@@ -28,7 +28,7 @@ export class Opening {
   /** The acceptors whose first reply is a promise that reports no vote in any slot. */
   readonly acceptorsWithoutVotes = new Set<string>();
   private readonly repliers = new Set<string>();
-  /** The acceptors whose first reply is a promise that shows no vote in the first slot. */
+  /** The acceptors that show, by a first promise or a restart, that the first slot has no vote. */
   private readonly freshAcceptors = new Set<string>();
   /** The acceptors whose first reply is a vote in the initial ballot, which needs no phase 1. */
   private readonly initialVoters = new Set<string>();
@@ -59,6 +59,9 @@ export class Opening {
       if (event.kind === 'promise') this.recordFirstPromise(event);
       else if (this.rules.isInitialBallot(event.ballot)) this.initialVoters.add(event.at);
     }
+    // Only a whole-log restart lists all that the node has. In Multi-Paxos it omits trimmed slots.
+    if (event.kind === 'restart' && event.log !== undefined && slot === 0)
+      this.freshAcceptors.add(event.at);
     if (event.kind === 'prepare' && this.slotEventCount === 0)
       this.hasInitialPrepare ||= this.rules.isInitialBallot(event.ballot);
     if (slot === undefined) return;
