@@ -37,6 +37,7 @@ it('recognizes a table whose sample ends within a quoted cell', async () => {
 });
 
 it.each([
+  ['etcd', '2026-01-10 09:00:00.000000 I | rafthttp: peer 8e9e05c52164694d became active\n'],
   ['sanlock', '2026-01-10 09:00:00 100 [812]: s1 lockspace vms:1:/dev/vg/ids:0\n'],
   ['scylla', 'INFO  2020-04-07 11:48:00,002 [shard 0] storage_service - entering NORMAL mode\n'],
   [undefined, OTHER_LINE],

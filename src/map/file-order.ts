@@ -12,7 +12,7 @@ import type { LogRecord } from './records.js';
 import type { TraceCollector } from './trace-collector.js';
 import { hasReplies } from './trace-lines.js';
 
-/** A log file that has been read, with the first and the last of its records that have events. */
+/** A log file that has been read, with the first and the last of its records that the map uses. */
 export interface ReadFile extends LogFileName {
   firstRecord?: LogRecord;
   lastRecord?: LogRecord;
@@ -105,10 +105,10 @@ function sortByTime(rotations: readonly Rotation[], files: readonly ReadFile[]):
         endMs: millisecondsOf(readFiles.at(-1)?.lastRecord),
       };
     })
-    .sort((a, b) => a.startMs - b.startMs || a.endMs - b.endMs);
+    .sort((a, b) => a.startMs - b.startMs);
   for (const [index, later] of spans.slice(1).entries()) {
     const earlier = spans[index]!;
-    if (earlier.endMs <= later.startMs && earlier.startMs < later.endMs) continue;
+    if (earlier.endMs <= later.startMs && earlier.startMs < later.startMs) continue;
     const hasTimes = !Number.isNaN(earlier.startMs + earlier.endMs + later.startMs + later.endMs);
     throw traceError(
       'UNSUPPORTED',

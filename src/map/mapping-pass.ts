@@ -85,9 +85,9 @@ export class MappingPass {
 
   addResult(
     record: LogRecord,
-    { trace: key, events, missingCaptureName, unreadableReason, members }: RecordResult,
+    { rules, trace: key, events, missingCaptureName, unreadableReason, members }: RecordResult,
   ): void {
-    if (events.length > 0) {
+    if (rules.length > 0 || events.length > 0) {
       const logFile = this.logFiles.at(-1)!;
       logFile.firstRecord ??= record;
       logFile.lastRecord = record;

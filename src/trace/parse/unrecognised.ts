@@ -5,7 +5,7 @@ import { showArgument, showText } from './show.js';
 
 /** The built-in maps. load-runs.test.ts compares this list with src/map/maps. */
 const BUILT_IN_MAPS =
-  'cassandra, cassandra-log, cassandra-text, ceph, corfu, etcd-raft, hashicorp-raft, phxpaxos, sanlock, scylla';
+  'cassandra, cassandra-log, cassandra-text, ceph, corfu, etcd, etcd-raft, hashicorp-raft, phxpaxos, sanlock, scylla';
 
 /** Matches a field that suggests a header or an event, even in a damaged line. */
 const TRACE_FRAGMENT =
