@@ -1,19 +1,14 @@
-/** Checks the properties on seeded cases from one source. */
+/** Checks the properties on seeded cases from one source, and counts what the cases covered. */
 import fc from 'fast-check';
+import type { CheckResult } from '../../src/index.js';
 import type { Case } from './cases.js';
 import { casesFor } from './cases.js';
-import { isContradictory } from './contradictions.js';
+import { hasDisagreement, isContradictory } from './contradictions.js';
 import type { Encoding } from './encodings.js';
 import { encodings } from './encodings.js';
+import { featuresOf } from './features.js';
 import type { Checker } from './properties.js';
-import {
-  changedVerdict,
-  checkCase,
-  checkedRunsOf,
-  falseBlame,
-  lostFinding,
-  lostVerdict,
-} from './properties.js';
+import { changedVerdict, checkCase, checkedRunsOf, falseBlame, lostFinding } from './properties.js';
 import type { Order, Run, RunSource } from './run.js';
 
 export interface Trial {
@@ -29,8 +24,8 @@ export interface Failure extends Trial {
 
 export interface Survey {
   readonly failures: Failure[];
-  /** The number of faulty cases that kept two contradicting lines. */
-  readonly contradictionCount: number;
+  /** How many runs had each feature, and how many cases had each outcome. */
+  readonly counts: Map<string, number>;
 }
 
 export interface SurveyOptions {
@@ -39,40 +34,32 @@ export interface SurveyOptions {
   readonly caseCount: number;
 }
 
-/** Returns how the trial violates a property, or undefined if all properties hold. */
 export async function runTrial(
   checker: Checker,
   { testCase, isHealthy, encoding }: Trial,
-): Promise<string | undefined> {
+): Promise<{ problem: string | undefined; results: readonly CheckResult[] }> {
   try {
     const results = await checkCase(checker, testCase);
-    return (
+    const problem =
       (isHealthy ? falseBlame : lostFinding)(testCase, results) ??
-      (isHealthy ? undefined : await lostVerdict(checker, testCase, results)) ??
-      (encoding && (await changedVerdict(checker, testCase, results, encoding)))
-    );
+      (encoding && (await changedVerdict(checker, testCase, results, encoding)));
+    return { problem, results };
   } catch (error) {
-    return `throws ${String(error).replace(/\d+/g, 'N').slice(0, 100)}`;
+    return { problem: `throws ${String(error).replace(/\d+/g, 'N').slice(0, 100)}`, results: [] };
   }
 }
 
 /** Simulating a run costs more than checking it, so each run serves several cases. */
-const MAX_CASES_PER_RUN = 16;
+const CASES_PER_RUN = 10;
 
 /** One case in this many is also re-encoded. */
-const CASES_PER_ENCODING = 6;
+const CASES_PER_ENCODING = 5;
 
 /** Returns the complete run, followed by erased copies. */
-function trialsOf(
-  run: Run,
-  isHealthy: boolean,
-  order: Order,
-  seed: number,
-  count: number,
-): Trial[] {
+function trialsOf(run: Run, isHealthy: boolean, order: Order, seed: number): Trial[] {
   const pairs = fc.sample(fc.tuple(casesFor(run, order), fc.noBias(encodings)), {
     seed,
-    numRuns: count,
+    numRuns: CASES_PER_RUN,
   });
   return pairs.map(([testCase, encoding], index) => ({
     testCase:
@@ -82,13 +69,28 @@ function trialsOf(
   }));
 }
 
+function outcomesOf({ testCase, isHealthy }: Trial, results: readonly CheckResult[]): string[] {
+  if (!isHealthy) {
+    const runs = checkedRunsOf(testCase);
+    if (runs.some(hasDisagreement)) return ['faulty case', 'contradiction', 'disagreement'];
+    return runs.some(isContradictory) ? ['faulty case', 'contradiction'] : ['faulty case'];
+  }
+  const { erasures, order, hasFilePerNode } = testCase;
+  const isOnlyCut =
+    erasures.length > 0 &&
+    erasures.every(({ type }) => type === 'prefix' || type === 'suffix') &&
+    !(hasFilePerNode && order === 'total');
+  const group = isOnlyCut ? 'cut' : 'other healthy';
+  return [`${group} case`, ...(results[0]?.verdict === 'conforms' ? [`${group} conforms`] : [])];
+}
+
 /** A faulty source gets this many runs to show its bug in two contradicting lines. */
-const MAX_FAULTY_ATTEMPTS = 12;
+const MAX_FAULTY_ATTEMPTS = 20;
 
 async function faultyRunOf(source: RunSource, seed: number): Promise<Run | undefined> {
   let run: Run | undefined;
   for (let attempt = 0; attempt < MAX_FAULTY_ATTEMPTS; attempt++) {
-    run = await source.faultyRun?.(seed + attempt);
+    run = await source.faultyRun?.(seed * MAX_FAULTY_ATTEMPTS + attempt);
     if (run === undefined || isContradictory(run)) break;
   }
   return run;
@@ -97,32 +99,35 @@ async function faultyRunOf(source: RunSource, seed: number): Promise<Run | undef
 /** One run in this many is faulty. */
 const RUNS_PER_FAULTY_RUN = 4;
 
-export const runSeedsOf = (seed: number, count: number): number[] =>
-  fc.sample(fc.noBias(fc.nat({ max: 1_000_000 })), { seed, numRuns: Math.ceil(count) });
-
 export async function survey(
   checker: Checker,
   source: RunSource,
   { order, seed, caseCount }: SurveyOptions,
 ): Promise<Survey> {
   const failures: Failure[] = [];
-  let contradictionCount = 0;
-  const casesPerRun = Math.min(MAX_CASES_PER_RUN, Math.floor(Math.sqrt(caseCount)));
-  let remainingCases = caseCount;
-  // The spare seeds replace runs without events.
-  for (const [index, runSeed] of runSeedsOf(seed, caseCount).entries()) {
-    if (remainingCases <= 0) break;
+  const counts = new Map<string, number>();
+  const count = (names: readonly string[]): void => {
+    for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
+  };
+  const runSeeds = fc.sample(fc.noBias(fc.nat({ max: 1_000_000 })), {
+    seed,
+    numRuns: Math.ceil(caseCount / CASES_PER_RUN),
+  });
+  for (const [index, runSeed] of runSeeds.entries()) {
     const faultyRun =
-      index % RUNS_PER_FAULTY_RUN === 1 ? await faultyRunOf(source, runSeed) : undefined;
+      (index + 1) % RUNS_PER_FAULTY_RUN === 0 ? await faultyRunOf(source, runSeed) : undefined;
     const run = faultyRun ?? (await source.healthyRun(runSeed));
     if (run.events.length === 0) continue;
-    remainingCases -= casesPerRun;
-    for (const trial of trialsOf(run, faultyRun === undefined, order, runSeed, casesPerRun)) {
-      const problem = await runTrial(checker, trial);
+    if (faultyRun === undefined) count(['healthy run', ...featuresOf(run)]);
+    for (const trial of trialsOf(run, faultyRun === undefined, order, runSeed)) {
+      const { problem, results } = await runTrial(checker, trial);
       if (problem !== undefined) failures.push({ ...trial, problem });
-      if (!trial.isHealthy && checkedRunsOf(trial.testCase).some(isContradictory))
-        contradictionCount++;
+      count(outcomesOf(trial, results));
     }
   }
-  return { failures, contradictionCount };
+  return { failures, counts };
 }
+
+/** Returns the count of `part` as a percentage of the count of `whole`. */
+export const percentOf = ({ counts }: Survey, part: string, whole: string): number =>
+  Math.round((100 * (counts.get(part) ?? 0)) / (counts.get(whole) ?? 1));

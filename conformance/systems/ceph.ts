@@ -4,10 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { CephCluster, MONITORS, PACKAGES, PROGRAMS } from './ceph-cluster.js';
-import type { CheckResult, Verdict } from './check.js';
-import { check } from './check.js';
+import { checkOneTrace } from './check.js';
 import { ensureInstalled } from './install.js';
 import type { System } from './system.js';
+
+const LOG_FILES = MONITORS.map((name) => `mon.${name}.log`);
 
 export const CEPH: System = {
   install: () => ensureInstalled(PROGRAMS, PACKAGES),
@@ -29,7 +30,7 @@ async function leaderChange(cluster: CephCluster): Promise<string> {
   assert.equal(await cluster.get('during-1'), 'during');
   await cluster.stop(...MONITORS);
 
-  const { status, verdict, report } = await checkMonitorLogs(cluster);
+  const { status, verdict, report } = await checkOneTrace(cluster.folder, LOG_FILES);
   assert.deepEqual([verdict.verdict, status], ['conforms', 0], report);
   return `conforms after the leader changed from mon.${firstLeader} to mon.${secondLeader} and back`;
 }
@@ -54,7 +55,7 @@ async function lostWrite(cluster: CephCluster): Promise<string> {
   await cluster.stop('a');
 
   const slot = await firstDisagreement(cluster);
-  const { status, verdict, report } = await checkMonitorLogs(cluster);
+  const { status, verdict, report } = await checkOneTrace(cluster.folder, LOG_FILES);
   assert.deepEqual([verdict.verdict, status], ['unsafe', 1], report);
   const slots = verdict.findings.flatMap((finding) => finding.slot ?? []);
   assert.equal(Math.min(...slots), slot, `the stores first differ in slot ${slot}\n${report}`);
@@ -76,12 +77,4 @@ async function firstDisagreement(cluster: CephCluster): Promise<number> {
   );
   assert.ok(slots.length > 0, 'the stores of mon.a and mon.b should differ');
   return Math.min(...slots);
-}
-
-async function checkMonitorLogs({
-  folder,
-}: CephCluster): Promise<CheckResult & { verdict: Verdict }> {
-  const result = await check(folder, ...MONITORS.map((name) => `mon.${name}.log`));
-  assert.equal(result.verdicts.length, 1, `expected one verdict\n${result.report}`);
-  return { ...result, verdict: result.verdicts[0]! };
 }

@@ -1,4 +1,5 @@
 /** Runs `paxcheck check` from the sources, as a user would run it on a system's log files. */
+import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { run } from './processes.js';
 
@@ -31,4 +32,14 @@ export async function check(folder: string, ...args: string[]): Promise<CheckRes
     verdicts: verdictLines.map((line) => JSON.parse(line) as Verdict),
     report: `paxcheck check ${args.join(' ')} exited with ${status}:\n${stdout.slice(0, 4000)}\n${stderr}`,
   };
+}
+
+/** Checks log files that must form one trace. */
+export async function checkOneTrace(
+  folder: string,
+  files: readonly string[],
+): Promise<CheckResult & { readonly verdict: Verdict }> {
+  const result = await check(folder, ...files);
+  assert.equal(result.verdicts.length, 1, `expected one verdict\n${result.report}`);
+  return { ...result, verdict: result.verdicts[0]! };
 }

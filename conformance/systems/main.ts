@@ -14,6 +14,7 @@ import { parseArgs } from 'node:util';
 import { PAXOS_VARIANTS } from './cassandra-node.js';
 import { cassandra } from './cassandra.js';
 import { CEPH } from './ceph.js';
+import { ETCD } from './etcd.js';
 import { killAll } from './processes.js';
 import { SANLOCK } from './sanlock.js';
 import type { Scenario, System } from './system.js';
@@ -53,6 +54,7 @@ if (timeLimit !== undefined && !/^\d{1,6}$/.test(timeLimit))
 
 const SYSTEMS: Readonly<Record<string, System>> = {
   ceph: CEPH,
+  etcd: ETCD,
   sanlock: SANLOCK,
   cassandra: cassandra({ version, paxos }),
 };
