@@ -106,8 +106,10 @@ export class CommandMonitor {
   /** Returns the requests of a slot without `ops`, once a replica has logged all of them. */
   loggedRequestsIn(slot: number): readonly string[] | undefined {
     if (!this.store.has(slot) || !this.findings.isComplete('skipped')) return undefined;
-    const { requests, end, isDisputed } = this.store.commandsOf(slot);
-    return end === null || isDisputed ? undefined : requests;
+    const { requests, steps, end, isDisputed } = this.store.commandsOf(slot);
+    const firstLine = this.findings.firstLines.get(steps[0]?.line ?? 0);
+    const mayLackStart = firstLine !== undefined && this.startsMidRun(firstLine.at);
+    return end === null || isDisputed || mayLackStart ? undefined : requests;
   }
 
   /** Checks an event, after the replicated log has taken it into account. */

@@ -55,7 +55,7 @@ export class Configurations {
    */
   readonly conflicts: ConfigurationConflict[] = [];
   /**
-   * The number of configuration conflicts beyond `MAEpochConfigureEventCONFLICTS`, which are counted but not stored.
+   * The number of configuration conflicts beyond `MAX_CONFLICTS`, which are counted but not stored.
    */
   unrecordedConflictCount = 0;
   /** True once some node has adopted a new epoch. */
@@ -158,7 +158,7 @@ export class Configurations {
         epochRecord.loggedVersions,
         configuration,
         event.at,
-        this.conflicts.length < MAEpochConfigureEventCONFLICTS,
+        this.conflicts.length < MAX_CONFLICTS,
       ) &&
       existingRecord !== undefined &&
       !sameConfiguration(existingRecord, configuration);
@@ -210,6 +210,7 @@ export class Configurations {
     if (
       epochRecord.firstLoggedBy === undefined ||
       epochRecord.hasReportedEarlyUse ||
+      this.precedesTrace(epochRecord) ||
       !checkerContext.symbols.isInOrder ||
       !isComplete(checkerContext, 'configure')
     )
@@ -242,7 +243,11 @@ export class Configurations {
   ): SlotUse | undefined {
     const isFirstAdoption = !epochRecord.adoptingNodes.has(at);
     epochRecord.adoptingNodes.add(at);
-    if (!isFirstAdoption || epochRecord.epoch === 0 || !isComplete(checkerContext, 'configure'))
+    if (
+      !isFirstAdoption ||
+      this.precedesTrace(epochRecord) ||
+      !isComplete(checkerContext, 'configure')
+    )
       return undefined;
     // Another node's use of a slot is known to precede this node's adoption of the configuration
     // only if the trace is in real-time order. This node's own proposals can be ordered against the
@@ -258,6 +263,10 @@ export class Configurations {
     return earlyUse;
   }
 
+  private precedesTrace({ epoch, from }: EpochRecord): boolean {
+    return epoch === 0 || from < Number(this.header.since ?? 0);
+  }
+
   private checkConfiguration(
     checkerContext: CheckerContext,
     context: ConfigureContext,
@@ -271,7 +280,7 @@ export class Configurations {
       firstConfigurationOfEpoch: initialConfiguration,
       prematureSlot: earlyUse,
     } = context;
-    if (this.conflicts.length >= MAEpochConfigureEventCONFLICTS) {
+    if (this.conflicts.length >= MAX_CONFLICTS) {
       if (!allows(configurationOfSlot, context)) this.unrecordedConflictCount += 1;
       return;
     }
@@ -295,8 +304,13 @@ export class Configurations {
               : 'epochs whose first slots are in ascending order',
       }),
     );
+    const isOnlyLate = allows(configurationOfSlot, { ...context, prematureSlot: undefined });
     for (const finding of checkerContext.findings.slice(findingCount))
-      this.conflicts.push({ finding, quorumMixes });
+      this.conflicts.push({
+        finding,
+        quorumMixes,
+        ...(isOnlyLate && { lateFrom: configuration.from }),
+      });
   }
 
   private checkQuorumIntersection(
@@ -305,8 +319,7 @@ export class Configurations {
     at: string,
     line: number,
   ): void {
-    if (this.checkedQuorums.has(quorums) || this.conflicts.length >= MAEpochConfigureEventCONFLICTS)
-      return;
+    if (this.checkedQuorums.has(quorums) || this.conflicts.length >= MAX_CONFLICTS) return;
     this.checkedQuorums.add(quorums);
     const findingCount = checkerContext.findings.length;
     checkRule(checkerContext, 'quorums-intersect', quorumsIntersect, quorums, true, line, () => ({
@@ -399,7 +412,7 @@ export class Configurations {
   }
 }
 
-const MAEpochConfigureEventCONFLICTS = 100;
+const MAX_CONFLICTS = 100;
 
 const quorumsKey = ({ phase1, phase2 }: Quorums): string =>
   [phase1, phase2].map((sets) => [...sets].sort((a, b) => a - b).join()).join(' ');

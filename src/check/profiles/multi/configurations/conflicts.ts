@@ -7,6 +7,8 @@ import { sameConfiguration } from '../../../../../model/rules/log-rules.js';
 import type { AcceptorSet, Quorums } from '../../../../../model/quorum.js';
 import { disjointQuorums, membersOf, sizeOf } from '../../../../../model/quorum.js';
 import type { QuorumRule, Role, TraceHeader } from '../../../../trace/wire/wire.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
+import type { Resolution } from '../../../evidence/resolution.js';
 import type { Finding } from '../../../rules/finding.js';
 
 /**
@@ -22,6 +24,24 @@ export type QuorumMix = Pick<Quorums, 'phase1' | 'phase2'>;
 export interface ConfigurationConflict {
   readonly finding: Finding;
   readonly quorumMixes: () => readonly QuorumMix[];
+  /** The configuration's first slot, if the only fault is that it was adopted late. */
+  readonly lateFrom?: number;
+}
+
+/**
+ * Returns how a late adoption may repeat one from before the trace, as after a restart. That needs
+ * a configuration whose first slot is not far beyond the trace's start.
+ */
+export function resolveLateAdoption(
+  { finding: { at = '' }, lateFrom }: ConfigurationConflict,
+  spots: BlindSpots,
+): Resolution | undefined {
+  if (lateFrom === undefined) return undefined;
+  const isExplained = (): boolean =>
+    spots.openStartOf(at) !== undefined && spots.mayHaveBeenInProgress(lateFrom);
+  if (isExplained()) return { needs: ['configure'], blindSpots: [spots.describeOpenStart(at)] };
+  spots.testRunStartAssumption(at, isExplained);
+  return undefined;
 }
 
 /** One version of an epoch's configuration, and the nodes that logged it. */

@@ -25,7 +25,7 @@ import { isSafetyFinding } from '../../../rules/finding.js';
 import { rulesLackingEvents } from '../../../rules/unlogged.js';
 import { allowUnlistedBatches } from '../commands/unlisted-batches.js';
 import type { ConfigurationConflict } from '../configurations/conflicts.js';
-import { findDisjointQuorumRule } from '../configurations/conflicts.js';
+import { findDisjointQuorumRule, resolveLateAdoption } from '../configurations/conflicts.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
 import type { FirstPass } from './selection.js';
 import type { SlotAnalysis } from './slot-analyses.js';
@@ -61,7 +61,14 @@ export function analyzeReplicatedLog(
   // Check the header on its own: quorums that do not intersect are a violation, whichever events
   // follow.
   const headerAnalysis = readDecision(trace, options);
-  const conflicts = assessConflicts(checker.configurations.conflicts, trace, options);
+  const lateAdoptions = checker.configurations.conflicts.flatMap((conflict) => {
+    const resolution = resolveLateAdoption(conflict, blindSpots);
+    return resolution === undefined ? [] : { finding: conflict.finding, resolution, count: 1 };
+  });
+  const definiteConflicts = checker.configurations.conflicts.filter((conflict) =>
+    lateAdoptions.every(({ finding }) => finding !== conflict.finding),
+  );
+  const conflicts = assessConflicts(definiteConflicts, trace, options);
   if (headerAnalysis.impact === 'counterexample') options.explorations.left = 0;
   const visibility = { spots: blindSpots, horizon: secondPass.causalHorizon };
   const { slots, unlistedBatchSlot } = allowUnlistedBatches(secondPass.slots, checker);
@@ -75,11 +82,12 @@ export function analyzeReplicatedLog(
   const assessedFindings = new Map(
     conflicts.map(({ originalFinding, finding }) => [originalFinding, finding]),
   );
-  const unresolvedSlotSkips = [
+  const unresolvedNodeFindings = [
+    ...lateAdoptions,
     ...unresolvedSkips(firstPass, blindSpots),
     ...checker.commands.findings.unresolved(blindSpots),
   ];
-  const skipFindings = new Set(unresolvedSlotSkips.map(({ finding }) => finding));
+  const doubtfulFindings = new Set(unresolvedNodeFindings.map(({ finding }) => finding));
   const { findings: coverFindings } = checker.coveredSlots;
   const nodeFindings = [
     ...checker.findings,
@@ -87,7 +95,7 @@ export function analyzeReplicatedLog(
       resolution === undefined ? finding : [],
     ),
   ]
-    .filter((finding) => !skipFindings.has(finding))
+    .filter((finding) => !doubtfulFindings.has(finding))
     .map((finding) => assessedFindings.get(finding) ?? finding);
   const findings = deduplicateFindings([
     ...nodeFindings,
@@ -103,7 +111,7 @@ export function analyzeReplicatedLog(
   const violatesConsensus = nodeFindings.some(({ severity }) => severity === 'consensus');
   const unresolvedFindings = [
     ...collectUnresolvedFindings(firstPass, analyses),
-    ...unresolvedSlotSkips,
+    ...unresolvedNodeFindings,
     ...coverFindings.flatMap(({ finding, resolution }) =>
       resolution === undefined ? [] : { finding, resolution, count: 1 },
     ),
