@@ -6,17 +6,12 @@ import type { MapProvenance } from '../../trace/provenance.js';
 import { provenanceOf } from '../../trace/provenance.js';
 import type { BallotToken, TraceHeader } from '../../trace/wire/wire.js';
 import type { LogStart } from './log-start.js';
-import { HIGHEST_INITIAL_NUMBER } from './opening.js';
+import type { ProgressUnit } from './start-signs.js';
+import { hasStartingPoint, StartSigns } from './start-signs.js';
 import type { Gap } from './survey.js';
 import { Survey } from './survey.js';
 import type { BlindSpot, GapCause, Trust } from './types.js';
 import type { Trace } from '../../trace/trace.js';
-
-/**
- * The unit in which a protocol family measures a run's progress. A single-decree run has no such
- * unit.
- */
-export type ProgressUnit = 'slot' | 'ballot' | 'none';
 
 /** The kinds of event that other events depend on. */
 const PREREQUISITE_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'propose'] as const;
@@ -26,9 +21,6 @@ const PREREQUISITE_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'propose
  * message as a first copy, so without this bound no missing vote after an open start is definite.
  */
 const MAX_SLOTS_IN_PROGRESS = 256;
-
-const hasStartingPoint = ({ firstSlot, firstBallot }: LogStart): boolean =>
-  firstSlot !== undefined || firstBallot !== undefined;
 
 const GAP_CAUSES: readonly GapCause[] = ['lost', 'unreadable', 'join'];
 
@@ -51,6 +43,7 @@ export class BlindSpots {
    * event count or the input is trusted to be complete. A count says nothing about the start.
    */
   private nodesWithClosedEnd: Set<string> | 'all';
+  private readonly startSigns: StartSigns;
   private readonly nodesBlamedForRunStart = new Set<string>();
   /** True only during `testRunStartAssumption`. */
   private doubtsRunStart = false;
@@ -63,6 +56,7 @@ export class BlindSpots {
     this.survey = new Survey(header);
     this.provenance = provenanceOf(header);
     this.isTotalOrder = header.order === 'total' && header.linearized !== true;
+    this.startSigns = new StartSigns(header, this.survey, unit, this.isTotalOrder);
     const hasEventCount = header.order === 'total' && header.events !== undefined;
     this.nodesWithClosedEnd =
       trust !== 'log' || (hasEventCount && !('x-open-ended' in header)) ? 'all' : new Set();
@@ -102,17 +96,9 @@ export class BlindSpots {
     if (start === undefined) return undefined;
     if (this.doubtsRunStart) return start;
     // A client's events show no starting point, so its counted file starts where the others do.
-    if (this.hasClosedEnd(node) && !hasStartingPoint(start))
-      return this.startsWithPoint.some((other) => this.isOpen(other)) ? start : undefined;
-    return this.isOpen(start) ? start : undefined;
-  }
-
-  private isOpen(start: LogStart): boolean {
-    return this.isMidRun(start) || this.isUnclear(start);
-  }
-
-  private get startsWithPoint(): LogStart[] {
-    return [...this.survey.nodes.values()].map(({ start }) => start).filter(hasStartingPoint);
+    const followsOthers = this.hasClosedEnd(node) && !hasStartingPoint(start);
+    const isOpen = followsOthers ? this.startSigns.isAnyOpen : this.startSigns.isOpen(start);
+    return isOpen ? start : undefined;
   }
 
   /**
@@ -121,59 +107,9 @@ export class BlindSpots {
    */
   excusesStartOf(node: string): boolean {
     const start = this.openStartOf(node);
-    if (start === undefined || !this.isMidRun(start)) return false;
-    // Counted files that otherwise begin with the run more likely had a node that was cut off.
-    return this.isTotalOrder || !this.hasClosedEnd(node) || this.startsInMidRun;
-  }
-
-  /** Returns true if the first slot or ballot of a log file is not the first of a run. */
-  private isMidRun(start: LogStart): boolean {
-    const { firstSlot, firstBallot, lastInProgressSlot = 0, opening } = start;
-    switch (this.unit) {
-      case 'slot':
-        if (opening.showsRunStart && this.isFirstReportTrusted) return false;
-        if (firstSlot === undefined || firstSlot > HIGHEST_INITIAL_NUMBER) return true;
-        // In total order, the first vote or proposal shows how far the cluster is. One node's
-        // first vote does not, because the node may have been cut off until then.
-        return this.isTotalOrder && opening.skipsAhead && lastInProgressSlot > firstSlot + 1;
-      case 'ballot': {
-        const { lowestBallot, isInitialBallot, compareBallots } = this.survey;
-        // A trace with only client events has no ballots, so it is taken to start at the beginning
-        // of the run.
-        if (firstBallot === undefined) return lowestBallot !== undefined;
-        if (opening.showsRunStart && this.isFirstReportTrusted) return false;
-        return !isInitialBallot(firstBallot) || compareBallots(lowestBallot!, firstBallot) < 0;
-      }
-      case 'none':
-        return this.provenance !== undefined;
-    }
-  }
-
-  /** False for a system that is read through a map, which may clear its votes after a decision. */
-  private get isFirstReportTrusted(): boolean {
-    return this.provenance === undefined;
-  }
-
-  /** Returns true if a log file begins with the first slot, but shows signs of an earlier history. */
-  private isUnclear(start: LogStart): boolean {
-    if (this.unit !== 'slot') return false;
-    const { opening, firstAcceptorBallot } = start;
-    if (opening.skipsAhead || (!this.isTotalOrder && this.startsInMidRun)) return true;
-    const olderBallot = this.survey.lowestBallotAfterFirstSlot;
-    if (opening.showsRunStart || olderBallot === undefined) return false;
-    return (
-      firstAcceptorBallot !== undefined &&
-      this.survey.compareBallots(olderBallot, firstAcceptorBallot) < 0
-    );
-  }
-
-  /** True if most acceptors' log files start in mid-run, which shows that the files were cut. */
-  private get startsInMidRun(): boolean {
-    const starts = this.header.nodes.flatMap(({ id, roles }) =>
-      roles.includes('acceptor') ? (this.survey.nodes.get(id)?.start ?? []) : [],
-    );
-    const midRunStarts = starts.filter((start) => this.isMidRun(start) || start.opening.skipsAhead);
-    return midRunStarts.length > starts.length / 2;
+    if (start === undefined || !this.startSigns.isMidRun(start)) return false;
+    // If the other counted files begin with the run, this node may only have been partitioned.
+    return this.isTotalOrder || !this.hasClosedEnd(node) || this.startSigns.areMostMidRun;
   }
 
   /**
@@ -232,6 +168,16 @@ export class BlindSpots {
     );
   }
 
+  /** Lists where a `trim` event of the node may be missing, if the trace shows that nodes trim. */
+  placesOfUnloggedTrim(node: string): BlindSpot[] {
+    if (this.trust !== 'log' || !this.survey.showsTrimming) return [];
+    if (!this.header.complete.includes('trim'))
+      return [{ kind: 'inferred-events', eventKinds: ['trim'] }];
+    if (this.isLossy) return [{ kind: 'lossy' }];
+    const openStart = this.openStartOf(node) === undefined ? [] : [this.describeOpenStart(node)];
+    return [...openStart, ...this.describeGaps(node)];
+  }
+
   hasOpenEnd(node: string): boolean {
     return !this.isTotalOrder && !this.hasClosedEnd(node) && this.survey.nodes.has(node);
   }
@@ -245,7 +191,9 @@ export class BlindSpots {
     if (!this.hasClosedEnd(node)) return true;
     // The node has no events in the counted file, but it may have had some before the file starts.
     return (
-      !this.isTotalOrder && !this.isStartDeclared && (this.doubtsRunStart || this.startsInMidRun)
+      !this.isTotalOrder &&
+      !this.isStartDeclared &&
+      (this.doubtsRunStart || this.startSigns.areMostMidRun)
     );
   }
 

@@ -90,6 +90,7 @@ export class Survey {
   lowestBallot: BallotToken | undefined;
   /** The lowest ballot with a logged or reported vote in a slot after the first. */
   lowestBallotAfterFirstSlot: BallotToken | undefined;
+  private hasFloor = false;
   private readonly nodeOpeningRules: OpeningRules;
 
   constructor(header: TraceHeader) {
@@ -135,8 +136,15 @@ export class Survey {
     node.start.recordEvent(event);
     this.traceStart.recordEvent(event);
     this.recordBallots(event);
+    if (event.kind === 'promise' && Number(event.floor) > HIGHEST_INITIAL_NUMBER)
+      this.hasFloor = true;
     if (this.areValuesSizes !== false && 'value' in event && event.value !== undefined)
       this.areValuesSizes = typeof event.value === 'string' && BYTE_SIZE_PATTERN.test(event.value);
+  }
+
+  /** True if some node has a snapshot or has trimmed its replicated log. */
+  get showsTrimming(): boolean {
+    return this.hasFloor || this.kinds.has('trim') || this.kinds.has('snapshot');
   }
 
   private recordBallots(event: TraceEvent): void {

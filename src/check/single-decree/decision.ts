@@ -27,6 +27,7 @@ import {
 } from './guessed-values.js';
 import { withHiddenEvents } from './hidden-events.js';
 import { readDecision } from './reading.js';
+import { allowingUnloggedTrims } from './unlogged-trims.js';
 import { asLogged, inferOmittedFields } from './infer-fields.js';
 
 export interface DecisionOptions extends CheckOptions {
@@ -56,16 +57,25 @@ const MAX_OPEN_STEPS = 20_000;
  */
 export function analyzeDecision(trace: Trace, overrides: DecisionOptions): Analysis {
   const options = { explorations: createImpactBudget(overrides.limits), ...overrides };
+  const analysis = readClosedThenOpen(trace, options);
+  const { spots, slot } = options.visibility ?? {};
+  if (spots === undefined || slot === undefined) return analysis;
+  return allowingUnloggedTrims(analysis, spots, (lenientTrace) =>
+    readClosedThenOpen(lenientTrace, { ...options, explorations: { left: 0 } }),
+  );
+}
+
+function readClosedThenOpen(trace: Trace, options: DecisionOptions): Analysis {
   const initialReading = readDecision(trace, options, options.visibility);
   const closedReading =
-    overrides.shouldSearchHiddenEvents === false
+    options.shouldSearchHiddenEvents === false
       ? initialReading
       : withHiddenEvents(initialReading, options, options.visibility);
   const isUndecided = closedReading.unresolved.length > 0 && !hasViolation(closedReading);
   const analysis = isUndecided
     ? withOpenReading(closedReading, options)
     : withoutGuessedViolations(closedReading, options);
-  return withUnexplainedEvents(withProbableCauses(analysis), overrides.unexplained);
+  return withUnexplainedEvents(withProbableCauses(analysis), options.unexplained);
 }
 
 const hasViolation = ({ findings }: Analysis): boolean => findings.some(isSafetyFinding);

@@ -161,6 +161,29 @@ describe('late events in trimmed slots', () => {
   });
 });
 
+describe('a restart without votes [restart-remembers]', () => {
+  const restart = { at: 'n2', kind: 'restart', promised: 1, votes: [] };
+  const snapshot = { at: 'n2', kind: 'snapshot', upto: 1 };
+  const start = [...elect('n1', 1), ...choose(1)];
+
+  it.each<[string, object[], string[], string]>([
+    ['may follow an unlogged trim', [restart, snapshot], [], 'inconclusive'],
+    ['is a violation if trims are complete', [restart, snapshot], ['trim'], 'unsafe'],
+    ['is a violation if no node shows a snapshot or a trim', [restart], [], 'unsafe'],
+    [
+      'is a violation if it loses the promise',
+      [{ ...restart, promised: [] }, snapshot],
+      [],
+      'unsafe',
+    ],
+  ])('%s', (_, events, kinds, expected) => {
+    const trace = traceOf([...start, ...events], { complete: [...HEADER.complete, ...kinds] });
+    expect(summarize(checkWithBlindSpots(trace))).toBe(
+      expected === 'unsafe' ? 'unsafe restart-remembers' : expected,
+    );
+  });
+});
+
 describe('the states of snapshots [snapshots-agree]', () => {
   const start = [...elect('n1', 1), ...choose(1), ...choose(2)];
   const snapshot = (at: string, upto: number, value?: unknown): object => ({
