@@ -71,6 +71,7 @@ const BLIND_SPOTS = Object.values({
 } satisfies Examples<BlindSpot>);
 const ASSUMPTIONS = Object.values({
   'equal-sizes': { kind: 'equal-sizes' },
+  'run-start': { kind: 'run-start' },
   'omitted-fields': { kind: 'omitted-fields', events: 4, hasUnknownValues: true },
   'inferred-members': { kind: 'inferred-members', nodes: ['n2', 'n3'] },
   'excused-start': { kind: 'excused-start', since: '42', lacksPhase1: true },
