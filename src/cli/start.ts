@@ -16,9 +16,9 @@ import { ignoreBrokenPipes } from './terminal/print.js';
 const INTERRUPT_BUDGET = { nodeDefault: 67_584, raised: 400_000 };
 
 /**
- * Runs `action` with a higher V8 optimization threshold on Node 20. Much of the code of `explore`
- * and `drive` runs only briefly, so optimizing it costs Node 20 more time than it saves. Later Node
- * versions have a faster mid-tier compiler.
+ * Runs `action` with a higher V8 optimization threshold on Node 20. Much of the code of `check`,
+ * `explore` and `drive` runs only briefly, so optimizing it costs Node 20 more time than it saves.
+ * Later Node versions have a faster mid-tier compiler.
  *
  * V8 accepts cached code, including Node's own, only under the flags it was compiled with. The flag
  * is therefore set after modules have loaded, and restored before the cache is written.
@@ -40,7 +40,7 @@ export async function start(commandName: string | undefined): Promise<void> {
   try {
     goToUserFolder();
     const rootCommand = await createProgram(commandName);
-    await (commandName === 'explore' || commandName === 'drive'
+    await (['check', 'explore', 'drive'].includes(commandName ?? '')
       ? withDelayedOptimization(() => rootCommand.parseAsync())
       : rootCommand.parseAsync());
   } catch (error) {

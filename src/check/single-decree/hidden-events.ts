@@ -29,7 +29,11 @@ import type {
   ExplanationBudget,
   ExplanationOutcome,
 } from '../diagnosis/explain/find-explanation.js';
-import { findExplanation, needsExplanationSearch } from '../diagnosis/explain/find-explanation.js';
+import {
+  explainsItself,
+  findExplanation,
+  needsExplanationSearch,
+} from '../diagnosis/explain/find-explanation.js';
 import { extractFacts } from '../diagnosis/explain/facts.js';
 import type { Witness } from '../diagnosis/explain/witness.js';
 import { compileWitness } from '../diagnosis/explain/witness.js';
@@ -77,6 +81,8 @@ export function withHiddenEvents(
   const compiledTrace = compileTrace(trace);
   const facts = extractFacts(compiledTrace, trace.events);
   if (!needsExplanationSearch(facts)) return analysis;
+  if (explainsItself(facts))
+    return { ...analysis, explanation: { outcome: 'found', steps: 0, hidden: [] } };
   const hiddenKinds = SEARCHED_KINDS.filter((kind) =>
     kind === 'promise'
       ? facts.mayBeUnlogged.promises

@@ -12,6 +12,7 @@
  * the search.
  */
 import type { TracedEvent } from '../../../trace/trace.js';
+import type { PromiseVote } from '../../../trace/wire/wire.js';
 import { unseenBallotOptions } from './ballots.js';
 import type { Leniency } from './choices.js';
 import type { TraceFacts } from './facts.js';
@@ -50,6 +51,23 @@ export function needsExplanationSearch(facts: TraceFacts): boolean {
     mayBeUnlogged.promises &&
     (!compiledTrace.isInOrder || proposals.some(({ usedQuorum }) => usedQuorum !== undefined))
   );
+}
+
+/**
+ * Returns true if events that satisfy the event-by-event rules are themselves a correct run, because
+ * only a crash could have left a step unlogged and every reported vote was logged before.
+ */
+export function explainsItself({ mayBeUnlogged, compiledTrace, lines }: TraceFacts): boolean {
+  const { rankOf, valueOf, hasInferredReports } = compiledTrace;
+  if (Object.values(mayBeUnlogged).includes(true) || hasInferredReports === true) return false;
+  const loggedVotes = new Set<string>();
+  const keyOf = (node: string, { ballot, value }: PromiseVote): string =>
+    `${rankOf(ballot!)} ${valueOf(value)} ${node}`;
+  return lines.every(({ event }) => {
+    if (event.kind === 'accepted') loggedVotes.add(keyOf(event.at, event));
+    const reports: readonly PromiseVote[] = ('votes' in event ? event.votes : undefined) ?? [];
+    return reports.every((vote) => !vote.chosen && loggedVotes.has(keyOf(event.at, vote)));
+  });
 }
 
 /**
