@@ -10,10 +10,11 @@ import type { Case } from './cases.js';
 import { describeCase, filesOf, textOf } from './cases.js';
 import { reencode } from './encodings.js';
 import { ORDERS } from './run.js';
+import { conformingPercent } from './shares.js';
 import { shrink } from './shrink.js';
 import { SOURCES } from './sources.js';
 import type { Failure } from './survey.js';
-import { percentOf, survey } from './survey.js';
+import { survey } from './survey.js';
 
 /** Shrinking is slow, so only the first failures with each problem are shrunk and written. */
 const SHRUNK_PER_PROBLEM = 4;
@@ -24,6 +25,7 @@ const { values: options } = parseArgs({
     order: { type: 'string' },
     cases: { type: 'string', default: '200' },
     seed: { type: 'string', default: '1' },
+    shares: { type: 'boolean', default: false },
     out: { type: 'string' },
   },
 });
@@ -52,14 +54,14 @@ async function writeSmallest(out: string, name: string, failures: Failure[]): Pr
 
 for (const source of SOURCES.filter(({ name }) => name.includes(options.source)))
   for (const order of ORDERS.filter((each) => each === (options.order ?? each))) {
-    const result = await survey(checker, source, {
-      order,
-      seed: Number(options.seed),
-      caseCount: Number(options.cases),
-    });
-    const { failures } = result;
-    const share = percentOf(result, 'cut conforms', 'cut case');
-    console.log(`${source.name}, ${order}: ${failures.length} failures; ${share}% of cuts conform`);
+    const surveyOptions = { order, seed: Number(options.seed), caseCount: Number(options.cases) };
+    if (options.shares) {
+      const percent = await conformingPercent(checker, source, surveyOptions);
+      console.log(`${source.name}, ${order}: ${percent}% of the healthy cut traces conform`);
+      continue;
+    }
+    const { failures } = await survey(checker, source, surveyOptions);
+    console.log(`${source.name}, ${order}: ${failures.length} failures`);
     for (const problem of new Set(failures.map((failure) => failure.problem))) {
       const group = failures.filter((failure) => failure.problem === problem);
       console.log(`  ${group.length} ${problem}`);

@@ -68,6 +68,22 @@ export const checkedRunsOf = (testCase: Case): Run[] =>
 const verdictsOf = (results: readonly CheckResult[]): string =>
   results.map(({ verdict }) => verdict).join(' and ');
 
+/**
+ * No lost findings: a complete trace that is unsafe if its header declares the start of the run is
+ * also unsafe without that declaration.
+ */
+export async function lostVerdict(
+  checker: Checker,
+  testCase: Case,
+  [result]: readonly CheckResult[],
+): Promise<string | undefined> {
+  if (testCase.erasures.length > 0 || result!.verdict === 'unsafe') return undefined;
+  const { header, events } = testCase.run;
+  const run = { header: { ...header, ...{ version: '1.6', since: 0 } }, events };
+  const [declared] = await checkCase(checker, { ...testCase, run });
+  return declared!.verdict === 'unsafe' ? `a complete unsafe run is ${result!.verdict}` : undefined;
+}
+
 /** Re-encoding: other ballots, node names and values leave the verdict unchanged. */
 export async function changedVerdict(
   checker: Checker,

@@ -9,7 +9,7 @@ export async function shrink(checker: Checker, failure: Failure): Promise<Failur
   let { testCase } = failure;
   async function tryChange(change: Partial<Case>): Promise<boolean> {
     const changed = { ...testCase, ...change };
-    const { problem } = await runTrial(checker, { ...failure, testCase: changed });
+    const problem = await runTrial(checker, { ...failure, testCase: changed });
     if (problem === failure.problem) testCase = changed;
     return problem === failure.problem;
   }

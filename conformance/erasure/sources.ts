@@ -61,15 +61,15 @@ export const SOURCES: readonly RunSource[] = [
   {
     name: 'register',
     healthyRun: (seed) =>
-      simulate(registerModule(pick(['right', 'reads-agreed'], seed)), seed, 250),
+      simulate(registerModule(pick(['right', 'reads-agreed'], seed)), seed, 170),
     faultyRun: (seed) =>
-      simulate(registerModule(pick(REGISTER_BUGS.slice(1), seed >> 2)), seed, 250),
+      simulate(registerModule(pick(REGISTER_BUGS.slice(1), seed >> 2)), seed, 170),
     features: [...CLUSTER_FEATURES, 'restart'],
     minConformingPercent: { total: 0, 'per-node': 0 },
   },
   {
     name: 'multi-log',
-    healthyRun: (seed) => simulate(logModule({ beginsWithNoop: seed % 2 === 0 }), seed, 250),
+    healthyRun: (seed) => simulate(logModule({ beginsWithNoop: seed % 2 === 0 }), seed, 170),
     features: [...CLUSTER_FEATURES, 'restart', 'catch-up'],
     minConformingPercent: { total: 0, 'per-node': 0 },
   },
