@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest';
 import * as checker from '../../src/index.js';
 import { describeCase } from './cases.js';
 import { featuresOf } from './features.js';
+import type { RunSource } from './run.js';
 import { ORDERS } from './run.js';
 import { conformingPercent } from './shares.js';
 import { SOURCES } from './sources.js';
@@ -17,7 +18,8 @@ const isExhaustive = size === 'all';
 
 /** The cases of all sources and orders together. */
 const totalCaseCount = isSample ? 200 : isExhaustive ? 20_000 : 1400;
-const caseCount = Math.ceil(totalCaseCount / (SOURCES.length * ORDERS.length));
+const weightOf = ({ relativeCost = 1 }: RunSource): number => 1 / relativeCost;
+const totalWeight = ORDERS.length * SOURCES.reduce((sum, source) => sum + weightOf(source), 0);
 
 const SEED = 1;
 const FEATURE_RUN_COUNT = 40;
@@ -25,6 +27,8 @@ const MIN_FEATURE_PERCENT = 15;
 const CUT_COUNT = 30;
 
 describe.each(SOURCES)('runs of $name', (source) => {
+  const caseCount = Math.ceil((totalCaseCount * weightOf(source)) / totalWeight);
+
   it.each(ORDERS)(`get no false verdict in %s order (${caseCount} cases)`, async (order) => {
     const { failures, contradictionCount } = await survey(checker, source, {
       order,

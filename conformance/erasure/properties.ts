@@ -33,7 +33,7 @@ const blameOf = ({ findings }: CheckResult): Finding | undefined =>
   findings.find(({ severity }) => severity !== 'warning');
 
 const assumesRunStart = ({ evidence }: CheckResult): boolean =>
-  evidence.assumptions.some(({ kind }: { kind: string }) => kind === 'run-start');
+  evidence?.assumptions.some(({ kind }) => kind === 'run-start') === true;
 
 /** Erasure: no line of a healthy run is blamed, unless the trace cannot show its cut and says so. */
 export function falseBlame(

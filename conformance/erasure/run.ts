@@ -45,6 +45,8 @@ export interface RunSource {
   healthyRun(seed: number): Run | Promise<Run>;
   /** Returns a run of nodes with a bug, which need not show in every run. */
   faultyRun?(seed: number): Run | Promise<Run>;
+  /** How much slower than usual its cases are to check. The tests check that many times fewer. */
+  readonly relativeCost?: number;
   /** The features (features.ts) that must be common in the healthy runs. */
   readonly features: readonly string[];
   /** The least share of healthy traces, cut at their start or end, that must conform. */

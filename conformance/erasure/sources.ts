@@ -17,6 +17,20 @@ const pick = <Item>(items: readonly Item[], seed: number): Item => items[seed % 
 const simulate = (module: NodeModule, seed: number, actions: number): Promise<Run> =>
   clusterRun(seed % 3 === 0 ? module : withResends(module), seed, actions);
 
+/** Returns nodes that restart with an empty disk. */
+function withoutDisk(module: NodeModule): NodeModule {
+  let diskCount = 0;
+  return { ...module, createNode: (init) => module.createNode({ ...init, dir: `${diskCount++}` }) };
+}
+
+/** Most planted bugs seldom show in a short run, so every other faulty run loses disks instead. */
+const simulateBug = (
+  buggy: NodeModule,
+  correct: NodeModule,
+  seed: number,
+  actions: number,
+): Promise<Run> => simulate(seed % 2 === 0 ? buggy : withoutDisk(correct), seed, actions);
+
 function storeRun(seed: number, bug?: Bug, stretch = 1): Run {
   const settings = {
     serverCount: pick([3, 3, 5], seed),
@@ -47,14 +61,16 @@ export const SOURCES: readonly RunSource[] = [
   {
     name: 'synod',
     healthyRun: (seed) => simulate(nodeModule('right'), seed, 100),
-    faultyRun: (seed) => simulate(nodeModule(pick(NODE_BUGS.slice(1), seed)), seed, 100),
+    faultyRun: (seed) =>
+      simulateBug(nodeModule(pick(NODE_BUGS.slice(1), seed)), nodeModule('right'), seed, 100),
     features: [...CLUSTER_FEATURES, 'restart'],
     minConformingPercent: { total: 0, 'per-node': 0 },
   },
   {
     name: 'fast',
     healthyRun: (seed) => simulate(fastNode('right'), seed, 120),
-    faultyRun: (seed) => simulate(fastNode(pick(['F1', 'F2', 'F3'], seed >> 2)), seed, 120),
+    faultyRun: (seed) =>
+      simulateBug(fastNode(pick(['F1', 'F2', 'F3'], seed >> 2)), fastNode('right'), seed, 120),
     features: [...CLUSTER_FEATURES, 'restart'],
     minConformingPercent: { total: 0, 'per-node': 0 },
   },
@@ -63,13 +79,20 @@ export const SOURCES: readonly RunSource[] = [
     healthyRun: (seed) =>
       simulate(registerModule(pick(['right', 'reads-agreed'], seed)), seed, 170),
     faultyRun: (seed) =>
-      simulate(registerModule(pick(REGISTER_BUGS.slice(1), seed >> 2)), seed, 170),
+      simulateBug(
+        registerModule(pick(REGISTER_BUGS.slice(1), seed >> 2)),
+        registerModule(),
+        seed,
+        170,
+      ),
     features: [...CLUSTER_FEATURES, 'restart'],
     minConformingPercent: { total: 0, 'per-node': 0 },
   },
   {
     name: 'multi-log',
     healthyRun: (seed) => simulate(logModule({ beginsWithNoop: seed % 2 === 0 }), seed, 170),
+    faultyRun: (seed) => simulate(withoutDisk(logModule()), seed, 170),
+    relativeCost: 3,
     features: [...CLUSTER_FEATURES, 'restart', 'catch-up'],
     minConformingPercent: { total: 0, 'per-node': 0 },
   },
@@ -77,6 +100,7 @@ export const SOURCES: readonly RunSource[] = [
     name: 'multi-store',
     healthyRun: (seed) => storeRun(seed),
     faultyRun: (seed) => storeRun(seed, pick(STORE_BUGS, seed >> 2)),
+    relativeCost: 4,
     features: [...CLUSTER_FEATURES, 'restart', 'catch-up', 'replay', 'snapshot', 'trimming'],
     minConformingPercent: { total: 0, 'per-node': 0 },
   },
