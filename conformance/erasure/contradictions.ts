@@ -92,9 +92,19 @@ const RULE_VIOLATIONS = [
 export const hasDisagreement = (run: Run): boolean =>
   DISAGREEMENTS.some((test) => somePair(run, test));
 
+/** A register's acceptors may forget a vote for its initial value, which marks a deleted key. */
+const mayDeleteVotes = ({ header, events }: Run): boolean =>
+  profileOf(header).decides === 'ballots' &&
+  events.some(
+    (event) =>
+      event.ballot !== undefined &&
+      [event, ...(event.votes ?? [])].some(({ value }) => value === null),
+  );
+
 /**
  * Returns true if two lines contradict each other. Unless they show a disagreement, the violation
  * may have no safety impact. No test depends on the order of events between nodes.
  */
 export const isContradictory = (run: Run): boolean =>
-  hasDisagreement(run) || RULE_VIOLATIONS.some((test) => somePair(run, test));
+  hasDisagreement(run) ||
+  (!mayDeleteVotes(run) && RULE_VIOLATIONS.some((test) => somePair(run, test)));

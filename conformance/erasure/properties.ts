@@ -55,6 +55,8 @@ export function lostFinding(testCase: Case, results: readonly CheckResult[]): st
     const result = results[index]!;
     if (result.verdict === 'unsafe') continue;
     if (hasDisagreement(run)) return `a disagreement is ${result.verdict}`;
+    // The format checks an incomplete Fast Paxos trace only for its decisions, and says so.
+    if (result.evidence?.gaps.some(({ kind }) => kind === 'decisions-only') === true) continue;
     if (blameOf(result) === undefined && isContradictory(run))
       return `a contradiction is ${result.verdict} without a finding`;
   }
