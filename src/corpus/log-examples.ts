@@ -93,7 +93,7 @@ const LOG_EXAMPLES: readonly LogExample[] = [
       { at: 'l1', kind: 'applied', slot: 1, value: 'y' },
       { at: 'l1', kind: 'applied', slot: 0, value: 'x' },
     ],
-    line: 14,
+    line: 13,
     explanation: 'the state machine of l1 executes y before x',
   },
   {

@@ -346,7 +346,7 @@ export class CommandMonitor {
     const cursor = replica.cursor!;
     const got = describeStep(step, slot);
     const mayHaveCrashed = replica.mayRepeat || !this.findings.isComplete('restart');
-    this.batches.leave(cursor, step, got, mayHaveCrashed ? ['snapshot'] : []);
+    this.batches.leave(cursor, step, got, mayHaveCrashed ? ['snapshot'] : [], replica.mayRepeat);
     // An unlogged snapshot explains any jump. Jumps between `applied` lines have their own check.
     if (!this.logsEveryCommand(replica) || !this.findings.isComplete('snapshot')) return;
     const end = Math.min(slot, cursor.slot + MAX_GAP_SLOTS);
