@@ -8,7 +8,7 @@ import type { Ballot, Value } from '../../../../model/types.js';
 import type { GapCapacities } from './ballots.js';
 import { newBallotsForValue } from './ballots.js';
 import type { LoggedPromise } from './facts.js';
-import { leaderMayHaveDecided } from './facts.js';
+import { mayRepeatDecision } from './facts.js';
 import type { ConflictSet } from './partial-order.js';
 import type { ProposalObligation, Obligation, CandidateRun } from './candidate-run.js';
 import { conflictWith } from './candidate-run.js';
@@ -100,16 +100,18 @@ export function* choicesFor(
 
 /**
  * Yields the ways in which the proposed value was chosen before the proposal. A Multi-Paxos leader
- * that has decided the value needs no promises to propose it again.
+ * that has decided the value needs no reports to propose it again. Assumed proposals and new ballots
+ * are left out, because each would need a justification of its own, which makes the search explode.
  */
 function* repeatedDecisionChoices(
   candidateRun: CandidateRun,
-  { ballot, value, step }: ProposalObligation,
+  { ballot, value, step, choicePoint: assumedAt }: ProposalObligation,
   options: ChoiceOptions,
   conflicts: Set<number>,
 ): Generator<Choice> {
-  if (!leaderMayHaveDecided(candidateRun.facts, { ballot, value })) return;
-  for (const choose of decisionChoices(candidateRun, { step, value }, options, conflicts))
+  if (assumedAt > 0 || !mayRepeatDecision(candidateRun.facts, { ballot, value })) return;
+  const withoutNewBallots = { ...options, gapCapacities: [] };
+  for (const choose of decisionChoices(candidateRun, { step, value }, withoutNewBallots, conflicts))
     yield (choicePoint) => {
       candidateRun.assumeLeaderDecision({ ballot, value, step });
       return choose(choicePoint);

@@ -197,7 +197,7 @@ const toLoggedProposal = (
 });
 
 /** Returns the decisions that an event reports. */
-function decisionsIn(
+export function decisionsIn(
   compiledTrace: CompiledTrace,
   event: TraceEvent,
 ): ReturnType<typeof translateDecision>[] {
@@ -218,12 +218,19 @@ function decisionsIn(
   }
 }
 
-/** Returns true if the trace is a slot in which the proposal's leader may have decided its value. */
-export function leaderMayHaveDecided(
-  { compiledTrace, lines, proposals }: TraceFacts,
+/** Marks a slot's header: every logged promise of the Multi-Paxos trace covers this slot. */
+export const IN_EVERY_PROMISE = 'x-in-every-promise';
+
+/**
+ * Returns true if the trace is a slot in which the proposal's leader may have decided its value, and
+ * may owe its phase 1 quorum to promises that leave the slot out.
+ */
+export function mayRepeatDecision(
+  { compiledTrace, lines, proposals, mayBeUnlogged }: TraceFacts,
   { ballot, value }: Vote,
 ): boolean {
   if (!traceProfileOf(compiledTrace.header).hasSlots) return false;
+  if (!mayBeUnlogged.promises && IN_EVERY_PROMISE in compiledTrace.header) return false;
   if (!compiledTrace.isComplete('decided')) return true;
   const leader = proposals.find((proposal) => proposal.ballot === ballot)?.node;
   return lines.some(

@@ -145,19 +145,25 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
     });
   });
 
-  it('finds a contradiction if only a restart prompts the search', () => {
+  it('shrinks to a trace that still has the violation, if only a crash prompts the search', () => {
     const events = [
+      { at: 'a3', kind: 'crash' },
+      { at: 'p1', kind: 'prepare', ballot: 1 },
       accept(0),
       vote(0),
       { ...vote(0), at: 'a2' },
-      // Only a later line shows that this is a vote before its proposal, and not a chosen value.
-      { at: 'a2', kind: 'restart', votes: [{ slot: 0, ballot: 3, value: 'z' }] },
+      { at: 'p2', kind: 'decided', slot: 0, value: 'z' },
+      // In ballot 2, the one promise would be enough to end phase 1.
+      { at: 'p2', kind: 'prepare', ballot: 3 },
+      { at: 'a1', kind: 'promise', ballot: 3, votes: [{ slot: 0, ballot: 1, value: 'z' }] },
       { at: 'p2', kind: 'accept', slot: 0, ballot: 3, value: 'z' },
     ] as TraceEvent[];
-    expect(check(toTrace(events, ['accept', 'accepted', 'restart']))).toMatchObject({
-      first: { rule: 'restart-remembers', line: 5 },
-      explanation: { outcome: 'none' },
-    });
+    const completeKinds = EVENT_KINDS.filter((kind) => kind !== 'propose');
+    const minimized = shrink(toTrace(events, completeKinds))!;
+    expect(minimized.events.length).toBeLessThan(events.length);
+    expect(check(toTrace(minimized.events, minimized.header.complete)).first?.rule).toBe(
+      'accept-has-quorum',
+    );
   });
 
   it('searches a file of short traces without reading it a second time', async () => {
