@@ -11,6 +11,8 @@
  * is exponential, so a budget bounds the work. explain.slow.test.ts and src/check/hidden.slow.test.ts test
  * the search.
  */
+import { setOf } from '../../../../model/quorum.js';
+import type { Ballot, Value, Vote } from '../../../../model/types.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { PromiseVote } from '../../../trace/wire/wire.js';
 import { unseenBallotOptions } from './ballots.js';
@@ -75,6 +77,28 @@ export function explainsItself({ mayBeUnlogged, compiledTrace, lines }: TraceFac
 }
 
 /**
+ * Returns true if every phase 1 quorum has a known voter of one ballot, and yet a higher ballot has
+ * another value. No run explains that: the earliest such proposal would have had to adopt the voted
+ * value. The search would prove the same only by trying every chain of unmentioned ballots.
+ */
+function overridesBindingVotes({ compiledTrace, acceptors, proposals }: TraceFacts): boolean {
+  const votes = acceptors.flatMap((acceptor) => [...acceptor.votes.values()]);
+  const lastBallotByValue = new Map<Value, Ballot>();
+  for (const { ballot, value } of [...proposals, ...votes])
+    lastBallotByValue.set(value, Math.max(ballot, lastBallotByValue.get(value) ?? 0));
+  const isOverridden = (vote: Vote): boolean =>
+    [...lastBallotByValue].some(([value, ballot]) => value !== vote.value && ballot > vote.ballot);
+  return votes.filter(isOverridden).some(({ ballot, value }) => {
+    const voters = setOf(
+      acceptors.flatMap((acceptor, index) =>
+        acceptor.votes.get(ballot)?.value === value ? index : [],
+      ),
+    );
+    return compiledTrace.quorums.phase1.every((quorum) => (quorum & voters) !== 0);
+  });
+}
+
+/**
  * Searches for a correct run that explains the given events of the trace. Subtracts the effort from
  * `budget`.
  */
@@ -85,6 +109,8 @@ export function findExplanation(
   leniency: Leniency = {},
 ): ExplanationOutcome {
   const facts = extractFacts(compiledTrace, events);
+  const isLenient = leniency.ignoresPromises === true || leniency.allowsAnyValue === true;
+  if (!isLenient && overridesBindingVotes(facts)) return { kind: 'contradiction' };
   for (const { gapCapacities, lowestBallot } of unseenBallotOptions(facts)) {
     const { isExplained, candidateRun, usedBudget } = searchHiddenSteps(
       facts,
@@ -95,10 +121,8 @@ export function findExplanation(
     budget.left -= usedBudget;
     if (isExplained === undefined) return { kind: 'spent' };
     if (!isExplained) continue;
-    if (leniency.ignoresPromises === true || leniency.allowsAnyValue === true)
-      return { kind: 'explained', witness: buildWitness(candidateRun) };
     const witness = buildWitness(candidateRun);
-    return violationsInWitness(witness).length === 0
+    return isLenient || violationsInWitness(witness).length === 0
       ? { kind: 'explained', witness }
       : { kind: 'spent', isRunRejected: true };
   }
