@@ -160,6 +160,13 @@ describe('evidence wording', () => {
     expect(JSON.stringify(allNotes)).not.toMatch(/undefined|NaN|\[object| {2}/);
   });
 
+  it('says that a totally ordered file is checked alone, if it lacks most nodes', () => {
+    const absent = passingResult.trace.header.nodes
+      .slice(1)
+      .map(({ id }): BlindSpot => ({ kind: 'absent-member', node: id }));
+    expect(describeBlindSpots(absent, passingResult).remedy).toContain('declare "per-node"');
+  });
+
   it('asks for an absent log and never advises editing "complete"', () => {
     const missingEventKindsByRule = [{ rule: 'accept-has-quorum', kinds: ['promise'] }];
     for (const report of Object.values(

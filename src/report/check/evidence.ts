@@ -13,6 +13,7 @@ import type {
   GapCause,
   UnresolvedPrerequisite,
 } from '../../check/evidence/types.js';
+import { provenanceOf } from '../../trace/provenance.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
 import { isWholeLog } from '../../trace/wire/profiles.js';
 import { traceOfFinding } from './event-lookup.js';
@@ -80,6 +81,18 @@ const absentMembers = ({ evidence }: CheckResult): string[] =>
     blindSpot.kind === 'absent-member' ? blindSpot.node : [],
   );
 
+/** A totally ordered trace that lacks most nodes is probably one of several per-node files. */
+function absentMembersRemedy(nodes: readonly string[], { trace: { header } }: CheckResult): string {
+  const remedy = `supply ${formatNodeLogs(nodes)}`;
+  const mayBeNodeFile =
+    header.order === 'total' &&
+    provenanceOf(header) === undefined &&
+    2 * nodes.length > header.nodes.length;
+  return mayBeNodeFile
+    ? `${remedy}. Each file with "order": "total" is checked alone, so declare "per-node" or merge the files`
+    : remedy;
+}
+
 /**
  * Returns advice on how to supply the events that a trace lacks. If a node's log file is absent,
  * the advice is to add that file. A missing file is a likelier cause than a trace header that
@@ -87,7 +100,7 @@ const absentMembers = ({ evidence }: CheckResult): string[] =>
  */
 function missingEventsRemedy(kinds: readonly string[], result: CheckResult): string {
   const absentNodes = absentMembers(result);
-  if (absentNodes.length > 0) return `supply ${formatNodeLogs(absentNodes)}`;
+  if (absentNodes.length > 0) return absentMembersRemedy(absentNodes, result);
   const advice = `log every ${kinds.length === 0 ? '' : `${formatList(kinds)} `}event`;
   return `${advice}, and list each logged kind under "complete" in the header`;
 }
@@ -98,7 +111,7 @@ function neverLoggedNote(kinds: readonly string[], result: CheckResult): Evidenc
     text: `the input has no ${formatList(kinds)} events, although the header or map declares that all of them are logged`,
     remedy:
       absentNodes.length > 0
-        ? `supply ${formatNodeLogs(absentNodes)}`
+        ? absentMembersRemedy(absentNodes, result)
         : `supply every node's log, at a log level that records ` +
           `${formatList(kinds)} events` +
           (result.evidence?.map === undefined
@@ -175,9 +188,9 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
       remedy,
     };
   },
-  'absent-member': (_, { nodes }) => ({
+  'absent-member': (_, { nodes, result }) => ({
     text: `the input has no events from ${formatList(nodes)}`,
-    remedy: `supply ${formatNodeLogs(nodes)}`,
+    remedy: absentMembersRemedy(nodes, result),
   }),
   'unknown-member': () => ({
     text: 'the cluster may have a member that no log mentions',
