@@ -192,7 +192,6 @@ export class FindingClassifier {
       kind,
       ballot: ballot === undefined ? undefined : this.compiledTrace.tokenOf(ballot),
       slot: this.visibility.slot,
-      isPrepared: index.findFirstEvent('prepare', ballot) !== undefined,
       candidates: nodes.flatMap(
         (node) => this.describeCandidateNode(prerequisite, node, mayHaveEnded(node)) ?? [],
       ),

@@ -207,7 +207,7 @@ describe('a decision without votes after the start', () => {
     expect(checkLines(events).verdict).toBe('inconclusive');
   });
 
-  test('is a violation near the start if its ballot was prepared in the trace', () => {
+  test('is a violation near the start if most acceptors first answer a lower ballot', () => {
     const events: TraceEvent[] = [
       ...midRunEvents,
       { at: 'a', kind: 'prepare', ballot: 2, from: 14 },
@@ -222,6 +222,20 @@ describe('a decision without votes after the start', () => {
       first: { rule: 'decision-has-quorum', slot: 14 },
     });
   });
+});
+
+test('a proposal after a gap may be a resend of one whose vote lies in the gap', () => {
+  const events = (...gaps: TraceEvent[]): TraceEvent[] => [
+    ...completeSlot(1),
+    ...gaps,
+    decision('b', 1),
+    proposal(2),
+    vote('a', 2),
+    { at: 'a', kind: 'chosen', ballot: 1, slot: 2, value: 'v2' },
+  ];
+  const lost = (at: string): TraceEvent => ({ at, kind: 'lost' });
+  expect(checkLines(events(lost('a'), lost('b'))).findings).toEqual([]);
+  expect(checkLines(events(lost('b'))).verdict).toBe('unsafe');
 });
 
 describe('a first line about slot 1', () => {

@@ -10,7 +10,7 @@
  */
 import type { TracedEvent } from '../../trace/trace.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
-import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
+import type { BallotToken } from '../../trace/wire/wire.js';
 import type { BlindSpots } from './blind-spots.js';
 import type { Gap } from './survey.js';
 import { indexOf } from './survey.js';
@@ -49,8 +49,6 @@ export interface MissingEvents {
    * the log's length instead.
    */
   readonly slot?: number | undefined;
-  /** True if the trace has a prepare for the ballot. */
-  readonly isPrepared?: boolean;
   readonly candidates: readonly CandidateNode[];
   /** The logged event that the missing ones must follow. */
   readonly after?: TracedEvent | undefined;
@@ -166,11 +164,13 @@ function resolveWithRepeats(
   missingEvents: MissingEvents,
   spots: BlindSpots,
 ): Resolution | undefined {
-  const { after } = missingEvents;
-  const isAnswerToResend = after !== undefined && mayBeResend(after.event, missingEvents, spots);
-  const earlierEvents = isAnswerToResend ? { ...missingEvents, after: undefined } : missingEvents;
+  const answersResend = mayAnswerResend(missingEvents, spots);
+  const placeable = ({ node }: CandidateNode): MissingEvents =>
+    answersResend && !startsBelowPromise(missingEvents, node, spots)
+      ? { ...missingEvents, after: undefined }
+      : missingEvents;
   const resolution = placeInBlindSpots(missingEvents, spots, (candidate) =>
-    findBlindSpots(earlierEvents, candidate, spots).filter(
+    findBlindSpots(placeable(candidate), candidate, spots).filter(
       ({ kind }) =>
         candidate.isLoggedLater !== true ||
         kind === 'gap' ||
@@ -181,16 +181,25 @@ function resolveWithRepeats(
   return resolution && { ...resolution, assumesRetransmission: true };
 }
 
-/** Returns true if the first copy of a logged prepare or proposal may precede the log files. */
-function mayBeResend(
-  message: TraceEvent,
-  missingEvents: MissingEvents,
-  spots: BlindSpots,
-): boolean {
+/** A message may be a resend of one in a gap that lies at most this many events before it. */
+const MAX_RESEND_DISTANCE_EVENTS = 1000;
+
+/**
+ * Returns true if the missing events answer a logged prepare or proposal whose first copy may lie
+ * before an open start or in a gap.
+ */
+function mayAnswerResend(missingEvents: MissingEvents, spots: BlindSpots): boolean {
+  if (missingEvents.after === undefined) return false;
+  const { event, line } = missingEvents.after;
+  if (event.kind !== 'prepare' && event.kind !== 'accept') return false;
+  const followsGap = spots
+    .gapsOf(event.at)
+    .map((gap) => indexOf(event, line) - gap.index)
+    .some((distance) => distance > 0 && distance <= MAX_RESEND_DISTANCE_EVENTS);
   return (
-    (message.kind === 'prepare' || message.kind === 'accept') &&
-    spots.openStartOf(message.at) !== undefined &&
-    mayHaveBeenInProgress(missingEvents, message.at, spots)
+    followsGap ||
+    (spots.openStartOf(event.at) !== undefined &&
+      mayHaveBeenInProgress(missingEvents, event.at, spots))
   );
 }
 
@@ -209,19 +218,24 @@ function mayHaveBeenInProgress(
 }
 
 /**
- * Returns true if the node's log file starts before the missing event's ballot did: the node first
- * leads a lower ballot, or it first answers a lower ballot and the prepare is logged. A prepare
- * alone does not show this, because a leader may resend it while it proposes.
+ * Returns true if the missing event cannot precede the log files, because its ballot had not come
+ * that far: its leader first leads a lower ballot, or phase 1 cannot have ended, because most
+ * acceptors first answer a lower ballot. A logged prepare shows neither, because it may be a resend.
  */
 function beginsInTrace(
-  { ballot, isPrepared }: MissingEvents,
-  node: string,
-  { survey }: BlindSpots,
+  { kind, ballot }: MissingEvents,
+  leader: string,
+  { header, survey }: BlindSpots,
 ): boolean {
-  const { firstLedBallot, firstAcceptorBallot } = survey.nodes.get(node)?.start ?? {};
   const isLower = (first: BallotToken | undefined): boolean =>
     first !== undefined && ballot !== undefined && survey.compareBallots(first, ballot) < 0;
-  return isLower(firstLedBallot) || (isPrepared === true && isLower(firstAcceptorBallot));
+  if (isLower(survey.nodes.get(leader)?.start.firstLedBallot)) return true;
+  if (PHASE_1_KINDS.has(kind) || header.quorums.kind !== 'majority') return false;
+  const acceptors = header.nodes.filter(({ roles }) => roles.includes('acceptor'));
+  const laggards = acceptors.filter(({ id }) =>
+    isLower(survey.nodes.get(id)?.start.firstAcceptorBallot),
+  );
+  return laggards.length > acceptors.length / 2;
 }
 
 function placeInBlindSpots(
