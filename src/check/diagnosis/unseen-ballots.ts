@@ -32,13 +32,12 @@ export function countBallotsBetween(
         upperBallot,
       );
     case 'list':
-      // A map lists only the ballots that the log files mention.
-      if ('x-mapped' in header) return MAX_COUNTED_BALLOTS;
+      // A map lists only the ballots that the log files mention, and no list stops a cluster from
+      // starting another ballot.
+      if ('x-mapped' in header || upperBallot === undefined) return MAX_COUNTED_BALLOTS;
       return Math.min(
         MAX_COUNTED_BALLOTS,
-        indexInOrder(ballots, upperBallot, ballots.order.length) -
-          indexInOrder(ballots, lowerBallot, -1) -
-          1,
+        indexInOrder(ballots, upperBallot) - indexInOrder(ballots, lowerBallot) - 1,
       );
   }
 }
@@ -99,5 +98,4 @@ function countPairsBetween(
 const indexInOrder = (
   { order }: Extract<BallotRule, { kind: 'list' }>,
   token: BallotToken | undefined,
-  fallbackIndex: number,
-): number => (token === undefined ? fallbackIndex : order.indexOf(token as string));
+): number => (token === undefined ? -1 : order.indexOf(token as string));
