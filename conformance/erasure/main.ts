@@ -46,7 +46,7 @@ async function writeSmallest(out: string, name: string, failures: Failure[]): Pr
     const { testCase, problem, encoding } = small;
     const folder = join(out, `${name} ${problem} ${index + 1}`.replace(/\W+/g, '-'));
     writeCase(folder, testCase);
-    if (encoding !== undefined && !problem.startsWith('blames'))
+    if (encoding !== undefined && /re-encod|throws/.test(problem))
       writeCase(`${folder}-re-encoded`, reencode(testCase, encoding));
     console.log(`      ${describeCase(testCase)}, ${lineCountOf(small)} lines: ${folder}`);
   }

@@ -5,7 +5,6 @@ import type { Case } from './cases.js';
 import { filesOf, textOf } from './cases.js';
 import { hasDisagreement, isContradictory } from './contradictions.js';
 import type { Encoding } from './encodings.js';
-import { reencode } from './encodings.js';
 import { hasInvisibleCut } from './erasures.js';
 import type { Run } from './run.js';
 
@@ -86,14 +85,30 @@ export async function lostVerdict(
   return declared!.verdict === 'unsafe' ? `a complete unsafe run is ${result!.verdict}` : undefined;
 }
 
-/** Re-encoding: other ballots, node names and values leave the verdict unchanged. */
-export async function changedVerdict(
-  checker: Checker,
+/** Returns true if a pair names a ballot's leader where no remaining line does. */
+function namesHiddenLeader(testCase: Case): boolean {
+  return checkedRunsOf(testCase).some(({ events }) => {
+    const ledBallots = events.flatMap(({ kind, ballot }) =>
+      kind === 'prepare' || kind === 'accept' ? [ballot] : [],
+    );
+    return events
+      .flatMap((event) => [event, ...(event.votes ?? [])])
+      .some(({ ballot }) => ballot !== undefined && !ledBallots.includes(ballot));
+  });
+}
+
+/**
+ * Re-encoding: other ballots, node names and values leave the verdict unchanged, unless the new
+ * ballots show more than the old ones.
+ */
+export function changedVerdict(
   testCase: Case,
-  results: readonly CheckResult[],
   encoding: Encoding,
-): Promise<string | undefined> {
-  const before = verdictsOf(results);
-  const after = verdictsOf(await checkCase(checker, reencode(testCase, encoding)));
-  return before === after ? undefined : `re-encoding turns ${before} into ${after}`;
+  results: readonly CheckResult[],
+  reencodedResults: readonly CheckResult[],
+): string | undefined {
+  const [before, after] = [verdictsOf(results), verdictsOf(reencodedResults)];
+  if (before === after || (encoding.ballots === 'pair' && namesHiddenLeader(testCase)))
+    return undefined;
+  return `re-encoding turns ${before} into ${after}`;
 }

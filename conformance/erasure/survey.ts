@@ -4,7 +4,7 @@ import type { Case } from './cases.js';
 import { casesFor } from './cases.js';
 import { isContradictory } from './contradictions.js';
 import type { Encoding } from './encodings.js';
-import { encodings } from './encodings.js';
+import { encodings, reencode } from './encodings.js';
 import type { Checker } from './properties.js';
 import {
   changedVerdict,
@@ -45,11 +45,16 @@ export async function runTrial(
   { testCase, isHealthy, encoding }: Trial,
 ): Promise<string | undefined> {
   try {
+    const problemIn = isHealthy ? falseBlame : lostFinding;
     const results = await checkCase(checker, testCase);
+    const problem =
+      problemIn(testCase, results) ??
+      (isHealthy ? undefined : await lostVerdict(checker, testCase, results));
+    if (problem !== undefined || encoding === undefined) return problem;
+    const reencodedResults = await checkCase(checker, reencode(testCase, encoding));
     return (
-      (isHealthy ? falseBlame : lostFinding)(testCase, results) ??
-      (isHealthy ? undefined : await lostVerdict(checker, testCase, results)) ??
-      (encoding && (await changedVerdict(checker, testCase, results, encoding)))
+      changedVerdict(testCase, encoding, results, reencodedResults) ??
+      problemIn(testCase, reencodedResults)?.concat(' if re-encoded')
     );
   } catch (error) {
     return `throws ${String(error).replace(/\d+/g, 'N').slice(0, 100)}`;
