@@ -106,16 +106,21 @@ function explainViolation(
   return { finding, resolution };
 }
 
-/** Returns the nodes that may log requests. An absent leader counts only if leaders log requests. */
+/**
+ * Returns the nodes that may log requests. An absent leader counts only if leaders log requests. A
+ * history of client events alone is one file for all clients, so a client without events was idle.
+ */
 function clientsOf({ header, events }: Trace, blindSpots: BlindSpots): string[] {
   const withRole = (role: 'client' | 'leader'): string[] =>
     header.nodes.filter(({ roles }) => roles.includes(role)).map(({ id }) => id);
-  const [clients, leaders] = [withRole('client'), withRole('leader')];
+  const leaders = withRole('leader');
   const doLeadersLogRequests = events.some(
     ({ event }) => event.kind === 'propose' && leaders.includes(event.at),
   );
-  const loggingLeaders = leaders.filter((id) => doLeadersLogRequests || !blindSpots.isAbsent(id));
-  return [...new Set([...clients, ...loggingLeaders])];
+  const isHistory = events.every(({ event }) => isClientEvent(event) || event.kind === 'lost');
+  const mayLog = (id: string): boolean =>
+    !blindSpots.isAbsent(id) || (!isHistory && (doLeadersLogRequests || !leaders.includes(id)));
+  return [...new Set([...withRole('client'), ...leaders])].filter(mayLog);
 }
 
 const describeReturn = (event: TraceEvent): string =>
