@@ -79,6 +79,17 @@ describe('a register decision without a ballot', () => {
   });
 });
 
+describe('a prepare near the start of a register trace', () => {
+  it('may be a resend, although its leader first answers a lower ballot', () => {
+    const events: TraceEvent[] = [
+      { at: 'a', kind: 'accepted', ballot: 12, value: 'x' },
+      { at: 'a', kind: 'promise', ballot: 15, votes: [{ ballot: 12, value: 'x' }] },
+      { at: 'a', kind: 'prepare', ballot: 15 },
+    ];
+    expect(blamedRules(events, { complete: ['prepare', 'promise', 'accepted'] })).toEqual([]);
+  });
+});
+
 describe('the client history of a register', () => {
   it('may compare with a value that was written before the trace', () => {
     expect(blamedRules([...midRun, ...write('1', 'y', 'x')])).toEqual([]);
