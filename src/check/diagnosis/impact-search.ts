@@ -49,6 +49,8 @@ const MAX_BALLOTS = 6;
 const MAX_VALUES = 3;
 /** Once a counterexample is known, a shorter one is worth only this many states. */
 const MAX_SHORTENING_STATES = 20_000;
+/** With more ballots, the model checker may need seconds to prepare its first state. */
+const MAX_SHORTENING_BALLOTS = 5;
 /** A state of the search over quorums takes about this many times as long as one of the model checker. */
 const QUORUM_STATE_COST = 20;
 /**
@@ -201,7 +203,7 @@ function buildContinuationStart(
 
 /**
  * Searches for a continuation of the snapshot in which two values are chosen or decided. Prefers
- * counterexamples with the fewest ballots, and among those the shortest.
+ * counterexamples with the fewest ballots, and among those a short one.
  */
 export function searchImpact(originalTrace: CompiledTrace, snapshot: StateSnapshot): Consequence {
   // Most acceptors refuse to vote in a slot that they have trimmed (compacted) from their
@@ -378,7 +380,9 @@ function exploreContinuation(
     quorumStates = stateCount;
     return isOutOfStates() || isLate();
   });
-  if (fitsModelChecker && !outcome.isComplete) {
+  const needsModelChecker =
+    outcome.run === undefined ? !outcome.isComplete : bounds.ballots <= MAX_SHORTENING_BALLOTS;
+  if (fitsModelChecker && needsModelChecker) {
     const stateLimit =
       outcome.run === undefined ? maxStates : Math.min(maxStates, MAX_SHORTENING_STATES);
     const modelOutcome = modelCheck(protocol, start, options, stateLimit, isLate);
