@@ -10,6 +10,7 @@ import { REGISTER_BUGS, registerModule } from '../subjects/registers/node.js';
 import { clusterRun } from './cluster-runs.js';
 import type { Run, RunSource } from './run.js';
 import { parseRun } from './run.js';
+import { WHOLE_LOG_SOURCES } from './whole-log-runs.js';
 
 const pick = <Item>(items: readonly Item[], seed: number): Item => items[seed % items.length]!;
 
@@ -104,4 +105,5 @@ export const SOURCES: readonly RunSource[] = [
     features: [...CLUSTER_FEATURES, 'restart', 'catch-up', 'replay', 'snapshot', 'trimming'],
     minConformingPercent: { total: 0, 'per-node': 0 },
   },
+  ...WHOLE_LOG_SOURCES,
 ];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { randomBelow, randomSequence } from '../../../../base/random.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import { simulateChanges } from './testing/simulator.js';
+import { simulateRun } from '../testing/simulator.js';
 import { checkInOrder, checkPerNode, headerOf } from './testing/traces.js';
 
 const IDS = ['a', 'b', 'c', 'd', 'e'];
@@ -19,7 +19,7 @@ function withoutStart(events: readonly TraceEvent[], count: number): TraceEvent[
 
 describe.each(['append', 'commit', 'stop-sign'] as const)('correct runs under %s', (activation) => {
   const header = headerOf(activation, IDS);
-  const runs = SEEDS.map((seed) => simulateChanges(seed, activation, IDS, 800));
+  const runs = SEEDS.map((seed) => simulateRun(seed, 800, { activation, ids: IDS }));
 
   it('change their members', () => {
     const changes = runs.flat().filter((event) => event.kind === 'configure');
