@@ -52,7 +52,6 @@ export class WholeLogChecker {
   /** For nodes that restarted without logging their recovered promise: the ballot that they had promised. */
   private readonly unreportedRestarts = new Map<string, number>();
   private longestLogLength = 0;
-  private mayLackFirstLines = false;
 
   /** `lastLines` gives each node's last line, if the full trace is known in advance. */
   constructor(
@@ -104,8 +103,7 @@ export class WholeLogChecker {
     // never logged or events may be missing, the later findings must not count as harmless.
     if (this.impacts.some(({ safetyImpact }) => safetyImpact.kind === 'disagreement'))
       return IMPACT_WITH_UNKNOWN_LOGS;
-    this.mayLackFirstLines ||= this.precedesFirstLeader(event);
-    if (this.classifier.areLogsUncertain || this.mayLackFirstLines) return IMPACT_WITH_UNKNOWN_LOGS;
+    if (this.classifier.areLogsUncertain) return IMPACT_WITH_UNKNOWN_LOGS;
     const safetyImpact = findImpactAt(
       this.checkerState,
       event,
@@ -116,19 +114,6 @@ export class WholeLogChecker {
       PROMISE_RULES.has(rule) &&
       this.unreportedRestarts.get(event.at) === this.checkerState.node(event.at).promisedBallot;
     return safetyImpact.kind === 'none' && mayHaveForgotten ? AMNESIA_IMPACT : safetyImpact;
-  }
-
-  /**
-   * Returns true if an event decides or reports the first entry before any leader has appeared. The
-   * trace may have lost its first lines, although only a later entry counts as an open start.
-   */
-  private precedesFirstLeader(event: TraceEvent): boolean {
-    const { seenKinds, symbols } = this.checkerState;
-    if (!this.context.blindSpots.mayLackEvents || symbols.isComplete('accepted')) return false;
-    if (seenKinds.has('accept')) return false;
-    if (event.kind === 'promise') return Number(event.last?.[1]) === 1 && !seenKinds.has('chosen');
-    const isDecision = event.kind === 'chosen' || event.kind === 'decided';
-    return isDecision && Number(event.upto) === 1 && !seenKinds.has('promise');
   }
 
   /**

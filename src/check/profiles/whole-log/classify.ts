@@ -23,6 +23,7 @@ import type { ViolationDetails, WholeLogCheckerState, WholeLogFinding } from './
 import { describeMissingEvents, VoteProgress } from './missing.js';
 import { UnseenChanges } from './membership/unseen-changes.js';
 import type { BallotState } from './ballot-states.js';
+import { omittedField } from './reconstruction/logs.js';
 import { toComparableLogs } from './shared-log.js';
 
 /** The rules whose unresolved findings show entries that no logged `accept` accounts for. */
@@ -124,7 +125,8 @@ export class WholeLogClassifier {
     tracedEvent: TracedEvent,
     details: ViolationDetails,
   ): boolean {
-    const { sources = sourcesOf(finding.rule), countedAcceptors = 0, isConfirmedBy } = details;
+    const { countedAcceptors = 0, isConfirmedBy } = details;
+    const sources = this.withImpliedSources(details.sources ?? sourcesOf(finding.rule));
     const { mayLackEvents } = this.blindSpots;
     const resolveAgain =
       mayLackEvents && sources.includes('prerequisite')
@@ -148,10 +150,11 @@ export class WholeLogClassifier {
         ? undefined
         : resolveByOmissions());
     if (resolution === undefined) {
+      const resolveByStart = this.startTest(sources, tracedEvent);
       if (this.reclassifiers.size <= this.checkerState.findings.length)
         this.reclassifiers.set(
           finding,
-          () => resolveAgain() ?? resolveByConfiguration() ?? resolveByOmissions(),
+          () => resolveAgain() ?? resolveByConfiguration() ?? resolveByOmissions() ?? resolveByStart(),
         );
       if (isConfirmedBy !== undefined && resolveByOmissions() !== undefined)
         this.unconfirmed = { finding, isConfirmedBy };
@@ -173,6 +176,13 @@ export class WholeLogClassifier {
       count: (existingGroup?.count ?? 0) + 1,
     });
     return true;
+  }
+
+  /** Under `append`, the configuration in force depends on the node's replicated log. */
+  private withImpliedSources(sources: readonly Source[]): readonly Source[] {
+    const { activation, isUsed } = this.checkerState.membership;
+    const followsLog = isUsed && activation === 'append' && sources.includes('configuration');
+    return followsLog ? [...new Set<Source>([...sources, 'logs', 'own-log'])] : sources;
   }
 
   /** Call it before each event is checked. Returns true if the event makes a finding definite. */
@@ -201,6 +211,10 @@ export class WholeLogClassifier {
     const { chosen, membership, nodes, seenKinds, symbols } = this.checkerState;
     const ownLog = nodes.get(event.at)?.log ?? this.checkerState.logs.emptyLog;
     const lacksChosenEntries = !isLogPrefixOf(...toComparableLogs(chosen.log, ownLog));
+    const unplacedChanges =
+      membership.hasUnplacedChange && sources.includes('configuration')
+        ? [omittedField('configure', 'from')]
+        : [];
     const mayOccur = (kind: string): boolean => {
       if (kind === 'configure') return membership.mayChange;
       if (kind !== 'snapshot') return true;
@@ -212,7 +226,34 @@ export class WholeLogClassifier {
         .filter((kind) => !symbols.isComplete(kind) && mayOccur(kind));
       return needs.length > 0
         ? { needs, blindSpots: [{ kind: 'inferred-events', eventKinds: needs }] }
-        : resolutionBy(otherOmissions);
+        : resolutionBy([...otherOmissions, ...unplacedChanges]);
+    };
+  }
+
+  /**
+   * Tests whether events before the start of the trace may explain a finding. The
+   * test can change its result, because later events may show that the trace starts in mid-run.
+   */
+  private startTest(
+    sources: readonly Source[],
+    { event }: TracedEvent,
+  ): () => Resolution | undefined {
+    const { blindSpots, checkerState } = this;
+    const { membership, symbols } = checkerState;
+    const usesLogs = !this.wereLogsFixed && sources.includes('logs');
+    const usesInitialVoters =
+      sources.includes('configuration') && membership.adoptionOf(event.at).line === 0;
+    const isUnknown = (node: string): boolean =>
+      (usesLogs && this.mayStartWithUnknownLog(node)) ||
+      (usesInitialVoters && membership.mayChange && node === event.at && blindSpots.openStartOf(node) !== undefined);
+    const openStarts = (): BlindSpot[] =>
+      symbols.acceptors
+        .filter(isUnknown)
+        .map((node) => blindSpots.describeOpenStart(node));
+    return () => {
+      if (openStarts().length > 0) return { needs: ['accepted'], blindSpots: openStarts() };
+      blindSpots.testRunStartAssumption(event.at, () => openStarts().length > 0);
+      return undefined;
     };
   }
 
@@ -220,10 +261,17 @@ export class WholeLogClassifier {
   private configurationTest(tracedEvent: TracedEvent): () => Resolution | undefined {
     const { event } = tracedEvent;
     const blindSpots = this.unseenChanges.blindSpotsOf(event, this.ballotStateOf(tracedEvent));
-    return () =>
-      blindSpots.length > 0 && this.checkerState.membership.mayChange
-        ? { needs: ['configure'], blindSpots }
+    const { hasVotesWithoutLeader } = this.unseenChanges;
+    return () => {
+      const { membership, symbols } = this.checkerState;
+      const absentLeaders = symbols.acceptors
+        .filter((node) => hasVotesWithoutLeader && this.blindSpots.isAbsent(node))
+        .map((node): BlindSpot => ({ kind: 'absent-member', node }));
+      const reasons = blindSpots.length > 0 ? blindSpots : absentLeaders;
+      return reasons.length > 0 && membership.mayChange
+        ? { needs: ['configure'], blindSpots: reasons }
         : undefined;
+    };
   }
 
   private prerequisiteTest(
@@ -333,8 +381,12 @@ export class WholeLogClassifier {
   }
 
   private hasUnknownStart(node: string): boolean {
+    return !this.wereLogsFixed && this.mayStartWithUnknownLog(node);
+  }
+
+  private mayStartWithUnknownLog(node: string): boolean {
     const isDeclared = (this.checkerState.nodes.get(node)?.initialLog.length ?? 0) > 0;
-    return !this.wereLogsFixed && !isDeclared && this.blindSpots.openStartOf(node) !== undefined;
+    return !isDeclared && this.blindSpots.openStartOf(node) !== undefined;
   }
 
   /**
@@ -411,6 +463,7 @@ export class WholeLogClassifier {
     if (this.hasVotedForNewEntries(event.at, ballotState)) this.uncertainLearners.delete(event.at);
     if (isSettled || !this.determinesVoterLogs(ballotState)) return;
     const blindSpots = [...this.relevantBlindSpots(), ...this.guesses.values()];
+    this.checkerState.hasGuessedEntries ||= blindSpots.length > 0;
     for (const node of this.checkerState.symbols.acceptors)
       if (blindSpots.length > 0 && !this.hasVotedForNewEntries(node, ballotState))
         this.uncertainLearners.set(node, blindSpots);

@@ -142,6 +142,7 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
     event.ballot === undefined
       ? undefined
       : checkerState.ballots.stateOf(checkerState.symbols.rankOf(event.ballot));
+  const ledBallot = checkerState.membership.ledBallots.get(event.at);
   const knownLog = logPrefix(ballotState?.log ?? checkerState.node(event.at).log, upto);
   // The leader may have appended the further entries without logging that.
   const mayBeLonger = ballotState?.log !== undefined && !checkerState.symbols.isComplete('accept');
@@ -174,6 +175,7 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
     if (hasVotes && leadership !== undefined)
       leadership.countedLength = Math.max(leadership.countedLength, upto);
   }
+  else if (ledBallot?.leader === event.at) recordLeaderVote(checkerState, event, ledBallot);
   recordBelievedChosen(checkerState, event, log);
 }
 

@@ -197,6 +197,10 @@ function onConfigurationWithoutEntry(
   if (membership.activation === 'append') {
     const lastChange = membership.changes.lastIn(log);
     const adoption = membership.adoptionOf(event.at);
+    const isUnplaced =
+      event.from === undefined &&
+      log.length > initialLog.length &&
+      voters !== membership.configurationAt(event.at).voters;
     // An event that repeats the log's last change must not outlast a truncation of that change.
     membership.adopt(
       event.at,
@@ -210,14 +214,16 @@ function onConfigurationWithoutEntry(
             overriddenChange: event.from === undefined ? lastChange : undefined,
           },
     );
+    applyAtLeader(checkerState, event, membership.configurationAt(event.at).voters);
+    membership.hasUnplacedChange ||= isUnplaced;
   } else {
     const appliedUpto =
       event.from === undefined
         ? Math.max(chosen.log.length, claimedChosenLog.log.length, initialLog.length)
         : 0;
     membership.adopt(event.at, { voters, from: 0, line, appliedUpto });
+    applyAtLeader(checkerState, event, membership.configurationAt(event.at).voters);
   }
-  applyAtLeader(checkerState, event, membership.configurationAt(event.at).voters);
 }
 
 /**

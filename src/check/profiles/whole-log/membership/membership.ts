@@ -58,6 +58,11 @@ export class Membership {
   readonly votersTable: VotersTable;
   /** True once the trace has had a `configure` event. */
   isUsed = false;
+  /**
+   * True once, under `append`, a change has omitted `from`. Followers need not log changes, so the
+   * trace then does not show which nodes have it.
+   */
+  hasUnplacedChange = false;
   /** The nodes that have been voters at some leader, or that a node has named as voters. */
   knownVoters: AcceptorSet = 0;
   private readonly adoptions = new Map<string, Adoption>();

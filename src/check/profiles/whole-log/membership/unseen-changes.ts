@@ -19,6 +19,8 @@ class BlindSpotSet extends Map<string, BlindSpot> {
 }
 
 export class UnseenChanges {
+  /** True once a node has voted for entries whose leader, and so whose changes, the trace lacks. */
+  hasVotesWithoutLeader = false;
   /** The line of each node's last gap. */
   private readonly gapLines = new Map<string, number>();
   /** The nodes that have had a gap since their last `accept`. */
@@ -112,6 +114,7 @@ export class UnseenChanges {
       this.activeNodes.add(event.at);
       return;
     }
+    this.hasVotesWithoutLeader = true;
     // No leader has logged these entries, so any node may have written them in a blind spot.
     for (const node of checkerState.symbols.acceptors) {
       this.hideEntriesBeforeStart(node, Number(event.upto));

@@ -4,7 +4,7 @@
  * they exist. If every node is blocked, `pickForcedHead` chooses the event that is taken anyway.
  */
 import type { PartEvent } from '../../../../trace/parts.js';
-import type { BallotToken } from '../../../../trace/wire/wire.js';
+import type { BallotToken, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import { resolveFinding } from '../../../evidence/resolution.js';
 import { describeMissingEvents, VoteProgress } from '../missing.js';
@@ -27,6 +27,8 @@ const compareCausally = (a: Head, b: Head): number =>
 export class WholeLogMerger {
   /** The next event of each node that has one. Ties go to the node that was added first. */
   private readonly heads = new Map<string, Head>();
+  /** The ballot of each node's latest `accept`. */
+  private readonly ledBallots = new Map<string, BallotToken>();
   private readonly sentMessages: SentMessages;
   private readonly prerequisites: Prerequisites;
   private readonly voteProgress = new VoteProgress();
@@ -48,14 +50,19 @@ export class WholeLogMerger {
     else this.heads.set(node, this.toHead(partEvent));
   }
 
+  /** Returns the event whose prerequisites a logged event has. */
+  private waitingEventOf(event: TraceEvent): TraceEvent {
+    const { at, i = 0 } = event;
+    if (event.kind === 'chosen' && event.ballot === undefined) {
+      const ballot = this.ledBallots.get(at);
+      return ballot === undefined ? { at, i, kind: 'decided', upto: event.upto! } : { ...event, ballot };
+    }
+    const upto = coveredLengthOf(event);
+    return upto === undefined ? event : { at, i, kind: 'decided', upto };
+  }
+
   private toHead(partEvent: PartEvent): Head {
-    const { event: loggedEvent } = partEvent;
-    const coveredLength = coveredLengthOf(loggedEvent);
-    const { at, i = 0 } = loggedEvent;
-    const event =
-      coveredLength === undefined
-        ? loggedEvent
-        : { at, i, kind: 'decided' as const, upto: coveredLength };
+    const event = this.waitingEventOf(partEvent.event);
     const { ballot, upto, from } = event as {
       ballot?: BallotToken;
       upto?: number | string;
@@ -74,7 +81,10 @@ export class WholeLogMerger {
     if (this.heads.size === 0) return undefined;
     const { partEvent, event, ballot = 0 } = this.pickReadyHead() ?? this.pickForcedHead();
     this.sentMessages.add(partEvent.event);
-    if (event.kind === 'accept') this.sentMessages.forgetPromises(ballot);
+    if (event.kind === 'accept') {
+ this.sentMessages.forgetPromises(ballot);
+ this.ledBallots.set(event.at, event.ballot);
+}
     this.voteProgress.record(partEvent.event);
     return partEvent;
   }
@@ -149,7 +159,12 @@ export class WholeLogMerger {
         fitsAfterEnd: (node) => !this.heads.has(node),
       },
     );
-    return resolveFinding(missingEvents, this.blindSpots) !== undefined;
+    const { isComplete } = this.allMessages.symbols;
+    return (
+      missingEvents.some(({ kind }) => !isComplete(kind)) ||
+      (this.hasConfigurations && event.kind !== 'accepted' && !isComplete('configure')) ||
+      resolveFinding(missingEvents, this.blindSpots) !== undefined
+    );
   }
 }
 

@@ -150,7 +150,10 @@ export function recoveredLogOf(
       .flatMap((log) => (log === undefined ? [] : logEndingAtEntry(log, end)))
       .find((log) => compareEnds(endOfSharedLog(log, symbols.stamp), end) === 0);
   // The earlier positions would contradict a wrong guess, and the last one identifies the log.
-  const guessedLog = checkerState.hasGuessedEntries ? knownLogEndingAt(ends.at(-1)!) : undefined;
+  const mayBeGuessed =
+    checkerState.hasGuessedEntries ||
+    ends.some(({ ballot }) => ballots.stateOf(ballot).log === undefined);
+  const guessedLog = mayBeGuessed ? knownLogEndingAt(ends.at(-1)!) : undefined;
   if (guessedLog !== undefined) return guessedLog;
   const snapshotLog = knownLogEndingAt(firstEnd);
   // No known log shows which ballots the entries before the first position have.
