@@ -2,13 +2,14 @@
  * Checks traces of real implementations of protocols such as Raft, in which a new leader adopts an
  * entire log. Each seed gives a run with message loss, crashes and elections.
  */
-import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { checkAll, readTraces } from '../src/index.js';
-import { builtInMap } from '../src/map/built-in-maps.js';
-import { asTraceFile, mapLogs } from '../src/map/map.js';
+import { describeCase } from './erasure/cases.js';
+import { librarySourceOf } from './erasure/library-runs.js';
+import { ORDERS } from './erasure/run.js';
+import { survey } from './erasure/survey.js';
+import { programNames, programPath, runProgram, traceOf } from './testing/whole-log-programs.js';
 
 interface WholeLogEvent {
   readonly at: string;
@@ -28,42 +29,7 @@ const ETCD_SEEDS = [1, 2, 3, 5, 6];
  * are spread evenly over the trace.
  */
 const MAX_INJECTIONS_PER_FAULT = 20;
-const programs = {
-  omnipaxos: 'omnipaxos/build/debug/omnipaxos-trace',
-  'tikv-raft': 'tikv-raft/build/debug/tikv-raft-trace',
-  'etcd-raft': 'etcd-raft/build/etcd-raft-trace',
-} as const;
-type ProgramName = keyof typeof programs;
-const programNames = Object.keys(programs) as ProgramName[];
-const programPath = (name: ProgramName): string =>
-  fileURLToPath(new URL(`adapters/${programs[name]}`, import.meta.url));
-const runProgram = (name: ProgramName, ...args: readonly (string | number)[]): string =>
-  execFileSync(programPath(name), args.map(String), {
-    encoding: 'utf8',
-    maxBuffer: 2 ** 28,
-    stdio: ['ignore', 'pipe', 'ignore'],
-  });
-
-async function* singleItem<T>(item: T): AsyncGenerator<T> {
-  yield await Promise.resolve(item);
-}
-
-/**
- * Returns the lines of an implementation's trace, header first. The output of etcd's Raft is
- * converted with the built-in map.
- */
-async function traceOf(name: ProgramName, seed: number): Promise<string[]> {
-  const text = runProgram(name, seed);
-  if (name !== 'etcd-raft') return text.trimEnd().split('\n');
-  const map = builtInMap(name)!;
-  const bytes: Uint8Array[] = [];
-  for await (const chunk of asTraceFile(
-    await mapLogs(map, singleItem({ file: name, input: singleItem(Buffer.from(text)) })),
-    map,
-  ))
-    bytes.push(chunk);
-  return Buffer.concat(bytes).toString().trimEnd().split('\n');
-}
+const ERASURE_CASE_COUNT = 40;
 
 async function checkLines(
   lines: readonly string[],
@@ -225,6 +191,22 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
         }
         expect(runProgram(name, 1)).toBe(runProgram(name, 1));
       });
+
+      it.each(ORDERS)(
+        'gets no false verdict on cut or partial traces in %s order',
+        async (order) => {
+          const options = { order, seed: 1, caseCount: ERASURE_CASE_COUNT };
+          const { failures } = await survey(
+            { readTraces, checkAll },
+            librarySourceOf(name),
+            options,
+          );
+          expect(
+            failures.map(({ problem, testCase }) => `${problem} (${describeCase(testCase)})`),
+          ).toEqual([]);
+        },
+        60_000,
+      );
 
       // etcd is skipped: its decision events do not name the leader that counted the votes, so they
       // can be checked only in a totally ordered trace.

@@ -1,13 +1,17 @@
 /** Finds pairs of lines that no correct run can contain, whatever else is missing from the trace. */
 import type { ErasureProfile } from './profiles.js';
 import { profileOf } from './profiles.js';
-import type { Run, RunEvent } from './run.js';
+import type { Run, RunEvent, RunHeader } from './run.js';
 import { isDecision } from './run.js';
 
-type PairTest = (earlier: RunEvent, later: RunEvent, profile: ErasureProfile) => boolean;
+type PairTest = (
+  earlier: RunEvent,
+  later: RunEvent,
+  profile: ErasureProfile & RunHeader,
+) => boolean;
 
 function somePair({ header, events }: Run, test: PairTest): boolean {
-  const profile = profileOf(header);
+  const profile = { ...header, ...profileOf(header) };
   return events.some((earlier, index) =>
     events.some((later, laterIndex) => laterIndex > index && test(earlier, later, profile)),
   );
@@ -59,10 +63,14 @@ const voteViolatesPromise: PairTest = (promise, vote, { decides }) =>
   isVoteBelowPromise(vote, promise) &&
   (decides === 'prefixes' || reportedBallot(promise, vote.slot) < vote.ballot!);
 
-const promiseOmitsVote: PairTest = (vote, promise, { decides }) =>
+/** Only in Raft does no leader ever make a follower's replicated log empty. */
+const promiseOmitsVote: PairTest = (vote, promise, { decides, stamp }) =>
   isVoteBelowPromise(vote, promise) &&
   (decides === 'prefixes'
-    ? vote.upto! > 0 && typeof promise.last === 'object' && promise.last[1] === 0
+    ? stamp === 'entry' &&
+      vote.upto! > 0 &&
+      typeof promise.last === 'object' &&
+      promise.last[1] === 0
     : reportedBallot(promise, vote.slot) < vote.ballot!);
 
 const restartForgetsPromise: PairTest = (promise, { kind, at, promised = Infinity }) =>
@@ -80,17 +88,26 @@ const leaderLacksChosen = (chosen: RunEvent, accept: RunEvent): boolean =>
 const losesChosenEntries: PairTest = (a, b, { decides }) =>
   decides === 'prefixes' && (leaderLacksChosen(a, b) || leaderLacksChosen(b, a));
 
-const DISAGREEMENTS = [decisionsDiffer, losesChosenEntries];
+/** A leader that lacks chosen entries may be deposed before it has any of its own chosen. */
+function overwritesChosenEntries({ header, events }: Run): boolean {
+  const decisions = events.filter(({ kind }) => kind === 'chosen');
+  const overwrites = (accept: RunEvent): boolean =>
+    decisions.some((chosen) => leaderLacksChosen(chosen, accept)) &&
+    decisions.some(({ ballot, upto }) => ballot === accept.ballot && upto! > accept.upto!);
+  return profileOf(header).decides === 'prefixes' && events.some(overwrites);
+}
+
 const RULE_VIOLATIONS = [
   twoValuesInBallot,
   voteViolatesPromise,
   promiseOmitsVote,
   restartForgetsPromise,
+  losesChosenEntries,
 ];
 
 /** Returns true if two lines show that agreement is violated. */
 export const hasDisagreement = (run: Run): boolean =>
-  DISAGREEMENTS.some((test) => somePair(run, test));
+  somePair(run, decisionsDiffer) || overwritesChosenEntries(run);
 
 /** A register's acceptors may forget a vote for its initial value, which marks a deleted key. */
 const mayDeleteVotes = ({ header, events }: Run): boolean =>

@@ -15,6 +15,7 @@ export type Checker = Pick<typeof Paxcheck, 'readTraces' | 'checkAll'>;
 const SEARCH_LIMITS = {
   'impact-searches': 1,
   'impact-states': 2000,
+  'whole-log-steps': 50,
   'unlogged-steps': 5000,
   'linearizability-steps': 50_000,
 };

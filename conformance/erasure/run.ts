@@ -29,6 +29,7 @@ export interface RunEvent {
 /** A trace header. Writing a trace replaces its `order` and `events`. */
 export interface RunHeader {
   readonly profile: string;
+  readonly stamp?: string;
   readonly nodes: readonly { readonly id: string; readonly roles: readonly string[] }[];
   readonly complete?: readonly string[];
 }

@@ -1,6 +1,9 @@
 /** Runs of simulated Raft and Sequence Paxos clusters. */
 import type { SimulationOptions } from '../../src/check/profiles/whole-log/testing/simulator.js';
-import { SIMULATED_BUGS, simulateRun } from '../../src/check/profiles/whole-log/testing/simulator.js';
+import {
+  SIMULATED_BUGS,
+  simulateRun,
+} from '../../src/check/profiles/whole-log/testing/simulator.js';
 import { RECONSTRUCTED_KINDS } from '../../src/check/profiles/whole-log/testing/scripts.js';
 import type { Run, RunEvent, RunSource } from './run.js';
 
@@ -46,7 +49,20 @@ const FIXED_FEATURES = ['three nodes', 'repeated vote', 'replay', 'snapshot', 't
 const ACTIVATIONS = ['append', 'commit', 'stop-sign'] as const;
 
 export const WHOLE_LOG_SOURCES: readonly RunSource[] = [
-  sourceOf('raft', () => ({ activation: 'append', hasFixedMembers: true }), [...FIXED_FEATURES, 'catch-up'], { total: 0, 'per-node': 0 }),
-  sourceOf('sequence', () => ({ activation: 'stop-sign', hasFixedMembers: true }), FIXED_FEATURES, { total: 0, 'per-node': 0 }),
-  sourceOf('members', (seed) => ({ activation: ACTIVATIONS[seed % ACTIVATIONS.length]! }), ['reconfiguration'], { total: 0, 'per-node': 0 }),
+  sourceOf(
+    'raft',
+    () => ({ activation: 'append', hasFixedMembers: true }),
+    [...FIXED_FEATURES, 'catch-up'],
+    { total: 0, 'per-node': 0 },
+  ),
+  sourceOf('sequence', () => ({ activation: 'stop-sign', hasFixedMembers: true }), FIXED_FEATURES, {
+    total: 0,
+    'per-node': 0,
+  }),
+  sourceOf(
+    'members',
+    (seed) => ({ activation: ACTIVATIONS[seed % ACTIVATIONS.length]! }),
+    ['reconfiguration'],
+    { total: 0, 'per-node': 0 },
+  ),
 ];

@@ -284,8 +284,11 @@ export const restartRemembersLog: Guard<{
       (votedLogEnd.length === 0 || compareEnds(end, votedLogEnd) >= 0),
     numbers: ({ log, votedLog, end, votedLogEnd, promised, promiseBeforeCrash }, names) =>
       `the acceptor promised ballot ${names.ballot(promiseBeforeCrash)} and recovered ` +
-      `${names.ballot(promised)}; it voted for ${formatLogEnd(votedLogEnd, names)} and ` +
-      `recovered ${commonPrefixLength(votedLog, log)} of them` +
+      names.ballot(promised) +
+      (votedLogEnd.length === 0
+        ? ''
+        : `; it voted for ${formatLogEnd(votedLogEnd, names)} and ` +
+          `recovered ${commonPrefixLength(votedLog, log)} of them`) +
       (end.ballot < votedLogEnd.ballot ? `, ending in ballot ${names.ballot(end.ballot)}` : ''),
   },
 };

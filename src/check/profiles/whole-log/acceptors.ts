@@ -119,11 +119,10 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
     );
     // If the node's votes may be unlogged, the log position that it reports is all that is known
     // about its replicated log.
-    if (
-      !isReportAccurate &&
-      (checkerState.isLastFindingUnresolved || !checkerState.seenKinds.has('accepted'))
-    )
-      node.log = reportedLogOf(checkerState, reportedEnd, node.log);
+    const reportedLog = (): SharedLog => reportedLogOf(checkerState, reportedEnd, node.log);
+    if (!isReportAccurate && !checkerState.seenKinds.has('accepted'))
+      node.log = checkReportedEntries(checkerState, event, event.last, reportedLog());
+    else if (!isReportAccurate && checkerState.isLastFindingUnresolved) node.log = reportedLog();
     else isReportFalse = !isReportAccurate;
   }
   if (ballot >= node.promisedBallot) {
@@ -296,16 +295,16 @@ function recordUnknownEntries(
 }
 
 /**
- * Checks that the leader of a recovered log's last ballot proposed that log's entries, and returns
+ * Checks that the leader of a reported log's last ballot proposed that log's entries, and returns
  * the log that the node holds. Only the leader itself may have stored entries that it never logged.
  */
-function checkRecoveredEntries(
+function checkReportedEntries(
   checkerState: WholeLogCheckerState,
-  { at, i, log: ends = [] }: RestartEvent,
+  { at, i, kind }: PromiseEvent | RestartEvent,
+  lastEnd: PromiseEvent['last'],
   log: SharedLog,
 ): SharedLog {
   const { ballots, membership, nodes, symbols } = checkerState;
-  const lastEnd = ends.at(-1);
   if (lastEnd === undefined) return log;
   const end = symbols.endOf(lastEnd);
   const ballotState = ballots.stateOf(end.ballot);
@@ -331,7 +330,7 @@ function checkRecoveredEntries(
     expected:
       `at most the ${leaderLog.length} entries that the leader of ` +
       `${checkerState.formatBallot(end.ballot)} has`,
-    got: `a restart with ${end.length} entries that end in that ballot`,
+    got: `a ${kind} with ${end.length} entries that end in that ballot`,
   }));
   return checkerState.isLastFindingUnresolved
     ? log
@@ -358,9 +357,10 @@ export function onRestart(checkerState: WholeLogCheckerState, event: RestartEven
   const { symbols } = checkerState;
   const reportedLog =
     event.log &&
-    checkRecoveredEntries(
+    checkReportedEntries(
       checkerState,
       event,
+      event.log.at(-1),
       recoveredLogOf(checkerState, event.at, event.log.map(symbols.endOf)),
     );
   const node = checkerState.node(event.at, reportedLog);

@@ -5,12 +5,14 @@
 
 /**
  * - `promises`: the absence of a promise.
+ * - `proposals`: the absence of a leader's `accept`.
  * - `logs`: the replicated logs and chosen entries, which are reconstructed from earlier events.
  * - `own-log`: the entries that the node holds, which an installed snapshot may replace.
  * - `configuration`: the configuration in force, or the entries that its quorums chose.
  * - `prerequisite`: the absence of another node's event, which missing.ts describes.
  */
-export type Source = 'promises' | 'logs' | 'own-log' | 'configuration' | 'prerequisite';
+export type Source =
+  'promises' | 'proposals' | 'logs' | 'own-log' | 'configuration' | 'prerequisite';
 
 const CHOSEN_ENTRIES: readonly Source[] = ['logs', 'configuration', 'prerequisite'];
 const OWN_CHOSEN_ENTRIES: readonly Source[] = [...CHOSEN_ENTRIES, 'own-log'];
@@ -26,7 +28,7 @@ const SOURCES_BY_RULE: Readonly<Record<string, readonly Source[]>> = {
   'one-leader-per-ballot': [],
   'leader-only-appends': ['logs'],
   'vote-keeps-promise': [],
-  'vote-has-accept': ['logs', 'prerequisite'],
+  'vote-has-accept': ['proposals', 'prerequisite'],
   'vote-keeps-log': ['logs'],
   'vote-cuts-stale-tail': ['logs', 'own-log'],
   'chosen-has-votes': CHOSEN_ENTRIES,
@@ -53,6 +55,7 @@ export const sourcesOf = (rule: string): readonly Source[] => SOURCES_BY_RULE[ru
 /** The event kinds from which the checker derives each source. */
 export const KINDS_BY_SOURCE: Readonly<Record<Source, readonly string[]>> = {
   promises: ['promise'],
+  proposals: ['accept'],
   logs: ['accept', 'accepted'],
   'own-log': ['snapshot'],
   configuration: ['configure'],

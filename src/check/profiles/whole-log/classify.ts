@@ -89,6 +89,7 @@ export class WholeLogClassifier {
   private readonly nodesAfterGap = new Set<string>();
   private wereLogsFixed = false;
   private areQuorumsUncertain = false;
+  private hasProvisionalFinding = false;
   /**
    * The nodes whose replicated logs stayed uncertain when those of all voters became known, with the
    * reasons. A node that was removed or has not joined yet may never vote.
@@ -150,11 +151,13 @@ export class WholeLogClassifier {
         ? undefined
         : resolveByOmissions());
     if (resolution === undefined) {
+      this.hasProvisionalFinding ||= isProvisional;
       const resolveByStart = this.startTest(sources, tracedEvent);
       if (this.reclassifiers.size <= this.checkerState.findings.length)
         this.reclassifiers.set(
           finding,
-          () => resolveAgain() ?? resolveByConfiguration() ?? resolveByOmissions() ?? resolveByStart(),
+          () =>
+            resolveAgain() ?? resolveByConfiguration() ?? resolveByOmissions() ?? resolveByStart(),
         );
       if (isConfirmedBy !== undefined && resolveByOmissions() !== undefined)
         this.unconfirmed = { finding, isConfirmedBy };
@@ -241,15 +244,20 @@ export class WholeLogClassifier {
     const { blindSpots, checkerState } = this;
     const { membership, symbols } = checkerState;
     const usesLogs = !this.wereLogsFixed && sources.includes('logs');
-    const usesInitialVoters =
-      sources.includes('configuration') && membership.adoptionOf(event.at).line === 0;
+    const ledBallot = event.kind === 'configure' ? membership.ledBallots.get(event.at) : undefined;
+    const configuration =
+      ledBallot === undefined
+        ? membership.configurationAt(event.at)
+        : membership.configurationOf(ledBallot);
+    const usesInitialVoters = sources.includes('configuration') && configuration.line === 0;
     const isUnknown = (node: string): boolean =>
       (usesLogs && this.mayStartWithUnknownLog(node)) ||
-      (usesInitialVoters && membership.mayChange && node === event.at && blindSpots.openStartOf(node) !== undefined);
+      (usesInitialVoters &&
+        membership.mayChange &&
+        node === event.at &&
+        blindSpots.openStartOf(node) !== undefined);
     const openStarts = (): BlindSpot[] =>
-      symbols.acceptors
-        .filter(isUnknown)
-        .map((node) => blindSpots.describeOpenStart(node));
+      symbols.acceptors.filter(isUnknown).map((node) => blindSpots.describeOpenStart(node));
     return () => {
       if (openStarts().length > 0) return { needs: ['accepted'], blindSpots: openStarts() };
       blindSpots.testRunStartAssumption(event.at, () => openStarts().length > 0);
@@ -417,7 +425,10 @@ export class WholeLogClassifier {
   get areLogsGuessed(): boolean {
     const { isComplete } = this.checkerState.symbols;
     return (
-      this.guesses.size > 0 || !KINDS_BY_SOURCE.logs.every(isComplete) || this.areLogsUncertain
+      this.guesses.size > 0 ||
+      this.hasProvisionalFinding ||
+      !KINDS_BY_SOURCE.logs.every(isComplete) ||
+      this.areLogsUncertain
     );
   }
 

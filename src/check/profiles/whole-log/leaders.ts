@@ -315,6 +315,7 @@ export function inferLeaderLog(
 ): void {
   const { symbols, nodes, logs, ballots, seenKinds } = checkerState;
   if (ballotState.log === undefined) {
+    checkerState.guessLogs([{ kind: 'inferred-events', eventKinds: ['accept'] }]);
     const leader = [...ballotState.promises.values()].find(({ to }) => to !== '')?.to;
     // Use the leader's last known log only if the trace has no `accept` events at all. Otherwise
     // part of this leader's log file is missing, so its latest votes may be missing too.

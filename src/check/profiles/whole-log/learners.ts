@@ -174,8 +174,7 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
       }));
     if (hasVotes && leadership !== undefined)
       leadership.countedLength = Math.max(leadership.countedLength, upto);
-  }
-  else if (ledBallot?.leader === event.at) recordLeaderVote(checkerState, event, ledBallot);
+  } else if (ledBallot?.leader === event.at) recordLeaderVote(checkerState, event, ledBallot);
   recordBelievedChosen(checkerState, event, log);
 }
 

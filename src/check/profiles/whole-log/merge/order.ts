@@ -55,7 +55,9 @@ export class WholeLogMerger {
     const { at, i = 0 } = event;
     if (event.kind === 'chosen' && event.ballot === undefined) {
       const ballot = this.ledBallots.get(at);
-      return ballot === undefined ? { at, i, kind: 'decided', upto: event.upto! } : { ...event, ballot };
+      return ballot === undefined
+        ? { at, i, kind: 'decided', upto: event.upto! }
+        : { ...event, ballot };
     }
     const upto = coveredLengthOf(event);
     return upto === undefined ? event : { at, i, kind: 'decided', upto };
@@ -82,9 +84,9 @@ export class WholeLogMerger {
     const { partEvent, event, ballot = 0 } = this.pickReadyHead() ?? this.pickForcedHead();
     this.sentMessages.add(partEvent.event);
     if (event.kind === 'accept') {
- this.sentMessages.forgetPromises(ballot);
- this.ledBallots.set(event.at, event.ballot);
-}
+      this.sentMessages.forgetPromises(ballot);
+      this.ledBallots.set(event.at, event.ballot);
+    }
     this.voteProgress.record(partEvent.event);
     return partEvent;
   }

@@ -5,13 +5,7 @@ import type { Ballot } from '../../../../../model/types.js';
 import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
 import { compareEnds } from '../../../../../model/whole-log/whole-log.js';
 import type { PartEvent } from '../../../../trace/parts.js';
-import type {
-  AcceptEvent,
-  BallotToken,
-  PromiseEvent,
-  RestartEvent,
-  TraceEvent,
-} from '../../../../trace/wire/wire.js';
+import type { AcceptEvent, PromiseEvent, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BallotState } from '../ballot-states.js';
 import { isConfigureReady } from '../membership/changes.js';
 import { needsLeaderEntries } from '../reconstruction/logs.js';
@@ -143,10 +137,10 @@ export class Prerequisites {
       case 'promise':
         return (
           (!this.isLed(ballot) && this.isUnusedByLeader(event, ballot)) ||
-          this.precedesElection(event.last?.[0])
+          this.holdsLaterProposal(event.at, event.last)
         );
       case 'chosen':
-        return this.precedesElection(event.ballot);
+        return this.isElectedLater(ballot);
       case 'accept':
         return !this.isLed(ballot) && this.mayUseLaterPromise(head, event);
       case 'accepted':
@@ -163,7 +157,7 @@ export class Prerequisites {
           this.allMessages.decidedLength > 0
         );
       case 'restart':
-        return this.precedesElection(event.log?.at(-1)?.[0]) || this.holdsLaterProposal(event);
+        return this.holdsLaterProposal(event.at, event.log?.at(-1));
       default:
         return false;
     }
@@ -198,18 +192,21 @@ export class Prerequisites {
     );
   }
 
-  /** A node may recover entries that it stored but never acknowledged. */
-  private holdsLaterProposal({ at, log }: RestartEvent): boolean {
-    const lastEnd = log?.at(-1);
-    if (lastEnd === undefined || !this.checkerState.nodes.has(at)) return false;
+  /**
+   * Returns true if a node reports entries that their leader is yet to propose in the merged order.
+   * The node may have stored them without acknowledging them.
+   */
+  private holdsLaterProposal(at: string, lastEnd: PromiseEvent['last']): boolean {
+    if (lastEnd === undefined || Number(lastEnd[1]) === 0) return false;
     const { ballot, length } = this.allMessages.symbols.endOf(lastEnd);
-    return this.allMessages.inBallot(ballot).leader !== at && this.isProposedLater(ballot, length);
+    if (this.allMessages.inBallot(ballot).leader === at) return false;
+    return (
+      this.isElectedLater(ballot) ||
+      (this.checkerState.nodes.has(at) && this.isProposedLater(ballot, length))
+    );
   }
 
-  /** Returns true if an event names entries of a ballot whose leader's election is yet to be merged. */
-  private precedesElection(token: BallotToken | undefined): boolean {
-    if (token === undefined || token === 0 || token === '0') return false;
-    const ballot = this.allMessages.symbols.rankOf(token);
+  private isElectedLater(ballot: Ballot): boolean {
     return !this.isLed(ballot) && this.allMessages.inBallot(ballot).leader !== undefined;
   }
 

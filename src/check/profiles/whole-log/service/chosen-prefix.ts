@@ -39,7 +39,9 @@ export class ChosenPrefix {
       // Events may still state that the latest leader wrote the entries, and that they are chosen.
       const stated = this.checkerState.stated.find(last.ballot);
       const isStated = stated !== undefined && stated.chosen.length >= length;
-      const doubtfulLength = isStated ? Math.min(length, stated.start.length) : length;
+      const doubtfulLength = isStated
+        ? Math.min(length, Math.max(stated.start.length, last.start))
+        : length;
       if (doubtfulLength > this.knownLength) this.doubtfulLength = doubtfulLength;
     }
     this.knownLength = length;

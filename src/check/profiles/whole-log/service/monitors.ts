@@ -68,6 +68,7 @@ export class ServiceMonitors {
   private readonly omissions: RecentMap<number, Site>;
   /** The entry that each replica handled last, or Infinity if that may be in lost lines. */
   private readonly positions = new Map<string, number>();
+  private readonly firstAppliedLines = new Map<string, number>();
 
   constructor(
     header: TraceHeader,
@@ -163,6 +164,7 @@ export class ServiceMonitors {
         break;
       case 'applied':
         this.checkValue(event, line);
+        if (!this.firstAppliedLines.has(at)) this.firstAppliedLines.set(at, line);
         this.applyOrder.apply(at, Number(event.slot), line);
         this.positions.set(at, Number(event.slot));
         break;
@@ -289,6 +291,10 @@ export class ServiceMonitors {
     this.commands.end();
     const unresolved =
       blindSpots === undefined ? [] : this.commands.findings.unresolved(blindSpots);
+    // A replica's first entries may have been applied before the trace began.
+    for (const { rule, at = '', line } of this.context.findings)
+      if (rule === 'applied-in-order' && this.firstAppliedLines.get(at) === line)
+        blindSpots?.testRunStartAssumption(at, () => true);
     const doubtfulFindings = new Set(unresolved.map(({ finding }) => finding));
     const { violations, exercised, passedOver } = this.clients.report();
     const unjudgedLines = new PassedOverLines(passedOver);

@@ -19,6 +19,8 @@ export interface StatedLog {
   readonly ballot: Ballot;
   /** The leader's initial log is no longer than this. */
   start: StatedLength;
+  /** The initial length of a second leader of the ballot. It exists only after a violation. */
+  rivalStart: StatedLength;
   /** The ballot of the log that the leader adopted. */
   adoptedBallot: Ballot | undefined;
   /** These entries are chosen, possibly by a higher ballot. */
@@ -49,9 +51,8 @@ export class StatedLogs {
   private readonly logs: StatedLog[] = [];
 
   find(ballot: Ballot): Readonly<StatedLog> | undefined {
-    return this.logs[this.countUpTo(ballot) - 1]?.ballot === ballot
-      ? this.logs[this.countUpTo(ballot) - 1]
-      : undefined;
+    const count = this.countUpTo(ballot);
+    return count > 0 && this.logs[count - 1]!.ballot === ballot ? this.logs[count - 1] : undefined;
   }
 
   /** Records that the ballot's leader started with at most this many entries. */
@@ -72,8 +73,27 @@ export class StatedLogs {
     const stated = { length, line };
     if (isSettled) log.settled = stated;
     if (length > log.chosen.length) log.chosen = stated;
+    this.compareWithRival(log);
     if (log.hasDiverged) this.compareWithLower(log);
     this.compareWithHigher(log);
+  }
+
+  /** Records that a second leader of the ballot had this many entries. */
+  addRival(ballot: Ballot, length: number, line: number): void {
+    const log = this.logOf(ballot);
+    if (length < log.rivalStart.length) log.rivalStart = { length, line };
+    this.compareWithRival(log);
+  }
+
+  /** Each leader of a ballot lacks the entries that the other one wrote. */
+  private compareWithRival(log: StatedLog): void {
+    const start = log.start.length > log.rivalStart.length ? log.start : log.rivalStart;
+    if (log.chosen.length <= start.length) return;
+    this.conflicts.push({
+      lower: { ...log, settled: log.chosen },
+      higher: { ...log, start, chosen: NO_ENTRIES },
+      sharedLength: start.length,
+    });
   }
 
   /** Returns the number of recorded logs whose ballot is at most `ballot`. */
@@ -89,6 +109,7 @@ export class StatedLogs {
     const log: StatedLog = {
       ballot,
       start: UNKNOWN_START,
+      rivalStart: UNKNOWN_START,
       adoptedBallot: undefined,
       chosen: NO_ENTRIES,
       settled: NO_ENTRIES,

@@ -87,7 +87,10 @@ function recordLeaderLog(checkerState: WholeLogCheckerState, event: AcceptEvent)
   const { ballots, stated, symbols, line } = checkerState;
   const ballot = symbols.rankOf(event.ballot);
   const { leader, firstAcceptLine, statedAdoption } = ballots.stateOf(ballot);
-  if (leader !== event.at) return;
+  if (leader !== event.at) {
+    stated.addRival(ballot, Number(event.upto), line);
+    return;
+  }
   const length = Math.min(Number(event.upto), statedAdoption?.length ?? Infinity);
   if (line === firstAcceptLine) stated.limitStart(ballot, length, line, statedAdoption?.ballot);
   recordHeldEntries(checkerState, event.at, ballot, Number(event.upto));

@@ -145,7 +145,8 @@ class Simulation {
     else if (roll < 69) this.restart(node);
     else if (roll < 70 || (leaders.length === 0 && roll < 76)) this.campaign(node);
     else if (leaders.length === 0) this.deliver();
-    else if (roll < 73 || (roll < 76 && this.options.hasFixedMembers === true)) this.append(this.pick(leaders), undefined);
+    else if (roll < 73 || (roll < 76 && this.options.hasFixedMembers === true))
+      this.append(this.pick(leaders), undefined);
     else if (roll < 79) this.proposeChange(this.pick(leaders));
     else if (roll < 80) this.compact(node);
     else if (roll < 82) this.sendSnapshot(this.pick(leaders), node);
@@ -227,7 +228,8 @@ class Simulation {
     const request = (voter: SimulatedNode): void => {
       const report = this.reportOf(voter);
       if (!this.enterBallot(voter, ballot) || (voter.promisedTo ?? node.id) !== node.id) return;
-      if ((refusesStaleLog && compareReports(report, ownReport) > 0) || voter.followed === ballot) return;
+      if ((refusesStaleLog && compareReports(report, ownReport) > 0) || voter.followed === ballot)
+        return;
       voter.promisedTo = node.id;
       this.emit(voter, 'promise', { ballot, to: node.id, last: report.last });
       this.deliveries.push(() => {
@@ -248,7 +250,8 @@ class Simulation {
     node.promises.set(voter, report);
     if (!isQuorum(this.membersOf(node), (id) => node.promises.has(id))) return;
     const reports = [...node.promises.values()].sort(compareReports);
-    const { log, last } = this.options.bug === 'ignores-reports' ? this.reportOf(node) : reports.at(-1)!;
+    const { log, last } =
+      this.options.bug === 'ignores-reports' ? this.reportOf(node) : reports.at(-1)!;
     node.log = [...log];
     node.stored = log.length;
     const upto = node.log.length;
@@ -379,7 +382,7 @@ class Simulation {
         (length) =>
           (this.activation === 'stop-sign' || log[length - 1]?.ballot === ballot) &&
           (this.options.bug === 'commits-alone' ||
- isQuorum(this.membersOf(leader), (id) => (votes.get(id) ?? 0) >= length)),
+            isQuorum(this.membersOf(leader), (id) => (votes.get(id) ?? 0) >= length)),
       ),
     );
     if (upto > leader.stored) this.store(leader);
