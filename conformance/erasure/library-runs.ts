@@ -7,10 +7,13 @@ import { parseRun } from './run.js';
 /** The first events of a run are a run too, and are quicker to check. */
 const MAX_EVENTS = 800;
 
-/** OmniPaxos has ballots such as `[7,"n2"]`, which keep their order as 72. */
+/** OmniPaxos has ballots such as `[7,"n2"]`, which keep their order as 72. A map may quote numbers. */
 const withIntegerBallots = (line: string): string =>
   line
     .replace(/\[(\d+),"n(\d)"\]/g, (_, round: string, node: string) => String(Number(round + node)))
+    .replace(/"(?:promised|upto|from|last|log)":[^a-z]*(?="[a-z]|\}$)/g, (field) =>
+      field.replace(/"(\d+)"/g, '$1'),
+    )
     .replace('"kind":"pair"', '"kind":"integer"');
 
 async function runOf(name: ProgramName, seed: number): Promise<Run> {

@@ -9,20 +9,13 @@ import {
   oneLeaderPerBallot,
 } from '../../../../model/whole-log/whole-log.js';
 import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
-import { includesQuorum } from '../../../../model/quorum.js';
-import { NO_BALLOT } from '../../../../model/types.js';
 import type { AcceptEvent } from '../../../trace/wire/wire.js';
 import type { NodeState, WholeLogCheckerState } from './state.js';
 import type { ReceivedPromise, BallotState } from './ballot-states.js';
 import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
 import type { SharedLog } from './shared-log.js';
-import {
-  doubtsAboutCrash,
-  doubtsAboutTail,
-  omittedField,
-  reportedLogOf,
-  unloggedKind,
-} from './reconstruction/logs.js';
+import { adoptedLogEndOf, statedAdoptionOf } from './reconstruction/adoption.js';
+import { reportedLogOf } from './reconstruction/logs.js';
 import { updateChosenLog } from './learners.js';
 import { checkCurrentConfiguration, checkStopSign } from './membership/rules.js';
 
@@ -81,69 +74,6 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
   if (upto > length) checkStopSign(checkerState, event, ballotState);
 }
 
-/** Returns the end of the log that a leader adopted, if an event states it. */
-function statedAdoptionOf(
-  { symbols }: WholeLogCheckerState,
-  { at, last }: AcceptEvent,
-  { promises }: BallotState,
-): LogEnd | undefined {
-  if (last !== undefined) return symbols.endOf(last);
-  // In Raft, a leader keeps the log with which it stood for election.
-  return symbols.stamp === 'entry'
-    ? [...promises.values()].find(({ node, isStated }) => node === at && isStated)?.last
-    : undefined;
-}
-
-const mostUpToDateOf = (reports: readonly ReceivedPromise[]): ReceivedPromise =>
-  reports.reduce((best, report) => (compareEnds(report.last, best.last) > 0 ? report : best));
-
-/**
- * Returns the end of the log that a leader adopted. `reports` starts with the leader's own log. If
- * no event states the adopted log and there are several possibilities, the result is a guess.
- */
-function adoptedLogEndOf(
-  checkerState: WholeLogCheckerState,
-  event: AcceptEvent,
-  { statedAdoption }: BallotState,
-  reports: readonly ReceivedPromise[],
-): LogEnd {
-  const { ballots, membership, symbols } = checkerState;
-  const upto = Number(event.upto);
-  if (event.last !== undefined) {
-    const emptyReports = reports.filter(({ last }) => last.length === 0);
-    if (Number(event.last[1]) > 0) return symbols.endOf(event.last);
-    return emptyReports.length > 0
-      ? mostUpToDateOf(emptyReports).last
-      : { ballot: NO_BALLOT, length: 0 };
-  }
-  // A leader needs only a quorum of promises. It may not have received the others.
-  const isBestOfQuorum = ({ last }: ReceivedPromise): boolean =>
-    last.length <= upto &&
-    includesQuorum(
-      membership.quorumsAt(event.at).phase1,
-      checkerState.acceptorSetOf(
-        reports.filter((other) => compareEnds(other.last, last) <= 0).map(({ node }) => node),
-      ),
-    );
-  const candidates = symbols.stamp === 'entry' ? [reports[0]!] : reports.filter(isBestOfQuorum);
-  const { node, last, isStated } = mostUpToDateOf(candidates.length > 0 ? candidates : reports);
-  if (statedAdoption !== undefined) return last;
-  if (candidates.some((candidate) => compareEnds(candidate.last, last) !== 0))
-    checkerState.guessLogs([omittedField('accept', 'last')]);
-  if (
-    symbols.stamp === 'history' &&
-    checkerState.seenKinds.has('accepted') &&
-    !symbols.isComplete('promise') &&
-    new Set(reports.map((report) => report.node)).size < symbols.acceptors.length &&
-    upto > last.length
-  )
-    checkerState.guessLogs(unloggedKind(checkerState, 'promise'));
-  const mayHaveMore =
-    upto > last.length && (ballots.stateOf(last.ballot).log?.length ?? 0) > last.length;
-  if (!isStated && mayHaveMore) checkerState.guessLogs(doubtsAboutTail(checkerState, node));
-  return last;
-}
-
 /** Checks a leader's first `accept`: its quorum of promises and the log that it adopts. */
 function checkFirstAccept(
   checkerState: WholeLogCheckerState,
@@ -164,14 +94,6 @@ function checkFirstAccept(
   };
   const usablePromises = promisesUsableBy(checkerState, event, ballotState, ownPromise);
   const reports = [ownPromise, ...usablePromises];
-  // A node may have lost the entries for which it had not voted in a crash.
-  for (const { node: id, log, isStated } of reports)
-    if (
-      !isStated &&
-      log.length > checkerState.node(id).votedPrefix.length &&
-      log !== checkerState.node(id).initialLog
-    )
-      checkerState.guessLogs(doubtsAboutCrash(checkerState, id));
   const adoptedLogEnd = adoptedLogEndOf(checkerState, event, ballotState, reports);
   const description = `the first accept of ${checkerState.formatBallot(ballot)}`;
   if (needsNoPromises(checkerState, ballotState)) {

@@ -200,10 +200,7 @@ export class Prerequisites {
     if (lastEnd === undefined || Number(lastEnd[1]) === 0) return false;
     const { ballot, length } = this.allMessages.symbols.endOf(lastEnd);
     if (this.allMessages.inBallot(ballot).leader === at) return false;
-    return (
-      this.isElectedLater(ballot) ||
-      (this.checkerState.nodes.has(at) && this.isProposedLater(ballot, length))
-    );
+    return this.isElectedLater(ballot) || this.isProposedLater(ballot, length);
   }
 
   private isElectedLater(ballot: Ballot): boolean {

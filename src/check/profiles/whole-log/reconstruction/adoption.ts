@@ -1,0 +1,81 @@
+/** Determines which replicated log a new leader adopted. */
+import { includesQuorum } from '../../../../../model/quorum.js';
+import { NO_BALLOT } from '../../../../../model/types.js';
+import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
+import { compareEnds } from '../../../../../model/whole-log/whole-log.js';
+import type { AcceptEvent } from '../../../../trace/wire/wire.js';
+import type { BallotState, ReceivedPromise } from '../ballot-states.js';
+import type { WholeLogCheckerState } from '../state.js';
+import { doubtsAboutCrash, doubtsAboutTail, omittedField, unloggedKind } from './logs.js';
+
+/** Returns the end of the log that a leader adopted, if an event states it. */
+export function statedAdoptionOf(
+  { symbols }: WholeLogCheckerState,
+  { at, last }: AcceptEvent,
+  { promises }: BallotState,
+): LogEnd | undefined {
+  if (last !== undefined) return symbols.endOf(last);
+  // In Raft, a leader keeps the log with which it stood for election.
+  return symbols.stamp === 'entry'
+    ? [...promises.values()].find(({ node, isStated }) => node === at && isStated)?.last
+    : undefined;
+}
+
+const mostUpToDateOf = (reports: readonly ReceivedPromise[]): ReceivedPromise =>
+  reports.reduce((best, report) => (compareEnds(report.last, best.last) > 0 ? report : best));
+
+/**
+ * Returns the end of the log that a leader adopted. `reports` starts with the leader's own log. If
+ * no event states the adopted log and there are several possibilities, the result is a guess.
+ */
+export function adoptedLogEndOf(
+  checkerState: WholeLogCheckerState,
+  event: AcceptEvent,
+  { statedAdoption }: BallotState,
+  reports: readonly ReceivedPromise[],
+): LogEnd {
+  const { ballots, membership, symbols } = checkerState;
+  const upto = Number(event.upto);
+  for (const report of reports)
+    if (mayIncludeLostEntries(checkerState, report))
+      checkerState.guessLogs(doubtsAboutCrash(checkerState, report.node));
+  if (event.last !== undefined) {
+    const emptyReports = reports.filter(({ last }) => last.length === 0);
+    if (Number(event.last[1]) > 0) return symbols.endOf(event.last);
+    return emptyReports.length > 0
+      ? mostUpToDateOf(emptyReports).last
+      : { ballot: NO_BALLOT, length: 0 };
+  }
+  // A leader needs only a quorum of promises. It may not have received the others.
+  const isBestOfQuorum = ({ last }: ReceivedPromise): boolean =>
+    last.length <= upto &&
+    includesQuorum(
+      membership.quorumsAt(event.at).phase1,
+      checkerState.acceptorSetOf(
+        reports.filter((other) => compareEnds(other.last, last) <= 0).map(({ node }) => node),
+      ),
+    );
+  const candidates = symbols.stamp === 'entry' ? [reports[0]!] : reports.filter(isBestOfQuorum);
+  const { node, last, isStated } = mostUpToDateOf(candidates.length > 0 ? candidates : reports);
+  if (statedAdoption !== undefined) return last;
+  if (candidates.some((candidate) => compareEnds(candidate.last, last) !== 0))
+    checkerState.guessLogs([omittedField('accept', 'last')]);
+  const mayLackReport = (event.quorum ?? symbols.acceptors).some((id) =>
+    reports.every((report) => report.node !== id),
+  );
+  if (symbols.stamp === 'history' && mayLackReport)
+    checkerState.guessLogs(unloggedKind(checkerState, 'promise'));
+  const mayHaveMore =
+    upto > last.length && (ballots.stateOf(last.ballot).log?.length ?? 0) > last.length;
+  if (!isStated && mayHaveMore) checkerState.guessLogs(doubtsAboutTail(checkerState, node));
+  return last;
+}
+
+/** A node may have lost the entries for which it had not voted in a crash. */
+function mayIncludeLostEntries(
+  checkerState: WholeLogCheckerState,
+  { node, log, isStated }: ReceivedPromise,
+): boolean {
+  const { votedPrefix, initialLog } = checkerState.node(node);
+  return !isStated && log.length > Math.max(votedPrefix.length, initialLog.length);
+}
