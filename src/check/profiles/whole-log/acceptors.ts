@@ -55,11 +55,11 @@ function explanationsOfReport(
   if (!isLeaderLog || (isInitialLog && votedPrefix.length > 0 && end.length > 0)) return [];
   const keepsVotes = isLogPrefixOf(...toComparableLogs(votedPrefix, log));
   const isNewer = compareEnds(end, endOfSharedLog(votedPrefix, stamp)) >= 0;
-  const isSnapshot =
-    isLogPrefixOf(...toComparableLogs(log, checkerState.chosen.log)) &&
-    !isLogPrefixOf(...toComparableLogs(log, nodeLog));
+  const isShorter = isLogPrefixOf(...toComparableLogs(log, nodeLog));
+  const doubtsAbout = isShorter ? doubtsAboutCrash : doubtsAboutTail;
+  const isSnapshot = isLogPrefixOf(...toComparableLogs(log, checkerState.chosen.log)) && !isShorter;
   return [
-    ...(isNewer || (keepsVotes && stamp === 'entry') ? doubtsAboutTail(checkerState, nodeId) : []),
+    ...(isNewer || (keepsVotes && stamp === 'entry') ? doubtsAbout(checkerState, nodeId) : []),
     ...(isSnapshot ? unloggedKind(checkerState, 'snapshot') : []),
   ];
 }

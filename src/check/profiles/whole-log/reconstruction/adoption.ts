@@ -63,7 +63,7 @@ export function adoptedLogEndOf(
   const mayLackReport = (event.quorum ?? symbols.acceptors).some((id) =>
     reports.every((report) => report.node !== id),
   );
-  if (symbols.stamp === 'history' && mayLackReport)
+  if (symbols.stamp === 'history' && mayLackReport && upto > 0)
     checkerState.guessLogs(unloggedKind(checkerState, 'promise'));
   const mayHaveMore =
     upto > last.length && (ballots.stateOf(last.ballot).log?.length ?? 0) > last.length;
