@@ -53,16 +53,16 @@ export const WHOLE_LOG_SOURCES: readonly RunSource[] = [
     'raft',
     () => ({ activation: 'append', hasFixedMembers: true }),
     [...FIXED_FEATURES, 'catch-up'],
-    { total: 0, 'per-node': 0 },
+    { total: 60, 'per-node': 25 },
   ),
   sourceOf('sequence', () => ({ activation: 'stop-sign', hasFixedMembers: true }), FIXED_FEATURES, {
-    total: 0,
-    'per-node': 0,
+    total: 60,
+    'per-node': 40,
   }),
   sourceOf(
     'members',
     (seed) => ({ activation: ACTIVATIONS[seed % ACTIVATIONS.length]! }),
     ['reconfiguration'],
-    { total: 0, 'per-node': 0 },
+    { total: 45, 'per-node': 35 },
   ),
 ];

@@ -5,6 +5,7 @@ import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
 import { compareEnds } from '../../../../../model/whole-log/whole-log.js';
 import type { AcceptEvent } from '../../../../trace/wire/wire.js';
 import type { BallotState, ReceivedPromise } from '../ballot-states.js';
+import { endOfSharedLog } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
 import { doubtsAboutCrash, doubtsAboutTail, omittedField, unloggedKind } from './logs.js';
 
@@ -23,6 +24,26 @@ export function statedAdoptionOf(
 
 const mostUpToDateOf = (reports: readonly ReceivedPromise[]): ReceivedPromise =>
   reports.reduce((best, report) => (compareEnds(report.last, best.last) > 0 ? report : best));
+
+/** Returns true if an unlogged promise could make the leader adopt another log than `adoptedEnd`. */
+function mayUseUnloggedPromise(
+  checkerState: WholeLogCheckerState,
+  event: AcceptEvent,
+  reports: readonly ReceivedPromise[],
+  adoptedEnd: LogEnd,
+): boolean {
+  const { logs, nodes, symbols } = checkerState;
+  const upto = Number(event.upto);
+  const keepsOwnLog = compareEnds(reports[0]!.last, adoptedEnd) === 0 && adoptedEnd.length <= upto;
+  const mayHaveNewerLog = (id: string): boolean => {
+    const end = endOfSharedLog(nodes.get(id)?.log ?? logs.emptyLog, symbols.stamp);
+    const hasMovedOn = end.ballot >= symbols.rankOf(event.ballot);
+    return hasMovedOn || (end.length <= upto && compareEnds(end, adoptedEnd) > 0);
+  };
+  return (event.quorum ?? symbols.acceptors)
+    .filter((id) => reports.every(({ node }) => node !== id))
+    .some((id) => !keepsOwnLog || mayHaveNewerLog(id));
+}
 
 /**
  * Returns the end of the log that a leader adopted. `reports` starts with the leader's own log. If
@@ -60,10 +81,7 @@ export function adoptedLogEndOf(
   if (statedAdoption !== undefined) return last;
   if (candidates.some((candidate) => compareEnds(candidate.last, last) !== 0))
     checkerState.guessLogs([omittedField('accept', 'last')]);
-  const mayLackReport = (event.quorum ?? symbols.acceptors).some((id) =>
-    reports.every((report) => report.node !== id),
-  );
-  if (symbols.stamp === 'history' && mayLackReport && upto > 0)
+  if (symbols.stamp === 'history' && mayUseUnloggedPromise(checkerState, event, reports, last))
     checkerState.guessLogs(unloggedKind(checkerState, 'promise'));
   const mayHaveMore =
     upto > last.length && (ballots.stateOf(last.ballot).log?.length ?? 0) > last.length;
