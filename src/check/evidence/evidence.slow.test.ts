@@ -316,7 +316,7 @@ describe('blame assignment', () => {
     const { first } = await checkFiles(events, {
       profile: 'whole-log',
       stamp: 'entry',
-      complete: [],
+      complete: ['accept', 'accepted'],
     });
     expect(first).toMatchObject({ at: 'b', rule: 'decided-is-chosen' });
   });
