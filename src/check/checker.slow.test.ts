@@ -246,6 +246,7 @@ describe('add', () => {
       profile: 'whole-log',
       version: '1.2',
       stamp: 'entry',
+      complete: ['accept', 'accepted'],
     });
     const events: TraceEvent[] = [
       { at: 'p1', kind: 'accept', ballot: 1, upto: 2 },

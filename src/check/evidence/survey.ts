@@ -100,7 +100,9 @@ export class Survey {
     const acceptors = header.nodes.filter(({ roles }) => roles.includes('acceptor'));
     this.traceStart = new LogStart(this.compareBallots, {
       slotOpeningKinds: slotOpeningKinds(header, ['accept', 'accepted']),
-      witnessCount: Math.floor(acceptors.length / 2) + 1,
+      // If members change, a majority of the header's nodes may never have been voters.
+      witnessCount:
+        header.activation === undefined ? Math.floor(acceptors.length / 2) + 1 : acceptors.length,
       isInitialBallot: this.isInitialBallot,
     });
     this.nodeOpeningRules = {

@@ -25,6 +25,7 @@ export function findWholeLogViolations(
   const blindSpots = new BlindSpots(header, 'harness', 'slot');
   const classifier = new WholeLogClassifier(checkerState, blindSpots, undefined);
   const service = new ServiceChecker(checkerState, {
+    blindSpots,
     areLogsUncertain: () => classifier.areLogsGuessed,
   });
   for (const { event, line } of events) {
