@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { run } from './processes.js';
 
-export interface Verdict {
+interface Verdict {
   readonly verdict: string;
   readonly findings: readonly { readonly slot?: number }[];
 }

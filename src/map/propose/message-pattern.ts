@@ -4,7 +4,7 @@ import type { MessageShape } from './shapes.js';
 import { fixedTextOf } from './shapes.js';
 import { DRAFT_PATTERNS } from './tokens.js';
 
-export interface PatternNeeds {
+interface PatternNeeds {
   /** The name of each capture, by the index of its token. */
   readonly captures: ReadonlyMap<number, string>;
   readonly hasKeyword: (messageStart: string) => boolean;
