@@ -103,8 +103,7 @@ describe('commands', () => {
     ['inconclusive', [], 'l1 executed 1 a, l1 lost, l1 executed 2 b, l1 executed 3 c'],
     ['conforms', ['restart'], 'l1 executed 1 a, l1 executed 1 a'],
     ['executed-once', ['executed', 'skipped', 'restart'], 'l1 executed 1 a, l1 executed 2 a'],
-    ['executed-once', ['executed'], 'l1 applied 1 a, l1 applied 2 a+b'],
-    ['inconclusive', ['skipped'], 'l1 applied 1 a, l1 applied 2 a+b'],
+    ['executed-once', ['executed', 'skipped'], 'l1 applied 1 a, l1 applied 2 a+b'],
     ['inconclusive', ['restart'], 'l1 executed 1 a, l1 skipped 2 a, l1 snapshot 2'],
     ['inconclusive', ['restart', 'snapshot'], 'l1 executed 1 a, l1 skipped 2 a, l1 executed 3 c'],
     ['inconclusive', [], 'l2 executed 1 a, l1 lost, l1 applied 2 a+b'],
@@ -117,6 +116,12 @@ describe('commands', () => {
     const events = [...RETRY, ...parse('l1 applied 1 a, l1 applied 2 a+b').map(withoutOps)];
     expect(outcomeOf(events)).toBe('executed-once');
     expect(outcomeOf(events, without('skipped'))).toBe('inconclusive');
+  });
+
+  it('allows that a log file omits the skips of an `applied` line with `ops`', () => {
+    const events = [...RETRY, ...parse('l1 applied 1 a, l1 applied 2 a+b')];
+    expect(checkWithBlindSpots(traceOf(events)).verdict).toBe('unsafe');
+    expect(checkWithBlindSpots(traceOf(events, without('skipped'))).verdict).toBe('inconclusive');
   });
 
   it('rejects one value with two lists of requests', () => {

@@ -13,6 +13,7 @@ import type {
 } from '../../../../trace/wire/wire.js';
 import { shortenWithDigest } from '../../../../trace/parse/show.js';
 import { canonicalJson } from '../../../../trace/wire/values.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { Limits } from '../../../evidence/limits.js';
 import { limitOf } from '../../../evidence/limits.js';
 import type { CheckerContext } from '../../../rules/context.js';
@@ -39,7 +40,7 @@ const INFERRED_STEP_RULES = [...FIRST_STEP_RULES, 'executed-once'];
 interface PendingSlot {
   readonly slot: number;
   readonly skips: Step[];
-  applied?: Site;
+  applied?: Site & { readonly hasOps: boolean };
 }
 
 interface Replica {
@@ -74,18 +75,21 @@ export class CommandMonitor {
   private logsAppliedFirst = false;
   private readonly hasCommandVersion: boolean;
 
-  /** `startsMidRun` returns true if the node may have run before its first line. */
+  /** Returns true if the node may have run before its first line. */
+  private readonly startsMidRun = (at: string): boolean =>
+    this.blindSpots?.openStartOf(at) !== undefined;
+
   constructor(
     context: CheckerContext<StreamingSymbols>,
     private readonly log: ChosenLog,
-    private readonly startsMidRun: (at: string) => boolean,
+    private readonly blindSpots: BlindSpots | undefined,
     limits?: Limits,
   ) {
     this.hasCommandVersion = !/^1\.[0-3]$/.test(context.symbols.header.version);
     this.store = new CommandStore(limitOf(limits, 'commands'));
     this.findings = new CommandFindings(context, log);
     this.proposals = new ProposedRequests(this.findings, log);
-    this.firstSlots = new FirstSlots(this.findings, log, startsMidRun, (step, slot) =>
+    this.firstSlots = new FirstSlots(this.findings, log, this.startsMidRun, (step, slot) =>
       this.needsLine(step, slot),
     );
     this.batches = new Batches(this.store, this.findings, log, () =>
@@ -151,7 +155,7 @@ export class CommandMonitor {
       return;
     }
     if (replica.pending?.applied !== undefined) this.settle(replica);
-    this.pendingSlot(replica, slot).applied = { at, line };
+    this.pendingSlot(replica, slot).applied = { at, line, hasOps: ops !== undefined };
   }
 
   private onCommand(event: ExecutedEvent | SkippedEvent, line: number): void {
@@ -242,7 +246,9 @@ export class CommandMonitor {
       if (index >= 0) steps[index] = skip;
       else steps.push(skip);
     }
-    const isCertain = this.findings.isComplete('skipped');
+    // A test harness sees every skip that a replica reports, even if the header does not say so.
+    const seesSkips = applied.hasOps && this.blindSpots?.trust !== 'log';
+    const isCertain = seesSkips || this.findings.isComplete('skipped');
     for (const step of steps) this.takeStep(replica, slot, step, isCertain || !step.isExecuted);
     if (steps.length === 0) this.finishUnseen(replica, slot);
   }

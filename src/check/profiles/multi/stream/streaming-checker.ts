@@ -198,7 +198,7 @@ export class StreamingChecker {
         this.values.noopKey,
         this.excludedSlots.firstCheckedSlot,
       ),
-      (at) => blindSpots?.openStartOf(at) !== undefined,
+      blindSpots,
       limits,
     );
     this.applyOrder = new ApplyOrder(

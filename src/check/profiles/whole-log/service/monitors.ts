@@ -100,7 +100,7 @@ export class ServiceMonitors {
     this.commands = new CommandMonitor(
       context,
       this.describeChosenLog(chosenLength),
-      (at) => blindSpots?.openStartOf(at) !== undefined,
+      blindSpots,
       limits,
     );
     this.applyOrder = new ApplyOrder(
