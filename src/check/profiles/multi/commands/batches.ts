@@ -256,23 +256,14 @@ export class Batches {
           slot;
   }
 
-  /**
-   * Checks that the replica has finished the slot. `got` describes its next action. Without `ops`,
-   * its lines then list the batch, unless it has crashed and a kind in `assumes` may be unlogged.
-   */
-  leave(
-    cursor: Cursor,
-    site: Site,
-    got: string,
-    assumes: readonly EventKind[] = [],
-    hasCrashed = false,
-  ): void {
+  /** Checks that the replica has finished the slot. `got` describes its next action. */
+  leave(cursor: Cursor, site: Site, got: string, assumes: readonly EventKind[] = []): void {
     if (!cursor.isAligned || cursor.position === Infinity) return;
     const commands = this.commandsOf(cursor.slot);
     this.passOver(cursor, commands.requests.length, site, got, assumes);
     if (
       commands.batch === null &&
-      [cursor.executionKind, ...(hasCrashed ? assumes : [])].every(this.findings.isComplete)
+      [cursor.executionKind, ...assumes].every(this.findings.isComplete)
     )
       commands.end ??= { at: site.at, line: site.line };
   }

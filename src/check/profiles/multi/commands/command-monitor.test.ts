@@ -105,7 +105,6 @@ describe('commands', () => {
     ['executed-once', ['executed', 'skipped', 'restart'], 'l1 executed 1 a, l1 executed 2 a'],
     ['executed-once', ['executed', 'skipped'], 'l1 applied 1 a, l1 applied 2 a+b'],
     ['inconclusive', ['restart'], 'l1 executed 1 a, l1 skipped 2 a, l1 snapshot 2'],
-    ['inconclusive', ['restart', 'snapshot'], 'l1 executed 1 a, l1 skipped 2 a, l1 executed 3 c'],
     ['inconclusive', [], 'l2 executed 1 a, l1 lost, l1 applied 2 a+b'],
     ['inconclusive', [], 'l1 lost, l1 snapshot 1, l1 executed 3 c, l1 applied 3 c'],
   ])('gives %s if %j may be unlogged, for %s', (expected, kinds, steps) => {
@@ -262,6 +261,7 @@ describe('commands', () => {
   it.each([
     'l1 applied 2 a+b, l2 executed 1 a, l2 skipped 2 a, l2 executed 2 b',
     'l1 executed 2 b, l1 executed 3 c',
+    'l1 skipped 2 a, l1 applied 3 c',
     'l1 snapshot 1, l1 executed 3 c, l1 applied 3 c',
   ])('accepts a trace that starts in mid-run with %s', (steps) => {
     const events = [...RETRY, ...parse(steps)].map((event) => {

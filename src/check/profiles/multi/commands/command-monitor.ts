@@ -227,14 +227,16 @@ export class CommandMonitor {
     const { slot, skips, applied } = replica.pending;
     replica.pending = undefined;
     const ops = this.requestsIn(slot);
-    // The `skipped` lines of a replica's first slot may precede the trace, or be lost.
+    // Some lines of a replica's first slot may precede the trace, or be lost.
     if (
       applied === undefined ||
       ops === undefined ||
       this.mayLackStart(replica, applied, INFERRED_STEP_RULES)
     ) {
+      const mayLackApplied =
+        !replica.logsExecuted && skips.length > 0 && this.mayLackStart(replica, skips[0]!, []);
       for (const skip of skips) this.takeStep(replica, slot, skip);
-      if (applied !== undefined) this.finishUnseen(replica, slot);
+      if (applied !== undefined || mayLackApplied) this.finishUnseen(replica, slot);
       return;
     }
     // A skip stands for the last occurrence of its request, in case a batch holds it twice.
@@ -351,8 +353,7 @@ export class CommandMonitor {
   private moveOn(replica: Replica, slot: number, step: Step): void {
     const cursor = replica.cursor!;
     const got = describeStep(step, slot);
-    const mayHaveCrashed = replica.mayRepeat || !this.findings.isComplete('restart');
-    this.batches.leave(cursor, step, got, mayHaveCrashed ? ['snapshot'] : [], replica.mayRepeat);
+    this.batches.leave(cursor, step, got, replica.mayRepeat ? ['snapshot'] : []);
     // An unlogged snapshot explains any jump. Jumps between `applied` lines have their own check.
     if (!this.logsEveryCommand(replica) || !this.findings.isComplete('snapshot')) return;
     const end = Math.min(slot, cursor.slot + MAX_GAP_SLOTS);
