@@ -4,7 +4,7 @@ import type { Erasure, Subset } from './erasures.js';
 import { erase } from './erasures.js';
 import { profileOf } from './profiles.js';
 import type { Order, Run, RunEvent } from './run.js';
-import { without } from './run.js';
+import { isDecision, without } from './run.js';
 
 export interface Case {
   readonly run: Run;
@@ -82,11 +82,26 @@ function omissionsFor(run: Run): fc.Arbitrary<Erasure> {
   );
 }
 
+/**
+ * Returns the cuts after which a trace looks like the start of a run: its first line is a replay, a
+ * late vote or a new proposal of the first slot. Few uniform cuts land there.
+ */
+function misleadingCutsOf({ events }: Run, order: Order): Erasure[][] {
+  const secondDecisionLine = events.findIndex((event) => isDecision(event) && event.slot! > 1);
+  return events.flatMap(({ at, slot }, line): Erasure[][] => {
+    if (slot !== 1 || secondDecisionLine < 0 || line < secondDecisionLine) return [];
+    const cut = { type: 'prefix', line } as const;
+    return order === 'total' ? [[cut]] : [[cut], [{ ...cut, node: at }]];
+  });
+}
+
 /** Generates any combination of erasures. The run must have an event. */
 export function erasuresFor(run: Run, order: Order): fc.Arbitrary<Erasure[]> {
   const omissions = fc.array(omissionsFor(run), { minLength: 1, maxLength: 3 });
   const both = fc.tuple(cutsFor(run, order), omissions).map((erasures) => erasures.flat());
-  return fc.noBias(fc.oneof(cutsFor(run, order), omissions, both));
+  const misleadingCuts = misleadingCutsOf(run, order);
+  const aimedCuts = misleadingCuts.length === 0 ? [] : [fc.constantFrom(...misleadingCuts)];
+  return fc.noBias(fc.oneof(cutsFor(run, order), omissions, both, ...aimedCuts));
 }
 
 export const casesFor = (run: Run, order: Order): fc.Arbitrary<Case> =>
