@@ -45,7 +45,10 @@ export class StartSigns {
   /** Returns true if the first slot or ballot of a log file is not the first of a run. */
   isMidRun({ firstSlot, firstBallot, lastInProgressSlot = 0, opening }: LogStart): boolean {
     // A system that is read through a map may clear its votes after a decision.
-    if (opening.showsRunStart && !this.isMapped) return false;
+    // A register's first ballot may be far above 1 with its phase 1 cut off, although nobody has
+    // voted yet. Only a writer that counts its events is taken to have logged that phase.
+    const mayLackPhase1 = this.unit === 'ballot' && this.header.events === undefined;
+    if (opening.showsRunStart && !this.isMapped && !mayLackPhase1) return false;
     switch (this.unit) {
       case 'slot':
         if (firstSlot === undefined || firstSlot > HIGHEST_INITIAL_NUMBER) return true;
