@@ -194,11 +194,20 @@ function dropUnusedCompleteKinds(
     if (
       isSameFinding(
         firstMostSevere(allFindings({ ...trace, header: weakerHeader }, remainingEvents)),
-      )
+      ) &&
+      !needsUnloggedKind({ ...trace, header: weakerHeader, events: remainingEvents }, kind)
     )
       header = weakerHeader;
   }
   return header;
+}
+
+/** Returns true if a finding is unresolved because the header does not declare the kind complete. */
+function needsUnloggedKind(trace: Trace, kind: string): boolean {
+  const header = closedHeader(trace.header, trace.events.length);
+  const options = { explorations: { left: 0 }, maxSteps: 0 };
+  const { evidence } = checkTrace({ ...trace, header }, 'log', options);
+  return evidence!.gaps.some((gap) => gap.kind === 'unresolved' && gap.needs.includes(kind));
 }
 
 /**
