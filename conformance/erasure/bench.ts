@@ -15,6 +15,8 @@ const MAX_EVENTS = 1000;
 const PERCENTILES = [50, 90, 99, 100];
 const GOAL_SECONDS = 1;
 
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
+
 /** Returns the complete run and one cut of it. */
 function casesOf(run: Run, order: Order, seed: number): Case[] {
   const cuts = fc.sample(fc.noBias(cutsFor(run, order)), { seed, numRuns: 1 });
@@ -46,14 +48,14 @@ function printDistribution(name: string, seconds: readonly number[]): void {
     return `${percent}%: ${value.toFixed(2)} s`;
   });
   const slowCount = seconds.filter((value) => value > GOAL_SECONDS).length;
-  console.log(
+  print(
     `  ${name.padEnd(22)} ${percentiles.join('  ')}  ${slowCount} of ${seconds.length} over ${GOAL_SECONDS} s`,
   );
 }
 
 const runCount = Number(process.argv[2]);
 const allSeconds: number[] = [];
-console.log(`CPU time for traces of up to ${MAX_EVENTS.toLocaleString('en')} events`);
+print(`CPU time for traces of up to ${MAX_EVENTS.toLocaleString('en')} events`);
 for (const source of [...SOURCES, ...LONG_SOURCES]) {
   const seconds: number[] = [];
   for (let seed = 1; seed <= runCount; seed++) {
