@@ -65,7 +65,7 @@ export const SOURCES: readonly RunSource[] = [
     faultyRun: (seed) =>
       simulateBug(nodeModule(pick(NODE_BUGS.slice(1), seed)), nodeModule('right'), seed, 100),
     features: [...CLUSTER_FEATURES, 'restart'],
-    minConformingPercent: { total: 0, 'per-node': 0 },
+    minConformingPercent: { total: 25, 'per-node': 20 },
   },
   {
     name: 'fast',
@@ -73,7 +73,7 @@ export const SOURCES: readonly RunSource[] = [
     faultyRun: (seed) =>
       simulateBug(fastNode(pick(['F1', 'F2', 'F3'], seed >> 2)), fastNode('right'), seed, 120),
     features: [...CLUSTER_FEATURES, 'restart'],
-    minConformingPercent: { total: 0, 'per-node': 0 },
+    minConformingPercent: { total: 25, 'per-node': 10 },
   },
   {
     name: 'register',
@@ -87,7 +87,7 @@ export const SOURCES: readonly RunSource[] = [
         170,
       ),
     features: [...CLUSTER_FEATURES, 'restart'],
-    minConformingPercent: { total: 0, 'per-node': 0 },
+    minConformingPercent: { total: 25, 'per-node': 15 },
   },
   {
     name: 'multi-log',
@@ -95,7 +95,7 @@ export const SOURCES: readonly RunSource[] = [
     faultyRun: (seed) => simulate(withoutDisk(logModule()), seed, 170),
     relativeCost: 3,
     features: [...CLUSTER_FEATURES, 'restart', 'catch-up'],
-    minConformingPercent: { total: 0, 'per-node': 0 },
+    minConformingPercent: { total: 25, 'per-node': 20 },
   },
   {
     name: 'multi-store',
@@ -103,7 +103,7 @@ export const SOURCES: readonly RunSource[] = [
     faultyRun: (seed) => storeRun(seed, pick(STORE_BUGS, seed >> 2)),
     relativeCost: 4,
     features: [...CLUSTER_FEATURES, 'restart', 'catch-up', 'replay', 'snapshot', 'trimming'],
-    minConformingPercent: { total: 0, 'per-node': 0 },
+    minConformingPercent: { total: 25, 'per-node': 15 },
   },
   ...WHOLE_LOG_SOURCES,
 ];
