@@ -123,6 +123,15 @@ describe('commands', () => {
     expect(checkWithBlindSpots(traceOf(events, without('skipped'))).verdict).toBe('inconclusive');
   });
 
+  it('lets a trace end between the skips of a slot and its `applied` line', () => {
+    const log = chosenBatches([
+      ['a', 'c'],
+      ['a', 'b', 'c'],
+    ]);
+    const steps = parse('l1 applied 1 a+c, l1 skipped 2 a, l1 skipped 2 c');
+    expect(outcomeOf([...log, ...steps], without('executed'))).toBe('conforms');
+  });
+
   it('rejects one value with two lists of requests', () => {
     const vote: TraceEvent = {
       at: 'a3',

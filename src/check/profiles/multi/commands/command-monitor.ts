@@ -235,7 +235,12 @@ export class CommandMonitor {
     ) {
       const mayLackApplied =
         !replica.logsExecuted && skips.length > 0 && this.mayLackStart(replica, skips[0]!, []);
-      for (const skip of skips) this.takeStep(replica, slot, skip);
+      for (const skip of skips) {
+        // The replica may have executed commands between two skips without a line.
+        if (replica.cursor?.slot === slot && !this.logsEveryCommand(replica))
+          replica.cursor.isAligned = false;
+        this.takeStep(replica, slot, skip);
+      }
       if (applied !== undefined || mayLackApplied) this.finishUnseen(replica, slot);
       return;
     }
