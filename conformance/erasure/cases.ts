@@ -56,7 +56,9 @@ function omissionsFor(run: Run): fc.Arbitrary<Erasure> {
   const presentFields = kinds.flatMap((kind) =>
     (optionalFields[kind] ?? [])
       .filter((field) =>
-        run.events.some((event) => event.kind === kind && field.split('.')[0]! in event),
+        run.events.some(
+          (event) => event.kind === kind && Object.hasOwn(event, field.split('.')[0]!),
+        ),
       )
       .flatMap((field) => [{ field, kind }, { field }]),
   );

@@ -94,7 +94,7 @@ export function reencode(testCase: Case, encoding: Encoding): Case {
     // A register's read carries the value null, which is no value of the register.
     value: (value) =>
       encoding.renamesValues && value !== null
-        ? [...JSON.stringify(value)].reverse().join('')
+        ? Array.from(JSON.stringify(value)).reverse().join('')
         : value,
   };
   const header = {

@@ -30,6 +30,10 @@ const { values: options } = parseArgs({
   },
 });
 
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}
+
 function writeCase(folder: string, testCase: Case): void {
   mkdirSync(folder, { recursive: true });
   for (const [index, file] of filesOf(testCase).entries())
@@ -48,7 +52,7 @@ async function writeSmallest(out: string, name: string, failures: Failure[]): Pr
     writeCase(folder, testCase);
     if (encoding !== undefined && /re-encod|throws/.test(problem))
       writeCase(`${folder}-re-encoded`, reencode(testCase, encoding));
-    console.log(`      ${describeCase(testCase)}, ${lineCountOf(small)} lines: ${folder}`);
+    print(`      ${describeCase(testCase)}, ${lineCountOf(small)} lines: ${folder}`);
   }
 }
 
@@ -57,14 +61,14 @@ for (const source of SOURCES.filter(({ name }) => name.includes(options.source))
     const surveyOptions = { order, seed: Number(options.seed), caseCount: Number(options.cases) };
     if (options.shares) {
       const percent = await conformingPercent(checker, source, surveyOptions);
-      console.log(`${source.name}, ${order}: ${percent}% of the healthy cut traces conform`);
+      print(`${source.name}, ${order}: ${percent}% of the healthy cut traces conform`);
       continue;
     }
     const { failures } = await survey(checker, source, surveyOptions);
-    console.log(`${source.name}, ${order}: ${failures.length} failures`);
+    print(`${source.name}, ${order}: ${failures.length} failures`);
     for (const problem of new Set(failures.map((failure) => failure.problem))) {
       const group = failures.filter((failure) => failure.problem === problem);
-      console.log(`  ${group.length} ${problem}`);
+      print(`  ${group.length} ${problem}`);
       if (options.out !== undefined)
         await writeSmallest(options.out, `${source.name} ${order}`, group);
     }
