@@ -51,12 +51,21 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
   }
   if (ballotState.log === undefined) checkFirstAccept(checkerState, event, ballotState, node);
   const { length } = ballotState.log!;
+  // A merge may place votes for entries beyond the end of the leader's file before its last lines.
+  const isOrderGuessed =
+    symbols.header.linearized === true && ballotState.firstAcceptLine < checkerState.line;
+  const minLength = isOrderGuessed ? ballotState.statedLength : length;
   if (
-    !checkerState.checkRule(leaderOnlyAppends, { newLength: upto, length }, event, () => ({
-      expected: `a replicated log of length ${length} or more`,
-      got: `a log of length ${upto}`,
-      isDefinite: upto < ballotState.statedLength,
-    }))
+    !checkerState.checkRule(
+      leaderOnlyAppends,
+      { newLength: upto, length: minLength },
+      event,
+      () => ({
+        expected: `a replicated log of length ${minLength} or more`,
+        got: `a log of length ${upto}`,
+        isDefinite: upto < ballotState.statedLength,
+      }),
+    )
   )
     ballotState.secondLeaderLog ??= logs.createLeaderLog(
       ballotState.ballot,

@@ -91,7 +91,7 @@ class Simulation {
   private readonly initial: Members;
   /** Implementations log changes in different ways; each run picks one. */
   private readonly style: Record<
-    'followers' | 'from' | 'pending' | 'pendingMembers' | 'chosen' | 'resends',
+    'followers' | 'from' | 'pending' | 'pendingMembers' | 'chosen' | 'resends' | 'adoption',
     boolean
   >;
 
@@ -114,6 +114,7 @@ class Simulation {
       pendingMembers: this.chance(2),
       chosen: !this.chance(4),
       resends: this.chance(2),
+      adoption: seed % 2 === 0,
     };
     this.nodes = ids.map((id) => ({
       id,
@@ -257,7 +258,11 @@ class Simulation {
     const upto = node.log.length;
     Object.assign(node, { electedLength: upto, electedMembers: this.membersOf(node) });
     Object.assign(node, { role: 'leader', followed: ballot, votes: new Map() });
-    this.emit(node, 'accept', { ballot, upto, last, quorum: [...node.promises.keys()] });
+    this.emit(node, 'accept', {
+      ballot,
+      upto,
+      ...(this.style.adoption && { last, quorum: [...node.promises.keys()] }),
+    });
     if (this.activation === 'stop-sign') this.voteForOwnLog(node);
     this.append(node, undefined);
   }
