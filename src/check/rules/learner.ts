@@ -440,7 +440,10 @@ function checkValidity(
     () => ({
       at,
       got: got(),
-      expected: 'a proposed value',
+      expected:
+        isMultiPaxos(checker.symbols.header) && isComplete(checker, 'propose')
+          ? 'a proposed value, or a batch that lists its requests in "ops"'
+          : 'a proposed value',
       needs: () => [
         isComplete(checker, 'propose')
           ? clientRequest(checker)

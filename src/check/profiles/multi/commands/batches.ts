@@ -299,9 +299,12 @@ export class Batches {
               request: requests[index]!,
               isExecuted: false,
             };
+        const caveat = this.findings.isComplete('restart')
+          ? ''
+          : '. This assumes that the replica did not crash: log "restart" and list it under "complete"';
         return {
           got,
-          expected: `request ${omitted.join(', ')} of slot ${slot} to be executed or skipped first`,
+          expected: `request ${omitted.join(', ')} of slot ${slot} to be executed or skipped first${caveat}`,
           because: [batch?.line, execution?.line, line],
           // An unlogged skip is no excuse if another replica executed the command.
           assumes: execution ? kinds : [...kinds, 'skipped'],

@@ -97,6 +97,16 @@ describe('commands', () => {
   });
 
   it.each([
+    ['did not crash', true, ['restart'], 'l1 executed 1 a, l1 skipped 2 a, l1 executed 3 c'],
+    ['did not crash', false, [], 'l1 executed 1 a, l1 skipped 2 a, l1 executed 3 c'],
+    ['was not cut', true, [], 'l1 applied 1 a, l1 applied 2 a+b'],
+    ['was not cut', false, [], 'l1 applied 1 a, l1 applied 2 a+b, l1 applied 3 c'],
+  ])('names the assumption "%s" (%s) without %j in %s', (text, isNamed, kinds, steps) => {
+    const { first } = checkWithBlindSpots(traceOf([...RETRY, ...parse(steps)], without(...kinds)));
+    expect(first!.expected.includes(text)).toBe(isNamed);
+  });
+
+  it.each([
     ['conforms', ['skipped'], 'l1 executed 1 a, l1 executed 2 b, l1 executed 3 c'],
     ['inconclusive', ['skipped'], 'l1 executed 1 a, l1 executed 3 c'],
     ['inconclusive', ['executed'], 'l1 executed 1 a, l1 skipped 2 a, l1 executed 3 c'],

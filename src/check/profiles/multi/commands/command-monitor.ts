@@ -73,6 +73,8 @@ export class CommandMonitor {
   private readonly uncertainEffects = new Set<string>();
   /** True if some replica has logged a command after the `applied` line of its slot. */
   private logsAppliedFirst = false;
+  /** True while `end` checks the slots whose `skipped` lines could still have followed. */
+  private isSettlingLastLines = false;
   private readonly hasCommandVersion: boolean;
 
   /** Returns true if the node may have run before its first line. */
@@ -434,9 +436,12 @@ export class CommandMonitor {
             (second.slot > snapshot.upto
               ? 'which lacks the table of executed requests'
               : 'and did not continue after it');
+      const caveat = this.isSettlingLastLines
+        ? '. This assumes that the trace was not cut just before the "skipped" line: log that line first'
+        : '';
       return {
         got: `executed request ${request} again in slot ${second.slot}`,
-        expected: `a skip, because the request took effect in slot ${slot}${hint}`,
+        expected: `a skip, because the request took effect in slot ${slot}${hint}${caveat}`,
         because: [line, snapshot?.line],
         assumes: isCertain ? [] : ['skipped'],
       };
@@ -541,12 +546,14 @@ export class CommandMonitor {
     const undoLog = (this.store.undoLog = [this.findings.checkpoint()]);
     this.firstSlots.check();
     if (expectsMore || this.logsAppliedFirst) return;
+    this.isSettlingLastLines = this.blindSpots?.trust === 'log';
     for (const [at, replica] of this.replicas) {
       if (replica.pending === undefined) continue;
       const saved = { ...replica, cursor: replica.cursor && { ...replica.cursor } };
       undoLog.push(() => this.replicas.set(at, saved));
       this.settle(replica);
     }
+    this.isSettlingLastLines = false;
   }
 
   /** Prepares for more events after `end`. */
