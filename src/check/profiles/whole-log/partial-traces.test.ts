@@ -1,7 +1,8 @@
 /** Traces that omit optional fields, or lines of kinds that they do not declare complete. */
 import { describe, expect, it } from 'vitest';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
-import { outcomesOf, RECONSTRUCTED_KINDS } from './testing/scripts.js';
+import { checkWithBlindSpots } from '../../testing/harness.js';
+import { eventsOf, outcomesOf, RECONSTRUCTED_KINDS, traceBuilder } from './testing/scripts.js';
 
 type Fields = Partial<TraceHeader>;
 
@@ -88,6 +89,13 @@ describe('an omission that may explain a finding', () => {
       ${elect('n2', 'n3', 2, [1, 1])} n2 accepted 2 1; n1 promise 3 to=n1 last=[1,5]; n1 accept 3 1`;
     const fields = without('promise', VIEWSTAMPED);
     expect(outcomesOf(script, fields)).toEqual(['inconclusive', 'inconclusive']);
+  });
+
+  it('is the file of a node whose promise completes the quorum', () => {
+    const script = `${ONE_CHOSEN} n1 accept 1 2; n1 accepted 1 2;
+      n2 promise 2 to=n2 last=[1,1]; n1 promise 2 to=n2 last=[1,2]; n2 accept 2 1`;
+    const trace = traceBuilder(['n1', 'n2', 'n3'], VIEWSTAMPED)('log', 'total', eventsOf(script));
+    expect(checkWithBlindSpots(trace)).toMatchObject({ verdict: 'inconclusive', findings: [] });
   });
 
   it('does not make the merge blame an election that only waits for it', () => {

@@ -41,7 +41,12 @@ export class WholeLogMerger {
     private readonly blindSpots: BlindSpots,
   ) {
     this.sentMessages = new SentMessages(allMessages.symbols);
-    this.prerequisites = new Prerequisites(this.sentMessages, allMessages, checkerState);
+    this.prerequisites = new Prerequisites(
+      this.sentMessages,
+      allMessages,
+      checkerState,
+      blindSpots,
+    );
     this.hasConfigurations = allMessages.kinds.has('configure');
   }
 

@@ -6,6 +6,7 @@ import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
 import { compareEnds } from '../../../../../model/whole-log/whole-log.js';
 import type { PartEvent } from '../../../../trace/parts.js';
 import type { AcceptEvent, PromiseEvent, TraceEvent } from '../../../../trace/wire/wire.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { BallotState } from '../ballot-states.js';
 import { isConfigureReady } from '../membership/changes.js';
 import { needsLeaderEntries } from '../reconstruction/logs.js';
@@ -31,6 +32,7 @@ export class Prerequisites {
     private readonly sentMessages: SentMessages,
     private readonly allMessages: SentMessages,
     private readonly checkerState: WholeLogCheckerState,
+    private readonly blindSpots: BlindSpots,
   ) {
     this.hasConfigurations = allMessages.kinds.has('configure');
   }
@@ -200,7 +202,12 @@ export class Prerequisites {
     if (lastEnd === undefined || Number(lastEnd[1]) === 0) return false;
     const { ballot, length } = this.allMessages.symbols.endOf(lastEnd);
     if (this.allMessages.inBallot(ballot).leader === at) return false;
-    return this.isElectedLater(ballot) || this.isProposedLater(ballot, length);
+    // The leader may have proposed them after the end of its file, so its other events go first.
+    const isBeyondFile =
+      this.allMessages.symbols.isComplete('accept') &&
+      this.blindSpots.hasOpenEnd(this.allMessages.inBallot(ballot).leader ?? '') &&
+      this.allMessages.inBallot(ballot).proposedLength < length;
+    return this.isElectedLater(ballot) || this.isProposedLater(ballot, length) || isBeyondFile;
   }
 
   private isElectedLater(ballot: Ballot): boolean {

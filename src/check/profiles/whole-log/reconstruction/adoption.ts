@@ -76,13 +76,23 @@ export function adoptedLogEndOf(
         reports.filter((other) => compareEnds(other.last, last) <= 0).map(({ node }) => node),
       ),
     );
+  // If no logged quorum fits, a promise that the trace lacks may complete one.
+  const lacksReport = symbols.acceptors.some((id) => reports.every(({ node }) => node !== id));
+  const fittingReports = reports.filter(({ last }) => last.length <= upto);
   const candidates = symbols.stamp === 'entry' ? [reports[0]!] : reports.filter(isBestOfQuorum);
-  const { node, last, isStated } = mostUpToDateOf(candidates.length > 0 ? candidates : reports);
+  const { node, last, isStated } = mostUpToDateOf(
+    [candidates, lacksReport ? fittingReports : [], reports].find(({ length }) => length > 0)!,
+  );
   if (statedAdoption !== undefined) return last;
   if (candidates.some((candidate) => compareEnds(candidate.last, last) !== 0))
     checkerState.guessLogs([omittedField('accept', 'last')]);
   if (symbols.stamp === 'history' && mayUseUnloggedPromise(checkerState, event, reports, last))
-    checkerState.guessLogs(unloggedKind(checkerState, 'promise'));
+    checkerState.guessLogs(
+      // A merge may place the promise after the election.
+      symbols.header.linearized === true
+        ? [omittedField('accept', 'last')]
+        : unloggedKind(checkerState, 'promise'),
+    );
   const mayHaveMore =
     upto > last.length && (ballots.stateOf(last.ballot).log?.length ?? 0) > last.length;
   if (!isStated && mayHaveMore) checkerState.guessLogs(doubtsAboutTail(checkerState, node));

@@ -26,6 +26,14 @@ function parseEvent(text: string): TraceEvent {
   } as TraceEvent;
 }
 
+/** Events are separated by semicolons or line breaks. */
+export const eventsOf = (script: string): TraceEvent[] =>
+  script
+    .split(/[;\n]/)
+    .map((text) => text.trim())
+    .filter((text) => text !== '')
+    .map(parseEvent);
+
 /** The kinds from which the checker reconstructs replicated logs and quorums. */
 export const RECONSTRUCTED_KINDS = [
   'promise',
@@ -64,15 +72,11 @@ const describeOutcome = ({ verdict, first }: CheckResult): string =>
 
 /**
  * Returns the verdict, with the first violation's rule and node, for the run in total order and for
- * its per-node traces. Events are separated by semicolons or line breaks.
+ * its per-node traces.
  */
 export function outcomesOf(script: string, fields: Partial<TraceHeader>, nodeCount = 3): string[] {
   const ids = Array.from({ length: nodeCount }, (_, index) => `n${index + 1}`);
-  const events = script
-    .split(/[;\n]/)
-    .map((text) => text.trim())
-    .filter((text) => text !== '')
-    .map(parseEvent);
+  const events = eventsOf(script);
   const traceOf = traceBuilder(ids, fields);
   const nodeTraces = ids.map((id) =>
     traceOf(
