@@ -119,6 +119,10 @@ export function hasInvisibleCut({ header, events }: Run, erasures: readonly Eras
     if (erasure.type !== 'prefix') return false;
     const removed = events.filter((event, line) => removesLine(erasure, event, line));
     const isPastFirst = removed.some((event) => isDecision(event) && progressOf(event) > first);
-    return removed.length > 0 && (decides === 'once' || !isPastFirst);
+    // A later slot may be decided before the first one, which is then still in progress.
+    const isFirstSlotOpen =
+      decides === 'slots' &&
+      !events.slice(0, erasure.line).some((event) => isDecision(event) && event.slot === first);
+    return removed.length > 0 && (decides === 'once' || !isPastFirst || isFirstSlotOpen);
   });
 }

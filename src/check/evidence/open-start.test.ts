@@ -252,6 +252,12 @@ describe('a first line about slot 1', () => {
     expect(checkLines([...firstLines, ...laterSlots]).findings).toEqual([]);
   });
 
+  test('is not the start of the run if a later ballot proposes several slots without phase 1', () => {
+    const votes = ['a', 'b'].flatMap((at) => [vote(at, 1, 'v1', 7), vote(at, 2, 'v2', 7)]);
+    const events = [proposal(1, 7), proposal(2, 7), decision('c', 2), ...votes];
+    expect(checkLines(events)).toMatchObject({ verdict: 'inconclusive', findings: [] });
+  });
+
   test('is taken for the start of the run otherwise, and a violation names that assumption', () => {
     const events = [vote('c', 1), decision('c', 1), ...completeSlot(2)];
     const result = checkLines(events);

@@ -23,6 +23,11 @@ export interface OpeningRules {
 export class Opening {
   /** True if a slot after the first appears before the events that lead up to it. */
   skipsAhead = false;
+  /**
+   * True if a ballot above the initial one proposes in a later slot before any promise or decision,
+   * as a new leader does with the votes that its quorum reported.
+   */
+  resumesSeveralSlots = false;
   /** The highest slot that the opening names. */
   highestSlot = 0;
   /** The acceptors whose first reply is a promise that reports no vote in any slot. */
@@ -33,6 +38,7 @@ export class Opening {
   /** The acceptors whose first reply is a vote in the initial ballot, which needs no phase 1. */
   private readonly initialVoters = new Set<string>();
   private hasInitialPrepare = false;
+  private hasPromiseOrDecision = false;
   private slotEventCount = 0;
 
   constructor(private readonly rules: OpeningRules) {}
@@ -64,7 +70,10 @@ export class Opening {
       this.freshAcceptors.add(event.at);
     if (event.kind === 'prepare' && this.slotEventCount === 0)
       this.hasInitialPrepare ||= this.rules.isInitialBallot(event.ballot);
+    this.hasPromiseOrDecision ||= ['promise', 'chosen', 'decided'].includes(event.kind);
     if (slot === undefined) return;
+    if (event.kind === 'accept' && slot > HIGHEST_INITIAL_NUMBER && !this.hasPromiseOrDecision)
+      this.resumesSeveralSlots ||= !this.rules.isInitialBallot(event.ballot);
     this.slotEventCount += 1;
     const opensSlot = this.rules.slotOpeningKinds.includes(event.kind);
     const highestExpectedSlot = opensSlot ? this.highestSlot + 1 : this.highestSlot;

@@ -225,12 +225,13 @@ function mayHaveBeenInProgress(
 function beginsInTrace(
   { kind, ballot }: MissingEvents,
   leader: string,
-  { header, survey }: BlindSpots,
+  { header, survey, isTotalOrder }: BlindSpots,
 ): boolean {
   const isLower = (first: BallotToken | undefined): boolean =>
     first !== undefined && ballot !== undefined && survey.compareBallots(first, ballot) < 0;
   if (isLower(survey.nodes.get(leader)?.start.firstLedBallot)) return true;
-  if (PHASE_1_KINDS.has(kind) || header.quorums.kind !== 'majority') return false;
+  // Per-node traces start at different times, so an acceptor's start says nothing about the leader's.
+  if (!isTotalOrder || PHASE_1_KINDS.has(kind) || header.quorums.kind !== 'majority') return false;
   const acceptors = header.nodes.filter(({ roles }) => roles.includes('acceptor'));
   const laggards = acceptors.filter(({ id }) =>
     isLower(survey.nodes.get(id)?.start.firstAcceptorBallot),

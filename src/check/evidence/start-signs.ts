@@ -80,8 +80,14 @@ export class StartSigns {
   private isUnclear({ opening, firstAcceptorBallot }: LogStart): boolean {
     if (this.unit !== 'slot') return false;
     if (opening.skipsAhead || (!this.isTotalOrder && this.areMostMidRun)) return true;
-    const olderBallot = this.survey.lowestBallotAfterFirstSlot;
-    if (opening.showsRunStart || olderBallot === undefined) return false;
+    const { lowestVotedBallot: olderBallot, hasVoteAfterFirstSlot } = this.survey;
+    if (opening.showsRunStart || olderBallot === undefined || !hasVoteAfterFirstSlot) return false;
+    if (
+      this.isTotalOrder &&
+      opening.resumesSeveralSlots &&
+      this.header.complete.includes('promise')
+    )
+      return true;
     return (
       firstAcceptorBallot !== undefined &&
       this.survey.compareBallots(olderBallot, firstAcceptorBallot) < 0

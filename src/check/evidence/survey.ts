@@ -88,8 +88,9 @@ export class Survey {
   readonly isInitialBallot: (ballot: BallotToken) => boolean;
   /** The lowest ballot of any event. */
   lowestBallot: BallotToken | undefined;
-  /** The lowest ballot with a logged or reported vote in a slot after the first. */
-  lowestBallotAfterFirstSlot: BallotToken | undefined;
+  /** The lowest ballot with a logged or reported vote. */
+  lowestVotedBallot: BallotToken | undefined;
+  hasVoteAfterFirstSlot = false;
   private hasFloor = false;
   private readonly nodeOpeningRules: OpeningRules;
 
@@ -160,8 +161,8 @@ export class Survey {
   }
 
   private recordVote(ballot: BallotToken | undefined, slot = 0): void {
-    if (slot > HIGHEST_INITIAL_NUMBER)
-      this.lowestBallotAfterFirstSlot = this.lowerBallot(this.lowestBallotAfterFirstSlot, ballot);
+    this.lowestVotedBallot = this.lowerBallot(this.lowestVotedBallot, ballot);
+    this.hasVoteAfterFirstSlot ||= slot > HIGHEST_INITIAL_NUMBER;
   }
 
   private lowerBallot(a?: BallotToken, b?: BallotToken): BallotToken | undefined {

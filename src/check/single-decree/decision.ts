@@ -13,6 +13,7 @@ import type { Trace } from '../../trace/trace.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Analysis } from '../types/analysis.js';
 import { impactOfSearch } from '../types/analysis.js';
+import { withProbableCause } from '../types/analysis.js';
 import type { CheckOptions } from '../types/result.js';
 import { createImpactBudget } from '../types/result.js';
 import type { Visibility } from '../diagnosis/classify.js';
@@ -75,7 +76,7 @@ function readClosedThenOpen(trace: Trace, options: DecisionOptions): Analysis {
   const analysis = isUndecided
     ? withOpenReading(closedReading, options)
     : withoutGuessedViolations(closedReading, options);
-  return withUnexplainedEvents(withProbableCauses(analysis), options.unexplained);
+  return withUnexplainedEvents(withProbableCause(analysis), options.unexplained);
 }
 
 const hasViolation = ({ findings }: Analysis): boolean => findings.some(isSafetyFinding);
@@ -176,21 +177,4 @@ function withUnexplainedEvents(
     ...analysis,
     unexplained: new Map([...unexplained].filter(([line]) => violatingLines.has(line))),
   };
-}
-
-/**
- * If the analysis has a counterexample, reports its probable cause: the first earlier safety
- * finding that could not be confirmed because events may be unlogged.
- */
-function withProbableCauses(analysis: Analysis): Analysis {
-  const { impact, first, unresolved } = analysis;
-  if (impact !== 'counterexample' || first === undefined) return analysis;
-  const unresolvedCause = unresolved.find(
-    ({ finding, resolution }) =>
-      resolution.excuse === undefined && isSafetyFinding(finding) && finding.line <= first.line,
-  );
-  if (unresolvedCause === undefined) return analysis;
-  const probableCause = { ...unresolvedCause.finding, unresolved: true as const };
-  const findings = [probableCause, ...analysis.findings].sort((a, b) => a.line - b.line);
-  return { ...analysis, findings, first: probableCause };
 }

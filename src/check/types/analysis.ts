@@ -5,6 +5,7 @@
 import type { Resolution } from '../evidence/resolution.js';
 import type { EvidenceGap, PassedOver } from '../evidence/types.js';
 import type { Finding } from '../rules/finding.js';
+import { isSafetyFinding } from '../rules/finding.js';
 import type { CheckResult } from './result.js';
 
 /**
@@ -66,3 +67,20 @@ export const isExcused = ({ resolution }: UnresolvedFinding): boolean =>
  */
 export const isClean = ({ first, impact, gaps, unresolved }: Analysis): boolean =>
   first === undefined && impact === 'harmless' && gaps.length === 0 && unresolved.every(isExcused);
+
+/**
+ * If the analysis has a counterexample, reports its probable cause: the first of the `candidates`
+ * that precedes the violation, and could not be confirmed because events may be unlogged.
+ */
+export function withProbableCause(analysis: Analysis, candidates = analysis.unresolved): Analysis {
+  const { impact, first } = analysis;
+  if (impact !== 'counterexample' || first === undefined) return analysis;
+  const unresolvedCause = candidates.find(
+    ({ finding, resolution }) =>
+      resolution.excuse === undefined && isSafetyFinding(finding) && finding.line <= first.line,
+  );
+  if (unresolvedCause === undefined) return analysis;
+  const probableCause = { ...unresolvedCause.finding, unresolved: true as const };
+  const findings = [probableCause, ...analysis.findings].sort((a, b) => a.line - b.line);
+  return { ...analysis, findings, first: probableCause };
+}

@@ -98,6 +98,11 @@ function explainViolation(
     got: describeReturn(response.event),
   };
   const fitsBeforeStart = remaining === undefined;
+  if (!startsLate && blindSpots.survey.lowestBallot !== undefined)
+    blindSpots.testRunStartAssumption(
+      response.event.at,
+      () => violationDespiteEarlierWrites(trace, limits)?.line !== line,
+    );
   const candidates = clients.map((node) => ({ node, fitsBeforeStart, fitsAfterEnd: false }));
   const resolution = resolveFinding(
     [{ kind: 'propose', candidates, before: response, suffices: (nodes) => nodes.length > 0 }],

@@ -11,7 +11,7 @@ import { findImpactAt } from './impact.js';
 import { checkWholeLogEvent } from './check-event.js';
 import { EXERCISING_KIND, REQUIRED_KINDS } from './symbols.js';
 import type { Analysis } from '../../types/analysis.js';
-import { impactOfSearch } from '../../types/analysis.js';
+import { impactOfSearch, withProbableCause } from '../../types/analysis.js';
 import type { CheckContext } from '../../types/profile.js';
 import { AMNESIA_IMPACT } from '../../diagnosis/amnesia.js';
 import { WholeLogClassifier } from './classify.js';
@@ -199,7 +199,12 @@ export class WholeLogChecker {
         },
       }),
     };
-    return this.service.complete(analysis, this.context);
+    // A healthy node with unlogged appends has many unresolved findings. A finding is a probable
+    // cause only if nothing but a further, unlogged configuration could explain it.
+    const probableCauses = analysis.unresolved.filter(
+      ({ resolution }) => seenKinds.has('configure') && resolution.needs.join() === 'configure',
+    );
+    return withProbableCause(this.service.complete(analysis, this.context), probableCauses);
   }
 
   /**

@@ -105,6 +105,16 @@ describe('an omission that may explain a finding', () => {
   });
 });
 
+it('names a violation that only an unlogged configuration could explain as the probable cause', () => {
+  const script = `n1 configure members=[n1,n2,n3]; ${ONE_CHOSEN} n1 accept 1 2; n1 accepted 1 2;
+    n1 chosen 1 2; ${elect('n2', 'n3', 2, [1, 1])}`;
+  const build = traceBuilder(['n1', 'n2', 'n3'], without('configure'));
+  expect(checkWithBlindSpots(build('log', 'total', eventsOf(script)))).toMatchObject({
+    verdict: 'unsafe',
+    first: { rule: 'chosen-has-votes', unresolved: true },
+  });
+});
+
 describe('stated fields contradict each other, whatever is missing', () => {
   it.each<[string, string, string]>([
     [
