@@ -67,7 +67,7 @@ export class LogStart {
     private readonly compare: (a: BallotToken, b: BallotToken) => number,
     openingRules: OpeningRules,
   ) {
-    this.opening = new Opening(openingRules);
+    this.opening = new Opening(compare, openingRules);
   }
 
   recordEvent(event: TraceEvent): void {

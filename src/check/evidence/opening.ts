@@ -37,11 +37,16 @@ export class Opening {
   private readonly freshAcceptors = new Set<string>();
   /** The acceptors whose first reply is a vote in the initial ballot, which needs no phase 1. */
   private readonly initialVoters = new Set<string>();
+  /** In a whole-log trace, the ballot in which each leader has shown the length of its log. */
+  private readonly ledBallots = new Map<string, BallotToken>();
   private hasInitialPrepare = false;
   private hasPromiseOrDecision = false;
   private slotEventCount = 0;
 
-  constructor(private readonly rules: OpeningRules) {}
+  constructor(
+    private readonly compare: (a: BallotToken, b: BallotToken) => number,
+    private readonly rules: OpeningRules,
+  ) {}
 
   /** True if enough acceptors show that they had never voted, so nothing was chosen earlier. */
   get showsRunStart(): boolean {
@@ -77,8 +82,25 @@ export class Opening {
     this.slotEventCount += 1;
     const opensSlot = this.rules.slotOpeningKinds.includes(event.kind);
     const highestExpectedSlot = opensSlot ? this.highestSlot + 1 : this.highestSlot;
-    if (slot > Math.max(HIGHEST_INITIAL_NUMBER, highestExpectedSlot)) this.skipsAhead = true;
+    if (slot > Math.max(HIGHEST_INITIAL_NUMBER, highestExpectedSlot) && !this.isBatch(event))
+      this.skipsAhead = true;
     this.highestSlot = Math.max(this.highestSlot, slot);
+    // The leader of the initial ballot has no other log to adopt than the one in its own promise.
+    const showsLeaderLength =
+      event.kind === 'promise'
+        ? event.last !== undefined && this.rules.isInitialBallot(event.ballot)
+        : event.kind === 'accept' && event.upto !== undefined;
+    if (showsLeaderLength && 'ballot' in event) this.ledBallots.set(event.at, event.ballot!);
+  }
+
+  /** Returns true if a whole-log leader appends to a log of known length, by any number of entries. */
+  private isBatch(event: TraceEvent): boolean {
+    const ledBallot = this.ledBallots.get(event.at);
+    return (
+      event.kind === 'accept' &&
+      ledBallot !== undefined &&
+      this.compare(ledBallot, event.ballot) === 0
+    );
   }
 
   private recordFirstPromise({ at, ballot, votes, last, slot, from, floor }: PromiseEvent): void {

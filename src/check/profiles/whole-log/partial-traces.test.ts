@@ -55,6 +55,21 @@ describe('a correct run conforms', () => {
   });
 });
 
+describe("a first batch of several entries is no sign of a trace's open start", () => {
+  it.each([
+    ["the leader's first accept", 'n1 promise 1 to=n1 last=[0,0]; n1 accept 1 3;'],
+    ['a later accept', 'n1 accept 1 0; n1 accept 1 3;'],
+  ])('in %s', (_, opening) => {
+    const lengths = [3, 4, 5, 6, 7, 8, 9, 10];
+    const commits = lengths.map(
+      (upto) => `n1 accept 1 ${upto}; n2 accepted 1 ${upto}; n1 chosen 1 ${upto};`,
+    );
+    const script = `${opening} ${commits.join('')} ${elect('n2', 'n1', 2, [1, 10])}`;
+    const trace = traceBuilder(['n1', 'n2', 'n3'], RAFT)('log', 'total', eventsOf(script));
+    expect(checkWithBlindSpots(trace).first).toMatchObject({ rule: 'leader-has-quorum', at: 'n1' });
+  });
+});
+
 describe('an omission that may explain a finding', () => {
   const TWO_PROPOSED = `${ONE_CHOSEN} n1 accept 1 2;`;
 
