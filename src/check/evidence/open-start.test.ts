@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { checkAll } from '../../library/check.js';
 import { describeCheck } from '../../report/check/check-report.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { checkWithBlindSpots } from '../testing/harness.js';
@@ -283,4 +284,40 @@ test('an event count does not declare that a trace begins with the run', () => {
   const countedHeader = { ...header, events: events.length };
   const trace = { file: 'log', header: countedHeader, headerLine: 1, warnings: [], events };
   expect(checkWithBlindSpots(trace).verdict).toBe('conforms');
+});
+
+describe('per-node traces whose first votes are in slot 1', () => {
+  const checkFrom = async (firstProposedSlot: number): Promise<CheckResult> => {
+    const slots = [1, 2, 3, 4];
+    const votesAt = (at: string): TraceEvent[] =>
+      slots.map((slot) => vote(at, slot, `v${slot}`, 9));
+    const eventsAt = (at: string): TraceEvent[] =>
+      votesAt(at).flatMap((event, index) =>
+        at === 'a' && index + 1 >= firstProposedSlot ? [proposal(index + 1, 9), event] : event,
+      );
+    const traces = header.nodes.map(({ id }) => ({
+      file: id,
+      header: {
+        ...header,
+        nodes: header.nodes.map((node) => ({ ...node, roles: [...node.roles, 'leader' as const] })),
+        order: 'per-node' as const,
+        complete: ['prepare', 'accept', 'accepted'],
+      },
+      headerLine: 1,
+      warnings: [],
+      events: eventsAt(id).map((event, i) => ({ event: { ...event, i }, line: i + 2 })),
+    }));
+    return (await checkAll(traces))[0]!;
+  };
+
+  test("have an open start if the leader's events begin in slot 3, without a prepare", async () => {
+    expect((await checkFrom(3)).findings).toEqual([]);
+  });
+
+  test('begin with the run if only the proposal of slot 1 is missing', async () => {
+    expect(await checkFrom(2)).toMatchObject({
+      verdict: 'unsafe',
+      first: { rule: 'vote-has-proposal', slot: 1 },
+    });
+  });
 });

@@ -80,17 +80,18 @@ export class StartSigns {
   private isUnclear({ opening, firstAcceptorBallot }: LogStart): boolean {
     if (this.unit !== 'slot') return false;
     if (opening.skipsAhead || (!this.isTotalOrder && this.areMostMidRun)) return true;
-    const { lowestVotedBallot: olderBallot, hasVoteAfterFirstSlot } = this.survey;
-    if (opening.showsRunStart || olderBallot === undefined || !hasVoteAfterFirstSlot) return false;
-    if (
-      this.isTotalOrder &&
-      opening.resumesSeveralSlots &&
-      this.header.complete.includes('promise')
-    )
+    const { lowestVotedBallot, lowestResumedBallot, hasVoteAfterFirstSlot, compareBallots } =
+      this.survey;
+    if (opening.showsRunStart || lowestVotedBallot === undefined || !hasVoteAfterFirstSlot)
+      return false;
+    const { complete } = this.header;
+    if (this.isTotalOrder && opening.resumesSeveralSlots && complete.includes('promise'))
       return true;
-    return (
-      firstAcceptorBallot !== undefined &&
-      this.survey.compareBallots(olderBallot, firstAcceptorBallot) < 0
-    );
+    if (firstAcceptorBallot === undefined) return false;
+    const hasRunningLeader =
+      lowestResumedBallot !== undefined &&
+      complete.includes('prepare') &&
+      compareBallots(lowestResumedBallot, firstAcceptorBallot) <= 0;
+    return hasRunningLeader || compareBallots(lowestVotedBallot, firstAcceptorBallot) < 0;
   }
 }

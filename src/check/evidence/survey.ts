@@ -4,7 +4,7 @@
  */
 import { gapCauseOf, provenanceOf } from '../../trace/provenance.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
-import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type { AcceptEvent, BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { LogStart, slotOf } from './log-start.js';
 import type { OpeningRules } from './opening.js';
 import { HIGHEST_INITIAL_NUMBER } from './opening.js';
@@ -91,6 +91,8 @@ export class Survey {
   /** The lowest ballot with a logged or reported vote. */
   lowestVotedBallot: BallotToken | undefined;
   hasVoteAfterFirstSlot = false;
+  /** The lowest ballot in which a leader's events begin with a proposal beyond the first slots. */
+  lowestResumedBallot: BallotToken | undefined;
   private hasFloor = false;
   private readonly nodeOpeningRules: OpeningRules;
 
@@ -136,6 +138,8 @@ export class Survey {
       for (const gap of node.trailingGaps) gap.nextLine = line;
       node.trailingGaps = [];
     }
+    if (event.kind === 'accept' && node.start.firstLedBallot === undefined)
+      this.recordFirstProposal(event, node.start);
     node.start.recordEvent(event);
     this.traceStart.recordEvent(event);
     this.recordBallots(event);
@@ -158,6 +162,14 @@ export class Survey {
       this.lowestBallot = this.lowerBallot(this.lowestBallot, vote.ballot);
       this.recordVote(vote.ballot, Number(vote.slot ?? slotOf(event)));
     }
+  }
+
+  /** Call it for a proposal that follows no prepare or proposal of its node. */
+  private recordFirstProposal({ ballot, slot = 0 }: AcceptEvent, start: LogStart): void {
+    // A trace that was cut inside the first slot continues with a proposal in the second.
+    if (Number(slot) <= HIGHEST_INITIAL_NUMBER + 1 || this.isInitialBallot(ballot)) return;
+    if (this.compareBallots(ballot, start.firstBallot ?? ballot) <= 0)
+      this.lowestResumedBallot = this.lowerBallot(this.lowestResumedBallot, ballot);
   }
 
   private recordVote(ballot: BallotToken | undefined, slot = 0): void {

@@ -64,7 +64,7 @@ describe("a first batch of several entries is no sign of a trace's open start", 
     const commits = lengths.map(
       (upto) => `n1 accept 1 ${upto}; n2 accepted 1 ${upto}; n1 chosen 1 ${upto};`,
     );
-    const script = `${opening} ${commits.join('')} ${elect('n2', 'n1', 2, [1, 10])}`;
+    const script = `${opening} ${commits.join('')} n3 accepted 1 10; ${elect('n2', 'n1', 2, [1, 10])}`;
     const trace = traceBuilder(['n1', 'n2', 'n3'], RAFT)('log', 'total', eventsOf(script));
     expect(checkWithBlindSpots(trace).first).toMatchObject({ rule: 'leader-has-quorum', at: 'n1' });
   });
