@@ -90,7 +90,7 @@ export class Opening {
       event.kind === 'promise'
         ? event.last !== undefined && this.rules.isInitialBallot(event.ballot)
         : event.kind === 'accept' && event.upto !== undefined;
-    if (showsLeaderLength && 'ballot' in event) this.ledBallots.set(event.at, event.ballot!);
+    if (showsLeaderLength && 'ballot' in event) this.ledBallots.set(event.at, event.ballot);
   }
 
   /** Returns true if a whole-log leader appends to a log of known length, by any number of entries. */
