@@ -102,6 +102,15 @@ export class BlindSpots {
   }
 
   /**
+   * Returns true if the node's log file may have been cut although it begins with the first slot,
+   * because another node's has an open start. A new leader may propose the first slots again.
+   */
+  mayShareOpenStart(node: string): boolean {
+    if (this.isStartDeclared || this.isTotalOrder) return false;
+    return this.logStartOf(node)?.opening.showsRunStart === false && this.startSigns.isAnyOpen;
+  }
+
+  /**
    * Returns true if the node's missing events from before its open start may be excused, so that
    * the trace can still conform.
    */
@@ -223,7 +232,7 @@ export class BlindSpots {
   }
 
   describeOpenStart(node: string): BlindSpot {
-    const { lastInProgressSlot, firstBallot } = this.openStartOf(node)!;
+    const { lastInProgressSlot, firstBallot } = this.logStartOf(node)!;
     const startPosition = this.unit === 'slot' ? lastInProgressSlot : firstBallot;
     return {
       kind: 'open-start',

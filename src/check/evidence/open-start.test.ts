@@ -321,3 +321,33 @@ describe('per-node traces whose first votes are in slot 1', () => {
     });
   });
 });
+
+describe('a replica whose first votes are in slot 1, but which first applies slot 3', () => {
+  const checkWith = async (firstSlotOfC: number): Promise<CheckResult> => {
+    const traces = header.nodes.map(({ id }) => {
+      const slots = [1, 2, 3].filter((slot) => id !== 'c' || slot >= firstSlotOfC);
+      const events: TraceEvent[] = slots.map((slot) => vote(id, slot, `v${slot}`, 9));
+      if (id === 'a') events.push({ at: id, kind: 'applied', slot: 3, value: 'v3' });
+      const complete = ['accepted', 'applied', 'snapshot', 'restart'];
+      return {
+        file: id,
+        header: { ...header, order: 'per-node' as const, complete },
+        headerLine: 1,
+        warnings: [],
+        events: events.map((event, i) => ({ event: { ...event, i }, line: i + 2 })),
+      };
+    });
+    return (await checkAll(traces))[0]!;
+  };
+
+  test('is unsafe if every trace begins with slot 1', async () => {
+    expect(await checkWith(1)).toMatchObject({
+      verdict: 'unsafe',
+      first: { rule: 'applied-in-order', at: 'a' },
+    });
+  });
+
+  test("may have applied the earlier slots if another node's trace starts later", async () => {
+    expect(await checkWith(3)).toMatchObject({ verdict: 'inconclusive', findings: [] });
+  });
+});

@@ -146,7 +146,7 @@ export class CommandFindings {
 function resolveByOpenStart(at: string | undefined, spots: BlindSpots): Resolution | undefined {
   if (at === undefined) return undefined;
   const isOpen = (): boolean => spots.openStartOf(at) !== undefined;
-  if (isOpen())
+  if (isOpen() || spots.mayShareOpenStart(at))
     return { needs: ['executed', 'skipped'], blindSpots: [spots.describeOpenStart(at)] };
   spots.testRunStartAssumption(at, isOpen);
   return undefined;
