@@ -103,7 +103,7 @@ export function erase({ header, events }: Run, erasures: readonly Erasure[]): Ru
 /**
  * Returns true if a log file lost its first lines while the run was still in its first slot (or
  * first register ballot or log entry). No trace can show such a cut, nor any late start of a
- * single-decree run.
+ * single-decree run. A node that lost all its lines looks like one that never ran.
  */
 export function hasInvisibleCut({ header, events }: Run, erasures: readonly Erasure[]): boolean {
   const { decides } = profileOf(header);
@@ -123,6 +123,10 @@ export function hasInvisibleCut({ header, events }: Run, erasures: readonly Eras
     const isFirstSlotOpen =
       decides === 'slots' &&
       !events.slice(0, erasure.line).some((event) => isDecision(event) && event.slot === first);
-    return removed.length > 0 && (decides === 'once' || !isPastFirst || isFirstSlotOpen);
+    const isNodeSilenced = events.every(
+      (event, line) => event.at !== erasure.node || removesLine(erasure, event, line),
+    );
+    const isHidden = isFirstSlotOpen || (erasure.node !== undefined && isNodeSilenced);
+    return removed.length > 0 && (decides === 'once' || !isPastFirst || isHidden);
   });
 }

@@ -133,10 +133,15 @@ export class WholeLogMerger {
     const participants = heads.filter((head) => !this.isSpectator(head));
     const candidates = participants.length > 0 ? participants : heads;
     const unsatisfiableCandidates = unsatisfiableHeads.filter((head) => candidates.includes(head));
+    const mergeableHeads = heads.filter((head) => prerequisites.areMerged(head));
     return (
       unsatisfiableCandidates.find(isUnresolved) ??
-      heads.find((head) => prerequisites.areMerged(head)) ??
-      candidates.find((head) => head.event.kind !== 'accepted' && isUnresolved(head)) ??
+      mergeableHeads.find((head) => !prerequisites.awaitsProposal(head)) ??
+      candidates.find(
+        (head) =>
+          head.event.kind !== 'accepted' && !mergeableHeads.includes(head) && isUnresolved(head),
+      ) ??
+      mergeableHeads[0] ??
       unsatisfiableCandidates[0] ??
       candidates.find(isUnresolved) ??
       pickCulpritInCycle(candidates)

@@ -38,7 +38,7 @@ export class Prerequisites {
   }
 
   isReady(head: Head): boolean {
-    return this.areMerged(head) && !this.mayFollowLaterEvent(head);
+    return this.areMerged(head) && !this.mayFollowLaterEvent(head) && !this.awaitsProposal(head);
   }
 
   areMerged(head: Head): boolean {
@@ -132,25 +132,34 @@ export class Prerequisites {
     return upto <= chosen.log.length || upto <= (nodes.get(event.at)?.initialLog.length ?? 0);
   }
 
-  /** Returns true if the event has its prerequisites, but may belong after an event that is not merged. */
-  private mayFollowLaterEvent(head: Head): boolean {
-    const { event, ballot = 0, upto } = head;
+  /** Returns true if the event reports entries whose proposal is not merged yet. */
+  awaitsProposal({ event, ballot = 0 }: Head): boolean {
     switch (event.kind) {
       case 'promise':
-        return (
-          (!this.isLed(ballot) && this.isUnusedByLeader(event, ballot)) ||
-          this.holdsLaterProposal(event.at, event.last)
-        );
-      case 'chosen':
-        return this.isElectedLater(ballot);
-      case 'accept':
-        return !this.isLed(ballot) && this.mayUseLaterPromise(head, event);
+        return this.holdsLaterProposal(event.at, event.last);
       case 'accepted':
         return (
           event.last !== undefined &&
           this.isProposedLater(ballot, Number(event.last)) &&
           needsLeaderEntries(this.checkerState, event)
         );
+      case 'restart':
+        return this.holdsLaterProposal(event.at, event.log?.at(-1));
+      default:
+        return false;
+    }
+  }
+
+  /** Returns true if the event has its prerequisites, but may belong after an event that is not merged. */
+  private mayFollowLaterEvent(head: Head): boolean {
+    const { event, ballot = 0, upto } = head;
+    switch (event.kind) {
+      case 'promise':
+        return !this.isLed(ballot) && this.isUnusedByLeader(event, ballot);
+      case 'chosen':
+        return this.isElectedLater(ballot);
+      case 'accept':
+        return !this.isLed(ballot) && this.mayUseLaterPromise(head, event);
       case 'decided':
         // Acknowledgements from a quorum do not choose the entries of an older ballot.
         return (
@@ -158,8 +167,6 @@ export class Prerequisites {
           this.sentMessages.claimedLength < upto &&
           this.allMessages.decidedLength > 0
         );
-      case 'restart':
-        return this.holdsLaterProposal(event.at, event.log?.at(-1));
       default:
         return false;
     }
