@@ -118,7 +118,15 @@ export function hasInvisibleCut({ header, events }: Run, erasures: readonly Eras
   return erasures.some((erasure) => {
     if (erasure.type !== 'prefix') return false;
     const removed = events.filter((event, line) => removesLine(erasure, event, line));
-    const isPastFirst = removed.some((event) => isDecision(event) && progressOf(event) > first);
+    const remaining = events.filter((event, line) => !removesLine(erasure, event, line));
+    // A slot that the remaining lines propose again looks unused.
+    const looksUnused = ({ slot }: RunEvent): boolean =>
+      decides === 'slots' &&
+      erasure.node === undefined &&
+      remaining.find((event) => event.slot === slot)?.kind === 'accept';
+    const isPastFirst = removed.some(
+      (event) => isDecision(event) && progressOf(event) > first && !looksUnused(event),
+    );
     // A later slot may be decided before the first one, which is then still in progress.
     const isFirstSlotOpen =
       decides === 'slots' &&

@@ -223,9 +223,13 @@ export class WholeLogClassifier {
       if (kind !== 'snapshot') return true;
       return lacksChosenEntries && (seenKinds.has('snapshot') || seenKinds.has('trim'));
     };
+    // After an unlogged restart, a former leader loads an older configuration, which names no entry.
+    const mayFollowRestart =
+      event.kind === 'configure' && !Number(event.from ?? 0) && sources.includes('configuration');
     return () => {
       const needs = sources
         .flatMap((source) => KINDS_BY_SOURCE[source])
+        .concat(mayFollowRestart ? ['restart'] : [])
         .filter((kind) => !symbols.isComplete(kind) && mayOccur(kind));
       return needs.length > 0
         ? { needs, blindSpots: [{ kind: 'inferred-events', eventKinds: needs }] }
@@ -250,9 +254,16 @@ export class WholeLogClassifier {
         ? membership.configurationAt(event.at)
         : membership.configurationOf(ledBallot);
     const usesInitialVoters = sources.includes('configuration') && configuration.line === 0;
+    // A leader whose trace begins in its own ballot was elected under a configuration of that time.
+    const firstBallot = blindSpots.survey.nodes.get(event.at)?.start.firstBallot;
+    const mayBeElectedEarlier =
+      event.kind === 'accept' &&
+      sources.includes('configuration') &&
+      firstBallot !== undefined &&
+      symbols.rankOf(firstBallot) === symbols.rankOf(event.ballot);
     const isUnknown = (node: string): boolean =>
       (usesLogs && this.mayStartWithUnknownLog(node)) ||
-      (usesInitialVoters &&
+      ((usesInitialVoters || mayBeElectedEarlier) &&
         membership.mayChange &&
         node === event.at &&
         blindSpots.openStartOf(node) !== undefined);

@@ -113,6 +113,18 @@ describe('an omission that may explain a finding', () => {
     expect(checkWithBlindSpots(trace)).toMatchObject({ verdict: 'inconclusive', findings: [] });
   });
 
+  it('is the restart after which a former leader loads its first configuration', () => {
+    const script = `n1 configure members=[n1,n2] from=0; ${ONE_CHOSEN} n1 configure members=[n3] from=0`;
+    expect(outcomesOf(script, without('restart'))[0]).toBe('inconclusive');
+    expect(outcomesOf(script, RAFT)[0]).toContain('configurations-intersect');
+  });
+
+  it('does not make the merge place a restart before the proposal of its entries', () => {
+    const script = `${ONE_CHOSEN} n1 accept 1 2; n1 chosen 1 2; n1 accept 1 3;
+      n2 restart promised=1 log=[[1,3]]; n2 accepted 1 3`;
+    expect(outcomesOf(script, without('accepted')).join()).not.toContain('vote-has-accept');
+  });
+
   it('does not make the merge blame an election that only waits for it', () => {
     const script = `${TWO_PROPOSED} n1 accepted 1 2; n2 accepted 1 2; n1 accept 1 9; n2 decided 9;
       ${elect('n1', 'n2', 2, [1, 9])}`;
