@@ -126,7 +126,10 @@ function resolveByMidRunStart(
       candidate.isLoggedLater !== true &&
       spots.excusesStartOf(candidate.node) &&
       fitsBeforeStart(missingEvents, candidate, spots) &&
-      !startsBelowPromise(missingEvents, candidate.node, spots),
+      !(
+        missingEvents.kind === 'promise' &&
+        startsInLowerBallot(missingEvents, candidate.node, spots)
+      ),
   );
   const resolveWithExcuse = (
     reason: Excuse,
@@ -164,9 +167,10 @@ function resolveWithRepeats(
   missingEvents: MissingEvents,
   spots: BlindSpots,
 ): Resolution | undefined {
-  const answersResend = mayAnswerResend(missingEvents, spots);
+  const followsGap = mayResendAfterGap(missingEvents, spots);
+  const followsStart = mayResendAfterStart(missingEvents, spots);
   const placeable = ({ node }: CandidateNode): MissingEvents =>
-    answersResend && !startsBelowPromise(missingEvents, node, spots)
+    followsGap || (followsStart && !startsInLowerBallot(missingEvents, node, spots))
       ? { ...missingEvents, after: undefined }
       : missingEvents;
   const resolution = placeInBlindSpots(missingEvents, spots, (candidate) =>
@@ -184,22 +188,25 @@ function resolveWithRepeats(
 /** A message may be a resend of one in a gap that lies at most this many events before it. */
 const MAX_RESEND_DISTANCE_EVENTS = 1000;
 
-/**
- * Returns true if the missing events answer a logged prepare or proposal whose first copy may lie
- * before an open start or in a gap.
- */
-function mayAnswerResend(missingEvents: MissingEvents, spots: BlindSpots): boolean {
-  if (missingEvents.after === undefined) return false;
-  const { event, line } = missingEvents.after;
-  if (event.kind !== 'prepare' && event.kind !== 'accept') return false;
-  const followsGap = spots
-    .gapsOf(event.at)
-    .map((gap) => indexOf(event, line) - gap.index)
+const isLeaderMessage = (cause: TracedEvent | undefined): cause is TracedEvent =>
+  cause?.event.kind === 'prepare' || cause?.event.kind === 'accept';
+
+/** Returns true if the missing events answer a logged message whose first copy may lie in a gap. */
+function mayResendAfterGap({ after }: MissingEvents, spots: BlindSpots): boolean {
+  if (!isLeaderMessage(after)) return false;
+  return spots
+    .gapsOf(after.event.at)
+    .map((gap) => indexOf(after.event, after.line) - gap.index)
     .some((distance) => distance > 0 && distance <= MAX_RESEND_DISTANCE_EVENTS);
+}
+
+/** Returns true if the missing events answer a logged message whose first copy may precede an open start. */
+function mayResendAfterStart(missingEvents: MissingEvents, spots: BlindSpots): boolean {
+  const { after } = missingEvents;
   return (
-    followsGap ||
-    (spots.openStartOf(event.at) !== undefined &&
-      mayHaveBeenInProgress(missingEvents, event.at, spots))
+    isLeaderMessage(after) &&
+    spots.openStartOf(after.event.at) !== undefined &&
+    mayHaveBeenInProgress(missingEvents, after.event.at, spots)
   );
 }
 
@@ -309,18 +316,19 @@ function fitsInGap(
 }
 
 /**
- * Returns true if the missing event is a promise and the node's first logged promise or vote has a
- * lower ballot. Had the missing promise preceded the log file, that first event could only be a
+ * Returns true if the missing event is a promise or vote, and the node's first logged one has a lower
+ * ballot. Had the missing event preceded the log file, that first event could only be a
  * retransmission.
  */
-function startsBelowPromise(
+function startsInLowerBallot(
   { kind, ballot, slot = 0 }: MissingEvents,
   node: string,
   spots: BlindSpots,
 ): boolean {
   const { firstAcceptorBallot: startBallot, lastInProgressSlot = 0 } =
     spots.survey.nodes.get(node)?.start ?? {};
-  if (kind !== 'promise' || ballot === undefined || startBallot === undefined) return false;
+  const isReply = kind === 'promise' || kind === 'accepted';
+  if (!isReply || ballot === undefined || startBallot === undefined) return false;
   // Each slot may have its own ballots, so the log file's first ballot says nothing about slots
   // that precede the file's start.
   if (traceProfileOf(spots.header).hasSlots && slot < lastInProgressSlot) return false;
