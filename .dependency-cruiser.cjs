@@ -112,7 +112,15 @@ const subfolderOrder = {
   'src/cli': ['.', 'check', 'drive', 'explore', 'init', 'terminal', 'loader'],
   'src/tools': ['site', 'results', 'tla', 'bench'],
   'src/tools/bench': ['histories', '.', 'loops', 'peers'],
-  conformance: ['erasure', 'vectors', 'systems', 'mutation-score', 'subjects', 'adapters', 'starters'],
+  conformance: [
+    'erasure',
+    'vectors',
+    'systems',
+    'mutation-score',
+    'subjects',
+    'adapters',
+    'starters',
+  ],
 };
 
 /** Keeps folders small enough to survey. */
@@ -132,7 +140,8 @@ function findOversizedFolders(folder) {
   ];
 }
 
-const test = '\\.test\\.ts$|/testing/';
+// The erasure properties are tests too, with a command of their own.
+const test = '\\.test\\.ts$|/testing/|^conformance/erasure/';
 const thirdPartyAdapter = '^conformance/adapters/gryadka/';
 // The files directly in src are the package's entry points.
 const entryPoints = '^src/[^/]+\\.ts$';

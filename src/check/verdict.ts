@@ -16,7 +16,7 @@ import type {
   UnresolvedPrerequisite,
 } from './evidence/types.js';
 import { unknownKindsIn } from './evidence/passed-over.js';
-import { withUntestedRules } from './rules/untested.js';
+import { withUntestedRules } from './untested.js';
 
 function verdictOf({ first, impact, tested }: Analysis, gaps: readonly EvidenceGap[]): Verdict {
   if (impact === 'counterexample') return 'unsafe';

@@ -10,7 +10,7 @@ import type { MapFile } from '../trace/wire/wire.js';
 import type { LogFileName, MappedEvent } from './interpreter.js';
 import type { LogRecord } from './records.js';
 import type { TraceCollector } from './trace-collector.js';
-import { hasReplies } from './trace-lines.js';
+import { hasReplies } from './replies/fields.js';
 
 /** A log file that has been read, with the first and the last of its records that the map uses. */
 export interface ReadFile extends LogFileName {

@@ -11,12 +11,12 @@ import type { EventStore } from './storage/event-store.js';
 import type { TraceEntry } from './trace-collector.js';
 import { TraceCollector } from './trace-collector.js';
 import {
-  hasReplies,
   hasSelfContainedEvents,
   MappedTraceWriter,
   needsSorting,
   serializeSelfContainedEvent,
 } from './trace-lines.js';
+import { hasReplies } from './replies/fields.js';
 
 /** A part of one trace: the events that come from the log files of one group of nodes. */
 export interface StoredPart {

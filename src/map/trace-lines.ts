@@ -15,6 +15,7 @@ import type { CombinedTrace } from './replies/combine.js';
 import { combineReplies } from './replies/combine.js';
 import type { TraceFacts } from './mapping-pass.js';
 import { ValueResolver } from './values.js';
+import { hasReplies } from './replies/fields.js';
 
 const ALL_ROLES = ['acceptor', 'leader', 'learner'];
 
@@ -140,9 +141,6 @@ export class MappedTraceWriter {
     return combineReplies([...events], (ballots) => sortBallotNames(ballots, order));
   }
 }
-
-export const hasReplies = ({ lines }: MapFile): boolean =>
-  lines.some(({ events = [] }) => events.some(({ kind }) => kind === 'reply'));
 
 /** Returns true if some trace is known to have votes, and this trace has no unreadable records. */
 const hasVotesAndNoGaps = ({ header }: MapFile, { provenance }: TraceFacts): boolean =>

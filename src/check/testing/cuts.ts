@@ -41,7 +41,8 @@ function isWithinOracle(run: SimulatedRun, order: Order, erasures: readonly Eras
   const blindSpots = new OracleBlindSpots(cutLog(run, order, erasures));
   return erasures.every((erasure) => {
     if (erasure.type === 'kind') return erasure.kind !== 'restart';
-    if (erasure.type === 'field') return run.profile !== 'whole-log' || !WHOLE_LOG_ORACLE_FIELDS.includes(erasure.field);
+    if (erasure.type === 'field')
+      return run.profile !== 'whole-log' || !WHOLE_LOG_ORACLE_FIELDS.includes(erasure.field);
     return (
       erasure.type !== 'prefix' ||
       run.events.every(

@@ -23,7 +23,7 @@ import { acceptorsOf } from '../../../rules/compile.js';
 import type { Finding } from '../../../rules/finding.js';
 import { isSafetyFinding } from '../../../rules/finding.js';
 import { rulesLackingEvents } from '../../../rules/unlogged.js';
-import { allowUnlistedBatches } from '../commands/unlisted-batches.js';
+import { allowUnlistedBatches } from './unlisted-batches.js';
 import type { ConfigurationConflict } from '../configurations/conflicts.js';
 import { findDisjointQuorumRule, resolveLateAdoption } from '../configurations/conflicts.js';
 import type { SlotTrace } from '../slots/slot-traces.js';

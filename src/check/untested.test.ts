@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { bytesOf, storedTraces, traceIn } from '../../corpus/testing/stored-node.js';
-import { checkJson, describeCheck } from '../../report/check/check-report.js';
-import type { CheckResult } from '../testing/harness.js';
-import { checkWithBlindSpots } from '../testing/harness.js';
+import { bytesOf, storedTraces, traceIn } from '../corpus/testing/stored-node.js';
+import { checkJson, describeCheck } from '../report/check/check-report.js';
+import type { CheckResult } from './testing/harness.js';
+import { checkWithBlindSpots } from './testing/harness.js';
 
 /** Checks a stored faulty trace, with a header that no longer declares these kinds complete. */
 function checkWithout(name: string, kinds: readonly string[]): CheckResult {

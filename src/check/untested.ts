@@ -1,12 +1,12 @@
 /**
  * Lists the rules that span slots or concern clients, if a trace has their events but logs too
- * little to check them. A result would otherwise not mention most of them. unlogged.ts does the
+ * little to check them. A result would otherwise not mention most of them. rules/unlogged.ts does the
  * same for the rules of one consensus instance.
  */
-import { traceProfileOf } from '../../trace/wire/profiles.js';
-import type { TraceEvent } from '../../trace/wire/wire.js';
-import type { BlindSpots } from '../evidence/blind-spots.js';
-import type { Analysis } from '../types/analysis.js';
+import { traceProfileOf } from '../trace/wire/profiles.js';
+import type { TraceEvent } from '../trace/wire/wire.js';
+import type { BlindSpots } from './evidence/blind-spots.js';
+import type { Analysis } from './types/analysis.js';
 
 type EventKind = TraceEvent['kind'];
 
