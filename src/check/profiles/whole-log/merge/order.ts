@@ -142,10 +142,17 @@ export class WholeLogMerger {
           head.event.kind !== 'accepted' && !mergeableHeads.includes(head) && isUnresolved(head),
       ) ??
       mergeableHeads[0] ??
-      unsatisfiableCandidates[0] ??
+      unsatisfiableCandidates.find((head) => !this.mayFollowLeaderFile(head)) ??
       candidates.find(isUnresolved) ??
       pickCulpritInCycle(candidates)
     );
+  }
+
+  /** Returns true for a vote whose proposal may follow the leader's remaining events, unlogged. */
+  private mayFollowLeaderFile({ event, ballot = 0 }: Head): boolean {
+    const { leader = '' } = this.allMessages.inBallot(ballot);
+    const isOtherNode = leader !== event.at && this.heads.has(leader);
+    return event.kind === 'accepted' && isOtherNode && this.blindSpots.hasOpenEnd(leader);
   }
 
   /** Returns true for an event of a node that only observes decisions, such as a client. */
