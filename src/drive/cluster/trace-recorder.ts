@@ -352,7 +352,8 @@ export class TraceRecorder {
 
   /** Serializes the trace in the paxos-trace format. */
   serialize(): string {
-    const { header } = this.startChecker().result().trace;
+    // The checker's result supplies the defaults, but presents a register as single-decree Paxos.
+    const header = { ...this.startChecker().result().trace.header, ...this.header };
     return writeTrace({ ...declaringRunStart(header), events: this.events.length }, this.events);
   }
 }

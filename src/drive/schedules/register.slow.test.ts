@@ -3,6 +3,8 @@ import type { RegisterBug } from '../../../conformance/subjects/registers/node.j
 import { registerModule } from '../../../conformance/subjects/registers/node.js';
 import type { ClusterModule, ClusterReport, DriveClusterOptions } from '../drive.js';
 import { driveClusterModule } from '../drive.js';
+import type { Trace } from '../../index.js';
+import { checkAll, readTraces } from '../../index.js';
 import type { DriveCommand } from '../../trace/wire/wire.js';
 import { openHosts } from '../cluster/hosts.js';
 import { createNameOnlyDisks } from '../adapter/temp-folder.js';
@@ -46,6 +48,11 @@ describe('register clusters', () => {
     expect(report.rules.filter(({ result }) => result === 'broken').map(({ id }) => id)).toContain(
       rule,
     );
+    const savedTraces: Trace[] = [];
+    for await (const trace of readTraces(report.findings[0]!.trace, 'saved'))
+      savedTraces.push(trace);
+    expect(savedTraces[0]!.header).toMatchObject({ profile: 'register', since: 0 });
+    expect(await checkAll(savedTraces)).toMatchObject([{ verdict: 'unsafe' }]);
   });
 
   test.each<[string, readonly (string | undefined)[]]>([
