@@ -127,7 +127,7 @@ const EXAMPLES: readonly Example[] = [
 
 function examplesOf({ rule, variant, header, start, kept, broken }: RulePair): Example[] {
   const complete = [
-    ...new Set([...(header?.complete ?? HEADER.complete), 'snapshot', 'configure']),
+    ...new Set([...(header?.complete ?? HEADER.complete), 'restart', 'snapshot', 'configure']),
   ];
   const pairHeader = { version: '1.5', ...header, complete };
   const name = variant === undefined ? rule : `${rule}-${variant}`;
