@@ -11,8 +11,8 @@ import { mergeIntoTotalOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
 
 /**
- * Splits events into one trace per node. Each header has an event count, which declares that no
- * events are missing at the start or end.
+ * Splits events into one trace per node. Each header has `since` and an event count, which declare
+ * that no events are missing at the start or end.
  */
 function splitByNode(header: TraceHeader, events: readonly TraceEvent[]): [Trace, ...Trace[]] {
   const { events: _, ...headerFields } = header;
@@ -22,6 +22,7 @@ function splitByNode(header: TraceHeader, events: readonly TraceEvent[]): [Trace
     header: {
       ...headerFields,
       order: 'per-node',
+      since: header.since ?? 0,
       events: events.filter(({ at }) => at === node).length,
     },
     headerLine: 1,
