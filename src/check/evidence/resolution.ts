@@ -239,8 +239,8 @@ function beginsInTrace(
   if (isLower(survey.nodes.get(leader)?.start.firstLedBallot)) return true;
   // Per-node traces start at different times, so an acceptor's start says nothing about the leader's.
   if (!isTotalOrder || PHASE_1_KINDS.has(kind) || header.quorums.kind !== 'majority') return false;
-  const acceptors = header.nodes.filter(({ roles }) => roles.includes('acceptor'));
-  const laggards = acceptors.filter(({ id }) =>
+  const { acceptors } = survey;
+  const laggards = acceptors.filter((id) =>
     isLower(survey.nodes.get(id)?.start.firstAcceptorBallot),
   );
   return laggards.length > acceptors.length / 2;

@@ -69,9 +69,7 @@ export class StartSigns {
 
   /** True if most acceptors' log files start in mid-run, which shows that the files were cut. */
   get areMostMidRun(): boolean {
-    const starts = this.header.nodes.flatMap(({ id, roles }) =>
-      roles.includes('acceptor') ? (this.survey.nodes.get(id)?.start ?? []) : [],
-    );
+    const starts = this.survey.acceptors.flatMap((id) => this.survey.nodes.get(id)?.start ?? []);
     const midRunStarts = starts.filter((start) => this.isMidRun(start) || start.opening.skipsAhead);
     return midRunStarts.length > starts.length / 2;
   }

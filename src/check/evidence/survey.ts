@@ -69,6 +69,7 @@ function slotOpeningKinds({ complete }: TraceHeader, witnessedKinds: readonly st
 }
 
 export class Survey {
+  readonly acceptors: readonly string[];
   readonly kinds = new Set<string>();
   readonly nodes = new Map<string, NodeSurvey>();
   /**
@@ -100,12 +101,16 @@ export class Survey {
     const order = ballotOrder(header);
     this.compareBallots = (a, b) => order.compare(a, b);
     this.isInitialBallot = (ballot) => isInitialBallot(header, ballot);
-    const acceptors = header.nodes.filter(({ roles }) => roles.includes('acceptor'));
+    this.acceptors = header.nodes.flatMap(({ id, roles }) =>
+      roles.includes('acceptor') ? id : [],
+    );
     this.traceStart = new LogStart(this.compareBallots, {
       slotOpeningKinds: slotOpeningKinds(header, ['accept', 'accepted']),
       // If members change, a majority of the header's nodes may never have been voters.
       witnessCount:
-        header.activation === undefined ? Math.floor(acceptors.length / 2) + 1 : acceptors.length,
+        header.activation === undefined
+          ? Math.floor(this.acceptors.length / 2) + 1
+          : this.acceptors.length,
       isInitialBallot: this.isInitialBallot,
     });
     this.nodeOpeningRules = {

@@ -12,7 +12,6 @@ import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Analysis } from '../types/analysis.js';
-import { impactOfSearch } from '../types/analysis.js';
 import { withProbableCause } from '../types/analysis.js';
 import type { CheckOptions } from '../types/result.js';
 import { createImpactBudget } from '../types/result.js';
@@ -155,7 +154,7 @@ function withoutGuessedViolations(analysis: Analysis, options: CheckOptions): An
     findings: otherFindings,
     first: otherFindings.find(({ severity }) => severity === 'deviation'),
     consequence: undefined,
-    impact: impactOfSearch(undefined),
+    impact: 'harmless',
     unresolved: [
       ...analysis.unresolved,
       ...guessedFindings.map((finding) => ({ finding, resolution: UNLOGGED_PROPOSAL, count: 1 })),
