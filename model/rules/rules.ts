@@ -1,10 +1,12 @@
 /**
  * The catalogue of rules, with the severity of violating each. Ids are never reused, and
  * spec/synod.md is normative. The guards are in acceptor-rules.ts, `model/leader.ts`,
- * cluster-rules.ts, log-rules.ts and unlogged-step-rules.ts.
+ * cluster-rules.ts, log-rules.ts and unlogged-step-rules.ts. attributes.ts states which evidence
+ * each rule depends on.
  */
 import { isFinished } from '../draft.js';
 import { SERVICE_RULES } from './service-rules.js';
+import type { WholeLogRuleId } from './whole-log-rules.js';
 import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from './whole-log-rules.js';
 
 /**
@@ -34,19 +36,19 @@ export const severityRankOf = (severity: Severity): SeverityRank => SEVERITY_RAN
 /** Returns true if violating a rule of this severity is, or may lead to, a disagreement. */
 export const isSafetySeverity = (severity: Severity): boolean => severityRankOf(severity) === 0;
 
-export interface Rule {
-  readonly id: string;
+export interface Rule<Id extends string = string> {
+  readonly id: Id;
   readonly severity: Severity;
   readonly sentence: string;
 }
 
-const rule = (severity: Severity, id: string, sentence: string): Rule => ({
+const rule = <Id extends string>(severity: Severity, id: Id, sentence: string): Rule<Id> => ({
   id,
   severity,
   sentence,
 });
 
-const ALL_WITH_DRAFTS: readonly Rule[] = [
+const ALL_WITH_DRAFTS = [
   rule(
     'safety',
     'promise-kept',
@@ -160,6 +162,21 @@ export const LINEARIZABILITY_RULE: Rule = rule(
     'effect at one instant between its call and its return.',
 );
 
+const EVERY_RULE: readonly Rule[] = [
+  ...ALL_WITH_DRAFTS,
+  LINEARIZABILITY_RULE,
+  ...WHOLE_LOG_RULES,
+  ...MEMBERSHIP_RULES,
+  ...SERVICE_RULES,
+];
+
+/** The id of a rule of single-decree Paxos or Multi-Paxos. */
+export type PaxosRuleId = (typeof ALL_WITH_DRAFTS)[number]['id'];
+
+/** The id of a rule of any protocol family. */
+export type RuleId =
+  PaxosRuleId | WholeLogRuleId | (typeof SERVICE_RULES)[number]['id'] | 'linearizable';
+
 export const RULES: readonly Rule[] = ALL_WITH_DRAFTS.filter(isFinished);
 
 /** The ids of all rules that traces are checked against, including unfinished rules. */
@@ -167,13 +184,7 @@ export const CHECKED_RULE_IDS: readonly string[] = ALL_WITH_DRAFTS.map(({ id }) 
 
 /** Finds a rule by id, even an unfinished one. Throws if there is no such rule. */
 export function ruleNamed(id: string): Rule {
-  const match = [
-    ...ALL_WITH_DRAFTS,
-    LINEARIZABILITY_RULE,
-    ...WHOLE_LOG_RULES,
-    ...MEMBERSHIP_RULES,
-    ...SERVICE_RULES,
-  ].find((candidate) => candidate.id === id);
+  const match = EVERY_RULE.find((candidate) => candidate.id === id);
   if (match === undefined) throw new Error(`There is no rule named "${id}".`);
   return match;
 }

@@ -3,7 +3,7 @@
  * define. They need optional events, so a result lists one of them only if the trace exercised it.
  */
 
-const rule = (severity: 'consensus' | 'safety', id: string, sentence: string) => ({
+const rule = <Id extends string>(severity: 'consensus' | 'safety', id: Id, sentence: string) => ({
   id,
   severity,
   sentence,

@@ -4,7 +4,11 @@
  * and `restart-remembers` rules.
  */
 
-const rule = (id: string, sentence: string) => ({ id, severity: 'safety' as const, sentence });
+const rule = <Id extends string>(id: Id, sentence: string) => ({
+  id,
+  severity: 'safety' as const,
+  sentence,
+});
 
 export const WHOLE_LOG_RULES = [
   rule(
@@ -75,3 +79,5 @@ export const MEMBERSHIP_RULES = [
     'A node must not use a configuration earlier than the protocol activates it.',
   ),
 ];
+
+export type WholeLogRuleId = (typeof WHOLE_LOG_RULES | typeof MEMBERSHIP_RULES)[number]['id'];

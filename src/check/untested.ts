@@ -3,6 +3,7 @@
  * little to check them. A result would otherwise not mention most of them. rules/unlogged.ts does the
  * same for the rules of one consensus instance.
  */
+import type { RuleId } from '../../model/rules/rules.js';
 import { traceProfileOf } from '../trace/wire/profiles.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { BlindSpots } from './evidence/blind-spots.js';
@@ -11,7 +12,7 @@ import type { Analysis } from './types/analysis.js';
 type EventKind = TraceEvent['kind'];
 
 interface Requirement {
-  readonly rule: string;
+  readonly rule: RuleId;
   /** The rule applies if the trace has an event of this kind. */
   readonly trigger: EventKind;
   /** Some violations go unnoticed unless these kinds are complete. */

@@ -3,12 +3,12 @@
  * the prerequisite later in the trace. A match means that the lines are out of order or that the
  * prerequisite happened too late.
  */
+import { attributesOf } from '../../../model/rules/attributes.js';
 import { minimizeList } from '../../base/minimize.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { CompiledTrace } from '../rules/compile.js';
 import type { Finding } from '../rules/finding.js';
 import { findViolations } from './contradiction.js';
-import { PREREQUISITE_KINDS_BY_RULE } from '../rules/unlogged.js';
 
 /**
  * Traces with more than MAX_EVENTS events are not searched for late prerequisites. At most
@@ -28,9 +28,9 @@ export function findLatePrerequisites(
   finding: Finding,
 ): readonly number[] {
   const { events } = compiledTrace.trace;
-  const kinds = PREREQUISITE_KINDS_BY_RULE[finding.rule];
+  const kinds: readonly string[] = attributesOf(finding.rule)?.needs?.prerequisites ?? [];
   const findingIndex = events.findIndex(({ line }) => line === finding.line);
-  if (kinds === undefined || findingIndex < 0 || events.length > MAX_EVENTS) return [];
+  if (kinds.length === 0 || findingIndex < 0 || events.length > MAX_EVENTS) return [];
   const isCandidate = ({ event }: TracedEvent): boolean =>
     kinds.includes(event.kind) &&
     (finding.rule !== 'promise-reports-highest-vote' || event.at === finding.at);

@@ -4,6 +4,7 @@
  */
 import type { Guard } from '../../../model/guard.js';
 import { allows, blockedBy } from '../../../model/guard.js';
+import type { RuleId } from '../../../model/rules/rules.js';
 import { CHECKED_RULE_IDS, ruleNamed } from '../../../model/rules/rules.js';
 import type { Vote } from '../../../model/types.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
@@ -34,7 +35,7 @@ export interface CheckerContext<T extends SymbolTable = SymbolTable> {
    * If this callback is set, it is called for every violation and no finding is built. It serves
    * callers that only need to know whether a rule is violated.
    */
-  readonly suspect?: (rule: string, line: number) => void;
+  readonly suspect?: (rule: RuleId, line: number) => void;
   /**
    * A callback that receives each new finding and the events that would have prevented it. It runs
    * before the offending event changes the state.
@@ -68,7 +69,7 @@ export const createCheckerContext = <T extends SymbolTable>(symbols: T): Checker
 });
 
 /** Increments the number of times that the trace has exercised the rule. */
-export const markExercised = ({ exercised }: CheckerContext, ruleId: string): void =>
+export const markExercised = ({ exercised }: CheckerContext, ruleId: RuleId): void =>
   void (exercised[ruleId]! += 1);
 
 /**
@@ -78,7 +79,7 @@ export const markExercised = ({ exercised }: CheckerContext, ruleId: string): vo
  */
 export function checkRule<C>(
   checker: CheckerContext,
-  ruleId: string,
+  ruleId: RuleId,
   guard: Guard<C>,
   context: C,
   isExercised: boolean,

@@ -8,6 +8,7 @@
  * one pass over the stored justifications. Proposals are treated independently; diagnosis/explain
  * searches for a whole run where that is not enough. Tested in src/check/hidden.slow.test.ts.
  */
+import type { RuleId } from '../../../model/rules/rules.js';
 import type { Justification, AdoptionCase } from '../../../model/justification.js';
 import { narrowByVote, hasJustification, withoutPromise } from '../../../model/justification.js';
 import type { Guard } from '../../../model/guard.js';
@@ -26,13 +27,13 @@ import { anyPhase2Event } from './prerequisites.js';
  * condition is reported as its own rule.
  */
 const JUSTIFICATION_RULES: readonly (readonly [
-  ruleId: string,
+  ruleId: RuleId,
   guard: Guard<{
     readonly justification: Justification;
     readonly quorums: CheckerContext['state']['quorums'];
   }>,
 ])[] = Object.entries(hasJustification).map(([ruleId, conjunct]) => [
-  ruleId,
+  ruleId as RuleId,
   { [ruleId]: conjunct },
 ]);
 

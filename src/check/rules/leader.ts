@@ -1,4 +1,5 @@
 /** Checks the prepares and proposals of leaders, including unlogged proposals that votes imply. */
+import type { RuleId } from '../../../model/rules/rules.js';
 import { ballotOwned } from '../../../model/rules/cluster-rules.js';
 import type { Guard } from '../../../model/guard.js';
 import { allows } from '../../../model/guard.js';
@@ -336,7 +337,7 @@ function hiddenPromises(
 
 /** A rule to check, and whether earlier events could make it fail. */
 interface ApplicableRule {
-  readonly id: string;
+  readonly id: RuleId;
   readonly isExercised: boolean;
 }
 

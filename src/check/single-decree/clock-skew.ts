@@ -4,6 +4,7 @@
  * violations may be artefacts of the wrong order. Clock skew does not affect the order of each
  * node's own events.
  */
+import { hasTrait } from '../../../model/rules/attributes.js';
 import type { PartEvent } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
 import type { Analysis, UnresolvedFinding } from '../types/analysis.js';
@@ -18,9 +19,6 @@ import { compileTrace } from '../rules/compile.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import { analyzeDecision } from './decision.js';
-
-/** The rules that are violated when a node answers a message that has not been sent yet. */
-const CAUSALITY_RULES: ReadonlySet<string> = new Set(['vote-has-proposal', 'promise-has-prepare']);
 
 /** Traces with more events than this limit are not reordered to correct clock skew. */
 const MAX_EVENTS = 20_000;
@@ -156,7 +154,7 @@ function findPrematureUse(finding: Finding, { events }: Trace): PrematureUse[] {
   const { rule, at, line, later = [] } = finding;
   const sendEvent = events.find((tracedEvent) => tracedEvent.line === later[0]);
   if (
-    !CAUSALITY_RULES.has(rule) ||
+    !hasTrait(rule, 'causality') ||
     sendEvent === undefined ||
     at === undefined ||
     sendEvent.event.at === at

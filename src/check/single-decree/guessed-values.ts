@@ -1,11 +1,12 @@
 /** Separates what a trace shows from what follows only from the guessed values of its ballots. */
+import { hasTrait } from '../../../model/rules/attributes.js';
 import type { Trace } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { Resolution } from '../evidence/resolution.js';
 import type { Finding } from '../rules/finding.js';
 import { BallotValueGuesser } from './ballot-values.js';
 import { asLogged } from './infer-fields.js';
-import { VALUE_RULES, votesOf } from './partial-events.js';
+import { votesOf } from './partial-events.js';
 
 /** Explains a finding by a proposal whose value the trace does not show. */
 export const UNLOGGED_PROPOSAL: Resolution = {
@@ -15,7 +16,7 @@ export const UNLOGGED_PROPOSAL: Resolution = {
 
 /** A reported value can stand for a quorum of promises, so `accept-has-quorum` depends on values. */
 export const dependsOnValues = ({ rule }: Finding): boolean =>
-  VALUE_RULES.includes(rule) || rule === 'accept-has-quorum';
+  hasTrait(rule, 'compares-values') || rule === 'accept-has-quorum';
 
 /** Returns false if all ballots and decisions have one value, because no other guess fits better. */
 export function mayHaveWrongGuess({ events, supposed }: Trace): boolean {

@@ -2,6 +2,7 @@
  * For each definite violation in one consensus instance, searches for a continuation of the run
  * that violates agreement or validity.
  */
+import { hasTrait } from '../../../model/rules/attributes.js';
 import type { Limits } from '../evidence/limits.js';
 import { limitOf } from '../evidence/limits.js';
 import type { ImpactSearchBudget } from '../types/result.js';
@@ -16,8 +17,6 @@ import { isSafetyFinding } from '../rules/finding.js';
 import { checkEvent } from '../rules/check-event.js';
 import { isReplyWithoutValue, unrequestedValues } from '../rules/learner.js';
 import { AMNESIA_IMPACT } from '../diagnosis/amnesia.js';
-
-const BELOW_PROMISE_RULES: ReadonlySet<string> = new Set(['promise-kept', 'promise-monotone']);
 
 export class ImpactSearch {
   /** The violation with the worst impact so far. The earliest one wins a tie. */
@@ -143,7 +142,7 @@ export class ImpactSearch {
     because: [promiseLine = 0],
   }: Finding): boolean {
     const { header, events } = this.checker.symbols.trace;
-    if (!BELOW_PROMISE_RULES.has(rule) || header.durable === 'none') return false;
+    if (!hasTrait(rule, 'below-promise') || header.durable === 'none') return false;
     const crashesAndRestarts = events.filter(
       (tracedEvent) =>
         tracedEvent.line > promiseLine &&

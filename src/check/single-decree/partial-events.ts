@@ -2,6 +2,7 @@
  * Handles partially logged events, which omit a value or the vote that a promise reports. Rules
  * that depend on the omitted fields do not count towards rule coverage.
  */
+import { attributesOf, hasTrait } from '../../../model/rules/attributes.js';
 import type { TraceAssumptions } from '../../trace/trace.js';
 import type { BallotToken, ReportedVote, TraceEvent } from '../../trace/wire/wire.js';
 import { ordinaryVotes } from '../../trace/wire/promise-votes.js';
@@ -82,60 +83,17 @@ export function isPartiallyLogged(event: TraceEvent): boolean {
   }
 }
 
-/**
- * For each kind of event, the rules that cannot really be checked if the event omits its value or
- * reported vote.
- */
-const AFFECTED_RULES_BY_KIND: Readonly<Partial<Record<TraceEvent['kind'], readonly string[]>>> = {
-  accept: ['one-value-per-ballot', 'accept-takes-highest-vote', 'validity'],
-  accepted: ['vote-has-proposal', 'one-vote-per-ballot', 'validity'],
-  chosen: ['decision-has-quorum', 'decision-stable', 'agreement', 'validity'],
-  decided: ['decision-has-quorum', 'decision-stable', 'agreement', 'validity'],
-  promise: [
-    'promise-reports-highest-vote',
-    'promise-covers-slots',
-    'one-vote-per-ballot',
-    'vote-has-proposal',
-  ],
-  restart: ['restart-remembers', 'one-vote-per-ballot', 'vote-has-proposal'],
-  state: ['restart-remembers', 'one-vote-per-ballot', 'vote-has-proposal'],
-};
-
-/** The rules that compare the values of ballots. */
-export const VALUE_RULES = [
-  'agreement',
-  'validity',
-  'accept-takes-highest-vote',
-  'one-value-per-ballot',
-  'one-vote-per-ballot',
-  'vote-has-proposal',
-  'decision-has-quorum',
-  'decision-stable',
-  'applied-is-decided',
-];
-
-/** The rules that depend on promises. */
-const PROMISE_RULES = [
-  'promise-kept',
-  'promise-reports-highest-vote',
-  'promise-covers-slots',
-  'accept-has-quorum',
-  'accept-takes-highest-vote',
-  'restart-remembers',
-];
-
 export class OmissionCounter {
   /** The number of partially logged events. */
   partialEventCount = 0;
-  private readonly assumedExerciseCounts = new Map<string, number>();
+  private readonly partialCountByKind = new Map<string, number>();
 
   recordEvent(event: TraceEvent): void {
     if (!isPartiallyLogged(event)) return;
     this.partialEventCount += 1;
     // A promise without a slot exercises the rules once in every slot.
     const count = event.kind === 'promise' && event.slot === undefined ? Infinity : 1;
-    for (const rule of AFFECTED_RULES_BY_KIND[event.kind] ?? [])
-      this.assumedExerciseCounts.set(rule, (this.assumedExerciseCounts.get(rule) ?? 0) + count);
+    this.partialCountByKind.set(event.kind, (this.partialCountByKind.get(event.kind) ?? 0) + count);
   }
 
   /**
@@ -147,17 +105,19 @@ export class OmissionCounter {
     { values, promises, earlyEnd }: Omit<TraceAssumptions, 'isOpen'>,
     violatedRules: ReadonlySet<string>,
   ): ExerciseCounts {
-    const unverifiedRules = new Set([
-      ...(values ? VALUE_RULES : []),
-      ...(promises ? PROMISE_RULES : []),
-      ...(earlyEnd === true ? ['accept-has-quorum'] : []),
-    ]);
-    const adjustedCount = (rule: string, count: number): number =>
-      violatedRules.has(rule)
-        ? count
-        : unverifiedRules.has(rule)
-          ? 0
-          : Math.max(0, count - (this.assumedExerciseCounts.get(rule) ?? 0));
+    const isUnverified = (rule: string): boolean =>
+      (values && hasTrait(rule, 'compares-values')) ||
+      (promises && hasTrait(rule, 'uses-promises')) ||
+      (earlyEnd === true && rule === 'accept-has-quorum');
+    const assumedCount = (rule: string): number =>
+      (attributesOf(rule)?.reads ?? []).reduce(
+        (sum, kind) => sum + (this.partialCountByKind.get(kind) ?? 0),
+        0,
+      );
+    const adjustedCount = (rule: string, count: number): number => {
+      if (violatedRules.has(rule)) return count;
+      return isUnverified(rule) ? 0 : Math.max(0, count - assumedCount(rule));
+    };
     return Object.fromEntries(
       Object.entries(exerciseCounts).map(([rule, count]) => [rule, adjustedCount(rule, count)]),
     );

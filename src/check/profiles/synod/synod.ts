@@ -1,4 +1,5 @@
 /** The check profile for single-decree Paxos. */
+import { hasTrait } from '../../../../model/rules/attributes.js';
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { Analysis } from '../../types/analysis.js';
@@ -31,13 +32,6 @@ export const synodProfile: CheckProfile = {
   orderedTraceOf: ({ trace }) => asLogged(trace),
 };
 
-/** The single-decree rules that a register violates by design, because its value may change. */
-const FIXED_VALUE_RULES: ReadonlySet<string> = new Set([
-  'agreement',
-  'accept-takes-highest-vote',
-  'decision-stable',
-]);
-
 /**
  * Flags a failing single-decree trace that would pass as a register, so that the report can suggest
  * the `register` profile. A register that is wrongly declared single-decree appears to choose
@@ -47,7 +41,7 @@ function withRegisterHint(analysis: Analysis, context: CheckContext): Analysis {
   const { trace, impact, findings } = analysis;
   if (impact !== 'counterexample' || context.blindSpots.trust === 'harness') return analysis;
   if (
-    !findings.filter(isSafetyFinding).every(({ rule }) => FIXED_VALUE_RULES.has(rule)) ||
+    !findings.filter(isSafetyFinding).every(({ rule }) => hasTrait(rule, 'fixed-value')) ||
     !looksLikeRegister(trace.events)
   )
     return analysis;

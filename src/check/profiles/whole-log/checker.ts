@@ -1,4 +1,5 @@
 /** Checks the events of a whole-log trace as they arrive, without keeping them. */
+import { wholeLogAttributesOf } from '../../../../model/rules/whole-log-attributes.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { ImpactSearchBudget, WholeLogImpact } from '../../types/result.js';
@@ -9,7 +10,6 @@ import { confirmedFindings, WholeLogCheckerState } from './state.js';
 import { withMinimalCauses } from './minimal-causes.js';
 import { findImpactAt } from './impact.js';
 import { checkWholeLogEvent } from './check-event.js';
-import { EXERCISING_KIND, REQUIRED_KINDS } from './symbols.js';
 import type { Analysis } from '../../types/analysis.js';
 import { impactOfSearch, withProbableCause } from '../../types/analysis.js';
 import type { CheckContext } from '../../types/profile.js';
@@ -28,12 +28,6 @@ interface FindingImpact {
   readonly finding: WholeLogFinding;
   readonly safetyImpact: WholeLogImpact;
 }
-
-const PROMISE_RULES: ReadonlySet<string> = new Set([
-  'promise-is-highest',
-  'one-promise-per-ballot',
-  'vote-keeps-promise',
-]);
 
 const IMPACT_WITH_UNKNOWN_LOGS: WholeLogImpact = {
   kind: 'unknown',
@@ -111,7 +105,7 @@ export class WholeLogChecker {
       this.context.options.limits,
     );
     const mayHaveForgotten =
-      PROMISE_RULES.has(rule) &&
+      wholeLogAttributesOf(rule).breaksPromise === true &&
       this.unreportedRestarts.get(event.at) === this.checkerState.node(event.at).promisedBallot;
     return safetyImpact.kind === 'none' && mayHaveForgotten ? AMNESIA_IMPACT : safetyImpact;
   }
@@ -182,15 +176,12 @@ export class WholeLogChecker {
       inferredKinds: ['promise', 'accept', 'accepted'].filter(
         (kind) => !seenKinds.has(kind) || !this.checkerState.symbols.isComplete(kind),
       ),
-      lacking: notTested
-        .map((rule) => ({
-          rule,
-          kinds: seenKinds.has(EXERCISING_KIND[rule] ?? '')
-            ? REQUIRED_KINDS[rule]!.filter((kind) => !seenKinds.has(kind))
-            : [],
-        }))
-        .filter((entry) => entry.kinds.length > 0),
-
+      lacking: notTested.flatMap((rule) => {
+        const { needs, trigger = '' } = wholeLogAttributesOf(rule);
+        return needs !== null && seenKinds.has(trigger) && !seenKinds.has(needs)
+          ? { rule, kinds: [needs] }
+          : [];
+      }),
       unexplained: new Map(),
       ...(worstImpact !== undefined && {
         whole: {

@@ -7,6 +7,8 @@
  * finding about log contents. New findings of that kind are unresolved until all voters have
  * voted for new entries of one leader, which determines their logs again.
  */
+import type { Source } from '../../../../model/rules/whole-log-attributes.js';
+import { wholeLogAttributesOf } from '../../../../model/rules/whole-log-attributes.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { membersOf } from '../../../../model/quorum.js';
 import { isLogPrefixOf } from '../../../../model/whole-log/whole-log.js';
@@ -17,8 +19,6 @@ import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
 import { resolveFinding } from '../../evidence/resolution.js';
 import type { BlindSpot } from '../../evidence/types.js';
-import type { Source } from './basis.js';
-import { KINDS_BY_SOURCE, sourcesOf } from './basis.js';
 import type { ViolationDetails, WholeLogCheckerState, WholeLogFinding } from './state.js';
 import { describeMissingEvents, VoteProgress } from './missing.js';
 import { UnseenChanges } from './membership/unseen-changes.js';
@@ -26,13 +26,15 @@ import type { BallotState } from './ballot-states.js';
 import { omittedField } from './reconstruction/logs.js';
 import { toComparableLogs } from './shared-log.js';
 
-/** The rules whose unresolved findings show entries that no logged `accept` accounts for. */
-const UNSEEN_ENTRY_RULES: ReadonlySet<string> = new Set([
-  'vote-has-accept',
-  'promise-reports-log',
-  'activation-is-due',
-  'snapshot-is-chosen',
-]);
+/** The event kinds from which the checker derives each source. */
+const KINDS_BY_SOURCE: Readonly<Record<Source, readonly string[]>> = {
+  promises: ['promise'],
+  proposals: ['accept'],
+  logs: ['accept', 'accepted'],
+  'own-log': ['snapshot'],
+  configuration: ['configure'],
+  prerequisite: [],
+};
 
 /**
  * The reasons for suspecting missing events that may cease to apply before the trace ends. A node
@@ -127,7 +129,8 @@ export class WholeLogClassifier {
     details: ViolationDetails,
   ): boolean {
     const { countedAcceptors = 0, isConfirmedBy } = details;
-    const sources = this.withImpliedSources(details.sources ?? sourcesOf(finding.rule));
+    const attributes = wholeLogAttributesOf(finding.rule);
+    const sources = this.withImpliedSources(details.sources ?? attributes.sources);
     const { mayLackEvents } = this.blindSpots;
     const resolveAgain =
       mayLackEvents && sources.includes('prerequisite')
@@ -169,7 +172,7 @@ export class WholeLogClassifier {
       this.checkerState.hasGuessedEntries = true;
       if (finding.missingKinds.length === 0) this.addPendingBlindSpots(resolution.blindSpots);
     }
-    if (UNSEEN_ENTRY_RULES.has(finding.rule))
+    if (attributes.showsUnseenEntries === true)
       this.unseenChanges.hideEntriesOf(tracedEvent.event, resolution.blindSpots);
     const key = JSON.stringify([finding.rule, finding.missingKinds, resolution]);
     const existingGroup = this.unresolvedFindingGroups.get(key);
@@ -567,7 +570,9 @@ export class WholeLogClassifier {
       const resolution = this.checkerState.definiteFindings.has(finding)
         ? undefined
         : (this.reclassifiers.get(finding)?.() ??
-          (sourcesOf(finding.rule).includes('logs') ? inheritedResolution : undefined));
+          (wholeLogAttributesOf(finding.rule).sources.includes('logs')
+            ? inheritedResolution
+            : undefined));
       if (resolution === undefined) definiteFindings.push(finding);
       else unresolvedFindings.push({ finding, resolution, count: 1 });
       if (resolution !== undefined)

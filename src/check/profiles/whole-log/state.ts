@@ -3,10 +3,13 @@
  * acceptors.ts, leaders.ts and learners.ts check each event against it and then apply the event,
  * valid or not.
  */
+import type { Source } from '../../../../model/rules/whole-log-attributes.js';
+import { wholeLogAttributesOf } from '../../../../model/rules/whole-log-attributes.js';
 import type { Guard } from '../../../../model/guard.js';
 import { allows, blockedBy } from '../../../../model/guard.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setOf } from '../../../../model/quorum.js';
+import type { RuleId } from '../../../../model/rules/rules.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
 import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
@@ -16,7 +19,6 @@ import { NO_BALLOT } from '../../../../model/types.js';
 import type { RestartEvent, TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import type { BlindSpot } from '../../evidence/types.js';
 import type { Finding } from '../../rules/finding.js';
-import type { Source } from './basis.js';
 import type { ChosenLog } from './ballot-states.js';
 import { BallotStates } from './ballot-states.js';
 import { Membership } from './membership/membership.js';
@@ -24,7 +26,7 @@ import type { SharedLog } from './shared-log.js';
 import { logPrefix, endOfSharedLog, SharedLogFactory } from './shared-log.js';
 import type { StatedLength } from './stated/stated-logs.js';
 import { StatedLogs } from './stated/stated-logs.js';
-import { REQUIRED_KINDS, WholeLogSymbols } from './symbols.js';
+import { WholeLogSymbols } from './symbols.js';
 
 export interface NodeState {
   promisedBallot: Ballot;
@@ -60,7 +62,7 @@ export type WholeLogFinding = Finding & { readonly missingKinds: readonly string
 
 /**
  * How far a finding is proven. By default, it is definite only if the trace completely shows the
- * sources that basis.ts lists for its rule.
+ * sources that whole-log-attributes.ts lists for its rule.
  */
 export interface Proof {
   /** True if the finding follows from logged fields alone, so that no missing event can explain it. */
@@ -181,9 +183,8 @@ export class WholeLogCheckerState {
       isDefinite = false,
       severity = ruleNamed(rule).severity,
     } = details;
-    const missingKinds = isDefinite
-      ? []
-      : (REQUIRED_KINDS[rule] ?? []).filter((kind) => !this.seenKinds.has(kind));
+    const { needs } = wholeLogAttributesOf(rule);
+    const missingKinds = isDefinite || needs === null || this.seenKinds.has(needs) ? [] : [needs];
     this.countExercised(rule, missingKinds.length === 0 ? 1 : 0);
     const finding: WholeLogFinding = {
       line: this.line,
@@ -216,7 +217,7 @@ export class WholeLogCheckerState {
    * Call it when logged fields alone prove a violation of the rule. Returns true if the violation
    * needs no finding, because the rule has one, which is now definite.
    */
-  confirmReported(rule: string): boolean {
+  confirmReported(rule: RuleId): boolean {
     const ofRule = this.findings.filter((finding) => finding.rule === rule);
     if (ofRule.some((finding) => this.definiteFindings.has(finding))) return true;
     const current = ofRule.find(({ line }) => line === this.line);

@@ -71,37 +71,3 @@ export class WholeLogSymbols {
   readonly isComplete = (kind: string): boolean =>
     (this.header.complete as readonly string[]).includes(kind);
 }
-
-/**
- * The event kinds that each whole-log rule needs. A rule cannot be checked in a trace that contains
- * none of its kinds.
- */
-export const REQUIRED_KINDS: Readonly<Record<string, readonly string[]>> = {
-  'leader-has-quorum': ['promise'],
-  'adopts-most-up-to-date': ['promise'],
-  'promise-reports-log': ['accepted'],
-  'vote-has-accept': ['accept'],
-  'vote-keeps-log': ['accept'],
-  'chosen-has-votes': ['accepted'],
-  'decided-is-chosen': ['accepted'],
-  'vote-cuts-stale-tail': ['accept'],
-  'one-change-at-a-time': ['accepted'],
-  'commit-before-change': ['accepted'],
-  'snapshot-is-chosen': ['accepted'],
-  'snapshot-keeps-log': ['accepted'],
-  'trim-is-chosen': ['accepted'],
-  'reply-is-chosen': ['accepted'],
-  'applied-is-decided': ['accepted'],
-};
-
-/** The event kind that exercises each rule. */
-export const EXERCISING_KIND: Readonly<Record<string, string>> = {
-  'leader-has-quorum': 'accept',
-  'adopts-most-up-to-date': 'accept',
-  'promise-reports-log': 'promise',
-  'vote-has-accept': 'accepted',
-  'vote-keeps-log': 'accepted',
-  'vote-cuts-stale-tail': 'accepted',
-  'chosen-has-votes': 'chosen',
-  'decided-is-chosen': 'decided',
-};

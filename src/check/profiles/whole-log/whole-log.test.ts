@@ -1,3 +1,4 @@
+import { wholeLogAttributesOf } from '../../../../model/rules/whole-log-attributes.js';
 import { describe, expect, it } from 'vitest';
 import { WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
 import type { Stamp } from '../../../../model/whole-log/whole-log.js';
@@ -5,7 +6,6 @@ import { check, checkNodeTraces } from '../../testing/harness.js';
 import { shrink } from '../../shrink.js';
 import { readTraces } from '../../../index.js';
 import type { Trace } from '../../../trace/trace.js';
-import { sourcesOf } from './basis.js';
 import { RECONSTRUCTED_KINDS } from './testing/scripts.js';
 
 type Line = Readonly<Record<string, unknown>>;
@@ -225,7 +225,7 @@ describe('whole-log traces', () => {
     async (rule, line, stamp, events) => {
       // Complete promises would keep every election in the trace, whichever rule is violated.
       const complete = RECONSTRUCTED_KINDS.filter(
-        (kind) => kind !== 'promise' || sourcesOf(rule).includes('promises'),
+        (kind) => kind !== 'promise' || wholeLogAttributesOf(rule).sources.includes('promises'),
       );
       const minimizedTrace = shrink(
         await parseTrace([header(stamp, { events: events.length, complete }), ...events]),
@@ -246,7 +246,7 @@ describe('whole-log traces', () => {
 
   it('has a violating run for every rule', () => {
     expect([...VIOLATIONS.map(([rule]) => rule), 'leader-has-chosen'].sort()).toEqual(
-      WHOLE_LOG_RULES.map(({ id }) => id)
+      WHOLE_LOG_RULES.map(({ id }): string => id)
         .concat('restart-remembers')
         .sort(),
     );

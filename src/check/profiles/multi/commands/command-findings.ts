@@ -1,4 +1,5 @@
 /** Records the findings about commands, and which of them unlogged events could explain. */
+import type { RuleId } from '../../../../../model/rules/rules.js';
 import type { Guard } from '../../../../../model/guard.js';
 import { allows } from '../../../../../model/guard.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
@@ -35,7 +36,7 @@ interface Doubt {
 interface FirstLine {
   readonly at: string;
   /** The rules whose findings depend on that assumption if they cite the line. */
-  readonly rules: readonly string[];
+  readonly rules: readonly RuleId[];
 }
 
 export class CommandFindings {
@@ -53,7 +54,7 @@ export class CommandFindings {
 
   /** Checks a rule, and returns true if it is definitely violated. */
   check<C>(
-    rule: string,
+    rule: RuleId,
     guard: Guard<C>,
     guardContext: C,
     { at, line }: Site,

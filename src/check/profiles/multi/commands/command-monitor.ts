@@ -3,6 +3,7 @@
  * slot to slot, across restarts and snapshots; batches.ts checks the steps within a slot.
  * command-monitor.test.ts compares the verdicts with a simple reference.
  */
+import type { RuleId } from '../../../../../model/rules/rules.js';
 import { commandIsChosen, executedOnce } from '../../../../../model/rules/command-rules.js';
 import { appliedInOrder } from '../../../../../model/rules/log-rules.js';
 import type {
@@ -30,8 +31,8 @@ import { FirstSlots, MAX_GAP_SLOTS } from './first-slots.js';
 import { ProposedRequests } from './proposed-requests.js';
 
 /** The rules that can fail because a slot's first lines are missing. */
-const FIRST_STEP_RULES = ['batch-is-whole', 'same-commands'];
-const INFERRED_STEP_RULES = [...FIRST_STEP_RULES, 'executed-once'];
+const FIRST_STEP_RULES: readonly RuleId[] = ['batch-is-whole', 'same-commands'];
+const INFERRED_STEP_RULES: readonly RuleId[] = [...FIRST_STEP_RULES, 'executed-once'];
 
 /**
  * The lines of one slot at a replica that logs no `executed` events. They are checked when the
@@ -314,7 +315,7 @@ export class CommandMonitor {
    * Returns true if the replica may have handled commands before `site` without a line. If that
    * turns out only later, the findings of `rules` that cite the line become unresolved.
    */
-  private mayLackStart(replica: Replica, { at, line }: Site, rules: readonly string[]): boolean {
+  private mayLackStart(replica: Replica, { at, line }: Site, rules: readonly RuleId[]): boolean {
     if (replica.cursor !== undefined) return false;
     if (replica.hasLostLines || this.startsMidRun(at)) return true;
     const { firstLines } = this.findings;

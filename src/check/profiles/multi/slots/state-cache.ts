@@ -11,6 +11,7 @@
  * cleared when a trace-wide fact changes. streaming-checker.test.ts compares the results with and
  * without the cache.
  */
+import { hasTrait } from '../../../../../model/rules/attributes.js';
 import { isSafetySeverity, ruleNamed } from '../../../../../model/rules/rules.js';
 import type { Quorums } from '../../../../../model/quorum.js';
 import type { Ballot } from '../../../../../model/types.js';
@@ -401,7 +402,7 @@ export class SlotStateCache {
     values: string[],
   ): SlotTransition {
     const transition = this.runRules(sourceState, event, ballots, values, true);
-    return transition.suspectedRules.some((rule) => PHASE_1_RULES.has(rule))
+    return transition.suspectedRules.some((rule) => hasTrait(rule, 'phase-1'))
       ? this.runRules(sourceState, event, ballots, values, false)
       : transition;
   }
@@ -522,9 +523,3 @@ export function ballotsAfterTransition(
 const DEFAULT_MAX_ACTIVE_BALLOTS = 8;
 const MAX_UNSUMMED_TRANSITIONS = 10_000;
 const MIN_STATES_BEFORE_EVICTION = 10_000;
-/** The phase 1 rules, which apply to the leader of every ballot except the lowest. */
-const PHASE_1_RULES: ReadonlySet<string> = new Set([
-  'ballot-opened',
-  'accept-has-quorum',
-  'accept-takes-highest-vote',
-]);

@@ -1,4 +1,5 @@
 /** The slots of a replicated log in which a rule may be violated. Their events are examined in a second pass. */
+import { hasTrait } from '../../../../../model/rules/attributes.js';
 import { isSafetySeverity, ruleNamed } from '../../../../../model/rules/rules.js';
 import type { Ballot } from '../../../../../model/types.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
@@ -30,19 +31,6 @@ export interface CandidateViolation {
    */
   readonly epochs: number;
 }
-
-/**
- * The rules that are violated by a contradiction between logged events, so that no missing event
- * can explain the violation.
- */
-const CONTRADICTION_RULES: ReadonlySet<string> = new Set([
-  'agreement',
-  'decision-stable',
-  'one-value-per-ballot',
-  'one-vote-per-ballot',
-  'ballot-owned',
-  'configuration-of-slot',
-]);
 
 type SuspectTransition = Pick<SlotTransition, 'suspectedRules' | 'isCertain'> &
   Partial<Pick<SlotTransition, 'nextState'>>;
@@ -87,7 +75,7 @@ export class CandidateViolations {
       return false;
     const mayBeUnresolved =
       this.blindSpots?.mayLackEvents === true &&
-      !suspectedRules.some((suspectedRule) => CONTRADICTION_RULES.has(suspectedRule));
+      !suspectedRules.some((suspectedRule) => hasTrait(suspectedRule, 'contradiction'));
     const isViolation = isSerious && !mayBeUnresolved;
     const violationHistoryId = mayBeUnresolved
       ? this.historyId(

@@ -2,6 +2,7 @@
  * Analyses the selected slots of a replicated log, each as a separate instance of single-decree
  * Paxos.
  */
+import { hasTrait } from '../../../../../model/rules/attributes.js';
 import { limitOf } from '../../../evidence/limits.js';
 import type { Analysis } from '../../../types/analysis.js';
 import type { Explanation, ImpactSearchBudget } from '../../../types/result.js';
@@ -90,8 +91,7 @@ function toSlotAnalysis(
 }
 
 /** Returns false for the rules that are checked once for the whole trace rather than per slot. */
-export const isSlotFinding = ({ rule }: Finding): boolean =>
-  rule !== 'down-is-silent' && rule !== 'quorums-intersect';
+export const isSlotFinding = ({ rule }: Finding): boolean => !hasTrait(rule, 'whole-trace');
 
 /**
  * Attaches the slot to a finding. If a multi-slot promise omits the slot's vote, the violated rule

@@ -2,6 +2,7 @@
  * Checks the service that a whole-log protocol provides: snapshots, reads, replies and commands.
  * This file decides which entries an event refers to; monitors.ts applies the rules of `multi`.
  */
+import type { RuleId } from '../../../../../model/rules/rules.js';
 import { replyIsChosen } from '../../../../../model/rules/client-rules.js';
 import { PLAIN_NAMES } from '../../../../../model/types.js';
 import { decidedIsChosen } from '../../../../../model/whole-log/whole-log.js';
@@ -122,7 +123,7 @@ export class ServiceChecker {
   }
 
   /** Checks that the entry which the event names, in the node's own replicated log, is chosen. */
-  private checkEntryIsChosen(rule: string, event: TraceEvent): boolean {
+  private checkEntryIsChosen(rule: RuleId, event: TraceEvent): boolean {
     const slot = coveredLengthOf(event);
     if (slot === undefined) return false;
     const coverage = this.chosenPrefix.coverageOf(this.checkerState.node(event.at).log, slot);
