@@ -78,7 +78,7 @@ const lazyBuiltinsPlugin = {
 const CHUNK_GROUPS = [
   {
     name: 'start',
-    test: /node:|src.(base|cli.terminal.(exit-code|failure|paths|print|usage-error|version))/,
+    test: /node:|src.(base|cli.terminal.(failure|paths|print|usage-error|version))/,
   },
   { name: 'model', test: /\/model.(?!lease|mutants|refinement)/ },
   { name: 'trace-writing', test: /src.trace.(from-|write)/ },

@@ -12,7 +12,7 @@ import type { LogRecord } from '../map/records.js';
 import { TraceError } from '../trace/parse/errors.js';
 import { toPrintable } from '../trace/parse/show.js';
 import { listFilesRecursively, loadMap, openLogFiles } from './check/mapped.js';
-import { EXIT } from './terminal/exit-code.js';
+import { exitCodeOf } from '../base/exit-code.js';
 import { reportFailure } from './terminal/failure.js';
 import { withHelp } from './terminal/help.js';
 import { print } from './terminal/print.js';
@@ -123,7 +123,7 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
   for (const { count, step, sample } of likelySteps)
     print(`  ${String(count).padStart(8)}  ${step!.kind}?  ${toPrintable(sample.slice(0, 200))}`);
   for (const limit of limitationsOf(map.source)) print(`Note: ${toPrintable(limit)}`);
-  if (events === 0) process.exitCode = EXIT.nothingTested;
+  if (events === 0) process.exitCode = exitCodeOf({ isUntested: true });
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import { CommanderError } from '@commander-js/extra-typings';
 import { createProgram } from './cli.js';
-import { EXIT } from './terminal/exit-code.js';
+import { exitCodeOf } from '../base/exit-code.js';
 import { reportFailure } from './terminal/failure.js';
 import { goToUserFolder } from './terminal/paths.js';
 import { ignoreBrokenPipes } from './terminal/print.js';
@@ -46,9 +46,7 @@ export async function start(commandName: string | undefined): Promise<void> {
   } catch (error) {
     process.exitCode =
       error instanceof CommanderError
-        ? error.exitCode === 0
-          ? EXIT.conforms
-          : EXIT.usage
+        ? exitCodeOf({ error: error.exitCode === 0 ? undefined : 'usage' })
         : reportFailure(error);
   }
 }

@@ -18,7 +18,7 @@ import type { Run } from '../engine/counterexample/run.js';
 import { formatBounds } from '../report/explore/explore-report.js';
 import { describeRun } from '../report/text/run.js';
 import { count } from '../base/base.js';
-import { EXIT } from './terminal/exit-code.js';
+import { exitCodeOf } from '../base/exit-code.js';
 import { requireMutant } from './explore/exploration.js';
 import type { HelpPage } from './terminal/help.js';
 import { withHelp } from './terminal/help.js';
@@ -246,10 +246,10 @@ export const tourCommand = () =>
     HELP,
   ).action(async () => {
     try {
-      process.exitCode = (await runTour()) ? EXIT.conforms : EXIT.unsafe;
+      process.exitCode = exitCodeOf({ hasFailed: !(await runTour()) });
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
       console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
-      process.exitCode = EXIT.adapterFailed;
+      process.exitCode = exitCodeOf({ error: 'adapter' });
     }
   });

@@ -66,9 +66,9 @@ export function reporterFor(
     case 'junit':
       return junitReporter(strict);
     case 'sarif':
-      return sarifReporter(VERSION);
+      return sarifReporter(VERSION, strict);
     case 'github':
-      return githubReporter();
+      return githubReporter(strict);
     case 'html':
       return htmlReporter(VERSION, nextCommands);
   }

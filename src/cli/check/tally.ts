@@ -3,10 +3,11 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import { isInternalError } from '../../trace/parse/errors.js';
-import { EXIT, exitCodeOf } from '../terminal/exit-code.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import { isUntested } from '../../check/verdict.js';
+import type { TraceOutcome } from '../../report/check/problems.js';
+import { outcomeOfTrace } from '../../report/check/problems.js';
 
 export interface Tally {
   readonly verdicts: Record<Verdict, number>;
@@ -44,10 +45,7 @@ export const emptyTally = (): Tally => ({
 });
 
 /** The fields of one check result that are needed to count verdicts. */
-export interface TallyEntry {
-  readonly verdict: Verdict;
-  readonly isUntested: boolean;
-  readonly hasViolation: boolean;
+export interface TallyEntry extends TraceOutcome {
   /**
    * True if the trace is one key of an input that was split by key, such as one register of a
    * client history.
@@ -56,9 +54,7 @@ export interface TallyEntry {
 }
 
 export const toTallyEntry = (result: CheckResult): TallyEntry => ({
-  verdict: result.verdict,
-  isUntested: isUntested(result),
-  hasViolation: result.first !== undefined,
+  ...outcomeOfTrace(result),
   isPerKeyTrace:
     (result.evidence?.map !== undefined || result.evidence?.history === true) &&
     result.trace.header.id !== undefined,
@@ -81,18 +77,26 @@ export const countTraces = ({ verdicts }: Tally): number =>
 
 /**
  * Returns the exit code for a tally. `isComplete` is false if some traces may be missing, in which
- * case the check cannot pass.
+ * case the check cannot pass. One shard may be empty, but the shards together may not.
  */
-export function exitCodeForTally(tally: Tally, strict: boolean, isComplete = true): number {
+export function exitCodeForTally(
+  tally: Tally,
+  strict: boolean,
+  { isComplete = true, mayBeEmpty = true } = {},
+): number {
   const { verdicts, badFiles, untested, untestedKeys, violations, skippedWithEvents } = tally;
-  if (tally.internalErrors > 0) return EXIT.internalError;
-  if (verdicts.unsafe > 0) return EXIT.unsafe;
-  if (badFiles > 0) return EXIT.badInput;
-  if (violations > 0 && strict) return exitCodeOf('deviates', strict);
-  if (verdicts.inconclusive > untested || skippedWithEvents > 0 || !isComplete)
-    return EXIT.inconclusive;
+  const isInconclusive = verdicts.inconclusive > untested || skippedWithEvents > 0 || !isComplete;
   const isAnyTested = verdicts.conforms + verdicts.deviates > 0;
-  return untested > (isAnyTested ? untestedKeys : 0) ? EXIT.nothingTested : EXIT.conforms;
+  const isUntested = isAnyTested ? untested > untestedKeys : untested > 0 || !mayBeEmpty;
+  return exitCodeOf(
+    {
+      error: tally.internalErrors > 0 ? 'internal' : badFiles > 0 ? 'input' : undefined,
+      verdict: verdicts.unsafe > 0 ? 'unsafe' : isInconclusive ? 'inconclusive' : 'conforms',
+      hasViolation: violations > 0,
+      isUntested: !isInconclusive && isUntested,
+    },
+    strict,
+  );
 }
 
 /**

@@ -11,6 +11,9 @@ import {
   junitFormat,
   sarifFormat,
 } from '../../report/formats/subject-formats.js';
+import type { SubjectReport } from '../../report/formats/subject-report.js';
+import { outcomeOfSubject } from '../../report/formats/subject-report.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 import { adapterFile, subjectFailure, subjectReport } from './formats.js';
 import { readKnownFailures, applyKnownFailures } from './known-failures.js';
 
@@ -159,6 +162,7 @@ describe('known failures', () => {
     writeFileSync(path, text);
     return path;
   };
+  const exitCodeFor = (report: SubjectReport): number => exitCodeOf(outcomeOfSubject(report));
   const knownFailuresJson = (...ids: readonly string[]): string =>
     JSON.stringify({
       format: 'paxcheck-known-failures',
@@ -175,27 +179,25 @@ describe('known failures', () => {
       subjectReport(seedReport),
       readKnownFailures(writeListFile(knownFailuresJson(...violatedRules))),
     );
-    expect([fullMatch.areAllKnown, fullMatch.fixedRules]).toEqual([true, []]);
-    expect(fullMatch.report.findings.find(({ id }) => id === 'Agreement')!.issue).toBe(
-      `issue of ${fullMatch.report.findings[0]!.id}`,
+    expect(exitCodeFor(fullMatch)).toBe(0);
+    expect(fullMatch.findings.find(({ id }) => id === 'Agreement')!.issue).toBe(
+      `issue of ${fullMatch.findings[0]!.id}`,
     );
-    expect(xmlAttributes(junitFormat(true).report(fullMatch.report), 'failure')).toEqual([]);
-    expect(
-      applyKnownFailures(
-        subjectReport(seedReport),
-        readKnownFailures(writeListFile(knownFailuresJson(...violatedRules.slice(1)))),
-      ).areAllKnown,
-    ).toBe(false);
+    expect(xmlAttributes(junitFormat(true).report(fullMatch), 'failure')).toEqual([]);
+    const partialMatch = applyKnownFailures(
+      subjectReport(seedReport),
+      readKnownFailures(writeListFile(knownFailuresJson(...violatedRules.slice(1)))),
+    );
+    expect(exitCodeFor(partialMatch)).toBe(1);
   });
 
   it('are flagged as fixed when a listed rule is satisfied', () => {
-    expect(
-      applyKnownFailures(
-        subjectReport(correctReport),
-        readKnownFailures(writeListFile(knownFailuresJson('promise-kept'))),
-      ).fixedRules,
-    ).toEqual(['promise-kept']);
-    expect(applyKnownFailures(subjectReport(correctReport), new Map()).areAllKnown).toBe(false);
+    const report = applyKnownFailures(
+      subjectReport(correctReport),
+      readKnownFailures(writeListFile(knownFailuresJson('promise-kept'))),
+    );
+    expect(report.findings).toMatchObject([{ id: 'promise-kept', status: 'fixed' }]);
+    expect(exitCodeFor(report)).toBe(1);
   });
 
   it('must name existing rules or properties', () => {

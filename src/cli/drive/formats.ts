@@ -64,14 +64,14 @@ export function createFormatter({
     case 'junit':
       return junitFormat(strict);
     case 'sarif':
-      return sarifFormat(VERSION, file);
+      return sarifFormat(VERSION, file, strict);
     case 'github':
-      return githubFormat();
+      return githubFormat(strict);
     case 'html':
       return htmlFormat(VERSION);
     case 'badge':
     case 'badge-json':
-      return badgeFormat(format);
+      return badgeFormat(format, strict);
     default:
       return null;
   }
@@ -101,7 +101,7 @@ export function finishFormat(format: SubjectFormat | SubjectGithubFormat): void 
 /** A suite's report, prepared for output in any format. */
 export interface DriveOutput {
   /** The report that `--json` prints. */
-  readonly report: { readonly tested: boolean; readonly verdict: Verdict };
+  readonly report: { readonly verdict: Verdict };
   readonly subject: SubjectReport;
   /** Returns the lines of the text report. */
   readonly text: () => readonly string[];
@@ -172,6 +172,7 @@ function listAcceptorFindings(
           {
             id: consequence.property,
             severityRank: 0,
+            ...(consequence.replay?.confirmed === false && { status: 'unconfirmed' as const }),
             title:
               `a cluster can violate ${consequence.property} in ` +
               `${plural(consequence.actions, 'step')} (${consequence.cluster})`,
@@ -207,6 +208,7 @@ export const nondeterminismFindings = (
         {
           id: 'nondeterministic',
           severityRank: 1,
+          status: 'unconfirmed',
           title: 'the implementation answered the same inputs in two different ways',
           lines: ['First run:', ...answers.first, 'Second run:', ...answers.second],
           labelledDetails: [],

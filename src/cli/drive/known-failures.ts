@@ -6,7 +6,7 @@ import schema from '../../../spec/schema/known-failures.schema.json' with { type
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { CHECKED_RULE_IDS, LINEARIZABILITY_RULE } from '../../../model/rules/rules.js';
 import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
-import type { SubjectReport } from '../../report/formats/subject-report.js';
+import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { didYouMean } from '../../trace/parse/spelling.js';
 import { showJson } from '../../trace/parse/show.js';
@@ -64,25 +64,15 @@ export function readKnownFailures(file: string): KnownFailures {
   return new Map(data.failures.map(({ id, issue }) => [id, issue]));
 }
 
-export interface KnownFailureMatch {
-  readonly report: SubjectReport;
-  /** True if there are findings and all of them are known. */
-  readonly areAllKnown: boolean;
-  /**
-   * The rules that are listed as known failures but were exercised without a violation. The user
-   * should remove them from the list.
-   */
-  readonly fixedRules: readonly string[];
-}
-
 /**
  * Attaches issue links to findings that are listed as known failures. A violated safety property,
- * such as agreement, counts as a known failure if every violated rule is listed.
+ * such as agreement, counts as a known failure if every violated rule is listed. Adds a finding for
+ * each listed rule that was exercised without a violation.
  */
 export function applyKnownFailures(
   report: SubjectReport,
   knownFailures: KnownFailures,
-): KnownFailureMatch {
+): SubjectReport {
   const ruleIds = new Set(report.rules.map(({ id }) => id));
   const ruleFindings = report.findings.filter(({ id }) => ruleIds.has(id));
   const causeIssue =
@@ -95,11 +85,15 @@ export function applyKnownFailures(
       (finding.severityRank === 0 && !ruleIds.has(finding.id) ? causeIssue : undefined);
     return issue === undefined ? finding : { ...finding, issue };
   });
-  return {
-    report: { ...report, findings },
-    areAllKnown: findings.length > 0 && findings.every(({ issue }) => issue !== undefined),
-    fixedRules: report.rules
-      .filter(({ id, result }) => result === 'kept' && knownFailures.has(id))
-      .map(({ id }) => id),
-  };
+  const fixedRules = report.rules
+    .filter(({ id, result }) => result === 'kept' && knownFailures.has(id))
+    .map(({ id }): SubjectFinding => ({
+      id,
+      severityRank: 0,
+      status: 'fixed',
+      title: `${id} now passes. Remove it from the known failures (${knownFailures.get(id)}).`,
+      lines: [],
+      labelledDetails: [],
+    }));
+  return { ...report, findings: [...fixedRules, ...findings] };
 }

@@ -18,7 +18,7 @@ import {
   readMachine,
   storedAcceptor,
 } from '../../drive/drive.js';
-import { exitCodeForReport, reportAdapterFailure, openTranscript } from './drive.js';
+import { reportAdapterFailure, openTranscript } from './drive.js';
 import type { DriveOutputOptions } from './formats.js';
 import {
   adapterFile,
@@ -28,7 +28,8 @@ import {
   subjectReport,
 } from './formats.js';
 import { readTextFile } from '../../trace/files/encoding.js';
-import { EXIT } from '../terminal/exit-code.js';
+import { outcomeOfSubject } from '../../report/formats/subject-report.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 import { parseFileName, integerParser } from '../terminal/options.js';
 import { print } from '../terminal/print.js';
 import { createProgressLine } from '../terminal/progress.js';
@@ -175,7 +176,7 @@ async function runLearn(
       },
       outputOptions,
     );
-    process.exitCode = exitCodeForReport(report, options.strict === true);
+    process.exitCode = exitCodeOf(outcomeOfSubject(subject), outputOptions.strict);
   } catch (error) {
     progressLine.clear();
     process.exitCode = reportLearnFailure(
@@ -226,7 +227,7 @@ function reportLearnFailure(
 ): number {
   if (error instanceof DriverError) {
     reportAdapterFailure(error, outputOptions, file, 'acceptor', 'paxcheck-learn');
-    return EXIT.adapterFailed;
+    return exitCodeOf({ error: 'adapter' });
   }
   if (!(error instanceof MachineFileError)) throw error;
   const { name, message, hint } = error;
@@ -258,7 +259,7 @@ function reportLearnFailure(
         `${toPrintable(`Cannot load the state machine in ${file}: ${message}`)}\n ` +
         ` hint: ${hint}`,
     );
-  return EXIT.badInput;
+  return exitCodeOf({ error: 'input' });
 }
 
 function checkUsage(

@@ -12,6 +12,8 @@ import { mutantLeader, mutantLearner } from '../../../conformance/subjects/roles
 import { mutantModule } from '../../../conformance/subjects/mutant.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import { parseXmlElements, unescapeXml } from '../../report/formats/testing/xml-elements.js';
+import { outcomeOfSubject } from '../../report/formats/subject-report.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 import { clusterOutput } from './cluster.js';
 import type { DriveOutput } from './formats.js';
 import { printDriveOutput, subjectReport } from './formats.js';
@@ -141,9 +143,9 @@ describe('known failures of a leader', () => {
   it('cover the report if every violated rule is listed, including the resulting agreement violation', () => {
     const { subject } = outputBySuite.get('leader')!;
     const rules = subject.rules.filter(({ result }) => result === 'broken').map(({ id }) => id);
-    expect(applyKnownFailures(subject, new Map(rules.map((id) => [id, 'issue']))).areAllKnown).toBe(
-      true,
+    const exitCodes = [new Map(rules.map((id) => [id, 'issue'])), new Map<string, string>()].map(
+      (knownFailures) => exitCodeOf(outcomeOfSubject(applyKnownFailures(subject, knownFailures))),
     );
-    expect(applyKnownFailures(subject, new Map()).areAllKnown).toBe(false);
+    expect(exitCodes).toEqual([0, 1]);
   });
 });

@@ -16,7 +16,6 @@ import {
 import { violationLines } from '../../report/explore/violation-text.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
-import { EXIT } from '../terminal/exit-code.js';
 import { UsageError } from '../terminal/usage-error.js';
 
 const HELP: HelpPage = {
@@ -88,7 +87,6 @@ export const explainCommand = () =>
       .option('--json', 'Print the result as one JSON object'),
     HELP,
   ).action((name, options) => {
-    process.exitCode = EXIT.conforms;
     if (name === undefined) {
       const topicSummaries = listExplainTopics().map(({ name: topicName, kind, sentence }) => ({
         name: topicName,

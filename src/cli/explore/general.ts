@@ -17,7 +17,7 @@ import {
 import { describeGeneralResult } from '../../report/explore/general/general-text.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
 import { toPrintable } from '../../trace/parse/show.js';
-import { EXIT, exitCodeOf } from '../terminal/exit-code.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 import { print } from '../terminal/print.js';
 import { UsageError } from '../terminal/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
@@ -126,7 +126,7 @@ export async function exploreGeneralModel<S, A>(
       ? toPrintableJson(generalJson(report, textOptions.command))
       : describeGeneralResult(report, textOptions).join('\n'),
   );
-  const exitCode = exitCodeOf(report.result.verdict, options.strict);
-  process.exitCode =
-    exitCode === EXIT.conforms && !hasInvariant(report) ? EXIT.nothingTested : exitCode;
+  const { verdict } = report.result;
+  const isUntested = verdict !== 'inconclusive' && !hasInvariant(report);
+  process.exitCode = exitCodeOf({ verdict, isUntested }, options.strict);
 }

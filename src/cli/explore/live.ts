@@ -7,7 +7,7 @@ import { buildProtocol } from '../../engine/model-config.js';
 import { whyUnsupportedForLiveness } from '../../engine/liveness/duel-rules.js';
 import { checkLiveness } from '../../engine/liveness/liveness.js';
 import { describeLiveness, isLive, liveJson } from '../../report/explore/live-report.js';
-import { EXIT } from '../terminal/exit-code.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 import { requireMutant, modelConfigFor } from './exploration.js';
 import { integerParser } from '../terminal/options.js';
 import type { HelpPage } from '../terminal/help.js';
@@ -90,5 +90,5 @@ export const liveCommand = () =>
             textWidth(),
           ).join('\n'),
     );
-    process.exitCode = isLive(report.liveness) ? EXIT.conforms : EXIT.unsafe;
+    process.exitCode = exitCodeOf({ hasFailed: !isLive(report.liveness) });
   });

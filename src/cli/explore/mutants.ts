@@ -3,7 +3,7 @@
  */
 import { Command, Option } from '@commander-js/extra-typings';
 import { plural } from '../../base/base.js';
-import { EXIT } from '../terminal/exit-code.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 import type { CataloguedMutant, MutantOutcome } from './mutant-catalogue.js';
 import {
   allMutants,
@@ -132,5 +132,5 @@ export const mutantsCommand = () =>
       console.error(
         `paxcheck: These mutants got an unexpected verdict: ${unexpectedIds.join(', ')}.`,
       );
-    process.exitCode = unexpectedIds.length > 0 ? EXIT.unsafe : EXIT.conforms;
+    process.exitCode = exitCodeOf({ hasFailed: unexpectedIds.length > 0 });
   });

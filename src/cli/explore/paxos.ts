@@ -11,7 +11,7 @@ import type { WalkReport } from '../../report/explore/walk-report.js';
 import { describeWalk, walkJson, walkViolationOf } from '../../report/explore/walk-report.js';
 import { traceOfExploredRun } from '../../trace/from-explored.js';
 import { writeTrace } from '../../trace/write.js';
-import { exitCodeOf } from '../terminal/exit-code.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 import { runExploration, requireMutant, modelConfigFor, runRandomWalks } from './exploration.js';
 import type { ExploreOptions } from './explore-options.js';
 import { rejectConflictingOptions } from './option-conflicts.js';
@@ -83,7 +83,7 @@ export async function explorePaxos(options: PaxosOptions): Promise<void> {
       ? JSON.stringify(exploreJson(report, requestedInvariants))
       : describeExploration(report, textOptionsFor(options, canOpen(report))).join('\n'),
   );
-  process.exitCode = exitCodeOf(report.exploration.verdict, options.strict);
+  process.exitCode = exitCodeOf({ verdict: report.exploration.verdict }, options.strict);
   if (options.open === true)
     await showInPage(
       serializeCounterexample(report, mainViolationOf(report.exploration, requestedInvariants)),
@@ -103,7 +103,7 @@ async function reportRandomWalks(
       ? JSON.stringify(walkJson(report, requestedInvariants))
       : describeWalk(report, textOptionsFor(options, canOpen(report))).join('\n'),
   );
-  process.exitCode = exitCodeOf(report.result.verdict, strict);
+  process.exitCode = exitCodeOf({ verdict: report.result.verdict }, strict);
   if (open === true) await showInPage(serializeCounterexample(report, violation));
 }
 

@@ -23,7 +23,8 @@ import {
 import type { System } from '../../prove/system/system.js';
 import { SolverMissing, z3Solver } from '../../prove/formula/z3-node.js';
 import { describeProof, proofJson } from '../../report/explore/prove-report.js';
-import { EXIT } from '../terminal/exit-code.js';
+import type { Outcome } from '../../base/exit-code.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 import { requireMutant } from './exploration.js';
 import { toEngineProtocol } from './protocols.js';
 import { parsePositive } from '../terminal/options.js';
@@ -51,10 +52,10 @@ const HELP: HelpPage = {
     '0 proved, 1 an obligation fails, 2 inconclusive, 5 Z3 is not installed, 64 usage error',
 };
 
-const EXIT_CODE_BY_VERDICT: Readonly<Record<Proof['verdict'], number>> = {
-  proved: EXIT.conforms,
-  fails: EXIT.unsafe,
-  inconclusive: EXIT.inconclusive,
+const OUTCOME_BY_VERDICT: Readonly<Record<Proof['verdict'], Outcome>> = {
+  proved: { verdict: 'conforms' },
+  fails: { hasFailed: true },
+  inconclusive: { verdict: 'inconclusive' },
 };
 
 const VERDICT_STYLE = { proved: 'green', fails: 'red', inconclusive: 'yellow' } as const;
@@ -153,7 +154,7 @@ async function tryLoadSolver(): Promise<Solver | null> {
   } catch (error) {
     if (!(error instanceof SolverMissing)) throw error;
     console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
-    process.exitCode = EXIT.nothingTested;
+    process.exitCode = exitCodeOf({ isUntested: true });
     return null;
   }
 }
@@ -177,7 +178,7 @@ async function proveOne(
       ? JSON.stringify(proofJson(proof))
       : describeProof(proof, { paint: paintProof, verbose }).join('\n'),
   );
-  return EXIT_CODE_BY_VERDICT[proof.verdict];
+  return exitCodeOf(OUTCOME_BY_VERDICT[proof.verdict]);
 }
 
 /**
@@ -234,7 +235,7 @@ async function proveAll(
     console.error(
       `paxcheck: These mutants got an unexpected verdict: ${unexpectedIds.join(', ')}.`,
     );
-  return unexpectedIds.length > 0 ? EXIT.unsafe : EXIT.conforms;
+  return exitCodeOf({ hasFailed: unexpectedIds.length > 0 });
 }
 
 function mutantLine({ id, title }: Mutant, { results, verdict }: Proof): string {

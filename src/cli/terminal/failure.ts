@@ -13,20 +13,22 @@ import {
 import { showJson, toPrintable } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
 import { escapeWorkflowCommands } from '../../report/text/terminal.js';
-import { EXIT } from './exit-code.js';
+import type { Outcome } from '../../base/exit-code.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 import { UsageError } from './usage-error.js';
 
 /** Errors can quote log text, which a CI runner must not take for a command. */
 const printSafely = (text: string): void => console.error(escapeWorkflowCommands(text));
 
-/** Returns the exit code for an error that a user can fix, or undefined for any other error. */
-function exitCodeForError(error: unknown): number | undefined {
-  if (error instanceof UsageError) return EXIT.usage;
-  if (error instanceof ModelError) return EXIT.badInput;
-  if (error instanceof LimitError) return EXIT.inconclusive;
+/** Classifies an error that a user can fix. Returns undefined for any other error. */
+function outcomeOfError(error: unknown): Outcome | undefined {
+  if (error instanceof UsageError) return { error: 'usage' };
+  if (error instanceof ModelError) return { error: 'input' };
+  if (error instanceof LimitError) return { verdict: 'inconclusive' };
   if (error instanceof CheckpointError)
-    return error.code === 'NOT_WRITABLE' ? EXIT.usage : EXIT.badInput;
-  if (error instanceof TempFolderError) return error.isFull ? EXIT.inconclusive : EXIT.usage;
+    return { error: error.code === 'NOT_WRITABLE' ? 'usage' : 'input' };
+  if (error instanceof TempFolderError)
+    return error.isFull ? { verdict: 'inconclusive' } : { error: 'usage' };
   return undefined;
 }
 
@@ -37,18 +39,18 @@ const stackOf = (error: unknown): string =>
 export function reportFailure(error: unknown): number {
   if (error instanceof TraceError) {
     printSafely(describeError(error));
-    return isInternalError(error) ? EXIT.internalError : EXIT.badInput;
+    return exitCodeOf({ error: isInternalError(error) ? 'internal' : 'input' });
   }
-  const exitCode = exitCodeForError(error);
-  if (exitCode !== undefined) {
+  const outcome = outcomeOfError(error);
+  if (outcome !== undefined) {
     const { message, hint } = error as Error & { readonly hint: string };
     printSafely(`paxcheck: ${message}\n  hint: ${hint}`);
-    return exitCode;
+    return exitCodeOf(outcome);
   }
   printSafely(
     `paxcheck: An internal error occurred. Please report it, with this stack trace:\n${stackOf(error)}`,
   );
-  return EXIT.internalError;
+  return exitCodeOf({ error: 'internal' });
 }
 
 /** The message, and enough calls to locate a bug. */
@@ -60,7 +62,7 @@ const REPORTED_STACK_LINES = 6;
  */
 export function toInputError(error: unknown, position: SourcePosition, id?: string): TraceError {
   if (error instanceof TraceError) return error;
-  if (exitCodeForError(error) !== undefined) throw error;
+  if (outcomeOfError(error) !== undefined) throw error;
   const stackLines = stackOf(error).split(/\n\s*/).slice(0, REPORTED_STACK_LINES);
   return traceError('INTERNAL_ERROR', position, {
     expected: id === undefined ? 'a verdict' : `a verdict for the trace ${showJson(id)}`,

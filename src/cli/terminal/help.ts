@@ -1,7 +1,7 @@
 /** Gives a command a short `--help` and a complete `--help-all`. */
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { CommanderError, Option } from '@commander-js/extra-typings';
-import { EXIT } from './exit-code.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 
 export interface HelpPage {
   /** The long flags that `--help` lists. Default: all options. */
@@ -46,7 +46,11 @@ function formatFooter(command: CommandUnknownOpts, page: HelpPage, isComplete: b
     ...(isComplete ? (page.notes ?? []).map(wrap) : []),
     ...(page.exitCodes === undefined
       ? []
-      : [wrap(`Exit codes: ${page.exitCodes}, ${EXIT.internalError} internal error.`)]),
+      : [
+          wrap(
+            `Exit codes: ${page.exitCodes}, ${exitCodeOf({ error: 'internal' })} internal error.`,
+          ),
+        ]),
   ];
   return `\n${sections.join('\n\n')}`;
 }

@@ -1,6 +1,6 @@
 /** Reserves standard output for the report, and keeps a closed pipe from changing the exit code. */
 import { once } from 'node:events';
-import { EXIT } from './exit-code.js';
+import { exitCodeOf } from '../../base/exit-code.js';
 
 type Write = typeof process.stdout.write;
 
@@ -43,7 +43,7 @@ const isBrokenPipe = (error: unknown): boolean => (error as NodeJS.ErrnoExceptio
  */
 export function ignoreBrokenPipes(): void {
   process.stdout.on('error', (error) => {
-    if (!isBrokenPipe(error)) process.exit(EXIT.inconclusive);
+    if (!isBrokenPipe(error)) process.exit(exitCodeOf({ verdict: 'inconclusive' }));
   });
   process.stderr.on('error', () => undefined);
 }

@@ -3,9 +3,10 @@
  * input. A problem is a rule violation, a reason for an inconclusive verdict, or a warning that
  * `--strict` turns into an error.
  */
-import type { SeverityRank } from '../../../model/rules/rules.js';
 import { severityRankOf } from '../../../model/rules/rules.js';
+import type { Outcome } from '../../base/exit-code.js';
 import type { CheckResult } from '../../check/pipeline.js';
+import { isUntested } from '../../check/verdict.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { EvidenceGap } from '../../check/evidence/types.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
@@ -17,6 +18,8 @@ import { describeVerdict } from './check-report.js';
 import { describeGap } from './evidence.js';
 import { MAX_EVIDENCE_ROWS, formatNote } from './evidence-rows.js';
 import { traceOfFinding } from './event-lookup.js';
+import type { Level } from './levels.js';
+import { levelsFor } from './levels.js';
 import { headerPlace, inputPlace } from './places.js';
 import { summarizeTrace } from './summary.js';
 import { violationLines } from './summary-text.js';
@@ -28,7 +31,7 @@ export interface Problem {
    * `inconclusive`).
    */
   readonly id: string;
-  readonly severityRank: SeverityRank;
+  readonly level: Level;
   readonly line: number;
   readonly text: string;
   /** The numbers of the earlier trace lines that the offending event contradicts. */
@@ -37,11 +40,19 @@ export interface Problem {
   readonly trace: Trace;
 }
 
+export type TraceOutcome = Required<Pick<Outcome, 'verdict' | 'hasViolation' | 'isUntested'>>;
+
+export const outcomeOfTrace = (result: CheckResult): TraceOutcome => ({
+  verdict: result.verdict,
+  hasViolation: result.first !== undefined,
+  isUntested: isUntested(result),
+});
+
 /**
  * Returns all problems of a trace, sorted by line. An inconclusive trace always has at least one,
  * so tools that show only problems do not present it as a pass.
  */
-export function listProblems(result: CheckResult): Problem[] {
+export function listProblems(result: CheckResult, isStrict: boolean): Problem[] {
   const { verdict, outcome, blocks } = summarizeTrace(result, true);
   const describeFinding = (finding: Finding): string => {
     const block = blocks.find(
@@ -56,13 +67,19 @@ export function listProblems(result: CheckResult): Problem[] {
       ...violationLines(violation),
     ].join('\n');
   };
-  const findingProblems = result.findings.map((finding): Problem => ({
-    id: finding.rule,
-    severityRank: finding.unresolved === true ? 1 : severityRankOf(finding.severity),
-    line: finding.line,
-    text: describeFinding(finding),
-    relatedLines: finding.because,
-    trace: traceOfFinding(result, finding),
+  const ranked = result.findings.map((finding) => ({
+    finding,
+    severityRank: severityRankOf(finding.severity),
+  }));
+  const violations = ranked.filter(({ finding }) => finding.unresolved !== true);
+  const levelOf = levelsFor(outcomeOfTrace(result), violations, isStrict);
+  const findingProblems = ranked.map((entry): Problem => ({
+    id: entry.finding.rule,
+    level: levelOf(entry),
+    line: entry.finding.line,
+    text: describeFinding(entry.finding),
+    relatedLines: entry.finding.because,
+    trace: traceOfFinding(result, entry.finding),
   }));
   return [...findingProblems, ...inconclusiveProblems(result)].sort((a, b) => a.line - b.line);
 }
@@ -76,7 +93,7 @@ export const placeOfProblem = (
 
 const headerProblem = ({ trace }: CheckResult, text: string): Problem => ({
   id: 'inconclusive',
-  severityRank: 1,
+  level: 1,
   line: trace.headerLine,
   text,
   relatedLines: [],
@@ -98,7 +115,7 @@ function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
   }
   if (gap.kind === 'no-valid-order') {
     const [line = problem.line] = unexplained.keys();
-    return { ...problem, id: 'no-order', severityRank: 0, line };
+    return { ...problem, id: 'no-order', line };
   }
   if (gap.kind === 'search-limit') return { ...problem, line: explanation?.line ?? problem.line };
   return gap.kind === 'clock-skew' ? { ...problem, line: clocks?.line ?? problem.line } : problem;

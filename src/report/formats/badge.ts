@@ -1,8 +1,9 @@
 /** Renders a `drive` verdict as a README badge, either as SVG or as JSON for a badge service. */
 import type { Verdict } from '../../../model/rules/rules.js';
+import { isFailure } from '../../base/exit-code.js';
 import type { SubjectFormat } from './subject-formats.js';
 import type { SubjectReport } from './subject-report.js';
-import { programNounOf } from './subject-report.js';
+import { outcomeOfSubject, programNounOf } from './subject-report.js';
 import { escapeXmlText } from './xml.js';
 
 /**
@@ -21,21 +22,19 @@ interface Badge {
   readonly label: string;
   readonly message: string;
   readonly colour: string;
+  readonly isError?: boolean;
 }
 
 /** A Maelstrom node may implement any protocol, so its badge does not say Paxos. */
 const labelOf = (role: string): string =>
   role === 'maelstrom' ? 'Maelstrom lin-kv' : `Paxos ${role}`;
 
-function badgeOf({
-  role,
-  verdict,
-  tested,
-  boundsText,
-}: Pick<SubjectReport, 'role' | 'verdict' | 'tested' | 'boundsText'>): Badge {
+function badgeOf(report: SubjectReport, isStrict: boolean): Badge {
+  const { role, verdict, tested, boundsText } = report;
   const label = labelOf(role);
-  return tested || verdict === 'unsafe'
-    ? { label, message: `${verdict}: ${boundsText}`, colour: COLOURS[verdict] }
+  const isError = isFailure(outcomeOfSubject(report), isStrict);
+  return tested || isError
+    ? { label, message: `${verdict}: ${boundsText}`, colour: COLOURS[verdict], isError }
     : { label, message: 'nothing was tested', colour: GREY };
 }
 
@@ -66,20 +65,20 @@ function renderSvg({ label, message, colour }: Badge): string {
 }
 
 /** Renders a badge in the endpoint JSON schema of badge services. */
-const renderJson = ({ label, message, colour }: Badge): string =>
+const renderJson = ({ label, message, colour, isError = false }: Badge): string =>
   JSON.stringify({
     schemaVersion: 1,
     label,
     message,
     color: colour,
-    ...(colour === COLOURS.unsafe && { isError: true }),
+    ...(isError && { isError }),
   });
 
 /** Creates the badge format: `badge` writes SVG and `badge-json` writes JSON. */
-export function badgeFormat(format: 'badge' | 'badge-json'): SubjectFormat {
+export function badgeFormat(format: 'badge' | 'badge-json', isStrict = false): SubjectFormat {
   const render = format === 'badge' ? renderSvg : renderJson;
   return {
-    report: (report) => render(badgeOf(report)),
+    report: (report) => render(badgeOf(report, isStrict)),
     failure: ({ role }) =>
       render({ label: labelOf(role), message: `the ${programNounOf(role)} failed`, colour: GREY }),
   };

@@ -57,7 +57,7 @@ export interface GithubReporter extends CheckReporter {
   readonly summary: (maxBytes?: number) => string;
 }
 
-export function githubReporter(): GithubReporter {
+export function githubReporter(isStrict = false): GithubReporter {
   const annotations: Annotation[] = [];
   const rows: SummaryRow[] = [];
   const mostSevereTraces: TraceFragment[] = [];
@@ -74,9 +74,9 @@ export function githubReporter(): GithubReporter {
       const { file, line } = headerPlace(result);
       const evidence = evidenceRows(result).map(formatEvidenceRow);
       return {
-        annotations: listProblems(result).map((problem) =>
+        annotations: listProblems(result, isStrict).map((problem) =>
           createAnnotation(
-            problem.severityRank,
+            problem.level,
             placeOfProblem(result, problem),
             problem.id,
             problem.text.split('\n').map(toPrintable).join('\n'),

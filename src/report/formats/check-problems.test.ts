@@ -78,13 +78,13 @@ function checkCyclicCauses(): CheckResult {
 }
 
 describe('problems of an inconclusive trace', () => {
-  it('a trace without a valid interleaving gets an error at the blocked event, naming its prerequisite', () => {
+  it('a trace without a valid interleaving gets a warning at the blocked event, naming its prerequisite', () => {
     const result = checkCyclicCauses();
     expect([result.verdict, result.findings]).toEqual(['inconclusive', []]);
     expect(sarifResults((reporter) => reporter.result(result))).toMatchObject([
       {
         ruleId: 'no-order',
-        level: 'error',
+        level: 'warning',
         locations: [sarifLocationAt('a1.ndjson', 2)],
         message: { text: expect.stringContaining('it needs a2.ndjson:2 (promise)') as string },
       },
@@ -92,7 +92,7 @@ describe('problems of an inconclusive trace', () => {
     const [lines] = githubOutput((reporter) => reporter.result(result));
     expect(lines).toEqual([
       expect.stringMatching(
-        /^::error file=a1\.ndjson,line=2,title=no-order::.*it needs a2\.ndjson:2 \(promise\)/,
+        /^::warning file=a1\.ndjson,line=2,title=no-order::.*it needs a2\.ndjson:2 \(promise\)/,
       ),
     ]);
   });

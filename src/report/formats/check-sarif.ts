@@ -54,7 +54,7 @@ function problemResult(
 ): SarifResult & { readonly relatedLocations: readonly object[]; readonly properties: object } {
   return {
     ruleId: problem.id,
-    level: SARIF_LEVELS[problem.severityRank],
+    level: SARIF_LEVELS[problem.level],
     message: sarifMessage(problem.text),
     locations: [sarifLocation(placeOfProblem(result, problem))],
     relatedLocations: relatedLocations(problem).slice(0, MAX_LOCATIONS),
@@ -90,7 +90,7 @@ interface TraceFragment {
 }
 
 /** Creates the SARIF reporter. `version` is the paxcheck version that the report names. */
-export function sarifReporter(version: string): CheckReporter {
+export function sarifReporter(version: string, isStrict = false): CheckReporter {
   const results: SarifResult[] = [];
   const notifications: SarifNotification[] = [];
   const traceCounts = { passed: 0, other: 0 };
@@ -98,7 +98,7 @@ export function sarifReporter(version: string): CheckReporter {
   return {
     ...reportInFragments<TraceFragment>({
       render: (result) => ({
-        results: listProblems(result).map((problem) => problemResult(result, problem)),
+        results: listProblems(result, isStrict).map((problem) => problemResult(result, problem)),
         evidence: evidenceNotification(result),
         outcome: result.verdict === 'conforms' ? 'passed' : 'other',
       }),

@@ -141,7 +141,10 @@ describe('text from a log file', () => {
   });
 
   it('never adds a workflow command to the GitHub annotations', () => {
-    const text = render(githubReporter, [result]).replace(/^::(error|notice) /gm, '');
+    const text = render(() => githubReporter(), [result]).replace(
+      /^::(error|warning|notice) /gm,
+      '',
+    );
     expect(text).not.toMatch(UNSAFE_OUTPUT);
   });
 });

@@ -1,8 +1,8 @@
 /** Builds GitHub Actions annotations and the Markdown step summary. */
-import type { SeverityRank } from '../../../model/rules/rules.js';
 import { count } from '../../base/base.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
+import type { Level } from '../check/levels.js';
 
 /**
  * GitHub shows ten annotations per step. One of the ten is reserved for paxcheck's final summary
@@ -23,7 +23,7 @@ const escapeProperty = (rawText: string): string =>
   escapeData(rawText).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
 export interface Annotation {
-  readonly severityRank: SeverityRank;
+  readonly level: Level;
   readonly text: string;
 }
 
@@ -32,7 +32,7 @@ export interface Annotation {
  * to a file.
  */
 export function createAnnotation(
-  severityRank: SeverityRank,
+  level: Level,
   position: SourcePosition | null,
   title: string,
   message: string,
@@ -45,9 +45,9 @@ export function createAnnotation(
           ...(position.line === undefined ? [] : [`line=${position.line}`]),
         ];
   return {
-    severityRank,
+    level,
     text:
-      `::${LEVELS[severityRank]} ` +
+      `::${LEVELS[level]} ` +
       [...locationProperties, `title=${escapeProperty(title)}`].join(',') +
       `::${escapeData(message)}`,
   };
@@ -63,7 +63,7 @@ export function selectAnnotations(
 ): string[] {
   const annotationsBySeverity = annotations
     .map((item, index) => ({ ...item, index }))
-    .sort((a, b) => a.severityRank - b.severityRank || a.index - b.index);
+    .sort((a, b) => a.level - b.level || a.index - b.index);
   const omittedCount = annotationsBySeverity.length - MAX_ANNOTATIONS;
   const notice = [
     ...(omittedCount > 0 ? [`The job summary lists ${omittedCount} more.`] : []),

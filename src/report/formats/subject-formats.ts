@@ -1,10 +1,16 @@
 /** Formats the result of `paxcheck drive` as JUnit XML, SARIF, GitHub annotations or HTML. */
-import type { SeverityRank } from '../../../model/rules/rules.js';
+import { isFailure } from '../../base/exit-code.js';
+import type { Level } from '../check/levels.js';
 import { renderHtmlPage } from '../html/html-page.js';
 import type { Html } from '../html/html.js';
 import { html, EMPTY_HTML } from '../html/html.js';
 import type { SubjectFailure, SubjectFinding, SubjectReport } from './subject-report.js';
-import { formatSubjectFinding, programNounOf } from './subject-report.js';
+import {
+  findingLevels,
+  formatSubjectFinding,
+  outcomeOfSubject,
+  programNounOf,
+} from './subject-report.js';
 import type { SarifResult } from './sarif.js';
 import { SARIF_LEVELS, sarifLocation, sarifMessage, formatSarif } from './sarif.js';
 import type { SummaryRow } from './github-actions.js';
@@ -14,7 +20,8 @@ import {
   selectAnnotations,
   summaryTable,
 } from './github-actions.js';
-import { formatJunitTime, escapeXmlAttribute, escapeXmlText } from './xml.js';
+import type { TestCase } from './junit.js';
+import { formatJunit, problemOfVerdict } from './junit.js';
 
 /**
  * An output format of `paxcheck drive`, which renders either a completed run or an adapter failure.
@@ -24,43 +31,21 @@ export interface SubjectFormat {
   readonly failure: (failure: SubjectFailure) => string;
 }
 
-/**
- * Returns true if a finding fails the test. Known issues never fail it, and harmless deviations
- * fail it only if `isStrict` is true.
- */
-const isFailingFinding = ({ severityRank, issue }: SubjectFinding, isStrict: boolean): boolean =>
-  issue === undefined && (severityRank === 0 || (severityRank === 1 && isStrict));
+type SubjectCase = Omit<TestCase, 'className' | 'milliseconds'>;
 
-/**
- * Renders a JUnit test case. The test cases are not timed individually, so callers assign the
- * duration of the whole `drive` run to the first one.
- */
-const testCaseXml = (
-  subject: string,
-  role: string,
-  name: string,
-  milliseconds: number,
-  content: string,
+/** The test cases are not timed individually, so the first gets the duration of the whole run. */
+const formatSubjectJunit = (
+  { name, role }: SubjectReport | SubjectFailure,
+  cases: readonly SubjectCase[],
 ): string =>
-  `  <testcase classname="${escapeXmlAttribute(`${subject} (${role})`)}" ` +
-  `name="${escapeXmlAttribute(name)}" ` +
-  `time="${formatJunitTime(milliseconds)}">${content}</testcase>`;
-
-const testSuiteXml = (
-  name: string,
-  role: string,
-  testCount: number,
-  counts: Readonly<Record<'failures' | 'errors' | 'skipped', number>>,
-  cases: readonly string[],
-): string =>
-  [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuite name="${escapeXmlAttribute(`paxcheck drive: ${name} (${role})`)}" ` +
-      `tests="${testCount}" failures="${counts.failures}" errors="${counts.errors}" ` +
-      `skipped="${counts.skipped}" time="${formatJunitTime(performance.now())}">`,
-    ...cases,
-    '</testsuite>',
-  ].join('\n');
+  formatJunit(
+    `paxcheck drive: ${name} (${role})`,
+    cases.map((testCase, index) => ({
+      ...testCase,
+      className: `${name} (${role})`,
+      milliseconds: index === 0 ? performance.now() : 0,
+    })),
+  );
 
 /**
  * Creates the JUnit format. It writes one test case for the overall verdict, one for each rule, and
@@ -68,106 +53,96 @@ const testSuiteXml = (
  */
 export function junitFormat(isStrict: boolean): SubjectFormat {
   return {
-    report({ name, role, verdict, summary, findings, rules, textLines }) {
-      const namedCase = (id: string, content: string, milliseconds = 0): string =>
-        testCaseXml(name, role, id, milliseconds, content);
-      const failureXml = (type: string, message: string, text: string): string =>
-        `<failure type="${escapeXmlAttribute(type)}" ` +
-        `message="${escapeXmlAttribute(message)}">${escapeXmlText(text)}` +
-        '</failure>';
-      const counts = { failures: 0, errors: 0, skipped: 0 };
-      const findingsXml = (id: string): string | undefined => {
-        const matchingFindings = findings.filter((finding) => finding.id === id);
-        if (matchingFindings.length === 0) return undefined;
-        const text = matchingFindings.map(formatSubjectFinding).join('\n');
-        if (!matchingFindings.some((finding) => isFailingFinding(finding, isStrict)))
-          return `<system-out>${escapeXmlText(text)}</system-out>`;
-        counts.failures++;
-        return failureXml(id, matchingFindings[0]!.title, text);
+    report(report) {
+      const { verdict, summary, findings, rules, textLines } = report;
+      const levelOf = findingLevels(report, isStrict);
+      const caseFor = (id: string): SubjectCase => {
+        const ownFindings = findings.filter((finding) => finding.id === id);
+        const text = ownFindings.map(formatSubjectFinding).join('\n');
+        const failure = ownFindings.find((finding) => levelOf(finding) === 0);
+        if (failure !== undefined)
+          return { name: id, text, problem: { kind: 'failure', type: id, message: failure.title } };
+        return text === '' && rules.find((rule) => rule.id === id)?.result === 'not tested'
+          ? { name: id, problem: { kind: 'skipped', message: 'not tested' } }
+          : { name: id, text };
       };
-      const skippedXml = (message: string): string => {
-        counts.skipped++;
-        return `<skipped message="${escapeXmlAttribute(message)}"/>`;
-      };
-      const hasOnlyToleratedFindings =
-        findings.length > 0 && !findings.some((finding) => isFailingFinding(finding, true));
-      const isFailure =
-        !hasOnlyToleratedFindings && (verdict === 'unsafe' || (verdict === 'deviates' && isStrict));
-      if (isFailure) counts.failures++;
-      const outputXml = `<system-out>${escapeXmlText(textLines.join('\n'))}</system-out>`;
-      const verdictXml = isFailure
-        ? failureXml(verdict, `${verdict}: ${summary}`, textLines.join('\n'))
-        : verdict === 'inconclusive'
-          ? skippedXml(`${verdict}: ${summary}`) + outputXml
-          : outputXml;
-      const ruleCases = rules.map(({ id, result }) =>
-        namedCase(id, findingsXml(id) ?? (result === 'not tested' ? skippedXml('not tested') : '')),
-      );
-      const otherCases = [...new Set(findings.map(({ id }) => id))]
-        .filter((id) => !rules.some((rule) => rule.id === id))
-        .map((id) => namedCase(id, findingsXml(id)!));
-      const cases = [
-        namedCase('verdict', verdictXml, performance.now()),
-        ...ruleCases,
-        ...otherCases,
-      ];
-      return testSuiteXml(name, role, cases.length, counts, cases);
+      const ids = new Set([...rules, ...findings].map(({ id }) => id));
+      return formatSubjectJunit(report, [
+        {
+          name: 'verdict',
+          problem: problemOfVerdict(verdict, summary, outcomeOfSubject(report), isStrict),
+          text: textLines.join('\n'),
+        },
+        ...[...ids].map(caseFor),
+      ]);
     },
-    failure: ({ name, role, code, message, lines }) =>
-      testSuiteXml(name, role, 1, { failures: 0, errors: 1, skipped: 0 }, [
-        testCaseXml(
-          name,
-          role,
-          'adapter',
-          performance.now(),
-          `<error type="${escapeXmlAttribute(code)}" ` +
-            `message="${escapeXmlAttribute(message)}">` +
-            `${escapeXmlText(lines.join('\n'))}</error>`,
-        ),
+    failure: (failure) =>
+      formatSubjectJunit(failure, [
+        {
+          name: 'adapter',
+          problem: { kind: 'error', type: failure.code, message: failure.message },
+          text: failure.lines.join('\n'),
+        },
       ]),
   };
+}
+
+interface SubjectProblem {
+  readonly id: string;
+  readonly level: Level;
+  readonly text: string;
+  readonly issue?: string | undefined;
+}
+
+/** Lists the findings, and the verdict too if they alone would make the result look better. */
+function listSubjectProblems(report: SubjectReport, isStrict: boolean): SubjectProblem[] {
+  const { verdict, summary, findings } = report;
+  const levelOf = findingLevels(report, isStrict);
+  const problems = findings.map((finding) => ({
+    id: finding.id,
+    level: levelOf(finding),
+    text: formatSubjectFinding(finding),
+    issue: finding.issue,
+  }));
+  if (isFailure(outcomeOfSubject(report), isStrict) && problems.every(({ level }) => level > 0))
+    return [{ id: verdict, level: 0, text: summary }, ...problems];
+  return problems.length === 0 && verdict !== 'conforms'
+    ? [{ id: verdict, level: 1, text: summary }]
+    : problems;
 }
 
 /**
  * Creates the SARIF format. Code scanning requires a location, so every result points at line 1 of
  * the adapter's `file`.
  */
-export function sarifFormat(version: string, file: string): SubjectFormat {
+export function sarifFormat(version: string, file: string, isStrict = false): SubjectFormat {
   const sarifResult = (
-    ruleId: string,
-    severityRank: SeverityRank,
-    text: string,
+    { id, level, text, issue }: SubjectProblem,
     name: string,
-    extraFields: object,
-  ): SarifResult => ({
-    ruleId,
-    level: SARIF_LEVELS[severityRank],
+    properties: object,
+  ): SarifResult & { readonly properties: object } => ({
+    ruleId: id,
+    level: SARIF_LEVELS[level],
     message: sarifMessage(text),
     locations: [
       { ...sarifLocation({ file, line: 1 }), logicalLocations: [{ name, kind: 'module' }] },
     ],
-    ...extraFields,
+    properties,
+    ...(issue !== undefined && { suppressions: [{ kind: 'external', justification: issue }] }),
   });
   return {
-    report: ({ name, role, verdict, summary, findings }) => {
-      const findingResults = findings.map((finding) =>
-        sarifResult(finding.id, finding.severityRank, formatSubjectFinding(finding), name, {
-          properties: { verdict, role },
-          ...(finding.issue !== undefined && {
-            suppressions: [{ kind: 'external', justification: finding.issue }],
-          }),
-        }),
-      );
+    report(report) {
+      const { name, role, verdict } = report;
       return formatSarif(
         version,
-        findingResults.length > 0 || verdict === 'conforms'
-          ? findingResults
-          : [sarifResult(verdict, 1, summary, name, { properties: { verdict, role } })],
+        listSubjectProblems(report, isStrict).map((problem) =>
+          sarifResult(problem, name, { verdict, role }),
+        ),
       );
     },
     failure: ({ name, role, code, message, lines }) =>
       formatSarif(version, [
-        sarifResult(code, 0, [message, ...lines].join('\n'), name, { properties: { role } }),
+        sarifResult({ id: code, level: 0, text: [message, ...lines].join('\n') }, name, { role }),
       ]),
   };
 }
@@ -177,10 +152,11 @@ export interface SubjectGithubFormat extends SubjectFormat {
   readonly summary: (maxBytes?: number) => string;
 }
 
-export function githubFormat(): SubjectGithubFormat {
+export function githubFormat(isStrict = false): SubjectGithubFormat {
   const rows: SummaryRow[] = [];
   return {
-    report({ name, role, verdict, summary, findings }) {
+    report(report) {
+      const { name, role, verdict, summary, findings } = report;
       const rowTexts = [
         `| ${escapeMarkdownCell(name)} (${role}) | ${verdict} | ${escapeMarkdownCell(summary)} |`,
         ...findings.map(
@@ -190,18 +166,9 @@ export function githubFormat(): SubjectGithubFormat {
         ),
       ];
       for (const text of rowTexts) rows.push({ priorityRank: 0, text });
-      const findingAnnotations = findings.map((finding) =>
-        createAnnotation(
-          finding.issue === undefined ? finding.severityRank : 2,
-          null,
-          `${finding.id}: ${name}`,
-          formatSubjectFinding(finding),
-        ),
+      const annotations = listSubjectProblems(report, isStrict).map(({ id, level, text }) =>
+        createAnnotation(level, null, `${id}: ${name}`, text),
       );
-      const annotations =
-        findingAnnotations.length > 0 || verdict === 'conforms'
-          ? findingAnnotations
-          : [createAnnotation(1, null, `${verdict}: ${name}`, summary)];
       return selectAnnotations(annotations).join('\n');
     },
     failure({ name, role, code, message, lines }) {

@@ -1,5 +1,8 @@
 /** The format-independent report on an implementation under test, for any role. */
 import type { SeverityRank, Verdict } from '../../../model/rules/rules.js';
+import type { Outcome } from '../../base/exit-code.js';
+import type { Level } from '../check/levels.js';
+import { levelsFor } from '../check/levels.js';
 import type { Html } from '../html/html.js';
 import { formatDetail } from '../text/drive-layout.js';
 
@@ -14,6 +17,11 @@ export interface SubjectFinding {
   readonly labelledDetails: readonly (readonly [term: string, text: string])[];
   /** The issue that tracks this violation, if it is a known, unfixed bug. */
   readonly issue?: string;
+  /**
+   * Set if the finding is no definite violation: it is `unconfirmed` if the implementation does not
+   * repeat it, and `fixed` if it says that a known failure no longer occurs.
+   */
+  readonly status?: 'unconfirmed' | 'fixed';
 }
 
 export interface SubjectRule {
@@ -52,6 +60,38 @@ export interface SubjectFailure {
   readonly code: string;
   readonly message: string;
   readonly lines: readonly string[];
+}
+
+/**
+ * Returns the findings that may fail the command. In an untested implementation only violated rules
+ * do, because a lack of progress is then the reason why nothing was tested.
+ */
+const listCountingFindings = ({ findings, rules, tested }: SubjectReport): SubjectFinding[] =>
+  findings.filter(
+    ({ id, issue, status }) =>
+      issue === undefined &&
+      status !== 'unconfirmed' &&
+      (tested || rules.some((rule) => rule.id === id)),
+  );
+
+export function outcomeOfSubject(report: SubjectReport): Outcome {
+  const { verdict, tested, findings } = report;
+  const areAllKnown = findings.length > 0 && findings.every(({ issue }) => issue !== undefined);
+  return {
+    verdict: areAllKnown && verdict !== 'inconclusive' ? 'conforms' : verdict,
+    hasViolation: listCountingFindings(report).some(({ severityRank }) => severityRank < 2),
+    hasFailed: findings.some(({ status }) => status === 'fixed'),
+    isUntested: !tested,
+  };
+}
+
+/** Returns a function that gives the level of each finding. A known failure is only a note. */
+export function findingLevels(
+  report: SubjectReport,
+  isStrict: boolean,
+): (finding: SubjectFinding) => Level {
+  const levelOf = levelsFor(outcomeOfSubject(report), listCountingFindings(report), isStrict);
+  return (finding) => (finding.issue === undefined ? levelOf(finding) : 2);
 }
 
 export const formatSubjectFinding = ({

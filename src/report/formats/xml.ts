@@ -17,12 +17,6 @@ export const escapeXmlText = (rawText: string): string =>
     .replaceAll('##[', '##&#91;')
     .replace(/^(\s*)::/gm, '$1&#58;:');
 
-/**
- * Formats a duration for the JUnit `time` attribute, which test result viewers need to show correct
- * totals.
- */
-export const formatJunitTime = (milliseconds: number): string => (milliseconds / 1000).toFixed(3);
-
 /** Escapes text for a double-quoted XML attribute. */
 export const escapeXmlAttribute = (rawText: string): string =>
   escapeXmlText(rawText)

@@ -4,7 +4,7 @@ import { coverageLines } from '../../../drive/drive.js';
 import { formatHeadline, labelledLines } from '../../../report/text/drive-layout.js';
 import { toPrintableJson } from '../../../report/text/terminal.js';
 import { toPrintable } from '../../../trace/parse/show.js';
-import { EXIT, exitCodeOf } from '../../terminal/exit-code.js';
+import { exitCodeOf } from '../../../base/exit-code.js';
 import { paintVerdict } from '../../terminal/terminal.js';
 import type { MergedDrive } from './drive-merger.js';
 
@@ -51,9 +51,16 @@ export function printMergedDrive(merged: MergedDrive, isJson: boolean): void {
 }
 
 export function exitCodeForMergedDrive(merged: MergedDrive, strict: boolean): number {
-  const { verdict, shards, failedJobs, tested, complete } = merged;
-  if (verdict === 'unsafe' || (strict && shards.some((shard) => shard.verdict === 'deviates')))
-    return EXIT.unsafe;
-  if (failedJobs.length > 0) return EXIT.adapterFailed;
-  return tested || !complete ? exitCodeOf(verdict) : EXIT.nothingTested;
+  const { verdict, shards, rules, failedJobs, tested, complete } = merged;
+  return exitCodeOf(
+    {
+      error: failedJobs.length > 0 ? 'adapter' : undefined,
+      verdict,
+      hasViolation: tested
+        ? shards.some(({ findings }) => findings.length > 0)
+        : rules.some(({ result }) => result === 'broken'),
+      isUntested: !tested && complete,
+    },
+    strict,
+  );
 }

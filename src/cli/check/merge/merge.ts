@@ -5,7 +5,6 @@ import { TraceError } from '../../../trace/parse/errors.js';
 import { toPrintable } from '../../../trace/parse/show.js';
 import type { TraceSourceFile } from '../../../trace/files/files.js';
 import { VERDICT_FILES } from '../../../trace/files/folder.js';
-import { EXIT } from '../../terminal/exit-code.js';
 import { RUNS_NOT_CHECKED_WARNING } from '../run.js';
 import { UsageError } from '../../terminal/usage-error.js';
 import type { FailedJob, ShardResult } from './drive-lines.js';
@@ -76,7 +75,11 @@ export const mergeCommand = () =>
     }
     printWarnings(merger);
     console.log(isJson ? toPrintableJson(mergedJson(merger)) : formatTally(merger.tally));
-    process.exitCode = mergedExitCode(merger);
+    const isComplete = merger.incompletenessReasons.length === 0;
+    process.exitCode = exitCodeForTally(merger.tally, merger.strict, {
+      isComplete,
+      mayBeEmpty: false,
+    });
   });
 
 /** Adds a file's results to `merger` or `driveJobs`. Returns the number of lines from `check`. */
@@ -165,10 +168,4 @@ function mergedJson(merger: VerdictMerger): object {
     missing: missingShardNames,
     inputs: merger.inputs.summary,
   };
-}
-
-function mergedExitCode(merger: VerdictMerger): number {
-  const { tally, strict, incompletenessReasons } = merger;
-  const code = exitCodeForTally(tally, strict, incompletenessReasons.length === 0);
-  return code === EXIT.conforms && countTraces(tally) === 0 ? EXIT.nothingTested : code;
 }
