@@ -4,10 +4,13 @@
  * The monotonicity rules describe the reference acceptor but are not needed for safety. The model
  * checker, the trace checker and the test suites all use these rules.
  */
+import type { AcceptorState } from '../acceptor.js';
+import { mayPromise, mayVote } from '../acceptor.js';
 import type { Guard } from '../guard.js';
+import { allows } from '../guard.js';
 import type { History } from '../history.js';
 import { hasVote, highestPromise, highestVote, highestVoteBelow } from '../history.js';
-import type { Names, PromiseMessage, Value, Vote } from '../types.js';
+import type { Ballot, Names, PromiseMessage, Reply, Value, Vote } from '../types.js';
 import { NO_BALLOT, sameVote, showVote } from '../types.js';
 
 /** A vote, together with the messages that the acceptor sent before casting it. */
@@ -171,6 +174,50 @@ export const voteMonotone: Guard<VoteContext> = {
       vote.ballot >= (highestVote(history)?.ballot ?? NO_BALLOT) || hasVote(history, vote),
     numbers: ({ history, vote }, names) =>
       `${names.ballot(vote.ballot)} >= ${names.ballot(highestVote(history)?.ballot ?? NO_BALLOT)}`,
+  },
+};
+
+/**
+ * Rule S19 of spec/synod.md: an acceptor refuses only what the reference acceptor refuses. In Fast
+ * Paxos, it may also refuse a second client's value in a ballot in which it has voted.
+ */
+export const refusalIsNeeded: Guard<{
+  readonly state: AcceptorState;
+  readonly request: 'prepare' | 'accept';
+  readonly ballot: Ballot;
+  readonly isFastPaxos: boolean;
+}> = {
+  'needless-refusal': {
+    formula: 'the reference acceptor would also refuse',
+    holds: ({ state, request, ballot, isFastPaxos }) =>
+      request === 'prepare'
+        ? !allows(mayPromise, { state, ballot })
+        : !allows(mayVote, { state, ballot, value: 0 }) ||
+          (isFastPaxos && state.vote?.ballot === ballot),
+    numbers: ({ ballot }, names) => `no promise forbids ballot ${names.ballot(ballot)}`,
+  },
+};
+
+/**
+ * A nack may report a promise for a ballot that no leader has used. The acceptor must then keep that
+ * promise too. `lowestAllowed` is the lowest ballot that the promise allows.
+ */
+export const nackPromiseKept: Guard<{
+  readonly history: History;
+  readonly reply: Reply;
+  readonly reported: Ballot;
+  readonly lowestAllowed: Ballot;
+}> = {
+  TypeOK: {
+    formula: 'an acceptor honours the promise that its nack reports',
+    holds: ({ history, reply, lowestAllowed }) =>
+      reply.kind === 'nack' ||
+      reply.ballot >= lowestAllowed ||
+      (reply.kind === 'accepted' && history.votes.some(({ ballot }) => ballot === reply.ballot)),
+    numbers: ({ reply, reported }, names) =>
+      `the acceptor's nack reported a promise for the unused ballot ${names.ballot(reported)}, ` +
+      `but the acceptor now ${reply.kind === 'promise' ? 'promises' : 'votes in'} ` +
+      `ballot ${names.ballot(reply.ballot)}`,
   },
 };
 

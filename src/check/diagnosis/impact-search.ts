@@ -3,12 +3,11 @@
  * the offending event, with every node correct from then on, and looks for two chosen values. The
  * outcome decides whether the trace's verdict is `unsafe` or only `deviates`.
  */
+import { chosenWasRequested } from '../../../model/rules/requested-values.js';
 import type { LimitName } from '../evidence/limits.js';
 import { limitOf } from '../evidence/limits.js';
-import { chosenValues } from '../../../model/learner.js';
 import type { Quorums } from '../../../model/quorum.js';
 import { setOf } from '../../../model/quorum.js';
-import type { Property } from '../../../model/properties/properties.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import type { Ballot, Names, Value } from '../../../model/types.js';
@@ -17,9 +16,12 @@ import { explore } from '../../engine/engine.js';
 import type { Run } from '../../engine/counterexample/run.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { CompiledTrace } from '../rules/compile.js';
-import type { SearchBounds, ContinuationOptions } from './correct-protocol.js';
+import type {
+  SearchBounds,
+  ContinuationOptions,
+} from '../../../model/continuation/correct-protocol.js';
 import { renumberFastBallots, withAnyValue } from '../rules/fast-renumbering.js';
-import { createCorrectProtocol } from './correct-protocol.js';
+import { createCorrectProtocol } from '../../../model/continuation/correct-protocol.js';
 import type { SearchOutcome } from './quorum-search.js';
 import { searchQuorums } from './quorum-search.js';
 import { hasBallotBetween } from './unseen-ballots.js';
@@ -420,9 +422,13 @@ function modelCheck(
   maxStates: number,
   isLate: () => boolean,
 ): SearchOutcome {
+  const validity = {
+    ...chosenWasRequested((value) => !unrequestedValues.includes(value)),
+    symmetric: true, // in the acceptors, which is the only symmetry that is used with it
+  };
   const properties = [
     propertyNamed('Agreement')!,
-    ...(unrequestedValues.length > 0 ? [noUnrequestedValueChosen(unrequestedValues)] : []),
+    ...(unrequestedValues.length > 0 ? [validity] : []),
   ];
   // Values that are already decided, or that no client requested, are not interchangeable with
   // other values. Symmetry reduction over values would therefore hide counterexamples.
@@ -440,17 +446,3 @@ function modelCheck(
   );
   return { run, isComplete: result.complete };
 }
-
-const noUnrequestedValueChosen = (unrequestedValues: readonly Value[]): Property => ({
-  name: 'ChoosesNothingMadeUp',
-  kind: 'state',
-  symmetric: true,
-  formula: 'v in chosen => a client requested v',
-  sentence: 'Only a value that a client requested is chosen.',
-  source: 'PMS 2.1',
-  holds: (protocol, cluster) =>
-    !chosenValues(messageHistoryOf(protocol, cluster)).some((value) =>
-      unrequestedValues.includes(value),
-    ),
-  because: () => 'a value is chosen that no client requested',
-});

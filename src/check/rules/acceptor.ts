@@ -1,9 +1,6 @@
 /** Checks the replies of acceptors: promises, votes and nacks. */
-import type { AcceptorState } from '../../../model/acceptor.js';
-import { mayPromise, mayVote } from '../../../model/acceptor.js';
 import { promiseHasPrepare } from '../../../model/rules/cluster-rules.js';
-import type { Guard } from '../../../model/guard.js';
-import { allows, blockedBy } from '../../../model/guard.js';
+import { allows } from '../../../model/guard.js';
 import { trimmedIsChosen } from '../../../model/rules/log-rules.js';
 import {
   didNotVoteAt,
@@ -18,6 +15,7 @@ import {
   promiseKept,
   promiseMonotone,
   promiseReportsHighestVote,
+  refusalIsNeeded,
   voteHasProposal,
   voteMonotone,
 } from '../../../model/rules/acceptor-rules.js';
@@ -418,22 +416,13 @@ export function onNack(checker: CheckerContext, event: NackEvent, line: number):
   const { symbols, state } = checker;
   const acceptor = symbols.acceptors.indexOf(event.at);
   const ballot = symbols.rankOf(event.ballot);
-  const guard: Guard<{ state: AcceptorState; ballot: number; value: number }> =
-    event.of === 'prepare' ? mayPromise : mayVote;
-  const { state: acceptorState } = state.acceptors[acceptor]!;
-  // In a fast ballot, the acceptor may already have voted for another client's value.
-  const hasVoted =
-    symbols.fast !== undefined && event.of === 'accept' && acceptorState.vote?.ballot === ballot;
-  const mustRefuse =
-    hasVoted || blockedBy(guard, { state: acceptorState, ballot, value: 0 }).length > 0;
-  const refusalGuard = {
-    'needless-refusal': {
-      formula: 'the reference acceptor would also refuse',
-      holds: () => mustRefuse,
-      numbers: () => `no promise forbids ballot ${symbols.names.ballot(ballot)}`,
-    },
+  const context = {
+    state: state.acceptors[acceptor]!.state,
+    request: event.of,
+    ballot,
+    isFastPaxos: symbols.fast !== undefined,
   };
-  checkRule(checker, 'needless-refusal', refusalGuard, undefined, true, line, () => ({
+  checkRule(checker, 'needless-refusal', refusalIsNeeded, context, true, line, () => ({
     at: event.at,
     got: `a refusal of ${event.of}(${symbols.names.ballot(ballot)})`,
     expected: `a ${event.of === 'prepare' ? 'promise' : 'vote'}, or no reply`,

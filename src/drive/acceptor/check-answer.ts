@@ -10,6 +10,7 @@ import { PLAIN_NAMES } from '../../../model/types.js';
 import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import {
+  nackPromiseKept,
   oneVotePerBallot,
   promiseKept,
   promiseMonotone,
@@ -190,26 +191,11 @@ function checkReservedPromise(
   reply: Reply,
   names: Names = PLAIN_NAMES,
 ): AcceptorViolation[] {
-  if (
-    reservedPromise?.minAllowedBallot === undefined ||
-    reply.kind === 'nack' ||
-    reply.ballot >= reservedPromise.minAllowedBallot
-  )
-    return [];
-  if (reply.kind === 'accepted' && history.votes.some(({ ballot }) => ballot === reply.ballot))
-    return [];
-  const replyDescription = `${reply.kind === 'promise' ? 'promises' : 'votes in'} ballot ${names.ballot(reply.ballot)}`;
-  return [
-    {
-      rule: TYPE_OK_RULE,
-      conjunct: TYPE_OK_RULE,
-      formula: 'an acceptor honours the promise that its nack reports',
-      numbers:
-        "the acceptor's nack reported a promise for the unused ballot " +
-        `${names.ballot(reservedPromise.ballot)}, but the acceptor now ` +
-        replyDescription,
-    },
-  ];
+  if (reservedPromise?.minAllowedBallot === undefined) return [];
+  const { ballot: reported, minAllowedBallot: lowestAllowed } = reservedPromise;
+  return blockedBy(nackPromiseKept, { history, reply, reported, lowestAllowed }, names).map(
+    (conjunct) => ({ rule: TYPE_OK_RULE, ...conjunct }),
+  );
 }
 
 /** Checks that the answer mentions only ballots used so far and values that can be proposed. */

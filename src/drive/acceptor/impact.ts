@@ -4,7 +4,7 @@
  */
 import type { AcceptorMachine } from '../../../model/acceptor.js';
 import type { Leader } from '../../../model/leader.js';
-import type { Property, StateInvariant } from '../../../model/properties/properties.js';
+import type { Property } from '../../../model/properties/properties.js';
 import type { Synod } from '../../../model/synod.js';
 import type { Names, Value } from '../../../model/types.js';
 import type { Exploration } from '../../engine/engine.js';
@@ -19,12 +19,15 @@ import {
   referenceLeader,
   someQuorumAdopts,
 } from '../../../model/leader.js';
-import { chosenValues } from '../../../model/learner.js';
 import { log, logAcceptor } from '../../../model/log.js';
 import { safetyPropertyNames, propertiesOf } from '../../../model/properties/invariants.js';
+import {
+  chosenWasRequested,
+  isReported,
+  proposesRequestedValue,
+} from '../../../model/rules/requested-values.js';
 import { modelProfileOf } from '../../../model/profiles.js';
-import { messageHistoryOf, synod } from '../../../model/synod.js';
-import { PLAIN_NAMES } from '../../../model/types.js';
+import { synod } from '../../../model/synod.js';
 import { LimitError } from '../../base/base.js';
 import { describeViolation, explore } from '../../engine/engine.js';
 import type { Alphabet, InputWord } from './alphabet.js';
@@ -123,7 +126,10 @@ export function exploreCluster(
       const exploration = explore(protocol, {
         maxStates: options.maxStates,
         ...(unproposedValues > 0 && {
-          properties: [...propertiesOf(protocol), chosenValueWasRequested(options.values)],
+          properties: [
+            ...propertiesOf(protocol),
+            chosenWasRequested(isClientValue(options.values)),
+          ],
         }),
       });
       result = { clusterDescription, protocol, clientValueCount: options.values, exploration };
@@ -228,38 +234,16 @@ const adoptingLeader: Leader = {
   ),
 };
 
+/** The model numbers the clients' values first. */
+const isClientValue =
+  (clientValueCount: number) =>
+  (value: Value): boolean =>
+    value < clientValueCount;
+
 /** Restricts a leader to values that a client proposed or an acceptor reported. */
 const restrictToClientValues = (values: number, leader: Leader): Leader => ({
   ...leader,
-  mayAccept: {
-    ...leader.mayAccept,
-    'value-was-asked-for': {
-      formula: 'a client proposed v, or a promise reports it',
-      holds: ({ value, heard }) =>
-        value < values ||
-        heard.some((promises) => promises.some(({ vote }) => vote?.value === value)),
-      numbers: ({ value }, names) => `no client proposed ${names.value(value)}`,
-    },
-  },
-});
-
-/**
- * A stricter validity property for leaders that forward reported values: a chosen value must come
- * from a client, not merely from a leader.
- */
-const chosenValueWasRequested = (values: number): StateInvariant => ({
-  name: 'ChosenWasAskedFor',
-  kind: 'state',
-  formula: 'v in chosen => a client proposed v',
-  sentence: 'Every chosen value was proposed by a client.',
-  source: 'PMS 2.1',
-  holds: (protocol, cluster) =>
-    chosenValues(messageHistoryOf(protocol, cluster)).every((value) => value < values),
-  because: (protocol, cluster, names = PLAIN_NAMES) =>
-    `${chosenValues(messageHistoryOf(protocol, cluster))
-      .filter((value) => value >= values)
-      .map(names.value)
-      .join(' and ')} is chosen, but no client proposed it`,
+  mayAccept: { ...leader.mayAccept, ...proposesRequestedValue(isClientValue(values), isReported) },
 });
 
 /** A violation of Agreement, Validity or a register's safety property, with its counterexample. */
@@ -279,7 +263,7 @@ export function findSafetyViolation({
   protocol,
   clientValueCount,
 }: ImpactSearchResult): SafetyViolation | null {
-  const validityProperty = chosenValueWasRequested(clientValueCount);
+  const validityProperty = chosenWasRequested(isClientValue(clientValueCount));
   for (const { name, holds, run } of exploration.properties) {
     const property =
       name === validityProperty.name

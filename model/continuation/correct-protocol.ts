@@ -2,17 +2,18 @@
  * Builds the protocol model that is used to test whether a rule violation can lead to disagreement.
  * The model may start in a faulty state, but every node behaves correctly from then on.
  */
-import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
-import { acceptorMachine, mayVote, referenceParts } from '../../../model/acceptor.js';
-import { fastAcceptor, fastLeader } from '../../../model/fast.js';
-import type { Leader, ProposalContext } from '../../../model/leader.js';
-import { referenceLeader, adoptionCases } from '../../../model/leader.js';
-import { chosenValues, distinct } from '../../../model/learner.js';
-import type { Quorums } from '../../../model/quorum.js';
-import type { Synod } from '../../../model/synod.js';
-import { synod } from '../../../model/synod.js';
-import type { Ballot, Value } from '../../../model/types.js';
-import { NO_BALLOT, sameVote } from '../../../model/types.js';
+import type { AcceptorMachine, AcceptorState } from '../acceptor.js';
+import { acceptorMachine, mayVote, referenceParts } from '../acceptor.js';
+import { fastAcceptor, fastLeader } from '../fast.js';
+import type { Leader } from '../leader.js';
+import { referenceLeader } from '../leader.js';
+import { chosenValues, distinct } from '../learner.js';
+import type { Quorums } from '../quorum.js';
+import { mustAdopt, proposesRequestedValue } from '../rules/requested-values.js';
+import type { Synod } from '../synod.js';
+import { synod } from '../synod.js';
+import type { Ballot, Value } from '../types.js';
+import { sameVote } from '../types.js';
 
 /** The size of the model in which a counterexample is searched for. */
 export interface SearchBounds {
@@ -55,19 +56,6 @@ const correctAcceptor: AcceptorMachine<AcceptorState> = acceptorMachine({
   },
 });
 
-/**
- * Returns true if the value is the highest vote that some quorum reports, so that the leader has no
- * choice.
- */
-const mustAdopt = (context: ProposalContext): boolean =>
-  [...adoptionCases(context)].some(
-    ({ highest, quiet, reporters }) =>
-      highest !== NO_BALLOT &&
-      context.quorums.phase1.some(
-        (quorum) => (quorum & quiet) === quorum && (quorum & reporters) !== 0,
-      ),
-  );
-
 function createCorrectLeader({
   reopenedBallots = [],
   unrequestedValues = [],
@@ -93,12 +81,7 @@ function createCorrectLeader({
                 (reopenedBallots.includes(context.ballot) && context.proposed.length === 1),
             },
           }),
-      'put-forward': {
-        formula:
-          'a client requested v, or v is the value of the highest vote that a quorum reports',
-        holds: (context) => !unrequestedValues.includes(context.value) || mustAdopt(context),
-        numbers: ({ value }, names) => `no client requested ${names.value(value)}`,
-      },
+      ...proposesRequestedValue((value) => !unrequestedValues.includes(value), mustAdopt),
     },
   };
 }
