@@ -66,22 +66,22 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
 
     testPackage(
       'gryadka/node_modules/gryadka',
-      'npm gryadka 1.61.8 cluster: the client history is linearizable (20 schedules, 5 simulated runs) [linearizable]',
+      'npm gryadka 1.61.8 cluster overwrites an abandoned update, but the client history is linearizable (20 schedules, 11 simulated runs) [linearizable]',
       async () => {
         const report = await driveClusterCommand(
           [process.execPath, adapterPath('gryadka/node.mjs')],
           {
             schedules: 20,
-            runs: 5,
-            actions: 400,
+            runs: 11,
             timeout: 20_000,
             startTimeout: 60_000,
           },
         );
         expect(report).toMatchObject({
-          verdict: 'conforms',
+          verdict: 'deviates',
           tested: true,
-          bounds: { random: { runs: 5 } },
+          findings: [{ rule: 'accept-has-quorum' }],
+          bounds: { random: { runs: 11 } },
         });
         expect(report.rules.find(({ id }) => id === 'linearizable')?.result).toBe('kept');
       },

@@ -4,10 +4,9 @@
 // Drive:   paxcheck drive --role cluster -- node node.mjs
 //
 // A ballot is a tick "eon,id,era" as one integer. Whoever leads goes on without a new prepare: nobody else has a tick between two of its
-// own, so a vote promises the next one as well. That is no message of gryadka, so promises are not reported. Nor are votes: after a
-// timeout the leader goes on from its cached value, so a quorum of votes does not make an update permanent. Decisions and what clients
-// are told are judged. A call that gets no answer fails when its timer fires, as one to a lost Redis does. A crash ends the Proposer; its
-// acceptor is durable, which `adapter.mjs` puts to the test.
+// own, so a vote promises the next one as well. That is no message of gryadka, so the reported prepares and promises are not declared
+// complete. A call that gets no answer fails when its timer fires, as one to a lost Redis does. A crash ends the Proposer. It
+// stores nothing, so its successor gets a new id and repeats no ballot. The acceptor is durable, which `adapter.mjs` puts to the test.
 import { createRequire } from 'node:module';
 import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -17,10 +16,12 @@ const require = createRequire(import.meta.url);
 const { Cache, Proposer } = require('gryadka');
 const { Tick } = require('gryadka/src/Tick.js');
 
-const MOST = { id: 10, era: 1000 };
+const MOST = { id: 1000, era: 1000 };
 const ballotOf = ({ eon, id, era }) => (eon * MOST.id + id) * MOST.era + era;
+const voteOf = (tick, value) => ({ ballot: ballotOf(tick), value: value ?? null });
 const settled = () => new Promise((resolve) => setImmediate(resolve)); // gryadka waits for nothing but its acceptors
 const nodes = new Map();
+const starts = new Map(); // by key
 const calls = new Map(); // by key, so that each run counts from 1 and a restarted node repeats no number
 
 /** What a request makes of the value, and what its client is told, as gryadka wants both. */
@@ -34,17 +35,21 @@ const changeOf = ({ does = 'write', value, expected = null }, found) => (now) =>
 class Node {
   constructor({ node, nodes: all, dir }) {
     this.key = `${basename(dirname(dir))}/${node}`;
+    this.firstAcceptor = all[0]; // A request to all acceptors is one event.
     this.pending = new Map();
     this.effects = { out: [], events: [], timers: [] };
     const majority = Math.floor(all.length / 2) + 1;
     const acceptors = all.map((to) => ({ prepare: (_, tick) => this.call(to, { kind: 'prepare', tick: tick.stringify() }), accept: (_, tick, value) => this.call(to, { kind: 'accept', tick: tick.stringify(), value }) }));
     for (const acceptor of acceptors) acceptor.isTransient = false;
-    this.proposer = new Proposer(new Cache(all.indexOf(node) + 1), acceptors, { read: majority, write: majority });
+    const earlierStarts = starts.get(this.key) ?? 0;
+    starts.set(this.key, earlierStarts + 1);
+    this.proposer = new Proposer(new Cache(earlierStarts * all.length + all.indexOf(node) + 1), acceptors, { read: majority, write: majority });
   }
 
   call(to, message) {
     const call = (calls.get(this.key) ?? 0) + 1;
     calls.set(this.key, call);
+    if (to === this.firstAcceptor) this.effects.events.push(message.kind === 'prepare' ? { kind: 'prepare', ballot: ballotOf(Tick.parse(message.tick)) } : { kind: 'accept', ...voteOf(Tick.parse(message.tick), message.value) });
     if (message.kind === 'accept') this.last = message;
     this.effects.out.push({ to, message: { ...message, call } });
     this.effects.timers.push({ id: 'no answer', after: 100 });
@@ -61,7 +66,7 @@ class Node {
     const tell = (event) => this.effects.events.push(event);
     void this.proposer.changeQuery('register', changeOf(request, found), (value) => value).then(({ status }) => {
       const isDone = status === 'OK' || (found.value !== undefined && status === 'NO');
-      if (isDone) tell({ kind: 'decided', ballot: ballotOf(Tick.parse(this.last.tick)), value: this.last.value ?? null });
+      if (isDone) tell({ kind: 'decided', ...voteOf(Tick.parse(this.last.tick), this.last.value) });
       if (!isDone) tell({ kind: 'unknown', op });
       else tell({ kind: 'returned', op, ...(request.does === 'compare-and-set' && { applied: status === 'OK' }), ...(request.does === 'read' && { value: found.value }) });
     });
@@ -70,6 +75,8 @@ class Node {
   async deliver({ message: { kind, call, tick, value, msg }, from }) {
     if (kind === 'answer') return this.answered(call, msg.tick === undefined ? msg : { ...msg, tick: Tick.parse(msg.tick) });
     const { msg: answer } = await (kind === 'prepare' ? client.prepare(this.key, Tick.parse(tick)) : client.accept(this.key, Tick.parse(tick), value));
+    if (answer.isPrepared) this.effects.events.push({ kind: 'promise', ballot: ballotOf(Tick.parse(tick)), votes: answer.tick.isZero() ? [] : [voteOf(answer.tick, answer.value)] });
+    if (answer.isOk) this.effects.events.push({ kind: 'accepted', ...voteOf(Tick.parse(tick), value) });
     this.effects.out.push({ to: from, message: { kind: 'answer', call, msg: { ...answer, ...(answer.tick && { tick: answer.tick.stringify() }) } } });
   }
 
@@ -86,7 +93,7 @@ class Node {
 }
 
 const answers = {
-  hello: () => ({ version: 1, implementation: { name: 'gryadka', version: '1.61.8', language: 'JavaScript' }, roles: ['node'], profiles: ['register'], caps: { cluster: true, crash: true }, complete: ['decided'] }),
+  hello: () => ({ version: 1, implementation: { name: 'gryadka', version: '1.61.8', language: 'JavaScript' }, roles: ['node'], profiles: ['register'], caps: { cluster: true, crash: true }, complete: ['accept', 'accepted', 'decided'] }),
   async init(command) {
     await start(false);
     nodes.set(command.node, new Node(command));

@@ -73,7 +73,12 @@ export type Consequence =
       readonly protocol: Synod;
       readonly names: Names;
     }
-  | { readonly kind: 'none'; readonly bounds: SearchBounds }
+  | {
+      readonly kind: 'none';
+      readonly bounds: SearchBounds;
+      /** Set if a rule of the model shows without a search that the violation is harmless. */
+      readonly reason?: string;
+    }
   | {
       readonly kind: 'unknown';
       readonly reason: string;

@@ -72,7 +72,10 @@ export function summarizeImpact(result: CheckResult): ConsequenceSummary[] {
   const impact = impactOf(result);
   if (impact === undefined || impact.kind === 'unknown') return [];
   if (impact.kind === 'none') {
-    const fact = `If all nodes follow the rules from here on, no run violates agreement${boundsSuffix(impact)}.`;
+    const fact =
+      'reason' in impact
+        ? `This is harmless, because ${impact.reason}.`
+        : `If all nodes follow the rules from here on, no run violates agreement${boundsSuffix(impact)}.`;
     return [{ heading: 'No consequence found', facts: [fact], steps: [] }];
   }
   const steps =

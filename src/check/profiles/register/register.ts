@@ -7,6 +7,7 @@
  * regardless of values. If it finds a violation or a lost update, further analyses each track one
  * update, using the two values "with" and "without" that update.
  */
+import { hasTrait } from '../../../../model/rules/attributes.js';
 import type { Ballot } from '../../../../model/types.js';
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
@@ -21,6 +22,8 @@ import type { CompiledTrace } from '../../rules/compile.js';
 import { ballotsIn, compileTrace } from '../../rules/compile.js';
 import type { Finding } from '../../rules/finding.js';
 import { isSafetyFinding } from '../../rules/finding.js';
+import { findSingleDecreeViolations } from '../../single-decree/findings.js';
+import { findKeptPromises, mergeBallots } from './abandoned-ballots.js';
 import { isClientEvent, withLinearizability } from './clients.js';
 import { analyzeWithDeletions } from './deletions.js';
 import { eventsInNodeOrder } from './causal-order.js';
@@ -47,6 +50,10 @@ const MAX_TRACKED_UPDATES = 6;
 
 /** The longest ballot name with which a label still fits into a report uncut. */
 const MAX_BALLOT_NAME_LENGTH = 16;
+
+const UNOBSERVABLE_OVERWRITE =
+  'the leader skips phase 1 only to overwrite an update that no client can observe: it has ' +
+  "reported that update's outcome as unknown, and no other ballot lies between its two ballots";
 
 const abbreviate = (ballotName: string): string =>
   ballotName.length <= MAX_BALLOT_NAME_LENGTH
@@ -144,10 +151,50 @@ class RegisterRun {
       this.unattributedDecisions,
     );
     const { lost, unresolved } = this.lostUpdates(uniformAnalysis);
-    const analysis = this.addSafetyImpact({ ...uniformAnalysis, unresolved }, lost);
+    const analysis =
+      this.asUnobservableOverwrite(uniformAnalysis) ??
+      this.addSafetyImpact({ ...uniformAnalysis, unresolved }, lost);
     return {
       ...withRegisterCoverage(analysis, this.updates.chosenBallots.length),
       extent: this.extentOf(analysis),
+    };
+  }
+
+  /**
+   * Returns the analysis with a harmless impact if all its violations come from leaders that keep
+   * the promises of an abandoned ballot. Otherwise returns undefined.
+   */
+  private asUnobservableOverwrite(uniformAnalysis: Analysis): Analysis | undefined {
+    const { findings, trace, unresolved, gaps } = uniformAnalysis;
+    const finding = findings.find(isSafetyFinding);
+    const isFromSkippedPhase1 = ({ rule, severity }: Finding): boolean =>
+      hasTrait(rule, 'phase-1') || severity === 'warning';
+    if (finding === undefined || !findings.every(isFromSkippedPhase1)) return undefined;
+    const phase1Ballots = findKeptPromises(
+      this.traces[0]!.header,
+      eventsInNodeOrder(this.traces).map(({ event }) => event),
+      this.compiledTrace,
+    );
+    // Merging hides an acceptor's mistakes between the merged ballots, and `findings` omits the
+    // violations that follow from others.
+    if (phase1Ballots.size === 0 || !findSingleDecreeViolations(trace).every(isFromSkippedPhase1))
+      return undefined;
+    const merged = analyzeRelabelled(
+      this.singleValueTraces.map((part) => mergeBallots(part, phase1Ballots, this.compiledTrace)),
+      { ...this.context, options: { ...this.context.options, explorations: { left: 0 } } },
+    );
+    if (merged.findings.some(isSafetyFinding)) return undefined;
+    const { acceptors, ballots } = this.compiledTrace;
+    const bounds = { acceptors: acceptors.length, ballots, values: 2 };
+    return {
+      ...uniformAnalysis,
+      impact: 'harmless',
+      consequence: {
+        finding,
+        consequence: { kind: 'none', bounds, reason: UNOBSERVABLE_OVERWRITE },
+      },
+      unresolved: [...unresolved, ...merged.unresolved],
+      gaps: [...gaps, ...merged.gaps],
     };
   }
 
