@@ -155,12 +155,8 @@ export interface MultiSlotEvent {
    */
   readonly from: number;
   readonly floor: number;
-  /**
-   * For a prepare, whether its sender is the ballot's leader. `new`: no leader of the ballot is
-   * known yet. `owned`: the sender leads the ballot in all slots. `open`: the answer depends on the
-   * slot.
-   */
-  readonly ownership?: 'new' | 'owned' | 'open' | undefined;
+  /** True for a prepare whose ballot may have another leader in some slot. */
+  readonly isContested?: boolean;
 }
 
 /** The optional fields that bound the slot range of an event. */

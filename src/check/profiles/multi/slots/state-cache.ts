@@ -8,7 +8,7 @@
  * built automaton and a typical event costs one map lookup.
  *
  * The invariant is that a state and a key determine everything the rules read; the transitions are
- * cleared when a trace-wide fact changes. streaming-checker.test.ts compares the results with and
+ * cleared when a trace-wide fact changes. streaming-checker.slow.test.ts compares the results with and
  * without the cache.
  */
 import { hasTrait } from '../../../../../model/rules/attributes.js';
@@ -85,7 +85,10 @@ export interface SlotTransition {
    */
   readonly keptBallots: readonly Ballot[] | null;
   readonly archivedRecords: readonly BallotRecord[];
-  /** How often the transition was taken since `sumCoverage` last added up the rule coverage. */
+  /**
+   * How often `exercised` counts towards rule coverage, since `sumCoverage` last added it up. The
+   * caller that takes the transition increments it.
+   */
   useCount: number;
 }
 
@@ -249,15 +252,13 @@ export class SlotStateCache {
       typeof key === 'number'
         ? sourceState.transitions.get(key)
         : sourceState.stringKeyedTransitions.get(key);
-    if (cachedTransition !== undefined) {
-      cachedTransition.useCount += 1;
-      return cachedTransition;
-    }
+    if (cachedTransition !== undefined) return cachedTransition;
+    if (!this.cachesTransitions && this.transitions.length > MAX_UNSUMMED_TRANSITIONS)
+      this.sumCoverage();
     const transition = compute();
     if (!this.isShared) this.transitions.push(transition);
-    if (!this.cachesTransitions) {
-      if (this.transitions.length > MAX_UNSUMMED_TRANSITIONS) this.sumCoverage();
-    } else if (typeof key === 'number') sourceState.transitions.set(key, transition);
+    if (!this.cachesTransitions) return transition;
+    if (typeof key === 'number') sourceState.transitions.set(key, transition);
     else sourceState.stringKeyedTransitions.set(key, transition);
     return transition;
   }
@@ -454,7 +455,7 @@ export class SlotStateCache {
           Number(isSafetySeverity(ruleNamed(a).severity)),
       ),
       isCertain,
-      useCount: 1,
+      useCount: 0,
     };
   }
 

@@ -297,10 +297,11 @@ const collectUnresolvedFindings = (
 
 /**
  * Returns how often each rule was exercised. It leaves out the slots whose apparent violations were
- * dismissed because the slot was already in use before the trace began.
+ * dismissed because the slot was already in use before the trace began. What was counted
+ * outside any slot stays.
  */
 function coverageWithoutExcused(
-  { ruleCoverage, equivalentSlots }: FirstPass,
+  { checker, ruleCoverage, equivalentSlots }: FirstPass,
   analyses: readonly SlotAnalysis[],
 ): Analysis['exercised'] {
   const excusedAnalyses = analyses.filter(({ unresolved: unresolvedFindings }) =>
@@ -315,7 +316,7 @@ function coverageWithoutExcused(
   return Object.fromEntries(
     Object.entries(ruleCoverage).map(([rule, exerciseCount]) => [
       rule,
-      Math.max(0, exerciseCount - excusedCount(rule)),
+      Math.max(checker.checkerContext.exercised[rule] ?? 0, exerciseCount - excusedCount(rule)),
     ]),
   );
 }

@@ -47,13 +47,13 @@ export class EagerSlotSelector {
    * Returns the lowest slot such that the event may cause a violation in it and in every later
    * slot, or Infinity if there is none.
    */
-  private firstAffectedSlot({ event, from, floor, ownership }: MultiSlotEvent): number {
+  private firstAffectedSlot({ event, from, floor, isContested }: MultiSlotEvent): number {
     const ballots = this.symbols.ballotsOf(event);
     switch (event.kind) {
       case 'crash':
         return Infinity;
       case 'prepare':
-        return ballots[0]! > this.highestBallot && ownership !== 'open' ? Infinity : from;
+        return ballots[0]! > this.highestBallot && isContested !== true ? Infinity : from;
       case 'promise':
         return ballots[0]! >= this.highestBallot ? Math.max(from, floor) : from;
       case 'restart':

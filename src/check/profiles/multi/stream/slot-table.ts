@@ -159,6 +159,7 @@ export class SlotTable {
       values,
       () => (this.isSingleDecree ? completedEvent : projectOntoSlot(completedEvent, slot)!),
     );
+    transition.useCount += 1;
     if (this.clients?.isActive === true && settlesValue(canonical, transition.nextState)) {
       const { value } = completedEvent as { readonly value?: unknown };
       const isLogged = value !== undefined && !this.slotsWithAssumedValues.has(slot);
@@ -257,15 +258,11 @@ export class SlotTable {
       const { transition } = outcome;
       ({ slotBallots } = outcome);
       canonical = transition.nextState;
-      if (
-        transition.suspectedRules.length > 0 &&
-        this.candidateViolations.add(
-          slot,
-          this.multiSlotEvents[appliedCount]!.line,
-          transition,
-          slotBallots.active,
-        )
-      ) {
+      if (transition.suspectedRules.length === 0) continue;
+      // The event was counted when it arrived, but a violated rule must count in its slot too.
+      transition.useCount += 1;
+      const { line } = this.multiSlotEvents[appliedCount]!;
+      if (this.candidateViolations.add(slot, line, transition, slotBallots.active)) {
         this.stopMonitoring(slot);
         return undefined;
       }
@@ -336,8 +333,8 @@ export class SlotTable {
 
   /**
    * Applies the deferred events that cover many slots, such as promises, to the slots up to `upto`.
-   * A slot is skipped if the events cannot cause a violation in it. If `isLast` is true, the rules
-   * that the events would exercise in a skipped slot still count toward rule coverage.
+   * A slot is skipped if the events cannot cause a violation in it. `isLast` is true if the slots
+   * are unlikely to have further events, so that crashes and restarts can be skipped too.
    */
   catchUp(upto = Infinity, isLast = false): void {
     const lowestSlotByEvent = upto === Infinity ? lowestAffectedSlots(this.multiSlotEvents) : [];
@@ -383,19 +380,15 @@ export class SlotTable {
       this.checkerContext.symbols,
       isComplete(this.checkerContext, 'accepted'),
       isLast,
-      this.multiSlotEvents.slice(this.pages.appliedCountOf(laggingSlots.at(-1)!)),
     );
     let eventIndex = this.multiSlotEvents.length;
     return laggingSlots.filter((slot) => {
       while (eventIndex > this.pages.appliedCountOf(slot))
         summary.add(this.multiSlotEvents[--eventIndex]!);
-      const coverage = summary.ruleCoverageInSlot(slot, {
+      return summary.mayCauseViolation(slot, {
         canonical: this.stateCache.stateById(this.pages.stateOf(slot) - 1),
         slotBallots: this.pages.ballotsOf(slot),
       });
-      for (const [rule, exerciseCount] of isLast ? (coverage ?? []) : [])
-        this.checkerContext.exercised[rule]! += exerciseCount;
-      return coverage === null;
     });
   }
 

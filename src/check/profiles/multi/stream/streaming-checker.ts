@@ -97,6 +97,7 @@ export class StreamingChecker {
   private readonly trimTracker: TrimTracker;
   private readonly trimmedPromiseGate: TrimmedPromiseGate;
   readonly hiddenEventSlots: HiddenEventSlots;
+  /** The rule coverage outside the slots that events name. `stateCache` counts in those slots. */
   private readonly ruleCoverage = createExerciseCounts();
   readonly partialEvents = new OmissionCounter();
   /** True if promises were ignored because they may have reported unlogged votes. */
@@ -414,7 +415,6 @@ export class StreamingChecker {
   end(expectsMore = false): ExerciseCounts {
     this.commands.end(expectsMore);
     this.values.reviewBatches();
-    const savedCoverage = { ...this.ruleCoverage };
     this.slots.catchUp(Infinity, true);
     for (const slot of isComplete(this.checkerContext, 'propose')
       ? slotsWithUnproposedValues(this.slots.pages, this.slots.stateCache, this.values)
@@ -426,16 +426,12 @@ export class StreamingChecker {
     this.slots.candidateViolations.reviewAfterReconfiguration();
     this.coveredSlots.end();
     const slotCoverage = this.slots.stateCache.sumCoverage();
-    const totalCoverage = Object.fromEntries(
+    return Object.fromEntries(
       Object.keys(this.ruleCoverage).map((rule) => [
         rule,
         (slotCoverage[rule] ?? 0) + this.ruleCoverage[rule]!,
       ]),
     );
-    // Restore the rule coverage from before this call. Otherwise the coverage of skipped slots
-    // would be counted twice if the trace continues.
-    Object.assign(this.ruleCoverage, savedCoverage);
-    return totalCoverage;
   }
 
   /**
@@ -488,7 +484,7 @@ export class StreamingChecker {
       from: Number(from),
       floor: Number(floor),
       ...(event.kind === 'prepare' && {
-        ownership: this.ballotOwners.ownershipOf(
+        isContested: this.ballotOwners.recordPrepare(
           event,
           this.symbols.ranks.rankOf(event.ballot),
           Number(from),
@@ -510,6 +506,9 @@ export class StreamingChecker {
       const { transition, slotBallots } = outcome;
       lastRange.canonical = transition.nextState;
       lastRange.slotBallots = slotBallots;
+      // The slots that the event does not name count as one, so that rule coverage does not depend
+      // on when the event is applied to them, or whether it is skipped.
+      for (const [rule, count] of transition.exercised) this.ruleCoverage[rule]! += count;
       // If the event violates a rule in all the slots that no event has named, report only the
       // lowest of those slots.
       if (transition.suspectedRules.length > 0)
