@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckerHeader } from '../checker.js';
 import { createChecker } from '../checker.js';
+import type { CheckSummary } from './precheck.js';
 import { createPrecheckFactory } from './precheck.js';
 
 type Fields = Record<string, unknown>;
@@ -36,16 +37,26 @@ const SETUPS: Record<string, Setup> = {
   },
   'a log without prepares': {
     profile: 'multi',
-    complete: ['promise', 'accepted'],
+    complete: ['promise', 'accept', 'accepted'],
     omitted: ['prepare'],
   },
-  'a log without declarations': { profile: 'multi', complete: [], omitted: [] },
+  'a log with undeclared prepares': {
+    profile: 'multi',
+    complete: ['promise', 'accept', 'accepted'],
+    omitted: [],
+  },
   'a log with decisions only': {
     profile: 'multi',
     complete: ['decided'],
     omitted: [...PROTOCOL, 'nack'],
   },
   'a register': { profile: 'register', complete: PROTOCOL, omitted: [] },
+  'a register with pairs as ballots, and without prepares': {
+    profile: 'register',
+    complete: ['promise', 'accept', 'accepted', 'restart'],
+    omitted: ['prepare'],
+    hasPairs: true,
+  },
   'a register with answers only': {
     profile: 'register',
     complete: ['returned'],
@@ -91,6 +102,7 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
   const log = ({ id }: Node, kind: string, fields: Fields = {}): void => {
     if (!setup.omitted.includes(kind)) events.push({ at: id, kind, ...fields });
   };
+  const namesBallot = (): boolean => !setup.omitted.includes('accepted') && below(2) === 0;
   const broadcast = (handle: (node: Node) => void): void => {
     for (const node of nodes) messages.push(() => handle(node));
   };
@@ -148,7 +160,7 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
       if (!isLog) {
         const vote = { ballot, slot: 1, value: isRead ? (reported[0]?.value ?? null) : value };
         replicate(leader, vote, quorum, () => {
-          log(leader, 'decided', fieldsOf(vote));
+          log(leader, 'decided', namesBallot() ? fieldsOf(vote) : { value: vote.value });
           log(leader, 'returned', { op, ...(isRead && { value: vote.value }) });
         });
         return;
@@ -158,7 +170,7 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
         const vote = { ballot, slot, value: adopted ?? (slot === first ? value : 'noop') };
         replicate(leader, vote, quorum, () => {
           chosen.set(slot, vote.value);
-          log(leader, 'decided', { slot, value: vote.value });
+          log(leader, 'decided', namesBallot() ? fieldsOf(vote) : { slot, value: vote.value });
         });
       }
     });
@@ -229,22 +241,28 @@ function damaged(original: readonly Fields[], below: (bound: number) => number):
   return events;
 }
 
-function checkFully(header: CheckerHeader, events: readonly Fields[]) {
+function checkFully(header: CheckerHeader, events: readonly Fields[]): CheckSummary {
   const checker = createChecker(header, { explorations: { left: 0 } });
   for (const event of events) checker.add(event as unknown as TraceEvent);
-  return checker.result();
+  const { findings, exercised, tested, lost } = checker.result();
+  return { findings, exercised, tested, lost };
 }
 
-const exercisedRules = (counts: Readonly<Record<string, number>>): string[] =>
-  Object.keys(counts).filter((rule) => counts[rule]! > 0);
+function precheckFactoryFor(header: CheckerHeader) {
+  const { trace, exercised } = createChecker(header).result();
+  return createPrecheckFactory({ ...trace.header, ...header }, exercised);
+}
+
+test('leaves a run to the checker if the checker may infer unlogged events', () => {
+  const header = (complete: string[]) => headerOf({ profile: 'multi', complete, omitted: [] });
+  expect(precheckFactoryFor(header(['promise', 'accepted']))).toBeUndefined();
+  const precheck = precheckFactoryFor(header([]))!();
+  expect(precheck.accepts({ at: 'n1', kind: 'prepare', ballot: 1 })).toBe(false);
+});
 
 describe.each(Object.entries(SETUPS))('the precheck of %s', (_, setup) => {
   const header = headerOf(setup);
-  const empty = createChecker(header).result();
-  const createPrecheck = createPrecheckFactory(
-    { ...empty.trace.header, ...header },
-    empty.exercised,
-  )!;
+  const createPrecheck = precheckFactoryFor(header)!;
 
   /** Returns the longest prefix that the precheck accepts, and its summary. */
   function precheck(events: readonly Fields[]) {
@@ -256,21 +274,16 @@ describe.each(Object.entries(SETUPS))('the precheck of %s', (_, setup) => {
     return { prefix, summary: check.summary() };
   }
 
-  test('accepts correct runs, and exercises the same rules as the checker', () => {
-    const [claimedRules, expectedRules] = [new Set<string>(), new Set<string>()];
+  test('accepts correct runs, with the rule counts of the checker', () => {
     for (let seed = 1; seed <= RUNS; seed++) {
       const events = correctRun(setup, createRandom(seed));
       const { prefix, summary } = precheck(events);
       expect(events[prefix.length], `seed ${seed}`).toBeUndefined();
-      const { findings, exercised, tested } = checkFully(header, events);
-      expect(summary).toMatchObject({ findings, tested });
-      for (const rule of exercisedRules(summary!.exercised)) claimedRules.add(rule);
-      for (const rule of exercisedRules(exercised)) expectedRules.add(rule);
+      expect(summary, `seed ${seed}`).toEqual(checkFully(header, events));
     }
-    expect([...claimedRules].sort()).toEqual([...expectedRules].sort());
   });
 
-  test('accepts no part of a damaged run that the checker objects to', () => {
+  test('agrees with the checker on the part of a damaged run that it accepts', () => {
     for (let seed = 1; seed <= RUNS; seed++) {
       const below = createRandom(seed);
       const original = correctRun(setup, below);
@@ -279,7 +292,7 @@ describe.each(Object.entries(SETUPS))('the precheck of %s', (_, setup) => {
         const isChanged =
           JSON.stringify(prefix) !== JSON.stringify(original.slice(0, prefix.length));
         if (summary !== undefined && isChanged)
-          expect(checkFully(header, prefix).findings, JSON.stringify(prefix)).toEqual([]);
+          expect(summary, JSON.stringify(prefix)).toEqual(checkFully(header, prefix));
       }
     }
   });

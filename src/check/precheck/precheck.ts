@@ -4,8 +4,11 @@
  * It never reports a violation: at the first event that it does not accept, the caller gives the
  * whole run to the checker.
  *
- * A new rule that textbook runs can violate must be added here too. precheck.slow.test.ts tests on
- * damaged runs that the checker finds nothing in what the precheck accepts.
+ * The precheck restates rules of model/, because the rules themselves are too slow for the simulator
+ * (docs/internals/performance.md). Its scope is therefore frozen: make the checker faster instead of
+ * accepting more here. A new rule that textbook runs exercise must be added, or those runs refused.
+ * precheck.slow.test.ts requires the checker's findings and rule counts for whatever is accepted, and
+ * the simulator sends a sample of the accepted runs through the checker.
  */
 import { LINEARIZABILITY_RULE } from '../../../model/rules/rules.js';
 import type { TracedEvent } from '../../trace/trace.js';
@@ -14,6 +17,7 @@ import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { checkLinearizability } from '../linearizability/linearizability.js';
 import { ValueIds, effectOf, parseOperations } from '../linearizability/operations.js';
+import { hasPlainLinearization } from '../linearizability/unique-writes.js';
 import type { CheckResult } from '../types/result.js';
 import { isTested } from '../types/result.js';
 import type { UsualFields } from './event-fields.js';
@@ -24,15 +28,17 @@ import {
   REGISTER_VOTE,
   hasOnlyFields,
 } from './event-fields.js';
+import type { RuleCounts } from './rule-counts.js';
 import { createRuleCounts, reportableCounts } from './rule-counts.js';
 import type { Report } from './textbook-paxos.js';
 import { TextbookPaxos } from './textbook-paxos.js';
-import { hasPlainLinearization } from './unique-writes.js';
 
 /** The part of a check result that the precheck can give. */
 export type CheckSummary = Pick<CheckResult, 'findings' | 'exercised' | 'tested' | 'lost'>;
 
-const PROTOCOL_KINDS = ['prepare', 'promise', 'accept', 'accepted'];
+/** Unless these kinds are declared complete, the checker infers events that a run does not show. */
+const REQUIRED_KINDS = ['promise', 'accept', 'accepted'];
+const PROTOCOL_KINDS = ['prepare', ...REQUIRED_KINDS];
 const KNOWN_KINDS = new Set([...LOG_EVENTS.keys(), ...REGISTER_EVENTS.keys()]);
 const MAX_COUNTER = 2 ** 31 - 1;
 
@@ -50,11 +56,13 @@ export function createPrecheckFactory(
   header: RunHeader,
   zeroCounts: CheckResult['exercised'],
 ): (() => Precheck) | undefined {
+  const isComplete = (kind: string): boolean => header.complete.includes(kind);
   const isSupported =
     (isMultiPaxos(header) || isRegister(header)) &&
     header.quorums.kind === 'majority' &&
     header.ballots.kind !== 'list' &&
-    header.complete.includes('propose') &&
+    isComplete('propose') &&
+    (REQUIRED_KINDS.every(isComplete) || !PROTOCOL_KINDS.some(isComplete)) &&
     header.complete.every((kind) => KNOWN_KINDS.has(kind));
   return isSupported ? () => new Precheck(header, zeroCounts) : undefined;
 }
@@ -76,16 +84,23 @@ export class Precheck {
   private readonly nodes: ReadonlyMap<string, NodeState>;
   private readonly exercised = createRuleCounts();
   private readonly paxos: TextbookPaxos;
-  /** Whether the run shows ballots, or only decisions. Undefined until an event has settled it. */
-  private showsBallots: boolean | undefined;
+  /** False if the run shows only decisions. */
+  private readonly showsBallots: boolean;
+  private lowestBallot = Infinity;
   /** The values of a log's slots if the run shows only decisions. */
   private readonly decisions: unknown[] = [];
   /** The values that a log may hold: those that clients proposed, and the no-op. */
   private readonly validValues = new Set<unknown>();
   private readonly chosenRegisterValues = new Set<unknown>();
+  private readonly registerDecisions: {
+    readonly node: NodeState;
+    readonly value: unknown;
+    readonly namesBallot: boolean;
+  }[] = [];
   private readonly objectsByJson = new Map<string, unknown>();
   /** The first slot that no snapshot has covered. */
   private firstUncoveredSlot = 0;
+  private hasSnapshot = false;
   /** A log may start at slot 0 or 1. */
   private usesSlotZero = false;
   /** True if some state machine began above slot 0. */
@@ -114,7 +129,7 @@ export class Precheck {
     );
     const logsPrepares = this.isComplete('prepare');
     this.paxos = new TextbookPaxos(nodes.length, this.isRegister, logsPrepares, this.exercised);
-    if (PROTOCOL_KINDS.some((kind) => this.isComplete(kind))) this.showsBallots = true;
+    this.showsBallots = this.isComplete('accepted');
     if (noop !== undefined) this.validValues.add(this.identityOf(noop));
   }
 
@@ -149,30 +164,55 @@ export class Precheck {
         return this.loadSnapshot(node, data.upto!);
       case 'crash':
         node.isDown = true;
+        this.paxos.crash(node.index);
         return true;
       case 'restart':
         node.isDown = false;
         node.mayRepeat = true;
         node.incarnation += this.nodes.size;
         this.exercised['down-is-silent']++;
+        // The node may have restarted and crashed again without logging it.
+        if (!this.isComplete('restart')) this.paxos.crash(node.index);
         return true;
       default:
-        return (this.showsBallots ??= true) && this.takeProtocolStep(node, data);
+        return this.showsBallots && this.takeProtocolStep(node, data);
     }
   }
 
   /** Summarizes the events so far, or returns undefined if the checker must judge them. */
   summary(): CheckSummary | undefined {
-    const exercised = {
+    const counts = this.isRegister ? this.registerCounts() : this.exercised;
+    const exercised: Record<string, number> = {
       ...this.zeroCounts,
-      ...reportableCounts(this.exercised, this.header.complete),
+      ...(this.hasSnapshot && { 'snapshot-is-chosen': 0 }),
+      ...reportableCounts(counts, this.header.complete),
     };
     if (!this.isRegister) return { findings: [], exercised, tested: isTested(exercised), lost: 0 };
     if (!this.isLinearizable()) return undefined;
     const operations = this.clientEvents.filter(({ event }) => event.kind === 'returned').length;
-    exercised.agreement = Math.max(0, this.paxos.choiceCount - 1);
     if (operations > 0) exercised[LINEARIZABILITY_RULE.id] = operations;
     return { findings: [], exercised, tested: operations > 0 || isTested(exercised), lost: 0 };
+  }
+
+  /** The checker counts in a register with hindsight, knowing all ballots and their values. */
+  private registerCounts(): RuleCounts {
+    const counts = { ...this.exercised, agreement: Math.max(0, this.paxos.choiceCount - 1) };
+    const ballotCountByValue = new Map<unknown, number>();
+    for (const { ballot, value, sendCount } of this.paxos.registerProposals()) {
+      ballotCountByValue.set(value, (ballotCountByValue.get(value) ?? 0) + 1);
+      if (ballot !== this.lowestBallot) continue;
+      // The lowest ballot needs no phase 1.
+      counts['ballot-opened'] -= sendCount;
+      counts['accept-has-quorum'] -= sendCount;
+    }
+    // Without its ballot, a decision can be checked only if its value is unique.
+    const decisions = this.registerDecisions.filter(
+      ({ value, namesBallot }) => namesBallot || ballotCountByValue.get(value) === 1,
+    );
+    counts['decision-has-quorum'] += decisions.length;
+    counts['vote-has-proposal'] += decisions.length;
+    counts['decision-stable'] += decisions.length - new Set(decisions.map(({ node }) => node)).size;
+    return counts;
   }
 
   private isLinearizable(): boolean {
@@ -191,22 +231,19 @@ export class Precheck {
     const { paxos } = this;
     const ballot = this.ordinalOf(event.ballot);
     if (ballot === undefined) return false;
+    this.lowestBallot = Math.min(this.lowestBallot, ballot);
+    const slot = event.slot ?? 0;
     switch (event.kind) {
-      case 'accepted': {
-        const value = this.identityOf(event.value);
-        const { choiceCount } = paxos;
-        if (!paxos.vote(node.index, ballot, event.slot ?? 0, value)) return false;
-        if (paxos.choiceCount === choiceCount) return true;
-        if (this.isRegister) this.chosenRegisterValues.add(value);
-        else this.countChosenValue();
-        return true;
-      }
+      case 'accepted':
+        return this.vote(node, ballot, slot, this.identityOf(event.value));
       case 'accept': {
         const value = this.identityOf(event.value);
+        const heard = this.setOf(event.quorum);
+        const hasDecided = node.decidedSlots.has(slot) && paxos.chosen[slot] === value;
         return (
           mayLead(event) &&
           (this.isRegister || this.validValues.has(value)) &&
-          paxos.accept(node.incarnation, ballot, event.slot ?? 0, value, this.setOf(event.quorum))
+          paxos.accept(node.incarnation, ballot, slot, value, heard, hasDecided)
         );
       }
       case 'prepare':
@@ -219,13 +256,27 @@ export class Precheck {
         );
       }
       default:
-        if (event.promised !== undefined && this.ordinalOf(event.promised) === undefined)
+        if (event.promised !== undefined && (this.ordinalOf(event.promised) ?? 0) < ballot)
           return false;
         // No rule applies to a refusal that concerns a whole log.
         if (!this.isRegister && event.slot === undefined) return true;
         this.exercised['needless-refusal']++;
-        return paxos.mustRefuse(node.index, ballot, event.slot ?? 0, event.of === 'prepare');
+        return paxos.mustRefuse(node.index, ballot, slot, event.of === 'prepare');
     }
+  }
+
+  private vote(node: NodeState, ballot: number, slot: number, value: unknown): boolean {
+    const { paxos } = this;
+    const { choiceCount } = paxos;
+    const wasChosen = paxos.chosen[slot] !== undefined;
+    if (!paxos.vote(node.index, ballot, slot, value)) return false;
+    if (this.isRegister) {
+      if (paxos.choiceCount > choiceCount) this.chosenRegisterValues.add(value);
+    } else if (paxos.chosen[slot] !== undefined) {
+      if (!wasChosen) this.exercised.validity++;
+      this.exercised.agreement++;
+    }
+    return true;
   }
 
   /** Returns the nodes as a bit set: all if none are named, and none if the list is invalid. */
@@ -258,32 +309,24 @@ export class Precheck {
       const ballot = this.ordinalOf(event.ballot);
       if (ballot === undefined || !this.paxos.isChosenIn(ballot, slot, value)) return false;
     }
-    if (!this.isRegister) {
-      if (this.showsBallots === true) this.exercised['decision-has-quorum']++;
-      return this.recordDecision(node, slot, value);
+    if (this.isRegister) {
+      this.registerDecisions.push({ node, value, namesBallot: event.ballot !== undefined });
+      return !this.showsBallots || this.chosenRegisterValues.has(value);
     }
-    // Without its ballot, a register's decision can be checked only if its value is unique.
-    if (event.ballot !== undefined) {
-      this.exercised['decision-has-quorum']++;
-      if (node.decidedSlots.has(slot)) this.exercised['decision-stable']++;
-      node.decidedSlots.add(slot);
-    }
-    return !(this.showsBallots ??= false) || this.chosenRegisterValues.has(value);
+    if (this.showsBallots) this.exercised['decision-has-quorum']++;
+    if (event.ballot !== undefined) this.exercised['vote-has-proposal']++;
+    return this.recordDecision(node, slot, value);
   }
 
   private recordDecision(node: NodeState, slot: number, value: unknown): boolean {
     if (node.decidedSlots.has(slot)) this.exercised['decision-stable']++;
     else node.decidedSlots.add(slot);
-    this.countChosenValue();
-    if ((this.showsBallots ??= false)) return this.paxos.chosen[slot] === value;
+    this.exercised.validity++;
+    this.exercised.agreement++;
+    if (this.showsBallots) return this.paxos.chosen[slot] === value;
     if (this.decisions[slot] !== undefined) return this.decisions[slot] === value;
     this.decisions[slot] = value;
     return this.validValues.has(value);
-  }
-
-  private countChosenValue(): void {
-    this.exercised.validity++;
-    this.exercised.agreement++;
   }
 
   private apply(node: NodeState, event: UsualFields): boolean {
@@ -295,7 +338,7 @@ export class Precheck {
     else if (slot > 0) this.hasPassedSlotZero = true;
     node.nextSlot = slot + 1;
     node.mayRepeat = false;
-    if (this.isComplete('accepted')) this.exercised['applied-is-decided']++;
+    if (this.showsBallots) this.exercised['applied-is-decided']++;
     else if (this.isComplete('decided')) {
       this.exercised['applied-is-decided']++;
       if (!node.decidedSlots.has(slot) && this.decisions[slot] === undefined) return false;
@@ -304,9 +347,10 @@ export class Precheck {
   }
 
   private loadSnapshot(node: NodeState, upto: number): boolean {
+    this.hasSnapshot = true;
     node.nextSlot = Math.max(node.mayRepeat ? 0 : (node.nextSlot ?? 0), upto + 1);
     node.mayRepeat = false;
-    if (!(this.showsBallots ??= false) || upto < this.firstUncoveredSlot) return true;
+    if (!this.showsBallots || upto < this.firstUncoveredSlot) return true;
     for (let slot = this.firstUncoveredSlot; slot <= upto; slot++)
       if (this.paxos.chosen[slot] === undefined && (slot > 0 || this.usesSlotZero)) return false;
     this.firstUncoveredSlot = upto + 1;

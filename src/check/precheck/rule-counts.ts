@@ -1,4 +1,4 @@
-/** Counts how often the precheck exercises each rule. */
+/** The rules that the precheck knows, and how often a run has exercised each. */
 
 export const createRuleCounts = () => ({
   'promise-has-prepare': 0,
@@ -30,11 +30,7 @@ export type RuleCounts = ReturnType<typeof createRuleCounts>;
 /** The event kinds that must be declared complete before a violation of the rule is reported. */
 const NEEDED_KINDS: Readonly<Record<string, readonly string[] | undefined>> = {
   'promise-has-prepare': ['prepare'],
-  'vote-monotone': ['accepted'],
   'ballot-opened': ['prepare'],
-  'vote-has-proposal': ['accept'],
-  'decision-has-quorum': ['accepted'],
-  'snapshot-is-chosen': ['accepted'],
   'applied-in-order': ['applied', 'snapshot'],
 };
 

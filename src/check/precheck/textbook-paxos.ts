@@ -1,7 +1,8 @@
 /**
  * The state of textbook Multi-Paxos with majorities, in which an acceptor has one promise for all
  * slots. Each method takes one step, or returns false if the textbook does not allow it. Nodes are
- * indexes, ballots are positive numbers, and values are compared by identity.
+ * indexes, ballots are positive numbers, and values are compared by identity. Each step also counts
+ * the rules that the checker would count as exercised.
  */
 
 import type { RuleCounts } from './rule-counts.js';
@@ -11,6 +12,11 @@ interface Proposal {
   readonly value: unknown;
   /** The acceptors that voted for it, as a bit set. */
   voters: number;
+  /** The acceptors that crashed between the proposal and their first vote for it, as a bit set. */
+  interruptedVoters: number;
+  /** The number of earlier proposals in the run. */
+  readonly position: number;
+  sendCount: number;
 }
 
 /** A vote as a promise reports it. */
@@ -32,8 +38,7 @@ interface SentPromise {
 interface Ballot {
   /** Identifies the incarnation of the leader. Undefined while only promises show the ballot. */
   owner: number | undefined;
-  hasPrepare: boolean;
-  /** The lowest slot that was prepared. */
+  /** The lowest slot that was prepared, or Infinity. */
   from: number;
   readonly promises: SentPromise[];
   readonly proposals: Map<number, Proposal>;
@@ -42,7 +47,9 @@ interface Ballot {
 interface Acceptor {
   /** The highest ballot of any promise or vote. */
   highestBallot: number;
-  lastPromise: SentPromise | undefined;
+  readonly promises: SentPromise[];
+  /** The number of proposals in the run when the acceptor last crashed. */
+  proposalCountAtCrash: number;
   /** The latest vote in each slot. */
   readonly votes: (Proposal | undefined)[];
 }
@@ -54,12 +61,13 @@ export class TextbookPaxos {
   readonly chosen: unknown[] = [];
   /** The number of ballots, summed over the slots, in which a quorum voted. */
   choiceCount = 0;
+  private proposalCount = 0;
   private readonly ballots = new Map<number, Ballot>();
   private readonly acceptors: readonly Acceptor[];
 
   /**
    * A register's leader may propose any value. Without `logsPrepares`, every ballot counts as
-   * prepared. `exercised` counts each rule that a step could have violated.
+   * prepared.
    */
   constructor(
     nodeCount: number,
@@ -69,17 +77,18 @@ export class TextbookPaxos {
   ) {
     this.acceptors = Array.from({ length: nodeCount }, () => ({
       highestBallot: 0,
-      lastPromise: undefined,
+      promises: [],
+      proposalCountAtCrash: 0,
       votes: [],
     }));
   }
 
   prepare(leader: number, ballot: number, from: number): boolean {
-    const record = this.ballots.get(ballot) ?? this.open(ballot, this.logsPrepares ? from : 0);
+    const record = this.recordOf(ballot);
+    if (record.from < Infinity || (this.isRegister && record.owner !== undefined))
+      this.exercised['ballot-owned']++;
     record.from = Math.min(record.from, from);
-    const isOwner = this.claim(record, leader);
-    record.hasPrepare = true;
-    return isOwner;
+    return (record.owner ??= leader) === leader;
   }
 
   promise(
@@ -99,27 +108,54 @@ export class TextbookPaxos {
       if (votes[slot] === undefined || reports.has(slot)) continue;
       if (slot >= floor || this.chosen[slot] === undefined) return false;
     }
-    const { exercised } = this;
-    exercised['promise-has-prepare']++;
-    if (reports.size > 0) exercised['promise-reports-highest-vote']++;
-    if (state.lastPromise !== undefined) exercised['promise-monotone']++;
-    if (votes.length > 0 && !this.isRegister) exercised['promise-covers-slots']++;
+    this.countPromise(state, reports);
     state.highestBallot = ballot;
-    state.lastPromise = { acceptor, ballot, from, floor, reports };
-    record.promises.push(state.lastPromise);
+    const promise = { acceptor, ballot, from, floor, reports };
+    state.promises.push(promise);
+    record.promises.push(promise);
     return true;
   }
 
-  /** `heard` is the bit set of acceptors whose promises the leader may have used. */
-  accept(leader: number, ballot: number, slot: number, value: unknown, heard: number): boolean {
+  /** In a log, a promise counts once for each reported slot, and once for all other slots. */
+  private countPromise(state: Acceptor, reports: SentPromise['reports']): void {
+    const { exercised } = this;
+    exercised['promise-has-prepare']++;
+    exercised['promise-reports-highest-vote'] += reports.size;
+    if (state.promises.length > 0) exercised['promise-monotone']++;
+    if (this.isRegister) return;
+    if (state.votes.length > 0) exercised['promise-covers-slots']++;
+    exercised['promise-has-prepare'] += reports.size;
+    for (const slot of reports.keys())
+      if (hasPromisedIn(state, slot)) exercised['promise-monotone']++;
+  }
+
+  /**
+   * `heard` is the bit set of acceptors whose promises the leader may have used. A leader that
+   * `hasDecided` the value exercises none of the rules for choosing one.
+   */
+  accept(
+    leader: number,
+    ballot: number,
+    slot: number,
+    value: unknown,
+    heard: number,
+    hasDecided: boolean,
+  ): boolean {
     const record = this.preparedBallot(ballot, slot);
-    if (record === undefined || !this.claim(record, leader)) return false;
-    const earlier = record.proposals.get(slot);
-    if (earlier === undefined) record.proposals.set(slot, { ballot, value, voters: 0 });
-    else if (earlier.value === value) this.exercised['one-value-per-ballot']++;
-    else return false;
+    if (record === undefined || (record.owner ??= leader) !== leader) return false;
+    const proposal = record.proposals.get(slot) ?? this.addProposal(record, ballot, slot, value);
+    const isResent = proposal.sendCount++ > 0;
     const promises = record.promises.filter(({ acceptor }) => (heard & (1 << acceptor)) !== 0);
-    return this.isSafe(promises, slot, value);
+    const { exercised } = this;
+    if (isResent || record.from <= slot) exercised['ballot-owned']++;
+    if (!hasDecided) {
+      if (isResent) exercised['one-value-per-ballot']++;
+      exercised['ballot-opened']++;
+      exercised['accept-has-quorum']++;
+      if (!this.isRegister && promises.some(({ reports }) => reports.has(slot)))
+        exercised['accept-takes-highest-vote']++;
+    }
+    return proposal.value === value && this.isSafe(promises, slot, value);
   }
 
   vote(acceptor: number, ballot: number, slot: number, value: unknown): boolean {
@@ -129,8 +165,12 @@ export class TextbookPaxos {
       return false;
     const { exercised } = this;
     exercised['vote-has-proposal']++;
-    if (covers(state.lastPromise, slot)) exercised['promise-kept']++;
-    if (state.votes[slot] !== undefined) exercised['vote-monotone']++;
+    if (hasPromisedIn(state, slot)) exercised['promise-kept']++;
+    // After a crash, the checker allows that the vote was cast earlier and is only logged now.
+    if (state.votes[slot] !== proposal && proposal.position < state.proposalCountAtCrash)
+      proposal.interruptedVoters |= 1 << acceptor;
+    if (state.votes[slot] !== undefined && (proposal.interruptedVoters & (1 << acceptor)) === 0)
+      exercised['vote-monotone']++;
     if (state.votes[slot] === proposal) exercised['one-vote-per-ballot']++;
     state.highestBallot = ballot;
     state.votes[slot] = proposal;
@@ -143,9 +183,14 @@ export class TextbookPaxos {
     return this.isRegister || earlierValue === undefined || earlierValue === value;
   }
 
+  crash(acceptor: number): void {
+    this.acceptors[acceptor]!.proposalCountAtCrash = this.proposalCount;
+  }
+
   /** Returns true if the acceptor's latest promise forces it to refuse the request. */
   mustRefuse(acceptor: number, ballot: number, slot: number, isPrepare: boolean): boolean {
-    const { lastPromise, votes } = this.acceptors[acceptor]!;
+    const { promises, votes } = this.acceptors[acceptor]!;
+    const lastPromise = promises.at(-1);
     const promised = Math.max(
       covers(lastPromise, slot) ? lastPromise!.ballot : 0,
       votes[slot]?.ballot ?? 0,
@@ -158,38 +203,38 @@ export class TextbookPaxos {
     return proposal !== undefined && proposal.value === value && this.isQuorum(proposal.voters);
   }
 
-  private open(ballot: number, from: number): Ballot {
-    const record: Ballot = {
-      owner: undefined,
-      hasPrepare: false,
-      from,
-      promises: [],
-      proposals: new Map(),
-    };
-    this.ballots.set(ballot, record);
+  /** Returns each ballot's proposal in a register. */
+  registerProposals(): Pick<Proposal, 'ballot' | 'value' | 'sendCount'>[] {
+    return [...this.ballots.values()].flatMap(({ proposals }) => proposals.get(0) ?? []);
+  }
+
+  private recordOf(ballot: number): Ballot {
+    let record = this.ballots.get(ballot);
+    if (record === undefined) {
+      record = { owner: undefined, from: Infinity, promises: [], proposals: new Map() };
+      this.ballots.set(ballot, record);
+    }
     return record;
   }
 
   private preparedBallot(ballot: number, slot: number): Ballot | undefined {
-    const record =
-      this.ballots.get(ballot) ?? (this.logsPrepares ? undefined : this.open(ballot, 0));
-    return record !== undefined && record.from <= slot ? record : undefined;
+    const record = this.recordOf(ballot);
+    return record.from <= slot || !this.logsPrepares ? record : undefined;
   }
 
-  private claim(record: Ballot, leader: number): boolean {
-    if (record.hasPrepare) this.exercised['ballot-owned']++;
-    return (record.owner ??= leader) === leader;
+  private addProposal(record: Ballot, ballot: number, slot: number, value: unknown): Proposal {
+    const position = this.proposalCount++;
+    const proposal = { ballot, value, voters: 0, interruptedVoters: 0, position, sendCount: 0 };
+    record.proposals.set(slot, proposal);
+    return proposal;
   }
 
   /** Returns true if some quorum reported no vote in the slot, or this value as its highest. */
   private isSafe(promises: readonly SentPromise[], slot: number, value: unknown): boolean {
     let highestAdopted = 0;
-    let hasReport = false;
     for (const { reports } of promises) {
       const report = reports.get(slot);
-      if (report === undefined) continue;
-      hasReport = true;
-      if (this.isRegister || report.value === value)
+      if (report !== undefined && (this.isRegister || report.value === value))
         highestAdopted = Math.max(highestAdopted, report.ballot);
     }
     let supporters = 0;
@@ -198,10 +243,6 @@ export class TextbookPaxos {
       if (report === undefined ? covers(promise, slot) : report.ballot <= highestAdopted)
         supporters |= 1 << promise.acceptor;
     }
-    const { exercised } = this;
-    exercised['ballot-opened']++;
-    exercised['accept-has-quorum']++;
-    if (hasReport && !this.isRegister) exercised['accept-takes-highest-vote']++;
     return this.isQuorum(supporters);
   }
 
@@ -214,6 +255,9 @@ export class TextbookPaxos {
 
 const covers = (promise: SentPromise | undefined, slot: number): boolean =>
   promise !== undefined && slot >= promise.from && slot >= promise.floor;
+
+const hasPromisedIn = ({ promises }: Acceptor, slot: number): boolean =>
+  promises.some((promise) => covers(promise, slot) || promise.reports.has(slot));
 
 /** Returns the reported votes by slot, or undefined unless each is the latest one of its slot. */
 function matchReports(

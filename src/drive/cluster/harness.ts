@@ -57,6 +57,8 @@ export class ClusterHarness {
   /** What the runs of the search reached. Runs that shrink or replay a schedule do not count. */
   reached: ClusterCoverage = NO_COVERAGE;
   stuckRunCount = 0;
+  /** If false, every run goes to the checker from its first event. */
+  usesPrecheck = true;
   private latestCluster: DrivenCluster | null = null;
   private readonly recorderFactories = new Map<number, ReturnType<typeof createRecorderFactory>>();
 
@@ -80,7 +82,7 @@ export class ClusterHarness {
       nodes,
       this.disks,
       this.options.seed,
-      createRecorder(this.hosts.operationTypes.size > 0),
+      createRecorder(this.hosts.operationTypes.size > 0, this.usesPrecheck),
     );
     return this.latestCluster;
   }
@@ -236,6 +238,15 @@ export class ClusterHarness {
       impossibleActionIndex,
       actions: completedActions,
     });
+  }
+
+  /**
+   * Gives a finished run to the checker, even if the precheck has passed it. If only the checker has
+   * a finding, later runs do without the precheck, so that the failure can be shrunk.
+   */
+  auditPrecheck({ cluster: { recorder } }: ClusterRun): void {
+    const hasPassed = recorder.summary().findings.length === 0;
+    if (hasPassed && recorder.currentResult().findings.length > 0) this.usesPrecheck = false;
   }
 
   private recordStatistics(run: ClusterRun): ClusterRun {

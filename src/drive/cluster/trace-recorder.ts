@@ -109,20 +109,26 @@ export type StopCondition = 'rule' | 'consensus' | 'none';
 export function createRecorderFactory(
   hello: HelloAnswer,
   nodes: readonly string[],
-): (hasOperationIds: boolean) => TraceRecorder {
-  const factories = new Map<boolean, () => TraceRecorder>();
-  const createFactory = (hasOperationIds: boolean): (() => TraceRecorder) => {
+): (hasOperationIds: boolean, usesPrecheck: boolean) => TraceRecorder {
+  const factories = new Map<boolean, (usesPrecheck: boolean) => TraceRecorder>();
+  const createFactory = (hasOperationIds: boolean) => {
     const header = clusterTraceHeader(hello, nodes, hasOperationIds);
     const checkerFactory = createCheckerFactory(header);
     const { trace, exercised } = createChecker(header).result();
     const createPrecheck = createPrecheckFactory({ ...trace.header, ...header }, exercised);
     const profile = driveProfileOf(hello);
-    return () => new TraceRecorder(profile, header, checkerFactory, createPrecheck?.());
+    return (usesPrecheck: boolean) =>
+      new TraceRecorder(
+        profile,
+        header,
+        checkerFactory,
+        usesPrecheck ? createPrecheck?.() : undefined,
+      );
   };
-  return (hasOperationIds) => {
+  return (hasOperationIds, usesPrecheck) => {
     if (!factories.has(hasOperationIds))
       factories.set(hasOperationIds, createFactory(hasOperationIds));
-    return factories.get(hasOperationIds)!();
+    return factories.get(hasOperationIds)!(usesPrecheck);
   };
 }
 
@@ -325,7 +331,9 @@ export class TraceRecorder {
 
   /** Returns the main parts of `currentResult`, and is much faster if the run is correct. */
   summary(): CheckSummary {
-    return (this.cachedSummary ??= this.precheck?.summary() ?? this.currentResult());
+    return (
+      this.cachedResult ?? (this.cachedSummary ??= this.precheck?.summary() ?? this.currentResult())
+    );
   }
 
   /**

@@ -70,6 +70,7 @@ export async function replaySchedule(
     nodes: schedule.nodes,
     seed: schedule.seed,
   });
+  harness.usesPrecheck = false;
   const run = await harness.run(schedule.actions, 'none');
   const failureKind = classifyFailure(run);
   const failures: ReportedFailure[] =

@@ -28,6 +28,9 @@ const MAX_SINGLE_DECREE_REQUESTS = 6;
 /** Killing a process is slow, so the first runs share a part of `--max-kills`, a few kills each. */
 const KILLS_PER_RUN = 2;
 
+/** One run in this many goes to the checker even if the precheck passes it. The seed says which. */
+const AUDIT_INTERVAL = 200;
+
 function killAllowance({ hosts, options }: ClusterHarness, runNumber: number): number {
   if (hosts.caps.crash === true) return Infinity;
   const remainingKills =
@@ -89,7 +92,7 @@ export async function simulateRun(
     if (!hasContinued) break;
   }
   cluster.listener = undefined;
-  return harness.finishRun(
+  const run = await harness.finishRun(
     cluster,
     hasFailed() || !random.chance(settings.livenessRate) ? null : random.pick(cluster.nodes),
     {
@@ -97,4 +100,6 @@ export async function simulateRun(
       virtualMs: environment.nowMs,
     },
   );
+  if ((harness.options.seed + runNumber) % AUDIT_INTERVAL === 0) harness.auditPrecheck(run);
+  return run;
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import { checkLinearizability } from '../linearizability/linearizability.js';
-import { ValueIds, effectOf, parseOperations } from '../linearizability/operations.js';
+import { checkLinearizability } from './linearizability.js';
+import { ValueIds, effectOf, parseOperations } from './operations.js';
 import { hasPlainLinearization } from './unique-writes.js';
 
 /** Returns six overlapping requests with arbitrary answers. Some get no answer. */
