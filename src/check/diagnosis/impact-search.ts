@@ -79,12 +79,16 @@ export type Consequence =
       /** Set if a rule of the model shows without a search that the violation is harmless. */
       readonly reason?: string;
     }
-  | {
-      readonly kind: 'unknown';
-      readonly reason: string;
-      /** The limit to raise, if one was reached. */
-      readonly limit?: LimitName;
-    };
+  | UnknownImpact;
+
+export interface UnknownImpact {
+  readonly kind: 'unknown';
+  readonly reason: string;
+  /** The limit to raise, if one was reached. */
+  readonly limit?: LimitName;
+  /** Set if the search was stopped by its caller's deadline. */
+  readonly isOutOfTime?: true;
+}
 
 /** Ranks the impacts by severity. Reports show the most severe one. */
 export const IMPACT_SEVERITY: Readonly<Record<Consequence['kind'], number>> = {
@@ -92,13 +96,6 @@ export const IMPACT_SEVERITY: Readonly<Record<Consequence['kind'], number>> = {
   unknown: 1,
   disagreement: 2,
 };
-
-/**
- * Returns true if an impact is unknown because the state limit was reached, so that a higher limit
- * would help.
- */
-export const isStateLimitReason = (reason: string): boolean =>
-  /reached its limit of \d+ states/.test(reason);
 
 /**
  * Returns up to three ballot lists for successive counterexample searches. The first list has the
@@ -404,7 +401,12 @@ function exploreContinuation(
     return { kind: 'disagreement', breaks, bounds, run, protocol, names };
   }
   if (isComplete) return { kind: 'none', bounds };
-  if (isLate()) return { kind: 'unknown', reason: 'the counterexample search ran out of time' };
+  if (isLate())
+    return {
+      kind: 'unknown',
+      reason: 'the counterexample search ran out of time',
+      isOutOfTime: true,
+    };
   return fitsModelChecker || isOutOfStates()
     ? {
         kind: 'unknown',

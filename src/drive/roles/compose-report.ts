@@ -1,5 +1,4 @@
 /** Computes the verdict on a leader or learner and builds the report. */
-import { isStateLimitReason } from '../../check/diagnosis/impact-search.js';
 import { registerLeader } from '../../../model/register.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
@@ -128,10 +127,12 @@ const severityRank = ({ finding }: RoleViolation): number =>
 function describeLimitsReached({ findings, situationResults, maxStates }: RoleSession): string[] {
   const describeReason = (reason: string, advice: string): string =>
     `the safety impact of a violation is unknown (${reason}); ${advice}`;
-  const reasons = [...findings.inconclusiveReasons];
-  const fixedLimits = reasons.filter((reason) => !isStateLimitReason(reason));
+  const impacts = [...findings.unknownImpacts.values()];
+  const fixedLimits = impacts.filter(({ limit }) => limit !== 'impact-states');
   if (fixedLimits.length > 0)
-    return fixedLimits.map((reason) => describeReason(reason, 'fix the violation and test again'));
+    return fixedLimits.map(({ reason }) =>
+      describeReason(reason, 'fix the violation and test again'),
+    );
   const formattedStateLimit = maxStates.toLocaleString('en');
   return [
     ...situationResults
@@ -147,7 +148,7 @@ function describeLimitsReached({ findings, situationResults, maxStates }: RoleSe
             `was not checked; raise --max-states above ${formattedStateLimit}`,
         ]
       : []),
-    ...reasons.map((reason) => describeReason(reason, 'raise --max-states')),
+    ...impacts.map(({ reason }) => describeReason(reason, 'raise --max-states')),
   ];
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Severity, Verdict } from '../../../model/rules/rules.js';
 import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
-import { isStateLimitReason } from '../../check/diagnosis/impact-search.js';
+import type { UnknownImpact } from '../../check/diagnosis/impact-search.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { isSafetyFinding } from '../../check/rules/finding.js';
 import type { HelloAnswer, TraceEvent } from '../../trace/wire/wire.js';
@@ -330,7 +330,7 @@ function summarize(
       return primaryFinding === undefined
         ? `the nodes report that ${harness.lostLineCount} of their events were lost`
         : `a node violates ${primaryFinding.rule}, and the safety impact is unknown: ` +
-            (inconclusiveReasons(failures)[0] ?? 'too many different runs violate a rule');
+            (unknownImpacts(failures)[0]?.reason ?? 'too many different runs violate a rule');
     case 'conforms':
       return replayed === undefined
         ? 'no violations in the tested schedules' +
@@ -341,13 +341,10 @@ function summarize(
   }
 }
 
-/**
- * Returns the reasons why the model checker could not determine whether the rule violations can
- * break safety.
- */
-const inconclusiveReasons = (failures: readonly ReportedFailure[]): string[] =>
+/** Returns the outcomes of the searches that could not determine a violation's safety impact. */
+const unknownImpacts = (failures: readonly ReportedFailure[]): UnknownImpact[] =>
   failures.flatMap(({ result: { consequence } }) =>
-    consequence?.consequence.kind === 'unknown' ? [consequence.consequence.reason] : [],
+    consequence?.consequence.kind === 'unknown' ? [consequence.consequence] : [],
   );
 
 /** Suggests the options that help when a limit was reached. */
@@ -357,10 +354,11 @@ function suggestRaisingLimits(results: ClusterSuiteResults): string[] {
   if (wasCutShort(results)) return ['Raise --max-seconds.'];
   if (lostLineCount > 0)
     return ['Make the nodes report every event, because a lost event can hide a violation.'];
-  if (inconclusiveReasons(failures).length === 0) return [];
+  const impacts = unknownImpacts(failures);
+  if (impacts.length === 0) return [];
   return [
-    ...(inconclusiveReasons(failures).some(isStateLimitReason) ? ['Raise --max-states.'] : []),
-    ...(inconclusiveReasons(failures).some((reason) => reason.endsWith('out of time'))
+    ...(impacts.some(({ limit }) => limit === 'impact-states') ? ['Raise --max-states.'] : []),
+    ...(impacts.some(({ isOutOfTime }) => isOutOfTime === true)
       ? ['Raise --shrink-seconds, which also extends the search for the safety impact.']
       : []),
     'Fix the violation and test again, or shrink the search for its safety impact with ' +
