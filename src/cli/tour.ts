@@ -15,7 +15,7 @@ import type { Exploration } from '../engine/engine.js';
 import { explore } from '../engine/engine.js';
 import { PLAIN_NAMES } from '../../model/types.js';
 import type { Run } from '../engine/counterexample/run.js';
-import { formatBounds } from '../report/explore/explore-report.js';
+import { formatBounds } from '../report/explore/synod-model.js';
 import { describeRun } from '../report/text/run.js';
 import { count } from '../base/base.js';
 import { exitCodeOf } from '../base/exit-code.js';

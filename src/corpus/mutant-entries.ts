@@ -15,7 +15,7 @@ import type { Cluster, Synod, Transition } from '../../model/synod.js';
 import { blockers, messageHistoryOf, synod } from '../../model/synod.js';
 import { explore } from '../engine/engine.js';
 import type { Run } from '../engine/counterexample/run.js';
-import { mainViolationOf } from '../report/explore/explore-report.js';
+import { selectViolation } from '../report/explore/explore-report.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { CorpusEntry } from './corpus.js';
 
@@ -111,13 +111,13 @@ function entryFor(mutant: Mutant): CorpusEntry | null {
     return null;
   const { acceptors, ballots, values } = knownLength;
   const protocol = synodWith(mutant, acceptors, ballots, values);
-  const violation = mainViolationOf(
+  const violation = selectViolation(
     explore(
       protocol,
       knownLength.length === null
         ? {}
         : { properties: [propertyNamed(knownLength.property ?? 'Agreement')!] },
-    ),
+    ).properties,
     knownLength.property === undefined ? undefined : [knownLength.property],
   );
   if (violation?.run === undefined) return null;

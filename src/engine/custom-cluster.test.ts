@@ -14,7 +14,7 @@ import { messageHistoryOf, synod } from '../../model/synod.js';
 import type { ExploreOptions } from './engine.js';
 import { SYMMETRIC_LEARNERS, exploreCustomCluster } from './custom-cluster.js';
 import { createSymmetryCheck } from './custom/property-symmetry.js';
-import { walk } from './random-walk.js';
+import { walk } from './testing/walk.js';
 import { explore as exploreReference } from './reference-explorer.js';
 
 const description = { formula: '', sentence: '', source: '', because: () => '' };

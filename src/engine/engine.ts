@@ -13,7 +13,7 @@
  * - counterexample/ reconstructs the run that leads to a violation.
  *
  * custom-cluster.ts is the entry point for models that users supply.
- * random-walk.ts and state-graph.ts use the same tables. threads/ runs the strategies on worker
+ * walk/ and state-graph.ts use the same tables. threads/ runs the strategies on worker
  * threads, and liveness/ is a separate checker for runs that never decide.
  */
 import type { Property, StateInvariant, StepInvariant } from '../../model/properties/properties.js';

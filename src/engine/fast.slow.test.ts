@@ -15,7 +15,7 @@ import { majorities, membersOf, setsOfSize } from '../../model/quorum.js';
 import type { Synod } from '../../model/synod.js';
 import { messageHistoryOf } from '../../model/synod.js';
 import { explore } from './engine.js';
-import { walk } from './random-walk.js';
+import { walk } from './testing/walk.js';
 import { explore as exploreReference } from './reference-explorer.js';
 
 const counterexampleLengths = (protocol: Synod): Map<string, number> =>

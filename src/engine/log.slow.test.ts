@@ -9,7 +9,7 @@ import { randomBelow, randomSequence } from '../base/random.js';
 import { check, readTraces, traceOfRun, writeTrace } from '../index.js';
 import type { RunLike } from '../trace/from-run.js';
 import { explore } from './engine.js';
-import { walk } from './random-walk.js';
+import { walk } from './testing/walk.js';
 import { explore as exploreReference } from './reference-explorer.js';
 
 const findMutant = (id: string) => LOG_MUTANTS.find((candidate) => candidate.id === id)!;

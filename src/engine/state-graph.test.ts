@@ -60,10 +60,10 @@ describe('the state graph matches the exploration', () => {
   it('every edge is a step of the model between its states (A=2 B=2 V=2, A7)', () => {
     const protocol = buildMutant('A7', 2, 2, 2);
     const { states, edges } = graphFor(protocol, 'none');
-    expect(states[0]!.cluster).toEqual(initialCluster(protocol));
+    expect(states[0]!.state).toEqual(initialCluster(protocol));
     for (const { from, to, action } of edges) {
-      expect(blockers(protocol, states[from]!.cluster, action)).toEqual([]);
-      expect(take(protocol, states[from]!.cluster, action).next).toEqual(states[to]!.cluster);
+      expect(blockers(protocol, states[from]!.state, action)).toEqual([]);
+      expect(take(protocol, states[from]!.state, action).next).toEqual(states[to]!.state);
     }
   });
 

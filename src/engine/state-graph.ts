@@ -6,48 +6,16 @@ import { propertiesOf } from '../../model/properties/invariants.js';
 import type { Action, Cluster, Synod } from '../../model/synod.js';
 import { createStateCheck } from './invariants/invariants.js';
 import { successorsOf } from './space/successors.js';
-import { LimitError } from '../base/base.js';
+import type { Graph, GraphEdge, GraphState } from './graph.js';
+import { graphTooLarge, MAX_GRAPH_STATES } from './graph.js';
 import type { TabulatedState, StateSpace } from './space/space.js';
 import { decodeCluster, canonicalKeyOf, stateFromKey } from './space/space.js';
 
-export interface GraphState {
-  /** States are numbered from 0 in order of discovery. */
-  readonly id: number;
-  /** The length of a shortest run to this state. */
-  readonly level: number;
-  readonly cluster: Cluster;
-  /** The names of the state invariants that this state violates. */
-  readonly broken: readonly string[];
-}
-
-/**
- * A step between two states. Under symmetry reduction, the action uses the acceptor and value
- * numbering of the source state.
- */
-export interface GraphEdge {
-  readonly from: number;
-  readonly to: number;
-  readonly action: Action;
-}
-
-export interface StateGraph {
+export interface StateGraph extends Graph<Cluster, Action> {
   readonly protocol: Synod;
   /** Whether symmetry reduction was applied to acceptors and to values. */
   readonly merged: { readonly acceptors: boolean; readonly values: boolean };
-  readonly states: readonly GraphState[];
-  readonly edges: readonly GraphEdge[];
 }
-
-export interface GraphLimits {
-  readonly maxStates?: number;
-}
-
-/**
- * The default limit on graph size, which is enough for three acceptors, three ballots and two
- * values without symmetry reduction. A larger graph is too big to draw and takes hundreds of
- * megabytes as a file.
- */
-export const MAX_GRAPH_STATES = 200_000;
 
 /**
  * Builds the graph breadth first from the start state. Its states and edges match the distinct
@@ -56,10 +24,10 @@ export const MAX_GRAPH_STATES = 200_000;
  */
 export function buildStateGraph(
   space: StateSpace,
-  { maxStates = MAX_GRAPH_STATES }: GraphLimits = {},
+  { maxStates = MAX_GRAPH_STATES }: { readonly maxStates?: number } = {},
 ): StateGraph {
   const registry = new StateRegistry(space, maxStates);
-  const edges: GraphEdge[] = [];
+  const edges: GraphEdge<Action>[] = [];
   registry.idOf(space.start, 0);
   for (let from = 0; from < registry.states.length; from++) {
     const { sentMessages, rows } = registry.tabulatedStates[from]!;
@@ -76,7 +44,7 @@ export function buildStateGraph(
 }
 
 class StateRegistry {
-  readonly states: GraphState[] = [];
+  readonly states: GraphState<Cluster>[] = [];
   readonly tabulatedStates: TabulatedState[] = [];
   private readonly idByStateKey = new Map<string, number>();
   private readonly invariantChecks: readonly {
@@ -103,12 +71,7 @@ class StateRegistry {
     const existingId = this.idByStateKey.get(keyText);
     if (existingId !== undefined) return existingId;
     const id = this.states.length;
-    if (id >= this.maxStates)
-      throw new LimitError(
-        'GRAPH_TOO_LARGE',
-        `The state graph exceeds the limit of ${this.maxStates} states.`,
-        'Use fewer acceptors, ballots or values, or use full symmetry reduction.',
-      );
+    if (id >= this.maxStates) throw graphTooLarge(this.maxStates);
     this.idByStateKey.set(keyText, id);
     this.add(id, level, stateFromKey(this.space, key));
     return id;
@@ -123,7 +86,7 @@ class StateRegistry {
     this.states.push({
       id,
       level,
-      cluster: decodeCluster(this.space, sentMessages, rows),
+      state: decodeCluster(this.space, sentMessages, rows),
       broken: violatedNames,
     });
   }

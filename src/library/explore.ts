@@ -14,7 +14,8 @@ import { exploreCustomCluster } from '../engine/custom-cluster.js';
 import type { ExploreOptions as EngineOptions, Exploration } from '../engine/engine.js';
 import type { Run } from '../engine/counterexample/run.js';
 import { adaptToProtocol } from '../engine/invariants/selection.js';
-import { exploreJson as reportJson } from '../report/explore/explore-report.js';
+import { exploreJson as reportJson } from '../report/explore/explore-json.js';
+import { synodModel } from '../report/explore/synod-model.js';
 import { describeRun as runLines } from '../report/text/run.js';
 import {
   booleanValidator,
@@ -275,9 +276,8 @@ export function exploreJson(
   });
   const { mutant, seconds } = about;
   const report = reportJson({
-    protocol,
-    exploration,
-    mutant: mutant === undefined ? undefined : mutantNamed(mutant),
+    model: synodModel(protocol, mutant === undefined ? undefined : mutantNamed(mutant)),
+    result: exploration,
     seconds: seconds ?? 0,
   });
   return { ...report, ...(seconds === undefined && { seconds: null }) } as ExploreJson;

@@ -13,7 +13,8 @@ import {
   explainTopic,
   topicExplanationJson,
 } from '../../report/explore/explain-report.js';
-import { violationLines } from '../../report/explore/violation-text.js';
+import { violationLines } from '../../report/explore/explore-text.js';
+import { synodModel } from '../../report/explore/synod-model.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { UsageError } from '../terminal/usage-error.js';
@@ -59,7 +60,7 @@ function counterexampleLines(
   const protocol = synodWith(mutant, run.acceptors, run.ballots, run.values);
   const { properties: results } = explore(protocol, { properties });
   const violatedProperties = results
-    .filter((result) => result.run !== undefined)
+    .flatMap(({ run, ...result }) => (run === undefined ? [] : [{ ...result, run }]))
     .sort(
       (result, otherResult) =>
         Number(checkedProperties.includes(otherResult.name)) -
@@ -71,7 +72,7 @@ function counterexampleLines(
     `Without ${id} (${mutant.id}):`,
     ...(firstViolation === undefined
       ? ['  No property is violated within the bounds.']
-      : violationLines(protocol, firstViolation).map((line) => line && `  ${line}`)),
+      : violationLines(synodModel(protocol), firstViolation).map((line) => line && `  ${line}`)),
   ];
 }
 

@@ -11,19 +11,16 @@ import {
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { ModelConfig, ProtocolFamily } from '../../engine/model-config.js';
-import { mutantsOf, buildProtocol } from '../../engine/model-config.js';
+import { mutantsOf } from '../../engine/model-config.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
 import { exploreConfig } from '../../engine/threads/threads-node.js';
-import { walk } from '../../engine/random-walk.js';
-import type { ExploreReport } from '../../report/explore/explore-report.js';
-import type { WalkReport } from '../../report/explore/walk-report.js';
-import { count } from '../../base/base.js';
+import type { Run } from '../../engine/counterexample/run.js';
+import type { SearchReport } from '../../report/explore/explore-report.js';
 import { MAX_THREADS, quorumsFor } from '../terminal/options.js';
-import { createProgressLine } from '../terminal/progress.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { PROTOCOL_NAMES, protocolRowOf } from './protocols.js';
 import type { SearchLimitOptions } from './search-limits.js';
-import { secondsSince, withSearchLimits } from './search-limits.js';
+import { withSearchLimits } from './search-limits.js';
 
 /** Returns the protocol's mutant with this ID. Throws UsageError with a suggestion if there is none. */
 export function requireMutant(id: string, protocol?: ProtocolFamily): Mutant {
@@ -46,7 +43,7 @@ export function requireMutant(id: string, protocol?: ProtocolFamily): Mutant {
   );
 }
 
-function selectProperties(
+export function selectProperties(
   names: readonly string[],
   protocol?: ProtocolFamily,
 ): readonly Property[] {
@@ -133,15 +130,14 @@ interface SearchOptions extends SearchLimitOptions {
  * Runs the model checker within the given state, time and memory limits, showing progress on the
  * terminal.
  */
-export async function runExploration(
+export function runExploration(
   modelConfig: ModelConfig,
-  mutant: Mutant | undefined,
   options: SearchOptions,
-): Promise<ExploreReport> {
+): Promise<Pick<SearchReport<Run>, 'result' | 'seconds'>> {
   const threads =
     options.threads ??
     (isSmallModel(modelConfig) ? 1 : Math.min(availableParallelism(), MAX_THREADS));
-  const { result: exploration, seconds } = await withSearchLimits(options, (limits) =>
+  return withSearchLimits(options, (limits) =>
     exploreConfig(modelConfig, {
       ...limits,
       threads,
@@ -159,57 +155,4 @@ export async function runExploration(
       }),
     }),
   );
-  return {
-    protocol: buildProtocol(modelConfig),
-    mutant,
-    exploration,
-    threads: exploration.threads,
-    seconds,
-  };
-}
-
-interface RandomOptions {
-  random: number;
-  depth?: number | undefined;
-  seed?: number | undefined;
-  exhaust?: true | undefined;
-  invariant: readonly string[];
-  quorums: string;
-  maxSeconds?: number | undefined;
-  json?: true | undefined;
-}
-
-/**
- * Runs random walks instead of an exhaustive search. Ctrl-C simply ends the process, because there
- * is no partial result worth keeping.
- */
-export function runRandomWalks(
-  modelConfig: ModelConfig,
-  mutant: Mutant | undefined,
-  { random, depth = 100, seed = 1, exhaust, invariant, quorums, maxSeconds, json }: RandomOptions,
-): WalkReport {
-  const protocol = buildProtocol(modelConfig);
-  const options = { runs: random, depth, seed, exhaust: exhaust === true };
-  const startMs = performance.now();
-  const progressLine = createProgressLine(json);
-  const result = walk(protocol, {
-    ...options,
-    properties: selectProperties(invariant, modelConfig.protocol),
-    interrupted: () =>
-      maxSeconds !== undefined && performance.now() - startMs > maxSeconds * 1000 ? 'time' : null,
-    progress: ({ walks, steps, distinct }) =>
-      progressLine.update(
-        () => `${count(walks)} runs, ${count(steps)} steps, ${count(distinct)} states`,
-      ),
-  });
-  progressLine.clear();
-  return {
-    protocol,
-    mutant,
-    options,
-    result,
-    window: modelConfig.window,
-    seconds: secondsSince(startMs),
-    ...(quorums !== 'majority' && { quorums }),
-  };
 }

@@ -1,39 +1,20 @@
 /** `paxcheck explore` for any `Protocol`: runs the general model checker and prints its report. */
-import { setImmediate } from 'node:timers/promises';
 import type { Protocol } from '../../../model/protocol.js';
-import { count } from '../../base/base.js';
 import { buildProtocolGraph } from '../../engine/general/graph.js';
 import { nodeHeap } from '../../engine/general/heap-node.js';
 import { walkProtocol } from '../../engine/general/random-walk.js';
+import type { ProtocolRun } from '../../engine/protocol.js';
 import { searchProtocol } from '../../engine/protocol.js';
-import { generalGraphDot, generalGraphNdjson } from '../../report/explore/general/general-graph.js';
+import type { ExploreReport } from '../../report/explore/explore-report.js';
+import { describeGeneralGraph } from '../../report/explore/general/general-graph.js';
 import type { GeneralModel } from '../../report/explore/general/general-model.js';
-import type { GeneralReport } from '../../report/explore/general/general-report.js';
-import {
-  generalJson,
-  hasInvariant,
-  shortestViolation,
-} from '../../report/explore/general/general-report.js';
-import { describeGeneralResult } from '../../report/explore/general/general-text.js';
-import { toPrintableJson } from '../../report/text/terminal.js';
 import { toPrintable } from '../../trace/parse/show.js';
-import { exitCodeOf } from '../../base/exit-code.js';
-import { print } from '../terminal/print.js';
 import { UsageError } from '../terminal/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
 import { writeGraph } from './graph-file.js';
-import { saveCounterexample } from './save-run.js';
-import { withSearchLimits } from './search-limits.js';
-import { textOptionsFor } from './text-options.js';
-
-/** Runs a generator to its end, letting the event loop deliver signals after every yield. */
-async function runInterruptibly<T>(generator: Generator<unknown, T>): Promise<T> {
-  for (;;) {
-    const iteration = generator.next();
-    if (iteration.done === true) return iteration.value;
-    await setImmediate();
-  }
-}
+import { printReport } from './print-report.js';
+import { formatExploreCommand } from './repeat-command.js';
+import { runInterruptibly, runRandomWalks, withSearchLimits } from './search-limits.js';
 
 /** Returns the protocol with only the named properties and `alwaysChecked`, or unchanged if none is named. */
 function selectProperties<S, A>(
@@ -62,39 +43,27 @@ async function runModel<S, A>(
   model: GeneralModel<S, A>,
   protocol: Protocol<S, A>,
   options: ExploreOptions,
-): Promise<GeneralReport<S, A>> {
-  const exhaust = options.exhaust === true;
+): Promise<ExploreReport<ProtocolRun<S, A>>> {
   const skipped = model.protocol.properties
     .filter((property) => !protocol.properties.includes(property))
     .map(({ name }) => name);
   if (options.random !== undefined) {
-    const random = { runs: options.random, depth: options.depth ?? 100, seed: options.seed ?? 1 };
-    const walk = await withSearchLimits(options, ({ interrupted }, progressLine) =>
-      runInterruptibly(
-        walkProtocol(protocol, {
-          ...random,
-          exhaust,
-          interrupted,
-          progress: ({ walks, steps }) =>
-            progressLine.update(() => `${count(walks)} runs, ${count(steps)} steps`),
-        }),
-      ),
+    const walks = await runRandomWalks(options.random, options, (walkOptions) =>
+      walkProtocol(protocol, walkOptions),
     );
-    return { model, skipped, random, ...walk };
+    return { model, skipped, again: formatExploreCommand(options), ...walks };
   }
   const symmetry =
     options.symmetry === 'none' ? 'none' : options.assumeSymmetry ? 'assume' : 'verify';
   if (options.graph !== undefined)
-    writeGraph(
-      options.graph,
-      () => buildProtocolGraph(protocol, { symmetry }),
-      (graph, format) => (format === 'dot' ? generalGraphDot : generalGraphNdjson)(model, graph),
+    writeGraph(options.graph, () =>
+      describeGeneralGraph(buildProtocolGraph(protocol, { symmetry }), model),
     );
   const search = await withSearchLimits(options, (limits) =>
     runInterruptibly(
       searchProtocol(protocol, {
         ...limits,
-        exhaust,
+        exhaust: options.exhaust === true,
         symmetry,
         exact: options.exact === true,
         heap: nodeHeap,
@@ -114,19 +83,5 @@ export async function exploreGeneralModel<S, A>(
   alwaysChecked: readonly string[] = [],
 ): Promise<void> {
   const protocol = selectProperties(model.protocol, options.invariant, alwaysChecked);
-  const report = await runModel(model, protocol, options);
-  if (options.trace !== undefined) {
-    const run = shortestViolation(report)?.run;
-    const lines = run && model.traceOf?.(run);
-    saveCounterexample(lines?.map((line) => `${JSON.stringify(line)}\n`).join(''), options.trace);
-  }
-  const textOptions = textOptionsFor(options);
-  print(
-    options.json
-      ? toPrintableJson(generalJson(report, textOptions.command))
-      : describeGeneralResult(report, textOptions).join('\n'),
-  );
-  const { verdict } = report.result;
-  const isUntested = verdict !== 'inconclusive' && !hasInvariant(report);
-  process.exitCode = exitCodeOf({ verdict, isUntested }, options.strict);
+  await printReport(await runModel(model, protocol, options), options);
 }

@@ -2,12 +2,12 @@
 import { closeSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import type { Synod } from '../../../model/synod.js';
-import type { GraphLimits } from '../../engine/state-graph.js';
 import { buildStateGraph } from '../../engine/state-graph.js';
 import { buildStateSpace } from '../../engine/space/space.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
-import { graphDot } from '../../report/explore/graph-dot.js';
-import { graphNdjson } from '../../report/explore/graph-ndjson.js';
+import type { DescribedGraph } from '../../report/explore/graph-export.js';
+import { graphDot, graphNdjson } from '../../report/explore/graph-export.js';
+import { describeSynodGraph } from '../../report/explore/synod-graph.js';
 import { inChunks } from '../terminal/save-text.js';
 import { closeQuietly, resolveOutputPaths } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
@@ -34,25 +34,20 @@ export function saveGraph(
   symmetry: Symmetry,
   file: string,
   mutantId?: string,
-  limits: GraphLimits = {},
+  limits: { readonly maxStates?: number } = {},
 ): SavedGraph {
-  return writeGraph(
-    file,
-    () => buildStateGraph(buildStateSpace(protocol, symmetry, []), limits),
-    (graph, format) => (format === 'dot' ? graphDot : graphNdjson)(graph, { mutant: mutantId }),
+  return writeGraph(file, () =>
+    describeSynodGraph(buildStateGraph(buildStateSpace(protocol, symmetry, []), limits), mutantId),
   );
 }
 
 /** Does the work of `saveGraph` for any kind of graph. */
-export function writeGraph<Graph extends Record<'states' | 'edges', readonly unknown[]>>(
-  file: string,
-  buildGraph: () => Graph,
-  formatLines: (graph: Graph, format: GraphFormat) => Generator<string>,
-): SavedGraph {
+export function writeGraph<S, A>(file: string, buildGraph: () => DescribedGraph<S, A>): SavedGraph {
   return writeAtomically(file, (write) => {
     const graph = buildGraph();
     const format = graphFormatOf(file);
-    for (const chunk of inChunks(formatLines(graph, format))) write(chunk);
+    const lines = format === 'dot' ? graphDot(graph) : graphNdjson(graph);
+    for (const chunk of inChunks(lines)) write(chunk);
     return { format, states: graph.states.length, edges: graph.edges.length };
   });
 }

@@ -20,7 +20,7 @@ import { wholeService } from '../../../model/whole-log/service/service.js';
 import { explore } from '../../engine/engine.js';
 import { buildProtocol, mutantsOf } from '../../engine/model-config.js';
 import { exploreProtocol } from '../../engine/protocol.js';
-import { mainViolationOf } from '../../report/explore/explore-report.js';
+import { selectViolation } from '../../report/explore/explore-report.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { requireMutant } from './exploration.js';
 import type { AnyProtocolName, ProtocolName } from './protocols.js';
@@ -81,7 +81,7 @@ function checkPaxosMutant(protocol: ProtocolName, id: string): MutantOutcome {
   return {
     verdict,
     distinct,
-    violation: violationOf(mainViolationOf(exploration)),
+    violation: violationOf(selectViolation(exploration.properties)),
     isAsExpected: verdict === expectedVerdictOf(protocol, id) && hasKnownLength,
   };
 }

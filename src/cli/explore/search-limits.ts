@@ -1,7 +1,9 @@
 /** Gives a search of `explore` its limits, its progress output and Ctrl-C handling. */
+import { setImmediate } from 'node:timers/promises';
 import { count } from '../../base/base.js';
 import type { Progress, SearchLimits } from '../../engine/bfs/search.js';
 import { defaultMemoryBytes } from '../../engine/general/heap-node.js';
+import type { WalkOptions } from '../../engine/walk/walk-loop.js';
 import type { ProgressLine } from '../terminal/progress.js';
 import { createProgressLine } from '../terminal/progress.js';
 
@@ -52,8 +54,14 @@ function watchForInterrupt(): { wasInterrupted: () => boolean; dispose: () => vo
   };
 }
 
-export const secondsSince = (startMs: number): number =>
-  Math.round(performance.now() - startMs) / 1000;
+/** Runs a generator to its end, letting the event loop deliver signals after every yield. */
+export async function runInterruptibly<T>(generator: Generator<unknown, T>): Promise<T> {
+  for (;;) {
+    const iteration = generator.next();
+    if (iteration.done === true) return iteration.value;
+    await setImmediate();
+  }
+}
 
 /** Runs and times `search`, which must return to the event loop regularly for Ctrl-C to work. */
 export async function withSearchLimits<T>(
@@ -82,9 +90,36 @@ export async function withSearchLimits<T>(
       },
       progressLine,
     );
-    return { result, seconds: secondsSince(startMs) };
+    return { result, seconds: Math.round(elapsedMs()) / 1000 };
   } finally {
     interruptWatcher.dispose();
     progressLine.clear();
   }
+}
+
+interface RandomOptions extends SearchLimitOptions {
+  depth?: number | undefined;
+  seed?: number | undefined;
+  exhaust?: true | undefined;
+}
+
+/** Runs and times `runs` random walks. */
+export async function runRandomWalks<T>(
+  runs: number,
+  options: RandomOptions,
+  walk: (options: WalkOptions) => Generator<unknown, T>,
+): Promise<{ random: Pick<WalkOptions, 'runs' | 'depth' | 'seed'>; result: T; seconds: number }> {
+  const random = { runs, depth: options.depth ?? 100, seed: options.seed ?? 1 };
+  const timedResult = await withSearchLimits(options, ({ interrupted }, progressLine) =>
+    runInterruptibly(
+      walk({
+        ...random,
+        exhaust: options.exhaust === true,
+        interrupted,
+        progress: ({ walks, steps }) =>
+          progressLine.update(() => `${count(walks)} runs, ${count(steps)} steps`),
+      }),
+    ),
+  );
+  return { random, ...timedResult };
 }

@@ -1,32 +1,18 @@
 /** Builds the explicit state graph of any protocol, for drawing and for export. */
 import type { Protocol } from '../../../model/protocol.js';
-import { LimitError, count } from '../../base/base.js';
 import { runToCompletion } from '../bfs/search.js';
+import type { Graph, GraphEdge } from '../graph.js';
+import { graphTooLarge, MAX_GRAPH_STATES } from '../graph.js';
 import { evaluate, stepTo } from './properties.js';
 import { GeneralSearch } from './search.js';
 import { StateFrontier } from './state-frontier.js';
 import { stateIdentityFor } from './state-identity.js';
 import type { ProtocolOptions } from './types.js';
 
-export interface ProtocolGraph<S, A> {
-  readonly states: readonly {
-    /** States are numbered from 0 in order of discovery. */
-    readonly id: number;
-    /** The length of a shortest run to this state. */
-    readonly level: number;
-    readonly state: S;
-    /** The names of the state invariants that this state violates. */
-    readonly broken: readonly string[];
-  }[];
-  readonly edges: readonly { readonly from: number; readonly to: number; readonly action: A }[];
-}
-
-const DEFAULT_MAX_STATES = 200_000;
-
 /** Records the states and steps that the search visits. */
 class RecordingFrontier<S, A> extends StateFrontier<S, A> {
   readonly states: { readonly state: S; readonly level: number }[] = [];
-  readonly edges: ProtocolGraph<S, A>['edges'][number][] = [];
+  readonly edges: GraphEdge<A>[] = [];
   private readonly idsByFingerprint = new Map<string, number>();
   private sourceId = -1;
 
@@ -53,17 +39,12 @@ class RecordingFrontier<S, A> extends StateFrontier<S, A> {
 /** Throws LimitError if the protocol has more than `maxStates` states. */
 export function buildProtocolGraph<S, A>(
   protocol: Protocol<S, A>,
-  { maxStates = DEFAULT_MAX_STATES, ...options }: ProtocolOptions = {},
-): ProtocolGraph<S, A> {
+  { maxStates = MAX_GRAPH_STATES, ...options }: ProtocolOptions = {},
+): Graph<S, A> {
   const { fingerprinter, reduction } = stateIdentityFor(protocol, options);
   const frontier = new RecordingFrontier(protocol, fingerprinter, reduction);
   const search = new GeneralSearch(protocol, frontier, { maxStates, exhaust: true });
-  if (!runToCompletion(search.run()).complete)
-    throw new LimitError(
-      'GRAPH_TOO_LARGE',
-      `The state graph exceeds the limit of ${count(maxStates)} states.`,
-      'Use smaller bounds.',
-    );
+  if (!runToCompletion(search.run()).complete) throw graphTooLarge(maxStates);
   const invariants = protocol.properties.filter(({ kind }) => kind === 'state');
   const violatedIn = (state: S): string[] =>
     invariants

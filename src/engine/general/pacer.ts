@@ -8,6 +8,8 @@ export class Pacer {
   private batchSize = 1;
   private startMs = 0;
 
+  constructor(private readonly maxBatchSize = Infinity) {}
+
   /** Returns the number of units to process in this batch. */
   startBatch(): number {
     this.startMs = performance.now();
@@ -16,6 +18,8 @@ export class Pacer {
 
   endBatch(): void {
     const isShort = performance.now() - this.startMs < TARGET_BATCH_MS;
-    this.batchSize = isShort ? 2 * this.batchSize : Math.ceil(this.batchSize / 2);
+    this.batchSize = isShort
+      ? Math.min(2 * this.batchSize, this.maxBatchSize)
+      : Math.ceil(this.batchSize / 2);
   }
 }

@@ -7,7 +7,7 @@ import type {
 } from '../../../model/properties/properties.js';
 import { synod } from '../../../model/synod.js';
 import { explore } from '../engine.js';
-import { walk } from '../random-walk.js';
+import { walk } from '../testing/walk.js';
 import { explore as exploreReference } from '../reference-explorer.js';
 
 const emptyDescription = { formula: '', sentence: '', source: '' };

@@ -1,127 +1,109 @@
 /**
- * Summarizes the result of `paxcheck explore` and formats it as JSON (see docs/reference/json.md). The text
- * format is in explore-text.ts.
+ * The result of `paxcheck explore`, from either model checker, and the sentences that summarize it.
+ * explore-text.ts and explore-json.ts format the result.
  */
-import type { Exploration, PropertyResult } from '../../engine/engine.js';
-import type { ActionCounts, StopReason } from '../../engine/bfs/search.js';
-import type { Mutant } from '../../../model/mutants/mutant.js';
 import { CONSENSUS, safetyPropertyNames } from '../../../model/properties/invariants.js';
-import { modelProfileOf } from '../../../model/profiles.js';
-import type { Synod } from '../../../model/synod.js';
-import { count, plural } from '../../base/base.js';
-import { traceOfExploredRun } from '../../trace/from-explored.js';
-import { wordingOf } from '../text/profiles.js';
-import { fieldLines, mutantLines } from './layout.js';
+import type { Verdict } from '../../../model/rules/rules.js';
+import { plural } from '../../base/base.js';
+import type { StopReason } from '../../engine/bfs/search.js';
+import type { Exploration } from '../../engine/engine.js';
+import type { ProtocolSearchResult } from '../../engine/general/types.js';
+import type { WalkPropertyResult, WalkResult } from '../../engine/walk/random-walk.js';
+import type { WalkCounts } from '../../engine/walk/walk-loop.js';
 
-export interface ExploreReport {
-  readonly protocol: Synod;
-  readonly mutant: Mutant | undefined;
-  readonly exploration: Exploration;
+/** A run in the representation of either model checker. */
+export interface AnyRun {
+  readonly transitions: readonly unknown[];
+}
+
+/** What the reports need to know about a model whose runs have the type `R`. */
+export interface ModelDescription<R> {
+  /** The model's name in the headline, such as `mutant M14`. */
+  readonly name: string;
+  /** The bounds or parameters as a phrase. Empty if the model has none. */
+  readonly boundsText: string;
+  /** The lines that describe the model below the headline. */
+  readonly setupLines: readonly string[];
+  /** The JSON fields that identify the model. */
+  readonly identityJson: object;
+  /** The headline of a complete search without a violation. */
+  readonly safeText: string;
+  /** Returns the headline, and the meaning of the violated invariant if it is known. */
+  readonly describeViolation: (invariant: string) => {
+    headline: string;
+    sentence?: string | undefined;
+  };
+  /**
+   * Returns the headline if only lemmas are violated. A lemma is an invariant whose violation is
+   * not unsafe by itself. Absent if the model has no lemmas.
+   */
+  readonly describeLemmaViolations?: (lemmas: readonly string[], isSearch: boolean) => string;
+  /** Returns the numbered steps of a counterexample. */
+  readonly counterexampleLines: (run: R, verbose: boolean) => string[];
+  /** Returns the fields of `violation` that hold the counterexample. */
+  readonly counterexampleJson: (run: R, invariant: string) => object;
+  /** Converts a run to trace lines. Absent if the trace format cannot express the model's runs. */
+  readonly traceOf?: (run: R, invariant: string) => readonly object[];
+  /** True if the safety invariants are checked even when the result does not list them. */
+  readonly alwaysChecksSafety?: boolean;
+  /** True if the teaching page can show the model's counterexamples. */
+  readonly canOpen?: boolean;
+  /** The `merged` field of the JSON report, if the search result has none. */
+  readonly merged?: Exploration['merged'];
+  /** Returns advice if a mutant's bug needs larger bounds. */
+  readonly hintFor?: (verdict: Verdict) => string | undefined;
+}
+
+export interface PropertyOutcome<R> extends Omit<WalkPropertyResult, 'run'> {
+  readonly run?: R;
+}
+
+export type Violation<R> = PropertyOutcome<R> & { readonly run: R };
+
+interface Outcome<R> {
+  readonly verdict: Verdict;
+  readonly limit: StopReason | null;
+  readonly properties: readonly PropertyOutcome<R>[];
+}
+
+/** The facts that both model checkers report, and the optional ones that only one of them knows. */
+export type SearchFacts = Pick<
+  Exploration,
+  'distinct' | 'depth' | 'transitions' | 'complete' | 'limit' | 'exploredLength' | 'bytes'
+> &
+  Partial<
+    Pick<Exploration, 'merged' | 'reduced' | 'actions' | 'degrees' | 'frontier' | 'glimpsed'> &
+      Pick<ProtocolSearchResult<unknown, unknown>, 'symmetry' | 'collisionProbability'>
+  > & { readonly threads?: number };
+
+type WalkFacts = WalkCounts &
+  Partial<Pick<WalkResult, 'distinct' | 'actions' | 'kinds'>> & {
+    /** The labels of the actions that no walk took. */
+    readonly never?: readonly string[];
+  };
+
+interface ReportBase<R> {
+  readonly model: ModelDescription<R>;
   readonly seconds: number;
-  /** The number of threads used; 1 by default. */
-  readonly threads?: number;
-  /** Advice for a mutant whose bug needs larger bounds. */
-  readonly hint?: string | undefined;
+  /** The properties that `--invariant` names, if others were checked as well. */
+  readonly selectedInvariants?: readonly string[] | undefined;
+  /** The properties that `--invariant` left out. */
+  readonly skipped?: readonly string[];
 }
 
-/**
- * Returns the number of distinct values that clients can propose. For a replicated log, the number
- * is per slot.
- */
-function countClientValues(protocol: Synod): number {
-  const { values, slots = 1 } = protocol;
-  return modelProfileOf(protocol).hasFastBallots ? values - 1 : values / slots;
+export interface SearchReport<R> extends ReportBase<R> {
+  readonly random?: undefined;
+  readonly result: Outcome<R> & SearchFacts;
 }
 
-export function formatBounds(protocol: Synod): string {
-  const { machines, ballots, slots } = protocol;
-  const values = plural(countClientValues(protocol), 'value');
-  const valueBounds = modelProfileOf(protocol).hasDerivedValues
-    ? []
-    : slots === undefined
-      ? [values]
-      : [plural(slots, 'slot'), `${values} per slot`];
-  return [plural(machines.length, 'acceptor'), plural(ballots, 'ballot'), ...valueBounds].join(
-    ', ',
-  );
+export interface WalkReport<R> extends ReportBase<R> {
+  readonly random: { readonly runs: number; readonly depth: number; readonly seed: number };
+  readonly result: Outcome<R> & WalkFacts;
+  /** The command that repeats the same random walks. */
+  readonly again: string;
 }
 
-export const formatActionCounts = (actions: ActionCounts): string =>
-  Object.entries(actions)
-    .filter(([, actionCount]) => actionCount > 0)
-    .map(([kind, actionCount]) => `${kind} ${count(actionCount)}`)
-    .join(', ') || 'none';
-
-/**
- * Returns the opening lines of a text report: the protocol variant, the cluster size and quorums,
- * and a legend for values if one is needed.
- */
-export function describeSetup({
-  protocol,
-  mutant,
-}: Pick<ExploreReport, 'protocol' | 'mutant'>): string[] {
-  const { valueLegend } = wordingOf(protocol);
-  return [
-    ...fieldLines('Bounds', `${formatBounds(protocol)}; quorums: ${protocol.quorums.name}`),
-    ...(valueLegend === undefined ? [] : fieldLines('Values', valueLegend)),
-    ...mutantLines(mutant),
-  ];
-}
-
-/**
- * Returns the `bounds` field of a JSON report. The `values` bound is omitted for a replicated
- * register, because its model has one distinct value per ballot.
- */
-export const boundsJson = (protocol: Synod): object => ({
-  acceptors: protocol.machines.length,
-  ballots: protocol.ballots,
-  ...(protocol.slots !== undefined && { slots: protocol.slots }),
-  ...(!modelProfileOf(protocol).hasDerivedValues && { values: countClientValues(protocol) }),
-  quorums: protocol.quorums.name,
-});
-
-/** Returns the `protocol` field of a JSON report, which is omitted for single-decree Paxos. */
-export function protocolJson(protocol: Synod): object {
-  const { jsonName } = wordingOf(protocol);
-  if (jsonName === undefined) return {};
-  return { protocol: protocol.quorums.inForce === undefined ? jsonName : 'reconfiguration' };
-}
-
-/** Returns the clause that follows the verdict in the headline. */
-export function describeOutcome({ exploration, protocol }: ExploreReport): string {
-  const { safetyHoldsText, describeFailure } = wordingOf(protocol);
-  const violatedNames = exploration.properties.flatMap(({ name, holds }) =>
-    holds === false ? [name] : [],
-  );
-  switch (exploration.verdict) {
-    case 'conforms':
-      return 'safe within these bounds';
-    case 'deviates':
-      return `${safetyHoldsText} within these bounds, but the model violates ${violatedNames.join(', ')}`;
-    case 'unsafe':
-      return describeFailure(mainViolationOf(exploration)?.name);
-    case 'inconclusive':
-      return LIMIT_DESCRIPTIONS[exploration.limit ?? 'interrupt'];
-  }
-}
-
-/** Returns the sentences that say how much of the state space was searched. */
-export function describeCoverage({
-  complete,
-  limit,
-  exploredLength,
-  reduced,
-}: Exploration): string {
-  if (complete) return COMPLETE_SEARCH_TEXT;
-  if (limit === null) return 'The search stopped at the first safety violation.';
-  return (
-    `The search covered all runs of up to ${plural(exploredLength, 'step')}` +
-    `${reduced?.prepares ? ' after the prepares' : ''}, but no longer runs.`
-  );
-}
-
-export const COMPLETE_SEARCH_TEXT =
-  'The search covered every reachable state. Larger bounds were not checked.';
+export type ExploreReport<R> = SearchReport<R> | WalkReport<R>;
 
 export const LIMIT_DESCRIPTIONS: Readonly<Record<StopReason, string>> = {
   states: 'the search reached the state limit (--max-states)',
@@ -131,11 +113,84 @@ export const LIMIT_DESCRIPTIONS: Readonly<Record<StopReason, string>> = {
   levels: 'the search reached the fixed limit of 254 steps per run',
 };
 
+const CORE_SAFETY_PROPERTIES: readonly string[] = [
+  ...CONSENSUS,
+  ...safetyPropertyNames({ profile: 'register' }),
+];
+
+/**
+ * Selects the violation to report among the selected invariants. It prefers the shortest
+ * counterexample to a core safety property such as agreement, and falls back to the shortest
+ * counterexample to any invariant.
+ */
+export function selectViolation<R extends AnyRun>(
+  properties: readonly PropertyOutcome<R>[],
+  selectedInvariants?: readonly string[],
+): Violation<R> | undefined {
+  const violations = properties
+    .filter(
+      (property): property is Violation<R> =>
+        property.holds === false && property.run !== undefined,
+    )
+    .filter(({ name }) => selectedInvariants?.includes(name) ?? true)
+    .sort((a, b) => a.run.transitions.length - b.run.transitions.length);
+  return violations.find(({ name }) => CORE_SAFETY_PROPERTIES.includes(name)) ?? violations[0];
+}
+
+/** Returns the violation whose counterexample `--json`, `--save-trace` and `--open` give. */
+export const reportedViolationOf = <R extends AnyRun>({
+  result,
+  selectedInvariants,
+}: ExploreReport<R>): Violation<R> | undefined =>
+  selectViolation(result.properties, selectedInvariants);
+
+/** Returns the clause that follows the verdict in the headline. */
+export function describeOutcome<R extends AnyRun>(report: ExploreReport<R>): string {
+  const { model, result } = report;
+  const isSearch = report.random === undefined;
+  const failedNames = result.properties.flatMap(({ name, holds }) =>
+    holds === false ? [name] : [],
+  );
+  if (result.verdict === 'unsafe')
+    return model.describeViolation(selectViolation(result.properties)!.name).headline;
+  if (isSearch && result.verdict === 'inconclusive')
+    return LIMIT_DESCRIPTIONS[result.limit ?? 'interrupt'];
+  if (failedNames.length > 0)
+    return (
+      model.describeLemmaViolations?.(failedNames, isSearch) ??
+      `no reachable state satisfies ${failedNames.join(' or ')}`
+    );
+  if (!isSearch) return 'random runs found no violation';
+  return hasInvariant(report) ? model.safeText : 'no invariant was checked';
+}
+
+/** Returns the sentences that say how much of the state space was searched. */
+export function describeCoverage<R>(report: ExploreReport<R>): string {
+  if (report.random !== undefined)
+    return (
+      `${plural(report.result.walks, 'random run')} of up to ${plural(report.random.depth, 'step')}. ` +
+      'Random runs are not exhaustive, so they cannot prove safety.'
+    );
+  const { complete, limit } = report.result;
+  if (complete) return 'The search covered every reachable state. Larger bounds were not checked.';
+  if (limit === null) return 'The search stopped at the first safety violation.';
+  return `The search covered all runs of up to ${formatExploredLength(report.result)}, but no longer runs.`;
+}
+
+export const formatExploredLength = ({ exploredLength, reduced }: SearchFacts): string =>
+  `${plural(exploredLength, 'step')}${reduced?.prepares ? ' after the prepares' : ''}`;
+
+export const hasInvariant = <R>({ model, result }: ExploreReport<R>): boolean =>
+  model.alwaysChecksSafety === true || result.properties.some(({ kind }) => kind !== 'possibility');
+
 /**
  * Returns statistics on the number of outgoing transitions per state. The `least` and `most` fields
  * hold the minimum and maximum.
  */
-export function outDegreeStatistics({ degrees, transitions }: Exploration): {
+export function outDegreeStatistics(
+  degrees: Float64Array,
+  transitions: number,
+): {
   least: number;
   mean: number;
   most: number;
@@ -156,47 +211,13 @@ export function outDegreeStatistics({ degrees, transitions }: Exploration): {
   };
 }
 
-const CORE_SAFETY_PROPERTIES: readonly string[] = [
-  ...CONSENSUS,
-  ...safetyPropertyNames({ profile: 'register' }),
-];
-
-/**
- * Selects the violation to report among the selected invariants. It prefers the shortest
- * counterexample to a core safety property such as agreement, and falls back to the shortest
- * counterexample to any invariant.
- */
-export function selectViolation<P extends PropertyResult>(
-  properties: readonly P[],
-  selectedInvariants?: readonly string[],
-): P | undefined {
-  const violations = properties.filter(
-    ({ holds, run, name }) =>
-      holds === false &&
-      run !== undefined &&
-      (selectedInvariants === undefined || selectedInvariants.includes(name)),
-  );
-  const violationsByLength = [...violations].sort(
-    (a, b) => a.run!.transitions.length - b.run!.transitions.length,
-  );
-  return (
-    violationsByLength.find(({ name }) => CORE_SAFETY_PROPERTIES.includes(name)) ??
-    violationsByLength[0]
-  );
-}
-
-export const mainViolationOf = (
-  { properties }: Exploration,
-  selectedInvariants?: readonly string[],
-): PropertyResult | undefined => selectViolation(properties, selectedInvariants);
-
 /**
  * Returns the kinds of action that never occurred during model checking, so that the report can
  * warn that they were not tested. Optional actions, such as crashes, are never returned. Nor are
  * prepares, if a state-space reduction removed them.
  */
-export const untakenActionKinds = ({ actions, reduced }: Exploration): string[] =>
-  Object.entries(actions).flatMap(([kind, actionCount]) =>
+export const untakenActionKinds = ({ actions, reduced }: SearchFacts): string[] =>
+  Object.entries(actions ?? {}).flatMap(([kind, actionCount]) =>
     actionCount === 0 &&
     kind !== 'crash' &&
     kind !== 'act' &&
@@ -205,61 +226,3 @@ export const untakenActionKinds = ({ actions, reduced }: Exploration): string[] 
       ? [kind]
       : [],
   );
-
-export function exploreJson(report: ExploreReport, selectedInvariants?: readonly string[]): object {
-  const { exploration, protocol, mutant, seconds } = report;
-  const violation = mainViolationOf(exploration, selectedInvariants);
-  return {
-    format: 'paxcheck-exploration',
-    version: 1,
-    verdict: exploration.verdict,
-    statement: `${describeOutcome(report)} (${formatBounds(protocol)}). ${describeCoverage(exploration)}`,
-    ...protocolJson(protocol),
-    bounds: boundsJson(protocol),
-    ...(mutant && { mutant: mutant.id }),
-    ...(report.hint !== undefined && { hint: report.hint }),
-    merged: exploration.merged,
-    ...(exploration.reduced && { reduced: exploration.reduced }),
-    distinct: exploration.distinct,
-    depth: exploration.depth,
-    transitions: exploration.transitions,
-    complete: exploration.complete,
-    limit: exploration.limit,
-    frontier: exploration.frontier,
-    ...(exploration.glimpsed > 0 && { glimpsed: exploration.glimpsed }),
-    outDegree: outDegreeStatistics(exploration),
-    exploredLength: exploration.exploredLength,
-    seconds,
-    threads: report.threads ?? 1,
-    bytes: exploration.bytes,
-    actions: exploration.actions,
-    never: untakenActionKinds(exploration),
-    invariants: exploration.properties.map(({ name, kind, holds, run, because }) => ({
-      name,
-      kind,
-      holds,
-      ...(run && { length: run.transitions.length }),
-      ...(because && { because }),
-    })),
-    ...(violation?.run && {
-      violation: {
-        invariant: violation.name,
-        length: violation.run.transitions.length,
-        because: violation.because,
-        trace: traceOfExploredRun(protocol, violation.run, { id: violationId(report, violation) }),
-      },
-    }),
-  };
-}
-
-/** Returns the trace ID of a counterexample, such as `A7-Agreement-3x2x2`. */
-export function violationId(
-  { mutant, protocol }: Pick<ExploreReport, 'mutant' | 'protocol'>,
-  { name }: Pick<PropertyResult, 'name'>,
-): string {
-  const { machines, ballots, slots } = protocol;
-  const suffix =
-    wordingOf(protocol).idSuffix ??
-    `${slots === undefined ? '' : `x${slots}`}x${countClientValues(protocol)}`;
-  return `${mutant?.id ?? 'reference'}-${name}-${machines.length}x${ballots}${suffix}`;
-}

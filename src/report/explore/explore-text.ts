@@ -1,140 +1,143 @@
 /** Formats the result of `paxcheck explore` as text. */
-import type { Exploration, PropertyResult } from '../../engine/engine.js';
-import type { AppliedReductions } from '../../engine/space/reduce.js';
-import { IRREDUCIBLE_PROPERTIES } from '../../engine/space/reduce.js';
-import { count, plural } from '../../base/base.js';
-import type { ExploreReport } from './explore-report.js';
-import {
-  describeCoverage,
-  describeOutcome,
-  describeSetup,
-  formatActionCounts,
-  mainViolationOf,
-  outDegreeStatistics,
-  untakenActionKinds,
+import type { Verdict } from '../../../model/rules/rules.js';
+import { plural } from '../../base/base.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import { indent } from '../text/lines.js';
+import { escapeWorkflowCommands } from '../text/terminal.js';
+import { coverageLines, isSkippedByReduction, statisticsLines } from './coverage-text.js';
+import type {
+  AnyRun,
+  ExploreReport,
+  ModelDescription,
+  PropertyOutcome,
+  Violation,
 } from './explore-report.js';
-import { fieldLines, headlineLines, modelName, propertyTableLines } from './layout.js';
-import type { ExploreTextOptions } from './violation-text.js';
 import {
-  counterexampleCommandLines,
-  hiddenViolationLines,
-  violationLines,
-} from './violation-text.js';
+  describeOutcome,
+  formatExploredLength,
+  reportedViolationOf,
+  selectViolation,
+} from './explore-report.js';
+import { commandLine, fieldLines, headlineLines } from './layout.js';
 
-const isSkipped = ({ name, holds }: PropertyResult, { reduced }: Exploration): boolean =>
-  holds === null && reduced !== null && IRREDUCIBLE_PROPERTIES.has(name);
-
-function describePropertyResult(property: PropertyResult, exploration: Exploration): string {
-  const { holds, run, kind } = property;
-  const { exploredLength, reduced, complete } = exploration;
-  if (isSkipped(property, exploration)) return 'not checked with --reduce';
-  if (holds === null && complete) return 'unknown';
-  if (holds === null)
-    return (
-      `not ${kind === 'possibility' ? 'reached' : 'violated'} within ` +
-      `${plural(exploredLength, 'step')}${reduced?.prepares ? ' after the prepares' : ''}`
-    );
-  if (holds) return kind === 'possibility' ? 'reachable' : 'holds';
-  return run === undefined
-    ? 'unreachable'
-    : `violated after ${plural(run.transitions.length, 'step')}`;
+export interface ExploreTextOptions {
+  readonly paint?: (verdict: Verdict) => string;
+  /** Adds the search statistics and the result of every property. */
+  readonly verbose?: boolean | undefined;
+  /** The command that repeats the search. Without it, the report suggests no commands. */
+  readonly command?: string;
 }
 
-function describeReductions({ prepares, steps }: AppliedReductions): string {
-  if (!prepares && !steps) return '--reduce found no reduction that is sound for this model.';
+/** Describes a violated property and lists the steps of its counterexample. */
+export function violationLines<R extends AnyRun>(
+  model: ModelDescription<R>,
+  { name, because, run }: Violation<R>,
+  title = 'Shortest counterexample',
+  verbose = false,
+): string[] {
+  const { length } = run.transitions;
+  const { sentence } = model.describeViolation(name);
   return [
-    ...(prepares ? ['All prepare messages are sent first.'] : []),
-    ...(steps
-      ? ['Steps that cannot cause a violation are skipped. Equivalent acceptor states are merged.']
-      : []),
-    'The counts refer to the reduced state space.',
-  ].join(' ');
+    ...fieldLines('Violated', sentence === undefined ? name : `${name}. ${sentence}`),
+    ...(because === undefined ? [] : fieldLines('Observed', because)),
+    '',
+    length === 0
+      ? 'The initial state already violates this property.'
+      : `${title}, ${plural(length, 'step')}:`,
+    ...indent(model.counterexampleLines(run, verbose)),
+  ];
 }
 
-function describeSymmetry({ merged }: Exploration): string {
-  const kinds = [...(merged.acceptors ? ['acceptors'] : []), ...(merged.values ? ['values'] : [])];
-  return kinds.length === 0
-    ? 'without symmetry reduction'
-    : `after symmetry reduction of ${kinds.join(' and ')}`;
-}
-
-function counterexampleTitle(
-  { run }: PropertyResult,
-  { reduced, limit, exploredLength }: Exploration,
+function counterexampleTitle<R extends AnyRun>(
+  report: ExploreReport<R>,
+  { run, walk }: Violation<R>,
 ): string {
+  if (report.random !== undefined)
+    return `Counterexample${walk === undefined ? '' : ` from run ${walk}`} (a shorter one may exist)`;
+  const { reduced, limit, exploredLength } = report.result;
   if (reduced) return 'Counterexample (a shorter one may exist without --reduce)';
-  return limit === null || run!.transitions.length <= exploredLength
+  return limit === null || run.transitions.length <= exploredLength
     ? 'Shortest counterexample'
     : 'Counterexample (a shorter one may exist, because the search stopped early)';
 }
 
-/** Lists the limits of the result: reductions, and properties or actions that were not checked. */
-function caveatLines(exploration: Exploration): string[] {
-  const { properties, reduced, glimpsed } = exploration;
-  const untakenActions = untakenActionKinds(exploration);
-  return [
-    ...(reduced === null ? [] : fieldLines('Reduced', describeReductions(reduced))),
-    ...properties
-      .filter((property) => isSkipped(property, exploration))
-      .flatMap(({ name }) => fieldLines('Skipped', `${name} cannot be checked with --reduce.`)),
-    ...(glimpsed > 0
-      ? fieldLines(
-          'Note',
-          `The search also checked ${plural(glimpsed, 'state')} out of breadth-first order and ` +
-            'did not count them. Use --max-seconds to keep the search in breadth-first order.',
-        )
-      : []),
-    ...(untakenActions.length > 0
-      ? fieldLines(
-          'Warning',
-          `These actions never occurred, so they were not tested: ${untakenActions.join(', ')}.`,
-        )
-      : []),
-  ];
+function describeProperty<R extends AnyRun>(
+  report: ExploreReport<R>,
+  property: PropertyOutcome<R>,
+): string {
+  const { holds, kind, run, walk, foundLength = 0 } = property;
+  if (holds === null) {
+    const undecided = kind === 'possibility' ? 'not reached' : 'not violated';
+    if (report.random !== undefined) return `${undecided} in these runs`;
+    if (isSkippedByReduction(property, report.result)) return 'not checked with --reduce';
+    return report.result.complete
+      ? 'unknown'
+      : `${undecided} within ${formatExploredLength(report.result)}`;
+  }
+  if (holds && kind !== 'possibility') return 'holds';
+  if (holds) return walk === undefined ? 'reachable' : `reached in run ${walk}`;
+  if (run === undefined) return 'unreachable';
+  const { length } = run.transitions;
+  return walk === undefined
+    ? `violated after ${plural(length, 'step')}`
+    : `violated in run ${walk} after ${plural(foundLength, 'step')}; shortened to ${length}`;
 }
 
-function verboseLines({ exploration, seconds, threads = 1 }: ExploreReport): string[] {
-  const { depth, transitions, frontier, actions, bytes, properties } = exploration;
-  const degree = outDegreeStatistics(exploration);
-  return [
-    ...fieldLines(
-      'Graph',
-      `depth ${depth}, ${plural(transitions, 'transition')}, ${degree.least} to ${degree.most} ` +
-        `per state (mean ${degree.mean})` +
-        (frontier > 0 ? `, ${plural(frontier, 'state')} not expanded` : ''),
-    ),
-    ...fieldLines('Actions', formatActionCounts(actions)),
-    ...fieldLines(
-      'Used',
-      `${seconds.toFixed(2)} s, ${plural(threads, 'thread')}, ` +
-        `${(bytes / 2 ** 20).toFixed(1)} MB for states`,
-    ),
-    ...propertyTableLines(properties, (property) => describePropertyResult(property, exploration)),
-  ];
+/** Returns a blank line and a table with the result of each property. */
+function propertyTableLines<R extends AnyRun>(report: ExploreReport<R>): string[] {
+  const { properties } = report.result;
+  const width = Math.max(...properties.map(({ name }) => name.length));
+  const rows = properties.map(
+    (property) => `  ${property.name.padEnd(width)}  ${describeProperty(report, property)}`,
+  );
+  return rows.length === 0 ? [] : ['', 'Properties:', ...rows];
 }
 
-export function describeExploration(
-  report: ExploreReport,
-  options: ExploreTextOptions = {},
+/** Suggests the commands that show and save the counterexample. */
+function counterexampleCommandLines<R extends AnyRun>(
+  report: ExploreReport<R>,
+  command: string | undefined,
 ): string[] {
-  const { exploration, protocol, mutant } = report;
-  const { verdict, distinct, properties } = exploration;
-  const selectedViolation = mainViolationOf(exploration, options.selectedInvariants);
-  const violation = selectedViolation ?? mainViolationOf(exploration);
+  const { traceOf, canOpen } = report.model;
+  const violation = reportedViolationOf(report);
+  if (command === undefined || violation === undefined) return [];
+  if (traceOf === undefined)
+    return [commandLine('Save', `${command} --json > counterexample.json`)];
+  if (violation.run.transitions.length === 0) return [];
   return [
-    ...headlineLines(verdict, `${modelName(mutant)}: ${describeOutcome(report)}`, options.paint),
-    ...describeSetup(report),
+    ...(canOpen === true ? [commandLine('View', `${command} --open`)] : []),
+    commandLine('Save', `${command} --save-trace counterexample.ndjson`),
+  ];
+}
+
+export function describeExploration<R extends AnyRun>(
+  report: ExploreReport<R>,
+  { paint, verbose = false, command }: ExploreTextOptions = {},
+): string[] {
+  const { model, result } = report;
+  const violation = reportedViolationOf(report) ?? selectViolation(result.properties);
+  // Without a counterexample, only the table shows which property causes the deviation.
+  const showsTable = verbose || (result.verdict === 'deviates' && violation === undefined);
+  const hiddenCount = result.properties.filter(
+    (property) => property.holds === false && property !== violation,
+  ).length;
+  const body = [
+    ...model.setupLines,
     ...(violation === undefined
       ? []
-      : [...violationLines(protocol, violation, counterexampleTitle(violation, exploration)), '']),
-    ...fieldLines(
-      'Checked',
-      `${count(distinct)} states ${describeSymmetry(exploration)}. ${describeCoverage(exploration)}`,
-    ),
-    ...(report.hint === undefined ? [] : fieldLines('Note', report.hint)),
-    ...caveatLines(exploration),
-    ...hiddenViolationLines(properties, violation, options.verbose),
-    ...(selectedViolation?.run?.transitions.length ? counterexampleCommandLines(options) : []),
-    ...(options.verbose === true ? verboseLines(report) : []),
+      : [...violationLines(model, violation, counterexampleTitle(report, violation), verbose), '']),
+    ...coverageLines(report),
+    ...(showsTable || hiddenCount === 0
+      ? []
+      : fieldLines('Hidden', `${plural(hiddenCount, 'other violation')}; use --verbose.`)),
+    ...(report.random === undefined ? [] : [commandLine('Repeat', report.again)]),
+    ...counterexampleCommandLines(report, command),
+    ...(verbose ? statisticsLines(report) : []),
+    ...(showsTable ? propertyTableLines(report) : []),
   ];
+  // Any line can quote the user's text. The headline is escaped before it gets its colour.
+  const headline = toPrintable(`${model.name}: ${describeOutcome(report)}`);
+  return [...headlineLines(result.verdict, headline, paint), ...body.map(toPrintable)].map(
+    escapeWorkflowCommands,
+  );
 }

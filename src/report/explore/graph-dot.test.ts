@@ -6,10 +6,13 @@ import type { Synod } from '../../../model/synod.js';
 import type { StateGraph } from '../../engine/state-graph.js';
 import { buildStateGraph } from '../../engine/state-graph.js';
 import { buildStateSpace } from '../../engine/space/space.js';
-import { formatActionLabel, graphDot, quoteDotString } from './graph-dot.js';
+import { graphDot, quoteDotString } from './graph-export.js';
+import { describeSynodGraph } from './synod-graph.js';
+import { formatActionLabel } from './synod-model.js';
 
 const graphFor = (protocol: Synod): StateGraph =>
   buildStateGraph(buildStateSpace(protocol, 'none', []));
+const dotOf = (graph: StateGraph): string => [...graphDot(describeSynodGraph(graph))].join('');
 const countMatches = (text: string, pattern: RegExp): number => [...text.matchAll(pattern)].length;
 
 /** Removes the comments and empties the strings of a DOT text. */
@@ -25,7 +28,7 @@ describe('Graphviz export', () => {
 
   it('emits every node and edge, balanced braces and quotes, and one rank per depth (A=2 B=2 V=2)', () => {
     const graph = graphFor(synod(2, 2, 2));
-    const dot = [...graphDot(graph)].join('');
+    const dot = dotOf(graph);
     expect(countMatches(dot, /^ {2}s\d+ \[label=/gm)).toBe(graph.states.length);
     expect(countMatches(dot, /^ {2}s\d+ -> s\d+ \[label="[^"]+"\];$/gm)).toBe(graph.edges.length);
     expect(countMatches(stripStringsAndComments(dot), /\{/g)).toBe(
@@ -39,7 +42,7 @@ describe('Graphviz export', () => {
   });
 
   it('labels states with the sent messages, promises and votes (A=1 B=2 V=2)', () => {
-    const dot = [...graphDot(graphFor(synod(1, 2, 2)))].join('');
+    const dot = dotOf(graphFor(synod(1, 2, 2)));
     expect(dot).toContain('s0 [label="nothing sent\\na1: -"');
     expect(dot).toContain('"prepare 1, accept 1 x\\na1: promised 1, vote 1 x"');
     expect(dot).toContain('[label="promise 2 at a1"]');
@@ -47,19 +50,17 @@ describe('Graphviz export', () => {
 
   it('escapes quotes and backslashes in a quorum name', () => {
     const graph = graphFor(synod(1, 1, 1));
-    const dot = [
-      ...graphDot({
-        ...graph,
-        protocol: { ...graph.protocol, quorums: { ...graph.protocol.quorums, name: 'a "b" \\' } },
-      }),
-    ].join('');
+    const dot = dotOf({
+      ...graph,
+      protocol: { ...graph.protocol, quorums: { ...graph.protocol.quorums, name: 'a "b" \\' } },
+    });
     expect(dot).toContain('quorums: a \\"b\\" \\\\; ');
     expect(stripStringsAndComments(dot).replaceAll('""', '')).not.toContain('"');
   });
 
   it('colours exactly the states that violate agreement red, for the reference and mutant A7 (A=1 B=2 V=2)', () => {
     const countRedStates = (protocol: Synod): number =>
-      countMatches([...graphDot(graphFor(protocol))].join(''), /penwidth=3/g);
+      countMatches(dotOf(graphFor(protocol)), /penwidth=3/g);
     const mutantA7 = synodWith(mutantNamed('A7')!, 1, 2, 2);
     expect(countRedStates(synod(1, 2, 2))).toBe(0);
     expect(countRedStates(mutantA7)).toBe(

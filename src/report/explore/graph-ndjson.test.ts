@@ -4,7 +4,8 @@ import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { synod } from '../../../model/synod.js';
 import { buildStateGraph } from '../../engine/state-graph.js';
 import { buildStateSpace } from '../../engine/space/space.js';
-import { graphNdjson } from './graph-ndjson.js';
+import { graphNdjson } from './graph-export.js';
+import { describeSynodGraph } from './synod-graph.js';
 
 const parseLines = (lines: Iterable<string>): Record<string, unknown>[] =>
   [...lines].map((line) => JSON.parse(line));
@@ -12,7 +13,7 @@ const parseLines = (lines: Iterable<string>): Record<string, unknown>[] =>
 describe('NDJSON graph export', () => {
   it('emits a header and one JSON line per state and edge, matching the header counts (A=2 B=2 V=2)', () => {
     const graph = buildStateGraph(buildStateSpace(synod(2, 2, 2), 'none', []));
-    const lines = [...graphNdjson(graph)];
+    const lines = [...graphNdjson(describeSynodGraph(graph))];
     expect(lines.every((line) => line.indexOf('\n') === line.length - 1)).toBe(true);
     const [header, ...records] = parseLines(lines);
     expect(header).toMatchObject({
@@ -24,7 +25,7 @@ describe('NDJSON graph export', () => {
     });
     expect(header).not.toHaveProperty('mutant');
     expect(records.filter((line) => 'state' in line)).toEqual(
-      graph.states.map(({ id, level, cluster }) => ({ state: id, level, cluster })),
+      graph.states.map(({ id, level, state }) => ({ state: id, level, cluster: state })),
     );
     expect(records.filter((line) => 'from' in line)).toEqual(graph.edges);
     expect(records).toHaveLength(graph.states.length + graph.edges.length);
@@ -34,10 +35,10 @@ describe('NDJSON graph export', () => {
   it('names the mutant, the symmetry reduction and the violated invariants (A7 A=1 B=2 V=2)', () => {
     const [header, ...records] = parseLines(
       graphNdjson(
-        buildStateGraph(buildStateSpace(synodWith(mutantNamed('A7')!, 1, 2, 2), 'full', [])),
-        {
-          mutant: 'A7',
-        },
+        describeSynodGraph(
+          buildStateGraph(buildStateSpace(synodWith(mutantNamed('A7')!, 1, 2, 2), 'full', [])),
+          'A7',
+        ),
       ),
     );
     expect(header).toMatchObject({ mutant: 'A7', merged: { acceptors: false, values: true } });

@@ -29,21 +29,6 @@ export const fieldLines = (label: string, text: string, width = REPORT_WIDTH): s
 export const commandLine = (label: string, command: string): string =>
   `${label}: `.padEnd(LABEL_WIDTH) + command;
 
-/** Returns a blank line and a table with the result of each property. */
-export function propertyTableLines<P extends { readonly name: string }>(
-  properties: readonly P[],
-  describeResult: (property: P) => string,
-): string[] {
-  const width = Math.max(...properties.map(({ name }) => name.length));
-  return [
-    '',
-    'Properties:',
-    ...properties.map(
-      (property) => `  ${property.name.padEnd(width)}  ${describeResult(property)}`,
-    ),
-  ];
-}
-
 /** Names the model that was checked: a mutant, or else the reference model. */
 export const modelName = (mutant: { readonly id: string } | undefined): string =>
   mutant === undefined ? 'reference model' : `mutant ${mutant.id}`;

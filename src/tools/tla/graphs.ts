@@ -42,7 +42,7 @@ export function diffGraphs(engineGraph: TextGraph, tlcGraph: TextGraph): string[
 
 export function buildEngineGraph({ acceptors, ballots, values }: TlcBounds): TextGraph {
   const graph = buildStateGraph(buildStateSpace(synod(acceptors, ballots, values), 'none', []));
-  const stateKeys = graph.states.map(({ cluster }) => JSON.stringify(cluster));
+  const stateKeys = graph.states.map(({ state }) => JSON.stringify(state));
   return {
     states: new Set(stateKeys),
     edges: new Set(

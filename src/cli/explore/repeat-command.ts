@@ -1,7 +1,5 @@
-/** Derives the settings of the text report from the options of `explore`. */
-import type { ExploreTextOptions } from '../../report/explore/violation-text.js';
+/** Writes the command that repeats a run of `explore`. */
 import { showArgument } from '../../trace/parse/show.js';
-import { paintVerdict } from '../terminal/terminal.js';
 import { exploreFlagOf, isGiven } from './option-conflicts.js';
 
 /** The options that decide which counterexample is found. */
@@ -31,7 +29,7 @@ const MODEL_OPTIONS: ReadonlySet<string> = new Set([
   'maxSeconds',
 ]);
 
-function formatCommand(options: object): string {
+export function formatExploreCommand(options: object): string {
   const flags = Object.entries(options)
     .filter(([name, value]) => MODEL_OPTIONS.has(name) && isGiven(name, value))
     .flatMap(([name, values]: [string, unknown]) =>
@@ -45,14 +43,3 @@ function formatCommand(options: object): string {
     );
   return ['paxcheck explore', ...flags].join(' ');
 }
-
-export const textOptionsFor = (
-  options: { readonly invariant?: readonly string[]; readonly verbose?: true | undefined },
-  canOpen = false,
-): ExploreTextOptions => ({
-  paint: paintVerdict,
-  selectedInvariants: options.invariant?.length ? options.invariant : undefined,
-  verbose: options.verbose,
-  command: formatCommand(options),
-  canOpen,
-});

@@ -1,15 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
+import {
+  RECONFIGURATION_MUTANTS,
+  reconfigurationWith,
+} from '../../../model/mutants/reconfiguration-mutants.js';
 import { synod } from '../../../model/synod.js';
-import { walk } from '../../engine/random-walk.js';
-import type { WalkReport } from './walk-report.js';
-import { formatReproduceCommand, describeWalk, walkJson } from './walk-report.js';
+import { walk } from '../../engine/testing/walk.js';
+import { exploreJson } from './explore-json.js';
+import { describeExploration } from './explore-text.js';
+import type { SynodWalks } from './synod-walk.js';
+import { synodWalkReport } from './synod-walk.js';
 
-function reportOf(id: string | undefined, options: WalkReport['options']): WalkReport {
+function reportOf(id: string | undefined, options: SynodWalks['options'], quorums?: string) {
   const mutant = id === undefined ? undefined : mutantNamed(id)!;
   const protocol = mutant === undefined ? synod(3, 2, 2) : synodWith(mutant, 3, 2, 2);
-  return { protocol, mutant, options, result: walk(protocol, options), seconds: 0.5 };
+  const result = walk(protocol, options);
+  return synodWalkReport({ protocol, mutant, options, result, quorums, seconds: 0.5 });
 }
 
 const OPTIONS = { runs: 500, depth: 30, seed: 9 };
@@ -23,8 +30,8 @@ describe('reports of random walks', () => {
         `paxcheck explore ${id === undefined ? '' : `--mutant ${id} `}--acceptors 3 ` +
         '--ballots 2 --values 2 --random 500 --depth 30 --seed 9';
       for (const text of [
-        describeWalk(report).join(' ').replace(/ +/g, ' '),
-        JSON.stringify(walkJson(report)),
+        describeExploration(report).join(' ').replace(/ +/g, ' '),
+        JSON.stringify(exploreJson(report)),
       ]) {
         for (const phrase of [
           'not exhaustive',
@@ -34,8 +41,8 @@ describe('reports of random walks', () => {
         ])
           expect(text).toContain(phrase);
       }
-      expect(describeWalk(report)[0]).toMatch(/^(UNSAFE|INCONCLUSIVE) {2}/);
-      expect(walkJson(report)).toMatchObject({
+      expect(describeExploration(report)[0]).toMatch(/^(UNSAFE|INCONCLUSIVE) {2}/);
+      expect(exploreJson(report)).toMatchObject({
         format: 'paxcheck-random',
         version: 1,
         exhaustive: false,
@@ -45,7 +52,7 @@ describe('reports of random walks', () => {
   );
 
   it('walks without a violation are inconclusive and leave every invariant undecided', () => {
-    const json = walkJson(reportOf(undefined, OPTIONS));
+    const json = exploreJson(reportOf(undefined, OPTIONS));
     expect(json).toMatchObject({ verdict: 'inconclusive', runs: 500 });
     expect(json).not.toHaveProperty('violation');
     expect(json).toHaveProperty(
@@ -58,7 +65,7 @@ describe('reports of random walks', () => {
     const report = reportOf('A7', OPTIONS);
     const agreement = report.result.properties.find(({ name }) => name === 'Agreement')!;
     const length = agreement.run!.transitions.length;
-    expect(walkJson(report)).toMatchObject({
+    expect(exploreJson(report)).toMatchObject({
       verdict: 'unsafe',
       violation: {
         invariant: 'Agreement',
@@ -67,8 +74,8 @@ describe('reports of random walks', () => {
         foundLength: agreement.foundLength,
       },
     });
-    expect(walkJson(report)).toHaveProperty('violation.trace.0.id', 'A7-Agreement-3x2x2');
-    const text = describeWalk(report, { verbose: true }).join('\n');
+    expect(exploreJson(report)).toHaveProperty('violation.trace.0.id', 'A7-Agreement-3x2x2');
+    const text = describeExploration(report, { verbose: true }).join('\n');
     expect(text).toContain(
       `violated in run ${agreement.walk} after ${agreement.foundLength} steps; shortened to ${length}`,
     );
@@ -76,15 +83,27 @@ describe('reports of random walks', () => {
     expect(text).toContain(`${length}. `);
   });
 
+  it('the trace of a counterexample with reconfiguration names the quorums in force (R1)', () => {
+    const mutant = RECONFIGURATION_MUTANTS.find(({ id }) => id === 'R1')!;
+    const protocol = reconfigurationWith(mutant, 2, 2, 2, 2);
+    const result = walk(protocol, OPTIONS);
+    expect(
+      exploreJson(synodWalkReport({ protocol, mutant, options: OPTIONS, result, seconds: 0 })),
+    ).toHaveProperty(
+      'violation.trace',
+      expect.arrayContaining([expect.objectContaining({ kind: 'configure' })]),
+    );
+  });
+
   it('shows the selected invariant and lists the actions that were never taken', () => {
     const report = reportOf('A7', { ...OPTIONS, exhaust: true });
-    expect(describeWalk(report, { selectedInvariants: ['VotesSafe'] }).join('\n')).toContain(
-      'Violated: VotesSafe. ',
-    );
-    expect(describeWalk(reportOf(undefined, { runs: 1, depth: 1, seed: 1 })).join('\n')).toMatch(
-      /23 of 24 actions never occurred, so they were not tested:[^]*\.\.\./,
-    );
-    expect(formatReproduceCommand({ ...report, quorums: '3,1' })).toContain(
+    expect(
+      describeExploration({ ...report, selectedInvariants: ['VotesSafe'] }).join('\n'),
+    ).toContain('Violated: VotesSafe. ');
+    expect(
+      describeExploration(reportOf(undefined, { runs: 1, depth: 1, seed: 1 })).join('\n'),
+    ).toMatch(/23 of 24 actions never occurred, so they were not tested:[^]*\.\.\./);
+    expect(reportOf('A7', { ...OPTIONS, exhaust: true }, '3,1').again).toContain(
       '--quorums 3,1 --random 500 --depth 30 --seed 9 --continue',
     );
   });

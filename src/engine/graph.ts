@@ -1,0 +1,38 @@
+/** The explicit state graph that state-graph.ts and general/graph.ts build, for export. */
+import { count, LimitError } from '../base/base.js';
+
+export interface GraphState<S> {
+  /** States are numbered from 0 in order of discovery. */
+  readonly id: number;
+  /** The length of a shortest run to this state. */
+  readonly level: number;
+  readonly state: S;
+  /** The names of the state invariants that this state violates. */
+  readonly broken: readonly string[];
+}
+
+/** A step between two states. Under symmetry reduction, the action uses the source state's names. */
+export interface GraphEdge<A> {
+  readonly from: number;
+  readonly to: number;
+  readonly action: A;
+}
+
+export interface Graph<S, A> {
+  readonly states: readonly GraphState<S>[];
+  readonly edges: readonly GraphEdge<A>[];
+}
+
+/**
+ * The default limit on graph size, which is enough for three acceptors, three ballots and two
+ * values without symmetry reduction. A larger graph is too big to draw and takes hundreds of
+ * megabytes as a file.
+ */
+export const MAX_GRAPH_STATES = 200_000;
+
+export const graphTooLarge = (maxStates: number): LimitError =>
+  new LimitError(
+    'GRAPH_TOO_LARGE',
+    `The state graph exceeds the limit of ${count(maxStates)} states.`,
+    'Use smaller bounds, or full symmetry reduction.',
+  );

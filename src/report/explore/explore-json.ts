@@ -1,0 +1,87 @@
+/** Formats the result of `paxcheck explore` as JSON (see docs/reference/json.md). */
+import type {
+  AnyRun,
+  ExploreReport,
+  PropertyOutcome,
+  SearchReport,
+  WalkReport,
+} from './explore-report.js';
+import {
+  describeCoverage,
+  describeOutcome,
+  outDegreeStatistics,
+  reportedViolationOf,
+  untakenActionKinds,
+} from './explore-report.js';
+
+const withoutUndefined = (fields: object): object =>
+  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+
+const searchFields = <R>({ model, result, seconds }: SearchReport<R>): object => ({
+  merged: result.merged ?? model.merged,
+  reduced: result.reduced ?? undefined,
+  distinct: result.distinct,
+  depth: result.depth,
+  transitions: result.transitions,
+  complete: result.complete,
+  limit: result.limit,
+  frontier: result.frontier,
+  glimpsed: result.glimpsed === 0 ? undefined : result.glimpsed,
+  outDegree: result.degrees && outDegreeStatistics(result.degrees, result.transitions),
+  exploredLength: result.exploredLength,
+  symmetry: result.symmetry,
+  collisionProbability: result.collisionProbability,
+  seconds,
+  threads: result.threads ?? 1,
+  bytes: result.bytes,
+  actions: result.actions,
+  never: result.actions && untakenActionKinds(result),
+});
+
+/** The same seed gives the same fields, except for `seconds`. */
+const walkFields = <R>({ random, again, result, seconds }: WalkReport<R>): object => ({
+  exhaustive: false,
+  random,
+  again,
+  runs: result.walks,
+  steps: result.steps,
+  longest: result.longest,
+  distinct: result.distinct?.count,
+  distinctIsExact: result.distinct?.exact,
+  limit: result.limit,
+  seconds,
+  actions: result.actions,
+  kinds: result.kinds,
+  never: result.never,
+});
+
+const findingFields = ({ run, walk, foundLength, because }: PropertyOutcome<AnyRun>): object =>
+  withoutUndefined({ length: run?.transitions.length, run: walk, foundLength, because });
+
+export function exploreJson<R extends AnyRun>(report: ExploreReport<R>): object {
+  const { model, result, skipped = [] } = report;
+  const isSearch = report.random === undefined;
+  const violation = reportedViolationOf(report);
+  const bounds = model.boundsText === '' ? '' : ` (${model.boundsText})`;
+  return withoutUndefined({
+    format: isSearch ? 'paxcheck-exploration' : 'paxcheck-random',
+    version: 1,
+    verdict: result.verdict,
+    statement: `${describeOutcome(report)}${bounds}. ${isSearch ? '' : 'Checked '}${describeCoverage(report)}`,
+    ...model.identityJson,
+    hint: model.hintFor?.(result.verdict),
+    ...(isSearch ? searchFields(report) : walkFields(report)),
+    invariants: result.properties.map((property) => ({
+      name: property.name,
+      kind: property.kind,
+      holds: property.holds,
+      ...findingFields(property),
+    })),
+    skipped: skipped.length > 0 ? skipped : undefined,
+    violation: violation && {
+      invariant: violation.name,
+      ...findingFields(violation),
+      ...model.counterexampleJson(violation.run, violation.name),
+    },
+  });
+}
