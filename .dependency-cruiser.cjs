@@ -51,6 +51,7 @@ const subfolderOrder = {
   ],
   'src/engine': [
     'threads',
+    'walk',
     '.',
     'custom',
     'nodes',

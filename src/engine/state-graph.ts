@@ -6,8 +6,8 @@ import { propertiesOf } from '../../model/properties/invariants.js';
 import type { Action, Cluster, Synod } from '../../model/synod.js';
 import { createStateCheck } from './invariants/invariants.js';
 import { successorsOf } from './space/successors.js';
-import type { Graph, GraphEdge, GraphState } from './graph.js';
-import { graphTooLarge, MAX_GRAPH_STATES } from './graph.js';
+import type { Graph, GraphEdge, GraphState } from './general/explicit-graph.js';
+import { graphTooLarge, MAX_GRAPH_STATES } from './general/explicit-graph.js';
 import type { TabulatedState, StateSpace } from './space/space.js';
 import { decodeCluster, canonicalKeyOf, stateFromKey } from './space/space.js';
 

@@ -1,8 +1,8 @@
 /** Builds the explicit state graph of any protocol, for drawing and for export. */
 import type { Protocol } from '../../../model/protocol.js';
 import { runToCompletion } from '../bfs/search.js';
-import type { Graph, GraphEdge } from '../graph.js';
-import { graphTooLarge, MAX_GRAPH_STATES } from '../graph.js';
+import type { Graph, GraphEdge } from './explicit-graph.js';
+import { graphTooLarge, MAX_GRAPH_STATES } from './explicit-graph.js';
 import { evaluate, stepTo } from './properties.js';
 import { GeneralSearch } from './search.js';
 import { StateFrontier } from './state-frontier.js';

@@ -9,7 +9,7 @@ import type { StopReason } from '../../engine/bfs/search.js';
 import type { Exploration } from '../../engine/engine.js';
 import type { ProtocolSearchResult } from '../../engine/general/types.js';
 import type { WalkPropertyResult, WalkResult } from '../../engine/walk/random-walk.js';
-import type { WalkCounts } from '../../engine/walk/walk-loop.js';
+import type { WalkCounts } from '../../engine/general/walk-loop.js';
 
 /** A run in the representation of either model checker. */
 export interface AnyRun {

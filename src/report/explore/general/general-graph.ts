@@ -1,5 +1,5 @@
 /** Describes the state graph of any `Protocol` for export. */
-import type { Graph } from '../../../engine/graph.js';
+import type { Graph } from '../../../engine/general/explicit-graph.js';
 import type { DescribedGraph } from '../graph-export.js';
 import type { GeneralModel } from './general-model.js';
 import { formatAction, stateLines, toJsonValue } from './state-text.js';

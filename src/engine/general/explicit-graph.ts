@@ -1,5 +1,5 @@
-/** The explicit state graph that state-graph.ts and general/graph.ts build, for export. */
-import { count, LimitError } from '../base/base.js';
+/** The explicit state graph that ../state-graph.ts and graph.ts build, for export. */
+import { count, LimitError } from '../../base/base.js';
 
 export interface GraphState<S> {
   /** States are numbered from 0 in order of discovery. */
