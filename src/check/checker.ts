@@ -70,6 +70,10 @@ export function createCheckerFactory(
   return (options) => buildChecker(context, options, context);
 }
 
+/** Returns the header with its defaults filled in. Throws TraceError if the header is invalid. */
+export const withHeaderDefaults = (header: CheckerHeader): TraceHeader =>
+  createTraceContext(header).header;
+
 function createTraceContext(header: CheckerHeader): TraceContext {
   const fullHeader = {
     format: TRACE_FORMAT,

@@ -11,10 +11,10 @@ import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { isSafetyFinding } from '../../check/rules/finding.js';
 import type { HelloAnswer, NodeEvent, QuorumRule, TraceEvent } from '../../trace/wire/wire.js';
-import { createCheckerFactory, createChecker } from '../../check/checker.js';
+import { createCheckerFactory, createChecker, withHeaderDefaults } from '../../check/checker.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import { declaringRunStart, isCommandKind } from '../../trace/wire/versions.js';
+import { declaringRunStart, isCommandKind, withNeededVersion } from '../../trace/wire/versions.js';
 import { writeTrace } from '../../trace/write.js';
 import { DriverError } from '../adapter/error.js';
 import type { DriveProfile } from '../adapter/profiles.js';
@@ -114,8 +114,8 @@ export function createRecorderFactory(
   const createFactory = (hasOperationIds: boolean) => {
     const header = clusterTraceHeader(hello, nodes, hasOperationIds);
     const checkerFactory = createCheckerFactory(header);
-    const { trace, exercised } = createChecker(header).result();
-    const createPrecheck = createPrecheckFactory({ ...trace.header, ...header }, exercised);
+    const { exercised } = createChecker(header).result();
+    const createPrecheck = createPrecheckFactory(withHeaderDefaults(header), exercised);
     const profile = driveProfileOf(hello);
     return (usesPrecheck: boolean) =>
       new TraceRecorder(
@@ -360,8 +360,7 @@ export class TraceRecorder {
 
   /** Serializes the trace in the paxos-trace format. */
   serialize(): string {
-    // The checker's result supplies the defaults, but presents a register as single-decree Paxos.
-    const header = { ...this.startChecker().result().trace.header, ...this.header };
+    const header = withNeededVersion(withHeaderDefaults(this.header), this.events);
     return writeTrace({ ...declaringRunStart(header), events: this.events.length }, this.events);
   }
 }

@@ -52,6 +52,7 @@ describe('register clusters', () => {
     for await (const trace of readTraces(report.findings[0]!.trace, 'saved'))
       savedTraces.push(trace);
     expect(savedTraces[0]!.header).toMatchObject({ profile: 'register', since: 0 });
+    expect(savedTraces[0]!.header).not.toHaveProperty('x-register');
     expect(await checkAll(savedTraces)).toMatchObject([{ verdict: 'unsafe' }]);
   });
 
