@@ -9,6 +9,14 @@ import { REGISTER_OPERATION_TYPES } from './client-request.js';
 /** The protocol families that an adapter can declare in its answer to `hello`. */
 export type DriveProfileId = 'synod' | 'multi' | 'register' | 'fast';
 
+/** The fields by which an event says which of a run's decisions it concerns. */
+export interface DecisionFields {
+  readonly slot?: unknown;
+  readonly upto?: unknown;
+  readonly ballot?: unknown;
+  readonly value?: unknown;
+}
+
 export interface DriveProfile {
   readonly id: DriveProfileId;
   /** True if messages carry slot numbers and one promise covers all slots. */
@@ -29,6 +37,8 @@ export interface DriveProfile {
    * fault-free liveness test.
    */
   readonly completionKinds: readonly string[];
+  /** Returns what distinguishes this decision from the run's other decisions. */
+  readonly positionOf: (decision: DecisionFields) => unknown;
   /** Additional fields for the trace header of a cluster run. */
   readonly clusterHeaderFields: { readonly version?: '1.1'; readonly initial?: null };
   /**
@@ -66,6 +76,7 @@ const SINGLE_DECREE: DriveProfile = {
   isSingleDecree: true,
   operationTypes: [],
   completionKinds: ['decided', 'chosen', 'applied', 'executed'],
+  positionOf: ({ slot, upto }) => slot ?? upto,
   clusterHeaderFields: {},
   searchesPerViolation: 1,
   scenarioTraceProfile: 'synod',
@@ -98,6 +109,7 @@ const DRIVE_PROFILES: Readonly<Record<DriveProfileId, DriveProfile>> = {
     // A register node may answer its client without a new decision, so a `returned` event also
     // completes a request.
     completionKinds: [...SINGLE_DECREE.completionKinds, 'returned'],
+    positionOf: ({ ballot, value }) => ballot ?? value,
     clusterHeaderFields: { version: '1.1', initial: null },
     // The checker runs one counterexample search for each of a register's most recent updates.
     searchesPerViolation: 14,

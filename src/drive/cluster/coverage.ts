@@ -2,6 +2,7 @@
 import { count, plural } from '../../base/base.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
+import type { DecisionFields, DriveProfile } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
 import type { NodeAction } from './schedule.js';
 
@@ -110,7 +111,7 @@ const keyOf = (token: unknown): unknown =>
   typeof token === 'object' ? canonicalJson(token) : token;
 
 /** Collects the distinct requests, ballots and decisions among the events of one run. */
-function tallyEvents(events: readonly TraceEvent[], hasMutableValue: boolean) {
+function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
   const tally = {
     requests: new Set(),
     ballots: new Set(),
@@ -137,11 +138,13 @@ function tallyEvents(events: readonly TraceEvent[], hasMutableValue: boolean) {
       case 'decided':
       case 'applied':
       case 'executed': {
-        const { slot, upto, ballot, value, op, ops } = event as Partial<DecisionFields>;
-        const position = keyOf(hasMutableValue ? (ballot ?? value) : (slot ?? upto));
+        const decision = event as DecisionFields & { op?: unknown; ops?: readonly unknown[] };
+        const { value, op, ops } = decision;
+        const position = keyOf(profile.positionOf(decision));
         tally.decisions.add(position);
         if (event.kind === 'executed') tally.operations.add(op);
-        else if (value === undefined || hasMutableValue) tally.decidedRequests.add(position);
+        else if (value === undefined || profile.hasMutableValue)
+          tally.decidedRequests.add(position);
         else if (proposedValues.has(keyOf(value)) || (ops?.length ?? 0) > 0)
           tally.decidedRequests.add(keyOf(value));
         break;
@@ -158,15 +161,11 @@ function tallyEvents(events: readonly TraceEvent[], hasMutableValue: boolean) {
   return tally;
 }
 
-type DecisionFields = Record<'slot' | 'upto' | 'ballot' | 'value' | 'op', unknown> & {
-  ops: readonly unknown[];
-};
-
 /** Measures a run before its liveness phase, where nothing goes wrong and progress proves little. */
 export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
   const { recorder, performedActions, profile, nodes, nowMs, proposalCount, completeKinds } =
     cluster;
-  const tally = tallyEvents(recorder.events, profile.hasMutableValue);
+  const tally = tallyEvents(recorder.events, profile);
   const ifReported = (total: number, ...kinds: string[]): number | null =>
     total > 0 || kinds.some((kind) => completeKinds.includes(kind)) ? total : null;
   const faults: Record<string, number> = {};

@@ -2,18 +2,15 @@
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../adapter/client-request.js';
+import type { DecisionFields } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
 import { clientValueAt } from './options.js';
 
 /** The fields by which a decision or an answer names its request. */
-interface RequestFields {
+interface RequestFields extends DecisionFields {
   readonly kind: string;
   readonly op?: unknown;
   readonly ops?: readonly unknown[];
-  readonly slot?: unknown;
-  readonly upto?: unknown;
-  readonly ballot?: unknown;
-  readonly value?: unknown;
 }
 
 /** How far a request has come. Nodes need not report the second stage. */
@@ -86,8 +83,8 @@ export class RequestProgress {
   }
 
   /** Returns true unless this stage was reported before for the slot, or the register's ballot. */
-  private notePosition(stage: Stage, { slot, upto, ballot, value }: RequestFields): boolean {
-    const position = this.cluster.profile.hasSlots ? (slot ?? upto) : (ballot ?? value);
+  private notePosition(stage: Stage, event: RequestFields): boolean {
+    const position = this.cluster.profile.positionOf(event);
     if (position === undefined) return true;
     const countBefore = this.reportedPositions.size;
     return this.reportedPositions.add(stage + canonicalJson(position)).size > countBefore;
