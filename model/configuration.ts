@@ -3,6 +3,7 @@
  * replicated log. The models and the trace checkers of `multi` and `whole-log` share this definition.
  */
 import type { AcceptorSet, Quorums } from './quorum.js';
+import { findFirstIndex } from './util/lists.js';
 
 /**
  * A cluster configuration: the members and quorums that apply from slot `from` until a later
@@ -27,12 +28,6 @@ export function configurationInForce<C extends Pick<Configuration, 'from'>>(
   position: number,
   configurations: readonly C[],
 ): C | undefined {
-  let low = 0;
-  let high = configurations.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (configurations[middle]!.from <= position) low = middle + 1;
-    else high = middle;
-  }
-  return low === 0 ? undefined : configurations[low - 1];
+  const firstLater = findFirstIndex(configurations, ({ from }) => from > position);
+  return firstLater === 0 ? undefined : configurations[firstLater - 1];
 }

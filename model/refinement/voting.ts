@@ -12,6 +12,7 @@ import type { AcceptorSet, Quorums } from '../quorum.js';
 import { includesQuorum, membersOf, setOf } from '../quorum.js';
 import type { AcceptorIndex, Ballot, Names, Value, Vote } from '../types.js';
 import { NO_BALLOT, sameVote, showVote } from '../types.js';
+import { range } from '../util/lists.js';
 
 export interface Voting {
   readonly ballots: number;
@@ -217,8 +218,6 @@ export function takeVoting(state: VotingState, action: VotingAction): VotingStat
 }
 
 const compareVotes = (a: Vote, b: Vote): number => a.ballot - b.ballot || a.value - b.value;
-const range = (from: number, to: number): number[] =>
-  Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index);
 const ballotsOf = ({ ballots }: Voting): Ballot[] => range(1, ballots);
 const valuesOf = ({ values }: Voting): Value[] => range(0, values - 1);
 

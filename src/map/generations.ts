@@ -3,7 +3,7 @@
  * A node may miss a whole generation, so no single log file can count them. This module therefore
  * uses the times of all nodes' events, and gives each generation its own range of slots.
  */
-import { findFirstIndex } from '../base/bisect.js';
+import { findFirstIndex } from '../../model/util/lists.js';
 import type { MappedEvent } from './interpreter.js';
 
 /** A value that was decided in a slot. Times are ranks among the events' sort keys. */

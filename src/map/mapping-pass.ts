@@ -2,6 +2,7 @@
  * Holds what all traces of a set of log files share, such as the members and the unreadable records
  * without a trace. It keeps nothing for each trace, so its size does not depend on their number.
  */
+import { increment } from '../base/counts.js';
 import type { MapProvenance } from '../trace/provenance.js';
 import type { FileOrder, ReadFile } from './file-order.js';
 import { orderFiles } from './file-order.js';
@@ -12,7 +13,6 @@ import type { Membership } from './members.js';
 import { MembershipTracker } from './members.js';
 import type { LogRecord } from './records.js';
 import type { TraceCollector, TraceEntry } from './trace-collector.js';
-import { increment } from './trace-collector.js';
 
 export interface LogFile extends LogFileName {
   readonly input: AsyncIterable<Uint8Array>;

@@ -2,6 +2,7 @@
  * Collects what the log records contribute to one trace, and inserts the gaps between rotated
  * files. It needs nothing from other traces, so traces can be collected one after another.
  */
+import { increment } from '../base/counts.js';
 import type { LogFileName, MappedEvent } from './interpreter.js';
 
 /** What one log record contributes to a trace. */
@@ -93,8 +94,4 @@ export class TraceCollector {
     }
     if (events.length > 0) this.emit(events);
   }
-}
-
-export function increment(counts: Map<string, number>, key: string, amount = 1): void {
-  counts.set(key, (counts.get(key) ?? 0) + amount);
 }

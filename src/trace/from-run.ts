@@ -8,6 +8,7 @@ import type { Cluster, Synod, Transition } from '../../model/synod.js';
 import { fastAnyValue, isAnyProposal, messageHistoryOf } from '../../model/synod.js';
 import type { Ballot, Reply, Slots, Value, Vote } from '../../model/types.js';
 import { PLAIN_NAMES } from '../../model/types.js';
+import { range } from '../../model/util/lists.js';
 import type { QuorumRule, ReportedVote, TraceEvent, TraceHeader } from './wire/wire.js';
 
 export interface RunLike {
@@ -261,7 +262,6 @@ const learnerCount = (protocol: Synod): number =>
 function headerFor(protocol: Synod, eventCount: number, options: RunTraceOptions): TraceHeader {
   const nodes = (ids: string[], role: 'acceptor' | 'leader' | 'learner') =>
     ids.map((id) => ({ id, roles: [role] }));
-  const range = (n: number): number[] => Array.from({ length: n }, (_, index) => index);
   return {
     format: 'paxos-trace',
     version: protocol.quorums.fast === undefined ? '1.0' : '1.3',
@@ -269,9 +269,9 @@ function headerFor(protocol: Synod, eventCount: number, options: RunTraceOptions
     ...(options.title !== undefined && { title: options.title }),
     profile: modelProfileOf(protocol).traceProfile,
     nodes: [
-      ...nodes(range(protocol.machines.length).map(acceptorId), 'acceptor'),
+      ...nodes(range(0, protocol.machines.length - 1).map(acceptorId), 'acceptor'),
       ...nodes(['p1', 'p2'], 'leader'),
-      ...nodes(range(learnerCount(protocol)).map(learnerId), 'learner'),
+      ...nodes(range(0, learnerCount(protocol) - 1).map(learnerId), 'learner'),
     ],
     quorums: toQuorumRule(options.quorums ?? protocol.quorums),
     ...(protocol.quorums.fast !== undefined && {

@@ -11,6 +11,7 @@
  * the simulator sends a sample of the accepted runs through the checker.
  */
 import { LINEARIZABILITY_RULE } from '../../../model/rules/rules.js';
+import { increment } from '../../base/counts.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { isMultiPaxos, isRegister } from '../../trace/wire/profiles.js';
 import { canonicalJson } from '../../trace/wire/values.js';
@@ -199,7 +200,7 @@ export class Precheck {
     const counts = { ...this.exercised, agreement: Math.max(0, this.paxos.choiceCount - 1) };
     const ballotCountByValue = new Map<unknown, number>();
     for (const { ballot, value, sendCount } of this.paxos.registerProposals()) {
-      ballotCountByValue.set(value, (ballotCountByValue.get(value) ?? 0) + 1);
+      increment(ballotCountByValue, value);
       if (ballot !== this.lowestBallot) continue;
       // The lowest ballot needs no phase 1.
       counts['ballot-opened'] -= sendCount;

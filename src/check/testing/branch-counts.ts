@@ -1,3 +1,5 @@
+import { increment } from '../../base/counts.js';
+
 /** Counts how many generated cases reach each branch of a property, so that none passes vacuously. */
 export class BranchCounts {
   private readonly counts = new Map<string, number>();
@@ -5,7 +7,7 @@ export class BranchCounts {
   constructor(private readonly caseCount: number) {}
 
   add(branch: string): void {
-    this.counts.set(branch, (this.counts.get(branch) ?? 0) + 1);
+    increment(this.counts, branch);
   }
 
   /** Throws unless at least `percent` of the cases reached the branch. */

@@ -2,6 +2,7 @@
  * The cluster test harness. It runs each schedule on a new cluster and keeps statistics over all
  * runs.
  */
+import { increment } from '../../base/counts.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../adapter/client-request.js';
 import type { Disks } from '../adapter/temp-folder.js';
@@ -253,7 +254,7 @@ export class ClusterHarness {
     const { cluster } = run;
     const { exercised, tested, lost } = cluster.recorder.summary();
     for (const [rule, count] of Object.entries(exercised))
-      this.exercisedCounts.set(rule, (this.exercisedCounts.get(rule) ?? 0) + count);
+      increment(this.exercisedCounts, rule, count);
     for (const reason of cluster.skipReasons) this.skipReasons.add(reason);
     this.hasDecided ||= tested;
     this.lostLineCount += lost;

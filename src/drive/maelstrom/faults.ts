@@ -2,6 +2,7 @@
  * What each kind of fault does. A fault that removes the leader lasts until the other nodes serve
  * writes again, so it suits any election timeout, and fast nodes get more faults.
  */
+import { increment } from '../../base/counts.js';
 import type { RandomChoices } from '../simulation/random-choices.js';
 import { shuffled } from './fault-plan.js';
 import type { LinkRule, Links } from './links.js';
@@ -286,7 +287,7 @@ async function cutOffNextLeader(
   links.rule = (from, to) => {
     if (winner !== undefined || from === leader || to === leader) return 'drop';
     if (unansweredLinks.delete(`${to} ${from}`)) {
-      answerCounts.set(to, (answerCounts.get(to) ?? 0) + 1);
+      increment(answerCounts, to);
       if (answerCounts.get(to) === neededAnswers) winner = to;
     } else unansweredLinks.add(`${from} ${to}`);
     return 0;

@@ -1,4 +1,5 @@
 /** Moves the counters of a run from a worker's harness to the harness of the main thread. */
+import { increment } from '../../base/counts.js';
 import { mergeCoverage } from '../cluster/coverage.js';
 import type { ClusterHarness } from '../cluster/harness.js';
 
@@ -25,7 +26,7 @@ export const statisticsOf = (harness: ClusterHarness): RunStatistics =>
 export function addStatistics(harness: ClusterHarness, statistics: RunStatistics): void {
   for (const field of SUMMED_FIELDS) harness[field] += statistics[field];
   for (const [rule, count] of statistics.exercisedCounts)
-    harness.exercisedCounts.set(rule, (harness.exercisedCounts.get(rule) ?? 0) + count);
+    increment(harness.exercisedCounts, rule, count);
   for (const reason of statistics.skipReasons) harness.skipReasons.add(reason);
   harness.hasDecided ||= statistics.hasDecided;
   harness.reached = mergeCoverage(harness.reached, statistics.reached);

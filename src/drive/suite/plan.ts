@@ -4,6 +4,7 @@
  */
 import { referenceAcceptor } from '../../../model/acceptor.js';
 import { count, plural } from '../../base/base.js';
+import { increment } from '../../base/counts.js';
 import type { ProposalCode, InputWord } from '../acceptor/alphabet.js';
 import { Alphabet, NO_PROPOSALS } from '../acceptor/alphabet.js';
 import { generateCompleteSuite } from '../learn/complete-suite.js';
@@ -185,8 +186,7 @@ function countExercisedRules(
       const key = word.slice(0, position + 1).join();
       const input = alphabet.inputAt(index);
       if (!visitedKeys.has(key))
-        for (const rule of findExercisedRules(alphabet, context, input))
-          counts.set(rule, (counts.get(rule) ?? 0) + 1);
+        for (const rule of findExercisedRules(alphabet, context, input)) increment(counts, rule);
       visitedKeys.add(key);
       ({ context } = checkAnswer(context, input, answers[position]!, alphabet));
     }

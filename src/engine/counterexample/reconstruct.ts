@@ -4,6 +4,7 @@
  * were visited one level lower and really lead to the state. The smallest remaining predecessor is
  * chosen, so the path does not depend on the search order.
  */
+import { combinationsOf } from '../../../model/util/lists.js';
 import { blockOf, rowOffsetInBlock, entryRange, representativeRow } from '../space/blocks.js';
 import { deliverableInputs, lowestBit } from '../space/inputs.js';
 import { successorsOf } from '../space/successors.js';
@@ -129,11 +130,5 @@ function unmergeRows(
     memberByOffset.delete(-1);
     return [...memberByOffset.values()];
   });
-  return choices
-    .reduce<number[][]>(
-      (combinations, members) =>
-        combinations.flatMap((combination) => members.map((member) => [...combination, member])),
-      [[]],
-    )
-    .map((combination) => Int32Array.from(combination));
+  return combinationsOf(choices).map((combination) => Int32Array.from(combination));
 }

@@ -1,4 +1,5 @@
 /** Finds infinite runs as lassos: a path to a state, followed by a cycle through it. */
+import { increment } from '../../base/counts.js';
 import type { DuelEdge, DuelGraph } from './duel-graph.js';
 import { shortestPathTo } from './duel-graph.js';
 
@@ -45,7 +46,7 @@ function statesOnCycles(
     outgoingEdges[state]!.map((edge) => edges[edge]!.to),
   );
   const sizes = new Map<number, number>();
-  for (const id of component) sizes.set(id, (sizes.get(id) ?? 0) + 1);
+  for (const id of component) increment(sizes, id);
   return Uint8Array.from(component, (id) => (sizes.get(id)! > 1 ? 1 : 0));
 }
 

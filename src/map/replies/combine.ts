@@ -6,6 +6,7 @@
  * so this order is valid for it, whatever the clocks say and however its threads interleave their
  * lines. A vote that does break a promise appears as a vote that the promise failed to report.
  */
+import { increment } from '../../base/counts.js';
 import { assignAddresses } from './addresses.js';
 import { matchReplies, requiredReport } from './matching.js';
 import { mixesRegisters } from './mixed-registers.js';
@@ -175,6 +176,6 @@ class ReplyCombiner {
   }
 
   private addGap(reason: string): void {
-    this.gapCounts.set(reason, (this.gapCounts.get(reason) ?? 0) + 1);
+    increment(this.gapCounts, reason);
   }
 }

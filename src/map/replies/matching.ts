@@ -1,5 +1,5 @@
 /** Finds the promise that each reply belongs to. */
-import { findFirstIndex } from '../../base/bisect.js';
+import { findFirstIndex } from '../../../model/util/lists.js';
 import type { AcceptorLog, LeaderLog, Rank, Reply } from './types.js';
 import { NO_RANK } from './types.js';
 

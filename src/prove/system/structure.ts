@@ -6,6 +6,7 @@ import type { Cluster, Synod } from '../../../model/synod.js';
 import type { PromiseMessage, Vote } from '../../../model/types.js';
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { EMPTY_HISTORY, sortHistory } from '../../../model/history.js';
+import { range } from '../../../model/util/lists.js';
 import type { Formula, Sort, Term } from '../formula/formula.js';
 import { term } from '../formula/formula.js';
 import type { Scope } from '../formula/ground.js';
@@ -90,9 +91,6 @@ export const interpretationKey = (
   [...atomsOf(system, scope)]
     .map(({ relation, args }) => (interpretation(relation, args) ? '1' : '0'))
     .join('');
-
-const range = (from: number, to: number): number[] =>
-  Array.from({ length: to - from + 1 }, (_, index) => from + index);
 
 /**
  * Converts a first-order state to a state of the executable model. Only the correct acceptor's

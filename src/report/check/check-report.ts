@@ -6,7 +6,7 @@ import type { Finding } from '../../check/rules/finding.js';
 import type { Explanation } from '../../check/types/result.js';
 import { plural } from '../../base/base.js';
 import { positionInTrace } from '../../trace/trace.js';
-import { describeEvent } from '../text/event.js';
+import { describeEvent, slotSuffix } from '../text/event.js';
 import { eventAt, traceOfFinding } from './event-lookup.js';
 import { impactJson, findingWithImpact } from './impact.js';
 import { registerJson } from './safety-failure.js';
@@ -16,7 +16,6 @@ import { formatLineReference, formatPlace, inputPlace } from './places.js';
 import { describeOutcome, describeSeverity, findCause } from './summary.js';
 import type { CheckTextOptions } from './summary-text.js';
 import { formatTraceReport } from './summary-text.js';
-import { slotSuffix } from './violation.js';
 
 export type { CheckTextOptions };
 

@@ -2,6 +2,7 @@
  * Looks up the trace events around a finding. For a replicated log, the checker retains only the
  * events of slots that have findings.
  */
+import { findFirstIndex } from '../../../model/util/lists.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
@@ -21,13 +22,7 @@ export const traceOfFinding = (
  * none.
  */
 export function indexOfLine({ events }: Pick<Trace, 'events'>, line: number): number {
-  let [low, high] = [0, events.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (events[middle]!.line < line) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return findFirstIndex(events, (event) => event.line >= line);
 }
 
 /** Undoes the checker's relabelling and inference, so that a report quotes only what was logged. */

@@ -2,9 +2,9 @@
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { isWholeLog } from '../../trace/wire/profiles.js';
+import { slotSuffix } from '../text/event.js';
 import { findConflictingValues } from './agreement.js';
 import { findingWithImpact, describePossibleFailure } from './impact.js';
-import { slotSuffix } from './violation.js';
 
 /**
  * The hint shown when a trace fails as single-decree Paxos but would be valid for a replicated

@@ -7,6 +7,7 @@ import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { isSafetyFinding } from '../../check/rules/finding.js';
+import { slotSuffix } from '../text/event.js';
 import { findConflictingValues } from './agreement.js';
 import { describeCoverage, formatList } from './evidence.js';
 import type { ConsequenceSummary } from './impact.js';
@@ -14,7 +15,7 @@ import { findingWithImpact, summarizeImpact, unknownImpactReason } from './impac
 import { formatTraceName } from './places.js';
 import { describeSafetyFailure, findObservedFailure } from './safety-failure.js';
 import type { ViolationSummary } from './violation.js';
-import { findingLabel, slotSuffix, summarizeViolation } from './violation.js';
+import { findingLabel, summarizeViolation } from './violation.js';
 
 export interface TraceSummary {
   readonly verdict: Verdict;

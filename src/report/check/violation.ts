@@ -4,7 +4,7 @@ import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { showText } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
-import { narrateEvent, originalLogLine } from '../text/event.js';
+import { narrateEvent, originalLogLine, slotSuffix } from '../text/event.js';
 import { contextEvents, eventAt, traceOfFinding } from './event-lookup.js';
 import { describeWaitChain, formatPlace, formatShortPlace, isMapped } from './places.js';
 
@@ -35,9 +35,6 @@ const MAX_RELATED_EVENTS = { brief: 6, verbose: 12 };
 /** The operations of a non-linearizable history contradict each other only if all are shown. */
 const MAX_OPERATION_EVENTS = { brief: 40, verbose: 200 };
 const MAX_CONTEXT_EVENTS = 3;
-
-export const slotSuffix = (slot: number | undefined): string =>
-  slot === undefined ? '' : ` in slot ${slot}`;
 
 function citeEvent(trace: Trace, line: number, finding: Finding, verbose: boolean): CitedEvent {
   const event = eventAt(trace, line);

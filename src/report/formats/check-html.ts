@@ -4,6 +4,7 @@
  * row limit.
  */
 import { plural } from '../../base/base.js';
+import { increment } from '../../base/counts.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { positionInTrace } from '../../trace/trace.js';
 import type { CheckReporter } from './check-reporter.js';
@@ -86,7 +87,7 @@ export function htmlReporter(
       status === 'conforms'
         ? (counts.get(status) ?? 0)
         : traceCount - 1 - (counts.get('conforms') ?? 0);
-    counts.set(status, (counts.get(status) ?? 0) + 1);
+    increment(counts, status);
     const isDetailed = status !== 'conforms' && reserveSection(details, status);
     if (isDetailed) details.set(id, { status, section: renderSection(id) });
     if (isDetailed || earlierRowCount < MAX_ROWS)

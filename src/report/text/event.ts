@@ -49,7 +49,7 @@ type Profile = Pick<TraceHeader, 'profile'>;
 
 const unitOf = (header: Profile | undefined): Unit =>
   header !== undefined && isWholeLog(header) ? 'entry' : 'slot';
-const slotSuffix = (slot: Index | undefined, unit: Unit = 'slot'): string =>
+export const slotSuffix = (slot: Index | undefined, unit: Unit = 'slot'): string =>
   slot === undefined ? '' : ` in ${unit} ${slot}`;
 const fromSlotSuffix = (from: Index | undefined, unit: Unit = 'slot'): string =>
   from === undefined ? '' : ` from ${unit} ${from}`;

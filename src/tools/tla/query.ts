@@ -5,6 +5,7 @@
 import { sizeOf } from '../../../model/quorum.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { majorities } from '../../../model/quorum.js';
+import { range } from '../../../model/util/lists.js';
 import type { OperatorOverrides } from './mutants.js';
 
 export interface TlcBounds {
@@ -43,10 +44,8 @@ export interface NamedQuery {
   readonly skipReason?: string;
 }
 
-const inclusiveRange = (from: number, to: number): number[] =>
-  Array.from({ length: to - from + 1 }, (_, index) => from + index);
 const numberedNames = (prefix: string, count: number): string =>
-  inclusiveRange(1, count)
+  range(1, count)
     .map((number) => `${prefix}${number}`)
     .join(', ');
 
@@ -82,10 +81,10 @@ export function formatTlcConfig(query: TlcQuery): string {
   const constants = [
     'Value = {' +
       (isRegister
-        ? inclusiveRange(0, ballots).join(', ')
+        ? range(0, ballots).join(', ')
         : slots === undefined
           ? numberedNames('v', values)
-          : inclusiveRange(0, slots * values - 1).join(', ')) +
+          : range(0, slots * values - 1).join(', ')) +
       '}',
     ...(slots === undefined ? [] : [`Slots = ${slots}`, 'Agreement <- AgreementInSlots']),
     ...(module === 'Consensus'

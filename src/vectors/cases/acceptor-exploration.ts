@@ -5,8 +5,9 @@
 import type { AcceptorMachine } from '../../../model/acceptor.js';
 import { referenceAcceptor } from '../../../model/acceptor.js';
 import { logAcceptor } from '../../../model/log.js';
+import { range } from '../../../model/util/lists.js';
 import { LITERAL_BALLOTS as notation } from '../table/notation.js';
-import { distinctBy, range, valueIndex } from '../table/role.js';
+import { distinctBy, valueIndex } from '../table/role.js';
 import type { AcceptorInput, CaseGroup, Input, SlotVote } from '../table/steps.js';
 import { RESTART } from '../table/steps.js';
 import type { Sequence } from './acceptor-histories.js';

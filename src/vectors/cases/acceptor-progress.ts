@@ -3,8 +3,8 @@
  * so each group offers the same requests in several series of ballots.
  */
 import type { Ballot } from '../../../model/types.js';
+import { range } from '../../../model/util/lists.js';
 import { LITERAL_BALLOTS as notation } from '../table/notation.js';
-import { range } from '../table/role.js';
 import type { CaseGroup, Input, SlotVote, Step, TestCase, Wait } from '../table/steps.js';
 import { RESTART } from '../table/steps.js';
 import { alternatingValue, voteIn } from './acceptor-exploration.js';

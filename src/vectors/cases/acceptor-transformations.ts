@@ -1,6 +1,6 @@
 /** Derives further acceptor cases from enumerated ones, for bugs that small bounds cannot reveal. */
 import type { Ballot } from '../../../model/types.js';
-import { range } from '../table/role.js';
+import { range } from '../../../model/util/lists.js';
 import type { Input } from '../table/steps.js';
 import { AWKWARD_VALUES } from '../table/steps.js';
 import type { SequenceGroup } from './acceptor-exploration.js';

@@ -4,7 +4,8 @@ import { EMPTY_HISTORY, addReply, highestVoteBelow } from '../../../model/histor
 import { referenceLeader } from '../../../model/leader.js';
 import type { Quorums } from '../../../model/quorum.js';
 import { majorities } from '../../../model/quorum.js';
-import { combinationsOf, range, toModelVote } from '../table/role.js';
+import { combinationsOf, range } from '../../../model/util/lists.js';
+import { toModelVote } from '../table/role.js';
 import type { AcceptorReply } from '../table/steps.js';
 
 export type DeliveredVote = Extract<AcceptorReply, { kind: 'accepted' }>;

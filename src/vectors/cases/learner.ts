@@ -1,7 +1,7 @@
 /** The test cases for a learner: the enumerated deliveries, their variations, and progress. */
 import { majorities, membersOf, sizeOf } from '../../../model/quorum.js';
+import { range } from '../../../model/util/lists.js';
 import { LITERAL_BALLOTS as notation } from '../table/notation.js';
-import { range } from '../table/role.js';
 import type { CaseGroup, ClusterShape, SlotVote, TestCase, Wait } from '../table/steps.js';
 import { AWKWARD_VALUES, RESTART } from '../table/steps.js';
 import type { DeliveredVote, Delivery, DeliveryBounds } from './learner-deliveries.js';

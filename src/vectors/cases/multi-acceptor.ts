@@ -2,7 +2,7 @@
  * The cases for a Multi-Paxos acceptor. The table lists every combination of votes that a promise may
  * report, so the groups with more slots have fewer ballots.
  */
-import { range } from '../table/role.js';
+import { range } from '../../../model/util/lists.js';
 import type { CaseGroup, Input, Step } from '../table/steps.js';
 import { RESTART } from '../table/steps.js';
 import type { Bounds, SequenceGroup } from './acceptor-exploration.js';

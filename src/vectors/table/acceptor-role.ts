@@ -13,11 +13,12 @@ import {
 } from '../../../model/rules/acceptor-rules.js';
 import { appliedIsDecided, trimmedIsChosen } from '../../../model/rules/log-rules.js';
 import type { PromiseMessage } from '../../../model/types.js';
+import { range } from '../../../model/util/lists.js';
 import type { Prohibition, Requirement } from './format.js';
 import { LITERAL_BALLOTS as notation, acceptorName } from './notation.js';
 import { possiblePromises } from './possible-promises.js';
 import type { OutputConditions, Role } from './role.js';
-import { distinctBy, range, toModelVote, valueIndex } from './role.js';
+import { distinctBy, toModelVote, valueIndex } from './role.js';
 import type { ClusterShape, Input, PromiseOutput, SlotVote, TestCase } from './steps.js';
 import { inputsOf } from './steps.js';
 

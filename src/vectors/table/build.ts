@@ -4,10 +4,10 @@
  * is complete, because each case contributes all justifications that can occur in that case.
  */
 import { ruleNamed } from '../../../model/rules/rules.js';
+import { range } from '../../../model/util/lists.js';
 import type { Ability, GroupEntry, OutputEntry, VectorFile, WaitEntry } from './format.js';
 import { VECTORS_FORMAT, VECTORS_VERSION } from './format.js';
 import type { OutputConditions, Role } from './role.js';
-import { range } from './role.js';
 import type { CaseGroup, Input, Step, TestCase, Wait } from './steps.js';
 import { AWKWARD_VALUES, LEADER_COUNT, inputsOf } from './steps.js';
 

@@ -9,11 +9,12 @@ import type { Quorums } from '../../../model/quorum.js';
 import { majorities, membersOf } from '../../../model/quorum.js';
 import { validity } from '../../../model/rules/cluster-rules.js';
 import type { Ballot } from '../../../model/types.js';
+import { combinationsOf, range } from '../../../model/util/lists.js';
 import type { KnownVote } from './decisions.js';
 import { decisionConditions, knownVoteName, knownVotesOf, proofsOfChoice } from './decisions.js';
 import { RELATIVE_BALLOTS as notation, acceptorName, slotSuffix, valueName } from './notation.js';
 import type { OutputConditions, Role } from './role.js';
-import { combinationsOf, distinctBy, range, toModelVote, valueIndex } from './role.js';
+import { distinctBy, toModelVote, valueIndex } from './role.js';
 import type { ClusterShape, Input, SlotVote, TestCase } from './steps.js';
 import { LEADER_COUNT, NOOP, inputsOf } from './steps.js';
 

@@ -3,8 +3,9 @@
  * promises, which their conditions reject, but a promise that is missing from it is a violation.
  */
 import type { Ballot } from '../../../model/types.js';
+import { combinationsOf, range } from '../../../model/util/lists.js';
 import { LITERAL_BALLOTS as notation } from './notation.js';
-import { combinationsOf, distinctBy, range } from './role.js';
+import { distinctBy } from './role.js';
 import type { Input, PromiseOutput, SlotVote, TestCase } from './steps.js';
 import { inputsOf } from './steps.js';
 

@@ -40,20 +40,9 @@ export const toModelVote = ({ ballot, value }: SlotVote): Vote => ({
   value: valueIndex(value),
 });
 
-/** Returns every list that takes one item from each of `choices`. */
-export const combinationsOf = <T>(choices: readonly (readonly T[])[]): T[][] =>
-  choices.reduce<T[][]>(
-    (prefixes, items) => prefixes.flatMap((prefix) => items.map((item) => [...prefix, item])),
-    [[]],
-  );
-
 /** Returns the first item for each key. */
 export function distinctBy<T>(items: readonly T[], keyOf: (item: T) => string): T[] {
   const itemByKey = new Map<string, T>();
   for (const item of items) if (!itemByKey.has(keyOf(item))) itemByKey.set(keyOf(item), item);
   return [...itemByKey.values()];
 }
-
-/** Returns the integers from `first` to `last`. */
-export const range = (first: number, last: number): number[] =>
-  Array.from({ length: Math.max(0, last - first + 1) }, (_, index) => first + index);

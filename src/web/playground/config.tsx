@@ -4,6 +4,7 @@
 import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import { blockedBy } from '../../../model/guard.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
+import { range } from '../../../model/util/lists.js';
 import type { ClusterConfig, ProtocolComponent } from '../run/config.js';
 import {
   CONFIG_LIMITS,
@@ -20,9 +21,6 @@ interface ConfigProps {
   readonly config: ClusterConfig;
   readonly configure: (config: ClusterConfig) => void;
 }
-
-const range = ([min, max]: readonly [number, number]): number[] =>
-  Array.from({ length: max - min + 1 }, (_, index) => min + index);
 
 const COMPONENTS: readonly {
   readonly component: ProtocolComponent;
@@ -107,13 +105,13 @@ function SizeSelects({ config, configure }: ConfigProps) {
       <NumberSelect
         label="Acceptors"
         value={acceptors}
-        options={range([Math.min(3, acceptors), CONFIG_LIMITS.acceptors[1]])}
+        options={range(Math.min(3, acceptors), CONFIG_LIMITS.acceptors[1])}
         onSelect={(count) => configure({ ...config, acceptors: count })}
       />
       <NumberSelect
         label="Leaders"
         value={config.leaders}
-        options={range(CONFIG_LIMITS.leaders)}
+        options={range(...CONFIG_LIMITS.leaders)}
         onSelect={(leaders) =>
           configure({ ...config, leaders, ballots: Math.max(config.ballots, leaders) })
         }
@@ -121,14 +119,14 @@ function SizeSelects({ config, configure }: ConfigProps) {
       <NumberSelect
         label="Ballots"
         value={config.ballots}
-        options={range(CONFIG_LIMITS.ballots)}
+        options={range(...CONFIG_LIMITS.ballots)}
         onSelect={(ballots) => configure({ ...config, ballots })}
       />
       {!config.isRegister && config.slots === undefined && (
         <NumberSelect
           label="Values"
           value={config.values}
-          options={range(CONFIG_LIMITS.values)}
+          options={range(...CONFIG_LIMITS.values)}
           onSelect={(values) => configure({ ...config, values })}
         />
       )}
@@ -159,7 +157,7 @@ function QuorumSelects({ config, configure }: ConfigProps) {
         <NumberSelect
           label="Phase 1 size"
           value={quorums[0]}
-          options={range([1, acceptors])}
+          options={range(1, acceptors)}
           onSelect={(size) => configure({ ...config, quorums: [size, quorums[1]] })}
         />
       )}
@@ -167,7 +165,7 @@ function QuorumSelects({ config, configure }: ConfigProps) {
         <NumberSelect
           label="Phase 2 size"
           value={quorums[1]}
-          options={range([1, acceptors])}
+          options={range(1, acceptors)}
           onSelect={(size) => configure({ ...config, quorums: [quorums[0], size] })}
         />
       )}

@@ -1,11 +1,12 @@
 /** Random cases for each role. A correct cluster can produce each of them. */
 import fc from 'fast-check';
 import { majorities } from '../../../../model/quorum.js';
+import { range } from '../../../../model/util/lists.js';
 import { canBeCast } from '../../../../src/vectors/cases/learner-deliveries.js';
 import type { KnownVote } from '../../../../src/vectors/table/decisions.js';
 import { knownVotesOf } from '../../../../src/vectors/table/decisions.js';
 import { RELATIVE_BALLOTS } from '../../../../src/vectors/table/notation.js';
-import { distinctBy, range } from '../../../../src/vectors/table/role.js';
+import { distinctBy } from '../../../../src/vectors/table/role.js';
 import type {
   ClusterShape,
   Input,

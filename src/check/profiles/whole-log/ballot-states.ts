@@ -3,6 +3,7 @@ import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
 import { commonPrefixLength as modelCommonPrefixLength } from '../../../../model/whole-log/whole-log.js';
 import type { Ballot } from '../../../../model/types.js';
 import { NO_BALLOT } from '../../../../model/types.js';
+import { findFirstIndex } from '../../../../model/util/lists.js';
 import type { SharedLog } from './shared-log.js';
 import { logPrefix, toComparableLogs } from './shared-log.js';
 
@@ -117,13 +118,7 @@ export class BallotStates {
 
   /** Returns the number of entries in `longestChosenLogs` whose ballot is below `ballot`. */
   private countChosenBelow(ballot: Ballot): number {
-    let [low, high] = [0, this.longestChosenLogs.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.longestChosenLogs[middle]!.ballot < ballot) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return findFirstIndex(this.longestChosenLogs, (entry) => entry.ballot >= ballot);
   }
 
   recordChosenLog(ballotState: BallotState, length: number, line: number): SharedLog {

@@ -1,5 +1,6 @@
 /** The limits that keep a misbehaving node from exhausting memory, disk or time. */
 import { count } from '../../../base/base.js';
+import { increment } from '../../../base/counts.js';
 import type { NetworkLimits } from './types.js';
 
 export const MIB = 2 ** 20;
@@ -48,7 +49,7 @@ export class FloodMeter<Writer> {
     }
     this.lineCount += lines;
     this.byteCount += bytes;
-    this.bytesByWriter.set(writer, (this.bytesByWriter.get(writer) ?? 0) + bytes);
+    increment(this.bytesByWriter, writer, bytes);
     if (this.lineCount > outputLinesPerPeriod)
       return this.floodOver(`${count(outputLinesPerPeriod)} lines`);
     if (this.byteCount > outputBytesPerPeriod)

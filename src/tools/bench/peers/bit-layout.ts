@@ -2,11 +2,8 @@
  * Bit-mask helpers for generating models that pack many flags into one integer. They are exact up
  * to 53 bits.
  */
+import { range } from '../../../../model/util/lists.js';
 import type { Workload } from './workloads.js';
-
-/** Returns the integers from `start` up to, but excluding, `end`. */
-export const range = (start: number, end: number): number[] =>
-  Array.from({ length: Math.max(0, end - start) }, (_, index) => start + index);
 
 /** Returns the mask with these distinct bit positions set. */
 export const maskOfBits = (positions: readonly number[]): number =>
@@ -32,9 +29,9 @@ export class ColumnLayout {
   constructor({ acceptors, ballots, values, symmetry }: Workload) {
     this.hasFullSymmetry = symmetry === 'full';
     this.bitsPerAcceptor = 2 * ballots;
-    this.acceptors = range(0, acceptors);
-    this.ballots = range(0, ballots);
-    this.values = range(1, values + 1);
+    this.acceptors = range(0, acceptors - 1);
+    this.ballots = range(0, ballots - 1);
+    this.values = range(1, values);
     this.majoritySize = Math.floor(acceptors / 2) + 1;
   }
 
@@ -45,7 +42,7 @@ export class ColumnLayout {
     this.promiseBitPosition(acceptor, ballot) + 1;
   /** Returns the mask of the acceptor's bit field from this bit position upwards. */
   maskFromPosition = (acceptor: number, position: number): number =>
-    maskOfBits(range(position, this.start(acceptor + 1)));
+    maskOfBits(range(position, this.start(acceptor + 1) - 1));
 
   /**
    * Returns the mask and expected bits for "the acceptor promised `ballot` and reports no vote in
@@ -60,7 +57,7 @@ export class ColumnLayout {
     return [
       promise +
         maskOfBits(
-          range(lowestBallot, ballot).map((votedBallot) => this.vote(acceptor, votedBallot)),
+          range(lowestBallot, ballot - 1).map((votedBallot) => this.vote(acceptor, votedBallot)),
         ),
       promise,
     ];

@@ -2,8 +2,9 @@
  * Generates the bit-packed Paxos model for the rumur model checker: the whole state is one integer,
  * every guard is a bit-mask test, and there are no loops.
  */
+import { range } from '../../../../model/util/lists.js';
 import type { Workload } from './workloads.js';
-import { ColumnLayout, maskOfBits, range } from './bit-layout.js';
+import { ColumnLayout, maskOfBits } from './bit-layout.js';
 
 const rule = (name: string, guard: string, nextStateExpression: string): string =>
   `rule "${name}" ${guard} ==> begin s := ${nextStateExpression}; end;`;
@@ -140,7 +141,7 @@ class RumurModelWriter {
         'n := 0;',
         ...noneFrom(0),
         `if n >= ${majoritySize} then return true; end;`,
-        ...range(0, ballot).flatMap(highestVoteCheck),
+        ...range(0, ballot - 1).flatMap(highestVoteCheck),
         'return false;',
       ],
     );
@@ -176,7 +177,7 @@ class RumurModelWriter {
     return routine(
       `settle${acceptor}(grown: Word): Word`,
       ['w', 'x', 'y'],
-      ['w := grown;', ...range(acceptor, acceptors.length - 1).map(step), 'return w;'],
+      ['w := grown;', ...range(acceptor, acceptors.length - 2).map(step), 'return w;'],
     );
   }
 

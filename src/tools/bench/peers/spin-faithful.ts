@@ -2,8 +2,8 @@
  * Generates the model for spin with every variable of Paxos.tla, one byte each, and without
  * symmetry.
  */
+import { range } from '../../../../model/util/lists.js';
 import type { Workload } from './workloads.js';
-import { range } from './bit-layout.js';
 
 /**
  * Encodes a promise as 1 + 4 * reported ballot + reported value. Ballots and values are stored from
@@ -17,7 +17,7 @@ const encodePromise = (ballot: string | number, value: string | number): string 
  * no vote, or their highest reported vote is for `value`.
  */
 function showsSafe({ acceptors }: Workload, ballot: number, value: number): string {
-  const cells = range(0, acceptors).map((acceptor) => `promises[${acceptor}].by[${ballot}]`);
+  const cells = range(0, acceptors - 1).map((acceptor) => `promises[${acceptor}].by[${ballot}]`);
   const majority = (terms: readonly string[]): string =>
     `2 * (${terms.join(' + ')}) > ${acceptors}`;
   const noVote = majority(cells.map((cell) => `(${cell} == 1)`));
@@ -27,17 +27,17 @@ function showsSafe({ acceptors }: Workload, ballot: number, value: number): stri
     );
     return `((${cells.map((cell) => `${cell} == ${encodePromise(otherBallot, value)}`).join(' || ')}) && ${notAbove})`;
   };
-  return `(${[noVote, ...range(1, ballot + 1).map(highestVoteCondition)].join(' || ')})`;
+  return `(${[noVote, ...range(1, ballot).map(highestVoteCondition)].join(' || ')})`;
 }
 
 /** Generates the condition that no other ballot has a majority for a different value. */
 function agreement({ acceptors, ballots, values }: Workload, ballot: number): string {
   const chosen = (otherBallot: number, value: number): string =>
-    `2 * (${range(0, acceptors)
+    `2 * (${range(0, acceptors - 1)
       .map((acceptor) => `(votes[${acceptor}].by[${otherBallot}] == ${value})`)
       .join(' + ')}) > ${acceptors}`;
-  const valueIds = range(1, values + 1);
-  const otherBallots = range(0, ballots).filter((otherBallot) => otherBallot !== ballot);
+  const valueIds = range(1, values);
+  const otherBallots = range(0, ballots - 1).filter((otherBallot) => otherBallot !== ballot);
   const noConflictTerms = valueIds.flatMap((value) =>
     otherBallots.flatMap((otherBallot) =>
       valueIds
@@ -61,8 +61,8 @@ function ballotActions(bounds: Workload, ballot: number): string[] {
     `assert(${agreement(bounds, ballot)})`;
   return [
     `!prepares[${ballot}] -> prepares[${ballot}] = 1`,
-    ...range(0, bounds.acceptors).flatMap((acceptor) => [promise(acceptor), vote(acceptor)]),
-    ...range(1, bounds.values + 1).map(
+    ...range(0, bounds.acceptors - 1).flatMap((acceptor) => [promise(acceptor), vote(acceptor)]),
+    ...range(1, bounds.values).map(
       (value) =>
         `!accepts[${ballot}] && prepares[${ballot}] && ` +
         `${showsSafe(bounds, ballot, value)} -> accepts[${ballot}] = ` +
@@ -73,7 +73,7 @@ function ballotActions(bounds: Workload, ballot: number): string[] {
 
 export function generateFaithfulSpinModel(bounds: Workload): string {
   const { acceptors, ballots } = bounds;
-  const options = range(0, ballots).flatMap((ballot) => ballotActions(bounds, ballot));
+  const options = range(0, ballots - 1).flatMap((ballot) => ballotActions(bounds, ballot));
   return `typedef PerBallot { byte by[${ballots}] };
 byte promised[${acceptors}], votedIn[${acceptors}], votedFor[${acceptors}], prepares[${ballots}], accepts[${ballots}];
 PerBallot promises[${acceptors}], votes[${acceptors}];

@@ -2,8 +2,9 @@
  * Generates the bit-packed Paxos model for the spin model checker: the state is two integers, and
  * every guard is a bit-mask test.
  */
+import { range } from '../../../../model/util/lists.js';
 import type { Workload } from './workloads.js';
-import { ColumnLayout, maskOfBits, range } from './bit-layout.js';
+import { ColumnLayout, maskOfBits } from './bit-layout.js';
 import { ToolError } from './tools.js';
 
 const sum = (terms: readonly string[]): string => terms.map((term) => `(${term})`).join(' + ');
@@ -106,7 +107,7 @@ class SpinModelWriter {
         .map((acceptor) => this.#matchesBits(reportedVotePattern(acceptor, ballot, otherBallot)))
         .join(' || ') +
       '))';
-    return `${quorum} && (${[noneFrom(0), ...range(0, ballot).map(highestVoteCondition)].join(' || ')})`;
+    return `${quorum} && (${[noneFrom(0), ...range(0, ballot - 1).map(highestVoteCondition)].join(' || ')})`;
   }
 
   /**

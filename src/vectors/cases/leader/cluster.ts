@@ -9,7 +9,8 @@ import { referenceLeader } from '../../../../model/leader.js';
 import type { Quorums } from '../../../../model/quorum.js';
 import { includesQuorum, majorities, setOf } from '../../../../model/quorum.js';
 import type { Ballot, PromiseMessage } from '../../../../model/types.js';
-import { range, valueIndex } from '../../table/role.js';
+import { range } from '../../../../model/util/lists.js';
+import { valueIndex } from '../../table/role.js';
 import type { ClusterShape, Input, SlotVote } from '../../table/steps.js';
 
 /** Single-decree Paxos has one slot, which is `undefined`. */

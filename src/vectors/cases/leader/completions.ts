@@ -2,7 +2,7 @@
  * The ways in which a case continues after a disturbance. Replies arrive one at a time, so each
  * completion passes through a bare minority, where any stale reply that the leader counts shows.
  */
-import { range } from '../../table/role.js';
+import { range } from '../../../../model/util/lists.js';
 import type { Step } from '../../table/steps.js';
 import { LEADER_COUNT, TIMEOUT } from '../../table/steps.js';
 import { rivalProposals } from './explore.js';

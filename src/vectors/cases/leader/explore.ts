@@ -4,8 +4,9 @@
  */
 import { membersOf } from '../../../../model/quorum.js';
 import type { Ballot } from '../../../../model/types.js';
+import { range } from '../../../../model/util/lists.js';
 import { RELATIVE_BALLOTS as notation } from '../../table/notation.js';
-import { distinctBy, range } from '../../table/role.js';
+import { distinctBy } from '../../table/role.js';
 import type { SlotVote } from '../../table/steps.js';
 import { LEADER_COUNT } from '../../table/steps.js';
 import type { Cluster, Slot } from './cluster.js';

@@ -1,5 +1,5 @@
 /** The groups with unusual values and ballots. They rename the shortest runs that compare votes. */
-import { range } from '../../table/role.js';
+import { range } from '../../../../model/util/lists.js';
 import type { CaseGroup, TestCase } from '../../table/steps.js';
 import { AWKWARD_VALUES, LEADER_COUNT } from '../../table/steps.js';
 import { slotVote } from './cluster.js';

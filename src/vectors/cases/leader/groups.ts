@@ -1,5 +1,6 @@
 /** Combines explored positions, disturbances, completions and renamings into a leader's groups. */
-import { distinctBy, range } from '../../table/role.js';
+import { range } from '../../../../model/util/lists.js';
+import { distinctBy } from '../../table/role.js';
 import type { CaseGroup, ClusterShape, TestCase } from '../../table/steps.js';
 import { LEADER_COUNT, NOOP } from '../../table/steps.js';
 import { COMPLETIONS, DIRECT_COMPLETIONS, anotherQuorum, withLastTimeout } from './completions.js';

@@ -1,7 +1,7 @@
 /** The waits of the leader cases. They give slow leaders time, and stubborn leaders refusals. */
 import type { Ballot } from '../../../../model/types.js';
+import { range } from '../../../../model/util/lists.js';
 import { RELATIVE_BALLOTS as notation } from '../../table/notation.js';
-import { range } from '../../table/role.js';
 import type { Input, SlotVote, Wait } from '../../table/steps.js';
 import { LEADER_COUNT, TIMEOUT } from '../../table/steps.js';
 

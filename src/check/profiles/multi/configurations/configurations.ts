@@ -12,6 +12,7 @@ import type { ConfigureContext } from '../../../../../model/rules/log-rules.js';
 import { configurationOfSlot, sameConfiguration } from '../../../../../model/rules/log-rules.js';
 import type { Quorums } from '../../../../../model/quorum.js';
 import { setOf } from '../../../../../model/quorum.js';
+import { findFirstIndex } from '../../../../../model/util/lists.js';
 import { LimitError } from '../../../../base/base.js';
 import type { EpochConfigureEvent } from '../../../../trace/wire/slots.js';
 import type { QuorumRule, TraceHeader } from '../../../../trace/wire/wire.js';
@@ -419,13 +420,7 @@ const quorumsKey = ({ phase1, phase2 }: Quorums): string =>
 
 /** Returns the index of an epoch in a sorted list, or its insertion point. */
 function indexOfEpoch(epochs: readonly EpochRecord[], epoch: number): number {
-  let [low, high] = [0, epochs.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (epochs[middle]!.epoch < epoch) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return findFirstIndex(epochs, (record) => record.epoch >= epoch);
 }
 
 /**

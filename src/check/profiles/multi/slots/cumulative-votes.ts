@@ -3,6 +3,7 @@
  * that votes for all of a ballot's proposals up to slot `upto`.
  */
 import type { Ballot } from '../../../../../model/types.js';
+import { findFirstIndex } from '../../../../../model/util/lists.js';
 
 /** Consecutive slots, with both ends included. */
 interface ProposedRange {
@@ -112,11 +113,5 @@ export class CumulativeVotes {
 
 /** Returns the index of the first sorted range ending after `slot`, or `ranges.length`. */
 function firstRangeEndingAfter(ranges: readonly ProposedRange[], slot: number): number {
-  let [low, high] = [0, ranges.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (ranges[middle]!.lastSlot <= slot) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return findFirstIndex(ranges, (range) => range.lastSlot > slot);
 }

@@ -9,13 +9,13 @@
  * slot's trace therefore does not grow with the number of such elections. elections.test.ts
  * compares this with keeping every election.
  */
+import { findFirstIndex } from '../../../../../model/util/lists.js';
 import type {
   PrepareEvent,
   PromiseEvent,
   TraceEvent,
   TraceHeader,
 } from '../../../../trace/wire/wire.js';
-import { findFirstIndex } from '../../../../base/bisect.js';
 import { ballotsIn } from '../../../rules/compile.js';
 import { BallotRanks } from './ranks.js';
 import type { SlotRangeFields } from './projection.js';

@@ -3,6 +3,7 @@
  * knowing which ballots are still to come.
  */
 import type { Ballot } from '../../../../../model/types.js';
+import { findFirstIndex } from '../../../../../model/util/lists.js';
 import { ballotOrder } from '../../../../trace/wire/ballots.js';
 import { LimitError } from '../../../../base/base.js';
 import type { BallotToken, TraceHeader } from '../../../../trace/wire/wire.js';
@@ -44,15 +45,13 @@ export class BallotRanks {
     const key = this.order.key(token);
     const cachedRank = this.rankByKey.get(key);
     if (cachedRank !== undefined) return cachedRank;
-    let [low, high] = [0, this.largeBallots.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.order.compare(this.largeBallots[middle]!.token, token) < 0) low = middle + 1;
-      else high = middle;
-    }
+    const position = findFirstIndex(
+      this.largeBallots,
+      (entry) => this.order.compare(entry.token, token) >= 0,
+    );
     const [lowerRank, higherRank] = [
-      this.largeBallots[low - 1]?.rank,
-      this.largeBallots[low]?.rank,
+      this.largeBallots[position - 1]?.rank,
+      this.largeBallots[position]?.rank,
     ];
     const rank = rankBetween(lowerRank, higherRank);
     if (rank === lowerRank || rank > Number.MAX_SAFE_INTEGER || rank <= this.order.maxOrdinal)
@@ -61,7 +60,7 @@ export class BallotRanks {
         'too many ballots larger than 31 bits to order in one pass',
         'write large ballots as [counter, owner] pairs, or write one trace per slot',
       );
-    this.largeBallots.splice(low, 0, { token, key, rank });
+    this.largeBallots.splice(position, 0, { token, key, rank });
     this.rankByKey.set(key, rank);
     return rank;
   }

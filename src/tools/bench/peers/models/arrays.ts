@@ -6,7 +6,7 @@ interface CopyingMethods<T> {
   toSpliced(start: number, deleteCount: number, item: T): T[];
 }
 
-export const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
+export const indices = (length: number): number[] => Array.from({ length }, (_, index) => index);
 
 export const withReplaced = <T>(items: readonly T[], index: number, item: T): T[] =>
   (items as unknown as CopyingMethods<T>).with(index, item);

@@ -3,7 +3,7 @@
  * ../stateright/protocols/commit.rs has the same steps.
  */
 import type { Protocol, ProtocolStep } from '../../../../../model/protocol.js';
-import { range, withReplaced } from './arrays.js';
+import { indices, withReplaced } from './arrays.js';
 
 /** COMMIT, ABORT, or the id of a member that is ready. */
 type Message = number;
@@ -80,8 +80,8 @@ export const commitProtocol = (
   isHasty = false,
 ): Protocol<Transaction, Actor> => ({
   initial: {
-    coordinator: { phase: 'open', ready: range(memberCount).map(() => false) },
-    members: range(memberCount).map(() => 'open'),
+    coordinator: { phase: 'open', ready: indices(memberCount).map(() => false) },
+    members: indices(memberCount).map(() => 'open'),
     messages: [],
   },
   next({ coordinator, members, messages }) {

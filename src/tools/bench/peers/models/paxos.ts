@@ -3,7 +3,7 @@
  * user's unchanged code, so do not tune it. ../stateright/protocols/paxos.rs has the same steps.
  */
 import type { Protocol, ProtocolStep } from '../../../../../model/protocol.js';
-import { range, withInserted, withReplaced } from './arrays.js';
+import { indices, withInserted, withReplaced } from './arrays.js';
 
 const PREPARE = 0;
 const PROMISE = 1;
@@ -72,7 +72,7 @@ export function paxosProtocol(
   isCareless = false,
 ): Protocol<Cluster, Message> {
   const quorumSize = (acceptors >> 1) + 1;
-  const allValues = range(values);
+  const allValues = indices(values);
 
   /** Returns the messages that the leader of the ballot can send. */
   function lead(ballot: number, messages: readonly Message[]): Message[] {
@@ -143,7 +143,7 @@ export function paxosProtocol(
   }
 
   return {
-    initial: { nodes: range(acceptors).map(() => INITIAL_ACCEPTOR), messages: [] },
+    initial: { nodes: indices(acceptors).map(() => INITIAL_ACCEPTOR), messages: [] },
     next,
     properties: [{ name: 'Agreement', kind: 'state', holds: hasAgreement }],
   };
