@@ -148,6 +148,8 @@ const thirdPartyAdapter = '^conformance/adapters/gryadka/';
 const entryPoints = '^src/[^/]+\\.ts$';
 // Shared utilities and errors, which every folder may import.
 const baseFolder = '^src/base/';
+// These files are the lowest layer of src/drive, although they lie directly in that folder.
+const driveBase = '^src/drive/(verdict|common-report)\\.ts$';
 const nodeOnly = '^src/(engine/(threads|general)|prove/formula|web)/(worker[^/]*|[^/]*-node)\\.ts$';
 
 const folderRules = Object.entries(mayImport).map(([folder, targets]) => ({
@@ -166,7 +168,10 @@ const subfolderRules = Object.entries(subfolderOrder).flatMap(([folder, names]) 
   ...names.slice(1).map((subfolder, index) => ({
     name: `direction-inside-${folder}-from-${subfolder}`,
     from: { path: inSubfolder(folder, subfolder), pathNot: test },
-    to: { path: names.slice(0, index + 1).map((above) => inSubfolder(folder, above)) },
+    to: {
+      path: names.slice(0, index + 1).map((above) => inSubfolder(folder, above)),
+      pathNot: driveBase,
+    },
   })),
   {
     name: `subfolder-of-${folder}-is-listed`,

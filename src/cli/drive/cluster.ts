@@ -23,13 +23,14 @@ import {
   loadNodeModule,
   readSchedule,
 } from '../../drive/drive.js';
-import { severityRankOf, ruleNamed } from '../../../model/rules/rules.js';
-import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
+import { severityRankOf } from '../../../model/rules/rules.js';
+import type { SubjectFinding } from '../../report/formats/subject-report.js';
 import type { DriveTextOptions } from '../../report/text/drive-layout.js';
 import { formatCommand } from '../../report/text/drive-layout.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { DriveOutput } from './formats.js';
+import { toSubjectReport } from './formats.js';
 import { MAX_THREADS, parsePositive, integerParser } from '../terminal/options.js';
 import { saveText } from '../terminal/save-text.js';
 import { paintVerdict } from '../terminal/terminal.js';
@@ -223,22 +224,8 @@ export function clusterOutput(
   report: ClusterReport,
   textOptions: DriveTextOptions = {},
 ): DriveOutput {
-  const {
-    implementation: { name, version },
-    role,
-    verdict,
-    tested,
-    summary,
-    rules,
-    findings,
-    bounds,
-  } = report;
-  const subject: SubjectReport = {
-    name: version === undefined ? name : `${name} ${version}`,
-    role,
-    verdict,
-    tested,
-    summary,
+  const { findings, bounds } = report;
+  const subject = toSubjectReport(report, {
     boundsText: `${plural(bounds.runs, 'run')} of ${plural(bounds.nodes, 'node')}`,
     findings: findings.map((finding): SubjectFinding => ({
       id: finding.rule,
@@ -250,9 +237,8 @@ export function clusterOutput(
         ['Actual', finding.got],
       ],
     })),
-    rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
     textLines: describeClusterReport(report, { ...textOptions, verbose: true }),
-  };
+  });
   return {
     report,
     subject,

@@ -1,7 +1,7 @@
 /** Prints the reports of `paxcheck drive` and `paxcheck learn` in each output format. */
 import { plural } from '../../base/base.js';
 import { existsSync, statSync } from 'node:fs';
-import type { AcceptorReport, DriverError } from '../../drive/drive.js';
+import type { AcceptorReport, CommonReport, DriverError, RuleResult } from '../../drive/drive.js';
 import {
   describeCase,
   describeReport,
@@ -114,6 +114,30 @@ export const serializeTrace = (
   trace: readonly [TraceHeader, ...TraceEvent[]] | undefined,
 ): string | undefined => trace && writeTrace(trace[0], trace.slice(1) as TraceEvent[]);
 
+/** Completes the format-independent report of any role that has an adapter. */
+export function toSubjectReport(
+  report: CommonReport<string> & { readonly rules: readonly RuleResult[] },
+  details: Pick<SubjectReport, 'boundsText' | 'findings' | 'textLines'>,
+): SubjectReport {
+  const {
+    implementation: { name, version },
+    role,
+    verdict,
+    tested,
+    summary,
+    rules,
+  } = report;
+  return {
+    name: version === undefined ? name : `${name} ${version}`,
+    role,
+    verdict,
+    tested,
+    summary,
+    rules: rules.map(({ id, result }) => ({ id, sentence: ruleSentence(id), result })),
+    ...details,
+  };
+}
+
 /**
  * Converts an acceptor report to the format-independent report. `fullText` overrides the embedded
  * text report, which is always the verbose one.
@@ -123,28 +147,14 @@ export function subjectReport(
   textOptions: DriveTextOptions = {},
   fullText: readonly string[] = describeReport(report, { ...textOptions, verbose: true }),
 ): SubjectReport {
-  const {
-    implementation: { name, version },
-    role,
-    verdict,
-    tested,
-    summary,
-    rules,
-    bounds: { ballots, values },
-  } = report;
-  return {
-    name: version === undefined ? name : `${name} ${version}`,
-    role,
-    verdict,
-    tested,
+  const { ballots, values } = report.bounds;
+  return toSubjectReport(report, {
     boundsText: `${plural(ballots, 'ballot')}, ${plural(values, 'value')}`,
-    summary,
     findings: listAcceptorFindings(report, textOptions).sort(
       (a, b) => a.severityRank - b.severityRank,
     ),
-    rules: rules.map(({ id, result }) => ({ id, sentence: ruleSentence(id), result })),
     textLines: fullText,
-  };
+  });
 }
 
 function listAcceptorFindings(

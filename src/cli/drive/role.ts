@@ -14,9 +14,9 @@ import {
 } from '../../drive/drive.js';
 import type { DriveTextOptions } from '../../report/text/drive-layout.js';
 import { severityRankOf, ruleNamed } from '../../../model/rules/rules.js';
-import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
+import type { SubjectFinding } from '../../report/formats/subject-report.js';
 import type { DriveOutput } from './formats.js';
-import { serializeTrace, nondeterminismFindings } from './formats.js';
+import { serializeTrace, nondeterminismFindings, toSubjectReport } from './formats.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { prepareSubjectModule } from './subject-module.js';
 
@@ -36,28 +36,14 @@ export async function driveRole(
 
 /** Prepares a leader or learner report for output in any format. */
 export function roleOutput(report: RoleReport, textOptions: DriveTextOptions = {}): DriveOutput {
-  const {
-    implementation: { name, version },
-    role,
-    verdict,
-    tested,
-    summary,
-    rules,
-    bounds: { situations, sequences },
-  } = report;
-  const subject: SubjectReport = {
-    name: version === undefined ? name : `${name} ${version}`,
-    role,
-    verdict,
-    tested,
-    summary,
+  const { situations, sequences } = report.bounds;
+  const subject = toSubjectReport(report, {
     boundsText:
       `${plural(sequences, 'sequence')} in ` +
       plural(situations.filter(({ reached }) => reached).length, 'scenario'),
     findings: listRoleFindings(report).sort((a, b) => a.severityRank - b.severityRank),
-    rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
     textLines: describeRoleReport(report, { ...textOptions, verbose: true }),
-  };
+  });
   return {
     report,
     subject,

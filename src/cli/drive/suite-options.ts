@@ -34,7 +34,7 @@ export const SUITE_OPTIONS = {
     .argParser(integerParser(1, 4_000_000_000))
     .default(maxStates),
   transcript: new Option('--transcript <file>', 'Record every command and answer in a file'),
-  strict: new Option('--strict', 'Also exit with 1 for the verdict "deviates"'),
+  strict: new Option('--strict', 'Exit with 1 for any violation'),
   verbose: new Option('--verbose', 'Show all violations, the rule table and statistics'),
   json: new Option('--json', 'Same as --format json'),
   format: new Option('-f, --format <format>', 'Output format')
@@ -47,5 +47,5 @@ export const FORMAT_NOTE =
   'self-contained page. badge is an SVG image, and badge-json is input for a badge service.';
 
 export const SUITE_EXIT_CODES =
-  '0 conforms or deviates, 1 unsafe, 2 inconclusive, 3 invalid input file, ' +
+  '0 conforms or deviates, 1 unsafe (with --strict, any violation), 2 inconclusive, 3 invalid input file, ' +
   '4 adapter failed, 5 nothing tested, 64 usage error';

@@ -17,6 +17,8 @@ export type NodeInit = Omit<InitCommand, 'id' | 'command'>;
 
 export interface NodeHosts {
   readonly hello: HelloAnswer;
+  /** Set if `hello` names the register profile, although the adapter did not. */
+  readonly isUndeclaredRegister?: true;
   readonly caps: DriveCaps;
   readonly canCrash: boolean;
   /**
@@ -47,6 +49,7 @@ const initialOperationTypes = (hello: HelloAnswer): Set<ClientDeed> =>
  */
 export const asRegisterHosts = (hosts: NodeHosts): NodeHosts => ({
   hello: { ...hosts.hello, profiles: ['register'] },
+  isUndeclaredRegister: true,
   caps: hosts.caps,
   canCrash: hosts.canCrash,
   operationTypes: new Set(),

@@ -3,13 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { driveMaelstrom } from './drive.js';
-import type { MaelstromOptions, MaelstromResult } from './types.js';
+import type { MaelstromReport } from './report/report.js';
+import { composeMaelstromReport } from './report/report.js';
+import type { MaelstromOptions } from './types.js';
 
 const out = mkdtempSync(join(tmpdir(), 'paxcheck-drive-'));
 afterAll(() => rmSync(out, { recursive: true }));
 
 /** Tests one node with a local store. `answer` is a statement that calls `reply`. */
-function driveNode(answer: string, options: MaelstromOptions = {}): Promise<MaelstromResult> {
+async function driveNode(answer: string, options: MaelstromOptions = {}): Promise<MaelstromReport> {
   const script = `
     const store = new Map();
     function apply({ type, key, value, from, to }) {
@@ -27,13 +29,17 @@ function driveNode(answer: string, options: MaelstromOptions = {}): Promise<Mael
       ${answer};
     });`;
   const defaults = { nodeCount: 1, timeLimit: 2, rate: 300, faults: 'none', out };
-  return driveMaelstrom([process.execPath, '-e', script], { ...defaults, ...options });
+  const result = await driveMaelstrom([process.execPath, '-e', script], {
+    ...defaults,
+    ...options,
+  });
+  return composeMaelstromReport(result, 'node', 'report.html');
 }
 
 describe('the verdict on Maelstrom nodes', () => {
   it('ignores a second reply that contradicts the first', async () => {
     const result = await driveNode(`reply(apply(body)); reply({ type: 'error', code: 11 })`);
-    expect(result).toMatchObject({ verdict: 'conforms', exitCode: 0 });
+    expect(result).toMatchObject({ verdict: 'conforms', tested: true });
     expect(result.irregularReplies.lateOrRepeated).toBeGreaterThan(0);
   });
 
@@ -42,7 +48,7 @@ describe('the verdict on Maelstrom nodes', () => {
       `const result = apply(body); reply(body.type === 'write' ? { type: 'error', code: 11 } : result)`,
       { timeLimit: 20 },
     );
-    expect(result).toMatchObject({ verdict: 'unsafe', exitCode: 1 });
+    expect(result).toMatchObject({ verdict: 'unsafe', tested: true });
     expect(result.violation?.operations).toContainEqual(
       expect.objectContaining({ type: 'write', outcome: 'fail' }),
     );
@@ -53,7 +59,7 @@ describe('the verdict on Maelstrom nodes', () => {
     ['finds every key missing', `reply({ type: 'error', code: body.type === 'read' ? 20 : 13 })`],
   ])('is no pass if the node %s', async (_, answer) => {
     const result = await driveNode(answer, { timeLimit: 0.5 });
-    expect(result).toMatchObject({ verdict: 'inconclusive', exitCode: 5 });
+    expect(result).toMatchObject({ verdict: 'inconclusive', tested: false });
     expect(result.gaps[0]).toMatch(/most frequent error was 1[13]\./);
   });
 

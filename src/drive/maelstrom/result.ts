@@ -1,4 +1,4 @@
-/** Weighs the evidence of a finished run, and gives its verdict. */
+/** Collects the results of a finished run, with the gaps in its evidence. */
 import { raiseLimitHint } from '../../check/evidence/limits.js';
 import type { Run } from './run.js';
 import type { MaelstromResult, MaelstromViolation } from './types.js';
@@ -13,17 +13,11 @@ export function composeResult(run: Run): MaelstromResult {
   const { settings, messageLog, traces } = run;
   const noEvidence = describeNoEvidence(run);
   const gaps = run.isUnsafe ? [] : [noEvidence ?? [], findGaps(run)].flat();
-  const traceVerdict = traces?.violation?.verdict ?? 'conforms';
-  const verdict = run.isUnsafe ? 'unsafe' : gaps.length > 0 ? 'inconclusive' : traceVerdict;
-  const isUntested = noEvidence !== undefined && traces?.violation === undefined;
   return {
     subject: 'maelstrom',
     command: run.command,
     seed: settings.seed,
-    verdict,
-    exitCode: ({ conforms: 0, deviates: 0, unsafe: 1, inconclusive: isUntested ? 5 : 2 } as const)[
-      verdict
-    ],
+    tested: run.isUnsafe || noEvidence === undefined || traces?.violation !== undefined,
     gaps,
     caveats: findCaveats(run),
     durationMs: run.nowMs(),

@@ -1,5 +1,6 @@
 /** Checks the paxos-trace events that Maelstrom nodes write to stderr against the Paxos rules. */
 import type { Verdict } from '../../../model/rules/rules.js';
+import { VERDICTS } from '../../../model/rules/rules.js';
 import { LimitError } from '../../base/base.js';
 import type { Limits } from '../../check/evidence/limits.js';
 import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
@@ -40,8 +41,6 @@ const MAX_TRACE_CHARACTERS = 32_000_000;
 /** No further trace of a round is started after this time. */
 const MAX_CHECK_MS = 20_000;
 const MAX_NOTES = 5;
-
-const SERIOUSNESS = { deviates: 1, inconclusive: 2, unsafe: 3 };
 
 const EMPTY_SUMMARY: StderrTraceSummary = {
   events: 0,
@@ -198,7 +197,7 @@ function withResult(
   if (verdict === 'conforms') return summary;
   if (first === undefined)
     return result.tested ? withNote(summary, NOTES.insufficientEvidence) : summary;
-  if (summary.violation && SERIOUSNESS[summary.violation.verdict] >= SERIOUSNESS[verdict])
+  if (summary.violation && VERDICTS.indexOf(summary.violation.verdict) <= VERDICTS.indexOf(verdict))
     return summary;
   const violation = {
     verdict,

@@ -164,10 +164,8 @@ export interface MaelstromResult {
   readonly subject: 'maelstrom';
   readonly command: readonly string[];
   readonly seed: number;
-  /** Only the nodes' trace events can make it `deviates`. */
-  readonly verdict: 'conforms' | 'deviates' | 'unsafe' | 'inconclusive';
-  /** 5 is an `inconclusive` run in which the successful operations prove nothing. */
-  readonly exitCode: 0 | 1 | 2 | 5;
+  /** False if the successful operations prove nothing, and no violation was found. */
+  readonly tested: boolean;
   /** Why the verdict is `inconclusive`, as sentences that say what to do next. */
   readonly gaps: readonly string[];
   /** What a reader must know about any verdict, such as a fault kind that did not fit the time. */

@@ -1,15 +1,19 @@
-/** Computes the verdict on a leader or learner and builds the report. */
+/** Builds the report on a leader or learner from the suite's findings. */
 import { registerLeader } from '../../../model/register.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import type { Finding } from '../../check/rules/finding.js';
+import { LOOKS_LIKE_REGISTER } from '../../report/check/safety-failure.js';
 import { describeRun } from '../../report/text/run.js';
+import type { CountedRuleResult } from '../common-report.js';
+import { composeCommonReport, ruleResultOf } from '../common-report.js';
+import type { Impact, SuiteEvidence } from '../verdict.js';
 import { formatWireValue } from '../module/token-text.js';
 import { acceptorId, scenarioToTrace } from '../scenario/trace.js';
 import type { ScenarioConfig } from '../scenario/trace.js';
 import type { RoleViolation } from './explore.js';
 import { severityOf } from './explore.js';
-import type { RoleCase, RoleReport, RoleRule } from './report.js';
+import type { RoleCase, RoleReport } from './report.js';
 import type { RoleSession } from './session.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { inputsOf } from '../scenario/scenario.js';
@@ -70,22 +74,16 @@ export function composeRoleReport(session: RoleSession): RoleReport {
   const proof = needsSeparateProof
     ? buildRoleCase(unsafeViolation, subject.implementation.name)
     : undefined;
-  const wasTested = REQUIRED_OUTPUT_KINDS[subject.role].some((kind) =>
-    findings.outputCounts.has(kind),
+  const evidence = roleEvidence(session);
+  const common = composeCommonReport(subject.role, subject.implementation, evidence, (verdict) =>
+    summarize(session, verdict, evidence),
   );
-  const verdict = decideVerdict(session, wasTested);
   const consequence = unsafeViolation && describeImpact(unsafeViolation);
   const nondeterminismReport = describeNondeterminism(session);
   return {
-    format: 'paxcheck-drive',
-    version: 1,
-    role: subject.role,
+    ...common,
     ...(session.isRegister && { profile: 'register' as const }),
     ...(subject.profile.roleReportProfile && { profile: subject.profile.roleReportProfile }),
-    implementation: subject.implementation,
-    verdict,
-    tested: wasTested,
-    summary: summarize(session, verdict, wasTested),
     ...(symptom && { symptom }),
     ...(proof && { proof }),
     others: violations
@@ -107,12 +105,12 @@ export function composeRoleReport(session: RoleSession): RoleReport {
     notChecked: listUnchecked(session),
     next: [
       ...suggestNextSteps(
-        verdict,
-        wasTested,
+        common.verdict,
+        common.tested,
         session,
         violations.map(({ finding }) => finding.rule),
       ),
-      ...(verdict === 'inconclusive' ? describeLimitsReached(session).slice(1) : []),
+      ...(common.verdict === 'inconclusive' ? describeLimitsReached(session).slice(1) : []),
     ],
   };
 }
@@ -152,27 +150,40 @@ function describeLimitsReached({ findings, situationResults, maxStates }: RoleSe
   ];
 }
 
-function decideVerdict(session: RoleSession, wasTested: boolean): Verdict {
-  const { findings, runners } = session;
-  if (findings.unsafeViolation !== undefined) return 'unsafe';
-  if (!wasTested || runners.some(({ nondeterminism }) => nondeterminism !== undefined))
-    return 'inconclusive';
-  if (describeLimitsReached(session).length > 0) return 'inconclusive';
+const isNondeterministic = ({ runners }: RoleSession): boolean =>
+  runners.some(({ nondeterminism }) => nondeterminism !== undefined);
+
+function listImpacts({ findings }: RoleSession): Impact[] {
+  if (findings.unsafeViolation !== undefined) return ['counterexample'];
+  if (findings.unknownImpacts.size + findings.skippedImpactSearches > 0) return ['unknown'];
   return [...findings.shortestViolations.keys()].some((rule) => severityOf(rule) !== 'warning')
-    ? 'deviates'
-    : 'conforms';
+    ? ['harmless']
+    : [];
 }
 
-function summarize(session: RoleSession, verdict: Verdict, wasTested: boolean): string {
-  const {
-    runners,
-    subject: { role },
-  } = session;
+function roleEvidence(session: RoleSession): SuiteEvidence {
+  const { subject, findings, isRegister } = session;
+  return {
+    impacts: listImpacts(session),
+    gaps: [
+      isNondeterministic(session) &&
+        `the ${subject.role} is nondeterministic: it answered the same inputs in two different ways`,
+      isRegister && subject.isRegister !== true && LOOKS_LIKE_REGISTER,
+      ...describeLimitsReached(session),
+    ].filter((gap) => gap !== false),
+    tested: REQUIRED_OUTPUT_KINDS[subject.role].some((kind) => findings.outputCounts.has(kind)),
+  };
+}
+
+function summarize(
+  session: RoleSession,
+  verdict: Verdict,
+  { tested, gaps }: SuiteEvidence,
+): string {
+  const { role } = session.subject;
   if (verdict === 'unsafe')
     return `a cluster with this ${role} can ${session.isRegister ? 'lose an update' : 'choose or decide two values'}`;
-  if (runners.some(({ nondeterminism }) => nondeterminism !== undefined))
-    return `the ${role} is nondeterministic: it answered the same inputs in two different ways`;
-  if (!wasTested)
+  if (!tested && !isNondeterministic(session))
     return (
       `nothing was tested: the ${role} ` +
       (role === 'leader'
@@ -185,8 +196,7 @@ function summarize(session: RoleSession, verdict: Verdict, wasTested: boolean): 
       `${session.isRegister ? 'loses an update' : 'chooses or decides two values'} as a ` +
       'result'
     );
-  if (verdict === 'conforms') return 'no violations in the tested scenarios';
-  return describeLimitsReached(session)[0]!;
+  return gaps[0] ?? 'no violations in the tested scenarios';
 }
 
 function buildRoleCase(
@@ -315,22 +325,12 @@ function describeNondeterminism({ runners }: RoleSession): RoleReport['nondeterm
   );
 }
 
-function summarizeRules({ findings, subject }: RoleSession): RoleRule[] {
-  const otherViolatedRules = [...findings.violationCounts.keys()].filter(
-    (rule) => !RULES_BY_ROLE[subject.role].includes(rule),
-  );
-  return [...RULES_BY_ROLE[subject.role], ...otherViolatedRules].map((id) => {
-    const [exercised, broken] = [
-      findings.exercisedCounts.get(id) ?? 0,
-      findings.violationCounts.get(id) ?? 0,
-    ];
-    return {
-      id,
-      severity: severityOf(id),
-      result: broken > 0 ? 'broken' : exercised > 0 ? 'kept' : 'not tested',
-      exercised,
-      broken,
-    };
+function summarizeRules({ findings, subject }: RoleSession): CountedRuleResult[] {
+  const ids = new Set([...RULES_BY_ROLE[subject.role], ...findings.violationCounts.keys()]);
+  return [...ids].map((id) => {
+    const exercised = findings.exercisedCounts.get(id) ?? 0;
+    const broken = findings.violationCounts.get(id) ?? 0;
+    return { ...ruleResultOf({ id, severity: severityOf(id) }, exercised, broken > 0), broken };
   });
 }
 

@@ -119,17 +119,17 @@ export async function retestIfUndeclaredRegister(
     return change === 'none'
       ? report
       : { ...report, next: [...report.next, DECLARE_REGISTER_ADVICE] };
-  return asUndeclaredRegisterReport(
+  return explainUndeclaredRegister(
     await runSuite(PLAIN_PROPOSALS),
     (registerReport) => registerReport.symptom === undefined,
   );
 }
 
 /**
- * Adjusts the report for an implementation that was retested under the register rules although it
- * did not declare itself a register.
+ * Rewords the report on an implementation that was retested under the register rules although it
+ * did not declare itself a register. Its suite has already counted that as a gap.
  */
-export function asUndeclaredRegisterReport<
+export function explainUndeclaredRegister<
   R extends Pick<RoleReport, 'verdict' | 'summary' | 'next'>,
 >(
   registerReport: R,
@@ -146,7 +146,6 @@ export function asUndeclaredRegisterReport<
     };
   return {
     ...registerReport,
-    verdict: 'inconclusive',
     changes: true,
     summary: `${LOOKS_LIKE_REGISTER}${hasNoViolation(registerReport) ? '; no register rule is violated' : ''}`,
     next: [DECLARE_REGISTER_ADVICE],

@@ -2,8 +2,8 @@
  * The result of the leader or learner suite as stable JSON: format `paxcheck-drive`, version 1
  * (spec/driver-protocol.md).
  */
-import type { Severity, Verdict } from '../../../model/rules/rules.js';
-import type { HelloAnswer, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type { CommonReport, CountedRuleResult } from '../common-report.js';
 import type { RoleName } from '../scenario/subject.js';
 
 export interface RoleCase {
@@ -29,28 +29,11 @@ export interface RoleCase {
   readonly trace: readonly [TraceHeader, ...TraceEvent[]];
 }
 
-export interface RoleRule {
-  readonly id: string;
-  readonly severity: Severity;
-  readonly result: 'kept' | 'broken' | 'not tested';
-  /** The number of answers that could have violated the rule. */
-  readonly exercised: number;
-  readonly broken: number;
-}
-
-export interface RoleReport {
-  readonly format: 'paxcheck-drive';
-  readonly version: 1;
-  readonly role: RoleName;
+export interface RoleReport extends CommonReport<RoleName> {
   /**
    * The protocol family under which the implementation was checked; absent for single-decree Paxos.
    */
   readonly profile?: 'register' | 'multi' | 'fast';
-  readonly implementation: HelloAnswer['implementation'];
-  readonly verdict: Verdict;
-  /** False if a leader never proposed or a learner never decided. */
-  readonly tested: boolean;
-  readonly summary: string;
   /**
    * Set if the implementation changed a decided value without declaring the register profile, and
    * was therefore retested under the register rules.
@@ -76,7 +59,7 @@ export interface RoleReport {
     readonly first: readonly string[];
     readonly second: readonly string[];
   };
-  readonly rules: readonly RoleRule[];
+  readonly rules: readonly CountedRuleResult[];
   readonly bounds: {
     readonly situations: readonly {
       readonly name: string;

@@ -307,8 +307,8 @@ async function catchAdapterFailure<R>(action: () => Promise<R>): Promise<R | Dri
 
 /**
  * Combines the report for the requested cluster size with the report for a cluster with one more
- * node. If the larger cluster has findings, its report is used instead. `ranFullSuite` is false if
- * the larger cluster was only tested with a partition into halves.
+ * node. If the larger cluster has findings or gaps, its report is used instead. `ranFullSuite` is
+ * false if the larger cluster was only tested with a partition into halves.
  */
 function mergeExtraNodeReport(
   report: ClusterReport,
@@ -322,7 +322,9 @@ function mergeExtraNodeReport(
       `${nodes} nodes${ranFullSuite ? '' : ' split into halves'}`,
       extraNodeReport,
     );
-  return extraNodeReport.findings.length > 0
+  const { findings, verdict, tested, tooLittleEvidence = false } = extraNodeReport;
+  const hasGap = ranFullSuite && verdict === 'inconclusive' && tested && !tooLittleEvidence;
+  return findings.length > 0 || hasGap
     ? extraNodeReport
     : {
         ...report,

@@ -7,16 +7,15 @@ import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
 import type { UnknownImpact } from '../../check/diagnosis/impact-search.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { isSafetyFinding } from '../../check/rules/finding.js';
-import type { HelloAnswer, TraceEvent } from '../../trace/wire/wire.js';
-import {
-  LINEARIZABILITY_RULE,
-  RULES,
-  ruleNamed,
-  VERDICTS,
-  worstVerdict,
-} from '../../../model/rules/rules.js';
+import type { TraceEvent } from '../../trace/wire/wire.js';
+import { LINEARIZABILITY_RULE, RULES, ruleNamed, VERDICTS } from '../../../model/rules/rules.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import { describeCheck } from '../../report/check/check-report.js';
+import { LOOKS_LIKE_REGISTER } from '../../report/check/safety-failure.js';
+import type { CommonReport, RuleResult } from '../common-report.js';
+import { composeCommonReport, ruleResultOf } from '../common-report.js';
+import type { SuiteEvidence } from '../verdict.js';
+import { decideVerdict, impactsBehind, verdictRowFor } from '../verdict.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import type { ClusterCoverage } from '../cluster/coverage.js';
 import { coverageOfRun, missingEvidence } from '../cluster/coverage.js';
@@ -60,15 +59,7 @@ export interface ClusterFinding {
   readonly trace: string;
 }
 
-export interface ClusterReport {
-  readonly format: 'paxcheck-drive';
-  readonly version: 1;
-  readonly role: 'cluster';
-  readonly implementation: HelloAnswer['implementation'];
-  readonly verdict: Verdict;
-  /** False if no node reported a decision. */
-  readonly tested: boolean;
-  readonly summary: string;
+export interface ClusterReport extends CommonReport<'cluster'> {
   /** How two runs of one schedule differed, if the nodes were seen to be nondeterministic. */
   readonly nondeterminism?: string;
   /**
@@ -77,12 +68,7 @@ export interface ClusterReport {
    */
   readonly changes?: true;
   readonly findings: readonly ClusterFinding[];
-  readonly rules: readonly {
-    readonly id: string;
-    readonly severity: Severity;
-    readonly result: 'kept' | 'broken' | 'not tested';
-    readonly exercised: number;
-  }[];
+  readonly rules: readonly RuleResult[];
   readonly bounds: {
     readonly nodes: number;
     readonly values: number;
@@ -139,6 +125,8 @@ interface ClusterSuiteResults {
   readonly coverage: SearchCoverage;
   readonly failures: readonly ReportedFailure[];
   readonly nondeterminism?: string | null;
+  /** A simulated run that failed in a worker thread, but passed when the main thread repeated it. */
+  readonly unrepeatedRunNumber?: number | null;
   readonly replayed?: { readonly schedule: Schedule; readonly run: ClusterRun };
 }
 
@@ -147,42 +135,38 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   const findings = failures
     .map((a) => buildFinding(a))
     .sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
-  // A safety violation shows that the nodes were really tested, even if no node decided a value.
-  const wasTested =
-    harness.hasDecided ||
-    (replayed !== undefined && findings.length > 0) ||
-    findings.some(({ severity }) => severity === 'consensus' || severity === 'safety');
-  const impossibleActionIndex = replayed?.run.impossibleActionIndex ?? null;
-  const verdictOfRuns = worstVerdict([
-    ...findings.map((finding) => finding.verdict),
-    ...(wasTested && harness.lostLineCount === 0 && impossibleActionIndex === null
-      ? []
-      : (['inconclusive'] as const)),
-  ]);
   const reached = replayed === undefined ? harness.reached : coverageOfRun(replayed.run.cluster);
   const isCutShort = wasCutShort(results);
-  const evidenceGap =
-    verdictOfRuns === 'conforms' && replayed === undefined
-      ? missingEvidence(reached, isCutShort)
-      : null;
-  const verdict = evidenceGap === null ? verdictOfRuns : 'inconclusive';
-  return {
-    format: 'paxcheck-drive',
-    version: 1,
-    role: 'cluster',
-    implementation: harness.hosts.hello.implementation,
-    verdict,
-    tested: wasTested,
-    summary:
-      (evidenceGap ?? summarize(results, verdict, wasTested, findings)) +
+  const shortfall = replayed === undefined ? missingEvidence(reached, isCutShort) : null;
+  const evidence: SuiteEvidence = {
+    impacts: findings.flatMap(({ verdict }) => impactsBehind(verdict)),
+    gaps: listGaps(results),
+    // A safety violation shows that the nodes were really tested, even if no node decided a value.
+    tested:
+      harness.hasDecided ||
+      (replayed !== undefined && findings.length > 0) ||
+      findings.some(({ severity }) => severity === 'consensus' || severity === 'safety'),
+    hasTooFewRuns: shortfall !== null,
+  };
+  const onlyLacksRuns = verdictRowFor(evidence).name === 'too-few-runs';
+  const common = composeCommonReport(
+    'cluster',
+    harness.hosts.hello.implementation,
+    evidence,
+    (verdict) =>
+      (onlyLacksRuns ? shortfall! : summarize(results, verdict, evidence, findings)) +
       (nondeterminism === null ? '' : '; the nodes are not deterministic'),
+  );
+  const { verdict } = common;
+  return {
+    ...common,
     ...(nondeterminism !== null && { nondeterminism }),
     findings,
     rules: summarizeRules(harness, failures),
     bounds: describeBounds(results),
     reached,
     ...(isCutShort && { cutShort: true }),
-    ...(evidenceGap !== null && { tooLittleEvidence: true }),
+    ...(onlyLacksRuns && { tooLittleEvidence: true }),
     assumptions: [
       ...describeLinkGuarantees(harness).map(
         (guarantee) => `The adapter declares that ${guarantee}, so only such schedules were run.`,
@@ -200,9 +184,9 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
               'in the few runs that end in conflicting decisions.',
           ]
         : []),
-      ...suggestNextSteps(verdict, wasTested, findings, impossibleActionIndex),
+      ...suggestNextSteps(common, findings, results),
       ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
-      ...(evidenceGap !== null && !isCutShort
+      ...(onlyLacksRuns && !isCutShort
         ? [
             'Raise --random-runs or --actions. If requests still do not complete, check that the ' +
               'adapter passes them to the node, sets its timers and reports its decisions.',
@@ -210,6 +194,27 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
         : []),
     ],
   };
+}
+
+function describeImpossibleAction({ replayed }: ClusterSuiteResults): string | undefined {
+  const index = replayed?.run.impossibleActionIndex ?? null;
+  return index === null
+    ? undefined
+    : `action ${index + 1} of the schedule cannot be replayed, ` +
+        'because the nodes behave differently than when it was saved';
+}
+
+function listGaps(results: ClusterSuiteResults): string[] {
+  const { harness, unrepeatedRunNumber = null } = results;
+  return [
+    describeImpossibleAction(results),
+    unrepeatedRunNumber !== null &&
+      `simulated run ${unrepeatedRunNumber} failed in a worker thread but passed when ` +
+        'repeated, so the nodes are not deterministic',
+    harness.lostLineCount > 0 &&
+      `the nodes report that ${harness.lostLineCount} of their events were lost`,
+    harness.hosts.isUndeclaredRegister === true && LOOKS_LIKE_REGISTER,
+  ].filter((gap) => typeof gap === 'string');
 }
 
 const wasCutShort = ({ coverage, harness, replayed }: ClusterSuiteResults): boolean =>
@@ -252,7 +257,7 @@ function buildFinding({
       ...commonFields,
       rule: 'stuck',
       severity: 'liveness',
-      verdict: 'deviates',
+      verdict: decideVerdict({ impacts: ['harmless'], gaps: [], tested: true }),
       at: node,
       because: [],
       check: [],
@@ -297,19 +302,16 @@ function describeCause({ rule }: ClusterFinding, failures: readonly ReportedFail
 }
 
 function summarize(
-  { harness, replayed, failures }: ClusterSuiteResults,
+  results: ClusterSuiteResults,
   verdict: Verdict,
-  wasTested: boolean,
+  { tested, gaps }: SuiteEvidence,
   findings: readonly ClusterFinding[],
 ): string {
+  const { harness, replayed, failures } = results;
   const nodes = failures[0]?.run.cluster.nodes.length ?? harness.options.nodes;
   const { failureWording } = driveProfileOf(harness.hosts.hello);
-  const impossibleActionIndex = replayed?.run.impossibleActionIndex ?? null;
-  if (impossibleActionIndex !== null)
-    return (
-      `action ${impossibleActionIndex + 1} of the schedule cannot be replayed, ` +
-      'because the nodes behave differently than when it was saved'
-    );
+  const impossibleAction = describeImpossibleAction(results);
+  if (impossibleAction !== undefined) return impossibleAction;
   const [primaryFinding] = findings;
   switch (verdict) {
     case 'unsafe':
@@ -326,11 +328,13 @@ function summarize(
         : `a node violates ${primaryFinding!.rule}; no tested run ` +
             `${failureWording.actual} as a result, but other runs might`;
     case 'inconclusive':
-      if (!wasTested) return 'nothing was tested: no node reported a decision';
-      return primaryFinding === undefined
-        ? `the nodes report that ${harness.lostLineCount} of their events were lost`
+      if (!tested) return 'nothing was tested: no node reported a decision';
+      return primaryFinding?.verdict !== 'inconclusive'
+        ? gaps[0]!
         : `a node violates ${primaryFinding.rule}, and the safety impact is unknown: ` +
-            (unknownImpacts(failures)[0]?.reason ?? 'too many different runs violate a rule');
+            (unknownImpacts(failures)[0]?.reason ??
+              gaps[0] ??
+              'too many different runs violate a rule');
     case 'conforms':
       return replayed === undefined
         ? 'no violations in the tested schedules' +
@@ -380,21 +384,11 @@ function summarizeRules(
       ...result.findings.filter(isSafetyFinding).map(({ rule }) => rule),
     ]),
   );
-  return [...RULES, LINEARIZABILITY_RULE, ...SERVICE_RULES].flatMap(({ id, severity }) => {
-    const exercisedCount = harness.exercisedCounts.get(id);
+  return [...RULES, LINEARIZABILITY_RULE, ...SERVICE_RULES].flatMap((rule) => {
+    const exercisedCount = harness.exercisedCounts.get(rule.id);
     if (exercisedCount === undefined) return [];
-    return [
-      {
-        id,
-        severity,
-        exercised: Math.max(exercisedCount, Number(violatedRules.has(id))),
-        result: violatedRules.has(id)
-          ? ('broken' as const)
-          : exercisedCount > 0
-            ? ('kept' as const)
-            : ('not tested' as const),
-      },
-    ];
+    const isBroken = violatedRules.has(rule.id);
+    return [ruleResultOf(rule, Math.max(exercisedCount, Number(isBroken)), isBroken)];
   });
 }
 
@@ -495,13 +489,18 @@ function hintAtUnreportedOwnEvent({ rule, at, line, events }: ClusterFinding): s
 }
 
 function suggestNextSteps(
-  verdict: Verdict,
-  wasTested: boolean,
+  { verdict, tested }: CommonReport<'cluster'>,
   findings: readonly ClusterFinding[],
-  impossibleActionIndex: number | null,
+  results: ClusterSuiteResults,
 ): string[] {
-  if (impossibleActionIndex !== null) return ['Save a new schedule from this adapter with --save.'];
-  if (!wasTested)
+  if (describeImpossibleAction(results) !== undefined)
+    return ['Save a new schedule from this adapter with --save.'];
+  if (typeof results.unrepeatedRunNumber === 'number' && verdict === 'inconclusive')
+    return [
+      'Test again with --threads 1.',
+      'Keep no state outside the nodes, and use neither the clock nor unseeded random numbers.',
+    ];
+  if (!tested)
     return [
       'Make the adapter report events. At a minimum, report ' +
         '{"kind":"decided","value":...} when a node learns a decision.',

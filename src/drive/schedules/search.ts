@@ -129,7 +129,7 @@ class ClusterSuite {
       await this.examineAll(runs(this.harness));
     await this.triage.reportMilderFailures();
     const values = await this.runEdgeValues();
-    const report = composeClusterReport({
+    return composeClusterReport({
       harness: this.harness,
       coverage: {
         systematicResult,
@@ -140,8 +140,8 @@ class ClusterSuite {
       },
       failures: this.triage.reportedFailures,
       nondeterminism: this.triage.nondeterminism,
+      unrepeatedRunNumber: this.simulatedRuns.unrepeatedRunNumber,
     });
-    return this.simulatedRuns.withUnrepeatedFailure(report);
   }
 
   private get hasFoundUnsafe(): boolean {

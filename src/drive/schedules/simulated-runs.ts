@@ -14,7 +14,6 @@ import type { WorkerSubject, WorkerTask } from '../parallel/task.js';
 import { runCountOf, runNumberAt } from '../parallel/task.js';
 import { WorkerPool } from '../parallel/worker-pool.js';
 import { classifyFailure } from './failures.js';
-import type { ClusterReport } from './report.js';
 
 /** How the simulated runs are divided among jobs and threads. */
 export interface WorkSplit {
@@ -42,7 +41,7 @@ export class SimulatedRuns {
   readonly plannedCount: number;
   performedCount = 0;
   /** A run that failed in a worker, but passed when the main thread repeated it. */
-  private unrepeatedRunNumber: number | null = null;
+  unrepeatedRunNumber: number | null = null;
   private readonly shard: Shard;
   private pool: WorkerPool | null = null;
   private isClosed = false;
@@ -94,23 +93,6 @@ export class SimulatedRuns {
     this.isClosed = true;
     await this.pool?.close();
     this.pool = null;
-  }
-
-  /** Keeps the report from passing if a failure was seen that only a worker could reproduce. */
-  withUnrepeatedFailure(report: ClusterReport): ClusterReport {
-    if (this.unrepeatedRunNumber === null || report.findings.length > 0) return report;
-    const { tooLittleEvidence: _, ...otherFields } = report;
-    return {
-      ...otherFields,
-      verdict: 'inconclusive',
-      summary:
-        `simulated run ${this.unrepeatedRunNumber} failed in a worker thread but passed when ` +
-        'repeated, so the nodes are not deterministic',
-      next: [
-        'Test again with --threads 1.',
-        'Keep no state outside the nodes, and use neither the clock nor unseeded random numbers.',
-      ],
-    };
   }
 
   private startPoolIfUseful(): WorkerPool | null {

@@ -173,12 +173,10 @@ export class FailureTriage {
     // Shrinking a simulated run is faster than an impact search with all of its ballots.
     if (isSimulated && hasTime) await this.shrinkAndExamine(candidate);
     if (this.hasFoundUnsafe) return;
-    const impact =
-      hasTime && this.stateFor(candidate).impactQuota.claim(candidate.run)
-        ? this.searchImpactQuickly(candidate).verdict
-        : 'inconclusive';
-    if (impact === 'unsafe') return this.reportFailure(candidate);
-    if (impact === 'inconclusive')
+    const isSearched = hasTime && this.stateFor(candidate).impactQuota.claim(candidate.run);
+    const verdict = isSearched ? this.searchImpactQuickly(candidate).verdict : undefined;
+    if (verdict === 'unsafe') return this.reportFailure(candidate);
+    if (verdict === undefined || verdict === 'inconclusive')
       this.inconclusiveRun = pickShorter(this.inconclusiveRun, candidate);
     else this.harmlessRun = pickShorter(this.harmlessRun, candidate);
     if (isSimulated) this.judgingSecondsLeft -= (performance.now() - startMs) / 1000;

@@ -10,7 +10,7 @@ import { ClusterHarness } from '../cluster/harness.js';
 import type { ClusterOptions } from '../cluster/options.js';
 import { CLUSTER_DEFAULTS, clientValueAt } from '../cluster/options.js';
 import { runLivenessPhase } from '../cluster/liveness-phase.js';
-import { asUndeclaredRegisterReport } from '../roles/register.js';
+import { explainUndeclaredRegister } from '../roles/register.js';
 import type { ClusterReport } from './report.js';
 
 /**
@@ -66,7 +66,7 @@ export async function retestClusterIfRegister(
   const registerHosts = asRegisterHosts(hosts);
   const harness = new ClusterHarness(registerHosts, disks, { ...CLUSTER_DEFAULTS, ...options });
   if (!(await behavesLikeRegister(harness)) || (await decidesAlone(harness))) return report;
-  return asUndeclaredRegisterReport(
+  return explainUndeclaredRegister(
     await runSuite(registerHosts),
     ({ findings }) => findings.length === 0,
   );

@@ -6,7 +6,7 @@ import {
 } from '../../../conformance/subjects/logs/acceptor.js';
 import { check } from '../../check/testing/harness.js';
 import { openAcceptorSubject } from '../acceptor/acceptor.js';
-import type { AcceptorModule, AcceptorReport, NamedInputs } from '../drive.js';
+import type { AcceptorModule, NamedInputs } from '../drive.js';
 import {
   SUITE_DEFAULTS,
   driveModule,
@@ -16,35 +16,24 @@ import {
 } from '../drive.js';
 import { createNameOnlyDisks } from '../adapter/temp-folder.js';
 import { LocalConnection } from '../module/module.js';
-import { runLongLogs, withLongLogs } from './long-logs.js';
+import type { LongLogResults } from './long-logs.js';
+import { runLongLogs } from './long-logs.js';
 
-const BASE_REPORT = {
-  verdict: 'conforms',
-  summary: '',
-  bounds: {},
-  rules: [],
-  others: [],
-  notChecked: [],
-} as unknown as AcceptorReport;
-
-const testLongLogs = async (module: AcceptorModule): Promise<AcceptorReport> =>
-  withLongLogs(
-    BASE_REPORT,
-    await runLongLogs(
-      await openAcceptorSubject(
-        new LocalConnection(module, 'log'),
-        createNameOnlyDisks(),
-        SUITE_DEFAULTS,
-      ),
+const testLongLogs = async (module: AcceptorModule): Promise<LongLogResults> =>
+  runLongLogs(
+    await openAcceptorSubject(
+      new LocalConnection(module, 'log'),
+      createNameOnlyDisks(),
       SUITE_DEFAULTS,
     ),
+    SUITE_DEFAULTS,
   );
 
 describe('long replicated logs', () => {
   it.each(CORRECT_LOG_BEHAVIOURS)('an acceptor that %s conforms', async (variant) => {
     expect(await testLongLogs(logAcceptorThat(variant))).toMatchObject({
-      verdict: 'conforms',
-      bounds: { logs: { slots: 40 } },
+      failure: undefined,
+      testedBounds: { slots: 40 },
       notChecked: [],
     });
   });
@@ -52,13 +41,13 @@ describe('long replicated logs', () => {
   it.each(FAULTY_LOG_BEHAVIOURS)(
     'an acceptor that %s is unsafe, as --inputs and the trace checker confirm',
     async (variant) => {
-      const { verdict, symptom, consequence } = await testLongLogs(logAcceptorThat(variant));
-      expect(verdict).toBe('unsafe');
+      const { symptom, consequence } = (await testLongLogs(logAcceptorThat(variant))).failure!;
+      expect(consequence).toBeDefined();
       expect(
         await driveModuleOnce(
           logAcceptorThat(variant),
           variant,
-          parseInputs(symptom!.inputs.join('; ')) as NamedInputs,
+          parseInputs(symptom.inputs.join('; ')) as NamedInputs,
         ),
       ).toMatchObject({ breaksSafety: true });
       const [header, ...events] = consequence!.trace;
@@ -78,7 +67,7 @@ describe('long replicated logs', () => {
     expect(
       await testLongLogs({ ...module, capabilities: { ...module.capabilities, gaps: false } }),
     ).toMatchObject({
-      verdict: 'conforms',
+      failure: undefined,
       notChecked: [expect.stringContaining('declare caps.gaps')],
     });
   });
@@ -87,13 +76,13 @@ describe('long replicated logs', () => {
     const deliver = (message: object): undefined => {
       if ('from' in message && Number(message.from) > 8) throw new Error('the log is full');
     };
-    const { verdict, notChecked } = await testLongLogs({
+    const { failure, notChecked } = await testLongLogs({
       profiles: ['multi'],
       capabilities: { from: true },
       createAcceptor: () => ({ deliver }),
     });
-    expect([verdict, notChecked.at(-1)]).toEqual([
-      'conforms',
+    expect([failure, notChecked.at(-1)]).toEqual([
+      undefined,
       expect.stringMatching(/^replicated logs of 40 slots: .*the log is full/),
     ]);
   });

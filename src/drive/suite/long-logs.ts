@@ -6,7 +6,6 @@
  * whether it can lead to disagreement.
  */
 import { distinct, referenceLearner } from '../../../model/learner.js';
-import { ruleNamed } from '../../../model/rules/rules.js';
 import { namesIn } from '../../../model/slots.js';
 import type { Synod } from '../../../model/synod.js';
 import { initialCluster } from '../../../model/synod.js';
@@ -28,8 +27,7 @@ import {
 } from '../acceptor/format.js';
 import { DriverError } from '../adapter/error.js';
 import { defaultNaming } from '../module/tokens.js';
-import type { AcceptorReport, Consequence, RuleResult } from './acceptor-report.js';
-import { adviceFor } from './advice.js';
+import type { AcceptorReport, Consequence } from './acceptor-report.js';
 import type { SuiteOptions } from './findings.js';
 import type { LogMove } from './log-schedules.js';
 import {
@@ -54,7 +52,7 @@ const MAX_ANALYZED_VIOLATIONS = { total: 40, perKind: 2 };
  */
 const SCHEDULE_FACTOR_AFTER_VIOLATION = 4;
 
-interface LongLogFailure {
+export interface LongLogFailure {
   readonly slots: number;
   readonly symptom: ViolationCase;
   readonly consequence: Consequence | undefined;
@@ -129,25 +127,6 @@ export async function runLongLogs(
  */
 const violationKind = ({ ruleViolation }: LogViolation): string =>
   ruleViolation.numbers.replace(/ in slot \d+/g, '');
-
-/**
- * Adds the results of the tests on long replicated logs to a report. If those tests found a
- * violation with a worse verdict, that verdict replaces the report's.
- */
-export function withLongLogs(
-  report: AcceptorReport,
-  { testedBounds, notChecked, failure }: LongLogResults,
-): AcceptorReport {
-  const extendedReport = {
-    ...report,
-    bounds: { ...report.bounds, ...(testedBounds.count > 0 && { logs: testedBounds }) },
-    notChecked: [...report.notChecked, ...notChecked],
-  };
-  return failure === undefined ||
-    (failure.consequence === undefined && report.verdict !== 'conforms')
-    ? extendedReport
-    : reportWithFailure(extendedReport, failure);
-}
 
 const CAPABILITY_DESCRIPTIONS = {
   decided: 'decision notifications',
@@ -294,47 +273,11 @@ function toViolationCase(
   };
 }
 
-function reportWithFailure(
-  { proof: _, ...report }: AcceptorReport,
-  { slots, symptom, consequence }: LongLogFailure,
-): AcceptorReport {
-  const { rule: id } = symptom;
-  const verdict = consequence === undefined ? 'deviates' : 'unsafe';
-  const previousResult = report.rules.find((rule) => rule.id === id);
-  const violatedResult: RuleResult = {
-    id,
-    severity: ruleNamed(id).severity,
-    result: 'broken',
-    exercised: (previousResult?.exercised ?? 0) + 1,
-    broken: (previousResult?.broken ?? 0) + 1,
-  };
-  return {
-    ...report,
-    slots,
-    verdict,
-    symptom,
-    ...(consequence && { consequence }),
-    summary:
-      consequence === undefined
-        ? `the acceptor violates a rule in a replicated log of ${slots} slots; no ` +
-          'tested run chooses two values as a result, but other runs might'
-        : 'a cluster with this acceptor can ' +
-          (consequence.property === 'Validity'
-            ? 'decide a value that nobody proposed'
-            : 'choose or decide two values in a slot'),
-    besides: {
-      slots: report.slots ?? 1,
-      verdict: report.verdict,
-      summary: report.summary,
-      learnedStates: report.bounds.learnedStates,
-    },
-    others: [...(report.symptom ? [report.symptom] : []), ...report.others].filter(
-      ({ rule }) => rule !== id,
-    ),
-    rules:
-      previousResult === undefined
-        ? [...report.rules, violatedResult]
-        : report.rules.map((rule) => (rule === previousResult ? violatedResult : rule)),
-    next: adviceFor(verdict, true, [id], []),
-  };
-}
+export const summarizeLongLogFailure = ({ slots, consequence }: LongLogFailure): string =>
+  consequence === undefined
+    ? `the acceptor violates a rule in a replicated log of ${slots} slots; no ` +
+      'tested run chooses two values as a result, but other runs might'
+    : 'a cluster with this acceptor can ' +
+      (consequence.property === 'Validity'
+        ? 'decide a value that nobody proposed'
+        : 'choose or decide two values in a slot');

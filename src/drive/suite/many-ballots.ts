@@ -17,7 +17,7 @@ import { isSafetyRule, reviewObservations } from '../acceptor/review.js';
 import { SequenceRunner } from '../acceptor/runner.js';
 import { findViolatingPrefix, runWalks } from '../learn/random-walks.js';
 import { defaultNaming } from '../module/tokens.js';
-import { acceptorVerdict } from './verdict.js';
+import { acceptorVerdict } from './evidence.js';
 import type { SuiteFindings, SuiteOptions } from './findings.js';
 import { BALLOTS_TO_LOSE_VALUE, RISING_BALLOT_TESTS } from './findings.js';
 

@@ -19,7 +19,7 @@ import type { TokenNaming } from '../module/tokens.js';
 import { generateCompleteSuite } from '../learn/complete-suite.js';
 import type { Hypothesis } from '../learn/hypothesis.js';
 import { runMachine } from '../learn/hypothesis.js';
-import { acceptorVerdict } from './verdict.js';
+import { acceptorVerdict } from './evidence.js';
 import type { SuiteFindings, RenamingResult } from './findings.js';
 import type { AcceptorStudy } from './study.js';
 import { OBSERVATIONS_ONLY } from './study.js';

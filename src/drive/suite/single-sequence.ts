@@ -27,6 +27,8 @@ import type { AcceptorAnswer, AcceptorSubject } from '../acceptor/acceptor.js';
 import { formatAcceptorStep } from '../acceptor/format.js';
 import { formatDetail, formatHeadline } from '../../report/text/drive-layout.js';
 import { toPrintable } from '../../trace/parse/show.js';
+import type { Impact } from '../verdict.js';
+import { verdictRowFor } from '../verdict.js';
 import { ruleSentence } from './report-text.js';
 
 /** The outcome of one input. */
@@ -46,7 +48,7 @@ export interface CaseReport {
    * acceptor is in fact unsafe, because the verdict `unsafe` requires a counterexample in a whole
    * cluster.
    */
-  readonly verdict: Exclude<Verdict, 'unsafe'>;
+  readonly verdict: Verdict;
   /** True if the acceptor violates a rule that agreement may depend on. */
   readonly breaksSafety: boolean;
   readonly steps: readonly CaseStep[];
@@ -116,10 +118,17 @@ export async function runInputs(
     rules.length > 0 && !rules.some(isSafetyRule)
       ? await findFollowUpViolation(subject, inputs)
       : undefined;
+  const { name, verdict } = verdictRowFor({
+    impacts: violatedRules(followUpViolation ? [...steps, followUpViolation] : steps).map(
+      (rule): Impact => (isSafetyRule(rule) ? 'not-searched' : 'harmless'),
+    ),
+    gaps: [],
+    tested: wasDelivered || rules.length > 0,
+  });
   return {
     ...{ format: 'paxcheck-drive-case', version: 1, implementation: subject.implementation },
-    verdict: rules.length > 0 ? 'deviates' : wasDelivered ? 'conforms' : 'inconclusive',
-    breaksSafety: followUpViolation !== undefined || rules.some(isSafetyRule),
+    verdict,
+    breaksSafety: name === 'single-sequence',
     steps,
     ...(followUpViolation && { next: followUpViolation }),
   };

@@ -67,6 +67,17 @@ describe('merging the shards of a cluster search', () => {
     expect([false, true].map((strict) => exitCodeForMergedDrive(merged, strict))).toEqual([0, 1]);
   });
 
+  it('fails on a violation of unknown impact only with --strict', () => {
+    const merged = merge(
+      job('1/1', { verdict: 'inconclusive', findings: [{ rule: 'promise-kept' }] }),
+    );
+    expect([false, true].map((strict) => exitCodeForMergedDrive(merged, strict))).toEqual([2, 1]);
+  });
+
+  it('reports a deviation after too few runs, as a single job does', () => {
+    expect(merge(job('1/1', { verdict: 'deviates', cutShort: true })).verdict).toBe('deviates');
+  });
+
   it.each(['shard', 'verdict', 'reached'])('rejects a report without %s', (field) => {
     expect(() => job('1/1', { [field]: undefined })).toThrow(field);
   });

@@ -1,10 +1,17 @@
 /** Combines the shards of a cluster search into one result. */
 import type { Verdict } from '../../../../model/rules/rules.js';
-import { VERDICTS, worstVerdict } from '../../../../model/rules/rules.js';
+import { VERDICTS } from '../../../../model/rules/rules.js';
 import { count, plural } from '../../../base/base.js';
 import { missingShards } from '../../../base/shard.js';
 import type { ClusterCoverage, ClusterReport } from '../../../drive/drive.js';
-import { NO_COVERAGE, mergeCoverage, missingEvidence } from '../../../drive/drive.js';
+import {
+  NO_COVERAGE,
+  decideVerdict,
+  impactsBehind,
+  mergeCoverage,
+  missingEvidence,
+  ruleResultOf,
+} from '../../../drive/drive.js';
 import { formatImplementation } from '../../../report/text/lines.js';
 import type { FailedJob, ShardResult } from './drive-lines.js';
 
@@ -98,8 +105,7 @@ function mergeRules(reports: readonly ClusterReport[]): ClusterReport['rules'] {
     const earlier = ruleById.get(rule.id);
     const exercised = rule.exercised + (earlier?.exercised ?? 0);
     const isBroken = rule.result === 'broken' || earlier?.result === 'broken';
-    const result = isBroken ? 'broken' : exercised > 0 ? 'kept' : 'not tested';
-    ruleById.set(rule.id, { ...rule, exercised, result });
+    ruleById.set(rule.id, ruleResultOf(rule, exercised, isBroken));
   }
   return [...ruleById.values()];
 }
@@ -122,23 +128,26 @@ export function mergeDriveJobs(
   ];
   const reached = reports.reduce((sum, report) => mergeCoverage(sum, report.reached), NO_COVERAGE);
   const wasCutShort = reports.some(({ cutShort }) => cutShort === true);
-  const doubt =
-    incomplete.length > 0 ? 'the results are incomplete' : missingEvidence(reached, wasCutShort);
-  const verdict = worstVerdict([
-    ...results.map(verdictOf),
-    doubt === null ? 'conforms' : 'inconclusive',
-  ]);
+  const gaps = incomplete.length > 0 ? ['the results are incomplete'] : [];
+  const shortfall = missingEvidence(reached, wasCutShort);
+  const tested = reports.some((report) => report.tested);
+  const verdict = decideVerdict({
+    impacts: results.map(verdictOf).flatMap(impactsBehind),
+    gaps,
+    tested,
+    hasTooFewRuns: shortfall !== null,
+  });
   const decisiveResult = results.find((result) => verdictOf(result) === verdict);
   return {
     format: 'paxcheck-drive-merge',
     version: 1,
     implementation: reports[0]?.implementation ?? null,
     verdict,
-    tested: reports.some(({ tested }) => tested),
+    tested,
     summary:
       verdict === 'conforms'
         ? `no violations in ${plural(results.length, 'shard')} with ${plural(reached.simulatedRuns, 'simulated run')}`
-        : (decisiveResult?.report.summary ?? doubt!),
+        : (decisiveResult?.report.summary ?? gaps[0] ?? shortfall ?? 'nothing was tested'),
     complete: incomplete.length === 0,
     incomplete,
     missing: missing.names,

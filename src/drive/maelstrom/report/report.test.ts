@@ -130,8 +130,6 @@ describe('the text report', () => {
   it('reports a violation in the trace events, and does not claim that only the history was judged', () => {
     const rule = 'promise-kept';
     const report = reportOf({
-      verdict: 'unsafe',
-      exitCode: 1,
       traces: {
         events: 12,
         verdicts: { conforms: 0, deviates: 0, inconclusive: 0, unsafe: 1 },
@@ -160,7 +158,7 @@ describe('the text report', () => {
 });
 
 it('a run without a success is not tested, and keeps no rule', () => {
-  const report = reportOf({ verdict: 'inconclusive', exitCode: 5, counts: countsOf(0, 0, 40) });
+  const report = reportOf({ tested: false, counts: countsOf(0, 0, 40) });
   expect(textOf(report)).toMatch(/^INCONCLUSIVE .*no operation succeeded/);
   expect(maelstromSubjectReport(report)).toMatchObject({
     tested: false,

@@ -1,28 +1,39 @@
 /** Turns the result of a Maelstrom test into the report that `--json` prints. */
+import type { Verdict } from '../../../../model/rules/rules.js';
 import { count, plural } from '../../../base/base.js';
+import type { CommonReport } from '../../common-report.js';
+import { composeCommonReport } from '../../common-report.js';
+import type { SuiteEvidence } from '../../verdict.js';
+import { impactsBehind } from '../../verdict.js';
 import type { MaelstromResult } from '../types.js';
 import { explainViolation } from './explain.js';
 
-export interface MaelstromReport extends Omit<MaelstromResult, 'subject' | 'exitCode'> {
-  readonly format: 'paxcheck-drive';
-  readonly version: 1;
-  readonly role: 'maelstrom';
-  readonly implementation: { readonly name: string };
-  /** False if the operations that succeeded prove nothing. */
-  readonly tested: boolean;
-  readonly summary: string;
+export interface MaelstromReport
+  extends CommonReport<'maelstrom'>, Omit<MaelstromResult, 'subject'> {
   readonly files: MaelstromResult['files'] & { readonly report: string };
 }
 
-const NOTHING_TESTED_EXIT_CODE = 5;
+const maelstromEvidence = ({
+  violation,
+  traces,
+  gaps,
+  tested,
+}: MaelstromResult): SuiteEvidence => ({
+  impacts: [
+    ...(violation === null ? [] : (['counterexample'] as const)),
+    ...(traces?.violation === undefined ? [] : impactsBehind(traces.violation.verdict)),
+  ],
+  gaps,
+  tested,
+});
 
-function summarize(result: MaelstromResult): string {
-  const { violation, traces, verdict, exitCode, counts, keysChecked } = result;
+function summarize(result: MaelstromResult, verdict: Verdict): string {
+  const { violation, traces, tested, counts, keysChecked } = result;
   if (violation !== null)
     return `key ${violation.key} is not linearizable: ${explainViolation(violation).symptom}`;
   if (traces?.violation !== undefined)
     return `the trace events on stderr violate ${traces.violation.rule}`;
-  if (exitCode === NOTHING_TESTED_EXIT_CODE)
+  if (!tested)
     return counts.succeeded === 0
       ? 'nothing was tested, because no operation succeeded'
       : 'nothing was tested, because the operations that succeeded prove nothing';
@@ -39,14 +50,11 @@ export function composeMaelstromReport(
   name: string,
   reportFile: string,
 ): MaelstromReport {
-  const { subject: role, exitCode, files, ...details } = result;
+  const { subject: role, files, ...details } = result;
   return {
-    format: 'paxcheck-drive',
-    version: 1,
-    role,
-    implementation: { name },
-    tested: exitCode !== NOTHING_TESTED_EXIT_CODE,
-    summary: summarize(result),
+    ...composeCommonReport(role, { name }, maelstromEvidence(result), (verdict) =>
+      summarize(result, verdict),
+    ),
     ...details,
     files: { ...files, report: reportFile },
   };

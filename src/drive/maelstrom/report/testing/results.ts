@@ -80,8 +80,7 @@ export function reportOf(
     subject: 'maelstrom',
     command: ['python3', 'my node.py'],
     seed: 3,
-    verdict: 'conforms',
-    exitCode: 0,
+    tested: true,
     gaps: [],
     caveats: [],
     durationMs: 5000,
@@ -111,4 +110,4 @@ export function reportOf(
 }
 
 export const unsafeReportOf = (violation: MaelstromViolation): MaelstromReport =>
-  reportOf({ verdict: 'unsafe', exitCode: 1, violation });
+  reportOf({ violation });

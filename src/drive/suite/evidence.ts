@@ -1,43 +1,59 @@
-/** Computes the verdict on an acceptor and its one-sentence summary. */
+/** Extracts the evidence for a verdict from the acceptor suite's findings, and summarizes it. */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import { findSafetyViolation } from '../acceptor/impact.js';
+import { isSafetyRule } from '../acceptor/review.js';
+import type { Impact, SuiteEvidence } from '../verdict.js';
+import { decideVerdict } from '../verdict.js';
 import type { SuiteFindings } from './findings.js';
 import { BALLOTS_TO_LOSE_VALUE } from './findings.js';
-import { isSafetyRule } from '../acceptor/review.js';
 
-/**
- * Returns the verdict. An otherwise conforming acceptor deviates if it rejects all ballots above a
- * small limit, because its cluster would stop deciding there.
- */
-export function acceptorVerdict(findings: SuiteFindings): Verdict {
-  const verdict = verdictWithinBounds(findings);
-  // The verdict is inconclusive if a long sequence violates a safety rule but uses more ballots
-  // than the model checker can explore.
-  if (verdict !== 'unsafe' && findings.risingBallotCase) return 'inconclusive';
-  return verdict === 'conforms' && (findings.renaming?.unsupportedSmallBallots.length ?? 0) > 0
-    ? 'deviates'
-    : verdict;
-}
+export const acceptorEvidence = (findings: SuiteFindings): SuiteEvidence => ({
+  impacts: listImpacts(findings),
+  gaps: listGaps(findings),
+  tested: findings.study.review.promiseCount + findings.study.review.voteCount > 0,
+});
 
-function verdictWithinBounds({ study, cases, cluster, replay, options }: SuiteFindings): Verdict {
-  const { exploration } = cluster ?? {};
+export const acceptorVerdict = (findings: SuiteFindings): Verdict =>
+  decideVerdict(acceptorEvidence(findings));
+
+const hasDeviation = ({ cases, cluster }: SuiteFindings): boolean =>
+  cases.length > 0 || cluster?.exploration.properties.some(({ holds }) => holds === false) === true;
+
+function listImpacts(findings: SuiteFindings): Impact[] {
+  const { cluster, replay, risingBallotCase, renaming } = findings;
   if (cluster !== null && findSafetyViolation(cluster) !== null)
-    return replay?.confirmed === false ? 'inconclusive' : 'unsafe';
-  if (study.machine === null || exploration === undefined) return 'inconclusive';
-  const hasDeviation =
-    cases.length > 0 || exploration.properties.some(({ holds }) => holds === false);
-  // If the learned state machine satisfies every safety rule, agreement holds even if model
-  // checking did not finish. A multi-slot test can then pass, because progress was already checked
-  // in the single-slot test.
-  if (exploration.complete || isSafeAtAnyLength(study.machineCheck) === true)
-    return hasDeviation
-      ? 'deviates'
-      : exploration.complete || options.slots !== undefined
-        ? 'conforms'
-        : 'inconclusive';
-  return 'inconclusive';
+    return [replay?.confirmed === false ? 'unknown' : 'counterexample'];
+  // The long sequence uses more ballots than the model checker can explore.
+  if (risingBallotCase) return ['unknown'];
+  // A cluster stops deciding if its acceptors reject all ballots above a small limit.
+  const rejectsSmallBallots = (renaming?.unsupportedSmallBallots.length ?? 0) > 0;
+  return hasDeviation(findings) || rejectsSmallBallots ? ['harmless'] : [];
 }
+
+function listGaps(findings: SuiteFindings): string[] {
+  const { study, cluster, options } = findings;
+  // If the learned state machine satisfies every safety rule, agreement holds even if model
+  // checking did not finish. Progress then remains open, unless a deviation is already known or the
+  // single-slot test has checked it.
+  const isSettled =
+    cluster?.exploration.complete === true ||
+    (isSafeAtAnyLength(study.machineCheck) === true &&
+      (hasDeviation(findings) || options.slots !== undefined));
+  return study.machine !== null && cluster !== null && isSettled ? [] : [describeLimit(findings)];
+}
+
+const describeLimit = ({ study, options }: SuiteFindings): string =>
+  study.failure === undefined
+    ? `model checking with ${describeBounds(options)} stopped at the limit of ` +
+      `${options.maxStates} states; raise --max-states`
+    : `no state machine was learned: ${study.failure}`;
+
+const describeBounds = ({ acceptors, ballots, slots, values }: SuiteFindings['options']): string =>
+  `${acceptors} acceptors, ${ballots} ballots` +
+  (slots === undefined
+    ? ` and ${plural(values, 'value')}`
+    : `, ${slots} slots and ${plural(values / slots, 'value')} per slot`);
 
 export function isSafeAtAnyLength(check: SuiteFindings['study']['machineCheck']): boolean | null {
   if (check === null) return null;
@@ -51,19 +67,11 @@ const safetyFailurePhrases = (
 ): readonly [failureInfinitive: string, failureThirdPerson: string] =>
   isRegister ? ['lose an update', 'loses an update'] : ['choose two values', 'chooses two values'];
 
-export function summarizeVerdict(
-  findings: SuiteFindings,
-  verdict: Verdict,
-  wasTested: boolean,
-): string {
+export function summarizeVerdict(findings: SuiteFindings, verdict: Verdict): string {
   const { subject, study, cases, cluster, options, replay, renaming } = findings;
   const [failureInfinitive, failureThirdPerson] = safetyFailurePhrases(subject.isRegister);
-  const values = options.values / (options.slots ?? 1);
-  const boundsText =
-    `${options.acceptors} acceptors, ${options.ballots} ` +
-    `ballots${options.slots === undefined ? '' : `, ${options.slots} slots`} and ` +
-    `${plural(values, 'value')}${options.slots === undefined ? '' : ' per slot'}`;
-  if (!wasTested)
+  const boundsText = describeBounds(options);
+  if (!acceptorEvidence(findings).tested && verdict === 'inconclusive')
     return `nothing was tested: ${study.failure ?? 'the acceptor never promised or voted'}`;
   switch (verdict) {
     case 'unsafe':
@@ -71,7 +79,7 @@ export function summarizeVerdict(
         ? 'a cluster with this acceptor can choose a value that nobody proposed'
         : `a cluster with this acceptor can ${failureInfinitive}`;
     case 'deviates':
-      if (verdictWithinBounds(findings) === 'conforms')
+      if (!hasDeviation(findings))
         return (
           'the acceptor violates no rule, but does not support all of ' +
           `${renaming!.lowestUnsupportedBallots!}, so a cluster would stop deciding at those ` +
@@ -112,9 +120,6 @@ export function summarizeVerdict(
           'the implementation did not reproduce that run; the machine is ' +
           'inaccurate or the acceptor is nondeterministic'
         );
-      return study.failure === undefined
-        ? `model checking with ${boundsText} stopped at the limit of ` +
-            `${options.maxStates} states; raise --max-states`
-        : `no state machine was learned: ${study.failure}`;
+      return describeLimit(findings);
   }
 }
