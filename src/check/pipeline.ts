@@ -14,7 +14,7 @@ import { provenanceOf } from '../trace/provenance.js';
 import type { Trace } from '../trace/trace.js';
 import { positionInTrace } from '../trace/trace.js';
 import { withCompleteLogging } from '../trace/wire/fields.js';
-import { isWholeLog, traceProfileOf } from '../trace/wire/profiles.js';
+import { traceProfileOf } from '../trace/wire/profiles.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type {
   CheckContext,
@@ -31,7 +31,6 @@ import { BlindSpots } from './evidence/blind-spots.js';
 import type { Trust } from './evidence/types.js';
 import { checkProfileOf } from './profiles/profiles.js';
 import { decideVerdict } from './verdict.js';
-import { withSlotlessClientRules } from './clients/slotless.js';
 
 export type { CheckOptions, CheckResult } from './types/result.js';
 
@@ -147,16 +146,15 @@ function checkNodeTracesWith(
   }));
   surveyNodeTraces(traces, context.blindSpots);
   const analysis = profile.analyzeNodeTraces(traces, context);
+  const loggedTrace = (): Trace => profile.orderedTraceOf(analysis, context.header);
   if (orderConsumer !== undefined) {
-    const orderedTrace = profile.orderedTraceOf(analysis, context.header);
+    const orderedTrace = loggedTrace();
     orderConsumer.begin(orderedTrace.header);
     for (const { event, line } of orderedTrace.events)
       orderConsumer.event(event, positionInTrace(orderedTrace, line));
   }
-  // The whole-log checker applies the client rules itself, because it knows the entries' positions.
-  if (isWholeLog(context.header)) return decideVerdict(analysis, context.blindSpots);
-  const loggedTrace = (): Trace => profile.orderedTraceOf(analysis, context.header);
-  return decideVerdict(withSlotlessClientRules(analysis, loggedTrace, context), context.blindSpots);
+  const fullAnalysis = profile.withClientRules?.(analysis, loggedTrace, context) ?? analysis;
+  return decideVerdict(fullAnalysis, context.blindSpots);
 }
 
 function surveyNodeTraces(traces: readonly Trace[], blindSpots: BlindSpots): void {

@@ -6,7 +6,7 @@ import type { Verdict } from '../../model/rules/rules.js';
 import { historyProvenanceOf } from '../trace/provenance.js';
 import type { Trace } from '../trace/trace.js';
 import type { Analysis, UnresolvedFinding } from './types/analysis.js';
-import { isExcused } from './types/analysis.js';
+import { impactOf, isExcused } from './types/analysis.js';
 import type { CheckResult } from './types/result.js';
 import type { BlindSpots } from './evidence/blind-spots.js';
 import type {
@@ -18,11 +18,12 @@ import type {
 import { unknownKindsIn } from './evidence/passed-over.js';
 import { withUntestedRules } from './untested.js';
 
-function verdictOf({ first, impact, tested }: Analysis, gaps: readonly EvidenceGap[]): Verdict {
+function verdictOf(analysis: Analysis, gaps: readonly EvidenceGap[]): Verdict {
+  const impact = impactOf(analysis);
   if (impact === 'counterexample') return 'unsafe';
   if (impact === 'unknown' || gaps.length > 0) return 'inconclusive';
-  if (first !== undefined) return 'deviates';
-  return tested ? 'conforms' : 'inconclusive';
+  if (analysis.first !== undefined) return 'deviates';
+  return analysis.tested ? 'conforms' : 'inconclusive';
 }
 
 /** Returns true if a result is `inconclusive` only because the trace exercised no safety rule. */
@@ -32,7 +33,6 @@ export const isUntested = ({ verdict, tested, first, evidence }: CheckResult): b
 export function decideVerdict(rawAnalysis: Analysis, blindSpots: BlindSpots): CheckResult {
   const analysis = withUntestedRules(withViolationsExercised(rawAnalysis), blindSpots);
   const {
-    impact: _impact,
     unresolved: unresolvedFindings,
     extent,
     gaps: _gaps,

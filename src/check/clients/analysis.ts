@@ -54,7 +54,6 @@ export function withClientRules(
   return {
     ...result,
     trace: citingTrace,
-    impact: 'counterexample',
     tested: true,
     findings,
     first: findings.find(isSafetyFinding),

@@ -185,7 +185,8 @@ export type EvidenceGap =
    * `CheckResult.clocks`.
    */
   | { readonly kind: 'clock-skew' }
-
+  /** A register's next chosen value seems to lack this ballot's update, but the trace does not prove it. */
+  | { readonly kind: 'unconfirmed-loss'; readonly ballot: string }
   /** The linearizability check of client operations reached its limit. */
   | { readonly kind: 'linearizability-limit' };
 

@@ -36,3 +36,7 @@ export interface Finding {
 /** Returns true if the finding is a disagreement or may lead to one. */
 export const isSafetyFinding = ({ severity }: Pick<Finding, 'severity'>): boolean =>
   isSafetySeverity(severity);
+
+/** Returns true if the finding is definite and unsafe in itself, such as two chosen values. */
+export const isSafetyFailure = ({ severity, unresolved }: Finding): boolean =>
+  severity === 'consensus' && unresolved !== true;

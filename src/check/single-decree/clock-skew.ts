@@ -111,7 +111,6 @@ function reanalyzeInNodeOrder(result: Analysis): Analysis | undefined {
   const warnings = findings.filter(({ severity }) => severity === 'warning');
   const analysisWithoutViolations = {
     ...result,
-    impact: 'harmless' as const,
     findings: warnings,
     first: undefined,
     consequence: undefined,

@@ -23,6 +23,7 @@ import {
   dependsOnValues,
   mayHaveWrongGuess,
   UNLOGGED_PROPOSAL,
+  withoutGuessedCounterexample,
   withoutUnknownValues,
 } from './guessed-values.js';
 import { withHiddenEvents } from './hidden-events.js';
@@ -111,9 +112,9 @@ function withOpenReading(closedReading: Analysis, options: DecisionOptions): Ana
 }
 
 const withViolationsOf = (
-  { findings, first, consequence, impact }: Analysis,
+  { findings, first, consequence }: Analysis,
   analysis: Analysis,
-): Analysis => ({ ...analysis, findings, first, consequence, impact });
+): Analysis => ({ ...analysis, findings, first, consequence });
 
 function checkWithAllKindsIncomplete(trace: Trace, options: CheckOptions): Analysis {
   const loggedTrace = asLogged(trace);
@@ -137,24 +138,22 @@ const withUnknownMember = (header: TraceHeader): TraceHeader => ({
  * values are unresolved, and a counterexample has unknown impact.
  */
 function withoutGuessedViolations(analysis: Analysis, options: CheckOptions): Analysis {
-  const { trace, findings, impact } = analysis;
+  const { trace, findings } = analysis;
   if (trace.supposed?.isOpen !== true) return analysis;
-  const uncertainAnalysis: Analysis =
-    impact === 'counterexample' ? { ...analysis, impact: 'unknown' } : analysis;
-  if (!hasViolation(analysis) || !mayHaveWrongGuess(trace)) return uncertainAnalysis;
+  if (!hasViolation(analysis) || !mayHaveWrongGuess(trace))
+    return withoutGuessedCounterexample(analysis);
 
   const certainReading = checkWithAllKindsIncomplete(withoutUnknownValues(trace), options);
   if (hasViolation(certainReading)) return withViolationsOf(certainReading, analysis);
   const guessedFindings = findings.filter(dependsOnValues);
   if (findings.some((finding) => isSafetyFinding(finding) && !dependsOnValues(finding)))
-    return uncertainAnalysis;
+    return withoutGuessedCounterexample(analysis);
   const otherFindings = findings.filter((finding) => !dependsOnValues(finding));
   return {
     ...analysis,
     findings: otherFindings,
     first: otherFindings.find(({ severity }) => severity === 'deviation'),
     consequence: undefined,
-    impact: 'harmless',
     unresolved: [
       ...analysis.unresolved,
       ...guessedFindings.map((finding) => ({ finding, resolution: UNLOGGED_PROPOSAL, count: 1 })),

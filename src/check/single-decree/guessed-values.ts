@@ -2,8 +2,11 @@
 import { hasTrait } from '../../../model/rules/attributes.js';
 import type { Trace } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
+import type { UnknownImpact } from '../diagnosis/impact-search.js';
 import type { Resolution } from '../evidence/resolution.js';
 import type { Finding } from '../rules/finding.js';
+import type { Analysis } from '../types/analysis.js';
+import { hasCounterexample } from '../types/analysis.js';
 import { BallotValueGuesser } from './ballot-values.js';
 import { asLogged } from './infer-fields.js';
 import { votesOf } from './partial-events.js';
@@ -40,4 +43,29 @@ export function withoutUnknownValues(trace: Trace): Trace {
     votesOf(event).every(({ ballot }) => !unknownKeys.has(keyOf(ballot))),
   );
   return { ...loggedTrace, events };
+}
+
+const IMPACT_UNDER_GUESS: UnknownImpact = {
+  kind: 'unknown',
+  reason: 'the counterexample depends on a guess at the fields that the trace omits',
+};
+
+/** A failure that occurs under one guess at the omitted fields may not have occurred in the run. */
+export function withoutGuessedCounterexample(analysis: Analysis): Analysis {
+  if (!hasCounterexample(analysis)) return analysis;
+  const findings = analysis.findings.map((finding): Finding =>
+    finding.severity === 'consensus' ? { ...finding, severity: 'safety' } : finding,
+  );
+  const first = findings[analysis.findings.indexOf(analysis.first!)]!;
+  const { consequence } = analysis;
+  // The search for quorums that do not intersect starts before the first event.
+  const needsNoGuess =
+    consequence?.finding.rule === 'quorums-intersect' &&
+    consequence.consequence.kind === 'disagreement';
+  return {
+    ...analysis,
+    findings,
+    first,
+    consequence: needsNoGuess ? consequence : { finding: first, consequence: IMPACT_UNDER_GUESS },
+  };
 }

@@ -44,7 +44,6 @@ import type { CheckOptions } from '../types/result.js';
 import { createImpactBudget } from '../types/result.js';
 import { highestVoteAmong, translateVotes } from '../rules/symbol-table.js';
 import type { Analysis } from '../types/analysis.js';
-import { impactOfSearch } from '../types/analysis.js';
 import type { Visibility } from '../diagnosis/classify.js';
 import { anyCompleteEvent, FindingClassifier } from '../diagnosis/classify.js';
 import { allGuesses, asLogged } from './infer-fields.js';
@@ -131,7 +130,6 @@ export function withHiddenEvents(
         };
   return {
     ...analysis,
-    impact: impactOfSearch(impactResult.kind),
     findings: [...analysis.findings.filter(({ line }) => line <= finding.line), finding],
     first: finding,
     consequence: { finding, consequence: impactResult },

@@ -6,7 +6,6 @@ import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import { blockedBy } from '../../../model/guard.js';
 import type { Trace } from '../../trace/trace.js';
 import type { Analysis } from '../types/analysis.js';
-import { impactOfSearch } from '../types/analysis.js';
 import type { CheckOptions } from '../types/result.js';
 import {
   isTested,
@@ -101,10 +100,6 @@ function analysisOf(
   return {
     trace: compiledTrace.trace,
     events: compiledTrace.trace.events.length,
-    impact:
-      consensusFinding === undefined
-        ? impactOfSearch(worstImpact?.consequence.kind)
-        : 'counterexample',
     unresolved: [...resolutions].map(([finding, resolution]) => ({
       finding,
       resolution,

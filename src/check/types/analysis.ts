@@ -5,24 +5,8 @@
 import type { Resolution } from '../evidence/resolution.js';
 import type { EvidenceGap, PassedOver } from '../evidence/types.js';
 import type { Finding } from '../rules/finding.js';
-import { isSafetyFinding } from '../rules/finding.js';
+import { isSafetyFailure, isSafetyFinding } from '../rules/finding.js';
 import type { CheckResult } from './result.js';
-
-/**
- * The worst safety impact of a trace's definite violations; `harmless` if there are no violations.
- */
-export type Impact = 'harmless' | 'unknown' | 'counterexample';
-
-const IMPACTS_WORST_FIRST: readonly Impact[] = ['counterexample', 'unknown'];
-
-export const worstImpact = (impacts: readonly Impact[]): Impact =>
-  IMPACTS_WORST_FIRST.find((impact) => impacts.includes(impact)) ?? 'harmless';
-
-/** Converts the outcome of a counterexample search to a safety impact. */
-export function impactOfSearch(outcome: 'none' | 'unknown' | 'disagreement' | undefined): Impact {
-  if (outcome === 'disagreement') return 'counterexample';
-  return outcome === 'unknown' ? 'unknown' : 'harmless';
-}
 
 /** An apparent violation that may be explained by an event missing from the trace. */
 export interface UnresolvedFinding {
@@ -39,7 +23,6 @@ export interface UnresolvedFinding {
 type DerivedField = 'verdict' | 'evidence' | 'lost' | 'unlogged' | 'missed' | 'since' | 'bySize';
 
 export interface Analysis extends Omit<CheckResult, DerivedField> {
-  readonly impact: Impact;
   readonly unresolved: readonly UnresolvedFinding[];
   /**
    * The number of slots, register ballots or log entries that the trace covers (`total`), and how
@@ -59,22 +42,39 @@ export interface Analysis extends Omit<CheckResult, DerivedField> {
   readonly passedOver?: readonly PassedOver[];
 }
 
+/**
+ * Returns the worst safety impact of the definite violations, or `harmless` if there are none. The
+ * impact is never stored, so it cannot disagree with the findings and the search that a report shows.
+ */
+export function impactOf({
+  findings,
+  consequence,
+  whole,
+}: Analysis): 'harmless' | 'unknown' | 'counterexample' {
+  const searchOutcome = (consequence?.consequence ?? whole?.cost)?.kind;
+  if (searchOutcome === 'disagreement' || findings.some(isSafetyFailure)) return 'counterexample';
+  return searchOutcome === 'unknown' ? 'unknown' : 'harmless';
+}
+
+export const hasCounterexample = (analysis: Analysis): boolean =>
+  impactOf(analysis) === 'counterexample';
+
 export const isExcused = ({ resolution }: UnresolvedFinding): boolean =>
   resolution.excuse !== undefined;
 
 /**
  * Returns true if the analysis found no violation, and the trace is sufficient evidence for a pass.
  */
-export const isClean = ({ first, impact, gaps, unresolved }: Analysis): boolean =>
-  first === undefined && impact === 'harmless' && gaps.length === 0 && unresolved.every(isExcused);
+export const isClean = ({ first, gaps, unresolved }: Analysis): boolean =>
+  first === undefined && gaps.length === 0 && unresolved.every(isExcused);
 
 /**
  * If the analysis has a counterexample, reports its probable cause: the first of the `candidates`
  * that precedes the violation, and could not be confirmed because events may be unlogged.
  */
 export function withProbableCause(analysis: Analysis, candidates = analysis.unresolved): Analysis {
-  const { impact, first } = analysis;
-  if (impact !== 'counterexample' || first === undefined) return analysis;
+  const { first } = analysis;
+  if (!hasCounterexample(analysis) || first === undefined) return analysis;
   const unresolvedCause = candidates.find(
     ({ finding, resolution }) =>
       resolution.excuse === undefined && isSafetyFinding(finding) && finding.line <= first.line,

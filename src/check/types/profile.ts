@@ -106,6 +106,15 @@ export interface CheckProfile {
    */
   orderedTraceOf(analysis: Analysis, header: TraceHeader): Trace;
   /**
+   * Adds the rules on clients to an `analyzeNodeTraces` result, whose events `loggedTrace` returns.
+   * Absent if the result already covers those rules.
+   */
+  readonly withClientRules?: (
+    analysis: Analysis,
+    loggedTrace: () => Trace,
+    context: CheckContext,
+  ) => Analysis;
+  /**
    * Replaces `analyzeNodeTraces` and `orderedTraceOf` for families that merge per-node logs while
    * reading them. If the family can also join them in memory, logs that are in memory are joined.
    */

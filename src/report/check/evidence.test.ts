@@ -102,6 +102,7 @@ const GAPS = Object.values({
   'no-valid-order': { kind: 'no-valid-order' },
   'clock-skew': { kind: 'clock-skew' },
 
+  'unconfirmed-loss': { kind: 'unconfirmed-loss', ballot: '2' },
   'linearizability-limit': { kind: 'linearizability-limit' },
 } satisfies Examples<EvidenceGap>);
 

@@ -432,6 +432,10 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
   }),
   'no-valid-order': (_, result) => noValidOrderNote(result),
   'clock-skew': (_, result) => clockSkewNote(result),
+  'unconfirmed-loss': ({ ballot }) => ({
+    text: `the update of ballot ${ballot} may have been lost, but the trace does not prove it`,
+    remedy: 'log every promise and vote with all its fields',
+  }),
   'linearizability-limit': () => ({
     text: 'the linearizability check reached its limit, because too many client operations overlap',
     remedy: `record a history with fewer concurrent or timed-out operations; or ${raiseLimitHint('linearizability-steps')}`,

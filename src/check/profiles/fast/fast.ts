@@ -4,6 +4,7 @@ import type { Trace } from '../../../trace/trace.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
 import type { Analysis } from '../../types/analysis.js';
 import type { CheckContext, CheckProfile } from '../../types/profile.js';
+import { withSlotlessClientRules } from '../../clients/slotless.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
 import { onlyDecisions } from '../../single-decree/decisions-only.js';
 import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
@@ -49,6 +50,7 @@ export const fastProfile: CheckProfile = {
     return markDecisionsOnly(analysis, context, [...parts.eventsByNode.values()].flat().length);
   },
   orderedTraceOf: ({ trace }) => asLogged(trace),
+  withClientRules: withSlotlessClientRules,
 };
 
 function analyzeTrace(trace: Trace, context: CheckContext): Analysis {

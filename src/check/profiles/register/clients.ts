@@ -65,7 +65,6 @@ export function withLinearizability(
   const findings = [...checkedAnalysis.findings, finding].sort((a, b) => a.line - b.line);
   return {
     ...checkedAnalysis,
-    impact: 'counterexample',
     findings,
     first: findings.find(isSafetyFinding),
   };

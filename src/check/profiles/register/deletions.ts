@@ -13,6 +13,7 @@ import { compileTrace } from '../../rules/compile.js';
 import type { Finding } from '../../rules/finding.js';
 import { votesOf } from '../../single-decree/partial-events.js';
 import type { Analysis } from '../../types/analysis.js';
+import { hasCounterexample } from '../../types/analysis.js';
 import { eventsInNodeOrder, inCausalOrder } from './causal-order.js';
 import type { Objection } from './deletion-replay.js';
 import { DeletionReplay, isTombstoneIn, showsNoVote } from './deletion-replay.js';
@@ -45,22 +46,19 @@ export function analyzeWithDeletions(
   if (!mayHaveDeletion(trace)) return analyze(traces);
   const deletions = new Deletions(trace, blindSpots);
   const analysis = deletions.explain(analyze(deletions.restore(traces)));
-  const relapse =
-    analysis.impact === 'counterexample' ? undefined : deletions.findRelapse(analysis);
+  const relapse = hasCounterexample(analysis) ? undefined : deletions.findRelapse(analysis);
   if (relapse === undefined) return analysis;
   // The restored tombstones outranked the older value, but the deleted ones no longer can.
   const { consequence: worst, update } = analyze(deletions.restore(traces, relapse.ballot));
   if (worst?.consequence.kind === 'disagreement')
     return {
       ...analysis,
-      impact: 'counterexample',
       consequence: { ...worst, finding: relapse.finding },
       ...(update !== undefined && { update }),
     };
   const reason = 'other acceptors have deleted the tombstone, so an older value may return';
   return {
     ...analysis,
-    impact: 'unknown',
     consequence: { finding: relapse.finding, consequence: { kind: 'unknown', reason } },
   };
 }

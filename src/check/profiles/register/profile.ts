@@ -1,5 +1,6 @@
 /** A register: one value that each ballot may change, as in CASPaxos and lightweight transactions. */
 import type { CheckContext, CheckProfile, MonitorOptions } from '../../types/profile.js';
+import { withSlotlessClientRules } from '../../clients/slotless.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
 import type { Detector } from '../multi/single-decree-monitor.js';
 import {
@@ -27,6 +28,7 @@ export const registerProfile: CheckProfile = {
     ),
   analyzeNodeTraces: analyzeRegister,
   orderedTraceOf: ({ trace }, header) => restoreRegisterTrace(trace, header),
+  withClientRules: withSlotlessClientRules,
 };
 
 /**

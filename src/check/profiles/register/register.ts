@@ -7,6 +7,7 @@
  * regardless of values. If it finds a violation or a lost update, further analyses each track one
  * update, using the two values "with" and "without" that update.
  */
+import type { UnknownImpact } from '../../diagnosis/impact-search.js';
 import { hasTrait } from '../../../../model/rules/attributes.js';
 import type { Ballot } from '../../../../model/types.js';
 import { joinParts } from '../../../trace/parts.js';
@@ -14,6 +15,7 @@ import type { Trace } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
 import type { Analysis, UnresolvedFinding } from '../../types/analysis.js';
+import { hasCounterexample } from '../../types/analysis.js';
 import type { CheckContext } from '../../types/profile.js';
 import { isTested, findUntestedRules } from '../../types/result.js';
 import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
@@ -54,6 +56,11 @@ const MAX_BALLOT_NAME_LENGTH = 16;
 const UNOBSERVABLE_OVERWRITE =
   'the leader skips phase 1 only to overwrite an update that no client can observe: it has ' +
   "reported that update's outcome as unknown, and no other ballot lies between its two ballots";
+
+const IMPACT_OF_UNKNOWN_PROMISES: UnknownImpact = {
+  kind: 'unknown',
+  reason: 'the trace does not show which promises a leader used, so it may have missed an update',
+};
 
 const abbreviate = (ballotName: string): string =>
   ballotName.length <= MAX_BALLOT_NAME_LENGTH
@@ -188,7 +195,6 @@ class RegisterRun {
     const bounds = { acceptors: acceptors.length, ballots, values: 2 };
     return {
       ...uniformAnalysis,
-      impact: 'harmless',
       consequence: {
         finding,
         consequence: { kind: 'none', bounds, reason: UNOBSERVABLE_OVERWRITE },
@@ -198,30 +204,32 @@ class RegisterRun {
     };
   }
 
-  private addSafetyImpact(uniformAnalysis: Analysis, lostBallots: readonly Ballot[]): Analysis {
-    const violation = uniformAnalysis.findings.find(isSafetyFinding);
-    if (
-      lostBallots.length === 0 &&
-      (uniformAnalysis.impact === 'counterexample' || violation === undefined)
-    )
-      return uniformAnalysis;
-    let isImpactUnknown = lostBallots.length > 0;
-    for (const update of lostBallots.length > 0
-      ? lostBallots
-      : this.updatesAtRisk(uniformAnalysis)) {
-      const updateAnalysis = this.analyzeUpdate(update);
-      if (updateAnalysis.impact === 'counterexample')
-        return {
-          ...withOlderVotes(updateAnalysis, uniformAnalysis),
-          update: this.compiledTrace.names.ballot(update),
-        };
-      // If the trace does not show which promises a leader used, the leader may have missed the
-      // update. If that would lose the update, the safety impact is unknown.
-      isImpactUnknown ||=
-        updateAnalysis.impact === 'unknown' ||
-        this.analyzeUpdate(update, true).impact === 'counterexample';
+  private addSafetyImpact(uniformAnalysis: Analysis, lostUpdate: Ballot | undefined): Analysis {
+    const nameOf = this.compiledTrace.names.ballot;
+    const withLossOf = (update: Ballot, updateAnalysis: Analysis): Analysis => ({
+      ...withOlderVotes(updateAnalysis, uniformAnalysis),
+      update: nameOf(update),
+    });
+    if (lostUpdate !== undefined) {
+      const updateAnalysis = this.analyzeUpdate(lostUpdate);
+      if (hasCounterexample(updateAnalysis)) return withLossOf(lostUpdate, updateAnalysis);
+      const gap = { kind: 'unconfirmed-loss', ballot: nameOf(lostUpdate) } as const;
+      return { ...uniformAnalysis, gaps: [...uniformAnalysis.gaps, gap] };
     }
-    return isImpactUnknown ? { ...uniformAnalysis, impact: 'unknown' } : uniformAnalysis;
+    const finding = uniformAnalysis.findings.find(isSafetyFinding);
+    if (finding === undefined || hasCounterexample(uniformAnalysis)) return uniformAnalysis;
+    let unknownImpact: UnknownImpact | undefined;
+    for (const update of this.updatesAtRisk(uniformAnalysis)) {
+      const updateAnalysis = this.analyzeUpdate(update);
+      if (hasCounterexample(updateAnalysis)) return withLossOf(update, updateAnalysis);
+      const outcome = updateAnalysis.consequence?.consequence;
+      if (outcome?.kind === 'unknown') unknownImpact ??= outcome;
+      else if (unknownImpact === undefined && hasCounterexample(this.analyzeUpdate(update, true)))
+        unknownImpact = IMPACT_OF_UNKNOWN_PROMISES;
+    }
+    return unknownImpact === undefined
+      ? uniformAnalysis
+      : { ...uniformAnalysis, consequence: { finding, consequence: unknownImpact } };
   }
 
   /**
@@ -229,7 +237,7 @@ class RegisterRun {
    * count as lost if events may be missing between its ballot and the next chosen ballot.
    */
   private lostUpdates({ trace, unresolved: earlierUnresolvedFindings }: Analysis): {
-    lost: Ballot[];
+    lost?: Ballot;
     unresolved: UnresolvedFinding[];
   } {
     const { derivesOnlyFromDecided } = this.updates;
@@ -249,10 +257,10 @@ class RegisterRun {
             this.context.blindSpots,
           )
         : undefined;
-      if (unloggedFinding === undefined) return { lost: [update], unresolved: unresolvedFindings };
+      if (unloggedFinding === undefined) return { lost: update, unresolved: unresolvedFindings };
       unresolvedFindings.push(unloggedFinding);
     }
-    return { lost: [], unresolved: unresolvedFindings };
+    return { unresolved: unresolvedFindings };
   }
 
   /**

@@ -3,8 +3,9 @@ import { hasTrait } from '../../../../model/rules/attributes.js';
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { Analysis } from '../../types/analysis.js';
-import { isClean } from '../../types/analysis.js';
+import { hasCounterexample, isClean } from '../../types/analysis.js';
 import type { CheckContext, CheckProfile } from '../../types/profile.js';
+import { withSlotlessClientRules } from '../../clients/slotless.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
 import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
 import { asLogged } from '../../single-decree/infer-fields.js';
@@ -30,6 +31,7 @@ export const synodProfile: CheckProfile = {
   analyzeNodeTraces: (traces, context) =>
     withRegisterHint(analyzeUnordered(joinParts(traces), context), context),
   orderedTraceOf: ({ trace }) => asLogged(trace),
+  withClientRules: withSlotlessClientRules,
 };
 
 /**
@@ -38,8 +40,8 @@ export const synodProfile: CheckProfile = {
  * several values. The `drive` command has its own version of this test.
  */
 function withRegisterHint(analysis: Analysis, context: CheckContext): Analysis {
-  const { trace, impact, findings } = analysis;
-  if (impact !== 'counterexample' || context.blindSpots.trust === 'harness') return analysis;
+  const { trace, findings } = analysis;
+  if (!hasCounterexample(analysis) || context.blindSpots.trust === 'harness') return analysis;
   if (
     !findings.filter(isSafetyFinding).every(({ rule }) => hasTrait(rule, 'fixed-value')) ||
     !looksLikeRegister(trace.events)

@@ -11,18 +11,13 @@ import { withMinimalCauses } from './minimal-causes.js';
 import { findImpactAt } from './impact.js';
 import { checkWholeLogEvent } from './check-event.js';
 import type { Analysis } from '../../types/analysis.js';
-import { impactOfSearch, withProbableCause } from '../../types/analysis.js';
+import { withProbableCause } from '../../types/analysis.js';
 import type { CheckContext } from '../../types/profile.js';
 import { AMNESIA_IMPACT } from '../../diagnosis/amnesia.js';
+import { IMPACT_SEVERITY } from '../../diagnosis/impact-search.js';
 import { WholeLogClassifier } from './classify.js';
 import { ServiceChecker } from './service/service-checker.js';
 import { PassedOverLines } from '../../evidence/passed-over.js';
-
-const IMPACT_RANK: Readonly<Record<WholeLogImpact['kind'], number>> = {
-  none: 0,
-  unknown: 1,
-  disagreement: 2,
-};
 
 interface FindingImpact {
   readonly finding: WholeLogFinding;
@@ -131,7 +126,8 @@ export class WholeLogChecker {
       .reduce<FindingImpact | undefined>(
         (worstSoFar, candidate) =>
           worstSoFar !== undefined &&
-          IMPACT_RANK[worstSoFar.safetyImpact.kind] >= IMPACT_RANK[candidate.safetyImpact.kind]
+          IMPACT_SEVERITY[worstSoFar.safetyImpact.kind] >=
+            IMPACT_SEVERITY[candidate.safetyImpact.kind]
             ? worstSoFar
             : candidate,
         undefined,
@@ -161,11 +157,6 @@ export class WholeLogChecker {
       tested: isAnyRuleExercised,
       exercised: ruleCoverage,
       notTested,
-
-      impact:
-        consensusViolation === undefined
-          ? impactOfSearch(worstImpact?.safetyImpact.kind)
-          : 'counterexample',
       unresolved: unresolved.map((entry) => ({
         ...entry,
         finding: toPublicFinding(entry.finding),

@@ -1,3 +1,4 @@
+import { impactOf } from '../../../types/analysis.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
@@ -82,12 +83,12 @@ describe('a slot that sees many elections', () => {
             (result) => result!.findings.find(isSafetyFinding),
           );
           expect([
-            filteredResult!.impact,
+            impactOf(filteredResult!),
             actualFinding?.line,
             actualFinding?.rule,
             actualFinding?.got,
           ]).toEqual([
-            unfilteredResult!.impact,
+            impactOf(unfilteredResult!),
             expectedFinding?.line,
             expectedFinding?.rule,
             expectedFinding?.got,

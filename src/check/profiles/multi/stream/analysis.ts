@@ -3,8 +3,8 @@
  * events with the detailed analyses of the slots that the first pass selected.
  */
 import type { Trace } from '../../../../trace/trace.js';
-import type { Analysis, Impact, UnresolvedFinding } from '../../../types/analysis.js';
-import { worstImpact } from '../../../types/analysis.js';
+import type { Analysis, UnresolvedFinding } from '../../../types/analysis.js';
+import { hasCounterexample } from '../../../types/analysis.js';
 import type { CheckContext, TraceInfo } from '../../../types/profile.js';
 import type { CheckOptions, ImpactSearchBudget, SlotCounts } from '../../../types/result.js';
 import {
@@ -21,7 +21,7 @@ import type { CausalHorizon } from '../../../evidence/horizon.js';
 import type { EvidenceGap } from '../../../evidence/types.js';
 import { acceptorsOf } from '../../../rules/compile.js';
 import type { Finding } from '../../../rules/finding.js';
-import { isSafetyFinding } from '../../../rules/finding.js';
+import { isSafetyFailure, isSafetyFinding } from '../../../rules/finding.js';
 import { rulesLackingEvents } from '../../../rules/unlogged.js';
 import { allowUnlistedBatches } from './unlisted-batches.js';
 import type { ConfigurationConflict } from '../configurations/conflicts.js';
@@ -69,7 +69,7 @@ export function analyzeReplicatedLog(
     lateAdoptions.every(({ finding }) => finding !== conflict.finding),
   );
   const conflicts = assessConflicts(definiteConflicts, trace, options);
-  if (headerAnalysis.impact === 'counterexample') options.explorations.left = 0;
+  if (hasCounterexample(headerAnalysis)) options.explorations.left = 0;
   const visibility = { spots: blindSpots, horizon: secondPass.causalHorizon };
   const loggedSlots = secondPass.slots.map((slot) =>
     checker.hiddenEventSlots.withPromiseCoverage(slot),
@@ -106,12 +106,10 @@ export function analyzeReplicatedLog(
   ]);
   const firstFinding =
     findings.find(isSafetyFinding) ?? findings.find(({ severity }) => severity === 'deviation');
-  const partialResults = [...conflicts, headerAnalysis, ...analyses];
-  const [consequence] = partialResults
+  const [consequence] = [...conflicts, headerAnalysis, ...analyses]
     .flatMap((entry) => entry.consequence ?? [])
     .sort((a, b) => IMPACT_SEVERITY[b.consequence.kind] - IMPACT_SEVERITY[a.consequence.kind]);
   const counts = countSlots(firstPass, analyses, firstFinding);
-  const violatesConsensus = nodeFindings.some(({ severity }) => severity === 'consensus');
   const unresolvedFindings = [
     ...collectUnresolvedFindings(firstPass, analyses),
     ...unresolvedNodeFindings,
@@ -125,13 +123,10 @@ export function analyzeReplicatedLog(
   const analysis: Analysis = {
     trace: { ...trace, events: secondPass.citedEvents ?? [] },
     events: checker.eventCount,
-    impact: violatesConsensus
-      ? 'counterexample'
-      : worstImpact(partialResults.map(({ impact }) => impact)),
     findings: selectReportedFindings(
       findings,
       firstFinding,
-      consequence?.finding,
+      consequence,
       options.maxErrors ?? MAX_REPORTED_VIOLATIONS,
     ),
     first: firstFinding,
@@ -171,16 +166,20 @@ export function analyzeReplicatedLog(
 function selectReportedFindings(
   findings: readonly Finding[],
   firstFinding: Finding | undefined,
-  worstFinding: Finding | undefined,
+  worst: Analysis['consequence'],
   maxErrors: number,
 ): Finding[] {
   const seriousFindings = new Set(findings.filter(isSafetyFinding).slice(0, maxErrors));
+  // Without a counterexample from the search, only this finding shows that the trace is unsafe.
+  const failure =
+    worst?.consequence.kind === 'disagreement' ? undefined : findings.find(isSafetyFailure);
   const precedesFirstViolation = ({ line }: Finding): boolean =>
     firstFinding === undefined || line <= firstFinding.line || !isSafetyFinding(firstFinding);
   return findings.filter(
     (finding) =>
       seriousFindings.has(finding) ||
-      finding === worstFinding ||
+      finding === worst?.finding ||
+      finding === failure ||
       (!isSafetyFinding(finding) && precedesFirstViolation(finding)),
   );
 }
@@ -203,7 +202,6 @@ export function deduplicateFindings(findings: readonly Finding[]): Finding[] {
 
 /** A configuration conflict with its safety impact. */
 interface AssessedConflict extends Pick<Analysis, 'consequence'> {
-  readonly impact: Impact;
   readonly originalFinding: Finding;
   readonly finding: Finding;
 }
@@ -219,7 +217,8 @@ function assessConflicts(
 ): AssessedConflict[] {
   return conflicts.map((conflict) => {
     const assessedConflict = assessConflict(conflict, trace, options);
-    if (assessedConflict.impact === 'counterexample') options.explorations.left = 0;
+    if (assessedConflict.consequence?.consequence.kind === 'disagreement')
+      options.explorations.left = 0;
     return assessedConflict;
   });
 }
@@ -237,18 +236,13 @@ function assessConflict(
   if (quorums === null) {
     const actualDescription = `${finding.got}; all the quorums involved intersect, so this alone has no safety impact`;
     return {
-      impact: 'harmless',
       consequence: undefined,
       originalFinding: finding,
       finding: { ...finding, got: actualDescription },
     };
   }
-  const { impact, consequence } = readDecision(
-    { ...trace, header: { ...trace.header, quorums } },
-    options,
-  );
+  const { consequence } = readDecision({ ...trace, header: { ...trace.header, quorums } }, options);
   return {
-    impact,
     consequence: consequence && { ...consequence, finding },
     originalFinding: finding,
     finding,

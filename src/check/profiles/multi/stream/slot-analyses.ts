@@ -5,6 +5,7 @@
 import { hasTrait } from '../../../../../model/rules/attributes.js';
 import { limitOf } from '../../../evidence/limits.js';
 import type { Analysis } from '../../../types/analysis.js';
+import { hasCounterexample } from '../../../types/analysis.js';
 import type { Explanation, ImpactSearchBudget } from '../../../types/result.js';
 import type { DecisionOptions } from '../../../single-decree/decision.js';
 import { analyzeDecision } from '../../../single-decree/decision.js';
@@ -49,7 +50,7 @@ export function analyzeSlots(
       ...(unexplained !== undefined && { unexplained }),
     });
     // One counterexample makes the verdict `unsafe`, so skip both searches in the remaining slots.
-    isUnsafe ||= analysis.impact === 'counterexample';
+    isUnsafe ||= hasCounterexample(analysis);
     if (isUnsafe) options.explorations.left = 0;
     const slotExplanation = analysis.explanation;
     if (slotExplanation !== undefined)
