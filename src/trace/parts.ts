@@ -2,18 +2,15 @@
  * Joins the separate trace files ("parts") that the nodes of one run have written. It groups the
  * files by run, and sorts each node's events by their sequence number `i`.
  */
-import type { SourcePosition, TraceError, TraceLocation } from './parse/errors.js';
+import type { PartEvent } from './node-cursor.js';
+import type { SourcePosition } from './parse/errors.js';
 import { traceError } from './parse/errors.js';
-import type { Trace, TracedEvent } from './trace.js';
+import { RunReader } from './run-reader.js';
+import type { Trace } from './trace.js';
 import { traceProfileOf } from './wire/profiles.js';
 import { showJson } from './parse/show.js';
 import { canonicalJson } from './wire/values.js';
-import type { Index, TraceHeader } from './wire/wire.js';
-
-/** An event together with the file that it came from. */
-export interface PartEvent extends TracedEvent {
-  readonly file: string;
-}
+import type { TraceHeader } from './wire/wire.js';
 
 /** All events of one run, ordered within each node but not between nodes. */
 export interface JoinedParts {
@@ -67,41 +64,16 @@ export function joinParts(traces: readonly Trace[]): JoinedParts {
     );
   }
   for (const otherTrace of traces) assertSameRun(firstTrace, otherTrace);
-  const linesByNode = new Map<string, IndexedLine[]>();
-  const add = (at: string, indexedLine: IndexedLine): void => {
-    const nodeLines = linesByNode.get(at);
-    if (nodeLines === undefined) linesByNode.set(at, [indexedLine]);
-    else nodeLines.push(indexedLine);
-  };
-  for (const { file, events, ignored = [] } of traces) {
-    for (const { event, line } of events) add(event.at, { index: event.i!, file, line, event });
-    for (const { at, i, line } of ignored) add(at, { index: i, file, line });
-  }
-  for (const [node, indexedLines] of linesByNode) sortAndCheckIndices(node, indexedLines);
-  const toPartEvents = ({ event, file, line }: IndexedLine): PartEvent[] =>
-    event === undefined ? [] : [{ event, file, line }];
+  const reader = new RunReader(traces.map((trace) => ({ trace, open: null })));
+  const cursors = reader.cursorsInPartOrder;
+  for (const cursor of cursors) cursor.assertNoGap();
   return {
     header: firstTrace.header,
     firstHeaderPosition: { file: firstTrace.file, line: firstTrace.headerLine },
-    eventsByNode: new Map(
-      [...linesByNode].map(([node, indexedLines]) => [node, indexedLines.flatMap(toPartEvents)]),
-    ),
-    lastIndexByNode: new Map(
-      [...linesByNode].map(([node, indexedLines]) => [node, String(indexedLines.length - 1)]),
-    ),
-    warnings: traces.flatMap(({ file, warnings }) =>
-      warnings.map((warning) => ({ ...warning, file })),
-    ),
+    eventsByNode: new Map(cursors.map((cursor) => [cursor.node, cursor.upcoming()])),
+    lastIndexByNode: new Map(cursors.map(({ node, lineCount }) => [node, String(lineCount - 1)])),
+    warnings: reader.warnings,
   };
-}
-
-/**
- * A trace line with its sequence number within its node. `event` is absent if the checker ignores
- * the line's event kind.
- */
-interface IndexedLine extends Required<SourcePosition> {
-  readonly index: number | string;
-  readonly event?: TracedEvent['event'];
 }
 
 /** Throws TraceSchemaError HEADERS_DIFFER unless the two headers describe the same run. */
@@ -127,45 +99,3 @@ export function assertSameRun(firstTrace: Trace, otherTrace: Trace): void {
     );
   }
 }
-
-function sortAndCheckIndices(node: string, lines: IndexedLine[]): void {
-  lines.sort((a, b) =>
-    BigInt(a.index) < BigInt(b.index) ? -1 : BigInt(a.index) > BigInt(b.index) ? 1 : 0,
-  );
-  for (const [expectedIndex, { index, file, line }] of lines.entries()) {
-    const location = { file, line, field: 'i' };
-    const previousLine = lines[expectedIndex - 1];
-    if (previousLine !== undefined && BigInt(index) === BigInt(previousLine.index))
-      throw repeatedIndexError(location, index, `${previousLine.file}:${previousLine.line}`);
-    if (BigInt(index) !== BigInt(expectedIndex))
-      throw indexGapError(location, node, expectedIndex, index);
-  }
-}
-
-export const repeatedIndexError = (
-  location: TraceLocation,
-  index: Index,
-  otherPlace: string,
-): TraceError =>
-  traceError('INDEX_TWICE', location, {
-    expected: `an index that differs from the one at ${otherPlace}`,
-    got: showJson(index),
-    hint:
-      'give each event of a node a unique index, and pass each ' +
-      'file only once. If the files come from two runs, check ' +
-      'them separately or give them different "id" fields',
-  });
-
-export const indexGapError = (
-  location: TraceLocation,
-  node: string,
-  expectedIndex: number,
-  index: Index,
-): TraceError =>
-  traceError('INDEX_GAP', location, {
-    expected: `event ${expectedIndex} of ${showJson(node)}`,
-    got: `event ${showJson(index)}`,
-    hint:
-      'number the events of each node from 0 without gaps, and pass all ' +
-      'files of the node. If lines were lost, add a "lost" event',
-  });

@@ -10,7 +10,8 @@
  * interleaving.
  */
 import type { Vote } from '../../../model/types.js';
-import type { PartEvent, JoinedParts } from '../../trace/parts.js';
+import type { PartEvent } from '../../trace/node-cursor.js';
+import type { JoinedParts } from '../../trace/parts.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import { loggedEventOf } from '../../trace/logged-event.js';

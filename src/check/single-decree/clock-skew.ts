@@ -5,7 +5,7 @@
  * node's own events.
  */
 import { hasTrait } from '../../../model/rules/attributes.js';
-import type { PartEvent } from '../../trace/parts.js';
+import type { PartEvent } from '../../trace/node-cursor.js';
 import type { Trace } from '../../trace/trace.js';
 import type { Analysis, UnresolvedFinding } from '../types/analysis.js';
 import { isClean, isExcused } from '../types/analysis.js';

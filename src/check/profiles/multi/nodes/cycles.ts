@@ -8,7 +8,7 @@
  * every interleaving.
  */
 import { loggedEventOf } from '../../../../trace/logged-event.js';
-import type { PartEvent } from '../../../../trace/parts.js';
+import type { PartEvent } from '../../../../trace/node-cursor.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import type { Visibility } from '../../../diagnosis/classify.js';
 import { createClassifyingContext } from '../../../diagnosis/classify.js';

@@ -3,23 +3,24 @@
  * checker.
  */
 import type { Limits } from '../../../evidence/limits.js';
+import { limitOf } from '../../../evidence/limits.js';
 import { LimitError } from '../../../../base/base.js';
 import type { SourcePosition } from '../../../../trace/parse/errors.js';
 import { traceError } from '../../../../trace/parse/errors.js';
 import type { LineSkipper } from '../../../../trace/parse/lines.js';
-import { BufferedPart, PartReader } from '../../../../trace/part-reader.js';
-
-import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import { RunReader } from '../../../../trace/run-reader.js';
+import type { Trace } from '../../../../trace/trace.js';
+import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { OrderConstraints } from './slot-orders.js';
 import type { NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { WaitChain } from '../../../ordering/linearize.js';
+import { mergeNodes } from '../../../ordering/merge.js';
+import { LOOKAHEAD_EVENTS } from '../../../ordering/root-causes.js';
 import { RepeatedLineFastPath } from '../stream/fast-path.js';
 import { StreamingChecker } from '../stream/streaming-checker.js';
 import type { Deadlock } from './cycles.js';
-import type { AwaitedCause } from './merge.js';
-import { NodeLogMerger } from './merge.js';
-import { BallotRanks } from '../slots/ranks.js';
+import { MultiPaxosMergePolicy } from './merge.js';
 
 /** The multiplier that packs a file index and a line number into one number. */
 const LINES_PER_FILE = 2 ** 40;
@@ -29,17 +30,14 @@ const LINES_PER_FILE = 2 ** 40;
  * file share that file's range of numbers.
  */
 export class LineNumbers {
-  private readonly fileIndexByLog: readonly number[];
+  private readonly offsetByFile: ReadonlyMap<string, number>;
 
   constructor(private readonly files: readonly string[]) {
-    this.fileIndexByLog = files.map((file) => files.indexOf(file));
+    this.offsetByFile = new Map(files.map((file) => [file, files.indexOf(file) * LINES_PER_FILE]));
   }
 
-  readonly globalLineOf = (logIndex: number, line: number): number =>
-    this.fileIndexByLog[logIndex]! * LINES_PER_FILE + line;
-
-  readonly globalLineOfPosition = ({ file, line }: Required<SourcePosition>): number =>
-    this.files.indexOf(file) * LINES_PER_FILE + line;
+  readonly globalLineOf = ({ file, line }: Required<SourcePosition>): number =>
+    this.offsetByFile.get(file)! + line;
 
   readonly sourcePositionOf = (lineNumber: number): Required<SourcePosition> => ({
     file: this.files[Math.floor(lineNumber / LINES_PER_FILE)]!,
@@ -71,14 +69,9 @@ export function mergedHeaderOf(nodeLogs: readonly NodeLog[]): TraceHeader {
 
 export interface MergeResult {
   readonly checker: StreamingChecker;
-  /** The index of each node's last event. */
-  readonly lastEventIndexByNode: ReadonlyMap<string, string>;
-  /**
-   * The events that the merge had to place before their own cause (the event named in their `cause`
-   * field), keyed by line number. Only the first few are stored.
-   */
+  /** The reader after the last event. */
+  readonly reader: RunReader;
   readonly eventsBeforeCause: ReadonlyMap<number, WaitChain>;
-  /** The first deadlocks in which several nodes were blocked. */
   readonly deadlocks: readonly Deadlock[];
 }
 
@@ -87,10 +80,6 @@ export interface MergeResult {
  * without parsing them. It does not pay off in shorter traces.
  */
 const MIN_FAST_PATH_EVENTS = 500;
-/** The maximum number of events that are reported as preceding their cause. */
-const MAX_REPORTED_EARLY_EVENTS = 50;
-/** A trace that starts in mid-run has a deadlock for each missing prerequisite. */
-const MAX_RECORDED_DEADLOCKS = 20_000;
 
 /** Reads, merges and checks all logs in one pass. Throws TraceError. */
 export async function mergeNodeLogs(
@@ -98,107 +87,68 @@ export async function mergeNodeLogs(
   header: TraceHeader,
   lineNumbers: LineNumbers,
   blindSpots: BlindSpots,
+  limits: Limits | undefined,
   orderConsumer?: OrderedEventConsumer,
   constraints?: OrderConstraints,
-  limits?: Limits,
 ): Promise<MergeResult> {
+  const { globalLineOf } = lineNumbers;
   const checker = new StreamingChecker(header, { blindSpots, limits });
-  const ranks = new BallotRanks(header);
-  const eventsBeforeCause = new Map<number, WaitChain>();
-  const deadlocks: Deadlock[] = [];
-
-  orderConsumer?.begin(header);
-  const files = nodeLogs.map(({ trace }) => trace.file);
-  const rankOf = header.complete.includes('promise')
-    ? null
-    : (event: TraceEvent & { readonly ballot?: BallotToken }) =>
-        event.ballot === undefined ? 0 : ranks.rankOf(event.ballot);
-  // The fast path skips events without parsing them, so it cannot be used when the caller needs the
-  // merged events.
+  // Without logged promises, the lowest ballot goes first, so that a leader can have seen all lower
+  // votes.
+  const ordersByBallot = !header.complete.includes('promise');
+  // The fast path consumes ready events without parsing them, so it cannot be used when the merge
+  // must choose among them, or when the caller needs them.
   const fastPath =
-    rankOf === null && orderConsumer === undefined && constraints === undefined
+    !ordersByBallot && orderConsumer === undefined && constraints === undefined
       ? new RepeatedLineFastPath(checker, null, {
-          isNext: (at, index) => merger.isNext(at, index),
-          skipNext: (at) => merger.skipNext(at),
+          isNext: (at, index) => reader.cursorOf(at).canBypass(index),
+          skipNext: (at) => (reader.cursorOf(at).lineCount += 1),
         })
       : null;
-  const readers = nodeLogs.map(({ trace, open }, logIndex) => {
-    if (open === null) return new BufferedPart(trace.file, trace);
-    // Lines cannot be skipped if the header declares an event count, because the reader must see
-    // every event to verify it.
-    const lineSkipper: LineSkipper | undefined =
-      trace.header.events === undefined && fastPath !== null
-        ? (bytes, start, line) =>
-            checker.eventCount < MIN_FAST_PATH_EVENTS
-              ? null
-              : fastPath.skip(bytes, start, lineNumbers.globalLineOf(logIndex, line))
-        : undefined;
-    return new PartReader(trace.file, trace.headerLine, open(), lineSkipper);
+  const fastPathOf = ({ file, header: { events } }: Trace): LineSkipper | undefined => {
+    // The reader must see every event to verify a declared event count.
+    if (fastPath === null || events !== undefined) return undefined;
+    const offset = globalLineOf({ file, line: 0 });
+    return (bytes, start, line) =>
+      checker.eventCount < MIN_FAST_PATH_EVENTS ? null : fastPath.skip(bytes, start, offset + line);
+  };
+  const reader: RunReader = new RunReader(nodeLogs, {
+    maxEarlyLines: limitOf(limits, 'events'),
+    linesPerNode: limitOf(limits, 'waiting-events') / header.nodes.length,
+    lookahead: LOOKAHEAD_EVENTS,
+    fastPathOf,
   });
-  const merger: NodeLogMerger = new NodeLogMerger(readers, header.nodes, {
-    isReady: (event, level) => checker.isReady(event, level),
-    feed: ({ event, line, isIgnored }, logIndex) => {
-      if (isIgnored) return;
-      orderConsumer?.event(event, { file: files[logIndex]!, line });
-      blindSpots.survey.recordEvent(event, lineNumbers.globalLineOf(logIndex, line));
-      checker.feed(event, lineNumbers.globalLineOf(logIndex, line));
-      fastPath?.registerTemplate(event, lineNumbers.globalLineOf(logIndex, line));
-    },
-    onForcedMerge: ({ line }, logIndex, cause) => {
-      if (cause !== null && eventsBeforeCause.size < MAX_REPORTED_EARLY_EVENTS)
-        eventsBeforeCause.set(lineNumbers.globalLineOf(logIndex, line), describeWait(cause, files));
-    },
-    onDeadlock: (heads) => {
-      if (heads.length > 1 && deadlocks.length < MAX_RECORDED_DEADLOCKS)
-        deadlocks.push(
-          heads.map(({ line: { event, line }, part }) => ({ event, line, file: files[part]! })),
-        );
-    },
-    rankOf,
-    compare: (a, b) => compareByBallotAndSlot(ranks, a, b),
-    lineOf: lineNumbers.globalLineOf,
-    limits,
-    ...(constraints !== undefined && { constraints }),
+  const policy = new MultiPaxosMergePolicy(reader, checker, {
+    ordersByBallot,
+    lineOf: globalLineOf,
+    constraints,
   });
+  orderConsumer?.begin(header);
   try {
-    await merger.run();
+    for (const next of mergeNodes(policy.cursors, policy, reader.fill)) {
+      if (next instanceof Promise) {
+        await next;
+        continue;
+      }
+      const { event, file, line } = next;
+      const globalLine = globalLineOf(next);
+      policy.record(next);
+      orderConsumer?.event(event, { file, line });
+      blindSpots.survey.recordEvent(event, globalLine);
+      checker.feed(event, globalLine);
+      fastPath?.registerTemplate(event, globalLine);
+    }
   } catch (error) {
     if (!(error instanceof LimitError)) throw error;
     throw traceError(
       'LIMIT',
-      { file: files[0]! },
+      { file: nodeLogs[0]!.trace.file },
       { expected: 'traces small enough to check in memory', got: error.message, hint: error.hint },
     );
+  } finally {
+    await reader.close();
   }
-  for (const [logIndex, { trace }] of nodeLogs.entries())
-    blindSpots.addLogFile(trace, [...readers[logIndex]!.queues.keys()]);
-  return { checker, lastEventIndexByNode: merger.lastEventIndices(), eventsBeforeCause, deadlocks };
-}
-
-type SortableEvent = TraceEvent & {
-  readonly ballot?: BallotToken;
-  readonly slot?: number | string;
-};
-
-/** Compares two events by ballot, then by slot, where both have these fields. */
-function compareByBallotAndSlot(ranks: BallotRanks, a: SortableEvent, b: SortableEvent): number {
-  const ballotOrder =
-    a.ballot === undefined || b.ballot === undefined
-      ? 0
-      : ranks.rankOf(a.ballot) - ranks.rankOf(b.ballot);
-  return (
-    ballotOrder ||
-    (a.slot === undefined || b.slot === undefined ? 0 : Number(a.slot) - Number(b.slot))
-  );
-}
-
-function describeWait(cause: Exclude<AwaitedCause, null>, files: readonly string[]): WaitChain {
-  if (cause.next === undefined) return [];
-  const {
-    line: { event, line },
-    part: logIndex,
-  } = cause.next;
-  return [
-    { how: cause.isNext ? 'needed' : 'earlier', file: files[logIndex]!, line, kind: event.kind },
-  ];
+  for (const [trace, nodes] of reader.nodesByTrace) blindSpots.addLogFile(trace, nodes);
+  const { eventsBeforeCause, deadlocks } = policy;
+  return { checker, reader, eventsBeforeCause, deadlocks };
 }

@@ -6,7 +6,7 @@ import type { LogBug } from '../../../../corpus/testing/multi-paxos-simulator.js
 import { randomNumbers } from '../../../../base/random.js';
 import { traceIn } from '../../../../corpus/testing/stored-node.js';
 import { describeCheck } from '../../../../report/check/check-report.js';
-import type { PartEvent } from '../../../../trace/parts.js';
+import type { PartEvent } from '../../../../trace/node-cursor.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';

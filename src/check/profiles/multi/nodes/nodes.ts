@@ -4,11 +4,11 @@
  * closer look. The events of each selected slot are then ordered and analysed separately.
  */
 import type { SourcePosition } from '../../../../trace/parse/errors.js';
-import { TraceError } from '../../../../trace/parse/errors.js';
-import type { PartEvent } from '../../../../trace/parts.js';
+import type { PartEvent } from '../../../../trace/node-cursor.js';
 import { assertSameRun } from '../../../../trace/parts.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
-import { consumeTraces } from '../../../../trace/trace.js';
+import { RunReader } from '../../../../trace/run-reader.js';
+import { limitOf } from '../../../evidence/limits.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { derivedFrom } from '../../../../trace/logged-event.js';
 import type { WaitChain } from '../../../ordering/linearize.js';
@@ -21,7 +21,6 @@ import { linearizeWithInferredFields } from '../../../single-decree/infer-fields
 import type { StreamingChecker } from '../stream/streaming-checker.js';
 import { analyzeReplicatedLog } from '../stream/analysis.js';
 import { finishFirstPass } from '../stream/selection.js';
-import type { MergeResult } from './first-pass.js';
 import { mergedHeaderOf, LineNumbers, mergeNodeLogs } from './first-pass.js';
 import type { EventPosition, SlotEvent } from '../slots/elections.js';
 import { Elections, isElectionEvent } from '../slots/elections.js';
@@ -51,15 +50,20 @@ export async function analyzeNodeLogs(
   for (const { trace } of nodeLogs) assertSameRun(firstLog.trace, trace);
   const header = mergedHeaderOf(nodeLogs);
   const lineNumbers = new LineNumbers(nodeLogs.map(({ trace }) => trace.file));
-  const { checker, lastEventIndexByNode, eventsBeforeCause, deadlocks } = await mergeNodeLogs(
+  const { limits } = context.options;
+  const { checker, reader, eventsBeforeCause, deadlocks } = await mergeNodeLogs(
     nodeLogs,
     header,
     lineNumbers,
     blindSpots,
+    limits,
     orderConsumer,
-    undefined,
-    context.options.limits,
   );
+  const lastIndexByNode = new Map(
+    reader.cursorsInPartOrder.map(({ node, lineCount }) => [node, String(lineCount - 1)]),
+  );
+  const forEachEvent: EventReader = (onEvent) =>
+    new RunReader(nodeLogs, { maxEarlyLines: limitOf(limits, 'events') }).forEachEvent(onEvent);
   const firstPass = finishFirstPass(checker, blindSpots);
   const implicitPromises = new Set<TraceEvent>();
   const causalHorizon =
@@ -73,7 +77,8 @@ export async function analyzeNodeLogs(
     slots: readonly number[],
     horizon?: CausalHorizon,
   ): Promise<SlotOrderer> => {
-    const eventsInSlot = await collectSlotEvents(nodeLogs, slots, header, {
+    const eventsInSlot = await collectSlotEvents(forEachEvent, slots, header, {
+      nodes: [...lastIndexByNode.keys()],
       implicitPromises,
       cumulativeVotes: checker.cumulativeVotes,
       causalHorizon: horizon,
@@ -85,7 +90,7 @@ export async function analyzeNodeLogs(
           header: slotHeader,
           firstHeaderPosition: places[0]!,
           eventsByNode: eventsInSlot(slot, slotHeader),
-          lastIndexByNode: lastEventIndexByNode,
+          lastIndexByNode,
           warnings: [],
           phaseOf,
         },
@@ -95,8 +100,7 @@ export async function analyzeNodeLogs(
   };
   const orderSlot = await readSlots(firstPass.examinedSlots, causalHorizon);
   if (causalHorizon !== undefined)
-    for (const nodeLog of nodeLogs)
-      await forEachEvent(nodeLog, ({ event }) => causalHorizon.recordLeaderMessage(event));
+    await forEachEvent(({ event }) => causalHorizon.recordLeaderMessage(event));
   const orderBySlot = new Map(firstPass.examinedSlots.map((slot) => [slot, orderSlot(slot)]));
   const cycle = await findCycle(deadlocks, orderBySlot, readSlots, {
     spots: blindSpots,
@@ -122,7 +126,7 @@ export async function analyzeNodeLogs(
   const placeOf = (line: number): number => places.push(lineNumbers.sourcePositionOf(line)) - 1;
   for (const [line, waitChain] of eventsBeforeCause) prematureEvents.set(placeOf(line), waitChain);
   relocateFindings(checker, placeOf);
-  const citedEvents = await readEventsAt(nodeLogs, checker.commands.citedLines(), places);
+  const citedEvents = await readEventsAt(forEachEvent, checker.commands.citedLines(), places);
   const warnings = nodeLogs.flatMap(({ trace: { file, warnings: fileWarnings } }) =>
     fileWarnings.map((warning) => ({ ...warning, file })),
   );
@@ -133,15 +137,18 @@ export async function analyzeNodeLogs(
     { slots, citedEvents, causalHorizon, eventsBeforeCause: prematureEvents },
     context,
   );
+  // Merge again, so that each reported violation follows the events reported as its causes.
   if (
     orderConsumer !== undefined &&
     (firstPass.suspectSlots.length > 0 || analysis.findings.length > 0)
   )
-    await mergeInReportedOrder(
+    await mergeNodeLogs(
       nodeLogs,
       header,
       lineNumbers,
-      blindSpots,
+      // The existing object has already counted these events.
+      new BlindSpots(header, blindSpots.trust, blindSpots.unit),
+      limits,
       orderConsumer,
       buildOrderConstraints(slots, analysis, lineNumbers),
     );
@@ -171,7 +178,7 @@ function buildOrderConstraints(
     firstFindingPerSlot.slice(0, MAX_CONSTRAINED_SLOTS).flatMap(({ slot, line }): SlotOrder[] => {
       const trace = slots.find((entry) => entry.slot === slot)?.trace;
       const numberOf = (placeIndex: number): number =>
-        lineNumbers.globalLineOfPosition(trace!.places![placeIndex]!);
+        lineNumbers.globalLineOf(trace!.places![placeIndex]!);
       return trace === undefined
         ? []
         : [
@@ -184,35 +191,8 @@ function buildOrderConstraints(
   );
 }
 
-/**
- * Merges all events again, in an order that puts each reported violation after the events that were
- * reported as its causes.
- */
-async function mergeInReportedOrder(
-  nodeLogs: readonly NodeLog[],
-  header: TraceHeader,
-  lineNumbers: LineNumbers,
-  { trust, unit }: BlindSpots,
-  orderConsumer: OrderedEventConsumer,
-  constraints: OrderConstraints,
-): Promise<MergeResult> {
-  // Use a new BlindSpots object, because the existing one has already counted these events.
-  const createBlindSpots = (): BlindSpots => new BlindSpots(header, trust, unit);
-  try {
-    return await mergeNodeLogs(
-      nodeLogs,
-      header,
-      lineNumbers,
-      createBlindSpots(),
-      orderConsumer,
-      constraints,
-    );
-  } catch (error) {
-    // The constraints may require buffering too many events. Fall back to an unconstrained order.
-    if (!(error instanceof TraceError) || error.code !== 'LIMIT') throw error;
-    return await mergeNodeLogs(nodeLogs, header, lineNumbers, createBlindSpots(), orderConsumer);
-  }
-}
+/** Reads the logs again, and passes on each node's events in index order. */
+type EventReader = (onEvent: (partEvent: PartEvent) => void) => Promise<void>;
 
 type EventsByNode = Map<string, PartEvent[]>;
 
@@ -221,6 +201,7 @@ type EventsByNode = Map<string, PartEvent[]>;
  * the promises that cover a range of slots including this one, but do not mention it explicitly.
  */
 interface ProjectionInputs {
+  readonly nodes: readonly string[];
   readonly implicitPromises: Set<TraceEvent>;
   readonly cumulativeVotes: CumulativeVotes;
   readonly causalHorizon: CausalHorizon | undefined;
@@ -231,19 +212,18 @@ interface ProjectionInputs {
  * onto that slot.
  */
 async function collectSlotEvents(
-  nodeLogs: readonly NodeLog[],
+  forEachEvent: EventReader,
   slots: readonly number[],
   header: TraceHeader,
-  { implicitPromises, cumulativeVotes, causalHorizon }: ProjectionInputs,
+  { nodes, implicitPromises, cumulativeVotes, causalHorizon }: ProjectionInputs,
 ): Promise<(slot: number, slotHeader: TraceHeader) => EventsByNode> {
   const eventsBySlot = new Map(
     slots.map((slot): [number, SlotEvent<Required<SourcePosition>>[]] => [slot, []]),
   );
   const elections = new Elections<Required<SourcePosition>>(header);
-  const nodes = new Set<string>();
   const trimTracker = new TrimTracker();
-  const collect = (event: TraceEvent, place: Required<SourcePosition>): void => {
-    nodes.add(event.at);
+  const collect = ({ event, file, line }: PartEvent): void => {
+    const place = { file, line };
     trimTracker.record(event);
     causalHorizon?.recordAnswer(event);
     const position: EventPosition = { timeline: event.at, order: Number(event.i) };
@@ -259,17 +239,13 @@ async function collectSlotEvents(
     }
     if (isElectionEvent(event)) elections.add(event, place, position);
   };
-  if (slots.length > 0)
-    for (const nodeLog of nodeLogs)
-      await forEachEvent(nodeLog, ({ event, line }) =>
-        collect(event, { file: nodeLog.trace.file, line }),
-      );
+  if (slots.length > 0) await forEachEvent(collect);
   return (slot, slotHeader) => {
     const slotEvents = eventsBySlot.get(slot)!;
     const electionEvents = elections.eventsForSlot(slot, slotHeader, slotEvents);
     for (const { event } of electionEvents)
       if (event.kind === 'promise') implicitPromises.add(event);
-    const eventsByNode: EventsByNode = new Map([...nodes].map((node) => [node, []]));
+    const eventsByNode: EventsByNode = new Map(nodes.map((node) => [node, []]));
     for (const { event, place, timeline } of [...slotEvents, ...electionEvents].sort(
       (a, b) => a.order - b.order,
     ))
@@ -282,42 +258,22 @@ async function collectSlotEvents(
 
 /** Reads the logs again, and returns the events at the given indices into `places`. */
 async function readEventsAt(
-  nodeLogs: readonly NodeLog[],
+  forEachEvent: EventReader,
   indices: ReadonlySet<number>,
   places: readonly Required<SourcePosition>[],
 ): Promise<TracedEvent[]> {
+  const indicesByLine = new Map<number, number[]>();
+  for (const index of indices) {
+    const { line } = places[index]!;
+    indicesByLine.set(line, [...(indicesByLine.get(line) ?? []), index]);
+  }
   const events: TracedEvent[] = [];
-  for (const nodeLog of nodeLogs) {
-    const indicesByLine = new Map<number, number[]>();
-    for (const index of indices) {
-      const { file, line } = places[index]!;
-      if (file === nodeLog.trace.file)
-        indicesByLine.set(line, [...(indicesByLine.get(line) ?? []), index]);
-    }
-    if (indicesByLine.size > 0)
-      await forEachEvent(nodeLog, ({ event, line }) => {
-        for (const index of indicesByLine.get(line) ?? []) events.push({ event, line: index });
-      });
-  }
+  if (indices.size > 0)
+    await forEachEvent(({ event, file, line }) => {
+      for (const index of indicesByLine.get(line) ?? [])
+        if (places[index]!.file === file) events.push({ event, line: index });
+    });
   return events.sort((a, b) => a.line - b.line);
-}
-
-async function forEachEvent(
-  { trace, open }: NodeLog,
-  onEvent: (tracedEvent: TracedEvent) => void,
-): Promise<void> {
-  if (open === null) {
-    trace.events.forEach(onEvent);
-    return;
-  }
-  const traceConsumer = {
-    event: (event: TraceEvent, line: number) => onEvent({ event, line }),
-    end: () => undefined,
-  };
-  const ignoringConsumer = { event: () => undefined, end: () => undefined };
-  for await (const _ of consumeTraces(open(), trace.file, (_context, { line }) =>
-    line === trace.headerLine ? traceConsumer : ignoringConsumer,
-  ));
 }
 
 /**

@@ -1,12 +1,12 @@
 /**
- * Merges the per-node traces of a whole-log protocol into one order. No search is needed, because a
- * sent message stays sent: an event waits for the messages that it uses, and is taken as soon as
- * they exist. If every node is blocked, `pickForcedHead` chooses the event that is taken anyway.
+ * The policy by which the per-node traces of a whole-log protocol are merged. An event is ready when
+ * its prerequisites (prerequisites.ts) have been merged.
  */
-import type { PartEvent } from '../../../../trace/parts.js';
+import type { NodeCursor, PartEvent } from '../../../../trace/node-cursor.js';
 import type { BallotToken, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import { resolveFinding } from '../../../evidence/resolution.js';
+import type { MergePolicy } from '../../../ordering/merge.js';
 import { describeMissingEvents, VoteProgress } from '../missing.js';
 import { coveredLengthOf } from '../service/covered-length.js';
 import type { WholeLogCheckerState } from '../state.js';
@@ -24,8 +24,8 @@ const compareCausally = (a: Head, b: Head): number =>
   a.upto - b.upto ||
   KIND_ORDER.indexOf(a.event.kind) - KIND_ORDER.indexOf(b.event.kind);
 
-export class WholeLogMerger {
-  /** The next event of each node that has one. Ties go to the node that was added first. */
+export class WholeLogMergePolicy implements MergePolicy {
+  /** Caches the description of each node's next event. */
   private readonly heads = new Map<string, Head>();
   /** The ballot of each node's latest `accept`. */
   private readonly ledBallots = new Map<string, BallotToken>();
@@ -36,6 +36,7 @@ export class WholeLogMerger {
 
   /** The caller must check each event in `checkerState` before it takes the next. */
   constructor(
+    private readonly cursors: readonly NodeCursor[],
     private readonly allMessages: RunSummary,
     checkerState: WholeLogCheckerState,
     private readonly blindSpots: BlindSpots,
@@ -50,11 +51,6 @@ export class WholeLogMerger {
     this.hasConfigurations = allMessages.kinds.has('configure');
   }
 
-  setHead(node: string, partEvent: PartEvent | null): void {
-    if (partEvent === null) this.heads.delete(node);
-    else this.heads.set(node, this.toHead(partEvent));
-  }
-
   /** Returns the event whose prerequisites a logged event has. */
   private waitingEventOf(event: TraceEvent): TraceEvent {
     const { at, i = 0 } = event;
@@ -66,6 +62,13 @@ export class WholeLogMerger {
     }
     const upto = coveredLengthOf(event);
     return upto === undefined ? event : { at, i, kind: 'decided', upto };
+  }
+
+  private headOf({ node, head }: NodeCursor): Head {
+    let described = this.heads.get(node);
+    if (described === undefined || described.partEvent !== head)
+      this.heads.set(node, (described = this.toHead(head!)));
+    return described;
   }
 
   private toHead(partEvent: PartEvent): Head {
@@ -83,28 +86,19 @@ export class WholeLogMerger {
     };
   }
 
-  /** Returns the next event of the merged order. The caller then replaces the head of its node. */
-  take(): PartEvent | undefined {
-    if (this.heads.size === 0) return undefined;
-    const { partEvent, event, ballot = 0 } = this.pickReadyHead() ?? this.pickForcedHead();
-    this.sentMessages.add(partEvent.event);
+  /** Call it for each event that the merge takes. */
+  record(partEvent: PartEvent): void {
+    const { event } = partEvent;
+    this.sentMessages.add(event);
     if (event.kind === 'accept') {
-      this.sentMessages.forgetPromises(ballot);
+      this.sentMessages.forgetPromises(this.allMessages.symbols.rankOf(event.ballot));
       this.ledBallots.set(event.at, event.ballot);
     }
-    this.voteProgress.record(partEvent.event);
-    return partEvent;
+    this.voteProgress.record(event);
   }
 
-  private pickReadyHead(): Head | undefined {
-    let bestHead: Head | undefined;
-    for (const head of this.heads.values())
-      if (
-        (bestHead === undefined || this.goesBefore(head, bestHead)) &&
-        this.prerequisites.isReady(head)
-      )
-        bestHead = head;
-    return bestHead;
+  isReady(cursor: NodeCursor): boolean {
+    return this.prerequisites.isReady(this.headOf(cursor));
   }
 
   /**
@@ -112,9 +106,23 @@ export class WholeLogMerger {
    * events of earlier ballots. Within a ballot the leader goes first if it may log a membership
    * change, because that change decides which votes count.
    */
-  private goesBefore({ event, ballot = 0 }: Head, { ballot: otherBallot = 0 }: Head): boolean {
-    if (ballot !== otherBallot) return ballot < otherBallot;
-    return this.hasConfigurations && this.sentMessages.inBallot(ballot).leader === event.at;
+  prioritize(cursors: NodeCursor[]): NodeCursor[] {
+    return cursors.sort((a, b) => {
+      const { ballot = 0 } = this.headOf(a);
+      const { ballot: otherBallot = 0 } = this.headOf(b);
+      if (ballot !== otherBallot || !this.hasConfigurations) return ballot - otherBallot;
+      const { leader } = this.sentMessages.inBallot(ballot);
+      return Number(b.node === leader) - Number(a.node === leader);
+    });
+  }
+
+  chooseWhenBlocked(cursors: NodeCursor[]): NodeCursor | undefined {
+    const { at } = this.pickForcedHead(cursors.map((cursor) => this.headOf(cursor))).event;
+    return cursors.find(({ node }) => node === at);
+  }
+
+  private hasNextEvent(node: string): boolean {
+    return this.cursors.some((cursor) => cursor.node === node && cursor.size > 0);
   }
 
   /**
@@ -122,9 +130,9 @@ export class WholeLogMerger {
    * missing prerequisites may be in lost log lines, because merging that event may unblock the
    * other nodes without a violation.
    */
-  private pickForcedHead(): Head {
+  private pickForcedHead(blockedHeads: Head[]): Head {
     const { prerequisites } = this;
-    const heads = [...this.heads.values()]
+    const heads = blockedHeads
       .sort((a, b) => (a.ballot ?? 0) - (b.ballot ?? 0))
       .sort(compareCausally);
     const unsatisfiableHeads = heads.filter((head) => !prerequisites.areAnywhere(head));
@@ -151,7 +159,7 @@ export class WholeLogMerger {
   /** Returns true for a vote whose proposal may follow the leader's remaining events, unlogged. */
   private mayFollowLeaderFile({ event, ballot = 0 }: Head): boolean {
     const { leader = '' } = this.allMessages.inBallot(ballot);
-    const isOtherNode = leader !== event.at && this.heads.has(leader);
+    const isOtherNode = leader !== event.at && this.hasNextEvent(leader);
     return event.kind === 'accepted' && isOtherNode && this.blindSpots.hasOpenEnd(leader);
   }
 
@@ -175,7 +183,7 @@ export class WholeLogMerger {
         leader,
         hasLed: this.sentMessages.inBallot(ballot).leader !== undefined,
         caughtUp: this.voteProgress.caughtUpNodes(),
-        fitsAfterEnd: (node) => !this.heads.has(node),
+        fitsAfterEnd: (node) => !this.hasNextEvent(node),
       },
     );
     const { isComplete } = this.allMessages.symbols;

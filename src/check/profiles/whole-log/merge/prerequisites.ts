@@ -4,7 +4,7 @@ import { includesQuorum } from '../../../../../model/quorum.js';
 import type { Ballot } from '../../../../../model/types.js';
 import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
 import { compareEnds } from '../../../../../model/whole-log/whole-log.js';
-import type { PartEvent } from '../../../../trace/parts.js';
+import type { PartEvent } from '../../../../trace/node-cursor.js';
 import type { AcceptEvent, PromiseEvent, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { BallotState } from '../ballot-states.js';

@@ -1,0 +1,102 @@
+/** Parses one per-node trace (a "part" of a run) from its file, a few lines at a time. */
+import type { NodeLine } from './node-cursor.js';
+import type { LineSkipper } from './parse/lines.js';
+import type { Trace, TraceConsumer } from './trace.js';
+import { TraceReader } from './trace.js';
+import type { Index } from './wire/wire.js';
+
+/** A per-node trace, in memory or in a file. */
+export interface Part {
+  readonly trace: Trace;
+  /** Opens the file for another pass. Null if `trace` already holds the events. */
+  readonly open: (() => AsyncIterable<Uint8Array>) | null;
+}
+
+const NEWLINE = 0x0a;
+/** A batch is small by default, because a fast path can consume only lines that are not yet parsed. */
+const MAX_BATCH_LINES = 8;
+
+export const skipLinesBefore =
+  (firstLine: number): LineSkipper =>
+  (bytes, start, line) =>
+    line < firstLine ? { lines: 1, next: bytes.indexOf(NEWLINE, start) + 1 } : null;
+
+export class PartStream {
+  isEnded = false;
+  /** The number of lines that were passed to `onLine`. */
+  lineCount = 0;
+  /** Set at the end of the trace. */
+  warnings: Trace['warnings'] | undefined;
+  private readonly reader: TraceReader;
+  private chunks: AsyncIterator<Uint8Array> | undefined;
+  private unparsedBytes: Uint8Array = new Uint8Array(0);
+  private pauseCount = 0;
+  private batchLines = 1;
+
+  /** `skipLines` may consume lines before they are parsed. */
+  constructor(
+    private readonly part: Part,
+    onLine: (node: string, index: Index, line: NodeLine) => void,
+    skipLines?: LineSkipper,
+  ) {
+    const { file, headerLine } = part.trace;
+    const add = (node: string, index: Index, line: NodeLine): void => {
+      this.lineCount += 1;
+      onLine(node, index, line);
+    };
+    const consumer: TraceConsumer = {
+      event: (event, line) => add(event.at, event.i!, { event, file, line }),
+      onIgnoredLine: (node, index, line) => add(node, index, { file, line }),
+      end: ({ warnings }) => {
+        this.warnings = warnings;
+      },
+      shouldPause: () => this.lineCount >= this.pauseCount,
+      ...(skipLines !== undefined && {
+        skip: (bytes, start, line) => {
+          const skipResult = skipLines(bytes, start, line);
+          if (skipResult !== null) this.batchLines = 1;
+          return skipResult;
+        },
+      }),
+    };
+    const otherTraceConsumer = (line: number): TraceConsumer => ({
+      event: () => undefined,
+      onIgnoredLine: () => undefined,
+      end: () => undefined,
+      skip: skipLinesBefore(line < headerLine ? headerLine : Infinity),
+    });
+    this.reader = new TraceReader(file, (_context, { line }) =>
+      line === headerLine ? consumer : otherTraceConsumer(line),
+    );
+  }
+
+  /**
+   * Parses up to `maxLines` lines. If no bytes are loaded, it instead returns a promise to await
+   * before the next call. Throws a TraceError at the first invalid line.
+   */
+  read(maxLines = this.batchLines): Promise<void> | undefined {
+    if (this.warnings !== undefined) return this.close();
+    if (this.unparsedBytes.length === 0) return this.load();
+    this.pauseCount = this.lineCount + maxLines;
+    this.batchLines = Math.min(2 * this.batchLines, MAX_BATCH_LINES);
+    this.unparsedBytes = this.unparsedBytes.subarray(this.reader.push(this.unparsedBytes));
+    return undefined;
+  }
+
+  async close(): Promise<void> {
+    this.isEnded = true;
+    this.unparsedBytes = new Uint8Array(0);
+    await this.chunks?.return?.();
+  }
+
+  private async load(): Promise<void> {
+    this.chunks ??= this.part.open!()[Symbol.asyncIterator]();
+    const chunk = await this.chunks.next();
+    if (chunk.done !== true) {
+      this.unparsedBytes = chunk.value;
+      return;
+    }
+    this.isEnded = true;
+    this.reader.end();
+  }
+}
