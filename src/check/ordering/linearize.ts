@@ -1,16 +1,14 @@
 /**
- * Merges per-node log files, which have no order between nodes, into one trace.
+ * The policy by which per-node single-decree traces are merged in memory (see merge.ts).
  *
- * An event is enabled once the messages that it depends on have been merged. The merge is greedy: a
- * sent message stays sent, so taking an enabled event never disables another node's event. If no
- * event is enabled, no interleaving is valid. One event is then merged anyway (see
- * `chooseForcedCursor`), and the check reports its violation. Lower ballots go first, so that a
- * leader with unlogged promises can have seen all lower votes. Each step sorts the nodes and tests
- * at most one event of each. linearize.slow.test.ts compares the result with trying every
+ * An event is ready if it violates no rule for lack of another node's message. If no event is ready,
+ * no interleaving is valid. One event is then merged anyway (see `chooseForcedCursor`), and the
+ * check reports its violation. Lower ballots go first, so that a leader with unlogged promises can
+ * have seen all lower votes. linearize.slow.test.ts compares the result with trying every
  * interleaving.
  */
-import type { Vote } from '../../../model/types.js';
 import type { PartEvent } from '../../trace/node-cursor.js';
+import { NodeCursor } from '../../trace/node-cursor.js';
 import type { JoinedParts } from '../../trace/parts.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
@@ -28,7 +26,8 @@ import type { Resolution } from '../evidence/resolution.js';
 import type { Finding } from '../rules/finding.js';
 import { isUnknownVotesMarker } from '../rules/hidden-votes.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
-import { LOOKAHEAD_EVENTS, needsEvent, rootCauses } from './root-causes.js';
+import { eventOf, mergeNodes } from './merge.js';
+import { needsEvent, rootCauses, waitsFor } from './root-causes.js';
 
 /** The result of merging per-node logs into a total order. */
 export interface MergedTrace {
@@ -70,22 +69,6 @@ export interface PartsToMerge extends JoinedParts {
   readonly phaseOf?: PhaseOf | undefined;
 }
 
-/** One node's events and the position of its next event. */
-interface NodeCursor {
-  readonly node: string;
-  readonly events: readonly PartEvent[];
-  /**
-   * The per-node index (`i`) of the node's last event, counting the events that the check ignores.
-   */
-  readonly lastIndex: number | string;
-  /**
-   * The votes that are revealed only after a crash, keyed by the crash or restart that left them
-   * unlogged.
-   */
-  readonly crashLostVotes: ReadonlyMap<TraceEvent, readonly Vote[]>;
-  nextEventIndex: number;
-}
-
 /**
  * Merges per-node log files into one trace. Without `visibility`, the files are assumed to cover
  * the whole run.
@@ -93,19 +76,17 @@ interface NodeCursor {
 export function linearize(parts: PartsToMerge, visibility?: Visibility): MergedTrace {
   const allEvents = [...parts.eventsByNode.values()].flat();
   const compiledTrace = compileTrace(traceOf(parts, allEvents));
-  const areVotesComplete = compiledTrace.isComplete('accepted');
-  const cursors = [...parts.eventsByNode].map(([node, events]): NodeCursor => ({
-    node,
-    events,
-    lastIndex: parts.lastIndexByNode.get(node)!,
-    crashLostVotes: areVotesComplete
-      ? findCrashLostVotes(
+  const cursors = [...parts.eventsByNode].map(([node, events]) => new NodeCursor(node, events));
+  const crashLostVotes = new Map(
+    (compiledTrace.isComplete('accepted') ? [...parts.eventsByNode.values()] : []).flatMap(
+      (events) => [
+        ...findCrashLostVotes(
           compiledTrace,
           events.map(({ event }) => event),
-        )
-      : new Map(),
-    nextEventIndex: 0,
-  }));
+        ),
+      ],
+    ),
+  );
   const checker = createCheckerContext(compiledTrace);
   const classifier =
     visibility?.spots.mayLackEvents === true
@@ -113,35 +94,39 @@ export function linearize(parts: PartsToMerge, visibility?: Visibility): MergedT
       : undefined;
   const order: PartEvent[] = [];
   const waitChainByLine = new Map<number, WaitChain>();
-  const rankOf = (event: TraceEvent & BallotAndValue): number =>
-    event.ballot === undefined ? 0 : compiledTrace.rankOf(event.ballot);
-  while (order.length < allEvents.length) {
-    const activeCursors = cursorsInCurrentPhase(cursors, parts.phaseOf).sort(
-      (a, b) =>
-        rankOf(a.events[a.nextEventIndex]!.event) - rankOf(b.events[b.nextEventIndex]!.event),
+  const isEnabled = (cursor: NodeCursor, isRuleRelevant: RuleFilter): boolean => {
+    const event = eventOf(cursor);
+    return (
+      isCauseMerged(event, cursors, parts) &&
+      isEventEnabled(checker, event, isRuleRelevant) &&
+      areVotesEnabled(checker, event.at, crashLostVotes.get(event) ?? [], isRuleRelevant)
     );
-    const enabledCursor = activeCursors.find((cursor) =>
-      isCursorEnabled(checker, cursors, cursor, everyRule),
+  };
+  const rankOf = ({ ballot }: TraceEvent & { readonly ballot?: BallotToken }): number =>
+    ballot === undefined ? 0 : compiledTrace.rankOf(ballot);
+  const prioritize = (activeCursors: NodeCursor[]): NodeCursor[] =>
+    cursorsInCurrentPhase(activeCursors, parts.phaseOf).sort(
+      (a, b) => rankOf(eventOf(a)) - rankOf(eventOf(b)),
     );
-    const recordsWaitChain = waitChainByLine.size < MAX_WAIT_CHAINS;
-    const selectedCursor =
-      enabledCursor ?? chooseForcedCursor(checker, cursors, activeCursors, classifier);
-    if (enabledCursor === undefined && recordsWaitChain)
-      waitChainByLine.set(order.length + 1, buildWaitChain(cursors, selectedCursor));
-    const event = selectedCursor.events[selectedCursor.nextEventIndex++]!;
-    order.push(event);
-    checkEvent(checker, event.event, order.length);
+  const chooseWhenBlocked = (blockedCursors: NodeCursor[]): NodeCursor => {
+    const isSafe = (cursor: NodeCursor): boolean => isEnabled(cursor, isSafetyRule);
+    const cursor = chooseForcedCursor(checker, prioritize(blockedCursors), classifier, isSafe);
+    if (waitChainByLine.size < MAX_WAIT_CHAINS)
+      waitChainByLine.set(order.length + 1, buildWaitChain(cursors, cursor));
+    return cursor;
+  };
+  const isReady = (cursor: NodeCursor): boolean => isEnabled(cursor, everyRule);
+  for (const partEvent of mergeNodes(cursors, { prioritize, isReady, chooseWhenBlocked })) {
+    order.push(partEvent);
+    checkEvent(checker, partEvent.event, order.length);
   }
   return { trace: traceOf(parts, order), unexplained: waitChainByLine };
 }
 
-function cursorsInCurrentPhase(cursors: readonly NodeCursor[], phaseOf?: PhaseOf): NodeCursor[] {
-  const unfinished = cursors.filter(({ events, nextEventIndex }) => nextEventIndex < events.length);
-  if (phaseOf === undefined) return unfinished;
-  const phases = unfinished.map(({ events, nextEventIndex }) =>
-    phaseOf(events[nextEventIndex]!.event),
-  );
-  return unfinished.filter((_, index) => phases[index] === Math.min(...phases));
+function cursorsInCurrentPhase(cursors: NodeCursor[], phaseOf?: PhaseOf): NodeCursor[] {
+  if (phaseOf === undefined) return cursors;
+  const phases = cursors.map((cursor) => phaseOf(eventOf(cursor)));
+  return cursors.filter((_, index) => phases[index] === Math.min(...phases));
 }
 
 /**
@@ -169,21 +154,6 @@ function traceOf(
   };
 }
 
-/** Returns true if all the prerequisites of the node's next event have been merged. */
-function isCursorEnabled(
-  checker: CheckerContext,
-  cursors: readonly NodeCursor[],
-  { events, nextEventIndex, crashLostVotes }: NodeCursor,
-  isRuleRelevant: RuleFilter,
-): boolean {
-  const { event } = events[nextEventIndex]!;
-  return (
-    isCauseMerged(event, cursors) &&
-    isEventEnabled(checker, event, isRuleRelevant) &&
-    areVotesEnabled(checker, event.at, crashLostVotes.get(event) ?? [], isRuleRelevant)
-  );
-}
-
 /**
  * Chooses the node whose next event is merged anyway when every node lacks a prerequisite. An event
  * whose prerequisite may simply be unlogged goes first. Merging it may let other log files reach
@@ -192,9 +162,9 @@ function isCursorEnabled(
  */
 function chooseForcedCursor(
   checker: CheckerContext,
-  cursors: readonly NodeCursor[],
   activeCursors: readonly NodeCursor[],
   classifier: FindingClassifier | undefined,
+  keepsSafetyRules: (cursor: NodeCursor) => boolean,
 ): NodeCursor {
   if (activeCursors.length === 1) return activeCursors[0]!;
   const resolutionsByCursor = new Map(
@@ -220,22 +190,18 @@ function chooseForcedCursor(
     findWithResolutions(({ assumesRetransmission }) => assumesRetransmission !== true);
   if (unresolvedCursor !== undefined) return unresolvedCursor;
 
-  const waitsFor = ({ events, nextEventIndex }: NodeCursor, otherCursor: NodeCursor): boolean =>
-    otherCursor.events
-      .slice(otherCursor.nextEventIndex, otherCursor.nextEventIndex + LOOKAHEAD_EVENTS)
-      .some(({ event }) => needsEvent(events[nextEventIndex]!.event, event));
   const rootCauseCursors = rootCauses(activeCursors, waitsFor);
   return (
     rootCauseCursors.find((cursor) => resolutionsByCursor.get(cursor)?.length === 0) ??
     findWithResolutions(() => true) ??
-    rootCauseCursors.find((cursor) => isCursorEnabled(checker, cursors, cursor, isSafetyRule)) ??
+    rootCauseCursors.find(keepsSafetyRules) ??
     rootCauseCursors.find(
       (cursor) => !activeCursors.some((otherCursor) => waitsFor(cursor, otherCursor)),
     ) ??
     // Prefer to blame an event that is not a reply, because no node can really answer a message
     // before it is sent.
-    rootCauseCursors.find(({ events, nextEventIndex }) => {
-      const { kind, cause } = events[nextEventIndex]!.event;
+    rootCauseCursors.find((cursor) => {
+      const { kind, cause } = eventOf(cursor);
       return kind !== 'accepted' && cause === undefined;
     }) ??
     rootCauseCursors[0]!
@@ -252,7 +218,7 @@ function classifyNextEvent(
   cursor: NodeCursor,
   classifier: FindingClassifier,
 ): (Resolution | undefined)[] {
-  const tracedEvent = cursor.events[cursor.nextEventIndex]!;
+  const tracedEvent = cursor.head!;
   const hasEnded = (node: string): boolean =>
     !activeCursors.some((otherCursor) => otherCursor.node === node);
   const resolutions: (Resolution | undefined)[] = [];
@@ -276,12 +242,6 @@ function classifyNextEvent(
   return resolutions;
 }
 
-/** The ballot and value fields that many kinds of event share. */
-interface BallotAndValue {
-  readonly ballot?: BallotToken;
-  readonly value?: unknown;
-}
-
 /**
  * Follows the wait-for chain from a blocked node until it closes a cycle or reaches a prerequisite
  * that no log contains.
@@ -293,23 +253,14 @@ function buildWaitChain(cursors: readonly NodeCursor[], startCursor: NodeCursor)
   const visitedCursors = new Set<NodeCursor>();
   for (let cursor = startCursor; !visitedCursors.has(cursor);) {
     visitedCursors.add(cursor);
-    const blockedEvent: TraceEvent = cursor.events[cursor.nextEventIndex]!.event;
-    const cursorWithPrerequisite: NodeCursor | undefined = cursors.find((otherCursor) =>
-      otherCursor.events
-        .slice(otherCursor.nextEventIndex + (otherCursor === cursor ? 1 : 0))
-        .some((laterEvent) => needsEvent(blockedEvent, laterEvent.event)),
-    );
-    if (cursorWithPrerequisite === undefined) break;
-    const neededIndex = cursorWithPrerequisite.events.findIndex(
-      (laterEvent, index) =>
-        index >= cursorWithPrerequisite.nextEventIndex &&
-        laterEvent.event !== blockedEvent &&
-        needsEvent(blockedEvent, laterEvent.event),
-    );
-    add('needed', cursorWithPrerequisite.events[neededIndex]!);
-    if (neededIndex !== cursorWithPrerequisite.nextEventIndex)
-      add('earlier', cursorWithPrerequisite.events[cursorWithPrerequisite.nextEventIndex]!);
-    cursor = cursorWithPrerequisite;
+    const blockedEvent = eventOf(cursor);
+    const needed = cursors
+      .flatMap((otherCursor) => otherCursor.upcoming())
+      .find(({ event }) => event !== blockedEvent && needsEvent(blockedEvent, event));
+    if (needed === undefined) break;
+    cursor = cursors.find(({ node }) => node === needed.event.at)!;
+    add('needed', needed);
+    if (needed !== cursor.head) add('earlier', cursor.head!);
   }
   return chain;
 }
@@ -318,12 +269,15 @@ function buildWaitChain(cursors: readonly NodeCursor[], startCursor: NodeCursor)
  * Returns true if the event named by the `cause` field has been merged, along with all earlier
  * events of its node.
  */
-function isCauseMerged({ cause }: TraceEvent, cursors: readonly NodeCursor[]): boolean {
+function isCauseMerged(
+  { cause }: TraceEvent,
+  cursors: readonly NodeCursor[],
+  { lastIndexByNode }: JoinedParts,
+): boolean {
   if (cause === undefined) return true;
   const cursor = cursors.find(({ node }) => node === cause.at);
   if (cursor === undefined) return false;
-  const nextEvent = cursor.events[cursor.nextEventIndex];
-  return nextEvent === undefined
-    ? BigInt(cause.i) <= BigInt(cursor.lastIndex)
-    : BigInt(cause.i) < BigInt(nextEvent.event.i!);
+  return cursor.head === undefined
+    ? Number(cause.i) <= Number(lastIndexByNode.get(cause.at))
+    : Number(cause.i) < cursor.nextIndex;
 }

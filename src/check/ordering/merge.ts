@@ -6,6 +6,10 @@
  * events keep their order. A profile's policy decides everything else.
  */
 import type { NodeCursor, PartEvent } from '../../trace/node-cursor.js';
+import type { TraceEvent } from '../../trace/wire/wire.js';
+
+/** Returns the next event of a node that has one. */
+export const eventOf = ({ head }: NodeCursor): TraceEvent => head!.event;
 
 /** The lists that a policy receives hold the nodes that have a next event. It may reorder them. */
 export interface MergePolicy {

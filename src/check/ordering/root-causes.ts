@@ -4,22 +4,24 @@
  * candidates are the sink components of the wait-for graph: nodes whose prerequisite is in no log
  * file, and cycles of nodes that wait only for each other.
  */
+import type { NodeCursor } from '../../trace/node-cursor.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
+import { eventOf } from './merge.js';
 
 /**
- * Returns the blocked nodes that may be at fault. `waitsFor` tells whether the first node's next
+ * Returns the blocked nodes that may be at fault. `needs` tells whether the first node's next
  * event needs an event that is still ahead in the second node's log.
  */
 export function rootCauses<Node>(
   blockedNodes: readonly Node[],
-  waitsFor: (waitingNode: Node, otherNode: Node) => boolean,
+  needs: (waitingNode: Node, otherNode: Node) => boolean,
 ): Node[] {
   if (blockedNodes.length === 1) return [...blockedNodes];
   const reachableByNode = new Map(
     blockedNodes.map((node) => [
       node,
-      new Set(blockedNodes.filter((otherNode) => otherNode !== node && waitsFor(node, otherNode))),
+      new Set(blockedNodes.filter((otherNode) => otherNode !== node && needs(node, otherNode))),
     ]),
   );
   // A set's iterator also visits the members that are added during the iteration.
@@ -33,6 +35,12 @@ export function rootCauses<Node>(
 
 /** The number of events ahead in each log that are searched for a prerequisite. */
 export const LOOKAHEAD_EVENTS = 1000;
+
+/** Returns true if a prerequisite of the first node's next event may be ahead at the second node. */
+export function waitsFor(cursor: NodeCursor, otherCursor: NodeCursor): boolean {
+  const event = eventOf(cursor);
+  return otherCursor.upcoming(LOOKAHEAD_EVENTS).some((later) => needsEvent(event, later.event));
+}
 
 /** The fields by which an event names a message. An omitted value or slot matches any. */
 interface MessageFields {

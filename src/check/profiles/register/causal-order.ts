@@ -1,7 +1,11 @@
 /** Interleaves the nodes' events of a register so that every message is sent before it is used. */
 import { includesQuorum, setOf } from '../../../../model/quorum.js';
+import type { PartEvent } from '../../../trace/node-cursor.js';
+import { NodeCursor } from '../../../trace/node-cursor.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
+import type { MergePolicy } from '../../ordering/merge.js';
+import { eventOf, mergeNodes } from '../../ordering/merge.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 
 /** Returns the events of a run in each node's order, and in the total order if there is one. */
@@ -44,15 +48,17 @@ export function* inCausalOrder(
     const senders = (event.quorum ?? acceptors).filter((node) => loggedKeys.has(keyOf(node)));
     return !isQuorum(senders) || isQuorum(senders.filter((node) => !pendingKeys.has(keyOf(node))));
   };
-  const stackByNode = new Map(events.map(({ at }) => [at, [] as TraceEvent[]]));
-  for (const event of [...events].reverse()) stackByNode.get(event.at)!.push(event);
-  for (let left = events.length; left > 0; left--) {
-    const nextEvents = [...stackByNode.values()].flatMap((stack) => stack.slice(-1));
-    const event =
-      nextEvents.find((next) => isEnabled(next) && !mustWait(next)) ??
-      nextEvents.find(isEnabled) ??
-      nextEvents[0]!;
-    stackByNode.get(event.at)!.pop();
+  const eventsByNode = new Map(events.map(({ at }) => [at, [] as PartEvent[]]));
+  // No report cites a line through this order.
+  for (const event of events) eventsByNode.get(event.at)!.push({ event, file: '', line: 0 });
+  const cursors = [...eventsByNode].map(([node, nodeEvents]) => new NodeCursor(node, nodeEvents));
+  const policy: MergePolicy = {
+    prioritize: (activeCursors) => activeCursors,
+    isReady: (cursor) => isEnabled(eventOf(cursor)) && !mustWait(eventOf(cursor)),
+    chooseWhenBlocked: (blockedCursors) =>
+      blockedCursors.find((cursor) => isEnabled(eventOf(cursor))) ?? blockedCursors[0],
+  };
+  for (const { event } of mergeNodes(cursors, policy)) {
     for (const key of keysOf(event)) pendingKeys.delete(key);
     yield event;
   }

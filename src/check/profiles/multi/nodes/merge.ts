@@ -11,7 +11,8 @@ import type { RunReader } from '../../../../trace/run-reader.js';
 import type { BallotToken, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { WaitChain } from '../../../ordering/linearize.js';
 import type { MergePolicy } from '../../../ordering/merge.js';
-import { LOOKAHEAD_EVENTS, needsEvent, rootCauses } from '../../../ordering/root-causes.js';
+import { eventOf } from '../../../ordering/merge.js';
+import { rootCauses, waitsFor } from '../../../ordering/root-causes.js';
 import { BallotRanks } from '../slots/ranks.js';
 import type { ReadinessLevel } from '../stream/readiness.js';
 import type { StreamingChecker } from '../stream/streaming-checker.js';
@@ -38,8 +39,6 @@ type SortableEvent = TraceEvent & {
   readonly ballot?: BallotToken;
   readonly slot?: number | string;
 };
-
-const eventOf = ({ head }: NodeCursor): SortableEvent => head!.event;
 
 interface PolicyOptions {
   /** True if the lowest ballot goes first, instead of the nodes taking turns. */
@@ -136,7 +135,7 @@ export class MultiPaxosMergePolicy implements MergePolicy {
   }
 
   private ballotOf(cursor: NodeCursor): number {
-    const { ballot } = eventOf(cursor);
+    const { ballot }: SortableEvent = eventOf(cursor);
     return ballot === undefined ? 0 : this.ranks.rankOf(ballot);
   }
 
@@ -188,10 +187,6 @@ export class MultiPaxosMergePolicy implements MergePolicy {
    * likely to have caused the deadlock comes first.
    */
   private findRootBlockers(blockedCursors: readonly NodeCursor[]): NodeCursor[] {
-    const waitsFor = (cursor: NodeCursor, otherCursor: NodeCursor): boolean =>
-      otherCursor
-        .upcoming(LOOKAHEAD_EVENTS)
-        .some(({ event }) => needsEvent(eventOf(cursor), event));
     const sortedCursors = [...blockedCursors].sort((a, b) =>
       this.compareByBallotAndSlot(eventOf(a), eventOf(b)),
     );
