@@ -6,11 +6,12 @@ import { createCheckerContext } from '../../check/rules/context.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { Trace } from '../../trace/trace.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
-import { isMultiPaxos, isWholeLog } from '../../trace/wire/profiles.js';
+import { isMultiPaxos } from '../../trace/wire/profiles.js';
 import type { AcceptedEvent } from '../../trace/wire/wire.js';
 import { formatBallot, formatValue } from '../text/event.js';
 import { traceOfFinding } from './event-lookup.js';
 import { formatShortPlace } from './places.js';
+import { checkWordingOf } from './profiles.js';
 
 export interface ConflictingValue {
   /** True if the trace shows a quorum of votes, and false if it shows only a decision. */
@@ -38,7 +39,7 @@ function describeChoice(trace: Trace, lastVote: AcceptedEvent, lastLine: number)
  */
 export function findConflictingValues(result: CheckResult, finding: Finding): ConflictingValue[] {
   const trace = traceOfFinding(result, finding);
-  if (finding.rule !== 'agreement' || result.register === true || isWholeLog(trace.header))
+  if (finding.rule !== 'agreement' || checkWordingOf(result).describeDisagreement !== undefined)
     return [];
   // The events of several slots cannot be replayed as one decision.
   if (trace === result.trace && isMultiPaxos(trace.header)) return [];

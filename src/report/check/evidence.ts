@@ -18,6 +18,7 @@ import { traceProfileOf } from '../../trace/wire/profiles.js';
 import { isWholeLog } from '../../trace/wire/profiles.js';
 import { traceOfFinding } from './event-lookup.js';
 import { formatLineReference, describeWaitChain } from './places.js';
+import { checkWordingOf } from './profiles.js';
 
 /**
  * A report note about missing data or an assumption that limits a verdict. Both fields are
@@ -66,15 +67,6 @@ const formatNodeLogs = (nodes: readonly string[]): string =>
 
 const slotSuffix = (slot: number | undefined): string =>
   slot === undefined ? '' : ` in slot ${slot}`;
-
-/**
- * Returns the word (slot, ballot or log position) that the report uses when it says at which point
- * a trace starts.
- */
-function positionUnit({ register, trace }: CheckResult): string {
-  if (isWholeLog(trace.header)) return 'log position';
-  return register === true ? 'ballot' : 'slot';
-}
 
 const absentMembers = ({ evidence }: CheckResult): string[] =>
   (evidence?.blindSpots ?? []).flatMap((blindSpot) =>
@@ -159,13 +151,12 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
         ? blindSpot.node +
           (blindSpot.beginning === undefined
             ? ''
-            : ` (${positionUnit(result)} ${blindSpot.beginning})`)
+            : ` (${checkWordingOf(result).positionUnit} ${blindSpot.beginning})`)
         : [],
     );
-    const canDeclareSince = traceProfileOf(result.trace.header).hasSlots;
     return {
       text: `${formatNodeLogs(nodeStartLabels)} may start in mid-run`,
-      remedy: `${REMEDY_SUPPLY_START}${canDeclareSince ? ', or declare the first complete slot as "since"' : ''}`,
+      remedy: `${REMEDY_SUPPLY_START}${checkWordingOf(result).startRemedy ?? ''}`,
     };
   },
   'open-end': (_, { result, nodes }) => ({
@@ -272,7 +263,9 @@ export const describeAssumption = dispatchByKind<Assumption, CheckResult>({
   'excused-start': ({ since, lacksPhase1 }, result) => {
     const missingParts = [
       ...(lacksPhase1 ? ['phase 1 of a ballot that was already running'] : []),
-      ...(since === undefined ? [] : [`the missing events below ${positionUnit(result)} ${since}`]),
+      ...(since === undefined
+        ? []
+        : [`the missing events below ${checkWordingOf(result).positionUnit} ${since}`]),
     ];
     return {
       text: `${formatList(missingParts) || 'the missing events'} happened before the logs start`,
@@ -401,7 +394,7 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
   }),
   'mostly-excused': ({ excused, checked }, result) => ({
     text:
-      `the logs start in mid-run: ${plural(excused, positionUnit(result))} may have ` +
+      `the logs start in mid-run: ${plural(excused, checkWordingOf(result).positionUnit)} may have ` +
       `begun before them, and only ${count(checked)} could be checked`,
     remedy:
       'supply the older rotated files or longer logs; if nothing precedes them, pass --strict',
@@ -447,9 +440,7 @@ export function describeUntestedRule(rule: string, result: CheckResult): string 
   const kinds = result.lacking.find((entry) => entry.rule === rule)?.kinds.join(' and ') ?? '';
   if (kinds === '') return rule;
   const name = result.notTested.includes(rule) ? rule : `part of ${rule}`;
-  // The other whole-log rules ask only whether a kind occurs.
-  if (isWholeLog(result.trace.header) && rule !== 'applied-in-order')
-    return `${name} (needs ${kinds} events)`;
+  if (!checkWordingOf(result).needsCompleteKinds(rule)) return `${name} (needs ${kinds} events)`;
   return absentMembers(result).length > 0
     ? `${name} (needs every ${kinds} event)`
     : `${name} (needs ${kinds} under "complete" in the header)`;

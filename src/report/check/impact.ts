@@ -11,6 +11,7 @@ import { plural } from '../../base/base.js';
 import type { StepDescription } from '../text/run.js';
 import { describeRun, describeRunSteps, formatNumberedSteps } from '../text/run.js';
 import { describeWholeLogSteps } from '../text/whole-log-run.js';
+import { checkWordingOf } from './profiles.js';
 
 export interface ConsequenceSummary {
   readonly heading: string;
@@ -23,37 +24,24 @@ export interface ConsequenceSummary {
 export const findingWithImpact = ({ consequence, whole }: CheckResult): Finding | undefined =>
   (consequence ?? whole)?.finding;
 
-const impactOf = ({ consequence, whole }: CheckResult): Consequence | WholeLogImpact | undefined =>
+const searchOutcomeOf = ({
+  consequence,
+  whole,
+}: CheckResult): Consequence | WholeLogImpact | undefined =>
   consequence?.consequence ?? whole?.cost;
 
 /** Returns the reason why the safety impact is unknown, or undefined if the impact is known. */
 export function unknownImpactReason(result: CheckResult): string | undefined {
-  const impact = impactOf(result);
+  const impact = searchOutcomeOf(result);
   return impact?.kind === 'unknown' ? impact.reason : undefined;
 }
 
 /** Returns the remedy if the safety impact is unknown because a limit was reached. */
 export function unknownImpactRemedy(result: CheckResult): { readonly remedy?: string } {
-  const impact = impactOf(result);
+  const impact = searchOutcomeOf(result);
   return impact?.kind === 'unknown' && impact.limit !== undefined
     ? { remedy: raiseLimitHint(impact.limit) }
     : {};
-}
-
-/** Names the safety failure that a rule violation can lead to. */
-export function describePossibleFailure({
-  consequence,
-  whole,
-  register,
-  update,
-}: CheckResult): string {
-  if (update !== undefined) return `the update of ballot ${update} can be lost`;
-  if (register === true) return 'an update can be lost';
-  if (whole !== undefined) return 'two conflicting replicated logs can be chosen';
-  const impact = consequence?.consequence;
-  return impact?.kind === 'disagreement' && impact.breaks === 'validity'
-    ? 'a value that was never proposed can be chosen'
-    : 'two values can be chosen';
 }
 
 function boundsSuffix(impact: Consequence | WholeLogImpact): string {
@@ -69,7 +57,7 @@ function boundsSuffix(impact: Consequence | WholeLogImpact): string {
 
 /** Describes what a violation can lead to. Returns an empty list if that is unknown or was not searched. */
 export function summarizeImpact(result: CheckResult): ConsequenceSummary[] {
-  const impact = impactOf(result);
+  const impact = searchOutcomeOf(result);
   if (impact === undefined || impact.kind === 'unknown') return [];
   if (impact.kind === 'none') {
     const fact =
@@ -87,7 +75,7 @@ export function summarizeImpact(result: CheckResult): ConsequenceSummary[] {
     return [{ heading: 'Consequence', facts: [fact], steps }];
   }
   const fact =
-    `Even if all nodes follow the rules from here on, ${describePossibleFailure(result)} ` +
+    `Even if all nodes follow the rules from here on, ${checkWordingOf(result).describePossibleFailure(result)} ` +
     `in ${plural(steps.length, 'step')}${boundsSuffix(impact)}:`;
   return [
     { heading: 'Consequence, possible but not observed in this trace', facts: [fact], steps },

@@ -1,10 +1,10 @@
 /** Names the safety failure that a trace contains, or that its violation can lead to. */
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
-import { isWholeLog } from '../../trace/wire/profiles.js';
 import { slotSuffix } from '../text/event.js';
 import { findConflictingValues } from './agreement.js';
-import { findingWithImpact, describePossibleFailure } from './impact.js';
+import { findingWithImpact } from './impact.js';
+import { checkWordingOf } from './profiles.js';
 
 /**
  * The hint shown when a trace fails as single-decree Paxos but would be valid for a replicated
@@ -34,12 +34,10 @@ const FAILURE_BY_RULE: Readonly<Record<string, string>> = {
 };
 
 function describeObservedFailure(result: CheckResult, failure: Finding): string {
-  const { register, update, trace } = result;
   if (failure.rule !== 'agreement')
     return FAILURE_BY_RULE[failure.rule] ?? `${failure.rule} was violated`;
-  if (register === true)
-    return update === undefined ? 'an update was lost' : `the update of ballot ${update} was lost`;
-  if (isWholeLog(trace.header)) return 'two conflicting replicated logs were chosen or decided';
+  const { describeDisagreement } = checkWordingOf(result);
+  if (describeDisagreement !== undefined) return describeDisagreement(result);
   const values = findConflictingValues(result, failure);
   return values.length > 0 && values.every(({ isChosen }) => isChosen)
     ? 'two values chosen'
@@ -50,7 +48,7 @@ function describeObservedFailure(result: CheckResult, failure: Finding): string 
 export function describeSafetyFailure(result: CheckResult): string {
   const failure = findObservedFailure(result);
   return failure === undefined
-    ? `${describePossibleFailure(result)}${slotSuffix(findingWithImpact(result)?.slot)}`
+    ? `${checkWordingOf(result).describePossibleFailure(result)}${slotSuffix(findingWithImpact(result)?.slot)}`
     : `${describeObservedFailure(result, failure)}${slotSuffix(failure.slot)}`;
 }
 
