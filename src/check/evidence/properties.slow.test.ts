@@ -111,6 +111,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
             const text = singleFile(log);
             const result = await checkText(text);
             const isDefinite = hasDefiniteViolation(result);
+            // The oracle is slow, and no answer of it could refute an inconclusive result.
             if (!isDefinite && result.verdict !== 'conforms') return;
             const answer = findCompletion(log, ORACLE_STATES);
             branches.add(answer);
@@ -122,9 +123,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
         ),
         { numRuns },
       );
-      // Few faulty runs still pass the check once lines are removed from their logs. Only the slow
-      // tests generate enough runs to require that such a run occurs.
-      branches.assertReached('exists', 1);
+      branches.assertReached('exists', 10);
       branches.assertReached('none', 3);
     });
 

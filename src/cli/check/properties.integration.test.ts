@@ -36,12 +36,17 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 interface Outcome {
   readonly verdict: string;
   readonly findings: readonly { readonly rule: string }[];
+  readonly evidence?: { readonly gaps: readonly { readonly kind: string }[] };
 }
 
 const summarize = (outcome: Outcome | undefined): string =>
   outcome === undefined
     ? 'no verdict'
     : `${outcome.verdict} [${outcome.findings.map(({ rule }) => rule).join(', ')}]`;
+
+/** An incomplete Fast Paxos trace is checked only for its decisions, and its result says so. */
+const coversOnlyDecisions = ({ evidence }: Outcome): boolean =>
+  evidence?.gaps.some(({ kind }) => kind === 'decisions-only') === true;
 
 /**
  * Returns incomplete logs of generated runs, both correct and rule-violating, for every Paxos
@@ -147,10 +152,12 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
         branches.add('pass');
         expect(rotatedOutcome?.verdict, message).toBe('conforms');
       }
-      if (isContradictory(asRun(log)) && unrotatedOutcome.findings.length > 0) {
+      if (isContradictory(asRun(log)) && !coversOnlyDecisions(unrotatedOutcome)) {
         branches.add('contradiction');
         expect(rotatedOutcome?.findings.length ?? 0, message).toBeGreaterThan(0);
       }
+      if (isContradictory(asRun(log)))
+        expect(rotatedOutcome?.verdict, message).not.toBe('conforms');
       if (hasDisagreement(asRun(log)))
         expect(rotatedOutcome?.verdict, message).toBe(unrotatedOutcome.verdict);
     }

@@ -7,13 +7,16 @@ import { requestIdFor } from './request-ids.js';
 type Bug = 'no duplicate table' | 'early reply' | 'false failure';
 
 interface Message {
-  readonly kind: 'request' | 'accept' | 'accepted';
+  readonly kind: 'request' | 'accept' | 'accepted' | 'resend';
   readonly slot: number;
   readonly value: unknown;
   readonly op: string;
 }
 
-/** A replicated state machine in which n1 leads ballot 1 for ever, and so needs no phase 1. */
+/**
+ * A replicated state machine in which n1 leads ballot 1 for ever, and so needs no phase 1. A replica
+ * that decides a slot beyond a gap asks n1 to propose the missing slot again.
+ */
 const replicas = (bug?: Bug): NodeModule => ({
   profiles: ['multi'],
   complete: ['prepare', 'promise', 'accept', 'accepted', 'decided', 'executed', 'skipped'],
@@ -22,7 +25,8 @@ const replicas = (bug?: Bug): NodeModule => ({
     const decided = new Map<number, string>();
     const executed = new Set<string>();
     const waiting = new Set<string>();
-    let [nextSlot, nextToExecute] = [0, 0];
+    const proposals: Message[] = [];
+    let nextToExecute = 0;
     const toAll = (message: Message) => nodes.map((to) => ({ to, message }));
     const execute = (events: NodeEvent[]): NodeEvent[] => {
       for (; decided.has(nextToExecute); nextToExecute++) {
@@ -46,14 +50,17 @@ const replicas = (bug?: Bug): NodeModule => ({
       deliver(message, from) {
         const { kind, slot, value, op } = message as Message;
         if (kind === 'request') {
-          const newSlot = nextSlot++;
+          const newSlot = proposals.length;
+          const proposal: Message = { kind: 'accept', slot: newSlot, value, op };
+          proposals.push(proposal);
           const events: NodeEvent[] = [
             { kind: 'accept', ballot: 1, slot: newSlot, value, ops: [op] },
           ];
           if (bug === 'early reply' && waiting.delete(op))
             events.push({ kind: 'returned', slot: newSlot, op });
-          return { events, out: toAll({ kind: 'accept', slot: newSlot, value, op }) };
+          return { events, out: toAll(proposal) };
         }
+        if (kind === 'resend') return { out: toAll(proposals[slot]!) };
         if (kind === 'accept')
           return {
             events: [{ kind: 'accepted', ballot: 1, slot, value }],
@@ -62,15 +69,16 @@ const replicas = (bug?: Bug): NodeModule => ({
         voters.set(slot, (voters.get(slot) ?? new Set<string>()).add(from));
         if (voters.get(slot)!.size <= nodes.length / 2 || decided.has(slot)) return undefined;
         decided.set(slot, op);
-        return { events: execute([{ kind: 'decided', slot, value }]) };
+        const events = execute([{ kind: 'decided', slot, value }]);
+        const resendRequest = { to: 'n1', message: { kind: 'resend', slot: nextToExecute } };
+        return { events, out: decided.size > nextToExecute ? [resendRequest] : [] };
       },
     };
   },
 });
 
-// The replicas never resend, so one lost message leaves a gap that fails the liveness check.
 const drive = (module: NodeModule) =>
-  driveCluster(module, { schedules: 5, runs: 5, actions: 150, quietSteps: 0, shrinkRuns: 5 });
+  driveCluster(module, { schedules: 5, runs: 5, shrinkRuns: 5 });
 
 describe('requests to Multi-Paxos nodes', () => {
   it('have the same id exactly if they have the same value', () => {
@@ -79,7 +87,9 @@ describe('requests to Multi-Paxos nodes', () => {
   });
 
   it('let a node with a duplicate table conform', async () => {
-    expect((await drive(replicas())).verdict).toBe('conforms');
+    const { verdict, reached } = await drive(replicas());
+    expect(verdict).toBe('conforms');
+    expect(reached.livenessChecks).toBeGreaterThan(0);
   });
 
   it.each([

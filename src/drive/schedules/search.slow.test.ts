@@ -258,6 +258,8 @@ describe('cluster suite: nodes with a bug', () => {
         ],
       });
       expect(report.findings[0]!.actions.at(-1)).toMatchObject({ do: 'quiet' });
+      // Shrinking only removes actions, and a run that loses its accepts needs eight: the request,
+      // two prepares, two promises, two lost accepts and the liveness phase.
       expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(8);
       expect(
         await driveNodes(nodeModule('never-retries'), { quietSteps: 0, schedules: 10, runs: 10 }),
