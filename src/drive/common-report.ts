@@ -37,6 +37,44 @@ export function composeCommonReport<Role extends string>(
   };
 }
 
+/** A counterexample: a run of a cluster with this implementation that violates a safety property. */
+export interface Counterexample {
+  readonly property: string;
+  readonly because: string;
+  /** Describes which nodes make up the cluster. */
+  readonly cluster: string;
+  readonly actions: number;
+  /** The run as numbered steps. Indented lines describe the effect of a step. */
+  readonly run: readonly string[];
+}
+
+export interface Nondeterminism {
+  readonly inputs: readonly string[];
+  readonly first: readonly string[];
+  readonly second: readonly string[];
+}
+
+/** The report on one acceptor, leader or learner. A `Case` is a violating input sequence. */
+export interface SingleRoleReport<Role extends string, Case> extends CommonReport<Role> {
+  /** The protocol family that was tested for. Absent for single-decree Paxos. */
+  readonly profile?: 'register' | 'multi' | 'fast';
+  /** The shortest input sequence whose last answer violates a rule. */
+  readonly symptom?: Case;
+  /** The shortest sequence that explains `consequence`. Absent if `symptom` explains it. */
+  readonly proof?: Case;
+  /** The shortest sequence for each violated rule that neither `symptom` nor `proof` shows. */
+  readonly others: readonly Case[];
+  readonly consequence?: Counterexample;
+  /** Cluster properties that fail even though agreement holds. */
+  readonly deviations: readonly { readonly property: string; readonly because: string }[];
+  readonly nondeterministic?: Nondeterminism;
+  readonly rules: readonly CountedRuleResult[];
+  /** The assumptions that the verdict depends on. */
+  readonly assumptions: readonly string[];
+  readonly notChecked: readonly string[];
+  readonly next: readonly string[];
+}
+
 export interface RuleResult {
   readonly id: string;
   readonly severity: Severity;

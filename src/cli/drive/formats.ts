@@ -1,14 +1,21 @@
 /** Prints the reports of `paxcheck drive` and `paxcheck learn` in each output format. */
 import { plural } from '../../base/base.js';
 import { existsSync, statSync } from 'node:fs';
-import type { AcceptorReport, CommonReport, DriverError, RuleResult } from '../../drive/drive.js';
+import type {
+  AcceptorReport,
+  CommonReport,
+  DriverError,
+  RuleResult,
+  SingleRoleReport,
+} from '../../drive/drive.js';
 import {
   describeCase,
+  describeConsequence,
   describeReport,
   reproduceCommands,
   ruleSentence,
 } from '../../drive/drive.js';
-import type { DriveTextOptions } from '../../report/text/drive-layout.js';
+import type { DriveTextOptions, ViolationText } from '../../report/text/drive-layout.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { severityRankOf } from '../../../model/rules/rules.js';
 import { badgeFormat } from '../../report/formats/badge.js';
@@ -25,7 +32,7 @@ import type {
   SubjectReport,
 } from '../../report/formats/subject-report.js';
 import { programNounOf } from '../../report/formats/subject-report.js';
-import { toPrintableJson } from '../../report/text/terminal.js';
+import { escapeWorkflowCommands, toPrintableJson } from '../../report/text/terminal.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
@@ -93,8 +100,35 @@ export function printDriveOutput(
   finishFormat(formatter);
 }
 
+/**
+ * Prints the reason why a test could not run. It goes to standard output in the selected format,
+ * where tools expect the report. Unless that format is JSON, `text` also goes to standard error.
+ */
+export function printFailure(
+  failure: SubjectFailure,
+  json: object,
+  text: readonly string[],
+  outputOptions: DriveOutputOptions,
+): void {
+  const formatter = createFormatter(outputOptions);
+  if (formatter !== null) {
+    print(formatter.failure(failure));
+    finishFormat(formatter);
+  }
+  if (outputOptions.format === 'json') print(toPrintableJson(json));
+  // Escape control characters, so that adapter output cannot manipulate the terminal or CI.
+  else
+    console.error(
+      text
+        .flatMap((line) => line.split('\n'))
+        .map(toPrintable)
+        .map(escapeWorkflowCommands)
+        .join('\n'),
+    );
+}
+
 /** Appends the GitHub job summary, if the output format produces one. */
-export function finishFormat(format: SubjectFormat | SubjectGithubFormat): void {
+function finishFormat(format: SubjectFormat | SubjectGithubFormat): void {
   if ('summary' in format) appendSummary(format.summary);
 }
 
@@ -150,80 +184,73 @@ export function subjectReport(
   const { ballots, values } = report.bounds;
   return toSubjectReport(report, {
     boundsText: `${plural(ballots, 'ballot')}, ${plural(values, 'value')}`,
-    findings: listAcceptorFindings(report, textOptions).sort(
-      (a, b) => a.severityRank - b.severityRank,
-    ),
+    findings: listAcceptorFindings(report, textOptions),
     textLines: fullText,
   });
 }
 
 function listAcceptorFindings(
-  { symptom, proof, others, consequence, deviations, nondeterministic, rules }: AcceptorReport,
+  report: AcceptorReport,
   textOptions: DriveTextOptions,
 ): SubjectFinding[] {
-  const severityOf = (id: string): SubjectFinding['severityRank'] =>
-    severityRankOf(rules.find((rule) => rule.id === id)?.severity ?? 'deviation');
-  const ruleFindings = [symptom, proof, ...others]
-    .filter((violation) => violation !== undefined)
-    .map((violation): SubjectFinding => {
-      const { title, lines, labelledDetails } = describeCase(violation, true);
-      return {
-        id: violation.rule,
-        severityRank: severityOf(violation.rule),
-        title,
-        lines,
-        labelledDetails: [...labelledDetails, ...reproduceCommands(violation, textOptions)],
-      };
-    });
-  const counterexampleFindings: SubjectFinding[] =
-    consequence === undefined
-      ? []
-      : [
-          {
-            id: consequence.property,
-            severityRank: 0,
-            ...(consequence.replay?.confirmed === false && { status: 'unconfirmed' as const }),
-            title:
-              `a cluster can violate ${consequence.property} in ` +
-              `${plural(consequence.actions, 'step')} (${consequence.cluster})`,
-            lines: consequence.run,
-            labelledDetails: [['Result', consequence.because]],
-          },
-        ];
-  const deviationFindings = deviations.map(({ property, because }): SubjectFinding => ({
-    id: property,
-    severityRank: 1,
-    title: `a cluster violates ${property}`,
-    lines: [],
-    labelledDetails: [['Result', because]],
-  }));
-  return [
-    ...ruleFindings,
-    ...counterexampleFindings,
-    ...deviationFindings,
-    ...nondeterminismFindings(nondeterministic),
-  ];
+  const { consequence } = report;
+  return listSingleRoleFindings(
+    report,
+    (violation) => {
+      const text = describeCase(violation, true);
+      const commands = reproduceCommands(violation, textOptions);
+      return { ...text, labelledDetails: [...text.labelledDetails, ...commands] };
+    },
+    consequence && {
+      title: describeConsequence(consequence),
+      ...(consequence.replay?.confirmed === false && { status: 'unconfirmed' }),
+    },
+  );
 }
 
-/**
- * Returns a nondeterminism finding if the implementation answered the same inputs in two different
- * ways, and an empty list otherwise.
- */
-export const nondeterminismFindings = (
-  answers: { readonly first: readonly string[]; readonly second: readonly string[] } | undefined,
-): SubjectFinding[] =>
-  answers === undefined
-    ? []
-    : [
-        {
-          id: 'nondeterministic',
-          severityRank: 1,
-          status: 'unconfirmed',
-          title: 'the implementation answered the same inputs in two different ways',
-          lines: ['First run:', ...answers.first, 'Second run:', ...answers.second],
-          labelledDetails: [],
-        },
-      ];
+/** Lists the findings on an acceptor, leader or learner, most severe first. */
+export function listSingleRoleFindings<Case extends { readonly rule: string }>(
+  report: SingleRoleReport<string, Case>,
+  describeViolation: (violation: Case) => ViolationText,
+  consequenceHeading: Pick<SubjectFinding, 'title' | 'status'> | undefined,
+): SubjectFinding[] {
+  const { symptom, proof, others, consequence, deviations, nondeterministic, rules } = report;
+  const findings = [symptom, proof, ...others]
+    .filter((violation) => violation !== undefined)
+    .map((violation): SubjectFinding => ({
+      id: violation.rule,
+      severityRank: severityRankOf(
+        rules.find(({ id }) => id === violation.rule)?.severity ?? 'deviation',
+      ),
+      ...describeViolation(violation),
+    }));
+  if (consequence && consequenceHeading)
+    findings.push({
+      ...consequenceHeading,
+      id: consequence.property,
+      severityRank: 0,
+      lines: consequence.run,
+      labelledDetails: [['Result', consequence.because]],
+    });
+  for (const { property, because } of deviations)
+    findings.push({
+      id: property,
+      severityRank: 1,
+      title: `a cluster violates ${property}`,
+      lines: [],
+      labelledDetails: [['Result', because]],
+    });
+  if (nondeterministic)
+    findings.push({
+      id: 'nondeterministic',
+      severityRank: 1,
+      status: 'unconfirmed',
+      title: 'the implementation answered the same inputs in two different ways',
+      lines: ['First run:', ...nondeterministic.first, 'Second run:', ...nondeterministic.second],
+      labelledDetails: [],
+    });
+  return findings.sort((a, b) => a.severityRank - b.severityRank);
+}
 
 /** Stack traces are indented with tabs, which would otherwise be printed as escapes. */
 export const expandTabs = (line: string): string => line.replaceAll('\t', '    ');

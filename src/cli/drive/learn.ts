@@ -20,18 +20,11 @@ import {
 } from '../../drive/drive.js';
 import { reportAdapterFailure, openTranscript } from './drive.js';
 import type { DriveOutputOptions } from './formats.js';
-import {
-  adapterFile,
-  finishFormat,
-  createFormatter,
-  printDriveOutput,
-  subjectReport,
-} from './formats.js';
+import { adapterFile, printFailure, printDriveOutput, subjectReport } from './formats.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { outcomeOfSubject } from '../../report/formats/subject-report.js';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { parseFileName, integerParser } from '../terminal/options.js';
-import { print } from '../terminal/print.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { saveText } from '../terminal/save-text.js';
 import type { HelpPage } from '../terminal/help.js';
@@ -231,34 +224,15 @@ function reportLearnFailure(
   }
   if (!(error instanceof MachineFileError)) throw error;
   const { name, message, hint } = error;
-  const { format } = outputOptions;
-  const formatter = createFormatter(outputOptions);
-  if (formatter !== null) {
-    print(
-      formatter.failure({
-        name: file,
-        role: 'acceptor',
-        code: name,
-        message,
-        lines: [`hint: ${hint}`],
-      }),
-    );
-    finishFormat(formatter);
-  }
-  if (format === 'json')
-    print(
-      JSON.stringify({
-        format: 'paxcheck-learn',
-        version: 1,
-        error: { name, message, hint, file },
-      }),
-    );
-  else
-    console.error(
-      'paxcheck: ' +
-        `${toPrintable(`Cannot load the state machine in ${file}: ${message}`)}\n ` +
-        ` hint: ${hint}`,
-    );
+  printFailure(
+    { name: file, role: 'acceptor', code: name, message, lines: [`hint: ${hint}`] },
+    { format: 'paxcheck-learn', version: 1, error: { name, message, hint, file } },
+    [
+      toPrintable(`paxcheck: Cannot load the state machine in ${file}: ${message}`),
+      `  hint: ${hint}`,
+    ],
+    outputOptions,
+  );
   return exitCodeOf({ error: 'input' });
 }
 

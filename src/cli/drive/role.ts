@@ -13,10 +13,9 @@ import {
   loadRoleModule,
 } from '../../drive/drive.js';
 import type { DriveTextOptions } from '../../report/text/drive-layout.js';
-import { severityRankOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { SubjectFinding } from '../../report/formats/subject-report.js';
 import type { DriveOutput } from './formats.js';
-import { serializeTrace, nondeterminismFindings, toSubjectReport } from './formats.js';
+import { serializeTrace, listSingleRoleFindings, toSubjectReport } from './formats.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { prepareSubjectModule } from './subject-module.js';
 
@@ -41,7 +40,7 @@ export function roleOutput(report: RoleReport, textOptions: DriveTextOptions = {
     boundsText:
       `${plural(sequences, 'sequence')} in ` +
       plural(situations.filter(({ reached }) => reached).length, 'scenario'),
-    findings: listRoleFindings(report).sort((a, b) => a.severityRank - b.severityRank),
+    findings: listRoleFindings(report),
     textLines: describeRoleReport(report, { ...textOptions, verbose: true }),
   });
   return {
@@ -52,40 +51,17 @@ export function roleOutput(report: RoleReport, textOptions: DriveTextOptions = {
   };
 }
 
-function listRoleFindings({
-  profile,
-  symptom,
-  proof,
-  others,
-  consequence,
-  nondeterministic,
-}: RoleReport): SubjectFinding[] {
-  const ruleFindings = [symptom, proof, ...others]
-    .filter((violation) => violation !== undefined)
-    .map((violation): SubjectFinding => ({
-      id: violation.rule,
-      severityRank: severityRankOf(ruleNamed(violation.rule).severity),
-      ...describeRoleCase(violation, true),
-    }));
-  const counterexampleFindings: SubjectFinding[] =
-    consequence === undefined
-      ? []
-      : [
-          {
-            id: consequence.property,
-            severityRank: 0,
-            title: describeRoleConsequence(consequence, profile),
-            lines: consequence.run,
-            labelledDetails: [['Result', consequence.because]],
-          },
-        ];
-  const conflictingAnswers = nondeterministic && {
-    first: [...nondeterministic.inputs, ...nondeterministic.first],
-    second: nondeterministic.second,
-  };
-  return [
-    ...ruleFindings,
-    ...counterexampleFindings,
-    ...nondeterminismFindings(conflictingAnswers),
-  ];
+function listRoleFindings({ nondeterministic: answers, ...report }: RoleReport): SubjectFinding[] {
+  const { consequence, profile } = report;
+  return listSingleRoleFindings(
+    // A role's report has only the last answer of each run, so the inputs must precede it.
+    {
+      ...report,
+      ...(answers && {
+        nondeterministic: { ...answers, first: [...answers.inputs, ...answers.first] },
+      }),
+    },
+    (violation) => describeRoleCase(violation, true),
+    consequence && { title: describeRoleConsequence(consequence, profile) },
+  );
 }

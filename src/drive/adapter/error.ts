@@ -35,7 +35,7 @@ const HINTS: Readonly<Record<DriverErrorCode, string>> = {
 /** The state of the adapter session at the time of an error. */
 export interface DriverErrorContext {
   /** The last command sent, as a line of JSON. */
-  readonly command?: string;
+  readonly command?: string | undefined;
   /** The last lines that the adapter wrote to stderr. */
   readonly stderr?: readonly string[];
 }

@@ -3,7 +3,7 @@
  * (spec/driver-protocol.md).
  */
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import type { CommonReport, CountedRuleResult } from '../common-report.js';
+import type { SingleRoleReport } from '../common-report.js';
 import type { RoleName } from '../scenario/subject.js';
 
 export interface RoleCase {
@@ -29,37 +29,12 @@ export interface RoleCase {
   readonly trace: readonly [TraceHeader, ...TraceEvent[]];
 }
 
-export interface RoleReport extends CommonReport<RoleName> {
-  /**
-   * The protocol family under which the implementation was checked; absent for single-decree Paxos.
-   */
-  readonly profile?: 'register' | 'multi' | 'fast';
+export interface RoleReport extends SingleRoleReport<RoleName, RoleCase> {
   /**
    * Set if the implementation changed a decided value without declaring the register profile, and
    * was therefore retested under the register rules.
    */
   readonly changes?: true;
-  readonly symptom?: RoleCase;
-  /**
-   * The shortest scenario that can lead to disagreement. It is present only if it differs from
-   * `symptom`, the shortest scenario that violates a rule.
-   */
-  readonly proof?: RoleCase;
-  readonly others: readonly RoleCase[];
-  readonly consequence?: {
-    readonly property: string;
-    readonly because: string;
-    readonly cluster: string;
-    readonly actions: number;
-    readonly run: readonly string[];
-  };
-  readonly deviations: readonly { readonly property: string; readonly because: string }[];
-  readonly nondeterministic?: {
-    readonly inputs: readonly string[];
-    readonly first: readonly string[];
-    readonly second: readonly string[];
-  };
-  readonly rules: readonly CountedRuleResult[];
   readonly bounds: {
     readonly situations: readonly {
       readonly name: string;
@@ -79,7 +54,4 @@ export interface RoleReport extends CommonReport<RoleName> {
     readonly restarts: 'crash' | 'kill' | 'none';
     readonly seed: number;
   };
-  readonly assumptions: readonly string[];
-  readonly notChecked: readonly string[];
-  readonly next: readonly string[];
 }
