@@ -25,6 +25,7 @@ import {
   sizeOf,
   spareAcceptorCount,
 } from './quorum.js';
+import { usingKnownValues } from './rules/known-values.js';
 import type { Synod } from './synod.js';
 import { fastAnyValue, synod } from './synod.js';
 import type { Ballot, Names, Value, Vote } from './types.js';
@@ -107,6 +108,9 @@ const selectChoosableValue: SelectionRule = (quorums, highestBallot, votes) =>
     ? possiblyChosenValues(quorums, highestBallot, votes)
     : valuesReportedForBallot(highestBallot, votes);
 
+const highestBallotOf = (votes: ReadonlyMap<number, Vote | null>): Ballot =>
+  Math.max(...[...votes.values()].map((vote) => vote?.ballot ?? NO_BALLOT));
+
 /**
  * Returns whether the selection rule allows the proposed value, or null if the rule leaves the
  * leader free.
@@ -116,11 +120,7 @@ function isAllowedBySelectionRule(
   { value, quorums }: ProposalContext,
   votes: ReadonlyMap<number, Vote | null>,
 ): boolean | null {
-  const requiredValues = selectionRule(
-    quorums,
-    Math.max(...[...votes.values()].map((vote) => vote?.ballot ?? NO_BALLOT)),
-    votes,
-  );
+  const requiredValues = selectionRule(quorums, highestBallotOf(votes), votes);
   return requiredValues.length === 0 ? null : requiredValues.includes(value);
 }
 
@@ -146,6 +146,21 @@ const isPhase1Quorum = (
   { quorums, ballot }: ProposalContext,
 ): boolean => includesQuorum(quorumsIn(quorums, ballot).phase1, setOf(acceptors));
 
+/**
+ * Adds the votes that the leader has heard of in the highest reported ballot. An acceptor votes only
+ * once in a ballot, so the vote of an acceptor outside the quorum can rule out a value, too.
+ */
+function withKnownVotes(
+  { known }: ProposalContext,
+  reports: ReadonlyMap<number, Vote | null>,
+): ReadonlyMap<number, Vote | null> {
+  const highestBallot = highestBallotOf(reports);
+  const knownVotes = (known?.tallies ?? [])
+    .filter(({ vote }) => vote.ballot === highestBallot)
+    .flatMap(({ vote, voters }) => membersOf(voters).map((voter) => [voter, vote] as const));
+  return new Map([...knownVotes, ...reports]);
+}
+
 const anyPromisesAllow = (context: ProposalContext): boolean =>
   someQuorum(
     context,
@@ -154,7 +169,10 @@ const anyPromisesAllow = (context: ProposalContext): boolean =>
       isAllowedBySelectionRule(
         selectChoosableValue,
         context,
-        new Map(acceptors.map((acceptor, index) => [acceptor, promises[index]!.vote])),
+        withKnownVotes(
+          context,
+          new Map(acceptors.map((acceptor, index) => [acceptor, promises[index]!.vote])),
+        ),
       ) ?? true,
   );
 
@@ -189,7 +207,7 @@ export const fastLeader = (anyValue: Value): Leader =>
  * leader sent "any". The leader may use more promises than a quorum, and may propose any value
  * whenever that is safe.
  */
-export const lenientFastLeader: Leader = createFastLeader(anyPromisesAllow);
+export const lenientFastLeader: Leader = usingKnownValues(createFastLeader(anyPromisesAllow));
 
 /**
  * Returns the smallest valid fast quorums: any two fast quorums and any majority must share an

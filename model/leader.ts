@@ -6,10 +6,33 @@ import type { AdoptionCase } from './justification.js';
 import type { Guard } from './guard.js';
 import { allows } from './guard.js';
 import type { History } from './history.js';
+import type { Tally } from './learner.js';
 import type { AcceptorSet, Quorums } from './quorum.js';
 import { includesQuorum, membersOf, quorumsIn, setOf } from './quorum.js';
 import type { Ballot, Names, PromiseMessage, Slots, Value, Vote } from './types.js';
 import { NO_BALLOT, showVote } from './types.js';
+
+/**
+ * What a leader may know from outside its current ballot (see rules/known-values.ts). The reference
+ * leader uses none of it.
+ */
+export interface LeaderKnowledge {
+  /** The proposals and votes that the leader may have heard of. */
+  readonly proposals: readonly Vote[];
+  readonly tallies: readonly Tally[];
+  readonly chosen: readonly Value[];
+  readonly decision?: Decision | undefined;
+  /** Whether a promise has left out this slot because its acceptor trimmed the slot. */
+  readonly isTrimmed: boolean;
+  /** Fast Paxos only: the value that a leader proposes to let clients propose. */
+  readonly anyValue?: Value | undefined;
+}
+
+/** A node's decision. `hasSeenVotes` is false if the node may only have been told the value. */
+export interface Decision {
+  readonly value: Value;
+  readonly hasSeenVotes: boolean;
+}
 
 /** What a leader knows when it is about to send accept(ballot, value). */
 export interface ProposalContext {
@@ -25,6 +48,7 @@ export interface ProposalContext {
    */
   readonly heard: readonly (readonly PromiseMessage[])[];
   readonly quorums: Quorums;
+  readonly known?: LeaderKnowledge | undefined;
   /**
    * Multi-Paxos only: the proposals and promises of all slots. The other fields of this context
    * cover only the slot being proposed in (see slots.ts).
@@ -243,6 +267,23 @@ export const lenientLeader: Leader = {
   hears: promisesForBallot,
   mayAccept: acceptGuard(quorumOfPhase1, anyPromisesAdopt),
 };
+
+/** Returns a leader for which the named conjuncts also hold whenever the exception applies. */
+export function exceptWhen(
+  leader: Leader,
+  conjunctNames: readonly string[],
+  isException: (context: ProposalContext) => boolean,
+): Leader {
+  const mayAccept = { ...leader.mayAccept };
+  for (const name of conjunctNames) {
+    const conjunct = mayAccept[name]!;
+    mayAccept[name] = {
+      ...conjunct,
+      holds: (context) => conjunct.holds(context) || isException(context),
+    };
+  }
+  return { ...leader, mayAccept };
+}
 
 /** The values that the leader may propose. */
 export const proposable = (

@@ -31,10 +31,7 @@ async function compareWithChecker(file: VectorFile, faultSeed: number): Promise<
   const failingExchange = failures.length > 0 ? node.exchanges.length - 1 : Infinity;
   const violation = firstViolationIn(file.init, node.exchanges);
   const history = [failures[0]?.text, ...node.exchanges.map((item) => JSON.stringify(item))];
-  // After an excused finding, the checker hides later ones as its consequences.
-  if (violation?.isExcused)
-    expect(failingExchange, history.join('\n')).toBeGreaterThanOrEqual(violation.exchange);
-  else expect(failingExchange, history.join('\n')).toBe(violation?.exchange ?? Infinity);
+  expect(failingExchange, history.join('\n')).toBe(violation ?? Infinity);
   return failures[0]?.rule ?? 'none';
 }
 

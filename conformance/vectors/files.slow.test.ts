@@ -9,6 +9,7 @@ import {
   voteHasProposal,
 } from '../../model/rules/acceptor-rules.js';
 import { decisionHasQuorum, decisionStable, validity } from '../../model/rules/cluster-rules.js';
+import { repeatsEarlierProposal } from '../../model/rules/known-values.js';
 import { appliedIsDecided, trimmedIsChosen } from '../../model/rules/log-rules.js';
 import { buildVectorFile } from '../../src/vectors/table/build.js';
 import { serializeVectorFile } from '../../src/vectors/table/serialize.js';
@@ -22,6 +23,7 @@ const GUARDS: Readonly<Record<string, Guard<never>>> = {
   appliedIsDecided,
   trimmedIsChosen,
   mayAccept: lenientLeader.mayAccept,
+  repeatsEarlierProposal,
   validity,
   decisionHasQuorum,
   decisionStable,
@@ -30,8 +32,6 @@ const GUARDS: Readonly<Record<string, Guard<never>>> = {
 /** The conjuncts that are never false while the tables are built, with the reason. */
 const NEVER_FALSE: Readonly<Record<string, string>> = {
   'mayAccept/ballot-opened': 'it is not a safety rule, so the vectors do not check it',
-  'mayAccept/accept-has-quorum':
-    'the builder tries only the sets in `phase1`, and a smaller set of promises matches no `anyOf`',
   'appliedIsDecided/applied-is-decided':
     'a case has one decision per slot, and any other value is an unlisted output',
 };

@@ -4,6 +4,7 @@
  */
 import type { Guard } from '../guard.js';
 import type { Leader, ProposalContext } from '../leader.js';
+import { exceptWhen } from '../leader.js';
 import type { Ballot, PromiseMessage, Value } from '../types.js';
 
 /** Part of rule S2 of spec/synod.md: a promise may report a chosen value instead of a vote. */
@@ -47,14 +48,7 @@ export const hasReport = ({ heard, value }: ProposalContext, passes: PromiseTest
   );
 
 /** Returns a leader that may also propose the value of any one promise that `endsPhase1`. */
-export function endingPhase1Early(leader: Leader, endsPhase1: PromiseTest): Leader {
-  const mayAccept = { ...leader.mayAccept };
-  for (const id of ['accept-has-quorum', 'accept-takes-highest-vote']) {
-    const conjunct = mayAccept[id]!;
-    mayAccept[id] = {
-      ...conjunct,
-      holds: (context) => conjunct.holds(context) || hasReport(context, endsPhase1),
-    };
-  }
-  return { ...leader, mayAccept };
-}
+export const endingPhase1Early = (leader: Leader, endsPhase1: PromiseTest): Leader =>
+  exceptWhen(leader, ['accept-has-quorum', 'accept-takes-highest-vote'], (context) =>
+    hasReport(context, endsPhase1),
+  );

@@ -1,5 +1,5 @@
 /**
- * Corpus entries for the safe designs that shorten phase 1, and for their unsafe twins. The
+ * Corpus entries for the safe designs that relax the rules of phase 1, and for their unsafe twins. The
  * expected verdicts and lines follow from the stated reasons, not from the checker's output.
  */
 import type { PromiseVote, TraceEvent } from '../trace/wire/wire.js';
@@ -60,6 +60,50 @@ const chosenReportEntries = (name: string, vote: PromiseVote): CorpusEntry[] => 
   ),
 ];
 
+/** Ballot 2 proposes y, but gets no vote. */
+const PROPOSED_Y = [...VOTED_X, 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2', 'p2 accept 2 y'];
+
+const knownValueEntries = (): CorpusEntry[] => [
+  entry(
+    'remembered-proposal-kept',
+    'p2 proposed y in ballot 2, above the reported vote for x, so y is safe in ballot 3',
+    [
+      ...PROPOSED_Y,
+      'p2 prepare 3',
+      'a1 promise 3 1:x',
+      'a2 promise 3',
+      'p2 accept 3 y',
+      'a1 accepted 3 y',
+      'a2 accepted 3 y',
+    ],
+  ),
+  entry(
+    'remembered-proposal-broken',
+    'p1 proposed x in ballot 1, but a reported vote for y is higher, and y is chosen',
+    [
+      ...PROPOSED_Y,
+      'a2 accepted 2 y',
+      'a3 accepted 2 y',
+      'p1 prepare 3',
+      'a1 promise 3 1:x',
+      'a2 promise 3 2:y',
+      'p1 accept 3 x',
+    ],
+    'accept-takes-highest-vote',
+  ),
+  entry(
+    'decided-value-kept',
+    'p1 saw that x is chosen, so it needs no promises to propose x again',
+    [...CHOSEN_X, 'p1 chosen x', 'a3 crash', 'p1 prepare 3', 'p1 accept 3 x'],
+  ),
+  entry(
+    'decided-value-broken',
+    'p1 proposes x again without promises, but x has one vote, so ballot 2 can choose y',
+    [...VOTED_X, 'a3 crash', 'p1 prepare 3', 'p1 accept 3 x'],
+    'accept-has-quorum',
+  ),
+];
+
 export const designEntries = (): CorpusEntry[] => [
   ...chosenReportEntries('chosen-flag', { value: 'x', chosen: true }),
   ...chosenReportEntries('infinite-ballot', { ballot: 2 ** 31 - 1, value: 'x' }),
@@ -77,4 +121,5 @@ export const designEntries = (): CorpusEntry[] => [
     [...VOTED_X, 'p2 prepare 3', 'a1 promise 3 1:x', 'p2 accept 3 x'],
     'accept-has-quorum',
   ),
+  ...knownValueEntries(),
 ];

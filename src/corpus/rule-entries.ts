@@ -42,6 +42,7 @@ export function eventOf(text: string): TraceEvent {
       return { at, kind, ballot, value: eventArguments[1] };
     case 'nack':
       return { at, kind, ballot, of: eventArguments[1] === 'accept' ? 'accept' : 'prepare' };
+    case 'chosen':
     case 'decided':
     case 'propose':
       return { at, kind, value: eventArguments[0] };

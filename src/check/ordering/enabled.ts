@@ -71,12 +71,7 @@ export function isEventEnabled(
       );
     }
     case 'accept':
-      return isProposalJustified(
-        checker,
-        translateVote(checker, event),
-        event.quorum?.map((id) => symbols.acceptors.indexOf(id)),
-        isRuleRelevant,
-      );
+      return isProposalJustified(checker, translateVote(checker, event), event, isRuleRelevant);
     case 'accepted':
       return isVoteEnabled(checker, event.at, translateVote(checker, event), isRuleRelevant);
     case 'restart':

@@ -15,8 +15,12 @@ import type { Guard } from '../../../model/guard.js';
 import { allows } from '../../../model/guard.js';
 import type { ProposalContext } from '../../../model/leader.js';
 import { adoptionCases } from '../../../model/leader.js';
+import {
+  acceptorsReportingBelow,
+  highestRememberedBallot,
+} from '../../../model/rules/known-values.js';
 import type { Ballot, Vote } from '../../../model/types.js';
-import { sameVote } from '../../../model/types.js';
+import { NO_BALLOT, sameVote } from '../../../model/types.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { isComplete, checkRule } from './context.js';
 import type { TrackedFoundation } from './state.js';
@@ -69,7 +73,7 @@ export function inferHiddenPromises(
     used: usableAcceptors,
     possiblePromisers: usableAcceptors,
     adoptionCases: isComplete(checker, 'accepted')
-      ? [...adoptionCases(context)]
+      ? adoptionsWithLoggedVotes(context)
       : adoptionsWithHiddenVotes(checker, vote, usableAcceptors),
     proposed: state.accepts.length,
   };
@@ -83,6 +87,22 @@ export function inferHiddenPromises(
     )
   )
     state.justifications = [...state.justifications, justification];
+}
+
+/**
+ * Returns the promise reports that could have led the leader to propose this value. If the leader
+ * may remember a proposal of the value, no acceptor needs to have reported that proposal.
+ */
+function adoptionsWithLoggedVotes(context: ProposalContext): AdoptionCase[] {
+  const cases = [...adoptionCases(context)];
+  const highest = highestRememberedBallot(context);
+  if (highest === NO_BALLOT) return cases;
+  const reportedCase = cases.find((adoptionCase) => adoptionCase.highest === highest);
+  const quiet = reportedCase?.quiet ?? acceptorsReportingBelow(context, highest);
+  return [
+    ...cases.filter((adoptionCase) => adoptionCase !== reportedCase),
+    { highest, quiet, reporters: quiet },
+  ];
 }
 
 /**

@@ -7,14 +7,19 @@ import { highestVoteBelow } from '../../../model/history.js';
 import type { ProposalContext } from '../../../model/leader.js';
 import { lenientLeader } from '../../../model/leader.js';
 import { setOf } from '../../../model/quorum.js';
+import {
+  NO_KNOWLEDGE,
+  repeatsChosenValue,
+  usingKnownValues,
+} from '../../../model/rules/known-values.js';
 import { endingPhase1Early, hasReport } from '../../../model/rules/report-rules.js';
 import type { PromiseMessage, Vote } from '../../../model/types.js';
-import { traceProfileOf } from '../../trace/wire/profiles.js';
 import type { AcceptEvent, PrepareEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { acceptLines, isComplete, valuesProposedIn, checkRule } from './context.js';
 import { inferHiddenPromises } from './hidden-promises.js';
 import { crashLostVotesOf } from './hidden-votes.js';
+import { knowledgeOf, possibleEarlierProposals } from './leader-knowledge.js';
 import { endsPhase1, followsDirectly } from './reports.js';
 import type { AcceptorRecord } from './state.js';
 import type { CrashLostVotes } from './crash-lost-votes.js';
@@ -124,33 +129,10 @@ export function onAccept(checker: CheckerContext, event: AcceptEvent, line: numb
     got: () => `accept(${symbols.names.ballot(vote.ballot)}, ${symbols.names.value(vote.value)})`,
   };
   checkOwnership(checker, event, vote, site);
-  if (hasDecidedChosenValue(checker, vote, event.at)) checker.state.propose(vote, line);
-  else
-    checkProposal(
-      checker,
-      vote,
-      site,
-      event.quorum?.map((id) => symbols.acceptors.indexOf(id)),
-    );
+  checkProposal(checker, vote, site, event);
 }
 
-/**
- * Returns true if the value is chosen in this slot of a replicated log and the leader has learned
- * it. The leader may then propose the value without promises, in any ballot that has no other
- * value. This exception is needed because acceptors that have trimmed the slot would not report the
- * value.
- */
-const hasDecidedChosenValue = (
-  checker: CheckerContext,
-  { ballot, value }: Vote,
-  node: string,
-): boolean =>
-  traceProfileOf(checker.symbols.header).hasSlots &&
-  checker.state.decisionOf(node) === value &&
-  checker.state.chosen.includes(value) &&
-  valuesProposedIn(checker, ballot).every((proposedValue) => proposedValue === value);
-
-const CLASSIC_LEADER = endingPhase1Early(lenientLeader, endsPhase1);
+const CLASSIC_LEADER = usingKnownValues(endingPhase1Early(lenientLeader, endsPhase1));
 
 /**
  * The conditions that a proposal must meet, as separate checks, because each condition is reported
@@ -164,18 +146,20 @@ const LEADER_GUARDS: Readonly<Record<string, Guard<ProposalContext>>> = Object.f
 const leaderGuard = ({ symbols: { fast } }: CheckerContext, id: string): Guard<ProposalContext> =>
   fast === undefined ? LEADER_GUARDS[id]! : { [id]: fast.leader.mayAccept[id]! };
 
-/**
- * Checks and records a proposal that is logged or implied by a vote. `usedAcceptors` is the quorum
- * that the event names, if any.
- */
+/** The acceptors that a proposal names as its quorum, if any. */
+const namedQuorumOf = ({ symbols }: CheckerContext, event?: AcceptEvent): number[] | undefined =>
+  event?.quorum?.map((id) => symbols.acceptors.indexOf(id));
+
+/** Checks and records a proposal. `event` is absent if the proposal is only implied by a vote. */
 export function checkProposal(
   checker: CheckerContext,
   vote: Vote,
   site: EventSite,
-  usedAcceptors?: readonly number[],
+  event?: AcceptEvent,
 ): void {
   const { state } = checker;
-  const context = proposalContextOf(checker, vote, site.line, usedAcceptors);
+  const usedAcceptors = namedQuorumOf(checker, event);
+  const context = proposalContextOf(checker, vote, site.line, event);
   for (const { id, isExercised } of applicableRules(
     checker,
     context,
@@ -201,8 +185,8 @@ export function checkProposal(
       };
     });
   }
-  // A leader that may end phase 1 early needs no further promises, logged or not.
-  if (!hasReport(context, endsPhase1))
+  // A leader that may end phase 1 early or skip it needs no further promises, logged or not.
+  if (!hasReport(context, endsPhase1) && !allows(repeatsChosenValue, context))
     inferHiddenPromises(
       checker,
       vote,
@@ -237,18 +221,23 @@ function prerequisitesOfProposal(
   if (rule === 'accept-takes-highest-vote') alternatives.push(...unknownFastBallots(checker));
   if (rule === 'accept-takes-highest-vote' && symbols.hasInferredReports === true)
     alternatives.push(...anyPhase2Event(checker));
-  // A leader that has already decided the chosen value may propose it without promises (see
-  // `hasDecidedChosenValue`), so a missing vote or decision could also explain the finding.
-  if (!traceProfileOf(symbols.header).hasSlots) return alternatives;
-  if (state.decisionOf(at) === context.value)
-    alternatives.push(...quorumOfVotes(checker, context.value));
-  else if (
-    state.acceptors.some(
-      (_, acceptor) => state.lineOf('floor', acceptor, context.ballot) !== undefined,
-    )
-  )
-    alternatives.push(ownEvent('decided', at));
-  return alternatives;
+  if (rule === 'accept-takes-highest-vote')
+    for (const { ballot } of possibleEarlierProposals(checker, context))
+      if ((state.ownerOf(ballot)?.at ?? at) === at)
+        alternatives.push(ownEvent('accept', at, ballot));
+  return [...alternatives, ...prerequisitesOfRepeatedChoice(checker, context, at)];
+}
+
+/** Returns the missing votes or decision with which the leader could have skipped phase 1. */
+function prerequisitesOfRepeatedChoice(
+  checker: CheckerContext,
+  context: ProposalContext,
+  at: string,
+): Prerequisite[] {
+  const { value, known = NO_KNOWLEDGE } = context;
+  if (known.decision?.value !== value) return known.isTrimmed ? [ownEvent('decided', at)] : [];
+  const contextIfChosen = { ...context, known: { ...known, chosen: [value] } };
+  return allows(repeatsChosenValue, contextIfChosen) ? quorumOfVotes(checker, value) : [];
 }
 
 /**
@@ -258,11 +247,11 @@ function prerequisitesOfProposal(
 export function isProposalJustified(
   checker: CheckerContext,
   vote: Vote,
-  usedAcceptors: readonly number[] | undefined,
+  event: AcceptEvent | undefined,
   isRuleRelevant: (rule: string) => boolean,
 ): boolean {
-  const context = proposalContextOf(checker, vote, 0, usedAcceptors);
-  return applicableRules(checker, context, usedAcceptors !== undefined).every(
+  const context = proposalContextOf(checker, vote, 0, event);
+  return applicableRules(checker, context, event?.quorum !== undefined).every(
     ({ id }) =>
       id === 'one-value-per-ballot' ||
       !isRuleRelevant(id) ||
@@ -279,9 +268,10 @@ function proposalContextOf(
   checker: CheckerContext,
   vote: Vote,
   line: number,
-  usedAcceptors: readonly number[] | undefined,
+  event: AcceptEvent | undefined,
 ): ProposalContext {
   const { state } = checker;
+  const usedAcceptors = namedQuorumOf(checker, event);
   const arePromisesComplete = isComplete(checker, 'promise');
   const promisesFrom = (record: AcceptorRecord, index: number): readonly PromiseMessage[] => {
     const loggedPromises = lenientLeader.hears(record.history, vote.ballot);
@@ -305,6 +295,7 @@ function proposalContextOf(
         )
       : [],
     quorums: state.quorums,
+    known: knowledgeOf(checker, vote, event?.at ?? state.ownerOf(vote.ballot)?.at),
   };
 }
 
@@ -396,6 +387,7 @@ function describeExpectedProposal(
       value,
       opened: true,
       proposed: [],
+      known: undefined,
     }),
   );
   return safeValues.length === 0

@@ -166,6 +166,12 @@ export function onReplied(checker: CheckerContext, at: string, line: number): vo
   }));
 }
 
+/** Returns true for a decision that its node reached by counting the votes itself. */
+export const showsVotesSeen = (event: {
+  readonly kind: string;
+  readonly quorum?: unknown;
+}): boolean => event.kind === 'chosen' || event.quorum !== undefined;
+
 export function onDecided(
   checker: CheckerContext,
   event: DecisionEvent & { readonly at: string; readonly kind: string },
@@ -265,7 +271,7 @@ export function onDecided(
       },
     );
   }
-  recordDecision(checker, value, site, ballot);
+  recordDecision(checker, value, site, ballot, showsVotesSeen(event));
 }
 
 /**
@@ -386,6 +392,7 @@ function recordDecision(
   value: number,
   site: EventSite,
   ballot?: Ballot,
+  hasSeenVotes = false,
 ): void {
   const { state } = checker;
   const { at, line } = site;
@@ -405,7 +412,7 @@ function recordDecision(
       because: [state.lineOf('decided', at)],
     }),
   );
-  state.decide(at, value, line);
+  state.decide(at, value, line, hasSeenVotes);
   checkAgreement(checker, site);
 }
 

@@ -30,7 +30,7 @@ const MIN_INFINITE_DISTANCE = 100;
  * Fast ballots hold several values, and a register's value changes, so both need ordinary reports
  * from a quorum.
  */
-const allowsShortcuts = (header: TraceHeader): boolean =>
+export const allowsShortcuts = (header: TraceHeader): boolean =>
   header.fastQuorums === undefined && !('x-register' in header);
 
 const counterDistance = (from: number | string, to: number | string): number =>

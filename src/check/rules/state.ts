@@ -9,6 +9,7 @@ import { allows } from '../../../model/guard.js';
 import type { Justification } from '../../../model/justification.js';
 import type { Appender, History } from '../../../model/history.js';
 import { EMPTY_HISTORY, hasVote, highestPromise, addReplyWith } from '../../../model/history.js';
+import type { Decision } from '../../../model/leader.js';
 import type { Tally } from '../../../model/learner.js';
 import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
 import { includesQuorum, quorumsIn, setOf } from '../../../model/quorum.js';
@@ -76,7 +77,9 @@ export class CheckState {
   lateProposals: readonly Tally[] = [];
   /** One entry for each proposal that unlogged promises must justify. */
   justifications: readonly TrackedFoundation[] = [];
-  decisionsByNode: readonly { readonly node: string; readonly value: Value }[] = [];
+  decisionsByNode: readonly (Decision & { readonly node: string })[] = [];
+  /** True once a promise has left out this slot because its acceptor trimmed the slot. */
+  isTrimmed = false;
   /**
    * Each ballot-value pair that has votes, with the acceptors that voted for it. The list is
    * updated incrementally, because recomputing it for every event would be slow.
@@ -123,6 +126,7 @@ export class CheckState {
     this.lateProposals = source.lateProposals;
     this.justifications = source.justifications;
     this.decisionsByNode = source.decisionsByNode;
+    this.isTrimmed = source.isTrimmed;
     this.tallies = source.tallies;
     this.chosen = source.chosen;
     this.chosenOrDecided = source.chosenOrDecided;
@@ -247,6 +251,7 @@ export class CheckState {
       this.lateProposals,
       this.justifications,
       sortedDecisions,
+      this.isTrimmed,
       tallies,
       this.chosen,
       this.chosenOrDecided,
@@ -337,11 +342,15 @@ export class CheckState {
       this.chosenOrDecided = [...this.chosenOrDecided, value];
   }
 
-  decide(node: string, value: Value, line: number): void {
-    if (this.decisionOf(node) === undefined) {
-      this.decisionsByNode = [...this.decisionsByNode, { node, value }];
+  decide(node: string, value: Value, line: number, hasSeenVotes = false): void {
+    const earlierDecision = this.decisionsByNode.find((decision) => decision.node === node);
+    if (earlierDecision === undefined) {
+      this.decisionsByNode = [...this.decisionsByNode, { node, value, hasSeenVotes }];
       this.addChosenOrDecided(value);
-    }
+    } else if (hasSeenVotes && !earlierDecision.hasSeenVotes && earlierDecision.value === value)
+      this.decisionsByNode = this.decisionsByNode.map((decision) =>
+        decision === earlierDecision ? { node, value, hasSeenVotes } : decision,
+      );
     this.recordLine(line, 'decided', node);
   }
 
@@ -424,6 +433,7 @@ export class CheckState {
    * replicated log.
    */
   recordTrimmedPromise(acceptor: number, ballot: Ballot, line: number): void {
+    this.isTrimmed = true;
     this.recordLine(line, 'floor', acceptor, ballot);
   }
 

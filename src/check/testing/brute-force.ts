@@ -550,9 +550,32 @@ function* applyProposal(
       !quorum.every((acceptorIndex) => namedQuorum.includes(input.acceptorIds[acceptorIndex]!))
     )
       continue;
-    for (const collectedPromises of collectPromises(input, nextState, ballot, quorum))
-      if (isAllowed(value, collectedPromises.reports)) yield collectedPromises.state;
+    for (const { state: promisedState, reports } of collectPromises(
+      input,
+      nextState,
+      ballot,
+      quorum,
+    ))
+      if (isAllowed(value, reports)) yield promisedState;
+      else
+        for (const earlier of input.ballots)
+          if (earlier < ballot && reports.every((report) => report === null || report[0] < earlier))
+            yield* rememberProposal(input, promisedState, { ballot: earlier, value });
   }
+}
+
+/**
+ * Returns the states in which a leader can remember this proposal (rule S13 in spec/synod.md). An
+ * unlogged proposal without votes is assumed only if promises are logged.
+ */
+function rememberProposal(
+  input: SearchInput,
+  state: SearchState,
+  proposal: { readonly ballot: number; readonly value: string },
+): Iterable<SearchState> {
+  if (state.accepts[proposal.ballot] === proposal.value) return [state];
+  const mayBeUnlogged = input.isKindUnlogged('accept') && !input.isKindUnlogged('promise');
+  return mayBeUnlogged ? applyProposal(input, state, proposal) : [];
 }
 
 interface CollectedPromises {

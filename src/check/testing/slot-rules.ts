@@ -303,16 +303,25 @@ export class SlotRules implements CompletionRules<SlotState> {
     if (reports.length < quorum.length) return false;
     const highestReportedBallot = Math.max(...reports);
     if (highestReportedBallot === 0 || this.log.profile === 'register') return true;
+    const mayBeRemembered = (earlier: number): boolean =>
+      earlier > highestReportedBallot &&
+      earlier < ballot &&
+      (proposals[earlier] === value || proposals[earlier] === ANY_VALUE);
+    if (BALLOTS.some(mayBeRemembered)) return true;
     if (proposals[highestReportedBallot] !== ANY_VALUE)
       return proposals[highestReportedBallot] === value;
     // A fast ballot chooses a value only if all three nodes vote for it. The leader must therefore
-    // adopt a fast ballot's value only if its whole quorum reports that value.
+    // adopt a fast ballot's value only if its whole quorum reports that value, and the third node
+    // has not voted for another one.
     const [firstValue, secondValue] = quorum.map((node, index) =>
       reports[index] === highestReportedBallot
         ? acceptors[node].votes[highestReportedBallot]
         : undefined,
     );
-    return firstValue !== secondValue || firstValue === value;
+    const isRuledOut = NODES.some(
+      (node) => (acceptors[node].votes[highestReportedBallot] ?? firstValue) !== firstValue,
+    );
+    return firstValue !== secondValue || isRuledOut || firstValue === value;
   }
 
   /** Applies a new vote, if the voting rules allow it (S1 and S4 to S6 in spec/synod.md). */

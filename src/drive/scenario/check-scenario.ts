@@ -5,9 +5,6 @@
 import type { CheckResult } from '../../check/types/result.js';
 import { createImpactBudget } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
-import { possiblyChosenValues } from '../../../model/fast.js';
-import { majorities } from '../../../model/quorum.js';
-import type { Vote } from '../../../model/types.js';
 import type { DriveAnnouncement } from '../../trace/wire/wire.js';
 import { checkTrace } from '../../check/pipeline.js';
 import { projectOntoSlot } from '../../check/profiles/multi/slots/projection.js';
@@ -15,16 +12,9 @@ import { compileTrace } from '../../check/rules/compile.js';
 import { createCheckerContext } from '../../check/rules/context.js';
 import { checkEvent } from '../../check/rules/check-event.js';
 import type { Trace } from '../../trace/trace.js';
-import { initialFastBallots } from './fast.js';
-import { reduceToSingleDecree, votesReportedFor } from './lineages.js';
+import { reduceToSingleDecree } from './lineages.js';
 import type { ScenarioConfig } from './trace.js';
-import {
-  bestSupportedBallot,
-  scenarioToTrace,
-  findFastBallots,
-  activeNode,
-  votesInReplies,
-} from './trace.js';
+import { scenarioToTrace, activeNode } from './trace.js';
 import type { Scenario } from './scenario.js';
 
 /**
@@ -62,8 +52,9 @@ export function checkLastStep(config: ScenarioConfig, originalScenario: Scenario
   const lastStep = originalScenario.at(-1);
   if (lastStep?.kind !== 'input' || lastStep.outcome.out.length === 0) return EMPTY_RESULT;
   const scenario = toCheckedScenario(config, originalScenario);
-  const { trace } = scenarioToTrace(config, scenario, config.node);
-  const firstNewEventIndex = trace.events.length - lastStep.outcome.out.length;
+  const { trace, eventCountAfterStep } = scenarioToTrace(config, scenario, config.node);
+  const firstNewEventIndex =
+    eventCountAfterStep.at(-2) ?? trace.events.length - lastStep.outcome.out.length;
   const slotResults = affectedSlots(config, lastStep.outcome.out).map((slot) =>
     checkLastStepInSlot(config, scenario, {
       trace: projectTraceOntoSlot(trace, slot),
@@ -112,131 +103,15 @@ function checkLastStepInSlot(
   }: { readonly trace: Trace; readonly firstNewEvent: number; readonly slot: number | undefined },
 ): StepCheckResult {
   const { exercisedRules, violatedRules } = quickCheck(trace, firstNewEventIndex);
-  const unexcusedRules = violatedRules.filter((rule) => !isExcused(config, scenario, rule, slot));
-  if (unexcusedRules.length === 0) return { findings: [], exercisedRules, mayHaveImpact: false };
+  if (violatedRules.length === 0) return { findings: [], exercisedRules, mayHaveImpact: false };
   const findings = checkTrace(trace, 'harness', optionsWithoutImpactSearch()).findings.filter(
-    ({ line, at, rule }) =>
-      at === activeNode(config, scenario) &&
-      line > firstNewEventIndex + 1 &&
-      !isExcused(config, scenario, rule, slot),
+    ({ line, at }) => at === activeNode(config, scenario) && line > firstNewEventIndex + 1,
   );
   return {
     findings: findings.map((finding) => ({ ...finding, ...(slot !== undefined && { slot }) })),
     exercisedRules,
-    mayHaveImpact: unexcusedRules.some((rule) => rule !== 'ballot-owned'),
+    mayHaveImpact: violatedRules.some((rule) => rule !== 'ballot-owned'),
   };
-}
-
-/**
- * Returns true if an apparent rule violation is safe because of what the leader learned in earlier
- * ballots. The rules consider only the promises of the current ballot, but a leader may know more.
- */
-function isExcused(
-  config: ScenarioConfig,
-  scenario: Scenario,
-  rule: string,
-  slot: number | undefined,
-): boolean {
-  if (rule === 'accept-takes-highest-vote') return isJustifiedByEarlierVote(config, scenario, slot);
-  return (
-    rule === 'accept-has-quorum' &&
-    slot !== undefined &&
-    proposesKnownChosenValue(config, scenario, slot)
-  );
-}
-
-/** Returns the proposals among the outputs for this slot. */
-function proposalsIn(
-  { ballots, values }: ScenarioConfig,
-  out: readonly DriveAnnouncement[],
-  slot: number,
-): Vote[] {
-  return out
-    .flatMap((message) =>
-      message.kind === 'accept'
-        ? [{ ballot: ballots.rankOf(message.ballot), value: values.decodeProposal(message) }]
-        : [],
-    )
-    .filter(({ value }) => values.slotOf(value) === slot);
-}
-
-/**
- * Returns true if the leader has seen a majority of votes for the value that it proposes in this
- * slot. The leader then needs no promises for the slot. This matters because acceptors that have
- * trimmed the slot cannot give such promises.
- */
-function proposesKnownChosenValue(
-  config: ScenarioConfig,
-  scenario: Scenario,
-  slot: number,
-): boolean {
-  const { receivedReplies, outcome } = scenario.filter((step) => step.kind === 'input').at(-1)!;
-  return proposalsIn(config, outcome.out, slot).every(
-    ({ value }) => bestSupportedBallot(receivedReplies, value).voters.length * 2 > config.acceptors,
-  );
-}
-
-/**
- * Returns true if the leader's proposal is justified by an earlier ballot in which it proposed the
- * same value or saw a vote for it. That ballot must be at least as high as every vote reported now,
- * so that no other value can have been chosen. In Fast Paxos it must be strictly higher, because a
- * fast ballot can hold several values.
- */
-function isJustifiedByEarlierVote(config: ScenarioConfig, scenario: Scenario, slot = 1): boolean {
-  const inputSteps = scenario.filter((step) => step.kind === 'input');
-  const { receivedReplies, outcome } = inputSteps.at(-1)!;
-  const knownVotes = [
-    ...receivedReplies.flatMap(({ replies }) => votesInReplies(replies)),
-    ...inputSteps.slice(0, -1).flatMap((step) => proposalsIn(config, step.outcome.out, slot)),
-  ];
-  return proposalsIn(config, outcome.out, slot).every(({ ballot, value }) => {
-    const reportedBallots = votesReportedFor(ballot, receivedReplies)
-      .filter((vote) => config.values.slotOf(vote.value) === slot)
-      .map((vote) => vote.ballot);
-    if (config.values.isFast && isOnlyChoosableFastValue(config, scenario, { ballot, value }))
-      return true;
-    return knownVotes.some(
-      (vote) =>
-        vote.value === value &&
-        (config.values.isFast
-          ? vote.ballot > Math.max(...reportedBallots)
-          : vote.ballot >= Math.max(...reportedBallots)),
-    );
-  });
-}
-
-/**
- * Returns true if the highest reported vote is from a fast ballot in which only the leader's
- * proposed value can be chosen. This uses all votes that the leader has ever seen in that ballot,
- * since an acceptor votes only once in a fast ballot.
- */
-function isOnlyChoosableFastValue(
-  config: ScenarioConfig,
-  scenario: Scenario,
-  { ballot, value }: Vote,
-): boolean {
-  const { receivedReplies } = scenario.filter((step) => step.kind === 'input').at(-1)!;
-  const highestBallot = Math.max(
-    ...votesReportedFor(ballot, receivedReplies).map((vote) => vote.ballot),
-  );
-  if (!findFastBallots(config, scenario).includes(highestBallot)) return false;
-  const promisingAcceptors = receivedReplies.flatMap(({ from, replies: [reply] }) =>
-    reply?.kind === 'promise' && reply.ballot === ballot ? [[from, null] as const] : [],
-  );
-  const votesInHighestBallot = receivedReplies.flatMap(({ from, replies }) =>
-    votesInReplies(replies).flatMap((vote) =>
-      vote.ballot === highestBallot ? [[from, vote] as const] : [],
-    ),
-  );
-  const quorums = {
-    ...majorities(config.acceptors),
-    fast: { ...initialFastBallots(config.acceptors), ballots: [highestBallot] },
-  };
-  return possiblyChosenValues(
-    quorums,
-    highestBallot,
-    new Map<number, Vote | null>([...promisingAcceptors, ...votesInHighestBallot]),
-  ).every((choosableValue) => choosableValue === value);
 }
 
 /**

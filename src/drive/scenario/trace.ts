@@ -73,7 +73,7 @@ export function scenarioToTrace(
       if (step.input.kind === 'propose')
         events.push({ at: node, kind: 'propose', value: step.input.value });
       events.push(
-        ...step.outcome.out.map((message) =>
+        ...withUnannouncedChoices(config, step.outcome.out, step.receivedReplies).map((message) =>
           outputEvent(
             node === config.node ? config : { ...config, node },
             message,
@@ -169,6 +169,8 @@ function buildHeader({
     ],
     durable: 'before-send',
     ...(noop !== undefined && { noop }),
+    // The rules must not treat a register's value as chosen for good (check/rules/reports.ts).
+    ...(isRegister === true && { 'x-register': true }),
     source: { implementation: node },
   };
 }
@@ -243,6 +245,35 @@ function replyEvent(
     case 'nack':
       return { at, kind: 'nack', ballot, of: reply.of };
   }
+}
+
+/**
+ * Adds a `chosen` output before each proposal that rests on a quorum of received votes instead of
+ * promises. A leader need not announce those votes, but only that event shows them in a trace.
+ */
+function withUnannouncedChoices(
+  { ballots, values, acceptors, isRegister }: ScenarioConfig,
+  out: readonly DriveAnnouncement[],
+  receivedReplies: readonly AcceptorReply[],
+): readonly DriveAnnouncement[] {
+  if (isRegister === true || values.isFast) return out;
+  const isMajority = ({ length }: readonly unknown[]): boolean => length * 2 > acceptors;
+  return out.flatMap((message): DriveAnnouncement[] => {
+    if (message.kind !== 'accept') return [message];
+    const [ballot, value] = [ballots.rankOf(message.ballot), values.decodeProposal(message)];
+    const choice = bestSupportedBallot(receivedReplies, value);
+    const promises = receivedReplies.filter(
+      ({ replies: [reply] }) =>
+        reply?.kind === 'promise' &&
+        reply.ballot === ballot &&
+        (reply.floor ?? 0) < values.slotOf(value),
+    );
+    // Promises report the chosen value, unless it was chosen in a higher ballot.
+    const isReported = isMajority(senderIds(promises)) && choice.ballot <= ballot;
+    return isMajority(choice.voters) && !isReported
+      ? [{ kind: 'chosen', ...values.encodeValue(value) }, message]
+      : [message];
+  });
 }
 
 /**

@@ -3,11 +3,13 @@
  * every quorum of promises in the case, and lists the quorums under which the guard holds.
  */
 import { allows } from '../../../model/guard.js';
-import type { ProposalContext } from '../../../model/leader.js';
+import type { LeaderKnowledge, ProposalContext } from '../../../model/leader.js';
 import { lenientLeader } from '../../../model/leader.js';
 import type { Quorums } from '../../../model/quorum.js';
 import { majorities, membersOf } from '../../../model/quorum.js';
 import { validity } from '../../../model/rules/cluster-rules.js';
+import { NO_KNOWLEDGE, usingKnownValues } from '../../../model/rules/known-values.js';
+import { endingPhase1Early, isConclusive } from '../../../model/rules/report-rules.js';
 import type { Ballot } from '../../../model/types.js';
 import { combinationsOf, range } from '../../../model/util/lists.js';
 import type { KnownVote } from './decisions.js';
@@ -19,6 +21,13 @@ import type { ClusterShape, Input, SlotVote, TestCase } from './steps.js';
 import { LEADER_COUNT, NOOP, inputsOf } from './steps.js';
 
 type Slot = number | undefined;
+
+/** A case's ballot `b - 1` is the leader's own ballot minus one, so no ballot lies in between. */
+const { mayAccept } = usingKnownValues(
+  endingPhase1Early(lenientLeader, (promise) =>
+    isConclusive(promise, promise.vote?.ballot === promise.ballot - 1),
+  ),
+);
 
 /** The most own ballots that get promises in one case. */
 const MAX_PROMISED_BALLOTS = 4;
@@ -66,6 +75,7 @@ function contextOf(
   proposal: SlotVote,
   reports: readonly Report[],
   { acceptors, quorums }: Cluster,
+  knowledge: Partial<LeaderKnowledge> = {},
 ): ProposalContext {
   const heard = range(0, acceptors - 1).map((acceptor) =>
     reports
@@ -76,7 +86,8 @@ function contextOf(
         vote: vote === undefined ? null : toModelVote(vote),
       })),
   );
-  return { ...toModelVote(proposal), opened: true, proposed: [], heard, quorums };
+  const known = { ...NO_KNOWLEDGE, ...knowledge };
+  return { ...toModelVote(proposal), opened: true, proposed: [], heard, quorums, known };
 }
 
 interface Cluster {
@@ -94,14 +105,13 @@ function quorumsOfReports(proposal: SlotVote, events: SlotEvents, cluster: Clust
       ),
     )
     .filter((quorum) =>
-      lenientLeader.mayAccept['accept-has-quorum']!.holds(contextOf(proposal, quorum, cluster)),
+      mayAccept['accept-has-quorum']!.holds(contextOf(proposal, quorum, cluster)),
     );
 }
 
 /**
- * Returns the sets of names under which a quorum's reports allow the proposal. A leader may also
- * follow an earlier vote or proposal that it knows from elsewhere, if no reported vote is higher. The
- * guard then sees that vote in place of the lower reports.
+ * Returns the sets of names under which a quorum's reports allow the proposal: the reports alone, or
+ * else together with one vote or own proposal that the leader may remember.
  */
 function adoptionsOf(
   proposal: SlotVote,
@@ -109,31 +119,42 @@ function adoptionsOf(
   events: SlotEvents,
   cluster: Cluster,
 ): string[][] {
-  const isAllowedBy = (reports: readonly Report[]): boolean =>
-    allows(lenientLeader.mayAccept, contextOf(proposal, reports, cluster));
+  const isAllowedWith = (...proposals: SlotVote[]): boolean =>
+    allows(
+      mayAccept,
+      contextOf(proposal, quorum, cluster, { proposals: proposals.map(toModelVote) }),
+    );
   const reportFacts = quorum.map(reportFact);
-  if (isAllowedBy(quorum)) return [reportFacts];
-  const earlierVotes = [
+  if (isAllowedWith()) return [reportFacts];
+  return [
     ...events.knownVotes.map(({ vote }) => ({ vote, name: voteFact(vote) })),
     ...events.ballots
       .map((ballot) => ({ ...proposal, ballot }))
       .map((vote) => ({ vote, name: acceptName(vote) })),
-  ].filter(({ vote }) => vote.ballot < proposal.ballot && vote.value === proposal.value);
-  const withRaisedVotes = (vote: SlotVote): Report[] =>
-    quorum.map((report) =>
-      (report.vote?.ballot ?? 0) >= vote.ballot ? report : { ...report, vote },
-    );
-  return earlierVotes
-    .filter(({ vote }) => quorum.every((report) => (report.vote?.ballot ?? 0) < vote.ballot))
-    .filter(({ vote }) => isAllowedBy(withRaisedVotes(vote)))
+  ]
+    .filter(({ vote }) => isAllowedWith(vote))
     .map(({ name }) => [...reportFacts, name]);
 }
 
-/** A leader that knows the chosen value may propose it, even if acceptors have trimmed the slot. */
+/** Returns the sets of votes after which the guard allows the proposal without any promise. */
 const choicesOf = (proposal: SlotVote, events: SlotEvents, cluster: Cluster): string[][] =>
   proofsOfChoice(events.knownVotes, cluster.quorums, proposal)
-    .filter((votes) => votes[0]!.vote.ballot < proposal.ballot)
+    .filter(([firstVote]) => {
+      const { ballot, value } = toModelVote(firstVote!.vote);
+      // The votes of the proposal's own ballot come after the proposal.
+      if (ballot === proposal.ballot) return false;
+      const knowledge = { chosen: [value], decision: { value, hasSeenVotes: true } };
+      return allows(mayAccept, contextOf(proposal, [], cluster, knowledge));
+    })
     .map((votes) => votes.map((vote) => knownVoteName(notation, vote)));
+
+/** Returns the reports that are enough on their own for the proposal. */
+const conclusiveReportsOf = (proposal: SlotVote, events: SlotEvents, cluster: Cluster): Report[] =>
+  events.reports.filter(
+    (report) =>
+      report.ballot === proposal.ballot &&
+      allows(mayAccept, contextOf(proposal, [report], cluster)),
+  );
 
 function proposalConditions(
   proposal: SlotVote,
@@ -142,13 +163,16 @@ function proposalConditions(
 ): OutputConditions {
   const value = valueIndex(proposal.value);
   const quorums = quorumsOfReports(proposal, events, cluster);
-  const choices = choicesOf(proposal, events, cluster);
+  const shortcuts = [
+    ...choicesOf(proposal, events, cluster),
+    ...conclusiveReportsOf(proposal, events, cluster).map((report) => [reportFact(report)]),
+  ];
   const validValues = events.values.filter((known) =>
     allows(validity, { value, proposed: [valueIndex(known)] }),
   );
   const conflictingValues = events.values.filter(
     (earlierValue) =>
-      !lenientLeader.mayAccept['one-value-per-ballot']!.holds({
+      !mayAccept['one-value-per-ballot']!.holds({
         ...contextOf(proposal, [], cluster),
         proposed: [valueIndex(earlierValue)],
       }),
@@ -159,13 +183,13 @@ function proposalConditions(
     needs: [
       {
         rule: 'accept-has-quorum',
-        anyOf: [...quorums.map((quorum) => quorum.map(promisedFact)), ...choices],
+        anyOf: [...quorums.map((quorum) => quorum.map(promisedFact)), ...shortcuts],
       },
       {
         rule: 'accept-takes-highest-vote',
         anyOf: [
           ...quorums.flatMap((quorum) => adoptionsOf(proposal, quorum, events, cluster)),
-          ...choices,
+          ...shortcuts,
         ],
       },
       {

@@ -6,8 +6,8 @@
  * - If an acceptor promises ballot b and reports a vote in ballot r, it has no vote between r and
  *   b. The promise follows all its votes below b. Its votes from b upwards are unconstrained.
  * - A proposal follows a quorum of promises that allow it. An unlogged promise is placed just
- *   before its proposal, because an earlier position would only forbid more votes. In Multi-Paxos, a
- *   proposal may instead follow a quorum of votes for its value.
+ *   before its proposal, because an earlier position would only forbid more votes. The exceptions of
+ *   model/rules/known-values.ts apply.
  * - A decision follows a quorum of votes.
  * - A logged acceptor state follows the promises and votes that it covers, and precedes all higher
  *   ones.
@@ -331,6 +331,14 @@ export class CandidateRun {
     this.undoLog.push(() => this.proposals.delete(vote.ballot));
     this.addProposalObligation(vote, step, this.allAcceptors, choicePoint);
     return null;
+  }
+
+  /** Requires that the value was proposed in the ballot before the given step. */
+  proposeBefore(vote: Vote, laterStep: number, choicePoint: number): ConflictSet | null {
+    return (
+      this.propose(vote, choicePoint) ??
+      this.order.requireBefore(this.proposals.get(vote.ballot)!, laterStep, choicePoint)
+    );
   }
 
   /** Adds a vote that was cast at some point before the event with this index. */

@@ -8,7 +8,7 @@ import type { Ballot, Value } from '../../../../model/types.js';
 import type { GapCapacities } from './ballots.js';
 import { newBallotsForValue } from './ballots.js';
 import type { LoggedPromise } from './facts.js';
-import { mayRepeatDecision } from './facts.js';
+import { decisionsThatWaivePhase1 } from './facts.js';
 import type { ConflictSet } from './partial-order.js';
 import type { ProposalObligation, Obligation, CandidateRun } from './candidate-run.js';
 import { conflictWith } from './candidate-run.js';
@@ -38,6 +38,10 @@ export interface ChoiceOptions extends Leniency {
    */
   readonly gapCapacities: GapCapacities;
 }
+
+/** Where a leader may have got its value from, likeliest first. A `new vote` must be assumed. */
+const VALUE_SOURCES = ['known vote', 'new vote', 'remembered proposal'] as const;
+type ValueSource = (typeof VALUE_SOURCES)[number];
 
 /**
  * Yields all ways to supply a required vote or quorum, likeliest first. Earlier backtracking
@@ -78,18 +82,15 @@ export function* choicesFor(
       yield* earlyProposalChoices(candidateRun, obligation);
       if (options.ignoresPromises === true) yield () => null;
       else
-        for (const isNewVote of [false, true])
-          for (const highestReportedBallot of reportableBallots(
-            candidateRun,
-            obligation,
-            options,
-            conflicts,
-          ))
+        for (const source of VALUE_SOURCES)
+          for (const highestReportedBallot of source === 'remembered proposal'
+            ? rememberedBallots(candidateRun, obligation, options, conflicts)
+            : reportableBallots(candidateRun, obligation, options, conflicts))
             yield* justificationChoices(
               candidateRun,
               obligation,
               highestReportedBallot,
-              isNewVote,
+              source,
               options,
               conflicts,
             );
@@ -99,9 +100,9 @@ export function* choicesFor(
 }
 
 /**
- * Yields the ways in which the proposed value was chosen before the proposal. A Multi-Paxos leader
- * that has decided the value needs no reports to propose it again. Assumed proposals and new ballots
- * are left out, because each would need a justification of its own, which makes the search explode.
+ * Yields the ways in which the leader decided the proposed value, and a quorum chose it, before the
+ * proposal. Assumed proposals and new ballots are left out, because each would need a justification
+ * of its own, which makes the search explode.
  */
 function* repeatedDecisionChoices(
   candidateRun: CandidateRun,
@@ -109,13 +110,22 @@ function* repeatedDecisionChoices(
   options: ChoiceOptions,
   conflicts: Set<number>,
 ): Generator<Choice> {
-  if (assumedAt > 0 || !mayRepeatDecision(candidateRun.facts, { ballot, value })) return;
+  if (assumedAt > 0) return;
+  const { facts, order, eventSteps } = candidateRun;
   const withoutNewBallots = { ...options, gapCapacities: [] };
-  for (const choose of decisionChoices(candidateRun, { step, value }, withoutNewBallots, conflicts))
-    yield (choicePoint) => {
-      candidateRun.assumeLeaderDecision({ ballot, value, step });
-      return choose(choicePoint);
-    };
+  for (const eventIndex of decisionsThatWaivePhase1(facts, { ballot, value }))
+    for (const choose of decisionChoices(
+      candidateRun,
+      { step, value },
+      withoutNewBallots,
+      conflicts,
+    ))
+      yield (choicePoint) => {
+        candidateRun.assumeLeaderDecision({ ballot, value, step });
+        return (
+          order.requireBefore(eventSteps[eventIndex]!, step, choicePoint) ?? choose(choicePoint)
+        );
+      };
 }
 
 /** Yields the logged promises that justify the proposal without a quorum. */
@@ -298,6 +308,23 @@ function reportableBallots(
 }
 
 /**
+ * Returns the lower ballots whose proposal of the value the leader may remember. As in the rules, a
+ * proposal without votes is assumed only if the promises that justify it must be logged.
+ */
+function rememberedBallots(
+  candidateRun: CandidateRun,
+  { ballot, value }: ProposalObligation,
+  options: ChoiceOptions,
+  conflicts: Set<number>,
+): Ballot[] {
+  if (options.allowsAnyValue === true) return [];
+  const { proposals, facts } = candidateRun;
+  return ballotsForValue(candidateRun, value, { gapCapacities: [] }, conflicts).filter(
+    (earlier) => earlier < ballot && (proposals.has(earlier) || !facts.mayBeUnlogged.promises),
+  );
+}
+
+/**
  * A promise that the leader received from one acceptor. `logged` is null if the promise is assumed
  * rather than logged.
  */
@@ -310,17 +337,20 @@ const reportedBallotOf = ({ vote }: LoggedPromise): Ballot => vote?.ballot ?? 0;
 
 /**
  * Yields the quorums of promises that justify a proposal, given the ballot of the highest vote that
- * they report. With `isNewVote`, that vote is not yet known and must be assumed.
+ * they report, or of the remembered proposal that no report exceeds.
  */
 function* justificationChoices(
   candidateRun: CandidateRun,
   obligation: ProposalObligation,
   highestReportedBallot: Ballot,
-  isNewVote: boolean,
+  source: ValueSource,
   options: ChoiceOptions,
   conflicts: Set<number>,
 ): Generator<Choice> {
-  const needsReport = highestReportedBallot > 0 && highestReportedBallot !== Infinity;
+  const [isNewVote, isRemembered] = [source === 'new vote', source === 'remembered proposal'];
+  const needsReport =
+    !isRemembered && highestReportedBallot > 0 && highestReportedBallot !== Infinity;
+  const earlier = { ballot: highestReportedBallot, value: obligation.value };
   if (isNewVote && !needsReport) return;
   const receivedPromises = promisesUpTo(candidateRun, obligation, highestReportedBallot, conflicts);
   const eligibleAcceptors = setOf(
@@ -355,6 +385,9 @@ function* justificationChoices(
         nonReportingMembers.map((acceptor) => receivedPromises[acceptor]!),
       ))
         yield (choicePoint) =>
+          (isRemembered
+            ? candidateRun.proposeBefore(earlier, obligation.step, choicePoint)
+            : null) ??
           requireQuorumPromises(
             candidateRun,
             obligation,

@@ -2,13 +2,14 @@
  * Extracts the logged votes, promises, proposals, decisions and crashes from a trace, as input to
  * the search for a correct run that could have produced them.
  */
+import { allows } from '../../../../model/guard.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setOf } from '../../../../model/quorum.js';
+import { NO_KNOWLEDGE, repeatsChosenValue } from '../../../../model/rules/known-values.js';
 import { promiseOfChosen } from '../../../../model/rules/report-rules.js';
 import type { Ballot, Vote } from '../../../../model/types.js';
 import { sameVote } from '../../../../model/types.js';
 import type { TracedEvent } from '../../../trace/trace.js';
-import { traceProfileOf } from '../../../trace/wire/profiles.js';
 import type {
   AcceptEvent,
   PromiseVote,
@@ -18,8 +19,13 @@ import type {
 } from '../../../trace/wire/wire.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 import { isUnknownVotesMarker } from '../../rules/hidden-votes.js';
-import { translateDecision } from '../../rules/learner.js';
-import { markIfConclusive, notationOf, promisedBallotIn } from '../../rules/reports.js';
+import { showsVotesSeen, translateDecision } from '../../rules/learner.js';
+import {
+  allowsShortcuts,
+  markIfConclusive,
+  notationOf,
+  promisedBallotIn,
+} from '../../rules/reports.js';
 import type { CheckedPromise } from '../../rules/state.js';
 import { highestVoteAmong, isNoBallot, translateVotes } from '../../rules/symbol-table.js';
 
@@ -197,7 +203,7 @@ const toLoggedProposal = (
 });
 
 /** Returns the decisions that an event reports. */
-export function decisionsIn(
+function decisionsIn(
   compiledTrace: CompiledTrace,
   event: TraceEvent,
 ): ReturnType<typeof translateDecision>[] {
@@ -218,26 +224,50 @@ export function decisionsIn(
   }
 }
 
-/** Marks a slot's header: every logged promise of the Multi-Paxos trace covers this slot. */
-export const IN_EVERY_PROMISE = 'x-in-every-promise';
-
 /**
- * Returns true if the trace is a slot in which the proposal's leader may have decided its value, and
- * may owe its phase 1 quorum to promises that leave the slot out.
+ * Returns the indices of the decision events after which the proposal's leader needs no phase 1,
+ * provided that the value is chosen. A ballot without a known leader may be any node's.
  */
-export function mayRepeatDecision(
-  { compiledTrace, lines, proposals, mayBeUnlogged }: TraceFacts,
+export function decisionsThatWaivePhase1(
+  { compiledTrace, lines, acceptors, mayBeUnlogged }: TraceFacts,
   { ballot, value }: Vote,
-): boolean {
-  if (!traceProfileOf(compiledTrace.header).hasSlots) return false;
-  if (!mayBeUnlogged.promises && IN_EVERY_PROMISE in compiledTrace.header) return false;
-  if (!compiledTrace.isComplete('decided')) return true;
-  const leader = proposals.find((proposal) => proposal.ballot === ballot)?.node;
-  return lines.some(
-    ({ event }) =>
-      (leader === undefined || event.at === leader) &&
-      decisionsIn(compiledTrace, event).some((decision) => decision.value === value),
+): number[] {
+  const { header, rankOf, valueOf, quorums } = compiledTrace;
+  if (!allowsShortcuts(header)) return [];
+  const leaderEvents = lines.flatMap(({ event }) =>
+    event.kind === 'prepare' || event.kind === 'accept' ? [event] : [],
   );
+  const eventsOfBallot = leaderEvents.filter((event) => rankOf(event.ballot) === ballot);
+  const leader = eventsOfBallot[0]?.at;
+  const hasProposedValue = leaderEvents.some(
+    (event) =>
+      event.at === leader &&
+      event.kind === 'accept' &&
+      rankOf(event.ballot) !== ballot &&
+      valueOf(event.value) === value,
+  );
+  const context = {
+    ballot,
+    value,
+    quorums,
+    proposed: [],
+    opened: eventsOfBallot.some(({ kind }) => kind === 'prepare'),
+    heard: acceptors.map(({ promises }) =>
+      mayBeUnlogged.promises
+        ? [{ kind: 'promise' as const, ballot, vote: null }]
+        : promises.filter((promise) => promise.ballot === ballot),
+    ),
+  };
+  const isTrimmed = lines.some(({ event }) => isTrimmedPromise(event));
+  return lines.flatMap(({ event }, eventIndex) => {
+    const [logged] = event.at === (leader ?? event.at) ? decisionsIn(compiledTrace, event) : [];
+    const decision = logged && {
+      value: logged.value,
+      hasSeenVotes: hasProposedValue || showsVotesSeen(event),
+    };
+    const known = { ...NO_KNOWLEDGE, chosen: [value], decision, isTrimmed };
+    return decision && allows(repeatsChosenValue, { ...context, known }) ? [eventIndex] : [];
+  });
 }
 
 /**

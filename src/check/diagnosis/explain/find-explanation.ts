@@ -18,7 +18,7 @@ import type { PromiseVote } from '../../../trace/wire/wire.js';
 import { unseenBallotOptions } from './ballots.js';
 import type { Leniency } from './choices.js';
 import type { TraceFacts } from './facts.js';
-import { decisionsIn, extractFacts } from './facts.js';
+import { extractFacts } from './facts.js';
 import { searchHiddenSteps } from './search.js';
 import type { Witness } from './witness.js';
 import { violationsInWitness, buildWitness } from './witness.js';
@@ -57,8 +57,7 @@ export function needsExplanationSearch(facts: TraceFacts): boolean {
 
 /**
  * Returns true if events that satisfy the event-by-event rules are themselves a correct run, because
- * only a crash could have left a step unlogged and every reported vote was logged before. The rules
- * let a leader propose its decided value without any promise, so such a proposal is searched.
+ * only a crash could have left a step unlogged and every reported vote was logged before.
  */
 export function explainsItself({ mayBeUnlogged, compiledTrace, lines }: TraceFacts): boolean {
   const { rankOf, valueOf, hasInferredReports } = compiledTrace;
@@ -66,10 +65,7 @@ export function explainsItself({ mayBeUnlogged, compiledTrace, lines }: TraceFac
   const loggedVotes = new Set<string>();
   const keyOf = (node: string, { ballot, value }: PromiseVote): string =>
     `${rankOf(ballot!)} ${valueOf(value)} ${node}`;
-  const decidedNodes = new Set<string>();
   return lines.every(({ event }) => {
-    if (decisionsIn(compiledTrace, event).length > 0) decidedNodes.add(event.at);
-    if (event.kind === 'accept' && decidedNodes.has(event.at)) return false;
     if (event.kind === 'accepted') loggedVotes.add(keyOf(event.at, event));
     const reports: readonly PromiseVote[] = ('votes' in event ? event.votes : undefined) ?? [];
     return reports.every((vote) => !vote.chosen && loggedVotes.has(keyOf(event.at, vote)));

@@ -60,7 +60,6 @@ describe('the search for unlogged events blames no correct trace', () => {
       inSlot('n2', 'accepted', 1, 'x'),
       inSlot('n2', 'decided', undefined, 'x'),
       { at: 'n3', kind: 'restart' },
-      ...['n1', 'n2'].map((at) => ({ at, kind: 'promise', ballot: 2, from: 5, votes: [] })),
       inSlot('n2', 'accept', 2, 'x'),
     ];
     const result = checkEvents({ complete }, events);
@@ -87,19 +86,6 @@ describe('the search for unlogged events blames no correct trace', () => {
     ];
     expect(checkEvents({ ...header, profile: 'synod', complete: [] }, events).findings).toEqual([]);
   });
-});
-
-it('requires a phase 1 quorum for a decided value, if no promise leaves out its slot', () => {
-  const events = [
-    inSlot('n1', 'accept', 1, 'x'),
-    inSlot('n1', 'accepted', 1, 'x'),
-    inSlot('n2', 'accepted', 1, 'x'),
-    inSlot('n2', 'decided', undefined, 'x'),
-    { at: 'n3', kind: 'restart' },
-    inSlot('n2', 'accept', 3, 'x'),
-  ];
-  const { first } = checkEvents({ complete: ['promise', 'accept', 'accepted'] }, events);
-  expect(first).toMatchObject({ rule: 'accept-has-quorum', line: 7 });
 });
 
 describe('a counterexample that continues an inferred run', () => {

@@ -153,8 +153,9 @@ function* witnessEvents(
         rankOf(maxReportedBallot),
         castVotes[acceptor]!,
       );
+    // The search has applied the exception for chosen values, but to events that the witness may lack.
     for (const { ballot, value } of leaderDecisions.get(step) ?? [])
-      yield { at: leaders.get(ballot) ?? anyLeader, kind: 'decided', value };
+      yield { at: leaders.get(ballot) ?? anyLeader, kind: 'chosen', value };
     for (const { ballot } of loggedEvent === undefined ? (proposals.get(step) ?? []) : [])
       yield {
         at: leaders.get(ballot) ?? anyLeader,

@@ -71,10 +71,7 @@ export function analyzeReplicatedLog(
   const conflicts = assessConflicts(definiteConflicts, trace, options);
   if (hasCounterexample(headerAnalysis)) options.explorations.left = 0;
   const visibility = { spots: blindSpots, horizon: secondPass.causalHorizon };
-  const loggedSlots = secondPass.slots.map((slot) =>
-    checker.hiddenEventSlots.withPromiseCoverage(slot),
-  );
-  const { slots, unlistedBatchSlot } = allowUnlistedBatches(loggedSlots, checker);
+  const { slots, unlistedBatchSlot } = allowUnlistedBatches(secondPass.slots, checker);
   const { analyses, explanation } = analyzeSlots(
     slots,
     firstPass.searchedSlots,
@@ -151,7 +148,7 @@ export function analyzeReplicatedLog(
     ],
     log: counts,
     ...(explanation !== undefined && { explanation }),
-    slots: new Map(loggedSlots.map((entry) => [entry.slot, entry.trace])),
+    slots: new Map(secondPass.slots.map((entry) => [entry.slot, entry.trace])),
   };
   return withoutAssumedCoverage(analysis, checker.partialEvents, [
     { values: checker.slotsWithAssumedValues.size > 0, promises: checker.hidesPromises },

@@ -145,7 +145,7 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
     });
   });
 
-  it('shrinks to a trace that still has the violation, if only a crash prompts the search', () => {
+  it('shrinks to a trace that still has the violation, if a leader cuts phase 1 short for a decided value', () => {
     const events = [
       { at: 'a3', kind: 'crash' },
       { at: 'p1', kind: 'prepare', ballot: 1 },

@@ -10,8 +10,6 @@
  * The slots share one step budget, and traces beyond `SEARCH_LIMITS` are not searched at all.
  * hidden-slots.slow.test.ts compares the outcome with searching every slot's own trace.
  */
-import { IN_EVERY_PROMISE } from '../../../diagnosis/explain/facts.js';
-import type { SlotTrace } from '../slots/slot-traces.js';
 import type { Limits } from '../../../evidence/limits.js';
 import { scaledByLimit } from '../../../evidence/limits.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
@@ -37,8 +35,6 @@ export class HiddenEventSlots {
    * were trimmed by some node, so their promises are unknown.
    */
   private firstSearchableSlot = 0;
-  /** No promise leaves out this slot or a higher one. */
-  private firstSlotInEveryPromise = 0;
 
   /** `usedSlots` lists the slots that have events. */
   constructor(
@@ -67,11 +63,6 @@ export class HiddenEventSlots {
         break;
       case 'promise':
         this.firstSearchableSlot = Math.max(this.firstSearchableSlot, Number(event.floor ?? 0));
-        this.firstSlotInEveryPromise = Math.max(
-          this.firstSlotInEveryPromise,
-          Number(event.from ?? 0),
-          Number(event.floor ?? 0),
-        );
         break;
       case 'configure':
         // After a reconfiguration, a slot's quorums may become known only after the slot was used.
@@ -81,14 +72,6 @@ export class HiddenEventSlots {
       default:
         break;
     }
-  }
-
-  /** Tells the search if no promise leaves out the slot, which the slot's own trace cannot show. */
-  withPromiseCoverage(slotTrace: SlotTrace): SlotTrace {
-    const { slot, trace } = slotTrace;
-    if (slot < this.firstSlotInEveryPromise) return slotTrace;
-    const header = Object.assign({}, trace.header, { [IN_EVERY_PROMISE]: true });
-    return { ...slotTrace, trace: { ...trace, header } };
   }
 
   private get mayHaveUnloggedEvents(): boolean {

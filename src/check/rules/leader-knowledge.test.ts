@@ -1,0 +1,141 @@
+/** The exceptions for leaders give one verdict, whatever else the trace logs or omits. */
+import { describe, expect, it } from 'vitest';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { toNodeLogs } from '../pipeline.js';
+import { check, checkMultiPaxosNodeLogs } from '../testing/harness.js';
+
+const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
+
+/** Parses `node kind [ballot] [value] [ballot:value] [field=number]`, for slot 1. */
+function eventOf(text: string): Record<string, unknown> {
+  const [at, kind = '', ...words] = text.split(' ');
+  const event: Record<string, unknown> = { at, kind, ...(kind === 'promise' && { votes: [] }) };
+  for (const word of words) {
+    const [left = '', right] = word.split(/[:=]/);
+    if (word.includes(':')) event.votes = [{ slot: 1, ballot: Number(left), value: right }];
+    else if (word.includes('=')) event[left] = Number(right);
+    else if (/\d/.test(word)) event.ballot = Number(word);
+    else Object.assign(event, { slot: 1, value: word });
+  }
+  return event;
+}
+
+/** Returns the first violated rule, or the verdict, under every way of logging the run. */
+async function outcomesOf(steps: readonly string[], omissions: readonly string[][] = [[]]): Promise<string[]> {
+  const hasSlotRanges = steps.some((step) => step.includes('='));
+  const profiles: TraceHeader['profile'][] = hasSlotRanges ? ['multi'] : ['multi', 'synod'];
+  const outcomes = profiles.flatMap((profile) =>
+    (['total', 'per-node'] as const).flatMap((order) =>
+      omissions.flatMap((omitted) =>
+        [steps, [...steps, 'n3 crash']].map(async (run) => {
+          const logged = run.map(eventOf).filter(({ kind }) => !omitted.includes(kind as string));
+          const events = logged.map((event, index) => {
+            const i = logged.slice(0, index).filter(({ at }) => at === event.at).length;
+            const text = JSON.stringify({ ...event, i }, (key, value: unknown) =>
+              key === 'slot' && profile === 'synod' ? undefined : value,
+            );
+            return { event: JSON.parse(text) as TraceEvent, line: index + 2 };
+          });
+          const header: TraceHeader = {
+            format: 'paxos-trace',
+            version: '1.5',
+            profile,
+            order,
+            nodes: ['n1', 'n2', 'n3'].map((id) => ({
+              id,
+              roles: ['leader', 'acceptor', 'learner'],
+            })),
+            quorums: { kind: 'majority' },
+            ballots: { kind: 'integer' },
+            complete: KINDS.filter((kind) => !omitted.includes(kind)),
+            durable: 'before-send',
+            source: { implementation: 'by hand' },
+          };
+          const trace = { file: 'run', headerLine: 1, warnings: [], header, events };
+const result = profile === 'multi' && order === 'per-node' ? await checkMultiPaxosNodeLogs(toNodeLogs(trace)) : check(trace);
+          return result.first?.rule ?? result.verdict;
+        }),
+      ),
+    ),
+  );
+  return [...new Set(await Promise.all(outcomes))];
+}
+
+const VOTED_X = [
+  'n1 prepare 1',
+  'n1 promise 1',
+  'n2 promise 1',
+  'n1 accept 1 x',
+  'n1 accepted 1 x',
+];
+const OMISSIONS = [[], ['prepare'], ['promise'], ['accept'], ['accepted'], ['accept', 'accepted']];
+
+describe('a remembered proposal [accept-takes-highest-vote]', () => {
+  const PROMISED_3 = [...VOTED_X, 'n2 prepare 3', 'n2 promise 3', 'n3 promise 3'];
+  const CHOOSES_Y = [
+    'n2 prepare 7',
+    'n1 promise 7 1:x',
+    'n2 promise 7',
+    'n2 accept 7 y',
+    'n1 accepted 7 y',
+    'n2 accepted 7 y',
+    'n2 decided y',
+  ];
+
+  it('may be adopted instead of a lower vote', async () => {
+    const run = [...PROMISED_3, 'n2 accept 3 y', ...CHOOSES_Y];
+    expect(await outcomesOf(run, OMISSIONS)).toEqual(['conforms']);
+  });
+
+  it('may be adopted if the only other quorum reports a higher vote', async () => {
+    const rival = ['n3 prepare 5', 'n1 promise 5 1:x', 'n3 promise 5', 'n3 accept 5 x'];
+    const run = [...PROMISED_3, 'n2 accept 3 y', ...rival, 'n3 accepted 5 x', ...CHOOSES_Y];
+    expect(await outcomesOf(run, OMISSIONS)).toEqual(['conforms']);
+  });
+
+  it('must have been sent', async () => {
+    expect(await outcomesOf([...PROMISED_3, ...CHOOSES_Y])).toEqual(['accept-takes-highest-vote']);
+  });
+
+  it('is not assumed in a ballot whose promises forbid it', async () => {
+    const run = [...VOTED_X, 'n2 prepare 3', 'n1 promise 3 1:x', 'n2 promise 3', ...CHOOSES_Y];
+    expect(await outcomesOf(run, [[], ['accept']])).toEqual(['accept-takes-highest-vote']);
+  });
+});
+
+describe('a decided value [accept-has-quorum]', () => {
+  const CHOSEN_X = [...VOTED_X, 'n2 accepted 1 x'];
+
+  it.each([
+    ['led the ballot that chose it', ['n1 decided x', 'n1 prepare 5', 'n1 accept 5 x']],
+    ['logged it as chosen', ['n2 decided x', 'n2 chosen x', 'n2 prepare 5', 'n2 accept 5 x']],
+    ['prepares only later slots', ['n2 decided x', 'n2 prepare 5 from=2', 'n2 accept 5 x']],
+    [
+      'meets an acceptor that trimmed the slot',
+      ['n2 decided x', 'n2 prepare 5', 'n1 promise 5 floor=2', 'n2 accept 5 x'],
+    ],
+  ])('needs no promises if the leader %s', async (_, steps) => {
+    expect(await outcomesOf([...CHOSEN_X, ...steps], OMISSIONS)).toEqual(['conforms']);
+  });
+
+  it('may replace the reported value in a ballot below the one that chose it', async () => {
+    const run = [
+      ...VOTED_X,
+      ...['n1 prepare 3', 'n1 promise 3 1:x', 'n2 promise 3'],
+      ...['n2 prepare 5', 'n2 promise 5', 'n3 promise 5', 'n2 accept 5 y'],
+      ...['n2 accepted 5 y', 'n3 accepted 5 y', 'n1 decided y', 'n1 accept 3 y'],
+    ];
+    expect(await outcomesOf(run, OMISSIONS)).toEqual(['conforms']);
+  });
+
+  it.each([
+    ['has not decided it', ['n1 prepare 5', 'n1 accept 5 x']],
+    ['decides it only afterwards', ['n1 prepare 5', 'n1 accept 5 x', 'n1 decided x']],
+    [
+      'was told the decision, prepares the slot and stops at one promise',
+      ['n2 decided x', 'n2 prepare 5', 'n1 promise 5 1:x', 'n2 accept 5 x'],
+    ],
+  ])('needs a quorum if the leader %s', async (_, steps) => {
+    expect(await outcomesOf([...CHOSEN_X, ...steps])).toEqual(['accept-has-quorum']);
+  });
+});

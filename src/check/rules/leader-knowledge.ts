@@ -1,0 +1,76 @@
+/**
+ * Collects what a leader may know from outside its current ballot. A trace does not show which
+ * messages a node received, so the leader may have heard of every proposal and vote so far.
+ */
+import { allows } from '../../../model/guard.js';
+import type { Decision, LeaderKnowledge } from '../../../model/leader.js';
+import { lenientLeader, promisesForBallot } from '../../../model/leader.js';
+import { distinct } from '../../../model/learner.js';
+import { NO_KNOWLEDGE, usingKnownValues } from '../../../model/rules/known-values.js';
+import type { Vote } from '../../../model/types.js';
+import type { CheckerContext } from './context.js';
+import { isComplete, valuesProposedIn } from './context.js';
+import { allowsShortcuts } from './reports.js';
+
+/** `leader` is undefined if the trace does not show which node leads the proposal's ballot. */
+export function knowledgeOf(
+  checker: CheckerContext,
+  proposal: Vote,
+  leader: string | undefined,
+): LeaderKnowledge {
+  const { state, symbols } = checker;
+  const mayHideProposals = !isComplete(checker, 'accept') && isComplete(checker, 'promise');
+  return {
+    // A getter, because most proposals satisfy the rules without an exception.
+    get proposals() {
+      return mayHideProposals
+        ? [...state.accepts, ...possibleEarlierProposals(checker, proposal)]
+        : state.accepts;
+    },
+    tallies: state.tallies,
+    // If votes are unlogged, the rule for decisions checks that a decided value can be chosen.
+    chosen: isComplete(checker, 'accepted') ? state.chosen : state.chosenOrDecided,
+    decision: allowsShortcuts(symbols.header) ? decisionOf(checker, proposal, leader) : undefined,
+    isTrimmed: state.isTrimmed,
+    anyValue: symbols.fast?.anyValue,
+  };
+}
+
+function decisionOf(
+  { state }: CheckerContext,
+  { ballot, value }: Vote,
+  leader: string | undefined,
+): Decision | undefined {
+  const decision = state.decisionsByNode.find(({ node }) => node === (leader ?? node));
+  if (decision === undefined || decision.hasSeenVotes) return decision;
+  // Acceptors send their votes to the leader that proposed the value.
+  const hasSeenVotes = state.accepts.some(
+    (earlier) =>
+      earlier.value === value &&
+      earlier.ballot !== ballot &&
+      state.ownerOf(earlier.ballot)?.at === decision.node,
+  );
+  return { value: decision.value, hasSeenVotes };
+}
+
+const REMEMBERING_LEADER = usingKnownValues(lenientLeader);
+
+/**
+ * Returns the proposals of this value that the trace lacks, but that the logged promises of lower
+ * ballots would have justified.
+ */
+export function possibleEarlierProposals(checker: CheckerContext, { ballot, value }: Vote): Vote[] {
+  const { acceptors, accepts, quorums } = checker.state;
+  const { mayAccept } = checker.symbols.fast?.leader ?? REMEMBERING_LEADER;
+  const promises = acceptors.flatMap(({ history }) => history.promises);
+  const proposals: Vote[] = [];
+  for (const lowerBallot of distinct(promises.map((promise) => promise.ballot))) {
+    if (lowerBallot >= ballot || valuesProposedIn(checker, lowerBallot).length > 0) continue;
+    const proposal = { ballot: lowerBallot, value };
+    const heard = acceptors.map(({ history }) => promisesForBallot(history, lowerBallot));
+    const known = { ...NO_KNOWLEDGE, proposals: [...accepts, ...proposals] };
+    if (allows(mayAccept, { ...proposal, opened: true, proposed: [], heard, quorums, known }))
+      proposals.push(proposal);
+  }
+  return proposals;
+}
