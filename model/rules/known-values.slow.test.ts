@@ -80,8 +80,9 @@ function modelCheck(protocol: Synod, leader: Leader): { isSafe: boolean; usesExc
 
 const SAFE = { isSafe: true, usesException: true };
 const MAJORITIES = synod(3, 3, 2);
-const ONE_PROMISE = synod(2, 4, 2, { quorums: flexible(2, 1, 2) });
-const ONE_VOTE = synod(2, 4, 2, { quorums: flexible(2, 2, 1) });
+const BALLOTS = process.env.PAXCHECK_SLOW === 'all' ? 4 : 3;
+const ONE_PROMISE = synod(2, BALLOTS, 2, { quorums: flexible(2, 1, 2) });
+const ONE_VOTE = synod(2, BALLOTS, 2, { quorums: flexible(2, 2, 1) });
 const fastWith = (ballots: number[]): Synod =>
   fastPaxos(3, 3, 2, { fast: { ballots, sets: [0b111] } });
 
@@ -91,8 +92,8 @@ const leaderWith = (remembered = repeatsEarlierProposal, chosen = repeatsChosenV
 describe('a leader that uses both exceptions keeps agreement', () => {
   it.each([
     ['majorities (A=3 B=3 V=2)', MAJORITIES],
-    ['phase 1 quorums of one (A=2 B=4 V=2)', ONE_PROMISE],
-    ['phase 2 quorums of one (A=2 B=4 V=2)', ONE_VOTE],
+    [`phase 1 quorums of one (A=2 B=${BALLOTS} V=2)`, ONE_PROMISE],
+    [`phase 2 quorums of one (A=2 B=${BALLOTS} V=2)`, ONE_VOTE],
   ])('with %s', (_, protocol) => {
     expect(modelCheck(protocol, leaderWith())).toEqual(SAFE);
   });
@@ -127,7 +128,7 @@ describe('a leader loses agreement', () => {
 });
 
 // The leaders above already meet the other two conditions for chosen values whenever v is chosen.
-it('keeps agreement without ballot-is-earlier, which only registers need (A=2 B=4 V=2)', () => {
+it(`keeps agreement without ballot-is-earlier, which only registers need (A=2 B=${BALLOTS} V=2)`, () => {
   const leader = leaderWith(without(repeatsEarlierProposal, 'ballot-is-earlier'));
   expect(modelCheck(ONE_PROMISE, leader)).toEqual(SAFE);
 });

@@ -21,7 +21,10 @@ function eventOf(text: string): Record<string, unknown> {
 }
 
 /** Returns the first violated rule, or the verdict, under every way of logging the run. */
-async function outcomesOf(steps: readonly string[], omissions: readonly string[][] = [[]]): Promise<string[]> {
+async function outcomesOf(
+  steps: readonly string[],
+  omissions: readonly string[][] = [[]],
+): Promise<string[]> {
   const hasSlotRanges = steps.some((step) => step.includes('='));
   const profiles: TraceHeader['profile'][] = hasSlotRanges ? ['multi'] : ['multi', 'synod'];
   const outcomes = profiles.flatMap((profile) =>
@@ -52,7 +55,10 @@ async function outcomesOf(steps: readonly string[], omissions: readonly string[]
             source: { implementation: 'by hand' },
           };
           const trace = { file: 'run', headerLine: 1, warnings: [], header, events };
-const result = profile === 'multi' && order === 'per-node' ? await checkMultiPaxosNodeLogs(toNodeLogs(trace)) : check(trace);
+          const result =
+            profile === 'multi' && order === 'per-node'
+              ? await checkMultiPaxosNodeLogs(toNodeLogs([trace]))
+              : check(trace);
           return result.first?.rule ?? result.verdict;
         }),
       ),
