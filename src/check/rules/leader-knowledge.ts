@@ -8,6 +8,7 @@ import { lenientLeader, promisesForBallot } from '../../../model/leader.js';
 import { distinct } from '../../../model/learner.js';
 import { NO_KNOWLEDGE, usingKnownValues } from '../../../model/rules/known-values.js';
 import type { Vote } from '../../../model/types.js';
+import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
 import { isComplete, valuesProposedIn } from './context.js';
 import { allowsShortcuts } from './reports.js';
@@ -36,12 +37,20 @@ export function knowledgeOf(
   };
 }
 
+/** Returns true if the node is the ballot's leader or, if that is unknown, has the role. */
+export const mayBeLeader = ({ nodes }: TraceHeader, node: string, leader?: string): boolean =>
+  leader === undefined
+    ? nodes.some(({ id, roles }) => id === node && roles.includes('leader'))
+    : node === leader;
+
 function decisionOf(
-  { state }: CheckerContext,
+  { state, symbols }: CheckerContext,
   { ballot, value }: Vote,
   leader: string | undefined,
 ): Decision | undefined {
-  const decision = state.decisionsByNode.find(({ node }) => node === (leader ?? node));
+  const decision = state.decisionsByNode.find(({ node }) =>
+    mayBeLeader(symbols.header, node, leader),
+  );
   if (decision === undefined || decision.hasSeenVotes) return decision;
   // Acceptors send their votes to the leader that proposed the value.
   const hasSeenVotes = state.accepts.some(

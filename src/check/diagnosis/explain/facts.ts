@@ -19,6 +19,7 @@ import type {
 } from '../../../trace/wire/wire.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 import { isUnknownVotesMarker } from '../../rules/hidden-votes.js';
+import { mayBeLeader } from '../../rules/leader-knowledge.js';
 import { showsVotesSeen, translateDecision } from '../../rules/learner.js';
 import {
   allowsShortcuts,
@@ -226,7 +227,7 @@ function decisionsIn(
 
 /**
  * Returns the indices of the decision events after which the proposal's leader needs no phase 1,
- * provided that the value is chosen. A ballot without a known leader may be any node's.
+ * provided that the value is chosen.
  */
 export function decisionsThatWaivePhase1(
   { compiledTrace, lines, acceptors, mayBeUnlogged }: TraceFacts,
@@ -260,7 +261,7 @@ export function decisionsThatWaivePhase1(
   };
   const isTrimmed = lines.some(({ event }) => isTrimmedPromise(event));
   return lines.flatMap(({ event }, eventIndex) => {
-    const [logged] = event.at === (leader ?? event.at) ? decisionsIn(compiledTrace, event) : [];
+    const [logged] = mayBeLeader(header, event.at, leader) ? decisionsIn(compiledTrace, event) : [];
     const decision = logged && {
       value: logged.value,
       hasSeenVotes: hasProposedValue || showsVotesSeen(event),
