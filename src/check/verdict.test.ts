@@ -46,6 +46,20 @@ describe('the safety impact follows from the findings that are reported', () => 
     );
   });
 
+  it("names the limit that stopped the search for a register's lost update", () => {
+    const trace = withEvents(storedTrace('register-no-quorum'), (events) =>
+      events.slice(
+        0,
+        events.findIndex((event) => event.kind === 'accept' && event.ballot === 2) + 1,
+      ),
+    );
+    expect(check(trace).verdict).toBe('unsafe');
+    expect(check(trace, { limits: { 'impact-states': 1 } })).toMatchObject({
+      verdict: 'inconclusive',
+      consequence: { consequence: { kind: 'unknown', limit: 'impact-states' } },
+    });
+  });
+
   it('does not depend on omitted values if the quorums do not intersect', () => {
     const trace = withEvents(storedTrace('rule-quorums-intersect-broken'), (events) => [
       ...events.filter(({ kind }) => kind !== 'accept'),
