@@ -240,11 +240,10 @@ export class Precheck {
       case 'accept': {
         const value = this.identityOf(event.value);
         const heard = this.setOf(event.quorum);
-        const hasDecided = node.decidedSlots.has(slot) && paxos.chosen[slot] === value;
         return (
           mayLead(event) &&
           (this.isRegister || this.validValues.has(value)) &&
-          paxos.accept(node.incarnation, ballot, slot, value, heard, hasDecided)
+          paxos.accept(node.incarnation, ballot, slot, value, heard)
         );
       }
       case 'prepare':

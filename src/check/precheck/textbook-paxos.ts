@@ -129,18 +129,8 @@ export class TextbookPaxos {
       if (hasPromisedIn(state, slot)) exercised['promise-monotone']++;
   }
 
-  /**
-   * `heard` is the bit set of acceptors whose promises the leader may have used. A leader that
-   * `hasDecided` the value exercises none of the rules for choosing one.
-   */
-  accept(
-    leader: number,
-    ballot: number,
-    slot: number,
-    value: unknown,
-    heard: number,
-    hasDecided: boolean,
-  ): boolean {
+  /** `heard` is the bit set of acceptors whose promises the leader may have used. */
+  accept(leader: number, ballot: number, slot: number, value: unknown, heard: number): boolean {
     const record = this.preparedBallot(ballot, slot);
     if (record === undefined || (record.owner ??= leader) !== leader) return false;
     const proposal = record.proposals.get(slot) ?? this.addProposal(record, ballot, slot, value);
@@ -148,13 +138,11 @@ export class TextbookPaxos {
     const promises = record.promises.filter(({ acceptor }) => (heard & (1 << acceptor)) !== 0);
     const { exercised } = this;
     if (isResent || record.from <= slot) exercised['ballot-owned']++;
-    if (!hasDecided) {
-      if (isResent) exercised['one-value-per-ballot']++;
-      exercised['ballot-opened']++;
-      exercised['accept-has-quorum']++;
-      if (!this.isRegister && promises.some(({ reports }) => reports.has(slot)))
-        exercised['accept-takes-highest-vote']++;
-    }
+    if (isResent) exercised['one-value-per-ballot']++;
+    exercised['ballot-opened']++;
+    exercised['accept-has-quorum']++;
+    if (!this.isRegister && promises.some(({ reports }) => reports.has(slot)))
+      exercised['accept-takes-highest-vote']++;
     return proposal.value === value && this.isSafe(promises, slot, value);
   }
 
