@@ -50,7 +50,7 @@ describe('the mutation score of the acceptor suite', () => {
     expect(differencesIn(allEntries)).toEqual([1, 2, 3, 4, 5, 6, 7, 11, 14, 17, 18]);
   });
 
-  // The mutants of the bug catalogue and the standard variants are already tested in suite.test.ts.
+  // suite.slow.test.ts already tests the mutants of the bug catalogue and the standard variants.
   test.each(
     RARE_BUG_ACCEPTORS.filter(({ expected }) => expected === 'unsafe').map(({ id, title }) => [
       id,

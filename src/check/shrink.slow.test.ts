@@ -144,8 +144,8 @@ describe('the causes of a finding (`because`)', () => {
     'lists lines of %s that suffice for the violation and are all necessary',
     (_file, trace) => {
       const result = check(trace);
-      // Skip violations that only the search for unlogged events can detect; explain.test.ts covers
-      // them.
+      // Skip violations that only the search for unlogged events can detect; explain.slow.test.ts
+      // covers them.
       if (result.explanation?.outcome === 'none') return;
       // Skip whole-log and linearizability findings, which `findViolations` does not check.
       if (trace.header.profile === 'whole-log' || result.first?.rule === 'linearizable') return;

@@ -6,7 +6,7 @@
  * analysis records that the evidence is insufficient. Otherwise the trace is contradictory. Every
  * prefix of an explainable trace is explainable, so a binary search finds the first contradicting
  * event. Delta debugging then minimizes the events that it contradicts, and searches with relaxed
- * leader rules identify the violated rule. Tested in explain.test.ts and
+ * leader rules identify the violated rule. Tested in explain.slow.test.ts and
  * src/check/hidden.slow.test.ts.
  */
 import { limitOf } from '../evidence/limits.js';

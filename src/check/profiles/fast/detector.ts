@@ -1,7 +1,7 @@
 /**
  * Detects possible violations in a Fast Paxos trace as each event arrives. Ballots and values are
  * numbered when they first appear, and a ballot is known to be fast once its leader proposes "any".
- * checker.test.ts compares the detector's signals with a full analysis of each trace prefix.
+ * checker.slow.test.ts compares its signals with a full analysis of each trace prefix.
  */
 import { lenientFastLeader } from '../../../../model/fast.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';

@@ -1,0 +1,71 @@
+// Checks that every source or test file that a comment or a manual page names exists. A name may
+// omit leading folders: `suite.slow.test.ts` matches a file of that name in any folder.
+import { readdirSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+const FOLDERS = ['.ci', 'conformance', 'docs', 'model', 'spec', 'src'];
+const GENERATED_FOLDERS = ['node_modules', 'build', 'target'];
+
+/** Names that stand for a user's own file in an example. */
+const EXAMPLE_NAMES = [
+  'lib.rs',
+  'my-model.ts',
+  'paxos.mjs',
+  'peer.mjs',
+  'raft.mjs',
+  'test_failover.py',
+  'variant.ts',
+  'x.ts',
+];
+
+const SOURCE_NAME = /[\w*./:-]*\w\.(?:tsx?|[cm]js|py|go|rs|java)\b(?!\.\w)/g;
+const SLASH_COMMENT = /(?:^\s*\*|(?:^|\s)\/[/*]).*/;
+const HASH_COMMENT = /(?:^|\s)#.*/;
+
+/** For each kind of file, the part of a line that is prose. */
+const PROSE_PATTERNS = [
+  [/\.md$/, /.*/],
+  [/\.(?:tsx?|[cm]js|go|rs|java|c)$/, SLASH_COMMENT],
+  [/\.(?:py|yaml)$|^\.ci\/run$/, HASH_COMMENT],
+];
+
+const filesIn = (folder) =>
+  readdirSync(root + folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (!entry.isDirectory()) return [path];
+    return GENERATED_FOLDERS.includes(entry.name) ? [] : filesIn(path);
+  });
+
+const files = [
+  'README.md',
+  'CONTRIBUTING.md',
+  '.dependency-cruiser.cjs',
+  ...FOLDERS.flatMap(filesIn),
+];
+
+function isMissing(name) {
+  const isPatternOrUrl = /\*|:\/\//.test(name);
+  if (isPatternOrUrl || EXAMPLE_NAMES.includes(name)) return false;
+  const ending = `/${name.replace(/^.*:|^(?:\.\.?\/)+|^node_modules\/paxcheck\//, '')}`;
+  return !files.some((file) => `/${file}`.endsWith(ending));
+}
+
+function problemsIn(file) {
+  const [, prosePattern] = PROSE_PATTERNS.find(([kind]) => kind.test(file)) ?? [];
+  if (prosePattern === undefined) return [];
+  return readFileSync(root + file, 'utf8')
+    .split('\n')
+    .flatMap((line, index) =>
+      (prosePattern.exec(line)?.[0].match(SOURCE_NAME) ?? [])
+        .filter(isMissing)
+        .map((name) => `${file}:${index + 1}: there is no file ${name}`),
+    );
+}
+
+const problems = files.flatMap(problemsIn);
+if (problems.length > 0) {
+  console.error(problems.join('\n'));
+  console.error("Correct each name. Add a user's own file to EXAMPLE_NAMES in .ci/references.mjs.");
+  process.exitCode = 1;
+}
