@@ -13,7 +13,15 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { buildPage } from './page.mjs';
 
 const SCREENSHOT_PATH = fileURLToPath(new URL('../src/web/page.png', import.meta.url));
-const CHROMIUM_COMMANDS = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
+/** The same engine without the browser's own interface, which takes half of the tests' time. */
+const HEADLESS_SHELL = 'chromium-headless-shell';
+const CHROMIUM_COMMANDS = [
+  HEADLESS_SHELL,
+  'chromium',
+  'chromium-browser',
+  'google-chrome',
+  'google-chrome-stable',
+];
 
 const succeeds = (command, ...args) => spawnSync(command, args, { stdio: 'ignore' }).status === 0;
 const findInstalledChromium = () =>
@@ -22,14 +30,13 @@ const findInstalledChromium = () =>
   );
 
 function findOrInstallChromium() {
-  const command = findInstalledChromium();
-  if (command !== undefined || process.env.CI !== 'true' || process.getuid?.() !== 0)
-    return command;
-  const install = () =>
-    succeeds('apt-get', 'install', '--yes', '--no-install-recommends', 'chromium');
-  return install() || (succeeds('apt-get', 'update') && install())
-    ? findInstalledChromium()
-    : undefined;
+  const install = (name) =>
+    succeeds('apt-get', 'install', '--yes', '--no-install-recommends', name);
+  const mayInstall = process.env.CI === 'true' && process.getuid?.() === 0;
+  const isInstalled = succeeds(process.env.PAXCHECK_CHROMIUM ?? HEADLESS_SHELL, '--version');
+  if (mayInstall && !isInstalled && !install(HEADLESS_SHELL) && succeeds('apt-get', 'update'))
+    [HEADLESS_SHELL, 'chromium'].some(install);
+  return findInstalledChromium();
 }
 
 const resolveExecutable = (name) =>
@@ -39,7 +46,8 @@ const resolveExecutable = (name) =>
 
 const launchOptions = (executablePath) => ({
   executablePath,
-  args: ['--no-sandbox', '--disable-dev-shm-usage'],
+  // Without a GPU, Chromium would emulate one, which is slower than its software renderer.
+  args: ['--no-sandbox', '--disable-dev-shm-usage', '--disable-gpu'],
 });
 
 /** Runs the page tests. All test files share one browser. */
@@ -88,7 +96,7 @@ const chromium = findOrInstallChromium();
 const isFindOnly = process.argv.includes('--find');
 if (chromium === undefined) {
   console.log(
-    'skipped: no chromium; on Debian: apt-get install chromium, elsewhere: ' +
+    'skipped: no chromium; on Debian: apt-get install chromium-headless-shell, elsewhere: ' +
       'PAXCHECK_CHROMIUM=/path/to/chromium npm run test:page',
   );
   process.exitCode = isFindOnly ? 1 : 0;
