@@ -6,6 +6,8 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { setup as bundleSources } from './bundle-tests.mjs';
+import { bundled } from './bundled.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const pagesIn = (folder) =>
@@ -30,12 +32,8 @@ cpSync(`${root}conformance/adapters`, `${folder}/conformance/adapters`, {
   filter: (path) => !/[\\/](?:node_modules|build)$/.test(path),
 });
 
-const paxcheckCommand = [
-  process.execPath,
-  '--import',
-  `${root}src/cli/loader/register.mjs`,
-  `${root}src/cli/main.ts`,
-];
+await bundleSources();
+const paxcheckCommand = [process.execPath, bundled('src/cli/main.js')];
 /**
  * Runs a documented command in a shell. Replaces `npx paxcheck`, which would query the registry.
  */
