@@ -3,13 +3,16 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundle } from './bundle.mjs';
 import { buildPage } from './page.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
-const tsc = createRequire(import.meta.url).resolve('typescript/bin/tsc');
+const tsc = join(
+  createRequire(import.meta.url).resolve('typescript-native/package.json'),
+  '../bin/tsc',
+);
 
 const GENERATED_FOLDERS = ['__pycache__', 'node_modules', 'build'];
 

@@ -12,7 +12,7 @@ const SOURCES = ['model', 'src', 'conformance', 'spec/schema', '.ci'];
 function canBuild() {
   const require = createRequire(import.meta.url);
   try {
-    return ['typescript', 'rolldown', 'vite', 'preact'].every(
+    return ['typescript-native', 'rolldown', 'vite', 'preact'].every(
       (name) => require.resolve(name) !== '',
     );
   } catch {

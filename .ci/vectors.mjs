@@ -50,7 +50,7 @@ const PROJECTS = {
     needsNode: true,
     files: { 'package.json': '{"type":"module","devDependencies":{"vitest":"*"}}' },
     prepare: 'ln -s "$ROOT/node_modules" node_modules',
-    // `npm run lint` covers this folder. A second ESLint run would load the whole project again.
+    // `npm run lint` covers this folder.
     checks: `cp "$SOURCE/fixtures.test.ts" vector-tests
       npx vitest run fixtures
       npx prettier --check "$SOURCE"

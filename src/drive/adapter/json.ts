@@ -11,8 +11,7 @@ const MAX_DIRECT_DEPTH = 32;
 /** Returns true for an object literal, which `JSON.stringify` writes field by field. */
 export const isPlainObject = (value: unknown): value is Readonly<Fields> =>
   typeof value === 'object' &&
-  value !== null &&
-  value.constructor === Object &&
+  value?.constructor === Object &&
   (value as Fields).toJSON === undefined;
 
 /**

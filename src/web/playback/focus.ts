@@ -142,7 +142,7 @@ function focusOnAccept(
   for (const { acceptor } of receivedPromises)
     for (const ballot of lowerBallots) cells.set(cellKey(acceptor, ballot), 'counted');
   for (const { acceptor, promise } of receivedPromises)
-    if (promise.vote !== null && promise.vote.ballot === highestBallot)
+    if (promise.vote?.ballot === highestBallot)
       cells.set(cellKey(acceptor, highestBallot), 'deciding');
   // Find the lower ballots that make this proposal unsafe. In a replicated register, these are the
   // ballots whose updates the proposal ignores although they can still take effect.
