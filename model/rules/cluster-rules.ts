@@ -23,6 +23,20 @@ export const ballotOwned: Guard<{
   },
 };
 
+/**
+ * A restarted leader still owns its ballot if it had proposed nothing in it, or if it proposes the
+ * same value again. `proposed` may lack values unless `isComplete` is true.
+ */
+export const mayResumeBallot = (
+  value: Value | undefined,
+  proposed: readonly Value[],
+  isComplete: boolean,
+): boolean =>
+  proposed.length === 0 ? isComplete : value !== undefined && proposed.includes(value);
+
+/** The lowest ballot may skip phase 1, because nothing can be chosen below it. */
+export const needsPhase1 = (ballot: Ballot, lowestBallot: Ballot): boolean => ballot > lowestBallot;
+
 export const promiseHasPrepare: Guard<{
   readonly ballot: Ballot;
   readonly prepares: readonly Ballot[];

@@ -2,6 +2,7 @@
  * Translates a trace into the model's representation: each ballot becomes its position in the
  * ballot order, and values and acceptors become indices.
  */
+import { needsPhase1 } from '../../../model/rules/cluster-rules.js';
 import { lenientFastLeader } from '../../../model/fast.js';
 import type { Quorums } from '../../../model/quorum.js';
 import { flexible, majorities, setOf, sizeOf } from '../../../model/quorum.js';
@@ -275,7 +276,7 @@ export function compileTrace(trace: Trace): CompiledTrace {
       (ballotsWithEvents ??= new Set(
         bareEvents.flatMap((event) => ('ballot' in event ? [rankOf(event.ballot)] : [])),
       )).has(ballot),
-    needsPhase1: (ballot) => ballot > 1,
+    needsPhase1: (ballot) => needsPhase1(ballot, 1),
     hasInferredReports: bareEvents.some(hasInferredReport),
   };
 }

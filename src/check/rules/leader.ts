@@ -1,6 +1,6 @@
 /** Checks the prepares and proposals of leaders, including unlogged proposals that votes imply. */
 import type { RuleId } from '../../../model/rules/rules.js';
-import { ballotOwned } from '../../../model/rules/cluster-rules.js';
+import { ballotOwned, mayResumeBallot } from '../../../model/rules/cluster-rules.js';
 import type { Guard } from '../../../model/guard.js';
 import { allows } from '../../../model/guard.js';
 import { highestVoteBelow } from '../../../model/history.js';
@@ -72,7 +72,9 @@ function checkOwnership(
     symbols.header.ballots.kind === 'pair' && Array.isArray(token) ? token[1] : undefined;
   const knownOwner = state.ownerOf(ballot);
   const hasRestarted = knownOwner !== undefined && knownOwner.node !== node && knownOwner.at === at;
-  const keepsBallot = hasRestarted && mayResumeBallot(checker, ballot, value);
+  const keepsBallot =
+    hasRestarted &&
+    mayResumeBallot(value, valuesProposedIn(checker, ballot), isComplete(checker, 'accept'));
   // A ballot of the form (round, node) contains its owner's node id, which does not change with a
   // restart.
   const owner = keepsBallot
@@ -103,21 +105,6 @@ function checkOwnership(
   )
     state.recordReopenedBallot(ballot);
   state.recordOwner(ballot, { node, at }, site.line);
-}
-
-/**
- * Returns true if a restarted leader may continue its ballot: it had proposed nothing in it, or it
- * proposes the same value again.
- */
-function mayResumeBallot(
-  checker: CheckerContext,
-  ballot: number,
-  value: number | undefined,
-): boolean {
-  const proposedValues = valuesProposedIn(checker, ballot);
-  return proposedValues.length === 0
-    ? isComplete(checker, 'accept')
-    : value !== undefined && proposedValues.includes(value);
 }
 
 export function onAccept(checker: CheckerContext, event: AcceptEvent, line: number): void {

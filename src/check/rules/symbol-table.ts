@@ -55,10 +55,7 @@ export interface SymbolTable {
   readonly hasInferredReports?: boolean;
   /** Set if the trace has fast ballots. */
   readonly fast?: FastPaxosSettings;
-  /**
-   * Returns false for the lowest ballot, which may skip phase 1 because nothing can be chosen below
-   * it.
-   */
+  /** Applies the model's `needsPhase1` to the lowest ballot of the trace. */
   readonly needsPhase1: (ballot: Ballot) => boolean;
 }
 

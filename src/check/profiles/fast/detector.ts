@@ -3,6 +3,7 @@
  * numbered when they first appear, and a ballot is known to be fast once its leader proposes "any".
  * checker.slow.test.ts compares its signals with a full analysis of each trace prefix.
  */
+import { needsPhase1 } from '../../../../model/rules/cluster-rules.js';
 import { lenientFastLeader } from '../../../../model/fast.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import type { Ballot, Value } from '../../../../model/types.js';
@@ -53,7 +54,7 @@ export function createFastDetector(header: TraceHeader): Detector {
     isInOrder: true,
     proposed: (value) =>
       header.noop !== undefined && value === valueOf(header.noop) ? [value] : [],
-    needsPhase1: (ballot) => ballot > lowestBallot,
+    needsPhase1: (ballot) => needsPhase1(ballot, lowestBallot),
   };
 
   const signalCounts = new Map<string, number>();

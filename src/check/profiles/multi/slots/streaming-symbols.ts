@@ -2,6 +2,7 @@
  * The symbol table for streaming checks, which maps a trace's values and ballots to numbers. It
  * describes one slot at a time, without knowing the events still to come.
  */
+import { needsPhase1 } from '../../../../../model/rules/cluster-rules.js';
 import type { Quorums } from '../../../../../model/quorum.js';
 import type { Ballot, Names, Value } from '../../../../../model/types.js';
 import { PLAIN_NAMES } from '../../../../../model/types.js';
@@ -114,7 +115,7 @@ export class StreamingSymbols implements SymbolTable {
   alwaysNeedsPhase1 = true;
 
   readonly needsPhase1 = (ballot: Ballot): boolean => {
-    if (this.alwaysNeedsPhase1 || ballot > this.lowestBallot) return true;
+    if (this.alwaysNeedsPhase1 || needsPhase1(ballot, this.lowestBallot)) return true;
     this.assumedLowestBallot = Math.max(this.assumedLowestBallot, ballot);
     return false;
   };
