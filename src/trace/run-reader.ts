@@ -16,7 +16,7 @@ import type { Part } from './part-stream.js';
 import { PartStream, skipLinesBefore } from './part-stream.js';
 import type { Trace, TraceWarning } from './trace.js';
 import { MAX_EVENTS } from './trace.js';
-import type { Index } from './wire/wire.js';
+import type { Index, Role, TraceHeader } from './wire/wire.js';
 
 export interface RunReaderOptions {
   /** The maximum number of lines from files that wait for an earlier line of their node. */
@@ -88,10 +88,15 @@ export class RunReader {
     return cursor;
   }
 
-  /** The cursors of the nodes that the parts have shown, in the order of the parts. */
+  /**
+   * The cursors of the nodes that the parts have shown, by part. A merge breaks ties by this order,
+   * so it must not depend on the order of the lines.
+   */
   get cursorsInPartOrder(): NodeCursor[] {
+    const nodes = nodesInMessageOrder(this.parts[0]!.part.trace.header);
+    // A line of an ignored kind may name a node that the header does not list.
     const cursorsOf = ({ sources }: OpenPart): NodeCursor[] =>
-      [...sources.values()].map(({ cursor }) => cursor);
+      [...nodes, ...sources.keys()].flatMap((node) => sources.get(node)?.cursor ?? []);
     return [...new Set(this.parts.flatMap(cursorsOf))];
   }
 
@@ -301,6 +306,14 @@ export class RunReader {
     return cursor.lineCount === 0 ? UNSEEN_NODE_SEARCH_LINES / this.parts.length : 0;
   }
 }
+
+const ROLES_IN_MESSAGE_ORDER: readonly Role[] = ['client', 'leader', 'acceptor', 'learner'];
+
+/** Lists the nodes in the order in which a request reaches them. A node repeats for each role. */
+const nodesInMessageOrder = ({ nodes }: TraceHeader): string[] =>
+  ROLES_IN_MESSAGE_ORDER.flatMap((role) =>
+    nodes.flatMap(({ id, roles }) => (roles.includes(role) ? id : [])),
+  );
 
 const changedFileError = ({ file }: Trace): TraceError =>
   traceError(

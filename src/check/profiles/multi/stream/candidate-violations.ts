@@ -2,6 +2,7 @@
 import { hasTrait } from '../../../../../model/rules/attributes.js';
 import { isSafetySeverity, ruleNamed } from '../../../../../model/rules/rules.js';
 import type { Ballot } from '../../../../../model/types.js';
+import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { Configurations } from '../configurations/configurations.js';
 import { LOG_LIMITS } from '../slots/limits.js';
@@ -11,6 +12,8 @@ import type { SlotTransition } from '../slots/state-cache.js';
 export interface CandidateViolation {
   readonly slot: number;
   readonly line: number;
+  /** The node and index of the event on that line, if one event raised the suspicion. */
+  readonly origin: Pick<TraceEvent, 'at' | 'i'> | undefined;
   readonly rule: string;
   /** True if the rule is a safety rule. */
   readonly isSerious: boolean;
@@ -60,7 +63,7 @@ export class CandidateViolations {
    */
   add(
     slot: number,
-    line: number,
+    { line, event }: { readonly line: number; readonly event?: TraceEvent },
     { suspectedRules, isCertain, nextState }: SuspectTransition,
     ballots: readonly Ballot[] = [],
   ): boolean {
@@ -84,8 +87,9 @@ export class CandidateViolations {
       : 0;
     const replacesPrevious =
       previousCandidate === undefined || (isSerious && !previousCandidate.isSerious);
+    const origin = event?.i === undefined ? undefined : { at: event.at, i: event.i };
     const leadingCandidate = replacesPrevious
-      ? { slot, line, rule, isSerious, isCertain, epochs: this.configurations.size }
+      ? { slot, line, origin, rule, isSerious, isCertain, epochs: this.configurations.size }
       : previousCandidate;
     this.candidateBySlot.set(slot, {
       ...leadingCandidate,

@@ -60,9 +60,10 @@ export function finishFirstPass(
   const ruleCoverage = checker.end(expectsMore);
   const maxSeriousSlots = limitOf(checker.limits, 'suspect-slots');
   const scaled = (bound: number): number => scaledByLimit(checker.limits, 'suspect-slots', bound);
-  const candidatesByLine = [...checker.candidateViolations.values()].sort(
-    (a, b) => a.line - b.line,
-  );
+  const candidates = [...checker.candidateViolations.values()];
+  const candidatesByLine = (
+    checker.symbols.isInOrder ? candidates : withLinesInIndexOrder(candidates)
+  ).sort((a, b) => a.line - b.line);
   const seriousCandidates = candidatesByLine.filter(({ isSerious }) => isSerious);
   const violations = seriousCandidates.filter(({ isDefiniteViolation }) => isDefiniteViolation);
   const groups = groupEquivalentSlots(
@@ -116,6 +117,29 @@ export function finishFirstPass(
       .slice(scaled(MAX_REPROPOSED_SLOTS))
       .filter((slot) => !searchedSlots.has(slot)),
   };
+}
+
+/**
+ * Exchanges the line numbers of each node's candidates so that they ascend with the node's event
+ * index. Otherwise the order of a node's lines would decide which slots are examined first.
+ */
+function withLinesInIndexOrder(candidates: readonly CandidateViolation[]): CandidateViolation[] {
+  const indicesByNode = new Map<string, Map<number, number>>();
+  for (const { origin, line } of candidates) {
+    if (origin === undefined) continue;
+    const indexByLine = indicesByNode.get(origin.at) ?? new Map<number, number>();
+    indicesByNode.set(origin.at, indexByLine.set(line, Number(origin.i)));
+  }
+  const newLines = new Map<number, number>();
+  for (const indexByLine of indicesByNode.values()) {
+    const ascendingLines = [...indexByLine.keys()].sort((a, b) => a - b);
+    for (const [position, [line]] of [...indexByLine].sort((a, b) => a[1] - b[1]).entries())
+      newLines.set(line, ascendingLines[position]!);
+  }
+  return candidates.map((candidate) => ({
+    ...candidate,
+    line: newLines.get(candidate.line) ?? candidate.line,
+  }));
 }
 
 const mayBeUnresolved = ({

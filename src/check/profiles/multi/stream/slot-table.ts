@@ -167,7 +167,7 @@ export class SlotTable {
     }
     if (
       transition.suspectedRules.length > 0 &&
-      this.candidateViolations.add(slot, line, transition, slotBallots.active)
+      this.candidateViolations.add(slot, { event, line }, transition, slotBallots.active)
     )
       this.stopMonitoring(slot);
     else
@@ -214,7 +214,7 @@ export class SlotTable {
     if (canonical.state.quorums === quorums) return canonical;
     if (canonical.state.dependsOnQuorums) {
       this.configurations.reportEarlyUse(this.checkerContext, slot);
-      this.candidateViolations.add(slot, firstLoggedBy?.line ?? 0, {
+      this.candidateViolations.add(slot, firstLoggedBy ?? { line: 0 }, {
         suspectedRules: ['configuration-of-slot'],
         isCertain: false,
       });
@@ -261,8 +261,8 @@ export class SlotTable {
       if (transition.suspectedRules.length === 0) continue;
       // The event was counted when it arrived, but a violated rule must count in its slot too.
       transition.useCount += 1;
-      const { line } = this.multiSlotEvents[appliedCount]!;
-      if (this.candidateViolations.add(slot, line, transition, slotBallots.active)) {
+      const multiSlotEvent = this.multiSlotEvents[appliedCount]!;
+      if (this.candidateViolations.add(slot, multiSlotEvent, transition, slotBallots.active)) {
         this.stopMonitoring(slot);
         return undefined;
       }
@@ -484,7 +484,11 @@ export class SlotTable {
       (!('value' in event) ||
         isSameValueKey(this.trimmedSlots.valuesOf(slot)[0]!, keyOfValue(event.value)));
     if (!isHarmless)
-      this.candidateViolations.add(slot, line, { suspectedRules: ['agreement'], isCertain: false });
+      this.candidateViolations.add(
+        slot,
+        { event, line },
+        { suspectedRules: ['agreement'], isCertain: false },
+      );
   }
 
   /** Checks the latest multi-slot event, a promise, in the trimmed slots where it may hide a vote. */

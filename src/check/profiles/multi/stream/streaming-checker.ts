@@ -419,10 +419,14 @@ export class StreamingChecker {
     for (const slot of isComplete(this.checkerContext, 'propose')
       ? slotsWithUnproposedValues(this.slots.pages, this.slots.stateCache, this.values)
       : [])
-      this.slots.candidateViolations.add(slot, 0, {
-        suspectedRules: ['validity'],
-        isCertain: true,
-      });
+      this.slots.candidateViolations.add(
+        slot,
+        { line: 0 },
+        {
+          suspectedRules: ['validity'],
+          isCertain: true,
+        },
+      );
     this.slots.candidateViolations.reviewAfterReconfiguration();
     this.coveredSlots.end();
     const slotCoverage = this.slots.stateCache.sumCoverage();
@@ -512,7 +516,7 @@ export class StreamingChecker {
       // If the event violates a rule in all the slots that no event has named, report only the
       // lowest of those slots.
       if (transition.suspectedRules.length > 0)
-        slots.candidateViolations.add(lowestUnnamedSlot, line, transition);
+        slots.candidateViolations.add(lowestUnnamedSlot, { event, line }, transition);
     }
     slots.evictIfFull();
     if (this.affectedSlotSelector === undefined) return;
