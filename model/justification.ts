@@ -7,8 +7,8 @@
 import type { Guard } from './guard.js';
 import { allows } from './guard.js';
 import type { AcceptorSet, Quorums } from './quorum.js';
-import { includesQuorum, membersOf } from './quorum.js';
-import type { Ballot, Names, Vote } from './types.js';
+import { formatAcceptors, includesQuorum } from './quorum.js';
+import type { Ballot, Vote } from './types.js';
 
 /**
  * One combination of phase 1 reports that would allow the leader to propose value v: no reported
@@ -104,9 +104,6 @@ export const isJustifiedAfterVotes = (
 
 const isFeasible = ({ quiet, reporters }: AdoptionCase, { phase1 }: Quorums): boolean =>
   includesQuorum(phase1, quiet) && (quiet & reporters) !== 0;
-
-const formatAcceptors = (set: AcceptorSet, names: Names): string =>
-  `{${membersOf(set).map(names.acceptor).join(', ')}}`;
 
 export const hasJustification: Guard<{
   readonly justification: Justification;

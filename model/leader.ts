@@ -11,6 +11,7 @@ import type { AcceptorSet, Quorums } from './quorum.js';
 import { includesQuorum, membersOf, quorumsIn, setOf } from './quorum.js';
 import type { Ballot, Names, PromiseMessage, Slots, Value, Vote } from './types.js';
 import { NO_BALLOT, showVote } from './types.js';
+import { combinationsOf } from './util/lists.js';
 
 /**
  * What a leader may know from outside its current ballot (see rules/known-values.ts). The reference
@@ -116,17 +117,6 @@ export const quorumOfPhase1: IsQuorum = (acceptors, quorums) =>
 export const acceptorsThatPromised = ({ heard }: ProposalContext): number[] =>
   heard.map((_, acceptor) => acceptor).filter((acceptor) => heard[acceptor]!.length > 0);
 
-/** Returns every combination of one promise per acceptor. */
-function promiseCombinations(
-  promisesByAcceptor: readonly (readonly PromiseMessage[])[],
-): PromiseMessage[][] {
-  return promisesByAcceptor.reduce<PromiseMessage[][]>(
-    (combinations, promises) =>
-      combinations.flatMap((combination) => promises.map((promise) => [...combination, promise])),
-    [[]],
-  );
-}
-
 /**
  * Returns true if `isAcceptable` holds for some quorum (not necessarily minimal) of the acceptors
  * that promised, taking one promise from each.
@@ -140,7 +130,7 @@ export function someQuorum(
   for (let subset = 1; subset < 1 << acceptors.length; subset++) {
     const quorum = membersOf(subset).map((index) => acceptors[index]!);
     if (!isQuorum(quorum, context.quorums)) continue;
-    const combinations = promiseCombinations(quorum.map((acceptor) => context.heard[acceptor]!));
+    const combinations = combinationsOf(quorum.map((acceptor) => context.heard[acceptor]!));
     if (combinations.some((combination) => isAcceptable(quorum, combination))) return true;
   }
   return false;

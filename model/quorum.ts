@@ -3,7 +3,8 @@
  * quorum (votes). Majorities are the usual choice but not the only one (Howard, Malkhi and
  * Spiegelman, "Flexible Paxos", 2016).
  */
-import type { AcceptorIndex, Ballot, Value, Vote } from './types.js';
+import { PLAIN_NAMES } from './types.js';
+import type { AcceptorIndex, Ballot, Names, Value, Vote } from './types.js';
 
 /** A set of acceptors: bit a is set if acceptor a is in it. */
 export type AcceptorSet = number;
@@ -152,3 +153,7 @@ export function disjointQuorums(
       if ((phase1Quorum & phase2Quorum) === 0) return [phase1Quorum, phase2Quorum];
   return null;
 }
+
+/** Formats a set of acceptors, such as `{a1, a3}`. */
+export const formatAcceptors = (set: AcceptorSet, names: Names = PLAIN_NAMES): string =>
+  `{${membersOf(set).map(names.acceptor).join(', ')}}`;

@@ -15,7 +15,7 @@ import { promisesForBallot, referenceLeader } from './leader.js';
 import { distinct, tally } from './learner.js';
 import { log } from './log.js';
 import type { AcceptorSet, ObservedVotes, Quorums } from './quorum.js';
-import { includesQuorum, membersOf, setsOfSize, sizeOf } from './quorum.js';
+import { formatAcceptors, includesQuorum, setsOfSize, sizeOf } from './quorum.js';
 import { promisesIn, slotOf, slotsOf, valuesInSlot } from './slots.js';
 import type { Synod } from './synod.js';
 import type { PromiseMessage, Slots, Value } from './types.js';
@@ -190,9 +190,6 @@ function quorumsBySlot(
   rulesByFunction.set(inForce, { layout, quorumsInSlot });
   return { ...quorums, inForce };
 }
-
-const formatAcceptors = (set: AcceptorSet): string =>
-  `{${membersOf(set).map(PLAIN_NAMES.acceptor).join(', ')}}`;
 
 /**
  * Returns the messages that a reconfiguring leader receives from an acceptor. The leader must know

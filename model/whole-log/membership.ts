@@ -9,7 +9,7 @@
  */
 import type { Guard } from '../guard.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
-import { disjointQuorums, membersOf, sizeOf } from '../quorum.js';
+import { disjointQuorums, formatAcceptors, membersOf, sizeOf } from '../quorum.js';
 import type { Names } from '../types.js';
 
 /**
@@ -55,14 +55,12 @@ export function majorityVoters(members: AcceptorSet, outgoing: AcceptorSet = 0):
   return { members, outgoing, quorums: { phase1: minimalQuorums, phase2: minimalQuorums } };
 }
 
-const formatSet = (set: AcceptorSet, names: Names): string =>
-  `{${membersOf(set).map(names.acceptor).join(', ')}}`;
-
 export const formatVoters = (
   { members, outgoing = 0 }: { readonly members: AcceptorSet; readonly outgoing?: AcceptorSet },
   names: Names,
 ): string =>
-  formatSet(members, names) + (outgoing === 0 ? '' : ` jointly with ${formatSet(outgoing, names)}`);
+  formatAcceptors(members, names) +
+  (outgoing === 0 ? '' : ` jointly with ${formatAcceptors(outgoing, names)}`);
 
 /** Two consecutive configurations of one replicated log. */
 export interface Change {
@@ -105,8 +103,8 @@ export const commitBeforeChange: Guard<Change & { readonly hasCommittedInBallot:
     holds: (change) =>
       change.hasCommittedInBallot || change.activation !== 'append' || isJointConsensusStep(change),
     numbers: ({ previous, next }, names) =>
-      `the leader changes the voters from ${formatSet(previous.members, names)} to ` +
-      `${formatSet(next.members, names)}, but has committed nothing in its own ballot`,
+      `the leader changes the voters from ${formatAcceptors(previous.members, names)} to ` +
+      `${formatAcceptors(next.members, names)}, but has committed nothing in its own ballot`,
   },
 };
 
@@ -132,8 +130,8 @@ export const configurationsIntersect: Guard<Change> = {
     numbers: (change, names) => {
       const [previousQuorum, nextQuorum] = disjointQuorumsAcross(change) ?? [0, 0];
       return (
-        `${formatSet(previousQuorum, names)} is a quorum before the change, and ` +
-        `${formatSet(nextQuorum, names)} is one after it`
+        `${formatAcceptors(previousQuorum, names)} is a quorum before the change, and ` +
+        `${formatAcceptors(nextQuorum, names)} is one after it`
       );
     },
   },

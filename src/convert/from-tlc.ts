@@ -1,4 +1,5 @@
 /** Imports a counterexample that TLC wrote with `-dumpTrace json`. */
+import { isObject } from '../base/objects.js';
 import type { TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
@@ -6,7 +7,6 @@ import type { Trace } from '../trace/trace.js';
 import { showJson } from '../trace/parse/show.js';
 import type { ImportOptions } from './from-states.js';
 import { traceOfStates } from './from-states.js';
-import { isObject } from './tla-value.js';
 
 const unknownFormatError = (
   file: string,

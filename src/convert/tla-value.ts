@@ -3,10 +3,8 @@
  * with keys that start with "#". TLC uses arrays for both sets and sequences, and objects for both
  * records and functions, so the caller must know which type to expect.
  */
+import { isObject } from '../base/objects.js';
 import { canonicalJson } from '../trace/wire/values.js';
-
-export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const ownProperty = (value: unknown, key: string): unknown =>
   isObject(value) && Object.hasOwn(value, key) ? value[key] : undefined;

@@ -2,6 +2,7 @@
  * Argument validation for the public functions of `paxcheck` and `paxcheck/drive`. Arguments are
  * validated once, at this boundary, and trusted afterwards.
  */
+import { isObject } from '../base/objects.js';
 import { didYouMean, findClosestWord } from '../trace/parse/spelling.js';
 import { showJson, showChoice } from '../trace/parse/show.js';
 
@@ -70,9 +71,6 @@ export const createValidator =
           got: describeValue(actualValue),
           hint: missingAwaitHint(actualValue),
         };
-
-export const isObject = (actualValue: unknown): actualValue is Readonly<Record<string, unknown>> =>
-  typeof actualValue === 'object' && actualValue !== null && !Array.isArray(actualValue);
 
 export const stringValidator = createValidator(
   'a string',
@@ -263,7 +261,3 @@ export function validateArguments(
       );
   }
 }
-
-/** Removes undefined options so that their defaults apply. */
-export const omitUndefined = <T extends object>(options: T): T =>
-  Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as T;

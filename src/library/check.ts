@@ -1,6 +1,7 @@
 /** The public trace-checking API: complete traces, per-node traces, and incremental checking. */
 import { DEFAULT_LIMITS } from '../check/evidence/limits.js';
 import type { Verdict } from '../../model/rules/rules.js';
+import { isObject, omitUndefined } from '../base/objects.js';
 import type { Checker, CheckerHeader } from '../check/checker.js';
 import { createChecker as checkerFor } from '../check/checker.js';
 import { mergeIntoTotalOrder } from '../check/run-in-order.js';
@@ -20,9 +21,7 @@ import {
   stringValidator,
   ArgumentError,
   validateArguments,
-  omitUndefined,
   describedObject,
-  isObject,
   listOf,
   lenientOptions,
   strictOptions,

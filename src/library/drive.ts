@@ -5,6 +5,7 @@
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Verdict } from '../../model/rules/rules.js';
+import { isObject, omitUndefined } from '../base/objects.js';
 import type {
   AcceptorModule,
   AcceptorReport,
@@ -36,9 +37,7 @@ import {
   functionValidator,
   stringValidator,
   validateArguments,
-  omitUndefined,
   describedObject,
-  isObject,
   oneOf,
   strictOptions,
   booleanValidator,

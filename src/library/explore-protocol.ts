@@ -1,5 +1,6 @@
 /** The public API of the general model checker. */
 import type { Protocol } from '../../model/protocol.js';
+import { omitUndefined } from '../base/objects.js';
 import { defaultMemoryBytes, nodeHeap } from '../engine/general/heap-node.js';
 import type { ProtocolOptions, ProtocolSearchResult } from '../engine/protocol.js';
 import { exploreProtocol as search } from '../engine/protocol.js';
@@ -9,7 +10,6 @@ import {
   limitValidator,
   listOf,
   objectWithFields,
-  omitUndefined,
   oneOf,
   optional,
   strictOptions,

@@ -10,6 +10,7 @@ import type { Verdict } from '../../model/rules/rules.js';
 import type { Synod } from '../../model/synod.js';
 import { synod } from '../../model/synod.js';
 import type { Names } from '../../model/types.js';
+import { isObject, omitUndefined } from '../base/objects.js';
 import { exploreCustomCluster } from '../engine/custom-cluster.js';
 import type { ExploreOptions as EngineOptions, Exploration } from '../engine/engine.js';
 import type { Run } from '../engine/counterexample/run.js';
@@ -24,9 +25,7 @@ import {
   ArgumentError,
   stringValidator,
   validateArguments,
-  omitUndefined,
   describedObject,
-  isObject,
   listOf,
   oneOf,
   strictOptions,

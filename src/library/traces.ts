@@ -1,5 +1,6 @@
 /** The public API for reading and writing traces, and for deriving them from runs of the model. */
 import type { Synod } from '../../model/synod.js';
+import { isObject, omitUndefined } from '../base/objects.js';
 import { describeEvent as eventText } from '../report/text/event.js';
 import type { RunLike, RunTraceOptions } from '../trace/from-run.js';
 import { traceOfRun as traceOf } from '../trace/from-run.js';
@@ -14,8 +15,6 @@ import {
   stringValidator,
   acceptAnyValue,
   validateArguments,
-  omitUndefined,
-  isObject,
   oneOf,
   lenientOptions,
   createValidator,

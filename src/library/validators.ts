@@ -1,4 +1,5 @@
 /** Validators shared by several library functions, for protocols, runs and traces. */
+import { isObject } from '../base/objects.js';
 import type { JsonObject } from '../trace/parse/parse.js';
 import type { Trace } from '../trace/trace.js';
 import { EVENT_FIELDS, HEADER_FIELDS } from '../trace/wire/fields.js';
@@ -9,7 +10,6 @@ import {
   oneOf,
   stringValidator,
   describedObject,
-  isObject,
   listOf,
   pickKnownFields,
   createValidator,

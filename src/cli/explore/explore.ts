@@ -9,9 +9,9 @@ import type { ExploreOptions } from './explore-options.js';
 import { defineExploreCommand } from './explore-options.js';
 import { rejectGeneralConflicts } from './option-conflicts.js';
 import { explorePaxos } from './paxos.js';
+import { assertWritable } from './print-report.js';
 import type { AnyProtocolName } from './protocols.js';
 import { GENERAL_PROTOCOL_NAMES, isGeneralProtocol } from './protocols.js';
-import { assertWritable } from './save-run.js';
 
 /** Returns `--protocol`, unless the mutant belongs to a protocol of the general model checker. */
 function selectProtocol({ protocol, mutant = '' }: ExploreOptions): AnyProtocolName {

@@ -1,4 +1,6 @@
 /** Gives the result of `paxcheck explore` to the user, for either model checker. */
+import { accessSync, constants, existsSync, writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { exploreJson } from '../../report/explore/explore-json.js';
 import type { AnyRun, ExploreReport } from '../../report/explore/explore-report.js';
@@ -9,9 +11,9 @@ import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
 import { print } from '../terminal/print.js';
 import { paintVerdict } from '../terminal/terminal.js';
+import { UsageError } from '../terminal/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
 import { formatExploreCommand } from './repeat-command.js';
-import { saveCounterexample } from './save-run.js';
 
 /** Serializes the counterexample as a trace, or returns undefined if there is no violation. */
 function counterexampleTrace<R extends AnyRun>(report: ExploreReport<R>): string | undefined {
@@ -20,6 +22,29 @@ function counterexampleTrace<R extends AnyRun>(report: ExploreReport<R>): string
   if (lines === undefined) return undefined;
   const [header, ...events] = lines as [TraceHeader, ...TraceEvent[]];
   return writeTrace(header, events);
+}
+
+/** Writes the trace, or prints a note if `text` is undefined because there was no violation. */
+function saveCounterexample(text: string | undefined, file: string): void {
+  if (text === undefined)
+    console.error(`paxcheck: No counterexample was found, so ${file} was not written.`);
+  else writeFileSync(file, text);
+}
+
+/**
+ * Throws UsageError if the `--save-trace` file cannot be written. Checking up front makes a bad path
+ * fail before a long search instead of after it.
+ */
+export function assertWritable(file: string): void {
+  try {
+    accessSync(dirname(resolve(file)), constants.W_OK);
+    if (existsSync(file)) accessSync(file, constants.W_OK);
+  } catch {
+    throw new UsageError(
+      `Cannot write the trace to ${file}.`,
+      'Pass --save-trace a file in an existing, writable folder.',
+    );
+  }
 }
 
 /** Prints the report, sets the exit code, and saves or opens the counterexample on request. */

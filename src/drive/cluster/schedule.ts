@@ -2,6 +2,7 @@
  * A schedule is the list of actions that the test harness applies to a cluster. A schedule
  * identifies messages by their content, so that it can be shrunk and replayed.
  */
+import { isObject } from '../../base/objects.js';
 import { truncateText } from '../../report/text/lines.js';
 import { didYouMean } from '../../trace/parse/spelling.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
@@ -68,10 +69,6 @@ export function formatNodeAction(action: NodeAction): string {
 export const actingNode = (action: NodeAction): string | null =>
   'node' in action ? action.node : action.do === 'deliver' ? action.to : null;
 
-type JsonFields = Readonly<Record<string, unknown>>;
-
-const isObject = (value: unknown): value is JsonFields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 const isCount = (value: unknown, max: number): value is number =>
   Number.isInteger(value) && (value as number) >= 0 && (value as number) <= max;
 

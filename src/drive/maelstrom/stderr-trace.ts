@@ -1,6 +1,7 @@
 /** Checks the paxos-trace events that Maelstrom nodes write to stderr against the Paxos rules. */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { VERDICTS } from '../../../model/rules/rules.js';
+import { groupBy } from '../../../model/util/lists.js';
 import { LimitError } from '../../base/base.js';
 import type { Limits } from '../../check/evidence/limits.js';
 import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
@@ -155,16 +156,6 @@ function groupByKey(events: readonly StderrEvent[]): Map<string | undefined, Std
     typeof header?.data.id === 'string' ? header.data.id : undefined;
   const hasSeveralIds = new Set(events.flatMap((event) => idOf(event) ?? [])).size > 1;
   return groupBy(events, (event) => event.key ?? (hasSeveralIds ? idOf(event) : undefined));
-}
-
-function groupBy<T, K>(items: readonly T[], keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 /** The events are trusted like a log file's, because a killed node's last events may be missing. */

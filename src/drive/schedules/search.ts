@@ -7,6 +7,7 @@
  * neighbours have the scripts. triage.ts examines the runs, failures.ts classifies failing ones,
  * ../shrink shrinks them and report.ts builds the report. drive.ts starts the nodes.
  */
+import { increment } from '../../base/counts.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { DriverError } from '../adapter/error.js';
 import type { NodeHosts } from '../cluster/hosts.js';
@@ -213,7 +214,7 @@ class ClusterSuite {
           simulateRun(harness, bounds, runNumber, stopsAt),
         );
         const rule = performed?.run.cluster.recorder.firstViolation?.rule;
-        if (rule !== undefined) stoppedRunsByRule.set(rule, (stoppedRunsByRule.get(rule) ?? 0) + 1);
+        if (rule !== undefined) increment(stoppedRunsByRule, rule);
         if (performed !== null) await this.triage.examine(performed.run, performed.runNumber);
         this.progress(`${runs.performedCount} of ${runs.plannedCount} simulated runs`);
       }

@@ -3,6 +3,7 @@
  * an implementation. The output format is `paxcheck-suite` version 1.
  */
 import { referenceAcceptor } from '../../../model/acceptor.js';
+import { permutationsOf } from '../../../model/util/lists.js';
 import { count, plural } from '../../base/base.js';
 import { increment } from '../../base/counts.js';
 import type { ProposalCode, InputWord } from '../acceptor/alphabet.js';
@@ -95,17 +96,6 @@ export function planSuite(options: PlanOptions): SuitePlan {
   };
 }
 
-/** Returns all permutations of the values. */
-const permutations = (values: readonly number[]): number[][] =>
-  values.length === 0
-    ? [[]]
-    : values.flatMap((firstValue) =>
-        permutations(values.filter((value) => value !== firstValue)).map((remainingValues) => [
-          firstValue,
-          ...remainingValues,
-        ]),
-      );
-
 const renameValues = (alphabet: Alphabet, word: InputWord, values: readonly number[]): InputWord =>
   word.map((index) => {
     const input = alphabet.inputAt(index);
@@ -142,7 +132,7 @@ function measureCoverage(
   const sequenceCountByLength: number[] = [];
   const states = new Set([0]);
   const transitions = new Set<string>();
-  const valuePermutations = permutations(
+  const valuePermutations = permutationsOf(
     Array.from({ length: alphabet.values }, (_, value) => value),
   );
   for (const word of words) {

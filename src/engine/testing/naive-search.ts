@@ -6,6 +6,7 @@ import type { Property } from '../../../model/properties/properties.js';
 import { slotOf } from '../../../model/slots.js';
 import type { Acceptor, Cluster, Synod } from '../../../model/synod.js';
 import { initialCluster, successors } from '../../../model/synod.js';
+import { permutationsOf } from '../../../model/util/lists.js';
 
 export interface NaiveResult {
   /** The reachable states, by their distance from the initial state. */
@@ -72,13 +73,6 @@ export function searchNaively(
     },
   };
 }
-
-const permutationsOf = (items: readonly number[]): number[][] =>
-  items.length === 0
-    ? [[]]
-    : items.flatMap((first) =>
-        permutationsOf(items.filter((item) => item !== first)).map((rest) => [first, ...rest]),
-      );
 
 /** Identifies each state with the smallest of its texts under all the permutations. */
 function countOrbits(

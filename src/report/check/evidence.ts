@@ -14,8 +14,7 @@ import type {
   UnresolvedPrerequisite,
 } from '../../check/evidence/types.js';
 import { provenanceOf } from '../../trace/provenance.js';
-import { traceProfileOf } from '../../trace/wire/profiles.js';
-import { isWholeLog } from '../../trace/wire/profiles.js';
+import { slotSuffix } from '../text/event.js';
 import { traceOfFinding } from './event-lookup.js';
 import { formatLineReference, describeWaitChain } from './places.js';
 import { checkWordingOf } from './profiles.js';
@@ -64,9 +63,6 @@ export function formatList(items: readonly string[], limit = MAX_LISTED_ITEMS): 
 
 const formatNodeLogs = (nodes: readonly string[]): string =>
   `the ${nodes.length === 1 ? 'log file' : 'log files'} of ${formatList(nodes)}`;
-
-const slotSuffix = (slot: number | undefined): string =>
-  slot === undefined ? '' : ` in slot ${slot}`;
 
 const absentMembers = ({ evidence }: CheckResult): string[] =>
   (evidence?.blindSpots ?? []).flatMap((blindSpot) =>

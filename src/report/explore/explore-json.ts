@@ -1,4 +1,5 @@
 /** Formats the result of `paxcheck explore` as JSON (see docs/reference/json.md). */
+import { omitUndefined } from '../../base/objects.js';
 import type {
   AnyRun,
   ExploreReport,
@@ -13,9 +14,6 @@ import {
   reportedViolationOf,
   untakenActionKinds,
 } from './explore-report.js';
-
-const withoutUndefined = (fields: object): object =>
-  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 
 const searchFields = <R>({ model, result, seconds }: SearchReport<R>): object => ({
   merged: result.merged ?? model.merged,
@@ -56,14 +54,14 @@ const walkFields = <R>({ random, again, result, seconds }: WalkReport<R>): objec
 });
 
 const findingFields = ({ run, walk, foundLength, because }: PropertyOutcome<AnyRun>): object =>
-  withoutUndefined({ length: run?.transitions.length, run: walk, foundLength, because });
+  omitUndefined({ length: run?.transitions.length, run: walk, foundLength, because });
 
 export function exploreJson<R extends AnyRun>(report: ExploreReport<R>): object {
   const { model, result, skipped = [] } = report;
   const isSearch = report.random === undefined;
   const violation = reportedViolationOf(report);
   const bounds = model.boundsText === '' ? '' : ` (${model.boundsText})`;
-  return withoutUndefined({
+  return omitUndefined({
     format: isSearch ? 'paxcheck-exploration' : 'paxcheck-random',
     version: 1,
     verdict: result.verdict,

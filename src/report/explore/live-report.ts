@@ -1,7 +1,7 @@
 /** Formats the result of `paxcheck live`, as text and as JSON. */
 import type { Duel, DuelAction } from '../../../model/liveness/dueling-leaders.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
-import { membersOf } from '../../../model/quorum.js';
+import { formatAcceptors, membersOf } from '../../../model/quorum.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
 import type { DuelEdge } from '../../engine/liveness/duel-graph.js';
 import type { LivenessResult } from '../../engine/liveness/liveness.js';
@@ -18,9 +18,6 @@ export const isLive = ({ undecidableRun, stuck }: LivenessResult): boolean =>
   undecidableRun === null && stuck === null;
 
 const leaderName = (leader: number): string => `p${leader + 1}`;
-const formatAcceptorSet = (acceptorSet: number): string =>
-  `{${membersOf(acceptorSet).map(PLAIN_NAMES.acceptor).join(', ')}}`;
-
 /** Describes one step of the liveness model in one line. */
 export function describeLivenessStep(
   action: DuelAction,
@@ -90,7 +87,7 @@ function soleLeaderLines({ stuck, situations }: LivenessResult, width: number): 
     ...fieldLines(
       'Violated',
       'A single leader must decide if a quorum responds. With the quorum ' +
-        `${formatAcceptorSet(stuck.liveAcceptors)}, leader ${leaderName(stuck.leader)} ` +
+        `${formatAcceptors(stuck.liveAcceptors)}, leader ${leaderName(stuck.leader)} ` +
         `${stuck.outcome === 'never' ? 'never decides' : 'can fail to decide'} ${describeStart(stuck.steps)}`,
       width,
     ),
@@ -118,7 +115,7 @@ function neededAcceptorLines(
   return [
     ...fieldLines(
       'Quorum',
-      `${fromStart} Responses from ${formatAcceptorSet(liveAcceptors)} are enough after these steps:`,
+      `${fromStart} Responses from ${formatAcceptors(liveAcceptors)} are enough after these steps:`,
       width,
     ),
     ...numberSteps(steps),

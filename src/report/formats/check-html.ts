@@ -3,6 +3,7 @@
  * only the traces with the most severe verdicts get a detailed section, and the summary table has a
  * row limit.
  */
+import { groupBy } from '../../../model/util/lists.js';
 import { plural } from '../../base/base.js';
 import { increment } from '../../base/counts.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -221,12 +222,8 @@ ${inputsSection}`,
 /** Groups the traces by cause. The most severe group, and its clearest trace, come first. */
 function groupByCause(rows: readonly Row[]): Row[][] {
   const severityOf = ({ status }: Row): number => STATUSES_BY_SEVERITY.indexOf(status);
-  const groups = new Map<string, Row[]>();
-  for (const row of [...rows].sort((a, b) => severityOf(a) - severityOf(b) || a.rank - b.rank)) {
-    if (!groups.has(row.causeKey)) groups.set(row.causeKey, []);
-    groups.get(row.causeKey)!.push(row);
-  }
-  return [...groups.values()];
+  const sortedRows = [...rows].sort((a, b) => severityOf(a) - severityOf(b) || a.rank - b.rank);
+  return [...groupBy(sortedRows, ({ causeKey }) => causeKey).values()];
 }
 
 /** Shows the first trace of a group, and collapses the others. */

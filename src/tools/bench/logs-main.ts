@@ -4,12 +4,13 @@
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { Command, CommanderError, InvalidArgumentError } from '@commander-js/extra-typings';
+import { Command, CommanderError } from '@commander-js/extra-typings';
 import { createBuiltCopy } from './peers/dist.js';
 import { TempDirs } from './peers/files.js';
 import type { LogFiles } from './log-files.js';
 import { SHORT_TERM_SLOTS, writeLogs } from './log-files.js';
 import { describeMachine, loadWarning, currentHostInfo } from './machine.js';
+import { parsePositiveInteger } from './options.js';
 import { median } from './statistics.js';
 import { Stopwatch } from './stopwatch.js';
 
@@ -48,12 +49,6 @@ interface LogBenchCase {
   /** Text that the output must contain. */
   readonly expectedOutput: string;
 }
-
-const parsePositiveInteger = (text: string): number => {
-  if (!/^[1-9]\d{0,8}$/.test(text))
-    throw new InvalidArgumentError('Expected a whole number above 0.');
-  return Number(text);
-};
 
 /** Lists the commands to measure. `electionHeavyFiles` holds the traces with many elections. */
 function benchCases(

@@ -31,7 +31,7 @@ A tool that reports a wrong state count is marked as wrong, and its time is not 
 Exit codes: 0 done, 1 wrong count or failure, 2 timeout, 3 bad input, 64 usage error.`;
 
 export const parsePositiveInteger = (text: string): number => {
-  if (!/^[1-9]\d{0,5}$/.test(text))
+  if (!/^[1-9]\d{0,8}$/.test(text))
     throw new InvalidArgumentError('Expected a whole number above 0.');
   return Number(text);
 };

@@ -3,6 +3,7 @@
  * error as ajv. Loading ajv and compiling a schema takes longer than reading a short trace, and the
  * teaching page forbids code generation. schema.slow.test.ts compares this validator with ajv.
  */
+import { isObject } from '../../base/objects.js';
 
 /** The JSON Schema keywords that the trace schema uses. */
 interface Schema {
@@ -41,8 +42,6 @@ type JsonRecord = Readonly<Record<string, unknown>>;
 /** Returns the validation error for `data`, or null if it is valid. */
 export type SchemaValidator = (data: unknown) => SchemaViolation | null;
 
-const isObject = (data: unknown): data is JsonRecord =>
-  typeof data === 'object' && data !== null && !Array.isArray(data);
 const TYPE_TESTS: Readonly<Record<string, (data: unknown) => boolean>> = {
   object: isObject,
   array: Array.isArray,

@@ -5,6 +5,7 @@
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { membersOf, setOf, sizeOf } from '../../../../model/quorum.js';
 import type { Ballot, Value } from '../../../../model/types.js';
+import { combinationsOf } from '../../../../model/util/lists.js';
 import type { GapCapacities } from './ballots.js';
 import { newBallotsForValue } from './ballots.js';
 import type { LoggedPromise } from './facts.js';
@@ -381,7 +382,7 @@ function* justificationChoices(
       // reporting the highest vote. That acceptor could replace any member, so another quorum
       // covers this case.
       if (symmetric && reporter !== null && nonReportingMembers.length === sizeOf(set)) continue;
-      for (const otherPromises of cartesianProduct(
+      for (const otherPromises of combinationsOf(
         nonReportingMembers.map((acceptor) => receivedPromises[acceptor]!),
       ))
         yield (choicePoint) =>
@@ -548,13 +549,3 @@ function filterFeasible(
     return failure === null;
   });
 }
-
-/** Returns the Cartesian product of the lists. */
-const cartesianProduct = (lists: readonly (readonly ReceivedPromise[])[]): ReceivedPromise[][] =>
-  lists.reduce<ReceivedPromise[][]>(
-    (combinations, list) =>
-      combinations.flatMap((combination) =>
-        list.map((receivedPromise) => [...combination, receivedPromise]),
-      ),
-    [[]],
-  );

@@ -5,6 +5,7 @@
  */
 import type { Ballot, Names } from '../../../../model/types.js';
 import { isSafetySeverity } from '../../../../model/rules/rules.js';
+import { groupBy } from '../../../../model/util/lists.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { withCompleteLogging } from '../../../trace/wire/fields.js';
 import type {
@@ -132,18 +133,23 @@ function* witnessEvents(
   const anyLeader =
     header.nodes.find(({ roles }) => roles.includes('leader'))?.id ?? acceptorIds[0]!;
   const castVotes = acceptorIds.map((): ReportedVote[] => []);
-  const promises = groupByStep(
+  const promises = groupBy(
     steps.promises.flatMap((acceptorSteps, acceptor) =>
       acceptorSteps.map((promise) => ({ ...promise, acceptor })),
     ),
+    ({ step }) => step,
   );
-  const votes = groupByStep(
+  const votes = groupBy(
     steps.votes.flatMap((acceptorSteps, acceptor) =>
       [...acceptorSteps.values()].map((vote) => ({ ...vote, acceptor })),
     ),
+    ({ step }) => step,
   );
-  const proposals = groupByStep([...steps.proposals].map(([ballot, step]) => ({ ballot, step })));
-  const leaderDecisions = groupByStep(steps.leaderDecisions);
+  const proposals = groupBy(
+    [...steps.proposals].map(([ballot, step]) => ({ ballot, step })),
+    ({ step }) => step,
+  );
+  const leaderDecisions = groupBy(steps.leaderDecisions, ({ step }) => step);
   for (const step of steps.order.sortedSteps()) {
     const loggedEvent = eventsByStep.get(step);
     for (const { acceptor, ballot, maxReportedBallot } of promises.get(step) ?? [])
@@ -172,12 +178,6 @@ function* witnessEvents(
     if (loggedEvent === undefined || loggedEvent.kind === 'lost') continue;
     if (!isTrimmedPromise(loggedEvent)) yield translateEvent(loggedEvent);
   }
-}
-
-function groupByStep<T extends { readonly step: number }>(items: readonly T[]): Map<number, T[]> {
-  const groups = new Map<number, T[]>();
-  for (const item of items) groups.set(item.step, [...(groups.get(item.step) ?? []), item]);
-  return groups;
 }
 
 /**

@@ -1,13 +1,11 @@
 /** Maelstrom's wire format: one JSON object per line, with `src`, `dest` and `body`. */
+import { isObject } from '../../../base/objects.js';
 import { isNestedDeeperThan } from '../../adapter/json.js';
 import { memberTexts } from './exact-json.js';
 import type { Message, MessageBody } from './types.js';
 
 /** Services and clients traverse bodies recursively, so the depth must be limited. */
 const MAX_NESTING_DEPTH = 500;
-
-const isObject = (value: unknown): value is MessageBody =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Parses a line that `from` wrote. For a line that is not a message, returns the reason. */
 export function parseMessage(line: string, from: string, sentAtMs: number): Message | string {

@@ -2,6 +2,7 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { literalOf } from '../../../../model/nodes/text.js';
 import type { Protocol } from '../../../../model/protocol.js';
+import { isObject } from '../../../base/objects.js';
 
 /** Returns false for a value that JSON would change or reject, such as a Set or a cycle. */
 function survivesJson(value: unknown): boolean {
@@ -35,9 +36,6 @@ const formatText = (value: unknown): string =>
 export const toJsonValue = (value: unknown): unknown =>
   survivesJson(value) ? value : formatValue(value);
 
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 const isList = (value: unknown): value is readonly unknown[] => Array.isArray(value);
 
 function fieldPath(path: string, key: string): string {
@@ -52,7 +50,7 @@ const MAX_INLINE_LENGTH = 60;
 export function stateLines(state: unknown, path = ''): string[] {
   const text = formatValue(state);
   const isLong = text.length > MAX_INLINE_LENGTH;
-  if (isRecord(state) && (isLong || (path === '' && Object.keys(state).length > 0)))
+  if (isObject(state) && (isLong || (path === '' && Object.keys(state).length > 0)))
     return Object.entries(state).flatMap(([key, value]) => stateLines(value, fieldPath(path, key)));
   if (isList(state) && isLong && state.some((item) => typeof item === 'object'))
     return state.flatMap((item, index) => stateLines(item, `${path || 'state'}[${index}]`));
@@ -108,7 +106,7 @@ export function stateChangeLines(before: unknown, after: unknown, path = ''): st
   if (before === undefined) return [`${path} = ${formatValue(after)}`];
   if (after === undefined) return [`${path} is removed`];
   if (isList(before) && isList(after)) return listChangeLines(before, after, path || 'state');
-  if (!isRecord(before) || !isRecord(after)) return [replacementLine(before, after, path)];
+  if (!isObject(before) || !isObject(after)) return [replacementLine(before, after, path)];
   const [oldFields, newFields] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
   return [...new Set([...oldFields.keys(), ...newFields.keys()])].flatMap((key) =>
     stateChangeLines(oldFields.get(key), newFields.get(key), fieldPath(path, key)),
