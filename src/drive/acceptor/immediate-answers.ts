@@ -15,9 +15,7 @@ class ExpandingSubject implements AcceptorSubject {
   readonly implementation: AcceptorSubject['implementation'];
   readonly roles: readonly string[];
   readonly caps: DriveCaps;
-  readonly isRegister: boolean;
-  readonly isMultiPaxos: boolean;
-  readonly isFast: boolean;
+  readonly profile: AcceptorSubject['profile'];
   readonly maxBallot: bigint;
   readonly valueKind: ValueKind;
   readonly wrapperInfo: NonNullable<AcceptorSubject['wrapperInfo']>;
@@ -34,9 +32,7 @@ class ExpandingSubject implements AcceptorSubject {
     ({
       implementation: this.implementation,
       roles: this.roles,
-      isRegister: this.isRegister,
-      isMultiPaxos: this.isMultiPaxos,
-      isFast: this.isFast,
+      profile: this.profile,
       maxBallot: this.maxBallot,
       valueKind: this.valueKind,
     } = subject);

@@ -30,6 +30,7 @@ import { modelProfileOf } from '../../../model/profiles.js';
 import { synod } from '../../../model/synod.js';
 import { LimitError } from '../../base/base.js';
 import { describeViolation, explore } from '../../engine/engine.js';
+import type { DriveProfile } from '../adapter/profiles.js';
 import type { Alphabet, InputWord } from './alphabet.js';
 import type { AcceptorAnswer } from './acceptor.js';
 
@@ -43,10 +44,7 @@ export interface ImpactSearchOptions {
    * inconclusive.
    */
   readonly maxStates: number;
-  /** True for a register, whose clients read the value or write another one (model/bit-register.ts). */
-  readonly isRegister: boolean;
-  /** True for Fast Paxos, where clients propose directly in the lowest ballot. */
-  readonly isFast?: boolean;
+  readonly profile: DriveProfile;
   readonly progress?: (phase: string) => void;
 }
 
@@ -114,7 +112,8 @@ export function exploreCluster(
 ): ImpactSearchResult | null {
   // Skip Multi-Paxos and Fast Paxos clusters whose acceptors report values that no client proposed.
   // The Multi-Paxos model has no index for such values, so the single-slot test covers them instead.
-  if ((options.slots !== undefined || options.isFast === true) && unproposedValues > 0) return null;
+  if ((options.slots !== undefined || options.profile.hasFastBallots) && unproposedValues > 0)
+    return null;
   let result: ImpactSearchResult | null = null;
   for (const ballots of new Set([Math.min(2, options.ballots), options.ballots])) {
     options.progress?.(
@@ -198,10 +197,10 @@ const ignoringAnyValue = (anyValue: Value, machine: AcceptorMachine): AcceptorMa
 function buildProtocol(
   machines: readonly AcceptorMachine[],
   ballots: number,
-  { values, slots, isRegister, isFast = false }: ImpactSearchOptions,
+  { values, slots, profile }: ImpactSearchOptions,
   unproposedValues: number,
 ): Synod {
-  if (isFast)
+  if (profile.hasFastBallots)
     return fastPaxos(machines.length, ballots, values, {
       machines: substituteReferenceAcceptor(fastAcceptor(values), machines, (machine) =>
         ignoringAnyValue(values, machine),
@@ -211,17 +210,17 @@ function buildProtocol(
     return log(machines.length, ballots, slots, values / slots, {
       machines: substituteReferenceAcceptor(logAcceptor({ values, slots }), machines),
     });
-  if (unproposedValues > 0)
-    return {
-      ...synod(machines.length, ballots, values + unproposedValues, {
-        machines,
-        leader: restrictToClientValues(values, isRegister ? bitLeader : adoptingLeader),
-      }),
-      ...(isRegister && { profile: 'bit' }),
-    };
-  return isRegister
-    ? bitRegister(machines.length, ballots, { machines })
-    : synod(machines.length, ballots, values, { machines });
+  // A register's clients read the value or write another one (model/bit-register.ts).
+  const [protocol, leader] = profile.hasMutableValue
+    ? [bitRegister(machines.length, ballots, { machines }), bitLeader]
+    : [synod(machines.length, ballots, values, { machines }), adoptingLeader];
+  return unproposedValues === 0
+    ? protocol
+    : {
+        ...protocol,
+        values: values + unproposedValues,
+        leader: restrictToClientValues(values, leader),
+      };
 }
 
 /**

@@ -19,14 +19,11 @@ async function openKillOnlySubject(
     createNameOnlyDisks(),
     options,
   );
-  const { implementation, roles, isRegister, isMultiPaxos, isFast, maxBallot, valueKind } =
-    innerSubject;
+  const { implementation, roles, profile, maxBallot, valueKind } = innerSubject;
   return {
     implementation,
     roles,
-    isRegister,
-    isMultiPaxos,
-    isFast,
+    profile,
     maxBallot,
     valueKind,
     get tokens() {

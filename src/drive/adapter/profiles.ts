@@ -3,6 +3,8 @@
  * needed to test live implementations. Code in src/drive reads this table instead of comparing
  * profile names.
  */
+import type { Leader } from '../../../model/leader.js';
+import { acceptGuard, quorumOfPhase1, referenceLeader } from '../../../model/leader.js';
 import type { ClientDeed, HelloAnswer } from '../../trace/wire/wire.js';
 import { REGISTER_OPERATION_TYPES } from './client-request.js';
 
@@ -48,23 +50,23 @@ export interface DriveProfile {
   readonly searchesPerViolation: number;
   /**
    * The protocol family whose rules are used to check the trace of a leader or learner test.
-   * Register tests are first converted to single-decree Paxos (scenario/lineages.ts).
+   * Each step of a register test is checked as single-decree Paxos (scenario/lineages.ts).
    */
   readonly scenarioTraceProfile: Exclude<DriveProfileId, 'register'>;
+  /** The behaviour of the simulated leaders that compete with the node under test in one slot. */
+  readonly rivalLeader: Leader;
+  /** The `profile` field of a report on one role. Reports on single-decree Paxos omit it. */
+  readonly reportFields: { readonly profile?: Exclude<DriveProfileId, 'synod'> };
   /**
-   * The value of the `profile` field in a leader or learner report. It is absent for single-decree
-   * Paxos and for registers. A register's report sets the field separately, if the leader was
-   * checked against the register rules.
-   */
-  readonly roleReportProfile?: 'multi' | 'fast';
-  /**
-   * The words that reports use for this family's safety failure: a noun such as "disagreement", and
-   * verb phrases for a possible and an actual failure.
+   * The words that reports use for this family's safety failure: a noun such as "disagreement", verb
+   * phrases for a possible and an actual failure, the violated property, and what violates it.
    */
   readonly failureWording: {
     readonly noun: string;
     readonly possible: string;
     readonly actual: string;
+    readonly property: string;
+    readonly because: string;
   };
 }
 
@@ -80,10 +82,14 @@ const SINGLE_DECREE: DriveProfile = {
   clusterHeaderFields: {},
   searchesPerViolation: 1,
   scenarioTraceProfile: 'synod',
+  rivalLeader: referenceLeader,
+  reportFields: {},
   failureWording: {
     noun: 'disagreement',
     possible: 'violate agreement',
     actual: 'violates agreement',
+    property: 'Agreement',
+    because: 'two different values are chosen or decided',
   },
 };
 
@@ -98,7 +104,7 @@ const DRIVE_PROFILES: Readonly<Record<DriveProfileId, DriveProfile>> = {
     hasSlots: true,
     isSingleDecree: false,
     scenarioTraceProfile: 'multi',
-    roleReportProfile: 'multi',
+    reportFields: { profile: 'multi' },
   },
   register: {
     ...SINGLE_DECREE,
@@ -113,14 +119,23 @@ const DRIVE_PROFILES: Readonly<Record<DriveProfileId, DriveProfile>> = {
     clusterHeaderFields: { version: '1.1', initial: null },
     // The checker runs one counterexample search for each of a register's most recent updates.
     searchesPerViolation: 14,
-    failureWording: { noun: 'lost update', possible: 'lose an update', actual: 'loses an update' },
+    // A rival may write any value, regardless of the reported votes.
+    rivalLeader: { ...referenceLeader, mayAccept: acceptGuard(quorumOfPhase1, () => true) },
+    reportFields: { profile: 'register' },
+    failureWording: {
+      noun: 'lost update',
+      possible: 'lose an update',
+      actual: 'loses an update',
+      property: 'NoLostUpdate',
+      because: 'two values are chosen, and neither was derived from the other',
+    },
   },
   fast: {
     ...SINGLE_DECREE,
     id: 'fast',
     hasFastBallots: true,
     scenarioTraceProfile: 'fast',
-    roleReportProfile: 'fast',
+    reportFields: { profile: 'fast' },
   },
   synod: SINGLE_DECREE,
 };

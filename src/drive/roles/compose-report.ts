@@ -8,8 +8,9 @@ import { describeRun } from '../../report/text/run.js';
 import type { CountedRuleResult } from '../common-report.js';
 import { composeCommonReport, ruleResultOf } from '../common-report.js';
 import type { Impact, SuiteEvidence } from '../verdict.js';
+import type { DriveProfileId } from '../adapter/profiles.js';
 import { formatWireValue } from '../module/token-text.js';
-import { acceptorId, scenarioToTrace } from '../scenario/trace.js';
+import { acceptorId } from '../scenario/trace.js';
 import type { ScenarioConfig } from '../scenario/trace.js';
 import type { RoleViolation } from './explore.js';
 import { severityOf } from './explore.js';
@@ -18,7 +19,7 @@ import type { RoleSession } from './session.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { inputsOf } from '../scenario/scenario.js';
 import { highestReportedValue } from '../scenario/lineages.js';
-import { toCheckedScenario } from '../scenario/check-scenario.js';
+import { toCaseTrace } from '../scenario/check-scenario.js';
 import type { RoleName } from '../scenario/subject.js';
 import {
   withWireBallots,
@@ -82,8 +83,7 @@ export function composeRoleReport(session: RoleSession): RoleReport {
   const nondeterminismReport = describeNondeterminism(session);
   return {
     ...common,
-    ...(session.isRegister && { profile: 'register' as const }),
-    ...(subject.profile.roleReportProfile && { profile: subject.profile.roleReportProfile }),
+    ...session.profile.reportFields,
     ...(symptom && { symptom }),
     ...(proof && { proof }),
     others: violations
@@ -162,13 +162,13 @@ function listImpacts({ findings }: RoleSession): Impact[] {
 }
 
 function roleEvidence(session: RoleSession): SuiteEvidence {
-  const { subject, findings, isRegister } = session;
+  const { subject, findings, profile } = session;
   return {
     impacts: listImpacts(session),
     gaps: [
       isNondeterministic(session) &&
         `the ${subject.role} is nondeterministic: it answered the same inputs in two different ways`,
-      isRegister && subject.isRegister !== true && LOOKS_LIKE_REGISTER,
+      profile.hasMutableValue && !subject.declaresProfile && LOOKS_LIKE_REGISTER,
       ...describeLimitsReached(session),
     ].filter((gap) => gap !== false),
     tested: REQUIRED_OUTPUT_KINDS[subject.role].some((kind) => findings.outputCounts.has(kind)),
@@ -182,7 +182,7 @@ function summarize(
 ): string {
   const { role } = session.subject;
   if (verdict === 'unsafe')
-    return `a cluster with this ${role} can ${session.isRegister ? 'lose an update' : 'choose or decide two values'}`;
+    return `a cluster with this ${role} can ${session.profile.hasMutableValue ? 'lose an update' : 'choose or decide two values'}`;
   if (!tested && !isNondeterministic(session))
     return (
       `nothing was tested: the ${role} ` +
@@ -193,7 +193,7 @@ function summarize(
   if (verdict === 'deviates')
     return (
       `the ${role} violates a rule, but no run within the bounds ` +
-      `${session.isRegister ? 'loses an update' : 'chooses or decides two values'} as a ` +
+      `${session.profile.hasMutableValue ? 'loses an update' : 'chooses or decides two values'} as a ` +
       'result'
     );
   return gaps[0] ?? 'no violations in the tested scenarios';
@@ -203,7 +203,7 @@ function buildRoleCase(
   { config, scenario, finding }: RoleViolation,
   implementation: string,
 ): RoleCase {
-  const { trace } = scenarioToTrace(config, toCheckedScenario(config, scenario), implementation);
+  const trace = toCaseTrace(config, scenario, finding, implementation);
   const [falseConjunct] = finding.blocked;
   return {
     rule: finding.rule,
@@ -246,7 +246,7 @@ function registerCaseDetails(
 ): Partial<RoleCase> {
   const lastStep = scenario.at(-1);
   if (
-    config.isRegister !== true ||
+    !config.values.profile.hasMutableValue ||
     rule !== 'accept-takes-highest-vote' ||
     lastStep?.kind !== 'input'
   )
@@ -284,13 +284,14 @@ function describeImpact({
     (consequence?.kind === 'disagreement'
       ? `, ${plural(consequence.bounds.ballots, 'ballot')} and ${plural(consequence.bounds.values, 'value')}`
       : '');
+  const { property, because } = config.values.profile.failureWording;
   const consensusFinding = impact?.findings.find(
     ({ severity }: Finding) => severity === 'consensus',
   );
   if (consequence?.kind !== 'disagreement')
     return (
       consensusFinding && {
-        property: config.isRegister === true ? 'NoLostUpdate' : 'Agreement',
+        property,
         because: withWireBallots(config, consensusFinding.got),
         cluster,
         actions: 0,
@@ -299,11 +300,8 @@ function describeImpact({
     );
   const { run, protocol, names } = consequence;
   return {
-    property: config.isRegister === true ? 'NoLostUpdate' : 'Agreement',
-    because:
-      config.isRegister === true
-        ? 'two values are chosen, and neither was derived from the other'
-        : 'two different values are chosen or decided',
+    property,
+    because,
     cluster,
     actions: run.transitions.length,
     run: describeRun(protocol, run, { ...names, acceptor: acceptorId }).map((line) =>
@@ -367,7 +365,7 @@ function listUnchecked({
   situationResults,
   maxFaults,
   findings,
-  isRegister,
+  profile,
   skippedTestNotes,
 }: RoleSession): string[] {
   const { ballots } = subject;
@@ -394,7 +392,7 @@ function listUnchecked({
           'liveness: whether the leader eventually gets a value chosen',
           uncheckedBallots,
           'values other than x, y, ' +
-            `z${subject.valueKind === 'word' || isRegister ? '' : ' and the empty value'}`,
+            `z${subject.valueKind === 'word' || profile.hasMutableValue ? '' : ' and the empty value'}`,
         ]
       : [
           'messages without a sender',
@@ -403,11 +401,11 @@ function listUnchecked({
           'values other than x and ' +
             `y${subject.valueKind === 'json' ? ' (as strings and inside objects)' : ''}`,
         ]),
-    ...(subject.isMultiPaxos && !findings.hasNamedSlots
+    ...(profile.hasSlots && !findings.hasNamedSlots
       ? ['multiple slots (no answer named a slot)']
       : []),
     'quorums other than majorities' +
-      (subject.profile.hasFastBallots ? ' and minimal fast quorums' : '') +
+      (profile.hasFastBallots ? ' and minimal fast quorums' : '') +
       ', ' +
       (findings.hasNamedSlots
         ? `more than ${subject.role === 'leader' ? 'three' : 'two'} slots`
@@ -438,21 +436,24 @@ const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
     'value that was requested or reported later.',
 };
 
-/** Advice that replaces the general advice for Fast Paxos. */
-const FAST_PAXOS_ADVICE: Readonly<Record<string, string>> = {
-  'decision-has-quorum':
-    'Count votes per ballot and value, once per acceptor. In a fast ballot ' +
-    '("fast" in the message), wait for the quorum given by fastQuorums in ' +
-    'init. In other ballots, wait for a majority.',
-  'accept-takes-highest-vote':
-    'If the highest reported ballot is fast, propose the value that a fast quorum ' +
-    'may have voted for. Count every acceptor that has not promised as a possible ' +
-    'voter. Propose freely only if no such value exists.',
+/** Advice that replaces the general advice in some protocol families. */
+const ADVICE_BY_PROFILE: Partial<Record<DriveProfileId, typeof ADVICE_BY_RULE>> = {
+  fast: {
+    'decision-has-quorum':
+      'Count votes per ballot and value, once per acceptor. In a fast ballot ' +
+      '("fast" in the message), wait for the quorum given by fastQuorums in ' +
+      'init. In other ballots, wait for a majority.',
+    'accept-takes-highest-vote':
+      'If the highest reported ballot is fast, propose the value that a fast quorum ' +
+      'may have voted for. Count every acceptor that has not promised as a possible ' +
+      'voter. Propose freely only if no such value exists.',
+  },
+  register: {
+    'accept-takes-highest-vote':
+      'Derive the new value from the highest-ballot vote in the promises. If the ' +
+      'implementation lacks the operation named in "does", answer "unsupported".',
+  },
 };
-
-const REGISTER_VALUE_ADVICE =
-  'Derive the new value from the highest-ballot vote in the promises. If the ' +
-  'implementation lacks the operation named in "does", answer "unsupported".';
 
 const DECLARE_NOOP_ADVICE =
   'If this value is the no-op that fills gaps in the replicated ' +
@@ -466,7 +467,7 @@ const RESPECT_FLOOR_ADVICE =
 function suggestNextSteps(
   verdict: Verdict,
   wasTested: boolean,
-  { subject: { role, isMultiPaxos, profile, noop }, runners, isRegister }: RoleSession,
+  { subject: { role, noop }, runners, profile }: RoleSession,
   rules: readonly string[],
 ): string[] {
   if (runners.some(({ nondeterminism }) => nondeterminism !== undefined))
@@ -481,21 +482,11 @@ function suggestNextSteps(
           'majority of promises with an accept.'
         : 'Make the adapter answer a majority of votes with "decided".',
     ];
-  const adviceByRule = profile.hasFastBallots
-    ? { ...ADVICE_BY_RULE, ...FAST_PAXOS_ADVICE }
-    : ADVICE_BY_RULE;
-  const advice = [
-    ...new Set(
-      rules.flatMap((rule) =>
-        isRegister && rule === 'accept-takes-highest-vote'
-          ? REGISTER_VALUE_ADVICE
-          : (adviceByRule[rule] ?? []),
-      ),
-    ),
-  ];
-  if (isMultiPaxos && role === 'leader' && rules.includes('accept-has-quorum'))
+  const adviceByRule = { ...ADVICE_BY_RULE, ...ADVICE_BY_PROFILE[profile.id] };
+  const advice = [...new Set(rules.flatMap((rule) => adviceByRule[rule] ?? []))];
+  if (profile.hasSlots && role === 'leader' && rules.includes('accept-has-quorum'))
     advice.push(RESPECT_FLOOR_ADVICE);
-  if (isMultiPaxos && noop === undefined && rules.includes('validity'))
+  if (profile.hasSlots && noop === undefined && rules.includes('validity'))
     advice.push(DECLARE_NOOP_ADVICE);
   if (advice.length > 0) return advice;
   return [

@@ -33,7 +33,6 @@ export const leaderStateSpace = (
     ballots: setting.ballots,
     values: setting.values,
     ...(setting.allowsRepeatedPromises === true && { allowsRepeatedPromises: true }),
-    ...(setting.requests && { isRegister: true }),
     ...(setting.noop !== undefined && { noop: setting.noop }),
   },
   endScript: (state) => ({ ...state, scriptedFaultCount: countFaults(state) }),

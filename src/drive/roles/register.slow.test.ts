@@ -1,12 +1,22 @@
 import { describe, expect, test } from 'vitest';
 import type { RegisterLeaderBug } from '../../../conformance/subjects/registers/leader.js';
 import { registerLeader } from '../../../conformance/subjects/registers/leader.js';
+import type { Trace } from '../../index.js';
+import { checkAll, readTraces } from '../../index.js';
 import type { RoleReport } from '../drive.js';
 import { driveRoleModule } from '../drive.js';
 import type { NodeModule } from '../module/module.js';
 
 const driveRegisterLeader = (bug: RegisterLeaderBug): Promise<RoleReport> =>
   driveRoleModule('leader', registerLeader(bug), bug, { length: 2 });
+
+/** Returns the verdict of `check` on the trace of the case that proves the leader unsafe. */
+async function checkCaseTrace({ proof, symptom }: RoleReport): Promise<string> {
+  const text = (proof ?? symptom)!.trace.map((line) => `${JSON.stringify(line)}\n`).join('');
+  const traces: Trace[] = [];
+  for await (const trace of readTraces(text, 'case')) traces.push(trace);
+  return (await checkAll(traces))[0]!.verdict;
+}
 
 describe('register leaders', () => {
   test('a correct register leader conforms', async () => {
@@ -31,6 +41,33 @@ describe('register leaders', () => {
     const report = await driveRegisterLeader(bug);
     expect(report).toMatchObject({ verdict: 'unsafe', profile: 'register' });
     expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
+    expect(await checkCaseTrace(report)).toBe('unsafe');
+  });
+
+  test('a leader that miscounts votes only after its first update is unsafe', async () => {
+    const module = registerLeader('right');
+    const miscountingLeader: NodeModule = {
+      ...module,
+      createLeader: async (init) => {
+        const leader = await module.createLeader!(init);
+        let hasChosen = false;
+        return {
+          propose: (value, operation) => leader.propose(value, operation),
+          fire: (timer) => leader.fire!(timer),
+          deliver: async (message, from) => {
+            if (hasChosen && message.kind === 'accepted') await leader.deliver(message, 'itself');
+            const out = await leader.deliver(message, from);
+            hasChosen ||= ([out].flat() as readonly { kind: string }[]).some(
+              ({ kind }) => kind === 'chosen',
+            );
+            return out;
+          },
+        };
+      },
+    };
+    const report = await driveRoleModule('leader', miscountingLeader, 'late', { length: 3 });
+    expect(report).toMatchObject({ verdict: 'unsafe', symptom: { rule: 'decision-has-quorum' } });
+    expect(await checkCaseTrace(report)).toBe('unsafe');
   });
 
   test(

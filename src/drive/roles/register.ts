@@ -4,9 +4,10 @@
  */
 import { LOOKS_LIKE_REGISTER } from '../../report/check/safety-failure.js';
 import type { ClientRequest } from '../adapter/client-request.js';
+import { driveProfileNamed } from '../adapter/profiles.js';
 import { ScenarioRunner } from '../scenario/runner.js';
 import type { RoleSubject } from '../scenario/subject.js';
-import type { ValueTable } from '../scenario/values.js';
+import { ValueTable } from '../scenario/values.js';
 import { takeMove } from './explore.js';
 import { leaderStateSpace } from './leader-space.js';
 import { twoClientSituation } from './leader-situations.js';
@@ -42,7 +43,7 @@ const TYPED_REQUEST_PAIRS: readonly RequestPair[] = [
 export async function findSupportedRequests(
   subject: RoleSubject,
 ): Promise<RequestPair | undefined> {
-  if (subject.isRegister !== true) return undefined;
+  if (!subject.profile.hasMutableValue) return undefined;
   for (const requests of TYPED_REQUEST_PAIRS) {
     await subject.startFresh(placementOf({ node: 'p1', acceptors: 3 }));
     if ((await subject.sendInput({ kind: 'propose', ...requests[0] })).skipped === undefined)
@@ -56,10 +57,8 @@ export async function findSupportedRequests(
  * chosen. Returns `'knowing'` if the leader does so after it has itself announced the first value
  * as chosen.
  */
-async function probeValueChange(
-  subject: RoleSubject,
-  values: ValueTable,
-): Promise<'knowing' | 'unknowing' | 'none'> {
+async function probeValueChange(subject: RoleSubject): Promise<'knowing' | 'unknowing' | 'none'> {
+  const values = new ValueTable(driveProfileNamed('register'));
   const { setting, script, budget } = twoClientSituation(
     subject.ballots,
     values,
@@ -109,12 +108,11 @@ const DECLARE_REGISTER_ADVICE =
 export async function retestIfUndeclaredRegister(
   report: RoleReport,
   subject: RoleSubject,
-  values: ValueTable,
   runSuite: (requests: RequestPair) => Promise<RoleReport>,
 ): Promise<RoleReport> {
-  if (report.verdict !== 'unsafe' || subject.role !== 'leader' || subject.isRegister !== undefined)
+  if (report.verdict !== 'unsafe' || subject.role !== 'leader' || subject.declaresProfile)
     return report;
-  const change = await probeValueChange(subject, values);
+  const change = await probeValueChange(subject);
   if (change !== 'knowing')
     return change === 'none'
       ? report

@@ -1,4 +1,5 @@
 /** The results that a leader or learner suite collects before the verdict is computed. */
+import type { DriveProfile } from '../adapter/profiles.js';
 import type { RoleFindings } from './explore.js';
 import type { RoleReport } from './report.js';
 import type { ScenarioRunner } from '../scenario/runner.js';
@@ -14,8 +15,8 @@ export interface RoleSession {
   readonly findings: RoleFindings;
   readonly situationResults: readonly SituationResult[];
   readonly runners: readonly ScenarioRunner[];
-  /** True if the leader was checked against the rules for a register, whose value may change. */
-  readonly isRegister: boolean;
+  /** The protocol family whose rules were applied, which may differ from the declared one. */
+  readonly profile: DriveProfile;
   readonly seed: number;
   /** The maximum number of faults in one test case. */
   readonly maxFaults: number;

@@ -2,8 +2,9 @@
  * Checks the history of a leader or learner test with the trace checker, which also determines
  * whether a rule violation can lead to disagreement.
  */
+import { hasTrait } from '../../../model/rules/attributes.js';
 import type { CheckResult } from '../../check/types/result.js';
-import { createImpactBudget } from '../../check/types/result.js';
+import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { DriveAnnouncement } from '../../trace/wire/wire.js';
 import { checkTrace } from '../../check/pipeline.js';
@@ -12,8 +13,9 @@ import { compileTrace } from '../../check/rules/compile.js';
 import { createCheckerContext } from '../../check/rules/context.js';
 import { checkEvent } from '../../check/rules/check-event.js';
 import type { Trace } from '../../trace/trace.js';
+import { declaringRunStart } from '../../trace/wire/versions.js';
 import { reduceToSingleDecree } from './lineages.js';
-import type { ScenarioConfig } from './trace.js';
+import type { ScenarioConfig, ScenarioTrace } from './trace.js';
 import { scenarioToTrace, activeNode } from './trace.js';
 import type { Scenario } from './scenario.js';
 
@@ -40,19 +42,39 @@ const EMPTY_RESULT: StepCheckResult = { findings: [], exercisedRules: [], mayHav
  */
 const optionsWithoutImpactSearch = () => ({ explorations: { left: 0 }, maxErrors: 50 });
 
+/** Returns the trace in which each step is checked. A register's is reduced to single-decree. */
+function toCheckedTrace(config: ScenarioConfig, scenario: Scenario, name: string): ScenarioTrace {
+  const logged = scenarioToTrace(config, scenario, name);
+  return config.values.profile.hasMutableValue
+    ? { ...logged, trace: reduceToSingleDecree(config, scenario, logged.trace) }
+    : logged;
+}
+
 /**
- * Returns the scenario in the form that the checker needs. A register scenario is reduced to a
- * single-decree scenario, and others are returned unchanged.
+ * Returns the trace that shows a violation and its impact. For a register this is a `register`
+ * trace, in which the checker follows each update, unless that profile does not check the rule.
  */
-export const toCheckedScenario = (config: ScenarioConfig, scenario: Scenario): Scenario =>
-  config.isRegister === true ? reduceToSingleDecree(config, scenario) : scenario;
+export function toCaseTrace(
+  config: ScenarioConfig,
+  scenario: Scenario,
+  { rule }: Finding,
+  implementation = config.node,
+): Trace {
+  if (!config.values.profile.hasMutableValue || hasTrait(rule, 'fixed-value'))
+    return toCheckedTrace(config, scenario, implementation).trace;
+  const { trace } = scenarioToTrace(config, scenario, implementation);
+  const complete = trace.header.complete.filter((kind) => kind !== 'propose');
+  return {
+    ...trace,
+    header: declaringRunStart({ ...trace.header, profile: 'register', complete }),
+  };
+}
 
 /** Checks the outputs of the scenario's last step. Earlier steps have been checked already. */
-export function checkLastStep(config: ScenarioConfig, originalScenario: Scenario): StepCheckResult {
-  const lastStep = originalScenario.at(-1);
+export function checkLastStep(config: ScenarioConfig, scenario: Scenario): StepCheckResult {
+  const lastStep = scenario.at(-1);
   if (lastStep?.kind !== 'input' || lastStep.outcome.out.length === 0) return EMPTY_RESULT;
-  const scenario = toCheckedScenario(config, originalScenario);
-  const { trace, eventCountAfterStep } = scenarioToTrace(config, scenario, config.node);
+  const { trace, eventCountAfterStep } = toCheckedTrace(config, scenario, config.node);
   const firstNewEventIndex =
     eventCountAfterStep.at(-2) ?? trace.events.length - lastStep.outcome.out.length;
   const slotResults = affectedSlots(config, lastStep.outcome.out).map((slot) =>
@@ -139,21 +161,15 @@ function quickCheck(
 
 /**
  * Checks the whole scenario, then model-checks whether its rule violations can lead to disagreement
- * if all nodes behave correctly afterwards. For Multi-Paxos, only the given slot is checked.
+ * if all nodes behave correctly afterwards. For Multi-Paxos, only the finding's slot is checked.
  */
-export const findScenarioImpact = (
+export function findScenarioImpact(
   config: ScenarioConfig,
   scenario: Scenario,
-  slot?: number,
+  finding: Finding,
   maxStates?: number,
-): CheckResult =>
-  checkTrace(
-    projectTraceOntoSlot(
-      scenarioToTrace(config, toCheckedScenario(config, scenario), config.node).trace,
-      slot,
-    ),
-    'harness',
-    {
-      explorations: { ...createImpactBudget(), maxStates },
-    },
-  );
+): CheckResult {
+  const trace = projectTraceOntoSlot(toCaseTrace(config, scenario, finding), finding.slot);
+  const left = DEFAULT_MAX_IMPACT_SEARCHES * config.values.profile.searchesPerViolation;
+  return checkTrace(trace, 'harness', { explorations: { left, maxStates } });
+}

@@ -8,7 +8,7 @@ import { referenceAcceptor } from '../../../model/acceptor.js';
 import type { Action, Cluster, Synod, Transition } from '../../../model/synod.js';
 import type { Ballot, Reply, Value, Vote } from '../../../model/types.js';
 import type { Leader } from '../../../model/leader.js';
-import { acceptGuard, quorumOfPhase1, referenceLeader } from '../../../model/leader.js';
+import { referenceLeader } from '../../../model/leader.js';
 import { fastAcceptor, fastPaxos } from '../../../model/fast.js';
 import { chosenValues } from '../../../model/learner.js';
 import { log, trimmingAcceptor } from '../../../model/log.js';
@@ -36,22 +36,13 @@ export interface EnvironmentUpdate {
   readonly steps: readonly Transition[];
 }
 
-/**
- * The behaviour of a competing leader in a register. It may write any value, regardless of the
- * reported votes.
- */
-const registerRival: Leader = {
-  ...referenceLeader,
-  mayAccept: acceptGuard(quorumOfPhase1, () => true),
-};
-
 export interface EnvironmentOptions {
   /**
    * True if acceptors promise the same ballot again when asked again (model variant H3). This
    * matters only if two leaders use the same ballot.
    */
   readonly allowsRepeatedPromises?: boolean;
-  readonly isRegister?: boolean;
+  readonly rivalLeader?: Leader;
   /** True for Fast Paxos, where clients may propose directly in some ballots. */
   readonly isFast?: boolean;
   /**
@@ -65,7 +56,7 @@ export function createEnvironment(
   acceptors: number,
   {
     allowsRepeatedPromises = false,
-    isRegister = false,
+    rivalLeader = referenceLeader,
     isFast = false,
     slots,
   }: EnvironmentOptions = {},
@@ -92,11 +83,8 @@ export function createEnvironment(
         ),
       }),
     );
-  const overrides: Partial<Synod> = {
-    machines: repeatMachine(acceptors, machine),
-    ...(isRegister && { leader: registerRival }),
-  };
-  return initialEnvironment(synod(acceptors, 0, VALUES_IN_SLOT, overrides));
+  const machines = repeatMachine(acceptors, machine);
+  return initialEnvironment(synod(acceptors, 0, VALUES_IN_SLOT, { machines, leader: rivalLeader }));
 }
 
 const repeatMachine = (acceptors: number, machine: AcceptorMachine): AcceptorMachine[] =>

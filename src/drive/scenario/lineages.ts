@@ -1,36 +1,64 @@
 /**
- * Reduces a register scenario to a single-decree one, so that the single-decree rules apply.
+ * Reduces the trace of a register scenario to a single-decree one, so that the single-decree rules
+ * apply.
  *
  * A lineage is a chain of register values, each derived from the highest vote reported to its
  * proposer. A value derived from anything else starts a new lineage. The reduction replaces every
  * value with the first value of its lineage. Agreement then means that all chosen values lie on one
  * lineage, so no update is lost.
+ *
+ * The checker's `register` profile cannot do this. It assumes that a leader derives its value from
+ * the highest reported vote, which is what a leader test must find out from the known requests.
  */
 import type { Ballot, Reply, Value, Vote } from '../../../model/types.js';
-import type { DriveAnnouncement } from '../../trace/wire/wire.js';
+import { toSingleDecreeHeader } from '../../check/profiles/register/labels.js';
+import type { Trace } from '../../trace/trace.js';
+import type { BallotToken } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../adapter/client-request.js';
 import { applyRegisterRequest } from '../adapter/client-request.js';
 import type { AcceptorReply, ScenarioStep, Scenario } from './scenario.js';
 import type { ScenarioConfig } from './trace.js';
-import { bestSupportedBallot, votesInReplies } from './trace.js';
+import { votesInReplies } from './trace.js';
 import type { ValueTable } from './values.js';
 
-export function reduceToSingleDecree(config: ScenarioConfig, scenario: Scenario): Scenario {
-  const tracker = new LineageTracker(config);
-  return scenario.map((step) => tracker.rewriteStep(step));
+/** The fields of an event, or of a reported vote, that name a proposal. */
+interface ProposalFields {
+  readonly ballot?: BallotToken;
+  readonly value?: unknown;
+  readonly votes?: readonly object[];
 }
+
+/** Returns the scenario's trace with each proposal's value replaced by its lineage. */
+export function reduceToSingleDecree(
+  config: ScenarioConfig,
+  scenario: Scenario,
+  trace: Trace,
+): Trace {
+  const { values } = config;
+  const tracker = new LineageTracker(config);
+  for (const step of scenario) tracker.recordStep(step);
+  const relabel = <Fields extends object>(fields: Fields): Fields => {
+    const { ballot, value, votes } = fields as ProposalFields;
+    if (votes !== undefined) return { ...fields, votes: votes.map(relabel) };
+    if (ballot === undefined || value === undefined) return fields;
+    const lineage = tracker.lineageRoots.get(keyOf(ballot, values.indexOf(value)));
+    return lineage === undefined ? fields : { ...fields, value: values.toWireValue(lineage) };
+  };
+  const events = trace.events.map(({ event, line }) => ({ event: relabel(event), line }));
+  return { ...trace, header: toSingleDecreeHeader(trace.header), events };
+}
+
+const keyOf = (ballot: BallotToken, value: Value): string => `${String(ballot)} ${value}`;
 
 const formatUnquoted = (value: unknown): string =>
   typeof value === 'string' ? value : JSON.stringify(value);
 
-/** Returns the votes that the received promises for this ballot report. */
-export const votesReportedFor = (
-  ballot: Ballot,
-  receivedReplies: readonly AcceptorReply[],
-): Vote[] =>
-  receivedReplies.flatMap(({ replies }) =>
-    votesInReplies(replies.filter((reply) => reply.kind === 'promise' && reply.ballot === ballot)),
-  );
+/** Returns the votes that the promises for this ballot report. */
+const votesReportedFor = (ballot: Ballot, replies: readonly Reply[]): Vote[] =>
+  votesInReplies(replies.filter((reply) => reply.kind === 'promise' && reply.ballot === ballot));
+
+const highestReportedVote = (ballot: Ballot, replies: readonly Reply[]): Vote | undefined =>
+  votesReportedFor(ballot, replies).sort((a, b) => b.ballot - a.ballot)[0];
 
 /**
  * Returns the value of the highest vote that promises for this ballot report, or null if they
@@ -41,103 +69,44 @@ export function highestReportedValue(
   receivedReplies: readonly AcceptorReply[],
   values: ValueTable,
 ): unknown {
-  const highestVote = votesReportedFor(ballot, receivedReplies).reduce<Vote | null>(
-    (highestVoteSoFar, vote) =>
-      highestVoteSoFar === null || vote.ballot > highestVoteSoFar.ballot ? vote : highestVoteSoFar,
-    null,
+  const vote = highestReportedVote(
+    ballot,
+    receivedReplies.flatMap(({ replies }) => replies),
   );
-  return highestVote && values.toWireValue(highestVote.value);
+  return vote === undefined ? null : values.toWireValue(vote.value);
 }
 
 class LineageTracker {
-  /**
-   * Maps each proposal, keyed by ballot and value, to its original ancestor. Each register update
-   * is derived from an earlier value, and the ancestor is the value at the start of that chain.
-   */
-  private readonly lineageRoots = new Map<string, Value>();
+  /** Maps each proposal, by `keyOf`, to the first value of its lineage. */
+  readonly lineageRoots = new Map<string, Value>();
   private readonly proposals: Vote[] = [];
-  /** The votes reported in promises, each with the ballot that was promised. */
-  private readonly reportedVotes: { readonly promisedBallot: Ballot; readonly vote: Vote }[] = [];
+  /** The replies of the simulated acceptors, to any leader. */
+  private readonly sentReplies: Reply[] = [];
   private readonly requests: ClientRequest[] = [];
 
   constructor(private readonly config: ScenarioConfig) {}
 
-  rewriteStep(step: ScenarioStep): ScenarioStep {
+  recordStep(step: ScenarioStep): void {
     if (step.kind === 'step') {
       const { action, replies } = step.transition;
-      for (const reply of replies)
-        if (reply.kind === 'promise' && reply.vote !== null)
-          this.reportedVotes.push({ promisedBallot: reply.ballot, vote: reply.vote });
-      if (action.kind === 'accept') this.assignLineage(action, this.rivalBaseVote(action.ballot));
-      return {
-        ...step,
-        transition: {
-          ...step.transition,
-          action:
-            action.kind === 'accept' || action.kind === 'vote'
-              ? { ...action, value: this.lineageOf(action) }
-              : action,
-          replies: replies.map((reply) => this.rewriteReply(reply)),
-        },
-      };
+      this.sentReplies.push(...replies);
+      // Simulated leaders always update the highest reported vote.
+      if (action.kind === 'accept')
+        this.assignLineage(action, highestReportedVote(action.ballot, this.sentReplies));
+      return;
     }
     if (step.input.kind === 'propose') this.requests.push(step.input);
-    const out = step.outcome.out.map((message) =>
-      this.rewriteOutput(message, step.receivedReplies),
-    );
-    return {
-      ...step,
-      receivedReplies: step.receivedReplies.map((receivedReply) => ({
-        ...receivedReply,
-        replies: receivedReply.replies.map((reply) => this.rewriteReply(reply)),
-      })),
-      outcome: { ...step.outcome, out },
-    };
-  }
-
-  /**
-   * Returns the vote whose value a competing leader updates in this ballot. Simulated leaders
-   * always use the highest reported vote.
-   */
-  private rivalBaseVote(ballot: Ballot): Vote | undefined {
-    const votes = this.reportedVotes.flatMap(({ promisedBallot, vote }) =>
-      promisedBallot === ballot ? [vote] : [],
-    );
-    return votes.reduce<Vote | undefined>(
-      (highestVoteSoFar, candidate) =>
-        highestVoteSoFar === undefined || candidate.ballot > highestVoteSoFar.ballot
-          ? candidate
-          : highestVoteSoFar,
-      undefined,
-    );
+    const { ballots, values } = this.config;
+    for (const message of step.outcome.out) {
+      if (message.kind !== 'accept') continue;
+      const [ballot, value] = [ballots.rankOf(message.ballot), values.indexOf(message.value)];
+      if (!this.lineageRoots.has(keyOf(ballots.toPair(ballot), value)))
+        this.recordProposal({ ballot, value }, step.receivedReplies);
+    }
   }
 
   private lineageOf({ ballot, value }: Vote): Value {
-    return this.lineageRoots.get(`${ballot} ${value}`) ?? value;
-  }
-
-  private rewriteReply(reply: Reply): Reply {
-    if (reply.kind === 'accepted') return { ...reply, value: this.lineageOf(reply) };
-    return reply.kind === 'promise' && reply.vote !== null
-      ? { ...reply, vote: { ...reply.vote, value: this.lineageOf(reply.vote) } }
-      : reply;
-  }
-
-  private rewriteOutput(
-    message: DriveAnnouncement,
-    receivedReplies: readonly AcceptorReply[],
-  ): DriveAnnouncement {
-    const { ballots, values } = this.config;
-    if (message.kind === 'prepare') return message;
-    const value = values.indexOf(message.value);
-    if (message.kind !== 'accept') {
-      const { ballot } = bestSupportedBallot(receivedReplies, value);
-      return { ...message, value: values.toWireValue(this.lineageOf({ ballot, value })) };
-    }
-    const proposal = { ballot: ballots.rankOf(message.ballot), value };
-    if (!this.lineageRoots.has(`${proposal.ballot} ${value}`))
-      this.recordProposal(proposal, receivedReplies);
-    return { ...message, value: values.toWireValue(this.lineageOf(proposal)) };
+    return this.lineageRoots.get(keyOf(this.config.ballots.toPair(ballot), value)) ?? value;
   }
 
   /**
@@ -146,12 +115,12 @@ class LineageTracker {
    */
   private recordProposal(proposal: Vote, receivedReplies: readonly AcceptorReply[]): void {
     const { values } = this.config;
-    const reportedVotes = votesReportedFor(proposal.ballot, receivedReplies);
+    const replies = receivedReplies.flatMap((received) => received.replies);
+    const reportedVotes = votesReportedFor(proposal.ballot, replies);
     const highestBallot = Math.max(0, ...reportedVotes.map(({ ballot }) => ballot));
-    const higherKnownVotes = [
-      ...receivedReplies.flatMap(({ replies }) => votesInReplies(replies)),
-      ...this.proposals,
-    ].filter(({ ballot }) => ballot > highestBallot && ballot < proposal.ballot);
+    const higherKnownVotes = [...votesInReplies(replies), ...this.proposals].filter(
+      ({ ballot }) => ballot > highestBallot && ballot < proposal.ballot,
+    );
     const candidateBases = [
       ...reportedVotes.filter(({ ballot }) => ballot === highestBallot),
       ...higherKnownVotes,
@@ -187,13 +156,13 @@ class LineageTracker {
     lineage: Value = baseVote === undefined ? proposal.value : this.lineageOf(baseVote),
   ): void {
     const { ballot, value } = proposal;
-    const { values } = this.config;
+    const { ballots, values } = this.config;
     const isSecondValueInBallot = this.proposals.some(
       (otherProposal) =>
         otherProposal.ballot === ballot && this.lineageOf(otherProposal) === lineage,
     );
     this.lineageRoots.set(
-      `${ballot} ${value}`,
+      keyOf(ballots.toPair(ballot), value),
       isSecondValueInBallot
         ? values.indexOf(`${formatUnquoted(values.toWireValue(value))}, in the same ballot`)
         : lineage,

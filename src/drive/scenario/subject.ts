@@ -50,11 +50,9 @@ export interface RoleSubject {
   readonly ballots: BallotNumbering;
   /** The kind of values that the adapter declares it supports. */
   readonly valueKind: ValueKind;
-  /** Whether the adapter declares a register; undefined if it declares no profile. */
-  readonly isRegister: boolean | undefined;
   readonly profile: DriveProfile;
-  /** True for Multi-Paxos. */
-  readonly isMultiPaxos: boolean;
+  /** False if the adapter declares no profile, so that `profile` is the default. */
+  readonly declaresProfile: boolean;
   /** For Multi-Paxos: the no-op value, which needs no client request, if there is one. */
   readonly noop: unknown;
   /** How the node is restarted: by the `crash` command, by killing its process, or not at all. */
@@ -123,7 +121,7 @@ class ConnectedRole implements RoleSubject {
   readonly caps: DriveCaps;
   readonly ballots: BallotNumbering;
   readonly valueKind: ValueKind;
-  readonly isRegister: boolean | undefined;
+  readonly declaresProfile: boolean;
   readonly profile: DriveProfile;
   readonly noop: unknown;
   private placement: NodePlacement = { node: '', acceptors: [''] };
@@ -150,17 +148,13 @@ class ConnectedRole implements RoleSubject {
     this.implementation = hello.implementation;
     this.caps = hello.caps ?? {};
     this.profile = driveProfileOf(hello);
-    this.isRegister = hello.profiles && this.profile.hasMutableValue;
+    this.declaresProfile = hello.profiles !== undefined;
     this.noop = hello.noop;
     this.valueKind = hello.values?.kind ?? 'string';
     this.ballots = new BallotNumbering(
       hello.ballots?.kind ?? 'integer',
       Number(hello.ballots?.max ?? Infinity),
     );
-  }
-
-  get isMultiPaxos(): boolean {
-    return this.profile.hasSlots;
   }
 
   get restartMode(): 'crash' | 'kill' | 'none' {
@@ -247,7 +241,7 @@ class ConnectedRole implements RoleSubject {
     if ('unsupported' in answer) return { out: [], skipped: `${body.command} is not supported` };
     // The cast is safe because the answer was validated against the leader and learner schema.
     const out = 'out' in answer ? (answer.out as unknown as readonly DriveAnnouncement[]) : [];
-    if (!this.isMultiPaxos && out.some(hasSlotNumber))
+    if (!this.profile.hasSlots && out.some(hasSlotNumber))
       throw new DriverError(
         'ADAPTER_INVALID_ANSWER',
         'The adapter named a slot without declaring Multi-Paxos',

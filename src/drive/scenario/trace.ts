@@ -29,8 +29,6 @@ export interface ScenarioConfig {
   readonly acceptors: number;
   readonly ballots: BallotNumbering;
   readonly values: ValueTable;
-  /** True if the leader implements a register, whose value can change (see lineages.ts). */
-  readonly isRegister?: boolean;
   /** For Multi-Paxos: the no-op value, which needs no client request, if there is one. */
   readonly noop?: unknown;
   /** True if acceptors promise the same ballot again when asked again. */
@@ -131,14 +129,7 @@ function cachedHeader(config: ScenarioConfig): TraceHeader {
   return headerCache.get(config)!;
 }
 
-function buildHeader({
-  role,
-  node,
-  acceptors,
-  isRegister,
-  values,
-  noop,
-}: ScenarioConfig): TraceHeader {
+function buildHeader({ role, node, acceptors, values, noop }: ScenarioConfig): TraceHeader {
   const acceptorNodes = Array.from({ length: acceptors }, (_, index) => ({
     id: acceptorId(index),
     roles: ['acceptor' as const],
@@ -157,20 +148,9 @@ function buildHeader({
     ...(values.isFast && { fastQuorums: fastQuorumRule(acceptors) }),
     ballots: { kind: 'pair', owners: [...LEADER_IDS] },
     order: 'total',
-    complete: [
-      'prepare',
-      'promise',
-      'accept',
-      'accepted',
-      'nack',
-      'chosen',
-      'decided',
-      ...(isRegister === true ? [] : ['propose']),
-    ],
+    complete: ['prepare', 'promise', 'accept', 'accepted', 'nack', 'chosen', 'decided', 'propose'],
     durable: 'before-send',
     ...(noop !== undefined && { noop }),
-    // The rules must not treat a register's value as chosen for good (check/rules/reports.ts).
-    ...(isRegister === true && { 'x-register': true }),
     source: { implementation: node },
   };
 }
@@ -252,11 +232,11 @@ function replyEvent(
  * promises. A leader need not announce those votes, but only that event shows them in a trace.
  */
 function withUnannouncedChoices(
-  { ballots, values, acceptors, isRegister }: ScenarioConfig,
+  { ballots, values, acceptors }: ScenarioConfig,
   out: readonly DriveAnnouncement[],
   receivedReplies: readonly AcceptorReply[],
 ): readonly DriveAnnouncement[] {
-  if (isRegister === true || values.isFast) return out;
+  if (values.profile.hasMutableValue || values.isFast) return out;
   const isMajority = ({ length }: readonly unknown[]): boolean => length * 2 > acceptors;
   return out.flatMap((message): DriveAnnouncement[] => {
     if (message.kind !== 'accept') return [message];

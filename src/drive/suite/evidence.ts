@@ -69,7 +69,9 @@ const safetyFailurePhrases = (
 
 export function summarizeVerdict(findings: SuiteFindings, verdict: Verdict): string {
   const { subject, study, cases, cluster, options, replay, renaming } = findings;
-  const [failureInfinitive, failureThirdPerson] = safetyFailurePhrases(subject.isRegister);
+  const [failureInfinitive, failureThirdPerson] = safetyFailurePhrases(
+    subject.profile.hasMutableValue,
+  );
   const boundsText = describeBounds(options);
   if (!acceptorEvidence(findings).tested && verdict === 'inconclusive')
     return `nothing was tested: ${study.failure ?? 'the acceptor never promised or voted'}`;

@@ -61,7 +61,9 @@ export async function withManyBallots(
     if (acceptorVerdict(retestFindings) === 'unsafe') return retestFindings;
   }
   const counterexample =
-    violation === null || subject.isRegister ? null : await confirmLostVote(subject, violation);
+    violation === null || subject.profile.hasMutableValue
+      ? null
+      : await confirmLostVote(subject, violation);
   subject.setNaming(naming);
   return { ...findings, ...counterexample };
 }

@@ -34,7 +34,7 @@ export function listAssumptions({
       `The adapter skipped the last input of ${plural(sequenceCount, 'sequence')}: ${reason}`,
   );
   return [
-    subject.isFast
+    subject.profile.hasFastBallots
       ? 'Each ballot has one proposed value, except the lowest, which is a fast ballot.'
       : 'Each ballot has one leader, which proposes one value.',
     ...(repeatsPromises(study)
@@ -127,7 +127,7 @@ export function listUncheckedAspects({
     delayedReplyStudy?.alphabet.options.includesPersist === true
       ? []
       : ['a crash between a reply and its disk write (declare caps.persist)']),
-    subject.isMultiPaxos
+    subject.profile.hasSlots
       ? 'leaders, learners, reconfiguration, and more than two slots (except in random tests)'
       : 'leaders, learners, multiple slots, reconfiguration',
   ];

@@ -77,10 +77,10 @@ function convertNaming(kind: BallotKind, { ballots, values }: TokenNaming): Toke
 
 /** Returns the capabilities that the inputs need and the adapter lacks. */
 export const missingCapabilities = (
-  { caps, isMultiPaxos }: AcceptorSubject,
+  { caps, profile }: AcceptorSubject,
   { inputs, slots = 1 }: NamedInputs,
 ): string[] => [
-  ...(slots > 1 && !isMultiPaxos ? ['slots'] : []),
+  ...(slots > 1 && !profile.hasSlots ? ['slots'] : []),
   ...inputs
     .flatMap((input) =>
       input.kind === 'decided'
