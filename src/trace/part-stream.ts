@@ -13,8 +13,9 @@ export interface Part {
 }
 
 const NEWLINE = 0x0a;
-/** A batch is small by default, because a fast path can consume only lines that are not yet parsed. */
-const MAX_BATCH_LINES = 8;
+const MAX_BATCH_LINES = 64;
+/** A fast path can consume only the lines that are not yet parsed. */
+const MAX_BATCH_LINES_WITH_FAST_PATH = 8;
 
 export const skipLinesBefore =
   (firstLine: number): LineSkipper =>
@@ -32,6 +33,7 @@ export class PartStream {
   private unparsedBytes: Uint8Array = new Uint8Array(0);
   private pauseCount = 0;
   private batchLines = 1;
+  private readonly maxBatchLines: number;
 
   /** `skipLines` may consume lines before they are parsed. */
   constructor(
@@ -39,6 +41,7 @@ export class PartStream {
     onLine: (node: string, index: Index, line: NodeLine) => void,
     skipLines?: LineSkipper,
   ) {
+    this.maxBatchLines = skipLines === undefined ? MAX_BATCH_LINES : MAX_BATCH_LINES_WITH_FAST_PATH;
     const { file, headerLine } = part.trace;
     const add = (node: string, index: Index, line: NodeLine): void => {
       this.lineCount += 1;
@@ -78,7 +81,7 @@ export class PartStream {
     if (this.warnings !== undefined) return this.close();
     if (this.unparsedBytes.length === 0) return this.load();
     this.pauseCount = this.lineCount + maxLines;
-    this.batchLines = Math.min(2 * this.batchLines, MAX_BATCH_LINES);
+    this.batchLines = Math.min(2 * this.batchLines, this.maxBatchLines);
     this.unparsedBytes = this.unparsedBytes.subarray(this.reader.push(this.unparsedBytes));
     return undefined;
   }

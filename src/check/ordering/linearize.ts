@@ -26,7 +26,7 @@ import type { Resolution } from '../evidence/resolution.js';
 import type { Finding } from '../rules/finding.js';
 import { isUnknownVotesMarker } from '../rules/hidden-votes.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
-import { eventOf, mergeNodes } from './merge.js';
+import { eventOf, mergeNodes, sortCursors } from './merge.js';
 import { needsEvent, rootCauses, waitsFor } from './root-causes.js';
 
 /** The result of merging per-node logs into a total order. */
@@ -105,8 +105,8 @@ export function linearize(parts: PartsToMerge, visibility?: Visibility): MergedT
   const rankOf = ({ ballot }: TraceEvent & { readonly ballot?: BallotToken }): number =>
     ballot === undefined ? 0 : compiledTrace.rankOf(ballot);
   const prioritize = (activeCursors: NodeCursor[]): NodeCursor[] =>
-    cursorsInCurrentPhase(activeCursors, parts.phaseOf).sort(
-      (a, b) => rankOf(eventOf(a)) - rankOf(eventOf(b)),
+    sortCursors(cursorsInCurrentPhase(activeCursors, parts.phaseOf),
+      (a, b) => rankOf(eventOf(a)) < rankOf(eventOf(b)),
     );
   const chooseWhenBlocked = (blockedCursors: NodeCursor[]): NodeCursor => {
     const isSafe = (cursor: NodeCursor): boolean => isEnabled(cursor, isSafetyRule);

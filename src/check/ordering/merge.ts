@@ -11,6 +11,21 @@ import type { TraceEvent } from '../../trace/wire/wire.js';
 /** Returns the next event of a node that has one. */
 export const eventOf = ({ head }: NodeCursor): TraceEvent => head!.event;
 
+/** Sorts in place and stably. For a few nodes at every event, it is faster than `Array.sort`. */
+export function sortCursors(
+  cursors: NodeCursor[],
+  goesBefore: (cursor: NodeCursor, otherCursor: NodeCursor) => boolean,
+): NodeCursor[] {
+  for (let end = 1; end < cursors.length; end++) {
+    const cursor = cursors[end]!;
+    let position = end;
+    for (; position > 0 && goesBefore(cursor, cursors[position - 1]!); position--)
+      cursors[position] = cursors[position - 1]!;
+    cursors[position] = cursor;
+  }
+  return cursors;
+}
+
 /** The lists that a policy receives hold the nodes that have a next event. It may reorder them. */
 export interface MergePolicy {
   /** Returns the nodes to try, the preferred one first. */

@@ -11,7 +11,7 @@ import type { RunReader } from '../../../../trace/run-reader.js';
 import type { BallotToken, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { WaitChain } from '../../../ordering/linearize.js';
 import type { MergePolicy } from '../../../ordering/merge.js';
-import { eventOf } from '../../../ordering/merge.js';
+import { eventOf, sortCursors } from '../../../ordering/merge.js';
 import { rootCauses, waitsFor } from '../../../ordering/root-causes.js';
 import { BallotRanks } from '../slots/ranks.js';
 import type { ReadinessLevel } from '../stream/readiness.js';
@@ -87,7 +87,7 @@ export class MultiPaxosMergePolicy implements MergePolicy {
 
   prioritize(cursors: NodeCursor[]): readonly NodeCursor[] {
     if (this.options.ordersByBallot)
-      return cursors.sort((a, b) => this.ballotOf(a) - this.ballotOf(b));
+      return sortCursors(cursors, (a, b) => this.ballotOf(a) < this.ballotOf(b));
     if (this.turn !== undefined && this.turn.cursor.nextIndex >= this.turn.endIndex)
       this.turn = undefined;
     return this.turn?.order ?? this.turnOrder();

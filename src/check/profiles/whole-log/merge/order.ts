@@ -7,6 +7,7 @@ import type { BallotToken, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import { resolveFinding } from '../../../evidence/resolution.js';
 import type { MergePolicy } from '../../../ordering/merge.js';
+import { sortCursors } from '../../../ordering/merge.js';
 import { describeMissingEvents, VoteProgress } from '../missing.js';
 import { coveredLengthOf } from '../service/covered-length.js';
 import type { WholeLogCheckerState } from '../state.js';
@@ -101,20 +102,21 @@ export class WholeLogMergePolicy implements MergePolicy {
     return this.prerequisites.isReady(this.headOf(cursor));
   }
 
+  prioritize(cursors: NodeCursor[]): NodeCursor[] {
+    return sortCursors(cursors, this.goesBefore);
+  }
+
   /**
    * Lower ballots go first, so that a leader whose promises are not logged is not placed before the
    * events of earlier ballots. Within a ballot the leader goes first if it may log a membership
    * change, because that change decides which votes count.
    */
-  prioritize(cursors: NodeCursor[]): NodeCursor[] {
-    return cursors.sort((a, b) => {
-      const { ballot = 0 } = this.headOf(a);
-      const { ballot: otherBallot = 0 } = this.headOf(b);
-      if (ballot !== otherBallot || !this.hasConfigurations) return ballot - otherBallot;
-      const { leader } = this.sentMessages.inBallot(ballot);
-      return Number(b.node === leader) - Number(a.node === leader);
-    });
-  }
+  private readonly goesBefore = (cursor: NodeCursor, otherCursor: NodeCursor): boolean => {
+    const { ballot = 0 } = this.headOf(cursor);
+    const { ballot: otherBallot = 0 } = this.headOf(otherCursor);
+    if (ballot !== otherBallot) return ballot < otherBallot;
+    return this.hasConfigurations && this.sentMessages.inBallot(ballot).leader === cursor.node;
+  };
 
   chooseWhenBlocked(cursors: NodeCursor[]): NodeCursor | undefined {
     const { at } = this.pickForcedHead(cursors.map((cursor) => this.headOf(cursor))).event;
