@@ -105,7 +105,8 @@ export function linearize(parts: PartsToMerge, visibility?: Visibility): MergedT
   const rankOf = ({ ballot }: TraceEvent & { readonly ballot?: BallotToken }): number =>
     ballot === undefined ? 0 : compiledTrace.rankOf(ballot);
   const prioritize = (activeCursors: NodeCursor[]): NodeCursor[] =>
-    sortCursors(cursorsInCurrentPhase(activeCursors, parts.phaseOf),
+    sortCursors(
+      cursorsInCurrentPhase(activeCursors, parts.phaseOf),
       (a, b) => rankOf(eventOf(a)) < rankOf(eventOf(b)),
     );
   const chooseWhenBlocked = (blockedCursors: NodeCursor[]): NodeCursor => {

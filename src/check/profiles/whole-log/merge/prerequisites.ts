@@ -1,4 +1,33 @@
-/** Tells which events of other nodes must be merged before an event of a whole-log trace. */
+/**
+ * Decides when an event of a per-node whole-log trace may be merged. Such traces have no order
+ * between nodes, and the checker reports an event that comes before the messages that it uses. So
+ * the merge (order.ts) holds each event back until its prerequisites have been merged.
+ *
+ * A *prerequisite* is an event of another node without which this event cannot happen:
+ *
+ *   promise          the `prepare` of the candidate that it answers
+ *   first accept     promises from a quorum; this event marks the leader's election
+ *   accepted         an `accept` of its ballot with at least as many entries
+ *   chosen           `accepted` events from a quorum, with at least as many entries
+ *   decided          a `chosen`, or a quorum's `accepted` events, with at least as many entries
+ *
+ * A *head* is a node's next unmerged event. Two summaries answer the questions about it:
+ * `sentMessages` covers the events merged so far, and `allMessages` covers the whole run, so it also
+ * tells what is still to come. For example, n1 leads ballot 1 among three nodes, and these are left:
+ *
+ *   n1   accept upto 2, then chosen upto 2
+ *   n2   accepted upto 2, then decided upto 2
+ *   n3   accepted upto 5
+ *
+ * Only n1's `accept` is ready. It enables n2's `accepted`, which forms a quorum with the leader and
+ * enables `chosen`, and that enables `decided`. n3's event stays blocked. `areAnywhere` is false for
+ * it, because no `accept` of the run has five entries. The merge finally takes it anyway, and the
+ * checker reports it.
+ *
+ * Prerequisites alone allow orders in which the checker would reconstruct the wrong replicated log
+ * for a node. `awaitsProposal` and `mayFollowLaterEvent` therefore delay an event further. They are
+ * only preferences: if every node is blocked, such an event can be merged without a violation.
+ */
 import type { AcceptorSet, Quorums } from '../../../../../model/quorum.js';
 import { includesQuorum } from '../../../../../model/quorum.js';
 import type { Ballot } from '../../../../../model/types.js';
@@ -37,10 +66,12 @@ export class Prerequisites {
     this.hasConfigurations = allMessages.kinds.has('configure');
   }
 
+  /** Returns true if the event has its prerequisites, and no reason to wait longer. */
   isReady(head: Head): boolean {
     return this.areMerged(head) && !this.mayFollowLaterEvent(head) && !this.awaitsProposal(head);
   }
 
+  /** Returns true if the event's prerequisites have been merged. */
   areMerged(head: Head): boolean {
     return this.areIn(head, this.sentMessages);
   }
@@ -88,6 +119,7 @@ export class Prerequisites {
           !allMessages.inBallot(ballot).candidates.includes(event.to)
         );
       case 'accept':
+        // Only a ballot's first `accept` needs promises, and the lowest ballot may have none.
         return (
           this.isLed(ballot) ||
           !allMessages.kinds.has('promise') ||
@@ -110,12 +142,14 @@ export class Prerequisites {
       case 'decided':
         return this.isDecidedIn(head, messages);
       case 'configure':
+        // Only the checker's state shows whether a change may come next, so assume that it can later.
         return messages === allMessages || isConfigureReady(this.checkerState, event);
       default:
         return true;
     }
   }
 
+  /** Returns true if `messages` choose the decided entries, or if the run shows no choice at all. */
   private isDecidedIn(head: Head, messages: SentMessages): boolean {
     const { allMessages } = this;
     if (this.isKnownChosen(head)) return true;
@@ -127,6 +161,7 @@ export class Prerequisites {
     return (messages === allMessages ? reachableLength : messages.claimedLength) >= head.upto;
   }
 
+  /** Returns true if the checker already counts the entries as chosen, or the node began with them. */
   private isKnownChosen({ event, upto }: Head): boolean {
     const { chosen, nodes } = this.checkerState;
     return upto <= chosen.log.length || upto <= (nodes.get(event.at)?.initialLog.length ?? 0);
@@ -190,6 +225,10 @@ export class Prerequisites {
     return token !== undefined && compareEnds(symbols.endOf([token, end.length]), knownEnd) > 0;
   }
 
+  /**
+   * Returns true if the leader may have used a promise that is not merged yet. That matters if it
+   * names its quorum, or if only the promises show which log it adopted.
+   */
   private mayUseLaterPromise(head: Head, accept: AcceptEvent): boolean {
     const isAmbiguous =
       this.allMessages.symbols.stamp === 'entry' &&
@@ -217,10 +256,12 @@ export class Prerequisites {
     return this.isElectedLater(ballot) || this.isProposedLater(ballot, length) || isBeyondFile;
   }
 
+  /** Returns true if the run has an `accept` in the ballot, but none is merged yet. */
   private isElectedLater(ballot: Ballot): boolean {
     return !this.isLed(ballot) && this.allMessages.inBallot(ballot).leader !== undefined;
   }
 
+  /** Returns true if only an unmerged `accept` of the ballot has `length` entries. */
   private isProposedLater(ballot: Ballot, length: number): boolean {
     return (
       this.allMessages.inBallot(ballot).proposedLength >= length &&
@@ -228,6 +269,7 @@ export class Prerequisites {
     );
   }
 
+  /** Returns true if the ballot's first `accept` has been merged. */
   private isLed(ballot: Ballot): boolean {
     return this.sentMessages.inBallot(ballot).leader !== undefined;
   }
@@ -263,6 +305,7 @@ export class Prerequisites {
     return last === undefined ? this.ownReportOf(at, ballot) : this.allMessages.symbols.endOf(last);
   }
 
+  /** Returns the end of the leader's own log, as its promise to itself reports it. */
   private ownReportOf(leader: string, ballot: Ballot): LogEnd | undefined {
     if (this.allMessages.symbols.stamp !== 'entry') return undefined;
     return this.allMessages.inBallot(ballot).promises.find(({ at }) => at === leader)?.last;
