@@ -12,7 +12,7 @@ import type { Run } from './run.js';
 export type Checker = Pick<typeof Paxcheck, 'readTraces' | 'checkAll'>;
 
 /** No property depends on a search that succeeds, so low limits leave time for more cases. */
-const SEARCH_LIMITS = {
+export const SEARCH_LIMITS = {
   'impact-searches': 1,
   'impact-states': 2000,
   'whole-log-steps': 50,
