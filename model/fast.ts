@@ -207,7 +207,9 @@ export const fastLeader = (anyValue: Value): Leader =>
  * leader sent "any". The leader may use more promises than a quorum, and may propose any value
  * whenever that is safe.
  */
-export const lenientFastLeader: Leader = usingKnownValues(createFastLeader(anyPromisesAllow));
+export const lenientFastLeader: Leader = /* @__PURE__ */ usingKnownValues(
+  /* @__PURE__ */ createFastLeader(anyPromisesAllow),
+);
 
 /**
  * Returns the smallest valid fast quorums: any two fast quorums and any majority must share an

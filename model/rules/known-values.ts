@@ -60,7 +60,7 @@ export const repeatsEarlierProposal: Guard<RememberedProposalContext> = {
   },
 };
 
-const namesEarlierProposal = without(repeatsEarlierProposal, 'reports-are-lower');
+const namesEarlierProposal = /* @__PURE__ */ without(repeatsEarlierProposal, 'reports-are-lower');
 
 /** Returns the highest ballot c that the leader could rely on, given suitable reports. */
 export const highestRememberedBallot = (context: ProposalContext): Ballot =>

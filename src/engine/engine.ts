@@ -161,6 +161,19 @@ export function explore(
   );
 }
 
+/** Like `explore` with `sweep: false`, but a bundle that calls only this omits the sweep's code. */
+export function exploreBreadthFirst(protocol: Synod, options: ExploreOptions): Exploration {
+  const plan = planExploration(protocol, options);
+  const search = new Search({ space: plan.space, goal: plan.goal, limits: options });
+  return buildExploration(plan, outcomeOf(search, runToCompletion(search.run())));
+}
+
+const outcomeOf = ({ partition }: Search, result: SearchResult): StrategyOutcome => ({
+  result,
+  tallies: [partition],
+  filterInLevel: (keys, level) => partition.filterInLevel(keys, level),
+});
+
 /**
  * A strategy that counts states instead of visiting them. It returns null if the space cannot be
  * counted. Callers inject it because count/count.ts takes longer to load than a small exploration
@@ -214,15 +227,7 @@ export function* runStrategies(
   let pendingCount = canSweep(limits) ? count : undefined;
   for (let isSweepPending = canSweep(limits); ;) {
     const { done, value } = rounds.next();
-    if (done)
-      return addPartialSweep(
-        {
-          result: value,
-          tallies: [search.partition],
-          filterInLevel: (keys, level) => search.partition.filterInLevel(keys, level),
-        },
-        partialSweep,
-      );
+    if (done) return addPartialSweep(outcomeOf(search, value), partialSweep);
     yield;
     if (pendingCount !== undefined && search.partition.storedCount >= PROBE_STATES.count) {
       const countResult = yield* runUntilInterrupted(

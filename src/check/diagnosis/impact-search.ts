@@ -12,7 +12,7 @@ import type { Cluster, Synod } from '../../../model/synod.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import type { Ballot, Names, Value } from '../../../model/types.js';
 import { plural } from '../../base/base.js';
-import { explore } from '../../engine/engine.js';
+import { exploreBreadthFirst } from '../../engine/engine.js';
 import type { Run } from '../../engine/counterexample/run.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { CompiledTrace } from '../rules/compile.js';
@@ -440,7 +440,7 @@ function modelCheck(
   // Values that are already decided, or that no client requested, are not interchangeable with
   // other values. Symmetry reduction over values would therefore hide counterexamples.
   const symmetry = decided.length + unrequestedValues.length > 0 ? 'acceptors' : 'full';
-  const result = explore(protocol, {
+  const result = exploreBreadthFirst(protocol, {
     start,
     properties,
     maxStates,

@@ -8,7 +8,6 @@ import { fastProfile } from './fast/fast.js';
 import { multiProfile } from './multi/multi.js';
 import { registerProfile } from './register/profile.js';
 import { synodProfile } from './synod/synod.js';
-import { analyzeWholeLogStreams } from './whole-log/merge/streaming.js';
 import { wholeLogProfile } from './whole-log/whole-log.js';
 
 const PROFILES: Readonly<Record<TraceHeader['profile'], CheckProfile>> = {
@@ -16,8 +15,7 @@ const PROFILES: Readonly<Record<TraceHeader['profile'], CheckProfile>> = {
   multi: multiProfile,
   fast: fastProfile,
   register: registerProfile,
-  // Streaming is added here, so that the teaching page does not bundle it.
-  'whole-log': { ...wholeLogProfile, analyzeNodeLogs: analyzeWholeLogStreams },
+  'whole-log': wholeLogProfile,
 };
 
 export const checkProfileOf = ({ profile }: TraceHeader): CheckProfile => PROFILES[profile];

@@ -11,6 +11,7 @@ import { joinParts } from '../../../trace/parts.js';
 import type { CheckProfile } from '../../types/profile.js';
 import { WholeLogMonitor } from './monitor.js';
 import { analyzeJoinedParts } from './merge/merged-check.js';
+import { analyzeWholeLogStreams } from './merge/streaming.js';
 import { findWholeLogViolations } from './minimal-causes.js';
 
 export const wholeLogProfile: CheckProfile = {
@@ -21,4 +22,5 @@ export const wholeLogProfile: CheckProfile = {
   createMonitor: (context) => new WholeLogMonitor(context),
   analyzeNodeTraces: (traces, context) => analyzeJoinedParts(joinParts(traces), context),
   orderedTraceOf: ({ trace }) => trace,
+  analyzeNodeLogs: analyzeWholeLogStreams,
 };
