@@ -1,36 +1,13 @@
-/**
- * Validity for a cluster in which a faulty node has introduced a value that no client requested. The
- * `Validity` invariant is too weak there, because a correct leader may adopt and propose that value.
- */
+/** A correct leader invents no value: it proposes a client's value, or adopts a reported one. */
 import type { Guard } from '../guard.js';
 import type { ProposalContext } from '../leader.js';
 import { adoptionCases } from '../leader.js';
-import { chosenValues } from '../learner.js';
-import type { StateInvariant } from '../properties/properties.js';
-import { messageHistoryOf } from '../synod.js';
 import type { Value } from '../types.js';
-import { NO_BALLOT, PLAIN_NAMES } from '../types.js';
+import { NO_BALLOT } from '../types.js';
 
-type IsRequested = (value: Value) => boolean;
-
-export const chosenWasRequested = (isRequested: IsRequested): StateInvariant => ({
-  name: 'ChosenWasAskedFor',
-  kind: 'state',
-  formula: 'v in chosen => a client proposed v',
-  sentence: 'Every chosen value was proposed by a client.',
-  source: 'PMS 2.1',
-  holds: (protocol, cluster) =>
-    chosenValues(messageHistoryOf(protocol, cluster)).every(isRequested),
-  because: (protocol, cluster, names = PLAIN_NAMES) =>
-    `${chosenValues(messageHistoryOf(protocol, cluster))
-      .filter((value) => !isRequested(value))
-      .map(names.value)
-      .join(' and ')} is chosen, but no client proposed it`,
-});
-
-/** A correct leader invents no value. `isAdopted` says which reported values it may take over. */
+/** `isAdopted` says which reported values the leader may take over. */
 export const proposesRequestedValue = (
-  isRequested: IsRequested,
+  isRequested: (value: Value) => boolean,
   isAdopted: (context: ProposalContext) => boolean,
 ): Guard<ProposalContext> => ({
   'value-was-requested': {

@@ -3,7 +3,7 @@
  * the offending event, with every node correct from then on, and looks for two chosen values. The
  * outcome decides whether the trace's verdict is `unsafe` or only `deviates`.
  */
-import { chosenWasRequested } from '../../../model/rules/requested-values.js';
+import { chosenWasRequested } from '../../../model/properties/client-validity.js';
 import type { LimitName } from '../evidence/limits.js';
 import { limitOf } from '../evidence/limits.js';
 import type { Quorums } from '../../../model/quorum.js';
@@ -16,12 +16,9 @@ import { exploreBreadthFirst } from '../../engine/engine.js';
 import type { Run } from '../../engine/counterexample/run.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { CompiledTrace } from '../rules/compile.js';
-import type {
-  SearchBounds,
-  ContinuationOptions,
-} from '../../../model/continuation/correct-protocol.js';
+import type { SearchBounds, ContinuationOptions } from '../../../model/rules/correct-protocol.js';
 import { renumberFastBallots, withAnyValue } from '../rules/fast-renumbering.js';
-import { createCorrectProtocol } from '../../../model/continuation/correct-protocol.js';
+import { createCorrectProtocol } from '../../../model/rules/correct-protocol.js';
 import type { SearchOutcome } from './quorum-search.js';
 import { searchQuorums } from './quorum-search.js';
 import { hasBallotBetween } from './unseen-ballots.js';

@@ -10,8 +10,8 @@ import type { Cluster, Synod } from '../../../model/synod.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import type { Vote } from '../../../model/types.js';
 import { explore } from '../../engine/engine.js';
-import type { ContinuationOptions } from '../../../model/continuation/correct-protocol.js';
-import { createCorrectProtocol } from '../../../model/continuation/correct-protocol.js';
+import type { ContinuationOptions } from '../../../model/rules/correct-protocol.js';
+import { createCorrectProtocol } from '../../../model/rules/correct-protocol.js';
 import { searchQuorums } from './quorum-search.js';
 import { withPrepares } from './renumbering.js';
 

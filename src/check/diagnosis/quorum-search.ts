@@ -27,7 +27,7 @@ import {
   representativeQuorums,
   representativeSubsets,
 } from './acceptor-classes.js';
-import type { ContinuationOptions } from '../../../model/continuation/correct-protocol.js';
+import type { ContinuationOptions } from '../../../model/rules/correct-protocol.js';
 
 export interface SearchOutcome {
   /** A run of the model that chooses a second or an unrequested value. */

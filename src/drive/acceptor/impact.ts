@@ -4,6 +4,7 @@
  */
 import type { AcceptorMachine } from '../../../model/acceptor.js';
 import type { Leader } from '../../../model/leader.js';
+import { chosenWasRequested } from '../../../model/properties/client-validity.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Synod } from '../../../model/synod.js';
 import type { Names, Value } from '../../../model/types.js';
@@ -21,11 +22,7 @@ import {
 } from '../../../model/leader.js';
 import { log, logAcceptor } from '../../../model/log.js';
 import { safetyPropertyNames, propertiesOf } from '../../../model/properties/invariants.js';
-import {
-  chosenWasRequested,
-  isReported,
-  proposesRequestedValue,
-} from '../../../model/rules/requested-values.js';
+import { isReported, proposesRequestedValue } from '../../../model/rules/requested-values.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import { synod } from '../../../model/synod.js';
 import { LimitError } from '../../base/base.js';

@@ -9,7 +9,7 @@ import type { Leader } from '../leader.js';
 import { referenceLeader } from '../leader.js';
 import { chosenValues, distinct } from '../learner.js';
 import type { Quorums } from '../quorum.js';
-import { mustAdopt, proposesRequestedValue } from '../rules/requested-values.js';
+import { mustAdopt, proposesRequestedValue } from './requested-values.js';
 import type { Synod } from '../synod.js';
 import { synod } from '../synod.js';
 import type { Ballot, Value } from '../types.js';
