@@ -277,33 +277,36 @@ const createFirstPassConsumer =
       );
     return traceProfileOf(header).canJoinInMemory
       ? collectShortNodeLog(task)(context, headerLocation, onDone)
-      : scanNodeLog(context, headerLocation, onDone);
+      : scanNodeLog(task)(context, headerLocation, onDone);
   };
 
 const SKIP_ALL_EVENTS = createLineSkipper([]);
 const SKIP_EVENTS_WITHOUT_UPTO = createLineSkipper(['upto']);
 
-const scanNodeLog: TraceConsumerFactory<NodeLogPart> = ({ header }, headerLocation, onDone) => {
-  let hasUnknownVotes = false;
-  return {
-    event: (event) => {
-      hasUnknownVotes ||= isUnknownVote(event, header);
-    },
-    end: ({ warnings }) =>
-      onDone({
-        trace: {
-          file: headerLocation.file,
-          header,
-          headerLine: headerLocation.line,
-          events: [],
-          warnings,
-        },
-        deferredEvents: { hasUnknownVotes },
-      }),
-    onIgnoredLine: () => undefined,
-    skip: SKIP_EVENTS_WITHOUT_UPTO,
+const scanNodeLog =
+  ({ strict }: CheckTask): TraceConsumerFactory<NodeLogPart> =>
+  ({ header }, headerLocation, onDone) => {
+    let hasUnknownVotes = false;
+    return {
+      event: (event) => {
+        hasUnknownVotes ||= isUnknownVote(event, header);
+      },
+      end: ({ warnings }) =>
+        onDone({
+          trace: {
+            file: headerLocation.file,
+            header,
+            headerLine: headerLocation.line,
+            events: [],
+            warnings,
+          },
+          deferredEvents: { hasUnknownVotes },
+        }),
+      onIgnoredLine: () => undefined,
+      // The check validates the other lines, but `--strict` needs their warnings before it starts.
+      ...(!strict && { skip: SKIP_EVENTS_WITHOUT_UPTO }),
+    };
   };
-};
 
 /** A file may hold thousands of short runs, which must not each read it again. */
 const MAX_COLLECTED_LINES = 10_000;

@@ -131,6 +131,13 @@ describe('commands on per-node Multi-Paxos logs', () => {
     );
   });
 
+  it('check warns of a line of an unknown kind, and --strict refuses it', () => {
+    const input = `${nodeLogText('p2')}{"at":"p2","i":1,"kind":"gossip"}\n`;
+    const warning = expect.stringContaining('-:3: Ignored 1 line') as unknown;
+    expect(runCli(['check', '-'], input)).toMatchObject({ stdout: warning });
+    expect(runCli(['check', '--strict', '-'], input)).toMatchObject({ code: 3, stderr: warning });
+  });
+
   it('no command overwrites an input, and --linearize writes nothing after a usage or input error', () => {
     const originalFiles = readdirSync(join(folder, 'logs'));
     for (const [args, stderr] of [

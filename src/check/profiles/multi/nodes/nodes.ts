@@ -127,9 +127,7 @@ export async function analyzeNodeLogs(
   for (const [line, waitChain] of eventsBeforeCause) prematureEvents.set(placeOf(line), waitChain);
   relocateFindings(checker, placeOf);
   const citedEvents = await readEventsAt(forEachEvent, checker.commands.citedLines(), places);
-  const warnings = nodeLogs.flatMap(({ trace: { file, warnings: fileWarnings } }) =>
-    fileWarnings.map((warning) => ({ ...warning, file })),
-  );
+  const { warnings } = reader;
   const traceInfo = { file: firstLog.trace.file, header, headerLine: 0, warnings, places };
   const analysis = analyzeReplicatedLog(
     firstPass,
