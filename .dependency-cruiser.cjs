@@ -114,6 +114,7 @@ const subfolderOrder = {
   'src/tools': ['site', 'results', 'tla', 'bench'],
   'src/tools/bench': ['histories', '.', 'loops', 'peers'],
   conformance: [
+    'routes',
     'erasure',
     'vectors',
     'systems',

@@ -1,8 +1,10 @@
 /** Checks a node's exchanges with the trace checker, as a trace of a whole cluster. */
-import { createChecker } from '../../../../src/check/checker.js';
+import { createChecker, withHeaderDefaults } from '../../../../src/check/checker.js';
+import type { Finding } from '../../../../src/check/rules/finding.js';
 import { isSafetyFinding } from '../../../../src/check/rules/finding.js';
 import type { TraceEvent, TraceHeader } from '../../../../src/trace/wire/wire.js';
 import type { SlotVote } from '../../../../src/vectors/table/steps.js';
+import { LEADER_COUNT } from '../../../../src/vectors/table/steps.js';
 import type { Message } from '../../typescript/runner.js';
 import type { Exchange } from './faulty-node.js';
 import { messageOf, votesIn } from './faulty-node.js';
@@ -21,6 +23,13 @@ const withTextBallots = (event: Message): TraceEvent =>
   JSON.parse(JSON.stringify(event), (key, value: unknown) =>
     key === 'ballot' ? String(value) : value,
   ) as TraceEvent;
+
+/** A trace flags the decisions that a promise reports, which the vectors list separately. */
+function withChosenReports({ decided, ...output }: Message): Message {
+  if (decided === undefined) return output;
+  const reports = (decided as Message[]).map((decision) => ({ ...decision, chosen: true }));
+  return { ...output, votes: [...votesIn(output), ...reports] };
+}
 
 /**
  * Builds the trace. Other nodes act only when the node under test hears of it, so the checker knows
@@ -49,7 +58,9 @@ class TraceBuilder {
   }
 
   private addProposal(vote: SlotVote): void {
-    if (!this.proposed.has(keyOf(vote))) this.add(RIVAL, { kind: 'accept', ...vote });
+    if (this.proposed.has(keyOf(vote))) return;
+    if (this.init.role === 'leader') this.add(RIVAL, { kind: 'propose', value: vote.value });
+    this.add(RIVAL, { kind: 'accept', ...vote });
     this.proposed.add(keyOf(vote));
   }
 
@@ -57,6 +68,8 @@ class TraceBuilder {
     const message = messageOf(input);
     if (input.command === 'decided') this.choose(Number(input.slot));
     for (let slot = 1; slot <= Number(input.upto ?? 0); slot++) this.choose(slot);
+    if (input.command === 'propose')
+      this.add(this.init.node, { kind: 'propose', value: input.value });
     if (message === undefined || message.kind === 'nack') return;
     if (message.kind === 'prepare') this.add(RIVAL, message);
     for (const vote of votesIn(message)) {
@@ -96,12 +109,49 @@ class TraceBuilder {
       keys.some((key) => this.held.has(key) && !this.announced.has(key))
     )
       for (const kind of ['crash', 'restart']) this.add(node, { kind });
+    if (output.kind === 'prepare' && Number(output.ballot) % LEADER_COUNT !== 0)
+      this.add(RIVAL, output);
     // A leader need not announce the votes that it has seen, but only `chosen` shows them in a trace.
     if (output.kind === 'accept' && this.isChosen(output))
       this.add(node, { kind: 'chosen', slot: output.slot, value: output.value });
     for (const key of keys) (output.kind === 'accept' ? this.proposed : this.announced).add(key);
-    this.add(node, output);
+    this.add(node, withChosenReports(output));
   }
+}
+
+export interface ExchangeTrace {
+  readonly header: TraceHeader;
+  readonly events: readonly TraceEvent[];
+  /** Returns the index of the exchange to which the event with this index belongs. */
+  readonly exchangeOf: (event: number) => number;
+  /** Returns true for a safety violation of the node under test. The other nodes are only sketched. */
+  readonly counts: (finding: Finding) => boolean;
+}
+
+export function traceOfExchanges(init: Message, exchanges: readonly Exchange[]): ExchangeTrace {
+  const builder = new TraceBuilder(init);
+  for (const exchange of exchanges) builder.addExchange(exchange);
+  const nodes: TraceHeader['nodes'] = [
+    { id: RIVAL, roles: ['leader'] },
+    ...(init.nodes as string[]).map((id) => ({
+      id,
+      roles: ['acceptor', 'learner'] as ['acceptor', 'learner'],
+    })),
+  ];
+  if (init.role === 'leader' || init.role === 'learner')
+    nodes.push({ id: String(init.node), roles: [init.role] });
+  return {
+    header: withHeaderDefaults({
+      nodes,
+      profile: init.profile as TraceHeader['profile'],
+      complete: ['accept', 'accepted', ...(init.role === 'leader' ? ['promise', 'propose'] : [])],
+      ...(init.noop !== undefined && { noop: init.noop }),
+    }),
+    events: builder.entries.map(({ event }) => withTextBallots(event)),
+    exchangeOf: (event) => builder.entries[event]!.exchange,
+    counts: (finding) =>
+      isSafetyFinding(finding) && finding.at === init.node && finding.rule !== 'agreement',
+  };
 }
 
 /** Returns the index of the exchange in which the node under test first violates a safety rule. */
@@ -109,29 +159,9 @@ export function firstViolationIn(
   init: Message,
   exchanges: readonly Exchange[],
 ): number | undefined {
-  const builder = new TraceBuilder(init);
-  for (const exchange of exchanges) builder.addExchange(exchange);
-  const acceptors = init.nodes as string[];
-  const nodes: TraceHeader['nodes'] = [
-    { id: RIVAL, roles: ['leader'] },
-    ...acceptors.map((id) => ({ id, roles: ['acceptor'] as ['acceptor'] })),
-  ];
-  if (init.role === 'leader' || init.role === 'learner')
-    nodes.push({ id: String(init.node), roles: [init.role] });
-  const checker = createChecker(
-    {
-      nodes,
-      profile: init.profile as TraceHeader['profile'],
-      complete: init.role === 'leader' ? ['accept', 'accepted', 'promise'] : ['accept', 'accepted'],
-    },
-    { explorations: { left: 0 }, maxErrors: 1000 },
-  );
-  const events = builder.entries.map(({ event }) => event);
-  for (const event of events) checker.add(withTextBallots(event));
-  const violation = checker
-    .result()
-    .findings.filter(isSafetyFinding)
-    // Agreement is a property of the whole cluster, whose other nodes are only sketched here.
-    .find(({ at, rule }) => at === init.node && rule !== 'agreement');
-  return violation && builder.entries[violation.line - 1]!.exchange;
+  const { header, events, exchangeOf, counts } = traceOfExchanges(init, exchanges);
+  const checker = createChecker(header, { explorations: { left: 0 }, maxErrors: 1000 });
+  for (const event of events) checker.add(event);
+  const violation = checker.result().findings.find(counts);
+  return violation && exchangeOf(violation.line - 1);
 }
