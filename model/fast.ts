@@ -25,7 +25,6 @@ import {
   sizeOf,
   spareAcceptorCount,
 } from './quorum.js';
-import { usingKnownValues } from './rules/known-values.js';
 import type { Synod } from './synod.js';
 import { fastAnyValue, synod } from './synod.js';
 import type { Ballot, Names, Value, Vote } from './types.js';
@@ -165,15 +164,14 @@ const anyPromisesAllow = (context: ProposalContext): boolean =>
   someQuorum(
     context,
     (acceptors) => isPhase1Quorum(acceptors, context),
-    (acceptors, promises) =>
-      isAllowedBySelectionRule(
-        selectChoosableValue,
-        context,
-        withKnownVotes(
-          context,
-          new Map(acceptors.map((acceptor, index) => [acceptor, promises[index]!.vote])),
-        ),
-      ) ?? true,
+    (acceptors, promises) => {
+      const reports = new Map(
+        acceptors.map((acceptor, index) => [acceptor, promises[index]!.vote]),
+      );
+      const isAllowedBy = (votes: ReadonlyMap<number, Vote | null>): boolean =>
+        isAllowedBySelectionRule(selectChoosableValue, context, votes) ?? true;
+      return isAllowedBy(reports) || isAllowedBy(withKnownVotes(context, reports));
+    },
   );
 
 function createFastLeader(allows: (context: ProposalContext) => boolean): Leader {
@@ -207,9 +205,7 @@ export const fastLeader = (anyValue: Value): Leader =>
  * leader sent "any". The leader may use more promises than a quorum, and may propose any value
  * whenever that is safe.
  */
-export const lenientFastLeader: Leader = /* @__PURE__ */ usingKnownValues(
-  /* @__PURE__ */ createFastLeader(anyPromisesAllow),
-);
+export const lenientFastLeader: Leader = /* @__PURE__ */ createFastLeader(anyPromisesAllow);
 
 /**
  * Returns the smallest valid fast quorums: any two fast quorums and any majority must share an

@@ -8,14 +8,16 @@ import { driveModuleOnce, driveRoleModule, parseInputs } from '../../src/drive/d
 import type { NamedInputs } from '../../src/drive/drive.js';
 import type { AcceptorModule, NodeModule } from '../../src/drive/module/module.js';
 import { isSafetyRule } from '../../src/drive/acceptor/review.js';
+import type { Finding } from '../../src/check/rules/finding.js';
 import { isSafetyFinding } from '../../src/check/rules/finding.js';
 import { RoleFindings } from '../../src/drive/roles/explore.js';
-import { checkLastStep, toCheckedScenario } from '../../src/drive/scenario/check-scenario.js';
+import { checkLastStep, toCaseTrace } from '../../src/drive/scenario/check-scenario.js';
 import type { Scenario } from '../../src/drive/scenario/scenario.js';
 import { inputsKeyOf } from '../../src/drive/scenario/scenario.js';
 import type { RoleName } from '../../src/drive/scenario/subject.js';
 import type { ScenarioConfig } from '../../src/drive/scenario/trace.js';
 import { scenarioToTrace } from '../../src/drive/scenario/trace.js';
+import type { Trace } from '../../src/trace/trace.js';
 import { declaringRunStart } from '../../src/trace/wire/versions.js';
 import type { TraceEvent, TraceHeader } from '../../src/trace/wire/wire.js';
 import { writeTrace } from '../../src/trace/write.js';
@@ -41,9 +43,11 @@ const SIMULATED_RUNS = IS_EXHAUSTIVE ? 20 : 1;
 const ACTIONS_PER_RUN = 150;
 
 /** These correct leaders rely on an exception to the rules of phase 1, which few cases call for. */
-const EXCEPTION_USERS = ['attentive', 'proud', 'H13', 'Reminder', 'log-repeats'];
+const EXCEPTION_USERS = ['proud', 'H13', 'Reminder', 'log-repeats'];
 const ONE_PER_PROFILE = ['register-right', 'fast-remembersEarlierVotes', 'fast-majority'];
 const LARGE_SAMPLE_SIZE = Math.max(SAMPLE_SIZE, 15);
+
+const eventsOf = ({ events }: Trace): TraceEvent[] => events.map(({ event }) => event);
 
 const saved = (header: TraceHeader, events: readonly TraceEvent[]): string =>
   writeTrace({ ...declaringRunStart(header), events: events.length }, events);
@@ -162,17 +166,6 @@ interface DrivenScenario {
   readonly scenario: Scenario;
 }
 
-/** Returns the trace that a report holds for this scenario. */
-function savedTraceOf({ config, scenario }: DrivenScenario) {
-  const checkedScenario = toCheckedScenario(config, scenario);
-  const { trace, eventCountAfterStep } = scenarioToTrace(config, checkedScenario, config.node);
-  return {
-    header: trace.header,
-    events: trace.events.map(({ event }) => event),
-    eventCountAfterStep,
-  };
-}
-
 /** A report holds only violations, so the scenarios are collected while `drive` judges them. */
 async function drivenScenarios(role: RoleName, { id, module }: Subject): Promise<DrivenScenario[]> {
   const spy = vi.spyOn(RoleFindings.prototype, 'checkLastStep');
@@ -193,7 +186,10 @@ async function drivenScenarios(role: RoleName, { id, module }: Subject): Promise
       ...new Map(scenarios.map((item) => [inputsKeyOf(item.scenario), item])).values(),
     ];
     const unusualScenarios = distinctScenarios.filter((item) =>
-      hasUnusualProposal(savedTraceOf(item).events, item.config.node),
+      hasUnusualProposal(
+        eventsOf(scenarioToTrace(item.config, item.scenario, id).trace),
+        item.config.node,
+      ),
     );
     const violations = [...new Set(spy.mock.contexts as RoleFindings[])].flatMap((findings) => [
       ...findings.shortestViolations.values(),
@@ -208,7 +204,7 @@ async function drivenScenarios(role: RoleName, { id, module }: Subject): Promise
   }
 }
 
-const rulesViolatedIn = ({ config, scenario }: DrivenScenario): string[] =>
+const rulesViolatedIn = ({ config, scenario }: DrivenScenario): Finding['rule'][] =>
   checkLastStep(config, scenario)
     .findings.filter(isSafetyFinding)
     .map(({ rule }) => rule);
@@ -223,8 +219,11 @@ describe.each(['leader', 'learner'] as const)('what drive sees of the %s', (role
   it.each(subjects)('$id is judged alike in its saved trace', async (subject) => {
     const scenarios = await drivenScenarios(role, subject);
     for (const { config, scenario } of scenarios) {
-      const { header, events, eventCountAfterStep } = savedTraceOf({ config, scenario });
-      const text = saved(header, events);
+      // The rule selects the form of a register's trace. This one keeps the profile `register`.
+      const [rule = 'accept-has-quorum'] = rulesViolatedIn({ config, scenario });
+      const trace = toCaseTrace(config, scenario, { rule });
+      const text = saved(trace.header, eventsOf(trace));
+      const { eventCountAfterStep } = scenarioToTrace(config, scenario, config.node);
       const violation = await judgeSavedTrace(text);
       // drive judges one step at a time, and may go on after a violation.
       const stepCount =

@@ -3,7 +3,7 @@
  * test enumerates the states itself, and lets every leader know every message.
  */
 import { describe, expect, it } from 'vitest';
-import { fastPaxos, lenientFastLeader } from '../fast.js';
+import { fastPaxos } from '../fast.js';
 import { allows, without } from '../guard.js';
 import type { Leader, LeaderKnowledge } from '../leader.js';
 import { exceptWhen, lenientLeader } from '../leader.js';
@@ -21,7 +21,12 @@ import {
   take,
 } from '../synod.js';
 import type { Vote } from '../types.js';
-import { repeatsChosenValue, repeatsEarlierProposal, usingKnownValues } from './known-values.js';
+import {
+  informedFastLeader,
+  repeatsChosenValue,
+  repeatsEarlierProposal,
+  usingKnownValues,
+} from './known-values.js';
 
 /** A leader may wrongly believe that any proposed value is decided, and claims to have seen votes. */
 function knowledgeIn(protocol: Synod, cluster: Cluster, { value }: Vote): LeaderKnowledge {
@@ -99,7 +104,7 @@ describe('a leader that uses both exceptions keeps agreement', () => {
   });
 
   it.each([1, 2])('if ballot %i is fast (A=3 B=3 V=2)', (ballot) => {
-    expect(modelCheck(fastWith([ballot]), lenientFastLeader)).toEqual(SAFE);
+    expect(modelCheck(fastWith([ballot]), informedFastLeader)).toEqual(SAFE);
   });
 });
 
@@ -115,7 +120,7 @@ describe('a leader loses agreement', () => {
   });
 
   it('if it overrides reported votes from the remembered fast ballot itself (A=3 B=3 V=2)', () => {
-    const overriding = exceptWhen(lenientFastLeader, ['accept-takes-highest-vote'], (context) =>
+    const overriding = exceptWhen(informedFastLeader, ['accept-takes-highest-vote'], (context) =>
       (context.known?.proposals ?? []).some((earlier) =>
         allows(repeatsEarlierProposal, {
           ...context,

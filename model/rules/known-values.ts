@@ -3,6 +3,7 @@
  * the promises of the current ballot, but a leader may know from other ballots that its value is
  * safe. known-values.slow.test.ts model-checks both exceptions.
  */
+import { lenientFastLeader } from '../fast.js';
 import type { Guard } from '../guard.js';
 import { allows, without } from '../guard.js';
 import type { Leader, LeaderKnowledge, ProposalContext } from '../leader.js';
@@ -126,3 +127,6 @@ export function usingKnownValues(
     (context) => allows(chosenGuard, context),
   );
 }
+
+/** The Fast Paxos leader that traces are checked against. */
+export const informedFastLeader: Leader = /* @__PURE__ */ usingKnownValues(lenientFastLeader);

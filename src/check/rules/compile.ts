@@ -3,7 +3,7 @@
  * ballot order, and values and acceptors become indices.
  */
 import { needsPhase1 } from '../../../model/rules/cluster-rules.js';
-import { lenientFastLeader } from '../../../model/fast.js';
+import { informedFastLeader } from '../../../model/rules/known-values.js';
 import type { Quorums } from '../../../model/quorum.js';
 import { flexible, majorities, setOf, sizeOf } from '../../../model/quorum.js';
 import { distinct } from '../../../model/learner.js';
@@ -253,7 +253,7 @@ export function compileTrace(trace: Trace): CompiledTrace {
     ),
     ballots: ranks.size,
     values: values.size,
-    ...(anyValueId !== undefined && { fast: { anyValue: anyValueId, leader: lenientFastLeader } }),
+    ...(anyValueId !== undefined && { fast: { anyValue: anyValueId, leader: informedFastLeader } }),
     names: {
       ballot: (rank) =>
         rank === 0 ? 'none' : (ballotKeysByRank.get(rank) ?? 'a new, higher ballot'),

@@ -57,7 +57,7 @@ function toCheckedTrace(config: ScenarioConfig, scenario: Scenario, name: string
 export function toCaseTrace(
   config: ScenarioConfig,
   scenario: Scenario,
-  { rule }: Finding,
+  { rule }: Pick<Finding, 'rule'>,
   implementation = config.node,
 ): Trace {
   if (!config.values.profile.hasMutableValue || hasTrait(rule, 'fixed-value'))

@@ -4,7 +4,7 @@
  * checker.slow.test.ts compares its signals with a full analysis of each trace prefix.
  */
 import { needsPhase1 } from '../../../../model/rules/cluster-rules.js';
-import { lenientFastLeader } from '../../../../model/fast.js';
+import { informedFastLeader } from '../../../../model/rules/known-values.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import type { Ballot, Value } from '../../../../model/types.js';
 import { PLAIN_NAMES } from '../../../../model/types.js';
@@ -47,7 +47,7 @@ export function createFastDetector(header: TraceHeader): Detector {
     quorums: fastQuorumsOf(header, acceptors, fastBallots),
     names: PLAIN_NAMES,
     values: 0,
-    fast: { anyValue: ANY_VALUE, leader: lenientFastLeader },
+    fast: { anyValue: ANY_VALUE, leader: informedFastLeader },
     rankOf: (token) => ranks.rankOf(token),
     valueOf,
     isComplete: (kind) => header.complete.includes(kind),
