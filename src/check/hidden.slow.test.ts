@@ -5,7 +5,7 @@ import { MUTANTS } from '../../model/mutants/mutants.js';
 import { flexible } from '../../model/quorum.js';
 import type { Synod } from '../../model/synod.js';
 import { synod } from '../../model/synod.js';
-import { eventOf } from '../corpus/rule-entries.js';
+import { eventOf } from '../corpus/notation.js';
 import { traceFromChoices } from '../corpus/testing/trace-from-choices.js';
 import { joinParts } from '../trace/parts.js';
 import type { Trace } from '../trace/trace.js';

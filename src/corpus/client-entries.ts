@@ -6,26 +6,22 @@ import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 import type { Example } from './example.js';
 import { entriesOf, violating } from './example.js';
-import { eventOf } from './rule-entries.js';
+import { ACCEPTORS, nodesWith, SYNOD_HEADER } from './headers.js';
+import { eventOf } from './notation.js';
 
 const HEADER: TraceHeader = {
-  format: 'paxos-trace',
+  ...SYNOD_HEADER,
   version: '1.1',
   profile: 'multi',
   nodes: [
-    ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor' as const] })),
-    { id: 'p1', roles: ['leader', 'learner'] },
-    ...['c1', 'c2'].map((id) => ({ id, roles: ['client' as const] })),
+    ...nodesWith(['acceptor'], ACCEPTORS),
+    ...nodesWith(['leader', 'learner'], ['p1']),
+    ...nodesWith(['client'], ['c1', 'c2']),
   ],
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
   complete: ['propose', 'prepare', 'promise', 'accept', 'accepted'],
-  durable: 'before-send',
-  source: { implementation: 'written by hand' },
 };
 
-const ELECTION = ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1'].map(eventOf);
+const ELECTION = ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1'];
 
 /** Returns the proposal of a value and the two votes that choose it. */
 const choose = (value: string, fields: object = {}): TraceEvent[] =>
@@ -99,7 +95,7 @@ const failureExamples = (chooseX: readonly TraceEvent[]): Example[] => [
   },
 ];
 
-const BOUNDS = { acceptors: 3, ballots: 1, values: 2 };
+const BOUNDS = { ballots: 1, values: 2 };
 const SLOTLESS_HEADERS: readonly TraceHeader[] = [
   { ...HEADER, profile: 'synod' },
   { ...HEADER, profile: 'register', initial: 'empty' },

@@ -4,7 +4,8 @@
  */
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import { handwrittenLines, logHeader } from './log-headers.js';
+import { endingIn, entryOf } from './example.js';
+import { logHeader } from './headers.js';
 
 /** Returns the events that choose one batch in each slot from 1 on. A value joins its requests. */
 export const chosenBatches = (batches: readonly (readonly string[])[]): TraceEvent[] => [
@@ -41,14 +42,8 @@ const RETRY = chosenBatches([['r1'], ['r1', 'r2'], ['r3']]);
 /** In an entry with a violated rule, the last step is the violation. */
 function entry(id: string, about: string, steps: readonly string[], rule?: string): CorpusEntry {
   const events = [...RETRY, ...steps.map(replicaEvent)];
-  return {
-    id,
-    about,
-    lines: handwrittenLines({ ...logHeader(about, COMMAND_KINDS), version: '1.4' }, id, events),
-    bounds: { acceptors: 3, ballots: 2, values: 3 },
-    expectedVerdict: rule === undefined ? 'conforms' : 'unsafe',
-    ...(rule !== undefined && { firstViolation: { line: events.length + 1, rule } }),
-  };
+  const header = { ...logHeader(about, COMMAND_KINDS), version: '1.4' };
+  return entryOf({ id, about, ...endingIn(events, rule) }, header, { ballots: 2, values: 3 });
 }
 
 const CORRECT = ['l1 executed 1 r1', 'l1 skipped 2 r1', 'l1 executed 2 r2'];

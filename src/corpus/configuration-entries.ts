@@ -4,8 +4,10 @@
  */
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import { configuredHeader, handwrittenLines } from './log-headers.js';
-import { partialForm } from './rule-forms.js';
+import type { Example } from './example.js';
+import { entryOf } from './example.js';
+import { configuredHeader } from './headers.js';
+import { partialForm, withLines } from './rule-forms.js';
 
 const OLD_MEMBERS = ['a1', 'a2', 'a3'];
 const NEW_MEMBERS = ['a3', 'a4', 'a5'];
@@ -30,10 +32,6 @@ const decide = (slot: number, value: string, voters: readonly string[]): TraceEv
   { at: 'l1', kind: 'decided', slot, value },
 ];
 
-interface Example extends Omit<CorpusEntry, 'lines' | 'bounds'> {
-  readonly events: readonly TraceEvent[];
-}
-
 const rule = 'configuration-of-slot';
 
 const EXAMPLES: readonly Example[] = [
@@ -42,7 +40,6 @@ const EXAMPLES: readonly Example[] = [
     about:
       `satisfies ${rule}: the cluster grows from three acceptors to ` +
       'five and decides before and after the change',
-    expectedVerdict: 'conforms',
     events: [
       ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
@@ -55,7 +52,6 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: `rule-${rule}-broken`,
-    expectedVerdict: 'unsafe',
     firstViolation: { line: 14, rule },
     about:
       `violates ${rule}: from slot 2 on, p1 uses a3, a4 and a5 while p2 uses a1, a2 and ` +
@@ -73,7 +69,6 @@ const EXAMPLES: readonly Example[] = [
     about:
       'two of three acceptors are replaced; non-members still ' +
       'promise and vote, but do not count toward quorums',
-    expectedVerdict: 'conforms',
     events: [
       ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a4', 'a2']),
@@ -84,7 +79,6 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'configuration-old-quorum',
-    expectedVerdict: 'unsafe',
     firstViolation: { line: 18, rule: 'decision-has-quorum' },
     about:
       'slot 2 is decided by a1 and a2, a quorum of the old configuration only, so ' +
@@ -98,7 +92,6 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'configuration-late',
-    expectedVerdict: 'unsafe',
     firstViolation: { line: 18, rule },
     about:
       'p1 proposes in slot 2 before any node knows its configuration, so another ' +
@@ -112,7 +105,7 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'configuration-late-harmless',
-    expectedVerdict: 'deviates',
+    verdict: 'deviates',
     firstViolation: { line: 19, rule },
     about:
       'p1 proposes in slot 2 before it knows that a4 is a member there; this is ' +
@@ -126,53 +119,30 @@ const EXAMPLES: readonly Example[] = [
   },
 ];
 
-function entryOf({ id, about, events, expectedVerdict, firstViolation }: Example): CorpusEntry {
-  return {
-    id,
-    about,
-    lines: handwrittenLines(configuredHeader(about), id, events),
-    bounds: { acceptors: 5, ballots: 1, values: 3 },
-    expectedVerdict,
-    ...(firstViolation !== undefined && { firstViolation }),
-  };
-}
-
 /**
  * Returns a variant of the trace whose header says that `configure` events may be missing. A node
  * may then use a configuration before logging it without being reported for a violation.
  */
 function incompleteConfigureForm(entry: CorpusEntry): CorpusEntry {
-  const {
-    firstViolation,
-    lines: [header, ...events],
-    ...otherFields
-  } = entry;
-  const [id, about] = [
-    `${entry.id}-unsaid`,
-    `${entry.about} ("configure" is not declared complete, so ` +
-      'the node may have known the configuration)',
-  ];
-  return {
-    ...otherFields,
-    id,
-    about,
-    lines: [
-      {
-        ...header,
-        id,
-        title: about,
-        complete: header.complete.filter((kind) => kind !== 'configure'),
-      },
-      ...events,
-    ],
-    ...(firstViolation?.rule === rule
-      ? { expectedVerdict: 'conforms' }
-      : firstViolation && { firstViolation }),
-  };
+  const [header, ...events] = entry.lines;
+  const { firstViolation, ...variant } = withLines(
+    entry,
+    'unsaid',
+    '"configure" is not declared complete, so the node may have known the configuration',
+    { complete: header.complete.filter((kind) => kind !== 'configure') },
+    events,
+    (index) => index,
+  );
+  return firstViolation?.rule === rule
+    ? { ...variant, expectedVerdict: 'conforms' }
+    : { ...variant, ...(firstViolation && { firstViolation }) };
 }
 
+const configuredEntry = (example: Example): CorpusEntry =>
+  entryOf(example, configuredHeader(example.about), { ballots: 1, values: 3 });
+
 export const configurationEntries = (): CorpusEntry[] =>
-  EXAMPLES.map(entryOf).flatMap((entry) => [
+  EXAMPLES.map(configuredEntry).flatMap((entry) => [
     entry,
     partialForm(entry, rule),
     ...(entry.id.startsWith('configuration-') && entry.id !== 'configuration-moves'

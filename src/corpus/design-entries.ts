@@ -4,7 +4,10 @@
  */
 import type { PromiseVote, TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import { COMPLETE_KINDS, eventOf, headerOf } from './rule-entries.js';
+import { endingIn, entryOf } from './example.js';
+import { SYNOD_HEADER } from './headers.js';
+import type { Step } from './notation.js';
+import { eventOf } from './notation.js';
 
 const VOTED_X = [
   'p1 prepare 1',
@@ -22,26 +25,15 @@ const promiseOfA3 = (vote: PromiseVote): TraceEvent => ({
   votes: [vote],
 });
 
-function entry(
-  name: string,
-  about: string,
-  steps: readonly (string | TraceEvent)[],
-  violatedRule?: string,
-): CorpusEntry {
-  const id = `design-${name}`;
-  const events = steps.map((step) => (typeof step === 'string' ? eventOf(step) : step));
-  const header = headerOf(id, about, events.length, { kind: 'majority' }, COMPLETE_KINDS);
+/** In an entry with a violated rule, the last step is the violation. */
+function entry(name: string, about: string, steps: readonly Step[], rule?: string): CorpusEntry {
+  const events = steps.map(eventOf);
   const hasFlag = events.some((event) => event.kind === 'promise' && event.votes?.[0]?.chosen);
-  return {
-    id,
-    about,
-    lines: [{ ...header, version: hasFlag ? '1.4' : '1.0' }, ...events],
-    bounds: { acceptors: 3, ballots: 3, values: 2 },
-    expectedVerdict: violatedRule === undefined ? 'conforms' : 'unsafe',
-    ...(violatedRule !== undefined && {
-      firstViolation: { line: events.length + 1, rule: violatedRule },
-    }),
-  };
+  return entryOf(
+    { id: `design-${name}`, about, ...endingIn(events, rule) },
+    { ...SYNOD_HEADER, version: hasFlag ? '1.4' : '1.0' },
+    { ballots: 3, values: 2 },
+  );
 }
 
 const chosenReportEntries = (name: string, vote: PromiseVote): CorpusEntry[] => [

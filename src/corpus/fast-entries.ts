@@ -10,14 +10,17 @@ import {
   FAST_MUTANTS,
   fastWith,
 } from '../../model/mutants/fast-mutants.js';
+import { range } from '../../model/util/lists.js';
 import type { Cluster, Transition } from '../../model/synod.js';
 import { blockers } from '../../model/synod.js';
 import { explore } from '../engine/engine.js';
 import { traceOfRun } from '../trace/from-run.js';
-import type { QuorumRule, TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import type { TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import { eventOf } from './rule-entries.js';
-import { perNodeForm } from './rule-forms.js';
+import type { Example } from './example.js';
+import { entryOf } from './example.js';
+import { clusterOf, SYNOD_HEADER } from './headers.js';
+import { perNodeForms } from './rule-forms.js';
 
 const EVENT_KINDS = [
   'prepare',
@@ -32,21 +35,22 @@ const EVENT_KINDS = [
   'restart',
 ];
 
-const quorumsOfSize = (size: number): QuorumRule => ({
-  kind: 'flexible',
-  phase1: size,
-  phase2: size,
+const fastCluster = (acceptorCount: number, fastQuorumSize: number): Partial<TraceHeader> => ({
+  nodes: clusterOf(
+    range(1, acceptorCount).map((number) => `a${number}`),
+    ['c1'],
+  ),
+  fastQuorums: { kind: 'flexible', phase1: fastQuorumSize, phase2: fastQuorumSize },
 });
 
-interface Example extends Omit<CorpusEntry, 'lines' | 'bounds'> {
-  readonly events: readonly string[];
-  /**
-   * The number of acceptors. Defaults to 4, of which any 3 form both a classic and a fast quorum.
-   */
-  readonly acceptors?: number;
-  readonly fastQuorums?: QuorumRule;
-  readonly complete?: readonly string[];
-}
+/** By default there are four acceptors, of which any three form both a classic and a fast quorum. */
+const HEADER: TraceHeader = {
+  ...SYNOD_HEADER,
+  ...fastCluster(4, 3),
+  version: '1.3',
+  profile: 'fast',
+  complete: EVENT_KINDS,
+};
 
 const FAST_BALLOT_START = ['c1 propose x', 'c1 propose y', 'p1 accept 1 any'];
 const COLLISION = [
@@ -77,7 +81,6 @@ const EXAMPLES: readonly Example[] = [
     about:
       'three of four acceptors vote for the same client value, so it ' +
       'is chosen without passing through a leader',
-    expectedVerdict: 'conforms',
     events: [
       ...FAST_BALLOT_START,
       'a1 accepted 1 x',
@@ -93,7 +96,6 @@ const EXAMPLES: readonly Example[] = [
     about:
       'the votes collide, so no value can be chosen in ballot 1 ' +
       'and the leader of ballot 2 may propose z',
-    expectedVerdict: 'conforms',
     events: [
       ...COLLISION,
       'c1 propose z',
@@ -112,7 +114,6 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'fast-again',
     about: 'the leader of ballot 2 may propose any value, and lets clients propose again',
-    expectedVerdict: 'conforms',
     events: [
       ...COLLISION,
       'p2 prepare 2',
@@ -130,7 +131,6 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'fast-accept-takes-highest-vote-kept',
     about: 'a4 may have voted for x, so the leader of ballot 2 proposes x',
-    expectedVerdict: 'conforms',
     events: [
       ...POSSIBLY_CHOSEN_X,
       'p2 accept 2 x',
@@ -144,21 +144,18 @@ const EXAMPLES: readonly Example[] = [
     about:
       'the leader of ballot 2 proposes y, although a vote from a4 ' +
       'can still make x chosen in ballot 1',
-    expectedVerdict: 'unsafe',
     firstViolation: { line: 12, rule: 'accept-takes-highest-vote' },
     events: [...POSSIBLY_CHOSEN_X, 'p2 accept 2 y'],
   },
   {
     id: 'fast-vote-has-proposal-kept',
     about: 'acceptors vote for client values after the leader allows any value',
-    expectedVerdict: 'conforms',
     events: [...FAST_BALLOT_START, 'a1 accepted 1 y', 'a2 accepted 1 x'],
   },
   {
     id: 'fast-vote-has-proposal-broken',
-    expectedVerdict: 'unsafe',
     firstViolation: { line: 9, rule: 'vote-has-proposal' },
-    acceptors: 3,
+    header: fastCluster(3, 3),
     about:
       'a3 votes for a client value that the leader did not allow; a1 and a2 can ' +
       'choose x, while the next leader sees one vote for x and one for y',
@@ -176,13 +173,11 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'fast-one-vote-per-ballot-kept',
     about: "an acceptor that has already voted refuses another client's value",
-    expectedVerdict: 'conforms',
     events: [...FAST_BALLOT_START, 'a1 accepted 1 x', 'a1 nack 1 accept'],
   },
   {
     id: 'fast-one-vote-per-ballot-broken',
     about: 'a1 and a2 vote for both values in ballot 1, so each value gets three votes',
-    expectedVerdict: 'unsafe',
     firstViolation: { line: 7, rule: 'one-vote-per-ballot' },
     events: [
       ...FAST_BALLOT_START,
@@ -195,9 +190,7 @@ const EXAMPLES: readonly Example[] = [
   {
     id: 'fast-decision-has-quorum-kept',
     about: 'a fast ballot needs votes from four of five acceptors',
-    expectedVerdict: 'conforms',
-    acceptors: 5,
-    fastQuorums: quorumsOfSize(4),
+    header: fastCluster(5, 4),
     events: [
       ...FAST_BALLOT_START,
       'a1 accepted 1 x',
@@ -209,10 +202,8 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'fast-decision-has-quorum-broken',
-    expectedVerdict: 'unsafe',
     firstViolation: { line: 8, rule: 'decision-has-quorum' },
-    acceptors: 5,
-    fastQuorums: quorumsOfSize(4),
+    header: fastCluster(5, 4),
     about:
       'l1 decides x after only three of five votes; a4 and a5 can vote ' +
       'for y, which lets the next leader propose any value',
@@ -226,10 +217,8 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'fast-quorums-intersect-broken',
-    expectedVerdict: 'unsafe',
     firstViolation: { line: 1, rule: 'quorums-intersect' },
-    acceptors: 3,
-    fastQuorums: quorumsOfSize(2),
+    header: fastCluster(3, 2),
     about:
       'the fast quorum is a simple majority, so two acceptors can report x ' +
       'and y while the third has made one of them chosen',
@@ -237,80 +226,27 @@ const EXAMPLES: readonly Example[] = [
   },
   {
     id: 'fast-one-value-per-ballot-broken',
-    expectedVerdict: 'deviates',
+    verdict: 'deviates',
     firstViolation: { line: 6, rule: 'one-value-per-ballot' },
-    acceptors: 3,
+    header: fastCluster(3, 3),
     about: 'the leader lets clients propose and then proposes x itself, as any client could',
     events: [...FAST_BALLOT_START, 'a1 accepted 1 y', 'p1 accept 1 x'],
   },
   {
     id: 'fast-votes-hidden',
     about: 'votes may be missing, so only decisions are checked',
-    expectedVerdict: 'inconclusive',
-    complete: EVENT_KINDS.filter((kind) => kind !== 'accepted'),
+    verdict: 'inconclusive',
+    header: { complete: EVENT_KINDS.filter((kind) => kind !== 'accepted') },
     events: [...FAST_BALLOT_START, 'a1 accepted 1 x', 'l1 decided x'],
   },
   {
     id: 'fast-votes-hidden-broken',
     about: 'votes may be missing, and two learners decide different values',
-    expectedVerdict: 'unsafe',
     firstViolation: { line: 7, rule: 'agreement' },
-    complete: EVENT_KINDS.filter((kind) => kind !== 'accepted'),
+    header: { complete: EVENT_KINDS.filter((kind) => kind !== 'accepted') },
     events: [...FAST_BALLOT_START, 'a1 accepted 1 x', 'l1 decided x', 'l2 decided y'],
   },
 ];
-
-/** Parses an event. In an `accept`, the value `any` becomes the Fast Paxos "any" flag. */
-function parseFastEvent(text: string): TraceEvent {
-  const event = eventOf(text);
-  if (event.kind !== 'accept' || event.value !== 'any') return event;
-  const { value: _, ...otherFields } = event;
-  return { ...otherFields, any: true };
-}
-
-function entryOf({
-  id,
-  about,
-  events,
-  expectedVerdict,
-  firstViolation,
-  acceptors = 4,
-  fastQuorums = quorumsOfSize(3),
-  complete = EVENT_KINDS,
-}: Example): CorpusEntry {
-  const header: TraceHeader = {
-    format: 'paxos-trace',
-    version: '1.3',
-    id,
-    title: about,
-    profile: 'fast',
-    nodes: [
-      ...Array.from({ length: acceptors }, (_, index) => ({
-        id: `a${index + 1}`,
-        roles: ['acceptor' as const],
-      })),
-      ...['p1', 'p2'].map((name) => ({ id: name, roles: ['leader' as const] })),
-      ...['l1', 'l2'].map((name) => ({ id: name, roles: ['learner' as const] })),
-      { id: 'c1', roles: ['client'] },
-    ],
-    quorums: { kind: 'majority' },
-    fastQuorums,
-    ballots: { kind: 'integer' },
-    order: 'total',
-    complete: [...complete],
-    durable: 'before-send',
-    source: { implementation: 'written by hand' },
-    events: events.length,
-  };
-  return {
-    id,
-    about,
-    lines: [header, ...events.map(parseFastEvent)],
-    bounds: { acceptors, ballots: 2, values: 3 },
-    expectedVerdict,
-    ...(firstViolation !== undefined && { firstViolation }),
-  };
-}
 
 /**
  * Returns true for a step that correct Fast Paxos could not take: a forbidden proposal or a second
@@ -358,8 +294,8 @@ function mutantEntry(mutant: FastMutant): CorpusEntry {
 }
 
 export const fastEntries = (): CorpusEntry[] => [
-  ...EXAMPLES.map(entryOf).flatMap((entry) =>
-    [entry, perNodeForm(entry, entry.firstViolation?.rule ?? '') ?? []].flat(),
+  ...EXAMPLES.map((example) => entryOf(example, HEADER, { ballots: 2, values: 3 })).flatMap(
+    (entry) => [entry, ...perNodeForms(entry)],
   ),
   ...FAST_MUTANTS.map(mutantEntry),
 ];

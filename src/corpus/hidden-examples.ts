@@ -3,12 +3,12 @@
  * rule regardless of what the unlogged events were.
  */
 import type { Verdict } from '../../model/rules/rules.js';
-import type { TraceEvent } from '../trace/wire/wire.js';
+import type { Step } from './notation.js';
 
 export interface HiddenExample {
   readonly id: string;
   readonly rule: string;
-  readonly lines: readonly (string | TraceEvent)[];
+  readonly lines: readonly Step[];
   readonly line: number;
   readonly verdict: Verdict;
   readonly explanation: string;

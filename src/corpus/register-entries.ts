@@ -6,25 +6,21 @@ import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { Example } from './example.js';
 import { entriesOf, violating } from './example.js';
 import type { CorpusEntry } from './corpus.js';
-import { eventOf } from './rule-entries.js';
+import { ACCEPTORS, LEADERS, nodesWith, SYNOD_HEADER } from './headers.js';
+import { eventOf } from './notation.js';
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 
 const HEADER: TraceHeader = {
-  format: 'paxos-trace',
+  ...SYNOD_HEADER,
   version: '1.1',
   profile: 'register',
   nodes: [
-    ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor' as const] })),
-    ...['p1', 'p2'].map((id) => ({ id, roles: ['leader' as const, 'learner' as const] })),
-    ...['c1', 'c2'].map((id) => ({ id, roles: ['client' as const] })),
+    ...nodesWith(['acceptor'], ACCEPTORS),
+    ...nodesWith(['leader', 'learner'], LEADERS),
+    ...nodesWith(['client'], ['c1', 'c2']),
   ],
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
   complete: KINDS,
-  durable: 'before-send',
-  source: { implementation: 'written by hand' },
 };
 
 const events = (...lines: string[]): TraceEvent[] => lines.map(eventOf);
@@ -119,7 +115,7 @@ const EXAMPLES: readonly Example[] = [
     ...violating(
       'promise-kept',
       [...PROPOSE_X, ...events('a1 accepted 1 x', 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2')],
-      eventOf('a2 accepted 1 x'),
+      'a2 accepted 1 x',
     ),
   },
   {
@@ -127,8 +123,8 @@ const EXAMPLES: readonly Example[] = [
     about: 'a2 does not report its vote for the chosen x, so ballot 2 loses that update',
     ...violating(
       'promise-reports-highest-vote',
-      [...WRITE_X, eventOf('p2 prepare 2')],
-      eventOf('a2 promise 2'),
+      [...WRITE_X, 'p2 prepare 2'],
+      'a2 promise 2',
       events('a3 promise 2', 'p2 accept 2 y', 'a2 accepted 2 y', 'a3 accepted 2 y'),
     ),
   },
@@ -138,7 +134,7 @@ const EXAMPLES: readonly Example[] = [
     ...violating(
       'accept-has-quorum',
       [...WRITE_X, ...events('p2 prepare 2', 'a3 promise 2')],
-      eventOf('p2 accept 2 y'),
+      'p2 accept 2 y',
     ),
   },
   {
@@ -148,7 +144,7 @@ const EXAMPLES: readonly Example[] = [
     header: { initial: 'empty' },
     events: [
       ...WRITE_TOMBSTONE,
-      eventOf('a3 accepted 2 empty'),
+      'a3 accepted 2 empty',
       ...['a1', 'a2', 'a3'].map(deletion),
       ...events('p1 prepare 3', 'a2 promise 3', 'a3 promise 3', 'p1 accept 3 y'),
       ...events('a2 accepted 3 y', 'a3 accepted 3 y'),
@@ -166,6 +162,4 @@ const EXAMPLES: readonly Example[] = [
 ];
 
 export const registerEntries = (): CorpusEntry[] =>
-  EXAMPLES.flatMap((example) =>
-    entriesOf(example, HEADER, { acceptors: 3, ballots: 2, values: 2 }),
-  );
+  EXAMPLES.flatMap((example) => entriesOf(example, HEADER, { ballots: 2, values: 2 }));

@@ -3,23 +3,21 @@
  * value. `1:x` is a vote for x in ballot 1.
  */
 import type { Verdict } from '../../model/rules/rules.js';
-import type { QuorumRule } from '../trace/wire/wire.js';
+import type { QuorumRule, TraceHeader } from '../trace/wire/wire.js';
+import { SYNOD_HEADER } from './headers.js';
+import type { Step } from './notation.js';
 
 export interface RuleExample {
   readonly rule: string;
-  readonly keeps: readonly string[];
-  readonly breaks: readonly string[];
+  readonly keeps: readonly Step[];
+  readonly breaks: readonly Step[];
   /** The line number of the violation in this example's faulty trace. The header is line 1. */
   readonly line: number;
   readonly verdict: Verdict;
   /** The reason for the expected verdict. */
   readonly because: string;
   readonly quorums?: { readonly keeps: QuorumRule; readonly breaks: QuorumRule };
-  /**
-   * The event kinds that the trace header declares to be fully logged. Defaults to all protocol
-   * events.
-   */
-  readonly complete?: readonly string[];
+  readonly header?: Partial<TraceHeader>;
 }
 
 const OPEN_1 = ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x'];
@@ -88,7 +86,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     because:
       'a1 and a2 have chosen x, but a1 can now report its second ' +
       'vote in that ballot to a new leader',
-    complete: ['prepare', 'promise', 'accepted', 'nack', 'decided', 'crash', 'restart'],
+    header: { complete: ['prepare', 'promise', 'accepted', 'nack', 'decided', 'crash', 'restart'] },
   },
   {
     rule: 'vote-monotone',
@@ -159,7 +157,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     because:
       'no acceptor has promised or voted, so no other value can be ' +
       'chosen; this trace does not log promises',
-    complete: ['prepare', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'],
+    header: { complete: ['prepare', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'] },
   },
   {
     rule: 'one-value-per-ballot',
@@ -205,7 +203,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 6,
     verdict: 'unsafe',
     because: 'two learners decided different values',
-    complete: ['prepare'],
+    header: { complete: ['prepare'] },
   },
   {
     rule: 'decision-stable',
@@ -214,7 +212,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 9,
     verdict: 'unsafe',
     because: 'a learner changed its decision',
-    complete: ['prepare'],
+    header: { complete: ['prepare'] },
   },
   {
     rule: 'validity',
@@ -223,10 +221,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 8,
     verdict: 'unsafe',
     because: 'no client proposed the chosen value',
-    complete: [
-      ...['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'],
-      'propose',
-    ],
+    header: { complete: [...SYNOD_HEADER.complete, 'propose'] },
   },
   {
     rule: 'quorums-intersect',

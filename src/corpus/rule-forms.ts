@@ -12,7 +12,7 @@ type Events = readonly TraceEvent[];
  * Returns a variant of the entry with different events. `mapIndex` maps the index of the violating
  * event to its new position.
  */
-function withLines(
+export function withLines(
   entry: CorpusEntry,
   form: string,
   description: string,
@@ -125,14 +125,20 @@ const ORDER_INDEPENDENT_RULES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns the variant of the entry whose events are ordered only per node, or null if another
+ * Returns the variant of the entry whose events are ordered only per node, or nothing if another
  * interleaving of the nodes could change the result.
  */
-export function perNodeForm(entry: CorpusEntry, rule: string): CorpusEntry | null {
-  return entry.firstViolation === undefined || ORDER_INDEPENDENT_RULES.has(rule)
-    ? inNodeOrder(entry)
-    : null;
-}
+export const perNodeForms = (entry: CorpusEntry): CorpusEntry[] =>
+  entry.firstViolation === undefined || ORDER_INDEPENDENT_RULES.has(entry.firstViolation.rule)
+    ? [inNodeOrder(entry)]
+    : [];
+
+/** Gives each event its index `i` among the events of its node. */
+export const withNodeIndices = (events: Events): TraceEvent[] =>
+  events.map((event, index) => ({
+    ...event,
+    i: events.slice(0, index).filter(({ at }) => at === event.at).length,
+  }));
 
 /**
  * Returns the trace with its events grouped by node and no order between nodes. The caller must
@@ -142,16 +148,12 @@ export function inNodeOrder(entry: CorpusEntry): CorpusEntry {
   const lines = entry.lines.slice(1) as Events;
   const nodes = [...new Set(lines.map(({ at }) => at))];
   const eventsGroupedByNode = nodes.flatMap((node) => lines.filter(({ at }) => at === node));
-  const numberedEvents = eventsGroupedByNode.map((event): TraceEvent => ({
-    ...event,
-    i: eventsGroupedByNode.filter(({ at }) => at === event.at).indexOf(event),
-  }));
   return withLines(
     entry,
     'per-node',
     'as per-node traces without a common clock',
     { order: 'per-node' },
-    numberedEvents,
+    withNodeIndices(eventsGroupedByNode),
     (index) => eventsGroupedByNode.indexOf(lines[index]!),
   );
 }

@@ -5,7 +5,8 @@ import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { StepInvariant } from '../../../model/properties/properties.js';
 import { proposalContext } from '../../../model/synod.js';
 import { storedCorpus } from '../../corpus/testing/stored-node.js';
-import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
+import { eventOf } from '../../corpus/notation.js';
+import { ruleEntries } from '../../corpus/rule-entries.js';
 import type { CheckResult } from '../pipeline.js';
 import { check } from '../testing/harness.js';
 

@@ -3,9 +3,9 @@
  * injected bug.
  */
 import type { ReportedVote, TraceEvent } from '../../trace/wire/wire.js';
-import { ACCEPTORS, LEADERS, LEARNERS, RECONFIGURABLE_ACCEPTORS } from '../log-headers.js';
+import { ACCEPTORS, LEADERS, LEARNERS, RECONFIGURABLE_ACCEPTORS } from '../headers.js';
 
-export { configuredHeader, logHeader } from '../log-headers.js';
+export { configuredHeader, logHeader } from '../headers.js';
 
 /** The injectable bugs. Each affects acceptor a1, all leaders, or all learners. */
 export const LOG_BUGS = [

@@ -5,8 +5,9 @@
  */
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { CorpusEntry } from '../corpus.js';
-import type { Example } from '../example.js';
+import type { Example, ExampleBounds } from '../example.js';
 import { entriesOf, violating } from '../example.js';
+import { SYNOD_HEADER } from '../headers.js';
 import { MEMBERSHIP_PAIRS } from './membership-pairs.js';
 import type { RulePair } from './notation.js';
 import { eventOf, nodesOf } from './notation.js';
@@ -14,17 +15,12 @@ import { REPLICATION_PAIRS } from './replication-pairs.js';
 import { SERVICE_PAIRS } from './service-pairs.js';
 
 const HEADER: TraceHeader = {
-  format: 'paxos-trace',
+  ...SYNOD_HEADER,
   version: '1.2',
   profile: 'whole-log',
   stamp: 'entry',
   nodes: nodesOf(3),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
   complete: ['promise', 'accept', 'accepted', 'chosen'],
-  durable: 'before-send',
-  source: { implementation: 'written by hand' },
 };
 
 /** Node n1 becomes leader of ballot 1 with n2's promise, and appends entry 1 to its own log. */
@@ -154,10 +150,11 @@ function examplesOf({ rule, variant, header, start, kept, broken }: RulePair): E
  * Returns the example's bounds, which are at least 2. These traces contain no values, so the
  * `values` bound is used as the maximum log length.
  */
-function boundsOf({ header, events }: Example): CorpusEntry['bounds'] {
-  const accepts = events.filter((event) => event.kind === 'accept');
+function boundsOf({ events }: Example): ExampleBounds {
+  const accepts = events.flatMap((event) =>
+    typeof event !== 'string' && event.kind === 'accept' ? [event] : [],
+  );
   return {
-    acceptors: (header?.nodes ?? HEADER.nodes).length,
     ballots: Math.max(2, ...accepts.map(({ ballot }) => Number(ballot))),
     values: Math.max(2, ...accepts.map(({ upto }) => Number(upto))),
   };

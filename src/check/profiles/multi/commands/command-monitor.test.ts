@@ -7,7 +7,7 @@ import {
   commandEntries,
   replicaEvent,
 } from '../../../../corpus/command-entries.js';
-import { logHeader } from '../../../../corpus/log-headers.js';
+import { logHeader } from '../../../../corpus/headers.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import {

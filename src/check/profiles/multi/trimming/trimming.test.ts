@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
-import { ACCEPTORS } from '../../../../corpus/log-headers.js';
+import { ACCEPTORS } from '../../../../corpus/headers.js';
 import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/testing/multi-paxos-simulator.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';

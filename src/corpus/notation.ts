@@ -1,0 +1,46 @@
+/** A short notation for the events of handwritten traces. whole-log/ has its own. */
+import type { TraceEvent } from '../trace/wire/wire.js';
+
+/** An event, or its text in the short notation. */
+export type Step = string | TraceEvent;
+
+/** Parses votes such as `1:x`, a vote for x in ballot 1. */
+const parseVotes = (words: readonly string[]) =>
+  words.map((word) => ({ ballot: Number(word.split(':')[0]), value: word.split(':')[1] ?? '' }));
+
+/**
+ * Parses an event such as `a1 promise 2 1:x`: the node, the kind, and the kind's arguments. In an
+ * `accept`, the value `any` becomes the Fast Paxos "any" flag.
+ */
+export function eventOf(step: Step): TraceEvent {
+  if (typeof step !== 'string') return step;
+  const [at = '', kind = '', ...eventArguments] = step.split(' ');
+  const ballot = Number(eventArguments[0]);
+  if (kind === 'accept' && eventArguments[1] === 'any') return { at, kind, ballot, any: true };
+  switch (kind) {
+    case 'prepare':
+      return { at, kind, ballot };
+    case 'promise':
+      return { at, kind, ballot, votes: parseVotes(eventArguments.slice(1)) };
+    case 'accept':
+    case 'accepted':
+      return { at, kind, ballot, value: eventArguments[1] };
+    case 'nack':
+      return { at, kind, ballot, of: eventArguments[1] === 'accept' ? 'accept' : 'prepare' };
+    case 'chosen':
+    case 'decided':
+    case 'propose':
+      return { at, kind, value: eventArguments[0] };
+    case 'crash':
+      return { at, kind };
+    case 'restart':
+      return {
+        at,
+        kind,
+        promised: eventArguments[0] === 'none' ? [] : ballot,
+        votes: parseVotes(eventArguments.slice(1)),
+      };
+    default:
+      throw new Error(`The short event notation has no event "${step}".`);
+  }
+}
