@@ -1,4 +1,4 @@
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { bundled } from '../../../../.ci/bundled.mjs';
 import { modelTask } from '../model-tasks.js';
 import { measureInRounds } from '../rounds.js';
@@ -32,6 +32,13 @@ const registerWorkload: Workload = {
 const tempDirs = new TempDirs();
 afterAll(() => tempDirs.removeAll());
 
+// These searches are small, so optimizing Stateright would take far longer than it saves.
+beforeAll(() => {
+  vi.stubEnv('CARGO_PROFILE_RELEASE_OPT_LEVEL', '0');
+  vi.stubEnv('CARGO_PROFILE_RELEASE_LTO', 'off');
+});
+afterAll(() => vi.unstubAllEnvs());
+
 const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 
 describe('generated peer models', () => {
@@ -53,7 +60,6 @@ describe('generated peer models', () => {
     );
   });
 
-  // Stateright takes a minute to compile.
   const peers: readonly Peer[] = [rumur, spin, handWrittenC, stateright];
   const installedPeers = peers.filter((peer) => peer.findMissingTools() === undefined);
   const encodings: readonly ModelEncoding[] = ['packed', 'faithful'];
