@@ -153,6 +153,8 @@ function retryWithReduction(
   cluster: ImpactSearchResult,
   { maxStates }: ImpactSearchOptions,
 ): ImpactSearchResult {
+  // Building the reduction can take seconds, and a limit of one state would end the search anyway.
+  if (maxStates <= 1) return cluster;
   const exploration = explore(cluster.protocol, { maxStates, reduce: true });
   if (exploration.limit !== null) return cluster;
   const properties = exploration.properties.map(
