@@ -1,6 +1,6 @@
 // Tests the teaching page in Chromium: every lesson step at every viewport, links, malformed traces
-// and accessibility. Screenshots go to screenshots/. Without Chromium, prints how to install it and
-// skips.
+// and accessibility. Outside CI, screenshots go to screenshots/. Without Chromium, prints how to
+// install it and skips.
 //
 //   --find     Only reports whether Chromium is available. In CI, installs it first.
 //   --picture  Runs no tests; retakes the screenshot in README.md and docs/guides/teaching.md.

@@ -1,7 +1,6 @@
-import { mkdirSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { PAGE_PATH, SCREENSHOT_DIR, connectBrowser, openPage } from './testing/chromium-node.js';
+import { PAGE_PATH, connectBrowser, openPage, saveScreenshot } from './testing/chromium-node.js';
 import { runOfLesson } from './lessons/lesson.js';
 import { LESSONS } from './lessons/lessons.js';
 import { writeLink } from './run/link.js';
@@ -103,6 +102,8 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
         ['.timeline', '.ballots', '.ballots tbody tr:last-child', '.controls .main']
           .map((selector) => `${selector} ${Math.round(boundingBox(selector)!.top)}`)
           .join(', ');
+      // A transparent page has the same layout, and Chromium saves the time of painting it.
+      document.documentElement.style.opacity = '0';
       for (const { name, steps, link } of runs) {
         location.hash = link + hashSuffix;
         for (
@@ -158,6 +159,7 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
           checkLayout(name);
         }
       }
+      document.documentElement.style.opacity = '';
       const report: LayoutReport = { problems, checkedStates };
       return report;
     },
@@ -169,7 +171,6 @@ describe.skipIf(PAGE_PATH === undefined)('page layout in Chromium (npm run test:
 
   beforeAll(async () => {
     browser = await connectBrowser();
-    mkdirSync(SCREENSHOT_DIR, { recursive: true });
   });
   afterAll(async () => browser.close());
 
@@ -183,9 +184,7 @@ describe.skipIf(PAGE_PATH === undefined)('page layout in Chromium (npm run test:
         LESSON_RUNS.reduce((sum, { steps, answers }) => sum + 2 * steps + 2 + answers, 0),
       );
       await page.goto(page.url().replace(/#.*/, `#lesson=9&at=10${flag}`));
-      await page.screenshot({
-        path: `${SCREENSHOT_DIR}stage-${width}x${height}${flag.replace('&', '-')}.png`,
-      });
+      await saveScreenshot(page, `stage-${width}x${height}${flag.replace('&', '-')}`);
       await page.context().close();
     },
   );

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
@@ -6,12 +6,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { OpenedPage } from './testing/chromium-node.js';
 import {
   PAGE_PATH,
-  SCREENSHOT_DIR,
   pageUrl,
   externalRequests,
   openPage,
   openTrace,
   connectBrowser,
+  saveScreenshot,
 } from './testing/chromium-node.js';
 import { runOfLesson } from './lessons/lesson.js';
 import { LESSONS } from './lessons/lessons.js';
@@ -40,9 +40,7 @@ const VIEWS: readonly ViewCase[] = [
       name: `lesson-${String(lesson + 1).padStart(2, '0')}${runs.length > 1 ? `-${runIndex + 1}` : ''}`,
       hash: writeLink(runOfLesson(lessonRun), lessonRun.questionStep, lesson + 1),
       openView: async (page) => {
-        await page.screenshot({
-          path: `${SCREENSHOT_DIR}question-${lesson + 1}-${runIndex + 1}.png`,
-        });
+        await saveScreenshot(page, `question-${lesson + 1}-${runIndex + 1}`);
         await page.getByRole('button', { name: 'Show answer', exact: true }).click();
       },
     })),
@@ -252,7 +250,6 @@ describe.skipIf(PAGE_PATH === undefined)('views in Chromium (npm run test:page)'
     browser = await connectBrowser();
     openedPage = await openPage(browser, '', {}, [AXE_SOURCE]);
     page = openedPage.page;
-    mkdirSync(SCREENSHOT_DIR, { recursive: true });
   });
   afterAll(async () => browser.close());
 
@@ -275,10 +272,7 @@ describe.skipIf(PAGE_PATH === undefined)('views in Chromium (npm run test:page)'
             ...(colorScheme === 'light' ? await findLayoutProblems(page) : []),
           ];
           for (const problem of problems) issues.push(`${width} wide, ${colorScheme}: ${problem}`);
-          await page.screenshot({
-            path: `${SCREENSHOT_DIR}${name}-${width}-${colorScheme}.png`,
-            fullPage: true,
-          });
+          await saveScreenshot(page, `${name}-${width}-${colorScheme}`, true);
         }
       }
       expect(issues).toEqual([]);

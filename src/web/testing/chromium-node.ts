@@ -11,7 +11,13 @@ export const PAGE_PATH = process.env.PAXCHECK_PAGE;
 const BROWSER_ENDPOINT = process.env.PAXCHECK_BROWSER;
 
 /** The folder that receives a screenshot of each view. */
-export const SCREENSHOT_DIR = fileURLToPath(new URL('../../../screenshots/', import.meta.url));
+const SCREENSHOT_DIR = fileURLToPath(new URL('../../../screenshots/', import.meta.url));
+
+/** Saves a picture for a person to look at. No test reads the pictures, so CI takes none. */
+export async function saveScreenshot(page: Page, name: string, fullPage = false): Promise<void> {
+  if (process.env.CI !== 'true')
+    await page.screenshot({ path: `${SCREENSHOT_DIR}${name}.png`, fullPage });
+}
 
 export const pageUrl = (hash = ''): string =>
   `${pathToFileURL(PAGE_PATH!).href}${hash === '' ? '' : `#${hash}`}`;
