@@ -1,6 +1,6 @@
 /**
- * Base class for connections to a module in this process. Such connections have no timeouts, and
- * the module cannot be killed.
+ * The code shared by the modules of all roles that run in this process. Connections to them have no
+ * timeouts, and a module cannot be killed.
  */
 import type {
   DriveAnswer,
@@ -43,17 +43,29 @@ export function operationOf({ does, expected, op }: ClientOperation): ClientOper
   return operation;
 }
 
-export abstract class InProcessConnection implements Connection {
+/** The adapter side of the driver protocol: answers commands by calling a module. */
+export abstract class Responder<Module = unknown> {
+  constructor(
+    protected readonly module: Module,
+    readonly name: string,
+  ) {}
+
+  answer(command: DriveCommand): Promise<DriveAnswer> {
+    return buildAnswer(command.id, () => this.answerBody(command));
+  }
+
+  protected abstract answerBody(command: DriveCommand): Promise<object>;
+}
+
+export class InProcessConnection<R extends Responder = Responder> implements Connection {
   protected id = 0;
 
   /** `role` selects the answer schema if it cannot be inferred from the command. */
   constructor(
-    private readonly name: string,
+    protected readonly responder: R,
     protected readonly record?: TranscriptRecorder,
     private readonly role?: AnsweringRole,
   ) {}
-
-  protected abstract answer(command: DriveCommand): Promise<unknown>;
 
   async start(): Promise<HelloAnswer> {
     return (await this.call({ command: 'hello', versions: [1] })) as HelloAnswer;
@@ -64,7 +76,7 @@ export abstract class InProcessConnection implements Connection {
   }
 
   call(body: CommandBody): Promise<DriveAnswer> {
-    return this.exchange({ id: ++this.id, ...body }, (command) => this.answer(command));
+    return this.exchange({ id: ++this.id, ...body }, (command) => this.responder.answer(command));
   }
 
   /** Records the command, and validates and records what `respond` answers to a copy of it. */
@@ -74,7 +86,9 @@ export abstract class InProcessConnection implements Connection {
   ): Promise<DriveAnswer> {
     this.record?.({ command });
     const fail = (code: DriverError['code'], message: string): DriverError =>
-      new DriverError(code, `${this.name} ${message}`, { command: JSON.stringify(command) });
+      new DriverError(code, `${this.responder.name} ${message}`, {
+        command: JSON.stringify(command),
+      });
     const answer = validateAnswer(
       command,
       await respond(copyThroughJson(command)),
@@ -87,7 +101,7 @@ export abstract class InProcessConnection implements Connection {
 
   async kill(): Promise<void> {
     throw new Error(
-      `${this.name} runs inside paxcheck and cannot be killed. ` +
+      `${this.responder.name} runs inside paxcheck and cannot be killed. ` +
         'Declare the capability crash instead of restart',
     );
   }

@@ -1,6 +1,5 @@
 /** Serves the driver protocol for an in-process module that exports `createNode`. */
 import type {
-  DriveAnswer,
   DriveCaps,
   DriveCommand,
   HelloAnswer,
@@ -14,7 +13,7 @@ import type { NodeRequest, TranscriptRecorder } from '../adapter/connection.js';
 import { copyJson } from '../adapter/json.js';
 import { copyUsualEffects } from './effects.js';
 import type { ClientOperation } from './in-process.js';
-import { InProcessConnection, buildAnswer, operationOf } from './in-process.js';
+import { InProcessConnection, buildAnswer, operationOf, Responder } from './in-process.js';
 
 /**
  * The messages that a node sends, the events that it reports and the timers that it sets; undefined
@@ -51,23 +50,24 @@ export interface LocalNodeInit extends InitCommand {
   readonly memory?: Record<string, unknown>;
 }
 
+/** The exports of a module that its answer to `hello` repeats. */
+const HELLO_FIELDS = [
+  'ballots',
+  'values',
+  'profiles',
+  'complete',
+  'noop',
+  'quorums',
+  'fastQuorums',
+  'links',
+] as const;
+
 /**
  * The exports of a module that is driven as a cluster. If it declares `crash`, `createNode` must
  * recover the state that it wrote to `init.memory` or `init.dir`.
  */
 export interface NodeModule extends Partial<
-  Pick<
-    HelloAnswer,
-    | 'implementation'
-    | 'ballots'
-    | 'values'
-    | 'profiles'
-    | 'complete'
-    | 'noop'
-    | 'quorums'
-    | 'fastQuorums'
-    | 'links'
-  >
+  Pick<HelloAnswer, 'implementation' | (typeof HELLO_FIELDS)[number]>
 > {
   readonly createNode: (init: LocalNodeInit) => LocalNode | Promise<LocalNode>;
   readonly capabilities?: DriveCaps;
@@ -78,24 +78,13 @@ export interface NodeModule extends Partial<
   readonly disks?: 'names' | 'folders';
 }
 
-type NodeCommand = Extract<DriveCommand, { command: 'propose' | 'deliver' | 'fire' | 'state' }>;
-
-/** The adapter side of the driver protocol: answers commands for all nodes of a module. */
-export class NodeResponder {
+/** Answers the commands for all nodes of a module. */
+export class NodeResponder extends Responder<NodeModule> {
   /** Every node that has been started; undefined while it is down. */
   readonly nodes = new Map<string, LocalNode | undefined>();
   private readonly memories = new Map<string, { dir: string; memory: Record<string, unknown> }>();
 
-  constructor(
-    private readonly module: NodeModule,
-    private readonly name: string,
-  ) {}
-
-  answer(command: DriveCommand): Promise<DriveAnswer> {
-    return buildAnswer(command.id, () => this.answerBody(command));
-  }
-
-  private async answerBody(command: DriveCommand): Promise<object> {
+  protected override async answerBody(command: DriveCommand): Promise<object> {
     switch (command.command) {
       case 'hello':
         return this.hello();
@@ -125,7 +114,7 @@ export class NodeResponder {
     return this.memories.get(node)!.memory;
   }
 
-  private async callNode(command: NodeCommand, node: LocalNode | undefined): Promise<object> {
+  private async callNode(command: NodeRequest, node: LocalNode | undefined): Promise<object> {
     if (node === undefined) throw new Error(`${command.command} was sent before init`);
     switch (command.command) {
       case 'propose':
@@ -142,26 +131,9 @@ export class NodeResponder {
   }
 
   private hello(): object {
-    const {
-      createNode: _,
-      capabilities,
-      disks: __,
-      implementation = { name: this.name },
-      ...otherExports
-    } = this.module;
+    const { capabilities, implementation = { name: this.name } } = this.module;
     const declaredFields = Object.fromEntries(
-      Object.entries(otherExports).filter(([field]) =>
-        [
-          'ballots',
-          'values',
-          'profiles',
-          'complete',
-          'noop',
-          'quorums',
-          'fastQuorums',
-          'links',
-        ].includes(field),
-      ),
+      Object.entries(this.module).filter(([name]) => HELLO_FIELDS.some((field) => field === name)),
     );
     return {
       version: 1,
@@ -177,16 +149,9 @@ const toAnswerBody = (effects: Effects): object =>
   effects === undefined ? { out: [] } : 'skip' in effects ? effects : { out: [], ...effects };
 
 /** A connection to an in-process module that hosts all nodes of a cluster. It has no timeouts. */
-export class LocalClusterConnection extends InProcessConnection {
-  private readonly responder: NodeResponder;
-
+export class LocalClusterConnection extends InProcessConnection<NodeResponder> {
   constructor(module: NodeModule, name: string, record?: TranscriptRecorder) {
-    super(name, record, 'node');
-    this.responder = new NodeResponder(module, name);
-  }
-
-  protected override answer(command: DriveCommand): Promise<unknown> {
-    return this.responder.answer(command);
+    super(new NodeResponder(module, name), record, 'node');
   }
 
   /** Passes an input to a running node without building a command. */

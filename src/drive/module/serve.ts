@@ -6,6 +6,7 @@ import { realpathSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { DriveCommand } from '../../trace/wire/wire.js';
+import type { Responder } from './in-process.js';
 import type { AcceptorModule } from './module.js';
 import { ModuleResponder } from './module.js';
 import type { NodeModule } from './node.js';
@@ -24,9 +25,7 @@ export const serve = (module: AcceptorModule, name: string): Promise<void> =>
 export const serveNodes = (module: NodeModule, name: string): Promise<void> =>
   serveStdin(new NodeResponder(module, name));
 
-async function serveStdin(
-  responder: Pick<ModuleResponder | NodeResponder, 'answer'>,
-): Promise<void> {
+async function serveStdin(responder: Responder): Promise<void> {
   for await (const line of createInterface({ input: process.stdin })) {
     const command = JSON.parse(line) as DriveCommand;
     process.stdout.write(`${JSON.stringify(await responder.answer(command))}\n`);

@@ -5,11 +5,12 @@ import type { ClusterModule, ClusterReport, DriveClusterOptions } from '../drive
 import { driveClusterModule } from '../drive.js';
 import type { Trace } from '../../index.js';
 import { checkAll, readTraces } from '../../index.js';
-import type { DriveCommand } from '../../trace/wire/wire.js';
+import type { DriveAnswer } from '../../trace/wire/wire.js';
 import { openHosts } from '../cluster/hosts.js';
 import { createNameOnlyDisks } from '../adapter/temp-folder.js';
 import { LocalClusterConnection } from '../module/node.js';
 import { runClusterSuite } from './search.js';
+import type { CommandBody } from '../adapter/connection.js';
 
 const SMALL_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 6, actions: 150, shrinkRuns: 40 };
 /** The search ends at the first failure, so a buggy node uses only a part of these runs. */
@@ -66,10 +67,10 @@ describe('register clusters', () => {
         return undefined;
       }
 
-      protected override answer(command: DriveCommand): Promise<unknown> {
+      override call(command: CommandBody): Promise<DriveAnswer> {
         return command.command === 'propose' && !supportedTypes.includes(command.does)
-          ? Promise.resolve({ id: command.id, unsupported: true })
-          : super.answer(command);
+          ? Promise.resolve({ id: ++this.id, unsupported: true })
+          : super.call(command);
       }
     }
     const hosts = await openHosts(
