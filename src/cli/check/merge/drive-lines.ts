@@ -6,7 +6,7 @@ import { NO_COVERAGE } from '../../../drive/drive.js';
 import type { SourcePosition } from '../../../trace/parse/errors.js';
 import { traceError } from '../../../trace/parse/errors.js';
 import type { JsonObject } from '../../../trace/parse/parse.js';
-import { isBoolean, isCount, isList, isShard, isVerdict, requireField } from './fields.js';
+import { isBoolean, isCount, isList, isShard, isVerdict, fieldReader } from './fields.js';
 
 export interface ShardResult {
   readonly file: string;
@@ -72,8 +72,9 @@ export function parseDriveLine(
         hint: 'run each job with "paxcheck drive --role cluster --json --shard i/n"',
       },
     );
+  const field = fieldReader(data, sourcePosition);
   for (const [name, [test, expected]] of Object.entries(FIELDS))
-    requireField(data, name, sourcePosition, (value): value is unknown => test(value), expected);
+    field(name, (value): value is unknown => test(value), expected);
   const report = data as unknown as ShardResult['report'];
   return { file, shard: parseShard(report.shard.name)!, report };
 }

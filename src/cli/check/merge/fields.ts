@@ -20,18 +20,15 @@ export const isList = (value: unknown): value is unknown[] => Array.isArray(valu
 export const isCount = (value: unknown): value is number =>
   typeof value === 'number' && Number.isSafeInteger(value) && value >= 0;
 
-export function requireField<T>(
-  data: JsonObject,
-  name: string,
-  sourcePosition: SourcePosition,
-  isValid: (value: unknown) => value is T,
-  expected: string,
-): T {
-  const value = data[name];
-  if (isValid(value)) return value;
-  throw traceError(
-    value === undefined ? 'MISSING_FIELD' : 'BAD_VALUE',
-    { ...sourcePosition, field: name },
-    { expected, got: showJson(value), hint: INVALID_LINE_HINT },
-  );
-}
+/** Returns a function that reads one field of `data`, and throws TraceError if it is invalid. */
+export const fieldReader =
+  (data: JsonObject, sourcePosition: SourcePosition) =>
+  <T>(name: string, isValid: (value: unknown) => value is T, expected: string): T => {
+    const value = data[name];
+    if (isValid(value)) return value;
+    throw traceError(
+      value === undefined ? 'MISSING_FIELD' : 'BAD_VALUE',
+      { ...sourcePosition, field: name },
+      { expected, got: showJson(value), hint: INVALID_LINE_HINT },
+    );
+  };

@@ -21,7 +21,7 @@ import {
   isList,
   isShard,
   isVerdict,
-  requireField,
+  fieldReader,
 } from './fields.js';
 
 /** Returns the verdict's `evidence` field, which is absent in the output of older versions. */
@@ -175,37 +175,24 @@ function parseOutputLine(line: Line, file: string): OutputLine {
 }
 
 function parseVerdict(data: JsonObject, sourcePosition: SourcePosition): VerdictLine {
+  const field = fieldReader(data, sourcePosition);
   return {
     kind: 'verdict',
-    sha256: requireString(data, 'sha256', sourcePosition, SHA256_PATTERN, '64 hexadecimal digits'),
-    checker: requireString(data, 'checker', sourcePosition),
-    verdict: requireField(data, 'verdict', sourcePosition, isVerdict, VERDICT_NAMES.join(', ')),
+    sha256: field('sha256', isSha256, '64 hexadecimal digits'),
+    checker: field('checker', isText, 'a string'),
+    verdict: field('verdict', isVerdict, VERDICT_NAMES.join(', ')),
     isUntested:
-      !requireField(data, 'tested', sourcePosition, isBoolean, 'true or false') &&
-      data.first === undefined &&
-      !hasGaps(data),
+      !field('tested', isBoolean, 'true or false') && data.first === undefined && !hasGaps(data),
     hasViolation: data.first !== undefined,
     isPerKeyTrace: isPerKeyTrace(data),
     isRun: data.parts !== undefined,
     filesWithWarnings: new Set(
-      requireField(data, 'warnings', sourcePosition, isList, 'a list').map(
+      field('warnings', isList, 'a list').map(
         (warning) => (warning as { file?: unknown } | null)?.file,
       ),
     ).size,
   };
 }
-
-const pickVerdictCounts = ({
-  conforms,
-  deviates,
-  unsafe,
-  inconclusive,
-}: Record<Verdict, number>): Record<Verdict, number> => ({
-  conforms,
-  deviates,
-  unsafe,
-  inconclusive,
-});
 
 const parseError = ({ file, line, field, error }: JsonObject): ErrorLine => ({
   kind: 'error',
@@ -220,51 +207,30 @@ const parseError = ({ file, line, field, error }: JsonObject): ErrorLine => ({
 });
 
 function parseSummary(data: JsonObject, sourcePosition: SourcePosition): SummaryLine {
+  const field = fieldReader(data, sourcePosition);
   return {
     kind: 'summary',
-    checker: requireString(data, 'checker', sourcePosition),
+    checker: field('checker', isText, 'a string'),
     shard:
       data.shard === undefined
         ? null
-        : parseShard(
-            requireField(data, 'shard', sourcePosition, isShard, 'i/n, with i from 1 to n'),
-          ),
-    strict: requireField(data, 'strict', sourcePosition, isBoolean, 'true or false'),
+        : parseShard(field('shard', isShard, 'i/n, with i from 1 to n')),
+    strict: field('strict', isBoolean, 'true or false'),
     declaredCounts: {
-      ...pickVerdictCounts(
-        requireField(data, 'verdicts', sourcePosition, isVerdicts, 'a count for each verdict'),
-      ),
-      lines: requireField(data, 'lines', sourcePosition, isCount, 'a number of lines'),
-      notUnderstood: requireField(
-        data,
-        'notUnderstood',
-        sourcePosition,
-        isCount,
-        'a number of files',
-      ),
+      ...field('verdicts', isVerdicts, 'a count for each verdict'),
+      lines: field('lines', isCount, 'a number of lines'),
+      notUnderstood: field('notUnderstood', isCount, 'a number of files'),
       internalErrors:
         data.internalErrors === undefined
           ? 0
-          : requireField(data, 'internalErrors', sourcePosition, isCount, 'a number of errors'),
+          : field('internalErrors', isCount, 'a number of errors'),
     },
-    totalTraces: requireField(data, 'of', sourcePosition, isCount, 'a number of traces'),
-    contents: requireString(
-      data,
-      'contents',
-      sourcePosition,
-      SHA256_PATTERN,
-      '64 hexadecimal digits',
-    ),
+    totalTraces: field('of', isCount, 'a number of traces'),
+    contents: field('contents', isSha256, '64 hexadecimal digits'),
     inputs:
       data.inputs === undefined
         ? {}
-        : requireField(
-            data,
-            'inputs',
-            sourcePosition,
-            isInputs,
-            'lists of files read, files skipped and notes',
-          ),
+        : field('inputs', isInputs, 'lists of files read, files skipped and notes'),
   };
 }
 
@@ -281,23 +247,10 @@ function isInputs(value: unknown): value is InputSummary {
   );
 }
 
-const SHA256_PATTERN = /^[0-9a-f]{64}$/;
+const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
+const isSha256 = (value: unknown): value is string => isText(value) && /^[0-9a-f]{64}$/.test(value);
 
 const isVerdicts = (value: unknown): value is Record<Verdict, number> =>
   typeof value === 'object' &&
   value !== null &&
   VERDICT_NAMES.every((verdict) => isCount((value as Record<string, unknown>)[verdict]));
-const requireString = (
-  data: JsonObject,
-  name: string,
-  sourcePosition: SourcePosition,
-  pattern = /^[^]+$/,
-  expected = 'a string',
-): string =>
-  requireField(
-    data,
-    name,
-    sourcePosition,
-    (value): value is string => typeof value === 'string' && pattern.test(value),
-    expected,
-  );
