@@ -47,6 +47,7 @@ const INVALID_CALLS: readonly [call: () => unknown, message: string][] = [
     'check: options.maxStep: expected a known option name, got 9 (did you mean "maxSteps"?)',
   ],
   [() => checkAll({} as never), 'checkAll: traces: expected an array, got an object'],
+  [() => checkAll(new Array<never>(1)), 'checkAll: traces[0]: expected a trace, got nothing'],
   [
     () => checkJson(undefined as never),
     'checkJson: result: expected the result of a check, got nothing (use the value returned by check, checkAll or checker.result())',

@@ -57,20 +57,23 @@ function describeValue(actualValue: unknown): string {
           : ` with ${showChoice(Object.keys(actualValue)).replace(/ or (?=[^ ]+$)/, ' and ')}`);
 }
 
+/** The problem that a value as a whole is not what was `expected`. */
+const mismatch = (expected: string, actualValue: unknown, hint?: string): ArgumentProblem => ({
+  path: '',
+  expected,
+  got: describeValue(actualValue),
+  hint,
+});
+
 const missingAwaitHint = (actualValue: unknown): string | undefined =>
   actualValue instanceof Promise ? 'await it first' : undefined;
 
 export const createValidator =
-  (expected: string, isValid: (actualValue: unknown) => boolean): Validator =>
+  (expected: string, isValid: (actualValue: unknown) => boolean, hint?: string): Validator =>
   (actualValue) =>
     isValid(actualValue)
       ? null
-      : {
-          path: '',
-          expected,
-          got: describeValue(actualValue),
-          hint: missingAwaitHint(actualValue),
-        };
+      : mismatch(expected, actualValue, missingAwaitHint(actualValue) ?? hint);
 
 export const stringValidator = createValidator(
   'a string',
@@ -84,6 +87,7 @@ export const functionValidator = createValidator(
   'a function',
   (actualValue) => typeof actualValue === 'function',
 );
+export const objectValidator = createValidator('an object', isObject);
 export const acceptAnyValue: Validator = () => null;
 
 export const integerInRange = (min: number, max = Infinity): Validator =>
@@ -106,34 +110,22 @@ export const oneOf =
   (actualValue) =>
     names.includes(actualValue as string)
       ? null
-      : {
-          path: '',
-          expected: showChoice(names),
-          got: describeValue(actualValue),
-          hint: didYouMean(actualValue, names, '') || undefined,
-        };
+      : mismatch(showChoice(names), actualValue, didYouMean(actualValue, names, '') || undefined);
 
 const prefixPath = (pathSegment: string, problem: ArgumentProblem | null): ArgumentProblem | null =>
   problem && { ...problem, path: `${pathSegment}${problem.path}` };
 
-/** Returns the first non-null problem. */
-function firstProblem(problems: Iterable<ArgumentProblem | null>): ArgumentProblem | null {
-  for (const problem of problems) if (problem !== null) return problem;
-  return null;
-}
+const firstProblem = (problems: readonly (ArgumentProblem | null)[]): ArgumentProblem | null =>
+  problems.find((problem) => problem !== null) ?? null;
 
 export const listOf =
   (item: Validator, min = 0): Validator =>
   (actualValue) => {
+    const expected = min === 0 ? 'an array' : `an array of length ${min} or more`;
     if (!Array.isArray(actualValue) || actualValue.length < min)
-      return {
-        path: '',
-        expected: min === 0 ? 'an array' : `an array of length ${min} or more`,
-        got: describeValue(actualValue),
-        hint: missingAwaitHint(actualValue),
-      };
+      return mismatch(expected, actualValue, missingAwaitHint(actualValue));
     return firstProblem(
-      (actualValue as unknown[]).map((element, index) => prefixPath(`[${index}]`, item(element))),
+      Array.from(actualValue, (element, index) => prefixPath(`[${index}]`, item(element))),
     );
   };
 
@@ -144,29 +136,16 @@ type FieldValidators = Readonly<Record<string, Validator>>;
  * names the whole object rather than the field. `description` names the expected object, and `hint`
  * says how to obtain one.
  */
-export const describedObject =
-  (description: string, fields: FieldValidators, hint?: string): Validator =>
-  (actualValue) => {
-    if (!isObject(actualValue))
-      return {
-        path: '',
-        expected: description,
-        got: describeValue(actualValue),
-        hint: missingAwaitHint(actualValue) ?? hint,
-      };
-    return (
-      firstProblem(
-        Object.entries(fields).map(([name, field]) =>
-          prefixPath(`.${name}`, field(actualValue[name])),
-        ),
-      ) && {
-        path: '',
-        expected: description,
-        got: describeValue(actualValue),
-        hint: missingAwaitHint(actualValue) ?? hint,
-      }
-    );
-  };
+export const describedObject = (
+  description: string,
+  fields: FieldValidators,
+  hint?: string,
+): Validator =>
+  createValidator(
+    description,
+    (actualValue) => objectWithFields(fields)(actualValue) === null,
+    hint,
+  );
 
 /** Validates an object that has at least these fields, and reports the first invalid field. */
 export const objectWithFields =
@@ -178,12 +157,7 @@ export const objectWithFields =
             prefixPath(`.${name}`, field(actualValue[name])),
           ),
         )
-      : {
-          path: '',
-          expected: 'an object',
-          got: describeValue(actualValue),
-          hint: missingAwaitHint(actualValue),
-        };
+      : objectValidator(actualValue);
 
 export const optional =
   (validator: Validator): Validator =>
@@ -194,8 +168,7 @@ export const optional =
 export const strictOptions =
   (fields: FieldValidators): Validator =>
   (actualValue) => {
-    if (!isObject(actualValue))
-      return { path: '', expected: 'an options object', got: describeValue(actualValue) };
+    if (!isObject(actualValue)) return mismatch('an options object', actualValue);
     const names = Object.keys(fields);
     const unknownName = Object.keys(actualValue).find((name) => !names.includes(name));
     if (unknownName !== undefined)
