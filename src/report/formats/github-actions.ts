@@ -61,9 +61,7 @@ export function selectAnnotations(
   annotations: readonly Annotation[],
   closingLines: readonly string[] = [],
 ): string[] {
-  const annotationsBySeverity = annotations
-    .map((item, index) => ({ ...item, index }))
-    .sort((a, b) => a.level - b.level || a.index - b.index);
+  const annotationsBySeverity = [...annotations].sort((a, b) => a.level - b.level);
   const omittedCount = annotationsBySeverity.length - MAX_ANNOTATIONS;
   const notice = [
     ...(omittedCount > 0 ? [`The job summary lists ${omittedCount} more.`] : []),

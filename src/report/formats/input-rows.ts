@@ -1,4 +1,5 @@
 /** Builds the report rows that list the files that a `check` run read or skipped. */
+import { groupBy } from '../../../model/util/lists.js';
 import { plural } from '../../base/base.js';
 import type { InputSummary, ReadFile, SkippedFile } from './inputs.js';
 import type { EvidenceNote } from '../check/evidence.js';
@@ -23,17 +24,13 @@ function describeReadMode(file: ReadFile): string {
  * as traces or through a map).
  */
 export function readRows({ read }: InputSummary): EvidenceRow[] {
-  const groups = new Map<string, string[]>();
-  for (const readFile of read) {
-    const readMode = describeReadMode(readFile);
-    const continuationSuffix =
-      readFile.continues === undefined ? '' : ` (continues ${readFile.continues})`;
-    if (!groups.has(readMode)) groups.set(readMode, []);
-    groups.get(readMode)!.push(`${readFile.file}${continuationSuffix}`);
-  }
+  const nameOf = ({ file, continues }: ReadFile): string =>
+    continues === undefined ? file : `${file} (continues ${continues})`;
   return labelNotes(
     'read',
-    [...groups].map(([readMode, files]) => ({ text: `${readMode}, ${formatFileList(files)}` })),
+    [...groupBy(read, describeReadMode)].map(([readMode, files]) => ({
+      text: `${readMode}, ${formatFileList(files.map(nameOf))}`,
+    })),
   );
 }
 

@@ -184,6 +184,9 @@ export function githubFormat(isStrict = false): SubjectGithubFormat {
   };
 }
 
+const preformatted = (lines: readonly string[]): Html =>
+  html`<pre class="scroll" tabindex="0">${lines.map((line) => html`${line}\n`)}</pre>`;
+
 export function htmlFormat(version: string): SubjectFormat {
   const renderPage = (
     { name, role }: SubjectReport | SubjectFailure,
@@ -211,10 +214,7 @@ export function htmlFormat(version: string): SubjectFormat {
         report.summary,
         html`${report.findings.map((finding, index) => findingSection(finding, `f${index + 1}`))}
 ${report.illustration?.section ?? EMPTY_HTML}${rulesTable(report)}
-<section aria-labelledby="whole"><h2 id="whole">Full report, with bounds and assumptions</h2><pre class="scroll" tabindex="0">${report.textLines.map(
-          (line) => html`${line}
-`,
-        )}</pre></section>`,
+<section aria-labelledby="whole"><h2 id="whole">Full report, with bounds and assumptions</h2>${preformatted(report.textLines)}</section>`,
         report.illustration?.style,
       ),
     failure: (failure) =>
@@ -223,10 +223,7 @@ ${report.illustration?.section ?? EMPTY_HTML}${rulesTable(report)}
         undefined,
         failure.message,
         html`<section aria-labelledby="e"><h2 id="e"><span class="not-understood">The test could not run</span> [${failure.code}]\
-</h2><pre class="scroll" tabindex="0">${failure.lines.map(
-          (line) => html`${line}
-`,
-        )}</pre></section>`,
+</h2>${preformatted(failure.lines)}</section>`,
       ),
   };
 }
@@ -266,10 +263,7 @@ function findingSection(
       ? html`${name}: ${title}`
       : html`${title.slice(0, nameIndex)}${name}${title.slice(nameIndex + id.length)}`;
   return html`<section aria-labelledby="${anchor}"><h2 id="${anchor}">${heading}</h2>
-<pre class="scroll" tabindex="0">${lines.map(
-    (line) => html`${line}
-`,
-  )}</pre>
+${preformatted(lines)}
 <dl>${labelledDetails.map(([term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}${
     issue === undefined ? EMPTY_HTML : html`<dt>Known failure</dt><dd>${issue}</dd>`
   }</dl>
