@@ -14,7 +14,6 @@ export {
 } from './library/drive.js';
 export type {
   AcceptorOptions,
-  AnyReport,
   LeaderModule,
   LearnerModule,
   NodeOptions,
@@ -25,6 +24,7 @@ export type {
   AcceptorModule,
   AcceptorReport,
   Announced,
+  AnyReport,
   ClusterModule as NodeModule,
   ClusterReport,
   Effects,

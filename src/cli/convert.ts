@@ -23,17 +23,9 @@ import { toPrintable } from '../trace/parse/show.js';
 import type { Trace } from '../trace/trace.js';
 import { isFastPaxos } from '../trace/wire/profiles.js';
 import { numberedLines, traceLines } from '../trace/write.js';
-import { detectFormat, isFile, leadingText } from './check/detect-format.js';
+import { detectFormat, leadingText } from './check/detect-format.js';
 import type { InputOptions } from './check/runs/input-options.js';
-import {
-  INPUT_PATHS_DESCRIPTION,
-  INPUTS_NOTE,
-  historyLayoutOption,
-  idOption,
-  initialValueOption,
-  lineOption,
-  mapOption,
-} from './check/runs/input-options.js';
+import { INPUT_PATHS_DESCRIPTION, INPUTS_NOTE, INPUT_OPTIONS } from './check/runs/input-options.js';
 import { loadAllRuns } from './check/runs/load-runs.js';
 import { Run, withoutImpactSearch } from './check/runs/run.js';
 import { LineRelocator } from './check/rotated.js';
@@ -47,6 +39,7 @@ import { printChunks } from './terminal/print.js';
 import { inChunks, savePieces } from './terminal/save-text.js';
 import { assertNotAnInput } from './terminal/target-file.js';
 import { UsageError } from './terminal/usage-error.js';
+import { isFile } from './terminal/paths.js';
 
 const HELP: HelpPage = {
   commonOptions: ['--to', '--output', '--slot', '--map', '--id'],
@@ -119,11 +112,11 @@ export const convertCommand = () =>
         'Convert only this slot of a Multi-Paxos trace; required for itf and tla',
         integerParser(0, Number.MAX_SAFE_INTEGER),
       )
-      .addOption(mapOption())
-      .addOption(initialValueOption())
-      .addOption(historyLayoutOption())
-      .addOption(idOption())
-      .addOption(lineOption())
+      .addOption(INPUT_OPTIONS.map)
+      .addOption(INPUT_OPTIONS.initialValue)
+      .addOption(INPUT_OPTIONS.historyLayout)
+      .addOption(INPUT_OPTIONS.id)
+      .addOption(INPUT_OPTIONS.line)
       .option('--spec <file>', 'With --to tla, also write a TLA+ module and its .cfg file')
       .option('--acceptors <names>', 'Name the acceptors of an imported run, such as a1,a2,a3')
       .option('--quorums <rule>', 'Set the quorums of an imported run'),

@@ -19,7 +19,7 @@ import { writeTrace } from '../trace/write.js';
 import { plural } from '../base/base.js';
 import type { HelpPage } from './terminal/help.js';
 import { withHelp } from './terminal/help.js';
-import { UsageError } from './terminal/usage-error.js';
+import { outFolderGuard } from './terminal/save-text.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -97,14 +97,7 @@ export const tracesCommand = () =>
     HELP,
   ).action(({ out, json }) => {
     const files = corpusFiles(corpusEntries());
-    try {
-      writeCorpus(out, files);
-    } catch (error) {
-      throw new UsageError(
-        `Cannot write to ${out}: ${error instanceof Error ? error.message : String(error)}`,
-        'Pass a writable folder to --out.',
-      );
-    }
+    outFolderGuard(out)(() => writeCorpus(out, files));
     console.log(
       json
         ? JSON.stringify({

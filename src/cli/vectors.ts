@@ -11,7 +11,7 @@ import type { HelpPage } from './terminal/help.js';
 import { withHelp } from './terminal/help.js';
 import { createProgressLine } from './terminal/progress.js';
 import { packagePath } from './terminal/shipped.js';
-import { UsageError } from './terminal/usage-error.js';
+import { outFolderGuard } from './terminal/save-text.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -48,17 +48,11 @@ export const companionTexts = (): Map<string, string> =>
     ...[...fixtureTexts()].map(([path, text]) => [`fixtures/${path}`, text] as const),
   ]);
 
-function writeInto(folder: string, path: string, text: string): void {
-  try {
+const writeInto = (folder: string, path: string, text: string): void =>
+  outFolderGuard(folder)(() => {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
-  } catch (error) {
-    throw new UsageError(
-      `Cannot write to ${folder}: ${error instanceof Error ? error.message : String(error)}`,
-      'Pass a writable folder to --out.',
-    );
-  }
-}
+  });
 
 function writeVectorFile(folder: string, id: string): FileSummary {
   const vectorFile = generateVectorFile(id);

@@ -3,16 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { Command } from '@commander-js/extra-typings';
 import { count } from '../base/base.js';
 import { MAX_PAGE_EVENTS } from '../web/playback/profiles.js';
-import {
-  INPUT_PATHS_DESCRIPTION,
-  INPUTS_NOTE,
-  historyLayoutOption,
-  idOption,
-  initialValueOption,
-  lineOption,
-  mapOption,
-  strictOption,
-} from './check/runs/input-options.js';
+import { INPUT_PATHS_DESCRIPTION, INPUTS_NOTE, INPUT_OPTIONS } from './check/runs/input-options.js';
 import { loadAllRuns } from './check/runs/load-runs.js';
 import { MAX_PAGE_BYTES, toPageTraces } from './check/runs/page-traces.js';
 import { findBuiltPage, loadPageHtml, serveUntilInterrupted } from './terminal/browser.js';
@@ -51,12 +42,12 @@ export const webCommand = () =>
         'Listen on this port (default: any free port)',
         integerParser(1, 65_535),
       )
-      .addOption(mapOption())
-      .addOption(strictOption())
-      .addOption(initialValueOption())
-      .addOption(historyLayoutOption())
-      .addOption(idOption())
-      .addOption(lineOption()),
+      .addOption(INPUT_OPTIONS.map)
+      .addOption(INPUT_OPTIONS.strict)
+      .addOption(INPUT_OPTIONS.initialValue)
+      .addOption(INPUT_OPTIONS.historyLayout)
+      .addOption(INPUT_OPTIONS.id)
+      .addOption(INPUT_OPTIONS.line),
     helpPage(),
   ).action(async (files, { port = 0, open, ...inputOptions }) => {
     const traces = files.length === 0 ? [] : toPageTraces(await loadAllRuns(files, inputOptions));

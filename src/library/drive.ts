@@ -14,23 +14,20 @@ import type {
   DriveClusterOptions,
   DriveOptions,
   Learned,
-  LearnReport,
   NodeModule,
   RoleDriveOptions,
   RoleReport,
+  AnyReport,
 } from '../drive/drive.js';
 import {
   CLUSTER_DEFAULTS,
-  describeClusterReport,
-  describeLearned,
-  describeReport,
-  describeRoleReport,
   driveClusterModule,
   driveModule,
   driveRoleModule,
   learnModule,
   loadNodeModule,
   SUITE_DEFAULTS,
+  describeAnyReport,
 } from '../drive/drive.js';
 import type { Validator } from './arguments.js';
 import {
@@ -45,6 +42,8 @@ import {
   integerInRange,
   limitValidator,
   objectWithFields,
+  objectValidator,
+  optional,
 } from './arguments.js';
 
 /** The exports of a module whose leader is tested. */
@@ -80,7 +79,7 @@ const validatorsFromDefaults = (defaults: object): Record<string, Validator> =>
       typeof value === 'number'
         ? integerInRange(0)
         : typeof value === 'object'
-          ? createValidator('an object', isObject)
+          ? objectValidator
           : createValidator(
               `a ${typeof value}`,
               (actualValue) => typeof actualValue === typeof value,
@@ -126,8 +125,7 @@ const nodeOptions = strictOptions({
 const moduleValidator = (factoryName: string): Validator =>
   objectWithFields({
     [factoryName]: functionValidator,
-    capabilities: (actualValue) =>
-      actualValue === undefined ? null : createValidator('an object', isObject)(actualValue),
+    capabilities: optional(objectValidator),
   });
 
 /** Validates the arguments and separates the name from the other options. */
@@ -327,8 +325,6 @@ export async function driveCluster(
   return driveClusterModule(loadedModule, reportedName, driveOptions, file);
 }
 
-export type AnyReport = AcceptorReport | LearnReport | RoleReport | ClusterReport;
-
 /**
  * Formats a report from any of the drive functions as lines of text. The report object itself is
  * what `--json` prints. `verbose` adds the rule table and statistics.
@@ -355,9 +351,5 @@ export function describeDrive(
     report: [report, reportValidator],
     options: [options, strictOptions({ paint: functionValidator, verbose: booleanValidator })],
   });
-  if (report.format === 'paxcheck-learn') return describeLearned(report, omitUndefined(options));
-  if (report.role === 'acceptor') return describeReport(report, omitUndefined(options));
-  return report.role === 'cluster'
-    ? describeClusterReport(report, omitUndefined(options))
-    : describeRoleReport(report, omitUndefined(options));
+  return describeAnyReport(report, omitUndefined(options));
 }

@@ -19,7 +19,7 @@ import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
 import { LIMITS_HELP, parseLimitOption } from './runs/limit-option.js';
-import { historyLayoutOption, initialValueOption } from './runs/input-options.js';
+import { INPUT_OPTIONS } from './runs/input-options.js';
 import { OrderFile } from './order-file.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { parseShardOption } from './shard.js';
@@ -72,7 +72,7 @@ const defineCheckCommand = () =>
         'violation and its consequence for safety.',
     )
     .argument('<paths...>', 'Traces, log files, folders, or - for standard input')
-    .option('--map <map>', 'Read log files with this map file or built-in map (default: detect)')
+    .addOption(INPUT_OPTIONS.map)
     .option('--strict', 'Assume every non-client event was logged, and fail on any violation')
     .option(
       '--linearize <file>',
@@ -86,8 +86,8 @@ const defineCheckCommand = () =>
         .choices(OUTPUT_FORMATS)
         .default('text' as const),
     )
-    .addOption(initialValueOption())
-    .addOption(historyLayoutOption())
+    .addOption(INPUT_OPTIONS.initialValue)
+    .addOption(INPUT_OPTIONS.historyLayout)
     .option('--follow', 'Keep reading as the files grow, and report each violation at once')
     .option('--shard <i/n>', 'Split the traces into n shards by content, and check only shard i')
     .option(

@@ -2,7 +2,6 @@
  * Detects a file's format from its content: a trace, a client history, or an application log for
  * which paxcheck has a built-in map (rules that translate log lines into trace events).
  */
-import { statSync } from 'node:fs';
 import { isJepsenHistory } from '../../map/history/steps.js';
 import type { LogMap } from '../../map/map-file.js';
 import { peekInput } from '../../trace/log-lines/peek.js';
@@ -13,6 +12,7 @@ import { firstTimestamp } from '../../trace/files/timestamps.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { EVENT_FIELDS } from '../../trace/wire/fields.js';
 import { TRACE_FORMAT } from '../../trace/wire/validate.js';
+import { isFile } from '../terminal/paths.js';
 
 /** The number of bytes at the start of a file that are searched for the steps of a client history. */
 const DETECTION_BYTES = 2 ** 20;
@@ -26,9 +26,6 @@ export type InputFileFormat =
   | { readonly as: 'trace' | 'history' | 'unknown' }
   | { readonly as: 'mapped'; readonly map: LogMap }
   | { readonly as: 'unreadable'; readonly reason: string };
-
-export const isFile = (path: string): boolean =>
-  statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
 /**
  * Detects the format of a regular file. With `tracesOnly`, it does not test whether the file is a

@@ -20,11 +20,11 @@ import {
   bestMapAmong,
   detectFormat,
   hasTraceEvents,
-  isFile,
   isTextWithoutTraceEvents,
   timestampOf,
 } from './detect-format.js';
 import type { CheckSource } from './sources.js';
+import { isFile } from '../terminal/paths.js';
 
 /**
  * Returns the inputs at these paths. `map` is the `--map` option: a map file, a built-in map's name,

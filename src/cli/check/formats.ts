@@ -31,23 +31,9 @@ export interface ReportSettings extends HistoryOptions {
   readonly isLive?: boolean;
 }
 
-export function reporterFor(
-  {
-    format,
-    strict,
-    quiet,
-    verbose,
-    colour,
-    width,
-    map,
-    isLive = false,
-    initialValue,
-    historyLayout,
-  }: ReportSettings,
-  print: Print,
-): CheckReporter {
-  const nextCommands = (result: CheckResult): NextCommand[] =>
-    nextCommandsFor(result, { map, strict, initialValue, historyLayout });
+export function reporterFor(settings: ReportSettings, print: Print): CheckReporter {
+  const { format, strict, quiet, verbose, colour, width, isLive = false } = settings;
+  const nextCommands = (result: CheckResult): NextCommand[] => nextCommandsFor(result, settings);
   switch (format) {
     case 'text':
       return textReporter(

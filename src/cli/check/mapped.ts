@@ -15,7 +15,6 @@ import type { LogFile } from '../../map/map.js';
 import type { StoredLogs } from '../../map/stored-logs.js';
 import { storeLogs } from '../../map/stored-logs.js';
 import { readTextFile } from '../../trace/files/encoding.js';
-import type { TraceSourceFile } from '../../trace/files/files.js';
 import { openLogFile } from '../../trace/files/files.js';
 import { groupRotatedLogs } from '../../trace/files/rotation.js';
 import type { TraceError } from '../../trace/parse/errors.js';
@@ -23,8 +22,9 @@ import { traceError } from '../../trace/parse/errors.js';
 import { didYouMean } from '../../trace/parse/spelling.js';
 import { toPrintable, showArgument, showText } from '../../trace/parse/show.js';
 import { UsageError } from '../terminal/usage-error.js';
-import { isFile, timestampOf } from './detect-format.js';
+import { timestampOf } from './detect-format.js';
 import type { CheckSource } from './sources.js';
+import { isFile } from '../terminal/paths.js';
 
 const MAX_MAP_BYTES = 2 ** 20;
 
@@ -75,7 +75,17 @@ export async function* mappedSources(
   paths: readonly string[],
   map: LogMap,
 ): AsyncGenerator<CheckSource> {
-  yield* applyMap(paths.flatMap(listFilesRecursively), map);
+  const files = paths.flatMap(listFilesRecursively);
+  const logs = await storeLogs(map, openLogFiles(files));
+  if (logs.events === 0) throw noEventsError(files, map, logs);
+  for (const { files: partFiles, open } of logs.parts)
+    yield {
+      file: describeFiles(partFiles),
+      input: open(),
+      reopen: open,
+      isPipe: true,
+      canAlwaysReopen: true,
+    };
 }
 
 export const listFilesRecursively = (path: string): string[] =>
@@ -110,19 +120,6 @@ export async function* openLogFiles(files: readonly string[]): AsyncGenerator<Lo
         }),
       };
   }
-}
-
-async function* applyMap(files: readonly string[], map: LogMap): AsyncGenerator<TraceSourceFile> {
-  const logs = await storeLogs(map, openLogFiles(files));
-  if (logs.events === 0) throw noEventsError(files, map, logs);
-  for (const { files: partFiles, open } of logs.parts)
-    yield {
-      file: describeFiles(partFiles),
-      input: open(),
-      reopen: open,
-      isPipe: true,
-      canAlwaysReopen: true,
-    };
 }
 
 const describeFiles = (files: readonly string[]): string =>

@@ -21,13 +21,15 @@ import type { OrderedEventConsumer } from '../../check/types/profile.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { eventLine, headerLine } from '../../trace/write.js';
 import { resolveOutputPaths } from '../terminal/target-file.js';
-import { UsageError } from '../terminal/usage-error.js';
+import type { FileGuard } from '../terminal/usage-error.js';
+import { UsageError, fileGuard } from '../terminal/usage-error.js';
 
 const CHUNK_BYTES = 1 << 20;
 /** The largest event count that a trace header may declare. */
 const MAX_EVENTS = 2 ** 31 - 1;
 
 export class OrderFile implements OrderedEventConsumer {
+  private readonly guard: FileGuard;
   private readonly target: string;
   private readonly isDeviceOrPipe: boolean;
   /**
@@ -46,17 +48,21 @@ export class OrderFile implements OrderedEventConsumer {
   private traceCount = 0;
 
   /** Throws UsageError if the file cannot be written. */
-  constructor(private readonly file: string) {
-    const { target, writePath } = this.withUsageErrors(() => resolveOutputPaths(file));
+  constructor(file: string) {
+    const describe = (code?: string): string =>
+      `The --linearize file ${file} cannot be written (${code}).`;
+    const hint = 'choose a file in an existing, writable folder';
+    this.guard = fileGuard(({ code }) => describe(code), hint);
+    const { target, writePath } = this.guard(() => resolveOutputPaths(file));
     this.target = target;
     this.isDeviceOrPipe = writePath === target;
     if (this.isDeviceOrPipe && statSync(target).isDirectory())
-      throw this.notWritableError('EISDIR');
+      throw new UsageError(describe('EISDIR'), hint);
     this.tempPath = this.isDeviceOrPipe
       ? join(tmpdir(), `paxcheck-${process.pid}-${randomBytes(4).toString('hex')}`)
       : writePath;
     // Open the file now, so that a bad path fails before a long check instead of after it.
-    this.descriptor = this.withUsageErrors(() =>
+    this.descriptor = this.guard(() =>
       openSync(this.tempPath, 'wx+', this.isDeviceOrPipe ? 0o600 : 0o666),
     );
     // Unlink the temporary file right away; the open descriptor is enough.
@@ -67,7 +73,7 @@ export class OrderFile implements OrderedEventConsumer {
     this.header = header;
     this.pendingText = '';
     this.eventCount = 0;
-    this.withUsageErrors(() => ftruncateSync(this.descriptor, this.traceStartOffset));
+    this.guard(() => ftruncateSync(this.descriptor, this.traceStartOffset));
     this.bytesWritten = this.traceStartOffset;
     this.write(this.headerText(MAX_EVENTS));
   }
@@ -101,7 +107,7 @@ export class OrderFile implements OrderedEventConsumer {
         'There is nothing to linearize, because no trace has "order": "per-node".',
         'remove --linearize; these traces are already totally ordered',
       );
-    this.withUsageErrors(() => {
+    this.guard(() => {
       if (this.isDeviceOrPipe) this.copyToTarget();
       this.close();
       if (!this.isDeviceOrPipe) renameSync(this.tempPath, this.target);
@@ -148,7 +154,7 @@ export class OrderFile implements OrderedEventConsumer {
   }
 
   private writeAt(bytes: Uint8Array, offset: number): void {
-    this.withUsageErrors(() => {
+    this.guard(() => {
       for (let writtenBytes = 0; writtenBytes < bytes.length;)
         writtenBytes += writeSync(
           this.descriptor,
@@ -158,21 +164,5 @@ export class OrderFile implements OrderedEventConsumer {
           offset + writtenBytes,
         );
     });
-  }
-
-  private withUsageErrors<T>(action: () => T): T {
-    try {
-      return action();
-    } catch (error) {
-      if (!(error instanceof Error && 'code' in error)) throw error;
-      throw this.notWritableError(String(error.code));
-    }
-  }
-
-  private notWritableError(code: string): UsageError {
-    return new UsageError(
-      `The --linearize file ${this.file} cannot be written (${code}).`,
-      'choose a file in an existing, writable folder',
-    );
   }
 }

@@ -2,6 +2,7 @@
  * Runs `paxcheck check` over many files: counts and reports each file's outcomes, and groups
  * per-node logs into runs.
  */
+import { groupBy } from '../../../model/util/lists.js';
 import { count as formatCount, plural } from '../../base/base.js';
 import { formatStrictError, listStrictErrors } from '../../report/check/problems.js';
 import type { TraceIdentity } from '../../report/check/check-report.js';
@@ -26,10 +27,11 @@ import type {
 import { checkFile, outcomeOfCheck, checkOptionsOf, trustOf } from './check-file.js';
 import { reporterFor } from './formats.js';
 import type { CheckSource } from './sources.js';
-import { maxUsableThreads, planThreads, findShareableFile } from './sources.js';
+import { planThreads, findShareableFile } from './sources.js';
 import { checkInThreads, checkSharedFile } from './threads.js';
 import { reportFailure, toInputError } from '../terminal/failure.js';
 import { checkHistory } from './histories.js';
+import { maxUsableThreads } from '../terminal/options.js';
 import type { OrderFile } from './order-file.js';
 import type { ProgressLine } from '../terminal/progress.js';
 import { InputLog } from './input-log.js';
@@ -418,11 +420,10 @@ export class CheckRun {
    * definition) with which they were read, and each group counts as one run.
    */
   private partsByRun(): [Trace, ...Trace[]][] {
-    const traces = [...this.nodeLogs.keys()];
-    const mapNameOf = ({ file }: Trace): string | undefined => this.mapNameBySource.get(file);
-    return [...new Set(traces.map(mapNameOf))].flatMap((mapName) =>
-      groupParts(traces.filter((trace) => mapNameOf(trace) === mapName)),
+    const logsByMap = groupBy([...this.nodeLogs.keys()], ({ file }) =>
+      this.mapNameBySource.get(file),
     );
+    return [...logsByMap.values()].flatMap((traces) => groupParts(traces));
   }
 
   private async checkRun(

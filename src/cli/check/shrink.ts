@@ -16,16 +16,7 @@ import { saveText } from '../terminal/save-text.js';
 import { assertNotAnInput } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
 import type { InputOptions } from './runs/input-options.js';
-import {
-  INPUT_PATHS_DESCRIPTION,
-  INPUTS_NOTE,
-  historyLayoutOption,
-  idOption,
-  initialValueOption,
-  lineOption,
-  mapOption,
-  strictOption,
-} from './runs/input-options.js';
+import { INPUT_PATHS_DESCRIPTION, INPUTS_NOTE, INPUT_OPTIONS } from './runs/input-options.js';
 import { describePaths, loadRuns } from './runs/load-runs.js';
 import { withoutImpactSearch } from './runs/run.js';
 import { shrinkHistory } from './runs/shrink-history.js';
@@ -51,12 +42,12 @@ export const shrinkCommand = () =>
       .description('Minimize a trace: keep only the events needed to reproduce its violation.')
       .argument('<files...>', INPUT_PATHS_DESCRIPTION)
       .option('-o, --output <file>', 'Write to this file (default: standard output)')
-      .addOption(mapOption())
-      .addOption(strictOption())
-      .addOption(initialValueOption())
-      .addOption(historyLayoutOption())
-      .addOption(idOption())
-      .addOption(lineOption()),
+      .addOption(INPUT_OPTIONS.map)
+      .addOption(INPUT_OPTIONS.strict)
+      .addOption(INPUT_OPTIONS.initialValue)
+      .addOption(INPUT_OPTIONS.historyLayout)
+      .addOption(INPUT_OPTIONS.id)
+      .addOption(INPUT_OPTIONS.line),
     HELP,
   ).action(async (files, { output, ...inputOptions }) => {
     if (output !== undefined) assertNotAnInput('--output', output, files);

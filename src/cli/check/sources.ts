@@ -1,6 +1,5 @@
 /** Defines the sources that a check reads, and decides how many threads to use for them. */
 import { statSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import type { InputSummary } from '../../report/formats/inputs.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
@@ -8,7 +7,7 @@ import { openTrace } from '../../trace/files/files.js';
 import { TraceHasher } from '../../trace/files/hashes.js';
 import type { InputFailure } from './check-file.js';
 import type { HistoryFile } from './histories.js';
-import { MAX_THREADS } from '../terminal/options.js';
+import { maxUsableThreads } from '../terminal/options.js';
 
 /**
  * Files that were read or skipped, to be listed in the report's input summary. This kind of source
@@ -37,8 +36,6 @@ const SHORT_FILE_BYTES = 2 ** 18;
  * threads, and a map yields one for each key, so peeking at all of them would keep every key in memory.
  */
 const MAX_PEEKED_PIPES = 100;
-
-export const maxUsableThreads = (): number => Math.min(availableParallelism(), MAX_THREADS);
 
 /**
  * Chooses a thread count from the estimated amount of work: one thread for a single file or little

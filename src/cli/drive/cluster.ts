@@ -15,7 +15,6 @@ import {
   MAX_NODES,
   NodeFailure,
   formatNodeAction,
-  describeClusterReport,
   describeSchedule,
   describeScheduleFailure,
   driveClusterCommand,
@@ -30,10 +29,9 @@ import { formatCommand } from '../../report/text/drive-layout.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { DriveOutput } from './formats.js';
-import { toSubjectReport } from './formats.js';
+import { toDriveOutput } from './formats.js';
 import { MAX_THREADS, parsePositive, integerParser } from '../terminal/options.js';
 import { saveText } from '../terminal/save-text.js';
-import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { checkShardUsage, parseShardArgument, withShardOrigin } from './shard.js';
 import { prepareSubjectModule } from './subject-module.js';
@@ -225,7 +223,7 @@ export function clusterOutput(
   textOptions: DriveTextOptions = {},
 ): DriveOutput {
   const { findings, bounds } = report;
-  const subject = toSubjectReport(report, {
+  return toDriveOutput(report, textOptions, {
     boundsText: `${plural(bounds.runs, 'run')} of ${plural(bounds.nodes, 'node')}`,
     findings: findings.map((finding): SubjectFinding => ({
       id: finding.rule,
@@ -237,14 +235,8 @@ export function clusterOutput(
         ['Actual', finding.got],
       ],
     })),
-    textLines: describeClusterReport(report, { ...textOptions, verbose: true }),
-  });
-  return {
-    report,
-    subject,
     trace: findings[0]?.trace,
-    text: () => describeClusterReport(report, { ...textOptions, paint: paintVerdict }),
-  };
+  });
 }
 
 async function driveNodeModule(

@@ -14,7 +14,7 @@ import {
 import type { SubjectReport } from '../../report/formats/subject-report.js';
 import { outcomeOfSubject } from '../../report/formats/subject-report.js';
 import { exitCodeOf } from '../../base/exit-code.js';
-import { adapterFile, subjectFailure, subjectReport } from './formats.js';
+import { acceptorOutput, adapterFile, subjectFailure } from './formats.js';
 import { readKnownFailures, applyKnownFailures } from './known-failures.js';
 
 const specialCharacters = 'a,b:c%"<&]]>\u0007\n';
@@ -45,7 +45,7 @@ const xmlAttributes = (xml: string, name: string): string[] =>
 
 describe('junit', () => {
   it('fails the verdict and each violated rule, passes satisfied rules and skips unexercised ones', () => {
-    const xml = junitFormat(false).report(subjectReport(seedReport));
+    const xml = junitFormat(false).report(acceptorOutput(seedReport).subject);
     const [suite] = xmlAttributes(xml, 'testsuite');
     expect(suite).toContain('name="paxcheck drive: the blog post\'s acceptor (acceptor)"');
     expect(suite).toMatch(/tests="(\d+)" failures="3" errors="0" skipped="\d+"/);
@@ -64,7 +64,7 @@ describe('junit', () => {
 
   it('passes a conforming acceptor, and reports an adapter failure as an error', () => {
     expect(
-      xmlAttributes(junitFormat(true).report(subjectReport(correctReport)), 'failure'),
+      xmlAttributes(junitFormat(true).report(acceptorOutput(correctReport).subject), 'failure'),
     ).toEqual([]);
     const [error] = xmlAttributes(junitFormat(true).failure(failure), 'error');
     expect(error).toContain('type="ADAPTER_EXITED"');
@@ -83,7 +83,7 @@ describe('sarif', () => {
   }[] => (JSON.parse(text) as { runs: [{ results: never }] }).runs[0].results;
 
   it('has a result for each finding, most severe first', () => {
-    const results = parseSarifResults(sarif.report(subjectReport(seedReport)));
+    const results = parseSarifResults(sarif.report(acceptorOutput(seedReport).subject));
     expect(results.map(({ ruleId, level }) => `${ruleId} ${level}`).slice(0, 2)).toEqual([
       'promise-reports-highest-vote error',
       'Agreement error',
@@ -91,13 +91,13 @@ describe('sarif', () => {
     expect(results[0]!.message.text).toContain(
       'the answer to input 3 violates promise-reports-highest-vote',
     );
-    expect(parseSarifResults(sarif.report(subjectReport(correctReport)))).toEqual([]);
+    expect(parseSarifResults(sarif.report(acceptorOutput(correctReport).subject))).toEqual([]);
     expect(parseSarifResults(sarif.failure(failure))[0]!.ruleId).toBe('ADAPTER_EXITED');
   });
 
   it("points every result at the adapter's file, because code scanning rejects results without a location", () => {
     const results = [
-      ...parseSarifResults(sarif.report(subjectReport(seedReport))),
+      ...parseSarifResults(sarif.report(acceptorOutput(seedReport).subject)),
       ...parseSarifResults(sarif.failure(failure)),
     ];
     expect(
@@ -117,7 +117,7 @@ describe('sarif', () => {
   it('reports an inconclusive verdict as a result instead of a pass', () => {
     expect(
       parseSarifResults(
-        sarif.report({ ...subjectReport(correctReport), verdict: 'inconclusive' }),
+        sarif.report({ ...acceptorOutput(correctReport).subject, verdict: 'inconclusive' }),
       ).map(({ ruleId }) => ruleId),
     ).toEqual(['inconclusive']);
   });
@@ -126,9 +126,10 @@ describe('sarif', () => {
 describe('github', () => {
   it('has a single-line annotation for each finding, and a job summary', () => {
     const format = githubFormat();
-    const lines = `${format.report(subjectReport(seedReport))}\n${format.failure(failure)}`.split(
-      '\n',
-    );
+    const lines =
+      `${format.report(acceptorOutput(seedReport).subject)}\n${format.failure(failure)}`.split(
+        '\n',
+      );
     expect(lines.map((line) => /^::(\w+) title=([\w-]+)/.exec(line)?.slice(1).join(' '))).toEqual(
       expect.arrayContaining([
         'error promise-reports-highest-vote',
@@ -145,7 +146,7 @@ describe('github', () => {
 describe('html', () => {
   it('shows each finding and escapes all text', () => {
     const page = htmlFormat('1').report(
-      subjectReport({ ...seedReport, implementation: { name: specialCharacters } }),
+      acceptorOutput({ ...seedReport, implementation: { name: specialCharacters } }).subject,
     );
     expect(page).not.toContain(specialCharacters.slice(5, 8));
     expect(page).toContain('<a href="#f1"><code>promise-reports-highest-vote</code></a>');
@@ -176,7 +177,7 @@ describe('known failures', () => {
       .map(({ id }) => id);
     expect(violatedRules).toEqual(['promise-reports-highest-vote', 'vote-monotone']);
     const fullMatch = applyKnownFailures(
-      subjectReport(seedReport),
+      acceptorOutput(seedReport).subject,
       readKnownFailures(writeListFile(knownFailuresJson(...violatedRules))),
     );
     expect(exitCodeFor(fullMatch)).toBe(0);
@@ -185,7 +186,7 @@ describe('known failures', () => {
     );
     expect(xmlAttributes(junitFormat(true).report(fullMatch), 'failure')).toEqual([]);
     const partialMatch = applyKnownFailures(
-      subjectReport(seedReport),
+      acceptorOutput(seedReport).subject,
       readKnownFailures(writeListFile(knownFailuresJson(...violatedRules.slice(1)))),
     );
     expect(exitCodeFor(partialMatch)).toBe(1);
@@ -193,7 +194,7 @@ describe('known failures', () => {
 
   it('are flagged as fixed when a listed rule is satisfied', () => {
     const report = applyKnownFailures(
-      subjectReport(correctReport),
+      acceptorOutput(correctReport).subject,
       readKnownFailures(writeListFile(knownFailuresJson('promise-kept'))),
     );
     expect(report.findings).toMatchObject([{ id: 'promise-kept', status: 'fixed' }]);

@@ -1,19 +1,18 @@
 /** Prints the reports of `paxcheck drive` and `paxcheck learn` in each output format. */
 import { plural } from '../../base/base.js';
-import { existsSync, statSync } from 'node:fs';
 import type {
   AcceptorReport,
-  CommonReport,
   DriverError,
-  RuleResult,
   SingleRoleReport,
+  AnyReport,
+  LearnReport,
 } from '../../drive/drive.js';
 import {
   describeCase,
   describeConsequence,
-  describeReport,
   reproduceCommands,
   ruleSentence,
+  describeAnyReport,
 } from '../../drive/drive.js';
 import type { DriveTextOptions, ViolationText } from '../../report/text/drive-layout.js';
 import type { Verdict } from '../../../model/rules/rules.js';
@@ -32,6 +31,7 @@ import type {
   SubjectReport,
 } from '../../report/formats/subject-report.js';
 import { programNounOf } from '../../report/formats/subject-report.js';
+import { indent } from '../../report/text/lines.js';
 import { escapeWorkflowCommands, toPrintableJson } from '../../report/text/terminal.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -40,6 +40,8 @@ import { print } from '../terminal/print.js';
 import type { DriveFormat } from '../terminal/options.js';
 import { appendSummary } from '../terminal/save-text.js';
 import { VERSION } from '../terminal/version.js';
+import { paintVerdict } from '../terminal/terminal.js';
+import { isFile } from '../terminal/paths.js';
 
 /** The settings for printing a report. */
 export interface DriveOutputOptions {
@@ -48,8 +50,6 @@ export interface DriveOutputOptions {
   /** The adapter's file, which SARIF results point to. */
   readonly file: string;
 }
-
-export const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
 
 /**
  * Guesses the adapter's source file. Returns the `--module` path if given, otherwise the last
@@ -148,53 +148,41 @@ export const serializeTrace = (
   trace: readonly [TraceHeader, ...TraceEvent[]] | undefined,
 ): string | undefined => trace && writeTrace(trace[0], trace.slice(1) as TraceEvent[]);
 
-/** Completes the format-independent report of any role that has an adapter. */
-export function toSubjectReport(
-  report: CommonReport<string> & { readonly rules: readonly RuleResult[] },
-  details: Pick<SubjectReport, 'boundsText' | 'findings' | 'textLines'>,
-): SubjectReport {
-  const {
-    implementation: { name, version },
-    role,
-    verdict,
-    tested,
-    summary,
-    rules,
-  } = report;
+/** Prepares the report of any role that has an adapter. The embedded text report is the verbose one. */
+export function toDriveOutput(
+  report: AnyReport,
+  textOptions: DriveTextOptions,
+  {
+    trace,
+    ...details
+  }: Pick<SubjectReport, 'boundsText' | 'findings'> & Pick<DriveOutput, 'trace'>,
+): DriveOutput {
+  const { implementation, role, verdict, tested, summary, rules } = report;
+  const { name, version } = implementation;
   return {
-    name: version === undefined ? name : `${name} ${version}`,
-    role,
-    verdict,
-    tested,
-    summary,
-    rules: rules.map(({ id, result }) => ({ id, sentence: ruleSentence(id), result })),
-    ...details,
+    report,
+    subject: {
+      name: version === undefined ? name : `${name} ${version}`,
+      role,
+      verdict,
+      tested,
+      summary,
+      rules: rules.map(({ id, result }) => ({ id, sentence: ruleSentence(id), result })),
+      textLines: describeAnyReport(report, { ...textOptions, verbose: true }),
+      ...details,
+    },
+    text: () => describeAnyReport(report, { ...textOptions, paint: paintVerdict }),
+    trace,
   };
 }
 
-/**
- * Converts an acceptor report to the format-independent report. `fullText` overrides the embedded
- * text report, which is always the verbose one.
- */
-export function subjectReport(
-  report: AcceptorReport,
+/** Prepares the report of the acceptor suite, or of `learn`, for output in any format. */
+export function acceptorOutput(
+  report: AcceptorReport | LearnReport,
   textOptions: DriveTextOptions = {},
-  fullText: readonly string[] = describeReport(report, { ...textOptions, verbose: true }),
-): SubjectReport {
-  const { ballots, values } = report.bounds;
-  return toSubjectReport(report, {
-    boundsText: `${plural(ballots, 'ballot')}, ${plural(values, 'value')}`,
-    findings: listAcceptorFindings(report, textOptions),
-    textLines: fullText,
-  });
-}
-
-function listAcceptorFindings(
-  report: AcceptorReport,
-  textOptions: DriveTextOptions,
-): SubjectFinding[] {
-  const { consequence } = report;
-  return listSingleRoleFindings(
+): DriveOutput {
+  const { bounds, consequence } = report;
+  const findings = listSingleRoleFindings(
     report,
     (violation) => {
       const text = describeCase(violation, true);
@@ -206,11 +194,16 @@ function listAcceptorFindings(
       ...(consequence.replay?.confirmed === false && { status: 'unconfirmed' }),
     },
   );
+  return toDriveOutput(report, textOptions, {
+    boundsText: `${plural(bounds.ballots, 'ballot')}, ${plural(bounds.values, 'value')}`,
+    findings,
+    trace: serializeTrace(consequence?.trace),
+  });
 }
 
 /** Lists the findings on an acceptor, leader or learner, most severe first. */
 export function listSingleRoleFindings<Case extends { readonly rule: string }>(
-  report: SingleRoleReport<string, Case>,
+  report: Omit<SingleRoleReport<string, Case>, 'format'>,
   describeViolation: (violation: Case) => ViolationText,
   consequenceHeading: Pick<SubjectFinding, 'title' | 'status'> | undefined,
 ): SubjectFinding[] {
@@ -252,24 +245,41 @@ export function listSingleRoleFindings<Case extends { readonly rule: string }>(
   return findings.sort((a, b) => a.severityRank - b.severityRank);
 }
 
-/** Stack traces are indented with tabs, which would otherwise be printed as escapes. */
-export const expandTabs = (line: string): string => line.replaceAll('\t', '    ');
+/** Lists the hint and the evidence for an adapter's failure. */
+const failureDetails = (
+  { hint, command, stderr }: DriverError,
+  role: string,
+  stderrIndent = '',
+): string[] => [
+  `hint: ${hint}`,
+  ...(command === undefined ? [] : [`last command: ${command}`]),
+  ...(stderr.length === 0 ? [] : [`last lines of the ${programNounOf(role)}'s stderr:`]),
+  // Stack traces are indented with tabs, which would otherwise be printed as escapes.
+  ...stderr.map((line) => stderrIndent + line.replaceAll('\t', '    ')),
+];
 
 /** Escapes control characters, because CI formats pass the program's output on to a terminal. */
-export const subjectFailure = (
-  name: string,
-  role: string,
-  { code, message, hint, command, stderr }: DriverError,
-): SubjectFailure => ({
+export const subjectFailure = (name: string, role: string, error: DriverError): SubjectFailure => ({
   name,
   role,
-  code,
-  message: message.split('\n').map(toPrintable).join('\n'),
-  lines: [
-    `hint: ${hint}`,
-    ...(command === undefined ? [] : [`last command: ${command}`]),
-    ...(stderr.length === 0
-      ? []
-      : [`last lines of the ${programNounOf(role)}'s stderr:`, ...stderr.map(expandTabs)]),
-  ].flatMap((text) => text.split('\n').map(toPrintable)),
+  code: error.code,
+  message: error.message.split('\n').map(toPrintable).join('\n'),
+  lines: failureDetails(error, role).flatMap((text) => text.split('\n').map(toPrintable)),
 });
+
+/** Reports a failure of the adapter, the program that connects the implementation to paxcheck. */
+export function reportAdapterFailure(
+  error: DriverError,
+  outputOptions: DriveOutputOptions,
+  subject: string,
+  role: string,
+  jsonFormatName = 'paxcheck-drive',
+): void {
+  const { name, code, message, hint, command, stderr } = error;
+  printFailure(
+    subjectFailure(subject, role, error),
+    { format: jsonFormatName, version: 1, error: { name, code, message, hint, command, stderr } },
+    [`paxcheck: ${message} [${code}]`, ...indent(failureDetails(error, role, '  '))],
+    outputOptions,
+  );
+}

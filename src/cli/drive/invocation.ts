@@ -32,14 +32,19 @@ export function displayedFlagOf(parsedCommand: CommandUnknownOpts, name: string)
   return short?.startsWith('--') ? short : long!;
 }
 
+/** Lists the options that were given on the command line instead of taking their default. */
+export const listGivenOptions = (parsedCommand: CommandUnknownOpts): string[] =>
+  parsedCommand.options
+    .map((option) => option.attributeName())
+    .filter((name) => parsedCommand.getOptionValueSource(name) === 'cli');
+
 export function invocationOf(
   parsedCommand: CommandUnknownOpts,
   adapterCommand: readonly string[],
 ): DriveInvocation {
-  const givenOptions = parsedCommand.options
-    .map((option) => option.attributeName())
-    .filter((name) => parsedCommand.getOptionValueSource(name) === 'cli')
-    .filter((name) => !OMITTED_OPTIONS.includes(name));
+  const givenOptions = listGivenOptions(parsedCommand).filter(
+    (name) => !OMITTED_OPTIONS.includes(name),
+  );
   const toArguments = (name: string): string[] => [
     displayedFlagOf(parsedCommand, name),
     String(parsedCommand.getOptionValue(name)),

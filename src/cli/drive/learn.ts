@@ -5,27 +5,29 @@
 import { basename } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { Command } from '@commander-js/extra-typings';
-import type { DriveOptions, Learned } from '../../drive/drive.js';
+import type { Learned } from '../../drive/drive.js';
 import {
   DriverError,
   MachineFileError,
   SUITE_DEFAULTS,
-  describeLearned,
-  learnCommandLine,
   learnModule,
-  loadModule,
   formatMachineFile,
   readMachine,
   storedAcceptor,
+  learnTarget,
 } from '../../drive/drive.js';
-import { reportAdapterFailure, openTranscript } from './drive.js';
 import type { DriveOutputOptions } from './formats.js';
-import { adapterFile, printFailure, printDriveOutput, subjectReport } from './formats.js';
+import {
+  adapterFile,
+  printFailure,
+  printDriveOutput,
+  acceptorOutput,
+  reportAdapterFailure,
+} from './formats.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { outcomeOfSubject } from '../../report/formats/subject-report.js';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { parseFileName, integerParser } from '../terminal/options.js';
-import { createProgressLine } from '../terminal/progress.js';
 import { saveText } from '../terminal/save-text.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
@@ -33,10 +35,10 @@ import type { DriveTextOptions } from '../../report/text/drive-layout.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { invocationOf } from './invocation.js';
 import { shippedPath } from '../terminal/shipped.js';
-import { paintVerdict } from '../terminal/terminal.js';
-import { FORMAT_NOTE, SUITE_EXIT_CODES, SUITE_OPTIONS } from './suite-options.js';
+import type { CommonSuiteOptions } from './suite-options.js';
+import { FORMAT_NOTE, SUITE_EXIT_CODES, SUITE_OPTIONS, withSuiteOptions } from './suite-options.js';
 import { UsageError } from '../terminal/usage-error.js';
-import { prepareSubjectModule } from './subject-module.js';
+import { createAcceptorTarget } from './subject-module.js';
 
 const HELP: HelpPage = {
   commonOptions: ['--module', '--load', '--out', '--dot', '--acceptors', '--faulty', '--verbose'],
@@ -68,11 +70,6 @@ const HELP: HelpPage = {
   exitCodes: SUITE_EXIT_CODES,
 };
 
-interface AcceptorSource {
-  readonly module?: string | undefined;
-  readonly load?: string | undefined;
-}
-
 const defineLearnCommand = () =>
   new Command('learn')
     .description(
@@ -101,12 +98,7 @@ const defineLearnCommand = () =>
     )
     .addOption(SUITE_OPTIONS.ballots)
     .addOption(SUITE_OPTIONS.values)
-    .option(
-      '--extra-states <n>',
-      'Also detect bugs that need up to n more states than the learned state machine, 0 to 2',
-      integerParser(0, 2),
-      SUITE_DEFAULTS.extraStates,
-    )
+    .addOption(SUITE_OPTIONS.extraStates)
     .option(
       '-l, --length <n>',
       'Start with all sequences of up to n inputs',
@@ -133,22 +125,17 @@ async function runLearn(
   options: LearnCommandOptions,
   parsedCommand: CommandUnknownOpts,
 ): Promise<void> {
-  checkUsage(command, options, options.acceptors, options.faulty);
+  checkUsage(command, options);
   const format = options.json === true ? 'json' : options.format;
   const outputOptions = {
     format,
     strict: options.strict === true,
     file: adapterFile(command, options.load ?? options.module),
   };
-  const progressLine = createProgressLine(format !== 'text');
-  const transcript = options.transcript === undefined ? null : openTranscript(options.transcript);
   try {
-    const { report, dot } = await learnFromSource(command, options, {
-      ...toDriveOptions(options),
-      progress: (phase) => progressLine.update(() => phase),
-      ...(transcript && { transcript: transcript.write }),
-    });
-    progressLine.clear();
+    const { report, dot } = await withSuiteOptions(options, format, (commonOptions) =>
+      learnFromSource(command, options, commonOptions),
+    );
     if (options.out !== undefined)
       saveIfLearned(options.out, report.machine && formatMachineFile(report.machine));
     if (options.dot !== undefined) saveIfLearned(options.dot, dot);
@@ -156,48 +143,16 @@ async function runLearn(
       verbose: options.verbose === true,
       invocation: options.load === undefined ? invocationOf(parsedCommand, command) : null,
     };
-    const subject = subjectReport(
-      { ...report, format: 'paxcheck-drive' },
-      textOptions,
-      describeLearned(report, { ...textOptions, verbose: true }),
-    );
-    printDriveOutput(
-      {
-        report,
-        subject,
-        text: () => describeLearned(report, { ...textOptions, paint: paintVerdict }),
-      },
-      outputOptions,
-    );
-    process.exitCode = exitCodeOf(outcomeOfSubject(subject), outputOptions.strict);
+    const output = acceptorOutput(report, textOptions);
+    printDriveOutput(output, outputOptions);
+    process.exitCode = exitCodeOf(outcomeOfSubject(output.subject), outputOptions.strict);
   } catch (error) {
-    progressLine.clear();
     process.exitCode = reportLearnFailure(
       error,
       options.load ?? options.module ?? command[0] ?? '',
       outputOptions,
     );
-  } finally {
-    transcript?.close();
   }
-}
-
-function toDriveOptions(options: LearnCommandOptions): DriveOptions {
-  const { length, restartLength, extraStates, ballots, values, seed, maxStates, acceptors } =
-    options;
-  return {
-    length,
-    restartLength,
-    extraStates,
-    ballots,
-    values,
-    seed,
-    maxStates,
-    acceptors,
-    faulty: options.faulty ?? acceptors,
-    timeout: options.timeout * 1000,
-    startTimeout: options.startTimeout * 1000,
-  };
 }
 
 /**
@@ -238,9 +193,7 @@ function reportLearnFailure(
 
 function checkUsage(
   command: readonly string[],
-  { module, load }: AcceptorSource,
-  acceptorCount: number,
-  faultyCount: number | undefined,
+  { module, load, acceptors, faulty }: LearnCommandOptions,
 ): void {
   const givenSources = [
     command.length > 0 ? ['a command'] : [],
@@ -257,30 +210,29 @@ function checkUsage(
       `More than one acceptor was given: ${givenSources.join(' and ')}.`,
       'Pass only one of them.',
     );
-  if (faultyCount !== undefined && faultyCount > acceptorCount)
+  if (faulty !== undefined && faulty > acceptors)
     throw new UsageError(
-      `--faulty ${faultyCount} exceeds the cluster size of ${acceptorCount}.`,
-      `Set --faulty to at most ${acceptorCount}, or raise --acceptors.`,
+      `--faulty ${faulty} exceeds the cluster size of ${acceptors}.`,
+      `Set --faulty to at most ${acceptors}, or raise --acceptors.`,
     );
 }
 
 async function learnFromSource(
   command: readonly string[],
-  { module, load }: AcceptorSource,
-  options: DriveOptions,
+  { module, load, acceptors, faulty = acceptors, ...givenOptions }: LearnCommandOptions,
+  commonOptions: CommonSuiteOptions,
 ): Promise<Learned> {
-  if (load !== undefined) {
-    const storedMachine = readMachine(readMachineText(load));
-    const { ballots, values } = storedMachine.alphabet;
-    return learnModule(storedAcceptor(storedMachine), basename(load), {
-      ...options,
-      ballots,
-      values,
-    });
-  }
-  if (module === undefined) return learnCommandLine(command, options);
-  const { path, name } = await prepareSubjectModule(module);
-  return learnModule(await loadModule(path), name, options);
+  const { length, restartLength, extraStates, ballots, values, maxStates } = givenOptions;
+  const bounds = { length, restartLength, extraStates, ballots, values, maxStates };
+  const options = { ...commonOptions, ...bounds, acceptors, faulty };
+  if (load === undefined)
+    return learnTarget(await createAcceptorTarget(command, module, options), options);
+  const storedMachine = readMachine(readMachineText(load));
+  return learnModule(storedAcceptor(storedMachine), basename(load), {
+    ...options,
+    ballots: storedMachine.alphabet.ballots,
+    values: storedMachine.alphabet.values,
+  });
 }
 
 const MAX_MACHINE_FILE_BYTES = 64 * 2 ** 20;

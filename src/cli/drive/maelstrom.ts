@@ -23,14 +23,14 @@ import {
   parseNonNegative,
   parsePositive,
 } from '../terminal/options.js';
-import type { ProgressLine } from '../terminal/progress.js';
 import { saveText } from '../terminal/save-text.js';
 import { paintVerdict } from '../terminal/terminal.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError, fileGuard } from '../terminal/usage-error.js';
 import { VERSION } from '../terminal/version.js';
 import type { DriveOutput } from './formats.js';
-import { adapterFile, isFile } from './formats.js';
-import { displayedFlagOf } from './invocation.js';
+import { adapterFile } from './formats.js';
+import { displayedFlagOf, listGivenOptions } from './invocation.js';
+import { isFile } from '../terminal/paths.js';
 
 /** The options that apply only to `--maelstrom`. */
 export const MAELSTROM_OPTIONS = {
@@ -98,9 +98,7 @@ const refusalReasonFor = (name: string): string =>
 
 /** Throws UsageError for an option that applies only with `--maelstrom`, or only without it. */
 export function checkMaelstromUsage(parsedCommand: CommandUnknownOpts): void {
-  const givenOptions = parsedCommand.options
-    .map((option) => option.attributeName())
-    .filter((name) => parsedCommand.getOptionValueSource(name) === 'cli');
+  const givenOptions = listGivenOptions(parsedCommand);
   const isMaelstrom = givenOptions.includes('maelstrom');
   const misplacedOption = givenOptions.find((name) =>
     isMaelstrom ? !appliesToMaelstrom(name) : name in MAELSTROM_OPTIONS,
@@ -168,14 +166,10 @@ function createOutputFolder(out: string | undefined): string {
     console.error(`paxcheck: Saving this run in ${folder}`);
     return folder;
   }
-  try {
-    mkdirSync(out, { recursive: true });
-  } catch (error) {
-    throw new UsageError(
-      `The folder ${out} cannot be created (${(error as NodeJS.ErrnoException).code})`,
-      'Pass --out a writable folder.',
-    );
-  }
+  fileGuard(
+    ({ code }) => `The folder ${out} cannot be created (${code})`,
+    'Pass --out a writable folder.',
+  )(() => mkdirSync(out, { recursive: true }));
   return out;
 }
 
@@ -190,14 +184,14 @@ export async function driveMaelstromNodes(
   command: readonly string[],
   run: MaelstromRun,
   textOptions: DriveTextOptions,
-  progressLine: ProgressLine,
+  showProgress: (text: string) => void,
 ): Promise<DriveOutput> {
   const reportFile = join(run.out, 'report.html');
   // If a node fails, the report of an earlier run must not remain beside this run's files.
   if (isFile(reportFile)) rmSync(reportFile);
   const result = await driveMaelstrom(command, {
     ...run,
-    onProgress: (progress) => progressLine.update(() => formatProgress(progress)),
+    onProgress: (progress) => showProgress(formatProgress(progress)),
   });
   const report = composeMaelstromReport(result, basename(adapterFile(command)), reportFile);
   const subject = maelstromSubjectReport(report, textOptions);

@@ -2,12 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import {
-  describeLearned,
-  driveClusterModule,
-  driveRoleModule,
-  learnModule,
-} from '../../drive/drive.js';
+import { driveClusterModule, driveRoleModule, learnModule } from '../../drive/drive.js';
 import { mutantLeader, mutantLearner } from '../../../conformance/subjects/roles.js';
 import { mutantModule } from '../../../conformance/subjects/mutant.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
@@ -16,7 +11,7 @@ import { outcomeOfSubject } from '../../report/formats/subject-report.js';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { clusterOutput } from './cluster.js';
 import type { DriveOutput } from './formats.js';
-import { printDriveOutput, subjectReport } from './formats.js';
+import { acceptorOutput, printDriveOutput } from './formats.js';
 import type { OutputFormat } from '../terminal/options.js';
 import { roleOutput } from './role.js';
 import { applyKnownFailures } from './known-failures.js';
@@ -57,11 +52,7 @@ beforeAll(async () => {
     ),
   );
   const { report } = await learnModule(mutantModule('A2'), 'A2', { length: 2 });
-  outputBySuite.set('learn', {
-    report,
-    subject: subjectReport({ ...report, format: 'paxcheck-drive' }, {}, describeLearned(report)),
-    text: () => describeLearned(report),
-  });
+  outputBySuite.set('learn', acceptorOutput(report));
 }, 60_000);
 
 const lines: string[] = [];

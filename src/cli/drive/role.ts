@@ -5,7 +5,6 @@
 import { plural } from '../../base/base.js';
 import type { RoleDriveOptions, RoleName, RoleReport } from '../../drive/drive.js';
 import {
-  describeRoleReport,
   describeRoleCase,
   describeRoleConsequence,
   driveRoleCommandLine,
@@ -15,8 +14,7 @@ import {
 import type { DriveTextOptions } from '../../report/text/drive-layout.js';
 import type { SubjectFinding } from '../../report/formats/subject-report.js';
 import type { DriveOutput } from './formats.js';
-import { serializeTrace, listSingleRoleFindings, toSubjectReport } from './formats.js';
-import { paintVerdict } from '../terminal/terminal.js';
+import { serializeTrace, listSingleRoleFindings, toDriveOutput } from './formats.js';
 import { prepareSubjectModule } from './subject-module.js';
 
 export const isLeaderOrLearner = (role: string): role is RoleName =>
@@ -36,19 +34,13 @@ export async function driveRole(
 /** Prepares a leader or learner report for output in any format. */
 export function roleOutput(report: RoleReport, textOptions: DriveTextOptions = {}): DriveOutput {
   const { situations, sequences } = report.bounds;
-  const subject = toSubjectReport(report, {
+  return toDriveOutput(report, textOptions, {
     boundsText:
       `${plural(sequences, 'sequence')} in ` +
       plural(situations.filter(({ reached }) => reached).length, 'scenario'),
     findings: listRoleFindings(report),
-    textLines: describeRoleReport(report, { ...textOptions, verbose: true }),
-  });
-  return {
-    report,
-    subject,
     trace: serializeTrace((report.proof ?? report.symptom)?.trace),
-    text: () => describeRoleReport(report, { ...textOptions, paint: paintVerdict }),
-  };
+  });
 }
 
 function listRoleFindings({ nondeterministic: answers, ...report }: RoleReport): SubjectFinding[] {

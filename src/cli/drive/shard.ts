@@ -7,7 +7,7 @@ import { parseShard } from '../../base/shard.js';
 import type { ClusterReport, DriveClusterOptions } from '../../drive/drive.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { VERSION } from '../terminal/version.js';
-import { isFile } from './formats.js';
+import { isFile } from '../terminal/paths.js';
 
 export function parseShardArgument(text: string): Shard {
   const shard = parseShard(text);

@@ -1,5 +1,7 @@
-/** Prepares the process for loading the user's `--module` file. */
+/** Connects to the implementation that the command line names: a `--module` file or a command. */
 import { basename, resolve } from 'node:path';
+import type { DriveOptions, DriveTarget } from '../../drive/drive.js';
+import { createCommandTarget, createModuleTarget, loadModule } from '../../drive/drive.js';
 import { redirectModuleOutput } from '../terminal/print.js';
 
 /**
@@ -15,4 +17,14 @@ export async function prepareSubjectModule(
   if (!/\.m?ts$/.test(path)) return { path, name };
   await import('../loader/register.mjs');
   return { path, name, loader: new URL('../loader/register.mjs', import.meta.url).href };
+}
+
+export async function createAcceptorTarget(
+  command: readonly string[],
+  module: string | undefined,
+  options: DriveOptions,
+): Promise<DriveTarget> {
+  if (module === undefined) return createCommandTarget(command, options);
+  const { path, name } = await prepareSubjectModule(module);
+  return createModuleTarget(await loadModule(path), name, options);
 }

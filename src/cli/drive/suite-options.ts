@@ -1,9 +1,13 @@
 /** The options shared by `drive` and `learn`: test bounds, timeouts and output settings. */
+import { closeSync, openSync, writeSync } from 'node:fs';
 import { Option } from '@commander-js/extra-typings';
 import { SUITE_DEFAULTS } from '../../drive/drive.js';
+import type { DriveFormat } from '../terminal/options.js';
 import { DRIVE_FORMATS, parsePositive, integerParser } from '../terminal/options.js';
+import { createProgressLine } from '../terminal/progress.js';
+import { fileGuard } from '../terminal/usage-error.js';
 
-const { restartLength, ballots, values, seed, maxStates } = SUITE_DEFAULTS;
+const { restartLength, extraStates, ballots, values, seed, maxStates } = SUITE_DEFAULTS;
 
 export const SUITE_OPTIONS = {
   restartLength: new Option(
@@ -12,6 +16,12 @@ export const SUITE_OPTIONS = {
   )
     .argParser(integerParser(3, 6))
     .default(restartLength),
+  extraStates: new Option(
+    '--extra-states <n>',
+    'Also detect bugs that need up to n more states than the learned state machine, 0 to 2',
+  )
+    .argParser(integerParser(0, 2))
+    .default(extraStates),
   ballots: new Option('-b, --ballots <n>', 'Number of ballots, 2 to 5')
     .argParser(integerParser(2, 5))
     .default(ballots),
@@ -49,3 +59,40 @@ export const FORMAT_NOTE =
 export const SUITE_EXIT_CODES =
   '0 conforms or deviates, 1 unsafe (with --strict, any violation), 2 inconclusive, 3 invalid input file, ' +
   '4 adapter failed, 5 nothing tested, 64 usage error';
+
+/** The settings that every suite takes. The timeouts are in milliseconds. */
+export interface CommonSuiteOptions {
+  readonly seed: number;
+  readonly timeout: number;
+  readonly startTimeout: number;
+  readonly transcript?: (line: string) => void;
+  readonly progress: (phase: string) => void;
+}
+
+/** Runs a suite with the command line's seed, timeouts and transcript, and shows its progress. */
+export async function withSuiteOptions<T>(
+  options: Readonly<Record<'seed' | 'timeout' | 'startTimeout', number> & { transcript?: string }>,
+  format: DriveFormat,
+  runSuite: (commonOptions: CommonSuiteOptions) => Promise<T>,
+): Promise<T> {
+  const progressLine = createProgressLine(format !== 'text');
+  const descriptor = options.transcript === undefined ? null : openTranscript(options.transcript);
+  try {
+    return await runSuite({
+      seed: options.seed,
+      timeout: options.timeout * 1000,
+      startTimeout: options.startTimeout * 1000,
+      progress: (phase) => progressLine.update(() => phase),
+      ...(descriptor !== null && { transcript: (line) => void writeSync(descriptor, `${line}\n`) }),
+    });
+  } finally {
+    progressLine.clear();
+    if (descriptor !== null) closeSync(descriptor);
+  }
+}
+
+const openTranscript = (file: string): number =>
+  fileGuard(
+    ({ message }) => `Cannot write the transcript to ${file}: ${message}`,
+    'Pass --transcript a file in an existing, writable folder.',
+  )(() => openSync(file, 'w'));

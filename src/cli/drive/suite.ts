@@ -8,6 +8,7 @@ import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { integerParser } from '../terminal/options.js';
 import { UsageError } from '../terminal/usage-error.js';
+import { SUITE_OPTIONS } from './suite-options.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -28,12 +29,7 @@ export const suiteCommand = () =>
         integerParser(2, 4),
         SUITE_DEFAULTS.ballots,
       )
-      .option(
-        '-v, --values <n>',
-        'Number of values, 1 to 3',
-        integerParser(1, 3),
-        SUITE_DEFAULTS.values,
-      )
+      .addOption(SUITE_OPTIONS.values)
       .option(
         '-l, --length <n>',
         'Length of the exhaustive sequences, 1 to 5',

@@ -2,7 +2,6 @@
  * Converts the options of `explore` into a model configuration, and runs the engine with limits,
  * progress output and Ctrl-C handling.
  */
-import { availableParallelism } from 'node:os';
 import {
   REGISTER_PROPERTIES,
   propertiesOf,
@@ -16,7 +15,7 @@ import type { Symmetry } from '../../engine/space/symmetry.js';
 import { exploreConfig } from '../../engine/threads/threads-node.js';
 import type { Run } from '../../engine/counterexample/run.js';
 import type { SearchReport } from '../../report/explore/explore-report.js';
-import { MAX_THREADS, quorumsFor } from '../terminal/options.js';
+import { quorumsFor, maxUsableThreads } from '../terminal/options.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { PROTOCOL_NAMES, protocolRowOf } from './protocols.js';
 import type { SearchLimitOptions } from './search-limits.js';
@@ -134,9 +133,7 @@ export function runExploration(
   modelConfig: ModelConfig,
   options: SearchOptions,
 ): Promise<Pick<SearchReport<Run>, 'result' | 'seconds'>> {
-  const threads =
-    options.threads ??
-    (isSmallModel(modelConfig) ? 1 : Math.min(availableParallelism(), MAX_THREADS));
+  const threads = options.threads ?? (isSmallModel(modelConfig) ? 1 : maxUsableThreads());
   return withSearchLimits(options, (limits) =>
     exploreConfig(modelConfig, {
       ...limits,

@@ -10,7 +10,7 @@ import { graphDot, graphNdjson } from '../../report/explore/graph-export.js';
 import { describeSynodGraph } from '../../report/explore/synod-graph.js';
 import { inChunks } from '../terminal/save-text.js';
 import { closeQuietly, resolveOutputPaths } from '../terminal/target-file.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { fileGuard } from '../terminal/usage-error.js';
 
 export type GraphFormat = 'dot' | 'ndjson';
 
@@ -57,33 +57,21 @@ export function writeGraph<S, A>(file: string, buildGraph: () => DescribedGraph<
  * when `writeContents` returns.
  */
 function writeAtomically<T>(file: string, writeContents: (write: (text: string) => void) => T): T {
-  const { target, writePath } = withUsageErrors(file, () => resolveOutputPaths(file));
-  // Open the file first, so that a bad path fails before the graph is built.
-  const descriptor = withUsageErrors(file, () =>
-    openSync(writePath, writePath === target ? 'w' : 'wx'),
+  const guard = fileGuard(
+    ({ code }) => `Cannot write the graph to ${file} (${code}).`,
+    'Pass --graph a file in an existing, writable folder.',
   );
+  const { target, writePath } = guard(() => resolveOutputPaths(file));
+  // Open the file first, so that a bad path fails before the graph is built.
+  const descriptor = guard(() => openSync(writePath, writePath === target ? 'w' : 'wx'));
   try {
-    const result = writeContents((text) =>
-      withUsageErrors(file, () => writeFileSync(descriptor, text)),
-    );
+    const result = writeContents((text) => guard(() => writeFileSync(descriptor, text)));
     closeSync(descriptor);
-    if (writePath !== target) withUsageErrors(file, () => renameSync(writePath, target));
+    if (writePath !== target) guard(() => renameSync(writePath, target));
     return result;
   } catch (error) {
     closeQuietly(descriptor);
     if (writePath !== target) rmSync(writePath, { force: true });
     throw error;
-  }
-}
-
-function withUsageErrors<T>(file: string, action: () => T): T {
-  try {
-    return action();
-  } catch (error) {
-    if (!(error instanceof Error && 'code' in error)) throw error;
-    throw new UsageError(
-      `Cannot write the graph to ${file} (${String(error.code)}).`,
-      'Pass --graph a file in an existing, writable folder.',
-    );
   }
 }

@@ -33,7 +33,7 @@ import { saveText } from '../terminal/save-text.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { paint } from '../terminal/terminal.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError, fileGuard } from '../terminal/usage-error.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -248,14 +248,10 @@ function mutantLine({ id, title }: Mutant, { results, verdict }: Proof): string 
 }
 
 function writeObligations(system: System, quorumRule: QuorumRule, folder: string): void {
-  try {
-    mkdirSync(folder, { recursive: true });
-  } catch (error) {
-    throw new UsageError(
-      `Cannot write to the folder ${folder} (${(error as NodeJS.ErrnoException).code}).`,
-      'Pass a writable folder to --smt2.',
-    );
-  }
+  fileGuard(
+    ({ code }) => `Cannot write to the folder ${folder} (${code}).`,
+    'Pass a writable folder to --smt2.',
+  )(() => mkdirSync(folder, { recursive: true }));
   obligationsOf(system).forEach((obligation, index) => {
     const name = `${String(index + 1).padStart(3, '0')}-${obligation.id.replace(/[^A-Za-z0-9]+/g, '-')}.smt2`;
     saveText(join(folder, name), smtOf(obligation, sortNamesFor(quorumRule, system)));

@@ -38,20 +38,13 @@ const formatTimeLeft = (fractionDone: number, elapsedMs: number): string =>
  */
 function watchForInterrupt(): { wasInterrupted: () => boolean; dispose: () => void } {
   let wasInterrupted = false;
+  const dispose = (): void => void process.off('SIGINT', onSignal).off('SIGTERM', onSignal);
   const onSignal = (): void => {
     wasInterrupted = true;
-    process.removeListener('SIGINT', onSignal);
-    process.removeListener('SIGTERM', onSignal);
+    dispose();
   };
-  process.on('SIGINT', onSignal);
-  process.on('SIGTERM', onSignal);
-  return {
-    wasInterrupted: () => wasInterrupted,
-    dispose: () => {
-      process.removeListener('SIGINT', onSignal);
-      process.removeListener('SIGTERM', onSignal);
-    },
-  };
+  process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
+  return { wasInterrupted: () => wasInterrupted, dispose };
 }
 
 /** Runs a generator to its end, letting the event loop deliver signals after every yield. */

@@ -1,5 +1,4 @@
 /** `paxcheck explore --module`: loads a user's model and checks it. */
-import { statSync } from 'node:fs';
 import Module from 'node:module';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -13,6 +12,7 @@ import { UsageError } from '../terminal/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
 import { exploreGeneralModel } from './general.js';
 import { withModelErrors } from './user-model-errors.js';
+import { isFile } from '../terminal/paths.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -47,7 +47,7 @@ function parseParams(assignments: readonly string[]): Fields {
 /** Imports a JavaScript or TypeScript file, in which `paxcheck/model` is the running copy. */
 async function importModule(file: string): Promise<Fields> {
   const path = resolve(file);
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+  if (!isFile(path))
     throw new ModelError(
       'MODULE_NOT_FOUND',
       'There is no such file.',

@@ -1,5 +1,5 @@
 /** Builds the commands that a report suggests for a trace with a violation. */
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { quoteArgument } from '../../base/shell.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { HistoryOptions } from '../../map/history/options.js';
@@ -7,6 +7,7 @@ import { commonFolder, headerPlace, inputFilesOf, isMapped } from '../../report/
 import type { NextCommand } from '../../report/check/summary-text.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { isFastPaxos, isWholeLog } from '../../trace/wire/profiles.js';
+import { isFile } from './paths.js';
 
 /** Returns the command that started paxcheck, because a project's copy is not on the PATH. */
 function programName(): string {
@@ -49,7 +50,8 @@ export function nextCommandsFor(
 ): NextCommand[] {
   if (result.first === undefined) return [];
   const files = inputFilesOf(result);
-  if (!files.every(isRegularFile)) return [];
+  // A second command cannot read standard input or a pipe again.
+  if (!files.every(isFile)) return [];
   const words = [
     ...(strict ? ['--strict'] : []),
     ...(map === undefined ? [] : ['--map', map]),
@@ -70,7 +72,3 @@ export function nextCommandsFor(
   if (!isWholeLog(header) && !isFastPaxos(header)) commands.push(['View', command('web')]);
   return commands;
 }
-
-/** Returns false for standard input and pipes, which a second command cannot read again. */
-const isRegularFile = (path: string): boolean =>
-  statSync(path, { throwIfNoEntry: false })?.isFile() === true;

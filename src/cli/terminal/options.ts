@@ -2,12 +2,14 @@
  * Option value parsers shared by several commands. Each throws an error that says what was
  * expected.
  */
+import { availableParallelism } from 'node:os';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Quorums } from '../../../model/quorum.js';
 import { flexible, grid, majorities } from '../../../model/quorum.js';
 import { UsageError } from './usage-error.js';
 
 export const MAX_THREADS = 32;
+export const maxUsableThreads = (): number => Math.min(availableParallelism(), MAX_THREADS);
 
 /** The output formats of both `check` and `drive`. */
 export const OUTPUT_FORMATS = ['text', 'json', 'junit', 'sarif', 'github', 'html'] as const;

@@ -1,14 +1,24 @@
 /** Writes the output files named on the command line. */
 import { appendFileSync, closeSync, openSync, statSync, writeFileSync } from 'node:fs';
 import { MAX_SUMMARY_BYTES } from '../../report/formats/github-actions.js';
-import { UsageError } from './usage-error.js';
+import type { FileGuard } from './usage-error.js';
+import { fileGuard } from './usage-error.js';
+
+const guardFor = (file: string): FileGuard =>
+  fileGuard(
+    ({ code }) => `${file} cannot be written (${code})`,
+    'Choose a file in an existing, writable folder.',
+  );
+
+export const outFolderGuard = (folder: string): FileGuard =>
+  fileGuard(
+    ({ message }) => `Cannot write to ${folder}: ${message}`,
+    'Pass a writable folder to --out.',
+  );
 
 /** Writes a file. Throws UsageError if that fails. */
 export const saveText = (file: string, text: string): void =>
-  withUsageErrors(file, () => writeFileSync(file, text));
-
-const appendText = (file: string, text: string): void =>
-  withUsageErrors(file, () => appendFileSync(file, text));
+  guardFor(file)(() => writeFileSync(file, text));
 
 /**
  * Appends to the step summary file when running in GitHub Actions. The text is limited to the bytes
@@ -17,12 +27,9 @@ const appendText = (file: string, text: string): void =>
 export function appendSummary(formatSummary: (maxBytes: number) => string): void {
   const file = process.env.GITHUB_STEP_SUMMARY;
   if (file === undefined || file === '') return;
-  appendText(
-    file,
-    formatSummary(
-      Math.max(0, MAX_SUMMARY_BYTES - (statSync(file, { throwIfNoEntry: false })?.size ?? 0)),
-    ),
-  );
+  const usedBytes = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+  const text = formatSummary(Math.max(0, MAX_SUMMARY_BYTES - usedBytes));
+  guardFor(file)(() => appendFileSync(file, text));
 }
 
 /**
@@ -30,10 +37,10 @@ export function appendSummary(formatSummary: (maxBytes: number) => string): void
  * `pieces`.
  */
 export function savePieces(file: string, pieces: Iterable<string>): void {
-  const descriptor = withUsageErrors(file, () => openSync(file, 'w'));
+  const guard = guardFor(file);
+  const descriptor = guard(() => openSync(file, 'w'));
   try {
-    for (const chunk of inChunks(pieces))
-      withUsageErrors(file, () => writeFileSync(descriptor, chunk));
+    for (const chunk of inChunks(pieces)) guard(() => writeFileSync(descriptor, chunk));
   } finally {
     closeSync(descriptor);
   }
@@ -54,15 +61,4 @@ export function* inChunks(pieces: Iterable<string>): Generator<string> {
     chunk = '';
   }
   if (chunk !== '') yield chunk;
-}
-
-function withUsageErrors<T>(file: string, action: () => T): T {
-  try {
-    return action();
-  } catch (error) {
-    throw new UsageError(
-      `${file} cannot be written (${(error as NodeJS.ErrnoException).code})`,
-      'Choose a file in an existing, writable folder.',
-    );
-  }
 }

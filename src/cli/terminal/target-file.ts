@@ -43,12 +43,8 @@ export function assertNotAnInput(option: string, file: string, inputs: readonly 
   const path = realpathSync(file);
   const isInput = inputs.some((input) => {
     if (input === '-' || !outputStats.isFile() || !existsSync(input)) return false;
-    const { dev, ino, isDirectory } = ((stats) => ({
-      dev: stats.dev,
-      ino: stats.ino,
-      isDirectory: stats.isDirectory(),
-    }))(statSync(input));
-    if (!isDirectory) return dev === outputStats.dev && ino === outputStats.ino;
+    const stats = statSync(input);
+    if (!stats.isDirectory()) return stats.dev === outputStats.dev && stats.ino === outputStats.ino;
     return path.startsWith(`${realpathSync(input)}${sep}`) && mayBeTrace(path);
   });
   if (isInput)

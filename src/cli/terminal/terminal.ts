@@ -3,8 +3,7 @@
  * disables colours.
  *
  * This folder holds the I/O that commands share: options.ts parses option values, target-file.ts
- * and save-text.ts write files, progress.ts shows progress, failure.ts prints errors, and
- * exit-code.ts defines the exit codes.
+ * and save-text.ts write files, progress.ts shows progress, and failure.ts prints errors.
  */
 import { styleText } from 'node:util';
 import type { Verdict } from '../../../model/rules/rules.js';

@@ -63,10 +63,13 @@ export interface DriveTarget {
   readonly disks: Disks;
 }
 
-/**
- * Creates the connection and data folders for an adapter command. The caller must close the
- * connection and remove the folders.
- */
+/** Runs `work`, then closes the target's connection and removes its folders. */
+export const withTarget = <T>(
+  { connection, disks }: DriveTarget,
+  work: () => Promise<T>,
+): Promise<T> => withDisks(disks, () => work().finally(() => connection.close()));
+
+/** Creates the target for an adapter command, for use with `withTarget`. */
 export function createCommandTarget(
   command: readonly string[],
   options: TranscriptOptions & Omit<DriverOptions, 'record'>,
@@ -78,10 +81,7 @@ export function createCommandTarget(
   };
 }
 
-/**
- * Creates the connection and data folders for a module in this process. The caller must remove the
- * folders.
- */
+/** Creates the target for a module in this process, for use with `withTarget`. */
 export function createModuleTarget(
   module: NodeModule,
   name: string,

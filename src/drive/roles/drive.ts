@@ -3,7 +3,7 @@ import type { DriverOptions } from '../adapter/driver.js';
 import { SUITE_DEFAULTS } from '../suite/findings.js';
 import type { NodeModule } from '../module/module.js';
 import type { DriveTarget } from '../module/setup.js';
-import { createCommandTarget, createModuleTarget, withDisks } from '../module/setup.js';
+import { createCommandTarget, createModuleTarget, withTarget } from '../module/setup.js';
 import type { RoleReport } from './report.js';
 import type { RoleOptions } from './roles.js';
 import { runRoleSuite } from './roles.js';
@@ -35,19 +35,12 @@ export async function driveRoleModule(
 
 function driveRole(
   role: RoleName,
-  { connection, disks }: DriveTarget,
+  target: DriveTarget,
   options: RoleDriveOptions,
 ): Promise<RoleReport> {
   const { seed, maxStates } = { ...SUITE_DEFAULTS, ...options };
-  return withDisks(disks, async () => {
-    try {
-      return await runRoleSuite(await openRoleSubject(connection, disks, role, seed), {
-        ...options,
-        seed,
-        maxStates,
-      });
-    } finally {
-      await connection.close();
-    }
+  return withTarget(target, async () => {
+    const subject = await openRoleSubject(target.connection, target.disks, role, seed);
+    return runRoleSuite(subject, { ...options, seed, maxStates });
   });
 }

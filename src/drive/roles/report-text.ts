@@ -12,37 +12,24 @@ import type {
 import {
   PLACEHOLDER_INVOCATION,
   formatCommand,
-  formatDetail,
-  layOutDriveReport,
   violationDetails,
-  violationSection,
+  consequenceSection,
+  layOutSingleRoleReport,
 } from '../../report/text/drive-layout.js';
 import { indent, numberLines } from '../../report/text/lines.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
 import type { RoleCase, RoleReport } from './report.js';
 
 export function describeRoleReport(report: RoleReport, options: DriveTextOptions = {}): string[] {
-  const { verbose = false } = options;
-  const { symptom, proof, others } = report;
-  const cause = proof ?? symptom;
-  const otherCases = [...(proof && symptom ? [symptom] : []), ...others];
-  return layOutDriveReport(
+  return layOutSingleRoleReport(
     report,
     {
-      failure: [
-        ...(cause ? violationSection('Cause', describeRoleCase(cause, verbose)) : []),
-        ...consequenceLines(report),
-        ...nondeterminismLines(report),
-        ...(verbose ? otherCases : []).flatMap((roleCase) =>
-          violationSection('Other violation', describeRoleCase(roleCase, true)),
-        ),
-      ],
-      commands: cause ? reproduceCommands(report, options) : [],
-      otherViolations: (verbose ? [] : otherCases).map(
-        (roleCase) =>
-          `${roleCase.rule}${formatSlotSuffix(roleCase)}, after ` +
-          `${plural(roleCase.inputs.length, 'input')} (--verbose shows them)`,
-      ),
+      describe: describeRoleCase,
+      summarize: (roleCase) =>
+        `${roleCase.rule}${formatSlotSuffix(roleCase)}, after ` +
+        `${plural(roleCase.inputs.length, 'input')} (--verbose shows them)`,
+      reproduce: () => reproduceCommands(report, options),
+      consequences: [...consequenceLines(report), ...nondeterminismLines(report)],
       bounds: [describeBounds(report)],
       statistics: statisticsLines(report),
     },
@@ -68,14 +55,8 @@ export const describeRoleConsequence = (
   `${driveProfileNamed(profile).failureWording.noun} ` +
   (actions === 0 ? 'in this scenario' : `after ${plural(actions, 'more step')} (${cluster})`);
 
-function consequenceLines({ consequence, profile }: RoleReport): string[] {
-  if (consequence === undefined) return [];
-  return [
-    '',
-    `Consequence: ${describeRoleConsequence(consequence, profile)}`,
-    ...indent([...consequence.run, formatDetail(['Result', consequence.because])]),
-  ];
-}
+const consequenceLines = ({ consequence, profile }: RoleReport): string[] =>
+  consequence ? consequenceSection(describeRoleConsequence(consequence, profile), consequence) : [];
 
 function nondeterminismLines({ nondeterministic, role }: RoleReport): string[] {
   if (nondeterministic === undefined) return [];

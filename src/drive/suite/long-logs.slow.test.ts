@@ -10,7 +10,8 @@ import type { AcceptorModule, NamedInputs } from '../drive.js';
 import {
   SUITE_DEFAULTS,
   driveModule,
-  driveModuleOnce,
+  createModuleTarget,
+  driveInputs,
   parseInputs,
   learnModule,
 } from '../drive.js';
@@ -44,9 +45,8 @@ describe('long replicated logs', () => {
       const { symptom, consequence } = (await testLongLogs(logAcceptorThat(variant))).failure!;
       expect(consequence).toBeDefined();
       expect(
-        await driveModuleOnce(
-          logAcceptorThat(variant),
-          variant,
+        await driveInputs(
+          createModuleTarget(logAcceptorThat(variant), variant, {}),
           parseInputs(symptom.inputs.join('; ')) as NamedInputs,
         ),
       ).toMatchObject({ breaksSafety: true });
@@ -130,7 +130,9 @@ it.each([
         ],
       }),
     };
-    expect(await driveModuleOnce(module, 'log', parseInputs(text) as NamedInputs)).toMatchObject({
+    expect(
+      await driveInputs(createModuleTarget(module, 'log', {}), parseInputs(text) as NamedInputs),
+    ).toMatchObject({
       verdict: 'conforms',
     });
   },

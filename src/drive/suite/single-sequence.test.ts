@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { driveModuleOnce, loadModule } from '../drive.js';
+import { createModuleTarget, driveInputs, loadModule } from '../drive.js';
 import { parseInputs } from './parse-inputs.js';
 import { TokenCodec } from '../module/tokens.js';
 import { formatAcceptorInput } from '../acceptor/format.js';
@@ -69,14 +69,11 @@ describe('parsing input sequences', () => {
   });
 });
 
-const runOnSeedAcceptor = async (text: string): ReturnType<typeof driveModuleOnce> => {
+const runOnSeedAcceptor = async (text: string): ReturnType<typeof driveInputs> => {
   const parsedInputs = parseInputs(text);
   if ('errorOffset' in parsedInputs) throw new Error(text);
-  return driveModuleOnce(
-    await loadModule(new URL('../../../conformance/subjects/seed.ts', import.meta.url).pathname),
-    'seed.ts',
-    parsedInputs,
-  );
+  const path = new URL('../../../conformance/subjects/seed.ts', import.meta.url).pathname;
+  return driveInputs(createModuleTarget(await loadModule(path), 'seed.ts', {}), parsedInputs);
 };
 
 describe('running a single input sequence', () => {

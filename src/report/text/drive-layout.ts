@@ -100,7 +100,7 @@ export const violationDetails = (
     : []),
 ];
 
-export const violationSection = (
+const violationSection = (
   heading: string,
   { title, lines, labelledDetails }: ViolationText,
 ): string[] => [
@@ -108,6 +108,17 @@ export const violationSection = (
   `${heading}: ${title}`,
   ...indent([...lines, ...labelledDetails.map(formatDetail)]),
 ];
+
+/** Describes the run of a cluster that shows a violation's safety impact. */
+export const consequenceSection = (
+  title: string,
+  { run, because }: { readonly run: readonly string[]; readonly because: string },
+): string[] =>
+  violationSection('Consequence', {
+    title,
+    lines: [...run],
+    labelledDetails: [['Result', because]],
+  });
 
 function formatRule({ id, result, exercised, broken }: DriveReportBasics['rules'][number]): string {
   const resultText = {
@@ -160,4 +171,33 @@ export function layOutDriveReport(
       : []),
   ];
   return [formatHeadline(report, options), ...body.map(toPrintable)];
+}
+
+/** The parts in which the reports on an acceptor, a leader and a learner differ. */
+interface SingleRoleText<Case> extends Pick<DriveReportSections, 'bounds' | 'statistics'> {
+  readonly describe: (violation: Case, verbose: boolean) => ViolationText;
+  readonly summarize: (violation: Case) => string;
+  readonly reproduce: (cause: Case) => LabelledDetail[];
+  readonly consequences: readonly string[];
+}
+
+export function layOutSingleRoleReport<Case>(
+  report: DriveReportBasics & { symptom?: Case; proof?: Case; others: readonly Case[] },
+  { describe, summarize, reproduce, consequences, ...sections }: SingleRoleText<Case>,
+  options: DriveTextOptions,
+): string[] {
+  const { verbose = false } = options;
+  const { symptom, proof, others } = report;
+  const cause = proof ?? symptom;
+  const otherCases = [...(proof && symptom ? [symptom] : []), ...others];
+  const failure = [
+    ...(cause ? violationSection('Cause', describe(cause, verbose)) : []),
+    ...consequences,
+    ...(verbose ? otherCases : []).flatMap((violation) =>
+      violationSection('Other violation', describe(violation, true)),
+    ),
+  ];
+  const commands = cause ? reproduce(cause) : [];
+  const otherViolations = verbose ? [] : otherCases.map(summarize);
+  return layOutDriveReport(report, { ...sections, failure, commands, otherViolations }, options);
 }

@@ -7,7 +7,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { clusterOutput } from '../../cli/drive/cluster.js';
-import { subjectReport } from '../../cli/drive/formats.js';
+import { acceptorOutput } from '../../cli/drive/formats.js';
 import { roleOutput } from '../../cli/drive/role.js';
 import type { AcceptorReport, ClusterReport, RoleReport } from '../../drive/drive.js';
 import { badgeFormat } from '../../report/formats/badge.js';
@@ -194,7 +194,7 @@ function testImplementation(
 function toSubjectReport(report: Report): SubjectReport {
   if (report.role === 'log') return runsSubjectReport(report);
   if (report.role === 'cluster') return clusterOutput(report).subject;
-  return report.role === 'acceptor' ? subjectReport(report) : roleOutput(report).subject;
+  return report.role === 'acceptor' ? acceptorOutput(report).subject : roleOutput(report).subject;
 }
 
 const nameOf = ({

@@ -1,4 +1,4 @@
-/** The command-line options with which `shrink`, `web` and `convert` read and select runs. */
+/** The command-line options with which `check`, `shrink`, `web` and `convert` read their input. */
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { parseEdnValue } from '../../../map/history/edn.js';
 import type { HistoryOptions } from '../../../map/history/options.js';
@@ -19,12 +19,6 @@ export const INPUTS_NOTE =
   'per-node and rotated files, traces inside log files, Jepsen histories, and log files that a ' +
   'map converts. Give all files of a run together.';
 
-export const mapOption = () =>
-  new Option('--map <map>', 'Read log files with this map file or built-in map (default: detect)');
-
-export const strictOption = () =>
-  new Option('--strict', 'Assume every non-client event was logged');
-
 /** The value is wrapped, because Commander treats a parsed `null` as a missing argument. */
 function parseInitialValue(text: string): { value: unknown } {
   const value = parseEdnValue(text);
@@ -33,21 +27,22 @@ function parseInitialValue(text: string): { value: unknown } {
   return { value };
 }
 
-export const initialValueOption = () =>
-  new Option(
+export const INPUT_OPTIONS = {
+  map: new Option(
+    '--map <map>',
+    'Read log files with this map file or built-in map (default: detect)',
+  ),
+  strict: new Option('--strict', 'Assume every non-client event was logged'),
+  initialValue: new Option(
     '--initial-value <value>',
     'Start each register of a client history with this value (default: nil or 0)',
-  ).argParser(parseInitialValue);
-
-export const historyLayoutOption = () =>
-  new Option(
+  ).argParser(parseInitialValue),
+  historyLayout: new Option(
     '--history-layout <layout>',
     'Read the values of a client history in this layout (default: detect)',
-  ).choices(LAYOUT_NAMES);
-
-export const idOption = () => new Option('--id <id>', 'Select the run whose header has this id');
-
-export const lineOption = () =>
-  new Option('-l, --line <n>', 'Select the trace whose header is on this line').argParser(
+  ).choices(LAYOUT_NAMES),
+  id: new Option('--id <id>', 'Select the run whose header has this id'),
+  line: new Option('-l, --line <n>', 'Select the trace whose header is on this line').argParser(
     integerParser(1, 2 ** 31),
-  );
+  ),
+} as const;
