@@ -4,9 +4,14 @@
  * A route that does not provoke a bug contradicts no other.
  */
 import { describe, expect, it, vi } from 'vitest';
-import { driveModuleOnce, driveRoleModule, parseInputs } from '../../src/drive/drive.js';
+import {
+  createModuleTarget,
+  driveInputs,
+  driveRoleModule,
+  parseInputs,
+} from '../../src/drive/drive.js';
 import type { NamedInputs } from '../../src/drive/drive.js';
-import type { AcceptorModule, NodeModule } from '../../src/drive/module/module.js';
+import type { NodeModule } from '../../src/drive/module/module.js';
 import { isSafetyRule } from '../../src/drive/acceptor/review.js';
 import type { Finding } from '../../src/check/rules/finding.js';
 import { isSafetyFinding } from '../../src/check/rules/finding.js';
@@ -106,7 +111,7 @@ function driveInputsOf(input: Message, module: NodeModule): string[] {
 async function expectDriveToAgree(module: NodeModule, { exchanges, failedRule }: VectorCase) {
   const text = exchanges.flatMap(({ input }) => driveInputsOf(input, module)).join('; ');
   const inputs = parseInputs(text) as NamedInputs;
-  const { steps } = await driveModuleOnce(module as AcceptorModule, 'acceptor', inputs);
+  const { steps } = await driveInputs(createModuleTarget(module, 'acceptor', {}), inputs);
   const violations = steps.flatMap(({ broken }) => broken).filter(({ rule }) => isSafetyRule(rule));
   expect(violations.length > 0, `drive and the vectors (${failedRule}): ${text}`).toBe(
     failedRule !== undefined,
