@@ -223,6 +223,11 @@ describe.each(['leader', 'learner'] as const)('what drive sees of the %s', (role
 
   it.each(subjects)('$id is judged alike in its saved trace', async (subject) => {
     const scenarios = await drivenScenarios(role, subject);
+    // Only this leader is driven far enough to adopt a proposal that it remembers.
+    if (subject.id === 'proud')
+      expect(
+        scenarios.map(({ config, scenario }) => checkLastStep(config, scenario)),
+      ).toContainEqual(expect.objectContaining({ findings: [], dependsOnCluster: true }));
     for (const { config, scenario } of scenarios) {
       // The rule selects the form of a register's trace. This one keeps the profile `register`.
       const [rule = 'accept-has-quorum'] = rulesViolatedIn({ config, scenario });

@@ -41,6 +41,8 @@ export interface CheckerContext<T extends SymbolTable = SymbolTable> {
    * before the offending event changes the state.
    */
   readonly onFinding?: (finding: Finding, prerequisites: readonly Prerequisite[]) => void;
+  /** Called for a proposal whose value the promises of its own ballot do not justify. */
+  readonly onUnreportedValue?: () => void;
 }
 
 /** The details of a violation for the report. They are built only when a rule is violated. */

@@ -172,6 +172,11 @@ export function checkProposal(
       };
     });
   }
+  if (
+    checker.onUnreportedValue !== undefined &&
+    !allows(leaderGuard(checker, 'accept-takes-highest-vote'), { ...context, known: undefined })
+  )
+    checker.onUnreportedValue();
   // A leader that may end phase 1 early or skip it needs no further promises, logged or not.
   if (!hasReport(context, endsPhase1) && !allows(repeatsChosenValue, context))
     inferHiddenPromises(

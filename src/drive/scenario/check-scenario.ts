@@ -32,9 +32,19 @@ export interface StepCheckResult {
    * Ballots have no owners in Paxos.tla, so violating that rule alone cannot cause disagreement.
    */
   readonly mayHaveImpact: boolean;
+  /**
+   * True if a proposal rests on messages of other ballots. The leader may not have received them,
+   * so the same inputs can violate a rule in another cluster.
+   */
+  readonly dependsOnCluster: boolean;
 }
 
-const EMPTY_RESULT: StepCheckResult = { findings: [], exercisedRules: [], mayHaveImpact: false };
+const EMPTY_RESULT: StepCheckResult = {
+  findings: [],
+  exercisedRules: [],
+  mayHaveImpact: false,
+  dependsOnCluster: false,
+};
 
 /**
  * Returns trace checker options that turn off the model checker's search for a disagreement after a
@@ -89,6 +99,7 @@ export function checkLastStep(config: ScenarioConfig, scenario: Scenario): StepC
     findings: slotResults.flatMap(({ findings }) => findings),
     exercisedRules: slotResults.flatMap(({ exercisedRules }) => exercisedRules),
     mayHaveImpact: slotResults.some(({ mayHaveImpact }) => mayHaveImpact),
+    dependsOnCluster: slotResults.some(({ dependsOnCluster }) => dependsOnCluster),
   };
 }
 
@@ -124,14 +135,15 @@ function checkLastStepInSlot(
     slot,
   }: { readonly trace: Trace; readonly firstNewEvent: number; readonly slot: number | undefined },
 ): StepCheckResult {
-  const { exercisedRules, violatedRules } = quickCheck(trace, firstNewEventIndex);
-  if (violatedRules.length === 0) return { findings: [], exercisedRules, mayHaveImpact: false };
+  const { exercisedRules, violatedRules, dependsOnCluster } = quickCheck(trace, firstNewEventIndex);
+  if (violatedRules.length === 0) return { ...EMPTY_RESULT, exercisedRules, dependsOnCluster };
   const findings = checkTrace(trace, 'harness', optionsWithoutImpactSearch()).findings.filter(
     ({ line, at }) => at === activeNode(config, scenario) && line > firstNewEventIndex + 1,
   );
   return {
     findings: findings.map((finding) => ({ ...finding, ...(slot !== undefined && { slot }) })),
     exercisedRules,
+    dependsOnCluster,
     mayHaveImpact: violatedRules.some((rule) => rule !== 'ballot-owned'),
   };
 }
@@ -144,17 +156,23 @@ function checkLastStepInSlot(
 function quickCheck(
   trace: Trace,
   firstNewEventIndex: number,
-): { readonly exercisedRules: string[]; readonly violatedRules: string[] } {
+): Pick<StepCheckResult, 'exercisedRules' | 'dependsOnCluster'> & {
+  readonly violatedRules: string[];
+} {
   const context = createCheckerContext(compileTrace(trace));
   const isNew = ({ line }: { readonly line: number }): boolean => line > firstNewEventIndex + 1;
   for (const { event, line } of trace.events.filter((entry) => !isNew(entry)))
     checkEvent(context, event, line);
   const exercisedCountsBefore = { ...context.exercised };
-  for (const { event, line } of trace.events.filter(isNew)) checkEvent(context, event, line);
+  let dependsOnCluster = false;
+  const observedContext = { ...context, onUnreportedValue: () => void (dependsOnCluster = true) };
+  for (const { event, line } of trace.events.filter(isNew))
+    checkEvent(observedContext, event, line);
   return {
     exercisedRules: Object.keys(context.exercised).filter(
       (rule) => context.exercised[rule]! > exercisedCountsBefore[rule]!,
     ),
+    dependsOnCluster,
     violatedRules: context.findings.map(({ rule }) => rule),
   };
 }
