@@ -1,13 +1,17 @@
-/** A seeded random number generator (mulberry32), so that one integer reproduces a whole run. */
+/** A seeded random number generator, so that one integer reproduces a whole run. */
+import type { RandomNumbers } from '../../base/random.js';
+import { randomBelow, randomSequence } from '../../base/random.js';
+
 export class Random {
-  constructor(private state: number) {}
+  private readonly nextRandom: RandomNumbers;
+
+  constructor(seed: number) {
+    this.nextRandom = randomSequence(seed);
+  }
 
   /** Returns an integer from 0 to `limit` - 1. */
   intBelow(limit: number): number {
-    this.state = (this.state + 0x6d2b79f5) | 0;
-    let bits = Math.imul(this.state ^ (this.state >>> 15), this.state | 1);
-    bits ^= bits + Math.imul(bits ^ (bits >>> 7), bits | 61);
-    return Math.floor((((bits ^ (bits >>> 14)) >>> 0) / 2 ** 32) * limit);
+    return randomBelow(this.nextRandom, limit);
   }
 
   percentChance(chance: number): boolean {

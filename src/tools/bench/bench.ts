@@ -7,6 +7,7 @@
  * - peers/ has the programs that are measured, and loops/ the microbenchmarks;
  * - results.ts is the file format, results-text.ts the report, and compare-results.ts the
  *   comparison with an earlier run;
+ * - script.ts has what the npm scripts share;
  * - cluster-main.ts is `npm run bench:cluster`, which compares two cluster simulators.
  * - main.ts is `npm run bench`, and logs-main.ts is `npm run bench:logs`, which measures trace
  *   checking.
@@ -19,7 +20,7 @@ import type { Peer, ModelEncoding } from './peers/peers.js';
 import { CLI_ENTRY, REPO_ROOT, createBuiltCopy } from './peers/dist.js';
 import type { TempDirs } from './peers/files.js';
 import { handWrittenC } from './peers/limit.js';
-import { describeMachine, loadWarning, currentHostInfo } from './machine.js';
+import { describeHost, currentHostInfo } from './machine.js';
 import { runMicroBenchmarks } from './loops/loops.js';
 import { modelTask } from './model-tasks.js';
 import { MODEL_WORKLOADS, QUICK_MODEL_WORKLOADS } from './peers/models/workloads.js';
@@ -55,20 +56,17 @@ export interface PeerAvailability {
 }
 
 export function findInstalledPeers(peers: readonly Peer[]): PeerAvailability {
-  const peerProblems = peers.map((peer) => [peer, peer.findMissingTools()] as const);
-  return {
-    availablePeers: peerProblems.flatMap(([peer, problem]) =>
-      problem === undefined ? [peer] : [],
-    ),
-    skipped: Object.fromEntries(
-      peerProblems.flatMap(([{ name }, problem]) =>
-        problem === undefined ? [] : [[name, problem]],
-      ),
-    ),
-  };
+  const availablePeers: Peer[] = [];
+  const skipped: Record<string, string> = {};
+  for (const peer of peers) {
+    const problem = peer.findMissingTools();
+    if (problem === undefined) availablePeers.push(peer);
+    else skipped[peer.name] = problem;
+  }
+  return { availablePeers, skipped };
 }
 
-export const describeSkipped = ({ skipped }: PeerAvailability): string[] =>
+export const describeSkipped = ({ skipped }: Pick<BenchResults, 'skipped'>): string[] =>
   Object.entries(skipped).map(([name, problem]) => `skipped ${name}: ${problem}`);
 
 const ENCODINGS: Readonly<Record<BenchOptions['text'], readonly ModelEncoding[]>> = {
@@ -127,16 +125,13 @@ async function runTasks(
   const taskResults: TaskResults[] = [];
   for (const task of tasks) {
     harness.log(`${task.id}: ${task.title}`);
-    const { id, title, unit, right, goal, cpuComparison } = task;
-    taskResults.push({
-      id,
-      title,
-      unit,
-      right,
-      ...(goal && { goal }),
-      ...(cpuComparison && { cpuComparison }),
-      results: await measureInRounds(task, { runs, maxRepeatSeconds: MAX_REPEAT_SECONDS }, harness),
-    });
+    const results = await measureInRounds(
+      task,
+      { runs, maxRepeatSeconds: MAX_REPEAT_SECONDS },
+      harness,
+    );
+    const { contenders: _, ...definition } = task;
+    taskResults.push({ ...definition, results });
   }
   return taskResults;
 }
@@ -153,9 +148,7 @@ export async function runBenchmark(
   const { only, runs, quick } = options;
   const startedAt = new Date().toISOString();
   const machine = currentHostInfo();
-  log(describeMachine(machine));
-  const warning = loadWarning(machine);
-  if (warning !== undefined) log(warning);
+  for (const line of describeHost(machine)) log(line);
   const availability = findInstalledPeers(peersFor(options));
   for (const line of describeSkipped(availability)) log(line);
   const harness: BenchHarness = {

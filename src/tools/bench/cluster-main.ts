@@ -18,6 +18,8 @@ import { simulateRun } from '../../drive/simulation/simulator.js';
 import type { Disks } from '../../drive/adapter/temp-folder.js';
 import type { Simulate } from './detection.js';
 import { medianStepsToDetection } from './detection.js';
+import { cpuSeconds } from './machine.js';
+import { log, print } from './script.js';
 import { median } from './statistics.js';
 
 const USAGE =
@@ -68,11 +70,6 @@ async function ownSimulation(module: NodeModule, disks: Disks): Promise<Simulate
     for (const action of run.cluster.performedActions) if (STEP_ACTIONS.has(action.do)) steps++;
     return { steps, hasFailed: failure === 'safety' || failure === 'consensus' };
   };
-}
-
-function cpuSeconds(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1e6;
 }
 
 /** Runs one search for a second of CPU time. */
@@ -127,12 +124,11 @@ if (
   subjectWords.length === 0 ||
   !numbers.every((n) => Number.isInteger(n) && n > 0)
 ) {
-  process.stderr.write(`${USAGE}\n`);
+  log(USAGE);
   process.exit(2);
 }
 const [seedCount, maxSteps, roundCount] = numbers as [number, number, number];
 const peer = (await import(pathToFileURL(peerPath).href)) as Peer;
-const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const format = (figure: number): string =>
   figure === Infinity ? `over ${count(maxSteps)}` : count(Math.round(figure));
 

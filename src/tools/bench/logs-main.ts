@@ -4,15 +4,16 @@
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { Command, CommanderError } from '@commander-js/extra-typings';
+import { Command } from '@commander-js/extra-typings';
 import { createBuiltCopy } from './peers/dist.js';
-import { TempDirs } from './peers/files.js';
+import type { TempDirs } from './peers/files.js';
 import type { LogFiles } from './log-files.js';
 import { SHORT_TERM_SLOTS, writeLogs } from './log-files.js';
-import { describeMachine, loadWarning, currentHostInfo } from './machine.js';
+import { currentHostInfo, describeHost } from './machine.js';
 import { parsePositiveInteger } from './options.js';
+import { log, print, usageExitCode, withStopwatch } from './script.js';
 import { median } from './statistics.js';
-import { Stopwatch } from './stopwatch.js';
+import type { ProcessRun, Stopwatch } from './stopwatch.js';
 
 /** The baseline: a minimal script that only parses each line. */
 const PARSE_SCRIPT = `
@@ -35,13 +36,6 @@ for (const file of process.argv.slice(1)) {
 /** Runs as a process of its own, because src does not import the test subjects. */
 const SHORT_TRACES_SCRIPT = new URL('../../../conformance/erasure/bench.ts', import.meta.url);
 
-const print = (line: string): void => void process.stdout.write(`${line}\n`);
-
-interface Measurement {
-  readonly seconds: number;
-  readonly peakBytes: number | undefined;
-}
-
 interface LogBenchCase {
   readonly name: string;
   readonly args: readonly string[];
@@ -53,74 +47,40 @@ interface LogBenchCase {
 /** Lists the commands to measure. `electionHeavyFiles` holds the traces with many elections. */
 function benchCases(
   cliEntryPath: string,
-  {
-    totalOrderTrace: tracePath,
-    invalidTrace,
-    invalidLine,
-    perNodeTraces,
-    map,
-    plainTextLogs,
-  }: LogFiles,
+  files: LogFiles,
   electionHeavyFiles: LogFiles,
 ): LogBenchCase[] {
+  const validCase = (name: string, args: readonly string[]): LogBenchCase => ({
+    name,
+    args: [cliEntryPath, 'check', ...args],
+    exitCode: 0,
+    expectedOutput: 'conforms',
+  });
+  const invalidCase = (name: string, { invalidTrace, invalidLine }: LogFiles): LogBenchCase => ({
+    name,
+    args: [cliEntryPath, 'check', invalidTrace],
+    exitCode: 1,
+    expectedOutput: `${invalidLine} [vote-has-proposal]`,
+  });
   return [
     {
       name: 'JSON.parse',
-      args: ['--input-type=module', '-e', PARSE_SCRIPT, tracePath],
+      args: ['--input-type=module', '-e', PARSE_SCRIPT, files.totalOrderTrace],
       exitCode: 0,
       expectedOutput: '',
     },
-    {
-      name: 'check, one trace',
-      args: [cliEntryPath, 'check', tracePath],
-      exitCode: 0,
-      expectedOutput: 'conforms',
-    },
-    {
-      name: 'check, one violation',
-      args: [cliEntryPath, 'check', invalidTrace],
-      exitCode: 1,
-      expectedOutput: `${invalidLine} [vote-has-proposal]`,
-    },
-    {
-      name: 'check, per-node traces',
-      args: [cliEntryPath, 'check', ...perNodeTraces],
-      exitCode: 0,
-      expectedOutput: 'conforms',
-    },
-    {
-      name: 'check, with a map',
-      args: [cliEntryPath, 'check', '--map', map, ...plainTextLogs],
-      exitCode: 0,
-      expectedOutput: 'conforms',
-    },
-    {
-      name: 'check, many elections',
-      args: [cliEntryPath, 'check', electionHeavyFiles.totalOrderTrace],
-      exitCode: 0,
-      expectedOutput: 'conforms',
-    },
-    {
-      name: '  one violation',
-      args: [cliEntryPath, 'check', electionHeavyFiles.invalidTrace],
-      exitCode: 1,
-      expectedOutput: `${electionHeavyFiles.invalidLine} [vote-has-proposal]`,
-    },
-    {
-      name: '  per-node traces',
-      args: [cliEntryPath, 'check', ...electionHeavyFiles.perNodeTraces],
-      exitCode: 0,
-      expectedOutput: 'conforms',
-    },
+    validCase('check, one trace', [files.totalOrderTrace]),
+    invalidCase('check, one violation', files),
+    validCase('check, per-node traces', files.perNodeTraces),
+    validCase('check, with a map', ['--map', files.map, ...files.plainTextLogs]),
+    validCase('check, many elections', [electionHeavyFiles.totalOrderTrace]),
+    invalidCase('  one violation', electionHeavyFiles),
+    validCase('  per-node traces', electionHeavyFiles.perNodeTraces),
   ];
 }
 
-async function measure(stopwatch: Stopwatch, benchCase: LogBenchCase): Promise<Measurement> {
-  const run = await stopwatch.run({
-    command: process.execPath,
-    args: benchCase.args,
-    parseOutput: () => undefined,
-  });
+async function measure(stopwatch: Stopwatch, benchCase: LogBenchCase): Promise<ProcessRun> {
+  const run = await stopwatch.run({ command: process.execPath, args: benchCase.args });
   if (run.exitCode !== benchCase.exitCode || !run.output.includes(benchCase.expectedOutput))
     throw new Error(
       `${benchCase.name}: expected exit code ${benchCase.exitCode} and ` +
@@ -136,54 +96,44 @@ const formatMegabytes = (bytes: number | undefined): string =>
 async function runComparison(
   events: number,
   runs: number,
-  maxSeconds: number,
+  stopwatch: Stopwatch,
+  tempDirs: TempDirs,
 ): Promise<Map<string, number>> {
-  const tempDirs = new TempDirs();
-  const stopwatch = new Stopwatch(tempDirs.folder, maxSeconds);
-  process.once('SIGINT', () => {
-    stopwatch.stop();
-    tempDirs.removeAll();
-    process.exit(130);
-  });
-  try {
-    const files = writeLogs(tempDirs.newFolder(), events);
-    const cases = benchCases(
-      createBuiltCopy(tempDirs.newFolder(), (line) => void process.stderr.write(`${line}\n`)),
-      files,
-      writeLogs(tempDirs.newFolder(), events, SHORT_TERM_SLOTS),
-    );
-    const measurements = new Map(cases.map(({ name }): [string, Measurement[]] => [name, []]));
-    // Interleave the cases, so that background load affects all of them equally.
-    for (let run = 0; run < runs; run++)
-      for (const benchCase of cases)
-        measurements.get(benchCase.name)!.push(await measure(stopwatch, benchCase));
-    const seconds = new Map(
-      [...measurements].map(([name, times]) => [name, median(times.map((time) => time.seconds))]),
-    );
-    print(`${files.events.toLocaleString('en')} events, median of ${runs}`);
-    for (const [name, times] of measurements) {
-      const medianSeconds = seconds.get(name)!;
-      print(
-        `  ${name.padEnd(22)} ${medianSeconds.toFixed(2).padStart(7)} s  ` +
-          `${(files.events / medianSeconds / 1e6).toFixed(2)} M events/s  ` +
-          `${(seconds.get('JSON.parse')! / medianSeconds).toFixed(2)} of the speed of JSON.parse  ` +
-          formatMegabytes(times[0]!.peakBytes),
-      );
-    }
+  const files = writeLogs(tempDirs.newFolder(), events);
+  const cases = benchCases(
+    createBuiltCopy(tempDirs.newFolder(), log),
+    files,
+    writeLogs(tempDirs.newFolder(), events, SHORT_TERM_SLOTS),
+  );
+  const measurements = new Map(cases.map(({ name }): [string, ProcessRun[]] => [name, []]));
+  // Interleave the cases, so that background load affects all of them equally.
+  for (let run = 0; run < runs; run++)
+    for (const benchCase of cases)
+      measurements.get(benchCase.name)!.push(await measure(stopwatch, benchCase));
+  const seconds = new Map(
+    [...measurements].map(([name, times]) => [name, median(times.map((time) => time.seconds))]),
+  );
+  print(`${files.events.toLocaleString('en')} events, median of ${runs}`);
+  for (const [name, times] of measurements) {
+    const medianSeconds = seconds.get(name)!;
     print(
-      '  A trace with a violation takes ' +
-        (seconds.get('check, one violation')! / seconds.get('check, one trace')!).toFixed(2) +
-        ' times as long as a valid trace.',
+      `  ${name.padEnd(22)} ${medianSeconds.toFixed(2).padStart(7)} s  ` +
+        `${(files.events / medianSeconds / 1e6).toFixed(2)} M events/s  ` +
+        `${(seconds.get('JSON.parse')! / medianSeconds).toFixed(2)} of the speed of JSON.parse  ` +
+        formatMegabytes(times[0]!.peakBytes),
     );
-    print(
-      '  Mapped log files take ' +
-        `${(seconds.get('check, with a map')! / seconds.get('check, per-node traces')!).toFixed(2)} ` +
-        'times as long as the same events in per-node traces.',
-    );
-    return seconds;
-  } finally {
-    tempDirs.removeAll();
   }
+  print(
+    '  A trace with a violation takes ' +
+      (seconds.get('check, one violation')! / seconds.get('check, one trace')!).toFixed(2) +
+      ' times as long as a valid trace.',
+  );
+  print(
+    '  Mapped log files take ' +
+      `${(seconds.get('check, with a map')! / seconds.get('check, per-node traces')!).toFixed(2)} ` +
+      'times as long as the same events in per-node traces.',
+  );
+  return seconds;
 }
 
 try {
@@ -214,18 +164,13 @@ try {
     .exitOverride()
     .parse(process.argv)
     .opts();
-  const machine = currentHostInfo();
-  print(
-    [describeMachine(machine), loadWarning(machine)]
-      .filter((line) => line !== undefined)
-      .join('\n'),
-  );
-  const smallTraceSeconds = await runComparison(
-    Math.ceil(options.events / 10),
-    options.runs,
-    options.maxSeconds,
-  );
-  const largeTraceSeconds = await runComparison(options.events, options.runs, options.maxSeconds);
+  for (const line of describeHost(currentHostInfo())) print(line);
+  const compareOn = (events: number): Promise<Map<string, number>> =>
+    withStopwatch(options.maxSeconds, (stopwatch, tempDirs) =>
+      runComparison(events, options.runs, stopwatch, tempDirs),
+    );
+  const smallTraceSeconds = await compareOn(Math.ceil(options.events / 10));
+  const largeTraceSeconds = await compareOn(options.events);
   for (const name of ['check, one trace', 'check, per-node traces', 'check, many elections'])
     print(
       'Ten times as many events take ' +
@@ -238,6 +183,5 @@ try {
     { stdio: 'inherit' },
   );
 } catch (error) {
-  if (!(error instanceof CommanderError)) throw error;
-  process.exitCode = error.exitCode === 0 ? 0 : 64;
+  process.exitCode = usageExitCode(error);
 }

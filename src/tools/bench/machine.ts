@@ -41,20 +41,19 @@ export function currentTimingOrigin(): TimingOrigin {
 
 const MAX_QUIET_LOAD = 0.5;
 
-/** Returns a warning if the load is too high for reliable timings, else undefined. */
-export const loadWarning = ({ load, cores }: HostInfo): string | undefined =>
-  load > MAX_QUIET_LOAD
-    ? `warning: load average ${load.toFixed(2)} on ${cores} cores. Other processes are running, ` +
-      'so times will be too high, especially with 2 threads.'
-    : undefined;
+/** Returns a line that describes the host, and a warning if its load is too high for reliable timings. */
+export function describeHost({ cpu, cores, memoryBytes, system, node, load }: HostInfo): string[] {
+  const description =
+    `${cpu}, ${cores} cores, ${(memoryBytes / 2 ** 30).toFixed(1)} GB; ` +
+    `${system}; Node ${node}; load average ${load.toFixed(2)}`;
+  const warning =
+    `warning: load average ${load.toFixed(2)} on ${cores} cores. Other processes are running, ` +
+    'so times will be too high, especially with 2 threads.';
+  return load > MAX_QUIET_LOAD ? [description, warning] : [description];
+}
 
-export const describeMachine = ({
-  cpu,
-  cores,
-  memoryBytes,
-  system,
-  node,
-  load,
-}: HostInfo): string =>
-  `${cpu}, ${cores} cores, ${(memoryBytes / 2 ** 30).toFixed(1)} GB; ` +
-  `${system}; Node ${node}; load average ${load.toFixed(2)}`;
+/** Returns the CPU time of all threads of this process. */
+export function cpuSeconds(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
+}

@@ -1,4 +1,5 @@
 /** Formats benchmark results for the terminal. */
+import { count } from '../../base/base.js';
 import { PAXCHECK_NAME, THREAD_MODES } from './peers/paxcheck.js';
 import type { MicroResult } from './loops/loops.js';
 import type { TaskResults } from './results.js';
@@ -19,7 +20,14 @@ export function formatTable(rows: readonly (readonly string[])[], textColumns: n
   return rows.map((row) => `  ${row.map(padCell).join('  ')}`.trimEnd());
 }
 
-const formatCount = (count: number): string => count.toLocaleString('en');
+const findMeasured = (
+  { results }: TaskResults,
+  who: string,
+  mode: string,
+): ContenderResult | undefined =>
+  results.find(
+    (result) => result.who === who && result.mode === mode && result.status === 'measured',
+  );
 
 /**
  * Returns paxcheck's median time in seconds, against which the other programs are compared, or
@@ -95,7 +103,7 @@ const describeLimit = (
 function describeCpuTimes(task: TaskResults, { reference, goals }: CpuComparison): string[] {
   const { results, right } = task;
   const findFigures = (who: string, mode: string): CpuFigures | undefined =>
-    cpuFiguresOf(results.find((result) => result.who === who && result.mode === mode));
+    cpuFiguresOf(findMeasured(task, who, mode));
   const referenceName = `${reference.who}, ${reference.mode}`;
   const referenceSeconds = findFigures(reference.who, reference.mode)?.seconds;
   // GNU time rounds a very short run to 0 seconds.
@@ -116,7 +124,7 @@ function describeCpuTimes(task: TaskResults, { reference, goals }: CpuComparison
   ];
   const rows = results.map((result) => {
     const { who, mode, status, answer } = result;
-    const firstCells = [who, mode, answer === undefined ? '-' : formatCount(answer.count)];
+    const firstCells = [who, mode, answer === undefined ? '-' : count(answer.count)];
     const figures = cpuFiguresOf(result);
     if (figures === undefined) return [...firstCells, status === 'measured' ? '-' : status];
     return [
@@ -160,19 +168,11 @@ function describeCpuTimes(task: TaskResults, { reference, goals }: CpuComparison
  * Reports whether paxcheck meets the task's speed goal. Returns no lines if paxcheck or the program
  * that it is compared with was not measured.
  */
-function describeGoal(
-  { goal, results }: TaskResults,
-  paxcheckSeconds: number | undefined,
-): string[] {
-  if (goal === undefined || paxcheckSeconds === undefined) return [];
-  const { most: limit, of: reference, reason } = goal;
+function describeGoal(task: TaskResults, paxcheckSeconds: number | undefined): string[] {
+  if (task.goal === undefined || paxcheckSeconds === undefined) return [];
+  const { most: limit, of: reference, reason } = task.goal;
   const result =
-    reference === 'seconds'
-      ? undefined
-      : results.find(
-          ({ who, mode, status }) =>
-            who === reference.who && mode === reference.mode && status === 'measured',
-        );
+    reference === 'seconds' ? undefined : findMeasured(task, reference.who, reference.mode);
   if (reference !== 'seconds' && result === undefined) return [];
   const achievedValue =
     result === undefined ? paxcheckSeconds : paxcheckSeconds / median(result.times);
@@ -190,12 +190,9 @@ function describeGoal(
  */
 const TWO_THREAD_GOAL = { maxRatio: 0.6, minSeconds: 2 };
 
-function describeThreads({ results }: TaskResults): string[] {
+function describeThreads(task: TaskResults): string[] {
   const [oneThreadResult, twoThreadResult] = THREAD_MODES.map((threadMode) =>
-    results.find(
-      ({ who, mode, status }) =>
-        who === PAXCHECK_NAME && mode === threadMode && status === 'measured',
-    ),
+    findMeasured(task, PAXCHECK_NAME, threadMode),
   );
   if (oneThreadResult === undefined || twoThreadResult === undefined) return [];
   const limit =
@@ -221,8 +218,8 @@ function resultRow(
   paxcheckSeconds: number | undefined,
   countsStates: boolean,
 ): string[] {
-  const count = answer === undefined ? '-' : formatCount(answer.count);
-  if (status !== 'measured') return [who, mode, count, status, '', ''];
+  const countCell = answer === undefined ? '-' : count(answer.count);
+  if (status !== 'measured') return [who, mode, countCell, status, '', ''];
   const medianSeconds = median(times);
   const memoryCells = countsStates
     ? [
@@ -234,7 +231,7 @@ function resultRow(
   return [
     who,
     mode,
-    count,
+    countCell,
     medianSeconds.toFixed(2),
     formatRange(times, 2),
     paxcheckSeconds === undefined ? '-' : (medianSeconds / paxcheckSeconds).toFixed(2),

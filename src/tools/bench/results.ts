@@ -3,18 +3,12 @@
  * times are in seconds and microbenchmark times in nanoseconds.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { BenchAnswer } from './peers/peers.js';
 import type { HostInfo } from './machine.js';
 import type { MicroResult } from './loops/loops.js';
 import type { ContenderResult } from './rounds.js';
 import type { BenchTask } from './task.js';
 
-export interface TaskResults extends Pick<
-  BenchTask,
-  'id' | 'title' | 'unit' | 'goal' | 'cpuComparison'
-> {
-  /** The expected answer. */
-  readonly right: BenchAnswer;
+export interface TaskResults extends Omit<BenchTask, 'contenders'> {
   readonly results: readonly ContenderResult[];
 }
 

@@ -8,6 +8,8 @@ import { createTemporaryDisks } from '../../drive/adapter/temp-folder.js';
 import { MessageLog } from '../../drive/maelstrom/network/message-log.js';
 import { createNetwork } from '../../drive/maelstrom/network/network.js';
 import type { Network } from '../../drive/maelstrom/network/types.js';
+import { cpuSeconds } from './machine.js';
+import { print } from './script.js';
 
 const NODE_COUNT = 5;
 const TIMEOUT_MS = 120_000;
@@ -39,8 +41,6 @@ require('node:readline').createInterface({ input: process.stdin }).on('line', (l
   }
 });`;
 
-const print = (line: string): void => void process.stdout.write(`${line}\n`);
-
 async function ask(network: Network, node: string, body: Record<string, unknown>) {
   const reply = await network.call('c1', node, body, TIMEOUT_MS);
   if (reply === undefined) throw network.failure ?? new Error(`${node} did not answer`);
@@ -68,15 +68,14 @@ async function measureLatency(network: Network): Promise<boolean> {
 /** Returns true if the goal is met. */
 async function measureThroughput(network: Network): Promise<boolean> {
   const [tokenCount, hops] = [500, 600];
-  const [startMs, startCpu] = [performance.now(), process.cpuUsage()];
+  const [startMs, startCpuSeconds] = [performance.now(), cpuSeconds()];
   await Promise.all(
     Array.from({ length: tokenCount }, (_, index) =>
       ask(network, network.nodeIds[index % NODE_COUNT]!, { type: 'token', hops }),
     ),
   );
-  const { user, system } = process.cpuUsage(startCpu);
   const perSecond = (tokenCount * hops) / ((performance.now() - startMs) / 1000);
-  const perCpuSecond = (tokenCount * hops) / ((user + system) / 1e6);
+  const perCpuSecond = (tokenCount * hops) / (cpuSeconds() - startCpuSeconds);
   print(
     `${tokenCount} messages in flight: ${count(Math.round(perSecond))} messages per second, ` +
       `${count(Math.round(perCpuSecond))} per CPU second of the router`,

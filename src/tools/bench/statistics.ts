@@ -9,11 +9,8 @@ export function median(numbers: readonly number[]): number {
     : (sortedNumbers[middleIndex - 1]! + sortedNumbers[middleIndex]!) / 2;
 }
 
-export const minimum = (numbers: readonly number[]): number => Math.min(...numbers);
-export const maximum = (numbers: readonly number[]): number => Math.max(...numbers);
-
 /** Formats the range as `1.20–1.31`, or as `one run` for a single measurement. */
 export const formatRange = (numbers: readonly number[], digits: number): string =>
   numbers.length < 2
     ? 'one run'
-    : `${minimum(numbers).toFixed(digits)}–${maximum(numbers).toFixed(digits)}`;
+    : `${Math.min(...numbers).toFixed(digits)}–${Math.max(...numbers).toFixed(digits)}`;

@@ -2,6 +2,7 @@
  * Defines benchmark tasks. A task has one expected answer and a list of competing programs
  * (contenders).
  */
+import { plural } from '../../base/base.js';
 import type { BenchAnswer, Contender, Peer, ModelEncoding } from './peers/peers.js';
 import type { PaxcheckBuild } from './peers/paxcheck.js';
 import { paxcheckA1Contender, paxcheckContenders } from './peers/paxcheck.js';
@@ -54,9 +55,6 @@ export interface BenchTask {
    */
   readonly contenders: readonly Contender[];
 }
-
-export const plural = (count: number, noun: string): string =>
-  `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 const titleOf = ({ acceptors, ballots, slots, isRegister, values, symmetry }: Workload): string =>
   [

@@ -7,11 +7,11 @@ import type { Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 import type { TimingOrigin } from '../bench/machine.js';
-import { currentTimingOrigin } from '../bench/machine.js';
+import { cpuSeconds, currentTimingOrigin } from '../bench/machine.js';
 import { obligationsOf, smtOf, sortNamesFor } from '../../prove/obligations.js';
 import type { QuorumRule } from '../../prove/system/invariant.js';
 import type { Proof } from '../../prove/prove.js';
-import { prove, cachingSolver as withCache } from '../../prove/prove.js';
+import { prove } from '../../prove/prove.js';
 import type { Solver } from '../../prove/formula/solver.js';
 import type { System } from '../../prove/system/system.js';
 import { registerSystemNamed, quorumRuleFor, systemNamed } from '../../prove/system/variants.js';
@@ -68,59 +68,27 @@ export function fingerprint(target: ProofTarget): string {
   return hash.digest('hex');
 }
 
-/** Returns the CPU time of all threads of this process, because Z3 runs in separate threads. */
-function cpuMilliseconds(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1000;
-}
-
 /**
- * Proves every target whose record is missing or outdated. After each proof, calls `onProof` with
- * the updated list of records and the new record.
+ * Proves the target. Times are recorded only for the reference protocol, so its proofs must bypass
+ * the solver cache. They cover all threads, because Z3 runs in separate threads.
  */
-export async function proveMissing(
-  existingRecords: readonly RecordedProof[],
-  solver: Solver,
-  onProof: (records: readonly RecordedProof[], newRecord: RecordedProof) => void,
-): Promise<void> {
-  const cachingSolver = withCache(solver);
-  let records = existingRecords.filter((proof) =>
-    PROOF_TARGETS.some((target) => isSameProofTarget(target, proof)),
-  );
-  for (const target of PROOF_TARGETS) {
-    const sha256 = fingerprint(target);
-    if (records.some((proof) => isSameProofTarget(target, proof) && proof.sha256 === sha256))
-      continue;
-    // Proof times are recorded only for the reference protocol, so its proofs must bypass the
-    // solver cache.
-    const proof = await prove(
-      systemFor(target),
-      target.quorums,
-      target.id === undefined ? solver : cachingSolver,
-      { maxCounterexamples: 1, now: cpuMilliseconds },
-    );
-    const newRecord = toRecord(target, sha256, proof);
-    records = PROOF_TARGETS.flatMap((candidate) =>
-      candidate === target
-        ? [newRecord]
-        : records.filter((record) => isSameProofTarget(candidate, record)),
-    );
-    onProof(records, newRecord);
-  }
-}
-
-function toRecord(
+export async function runProof(
   target: ProofTarget,
-  sha256: string,
-  { results, solver, verdict }: Proof,
-): RecordedProof {
+  solvers: { readonly plain: Solver; readonly caching: Solver },
+): Promise<RecordedProof> {
+  const { results, solver, verdict } = await prove(
+    systemFor(target),
+    target.quorums,
+    target.id === undefined ? solvers.plain : solvers.caching,
+    { maxCounterexamples: 1, now: () => cpuSeconds() * 1000 },
+  );
   const idsOf = (wantedOutcome: string): string[] =>
     results
       .filter(({ outcome }) => outcome === wantedOutcome)
       .map(({ obligation }) => obligation.id);
   return {
     ...target,
-    sha256,
+    sha256: fingerprint(target),
     solver,
     verdict,
     fails: idsOf('fails'),

@@ -5,6 +5,8 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { z3Solver } from '../../prove/formula/z3-node.js';
+import { cachingSolver } from '../../prove/prove.js';
+import { print } from '../bench/script.js';
 import type { RecordedComparisons } from '../tla/comparison.js';
 import type { RecordedSearch } from './searches.js';
 import { runSearch, isSameSearch, SEARCHES } from './searches.js';
@@ -17,20 +19,15 @@ import {
 } from './liveness-cases.js';
 import { renderResultsPage } from './page.js';
 import type { RecordedProof } from './proofs.js';
-import { proveMissing } from './proofs.js';
+import { fingerprint, isSameProofTarget, PROOF_TARGETS, runProof } from './proofs.js';
 
-const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const specFile = (name: string): URL => new URL(`../../../spec/${name}`, import.meta.url);
 const readSpecJson = (name: string): unknown => JSON.parse(readFileSync(specFile(name), 'utf8'));
 
-let {
-  searches,
-  proofs,
-  lives: livenessResults,
-} = readSpecJson('results.json') as {
-  readonly searches: readonly RecordedSearch[];
-  readonly proofs: readonly RecordedProof[];
-  readonly lives: readonly RecordedLiveness[];
+const { searches, proofs, lives } = readSpecJson('results.json') as {
+  readonly searches: RecordedSearch[];
+  readonly proofs: RecordedProof[];
+  readonly lives: RecordedLiveness[];
 };
 
 /**
@@ -42,56 +39,55 @@ function save(): void {
     records.map((entry) => `\n${JSON.stringify(entry)}`).join(',');
   writeFileSync(
     specFile('results.json'),
-    `{"searches": [${lines(searches)}],\n"proofs": [${lines(proofs)}],\n"lives": [${lines(livenessResults)}]}\n`,
+    `{"searches": [${lines(searches)}],\n"proofs": [${lines(proofs)}],\n"lives": [${lines(lives)}]}\n`,
   );
 }
 
-function recordSearches(): void {
-  for (const pendingCase of SEARCHES.filter(
-    (candidate) => !searches.some((recordedEntry) => isSameSearch(candidate, recordedEntry)),
-  )) {
-    const searchResult = runSearch(pendingCase);
-    searches = SEARCHES.flatMap((candidate) =>
-      candidate === pendingCase
-        ? [searchResult]
-        : searches.filter((recordedEntry) => isSameSearch(candidate, recordedEntry)),
-    );
+/** Runs every case that has no current record. Updates `records` in place, in the order of `cases`. */
+async function recordMissing<Case, Result extends Case>(
+  records: Result[],
+  cases: readonly Case[],
+  job: {
+    readonly isSame: (a: Case, b: Case) => boolean;
+    readonly isOutdated?: (record: Result) => boolean;
+    readonly run: (pendingCase: Case) => Result | Promise<Result>;
+    readonly describe: (record: Result) => string;
+  },
+): Promise<void> {
+  const recordOf = (wanted: Case): Result | undefined =>
+    records.find((other) => job.isSame(wanted, other));
+  for (const pendingCase of cases) {
+    const oldRecord = recordOf(pendingCase);
+    if (oldRecord !== undefined && job.isOutdated?.(oldRecord) !== true) continue;
+    const newRecord = await job.run(pendingCase);
+    const updated = cases.map((other) => (other === pendingCase ? newRecord : recordOf(other)));
+    records.splice(0, records.length, ...updated.filter((result) => result !== undefined));
     save();
-    print(`explore: ${JSON.stringify(searchResult)}`);
+    print(job.describe(newRecord));
   }
 }
 
 async function record(): Promise<void> {
-  recordSearches();
-  const solver = await z3Solver();
-  try {
-    await proveMissing(
-      proofs,
-      solver,
-      (allProofs, { protocol = 'synod', id, quorums, verdict }) => {
-        proofs = allProofs;
-        save();
-        print(`prove ${protocol}, ${id ?? `the reference, quorums: ${quorums}`}: ${verdict}`);
-      },
-    );
-  } finally {
-    solver.close();
-  }
-  for (const pendingCase of LIVENESS_CASES.filter(
-    (candidate) =>
-      !livenessResults.some((livenessResult) => isSameLivenessCase(candidate, livenessResult)),
-  )) {
-    const livenessResult = runLivenessCase(pendingCase);
-    livenessResults = LIVENESS_CASES.flatMap((candidate) =>
-      candidate === pendingCase
-        ? [livenessResult]
-        : livenessResults.filter((recordedEntry) => isSameLivenessCase(candidate, recordedEntry)),
-    );
-    save();
-    print(
-      `live ${pendingCase.mutant ?? pendingCase.retry ?? 'the reference'}: ${describeLiveness(livenessResult)}`,
-    );
-  }
+  await recordMissing(searches, SEARCHES, {
+    isSame: isSameSearch,
+    run: runSearch,
+    describe: (search) => `explore: ${JSON.stringify(search)}`,
+  });
+  const plain = await z3Solver();
+  const solvers = { plain, caching: cachingSolver(plain) };
+  await recordMissing(proofs, PROOF_TARGETS, {
+    isSame: isSameProofTarget,
+    isOutdated: (proof) => proof.sha256 !== fingerprint(proof),
+    run: (target) => runProof(target, solvers),
+    describe: ({ protocol = 'synod', id, quorums, verdict }) =>
+      `prove ${protocol}, ${id ?? `the reference, quorums: ${quorums}`}: ${verdict}`,
+  }).finally(() => plain.close());
+  await recordMissing(lives, LIVENESS_CASES, {
+    isSame: isSameLivenessCase,
+    run: runLivenessCase,
+    describe: (result) =>
+      `live ${result.mutant ?? result.retry ?? 'the reference'}: ${describeLiveness(result)}`,
+  });
 }
 
 if (process.argv.includes('--record')) await record();
@@ -101,6 +97,6 @@ writeFileSync(
     tlc: readSpecJson('tla/results.json') as RecordedComparisons,
     searches,
     proofs,
-    lives: livenessResults,
+    lives,
   }),
 );

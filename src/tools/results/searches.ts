@@ -17,7 +17,6 @@ import { RECONFIGURATION_MUTANTS } from '../../../model/mutants/reconfiguration-
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 import { membershipCluster } from '../../../model/whole-log/membership-cluster.js';
 import { MEMBERSHIP_MUTANTS } from '../../../model/whole-log/membership-mutants.js';
-import type { WholeLogMutantId } from '../../../model/whole-log/mutants.js';
 import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
 import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
 import { replicas } from '../../../model/replica/replica.js';
@@ -38,7 +37,7 @@ import { exploreProtocol } from '../../engine/protocol.js';
 export type SearchBounds = readonly number[];
 
 /** The fields that the mutants of all protocol families share. */
-type MutantSummary = Pick<Mutant, 'id' | 'title' | 'breaks'>;
+type MutantSummary = Pick<Mutant, 'id' | 'breaks'>;
 
 interface SearchOutcome extends Pick<Exploration, 'distinct' | 'depth'> {
   readonly properties: readonly {
@@ -87,19 +86,30 @@ const exposingBounds =
   (protocol: Parameters<typeof boundsOfMutant>[0]): Family['bounds'] =>
   (id) => [Object.values({ ...boundsOfMutant(protocol, id)! })];
 
+/** Returns the searches of a family whose mutants are all unsafe and run on the general engine. */
+const generalSearches = <M extends { readonly id: string }>(
+  protocol: Parameters<typeof boundsOfMutant>[0],
+  mutants: readonly M[],
+  exploreMutant: (mutant: M, bounds: readonly [number, number, number]) => SearchOutcome,
+): Omit<Family, 'title' | 'boundsLegend'> => ({
+  mutants: mutants.map(({ id }) => ({ id, breaks: 'agreement' })),
+  bounds: exposingBounds(protocol),
+  explore: (id, bounds) =>
+    exploreMutant(
+      mutants.find((mutant) => mutant.id === id)!,
+      bounds as [number, number, number],
+    ),
+});
+
 const wholeServiceFamily = (feature: FeatureName, title: string): Family => ({
   title,
   boundsLegend: 'acceptors, ballots, entries',
-  mutants: WHOLE_SERVICE_MUTANTS[feature].map(({ id }) => ({ id, title: id, breaks: 'agreement' })),
-  bounds: exposingBounds(feature),
-  explore: (id, [acceptors, ballots, length]) =>
-    exploreProtocol(
-      wholeService(
-        feature,
-        { stamp: 'entry', acceptors: acceptors!, ballots: ballots!, length: length! },
-        WHOLE_SERVICE_MUTANTS[feature].find((mutant) => mutant.id === id)!.parts,
-      ),
-    ),
+  ...generalSearches(
+    feature,
+    WHOLE_SERVICE_MUTANTS[feature],
+    ({ parts }, [acceptors, ballots, length]) =>
+      exploreProtocol(wholeService(feature, { stamp: 'entry', acceptors, ballots, length }, parts)),
+  ),
 });
 
 const LEASE_TITLES = Object.keys(LEASE_MUTANTS) as (keyof typeof LEASE_MUTANTS)[];
@@ -147,39 +157,23 @@ export const FAMILIES = {
   execution: {
     title: 'State machines',
     boundsLegend: 'nodes, slots',
-    mutants: REPLICA_MUTANTS.map(({ id, title }) => ({ id, title, breaks: 'agreement' })),
-    bounds: exposingBounds('execution'),
-    explore: (id, [nodes, slots]) =>
-      exploreProtocol(
-        replicas(nodes!, slots!, REPLICA_MUTANTS.find((mutant) => mutant.id === id)!.parts),
-      ),
+    ...generalSearches('execution', REPLICA_MUTANTS, ({ parts }, [nodes, slots]) =>
+      exploreProtocol(replicas(nodes, slots, parts)),
+    ),
   },
   commands: {
     title: 'Clients and commands',
     boundsLegend: 'nodes, slots, requests',
-    mutants: SERVICE_MUTANTS.map(({ id, title }) => ({ id, title, breaks: 'agreement' })),
-    bounds: exposingBounds('commands'),
-    explore: (id, [nodes, slots, requests]) =>
-      exploreProtocol(
-        service(
-          { nodes: nodes!, slots: slots!, requests: requests! },
-          SERVICE_MUTANTS.find((mutant) => mutant.id === id)!.parts,
-        ),
-      ),
+    ...generalSearches('commands', SERVICE_MUTANTS, ({ parts }, [nodes, slots, requests]) =>
+      exploreProtocol(service({ nodes, slots, requests }, parts)),
+    ),
   },
   deletion: {
     title: 'Deleting a key',
     boundsLegend: 'acceptors, ballots',
-    mutants: DELETION_MUTANTS.map(({ id, title }) => ({ id, title, breaks: 'agreement' })),
-    bounds: exposingBounds('deletion'),
-    explore: (id, [acceptors, ballots]) =>
-      exploreProtocol(
-        deletableRegister(
-          acceptors!,
-          ballots!,
-          DELETION_MUTANTS.find((mutant) => mutant.id === id)!.mayDelete,
-        ),
-      ),
+    ...generalSearches('deletion', DELETION_MUTANTS, ({ mayDelete }, [acceptors, ballots]) =>
+      exploreProtocol(deletableRegister(acceptors, ballots, mayDelete)),
+    ),
   },
   reconfiguration: {
     title: 'Reconfiguration',
@@ -204,7 +198,7 @@ export const FAMILIES = {
     title: 'Lease reads',
     boundsLegend: 'lease term, clock drift',
     // Lease mutants have no ids, so their titles are used.
-    mutants: LEASE_TITLES.map((title) => ({ id: title, title, breaks: 'agreement' })),
+    mutants: LEASE_TITLES.map((title) => ({ id: title, breaks: 'agreement' })),
     bounds: () => [[3, 1]],
     explore: (id, [term, drift]) =>
       exploreProtocol(
@@ -219,33 +213,24 @@ export const FAMILIES = {
   whole: {
     title: 'Whole-log protocol (Raft)',
     boundsLegend: 'acceptors, ballots, entries',
-    mutants: WHOLE_LOG_MUTANTS.map(({ id }) => ({ id, title: id, breaks: 'agreement' })),
-    bounds: exposingBounds('whole-log'),
-    explore: (id, [acceptors, ballots, length]) =>
-      exploreProtocol(
-        wholeCluster({
-          stamp: WHOLE_LOG_MUTANTS.find((mutant) => mutant.id === id)?.stamp ?? 'entry',
-          acceptors: acceptors!,
-          ballots: ballots!,
-          length: length!,
-          without: id as WholeLogMutantId,
-        }),
-      ),
+    ...generalSearches(
+      'whole-log',
+      WHOLE_LOG_MUTANTS,
+      ({ id, stamp }, [acceptors, ballots, length]) =>
+        exploreProtocol(
+          wholeCluster({ stamp: stamp ?? 'entry', acceptors, ballots, length, without: id }),
+        ),
+    ),
   },
   membership: {
     title: 'Whole-log membership changes',
     boundsLegend: 'acceptors, ballots, entries',
-    mutants: MEMBERSHIP_MUTANTS.map(({ id }) => ({ id, title: id, breaks: 'agreement' })),
-    bounds: exposingBounds('membership'),
-    explore: (id, [acceptors, ballots, length]) =>
-      exploreProtocol(
-        membershipCluster({
-          ...MEMBERSHIP_MUTANTS.find((mutant) => mutant.id === id)!.bounds,
-          acceptors: acceptors!,
-          ballots: ballots!,
-          length: length!,
-        }),
-      ),
+    ...generalSearches(
+      'membership',
+      MEMBERSHIP_MUTANTS,
+      ({ bounds }, [acceptors, ballots, length]) =>
+        exploreProtocol(membershipCluster({ ...bounds, acceptors, ballots, length })),
+    ),
   },
   snapshots: wholeServiceFamily('snapshots', 'Whole-log snapshots'),
   reads: wholeServiceFamily('reads', 'Whole-log reads'),

@@ -2,10 +2,10 @@
  * Defines a TLC query, which is a module with bounds and invariants, and generates its
  * configuration file.
  */
-import { sizeOf } from '../../../model/quorum.js';
+import { majorities, sizeOf } from '../../../model/quorum.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
-import { majorities } from '../../../model/quorum.js';
 import { range } from '../../../model/util/lists.js';
+import { numberedNames } from '../bench/peers/tlc.js';
 import type { OperatorOverrides } from './mutants.js';
 
 export interface TlcBounds {
@@ -43,11 +43,6 @@ export interface NamedQuery {
   /** The reason why TLC is not run on this query. */
   readonly skipReason?: string;
 }
-
-const numberedNames = (prefix: string, count: number): string =>
-  range(1, count)
-    .map((number) => `${prefix}${number}`)
-    .join(', ');
 
 /**
  * Returns the minimum quorum sizes that the mutant uses, which are majorities by default. Every

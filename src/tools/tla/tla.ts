@@ -3,7 +3,7 @@
  * engine-query.ts run them, comparison.ts compares the results, and graphs.ts compares whole state
  * graphs.
  */
-import { Command, CommanderError } from '@commander-js/extra-typings';
+import { Command } from '@commander-js/extra-typings';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { EXIT_CODES } from '../bench/exit.js';
@@ -11,6 +11,7 @@ import { TempDirs } from '../bench/peers/files.js';
 import { parsePositiveInteger } from '../bench/options.js';
 import { currentTimingOrigin } from '../bench/machine.js';
 import { resolveJarPath, findMissingTlcTools, tlcVersion } from '../bench/peers/tlc.js';
+import { log, print, usageExitCode } from '../bench/script.js';
 import { runEngineQuery } from './engine-query.js';
 import type { Comparison, RecordedComparisons } from './comparison.js';
 import { compareOutcomes, describeComparison } from './comparison.js';
@@ -19,7 +20,6 @@ import type { NamedQuery } from './query.js';
 import { allQueries } from './rows.js';
 import { runTlc } from './tlc.js';
 
-const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const RESULTS_FILE = fileURLToPath(new URL('../../../spec/tla/results.json', import.meta.url));
 
 const command = new Command('npm run tla --')
@@ -48,9 +48,7 @@ async function main(): Promise<number> {
   const jar = resolveJarPath(options.tlc);
   const missingTools = findMissingTlcTools(jar);
   if (missingTools !== undefined) {
-    process.stderr.write(
-      `TLC: ${missingTools}\nRecorded TLC results are in spec/tla/results.json.\n`,
-    );
+    log(`TLC: ${missingTools}\nRecorded TLC results are in spec/tla/results.json.`);
     return EXIT_CODES.badInput;
   }
   const tempDirs = new TempDirs();
@@ -156,9 +154,4 @@ async function compareGraphs(
   return comparisons;
 }
 
-try {
-  process.exitCode = await main();
-} catch (error) {
-  if (!(error instanceof CommanderError)) throw error;
-  process.exitCode = error.exitCode === 0 ? EXIT_CODES.done : EXIT_CODES.usage;
-}
+process.exitCode = await main().catch(usageExitCode);

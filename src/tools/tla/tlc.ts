@@ -59,7 +59,7 @@ export async function runTlc(
   const { output, stderrTail, hasTimedOut, seconds, cpuSeconds } = await new Stopwatch(
     folder,
     maxSeconds,
-  ).run({ command: 'java', args, parseOutput: () => undefined });
+  ).run({ command: 'java', args });
   return hasTimedOut
     ? { kind: 'not finished', seconds }
     : parseTlcOutput(output, stderrTail, cpuSeconds);

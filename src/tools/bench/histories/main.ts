@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { count } from '../../../base/base.js';
 import { EXIT_CODES } from '../exit.js';
-import { currentHostInfo, describeMachine, loadWarning } from '../machine.js';
+import { currentHostInfo, describeHost } from '../machine.js';
 import { createBuiltCopy } from '../peers/dist.js';
-import { TempDirs } from '../peers/files.js';
 import { ToolError, missingPrograms, runTool } from '../peers/tools.js';
+import { print, withStopwatch } from '../script.js';
 import { median } from '../statistics.js';
-import { Stopwatch } from '../stopwatch.js';
+import type { Stopwatch } from '../stopwatch.js';
 import type { HistoryEntry, Workload } from './simulate.js';
 import { simulateHistory } from './simulate.js';
 
@@ -30,8 +30,6 @@ const WORKLOADS: readonly Workload[] = [
   { operations: 2000, clients: 50, values: Infinity },
   { operations: 2000, clients: 10, values: Infinity, timeoutShare: 0.1, staleReadAt: 0.8 },
 ];
-
-const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 function formatEntry({ process, type, f, value, expected }: HistoryEntry): string {
   const argument = expected === undefined ? (value ?? 'nil') : `[${expected} ${value!}]`;
@@ -71,7 +69,7 @@ async function measure(
 ): Promise<number> {
   const seconds: number[] = [];
   while (seconds.length < RUN_COUNT) {
-    const run = await stopwatch.run({ command, args, parseOutput: () => undefined });
+    const run = await stopwatch.run({ command, args });
     if (run.hasTimedOut) return Infinity;
     if (!run.output.toLowerCase().startsWith(verdict)) {
       print(`${command}: expected ${verdict}, got: ${run.output.slice(0, 200)}${run.stderrTail}`);
@@ -86,16 +84,8 @@ async function measure(
 const formatSeconds = (seconds: number): string =>
   seconds === Infinity ? `no verdict in ${MAX_SECONDS} s` : `${seconds.toFixed(2)} s`;
 
-const tempDirs = new TempDirs();
-const stopwatch = new Stopwatch(tempDirs.folder, MAX_SECONDS);
-process.once('SIGINT', () => {
-  stopwatch.stop();
-  tempDirs.removeAll();
-  process.exit(130);
-});
-try {
-  const host = currentHostInfo();
-  print([describeMachine(host), loadWarning(host) ?? ''].join('\n').trim());
+await withStopwatch(MAX_SECONDS, async (stopwatch, tempDirs) => {
+  for (const line of describeHost(currentHostInfo())) print(line);
   const cliEntry = createBuiltCopy(tempDirs.newFolder(), print);
   const porcupine = await buildPorcupine(tempDirs.newFolder());
   const file = join(tempDirs.folder, 'history.edn');
@@ -114,6 +104,4 @@ try {
     }
     print(`  ${describeWorkload(workload)}: ${cells.join(', ')}`);
   }
-} finally {
-  tempDirs.removeAll();
-}
+});

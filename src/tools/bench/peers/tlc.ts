@@ -17,7 +17,7 @@ const MODULES: Readonly<Record<ModelEncoding, string>> = {
 };
 const JAR_URL = 'https://github.com/tlaplus/tlaplus/releases/latest/download/tla2tools.jar';
 
-const numberedNames = (prefix: string, count: number): string =>
+export const numberedNames = (prefix: string, count: number): string =>
   Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`).join(', ');
 
 const formatConfig = ({

@@ -1,4 +1,5 @@
 /** Checks whole-log runs that are written in a short notation, in both orders. */
+import { nodesWith, SYNOD_HEADER } from '../../../../corpus/headers.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { CheckResult } from '../../../testing/harness.js';
@@ -44,26 +45,27 @@ export const RECONSTRUCTED_KINDS = [
   'configure',
 ];
 
-/** Returns a function that builds whole-log traces of these nodes, with majority quorums. */
+/** Returns the header of a whole-log trace of these nodes, with majority quorums. */
+export const wholeLogHeader = (
+  ids: readonly string[],
+  fields: Partial<TraceHeader>,
+): TraceHeader => ({
+  ...SYNOD_HEADER,
+  version: '1.5',
+  profile: 'whole-log',
+  nodes: nodesWith(['acceptor', 'leader', 'learner'], ids),
+  complete: RECONSTRUCTED_KINDS,
+  ...fields,
+});
+
+/** Returns a function that builds whole-log traces of these nodes. */
 export const traceBuilder =
   (ids: readonly string[], fields: Partial<TraceHeader>) =>
   (file: string, order: string, events: readonly TraceEvent[]): Trace => ({
     file,
     headerLine: 1,
     warnings: [],
-    header: {
-      format: 'paxos-trace',
-      version: '1.5',
-      profile: 'whole-log',
-      nodes: ids.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-      quorums: { kind: 'majority' },
-      ballots: { kind: 'integer' },
-      complete: RECONSTRUCTED_KINDS,
-      durable: 'before-send',
-      source: { implementation: 'by hand' },
-      order,
-      ...fields,
-    } as TraceHeader,
+    header: wholeLogHeader(ids, { order, ...fields } as Partial<TraceHeader>),
     events: events.map((event, index) => ({ event, line: index + 2 })),
   });
 

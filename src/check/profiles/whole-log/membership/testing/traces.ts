@@ -4,25 +4,13 @@ import type { Trace } from '../../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../../trace/wire/wire.js';
 import type { CheckOptions, CheckResult } from '../../../../pipeline.js';
 import { checkNodeTraces, checkTrace } from '../../../../pipeline.js';
-import { RECONSTRUCTED_KINDS } from '../../testing/scripts.js';
+import { wholeLogHeader } from '../../testing/scripts.js';
 
 /** These tests are about findings, so they skip the search for a counterexample. */
 const OPTIONS: CheckOptions = { limits: { 'impact-searches': 0 } };
 
-export const headerOf = (activation: Activation, ids: readonly string[]): TraceHeader => ({
-  format: 'paxos-trace',
-  version: '1.5',
-  profile: 'whole-log',
-  stamp: activation === 'stop-sign' ? 'history' : 'entry',
-  activation,
-  nodes: ids.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
-  complete: RECONSTRUCTED_KINDS,
-  durable: 'before-send',
-  source: { implementation: 'test' },
-});
+export const headerOf = (activation: Activation, ids: readonly string[]): TraceHeader =>
+  wholeLogHeader(ids, { stamp: activation === 'stop-sign' ? 'history' : 'entry', activation });
 
 /** The first event is on line 1. */
 const traceOf = (file: string, header: TraceHeader, events: readonly TraceEvent[]): Trace => ({
