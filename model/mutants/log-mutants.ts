@@ -17,6 +17,7 @@ import type { Synod } from '../synod.js';
 import type { PromiseMessage, Slots, Vote } from '../types.js';
 import { NO_BALLOT } from '../types.js';
 import type { Mutant } from './mutant.js';
+import { unsafeMutant } from './mutant.js';
 
 export interface LogMutant extends Mutant {
   /**
@@ -115,16 +116,8 @@ const countsPreviousSlot =
     );
   };
 
-const logMutant = (
-  id: string,
-  role: Mutant['role'],
-  title: string,
-  rule: string,
-  parts: LogMutant['parts'],
-): LogMutant => ({ id, role, title, breaks: 'agreement', rule, parts });
-
 const ALL_WITH_DRAFTS: readonly LogMutant[] = [
-  logMutant(
+  unsafeMutant(
     'M1',
     'acceptor',
     'the acceptor enforces its promise only in the first slot',
@@ -134,7 +127,7 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
         slot === 0 ? promised : (votes[slot]?.ballot ?? NO_BALLOT),
     }),
   ),
-  logMutant(
+  unsafeMutant(
     'M2',
     'acceptor',
     'the acceptor reports only the last slot in its promise',
@@ -146,7 +139,7 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
         ),
     }),
   ),
-  logMutant(
+  unsafeMutant(
     'M3',
     'acceptor',
     'the acceptor reports only the slots before its first gap',
@@ -156,28 +149,28 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
         votes.map((vote, slot) => (votes.slice(0, slot).includes(null) ? null : vote)),
     }),
   ),
-  logMutant(
+  unsafeMutant(
     'M4',
     'leader',
     'the leader adopts only the replicated log with the highest ballot',
     'accept-takes-highest-vote',
     takesOneLog(highestBallot),
   ),
-  logMutant(
+  unsafeMutant(
     'M5',
     'leader',
     'the leader adopts only the longest replicated log',
     'accept-takes-highest-vote',
     takesOneLog(logLength),
   ),
-  logMutant(
+  unsafeMutant(
     'M7',
     'leader',
     'the leader proposes a no-op in a slot that has a reported vote',
     'accept-takes-highest-vote',
     withAdoptionRule(fillsGaps),
   ),
-  logMutant(
+  unsafeMutant(
     'M8',
     'acceptor',
     'the acceptor omits decided slots from its promise after trimming or executing them',
@@ -186,14 +179,14 @@ const ALL_WITH_DRAFTS: readonly LogMutant[] = [
       trim: (votes, slot) => votes.map((vote, index) => (index === slot ? null : vote)),
     }),
   ),
-  logMutant(
+  unsafeMutant(
     'M9',
     'leader',
     'the leader adopts reported votes only in the first slot',
     'accept-takes-highest-vote',
     withAdoptionRule((context) => context.log!.slot > 0 || adoption.holds(context)),
   ),
-  logMutant(
+  unsafeMutant(
     'M13',
     'learner',
     'votes carry no slot number and are counted for the next slot',

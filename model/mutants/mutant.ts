@@ -29,6 +29,15 @@ export interface Mutant {
   readonly quorums?: (acceptors: number) => Quorums;
 }
 
+/** Creates a mutant that violates agreement. Each protocol has its own type of buggy `parts`. */
+export const unsafeMutant = <Parts>(
+  id: string,
+  role: Mutant['role'],
+  title: string,
+  rule: string,
+  parts: Parts,
+): Mutant & { readonly parts: Parts } => ({ id, role, title, breaks: 'agreement', rule, parts });
+
 /**
  * Creates an acceptor that behaves like the correct one, except for the preconditions and state
  * updates given in `parts`.

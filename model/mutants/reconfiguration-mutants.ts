@@ -11,6 +11,7 @@ import {
 } from '../reconfiguration.js';
 import type { Synod } from '../synod.js';
 import type { Mutant } from './mutant.js';
+import { unsafeMutant } from './mutant.js';
 
 export interface ReconfigurationMutant extends Mutant {
   /** The buggy components that replace those of the correct reconfiguration model. */
@@ -52,37 +53,29 @@ function skipsPhase1(): Partial<ReconfigurationParts> {
   return { leader: { ...reconfiguringLeader, mayAccept: Object.fromEntries(guard) } };
 }
 
-const reconfigurationMutant = (
-  id: string,
-  role: Mutant['role'],
-  title: string,
-  rule: string,
-  parts: Partial<ReconfigurationParts>,
-): ReconfigurationMutant => ({ id, role, title, breaks: 'agreement', rule, parts });
-
 const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
-  reconfigurationMutant(
+  unsafeMutant(
     'R1',
     'quorum',
     'some nodes use the old configuration while others use the new one',
     'configuration-of-slot',
     { configurationsForSlot: (_slot, _decidedBy, candidates) => candidates.slice(0, 2) },
   ),
-  reconfigurationMutant(
+  unsafeMutant(
     'R2',
     'leader',
     'a new configuration is used before the old one has decided the change',
     'configuration-of-slot',
     { decidedValues: (_chosen, proposedValues) => proposedValues },
   ),
-  reconfigurationMutant(
+  unsafeMutant(
     'R3',
     'leader',
     'two nodes skip phase 1 in the lowest ballot of a slot, one per configuration',
     'one-value-per-ballot',
     skipsPhase1(),
   ),
-  reconfigurationMutant(
+  unsafeMutant(
     'R4',
     'quorum',
     'a new member counts toward quorums in earlier slots without having their votes',
@@ -94,7 +87,7 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
         ),
     },
   ),
-  reconfigurationMutant(
+  unsafeMutant(
     'R5',
     'learner',
     'votes from non-members count toward a quorum',
@@ -104,7 +97,7 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
         setsOfSize(acceptors, Math.floor(sizeOf(members) / 2) + 1),
     },
   ),
-  reconfigurationMutant(
+  unsafeMutant(
     'M12',
     'leader',
     'the leader proposes beyond the reconfiguration window, in a ' +

@@ -7,7 +7,7 @@ import type { CorpusEntry } from './corpus.js';
 import type { Example } from './example.js';
 import { entriesOf, violating } from './example.js';
 import { ACCEPTORS, nodesWith, SYNOD_HEADER } from './headers.js';
-import { eventOf } from './notation.js';
+import { eventOf, P1_ELECTED } from './notation.js';
 
 const HEADER: TraceHeader = {
   ...SYNOD_HEADER,
@@ -21,8 +21,6 @@ const HEADER: TraceHeader = {
   complete: ['propose', 'prepare', 'promise', 'accept', 'accepted'],
 };
 
-const ELECTION = ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1'];
-
 /** Returns the proposal of a value and the two votes that choose it. */
 const choose = (value: string, fields: object = {}): TraceEvent[] =>
   [`p1 accept 1 ${value}`, `a1 accepted 1 ${value}`, `a2 accepted 1 ${value}`].map((line) => ({
@@ -34,7 +32,7 @@ const REQUEST: TraceEvent = { at: 'c1', kind: 'propose', op: 'w1', value: 'x' };
 const OTHER_REQUEST: TraceEvent = { at: 'c2', kind: 'propose', op: 'w2', value: 'y' };
 const FAILED: TraceEvent = { at: 'c1', kind: 'failed', op: 'w1' };
 const REPLY: TraceEvent = { at: 'c1', kind: 'returned', op: 'w1', slot: 1 };
-const START = [...ELECTION, REQUEST];
+const START = [...P1_ELECTED, REQUEST];
 const IN_SLOT = { slot: 1 };
 const BATCHES: Partial<TraceHeader> = { version: '1.4' };
 

@@ -6,11 +6,11 @@ import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 import { endingIn, entryOf } from './example.js';
 import { logHeader } from './headers.js';
+import { eventOf, P1_ELECTED } from './notation.js';
 
 /** Returns the events that choose one batch in each slot from 1 on. A value joins its requests. */
 export const chosenBatches = (batches: readonly (readonly string[])[]): TraceEvent[] => [
-  { at: 'p1', kind: 'prepare', ballot: 1 },
-  ...['a1', 'a2'].map((at): TraceEvent => ({ at, kind: 'promise', ballot: 1, votes: [] })),
+  ...P1_ELECTED.map(eventOf),
   ...batches.flatMap((ops, index): TraceEvent[] => {
     const vote = { ballot: 1, slot: index + 1, value: ops.join('+') };
     return [

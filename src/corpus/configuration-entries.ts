@@ -13,10 +13,7 @@ const OLD_MEMBERS = ['a1', 'a2', 'a3'];
 const NEW_MEMBERS = ['a3', 'a4', 'a5'];
 const ALL_ACCEPTORS = [...OLD_MEMBERS, 'a4', 'a5'];
 
-const PHASE_1: readonly TraceEvent[] = [
-  { at: 'p1', kind: 'prepare', ballot: 1 },
-  ...ALL_ACCEPTORS.map((at): TraceEvent => ({ at, kind: 'promise', ballot: 1, votes: [] })),
-];
+const PHASE_1 = ['p1 prepare 1', ...ALL_ACCEPTORS.map((at) => `${at} promise 1`)];
 const adopt = (at: string, members: readonly string[]): TraceEvent => ({
   at,
   kind: 'configure',

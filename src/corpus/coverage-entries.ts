@@ -12,32 +12,25 @@ const BOUNDS = { acceptors: 3, ballots: 2, values: 2 } as const;
 
 interface SearchNode {
   readonly cluster: Cluster;
-  readonly parent: SearchNode | undefined;
-  readonly transition: Transition | undefined;
+  /** A shortest run to this state. */
+  readonly path: readonly Transition[];
 }
 
 const stateKey = (cluster: Cluster): string => JSON.stringify(cluster);
 
-/** Yields the reachable states in breadth-first order, each linked to its predecessor. */
+/** Yields the reachable states in breadth-first order. */
 function* reachableNodes(protocol: Synod, startState: Cluster): Generator<SearchNode> {
   const seenKeys = new Set([stateKey(startState)]);
-  const queue: SearchNode[] = [{ cluster: startState, parent: undefined, transition: undefined }];
+  const queue: SearchNode[] = [{ cluster: startState, path: [] }];
   for (let index = 0; index < queue.length; index++) {
     const node = queue[index]!;
     yield node;
     for (const transition of successors(protocol, node.cluster)) {
       if (seenKeys.has(stateKey(transition.next))) continue;
       seenKeys.add(stateKey(transition.next));
-      queue.push({ cluster: transition.next, parent: node, transition });
+      queue.push({ cluster: transition.next, path: [...node.path, transition] });
     }
   }
-}
-
-function pathTo(node: SearchNode): Transition[] {
-  const path: Transition[] = [];
-  for (let step: SearchNode | undefined = node; step?.transition !== undefined; step = step.parent)
-    path.unshift(step.transition);
-  return path;
 }
 
 /**
@@ -59,9 +52,9 @@ function coverageKeysOf(startState: Cluster, run: readonly Transition[]): string
 }
 
 /** Returns a shortest run from `startState` to a state with a chosen value. */
-function shortestPathToDecision(protocol: Synod, startState: Cluster): Transition[] {
+function shortestPathToDecision(protocol: Synod, startState: Cluster): readonly Transition[] {
   for (const node of reachableNodes(protocol, startState))
-    if (chosenValues(messageHistoryOf(protocol, node.cluster)).length > 0) return pathTo(node);
+    if (chosenValues(messageHistoryOf(protocol, node.cluster)).length > 0) return node.path;
   throw new Error('No run from this state chooses a value.');
 }
 
@@ -83,7 +76,7 @@ export function coveringRuns(protocol: Synod): Transition[][] {
   const runs: Transition[][] = [];
   for (const [targetKey, { sourceNode: node, delivery }] of [...targets].reverse()) {
     if (coveredKeys.has(targetKey)) continue;
-    const run = [...pathTo(node), delivery, ...shortestPathToDecision(protocol, delivery.next)];
+    const run = [...node.path, delivery, ...shortestPathToDecision(protocol, delivery.next)];
     for (const coveredKey of coverageKeysOf(startState, run)) coveredKeys.add(coveredKey);
     runs.push(run);
   }

@@ -7,16 +7,7 @@ import type { CorpusEntry } from './corpus.js';
 import { endingIn, entryOf } from './example.js';
 import { SYNOD_HEADER } from './headers.js';
 import type { Step } from './notation.js';
-import { eventOf } from './notation.js';
-
-const VOTED_X = [
-  'p1 prepare 1',
-  'a1 promise 1',
-  'a2 promise 1',
-  'p1 accept 1 x',
-  'a1 accepted 1 x',
-];
-const CHOSEN_X = [...VOTED_X, 'a2 accepted 1 x'];
+import { CHOSEN_X, eventOf, VOTED_X } from './notation.js';
 
 const promiseOfA3 = (vote: PromiseVote): TraceEvent => ({
   at: 'a3',

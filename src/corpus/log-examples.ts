@@ -2,24 +2,18 @@
  * Handwritten Multi-Paxos traces: for each rule, one that satisfies it and one that violates it.
  */
 import type { TraceEvent } from '../trace/wire/wire.js';
+import { P1_ELECTED } from './notation.js';
 import type { RuleExample } from './rule-examples.js';
 
-const promises = (ballot: number, acceptors: readonly string[]): TraceEvent[] =>
-  acceptors.map((at) => ({ at, kind: 'promise', ballot, votes: [] }));
 const votes = (slot: number, value: string, acceptors: readonly string[]): TraceEvent[] =>
   acceptors.map((at) => ({ at, kind: 'accepted', ballot: 1, slot, value }));
-
-const PHASE_1: readonly TraceEvent[] = [
-  { at: 'p1', kind: 'prepare', ballot: 1 },
-  ...promises(1, ['a1', 'a2']),
-];
 const propose = (slot: number, value: string): TraceEvent[] => [
   { at: 'p1', kind: 'propose', value },
   { at: 'p1', kind: 'accept', ballot: 1, slot, value },
 ];
 /** Events in which value x is chosen in slot 0 and value y in slot 1. */
-const TWO_SLOTS: readonly TraceEvent[] = [
-  ...PHASE_1,
+const TWO_SLOTS = [
+  ...P1_ELECTED,
   ...propose(0, 'x'),
   ...propose(1, 'y'),
   ...votes(0, 'x', ['a1', 'a2']),
@@ -60,7 +54,7 @@ export const LOG_EXAMPLES: readonly RuleExample[] = [
       { at: 'l1', kind: 'applied', slot: 0, value: 'x' },
     ],
     breaks: [
-      ...PHASE_1,
+      ...P1_ELECTED,
       ...propose(0, 'x'),
       ...votes(0, 'x', ['a1']),
       { at: 'l1', kind: 'applied', slot: 0, value: 'x' },

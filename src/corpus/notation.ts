@@ -1,4 +1,4 @@
-/** A short notation for the events of handwritten traces. whole-log/ has its own. */
+/** A short notation for handwritten traces with values, and the runs that many examples begin with. */
 import type { TraceEvent } from '../trace/wire/wire.js';
 
 /** An event, or its text in the short notation. */
@@ -44,3 +44,8 @@ export function eventOf(step: Step): TraceEvent {
       throw new Error(`The short event notation has no event "${step}".`);
   }
 }
+
+export const P1_ELECTED = ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1'];
+export const PROPOSED_X = [...P1_ELECTED, 'p1 accept 1 x'];
+export const VOTED_X = [...PROPOSED_X, 'a1 accepted 1 x'];
+export const CHOSEN_X = [...VOTED_X, 'a2 accepted 1 x'];

@@ -7,7 +7,7 @@ import type { Example } from './example.js';
 import { entriesOf, violating } from './example.js';
 import type { CorpusEntry } from './corpus.js';
 import { ACCEPTORS, LEADERS, nodesWith, SYNOD_HEADER } from './headers.js';
-import { eventOf } from './notation.js';
+import { CHOSEN_X, eventOf, VOTED_X } from './notation.js';
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 
@@ -32,12 +32,7 @@ const decidedEvent = (at: string, ballot: number, value: string): TraceEvent => 
   value,
 });
 
-const PROPOSE_X = events('p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x');
-const WRITE_X = [
-  ...PROPOSE_X,
-  ...events('a1 accepted 1 x', 'a2 accepted 1 x'),
-  decidedEvent('p1', 1, 'x'),
-];
+const WRITE_X = [...events(...CHOSEN_X), decidedEvent('p1', 1, 'x')];
 const WRITE_Y = [
   ...events('p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2', 'p2 accept 2 y'),
   ...events('a2 accepted 2 y', 'a3 accepted 2 y'),
@@ -90,8 +85,8 @@ const EXAMPLES: readonly Example[] = [
     id: 'unchosen-update',
     about: 'only a1 votes for x, so ballot 2 may overlook it',
     events: [
-      ...PROPOSE_X,
-      ...events('a1 accepted 1 x', 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2'),
+      ...VOTED_X,
+      ...events('p2 prepare 2', 'a2 promise 2', 'a3 promise 2'),
       ...events('p2 accept 2 y', 'a2 accepted 2 y', 'a3 accepted 2 y'),
       decidedEvent('p2', 2, 'y'),
     ],
@@ -114,7 +109,7 @@ const EXAMPLES: readonly Example[] = [
       'a2 votes in ballot 1 after promising ballot 2, so x is chosen and ballot 2 can overwrite it unread',
     ...violating(
       'promise-kept',
-      [...PROPOSE_X, ...events('a1 accepted 1 x', 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2')],
+      [...VOTED_X, ...events('p2 prepare 2', 'a2 promise 2', 'a3 promise 2')],
       'a2 accepted 1 x',
     ),
   },

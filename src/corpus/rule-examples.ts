@@ -6,6 +6,7 @@ import type { Verdict } from '../../model/rules/rules.js';
 import type { QuorumRule, TraceHeader } from '../trace/wire/wire.js';
 import { SYNOD_HEADER } from './headers.js';
 import type { Step } from './notation.js';
+import { CHOSEN_X, PROPOSED_X, VOTED_X } from './notation.js';
 
 export interface RuleExample {
   readonly rule: string;
@@ -20,8 +21,6 @@ export interface RuleExample {
   readonly header?: Partial<TraceHeader>;
 }
 
-const OPEN_1 = ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x'];
-const CHOSEN_1 = [...OPEN_1, 'a1 accepted 1 x', 'a2 accepted 1 x'];
 /**
  * Acceptors a2 and a3 promise ballot 2 without having voted, so the leader of ballot 2 is free to
  * propose y.
@@ -31,8 +30,8 @@ const OPEN_2_FREE = ['p2 prepare 2', 'a2 promise 2', 'a3 promise 2'];
 export const RULE_EXAMPLES: readonly RuleExample[] = [
   {
     rule: 'promise-kept',
-    keeps: [...OPEN_1, ...OPEN_2_FREE, 'a1 accepted 1 x', 'a2 nack 1 accept'],
-    breaks: [...OPEN_1, ...OPEN_2_FREE, 'a2 accepted 1 x'],
+    keeps: [...PROPOSED_X, ...OPEN_2_FREE, 'a1 accepted 1 x', 'a2 nack 1 accept'],
+    breaks: [...PROPOSED_X, ...OPEN_2_FREE, 'a2 accepted 1 x'],
     line: 9,
     verdict: 'unsafe',
     because:
@@ -41,8 +40,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   },
   {
     rule: 'promise-reports-highest-vote',
-    keeps: [...CHOSEN_1, 'p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2'],
-    breaks: [...CHOSEN_1, 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2'],
+    keeps: [...CHOSEN_X, 'p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2'],
+    breaks: [...CHOSEN_X, 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2'],
     line: 9,
     verdict: 'unsafe',
     because:
@@ -51,7 +50,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   },
   {
     rule: 'promise-monotone',
-    keeps: [...OPEN_1, 'a1 accepted 1 x', 'p2 prepare 2', 'a1 promise 2 1:x', 'a1 promise 2 1:x'],
+    keeps: [...VOTED_X, 'p2 prepare 2', 'a1 promise 2 1:x', 'a1 promise 2 1:x'],
     breaks: ['p1 prepare 1', 'p2 prepare 2', 'a1 promise 2', 'a1 promise 1'],
     line: 5,
     verdict: 'deviates',
@@ -61,7 +60,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   },
   {
     rule: 'promise-has-prepare',
-    keeps: [...OPEN_1, 'a1 accepted 1 x'],
+    keeps: VOTED_X,
     breaks: ['p1 prepare 1', 'a1 promise 1', 'a1 promise 2'],
     line: 4,
     verdict: 'deviates',
@@ -69,8 +68,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   },
   {
     rule: 'vote-has-proposal',
-    keeps: [...OPEN_1, 'a1 accepted 1 x'],
-    breaks: [...OPEN_1, 'a1 accepted 1 x', 'a2 accepted 1 y', 'a3 accepted 1 y'],
+    keeps: VOTED_X,
+    breaks: [...VOTED_X, 'a2 accepted 1 y', 'a3 accepted 1 y'],
     line: 7,
     verdict: 'unsafe',
     because:
@@ -79,7 +78,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   },
   {
     rule: 'one-vote-per-ballot',
-    keeps: [...OPEN_1, 'a1 accepted 1 x', 'a1 accepted 1 x'],
+    keeps: [...VOTED_X, 'a1 accepted 1 x'],
     breaks: ['p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x', 'a1 accepted 1 y'],
     line: 5,
     verdict: 'unsafe',
@@ -91,7 +90,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   {
     rule: 'vote-monotone',
     keeps: [
-      ...OPEN_1,
+      ...PROPOSED_X,
       'a3 accepted 1 x',
       'p2 prepare 2',
       'a1 promise 2',
@@ -100,7 +99,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
       'a3 accepted 2 y',
     ],
     breaks: [
-      ...OPEN_1,
+      ...PROPOSED_X,
       'p2 prepare 2',
       'a1 promise 2',
       'a2 promise 2',
@@ -117,14 +116,14 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   {
     rule: 'restart-remembers',
     keeps: [
-      ...CHOSEN_1,
+      ...CHOSEN_X,
       'a2 crash',
       'a2 restart 1 1:x',
       'p2 prepare 2',
       'a2 promise 2 1:x',
       'a3 promise 2',
     ],
-    breaks: [...CHOSEN_1, 'a2 crash', 'a2 restart none', 'p2 prepare 2', 'a3 promise 2'],
+    breaks: [...CHOSEN_X, 'a2 crash', 'a2 restart none', 'p2 prepare 2', 'a3 promise 2'],
     line: 9,
     verdict: 'unsafe',
     because:
@@ -132,8 +131,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   },
   {
     rule: 'down-is-silent',
-    keeps: [...CHOSEN_1, 'a2 crash', 'a2 restart 1 1:x', 'p2 prepare 2', 'a2 promise 2 1:x'],
-    breaks: [...CHOSEN_1, 'a2 crash', 'p2 prepare 2', 'a2 promise 2 1:x'],
+    keeps: [...CHOSEN_X, 'a2 crash', 'a2 restart 1 1:x', 'p2 prepare 2', 'a2 promise 2 1:x'],
+    breaks: [...CHOSEN_X, 'a2 crash', 'p2 prepare 2', 'a2 promise 2 1:x'],
     line: 10,
     verdict: 'deviates',
     because: 'a2 logs an event while it is crashed, but the event itself is valid',
@@ -161,8 +160,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   },
   {
     rule: 'one-value-per-ballot',
-    keeps: [...OPEN_1, 'p1 accept 1 x'],
-    breaks: [...OPEN_1, 'p1 accept 1 y'],
+    keeps: [...PROPOSED_X, 'p1 accept 1 x'],
+    breaks: [...PROPOSED_X, 'p1 accept 1 y'],
     line: 6,
     verdict: 'unsafe',
     because:
@@ -172,7 +171,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   {
     rule: 'accept-has-quorum',
     keeps: ['p1 prepare 1', 'a1 promise 1', ...OPEN_2_FREE, 'p2 accept 2 y'],
-    breaks: [...CHOSEN_1, 'p2 prepare 2', 'a3 promise 2', 'p2 accept 2 y'],
+    breaks: [...CHOSEN_X, 'p2 prepare 2', 'a3 promise 2', 'p2 accept 2 y'],
     line: 10,
     verdict: 'unsafe',
     because:
@@ -181,16 +180,16 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   },
   {
     rule: 'accept-takes-highest-vote',
-    keeps: [...CHOSEN_1, 'p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2', 'p2 accept 2 x'],
-    breaks: [...CHOSEN_1, 'p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2', 'p2 accept 2 y'],
+    keeps: [...CHOSEN_X, 'p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2', 'p2 accept 2 x'],
+    breaks: [...CHOSEN_X, 'p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2', 'p2 accept 2 y'],
     line: 11,
     verdict: 'unsafe',
     because: 'x is chosen and was reported, but the leader proposes y',
   },
   {
     rule: 'decision-has-quorum',
-    keeps: [...CHOSEN_1, 'l1 decided x'],
-    breaks: [...OPEN_1, 'a1 accepted 1 x', ...OPEN_2_FREE, 'l1 decided x'],
+    keeps: [...CHOSEN_X, 'l1 decided x'],
+    breaks: [...VOTED_X, ...OPEN_2_FREE, 'l1 decided x'],
     line: 10,
     verdict: 'unsafe',
     because:
@@ -198,7 +197,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   },
   {
     rule: 'agreement',
-    keeps: [...CHOSEN_1, 'l1 decided x', 'l2 decided x'],
+    keeps: [...CHOSEN_X, 'l1 decided x', 'l2 decided x'],
     breaks: ['p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x', 'l1 decided x', 'l2 decided y'],
     line: 6,
     verdict: 'unsafe',
@@ -207,8 +206,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   },
   {
     rule: 'decision-stable',
-    keeps: [...CHOSEN_1, 'l1 decided x', 'l1 decided x'],
-    breaks: [...CHOSEN_1, 'l1 decided x', 'l1 decided y'],
+    keeps: [...CHOSEN_X, 'l1 decided x', 'l1 decided x'],
+    breaks: [...CHOSEN_X, 'l1 decided x', 'l1 decided y'],
     line: 9,
     verdict: 'unsafe',
     because: 'a learner changed its decision',
@@ -216,8 +215,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   },
   {
     rule: 'validity',
-    keeps: ['c1 propose x', ...CHOSEN_1, 'l1 decided x'],
-    breaks: ['c1 propose y', ...CHOSEN_1, 'l1 decided x'],
+    keeps: ['c1 propose x', ...CHOSEN_X, 'l1 decided x'],
+    breaks: ['c1 propose y', ...CHOSEN_X, 'l1 decided x'],
     line: 8,
     verdict: 'unsafe',
     because: 'no client proposed the chosen value',
@@ -225,8 +224,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   },
   {
     rule: 'quorums-intersect',
-    keeps: [...OPEN_1],
-    breaks: [...OPEN_1],
+    keeps: PROPOSED_X,
+    breaks: PROPOSED_X,
     line: 1,
     verdict: 'unsafe',
     because:
@@ -248,7 +247,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
       'p1 prepare 1',
       'a1 nack 1 prepare',
     ],
-    breaks: [...OPEN_1, 'a1 accepted 1 x', 'p2 prepare 2', 'a1 nack 2 prepare'],
+    breaks: [...VOTED_X, 'p2 prepare 2', 'a1 nack 2 prepare'],
     line: 8,
     verdict: 'conforms',
     because:

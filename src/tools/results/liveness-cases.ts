@@ -5,10 +5,8 @@
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import type { Duel } from '../../../model/liveness/dueling-leaders.js';
 import { RETRY_POLICIES } from '../../../model/liveness/dueling-leaders.js';
-import { synodWith } from '../../../model/mutants/mutant.js';
-import { mutantNamed } from '../../../model/mutants/mutants.js';
-import { synod } from '../../../model/synod.js';
 import { checkLiveness } from '../../engine/liveness/liveness.js';
+import { buildProtocol } from '../../engine/model-config.js';
 import { plural } from '../../base/base.js';
 
 /** A mutant and a retry policy, named as in the options of `paxcheck live`. */
@@ -49,11 +47,8 @@ export const isSameLivenessCase = (a: LivenessCase, b: LivenessCase): boolean =>
 
 /** Runs the liveness check with two leaders. */
 export function runLivenessCase(livenessCase: LivenessCase): RecordedLiveness {
-  const { acceptors, mutant, retry = 'higher' } = livenessCase;
-  const { machines, quorums, leader } =
-    mutant === undefined
-      ? synod(acceptors, 1, 2)
-      : synodWith(mutantNamed(mutant)!, acceptors, 1, 2);
+  const { retry = 'higher', ...model } = livenessCase;
+  const { machines, quorums, leader } = buildProtocol({ ...model, ballots: 1, values: 2 });
   const duel: Duel = {
     leaders: 2,
     values: 2,
