@@ -53,10 +53,7 @@ export class Stopwatch {
   /**
    * Runs and measures the program. Never rejects: a failure to start is reported in `stderrTail`.
    */
-  async run({
-    command,
-    args,
-  }: Pick<Program, 'command' | 'args'> & Partial<Program>): Promise<ProcessRun> {
+  async run({ command, args }: Pick<Program, 'command' | 'args'>): Promise<ProcessRun> {
     const usageFile = join(this.folder, 'usage');
     // GNU time reads the resource usage from the kernel after the process ends. It adds a
     // millisecond to the time of every measured program.

@@ -111,7 +111,6 @@ describe('stopwatch', () => {
     const run = await new Stopwatch(tempDirs.folder, 0.2).run({
       command: process.execPath,
       args: ['-e', 'setInterval(() => {}, 1000)'],
-      parseOutput: () => undefined,
     });
     expect(run).toMatchObject({ hasTimedOut: true, exitCode: null });
   });
@@ -120,7 +119,6 @@ describe('stopwatch', () => {
     const run = await new Stopwatch(tempDirs.folder, 5).run({
       command: 'no-such-program',
       args: [],
-      parseOutput: () => undefined,
     });
     expect(run.exitCode).not.toBe(0);
     expect(run.stderrTail).toContain('no-such-program');
