@@ -20,7 +20,11 @@ export class Reminder extends Leader {
 
   onTick(): void {
     if (this.request === undefined) return;
-    [this.ballot, this.promises, this.hasProposed] = [this.takeBallot(), new Map(), false];
+    [this.ballot, this.promises, this.hasProposed] = [
+      this.takeBallot(),
+      new Map<string, Promised>(),
+      false,
+    ];
     this.host.send({ kind: 'prepare', ballot: this.ballot });
   }
 

@@ -22,7 +22,7 @@ import {
 import { systemNamed } from './variants.js';
 import { z3Solver } from '../formula/z3-node.js';
 
-const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW === '1';
+const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 function reachableStates<T>(initialState: T, successorsOf: (state: T) => readonly T[]): T[] {
   const states = new Map([[JSON.stringify(initialState), initialState]]);
