@@ -41,6 +41,8 @@ export interface CheckerContext<T extends SymbolTable = SymbolTable> {
    * before the offending event changes the state.
    */
   readonly onFinding?: (finding: Finding, prerequisites: readonly Prerequisite[]) => void;
+  /** Returns true once a safety rule is definitely violated. Absent if findings are not classified. */
+  readonly hasSafetyViolation?: () => boolean;
   /** Called for a proposal whose value the promises of its own ballot do not justify. */
   readonly onUnreportedValue?: () => void;
 }

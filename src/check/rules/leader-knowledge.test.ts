@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { toNodeLogs } from '../pipeline.js';
 import { check, checkMultiPaxosNodeLogs } from '../testing/harness.js';
+import type { CheckResult } from '../types/result.js';
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 
@@ -20,10 +21,11 @@ function eventOf(text: string): Record<string, unknown> {
   return event;
 }
 
-/** Returns the first violated rule, or the verdict, under every way of logging the run. */
+/** Returns the first violated rule, or else the verdict, under every way of logging the run. */
 async function outcomesOf(
   steps: readonly string[],
   omissions: readonly string[][] = [[]],
+  outcomeOf = ({ first, verdict }: CheckResult): string => first?.rule ?? verdict,
 ): Promise<string[]> {
   const hasSlotRanges = steps.some((step) => step.includes('='));
   const profiles: TraceHeader['profile'][] = hasSlotRanges ? ['multi'] : ['multi', 'synod'];
@@ -59,7 +61,7 @@ async function outcomesOf(
             profile === 'multi' && order === 'per-node'
               ? await checkMultiPaxosNodeLogs(toNodeLogs([trace]))
               : check(trace);
-          return result.first?.rule ?? result.verdict;
+          return outcomeOf(result);
         }),
       ),
     ),
@@ -101,6 +103,16 @@ describe('a remembered proposal [accept-takes-highest-vote]', () => {
 
   it('must have been sent', async () => {
     expect(await outcomesOf([...PROMISED_3, ...CHOOSES_Y])).toEqual(['accept-takes-highest-vote']);
+  });
+
+  it('does not excuse repeating a wrong proposal that came too late to get votes', async () => {
+    const run = [
+      ...[...VOTED_X, 'n2 accepted 1 x'],
+      ...['n2 prepare 3', 'n1 promise 3 1:x', 'n2 promise 3 1:x'],
+      ...['n2 prepare 5', 'n1 promise 5 1:x', 'n2 promise 5 1:x'],
+      ...['n2 accept 3 y', 'n2 accept 5 y'],
+    ];
+    expect(await outcomesOf(run, [[]], ({ verdict }) => verdict)).toEqual(['unsafe']);
   });
 
   it('is not assumed in a ballot whose promises forbid it', async () => {
