@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { CheckerHeader } from '../../checker.js';
-import { createChecker } from '../../checker.js';
+import type { TracedEvent } from '../../../trace/trace.js';
+import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
+import { withHeaderDefaults } from '../../checker.js';
+import { checkTrace } from '../../pipeline.js';
 import type { CheckResult } from '../../types/result.js';
 
 const FIELDS_BY_KIND: Readonly<Record<string, (first: string, second?: string) => object>> = {
@@ -9,27 +10,38 @@ const FIELDS_BY_KIND: Readonly<Record<string, (first: string, second?: string) =
   read: (op) => ({ kind: 'propose', op, does: 'read', value: null }),
   unknown: (op) => ({ op }),
   returned: (op, value) => ({ op, value }),
-  promise: (ballot) => ({ ballot: Number(ballot) }),
+  promise: (ballot, reported) => ({
+    ballot: Number(ballot),
+    ...(reported !== undefined && { votes: [{ ballot: Number(reported) }] }),
+  }),
 };
 
 /**
  * A step such as "a,b accepted 2 y" stands for one event at each of the nodes. Client events name
  * their operation in place of a ballot, as in "a write w1 x".
  */
-function check(steps: readonly string[], header: Partial<CheckerHeader> = {}): CheckResult {
-  const checker = createChecker({
+function check(
+  steps: readonly string[],
+  { order = 'total', ...fields }: Partial<TraceHeader> = {},
+): CheckResult {
+  const header = withHeaderDefaults({
     profile: 'register',
     nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
     complete: ['propose', 'accept', 'accepted', 'decided'],
     initial: null,
-    ...header,
+    ...fields,
   });
+  const events: TracedEvent[] = [];
   for (const step of steps) {
     const [nodes, kind, first, second] = step.split(' ') as [string, string, string, string?];
-    const fields = FIELDS_BY_KIND[kind]?.(first, second) ?? { ballot: +first, value: second };
-    for (const at of nodes.split(',')) checker.append({ at, kind, ...fields } as TraceEvent);
+    const details = FIELDS_BY_KIND[kind]?.(first, second) ?? { ballot: +first, value: second };
+    for (const at of nodes.split(',')) {
+      const i = events.filter(({ event }) => event.at === at).length;
+      events.push({ event: { at, i, kind, ...details } as TraceEvent, line: events.length + 2 });
+    }
   }
-  return checker.result();
+  const trace = { file: 'run', headerLine: 1, warnings: [], header: { ...header, order }, events };
+  return checkTrace(trace, 'harness');
 }
 
 const FIRST_WRITE = ['a write w1 x', 'a,b promise 1', 'a accept 1 x'];
@@ -54,7 +66,7 @@ describe('a leader that overwrites an update without a new phase 1', () => {
     });
   });
 
-  it.each<[string, readonly string[], Partial<CheckerHeader>?]>([
+  it.each<[string, readonly string[], Partial<TraceHeader>?]>([
     ['both ballots are chosen', [...OVERWRITE, ...SECOND_CHOSEN]],
     [
       'promises are complete',
@@ -89,7 +101,7 @@ describe('a leader that overwrites an update without a new phase 1', () => {
     expect(check(steps, header).verdict).toBe('deviates');
   });
 
-  it.each<[string, readonly string[], Partial<CheckerHeader>?]>([
+  it.each<[string, readonly string[], Partial<TraceHeader>?]>([
     ['the client still waits', replacing('a unknown w1')],
     ['the client was told of success', [...replacing('a unknown w1'), 'a returned w1']],
     ['success follows "unknown"', [...OVERWRITE, 'a returned w1']],
@@ -114,6 +126,19 @@ describe('a leader that overwrites an update without a new phase 1', () => {
     [
       'an acceptor returns to the abandoned ballot',
       [...OVERWRITE, ...SECOND_CHOSEN, 'a accepted 1 x'],
+    ],
+    [
+      'a quorum later reports the abandoned ballot, although the next one was decided',
+      [...OVERWRITE, 'a decided 2 y', 'b,c promise 3 1', 'c accept 3 z', 'c decided 3 z'],
+      { complete: ['propose', 'promise', 'accept'] },
+    ],
+    [
+      'the client was told of success, and the acceptors have logged fewer events than the leader',
+      [
+        ...['a read r', 'a unknown r', 'a write w1 x', 'b,c promise 1', 'a accept 1 x'],
+        ...[...LATE_VOTES, 'a returned w1', ...SECOND_WRITE],
+      ],
+      { order: 'per-node', complete: ['propose', 'promise', 'accept', 'accepted'] },
     ],
   ])('is unsafe if %s', (_, steps, header) => {
     expect(check(steps, header).verdict).toBe('unsafe');

@@ -16,7 +16,7 @@ import { isNoBallot } from '../../rules/symbol-table.js';
 import { votesOf } from '../../single-decree/partial-events.js';
 
 interface Proposal {
-  /** The index of the first event that shows the proposal. */
+  /** The index of the first `accept` event, or else of the first event that shows the proposal. */
   readonly index: number;
   /** The value's id in `ValueIds`. */
   readonly value: number;
@@ -81,11 +81,12 @@ class ClientView {
         const owner = Array.isArray(ballot) ? ballot[1] : undefined;
         this.proposals.set(rank, { index, value: this.valueIds.idOf(value), leader: owner });
       }
-    for (const event of events) {
+    for (const [index, event] of [...events.entries()].reverse()) {
       if (event.kind !== 'accept') continue;
       const rank = compiledTrace.rankOf(event.ballot);
       const proposal = this.proposals.get(rank);
-      if (proposal !== undefined) this.proposals.set(rank, { ...proposal, leader: event.at });
+      if (proposal !== undefined)
+        this.proposals.set(rank, { ...proposal, index, leader: event.at });
     }
   }
 
@@ -138,18 +139,25 @@ class ClientView {
   }
 
   /** Returns true if the proposal may have been made for this write of the same value. */
-  private mayServe({ index, value, leader }: Proposal, write: RegisterOperation): boolean {
+  private mayServe(proposal: Proposal, write: RegisterOperation): boolean {
     if (write.outcome === 'refused') return false;
+    const { index, value, leader } = proposal;
     const node = this.events[write.startLine]!.at;
-    const isOrderKnown =
-      node === leader || (this.header.order === 'total' && this.compiledTrace.isInOrder);
-    if (isOrderKnown && (write.endLine < index || write.startLine > index)) return false;
+    // In per-node order, the indices of different nodes' events cannot be compared.
+    const isOrderKnown = (other: Proposal): boolean =>
+      (other.leader === node && this.events[other.index]!.kind === 'accept') ||
+      (this.header.order === 'total' && this.compiledTrace.isInOrder);
+    if (isOrderKnown(proposal) && (write.endLine < index || write.startLine > index)) return false;
     // A node that proposes the value itself has not forwarded the request.
     return (
       node === leader ||
       leader === undefined ||
       ![...this.proposals.values()].some(
-        (other) => other.leader === node && other.value === value && other.index > write.startLine,
+        (other) =>
+          other.leader === node &&
+          other.value === value &&
+          isOrderKnown(other) &&
+          other.index > write.startLine,
       )
     );
   }

@@ -186,6 +186,11 @@ class RegisterRun {
     // violations that follow from others.
     if (phase1Ballots.size === 0 || !findSingleDecreeViolations(trace).every(isFromSkippedPhase1))
       return undefined;
+    // Merging also hides a loss that involves no skipped phase 1, such as that of the later ballot.
+    const hasOtherLoss = this.updates.lostUpdates.some(([update, nextBallot]) =>
+      [...phase1Ballots.keys()].every((ballot) => ballot <= update || ballot > nextBallot),
+    );
+    if (hasOtherLoss) return undefined;
     const merged = analyzeRelabelled(
       this.singleValueTraces.map((part) => mergeBallots(part, phase1Ballots, this.compiledTrace)),
       { ...this.context, options: { ...this.context.options, explorations: { left: 0 } } },
