@@ -9,6 +9,8 @@ const FIELDS_BY_KIND: Readonly<Record<string, (first: string, second?: string) =
   write: (op, value) => ({ kind: 'propose', op, value }),
   read: (op) => ({ kind: 'propose', op, does: 'read', value: null }),
   unknown: (op) => ({ op }),
+  crash: () => ({}),
+  restart: () => ({}),
   returned: (op, value) => ({ op, value }),
   promise: (ballot, reported) => ({
     ballot: Number(ballot),
@@ -111,6 +113,11 @@ describe('a leader that overwrites an update without a new phase 1', () => {
     ['a client read the update', [...OVERWRITE, 'c read r', 'c returned r x']],
     ['a ballot lies between the two', replacing('a accept 2 y', 'a accept 3 y')],
     ['another leader overwrites it', replacing('a accept 2 y', 'c accept 2 y')],
+    [
+      'the leader has restarted',
+      replacing('a unknown w1', 'a unknown w1', 'a crash', 'a restart'),
+      { complete: ['propose', 'promise', 'accept', 'accepted'] },
+    ],
     ['the leader began a new phase 1', replacing('a accept 2 y', 'a promise 2', 'a accept 2 y')],
     ['no request names the value', replacing('a write w1 x', 'a write w1 other')],
     ['requests may be unlogged', OVERWRITE, { complete: ['accept', 'accepted', 'decided'] }],

@@ -47,9 +47,14 @@ export function findKeptPromises(
   for (let ballot = 2; ballot <= compiledTrace.ballots; ballot++) {
     const [earlier, later] = [run.proposals.get(ballot - 1), run.proposals.get(ballot)];
     if (earlier === undefined || later === undefined || preparedBallots.has(ballot)) continue;
-    const mayShareLeader = (earlier.leader ?? later.leader) === (later.leader ?? earlier.leader);
+    const leader = earlier.leader ?? later.leader;
+    // A restarted leader may have forgotten the value that its promises reported.
+    const hasRestarted = events
+      .slice(earlier.index, later.index)
+      .some(({ kind, at }) => (kind === 'crash' || kind === 'restart') && at === leader);
     if (
-      mayShareLeader &&
+      leader === (later.leader ?? leader) &&
+      !hasRestarted &&
       keepsObservedUpdates({
         isAbandoned: run.isAbandoned(ballot - 1, earlier),
         hasBallotBetween: hasBallotBetween(header, tokenOf(ballot - 1), tokenOf(ballot)),
