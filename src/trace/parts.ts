@@ -65,7 +65,7 @@ export function joinParts(traces: readonly Trace[]): JoinedParts {
   }
   for (const otherTrace of traces) assertSameRun(firstTrace, otherTrace);
   const reader = new RunReader(traces.map((trace) => ({ trace, open: null })));
-  const cursors = reader.cursorsInPartOrder;
+  const cursors = reader.orderedCursors;
   for (const cursor of cursors) cursor.assertNoGap();
   return {
     header: firstTrace.header,

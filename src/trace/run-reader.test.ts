@@ -125,10 +125,10 @@ describe('the reader of per-node traces', () => {
     expect(maxBuffered).toBeLessThan(20);
   });
 
-  it('orders the nodes of a file by role and header, not by their first lines', async () => {
-    const lines = NODES.flatMap((node) => linesOf(node, 2));
-    for (const order of [lines, [...lines].reverse()])
-      expect([...joinParts(await tracesOf([order])).eventsByNode.keys()]).toEqual([
+  it('orders the nodes by role and header, not by their files or first lines', async () => {
+    const files = NODES.map((node) => linesOf(node, 2));
+    for (const layout of [[files.flat()], [files.flat().reverse()], files, [...files].reverse()])
+      expect([...joinParts(await tracesOf(layout)).eventsByNode.keys()]).toEqual([
         'p1',
         'a1',
         'a2',

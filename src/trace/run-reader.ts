@@ -89,15 +89,17 @@ export class RunReader {
   }
 
   /**
-   * The cursors of the nodes that the parts have shown, by part. A merge breaks ties by this order,
-   * so it must not depend on the order of the lines.
+   * The cursors of the nodes that the parts have shown. A merge breaks ties by this order, so it
+   * must not depend on the order of the files or of their lines.
    */
-  get cursorsInPartOrder(): NodeCursor[] {
-    const nodes = nodesInMessageOrder(this.parts[0]!.part.trace.header);
+  get orderedCursors(): NodeCursor[] {
+    const shownNodes = new Set(this.parts.flatMap(({ sources }) => [...sources.keys()]));
     // A line of an ignored kind may name a node that the header does not list.
-    const cursorsOf = ({ sources }: OpenPart): NodeCursor[] =>
-      [...nodes, ...sources.keys()].flatMap((node) => sources.get(node)?.cursor ?? []);
-    return [...new Set(this.parts.flatMap(cursorsOf))];
+    const nodes = new Set([
+      ...nodesInMessageOrder(this.parts[0]!.part.trace.header),
+      ...shownNodes,
+    ]);
+    return [...nodes].filter((node) => shownNodes.has(node)).map((node) => this.cursorOf(node));
   }
 
   /** Each trace, with the nodes that have events in the lines read so far. */

@@ -60,7 +60,7 @@ export async function analyzeNodeLogs(
     orderConsumer,
   );
   const lastIndexByNode = new Map(
-    reader.cursorsInPartOrder.map(({ node, lineCount }) => [node, String(lineCount - 1)]),
+    reader.orderedCursors.map(({ node, lineCount }) => [node, String(lineCount - 1)]),
   );
   const forEachEvent: EventReader = (onEvent) =>
     new RunReader(nodeLogs, { maxEarlyLines: limitOf(limits, 'events') }).forEachEvent(onEvent);

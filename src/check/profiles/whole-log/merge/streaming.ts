@@ -111,7 +111,7 @@ async function mergeAndCheck(
 ): Promise<void> {
   let mergedLine = 0;
   try {
-    for (const next of check.run(reader.cursorsInPartOrder, reader.fill)) {
+    for (const next of check.run(reader.orderedCursors, reader.fill)) {
       if (next instanceof Promise) await next;
       else onEvent(next, ++mergedLine);
       if (mergedLine === lastLine) return;
