@@ -227,8 +227,11 @@ async function searchClusterSizes(
     };
   });
   // A single run is too little evidence to conform, but its failure may need the extra node.
+  // A shard with too little evidence may still pass together with the other shards.
   const hasPassed =
-    report.verdict === 'conforms' || (options.run !== undefined && report.findings.length === 0);
+    report.verdict === 'conforms' ||
+    (options.run !== undefined && report.findings.length === 0) ||
+    (options.shard !== undefined && report.tooLittleEvidence === true);
   if (!hasPassed || evenSplitReport === null || !usesMajorityQuorums(hello) || options.isLate())
     return report;
   if (!driveProfileOf(hello).hasFastBallots)

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { FastNodeBug } from '../../../conformance/subjects/fast/node.js';
 import { fastNode } from '../../../conformance/subjects/fast/node.js';
+import type { NodeModule } from '../module/node.js';
 import type { DriveClusterOptions } from './drive.js';
 import { driveClusterModule } from './drive.js';
 import { describeClusterReport } from './report-text.js';
@@ -31,6 +32,25 @@ describe('Fast Paxos clusters', () => {
       'repeated with 4 nodes',
     );
   }, 120_000);
+
+  it.each<[string, DriveClusterOptions]>([
+    ['a whole search', {}],
+    [
+      'a shard with too few runs',
+      { shard: { number: 1, shardCount: 2 }, isLate: (timeShare = 1) => timeShare < 0.9 },
+    ],
+  ])('%s is inconclusive if only the larger cluster loses events', async (_, options) => {
+    const module = fastNode('right');
+    const createNode: NodeModule['createNode'] = async (init) => {
+      const node = await module.createNode(init);
+      if (init.nodes.length === 4) node.start = () => ({ events: [{ kind: 'lost', count: 1 }] });
+      return node;
+    };
+    const bounds = { schedules: 3, runs: 3, ...options };
+    const report = await driveClusterModule({ ...module, createNode }, 'lossy', bounds);
+    expect(report).toMatchObject({ verdict: 'inconclusive', findings: [], bounds: { nodes: 4 } });
+    expect(report.summary).toContain('events were lost');
+  });
 
   it.each<[FastNodeBug, string, DriveClusterOptions]>([
     ['F1', 'decision-has-quorum', {}],
