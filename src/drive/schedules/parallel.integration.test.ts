@@ -18,7 +18,7 @@ const MODULE = `
 import { isMainThread } from 'node:worker_threads';
 import * as correct from ${urlOf('conformance/subjects/node.js')};
 export const { capabilities, complete } = correct;
-const { FAULT } = process.env;
+const { FAULT = '' } = process.env;
 if (FAULT === 'worker-load' && !isMainThread) throw new Error('main thread only');
 let hasSpoken = isMainThread;
 export function createNode(init) {
@@ -27,9 +27,14 @@ export function createNode(init) {
   if (FAULT === 'worker-run' && !isMainThread) process.chdir('.');
   const isFaulty =
     (FAULT === 'five-nodes' && init.nodes.length === 5) ||
-    (FAULT === 'worker-decision' && !isMainThread);
+    (FAULT.startsWith('worker-decision') && !isMainThread);
   const decide = () => ({ events: [{ kind: 'decided', value: 'never proposed' }] });
-  return isFaulty ? { propose: decide, deliver: decide } : correct.createNode(init);
+  if (isFaulty) return { propose: decide, deliver: decide };
+  const node = correct.createNode(init);
+  // Nobody has prepared ballot 0. Runs with five nodes still pass on the main thread.
+  if (FAULT.endsWith('deviation') && init.nodes.length === 3)
+    node.start = () => ({ events: [{ kind: 'promise', ballot: 0, votes: [] }] });
+  return node;
 }`;
 writeFileSync(join(folder, 'node.mjs'), MODULE);
 writeFileSync(join(folder, 'node.mts'), `${MODULE}\nenum NeedsLoader { Yes }`);
@@ -68,6 +73,16 @@ describe('drive --threads', () => {
     const { verdict, summary } = reportOf(drive('--threads 2', 'worker-decision'));
     expect(verdict).toBe('inconclusive');
     expect(summary).toContain('run 0 failed in a worker thread');
+  });
+
+  it('does not let a deviation hide a run that fails only in a worker', () => {
+    expect(
+      reportOf(drive('--threads 2 --crashes 0', 'worker-decision-and-deviation')),
+    ).toMatchObject({
+      verdict: 'inconclusive',
+      summary: expect.stringContaining('failed in a worker thread'),
+      findings: [{ verdict: 'deviates' }],
+    });
   });
 
   it('starts no worker for two runs', () => {

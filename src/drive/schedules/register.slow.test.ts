@@ -99,6 +99,18 @@ describe('registers that do not declare their profile', () => {
     expect(report.next.join()).toContain('"profiles": ["register"]');
   });
 
+  test('a shard with too few runs does not tell merge that more runs would pass', async () => {
+    const options: DriveClusterOptions = {
+      ...SMALL_BOUNDS,
+      shard: { number: 1, shardCount: 2 },
+      isLate: (timeShare = 1) => timeShare < 0.9,
+    };
+    expect(await driveNodes(registerModule(), options)).toHaveProperty('tooLittleEvidence', true);
+    const report = await driveNodes(undeclaredRegister('right'), options);
+    expect(report).toMatchObject({ verdict: 'inconclusive', changes: true });
+    expect(report).not.toHaveProperty('tooLittleEvidence');
+  });
+
   test('an undeclared register that loses updates is still unsafe', async () => {
     const report = await driveNodes(undeclaredRegister('prunes-promise'), BUG_BOUNDS);
     expect(report).toMatchObject({
