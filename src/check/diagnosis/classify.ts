@@ -15,7 +15,6 @@ import type { CompiledTrace } from '../rules/compile.js';
 import type { CheckerContext } from '../rules/context.js';
 import { createCheckerContext } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
-import { isSafetyFinding } from '../rules/finding.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
 import { hasInferredReport } from '../rules/compile.js';
 
@@ -260,12 +259,9 @@ export function createClassifyingContext(
     const resolution = classifier?.classify(finding, prerequisites);
     if (resolution !== undefined) resolutions.set(finding, resolution);
   };
-  const checker = createCheckerContext(compiledTrace);
   return {
-    ...checker,
+    ...createCheckerContext(compiledTrace),
     resolutions,
-    hasSafetyViolation: () =>
-      checker.findings.some((finding) => isSafetyFinding(finding) && !resolutions.has(finding)),
     ...(mayBeUnresolved(compiledTrace, visibility) && { onFinding }),
   };
 }

@@ -41,10 +41,8 @@ export interface CheckerContext<T extends SymbolTable = SymbolTable> {
    * before the offending event changes the state.
    */
   readonly onFinding?: (finding: Finding, prerequisites: readonly Prerequisite[]) => void;
-  /** Returns true once a safety rule is definitely violated. Absent if findings are not classified. */
-  readonly hasSafetyViolation?: () => boolean;
   /** Called for a proposal whose value the promises of its own ballot do not justify. */
-  readonly onUnreportedValue?: () => void;
+  readonly onUnreportedValue?: (proposal: Vote, line: number) => void;
 }
 
 /** The details of a violation for the report. They are built only when a rule is violated. */

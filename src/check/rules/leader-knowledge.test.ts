@@ -105,7 +105,7 @@ describe('a remembered proposal [accept-takes-highest-vote]', () => {
     expect(await outcomesOf([...PROMISED_3, ...CHOOSES_Y])).toEqual(['accept-takes-highest-vote']);
   });
 
-  it('does not excuse repeating a wrong proposal that came too late to get votes', async () => {
+  it('is unsafe if it was wrong, although it came too late to get votes', async () => {
     const run = [
       ...[...VOTED_X, 'n2 accepted 1 x'],
       ...['n2 prepare 3', 'n1 promise 3 1:x', 'n2 promise 3 1:x'],

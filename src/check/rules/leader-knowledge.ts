@@ -21,19 +21,14 @@ export function knowledgeOf(
 ): LeaderKnowledge {
   const { state, symbols } = checker;
   const mayHideProposals = !isComplete(checker, 'accept') && isComplete(checker, 'promise');
-  // A wrong proposal or vote can be harmless because it came too late. Building on it is not.
-  const isTrusted = (): boolean => checker.hasSafetyViolation?.() !== true;
   return {
-    // Getters, because most proposals satisfy the rules without an exception.
+    // A getter, because most proposals satisfy the rules without an exception.
     get proposals() {
-      if (!isTrusted()) return [];
       return mayHideProposals
         ? [...state.accepts, ...possibleEarlierProposals(checker, proposal)]
         : state.accepts;
     },
-    get tallies() {
-      return isTrusted() ? state.tallies : [];
-    },
+    tallies: state.tallies,
     // If votes are unlogged, the rule for decisions checks that a decided value can be chosen.
     chosen: isComplete(checker, 'accepted') ? state.chosen : state.chosenOrDecided,
     decision: allowsShortcuts(symbols.header) ? decisionOf(checker, proposal, leader) : undefined,

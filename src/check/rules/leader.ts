@@ -176,7 +176,7 @@ export function checkProposal(
     checker.onUnreportedValue !== undefined &&
     !allows(leaderGuard(checker, 'accept-takes-highest-vote'), { ...context, known: undefined })
   )
-    checker.onUnreportedValue();
+    checker.onUnreportedValue(vote, site.line);
   // A leader that may end phase 1 early or skip it needs no further promises, logged or not.
   if (!hasReport(context, endsPhase1) && !allows(repeatsChosenValue, context))
     inferHiddenPromises(

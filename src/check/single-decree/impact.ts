@@ -3,6 +3,7 @@
  * that violates agreement or validity.
  */
 import { hasTrait } from '../../../model/rules/attributes.js';
+import type { Vote } from '../../../model/types.js';
 import type { Limits } from '../evidence/limits.js';
 import { limitOf } from '../evidence/limits.js';
 import type { ImpactSearchBudget } from '../types/result.js';
@@ -22,6 +23,8 @@ export class ImpactSearch {
   /** The violation with the worst impact so far. The earliest one wins a tie. */
   worstViolation: { readonly finding: Finding; readonly consequence: Consequence } | undefined;
   private processedFindingCount = 0;
+  /** The line of the latest event, if its proposal may rest on a remembered proposal. */
+  private adoptionLine: number | undefined;
 
   constructor(
     private readonly checker: ClassifyingContext,
@@ -29,12 +32,17 @@ export class ImpactSearch {
     private readonly limits?: Limits,
   ) {}
 
+  readonly onUnreportedValue = ({ value }: Vote, line: number): void => {
+    if (!this.checker.state.chosen.includes(value)) this.adoptionLine = line;
+  };
+
   /**
    * Processes the new findings. Call it after each event; one search covers all violations of that
    * event.
    */
   update(): void {
     const { findings, resolutions } = this.checker;
+    if (this.adoptionLine !== undefined) this.searchAfterAdoption(this.adoptionLine);
     if (findings.length === this.processedFindingCount) return;
     const newFindings = findings
       .slice(this.processedFindingCount)
@@ -45,6 +53,20 @@ export class ImpactSearch {
       this.recordIfWorse(safetyFindings[0], this.search(safetyFindings[0]));
     const amnesiaFinding = newFindings.find((finding) => this.followsRestartWithoutState(finding));
     if (amnesiaFinding !== undefined) this.recordIfWorse(amnesiaFinding, AMNESIA_IMPACT);
+  }
+
+  /**
+   * A wrong proposal is harmless if it comes too late to get votes, but only until a leader adopts
+   * it from memory. The leaders of the search never do that, so the search must run again.
+   */
+  private searchAfterAdoption(line: number): void {
+    this.adoptionLine = undefined;
+    const { finding, consequence } = this.worstViolation!;
+    const isViolation = this.checker.findings
+      .slice(this.processedFindingCount)
+      .some(isSafetyFinding);
+    if (!isViolation && consequence.kind !== 'disagreement')
+      this.recordIfWorse(finding, this.search({ ...finding, line }));
   }
 
   private needsSearch(safetyFindings: readonly Finding[]): boolean {

@@ -41,8 +41,9 @@ export function readDecision(
   const search = new ImpactSearch(checker, explorations, limits);
   checkHeader(checker);
   search.update();
+  const observedChecker = { ...checker, onUnreportedValue: search.onUnreportedValue };
   for (const { event, line } of trace.events) {
-    checkEvent(checker, event, line);
+    checkEvent(search.worstViolation === undefined ? checker : observedChecker, event, line);
     search.update();
   }
   checkUnrequestedValues(checker);
