@@ -31,6 +31,7 @@ export class PartStream {
   private readonly reader: TraceReader;
   private chunks: AsyncIterator<Uint8Array> | undefined;
   private unparsedBytes: Uint8Array = new Uint8Array(0);
+  private linesBeforeHeader: number;
   private pauseCount = 0;
   private batchLines = 1;
   private readonly maxBatchLines: number;
@@ -62,14 +63,15 @@ export class PartStream {
         },
       }),
     };
-    const otherTraceConsumer = (line: number): TraceConsumer => ({
+    const laterTraceConsumer: TraceConsumer = {
       event: () => undefined,
       onIgnoredLine: () => undefined,
       end: () => undefined,
-      skip: skipLinesBefore(line < headerLine ? headerLine : Infinity),
-    });
+      skip: skipLinesBefore(Infinity),
+    };
+    this.linesBeforeHeader = headerLine - 1;
     this.reader = new TraceReader(file, (_context, { line }) =>
-      line === headerLine ? consumer : otherTraceConsumer(line),
+      line === headerLine ? consumer : laterTraceConsumer,
     );
   }
 
@@ -96,10 +98,24 @@ export class PartStream {
     this.chunks ??= this.part.open!()[Symbol.asyncIterator]();
     const chunk = await this.chunks.next();
     if (chunk.done !== true) {
-      this.unparsedBytes = chunk.value;
+      this.unparsedBytes = this.dropEarlierTraces(chunk.value);
       return;
     }
     this.isEnded = true;
     this.reader.end();
+  }
+
+  /** The reader gets a blank line for each line before the header, so that line numbers stay right. */
+  private dropEarlierTraces(bytes: Uint8Array): Uint8Array {
+    let start = 0;
+    let lineCount = 0;
+    while (lineCount < this.linesBeforeHeader && start < bytes.length) {
+      const end = bytes.indexOf(NEWLINE, start);
+      if (end >= 0) lineCount += 1;
+      start = end < 0 ? bytes.length : end + 1;
+    }
+    this.linesBeforeHeader -= lineCount;
+    if (lineCount > 0) this.reader.push(new Uint8Array(lineCount).fill(NEWLINE));
+    return bytes.subarray(start);
   }
 }

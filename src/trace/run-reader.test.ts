@@ -125,6 +125,21 @@ describe('the reader of per-node traces', () => {
     expect(maxBuffered).toBeLessThan(20);
   });
 
+  it('reads the last of several traces in a file, whatever profiles the others have', async () => {
+    const votes = linesOf('a1', 40).map((line) => ({
+      ...line,
+      kind: 'accepted',
+      ballot: 1,
+      slot: line.i,
+      value: 'x',
+    }));
+    const fileLines = [{ ...HEADER, profile: 'multi' }, ...votes, HEADER, ...linesOf('a2', 4)];
+    const traces: Trace[] = [];
+    for await (const trace of readTraces(chunksOf(fileLines), 'file')) traces.push(trace);
+    const reader = new RunReader([{ trace: traces[2]!, open: () => chunksOf(fileLines) }]);
+    expect((await readAll(reader)).map(({ line }) => line)).toEqual([44, 45, 46, 47]);
+  });
+
   it('orders the nodes by role and header, not by their files or first lines', async () => {
     const files = NODES.map((node) => linesOf(node, 2));
     for (const layout of [[files.flat()], [files.flat().reverse()], files, [...files].reverse()])
