@@ -466,6 +466,7 @@ describe('the brute-force reference', () => {
       ],
       [],
     ],
+    ['a vote that only a restart shows', ['accepted'], ['a1 restart 1 1:x', 'a1 accepted 2 x'], []],
     [
       'a vote unlogged in a crash that is itself not logged',
       ['accept', 'accepted'],

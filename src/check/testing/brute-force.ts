@@ -173,10 +173,10 @@ function* candidateBallotSets(
 }
 
 function buildSearchInput({ header, events }: Trace, ballots: readonly number[]): SearchInput {
-  // Safety rules do not depend on prepares, and nacks and client proposals change no state.
+  // Safety rules do not depend on prepares, and nacks and client events change no state.
   const relevantEvents = events
     .map(({ event }) => event)
-    .filter(({ kind }) => !['prepare', 'nack', 'propose'].includes(kind));
+    .filter(({ kind }) => !['prepare', 'nack', 'propose', 'failed'].includes(kind));
   const acceptorIds = header.nodes
     .filter(({ roles }) => roles.includes('acceptor'))
     .map(({ id }) => id);
@@ -425,11 +425,14 @@ function applyPromise(
   const acceptor = state.acceptors[acceptorIndex]!;
   const ballot = toNumber(event.ballot);
   const reports = votesOf(votesWithBallot(event.votes));
+  const isKnownUncast = (votedBallot: number, value: string): boolean =>
+    input.isKindUnlogged('accepted')
+      ? !input.isKindUnlogged('accept') && votedBallot > ballot && !hasEventsIn(input, votedBallot)
+      : acceptor.reportableVotes[votedBallot] !== value;
   const chosenReport = reports.find(
     ([reportedBallot, value]) =>
       reportedBallot >= ballot &&
-      !input.isKindUnlogged('accepted') &&
-      acceptor.reportableVotes[reportedBallot] !== value &&
+      isKnownUncast(reportedBallot, value) &&
       hasVoteQuorum(input, state, {
         at: event.at,
         kind: 'decided',
@@ -457,6 +460,9 @@ function applyPromise(
     }),
   ];
 }
+
+const hasEventsIn = ({ sequences }: SearchInput, ballot: number): boolean =>
+  sequences.flat().some((event) => 'ballot' in event && toNumber(event.ballot) === ballot);
 
 const ballotsOf = (votes: Votes): number[] => Object.keys(votes).map(Number);
 const isReportComplete = ({ votes }: Acceptor, ballot: number, report: Report): boolean =>
@@ -697,8 +703,8 @@ const mayCrashBeforeLogging = (
 
 /**
  * Returns true if an acceptor's unlogged vote must be tried before the next logged event, instead
- * of being postponed. That is the case if the event belongs to the same acceptor, is a decision, or
- * may depend on unlogged promises.
+ * of being postponed. That is the case if the event belongs to the same acceptor, is a decision,
+ * may report a chosen value, or may depend on unlogged promises.
  */
 function mustVoteNow(
   input: SearchInput,
@@ -711,8 +717,13 @@ function mustVoteNow(
       event !== undefined &&
       (event.at === input.acceptorIds[acceptorIndex] ||
         event.kind === 'decided' ||
+        mayReportChosenValue(event) ||
         (input.isKindUnlogged('promise') &&
           (event.kind === 'accept' || input.isKindUnlogged('accept'))))
     );
   });
 }
+
+const mayReportChosenValue = (event: TraceEvent): boolean =>
+  event.kind === 'promise' &&
+  votesNamedBy(event).some(({ ballot }) => ballot > toNumber(event.ballot));

@@ -120,7 +120,7 @@ export function extractFacts(
       (mayBeUnlogged('accepted') &&
         (mayBeUnlogged('accept') || compiledTrace.hasEventsIn(vote.ballot))) ||
       acceptorFacts!.votes.get(vote.ballot)?.value === vote.value ||
-      (acceptorFacts!.crashIndices.length > 0 &&
+      ((acceptorFacts!.crashIndices.length > 0 || loggedEvent.kind === 'restart') &&
         (mayBeUnlogged('accept') || proposals.some((proposal) => sameVote(proposal, vote))));
     const { event, chosenValues } = readChosenReports(compiledTrace, loggedEvent, mayHaveCast);
     if (acceptorFacts !== undefined)
