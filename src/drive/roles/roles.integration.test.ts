@@ -376,7 +376,7 @@ describe('leader suite: quorum errors, adapter errors and nondeterminism', () =>
       expect(['deviates', 'inconclusive']).toContain(report.verdict);
       expect(report.symptom).toMatchObject({
         rule: 'accept-has-quorum',
-        numbers: '2 of 4 acceptors promised ballot 2; needed: 3',
+        numbers: 'the leader heard that 2 of 4 acceptors promised ballot 2; needed: 3',
       });
     },
   );

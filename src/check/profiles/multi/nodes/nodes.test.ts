@@ -230,9 +230,11 @@ describe('per-node Multi-Paxos logs', () => {
         fc.asyncProperty(cases, fc.integer({ min: 0, max: 2 }), async (testCase, changes) => {
           const logs = generateNodeLogs({ ...testCase, changes });
           const { lines, orderConsumer } = createOrderCollector();
-          // Only the slowest test mode searches for the safety impact.
-          const options = (): CheckOptions =>
-            process.env.PAXCHECK_SLOW === 'all' ? {} : { explorations: { left: 0 } };
+          // Only the slowest test mode searches for the safety impact. The two checks meet the
+          // violations in different orders, so the default limit could stop only one of them.
+          const options = (): CheckOptions => ({
+            explorations: { left: process.env.PAXCHECK_SLOW === 'all' ? 50 : 0 },
+          });
           const { verdict } = await checkMultiPaxosNodeLogs(logs.parts, options(), orderConsumer);
           const [header, ...events] = lines as [TraceHeader, ...TraceEvent[]];
           for (const [node, nodeEvents] of logs.byNode)
