@@ -51,7 +51,9 @@ async function firstViolation([, module, files]: Subject): Promise<string | unde
 }
 
 describe('the leader vectors', () => {
-  it('let a Multi-Paxos leader repeat a chosen value in its last ballot', () => {
+  it('let a leader repeat a chosen value in its last ballot', () => {
+    for (const { outputs, ownBallots } of SYNOD_FILES)
+      expect(Object.keys(outputs)).toContain(`accept($${ownBallots!.count}x)`);
     for (const { outputs, ownBallots } of MULTI_FILES)
       expect(Object.keys(outputs)).toContain(`accept($${ownBallots!.count}x@1)`);
   });

@@ -31,7 +31,7 @@ const { mayAccept } = usingKnownValues(
 
 /** The most own ballots that get promises in one case. */
 const MAX_PROMISED_BALLOTS = 4;
-/** The highest `ownBallots.count` of a Multi-Paxos file, as leaders.slow.test.ts checks. */
+/** The highest `ownBallots.count` of a file, as leaders.slow.test.ts checks. */
 const MAX_OPENED_BALLOTS = 12;
 
 /** One acceptor's promise, projected onto one slot. */
@@ -206,15 +206,15 @@ function proposalConditions(
   };
 }
 
-/** Lists the proposals of chosen values that a Multi-Paxos leader may send in ballots without promises. */
+/** Lists the proposals of chosen values that a leader may send in ballots without promises. */
 function repeatedChoiceConditions(events: SlotEvents, cluster: Cluster): OutputConditions[] {
   const { slot, ballots, values } = events;
-  if (slot === undefined) return [];
   return values.flatMap((value) => {
-    const anyOf = choicesOf({ slot, ballot: Infinity, value }, events, cluster);
+    const slotValue = { ...(slot !== undefined && { slot }), value };
+    const anyOf = choicesOf({ ...slotValue, ballot: Infinity }, events, cluster);
     if (anyOf.length === 0) return [];
     return range(ballots.length + 1, MAX_OPENED_BALLOTS).map((own): OutputConditions => {
-      const vote = { slot, ballot: own * LEADER_COUNT, value };
+      const vote = { ...slotValue, ballot: own * LEADER_COUNT };
       if (own <= MAX_PROMISED_BALLOTS) return proposalConditions(vote, events, cluster);
       // The other rules hold for any chosen value, and leaving them out halves these entries.
       const needs = [{ rule: 'accept-has-quorum', anyOf }];
