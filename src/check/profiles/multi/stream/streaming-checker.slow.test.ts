@@ -149,8 +149,13 @@ describe('the streaming Multi-Paxos checker', () => {
             slot,
             true,
           ]);
-        for (const [slot, line] of flaggedLineBySlot)
-          expect([slot, (expectedLineBySlot.get(slot) ?? 0) <= line]).toEqual([slot, true]);
+        // Later lines can excuse a violation, as a crash can hide a vote. The first pass has not
+        // seen them, so an earlier flag must be right for the lines up to that point.
+        for (const [slot, line] of flaggedLineBySlot) {
+          if ((expectedLineBySlot.get(slot) ?? 0) <= line) continue;
+          const prefix = { ...trace, events: events.filter((event) => event.line <= line) };
+          expect(firstViolatingLines(prefix, [slot]).get(slot)).toBe(line);
+        }
         // The first pass flags a ballot that skipped phase 1 and then turned out not to be the
         // lowest. The second pass may find it valid.
         falseAlarmCount += [...flaggedLineBySlot.keys()].filter(
