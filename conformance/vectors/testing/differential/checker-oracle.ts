@@ -42,7 +42,10 @@ class TraceBuilder {
   private readonly held = new Set<string>();
   private readonly announced = new Set<string>();
 
-  constructor(private readonly init: Message) {
+  constructor(
+    private readonly init: Message,
+    private readonly inputs: readonly Message[],
+  ) {
     // The checker lets the lowest ballot skip phase 1, and that ballot belongs to a rival.
     this.add(RIVAL, { kind: 'prepare', ballot: 1 });
   }
@@ -81,7 +84,10 @@ class TraceBuilder {
   }
 
   private choose(slot: number): void {
-    const vote = { slot, ballot: CHOOSING_BALLOT, value: 'x' };
+    const decision = this.inputs.find(
+      (input) => input.command === 'decided' && input.slot === slot,
+    );
+    const vote = { slot, ballot: CHOOSING_BALLOT, value: (decision?.value ?? 'x') as string };
     this.addProposal(vote);
     for (const acceptor of (this.init.nodes as string[]).slice(1))
       this.add(acceptor, { kind: 'accepted', ...vote });
@@ -129,7 +135,10 @@ export interface ExchangeTrace {
 }
 
 export function traceOfExchanges(init: Message, exchanges: readonly Exchange[]): ExchangeTrace {
-  const builder = new TraceBuilder(init);
+  const builder = new TraceBuilder(
+    init,
+    exchanges.map(({ input }) => input),
+  );
   for (const exchange of exchanges) builder.addExchange(exchange);
   const nodes: TraceHeader['nodes'] = [
     { id: RIVAL, roles: ['leader'] },
