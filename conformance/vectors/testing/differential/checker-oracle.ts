@@ -80,7 +80,20 @@ class TraceBuilder {
       if (input.hold === true) this.held.add(keyOf(vote));
       if (input.from !== undefined) this.add(input.from, { kind: 'accepted', ...vote });
     }
-    if (message.kind === 'promise') this.add(input.from, message);
+    if (message.kind === 'promise') this.add(input.from, this.sketchPromise(input.from, message));
+  }
+
+  /**
+   * The trace lacks the votes that chose the trimmed slots, so the checker would blame the acceptor
+   * for a `floor` that hides its own vote. `from` leaves out the same slots and claims no decision.
+   */
+  private sketchPromise(acceptor: unknown, promise: Message): Message {
+    const { floor, ...fields } = promise;
+    const hidesVote = this.entries.some(
+      ({ event: { at, kind, slot } }) =>
+        at === acceptor && kind === 'accepted' && Number(slot) < Number(floor),
+    );
+    return hidesVote ? { ...fields, from: floor } : promise;
   }
 
   private choose(slot: number): void {

@@ -98,7 +98,10 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
       const trace = generateTrace(seed + 10_000, true);
       if (trace.events.some(({ event }) => event.kind === 'trim')) continue;
       const { findings, explanation, verdict } = check(trace, { explorations: { left: 0 } });
-      const hasSafetyViolation = findings.some(({ severity }) => isSafetySeverity(severity));
+      // The reference sees one slot at a time, so it cannot judge the order of applied slots.
+      const hasSafetyViolation = findings.some(
+        ({ rule, severity }) => isSafetySeverity(severity) && rule !== 'applied-in-order',
+      );
       const actualOutcome =
         explanation?.outcome === 'none' ? 'none' : hasSafetyViolation ? 'judged' : 'right';
       expect([seed, actualOutcome]).toEqual([seed, classifySlotBySlot(trace)]);
