@@ -8,6 +8,7 @@ import type { TracedEvent, TraceConsumer } from '../../../../trace/trace.js';
 import { TraceReader } from '../../../../trace/trace.js';
 import { writeTrace } from '../../../../trace/write.js';
 import type { StreamingCheckerOptions } from '../slots/limits.js';
+import { digestOf } from '../slots/value-digests.js';
 import { RepeatedLineFastPath } from './fast-path.js';
 import { StreamingChecker } from './streaming-checker.js';
 import { finishFirstPass } from './selection.js';
@@ -30,11 +31,12 @@ function snapshotOf(checker: StreamingChecker): unknown {
     configurations: { slotUsage, conflicts },
     slots: { pages },
   } = checker;
+  // A trimmed slot may hold a value or its digest, and the checker treats the two alike.
   const slots = [...pages.slots()].map((slot) => [
     slot,
-    pages.valuesOf(slot),
+    pages.valuesOf(slot).map(digestOf),
     pages.ballotsOf(slot).active,
-    checker.slots.settledValuesIn(slot),
+    checker.slots.settledValuesIn(slot)?.map(digestOf),
   ]);
   return {
     exercised: ruleCoverage,
