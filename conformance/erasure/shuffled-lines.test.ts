@@ -18,6 +18,9 @@ const shuffled = ({ header, events }: Run, seed: number): Run => {
   return { header, events: fc.sample(fc.noBias(orders), { seed, numRuns: 1 })[0]! };
 };
 
+/** The slots of one file are searched in the order of their lines, so one search is not enough. */
+const LIMITS = { ...SEARCH_LIMITS, 'impact-searches': 5 };
+
 async function* bytesOf(file: Run): AsyncGenerator<Uint8Array> {
   yield await Promise.resolve(Buffer.from(textOf(file)));
 }
@@ -35,7 +38,7 @@ async function outcomeOf(
           ? { trace: { ...trace, events: [], ignored: [] }, open: () => bytesOf(file) }
           : { trace, open: null },
       );
-  const { verdict, findings, trace } = await checkNodeLogs(logs, 'log', { limits: SEARCH_LIMITS });
+  const { verdict, findings, trace } = await checkNodeLogs(logs, 'log', { limits: LIMITS });
   const blame = findings.map(({ rule, line }) => {
     const place = positionInTrace(trace, line);
     return [rule, files[Number(place.file)]!.events[place.line - 2]];
