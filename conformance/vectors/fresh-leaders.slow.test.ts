@@ -9,6 +9,8 @@ import { run } from './typescript/runner.js';
 /** These leaders can get two values chosen, but `drive` does not report them as unsafe. */
 const DRIVE_GAPS = [
   'StandbyStayingPrepared',
+  // No situation of `drive` has two promises with different floors.
+  'PipelineWithLastFloor',
   // `drive` finds the violation, but its search for the impact is inconclusive.
   'StragglersCountingAnswers',
 ];
