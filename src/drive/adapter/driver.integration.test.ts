@@ -40,12 +40,16 @@ function processesWith(text: string): string[] {
   }
 }
 
-/** Waits up to two minutes for the condition, because a busy machine starts processes slowly. */
+/**
+ * Waits until the condition holds once; a count of processes may change again at any time. Allows
+ * two minutes, because a busy machine starts processes slowly.
+ */
 async function waitUntil(condition: () => boolean): Promise<void> {
   const deadline = Date.now() + 120_000;
-  while (!condition() && Date.now() < deadline)
+  while (!condition()) {
+    expect(Date.now(), `timed out waiting for ${condition.toString()}`).toBeLessThan(deadline);
     await new Promise((resolve) => setTimeout(resolve, 20));
-  expect(condition()).toBe(true);
+  }
 }
 
 let markerCount = 0;
