@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { PROPERTIES } from '../../model/properties/invariants.js';
 import { referenceParts } from '../../model/acceptor.js';
-import { EMPTY_HISTORY, addReply } from '../../model/history.js';
+import { highestVoteAmong, EMPTY_HISTORY, addReply } from '../../model/history.js';
 import { distinct } from '../../model/learner.js';
 import { includesQuorum, setOf } from '../../model/quorum.js';
 import type { Cluster, Transition } from '../../model/synod.js';
@@ -13,7 +13,7 @@ import { TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import type { PromiseEvent, TraceEvent } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
-import { highestVoteAmong, translateVotes } from './rules/symbol-table.js';
+import { translateVotes } from './rules/symbol-table.js';
 import { check } from './testing/harness.js';
 import { compileTrace } from './rules/compile.js';
 

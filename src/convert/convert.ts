@@ -6,9 +6,10 @@
  * This file holds what the exporters share: the list of values, syntax-safe node names and one-line
  * event descriptions.
  */
+import { highestVoteAmong } from '../../model/history.js';
 import { showVote } from '../../model/types.js';
 import type { CompiledTrace } from '../check/rules/compile.js';
-import { highestVoteAmong, isNoBallot, translateVotes } from '../check/rules/symbol-table.js';
+import { isNoBallot, translateVotes } from '../check/rules/symbol-table.js';
 import { showText } from '../trace/parse/show.js';
 import type { Trace } from '../trace/trace.js';
 import { canonicalJson } from '../trace/wire/values.js';

@@ -1,4 +1,5 @@
 /** Checks the replies of acceptors: promises, votes and nacks. */
+import { highestVoteAmong } from '../../../model/history.js';
 import { promiseHasPrepare } from '../../../model/rules/cluster-rules.js';
 import { allows } from '../../../model/guard.js';
 import { trimmedIsChosen } from '../../../model/rules/log-rules.js';
@@ -30,7 +31,7 @@ import { effectiveChosenReports, markIfConclusive } from './reports.js';
 import { narrowFoundationsByVote } from './hidden-promises.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
 import { checkProposal } from './leader.js';
-import { highestVoteAmong, translateVotes } from './symbol-table.js';
+import { translateVotes } from './symbol-table.js';
 import type { Prerequisite } from './prerequisites.js';
 import { leaderMessage, ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
 

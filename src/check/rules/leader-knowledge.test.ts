@@ -76,7 +76,16 @@ const VOTED_X = [
   'n1 accept 1 x',
   'n1 accepted 1 x',
 ];
-const OMISSIONS = [[], ['prepare'], ['promise'], ['accept'], ['accepted'], ['accept', 'accepted']];
+const OMISSIONS = [
+  [],
+  ['prepare'],
+  ['promise'],
+  ['accept'],
+  ['accepted'],
+  ['accept', 'accepted'],
+  ['promise', 'accept'],
+  ['prepare', 'promise', 'accept'],
+];
 
 describe('a remembered proposal [accept-takes-highest-vote]', () => {
   const PROMISED_3 = [...VOTED_X, 'n2 prepare 3', 'n2 promise 3', 'n3 promise 3'];
@@ -113,6 +122,17 @@ describe('a remembered proposal [accept-takes-highest-vote]', () => {
       ...['n2 accept 3 y', 'n2 accept 5 y'],
     ];
     expect(await outcomesOf(run, [[]], ({ verdict }) => verdict)).toEqual(['unsafe']);
+  });
+
+  it('is not assumed in a ballot in which a later vote shows another value', async () => {
+    const run = [...PROMISED_3, ...CHOOSES_Y, 'n2 accept 3 z', 'n3 accepted 3 z'];
+    expect(await outcomesOf(run, [[], ['accept']])).toEqual(['accept-takes-highest-vote']);
+  });
+
+  it('is not assumed if no unused ballot lies between the rival votes', async () => {
+    const run = ['n1 accepted 1 x', 'n3 accepted 2 x', 'n1 accepted 3 y', 'n3 accepted 3 y'];
+    const votesOnly = [['prepare', 'promise', 'accept']];
+    expect(await outcomesOf(run, votesOnly)).toEqual(['accept-takes-highest-vote']);
   });
 
   it('is not assumed in a ballot whose promises forbid it', async () => {

@@ -18,16 +18,15 @@ export function knowledgeOf(
   checker: CheckerContext,
   proposal: Vote,
   leader: string | undefined,
+  line: number,
 ): LeaderKnowledge {
   const { state, symbols } = checker;
-  const mayHideProposals = !isComplete(checker, 'accept') && isComplete(checker, 'promise');
   return {
-    // A getter, because most proposals satisfy the rules without an exception.
-    get proposals() {
-      return mayHideProposals
-        ? [...state.accepts, ...possibleEarlierProposals(checker, proposal)]
-        : state.accepts;
-    },
+    // An unlogged proposal just below this ballot is the most that the leader could remember.
+    proposals:
+      line < (symbols.assumesProposalsBefore ?? 0)
+        ? [...state.accepts, { ballot: proposal.ballot - 0.5, value: proposal.value }]
+        : state.accepts,
     tallies: state.tallies,
     // If votes are unlogged, the rule for decisions checks that a decided value can be chosen.
     chosen: isComplete(checker, 'accepted') ? state.chosen : state.chosenOrDecided,

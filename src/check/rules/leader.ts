@@ -287,7 +287,7 @@ function proposalContextOf(
         )
       : [],
     quorums: state.quorums,
-    known: knowledgeOf(checker, vote, event?.at ?? state.ownerOf(vote.ballot)?.at),
+    known: knowledgeOf(checker, vote, event?.at ?? state.ownerOf(vote.ballot)?.at, line),
   };
 }
 

@@ -1,7 +1,7 @@
 /** Checks acceptor crashes, and the state logged in `restart` and `state` events. */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { allows } from '../../../model/guard.js';
-import { hasVote, highestPromise, highestVote } from '../../../model/history.js';
+import { highestVoteAmong, hasVote, highestPromise, highestVote } from '../../../model/history.js';
 import { restartRemembers } from '../../../model/rules/acceptor-rules.js';
 import type { Vote } from '../../../model/types.js';
 import { showVote } from '../../../model/types.js';
@@ -10,7 +10,7 @@ import type { CheckerContext } from './context.js';
 import { isComplete, checkRule, voteLine } from './context.js';
 import { narrowFoundationsByPromise } from './hidden-promises.js';
 import { mayBeUnloggedVote } from './hidden-votes.js';
-import { highestVoteAmong, isNoBallot, translateVotes } from './symbol-table.js';
+import { isNoBallot, translateVotes } from './symbol-table.js';
 import { ownEvent, proposalFor } from './prerequisites.js';
 import { checkChosenReport } from './learner.js';
 import { effectiveChosenReports } from './reports.js';

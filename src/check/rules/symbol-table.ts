@@ -53,6 +53,11 @@ export interface SymbolTable {
    * the acceptor's logged votes.
    */
   readonly hasInferredReports?: boolean;
+  /**
+   * Before this line, leaders are taken to remember any unlogged proposal that they need. Set only
+   * after a search for a run with such proposals; see single-decree/remembered-proposals.ts.
+   */
+  readonly assumesProposalsBefore?: number;
   /** Set if the trace has fast ballots. */
   readonly fast?: FastPaxosSettings;
   /** Applies the model's `needsPhase1` to the lowest ballot of the trace. */
@@ -78,11 +83,3 @@ export const translateVotes = (
     ballot: rankOf(vote.ballot),
     value: valueOf(vote.value),
   }));
-
-/** Returns the vote with the highest ballot, or null if there are no votes. */
-export const highestVoteAmong = (votes: readonly Vote[]): Vote | null =>
-  votes.reduce<Vote | null>(
-    (highestVote, vote) =>
-      highestVote === null || vote.ballot > highestVote.ballot ? vote : highestVote,
-    null,
-  );

@@ -28,6 +28,7 @@ import {
 } from './guessed-values.js';
 import { withHiddenEvents } from './hidden-events.js';
 import { readDecision } from './reading.js';
+import { readWithRememberedProposals } from './remembered-proposals.js';
 import { allowingUnloggedTrims } from './unlogged-trims.js';
 import { asLogged, inferOmittedFields } from './infer-fields.js';
 
@@ -67,16 +68,19 @@ export function analyzeDecision(trace: Trace, overrides: DecisionOptions): Analy
 }
 
 function readClosedThenOpen(trace: Trace, options: DecisionOptions): Analysis {
-  const initialReading = readDecision(trace, options, options.visibility);
+  const initialReading = readWithRememberedProposals(trace, options, options.visibility);
   const closedReading =
-    options.shouldSearchHiddenEvents === false
+    options.shouldSearchHiddenEvents === false || initialReading.explanation !== undefined
       ? initialReading
       : withHiddenEvents(initialReading, options, options.visibility);
   const isUndecided = closedReading.unresolved.length > 0 && !hasViolation(closedReading);
   const analysis = isUndecided
     ? withOpenReading(closedReading, options)
     : withoutGuessedViolations(closedReading, options);
-  return withUnexplainedEvents(withProbableCause(analysis), options.unexplained);
+  const unexplained = [...(options.unexplained ?? [])].filter(
+    ([line]) => initialReading.adoptionLines?.includes(line) !== true,
+  );
+  return withUnexplainedEvents(withProbableCause(analysis), new Map(unexplained));
 }
 
 const hasViolation = ({ findings }: Analysis): boolean => findings.some(isSafetyFinding);
@@ -167,7 +171,7 @@ function withoutGuessedViolations(analysis: Analysis, options: CheckOptions): An
  */
 function withUnexplainedEvents(
   analysis: Analysis,
-  unexplained: MergedTrace['unexplained'] = new Map(),
+  unexplained: MergedTrace['unexplained'],
 ): Analysis {
   if (analysis.unresolved.length === 0) return { ...analysis, unexplained };
   const violatingLines = new Set(analysis.findings.map(({ line }) => line));

@@ -9,6 +9,7 @@
  * leader rules identify the violated rule. Tested in explain.slow.test.ts and
  * src/check/hidden.slow.test.ts.
  */
+import { highestVoteAmong } from '../../../model/history.js';
 import { limitOf } from '../evidence/limits.js';
 import { blockedBy } from '../../../model/guard.js';
 import { someRunExplains } from '../../../model/rules/unlogged-step-rules.js';
@@ -42,7 +43,7 @@ import { isSafetyFinding } from '../rules/finding.js';
 import { checkEvent } from '../rules/check-event.js';
 import type { CheckOptions } from '../types/result.js';
 import { createImpactBudget } from '../types/result.js';
-import { highestVoteAmong, translateVotes } from '../rules/symbol-table.js';
+import { translateVotes } from '../rules/symbol-table.js';
 import type { Analysis } from '../types/analysis.js';
 import type { Visibility } from '../diagnosis/classify.js';
 import { anyCompleteEvent, FindingClassifier } from '../diagnosis/classify.js';

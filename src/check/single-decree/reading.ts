@@ -36,8 +36,9 @@ export function readDecision(
     explorations = createImpactBudget(limits),
   }: CheckOptions,
   visibility?: Visibility,
+  compiledTrace = compileTrace(trace),
 ): Analysis {
-  const checker = createClassifyingContext(compileTrace(trace), visibility);
+  const checker = createClassifyingContext(compiledTrace, visibility);
   const search = new ImpactSearch(checker, explorations, limits);
   checkHeader(checker);
   search.update();

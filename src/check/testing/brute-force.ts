@@ -158,10 +158,11 @@ function* candidateBallotSets(
     (a, b) => a - b,
   );
   if (extraBallots === 'one') yield traceBallots.length === 0 ? [1] : traceBallots;
-  const mayHaveUnloggedVote =
+  const mayHaveUnloggedReply =
+    !header.complete.includes('promise') ||
     !header.complete.includes('accepted') ||
     events.some(({ event: { kind } }) => kind === 'crash' || kind === 'restart');
-  if (traceBallots.length === 0 || header.complete.includes('accept') || !mayHaveUnloggedVote)
+  if (traceBallots.length === 0 || header.complete.includes('accept') || !mayHaveUnloggedReply)
     return;
   const [lowestBallot, highestBallot] = [traceBallots[0]!, traceBallots.at(-1)!];
   const unmentionedBallots = Array.from(
@@ -570,18 +571,14 @@ function* applyProposal(
   }
 }
 
-/**
- * Returns the states in which a leader can remember this proposal (rule S13 in spec/synod.md). An
- * unlogged proposal without votes is assumed only if promises are logged.
- */
+/** Returns the states in which a leader can remember this proposal (rule S13 in spec/synod.md). */
 function rememberProposal(
   input: SearchInput,
   state: SearchState,
   proposal: { readonly ballot: number; readonly value: string },
 ): Iterable<SearchState> {
   if (state.accepts[proposal.ballot] === proposal.value) return [state];
-  const mayBeUnlogged = input.isKindUnlogged('accept') && !input.isKindUnlogged('promise');
-  return mayBeUnlogged ? applyProposal(input, state, proposal) : [];
+  return input.isKindUnlogged('accept') ? applyProposal(input, state, proposal) : [];
 }
 
 interface CollectedPromises {

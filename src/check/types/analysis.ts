@@ -39,6 +39,8 @@ export interface Analysis extends Omit<CheckResult, DerivedField> {
    * `accept` and `accepted`, except for any that the header declares to be logged completely.
    */
   readonly inferredKinds?: readonly string[];
+  /** The lines whose value is taken to come from an unlogged proposal that a leader remembers. */
+  readonly adoptionLines?: readonly number[];
   readonly passedOver?: readonly PassedOver[];
 }
 

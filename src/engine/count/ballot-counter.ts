@@ -2,8 +2,9 @@
  * Counts states ballot by ballot, recursing over the messages that each ballot's leader may send.
  * Branches that agree on the lower ballots share the work for those ballots.
  */
+import { sizeOf } from '../../../model/quorum.js';
 import type { StateCheck } from '../invariants/invariants.js';
-import { popCount, lowestBit } from '../space/inputs.js';
+import { lowestBit } from '../space/inputs.js';
 import type { StateSpace } from '../space/space.js';
 import type { BallotOrder } from './ballot-order.js';
 import { MultisetCounts, createStageBrancher } from './multiset-counts.js';
@@ -161,13 +162,13 @@ export class BallotCounter {
       preparedCounts,
       leaderChoices.sentMessageMask >>> ballots,
     );
-    const proposalCounts = [...new Set(proposableMasks.map(popCount))];
+    const proposalCounts = [...new Set(proposableMasks.map(sizeOf))];
     for (const enabledProposals of proposalCounts) {
       const nextCounts = this.deliverToAcceptorSubsets(
         accept,
         preparedCounts,
         null,
-        (index) => popCount(proposableMasks[index]!) === enabledProposals,
+        (index) => sizeOf(proposableMasks[index]!) === enabledProposals,
       );
       yield* this.countFromBallot(
         ballot + 1,
@@ -284,8 +285,8 @@ export class BallotCounter {
       result: { states, counts, degrees },
     } = this;
     const { rows } = stages.at(-1)!;
-    const messages = popCount(sentMessages);
-    const unsentPrepares = inputs.ballots - popCount(sentMessages & inputs.prepareMask);
+    const messages = sizeOf(sentMessages);
+    const unsentPrepares = inputs.ballots - sizeOf(sentMessages & inputs.prepareMask);
     stateCounts.forEach((classList, slot) => {
       const stateCount = stateCounts.addToHistogram(states, slot, messages);
       let degree = unsentPrepares + enabledProposals;

@@ -4,10 +4,11 @@
  * other acceptor maps each state of the line to the same offset in another line, so one OR moves 32
  * states. A leader message likewise maps the line into a later bitset.
  */
+import { sizeOf } from '../../../model/quorum.js';
 import { SINGLE_BIT, setBitIndices, setBits } from './bits.js';
 import { LevelCounter } from './level-counter.js';
 import { areLastTwoInterchangeable, predecessorRows } from './stripes.js';
-import { popCount, lowestBit } from '../space/inputs.js';
+import { lowestBit } from '../space/inputs.js';
 import { packState } from '../space/layout.js';
 import { LineCursor } from './line.js';
 import { EnabledProposalCache } from './enabled-proposals.js';
@@ -83,7 +84,7 @@ export class BitsetPass {
         : new EnabledProposalCache(space, sweepLayout.positions, bitset, this.rowTables, proposals);
     this.patterns = new LinePatterns(this.rowTables[0]!, length);
     this.line = new LineCursor(bitset, sweepLayout.positions, this.rowTables, this.proposalCache);
-    this.baseRunLength = popCount(bitset.sentMessages) - startLength;
+    this.baseRunLength = sizeOf(bitset.sentMessages) - startLength;
     this.counter = new LevelCounter(
       context,
       this.rowTables,

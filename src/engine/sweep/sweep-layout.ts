@@ -2,8 +2,9 @@
  * Plans the state bitsets of a sweep and the order in which to fill them. Each leader message leads
  * from one bitset to a later one.
  */
+import { sizeOf } from '../../../model/quorum.js';
 import { blockOf, firstEntry } from '../space/blocks.js';
-import { popCount, lowestBit } from '../space/inputs.js';
+import { lowestBit } from '../space/inputs.js';
 import { unpackState } from '../space/layout.js';
 import { BlockTransitions } from '../space/block-transitions.js';
 import type { AcceptorPositions } from './state-bitset.js';
@@ -141,7 +142,7 @@ class LayoutPlanner {
     return Array.from(
       this.positions.machineId,
       (machineId) => messagesByMachine[machineId]!,
-    ).reduce((sum, messages) => sum + messages, popCount(sentMessages));
+    ).reduce((sum, messages) => sum + messages, sizeOf(sentMessages));
   }
 
   private emptyReachableRows(sentMessages: number): ReachableRows {

@@ -9,9 +9,9 @@
  * space, where a state's level follows from its number of messages. sweep.slow.test.ts requires the same
  * states, steps, levels and findings as the breadth-first search.
  */
+import { sizeOf } from '../../../model/quorum.js';
 import { SINGLE_BIT, setBits } from './bits.js';
 import { firstEntry } from '../space/blocks.js';
-import { popCount } from '../space/inputs.js';
 import { unpackState } from '../space/layout.js';
 import type { StripeScheduler } from './stripes.js';
 import { BlockTransitions } from '../space/block-transitions.js';
@@ -399,7 +399,7 @@ export class Sweep {
           ]!
         ]!
       );
-    }, popCount(sentMessages));
+    }, sizeOf(sentMessages));
   }
 
   private filterInLevel(keys: readonly Uint32Array[], level: number): Uint32Array[] {

@@ -33,7 +33,8 @@ const RANK_BELOW_ALL = 0.5;
 
 /**
  * Yields successively larger limits on how many ballots the search may assume that the trace never
- * mentions. If all proposals or all votes are logged, assuming such ballots makes no difference.
+ * mentions. Such a ballot needs an unlogged proposal. It matters only if it can also have unlogged
+ * votes, or unlogged promises that justify a proposal which a later leader remembers.
  */
 export function* unseenBallotOptions({
   mayBeUnlogged,
@@ -41,11 +42,9 @@ export function* unseenBallotOptions({
   compiledTrace,
 }: TraceFacts): Generator<UnseenBallots> {
   yield { gapCapacities: [], lowestBallot: 1 };
-  if (
-    !mayBeUnlogged.proposals ||
-    (!mayBeUnlogged.votes && acceptors.every(({ crashIndices }) => crashIndices.length === 0))
-  )
-    return;
+  const mayLackVotes =
+    mayBeUnlogged.votes || acceptors.some(({ crashIndices }) => crashIndices.length > 0);
+  if (!mayBeUnlogged.proposals || !(mayLackVotes || mayBeUnlogged.promises)) return;
   const { ballots, header, tokenOf } = compiledTrace;
   const gapCapacities = Array.from({ length: ballots + 1 }, (_, gapIndex) =>
     countBallotsBetween(header, tokenOf(gapIndex), tokenOf(gapIndex + 1), -1n),

@@ -308,10 +308,7 @@ function reportableBallots(
   ];
 }
 
-/**
- * Returns the lower ballots whose proposal of the value the leader may remember. As in the rules, a
- * proposal without votes is assumed only if the promises that justify it must be logged.
- */
+/** Returns the lower ballots whose proposal of the value the leader may remember. */
 function rememberedBallots(
   candidateRun: CandidateRun,
   { ballot, value }: ProposalObligation,
@@ -319,9 +316,8 @@ function rememberedBallots(
   conflicts: Set<number>,
 ): Ballot[] {
   if (options.allowsAnyValue === true) return [];
-  const { proposals, facts } = candidateRun;
-  return ballotsForValue(candidateRun, value, { gapCapacities: [] }, conflicts).filter(
-    (earlier) => earlier < ballot && (proposals.has(earlier) || !facts.mayBeUnlogged.promises),
+  return ballotsForValue(candidateRun, value, options, conflicts).filter(
+    (earlier) => earlier < ballot,
   );
 }
 

@@ -2,6 +2,7 @@
  * Extracts the logged votes, promises, proposals, decisions and crashes from a trace, as input to
  * the search for a correct run that could have produced them.
  */
+import { highestVoteAmong } from '../../../../model/history.js';
 import { allows } from '../../../../model/guard.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setOf } from '../../../../model/quorum.js';
@@ -28,7 +29,7 @@ import {
   promisedBallotIn,
 } from '../../rules/reports.js';
 import type { CheckedPromise } from '../../rules/state.js';
-import { highestVoteAmong, isNoBallot, translateVotes } from '../../rules/symbol-table.js';
+import { isNoBallot, translateVotes } from '../../rules/symbol-table.js';
 
 /**
  * A logged promise. `eventIndex` is its position in the list of events given to the search for

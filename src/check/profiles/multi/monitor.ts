@@ -11,7 +11,7 @@ import { compileTrace } from '../../rules/compile.js';
 import type { Finding } from '../../rules/finding.js';
 import type { StreamingCheckerOptions } from './slots/limits.js';
 import { SlotProjector } from './slots/slot-traces.js';
-import { RepeatedLineFastPath } from './stream/fast-path.js';
+import { MIN_FAST_PATH_EVENTS, RepeatedLineFastPath } from './stream/fast-path.js';
 import { analyzeReplicatedLog, deduplicateFindings } from './stream/analysis.js';
 import { StreamingChecker } from './stream/streaming-checker.js';
 import type { FirstPass } from './stream/selection.js';
@@ -24,12 +24,6 @@ import { withClientRules } from '../../clients/analysis.js';
  * read a second time to search each trace for unlogged events.
  */
 const MAX_BUFFERED_EVENTS = 20_000;
-
-/**
- * The minimum trace length, in events, for using the fast path that consumes repetitive lines
- * without parsing them. It does not pay off in shorter traces.
- */
-const MIN_FAST_PATH_EVENTS = 500;
 
 const createProjector = ({ checker, examinedSlots }: FirstPass): SlotProjector =>
   new SlotProjector(checker.symbols.header, examinedSlots, (slot) =>

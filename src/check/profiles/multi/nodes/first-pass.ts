@@ -17,7 +17,7 @@ import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { WaitChain } from '../../../ordering/linearize.js';
 import { mergeNodes } from '../../../ordering/merge.js';
 import { LOOKAHEAD_EVENTS } from '../../../ordering/root-causes.js';
-import { RepeatedLineFastPath } from '../stream/fast-path.js';
+import { MIN_FAST_PATH_EVENTS, RepeatedLineFastPath } from '../stream/fast-path.js';
 import { StreamingChecker } from '../stream/streaming-checker.js';
 import type { Deadlock } from './cycles.js';
 import { MultiPaxosMergePolicy } from './merge.js';
@@ -74,12 +74,6 @@ export interface MergeResult {
   readonly eventsBeforeCause: ReadonlyMap<number, WaitChain>;
   readonly deadlocks: readonly Deadlock[];
 }
-
-/**
- * The minimum trace length, in events, for using the fast path that consumes repetitive lines
- * without parsing them. It does not pay off in shorter traces.
- */
-const MIN_FAST_PATH_EVENTS = 500;
 
 /** Reads, merges and checks all logs in one pass. Throws TraceError. */
 export async function mergeNodeLogs(

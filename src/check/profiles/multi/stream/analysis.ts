@@ -14,6 +14,7 @@ import {
   findUntestedRules,
 } from '../../../types/result.js';
 import { hasIncomparableValues } from '../../../single-decree/comparable.js';
+import { mayNeedUnloggedProposal } from '../../../single-decree/remembered-proposals.js';
 import { readDecision } from '../../../single-decree/reading.js';
 import { withoutAssumedCoverage } from '../../../single-decree/partial-events.js';
 import { IMPACT_SEVERITY } from '../../../diagnosis/impact-search.js';
@@ -337,8 +338,13 @@ function collectUnexplained(
   ]);
 }
 
-const hasNoFinding = ({ findings, unresolved: unresolvedFindings }: Analysis): boolean =>
-  findings.length + unresolvedFindings.length === 0;
+/** Returns true if nothing in the slot's analysis accounts for what the first pass flagged in it. */
+function isFlagUnexplained({ checker }: FirstPass, analysis: SlotAnalysis): boolean {
+  const { slot, findings, unresolved, explanation } = analysis;
+  const rule = checker.candidateViolations.get(slot)?.rule;
+  if (rule === undefined || findings.length + unresolved.length > 0) return false;
+  return explanation === undefined || !mayNeedUnloggedProposal(checker.symbols.header, rule);
+}
 
 function countSlots(
   firstPass: FirstPass,
@@ -360,7 +366,7 @@ function countSlots(
   const unorderableSlots = analyses.filter(
     (entry) =>
       firstFinding === undefined &&
-      hasNoFinding(entry) &&
+      isFlagUnexplained(firstPass, entry) &&
       checker.candidateViolations.get(entry.slot)?.isSerious === true,
   );
   return {
@@ -378,17 +384,18 @@ function countSlots(
  * ordered, or a slot was invalid in the merged order although it is valid when ordered separately.
  */
 function hasNoValidOrder(
-  { checker }: FirstPass,
+  firstPass: FirstPass,
   analyses: readonly SlotAnalysis[],
   unorderableEvents: Analysis['unexplained'],
   latestSlot: number,
 ): boolean {
   if (unorderableEvents.size > 0) return true;
+  const { checker } = firstPass;
   const wasInvalid = ({ slot }: SlotAnalysis): boolean =>
     slot > latestSlot && checker.candidateViolations.get(slot)?.isCertain === true;
   return (
     checker.partialEvents.partialEventCount === 0 &&
-    analyses.some((entry) => wasInvalid(entry) && hasNoFinding(entry))
+    analyses.some((entry) => wasInvalid(entry) && isFlagUnexplained(firstPass, entry))
   );
 }
 

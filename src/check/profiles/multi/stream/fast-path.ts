@@ -21,6 +21,12 @@ import type { StreamingChecker } from './streaming-checker.js';
 import { settlesValue } from './slot-table.js';
 
 /**
+ * The minimum trace length, in events, for using the fast path that consumes repetitive lines
+ * without parsing them. It does not pay off in shorter traces.
+ */
+export const MIN_FAST_PATH_EVENTS = 500;
+
+/**
  * The parts of an event that do not depend on its slot. Log lines that start with the same bytes
  * share one template.
  */

@@ -6,6 +6,7 @@ import { limitOf, scaledByLimit } from '../../../evidence/limits.js';
 import { ruleNamed } from '../../../../../model/rules/rules.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { ExerciseCounts } from '../../../rules/context.js';
+import { mayNeedUnloggedProposal } from '../../../single-decree/remembered-proposals.js';
 import type { CandidateViolation } from './candidate-violations.js';
 import type { StreamingChecker } from './streaming-checker.js';
 
@@ -85,9 +86,9 @@ export function finishFirstPass(
     .map(({ slot }) => slot);
   const isLeftOut = (candidate: CandidateViolation): boolean => !selectedCandidates.has(candidate);
   // The trace can still pass if its only possible violations may be explained by events from before
-  // the trace began.
+  // the trace began, or by unlogged proposals.
   const mayPass =
-    seriousCandidates.length === 0 ||
+    seriousCandidates.every(({ rule }) => mayNeedUnloggedProposal(checker.symbols.header, rule)) ||
     (violations.length === 0 && (blindSpots?.latestSlot ?? -1) >= 0);
   const searchedSlots = new Set(
     mayPass ? checker.hiddenEventSlots.selectSlots(checker.eventCount) : [],
