@@ -1,40 +1,80 @@
 /** Determines the language of the user's project, and asks the user if it is ambiguous. */
 import { once } from 'node:events';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
+import { quoteArgument } from '../../base/shell.js';
 import { UsageError } from '../terminal/usage-error.js';
-import { detectLanguages, languagesFor } from './languages.js';
+import { detectLanguages } from './detect-languages.js';
+import { LANGUAGES, languagesFor } from './languages.js';
 import type { TemplateKind } from './languages.js';
+import { listProjectFiles } from './project.js';
+
+const WITHOUT_TEMPLATE: Readonly<Record<TemplateKind, string>> = {
+  logs: "Write the traces yourself, as paxcheck's docs/guides/trace-your-tests.md describes.",
+  acceptor: "Write the adapter yourself, as paxcheck's docs/guides/test-a-role.md describes.",
+  vectors:
+    'To write your own runner, get the files and their specification with "paxcheck vectors --out paxos-vectors".',
+};
 
 /**
- * Detects the project's language. If several languages are detected and the terminal is
- * interactive, asks the user to choose one.
+ * Detects the project's language, and returns its key in LANGUAGES. If several languages are
+ * detected and the terminal is interactive, asks the user to choose one.
  */
 export async function chooseLanguage(
   folder: string,
   kind: TemplateKind,
   canPrompt: boolean,
 ): Promise<string> {
-  const detectedLanguages = detectLanguages(folder, kind);
-  if (detectedLanguages.length === 1) return detectedLanguages[0]!;
+  const detectedLanguages = detectLanguages(folder);
   const supportedLanguages = languagesFor(kind).join(', ');
   if (detectedLanguages.length === 0)
     throw new UsageError(
       `Cannot detect the language of the project in ${resolve(folder)}.`,
       `Pass your project's folder to --dir, or one of these to --language: ${supportedLanguages}.`,
     );
-  const answer =
-    canPrompt && process.stdin.isTTY && process.stdout.isTTY
-      ? await promptUser(
-          `Which language does your Paxos implementation use (${detectedLanguages.join(', ')})? `,
-        )
-      : '';
-  if (detectedLanguages.includes(answer)) return answer;
-  throw new UsageError(
-    `The project in ${resolve(folder)} uses several languages: ${detectedLanguages.join(', ')}.`,
-    `Choose one, for example with --language ${detectedLanguages[0]!}.`,
-  );
+  const language =
+    detectedLanguages.length === 1
+      ? detectedLanguages[0]!
+      : await askWhichLanguage(detectedLanguages, canPrompt);
+  if (!detectedLanguages.includes(language))
+    throw new UsageError(
+      `The project in ${resolve(folder)} uses several languages: ${detectedLanguages.join(', ')}.`,
+      `Pass the language of your Paxos implementation to --language. Supported: ${supportedLanguages}.`,
+    );
+  if (LANGUAGES[language] === undefined)
+    throw new UsageError(
+      `The project in ${resolve(folder)} is written in ${language}, which init does not support.`,
+      `${WITHOUT_TEMPLATE[kind]} Or pass one of these to --language: ${supportedLanguages}.`,
+    );
+  requireBuildFolder(folder, language);
+  return language;
 }
+
+/** Throws if the templates could not be compiled together with the user's code in this folder. */
+function requireBuildFolder(folder: string, language: string): void {
+  const { hasBuildFile, requiredBuildFile, createBuildFile } = LANGUAGES[language]!;
+  const needsBuildFile = requiredBuildFile !== undefined || createBuildFile !== undefined;
+  if (!needsBuildFile || hasBuildFile(folder)) return;
+  const buildFolder = [...new Set(listProjectFiles(folder).map(dirname))].find(hasBuildFile);
+  if (buildFolder !== undefined)
+    throw new UsageError(
+      `The ${language} code in ${resolve(folder)} is built in a subfolder.`,
+      `Pass the folder that builds your Paxos implementation, for example: --dir ${quoteArgument(buildFolder)}`,
+    );
+  if (requiredBuildFile !== undefined)
+    throw new UsageError(
+      `The ${language} code in ${resolve(folder)} has no ${requiredBuildFile}.`,
+      `Create one, pass its folder to --dir, or pass --language ${language} to write the files anyway.`,
+    );
+}
+
+const askWhichLanguage = async (
+  languages: readonly string[],
+  canPrompt: boolean,
+): Promise<string> =>
+  canPrompt && process.stdin.isTTY && process.stdout.isTTY
+    ? promptUser(`Which language does your Paxos implementation use (${languages.join(', ')})? `)
+    : '';
 
 /** Prompts the user and returns the answer in lower case, or '' if the user cancels. */
 async function promptUser(question: string): Promise<string> {

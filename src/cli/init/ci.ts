@@ -5,7 +5,13 @@
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { quoteForSh } from '../../base/shell.js';
-import { hasAnyFile, npmInstallCommand, readProjectFile } from './project.js';
+import {
+  goModuleOf,
+  hasAnyFile,
+  npmInstallCommand,
+  posixPathBetween,
+  readProjectFile,
+} from './project.js';
 import type { CiService } from './project.js';
 import type { Starter } from './starter.js';
 import { NODE_IMAGE } from './vector-starters.js';
@@ -27,15 +33,19 @@ export interface CiJob extends Project {
 
 const yamlScalar = (text: string): string => stringify(text, { lineWidth: 0 }).trimEnd();
 
+/** Returns the path of go.mod in the repository. The project may be a part of a larger module. */
+const goModPath = ({ folder, relativePath }: Project): string =>
+  posix.join(relativePath, posixPathBetween(folder, goModuleOf(folder) ?? folder), 'go.mod');
+
 /**
  * The workflow steps that install each language's tools. GitHub's runners already have a C
  * compiler, Maven, Gradle and Rust.
  */
-const GITHUB_TOOLS: Readonly<Record<string, (relativePath: string) => string>> = {
+const GITHUB_TOOLS: Readonly<Record<string, (project: Project) => string>> = {
   python: () => "      - uses: actions/setup-python@v6\n        with: { python-version: '3.x' }\n",
-  go: (relativePath) =>
+  go: (project) =>
     '      - uses: actions/setup-go@v6\n        with:\n' +
-    `          go-version-file: ${yamlScalar(posix.join(relativePath, 'go.mod'))}\n`,
+    `          go-version-file: ${yamlScalar(goModPath(project))}\n`,
   java: () =>
     "      - uses: actions/setup-java@v5\n        with: { distribution: temurin, java-version: '21' }\n",
 };
@@ -98,7 +108,7 @@ function githubWorkflow(
   commands: readonly string[],
 ): string {
   const { language, relativePath } = job;
-  const tools = (needsNode ? SETUP_NODE : '') + (GITHUB_TOOLS[language]?.(relativePath) ?? '');
+  const tools = (needsNode ? SETUP_NODE : '') + (GITHUB_TOOLS[language]?.(job) ?? '');
   const script = commands.map((line) => `          ${line}\n`);
   const workingDirectory =
     relativePath === '.' ? '' : `        working-directory: ${yamlScalar(relativePath)}\n`;

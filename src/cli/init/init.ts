@@ -1,9 +1,9 @@
 /**
  * `paxcheck init`: writes a small working test into the user's Paxos project.
  *
- * project.ts inspects the project folder, languages.ts defines the files for each language, ci.ts
- * and ci-install.ts generate the CI job, and paxcheck-command.ts determines how to invoke paxcheck
- * there. vectors.ts and vector-starters.ts implement `--vectors`.
+ * project.ts and detect-languages.ts inspect the project folder, languages.ts defines the files for
+ * each language, ci.ts and ci-install.ts generate the CI job, and paxcheck-command.ts determines how
+ * to invoke paxcheck there. vectors.ts and vector-starters.ts implement `--vectors`.
  */
 import { existsSync } from 'node:fs';
 import { join, normalize, relative, resolve } from 'node:path';
@@ -147,6 +147,7 @@ export async function initProject(
     ...writeNewFiles(files),
     next: [
       ...(resolve(dir) === resolve('.') ? [] : [`cd ${quoteArgument(dir)}`]),
+      ...(LANGUAGES[language]!.createBuildFile?.(dir) ?? []),
       ...(neededArchive === undefined || existsSync(join(dir, neededArchive.file))
         ? []
         : [neededArchive.create]),

@@ -1,8 +1,14 @@
 /**
  * The languages for which `paxcheck init` has a starter (a set of template files). For each
- * language: how to detect a project, which files to copy, and how to run them.
+ * language: its build files, which files to copy, and how to run them.
  */
-import { hasAnyFile, hasFile, hasTestScript, dependenciesOf, readProjectFile } from './project.js';
+import {
+  hasAnyFile,
+  goModuleOf,
+  hasTestScript,
+  dependenciesOf,
+  readProjectFile,
+} from './project.js';
 import {
   PYTHON_TEST_PATTERN,
   SCRIPT_TEST_PATTERN,
@@ -27,12 +33,11 @@ export type StarterKind = (typeof STARTER_KINDS)[number];
 export type TemplateKind = StarterKind | 'vectors';
 
 export interface Language {
-  readonly isUsedIn: (folder: string) => boolean;
-  /**
-   * A less reliable way to detect that a project uses this language. It is tried only if `isUsedIn`
-   * matches no language, or only a package.json that installs nothing but paxcheck.
-   */
-  readonly mayBeUsedIn?: (folder: string) => boolean;
+  readonly hasBuildFile: (folder: string) => boolean;
+  /** Names the build file that the user must write before the templates can run, if any. */
+  readonly requiredBuildFile?: string;
+  /** Returns the shell commands that create a missing build file. */
+  readonly createBuildFile?: (folder: string) => string[];
   /**
    * Returns the template files for trace logging in this language. The property is absent if the
    * language has no such template.
@@ -121,7 +126,7 @@ const hasTypeScript = (folder: string): boolean =>
 
 export const LANGUAGES: Readonly<Record<string, Language>> = {
   python: {
-    isUsedIn: (folder) =>
+    hasBuildFile: (folder) =>
       hasAnyFile(folder, [
         'pyproject.toml',
         'setup.py',
@@ -131,7 +136,6 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         'tox.ini',
         'Pipfile',
       ]),
-    mayBeUsedIn: (folder) => hasFile(folder, /\.py$/),
     logs: pythonStarter,
     vectors: pythonVectors,
     acceptor: adapterStarter(
@@ -141,7 +145,8 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     ),
   },
   go: {
-    isUsedIn: (folder) => hasAnyFile(folder, ['go.mod']),
+    hasBuildFile: (folder) => hasAnyFile(folder, ['go.mod']),
+    createBuildFile: (folder) => (goModuleOf(folder) === undefined ? ['go mod init paxos'] : []),
     logs: () =>
       starterWithSameLayout(
         'go',
@@ -160,7 +165,8 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   },
   rust: {
     // A Cargo workspace without a package has no tests.
-    isUsedIn: (folder) => /^\s*\[package\]/m.test(readProjectFile(folder, 'Cargo.toml') ?? ''),
+    hasBuildFile: (folder) => /^\s*\[package\]/m.test(readProjectFile(folder, 'Cargo.toml') ?? ''),
+    requiredBuildFile: 'Cargo.toml with a [package] section',
     logs: () =>
       starterWithSameLayout(
         'rust',
@@ -177,9 +183,10 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     ),
   },
   java: {
-    isUsedIn: (folder) =>
+    hasBuildFile: (folder) =>
       hasAnyFile(folder, ['build.gradle', 'build.gradle.kts']) ||
       /^(?![^]*<packaging>\s*pom\s*<)[^]/.test(readProjectFile(folder, 'pom.xml') ?? ''),
+    requiredBuildFile: 'pom.xml or build.gradle that compiles sources',
     logs: javaStarter,
     vectors: javaVectors,
     acceptor: adapterStarter(
@@ -190,7 +197,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     ),
   },
   typescript: {
-    isUsedIn: hasTypeScript,
+    hasBuildFile: hasTypeScript,
     logs: typescriptStarter,
     vectors: typescriptVectors,
     acceptor: adapterStarter(
@@ -200,7 +207,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     ),
   },
   javascript: {
-    isUsedIn: (folder) => hasAnyFile(folder, ['package.json']),
+    hasBuildFile: (folder) => hasAnyFile(folder, ['package.json']),
     logs: (folder) =>
       scriptStarter(
         folder,
@@ -216,7 +223,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     ),
   },
   c: {
-    isUsedIn: (folder) => hasAnyFile(folder, ['CMakeLists.txt']),
+    hasBuildFile: (folder) => hasAnyFile(folder, ['CMakeLists.txt']),
     acceptor: adapterStarter(
       'c/acceptor.c',
       'paxcheck/acceptor.c',
@@ -229,24 +236,3 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
 /** Returns the languages that have template files of the given kind. */
 export const languagesFor = (kind: TemplateKind): string[] =>
   Object.keys(LANGUAGES).filter((name) => LANGUAGES[name]![kind] !== undefined);
-
-/**
- * Detects a project's languages. JavaScript is ignored if there is another language, because `npm
- * install` creates a package.json in any folder.
- */
-export function detectLanguages(folder: string, kind: TemplateKind): string[] {
-  const detectedLanguages = languagesFor(kind).filter((name) => LANGUAGES[name]!.isUsedIn(folder));
-  const installsOnlyPaxcheck =
-    detectedLanguages.join() === 'javascript' &&
-    [...dependenciesOf(folder).keys()].join() === 'paxcheck' &&
-    !hasTestScript(folder);
-  if (detectedLanguages.length === 0 || installsOnlyPaxcheck) {
-    const guesses = languagesFor(kind).filter(
-      (name) => LANGUAGES[name]!.mayBeUsedIn?.(folder) === true,
-    );
-    if (guesses.length > 0) return guesses;
-  }
-  return detectedLanguages.length > 1
-    ? detectedLanguages.filter((name) => name !== 'javascript')
-    : detectedLanguages;
-}

@@ -1,6 +1,7 @@
 /** Inspects the user's project: its files and dependencies, its test folder and its CI service. */
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
-import { dirname, join, posix, resolve } from 'node:path';
+import type { Dirent } from 'node:fs';
+import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 
 /** Returns the text of a file in the folder, or undefined if it does not exist. */
 export function readProjectFile(folder: string, file: string): string | undefined {
@@ -13,20 +14,48 @@ export function readProjectFile(folder: string, file: string): string | undefine
 export const hasAnyFile = (folder: string, files: readonly string[]): boolean =>
   files.some((file) => existsSync(join(folder, file)));
 
-/**
- * Returns true if the name of a file in the folder, or in one of its direct subfolders, matches the
- * pattern.
- */
-export function hasFile(folder: string, namePattern: RegExp): boolean {
-  const entries = readdirSync(folder, { withFileTypes: true });
-  const subfolders = entries.filter(
-    (entry) => entry.isDirectory() && !entry.name.startsWith('.') && entry.name !== 'node_modules',
-  );
-  return [
-    entries,
-    ...subfolders.map((entry) => readdirSync(join(folder, entry.name), { withFileTypes: true })),
-  ].some((files) => files.some((file) => file.isFile() && namePattern.test(file.name)));
+/** These folders hold dependencies or build output. */
+const FOREIGN_FOLDER =
+  /^(\..*|node_modules|vendor|third[-_]party|site-packages|build|dist|target)$/;
+const MAX_LISTED_FOLDERS = 2000;
+
+function readFolder(path: string): Dirent[] {
+  try {
+    return readdirSync(path, { withFileTypes: true });
+  } catch {
+    // An unreadable folder says nothing about the project's language.
+    return [];
+  }
 }
+
+/** Returns the paths of the project's own files, those nearest to its folder first. */
+export function listProjectFiles(folder: string): string[] {
+  const files: string[] = [];
+  const folders = [folder];
+  for (const parent of folders)
+    for (const entry of readFolder(parent)) {
+      const path = join(parent, entry.name);
+      if (!entry.isDirectory()) files.push(path);
+      else if (!FOREIGN_FOLDER.test(entry.name) && folders.length < MAX_LISTED_FOLDERS)
+        folders.push(path);
+    }
+  return files;
+}
+
+/** Returns the nearest folder, from this one upwards, that contains the file. */
+function enclosingFolderWith(file: string, folder: string): string | undefined {
+  const path = resolve(folder);
+  if (existsSync(join(path, file))) return path;
+  return dirname(path) === path ? undefined : enclosingFolderWith(file, dirname(path));
+}
+
+/** Returns the root of the Go module that the folder belongs to, or undefined. */
+export const goModuleOf = (folder: string): string | undefined =>
+  enclosingFolderWith('go.mod', folder);
+
+/** Returns the path from one folder to another, with forward slashes on every platform. */
+export const posixPathBetween = (from: string, to: string): string =>
+  posix.join(...relative(from, to).split(sep));
 
 interface PackageJson {
   readonly dependencies?: Readonly<Record<string, string>>;
@@ -78,12 +107,8 @@ export function testFolder(folder: string, testFilePattern: RegExp): string {
 
 /** Returns the root of the enclosing git repository and the folder's path relative to it. */
 export function repositoryOf(folder: string): { root: string; relativePath: string } {
-  const names: string[] = [];
-  for (let root = resolve(folder); ; root = dirname(root)) {
-    if (existsSync(join(root, '.git'))) return { root, relativePath: posix.join(...names) };
-    if (dirname(root) === root) return { root: resolve(folder), relativePath: '.' };
-    names.unshift(root.slice(dirname(root).length).replace(/^[/\\]/, ''));
-  }
+  const root = enclosingFolderWith('.git', folder) ?? resolve(folder);
+  return { root, relativePath: posixPathBetween(root, folder) };
 }
 
 export const CI_SERVICES = ['github', 'gitlab'] as const;

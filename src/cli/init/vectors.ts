@@ -89,6 +89,7 @@ export async function initVectors(
     setup: starter.setup,
     next: [
       ...(resolve(dir) === resolve('.') ? [] : [`cd ${quoteArgument(dir)}`]),
+      ...(LANGUAGES[language]!.createBuildFile?.(dir) ?? []),
       ...starter.install,
       ...starter.run,
     ],

@@ -1,0 +1,64 @@
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { initProject } from './init.js';
+import { createProject } from './testing/projects.js';
+import { initVectors } from './vectors.js';
+
+const ONLY_PAXCHECK = { 'package.json': '{"devDependencies":{"paxcheck":"1"}}' };
+
+const projectWith = (names: readonly string[], files = {}): string =>
+  createProject({ ...files, ...Object.fromEntries(names.map((name) => [name, ''])) });
+
+const fiveFiles = (extension: string): string[] =>
+  ['acceptor', 'leader', 'learner', 'log', 'main'].map((name) => `src/paxos/${name}${extension}`);
+
+describe.each([
+  ['init', (dir: string) => initProject({ dir, what: 'logs' })],
+  ['init --vectors', (dir: string) => initVectors({ dir })],
+])('%s', (_, init) => {
+  it.each([[{}], [ONLY_PAXCHECK]])('creates a module for Go code beside %j', async (files) => {
+    const { language, next } = await init(projectWith([...fiveFiles('.go'), 'plot.py'], files));
+    expect([language, next[1]]).toEqual(['go', 'go mod init paxos']);
+  });
+
+  it('uses the Go module that encloses the folder, also in CI', async () => {
+    const root = projectWith(['.git/config', '.github/x', 'go.mod', 'paxos/paxos.go']);
+    const { language, next, written } = await init(join(root, 'paxos'));
+    expect(language).toBe('go');
+    expect(next.join('\n')).not.toContain('go mod init');
+    expect(readFileSync(written.at(-1)!, 'utf8')).toContain('go-version-file: go.mod\n');
+  });
+
+  it.each([
+    [['pyproject.toml', ...fiveFiles('.py'), 'speedups.c'], 'python'],
+    [['node.py', '.venv/a.c', 'env/lib/site-packages/b.c', 'node_modules/c/d.js'], 'python'],
+    [['go.mod', ...fiveFiles('.c')], 'go'],
+    [['paxos.mjs'], 'javascript'],
+  ])('takes %j for %s', async (names, language) => {
+    expect(await init(projectWith(names))).toMatchObject({ language });
+  });
+
+  it.each([
+    [['CMakeLists.txt', 'scripts/plot.py'], /^There is no .* for c\./],
+    [['Makefile', ...fiveFiles('.c'), 'scripts/plot.py'], /^There is no .* for c\./],
+    [['Makefile', 'paxos.c', 'test.py'], /several languages: python, c\./],
+    [['requirements.txt', ...fiveFiles('.c')], /several languages: python, c\./],
+    [[...fiveFiles('.cpp'), 'plot.py'], /is written in c\+\+, which init does not support/],
+    [['rebar.config', 'src/paxos.erl'], /is written in erlang, which init does not support/],
+    [['src/go.mod', 'src/paxos/paxos.go'], /go code in .* is built in a subfolder/],
+    [[...fiveFiles('.java'), 'run.py'], /java code in .* has no pom\.xml/],
+    [['paxos.rs'], /rust code in .* has no Cargo\.toml/],
+  ])('writes nothing into %j, with or without an installed paxcheck', async (names, message) => {
+    for (const dir of [projectWith(names), projectWith(names, ONLY_PAXCHECK)]) {
+      const before = readdirSync(dir);
+      await expect(init(dir)).rejects.toThrow(message);
+      expect(readdirSync(dir)).toEqual(before);
+    }
+  });
+});
+
+it('offers the C acceptor to a project that has only a Makefile', async () => {
+  const dir = projectWith(['Makefile', 'paxos.c']);
+  expect(await initProject({ dir, what: 'acceptor' })).toMatchObject({ language: 'c' });
+});
