@@ -9,22 +9,27 @@ import (
 )
 
 // Delete the roles that your implementation lacks. Their files are then skipped.
+// A leader that counts its own promise and vote without a message is "colocated", not "leader".
 var adapters = map[string]func(Init) Adapter{
-	"acceptor": startAcceptor,
-	"learner":  startLearner,
-	"leader":   startLeader,
+	"acceptor":  startAcceptor,
+	"learner":   startLearner,
+	"leader":    startLeader,
+	"colocated": startColocated,
 }
 
 // Delete "multi" for single-decree Paxos, or "synod" if your implementation always has slots.
 var profiles = []string{"synod", "multi"}
 
 // Cases that need any other ability are skipped, and the summary counts them.
+// Add "matched-replies" if blocking RPC keeps duplicate and late replies from your leader.
 var abilities = []string{
 	"restart", "retry", "pending-writes", "wide-ballots", "any-strings", "prepare-from",
+	"decided", "decided-gaps",
 }
 
 type input struct {
 	Command, From, Value string
+	Slot                 int
 	Hold                 bool
 	Message              inputMessage
 }
@@ -37,6 +42,14 @@ type inputMessage struct {
 }
 
 func (m inputMessage) toProposal() proposal { return proposal{max(m.Slot, 1), m.Ballot, m.Value} }
+
+func (m inputMessage) toPromise() promise {
+	reply := promise{prepare: prepare{m.Ballot, 1}}
+	for _, vote := range m.Votes {
+		reply.votes = append(reply.votes, vote.toProposal())
+	}
+	return reply
+}
 
 // adapt wraps a function that handles a decoded input and returns the implementation's messages.
 func adapt(config Init, handle func(input) []any) Adapter {
@@ -52,13 +65,10 @@ func adapt(config Init, handle func(input) []any) Adapter {
 	}
 }
 
-// decision stands for the learner's answer that a proposal is chosen.
-type decision struct{ proposal }
-
 func toMessage(config Init, sent any) Message {
-	withSlot := func(p proposal, message Message) Message {
+	withSlot := func(slot int, message Message) Message {
 		if config.Profile == "multi" {
-			message["slot"] = p.slot
+			message["slot"] = slot
 		}
 		return message
 	}
@@ -66,18 +76,21 @@ func toMessage(config Init, sent any) Message {
 	case prepare:
 		return Message{"kind": "prepare", "ballot": m.ballot}
 	case proposal:
-		return withSlot(m, Message{"kind": "accept", "ballot": m.ballot, "value": m.value})
+		return withSlot(m.slot, Message{"kind": "accept", "ballot": m.ballot, "value": m.value})
 	case voted:
-		return withSlot(m.proposal, Message{"kind": "accepted", "ballot": m.ballot, "value": m.value})
+		return withSlot(m.slot, Message{"kind": "accepted", "ballot": m.ballot, "value": m.value})
 	case decision:
-		return withSlot(m.proposal, Message{"kind": "decided", "value": m.value})
+		if config.Role == "colocated" {
+			return withSlot(m.slot, Message{"kind": "chosen", "value": m.value})
+		}
+		return withSlot(m.slot, Message{"kind": "decided", "value": m.value})
 	case refusal:
 		return Message{"kind": "nack"}
 	case promise:
 		slices.SortFunc(m.votes, func(a, b proposal) int { return a.slot - b.slot })
 		votes := []Message{} // A nil slice would be encoded as null instead of [].
 		for _, vote := range m.votes {
-			votes = append(votes, withSlot(vote, Message{"ballot": vote.ballot, "value": vote.value}))
+			votes = append(votes, withSlot(vote.slot, Message{"ballot": vote.ballot, "value": vote.value}))
 		}
 		message := Message{"kind": "promise", "ballot": m.ballot, "votes": votes}
 		if m.firstSlot > 1 {
@@ -97,6 +110,9 @@ func startAcceptor(config Init) Adapter {
 		switch {
 		case in.Command == "restart":
 			node = newAcceptor(storage)
+		case in.Command == "decided":
+			// Call the code that handles your commit or learn message.
+			node.onDecision(decision{in.Slot, in.Value})
 		case in.Message.Kind == "prepare":
 			node.onPrepare(prepare{in.Message.Ballot, max(in.Message.From, 1)})
 		case in.Message.Kind == "accept":
@@ -115,20 +131,24 @@ func startLearner(config Init) Adapter {
 		if in.Command == "restart" {
 			node = newLearner(majority(config))
 		} else if vote := in.Message.toProposal(); node.onVote(in.From, vote) {
-			return []any{decision{vote}}
+			return []any{decision{vote.slot, vote.value}}
 		}
 		return nil
 	})
 }
 
-func startLeader(config Init) Adapter {
-	fresh := leader{
+func newLeader(config Init) leader {
+	return leader{
 		disk:   &disk{},
 		number: int64(slices.Index(*config.Leaders, config.Node) + 1),
 		count:  int64(len(*config.Leaders)),
 		quorum: majority(config),
 		noop:   config.Noop,
 	}
+}
+
+func startLeader(config Init) Adapter {
+	fresh := newLeader(config)
 	node := fresh
 	return adapt(config, func(in input) []any {
 		switch {
@@ -139,15 +159,37 @@ func startLeader(config Init) Adapter {
 		case in.Command == "restart":
 			node = fresh
 		case in.Message.Kind == "promise":
-			reply := promise{prepare: prepare{in.Message.Ballot, 1}}
-			for _, vote := range in.Message.Votes {
-				reply.votes = append(reply.votes, vote.toProposal())
-			}
-			return node.onPromise(in.From, reply)
+			return node.onPromise(in.From, in.Message.toPromise())
 		case in.Message.Kind == "nack":
 			node.onRefusal(refusal{in.Message.Promised})
 		}
 		// This leader leaves votes to the learner, so it sends no "chosen" message.
+		return nil
+	})
+}
+
+func startColocated(config Init) Adapter {
+	fresh := newLeader(config)
+	node := newColocatedNode(config.Node, fresh)
+	return adapt(config, func(in input) []any {
+		switch m := in.Message; {
+		case in.Command == "propose":
+			return node.onRequest(in.Value)
+		case in.Command == "timeout":
+			return node.onTimeout()
+		case in.Command == "restart":
+			node = newColocatedNode(config.Node, fresh)
+		case m.Kind == "prepare":
+			return node.receive(in.From, prepare{m.Ballot, max(m.From, 1)})
+		case m.Kind == "promise":
+			return node.receive(in.From, m.toPromise())
+		case m.Kind == "accept":
+			return node.receive(in.From, m.toProposal())
+		case m.Kind == "accepted":
+			return node.receive(in.From, voted{m.toProposal()})
+		case m.Kind == "nack":
+			return node.receive(in.From, refusal{m.Promised})
+		}
 		return nil
 	})
 }

@@ -23,8 +23,12 @@ type (
 		prepare
 		votes []proposal
 	}
-	voted   struct{ proposal }
-	refusal struct{ promised int64 }
+	voted    struct{ proposal }
+	refusal  struct{ promised int64 }
+	decision struct {
+		slot  int
+		value string
+	}
 )
 
 // disk is the state that survives a crash.
@@ -34,14 +38,16 @@ type disk struct {
 }
 
 type acceptor struct {
-	disk     *disk
-	promised int64
-	votes    map[int]proposal
-	replies  []any
+	disk      *disk
+	promised  int64
+	votes     map[int]proposal
+	decisions map[int]decision
+	replies   []any
 }
 
 func newAcceptor(d *disk) *acceptor {
 	a := &acceptor{disk: d, promised: d.ballot, votes: map[int]proposal{}}
+	a.decisions = map[int]decision{}
 	maps.Copy(a.votes, d.votes)
 	return a
 }
@@ -70,11 +76,16 @@ func (a *acceptor) onPrepare(request prepare) {
 }
 
 func (a *acceptor) onProposal(request proposal) {
-	if a.admit(request.ballot) {
+	if known, isDecided := a.decisions[request.slot]; isDecided {
+		a.replies = append(a.replies, known)
+	} else if a.admit(request.ballot) {
 		a.votes[request.slot] = request
 		a.replies = append(a.replies, voted{request})
 	}
 }
+
+// onDecision keeps the slot's vote, because a later leader must still hear of the value in phase 1.
+func (a *acceptor) onDecision(learned decision) { a.decisions[learned.slot] = learned }
 
 // flush saves the state, and only then releases the replies that depend on that state.
 func (a *acceptor) flush() (replies []any) {
@@ -172,4 +183,55 @@ func (l *leader) propose() (proposals []any) {
 		}
 	}
 	return proposals
+}
+
+// colocatedNode is leader, acceptor and learner in one.
+// Its methods return only the messages for other nodes.
+type colocatedNode struct {
+	name     string
+	leader   *leader
+	acceptor *acceptor
+	learner  *learner
+}
+
+func newColocatedNode(name string, l leader) *colocatedNode {
+	// The roles share one disk, so the leader opens its ballots above the acceptor's promise.
+	return &colocatedNode{name, &l, newAcceptor(l.disk), newLearner(l.quorum)}
+}
+
+func (n *colocatedNode) onRequest(value string) []any {
+	return n.broadcast(n.leader.onRequest(value))
+}
+
+func (n *colocatedNode) onTimeout() []any { return n.broadcast(n.leader.onTimeout()) }
+
+func (n *colocatedNode) receive(from string, message any) []any {
+	switch m := message.(type) {
+	case prepare:
+		n.acceptor.onPrepare(m)
+		return n.acceptor.flush()
+	case proposal:
+		n.acceptor.onProposal(m)
+		return n.acceptor.flush()
+	case promise:
+		return n.broadcast(n.leader.onPromise(from, m))
+	case refusal:
+		n.leader.onRefusal(m)
+	case voted:
+		if n.learner.onVote(from, m.proposal) {
+			return []any{decision{m.slot, m.value}}
+		}
+	}
+	return nil
+}
+
+// broadcast counts the node's own promise or vote only if its acceptor grants and stores it.
+func (n *colocatedNode) broadcast(requests []any) []any {
+	sent := slices.Clone(requests)
+	for _, request := range requests {
+		for _, ownReply := range n.receive(n.name, request) {
+			sent = append(sent, n.receive(n.name, ownReply)...)
+		}
+	}
+	return sent
 }

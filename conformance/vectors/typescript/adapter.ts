@@ -1,15 +1,29 @@
 /** Translates between the vectors and example.ts. Edit this file to test your own code instead. */
-import { Acceptor, Disk, Leader, Learner } from './example.js';
+import { Acceptor, ColocatedNode, Disk, Leader, Learner } from './example.js';
 import type { Ballot, Packet, Vote } from './example.js';
 import type { Adapter, Message } from './runner.js';
 
-/** Delete the roles and profiles that your implementation lacks. `synod` is single-decree Paxos. */
-export const ROLES = ['acceptor', 'leader', 'learner'];
+/**
+ * Delete the roles and profiles that your implementation lacks. A leader that counts its own
+ * promise and vote without a message is `colocated`, not `leader`. `synod` is single-decree Paxos.
+ */
+export const ROLES = ['acceptor', 'leader', 'colocated', 'learner'];
 export const PROFILES = ['synod', 'multi'];
-/** Cases that need another ability are skipped. paxos-vectors/vectors.md lists all abilities. */
-export const ABILITIES = ['restart', 'retry', 'wide-ballots', 'any-strings'];
+/**
+ * Cases that need another ability are skipped. paxos-vectors/vectors.md lists all abilities.
+ * Add 'matched-replies' if blocking RPC keeps duplicate and late replies from your leader.
+ */
+export const ABILITIES = [
+  'restart',
+  'retry',
+  'wide-ballots',
+  'any-strings',
+  'decided',
+  'decided-gaps',
+];
 
 type Init = { role: string; node: string; nodes: string[]; leaders?: string[]; noop?: string };
+type PaxosNode = Acceptor | Leader | ColocatedNode | Learner;
 
 // The vectors number the ballots of three leaders in turn: 1, 2 and 3 form the first round.
 const LEADER_COUNT = 3;
@@ -65,26 +79,32 @@ function fromPacket(packet: Packet, role: string, hasSlots: boolean): Message {
     case 'Reject':
       return { kind: 'nack' };
     case 'Commit': {
-      const kind = role === 'leader' ? 'chosen' : 'decided';
+      const kind = role === 'leader' || role === 'colocated' ? 'chosen' : 'decided';
       return { kind, ...slotField(packet.slot), value: packet.value };
     }
   }
 }
 
-function createNode(init: Init, disk: Disk, hasSlots: boolean): Acceptor | Leader | Learner {
+function createNode(init: Init, disk: Disk, hasSlots: boolean): PaxosNode {
   const { role, node, nodes, leaders = [], noop = '' } = init;
   const quorumSize = Math.floor(nodes.length / 2) + 1;
   if (role === 'acceptor') return new Acceptor(disk);
   if (role === 'learner') return new Learner(quorumSize);
   const lastSlot = hasSlots ? Infinity : 1;
-  return new Leader(disk, { index: leaders.indexOf(node), quorumSize, lastSlot, noop });
+  const settings = { index: leaders.indexOf(node), quorumSize, lastSlot, noop };
+  return role === 'leader' ? new Leader(disk, settings) : new ColocatedNode(node, disk, settings);
 }
 
-function give(node: Acceptor | Leader | Learner, input: Message): Packet[] {
-  const { command, message, from, value } = input;
+function give(node: PaxosNode, input: Message): Packet[] {
+  const { command, message, from, slot, value } = input;
   if (command === 'deliver') return node.receive(toPacket(message as Message), String(from));
-  if (command === 'propose' && node instanceof Leader) return node.request(String(value));
-  if (command === 'timeout' && node instanceof Leader) return node.openBallot();
+  if (command === 'propose' && 'request' in node) return node.request(String(value));
+  if (command === 'timeout' && 'openBallot' in node) return node.openBallot();
+  if (command === 'decided' && node instanceof Acceptor) {
+    // Call the code that handles your commit or learn message.
+    node.learn(Number(slot), String(value));
+    return [];
+  }
   throw new Error(`Unknown input: ${JSON.stringify(input)}`);
 }
 

@@ -27,9 +27,15 @@ export class Disk {
 
 export class Acceptor {
   private readonly disk: Disk;
+  private readonly decisions = new Map<number, string>();
 
   constructor(disk: Disk) {
     this.disk = disk;
+  }
+
+  /** Keeps the slot's vote, because a later leader must still hear of the value in phase 1. */
+  learn(slot: number, value: string): void {
+    this.decisions.set(slot, value);
   }
 
   receive(packet: Packet): Packet[] {
@@ -41,7 +47,10 @@ export class Acceptor {
     disk.promised = ballot;
     if (packet.type === 'Phase1a')
       return [{ type: 'Phase1b', ballot, votes: [...disk.votes.values()] }];
-    disk.votes.set(packet.vote.slot, packet.vote);
+    const { slot } = packet.vote;
+    const decision = this.decisions.get(slot);
+    if (decision !== undefined) return [{ type: 'Commit', slot, value: decision }];
+    disk.votes.set(slot, packet.vote);
     return [{ type: 'Phase2b', vote: packet.vote }];
   }
 }
@@ -89,7 +98,9 @@ export class Leader {
 
   /** Also runs when the retry timer fires. */
   openBallot(): Packet[] {
-    this.ballot = { round: ++this.disk.round, leader: this.settings.index };
+    // In a colocated node, the disk also holds the promise of the node's own acceptor.
+    this.disk.round = Math.max(this.disk.round, this.disk.promised.round) + 1;
+    this.ballot = { round: this.disk.round, leader: this.settings.index };
     this.promises.clear();
     this.proposals = undefined;
     return [{ type: 'Phase1a', ballot: this.ballot }];
@@ -125,5 +136,39 @@ export class Leader {
       type: 'Phase2a',
       vote: { slot: index + 1, ballot, value },
     }));
+  }
+}
+
+const isForAcceptor = ({ type }: Packet): boolean => type === 'Phase1a' || type === 'Phase2a';
+
+/** Leader and acceptor in one. Its methods return only the packets for other nodes. */
+export class ColocatedNode {
+  private readonly name: string;
+  private readonly acceptor: Acceptor;
+  private readonly leader: Leader;
+
+  constructor(name: string, disk: Disk, settings: LeaderSettings) {
+    this.name = name;
+    this.acceptor = new Acceptor(disk);
+    this.leader = new Leader(disk, settings);
+  }
+
+  request(value: string): Packet[] {
+    return this.broadcast(this.leader.request(value));
+  }
+
+  openBallot(): Packet[] {
+    return this.broadcast(this.leader.openBallot());
+  }
+
+  receive(packet: Packet, sender: string): Packet[] {
+    if (isForAcceptor(packet)) return this.acceptor.receive(packet);
+    return this.broadcast(this.leader.receive(packet, sender));
+  }
+
+  /** The node's own promise or vote counts only if its acceptor grants and stores it. */
+  private broadcast(packets: Packet[]): Packet[] {
+    const ownReplies = packets.flatMap((packet) => this.acceptor.receive(packet));
+    return [...packets, ...ownReplies.flatMap((reply) => this.receive(reply, this.name))];
   }
 }

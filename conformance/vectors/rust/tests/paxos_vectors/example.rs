@@ -12,6 +12,7 @@ pub struct Proposal {
     pub value: String,
 }
 
+#[derive(Clone)]
 pub struct Promise {
     pub ballot: Ballot,
     pub votes: Vec<Proposal>,
@@ -21,13 +22,14 @@ pub struct Promise {
     pub trimmed: Slot,
 }
 
+#[derive(Clone)]
 pub enum Message {
     Prepare { ballot: Ballot, from: Option<Slot> },
     Promise(Promise),
     Accept(Proposal),
     Accepted(Proposal),
     Nack { promised: Ballot },
-    Decided(Proposal),
+    Decided { slot: Slot, value: String },
 }
 
 #[derive(Clone, Default)]
@@ -41,13 +43,14 @@ struct AcceptorState {
 pub struct Acceptor {
     memory: AcceptorState,
     storage: AcceptorState,
+    decisions: HashMap<Slot, String>,
     /// Replies wait here until the state that they announce is in stable storage.
     outbox: Vec<Message>,
 }
 
 impl Acceptor {
     pub fn receive(&mut self, message: Message) {
-        let state = &mut self.memory;
+        let (state, decisions) = (&mut self.memory, &self.decisions);
         self.outbox.push(match message {
             Message::Prepare { ballot, from } if ballot >= state.promised => {
                 state.promised = ballot;
@@ -59,6 +62,10 @@ impl Acceptor {
                     trimmed: state.trimmed,
                 })
             }
+            Message::Accept(Proposal { slot, .. }) if decisions.contains_key(&slot) => {
+                let value = decisions[&slot].clone();
+                Message::Decided { slot, value }
+            }
             Message::Accept(vote) if vote.ballot >= state.promised && vote.slot > state.trimmed => {
                 state.promised = vote.ballot;
                 state.votes.insert(vote.slot, vote.clone());
@@ -68,6 +75,11 @@ impl Acceptor {
                 promised: state.promised,
             },
         });
+    }
+
+    /// Keeps the slot's vote, because a later leader must still hear of the value in phase 1.
+    pub fn learn(&mut self, slot: Slot, value: String) {
+        self.decisions.insert(slot, value);
     }
 
     /// Discards the slots up to `upto`, which must be chosen.
@@ -84,6 +96,7 @@ impl Acceptor {
 
     pub fn restart(&mut self) {
         self.memory = self.storage.clone();
+        self.decisions.clear();
         self.outbox.clear();
     }
 }
@@ -104,7 +117,8 @@ impl Learner {
         if let Message::Accepted(vote) = message {
             let voters = self.voters.entry(vote.clone()).or_default();
             if voters.insert(sender.into()) && voters.len() == self.quorum {
-                return vec![Message::Decided(vote)];
+                let Proposal { slot, value, .. } = vote;
+                return vec![Message::Decided { slot, value }];
             }
         }
         Vec::new()
@@ -186,8 +200,8 @@ impl Leader {
             (Message::Nack { promised }, _) => self.rival_ballot = self.rival_ballot.max(promised),
             (message, _) => {
                 let decisions = self.learner.receive(sender, message);
-                if let [Message::Decided(decision)] = &decisions[..] {
-                    self.requests.retain(|value| *value != decision.value);
+                if let [Message::Decided { value, .. }] = &decisions[..] {
+                    self.requests.retain(|request| request != value);
                 }
                 return decisions;
             }
@@ -242,5 +256,60 @@ impl Leader {
             })
         };
         free_slots.zip(values).map(accept).collect()
+    }
+}
+
+/// Leader and acceptor in one. Its methods return only the messages for other nodes.
+pub struct ColocatedNode {
+    name: String,
+    leader: Leader,
+    acceptor: Acceptor,
+}
+
+impl ColocatedNode {
+    pub fn new(name: String, config: LeaderConfig) -> Self {
+        Self {
+            name,
+            leader: Leader::new(config),
+            acceptor: Acceptor::default(),
+        }
+    }
+
+    pub fn request(&mut self, value: String) -> Vec<Message> {
+        self.run_leader(|leader| leader.request(value))
+    }
+
+    pub fn open_ballot(&mut self) -> Vec<Message> {
+        self.run_leader(Leader::open_ballot)
+    }
+
+    pub fn receive(&mut self, sender: &str, message: Message) -> Vec<Message> {
+        if let Message::Prepare { .. } | Message::Accept(_) = message {
+            self.acceptor.receive(message);
+            return self.acceptor.flush();
+        }
+        self.run_leader(|leader| leader.receive(sender, message))
+    }
+
+    pub fn restart(&mut self) {
+        self.leader.restart();
+        self.acceptor.restart();
+    }
+
+    /// The node's own promise or vote counts only if its acceptor grants and stores it.
+    fn run_leader(&mut self, step: impl FnOnce(&mut Leader) -> Vec<Message>) -> Vec<Message> {
+        // The acceptor would refuse a new ballot below its promise.
+        self.leader.rival_ballot = self.leader.rival_ballot.max(self.acceptor.memory.promised);
+        let mut sent = step(&mut self.leader);
+        for message in &sent {
+            if let Message::Prepare { .. } | Message::Accept(_) = message {
+                self.acceptor.receive(message.clone());
+            }
+        }
+        let name = self.name.clone();
+        for own_reply in self.acceptor.flush() {
+            sent.extend(self.receive(&name, own_reply));
+        }
+        sent
     }
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import paxosvectors.Example.Accept;
 import paxosvectors.Example.Accepted;
 import paxosvectors.Example.Acceptor;
+import paxosvectors.Example.ColocatedNode;
 import paxosvectors.Example.Decided;
 import paxosvectors.Example.Leader;
 import paxosvectors.Example.LeaderConfig;
@@ -23,8 +24,8 @@ import paxosvectors.Example.Proposal;
 /** Translates between the vectors' JSON and the example's types. Edit it to test your code. */
 final class Adapter {
   /**
-   * Remove the abilities that your implementation lacks; the runner then skips their cases. The
-   * example lacks {@code decided} and {@code decided-gaps}.
+   * Remove the abilities that your implementation lacks; the runner then skips their cases. Add
+   * {@code matched-replies} if blocking RPC keeps duplicate and late replies from your leader.
    */
   static final Set<String> ABILITIES =
       Set.of(
@@ -34,6 +35,8 @@ final class Adapter {
           "wide-ballots",
           "any-strings",
           "prepare-from",
+          "decided",
+          "decided-gaps",
           "trim",
           "install");
 
@@ -55,6 +58,8 @@ final class Adapter {
     return switch (adapter.role) {
       case "acceptor" -> adapter.acceptor();
       case "leader" -> adapter.leader();
+      // Use this role instead if your leader counts its own promise and vote without a message.
+      case "colocated" -> adapter.colocated();
       case "learner" -> adapter.learner();
       default -> throw unexpected(init);
     };
@@ -65,6 +70,8 @@ final class Adapter {
     return input -> {
       switch (input.get("command").textValue()) {
         case "deliver" -> acceptor.receive(decode(input.get("message")));
+        // Call the code that handles your commit or learn message.
+        case "decided" -> acceptor.learn(decodeDecision(input));
         // The example has no state machine, so a snapshot only trims the replicated log.
         case "trim", "install" -> acceptor.trim(input.get("upto").longValue());
         case "restart" -> acceptor.restart();
@@ -74,11 +81,14 @@ final class Adapter {
     };
   }
 
-  private Runner.Node leader() {
+  private LeaderConfig leaderConfig() {
     long lastSlot = hasSlots ? Long.MAX_VALUE : 1;
     String noop = init.path("noop").textValue();
-    Leader leader =
-        new Leader(new LeaderConfig(quorum, init.get("leaders").size(), lastSlot, noop));
+    return new LeaderConfig(quorum, init.get("leaders").size(), lastSlot, noop);
+  }
+
+  private Runner.Node leader() {
+    Leader leader = new Leader(leaderConfig());
     return input -> {
       List<Message> sent = List.of();
       switch (input.get("command").textValue()) {
@@ -86,6 +96,21 @@ final class Adapter {
         case "propose" -> sent = leader.request(input.get("value").textValue());
         case "timeout" -> sent = leader.openBallot();
         case "restart" -> leader.restart();
+        default -> throw unexpected(input);
+      }
+      return encodeAll(sent);
+    };
+  }
+
+  private Runner.Node colocated() {
+    ColocatedNode node = new ColocatedNode(init.get("node").textValue(), leaderConfig());
+    return input -> {
+      List<Message> sent = List.of();
+      switch (input.get("command").textValue()) {
+        case "deliver" -> sent = node.receive(senderOf(input), decode(input.get("message")));
+        case "propose" -> sent = node.request(input.get("value").textValue());
+        case "timeout" -> sent = node.openBallot();
+        case "restart" -> node.restart();
         default -> throw unexpected(input);
       }
       return encodeAll(sent);
@@ -129,6 +154,10 @@ final class Adapter {
     return new Proposal(slot, vote.get("ballot").longValue(), vote.get("value").textValue());
   }
 
+  private static Decided decodeDecision(JsonNode input) {
+    return new Decided(input.get("slot").longValue(), input.get("value").textValue());
+  }
+
   private List<ObjectNode> encodeAll(List<? extends Message> messages) {
     return messages.stream().map(this::encode).toList();
   }
@@ -143,7 +172,8 @@ final class Adapter {
     } else if (message instanceof Accepted accepted) {
       return putVote(ofKind("accepted"), accepted.vote());
     } else if (message instanceof Decided decided) {
-      ObjectNode json = ofKind(role.equals("leader") ? "chosen" : "decided");
+      boolean isLeader = role.equals("leader") || role.equals("colocated");
+      ObjectNode json = ofKind(isLeader ? "chosen" : "decided");
       return putSlot(json, decided.slot()).put("value", decided.value());
     }
     return ofKind("nack").put("promised", ((Nack) message).promised());

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** A small Multi-Paxos that stands in for your code. Single-decree Paxos uses slot 1 only. */
 final class Example {
@@ -38,6 +39,7 @@ final class Example {
     private long promised;
     private TreeMap<Long, Proposal> votes = new TreeMap<>();
     private long trimmed;
+    private final Map<Long, Decided> decisions = new HashMap<>();
 
     /** Replies wait here until the state that they announce is in stable storage. */
     private final List<Message> outbox = new ArrayList<>();
@@ -47,6 +49,8 @@ final class Example {
         promised = prepare.ballot;
         List<Proposal> reported = List.copyOf(votes.tailMap(prepare.from).values());
         outbox.add(new Promise(promised, reported, prepare.from, trimmed));
+      } else if (message instanceof Accept accept && decisions.containsKey(accept.proposal.slot)) {
+        outbox.add(decisions.get(accept.proposal.slot));
       } else if (message instanceof Accept accept && mayVote(accept.proposal)) {
         promised = accept.proposal.ballot;
         votes.put(accept.proposal.slot, accept.proposal);
@@ -58,6 +62,11 @@ final class Example {
 
     private boolean mayVote(Proposal proposal) {
       return proposal.ballot >= promised && proposal.slot > trimmed;
+    }
+
+    /** Keeps the slot's vote, because a later leader must still hear of the value in phase 1. */
+    void learn(Decided decision) {
+      decisions.put(decision.slot, decision);
     }
 
     /** Discards the slots up to {@code upto}, which must be chosen. */
@@ -78,6 +87,7 @@ final class Example {
       promised = storage.promised;
       votes = new TreeMap<>(storage.votes);
       trimmed = storage.trimmed;
+      decisions.clear();
       outbox.clear();
     }
   }
@@ -198,6 +208,53 @@ final class Example {
         }
       }
       return accepts;
+    }
+  }
+
+  /** Leader and acceptor in one. Its methods return only the messages for other nodes. */
+  static final class ColocatedNode {
+    private final String name;
+    private final Leader leader;
+    private final Acceptor acceptor = new Acceptor();
+
+    ColocatedNode(String name, LeaderConfig config) {
+      this.name = name;
+      leader = new Leader(config);
+    }
+
+    List<Message> request(String value) {
+      return runLeader(() -> leader.request(value));
+    }
+
+    List<Message> openBallot() {
+      return runLeader(leader::openBallot);
+    }
+
+    List<Message> receive(String sender, Message message) {
+      if (isForAcceptor(message)) {
+        acceptor.receive(message);
+        return acceptor.flush();
+      }
+      return runLeader(() -> leader.receive(sender, message));
+    }
+
+    void restart() {
+      leader.restart();
+      acceptor.restart();
+    }
+
+    /** The node's own promise or vote counts only if its acceptor grants and stores it. */
+    private List<Message> runLeader(Supplier<List<Message>> step) {
+      // The acceptor would refuse a new ballot below its promise.
+      leader.rivalBallot = Math.max(leader.rivalBallot, acceptor.promised);
+      List<Message> sent = new ArrayList<>(step.get());
+      sent.stream().filter(ColocatedNode::isForAcceptor).forEach(acceptor::receive);
+      acceptor.flush().forEach(ownReply -> sent.addAll(receive(name, ownReply)));
+      return sent;
+    }
+
+    private static boolean isForAcceptor(Message message) {
+      return message instanceof Prepare || message instanceof Accept;
     }
   }
 }
