@@ -21,6 +21,7 @@ import type { Scenario } from '../../src/drive/scenario/scenario.js';
 import { inputsKeyOf } from '../../src/drive/scenario/scenario.js';
 import type { RoleName } from '../../src/drive/scenario/subject.js';
 import type { ScenarioConfig } from '../../src/drive/scenario/trace.js';
+import { nodeActionsOf } from '../../src/drive/scenario/own-replies.js';
 import { scenarioToTrace } from '../../src/drive/scenario/trace.js';
 import type { Trace } from '../../src/trace/trace.js';
 import { declaringRunStart } from '../../src/trace/wire/versions.js';
@@ -195,7 +196,10 @@ async function drivenScenarios(role: RoleName, { id, module }: Subject): Promise
     ];
     const unusualScenarios = distinctScenarios.filter((item) =>
       hasUnusualProposal(
-        eventsOf(scenarioToTrace(item.config, item.scenario, id).trace),
+        eventsOf(
+          scenarioToTrace(item.config, item.scenario, nodeActionsOf(item.config, item.scenario), id)
+            .trace,
+        ),
         item.config.node,
       ),
     );
@@ -236,7 +240,12 @@ describe.each(['leader', 'learner'] as const)('what drive sees of the %s', (role
       const [rule = 'accept-has-quorum'] = rulesViolatedIn({ config, scenario });
       const trace = toCaseTrace(config, scenario, { rule });
       const text = saved(trace.header, eventsOf(trace));
-      const { eventCountAfterStep } = scenarioToTrace(config, scenario, config.node);
+      const { eventCountAfterStep } = scenarioToTrace(
+        config,
+        scenario,
+        nodeActionsOf(config, scenario),
+        config.node,
+      );
       const violation = await judgeSavedTrace(text);
       // drive judges one step at a time, and may go on after a violation.
       const stepCount =

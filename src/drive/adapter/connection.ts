@@ -63,16 +63,15 @@ export type TranscriptRecorder = (line: TranscriptLine) => void;
 
 /**
  * Infers from a command which Paxos role must answer it. Only leaders and learners receive acceptor
- * replies, client proposals or timers. Callers that test complete nodes pass the role explicitly
- * instead.
+ * replies, client proposals or timers, and only a colocated node is told the sender of a request.
+ * Callers that test complete nodes pass the role explicitly instead.
  */
 function inferAnsweringRole(command: DriveCommand): AnsweringRole {
-  const isProposalOrTimer = command.command === 'propose' || command.command === 'fire';
-  return isProposalOrTimer ||
-    (command.command === 'deliver' &&
-      !['prepare', 'accept'].includes((command.message as { kind?: string }).kind ?? ''))
-    ? 'leader or learner'
-    : 'acceptor';
+  if (command.command === 'propose' || command.command === 'fire') return 'leader or learner';
+  if (command.command !== 'deliver') return 'acceptor';
+  const { kind } = command.message as { kind?: string };
+  if (kind !== 'prepare' && kind !== 'accept') return 'leader or learner';
+  return command.from === undefined ? 'acceptor' : 'colocated node';
 }
 
 /** An adapter's error message is truncated to this many characters. */

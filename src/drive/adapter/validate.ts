@@ -39,11 +39,12 @@ const ACCEPTOR_DEFINITIONS: Readonly<Record<string, string>> = {
  * The role of the implementation that answers a command. Each role answers the same command with
  * different messages and states, so each has its own schema.
  */
-export type AnsweringRole = 'acceptor' | 'leader or learner' | 'node';
+export type AnsweringRole = 'acceptor' | 'leader or learner' | 'colocated node' | 'node';
 
 const DEFINITIONS_BY_ROLE: Readonly<Record<AnsweringRole, Readonly<Record<string, string>>>> = {
   acceptor: ACCEPTOR_DEFINITIONS,
   'leader or learner': { ...ACCEPTOR_DEFINITIONS, out: 'roleAnswer' },
+  'colocated node': { ...ACCEPTOR_DEFINITIONS, out: 'colocatedAnswer' },
   node: {
     ...ACCEPTOR_DEFINITIONS,
     ok: 'nodeOkAnswer',
@@ -90,15 +91,27 @@ function getValidator(definition: string): ValidateFunction {
   return validate;
 }
 
+const OWN_REPLY_ADVICE =
+  ". Only a leader with caps.colocated sends it, and only in answer to another leader's " +
+  'request. Omit the messages that a node sends to itself';
+
+/** Advice for a kind of message that another role sends. */
+const ADVICE_BY_KIND = new Map<unknown, string>([
+  [
+    'decided',
+    '. A Multi-Paxos acceptor reports decisions next to "out", as "decided": [{"slot": ' +
+      '1, "value": "x"}]. A module returns them from its tells() method',
+  ],
+  ['promise', OWN_REPLY_ADVICE],
+  ['accepted', OWN_REPLY_ADVICE],
+]);
+
 const describeSchemaError = ({ instancePath, message, params }: ErrorObject): string => {
   const { tag, tagValue } = params as { readonly tag?: string; readonly tagValue?: unknown };
   if (tagValue !== undefined)
     return (
       `${instancePath || 'the answer'} has the unknown ${tag} ${JSON.stringify(tagValue)}` +
-      (tagValue === 'decided'
-        ? '. A Multi-Paxos acceptor reports decisions next to "out", as "decided": [{"slot": ' +
-          '1, "value": "x"}]. A module returns them from its tells() method'
-        : '')
+      (ADVICE_BY_KIND.get(tagValue) ?? '')
     );
   const detail =
     (params as Record<string, unknown>).additionalProperty ??

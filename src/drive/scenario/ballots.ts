@@ -14,6 +14,9 @@ export type BallotKind = 'integer' | 'pair';
  */
 export const LEADER_IDS = ['p0', 'p1', 'p2'] as const;
 
+/** The leaders' ids if each leader is also one of the first three acceptors. */
+export const COLOCATED_LEADER_IDS = ['a1', 'a2', 'a3'] as const;
+
 /**
  * The distance between a leader's first and second ballots in tests of ballot truncation. It makes
  * the two ballots equal when they are truncated to fewer than 28 bits or reduced modulo common
@@ -30,11 +33,12 @@ const FIRST_TWO_DIGIT_BALLOT = 10;
 export class BallotNumbering {
   /**
    * The second parameter is the largest ballot number or counter that the implementation supports.
-   * The third is the number of ballots skipped after each leader's first ballot.
+   * The last is the number of ballots skipped after each leader's first ballot.
    */
   constructor(
     readonly kind: BallotKind,
     readonly maxCounter = Infinity,
+    readonly leaderIds: readonly [string, string, string] = LEADER_IDS,
     private readonly skippedBallotCount = 0,
   ) {}
 
@@ -45,7 +49,7 @@ export class BallotNumbering {
   withLargeGap(): BallotNumbering | null {
     return this.maxCounter < 2 * LARGE_RANK_GAP
       ? null
-      : new BallotNumbering(this.kind, this.maxCounter, LARGE_RANK_GAP);
+      : new BallotNumbering(this.kind, this.maxCounter, this.leaderIds, LARGE_RANK_GAP);
   }
 
   /**
@@ -58,6 +62,7 @@ export class BallotNumbering {
       : new BallotNumbering(
           this.kind,
           this.maxCounter,
+          this.leaderIds,
           this.kind === 'pair'
             ? LEADER_IDS.length * (FIRST_TWO_DIGIT_BALLOT - 2)
             : FIRST_TWO_DIGIT_BALLOT - 1 - LEADER_IDS.length,
@@ -100,7 +105,7 @@ export class BallotNumbering {
   }
 
   ownerOf(rank: Ballot): string {
-    return LEADER_IDS[(rank - 1) % LEADER_IDS.length]!;
+    return this.leaderIds[(rank - 1) % LEADER_IDS.length]!;
   }
 
   /**
@@ -124,7 +129,7 @@ export class BallotNumbering {
    */
   rankOf(token: DriveBallot): Ballot {
     const [counter, ownerIndex] = Array.isArray(token)
-      ? [Number(token[0]), LEADER_IDS.indexOf(token[1] as 'p0')]
+      ? [Number(token[0]), this.leaderIds.indexOf(token[1])]
       : [Number(token), -1];
     const isWellFormed =
       Array.isArray(token) === (this.kind === 'pair') &&
@@ -133,7 +138,7 @@ export class BallotNumbering {
     if (!isWellFormed || (this.kind === 'pair' && ownerIndex < 0)) {
       const expectedKind =
         this.kind === 'pair'
-          ? `[counter, owner], where owner is one of ${LEADER_IDS.join(', ')}`
+          ? `[counter, owner], where owner is one of ${this.leaderIds.join(', ')}`
           : 'an integer';
       throw new DriverError(
         'ADAPTER_INVALID_ANSWER',

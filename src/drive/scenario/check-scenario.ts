@@ -6,7 +6,6 @@ import { hasTrait } from '../../../model/rules/attributes.js';
 import type { CheckResult } from '../../check/types/result.js';
 import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
-import type { DriveAnnouncement } from '../../trace/wire/wire.js';
 import { checkTrace } from '../../check/pipeline.js';
 import { projectOntoSlot } from '../../check/profiles/multi/slots/projection.js';
 import { compileTrace } from '../../check/rules/compile.js';
@@ -16,8 +15,9 @@ import type { Trace } from '../../trace/trace.js';
 import { declaringRunStart } from '../../trace/wire/versions.js';
 import { reduceToSingleDecree } from './lineages.js';
 import type { ScenarioConfig, ScenarioTrace } from './trace.js';
-import { scenarioToTrace, activeNode } from './trace.js';
-import type { Scenario } from './scenario.js';
+import { scenarioToTrace, activeNode, votesInReplies } from './trace.js';
+import { nodeActionsOf } from './own-replies.js';
+import type { NodeAction, Scenario } from './scenario.js';
 
 /**
  * The result of checking the implementation's latest outputs: the rules that they violate and the
@@ -54,7 +54,7 @@ const optionsWithoutImpactSearch = () => ({ explorations: { left: 0 }, maxErrors
 
 /** Returns the trace in which each step is checked. A register's is reduced to single-decree. */
 function toCheckedTrace(config: ScenarioConfig, scenario: Scenario, name: string): ScenarioTrace {
-  const logged = scenarioToTrace(config, scenario, name);
+  const logged = scenarioToTrace(config, scenario, nodeActionsOf(config, scenario), name);
   return config.values.profile.hasMutableValue
     ? { ...logged, trace: reduceToSingleDecree(config, scenario, logged.trace) }
     : logged;
@@ -72,7 +72,12 @@ export function toCaseTrace(
 ): Trace {
   if (!config.values.profile.hasMutableValue || hasTrait(rule, 'fixed-value'))
     return toCheckedTrace(config, scenario, implementation).trace;
-  const { trace } = scenarioToTrace(config, scenario, implementation);
+  const { trace } = scenarioToTrace(
+    config,
+    scenario,
+    nodeActionsOf(config, scenario),
+    implementation,
+  );
   const complete = trace.header.complete.filter((kind) => kind !== 'propose');
   return {
     ...trace,
@@ -82,12 +87,12 @@ export function toCaseTrace(
 
 /** Checks the outputs of the scenario's last step. Earlier steps have been checked already. */
 export function checkLastStep(config: ScenarioConfig, scenario: Scenario): StepCheckResult {
-  const lastStep = scenario.at(-1);
-  if (lastStep?.kind !== 'input' || lastStep.outcome.out.length === 0) return EMPTY_RESULT;
+  const actionsByStep = nodeActionsOf(config, scenario);
+  const lastActions = actionsByStep.at(-1) ?? [];
+  if (lastActions.length === 0) return EMPTY_RESULT;
   const { trace, eventCountAfterStep } = toCheckedTrace(config, scenario, config.node);
-  const firstNewEventIndex =
-    eventCountAfterStep.at(-2) ?? trace.events.length - lastStep.outcome.out.length;
-  const slotResults = affectedSlots(config, lastStep.outcome.out).map((slot) =>
+  const firstNewEventIndex = eventCountAfterStep.at(-2) ?? trace.events.length - lastActions.length;
+  const slotResults = affectedSlots(config, actionsByStep).map((slot) =>
     checkLastStepInSlot(config, scenario, {
       trace: projectTraceOntoSlot(trace, slot),
       firstNewEvent: firstNewEventIndex,
@@ -104,16 +109,25 @@ export function checkLastStep(config: ScenarioConfig, scenario: Scenario): StepC
 }
 
 /**
- * Returns the slots that the outputs concern, or `[undefined]` for single-decree. A prepare covers
- * all slots and is checked in slot 1.
+ * Returns the slots that the last step's actions concern, or `[undefined]` for single-decree. A
+ * prepare covers all slots and is checked in slot 1. A promise to a rival is also checked in each
+ * slot in which the node has cast or reported a vote.
  */
 function affectedSlots(
   { values }: ScenarioConfig,
-  out: readonly DriveAnnouncement[],
+  actionsByStep: readonly (readonly NodeAction[])[],
 ): (number | undefined)[] {
-  return values.isMultiPaxos
-    ? [...new Set(out.map((message) => (message.kind === 'prepare' ? 1 : (message.slot ?? 1))))]
-    : [undefined];
+  if (!values.isMultiPaxos) return [undefined];
+  const slotsWithOwnVotes = (actions: readonly NodeAction[]): number[] =>
+    actions
+      .flatMap((action) => (action.kind === 'own' ? votesInReplies(action.replies) : []))
+      .map(({ value }) => values.slotOf(value));
+  const slots = actionsByStep.at(-1)!.flatMap((action) => {
+    if (action.kind !== 'own') return action.kind === 'prepare' ? 1 : (action.slot ?? 1);
+    if (action.replies[0]!.kind === 'accepted') return slotsWithOwnVotes([action]);
+    return action.isInferred ? [] : [1, ...slotsWithOwnVotes(actionsByStep.flat())];
+  });
+  return [...new Set(slots)];
 }
 
 /** Projects a Multi-Paxos trace onto one slot, which gives a single-decree trace. */

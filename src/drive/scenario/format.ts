@@ -1,23 +1,26 @@
 /** Formats scenarios for reports. */
 import type { Names, Reply } from '../../../model/types.js';
 import { formatWireValue } from '../module/token-text.js';
-import type { DriveAnnouncement, DriveReply } from '../../trace/wire/wire.js';
+import type { DriveAnnouncement, DriveReply, DriveRequest } from '../../trace/wire/wire.js';
 import { formatClientRequest } from '../adapter/client-request.js';
 import { describeStep } from '../../report/text/run.js';
 import type { ScenarioConfig } from './trace.js';
 import { acceptorId, activeNode } from './trace.js';
-import type { Scenario } from './scenario.js';
+import { nodeActionsOf } from './own-replies.js';
+import type { NodeAction, Scenario } from './scenario.js';
 import type { RoleInput, RoleOutcome } from './subject.js';
 import type { WireProposal } from './values.js';
 
 const formatBallot = (ballot: unknown): string =>
   Array.isArray(ballot) ? `[${ballot.join(',')}]` : String(ballot);
 
-function formatReply(message: DriveReply): string {
+function formatMessage(message: DriveReply | DriveRequest): string {
   const ballot = formatBallot(message.ballot);
-  if (message.kind === 'accepted') return `accepted(${ballot}, ${formatProposal(message)})`;
+  if (message.kind === 'prepare') return `prepare(${ballot})`;
+  if (message.kind === 'accept' || message.kind === 'accepted')
+    return `${message.kind}(${ballot}, ${formatProposal(message)})`;
   if (message.kind === 'nack')
-    return `nack(${ballot}) with promised ballot ${formatBallot(message.promised)}`;
+    return `nack(${ballot})${message.promised === undefined ? '' : ` with promised ballot ${formatBallot(message.promised)}`}`;
   const votes = message.votes.map(
     (vote) => `${formatProposal(vote)} in ballot ${formatBallot(vote.ballot)}`,
   );
@@ -46,7 +49,7 @@ export function formatRoleInput(input: RoleInput): string {
     case 'another':
       return `the leader is cut off, and ${input.node} starts with the same implementation`;
     case 'deliver':
-      return `${input.from}: ${formatReply(input.message)}`;
+      return `${input.from}: ${formatMessage(input.message)}`;
   }
 }
 
@@ -66,10 +69,12 @@ function formatOutput(message: DriveAnnouncement): string {
 const formatRecipients = (to: readonly string[] | undefined): string =>
   to === undefined ? '' : ` to ${to.join(', ') || 'nobody'}`;
 
-const formatOutcome = ({ out, skipped }: RoleOutcome): string =>
+const formatOutcome = ({ out, replies = [], skipped }: RoleOutcome): string =>
   skipped !== undefined
     ? `skipped by the adapter (${skipped})`
-    : out.map(formatOutput).join('; ') || 'no answer';
+    : [...replies.map((reply) => `answers ${formatMessage(reply)}`), ...out.map(formatOutput)].join(
+        '; ',
+      ) || 'no answer';
 
 const namesOf = ({ ballots, values }: ScenarioConfig): Names => ({
   acceptor: acceptorId,
@@ -83,6 +88,21 @@ function formatFloor([reply]: readonly Reply[]): string {
     : '';
 }
 
+/** Describes the promises and votes of a colocated node that were inferred for one step. */
+function formatInferredReplies(
+  { ballots, values }: ScenarioConfig,
+  actions: readonly NodeAction[],
+): string {
+  const descriptions = actions.flatMap((action) => {
+    if (action.kind !== 'own' || !action.isInferred) return [];
+    const [reply] = action.replies as readonly [Reply];
+    return reply.kind === 'accepted'
+      ? `its own vote for ${values.format(reply.value)} in ballot ${ballots.format(reply.ballot)}`
+      : `its own promise of ballot ${ballots.format(reply.ballot)}`;
+  });
+  return descriptions.length === 0 ? '' : ` (inferred: ${descriptions.join(', ')})`;
+}
+
 /** Formats a scenario as one line per step. */
 export const formatScenario = (config: ScenarioConfig, scenario: Scenario): string[] =>
   scenario.map((step, index) => {
@@ -92,7 +112,8 @@ export const formatScenario = (config: ScenarioConfig, scenario: Scenario): stri
       ? formatRoleInput(step.input)
       : `${formatRoleInput(step.input)} -> ` +
           `${activeNode(config, scenario.slice(0, index))}: ` +
-          formatOutcome(step.outcome);
+          formatOutcome(step.outcome) +
+          formatInferredReplies(config, nodeActionsOf(config, scenario)[index]!);
   });
 
 export const formatOutcomes = (outcomes: readonly RoleOutcome[]): string[] =>
@@ -104,7 +125,7 @@ export const formatOutcomes = (outcomes: readonly RoleOutcome[]): string[] =>
  */
 export const withWireBallots = ({ ballots }: ScenarioConfig, sentence: string): string =>
   sentence.replace(
-    /\["?(\d+)"?,(?:\\?")?(p\d)(?:\\?")?\]/g,
+    /\["?(\d+)"?,(?:\\?")?([ap]\d)(?:\\?")?\]/g,
     (pair, counter: string, owner: string) => {
       for (let ownerPosition = 1; ownerPosition <= 3; ownerPosition++)
         if (ballots.ownerOf(ownerPosition) === owner)

@@ -4,10 +4,11 @@
  *
  * In this folder, subject.ts is the leader or learner under test and environment.ts simulates the
  * other nodes. runner.ts runs inputs, trace.ts converts a scenario to a trace and check-scenario.ts
- * checks it.
+ * checks it. own-replies.ts infers the promises and votes that a colocated node does not show.
  */
 import type { Transition } from '../../../model/synod.js';
 import type { Ballot, Reply, Value } from '../../../model/types.js';
+import type { DriveAnnouncement } from '../../trace/wire/wire.js';
 import type { RoleInput, RoleOutcome } from './subject.js';
 
 /** A message from the leader under test to acceptors. `to` holds their indexes. */
@@ -46,6 +47,18 @@ export type ScenarioStep =
     };
 
 export type Scenario = readonly ScenarioStep[];
+
+/** A promise or vote by the acceptor of a colocated node. */
+export interface OwnReply {
+  readonly kind: 'own';
+  /** The model's replies, as in `AcceptorReply`. */
+  readonly replies: readonly Reply[];
+  /** True if the node sent no such message, and its other messages imply the reply. */
+  readonly isInferred: boolean;
+}
+
+/** Something that the implementation did in answer to an input. */
+export type NodeAction = DriveAnnouncement | OwnReply;
 
 /** Returns the inputs that the implementation received, in order. */
 export function inputsOf(scenario: Scenario): readonly RoleInput[] {

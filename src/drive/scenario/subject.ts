@@ -3,6 +3,8 @@ import type {
   DriveAnnouncement,
   DriveCaps,
   DriveReply,
+  DriveRequest,
+  DriveRoleOutput,
   HelloAnswer,
 } from '../../trace/wire/wire.js';
 import { memoizeByKey } from '../../base/memoize.js';
@@ -13,7 +15,7 @@ import type { DriveProfile } from '../adapter/profiles.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import type { ClientRequest } from '../adapter/client-request.js';
 import type { Disks } from '../adapter/temp-folder.js';
-import { BallotNumbering, LEADER_IDS } from './ballots.js';
+import { BallotNumbering, COLOCATED_LEADER_IDS, LEADER_IDS } from './ballots.js';
 import { fastQuorumRule } from './fast.js';
 
 export type RoleName = 'leader' | 'learner';
@@ -28,14 +30,24 @@ export type RoleInput =
    * the same implementation.
    */
   | { readonly kind: 'another'; readonly node: string }
-  | { readonly kind: 'deliver'; readonly from: string; readonly message: DriveReply };
+  /** Only a colocated node receives requests, which come from rival leaders. */
+  | {
+      readonly kind: 'deliver';
+      readonly from: string;
+      readonly message: DriveReply | DriveRequest;
+    };
 
 /** The implementation's response to one input. */
 export interface RoleOutcome {
   readonly out: readonly DriveAnnouncement[];
   /** The reason why the adapter did not pass the input to the implementation. */
   readonly skipped?: string;
+  /** A colocated node's replies to rival leaders. Absent if there are none. */
+  readonly replies?: readonly DriveReply[];
 }
+
+export const isSilent = ({ out, replies }: RoleOutcome): boolean =>
+  out.length === 0 && replies === undefined;
 
 /** The node id of the implementation in a scenario, and the ids of the acceptors around it. */
 export interface NodePlacement {
@@ -91,8 +103,20 @@ export async function openRoleSubject(
       {},
       `Add "${role}" to "roles" in the answer to hello, or choose another --role.`,
     );
+  const { hasFastBallots, hasMutableValue, id } = driveProfileOf(hello);
+  if (isColocatedLeader(role, hello) && (hasFastBallots || hasMutableValue))
+    throw new DriverError(
+      'ADAPTER_ERROR',
+      `The adapter declares caps.colocated with the profile "${id}", but colocated nodes ` +
+        'can be tested only in single-decree Paxos and Multi-Paxos',
+      {},
+      'Test whole nodes with --role cluster, or test the leader and the acceptor separately.',
+    );
   return new ConnectedRole(connection, disks, role, seed, hello);
 }
+
+const isColocatedLeader = (role: RoleName, { caps }: HelloAnswer): boolean =>
+  role === 'leader' && caps?.colocated === true;
 
 const pickRequestFields = ({ value, does, expected }: ClientRequest): ClientRequest => ({
   value,
@@ -111,8 +135,13 @@ function commandFor(input: Exclude<RoleInput, { kind: 'restart' | 'another' }>):
   }
 }
 
-export const hasSlotNumber = (message: DriveAnnouncement): boolean =>
-  message.kind !== 'prepare' && message.slot !== undefined;
+export const hasSlotNumber = (message: DriveRoleOutput): boolean =>
+  message.kind === 'promise'
+    ? message.floor !== undefined || message.votes.some(({ slot }) => slot !== undefined)
+    : message.kind !== 'prepare' && message.slot !== undefined;
+
+const isReply = (message: DriveRoleOutput): message is DriveReply =>
+  message.kind === 'promise' || message.kind === 'accepted' || message.kind === 'nack';
 
 const NO_OUTPUT: RoleOutcome = { out: [] };
 
@@ -154,6 +183,7 @@ class ConnectedRole implements RoleSubject {
     this.ballots = new BallotNumbering(
       hello.ballots?.kind ?? 'integer',
       Number(hello.ballots?.max ?? Infinity),
+      isColocatedLeader(role, hello) ? COLOCATED_LEADER_IDS : LEADER_IDS,
     );
   }
 
@@ -240,7 +270,7 @@ class ConnectedRole implements RoleSubject {
     if ('skip' in answer) return { out: [], skipped: answer.skip.reason };
     if ('unsupported' in answer) return { out: [], skipped: `${body.command} is not supported` };
     // The cast is safe because the answer was validated against the leader and learner schema.
-    const out = 'out' in answer ? (answer.out as unknown as readonly DriveAnnouncement[]) : [];
+    const out = 'out' in answer ? (answer.out as unknown as readonly DriveRoleOutput[]) : [];
     if (!this.profile.hasSlots && out.some(hasSlotNumber))
       throw new DriverError(
         'ADAPTER_INVALID_ANSWER',
@@ -249,7 +279,12 @@ class ConnectedRole implements RoleSubject {
         'Add "profiles": ["multi"] to the answer to hello, or omit "slot".',
       );
     for (const message of out) if (message.kind === 'accept') this.checkProposal(message);
-    return out.length === 0 ? NO_OUTPUT : { out };
+    if (out.length === 0) return NO_OUTPUT;
+    const [announcements, replies] = [
+      out.filter((message) => !isReply(message)),
+      out.filter(isReply),
+    ];
+    return { out: announcements, ...(replies.length > 0 && { replies }) };
   }
 
   private checkProposal({ value, any }: Extract<DriveAnnouncement, { kind: 'accept' }>): void {
@@ -288,7 +323,7 @@ class ConnectedRole implements RoleSubject {
       command: 'init',
       node: placement.node,
       nodes: [...placement.acceptors],
-      ...(role === 'leader' && { leaders: [...LEADER_IDS] }),
+      ...(role === 'leader' && { leaders: [...ballots.leaderIds] }),
       role,
       quorums: { kind: 'majority' },
       ...(this.profile.hasFastBallots && {
@@ -297,7 +332,7 @@ class ConnectedRole implements RoleSubject {
       ballots:
         ballots.kind === 'integer'
           ? { kind: 'integer' }
-          : { kind: 'pair', owners: [...LEADER_IDS] },
+          : { kind: 'pair', owners: [...ballots.leaderIds] },
       dir,
       seed: this.seed,
     };

@@ -8,9 +8,8 @@ import type { Trace } from '../../trace/trace.js';
 import type { DriveAnnouncement, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
 import type { BallotNumbering } from './ballots.js';
-import { LEADER_IDS } from './ballots.js';
 import { fastQuorumRule, extraFastVotes } from './fast.js';
-import type { AcceptorReply, Scenario } from './scenario.js';
+import type { AcceptorReply, NodeAction, Scenario } from './scenario.js';
 import type { RoleName } from './subject.js';
 import type { ValueTable } from './values.js';
 import { ANY_VALUE, FAST_CLIENT_VALUES } from './values.js';
@@ -45,6 +44,19 @@ const TRACE_FILE_NAME = 'case';
 
 export const acceptorId = PLAIN_NAMES.acceptor;
 
+/** Returns the acceptor index of a colocated node, or undefined if the node is no acceptor. */
+export function ownAcceptorOf({
+  node,
+  acceptors,
+}: Pick<ScenarioConfig, 'node' | 'acceptors'>): number | undefined {
+  for (let acceptor = 0; acceptor < acceptors; acceptor++)
+    if (acceptorId(acceptor) === node) return acceptor;
+  return undefined;
+}
+
+/** A reply that the implementation knows of, because it received the reply or made it itself. */
+export type KnownReply = Pick<AcceptorReply, 'from' | 'replies'>;
+
 /** Returns the id of the node that received the last input. */
 export const activeNode = ({ node }: Pick<ScenarioConfig, 'node'>, scenario: Scenario): string =>
   scenario.reduce(
@@ -53,9 +65,11 @@ export const activeNode = ({ node }: Pick<ScenarioConfig, 'node'>, scenario: Sce
     node,
   );
 
+/** `actionsByStep` lists what the implementation did in each step (see own-replies.ts). */
 export function scenarioToTrace(
   config: ScenarioConfig,
   scenario: Scenario,
+  actionsByStep: readonly (readonly NodeAction[])[],
   implementation: string,
 ): ScenarioTrace {
   const events: TraceEvent[] = preludeEvents(config);
@@ -64,22 +78,24 @@ export function scenarioToTrace(
   const extraVotes = (ballot: Ballot): number =>
     fastBallotList.includes(ballot) ? extraFastVotes(config.acceptors) : 0;
   let { node } = config;
-  for (const step of scenario) {
+  const ownReplies: KnownReply[] = [];
+  for (const [index, step] of scenario.entries()) {
     if (step.kind === 'step') events.push(...stepEvents(config, step.transition));
     else {
       if (step.input.kind === 'another') ({ node } = step.input);
       if (step.input.kind === 'propose')
         events.push({ at: node, kind: 'propose', value: step.input.value });
-      events.push(
-        ...withUnannouncedChoices(config, step.outcome.out, step.receivedReplies).map((message) =>
-          outputEvent(
-            node === config.node ? config : { ...config, node },
-            message,
-            step.receivedReplies,
-            extraVotes,
-          ),
-        ),
-      );
+      const nodeConfig = node === config.node ? config : { ...config, node };
+      for (const action of actionsByStep[index]!) {
+        if (action.kind === 'own') {
+          ownReplies.push({ from: ownAcceptorOf(config)!, replies: action.replies });
+          events.push(replyEvent(config, node, action.replies));
+          continue;
+        }
+        const knownReplies = [...step.receivedReplies, ...ownReplies];
+        for (const message of withUnannouncedChoice(config, action, knownReplies))
+          events.push(outputEvent(nodeConfig, message, knownReplies, extraVotes));
+      }
     }
     eventCountAfterStep.push(events.length);
   }
@@ -129,10 +145,18 @@ function cachedHeader(config: ScenarioConfig): TraceHeader {
   return headerCache.get(config)!;
 }
 
-function buildHeader({ role, node, acceptors, values, noop }: ScenarioConfig): TraceHeader {
-  const acceptorNodes = Array.from({ length: acceptors }, (_, index) => ({
-    id: acceptorId(index),
-    roles: ['acceptor' as const],
+function buildHeader({
+  role,
+  node,
+  acceptors,
+  ballots: { leaderIds },
+  values,
+  noop,
+}: ScenarioConfig): TraceHeader {
+  const acceptorIds = Array.from({ length: acceptors }, (_, index) => acceptorId(index));
+  const acceptorNodes = acceptorIds.map((id) => ({
+    id,
+    roles: ['acceptor' as const, ...(leaderIds.includes(id) ? ['leader' as const] : [])],
   }));
   return {
     format: 'paxos-trace',
@@ -141,12 +165,14 @@ function buildHeader({ role, node, acceptors, values, noop }: ScenarioConfig): T
     nodes: [
       ...acceptorNodes,
       ...(values.isFast ? [{ id: CLIENT_ID, roles: ['client' as const] }] : []),
-      ...LEADER_IDS.map((id) => ({ id, roles: ['leader' as const] })),
+      ...leaderIds
+        .filter((id) => !acceptorIds.includes(id))
+        .map((id) => ({ id, roles: ['leader' as const] })),
       ...(role === 'learner' ? [{ id: node, roles: ['learner' as const] }] : []),
     ],
     quorums: { kind: 'majority' },
     ...(values.isFast && { fastQuorums: fastQuorumRule(acceptors) }),
-    ballots: { kind: 'pair', owners: [...LEADER_IDS] },
+    ballots: { kind: 'pair', owners: [...leaderIds] },
     order: 'total',
     complete: ['prepare', 'promise', 'accept', 'accepted', 'nack', 'chosen', 'decided', 'propose'],
     durable: 'before-send',
@@ -228,32 +254,30 @@ function replyEvent(
 }
 
 /**
- * Adds a `chosen` output before each proposal that rests on a quorum of received votes instead of
+ * Adds a `chosen` output before a proposal that rests on a quorum of received votes instead of
  * promises. A leader need not announce those votes, but only that event shows them in a trace.
  */
-function withUnannouncedChoices(
+function withUnannouncedChoice(
   { ballots, values, acceptors }: ScenarioConfig,
-  out: readonly DriveAnnouncement[],
-  receivedReplies: readonly AcceptorReply[],
+  message: DriveAnnouncement,
+  knownReplies: readonly KnownReply[],
 ): readonly DriveAnnouncement[] {
-  if (values.profile.hasMutableValue || values.isFast) return out;
+  if (message.kind !== 'accept' || values.profile.hasMutableValue || values.isFast)
+    return [message];
   const isMajority = ({ length }: readonly unknown[]): boolean => length * 2 > acceptors;
-  return out.flatMap((message): DriveAnnouncement[] => {
-    if (message.kind !== 'accept') return [message];
-    const [ballot, value] = [ballots.rankOf(message.ballot), values.decodeProposal(message)];
-    const choice = bestSupportedBallot(receivedReplies, value);
-    const promises = receivedReplies.filter(
-      ({ replies: [reply] }) =>
-        reply?.kind === 'promise' &&
-        reply.ballot === ballot &&
-        (reply.floor ?? 0) < values.slotOf(value),
-    );
-    // Promises report the chosen value, unless it was chosen in a higher ballot.
-    const isReported = isMajority(senderIds(promises)) && choice.ballot <= ballot;
-    return isMajority(choice.voters) && !isReported
-      ? [{ kind: 'chosen', ...values.encodeValue(value) }, message]
-      : [message];
-  });
+  const [ballot, value] = [ballots.rankOf(message.ballot), values.decodeProposal(message)];
+  const choice = bestSupportedBallot(knownReplies, value);
+  const promises = knownReplies.filter(
+    ({ replies: [reply] }) =>
+      reply?.kind === 'promise' &&
+      reply.ballot === ballot &&
+      (reply.floor ?? 0) < values.slotOf(value),
+  );
+  // Promises report the chosen value, unless it was chosen in a higher ballot.
+  const isReported = isMajority(senderIds(promises)) && choice.ballot <= ballot;
+  return isMajority(choice.voters) && !isReported
+    ? [{ kind: 'chosen', ...values.encodeValue(value) }, message]
+    : [message];
 }
 
 /**
@@ -263,7 +287,7 @@ function withUnannouncedChoices(
 function outputEvent(
   { ballots, values, node }: ScenarioConfig,
   message: DriveAnnouncement,
-  receivedReplies: readonly AcceptorReply[],
+  knownReplies: readonly KnownReply[],
   extraVotes: (ballot: Ballot) => number,
 ): TraceEvent {
   switch (message.kind) {
@@ -271,7 +295,7 @@ function outputEvent(
       return { at: node, kind: 'prepare', ballot: ballots.toPair(ballots.rankOf(message.ballot)) };
     case 'accept': {
       const rank = ballots.rankOf(message.ballot);
-      const promises = receivedReplies.filter(
+      const promises = knownReplies.filter(
         ({ replies: [reply] }) => reply?.kind === 'promise' && reply.ballot === rank,
       );
       return {
@@ -285,7 +309,7 @@ function outputEvent(
     case 'chosen':
     case 'decided': {
       const value = values.decodeProposal(message);
-      const bestBallot = bestSupportedBallot(receivedReplies, value, extraVotes);
+      const bestBallot = bestSupportedBallot(knownReplies, value, extraVotes);
       return {
         at: node,
         kind: message.kind,
@@ -297,7 +321,7 @@ function outputEvent(
   }
 }
 
-const senderIds = (replies: readonly AcceptorReply[]): string[] =>
+const senderIds = (replies: readonly KnownReply[]): string[] =>
   [...new Set(replies.map(({ from }) => acceptorId(from)))].sort();
 
 /**
@@ -324,12 +348,12 @@ export function findFastBallots({ ballots, values }: ScenarioConfig, scenario: S
  * needs, which is nonzero only for fast ballots.
  */
 export function bestSupportedBallot(
-  receivedReplies: readonly AcceptorReply[],
+  knownReplies: readonly KnownReply[],
   value: number,
   extraVotes: (ballot: Ballot) => number = () => 0,
 ): { readonly ballot: Ballot; readonly voters: readonly number[] } {
   const voters = new Map<Ballot, Set<number>>();
-  for (const { from, replies } of receivedReplies) {
+  for (const { from, replies } of knownReplies) {
     for (const vote of votesInReplies(replies))
       if (vote.value === value)
         voters.set(vote.ballot, (voters.get(vote.ballot) ?? new Set()).add(from));
