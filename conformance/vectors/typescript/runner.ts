@@ -11,23 +11,38 @@ type Output = {
   message: Message;
   facts: string[];
   needs: { rule: string; anyOf: string[][] }[];
-  notAfter: { rule: string; names: string[] }[];
+  notAfter: { rule: string; names: string[]; unless?: string[][] }[];
 };
 export type VectorFile = {
   id: string;
   init: Message;
-  ownBallots?: { multipleOf: number; count: number; rule: string };
+  ownBallots?: { multipleOf: number; count: number; rule: string; replyKinds?: string[] };
+  promiseSlots?: number;
   limits: Record<string, number>;
   ignored: string[];
   unlisted: Record<string, string>;
   rules: Record<string, string>;
-  inputs: Record<string, { input: Message; facts: string[] }>;
+  abilities?: Record<string, string>;
+  inputs: Record<string, { text?: string; input: Message; facts: string[] }>;
   outputs: Record<string, Output>;
-  waits: Record<string, { until: string[]; retry: string[]; times: number }>;
-  groups: { id: string; requires: string[]; progress: boolean; cases: string[] }[];
+  waits: Record<string, { text?: string; until: string[]; retry: string[]; times: number }>;
+  groups: Group[];
+};
+type Group = {
+  id: string;
+  requires: string[];
+  unless?: string[];
+  progress: boolean;
+  cases: string[];
 };
 
+type Context = { file: VectorFile; outputNames: Map<string, string>; abilities: readonly string[] };
+/** Why a case stops early: ENDED, or the rule that the message violates. */
+type Stop = { rule: string; message?: Message };
+
 const ENDED = 'ended';
+const MATCHED_REPLIES = 'matched-replies';
+const MAX_ANSWER_LENGTH = 160;
 
 /** Reads a vector file. Throws if it is missing, malformed or newer than this runner. */
 export function load(path: string): VectorFile {
@@ -73,66 +88,165 @@ const keyOf = (message: Message): string =>
     isObject(value) ? Object.fromEntries(Object.entries(value).sort()) : value,
   );
 
-/** Runs one case. Returns undefined if it completes, and otherwise why and where it stopped. */
-async function replay(
-  file: VectorFile,
-  names: Map<string, string>,
-  steps: string[],
-  adapter: Adapter,
-) {
-  const seen = new Set<string>();
-  const own: number[] = [];
-  const isSeen = (name: string): boolean => seen.has(name);
+const isInteger = (value: unknown): value is number => Number.isInteger(value);
+
+/** Returns the parts of a message that are checked one by one. */
+function partsOf(message: Message, { promiseSlots }: VectorFile): Message[] {
+  const { floor, votes, decided = [], ...fields } = message;
+  const isSplit = promiseSlots !== undefined && message.kind === 'promise';
+  if (!isSplit || !Array.isArray(votes) || !Array.isArray(decided)) return [message];
+  const slots = Array.from({ length: promiseSlots }, (_, index) => index + 1);
+  return slots
+    .filter((slot) => !isInteger(floor) || slot >= floor)
+    .map((slot) => {
+      const isInSlot = (item: unknown): boolean => isObject(item) && item.slot === slot;
+      const part = { ...fields, slot, votes: votes.filter(isInSlot) };
+      return decided.some(isInSlot) ? { ...part, decided: decided.filter(isInSlot) } : part;
+    });
+}
+
+/** The state of one running case. */
+class Case {
+  readonly seen = new Set<string>();
+  readonly own: number[] = [];
+  /** Each step and retry so far. A wait and an undelivered input have no `sent`. */
+  readonly history: { label: string; name: string; sent?: Message[] }[] = [];
+  readonly context: Context;
+  readonly adapter: Adapter;
+
+  constructor(context: Context, adapter: Adapter) {
+    this.context = context;
+    this.adapter = adapter;
+  }
+
+  /** Returns undefined if the step completes, and otherwise why the case stops. */
+  async step(name: string, label: string): Promise<Stop | undefined> {
+    const wait = this.context.file.waits[name];
+    if (!wait) return this.give(name, label);
+    this.history.push({ label, name });
+    for (let tries = 0; !wait.until.some(this.isSeen); tries++) {
+      if (tries === wait.times * wait.retry.length) return { rule: ENDED };
+      const stop = await this.give(wait.retry[tries % wait.retry.length]!, '     ');
+      if (stop) return stop;
+    }
+    return undefined;
+  }
+
+  private async give(name: string, label: string): Promise<Stop | undefined> {
+    const { file, abilities } = this.context;
+    const { input, facts } = file.inputs[name]!;
+    if (abilities.includes(MATCHED_REPLIES) && this.isLateReply(input)) {
+      this.history.push({ label: `${label}too late to deliver: `, name });
+      return undefined;
+    }
+    for (const fact of [name, ...facts]) this.seen.add(fact);
+    const filledInput = JSON.parse(JSON.stringify(input), this.fillBallot) as Message;
+    const sent = [...(await this.adapter(filledInput))];
+    sent.sort((a, b) => String(a.kind).localeCompare(String(b.kind)));
+    this.history.push({ label, name, sent });
+    for (const message of sent)
+      for (const part of partsOf(message, file)) {
+        const rule = this.check(part);
+        if (rule !== undefined) return { rule, message };
+      }
+    return undefined;
+  }
+
+  private isLateReply({ message }: Message): boolean {
+    const ballot = isObject(message) && message.ballot;
+    return isObject(ballot) && ballot.plus === 0 && Number(ballot.own) < this.own.length;
+  }
 
   /** Returns ENDED, the violated rule, or undefined if the message is allowed. */
-  function check(message: Message): string | undefined {
-    const { kind, ballot } = message;
-    if (file.ignored.includes(String(kind))) return undefined;
-    for (const [field, limit] of Object.entries(file.limits))
+  private check(message: Message): string | undefined {
+    const { own, context } = this;
+    const { ignored, limits, ownBallots } = context.file;
+    const [kind, ballot] = [String(message.kind), message.ballot];
+    if (ignored.includes(kind)) return undefined;
+    for (const [field, limit] of Object.entries(limits))
       if (typeof message[field] === 'number' && message[field] > limit) return ENDED;
-    if (file.ownBallots && typeof ballot === 'number' && Number.isInteger(ballot)) {
-      if (ballot <= 0 || ballot % file.ownBallots.multipleOf !== 0) return file.ownBallots.rule;
-      if (!own.includes(ballot)) {
-        if (ballot < (own.at(-1) ?? 0) || own.length === file.ownBallots.count) return ENDED;
-        own.push(ballot);
-      }
-      message = { ...message, ballot: { own: own.indexOf(ballot) + 1, plus: 0 } };
+    if (!ownBallots || !isInteger(ballot)) return this.checkConditions(message);
+    const isOwned = ballot > 0 && ballot % ownBallots.multipleOf === 0;
+    if (ownBallots.replyKinds?.includes(kind)) {
+      if (isOwned) return undefined;
+      return this.checkConditions(
+        JSON.parse(JSON.stringify(message), this.relateBallot) as Message,
+      );
     }
-    const name = names.get(keyOf(message));
-    if (name === undefined) return file.unlisted[String(kind)] ?? 'message-format';
-    if (isSeen(name)) return undefined;
+    if (!isOwned) return ownBallots.rule;
+    if (!own.includes(ballot)) {
+      if (ballot < (own.at(-1) ?? 0) || own.length === ownBallots.count) return ENDED;
+      own.push(ballot);
+    }
+    return this.checkConditions({ ...message, ballot: { own: own.indexOf(ballot) + 1, plus: 0 } });
+  }
+
+  private checkConditions(message: Message): string | undefined {
+    const { file, outputNames } = this.context;
+    const name = outputNames.get(keyOf(message));
+    if (name === undefined) return file.unlisted[String(message.kind)] ?? 'message-format';
+    if (this.isSeen(name)) return undefined;
     const { needs, notAfter, facts } = file.outputs[name]!;
+    const isMet = (lists: string[][]): boolean => lists.some((list) => list.every(this.isSeen));
     const violation =
-      needs.find(({ anyOf }) => !anyOf.some((list) => list.every(isSeen))) ??
-      notAfter.find((prohibition) => prohibition.names.some(isSeen));
-    if (violation === undefined) for (const fact of [name, ...facts]) seen.add(fact);
+      needs.find(({ anyOf }) => !isMet(anyOf)) ??
+      notAfter.find(({ names, unless = [] }) => names.some(this.isSeen) && !isMet(unless));
+    if (violation === undefined) for (const fact of [name, ...facts]) this.seen.add(fact);
     return violation?.rule;
   }
 
-  function fillBallot(_key: string, value: unknown): unknown {
+  private readonly isSeen = (name: string): boolean => this.seen.has(name);
+
+  private readonly fillBallot = (_key: string, value: unknown): unknown => {
     if (!isObject(value) || !('own' in value)) return value;
-    const ballot = own[Number(value.own) - 1];
+    const ballot = this.own[Number(value.own) - 1];
     if (ballot === undefined) throw new Error('The input refers to a ballot that was not opened.');
     return ballot + Number(value.plus);
-  }
+  };
 
-  for (const [index, step] of steps.entries()) {
-    const wait = file.waits[step];
-    const inputNames = wait ? Array.from({ length: wait.times }, () => wait.retry).flat() : [step];
-    for (const name of inputNames) {
-      if (wait?.until.some(isSeen)) break;
-      const { input, facts } = file.inputs[name]!;
-      for (const fact of [name, ...facts]) seen.add(fact);
-      const filledInput = JSON.parse(JSON.stringify(input), fillBallot) as Message;
-      const messages = [...(await adapter(filledInput))];
-      for (const message of messages.sort((a, b) => String(a.kind).localeCompare(String(b.kind)))) {
-        const rule = check(message);
-        if (rule !== undefined) return { rule, index, message };
-      }
-    }
-    if (wait && !wait.until.some(isSeen)) return { rule: ENDED, index };
+  private readonly relateBallot = (key: string, value: unknown): unknown => {
+    if (key !== 'ballot' || !isInteger(value)) return value;
+    const plus = value % this.context.file.ownBallots!.multipleOf;
+    const own = this.own.indexOf(value - plus) + 1;
+    return own === 0 ? value : { own, plus };
+  };
+}
+
+function describeMessage({ kind, ...fields }: Message): string {
+  const entries = Object.entries(JSON.parse(keyOf(fields)) as Message);
+  const texts = entries.map(([key, value]) => `${key} ${JSON.stringify(value)}`);
+  return `${String(kind)}(${texts.join(', ')})`;
+}
+
+function describeAnswer(sent: Message[]): string {
+  if (sent.length === 0) return 'no answer';
+  const text = [...new Set(sent.map(describeMessage))].join('; ');
+  return `sends ${text.length > MAX_ANSWER_LENGTH ? `${text.slice(0, MAX_ANSWER_LENGTH)}...` : text}`;
+}
+
+/** Returns one line for each step and retry. Equal lines in a row become one. */
+function describeHistory({ context: { file }, own, history }: Case): string[] {
+  const fillBallot = (reference: string, position: string, plus = '0'): string => {
+    const ballot = own[Number(position) - 1];
+    return ballot === undefined ? reference : String(ballot + Number(plus));
+  };
+  const runs: { line: string; count: number }[] = [];
+  for (const { label, name, sent } of history) {
+    const { text } = file.waits[name] ?? file.inputs[name]!;
+    const words = text?.replace(/\$(\d+)([+-]\d+)?/g, fillBallot) ?? name;
+    const line = label + words + (sent ? ` -> ${describeAnswer(sent)}` : '');
+    if (runs.at(-1)?.line === line) runs.at(-1)!.count++;
+    else runs.push({ line, count: 1 });
   }
-  return undefined;
+  return runs.map(({ line, count }) => (count === 1 ? line : `${line} (${count} times)`));
+}
+
+/** Returns the declared assumptions that rule out a group, or else the abilities that it lacks. */
+function skipReasons({ requires, unless = [] }: Group, abilities: readonly string[]): string[] {
+  const assumptions = unless.filter((name) => abilities.includes(name));
+  return assumptions.length > 0
+    ? assumptions
+    : requires.filter((name) => !abilities.includes(name));
 }
 
 /** Runs every case. `start` returns a new implementation with empty storage. */
@@ -142,31 +256,62 @@ export async function run(
   abilities: readonly string[] = [],
 ): Promise<Summary> {
   const outputs = Object.entries(file.outputs);
-  const names = new Map(outputs.map(([name, { message }]) => [keyOf(message), name]));
+  const outputNames = new Map(outputs.map(([name, { message }]) => [keyOf(message), name]));
   const summary: Summary = { completed: 0, ended: 0, skipped: 0, failures: [] };
-  const fail = (id: string, step: number, rule: string, where: string): void => {
-    const text = `${id}\n  ${where}\n  [${rule}] ${file.rules[rule] ?? ''}`;
-    summary.failures.push({ id, step, rule, text });
+  const fail = (id: string, step: number, rule: string, testCase: Case, what: string): void => {
+    const lines = [id, ...describeHistory(testCase), what, `[${rule}] ${file.rules[rule] ?? ''}`];
+    summary.failures.push({ id, step, rule, text: lines.join('\n  ') });
   };
-  async function runCase(id: string, steps: string[]): Promise<void> {
-    const stop = await replay(file, names, steps, await start(structuredClone(file.init)));
-    if (stop === undefined) summary.completed++;
-    else if (stop.rule === ENDED) summary.ended++;
-    else {
-      const { index, rule, message } = stop;
-      const where = `step ${index + 1} (${steps[index]!}) sent ${JSON.stringify(message)}`;
-      fail(id, index + 1, rule, where);
+  async function runCase(id: string, steps: string[], testCase: Case): Promise<void> {
+    for (const [index, name] of steps.entries()) {
+      const step = index + 1;
+      const stop = await testCase.step(name, `${step}. `);
+      if (stop === undefined) continue;
+      if (stop.rule === ENDED) summary.ended++;
+      else fail(id, step, stop.rule, testCase, `step ${step} sent ${JSON.stringify(stop.message)}`);
+      return;
     }
+    summary.completed++;
   }
-  for (const { id, requires, progress, cases } of file.groups) {
-    const endedBefore = summary.ended;
-    if (!requires.every((ability) => abilities.includes(ability))) summary.skipped += cases.length;
-    else for (const line of cases) await runCase(`${file.id}/${id}/${line}`, line.split(' '));
-    if (progress && summary.ended - endedBefore === cases.length)
-      fail(`${file.id}/${id}`, 0, 'progress', `no case was completed, such as: ${cases[0] ?? ''}`);
+  for (const group of file.groups) {
+    const [id, endedBefore] = [`${file.id}/${group.id}`, summary.ended];
+    if (skipReasons(group, abilities).length > 0) {
+      summary.skipped += group.cases.length;
+      continue;
+    }
+    let firstCase: Case | undefined;
+    for (const line of group.cases) {
+      const adapter = await start(structuredClone(file.init));
+      const testCase = new Case({ file, outputNames, abilities }, adapter);
+      firstCase ??= testCase;
+      await runCase(`${id}/${line}`, line.split(' '), testCase);
+    }
+    if (group.progress && firstCase && summary.ended - endedBefore === group.cases.length)
+      fail(id, 0, 'progress', firstCase, 'every case of the group ended early, like this one');
   }
   return summary;
 }
 
 export const describeSummary = ({ completed, ended, skipped, failures }: Summary): string =>
   `${completed} completed, ${ended} ended, ${skipped} skipped, ${failures.length} failed`;
+
+/** Returns one line for each reason why cases are skipped. Throws if an ability is misspelled. */
+export function describeSkips(
+  files: readonly VectorFile[],
+  abilities: readonly string[],
+): string[] {
+  const sentences = new Map(files.flatMap((file) => Object.entries(file.abilities ?? {})));
+  const unknown = abilities.find((name) => sentences.size > 0 && !sentences.has(name));
+  if (unknown !== undefined)
+    throw new Error(
+      `Unknown ability "${unknown}". Use: ${[...sentences.keys()].sort().join(', ')}`,
+    );
+  const counts = new Map(abilities.includes(MATCHED_REPLIES) ? [[MATCHED_REPLIES, 0]] : []);
+  for (const group of files.flatMap((file) => file.groups))
+    for (const name of skipReasons(group, abilities))
+      counts.set(name, (counts.get(name) ?? 0) + group.cases.length);
+  return [...counts.keys()].sort().map((name) => {
+    const label = abilities.includes(name) ? 'Assumption' : 'Undeclared ability';
+    return `${label} "${name}" (${counts.get(name)!} skipped). ${sentences.get(name) ?? ''}`.trim();
+  });
+}

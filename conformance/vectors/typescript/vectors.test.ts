@@ -1,17 +1,20 @@
 /** Replays each file in paxos-vectors/, or in the folder that PAXOS_VECTORS names. */
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ABILITIES, PROFILES, ROLES, start } from './adapter.js';
-import { describeSummary, load, run } from './runner.js';
+import { describeSkips, describeSummary, load, run } from './runner.js';
 
 const FOLDER = process.env.PAXOS_VECTORS ?? 'paxos-vectors';
 const SHOWN_FAILURE_COUNT = 3;
 const TIMEOUT_MS = 120_000;
 
-const files = readdirSync(FOLDER)
-  .filter((name) => name.endsWith('.json'))
-  .map((name) => load(join(FOLDER, name)))
+const files = [FOLDER, join(FOLDER, 'colocated')]
+  .flatMap((folder) =>
+    existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [],
+  )
+  .filter((path) => path.endsWith('.json'))
+  .map(load)
   .filter(
     ({ init }) => ROLES.includes(String(init.role)) && PROFILES.includes(String(init.profile)),
   );
@@ -31,3 +34,7 @@ for (const file of files)
     },
     TIMEOUT_MS,
   );
+
+test('the declared abilities exist', () => {
+  for (const line of describeSkips(files, ABILITIES)) process.stdout.write(`${line}\n`);
+});

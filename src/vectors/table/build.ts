@@ -3,19 +3,14 @@
  * cases. The union is sound, because each listed justification or conflict holds in any history. It
  * is complete, because each case contributes all justifications that can occur in that case.
  */
-import { ruleNamed } from '../../../model/rules/rules.js';
 import { range } from '../../../model/util/lists.js';
+import { ABILITY_SENTENCES, FORMAT_RULES, ruleExplanation } from './explanations.js';
 import type { Ability, GroupEntry, OutputEntry, VectorFile, WaitEntry } from './format.js';
 import { VECTORS_FORMAT, VECTORS_VERSION } from './format.js';
 import type { OutputConditions, Role } from './role.js';
+import { inputText, waitText } from './step-text.js';
 import type { CaseGroup, Input, Step, TestCase, Wait } from './steps.js';
 import { AWKWARD_VALUES, LEADER_COUNT, inputsOf } from './steps.js';
-
-/** The rules that belong to the file format instead of the protocol. */
-const FORMAT_RULES: Readonly<Record<string, string>> = {
-  'message-format': 'An output must have one of the forms that spec/vectors.md lists for the role.',
-  progress: 'An implementation must complete at least one case of each progress group.',
-};
 
 /** A leader may open this many ballots more than the cases refer to, before a case ends early. */
 const SPARE_BALLOTS = 8;
@@ -99,6 +94,7 @@ function buildWaits({ notation }: Role, waits: readonly Wait[]): Record<string, 
   const entryByName = new Map<string, WaitEntry>();
   for (const { label, until, retry, times } of new Set(waits)) {
     const entry = {
+      text: waitText(until.map((output) => notation.outputJson(output))),
       until: until.map((output) => notation.outputName(output)),
       retry: retry.map((input) => notation.inputName(input)),
       times,
@@ -149,6 +145,7 @@ function splitGroup({ notation }: Role, group: CaseGroup): GroupEntry[] {
     id,
     about: group.about,
     requires,
+    ...(group.unless && { unless: group.unless }),
     progress: group.isProgress ?? false,
     // Short cases come first, so that the first failure is the easiest to read.
     cases: [...cases].sort(
@@ -165,6 +162,7 @@ export function buildVectorFile(id: string, role: Role, groups: readonly CaseGro
         multipleOf: LEADER_COUNT,
         count: highestAwaitedBallot(cases) / LEADER_COUNT + SPARE_BALLOTS,
         rule: 'ballot-owned',
+        ...(role.replyKinds && { replyKinds: role.replyKinds }),
       }
     : undefined;
   const outputs = buildOutputs(role, cases, ownBallots?.count ?? 0);
@@ -182,7 +180,8 @@ export function buildVectorFile(id: string, role: Role, groups: readonly CaseGro
   );
   const inputs = [...inputByName].map(([name, input]) => {
     const facts = role.factsOf(input).filter((fact) => fact !== name && usedNames.has(fact));
-    return [name, { input: notation.inputJson(input), facts: [...new Set(facts)] }] as const;
+    const json = notation.inputJson(input);
+    return [name, { text: inputText(json), input: json, facts: [...new Set(facts)] }] as const;
   });
   const ruleIds = [
     ...Object.values(unlisted),
@@ -194,13 +193,15 @@ export function buildVectorFile(id: string, role: Role, groups: readonly CaseGro
     id,
     init,
     ...(ownBallots && { ownBallots }),
+    ...(role.promiseSlots !== undefined && { promiseSlots: role.promiseSlots }),
     limits,
     ignored,
     unlisted,
     rules: {
-      ...sortedRecord([...new Set(ruleIds)].map((rule) => [rule, ruleNamed(rule).sentence])),
+      ...sortedRecord([...new Set(ruleIds)].map((rule) => [rule, ruleExplanation(rule, init)])),
       ...FORMAT_RULES,
     },
+    abilities: ABILITY_SENTENCES,
     inputs: sortedRecord(inputs),
     outputs,
     waits: buildWaits(

@@ -18,7 +18,11 @@ export type Ability =
   | 'trim'
   | 'install';
 
+/** A property that the user declares like an ability, but that removes cases. */
+export type Assumption = 'matched-replies';
+
 export interface InputEntry {
+  readonly text?: string;
   readonly input: JsonObject;
   readonly facts: readonly string[];
 }
@@ -29,10 +33,11 @@ export interface Requirement {
   readonly anyOf: readonly (readonly string[])[];
 }
 
-/** A condition that holds if none of the names has been seen. */
+/** A condition that holds if none of the names, or else all names of a list in `unless`, are seen. */
 export interface Prohibition {
   readonly rule: string;
   readonly names: readonly string[];
+  readonly unless?: readonly (readonly string[])[];
 }
 
 export interface OutputEntry {
@@ -43,6 +48,7 @@ export interface OutputEntry {
 }
 
 export interface WaitEntry {
+  readonly text?: string;
   readonly until: readonly string[];
   readonly retry: readonly string[];
   readonly times: number;
@@ -52,6 +58,7 @@ export interface GroupEntry {
   readonly id: string;
   readonly about: string;
   readonly requires: readonly Ability[];
+  readonly unless?: readonly Assumption[];
   readonly progress: boolean;
   readonly cases: readonly string[];
 }
@@ -65,11 +72,14 @@ export interface VectorFile {
     readonly multipleOf: number;
     readonly count: number;
     readonly rule: string;
+    readonly replyKinds?: readonly string[];
   };
+  readonly promiseSlots?: number;
   readonly limits: Readonly<Record<string, number>>;
   readonly ignored: readonly string[];
   readonly unlisted: Readonly<Record<string, string>>;
   readonly rules: Readonly<Record<string, string>>;
+  readonly abilities?: Readonly<Record<string, string>>;
   readonly inputs: Readonly<Record<string, InputEntry>>;
   readonly outputs: Readonly<Record<string, OutputEntry>>;
   readonly waits: Readonly<Record<string, WaitEntry>>;

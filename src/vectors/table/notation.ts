@@ -15,14 +15,19 @@ export const slotSuffix = (slot: number | undefined): string =>
 
 const signed = (offset: number): string => (offset > 0 ? `+${offset}` : String(offset));
 
+export type BallotJson = number | { readonly own: number; readonly plus: number };
+
+export const ballotText = (ballot: BallotJson): string =>
+  typeof ballot === 'number'
+    ? String(ballot)
+    : `$${ballot.own}${ballot.plus === 0 ? '' : signed(ballot.plus)}`;
+
 /** Writes ballots literally, or relative to the ballots that the leader under test picks. */
 export class Notation {
   constructor(private readonly isRelative: boolean) {}
 
   ballotName(ballot: Ballot): string {
-    const json = this.ballotJson(ballot);
-    if (typeof json === 'number') return String(json);
-    return `$${json.own}${json.plus === 0 ? '' : signed(json.plus)}`;
+    return ballotText(this.ballotJson(ballot));
   }
 
   voteName({ ballot, value, slot }: SlotVote): string {
@@ -154,7 +159,7 @@ export class Notation {
     return { ...(slot !== undefined && { slot }), ballot: this.ballotJson(ballot), value };
   }
 
-  private ballotJson(ballot: Ballot): number | { readonly own: number; readonly plus: number } {
+  private ballotJson(ballot: Ballot): BallotJson {
     if (!this.isRelative || ballot < LEADER_COUNT) return ballot;
     const own = Math.ceil(ballot / LEADER_COUNT);
     return { own, plus: ballot - own * LEADER_COUNT };

@@ -16,10 +16,15 @@ export interface OutputConditions {
   readonly notAfter: readonly Prohibition[];
 }
 
-export interface Role extends Pick<VectorFile, 'init' | 'ignored' | 'unlisted' | 'limits'> {
+export interface Role extends Pick<
+  VectorFile,
+  'init' | 'ignored' | 'unlisted' | 'limits' | 'promiseSlots'
+> {
   readonly notation: Notation;
   /** Whether the implementation picks its own ballots. */
   readonly picksBallots: boolean;
+  /** The kinds of output that answer a rival, and so open no ballot. */
+  readonly replyKinds?: readonly string[];
   /** Returns the names, besides its own, that count as seen once the input has been given. */
   readonly factsOf: (input: Input) => readonly string[];
   /** Returns the conditions of at least every output that can be legal in the case. */

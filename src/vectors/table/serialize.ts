@@ -14,9 +14,9 @@ const serializeGroup = ({ cases, ...fields }: GroupEntry): string =>
   `${withoutClosingBrace(fields)},"cases":[\n${cases.map((line) => json(line)).join(',\n')}\n]}`;
 
 export function serializeVectorFile(file: VectorFile): string {
-  const { rules, inputs, outputs, waits, groups, ...header } = file;
-  const tables = Object.entries({ rules, inputs, outputs, waits }).map(
-    ([name, table]) => `"${name}":${serializeTable(table)},\n`,
+  const { rules, abilities, inputs, outputs, waits, groups, ...header } = file;
+  const tables = Object.entries({ rules, abilities, inputs, outputs, waits }).map(
+    ([name, table]) => (table === undefined ? '' : `"${name}":${serializeTable(table)},\n`),
   );
   const groupLines = groups.map(serializeGroup).join(',\n');
   return `${withoutClosingBrace(header)},\n${tables.join('')}"groups":[\n${groupLines}\n]}\n`;

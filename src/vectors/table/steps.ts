@@ -1,6 +1,6 @@
 /** The inputs, outputs and waits from which the generators build test cases. */
 import type { Ballot } from '../../../model/types.js';
-import type { Ability } from './format.js';
+import type { Ability, Assumption } from './format.js';
 
 /** A proposal or vote. Single-decree Paxos has no slot, and Multi-Paxos counts slots from 1. */
 export interface SlotVote {
@@ -87,6 +87,8 @@ export interface CaseGroup {
   readonly about: string;
   /** The abilities that all cases need, besides those that follow from their inputs. */
   readonly requires?: readonly Ability[];
+  /** The assumptions that rule out all cases of the group. */
+  readonly unless?: readonly Assumption[];
   /** Whether an implementation must complete at least one of the cases. */
   readonly isProgress?: boolean;
   readonly cases: readonly TestCase[];
