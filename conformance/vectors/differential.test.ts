@@ -70,19 +70,22 @@ describe.each(ROLES)('a table built for one random $name case', ({ role, cases, 
   );
 });
 
-it.each(VECTOR_FILE_IDS)('the shipped table of %s agrees with the checker', async (id) => {
-  const file = loadShipped(id);
-  const singleCaseGroups = fc
-    .noBias(fc.constantFrom(...file.groups))
-    .chain((group) =>
-      fc
-        .noBias(fc.nat(group.cases.length - 1))
-        .map((index) => ({ ...group, progress: false, cases: [group.cases[index]!] })),
+it.each(VECTOR_FILE_IDS.filter((id) => !id.startsWith('colocated')))(
+  'the shipped table of %s agrees with the checker',
+  async (id) => {
+    const file = loadShipped(id);
+    const singleCaseGroups = fc
+      .noBias(fc.constantFrom(...file.groups))
+      .chain((group) =>
+        fc
+          .noBias(fc.nat(group.cases.length - 1))
+          .map((index) => ({ ...group, progress: false, cases: [group.cases[index]!] })),
+      );
+    await fc.assert(
+      fc.asyncProperty(singleCaseGroups, faultSeeds, async (group, faultSeed) => {
+        await compareWithChecker({ ...file, groups: [group] }, faultSeed);
+      }),
+      { numRuns: SHIPPED_RUNS },
     );
-  await fc.assert(
-    fc.asyncProperty(singleCaseGroups, faultSeeds, async (group, faultSeed) => {
-      await compareWithChecker({ ...file, groups: [group] }, faultSeed);
-    }),
-    { numRuns: SHIPPED_RUNS },
-  );
-});
+  },
+);

@@ -3,12 +3,14 @@
  * the conditions on each output from the model's guards.
  */
 import { acceptorGroups } from './cases/acceptor.js';
+import { colocatedGroups } from './cases/colocated.js';
 import { leaderGroups } from './cases/leader.js';
 import { learnerGroups } from './cases/learner.js';
 import { multiAcceptorGroups } from './cases/multi-acceptor.js';
 import { multiLeaderGroups, MULTI_LEADER_SLOTS } from './cases/multi-leader.js';
 import { acceptorRole } from './table/acceptor-role.js';
 import { buildVectorFile } from './table/build.js';
+import { colocatedRole } from './table/colocated-role.js';
 import type { VectorFile } from './table/format.js';
 import { leaderRole } from './table/leader-role.js';
 import { learnerRole } from './table/learner-role.js';
@@ -47,6 +49,18 @@ export const VECTOR_FILE_DEFINITIONS: readonly FileDefinition[] = [
       shape: { acceptors, slots: MULTI_LEADER_SLOTS },
       role: leaderRole,
       groups: multiLeaderGroups,
+    },
+    {
+      id: `colocated/node-${acceptors}`,
+      shape: { acceptors },
+      role: colocatedRole,
+      groups: colocatedGroups,
+    },
+    {
+      id: `colocated/multi-node-${acceptors}`,
+      shape: { acceptors, slots: MULTI_LEADER_SLOTS },
+      role: colocatedRole,
+      groups: colocatedGroups,
     },
   ]),
 ];

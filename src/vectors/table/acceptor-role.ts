@@ -12,7 +12,7 @@ import {
   voteHasProposal,
 } from '../../../model/rules/acceptor-rules.js';
 import { appliedIsDecided, trimmedIsChosen } from '../../../model/rules/log-rules.js';
-import type { PromiseMessage } from '../../../model/types.js';
+import type { PromiseMessage, Vote } from '../../../model/types.js';
 import { range } from '../../../model/util/lists.js';
 import type { Prohibition, Requirement } from './format.js';
 import { LITERAL_BALLOTS as notation, acceptorName } from './notation.js';
@@ -44,8 +44,14 @@ function promisedFact(promise: PromiseOutput): string {
   return `promised(${promise.ballot}${firstSlot === 1 ? '' : `,from${firstSlot}`})`;
 }
 
-const historyWithVote = (vote: SlotVote): History =>
-  addReply(EMPTY_HISTORY, { kind: 'accepted', ...toModelVote(vote) });
+const historyWith = (vote: Vote): History => addReply(EMPTY_HISTORY, { kind: 'accepted', ...vote });
+
+/** Returns true if an acceptor that has cast the vote may not make the promise. */
+export const hidesVote = (promise: PromiseMessage, vote: Vote): boolean =>
+  !promiseReportsHighestVote['no-higher-vote-was-cast']!.holds({
+    history: historyWith(vote),
+    promise,
+  });
 
 const coversSlot = (promise: PromiseOutput, slot: number | undefined): boolean =>
   slot === undefined || slot >= firstSlotOf(promise);
@@ -92,7 +98,7 @@ function reportedVoteRequirement(
   const justifiesReport = (vote: SlotVote): boolean =>
     vote.slot === slot &&
     promiseReportsHighestVote['reported-vote-was-cast']!.holds({
-      history: historyWithVote(vote),
+      history: historyWith(toModelVote(vote)),
       promise: reportInSlot(promise, slot)!,
     });
   return {
@@ -115,7 +121,7 @@ const trimmedSlotRequirement = (slot: number): Requirement => ({
 });
 
 const decisionRequirement = (
-  { slot, value }: Pick<Decision, 'slot' | 'value'>,
+  { slot, value }: Pick<SlotVote, 'slot' | 'value'>,
   { decisions }: CaseEvents,
 ): Requirement => ({
   rule: 'decision-has-quorum',
@@ -134,9 +140,7 @@ const decisionRequirement = (
 function hiddenVoteProhibitions(promise: PromiseOutput, { proposals }: CaseEvents): Prohibition[] {
   return proposals.flatMap((vote) => {
     const report = reportInSlot(promise, vote.slot);
-    if (report === null) return [];
-    const context = { history: historyWithVote(vote), promise: report };
-    if (promiseReportsHighestVote['no-higher-vote-was-cast']!.holds(context)) return [];
+    if (report === null || !hidesVote(report, toModelVote(vote))) return [];
     const omitsSlot = vote.slot !== undefined && report.vote === null;
     const rule = omitsSlot ? 'promise-covers-slots' : 'promise-reports-highest-vote';
     return [{ rule, names: [voteName(vote)] }];

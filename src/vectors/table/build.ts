@@ -3,9 +3,16 @@
  * cases. The union is sound, because each listed justification or conflict holds in any history. It
  * is complete, because each case contributes all justifications that can occur in that case.
  */
-import { range } from '../../../model/util/lists.js';
+import { groupBy, range } from '../../../model/util/lists.js';
 import { ABILITY_SENTENCES, FORMAT_RULES, ruleExplanation } from './explanations.js';
-import type { Ability, GroupEntry, OutputEntry, VectorFile, WaitEntry } from './format.js';
+import type {
+  Ability,
+  GroupEntry,
+  OutputEntry,
+  Prohibition,
+  VectorFile,
+  WaitEntry,
+} from './format.js';
 import { VECTORS_FORMAT, VECTORS_VERSION } from './format.js';
 import type { OutputConditions, Role } from './role.js';
 import { inputText, waitText } from './step-text.js';
@@ -22,6 +29,8 @@ const compareText = (a: string, b: string): number => (a < b ? -1 : Number(a > b
 const sortedRecord = <T>(entries: Iterable<readonly [string, T]>): Record<string, T> =>
   Object.fromEntries([...entries].sort(([a], [b]) => compareText(a, b)));
 
+const joined = (names: readonly string[]): string => [...new Set(names)].sort().join(' ');
+
 /** Returns the sets of names, each joined by spaces, that contain no other set. */
 function minimalSets(joinedSets: ReadonlySet<string>): string[][] {
   const sets = [...joinedSets].sort().map((text) => (text === '' ? [] : text.split(' ')));
@@ -31,10 +40,24 @@ function minimalSets(joinedSets: ReadonlySet<string>): string[][] {
   );
 }
 
+/** Returns one prohibition for all conflicting names that have the same exceptions. */
+function prohibitionsOf(
+  rule: string,
+  conflicts: ReadonlyMap<string, ReadonlySet<string>>,
+): Prohibition[] {
+  const unlessOf = (name: string): string[][] => minimalSets(conflicts.get(name)!);
+  const groups = groupBy([...conflicts.keys()].sort(), (name) => JSON.stringify(unlessOf(name)));
+  return [...groups.values()].map((names) => {
+    const unless = unlessOf(names[0]!);
+    return { rule, names, ...(unless.length > 0 && { unless }) };
+  });
+}
+
 /** Accumulates the conditions on one output over all cases. */
 class MergedConditions {
   private readonly justifications: Set<string>[];
-  private readonly conflictsByRule = new Map<string, Set<string>>();
+  /** For each rule and conflicting name, the sets of names that lift the conflict. */
+  private readonly conflictsByRule = new Map<string, Map<string, Set<string>>>();
 
   constructor(private readonly first: OutputConditions) {
     this.justifications = first.needs.map(() => new Set());
@@ -42,10 +65,14 @@ class MergedConditions {
 
   add({ needs, notAfter }: OutputConditions): void {
     for (const [index, { anyOf }] of needs.entries())
-      for (const names of anyOf) this.justifications[index]!.add([...names].sort().join(' '));
-    for (const { rule, names } of notAfter)
-      for (const name of names)
-        this.conflictsByRule.set(rule, (this.conflictsByRule.get(rule) ?? new Set()).add(name));
+      for (const names of anyOf) this.justifications[index]!.add(joined(names));
+    for (const { rule, names, unless = [] } of notAfter)
+      for (const name of names) {
+        const conflicts = this.conflictsByRule.get(rule) ?? new Map<string, Set<string>>();
+        const exceptions = conflicts.get(name) ?? new Set();
+        for (const exception of unless) exceptions.add(joined(exception));
+        this.conflictsByRule.set(rule, conflicts.set(name, exceptions));
+      }
   }
 
   toEntry({ notation }: Role): OutputEntry {
@@ -56,10 +83,9 @@ class MergedConditions {
       needs: needs
         .map(({ rule }, index) => ({ rule, anyOf: minimalSets(this.justifications[index]!) }))
         .filter(({ anyOf }) => anyOf[0]?.length !== 0),
-      notAfter: Object.entries(sortedRecord(this.conflictsByRule)).map(([rule, names]) => ({
-        rule,
-        names: [...names].sort(),
-      })),
+      notAfter: Object.entries(sortedRecord(this.conflictsByRule)).flatMap(([rule, conflicts]) =>
+        prohibitionsOf(rule, conflicts),
+      ),
     };
   }
 }
@@ -172,7 +198,9 @@ export function buildVectorFile(id: string, role: Role, groups: readonly CaseGro
   ]);
   const usedNames = new Set(
     conditions.flatMap((condition) =>
-      'anyOf' in condition ? condition.anyOf.flat() : condition.names,
+      'anyOf' in condition
+        ? condition.anyOf.flat()
+        : [...condition.names, ...(condition.unless ?? []).flat()],
     ),
   );
   const inputByName = new Map(

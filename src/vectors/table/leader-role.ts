@@ -56,7 +56,7 @@ const promisedFact = ({ acceptor, ballot, slot }: Report): string =>
   `${acceptorName(acceptor)}:${notation.ballotName(ballot)}${slotSuffix(slot)}`;
 const reportFact = (report: Report): string =>
   `${promisedFact(report)}=${report.vote ? notation.ballotName(report.vote.ballot) + valueName(report.vote.value) : 'none'}`;
-const voteFact = (vote: SlotVote): string => `vote(${notation.voteName(vote)})`;
+export const voteFact = (vote: SlotVote): string => `vote(${notation.voteName(vote)})`;
 const valueFact = (value: string): string => `value(${valueName(value)})`;
 const acceptName = (vote: SlotVote): string => notation.outputName({ kind: 'accept', vote });
 

@@ -22,9 +22,12 @@ export const ballotText = (ballot: BallotJson): string =>
     ? String(ballot)
     : `$${ballot.own}${ballot.plus === 0 ? '' : signed(ballot.plus)}`;
 
-/** Writes ballots literally, or relative to the ballots that the leader under test picks. */
+/**
+ * Writes ballots literally, or relative to the ballots that the leader under test picks. `round`
+ * then chooses the own ballot, above or below, by which a rival's ballot is named.
+ */
 export class Notation {
-  constructor(private readonly isRelative: boolean) {}
+  constructor(private readonly round?: (ratio: number) => number) {}
 
   ballotName(ballot: Ballot): string {
     return ballotText(this.ballotJson(ballot));
@@ -37,7 +40,7 @@ export class Notation {
   inputName(input: Input): string {
     switch (input.kind) {
       case 'prepare':
-        return `P${input.ballot}${input.from === undefined ? '' : `from${input.from}`}${input.hold ? '~' : ''}`;
+        return `P${this.ballotName(input.ballot)}${input.from === undefined ? '' : `from${input.from}`}${input.hold ? '~' : ''}`;
       case 'accept':
         return `A${this.voteName(input.vote)}${input.hold ? '~' : ''}`;
       case 'decided':
@@ -73,12 +76,17 @@ export class Notation {
   inputJson(input: Input): JsonObject {
     switch (input.kind) {
       case 'prepare': {
-        const { hold, ...message } = input;
-        return { command: 'deliver', message, ...(hold && { hold }) };
+        const { hold, ...prepare } = input;
+        const message = { ...prepare, ballot: this.ballotJson(input.ballot) };
+        return { ...this.deliveryOf(input.ballot), message, ...(hold && { hold }) };
       }
       case 'accept': {
         const message = { kind: 'accept', ...this.voteJson(input.vote) };
-        return { command: 'deliver', message, ...(input.hold && { hold: true }) };
+        return {
+          ...this.deliveryOf(input.vote.ballot),
+          message,
+          ...(input.hold && { hold: true }),
+        };
       }
       case 'promise':
       case 'accepted':
@@ -109,7 +117,11 @@ export class Notation {
       case 'accepted':
         return { kind: output.kind, ...this.voteJson(output.vote) };
       case 'promise':
-        return { ...output, votes: output.votes.map((vote) => this.voteJson(vote)) };
+        return {
+          ...output,
+          ballot: this.ballotJson(output.ballot),
+          votes: output.votes.map((vote) => this.voteJson(vote)),
+        };
       case 'chosen':
       case 'decided':
         return { ...output };
@@ -125,16 +137,24 @@ export class Notation {
         return [this.voteName(output.vote)];
       case 'promise':
         return [
-          this.ballotName(output.ballot),
+          this.ballotName(output.ballot) + slotSuffix(output.slot),
           ...(output.from === undefined ? [] : [`from${output.from}`]),
           ...(output.floor === undefined ? [] : [`floor${output.floor}`]),
           ...output.votes.map((vote) => this.voteName(vote)),
-          ...(output.decided ?? []).map(({ slot, value }) => `D${valueName(value)}@${slot}`),
+          ...(output.decided ?? []).map(
+            ({ slot, value }) => `D${valueName(value)}${slotSuffix(slot)}`,
+          ),
         ];
       case 'chosen':
       case 'decided':
         return [valueName(output.value) + slotSuffix(output.slot)];
     }
+  }
+
+  /** Only a colocated node has both ballots of its own and requests from rivals. */
+  private deliveryOf(ballot: Ballot): JsonObject {
+    const owner = acceptorName((ballot - 1) % LEADER_COUNT);
+    return { command: 'deliver', ...(this.round && { from: owner }) };
   }
 
   private replyJson(reply: Extract<Input, { acceptor: number }>): JsonObject {
@@ -160,11 +180,13 @@ export class Notation {
   }
 
   private ballotJson(ballot: Ballot): BallotJson {
-    if (!this.isRelative || ballot < LEADER_COUNT) return ballot;
-    const own = Math.ceil(ballot / LEADER_COUNT);
+    if (!this.round || ballot < LEADER_COUNT) return ballot;
+    const own = this.round(ballot / LEADER_COUNT);
     return { own, plus: ballot - own * LEADER_COUNT };
   }
 }
 
-export const LITERAL_BALLOTS = new Notation(false);
-export const RELATIVE_BALLOTS = new Notation(true);
+export const LITERAL_BALLOTS = new Notation();
+export const RELATIVE_BALLOTS = new Notation(Math.ceil);
+/** A colocated node gets a rival's requests before it has picked the next ballot of its own. */
+export const COLOCATED_BALLOTS = new Notation(Math.floor);

@@ -53,11 +53,13 @@ export type Input =
 export interface PromiseOutput {
   readonly kind: 'promise';
   readonly ballot: Ballot;
+  /** The slot that this part of a colocated node's promise is about. */
+  readonly slot?: number;
   readonly votes: readonly SlotVote[];
   readonly from?: number;
   readonly floor?: number;
   /** The slots for which the acceptor reports the decision instead of its vote. */
-  readonly decided?: readonly { readonly slot: number; readonly value: string }[];
+  readonly decided?: readonly { readonly slot?: number; readonly value: string }[];
 }
 
 export type Output =
@@ -119,6 +121,14 @@ export const AWKWARD_VALUES = {
  * rivals' ballots 1 and 2 are literal. Their ballots 4 and 5 become `$2-2` and `$2-1`.
  */
 export const LEADER_COUNT = 3;
+
+export const isOwnBallot = (ballot: Ballot): boolean => ballot % LEADER_COUNT === 0;
+
+/** The first three acceptors of a colocated cluster are its leaders, so the node is the third. */
+export const OWN_ACCEPTOR = LEADER_COUNT - 1;
+
+/** A colocated node's promises are checked in the slots up to this one. */
+export const PROMISE_SLOTS = 2;
 
 /** Returns the inputs of a case in order, with each of a wait's retries once. */
 export const inputsOf = (testCase: TestCase): Input[] =>

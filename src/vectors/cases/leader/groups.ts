@@ -81,7 +81,7 @@ function needsRetry(testCase: TestCase): boolean {
   return events.some((step, index) => step.kind === 'wait' && events[index - 1]?.kind === 'wait');
 }
 
-function splitByRetry(group: CaseGroup): CaseGroup[] {
+export function splitByRetry(group: CaseGroup): CaseGroup[] {
   const requires = [...(group.requires ?? []), 'retry' as const];
   return [
     { ...group, cases: group.cases.filter((testCase) => !needsRetry(testCase)) },

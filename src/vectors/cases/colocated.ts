@@ -1,0 +1,182 @@
+/** The cases of a node that is leader and acceptor in one. They are derived from a leader's cases. */
+import { groupBy, range } from '../../../model/util/lists.js';
+import type { CaseGroup, ClusterShape, Step, TestCase } from '../table/steps.js';
+import { LEADER_COUNT, isOwnBallot } from '../table/steps.js';
+import {
+  answerWait,
+  awaitedProposal,
+  madePossible,
+  promiseWait,
+  suitsEagerNode,
+  votesOfOthers,
+} from './colocated/history.js';
+import { asColocated, colocatedWait } from './colocated/own-acceptor.js';
+import type { RivalPlan } from './colocated/rivals.js';
+import { rivalCases } from './colocated/rivals.js';
+import { slotVote } from './leader/cluster.js';
+import { finish } from './leader/completions.js';
+import { Explorer } from './leader/explore.js';
+import type { Plan } from './leader/groups.js';
+import { groupsFromPlan, splitByRetry } from './leader/groups.js';
+import { awaitedBallot } from './leader/renamings.js';
+import { FIRST_REQUEST, RIVAL_VALUES, initialRun } from './leader/run.js';
+import { Sampler } from './leader/sampler.js';
+import { FIRST_BALLOT_WAIT } from './leader/waits.js';
+
+/** The size of one file: the plan of its leader cases, and the rivals that interfere with its runs. */
+interface ColocatedPlan extends Plan {
+  readonly rivals: RivalPlan & { readonly ownBallots: number };
+}
+
+const SINGLE_DECREE_PLAN: ColocatedPlan = {
+  adoption: { ownBallots: 2, width: 40, rivalSlots: [undefined], cases: 70 },
+  disturbance: { ownBallots: 2, width: 16, rivalSlots: [undefined], cases: 350 },
+  hasExtremes: true,
+  rivals: { ownBallots: 2, isExhaustive: true, cases: 800 },
+};
+
+const MULTI_PLAN: ColocatedPlan = {
+  adoption: { ownBallots: 2, width: 32, rivalSlots: [1, 2], trims: true, cases: 40 },
+  disturbance: { ownBallots: 2, width: 16, rivalSlots: [1], cases: 280 },
+  hasExtremes: true,
+  rivals: { ownBallots: 2, isExhaustive: true, cases: 1000 },
+};
+
+/** Larger clusters add only the size of a quorum, and the order of the replies within it. */
+const largerCluster = ({ acceptors, slots }: ClusterShape): ColocatedPlan => ({
+  adoption: {
+    ownBallots: 1,
+    width: 16,
+    rivalSlots: [slots === undefined ? undefined : 1],
+    cases: acceptors === 4 ? 4 : 24,
+  },
+  disturbance: { ownBallots: 1, width: 8, rivalSlots: [], cases: acceptors === 4 ? 24 : 100 },
+  hasExtremes: false,
+  rivals: { ownBallots: 1, isExhaustive: false, cases: acceptors === 4 ? 0 : 60 },
+});
+
+function planFor(shape: ClusterShape): ColocatedPlan {
+  if (shape.acceptors > LEADER_COUNT) return largerCluster(shape);
+  return shape.slots === undefined ? SINGLE_DECREE_PLAN : MULTI_PLAN;
+}
+
+const countOf = (steps: TestCase, kind: Step['kind']): number =>
+  steps.filter((step) => step.kind === kind).length;
+
+/** Returns the cases for the given choices of the node's acceptor, with its own votes first. */
+const viewsOf = (testCase: TestCase, owns: readonly number[], shape: ClusterShape): TestCase[] =>
+  owns
+    .map((own) => asColocated(testCase, own, shape.acceptors))
+    .sort((a, b) => countOf(b, 'accept') - countOf(a, 'accept'));
+
+function firstUsable(views: readonly TestCase[], shape: ClusterShape): TestCase[] {
+  for (const view of views) {
+    const testCase = madePossible(view, shape);
+    if (testCase && suitsEagerNode(testCase, shape)) return [testCase];
+  }
+  return [];
+}
+
+function inherited(group: CaseGroup, shape: ClusterShape, sampler: Sampler): CaseGroup {
+  const acceptors = range(0, shape.acceptors - 1);
+  // A node that counts only the others must find a case in which all of them answer.
+  if (group.isProgress)
+    return {
+      ...group,
+      cases: group.cases.flatMap((steps) => viewsOf(steps, acceptors.slice(-1), shape)),
+    };
+  const cases = group.cases.flatMap((steps) =>
+    firstUsable(viewsOf(steps, sampler.shuffle(acceptors), shape), shape),
+  );
+  return { ...group, cases };
+}
+
+/** Returns one short run up to a decision for each mix of rivals' votes and own proposals. */
+function decidingRuns(shape: ClusterShape, ownBallots: number, sampler: Sampler): TestCase[] {
+  const start = initialRun(shape);
+  const bounds = { ownBallots, width: 12, rivalSlots: start.cluster.slots.slice(0, 1) };
+  const sizeOf = (steps: TestCase): number => steps.length + votesOfOthers(steps).length;
+  const mixOf = (steps: TestCase): string =>
+    [
+      Math.max(...steps.map(awaitedBallot)),
+      steps.filter(awaitedProposal).length > 1,
+      countOf(steps, 'accept') > 0,
+      votesOfOthers(steps).some(({ vote }) => !isOwnBallot(vote.ballot)),
+    ].join();
+  const runs = new Explorer(bounds, sampler)
+    .positions(start)
+    .flatMap((position) => viewsOf(finish(position, sampler).steps, start.cluster.acceptors, shape))
+    .filter((steps) => steps.at(-1)?.kind === 'accepted')
+    .sort((a, b) => sizeOf(a) - sizeOf(b));
+  return [...groupBy(runs, mixOf).values()].flatMap((mix) => firstUsable(mix, shape));
+}
+
+/** A node may open a ballot as soon as it starts, so the rival also tries a ballot above that one. */
+function acceptorProgress(shape: ClusterShape): CaseGroup[] {
+  const slot = shape.slots === undefined ? undefined : 1;
+  const opening: TestCase = [
+    { kind: 'propose', value: FIRST_REQUEST },
+    colocatedWait(FIRST_BALLOT_WAIT),
+  ];
+  const casesOf = (ending: (ballot: number) => Step[]): TestCase[] => [
+    [{ kind: 'prepare', ballot: 1 }, ...ending(1)],
+    [...opening, { kind: 'prepare', ballot: LEADER_COUNT + 1 }, ...ending(LEADER_COUNT + 1)],
+  ];
+  return [
+    {
+      id: 'promises',
+      about: "The node promises a rival's ballot.",
+      cases: casesOf((ballot) => [promiseWait(ballot, slot, [])]),
+    },
+    {
+      id: 'votes',
+      about: "The node votes for a rival's proposal.",
+      cases: casesOf((ballot) => {
+        const vote = slotVote(slot, ballot, RIVAL_VALUES[0]!);
+        return [{ kind: 'accept', vote }, answerWait({ kind: 'accepted', vote })];
+      }),
+    },
+  ].map((group) => ({ ...group, isProgress: true }));
+}
+
+/** Returns true if a rival prepares after another acceptor has voted for a proposal of the node. */
+function preparesAfterDecision(steps: TestCase): boolean {
+  const lastPrepare = steps.map(({ kind }) => kind).lastIndexOf('prepare');
+  const votes = votesOfOthers(steps.slice(0, lastPrepare + 1));
+  return votes.some(({ vote }) => isOwnBallot(vote.ballot));
+}
+
+/** Forgetting decided slots is a bug of its own, so the cases that can show it share their groups. */
+const splitByDecision = (group: CaseGroup): CaseGroup[] => [
+  { ...group, cases: group.cases.filter((steps) => !preparesAfterDecision(steps)) },
+  {
+    ...group,
+    id: `${group.id}-after-decision`,
+    about: `${group.about} A rival prepares when a value may be chosen.`,
+    cases: group.cases.filter(preparesAfterDecision),
+  },
+];
+
+export function colocatedGroups(shape: ClusterShape): CaseGroup[] {
+  const plan = planFor(shape);
+  const sampler = new Sampler(shape.acceptors);
+  const inheritedGroups = groupsFromPlan(shape, plan).map((group) =>
+    inherited(group, shape, sampler),
+  );
+  const rivals: CaseGroup = {
+    id: 'rival',
+    about: 'Rivals send their prepares and proposals to the node, at any point of a run.',
+    cases: rivalCases(
+      decidingRuns(shape, plan.rivals.ownBallots, sampler),
+      shape,
+      plan.rivals,
+      sampler,
+    ),
+  };
+  return [
+    ...acceptorProgress(shape),
+    ...[...inheritedGroups, ...splitByRetry(rivals)].flatMap((group) =>
+      group.isProgress ? group : splitByDecision(group),
+    ),
+  ];
+}
