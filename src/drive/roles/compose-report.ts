@@ -12,6 +12,7 @@ import type { DriveProfileId } from '../adapter/profiles.js';
 import { formatWireValue } from '../module/token-text.js';
 import { acceptorId } from '../scenario/trace.js';
 import type { ScenarioConfig } from '../scenario/trace.js';
+import { suggestAdapterChanges } from './adapter-advice.js';
 import type { RoleViolation } from './explore.js';
 import { severityOf } from './explore.js';
 import type { RoleCase, RoleReport } from './report.js';
@@ -21,6 +22,7 @@ import { inputsOf } from '../scenario/scenario.js';
 import { highestReportedValue } from '../scenario/lineages.js';
 import { toCaseTrace } from '../scenario/check-scenario.js';
 import type { RoleName } from '../scenario/subject.js';
+import { isColocatedLeader } from '../scenario/subject.js';
 import {
   withWireBallots,
   formatOutcomes,
@@ -43,6 +45,14 @@ const RULES_BY_ROLE: Readonly<Record<RoleName, readonly string[]>> = {
   ],
   learner: ['decision-has-quorum', 'decision-stable', 'validity', 'agreement'],
 };
+
+/** The rules that a colocated node could also violate as an acceptor. */
+const COLOCATED_RULES = [
+  'promise-kept',
+  'promise-reports-highest-vote',
+  'promise-monotone',
+  'vote-has-proposal',
+];
 
 /**
  * For each role, the kinds of output that show that it takes part in the protocol. An
@@ -324,7 +334,11 @@ function describeNondeterminism({ runners }: RoleSession): RoleReport['nondeterm
 }
 
 function summarizeRules({ findings, subject }: RoleSession): CountedRuleResult[] {
-  const ids = new Set([...RULES_BY_ROLE[subject.role], ...findings.violationCounts.keys()]);
+  const ids = new Set([
+    ...RULES_BY_ROLE[subject.role],
+    ...(isColocatedLeader(subject) ? COLOCATED_RULES : []),
+    ...findings.violationCounts.keys(),
+  ]);
   return [...ids].map((id) => {
     const exercised = findings.exercisedCounts.get(id) ?? 0;
     const broken = findings.violationCounts.get(id) ?? 0;
@@ -344,6 +358,18 @@ function listAssumptions({ subject, runners, findings }: RoleSession): string[] 
         ? ' A promise reports the highest vote, and a nack reports the promised ballot.'
         : ''),
     `The ${subject.role} is deterministic. Answers to repeated inputs were compared.`,
+    ...(isColocatedLeader(subject)
+      ? [
+          'The node is also an acceptor (caps.colocated). Its own promise or vote is inferred ' +
+            'when one of its messages relies on it.',
+        ]
+      : []),
+    ...(subject.role === 'leader' && subject.caps.matchedReplies === true
+      ? [
+          'Each reply is matched to its call (caps.matchedReplies), so none arrives twice, ' +
+            'in a later ballot or after a restart.',
+        ]
+      : []),
     ...(findings.unsafeViolation?.config.allowsRepeatedPromises === true
       ? [
           'In the counterexample, acceptors promise the same ballot twice, which Paxos ' +
@@ -455,6 +481,19 @@ const ADVICE_BY_PROFILE: Partial<Record<DriveProfileId, typeof ADVICE_BY_RULE>> 
   },
 };
 
+/** Advice that replaces the general advice for a node that is also an acceptor. */
+const COLOCATED_ADVICE: typeof ADVICE_BY_RULE = {
+  'accept-takes-highest-vote':
+    "Propose the value of the highest-ballot vote in the promises, including the node's own " +
+    'votes if it counts its own promise. Store those votes on disk.',
+  'promise-kept':
+    "Treat the node's own prepare and accept like a rival's: refuse them after a higher " +
+    'promise, and store the promise or vote on disk before counting it.',
+  'promise-reports-highest-vote':
+    "Report the node's votes for its own proposals too, also after a restart and in decided slots.",
+  'promise-monotone': "Choose a ballot above the node's own promise.",
+};
+
 const DECLARE_NOOP_ADVICE =
   'If this value is the no-op that fills gaps in the replicated ' +
   'log, declare it as "noop" in the answer to hello.';
@@ -467,9 +506,10 @@ const RESPECT_FLOOR_ADVICE =
 function suggestNextSteps(
   verdict: Verdict,
   wasTested: boolean,
-  { subject: { role, noop }, runners, profile }: RoleSession,
+  { subject, runners, profile, findings }: RoleSession,
   rules: readonly string[],
 ): string[] {
+  const { role, noop } = subject;
   if (runners.some(({ nondeterminism }) => nondeterminism !== undefined))
     return [
       'Make the adapter deterministic: take randomness from the seed in ' +
@@ -482,12 +522,17 @@ function suggestNextSteps(
           'majority of promises with an accept.'
         : 'Make the adapter answer a majority of votes with "decided".',
     ];
-  const adviceByRule = { ...ADVICE_BY_RULE, ...ADVICE_BY_PROFILE[profile.id] };
+  const adviceByRule = {
+    ...ADVICE_BY_RULE,
+    ...ADVICE_BY_PROFILE[profile.id],
+    ...(isColocatedLeader(subject) && COLOCATED_ADVICE),
+  };
   const advice = [...new Set(rules.flatMap((rule) => adviceByRule[rule] ?? []))];
   if (profile.hasSlots && role === 'leader' && rules.includes('accept-has-quorum'))
     advice.push(RESPECT_FLOOR_ADVICE);
   if (profile.hasSlots && noop === undefined && rules.includes('validity'))
     advice.push(DECLARE_NOOP_ADVICE);
+  if (role === 'leader') advice.push(...suggestAdapterChanges(subject, findings));
   if (advice.length > 0) return advice;
   return [
     verdict === 'inconclusive'

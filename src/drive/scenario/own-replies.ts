@@ -14,8 +14,9 @@ import { NO_KNOWLEDGE, usingKnownValues } from '../../../model/rules/known-value
 import { promisesIn, slotOf, votesIn } from '../../../model/slots.js';
 import type { Ballot, PromiseMessage, Reply, Slots, Value, Vote } from '../../../model/types.js';
 import { sameVote } from '../../../model/types.js';
-import type { DriveAnnouncement, DriveReply } from '../../trace/wire/wire.js';
+import type { DriveAnnouncement, DrivePromise, DriveReply } from '../../trace/wire/wire.js';
 import type { NodeAction, OwnReply, Scenario, ScenarioStep } from './scenario.js';
+import type { RoleOutcome } from './subject.js';
 import type { KnownReply, ScenarioConfig } from './trace.js';
 import { bestSupportedBallot, ownAcceptorOf, votesInReplies } from './trace.js';
 import type { WireProposal } from './values.js';
@@ -134,7 +135,7 @@ class Timeline {
     return { ballot: ballots.rankOf(message.ballot), value: values.decodeProposal(message) };
   }
 
-  private addShownReply(reply: DriveReply, { input }: InputStep): void {
+  private addShownReply(reply: DriveReply, { input, outcome }: InputStep): void {
     if (reply.kind === 'nack') return;
     const { ballots } = this.config;
     const ballot = ballots.rankOf(reply.ballot);
@@ -145,21 +146,31 @@ class Timeline {
     const replies: readonly Reply[] =
       reply.kind === 'accepted'
         ? [{ kind: 'accepted', ...this.decode(reply) }]
-        : promiseListing(
-            ballot,
-            reply.votes.map((vote) => this.decode(vote)),
-            (reply.floor ?? 1) - 1,
-          );
-    if (reply.kind === 'promise') this.explainPromise(votesInReplies(replies), reply.floor);
+        : this.decodePromise(reply, outcome);
+    if (replies[0]!.kind === 'promise') this.explainPromise(replies[0]!, votesInReplies(replies));
     this.entries.push({ step: this.step, action: { kind: 'own', replies, isInferred: false } });
   }
 
-  /** Infers the votes that a promise reports, and those that chose the slots that it omits. */
-  private explainPromise(reportedVotes: readonly Vote[], floor = 1): void {
-    for (const vote of reportedVotes) this.tryToInferVote(vote);
+  private decodePromise(
+    { ballot, votes, floor = 1 }: DrivePromise,
+    { decided = [] }: RoleOutcome,
+  ): PromiseMessage[] {
+    // The model reports a chosen value as a vote in the promised ballot (`promiseOfChosen`).
+    const reports = [...votes, ...decided.map((decision) => ({ ...decision, ballot }))];
+    return promiseListing(
+      this.config.ballots.rankOf(ballot),
+      reports.map((report) => this.decode(report)),
+      floor - 1,
+    );
+  }
+
+  /** Infers the votes that a promise reports, and those that chose the slots it calls decided. */
+  private explainPromise({ ballot, floor = 0 }: PromiseMessage, reports: readonly Vote[]): void {
+    for (const report of reports)
+      if (!this.tryToInferVote(report) && report.ballot >= ballot)
+        this.tryToInferChoice(report.value);
     for (const { value } of this.ownProposals())
-      if (this.config.values.slotOf(value) < floor)
-        this.decisiveVotes(value).some((vote) => this.tryToInferVote(vote));
+      if (slotOf(LAYOUT, value) < floor) this.tryToInferChoice(value);
   }
 
   private addAnnouncement(action: DriveAnnouncement): void {
@@ -179,16 +190,15 @@ class Timeline {
     const entriesWithPromise = this.withPromise(proposal.ballot);
     const skipsPhase1 =
       !this.isJustified(proposal, entriesWithPromise, this.step) &&
-      this.decisiveVotes(proposal.value).some((vote) => this.tryToInferVote(vote));
+      this.tryToInferChoice(proposal.value);
     if (!skipsPhase1) this.entries = entriesWithPromise;
   }
 
   /** Infers the node's vote for its own proposal, unless the known votes are a quorum already. */
   private explainDecision(value: Value): void {
     if (this.isKnownToBeChosen(value, this.knownReplies(this.entries, this.step))) return;
-    const decisiveVotes = this.decisiveVotes(value);
-    if (decisiveVotes.some((vote) => this.tryToInferVote(vote))) return;
-    const [forbiddenVote] = decisiveVotes;
+    if (this.tryToInferChoice(value)) return;
+    const [forbiddenVote] = this.decisiveVotes(value);
     if (forbiddenVote !== undefined) {
       this.entries = this.inserting(
         inferredReply([{ kind: 'accepted', ...forbiddenVote }]),
@@ -199,6 +209,11 @@ class Timeline {
     // The decision lacks a quorum anyway, but the counterexample must not omit the node's own vote.
     const latestProposal = this.ownProposals().find((proposal) => proposal.value === value);
     if (latestProposal !== undefined) this.tryToInferVote(latestProposal);
+  }
+
+  /** Returns true if it has added an own vote that completes a quorum for the value. */
+  private tryToInferChoice(value: Value): boolean {
+    return this.decisiveVotes(value).some((vote) => this.tryToInferVote(vote));
   }
 
   /** Returns the node's proposals, latest first. */

@@ -1,7 +1,9 @@
 /** A leader or learner under test: it takes inputs and returns wire messages, wherever it runs. */
 import type {
+  ColocatedOutAnswer,
   DriveAnnouncement,
   DriveCaps,
+  DriveDecision,
   DriveReply,
   DriveRequest,
   DriveRoleOutput,
@@ -44,6 +46,8 @@ export interface RoleOutcome {
   readonly skipped?: string;
   /** A colocated node's replies to rival leaders. Absent if there are none. */
   readonly replies?: readonly DriveReply[];
+  /** The decisions that its promise reports instead of votes. They are also announced in `out`. */
+  readonly decided?: readonly DriveDecision[];
 }
 
 export const isSilent = ({ out, replies }: RoleOutcome): boolean =>
@@ -104,7 +108,7 @@ export async function openRoleSubject(
       `Add "${role}" to "roles" in the answer to hello, or choose another --role.`,
     );
   const { hasFastBallots, hasMutableValue, id } = driveProfileOf(hello);
-  if (isColocatedLeader(role, hello) && (hasFastBallots || hasMutableValue))
+  if (isColocatedLeader({ role, caps: hello.caps ?? {} }) && (hasFastBallots || hasMutableValue))
     throw new DriverError(
       'ADAPTER_ERROR',
       `The adapter declares caps.colocated with the profile "${id}", but colocated nodes ` +
@@ -115,8 +119,8 @@ export async function openRoleSubject(
   return new ConnectedRole(connection, disks, role, seed, hello);
 }
 
-const isColocatedLeader = (role: RoleName, { caps }: HelloAnswer): boolean =>
-  role === 'leader' && caps?.colocated === true;
+export const isColocatedLeader = ({ role, caps }: Pick<RoleSubject, 'role' | 'caps'>): boolean =>
+  role === 'leader' && caps.colocated === true;
 
 const pickRequestFields = ({ value, does, expected }: ClientRequest): ClientRequest => ({
   value,
@@ -183,7 +187,7 @@ class ConnectedRole implements RoleSubject {
     this.ballots = new BallotNumbering(
       hello.ballots?.kind ?? 'integer',
       Number(hello.ballots?.max ?? Infinity),
-      isColocatedLeader(role, hello) ? COLOCATED_LEADER_IDS : LEADER_IDS,
+      isColocatedLeader({ role, caps: this.caps }) ? COLOCATED_LEADER_IDS : LEADER_IDS,
     );
   }
 
@@ -270,7 +274,11 @@ class ConnectedRole implements RoleSubject {
     if ('skip' in answer) return { out: [], skipped: answer.skip.reason };
     if ('unsupported' in answer) return { out: [], skipped: `${body.command} is not supported` };
     // The cast is safe because the answer was validated against the leader and learner schema.
-    const out = 'out' in answer ? (answer.out as unknown as readonly DriveRoleOutput[]) : [];
+    const { out: messages = [], decided = [] } = answer as Partial<ColocatedOutAnswer>;
+    const out = [
+      ...messages,
+      ...decided.map((decision) => ({ kind: 'decided', ...decision }) as const),
+    ];
     if (!this.profile.hasSlots && out.some(hasSlotNumber))
       throw new DriverError(
         'ADAPTER_INVALID_ANSWER',
@@ -284,7 +292,11 @@ class ConnectedRole implements RoleSubject {
       out.filter((message) => !isReply(message)),
       out.filter(isReply),
     ];
-    return { out: announcements, ...(replies.length > 0 && { replies }) };
+    return {
+      out: announcements,
+      ...(replies.length > 0 && { replies }),
+      ...(decided.length > 0 && { decided }),
+    };
   }
 
   private checkProposal({ value, any }: Extract<DriveAnnouncement, { kind: 'accept' }>): void {

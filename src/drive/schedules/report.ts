@@ -171,6 +171,12 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
       ...describeLinkGuarantees(harness).map(
         (guarantee) => `The adapter declares that ${guarantee}, so only such schedules were run.`,
       ),
+      ...(harness.hosts.hello.caps?.matchedReplies === true
+        ? [
+            'Any message may arrive late, even after a restart. caps.matchedReplies applies ' +
+              'only to --role leader, because paxcheck cannot tell replies from requests here.',
+          ]
+        : []),
       ...[...harness.skipReasons]
         .sort()
         .map((reason) => `The adapter skipped some inputs: ${reason}`),
