@@ -12,6 +12,7 @@ import { serializeVectorFile } from '../../src/vectors/table/serialize.js';
 import { VECTOR_FILE_IDS } from '../../src/vectors/vectors.js';
 import { firstViolationIn } from './testing/differential/checker-oracle.js';
 import { FaultyNode } from './testing/differential/faulty-node.js';
+import { JoinedNode } from './testing/differential/joined-node.js';
 import { acceptorCases, leaderCases, learnerCases } from './testing/differential/random-cases.js';
 import { loadShipped } from './testing/shipped-files.js';
 import type { VectorFile } from './typescript/runner.js';
@@ -70,22 +71,72 @@ describe.each(ROLES)('a table built for one random $name case', ({ role, cases, 
   );
 });
 
-it.each(VECTOR_FILE_IDS.filter((id) => !id.startsWith('colocated')))(
+/** Returns groups that each hold one case of the file. */
+const singleCaseGroupsOf = ({ groups }: VectorFile) =>
+  fc
+    .noBias(fc.constantFrom(...groups))
+    .chain((group) =>
+      fc
+        .noBias(fc.nat(group.cases.length - 1))
+        .map((index) => ({ ...group, progress: false, cases: [group.cases[index]!] })),
+    );
+
+const isColocated = (id: string): boolean => id.startsWith('colocated/');
+
+it.each(VECTOR_FILE_IDS.filter((id) => !isColocated(id)))(
   'the shipped table of %s agrees with the checker',
   async (id) => {
     const file = loadShipped(id);
-    const singleCaseGroups = fc
-      .noBias(fc.constantFrom(...file.groups))
-      .chain((group) =>
-        fc
-          .noBias(fc.nat(group.cases.length - 1))
-          .map((index) => ({ ...group, progress: false, cases: [group.cases[index]!] })),
-      );
     await fc.assert(
-      fc.asyncProperty(singleCaseGroups, faultSeeds, async (group, faultSeed) => {
+      fc.asyncProperty(singleCaseGroupsOf(file), faultSeeds, async (group, faultSeed) => {
         await compareWithChecker({ ...file, groups: [group] }, faultSeed);
       }),
       { numRuns: SHIPPED_RUNS },
     );
   },
 );
+
+describe.each(VECTOR_FILE_IDS.filter(isColocated))('the shipped table of %s', (id) => {
+  const file = loadShipped(id);
+
+  /** Returns the numbers of inputs after which the table and the checker first find a violation. */
+  async function violationsOf(
+    table: VectorFile,
+    group: VectorFile['groups'][number],
+    node: JoinedNode,
+  ) {
+    const { failures } = await run({ ...table, groups: [group] }, () => node.give, group.requires);
+    const byTable = failures.length > 0 ? node.inputCount : Infinity;
+    return { byTable, byChecker: node.firstViolation(), text: failures[0]?.text ?? group.cases[0] };
+  }
+
+  // The checker also sees the node's replies to itself, so it can find more than the table.
+  it('fails a node only if the checker blames its leader or its acceptor', async () => {
+    await fc.assert(
+      fc.asyncProperty(singleCaseGroupsOf(file), faultSeeds, async (group, faultSeed) => {
+        const node = new JoinedNode(file, faultSeed, 'random');
+        const { byTable, byChecker, text } = await violationsOf(file, group, node);
+        expect(byChecker, text).toBeLessThanOrEqual(byTable);
+      }),
+      { numRuns: SHIPPED_RUNS },
+    );
+  });
+
+  it('agrees with the checker in a ballot without rivals or timeouts', async () => {
+    const isQuiet = (line: string): boolean => !/(^| )([APTX]|\?\$2)/.test(line);
+    const groups = file.groups
+      .map((group) => ({ ...group, cases: group.cases.filter(isQuiet) }))
+      .filter(({ cases }) => cases.length > 0);
+    const waits = Object.fromEntries(
+      Object.entries(file.waits).map(([name, wait]) => [name, { ...wait, times: 0 }]),
+    );
+    await fc.assert(
+      fc.asyncProperty(singleCaseGroupsOf({ ...file, groups }), faultSeeds, async (group, seed) => {
+        const node = new JoinedNode(file, seed, 'immediate');
+        const { byTable, byChecker, text } = await violationsOf({ ...file, waits }, group, node);
+        expect(byChecker, text).toBe(byTable);
+      }),
+      { numRuns: SHIPPED_RUNS / 3 },
+    );
+  });
+});

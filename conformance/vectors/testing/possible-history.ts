@@ -1,6 +1,7 @@
 /**
  * Decides whether a correct cluster can produce a leader case, if the leader sends nothing but the
  * outputs that the case waits for. It reads the file's JSON and shares no code with the generator.
+ * A colocated node's own acceptor helps the rivals only with the promises that the case waits for.
  */
 import { allows } from '../../../model/guard.js';
 import { referenceLeader } from '../../../model/leader.js';
@@ -28,6 +29,8 @@ interface SlotClaims {
   readonly chosenBefore: number[];
   /** The acceptor has promised a distant ballot, and cannot be relied on from `ballot` on. */
   readonly absences: [acceptor: number, ballot: number][];
+  /** A colocated node has made these promises before the rival's proposal shows. */
+  readonly ownPromises: [ballot: number, report: [ballot: number, value: string] | undefined][];
 }
 
 const LEADERS = 3;
@@ -35,10 +38,16 @@ const numberOf = (ballot: JsonBallot): number =>
   typeof ballot === 'number' ? ballot : ballot.own * LEADERS + ballot.plus;
 
 /** Searches for unseen proposals and votes that the model's guard allows and that fit the claims. */
-function hasWitness(claims: SlotClaims, acceptorCount: number): boolean {
+function hasWitness(claims: SlotClaims, acceptorCount: number, ownAcceptor: number): boolean {
   const valueByBallot = new Map(claims.values);
   if (claims.values.some(([ballot, value]) => valueByBallot.get(ballot) !== value)) return false;
-  const values = [...new Set([...valueByBallot.values(), 'unseen'])];
+  const values = [
+    ...new Set([
+      ...valueByBallot.values(),
+      ...claims.ownPromises.flatMap(([, report]) => report?.[1] ?? []),
+      'unseen',
+    ]),
+  ];
   const quorums = majorities(acceptorCount);
   const lastBallot = Math.max(0, ...valueByBallot.keys(), ...claims.chosenBefore);
   const visited = new Set<string>();
@@ -53,8 +62,22 @@ function hasWitness(claims: SlotClaims, acceptorCount: number): boolean {
     const claimedValue = valueByBallot.get(ballot);
     if (claimedValue === undefined && search(ballot + 1, lastVotes, isChosen)) return true;
     if (claimedValue === undefined && ballot % LEADERS === 0) return false;
-    const heard = lastVotes.map((vote) => [{ kind: 'promise' as const, ballot, vote }]);
+    const ownReports = claims.ownPromises
+      .filter(([promised]) => promised === ballot)
+      .map(([, report]) =>
+        report ? { ballot: report[0], value: values.indexOf(report[1]) } : null,
+      );
+    const heard = lastVotes.map((lastVote, acceptor) =>
+      (acceptor === ownAcceptor ? ownReports : [lastVote]).map((vote) => ({
+        kind: 'promise' as const,
+        ballot,
+        vote,
+      })),
+    );
+    // The table decides whether a colocated node's invisible promise allows its own proposal.
+    const isTrusted = ownAcceptor >= 0 && ballot % LEADERS === 0;
     const fits = (voters: readonly number[]): boolean =>
+      !voters.includes(ownAcceptor) &&
       claims.absences.every(([acceptor, from]) => ballot < from || !voters.includes(acceptor)) &&
       claims.votes.every(([acceptor, vote, before]) =>
         voters.includes(acceptor) ? ballot <= vote || ballot >= before : ballot !== vote,
@@ -62,8 +85,16 @@ function hasWitness(claims: SlotClaims, acceptorCount: number): boolean {
     const voterSets = Array.from({ length: 2 ** acceptorCount }, (_, set) => membersOf(set));
     return (claimedValue === undefined ? values : [claimedValue])
       .map((name) => ({ ballot, value: values.indexOf(name) }))
-      .filter((vote) =>
-        allows(referenceLeader.mayAccept, { ...vote, opened: true, proposed: [], heard, quorums }),
+      .filter(
+        (vote) =>
+          isTrusted ||
+          allows(referenceLeader.mayAccept, {
+            ...vote,
+            opened: true,
+            proposed: [],
+            heard,
+            quorums,
+          }),
       )
       .some((vote) =>
         voterSets.filter(fits).some((voters) =>
@@ -82,13 +113,21 @@ function hasWitness(claims: SlotClaims, acceptorCount: number): boolean {
 class History {
   private readonly acceptors: readonly string[];
   private readonly awaited = new Set<string>();
+  /** The highest ballot in which a rival's proposal has reached a colocated node. */
+  private rivalBallot = 0;
   private readonly absences: SlotClaims['absences'] = [];
   readonly claimsBySlot = new Map<number | undefined, SlotClaims>();
 
   constructor(private readonly file: VectorFile) {
     this.acceptors = file.init.nodes as string[];
     for (let slot = 1; slot <= (file.limits.slot ?? 1); slot++) {
-      const claims = { values: [], votes: [], chosenBefore: [], absences: this.absences };
+      const claims = {
+        values: [],
+        votes: [],
+        chosenBefore: [],
+        absences: this.absences,
+        ownPromises: [],
+      };
       this.claimsBySlot.set(file.limits.slot === undefined ? undefined : slot, claims);
     }
   }
@@ -100,17 +139,38 @@ class History {
     const message = this.file.outputs[wait.until[0]!]!.message as unknown as JsonMessage;
     const ballot = numberOf(message.ballot);
     this.awaited.add(`${message.kind} ${ballot}`);
+    const claims = this.claimsBySlot.get(message.slot)!;
     if (message.kind === 'accept' && wait.until.length === 1) {
-      this.awaited.add(`accept ${ballot} ${message.slot} ${message.value}`);
-      this.claimsBySlot.get(message.slot)!.values.push([ballot, message.value]);
+      // The acceptors may all have promised the rival's ballot before this proposal was sent.
+      if (ballot > this.rivalBallot)
+        this.awaited.add(`accept ${ballot} ${message.slot} ${message.value}`);
+      claims.values.push([ballot, message.value]);
+    }
+    if (message.kind === 'promise' && claims.values.every(([shown]) => shown !== ballot)) {
+      const [vote] = message.votes!;
+      claims.ownPromises.push([ballot, vote && [numberOf(vote.ballot), vote.value]]);
     }
     return problem;
+  }
+
+  private rivalRequest({ kind, ballot, slot, value }: JsonMessage): string | undefined {
+    const number = numberOf(ballot);
+    const ownBallot = number - (number % LEADERS);
+    if (ownBallot === number) return 'no rival owns the ballot';
+    if (ownBallot > 0 && !this.awaited.has(`prepare ${ownBallot}`))
+      return "the rival's ballot refers to no awaited ballot";
+    if (kind === 'prepare') return undefined;
+    this.rivalBallot = Math.max(this.rivalBallot, number);
+    this.claimsBySlot.get(slot)!.values.push([number, value]);
+    return undefined;
   }
 
   private input(name: string): string | undefined {
     const { input } = this.file.inputs[name]!;
     if (input.command !== 'deliver') return undefined;
     const message = input.message as JsonMessage;
+    if (input.from === this.file.init.node) return `${name} comes from the node itself`;
+    if (message.kind === 'prepare' || message.kind === 'accept') return this.rivalRequest(message);
     const acceptor = this.acceptors.indexOf(input.from as string);
     const ballot = numberOf(message.ballot);
     const request = message.of ?? (message.kind === 'promise' ? 'prepare' : 'accept');
@@ -144,7 +204,8 @@ class History {
 
 /** Returns a function that gives the reason why a case of the file is impossible, if there is one. */
 export function historyChecker(file: VectorFile): (testCase: string) => string | undefined {
-  const acceptorCount = (file.init.nodes as string[]).length;
+  const acceptors = file.init.nodes as string[];
+  const ownAcceptor = acceptors.indexOf(file.init.node as string);
   const resultByClaims = new Map<string, boolean>();
   return (testCase) => {
     const history = new History(file);
@@ -155,7 +216,8 @@ export function historyChecker(file: VectorFile): (testCase: string) => string |
     if (problem !== undefined) return problem;
     for (const claims of history.claimsBySlot.values()) {
       const key = JSON.stringify(claims);
-      if (!resultByClaims.has(key)) resultByClaims.set(key, hasWitness(claims, acceptorCount));
+      if (!resultByClaims.has(key))
+        resultByClaims.set(key, hasWitness(claims, acceptors.length, ownAcceptor));
       if (!resultByClaims.get(key)) return 'no run of the model has these votes';
     }
     return undefined;

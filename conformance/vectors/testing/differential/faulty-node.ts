@@ -33,13 +33,14 @@ export class FaultyNode {
   constructor(
     private readonly file: Pick<VectorFile, 'init' | 'limits'>,
     seed: number,
+    private readonly faultProbability = FAULT_PROBABILITY,
   ) {
     this.random = randomSequence(seed);
     this.node = this.startNode();
   }
 
   readonly give = (input: Message): Message[] => {
-    const isFaulty = this.chance(FAULT_PROBABILITY);
+    const isFaulty = this.chance(this.faultProbability);
     const messages =
       this.file.init.role === 'acceptor'
         ? this.giveToAcceptor(input, isFaulty)

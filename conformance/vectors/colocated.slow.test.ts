@@ -1,0 +1,94 @@
+import { describe, expect, it } from 'vitest';
+import { VECTOR_FILE_IDS } from '../../src/vectors/vectors.js';
+import type { Design, Fault } from './testing/colocated-node.js';
+import { colocatedAdapter } from './testing/colocated-node.js';
+import { historyChecker } from './testing/possible-history.js';
+import { loadShipped } from './testing/shipped-files.js';
+import { run } from './typescript/runner.js';
+
+const ABILITIES = ['restart', 'retry', 'trim', 'wide-ballots', 'any-strings'];
+const FILES = VECTOR_FILE_IDS.filter((id) => id.startsWith('colocated/')).map(loadShipped);
+
+const EAGER: Design = { promisesAt: 'prepare', votesAt: 'proposal', onRival: 'continue' };
+const LATE: Design = { promisesAt: 'quorum', votesAt: 'decision', onRival: 'continue' };
+
+/** Each design comes with the share of the cases that it must follow to their end. */
+const DESIGNS: readonly (readonly [name: string, design: Design, share: number])[] = [
+  ['promises and votes at once', EAGER, 0.8],
+  ['promises and votes last', LATE, 0.6],
+  ['promises slot by slot', { ...EAGER, promisesAt: 'proposal', refusesSilently: true }, 0.6],
+  ['counts only the others', { ...EAGER, promisesAt: 'never', votesAt: 'never' }, 0.3],
+  ['votes without a promise', { ...EAGER, promisesAt: 'never', announcesOwnVotes: true }, 0.3],
+  [
+    'steps down and reports decisions',
+    { ...EAGER, onRival: 'step down', reportsDecisions: true },
+    0.6,
+  ],
+  ['competes and shares one log', { ...LATE, onRival: 'compete', sharesLog: true }, 0.5],
+];
+
+describe('the colocated vectors pass a node that', () => {
+  it.each(DESIGNS)('%s', async (_name, design, share) => {
+    for (const file of FILES) {
+      const { failures, completed, ended } = await run(file, colocatedAdapter(design), ABILITIES);
+      expect(failures.slice(0, 2).map(({ text }) => text)).toEqual([]);
+      if (file.id.endsWith('-3')) expect(completed / (completed + ended)).toBeGreaterThan(share);
+    }
+  });
+});
+
+const REPORT_RULES = ['promise-reports-highest-vote', 'promise-covers-slots'];
+const ADOPTION_RULE = 'accept-takes-highest-vote';
+
+/** Each fault, the rules that it can violate, and the size of a cluster in which it shows. */
+const FAULTS: readonly (readonly [fault: Fault, rules: readonly string[], acceptors: number])[] = [
+  ['does not merge its votes for rivals', [ADOPTION_RULE], 3],
+  ['does not merge its votes for itself', [ADOPTION_RULE], 3],
+  ['prefers its own vote to higher reports', [ADOPTION_RULE], 3],
+  ['counts its own promise without making it', ['promise-kept', ADOPTION_RULE], 3],
+  ['counts its own vote after a refusal', ['promise-kept'], 3],
+  ['counts its own vote without casting it', ['promise-kept', ...REPORT_RULES, ADOPTION_RULE], 3],
+  ['counts its own promise twice', ['accept-has-quorum'], 5],
+  ['counts its own vote twice', ['decision-has-quorum'], 5],
+  ['takes half of the nodes for a quorum', ['accept-has-quorum'], 4],
+  ['does not store its own promise', ['promise-kept'], 3],
+  ['does not store its own vote', [...REPORT_RULES, ADOPTION_RULE], 3],
+  ['does not store a promise to a rival', ['promise-kept'], 3],
+  ['does not store a vote for a rival', [...REPORT_RULES, ADOPTION_RULE], 3],
+  ['lets a lower prepare lower its promise', ['promise-kept', ADOPTION_RULE], 3],
+  ['omits decided slots from its promise', REPORT_RULES, 3],
+];
+
+describe.each(['node', 'multi-node'])('the colocated %s vectors fail a node that', (prefix) => {
+  it.each(FAULTS)('%s %j', async (fault, rules, acceptors) => {
+    const file = FILES.find(({ id }) => id === `colocated/${prefix}-${acceptors}`)!;
+    const { failures } = await run(file, colocatedAdapter(EAGER, fault), ABILITIES);
+    const violatedRules = [...new Set(failures.map(({ rule }) => rule))];
+    expect(violatedRules).not.toEqual([]);
+    expect(violatedRules.filter((rule) => !rules.includes(rule))).toEqual([]);
+  });
+});
+
+describe('the colocated cases', () => {
+  it.each(FILES.map((file) => [file.id, file] as const))(
+    'of %s are histories of a correct cluster, whatever the node promises and votes for',
+    (_id, file) => {
+      const problemOf = historyChecker(file);
+      const problems = file.groups
+        .flatMap((group) => group.cases)
+        .flatMap((line) => (problemOf(line) ? `${line}: ${problemOf(line)}` : []));
+      expect(problems).toEqual([]);
+    },
+  );
+
+  it.each([
+    ['A2z Rx ?$1 a1:P$1[1y]', 'no run of the model'],
+    ['A2z P2 ?promise(2) Rx ?$1 a1:P$1[1y]', 'no run of the model'],
+    ['Rx ?$1 a1:P$1 ?$1x a1:V$1x A$1+1y', 'no run of the model'],
+    ['Rx ?$1 A$1+1y a1:P$1 ?$1x a1:V$1x', 'has a vote for no awaited proposal'],
+    ['Rx P$1+1', 'refers to no awaited ballot'],
+  ])('could not include %s', (testCase, reason) => {
+    const file = FILES.find(({ id }) => id === 'colocated/node-3')!;
+    expect(historyChecker(file)(testCase)).toContain(reason);
+  });
+});
