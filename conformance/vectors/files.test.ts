@@ -19,7 +19,7 @@ const shippedPaths = readdirSync(shippedVectorPath(''), { recursive: true, encod
 const duplicatesIn = (items: readonly string[]): string[] =>
   [...items].sort().filter((item, index, sorted) => item === sorted[index - 1]);
 
-describe.each([...VECTOR_FILE_IDS, 'fixtures/small'])('%s.json', (id) => {
+describe.each([...VECTOR_FILE_IDS, 'fixtures/small', 'fixtures/optional'])('%s.json', (id) => {
   it('matches the schema', () => {
     validate(JSON.parse(readShipped(`${id}.json`)));
     expect(validate.errors).toBeNull();

@@ -7,9 +7,17 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
+	"testing"
+)
+
+const (
+	maxFailuresShown = 3
+	maxAnswerLength  = 160
 )
 
 // Message is one output. Its values may have any type that encoding/json can encode.
@@ -24,6 +32,40 @@ type Result struct {
 	Rule, StepName string
 	Step           int
 	Message        Message
+	Text           string // The report of a failure.
+}
+
+// Replay runs a file as part of a test, and logs its first failures and its summary.
+func Replay(t *testing.T, file *File, start func(Init) Adapter, abilities []string) {
+	t.Helper()
+	results, err := Run(file, start, abilities)
+	if err != nil {
+		t.Fatal(err)
+	}
+	counts := map[string]int{}
+	for _, result := range results {
+		counts[result.Status]++
+		if result.Status == "failed" && counts["failed"] <= maxFailuresShown {
+			t.Error(result.Text)
+		}
+	}
+	t.Logf("%s: %d completed, %d ended, %d skipped, %d failed",
+		file.ID, counts["completed"], counts["ended"], counts["skipped"], counts["failed"])
+	if counts["completed"] == 0 {
+		t.Error("No case was completed.")
+	}
+}
+
+// ReportSkips logs why cases of the files are skipped. It fails the test if an ability is misspelled.
+func ReportSkips(t *testing.T, files []*File, abilities []string) {
+	t.Helper()
+	lines, err := DescribeSkips(files, abilities)
+	if err != nil {
+		t.Error(err)
+	}
+	for _, line := range lines {
+		t.Log(line)
+	}
 }
 
 // Run replays a file. It calls start once per case, for a new instance with empty storage.
@@ -32,13 +74,16 @@ func Run(file *File, start func(Init) Adapter, abilities []string) (results []Re
 	for name, output := range file.Outputs {
 		outputNames[string(encode(output.Message))] = name
 	}
-	isMissing := func(ability string) bool { return !slices.Contains(abilities, ability) }
 	for _, group := range file.Groups {
 		groupID, ended := file.ID+"/"+group.ID, 0
+		var first *testCase
 		for _, steps := range group.Cases {
-			c := testCase{File: file, outputNames: outputNames, seen: map[string]bool{}}
+			c := &testCase{File: file, outputNames: outputNames, declared: abilities, seen: map[string]bool{}}
 			c.result = Result{ID: groupID + "/" + steps, Status: "skipped"}
-			if !slices.ContainsFunc(group.Requires, isMissing) {
+			if first == nil {
+				first = c
+			}
+			if len(group.skipReasons(abilities)) == 0 {
 				if err := c.run(start, strings.Split(steps, " ")); err != nil {
 					return nil, err
 				}
@@ -49,7 +94,8 @@ func Run(file *File, start func(Init) Adapter, abilities []string) (results []Re
 			results = append(results, c.result)
 		}
 		if group.Progress && ended > 0 && ended == len(group.Cases) {
-			results = append(results, Result{ID: groupID, Status: "failed", Rule: "progress"})
+			text := first.describe(groupID, "progress", "every case of the group ended early, like this one")
+			results = append(results, Result{ID: groupID, Status: "failed", Rule: "progress", Text: text})
 		}
 	}
 	return results, nil
@@ -59,10 +105,19 @@ func Run(file *File, start func(Init) Adapter, abilities []string) (results []Re
 type testCase struct {
 	*File
 	outputNames map[string]string
+	declared    []string
 	adapter     Adapter
 	seen        map[string]bool
 	own         []int64
+	history     []historyEntry
 	result      Result
+}
+
+// historyEntry is a step or retry. Waits and late replies are not given to the adapter.
+type historyEntry struct {
+	label, name string
+	isGiven     bool
+	sent        []Message
 }
 
 func (c *testCase) run(start func(Init) Adapter, steps []string) (err error) {
@@ -75,7 +130,10 @@ func (c *testCase) run(start func(Init) Adapter, steps []string) (err error) {
 	c.adapter = start(decode[Init](encode(c.Init)))
 	for index, name := range steps {
 		c.result.Step, c.result.StepName = index+1, name
-		if !c.step(name) {
+		if !c.step(name, fmt.Sprintf("%d. ", index+1)) {
+			if r := &c.result; r.Status == "failed" {
+				r.Text = c.describe(r.ID, r.Rule, fmt.Sprintf("step %d sent %s", r.Step, encode(r.Message)))
+			}
 			return nil
 		}
 	}
@@ -83,24 +141,76 @@ func (c *testCase) run(start func(Init) Adapter, steps []string) (err error) {
 	return nil
 }
 
-func (c *testCase) step(name string) bool {
-	if wait, isWait := c.Waits[name]; isWait {
-		for tries := 0; !slices.ContainsFunc(wait.Until, c.hasSeen); tries++ {
-			if tries >= wait.Times*len(wait.Retry) {
-				return c.stop("ended", "", nil)
-			}
-			if !c.step(wait.Retry[tries%len(wait.Retry)]) {
-				return false
-			}
+func (c *testCase) step(name, label string) bool {
+	wait, isWait := c.Waits[name]
+	if !isWait {
+		return c.give(name, label)
+	}
+	c.history = append(c.history, historyEntry{label: label, name: name})
+	for tries := 0; !slices.ContainsFunc(wait.Until, c.hasSeen); tries++ {
+		if tries >= wait.Times*len(wait.Retry) {
+			return c.stop("ended", "")
 		}
+		if !c.give(wait.Retry[tries%len(wait.Retry)], "     ") {
+			return false
+		}
+	}
+	return true
+}
+
+func (c *testCase) give(name, label string) bool {
+	entry := c.Inputs[name]
+	if slices.Contains(c.declared, matchedReplies) && c.isLateReply(entry.Input) {
+		c.history = append(c.history, historyEntry{label: label + "too late to deliver: ", name: name})
 		return true
 	}
-	c.see(name, c.Inputs[name].Facts)
-	sent := must(c.adapter(encode(c.copyWithBallots(c.Inputs[name].Input))))
+	c.see(name, entry.Facts)
+	sent := must(c.adapter(encode(c.copyWithBallots(entry.Input))))
 	// The round trip through JSON turns the adapter's own types into plain values.
 	messages := decode[[]Message](encode(sent))
 	slices.SortStableFunc(messages, func(a, b Message) int { return strings.Compare(a.kind(), b.kind()) })
-	return !slices.ContainsFunc(messages, func(message Message) bool { return !c.check(message) })
+	c.history = append(c.history, historyEntry{label, name, true, messages})
+	for _, message := range messages {
+		if slices.ContainsFunc(c.partsOf(message), func(part Message) bool { return !c.check(part) }) {
+			c.result.Message = message
+			return false
+		}
+	}
+	return true
+}
+
+func (c *testCase) isLateReply(input map[string]any) bool {
+	message, _ := input["message"].(map[string]any)
+	ballot, _ := message["ballot"].(map[string]any)
+	position, _ := ballot["own"].(float64)
+	return ballot["plus"] == 0.0 && int(position) < len(c.own)
+}
+
+// partsOf splits a promise into one part for each slot. Any other message is its only part.
+func (c *testCase) partsOf(message Message) (parts []Message) {
+	votes, hasVotes := message["votes"].([]any)
+	decided, isList := message["decided"].([]any)
+	_, hasDecided := message["decided"]
+	if c.PromiseSlots == 0 || message.kind() != "promise" || !hasVotes || hasDecided && !isList {
+		return []Message{message}
+	}
+	floor, _ := jsonInteger(message["floor"])
+	for slot := max(floor, 1); slot <= c.PromiseSlots; slot++ {
+		isElsewhere := func(item any) bool {
+			fields, _ := item.(map[string]any)
+			itemSlot, _ := jsonInteger(fields["slot"])
+			return itemSlot != slot
+		}
+		part := maps.Clone(message)
+		delete(part, "floor")
+		delete(part, "decided")
+		part["slot"], part["votes"] = slot, slices.DeleteFunc(slices.Clone(votes), isElsewhere)
+		if decisions := slices.DeleteFunc(slices.Clone(decided), isElsewhere); len(decisions) > 0 {
+			part["decided"] = decisions
+		}
+		parts = append(parts, decode[Message](encode(part)))
+	}
+	return parts
 }
 
 func (c *testCase) check(message Message) bool {
@@ -109,74 +219,139 @@ func (c *testCase) check(message Message) bool {
 	}
 	for field, limit := range c.Limits {
 		if number, ok := message[field].(json.Number); ok && must(number.Float64()) > limit {
-			return c.stop("ended", "", message)
+			return c.stop("ended", "")
 		}
+	}
+	ballot, isInteger := jsonInteger(message["ballot"])
+	if c.OwnBallots == nil || !isInteger {
+		return c.checkConditions(message)
+	}
+	isOwned := ballot > 0 && ballot%c.OwnBallots.MultipleOf == 0
+	if slices.Contains(c.OwnBallots.ReplyKinds, message.kind()) {
+		return isOwned || c.checkConditions(c.withRelativeBallots("", map[string]any(message)).(map[string]any))
+	}
+	if !isOwned {
+		return c.stop("failed", c.OwnBallots.Rule)
+	}
+	if count := len(c.own); !slices.Contains(c.own, ballot) {
+		if count > 0 && ballot < c.own[count-1] || int64(count) == c.OwnBallots.Count {
+			return c.stop("ended", "")
+		}
+		c.own = append(c.own, ballot)
 	}
 	key := maps.Clone(message)
-	number, _ := message["ballot"].(json.Number)
-	if ballot, err := number.Int64(); err == nil && c.OwnBallots != nil {
-		if ballot <= 0 || ballot%c.OwnBallots.MultipleOf != 0 {
-			return c.stop("failed", c.OwnBallots.Rule, message)
-		}
-		if count := len(c.own); !slices.Contains(c.own, ballot) {
-			if count > 0 && ballot < c.own[count-1] || int64(count) == c.OwnBallots.Count {
-				return c.stop("ended", "", message)
-			}
-			c.own = append(c.own, ballot)
-		}
-		key["ballot"] = map[string]int{"own": slices.Index(c.own, ballot) + 1, "plus": 0}
-	}
-	if name, isListed := c.outputNames[string(encode(key))]; isListed {
-		return c.seen[name] || c.checkConditions(name, message)
-	}
-	if rule, ok := c.Unlisted[message.kind()]; ok {
-		return c.stop("failed", rule, message)
-	}
-	return c.stop("failed", "message-format", message)
+	key["ballot"] = map[string]int{"own": slices.Index(c.own, ballot) + 1, "plus": 0}
+	return c.checkConditions(key)
 }
 
-func (c *testCase) checkConditions(name string, message Message) bool {
+func (c *testCase) checkConditions(message Message) bool {
+	name, isListed := c.outputNames[string(encode(message))]
+	if !isListed {
+		if rule, ok := c.Unlisted[message.kind()]; ok {
+			return c.stop("failed", rule)
+		}
+		return c.stop("failed", "message-format")
+	}
+	if c.seen[name] {
+		return true
+	}
 	output := c.Outputs[name]
 	for _, need := range output.Needs {
 		if !slices.ContainsFunc(need.AnyOf, c.hasSeenAll) {
-			return c.stop("failed", need.Rule, message)
+			return c.stop("failed", need.Rule)
 		}
 	}
 	for _, conflict := range output.NotAfter {
-		if slices.ContainsFunc(conflict.Names, c.hasSeen) {
-			return c.stop("failed", conflict.Rule, message)
+		if slices.ContainsFunc(conflict.Names, c.hasSeen) && !slices.ContainsFunc(conflict.Unless, c.hasSeenAll) {
+			return c.stop("failed", conflict.Rule)
 		}
 	}
 	c.see(name, output.Facts)
 	return true
 }
 
-func (c *testCase) copyWithBallots(value any) any {
-	switch value := value.(type) {
-	case []any:
-		list := slices.Clone(value)
-		for index, item := range value {
-			list[index] = c.copyWithBallots(item)
+func (c *testCase) withRelativeBallots(field string, value any) any {
+	if ballot, isInteger := jsonInteger(value); isInteger && field == "ballot" {
+		plus := ballot % c.OwnBallots.MultipleOf
+		if index := slices.Index(c.own, ballot-plus); index >= 0 {
+			return map[string]any{"own": index + 1, "plus": plus}
 		}
-		return list
-	case map[string]any:
-		if n, ok := value["own"].(float64); ok {
-			if n < 1 || int(n) > len(c.own) {
-				panic("the file refers to a ballot that is not opened")
-			}
-			return c.own[int(n)-1] + int64(value["plus"].(float64))
-		}
-		object := maps.Clone(value)
-		for key, item := range value {
-			object[key] = c.copyWithBallots(item)
-		}
-		return object
 	}
-	return value
+	return mapJSONChildren(value, c.withRelativeBallots)
 }
 
-func (c *testCase) stop(status, rule string, message Message) bool {
-	c.result.Status, c.result.Rule, c.result.Message = status, rule, message
+func (c *testCase) copyWithBallots(value any) any {
+	object, _ := value.(map[string]any)
+	if n, ok := object["own"].(float64); ok {
+		if n < 1 || int(n) > len(c.own) {
+			panic("the file refers to a ballot that is not opened")
+		}
+		return c.own[int(n)-1] + int64(object["plus"].(float64))
+	}
+	return mapJSONChildren(value, func(_ string, item any) any { return c.copyWithBallots(item) })
+}
+
+// describe reports a failure with one line for each step and retry. Equal lines become one.
+func (c *testCase) describe(id, rule, what string) string {
+	lines, previous, count := []string{id}, "", 0
+	for _, entry := range c.history {
+		if line := c.describeStep(entry); line == previous {
+			count++
+			lines[len(lines)-1] = fmt.Sprintf("%s (%d times)", line, count)
+		} else {
+			lines, previous, count = append(lines, line), line, 1
+		}
+	}
+	return strings.Join(append(lines, what, fmt.Sprintf("[%s] %s", rule, c.Rules[rule])), "\n  ")
+}
+
+var ballotReference = regexp.MustCompile(`\$(\d+)([+-]\d+)?`)
+
+func (c *testCase) describeStep(entry historyEntry) string {
+	text := c.Waits[entry.name].Text + c.Inputs[entry.name].Text
+	text = ballotReference.ReplaceAllStringFunc(text, func(reference string) string {
+		match := ballotReference.FindStringSubmatch(reference)
+		position, _ := strconv.Atoi(match[1])
+		plus, _ := strconv.ParseInt(match[2], 10, 64)
+		if position < 1 || position > len(c.own) {
+			return reference
+		}
+		return fmt.Sprint(c.own[position-1] + plus)
+	})
+	if text == "" {
+		text = entry.name
+	}
+	if entry.isGiven {
+		text += " -> " + entry.answer()
+	}
+	return entry.label + text
+}
+
+func (entry historyEntry) answer() string {
+	var texts []string
+	for _, message := range entry.sent {
+		var fields []string
+		for _, key := range sortedKeysOf(message) {
+			if key != "kind" {
+				fields = append(fields, fmt.Sprintf("%s %s", key, encode(message[key])))
+			}
+		}
+		if text := message.kind() + "(" + strings.Join(fields, ", ") + ")"; !slices.Contains(texts, text) {
+			texts = append(texts, text)
+		}
+	}
+	text := []rune(strings.Join(texts, "; "))
+	switch {
+	case len(text) == 0:
+		return "no answer"
+	case len(text) > maxAnswerLength:
+		return "sends " + string(text[:maxAnswerLength]) + "..."
+	}
+	return "sends " + string(text)
+}
+
+func (c *testCase) stop(status, rule string) bool {
+	c.result.Status, c.result.Rule = status, rule
 	return false
 }
 
@@ -196,6 +371,31 @@ func (c *testCase) hasSeenAll(names []string) bool {
 func (m Message) kind() string {
 	kind, _ := m["kind"].(string)
 	return kind
+}
+
+// mapJSONChildren copies a list or object, and changes each item. The items of a list have no key.
+func mapJSONChildren(value any, change func(key string, item any) any) any {
+	switch value := value.(type) {
+	case []any:
+		list := slices.Clone(value)
+		for index, item := range value {
+			list[index] = change("", item)
+		}
+		return list
+	case map[string]any:
+		object := maps.Clone(value)
+		for key, item := range value {
+			object[key] = change(key, item)
+		}
+		return object
+	}
+	return value
+}
+
+func jsonInteger(value any) (int64, bool) {
+	number, _ := value.(json.Number)
+	integer, err := number.Int64()
+	return integer, err == nil
 }
 
 // encode sorts the keys of maps, so equal JSON values have equal encodings.

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -71,24 +72,40 @@ func summarize(results []Result) summary {
 }
 
 func TestRunnerReportsTheExpectedResults(t *testing.T) {
-	runs := readFixture[struct {
-		Runs []struct {
-			Name, File string
-			Abilities  []string
-			Script     []scriptEntry
-			Expected   summary
+	expected := readFixture[struct {
+		Runs, OptionalRuns []struct {
+			Name, File               string
+			Abilities, Skips, Report []string
+			Script                   []scriptEntry
+			Expected                 summary
 		}
-	}]("expected.json").Runs
-	if len(runs) == 0 {
+	}]("expected.json")
+	if len(expected.Runs) == 0 || len(expected.OptionalRuns) == 0 {
 		t.Fatal("expected.json has no runs")
 	}
-	for _, run := range runs {
+	for _, run := range append(expected.Runs, expected.OptionalRuns...) {
 		t.Run(run.Name, func(t *testing.T) {
-			results := must(Run(must(Load(fixturePath(run.File))), scripted(run.Script), run.Abilities))
+			file := must(Load(fixturePath(run.File)))
+			results := must(Run(file, scripted(run.Script), run.Abilities))
 			if got := summarize(results); !reflect.DeepEqual(got, run.Expected) {
-				t.Errorf("got %+v, want %+v", got, run.Expected)
+				t.Fatalf("got %+v, want %+v", got, run.Expected)
+			}
+			skips := must(DescribeSkips([]*File{file}, run.Abilities))
+			if run.Skips != nil && !slices.Equal(skips, run.Skips) {
+				t.Errorf("got the skips %q, want %q", skips, run.Skips)
+			}
+			first := slices.IndexFunc(results, func(result Result) bool { return result.Status == "failed" })
+			if want := strings.Join(run.Report, "\n"); want != "" && results[first].Text != want {
+				t.Errorf("got the report\n%s\nwant\n%s", results[first].Text, want)
 			}
 		})
+	}
+}
+
+func TestRunnerRefusesAMisspelledAbility(t *testing.T) {
+	_, err := DescribeSkips([]*File{must(Load(fixturePath("optional.json")))}, []string{"restrat"})
+	if err == nil || !strings.Contains(err.Error(), `"restrat". Use: matched-replies, restart, retry`) {
+		t.Errorf("got the error %v", err)
 	}
 }
 

@@ -4,16 +4,21 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 )
 
-// File is a vector file. Every field is required, except those of pointer type.
+const matchedReplies = "matched-replies"
+
+// File is a vector file. A field is required unless it is a pointer or has the tag omitempty.
 type File struct {
 	ID     string `json:"id"`
 	Init   Init
 	Inputs map[string]struct {
+		Text  string `json:",omitempty"`
 		Input map[string]any
 		Facts []string
 	}
@@ -25,27 +30,35 @@ type File struct {
 			AnyOf [][]string
 		}
 		NotAfter []struct {
-			Rule  string
-			Names []string
+			Rule   string
+			Names  []string
+			Unless [][]string `json:",omitempty"`
 		}
 	}
 	Waits map[string]struct {
+		Text         string `json:",omitempty"`
 		Until, Retry []string
 		Times        int
 	}
-	Groups []struct {
-		ID              string `json:"id"`
-		About           string
-		Requires, Cases []string
-		Progress        bool
-	}
+	Groups          []caseGroup
+	Abilities       map[string]string `json:",omitempty"`
+	PromiseSlots    int64             `json:",omitempty"`
 	Rules, Unlisted map[string]string
 	Ignored         []string
 	Limits          map[string]float64
 	OwnBallots      *struct {
 		MultipleOf, Count int64
 		Rule              string
+		ReplyKinds        []string `json:",omitempty"`
 	}
+}
+
+type caseGroup struct {
+	ID              string `json:"id"`
+	About           string
+	Requires, Cases []string
+	Unless          []string `json:",omitempty"`
+	Progress        bool
 }
 
 // Init describes the instance that each case starts with.
@@ -86,7 +99,8 @@ func (f *File) parse(data []byte) error {
 	if err := checkFields(raw, reflect.TypeOf(*f), "file"); err != nil {
 		return err
 	}
-	if own := f.OwnBallots; own == nil && f.Init.Role == "leader" || own != nil && own.MultipleOf < 1 {
+	isLeader := f.Init.Role == "leader" || f.Init.Role == "colocated"
+	if own := f.OwnBallots; own == nil && isLeader || own != nil && own.MultipleOf < 1 {
 		return errors.New("file.ownBallots is missing or invalid")
 	}
 	return f.checkReferences()
@@ -104,6 +118,9 @@ func checkFields(value any, t reflect.Type, path string) (err error) {
 	case kind == reflect.Struct:
 		for _, field := range reflect.VisibleFields(t) {
 			name, isTagged := field.Tag.Lookup("json")
+			if name == ",omitempty" {
+				continue
+			}
 			if !isTagged {
 				name = strings.ToLower(field.Name[:1]) + field.Name[1:]
 			}
@@ -150,6 +167,54 @@ func (f *File) checkReferences() error {
 		}
 	}
 	return errors.Join(checkDefined("rule", rules, f.Rules), checkDefined("step", inputs, f.Inputs))
+}
+
+// skipReasons returns the declared assumptions that rule out the group, or else its missing abilities.
+func (g caseGroup) skipReasons(abilities []string) []string {
+	isDeclared := func(name string) bool { return slices.Contains(abilities, name) }
+	if slices.ContainsFunc(g.Unless, isDeclared) {
+		return slices.DeleteFunc(slices.Clone(g.Unless), func(name string) bool { return !isDeclared(name) })
+	}
+	return slices.DeleteFunc(slices.Clone(g.Requires), isDeclared)
+}
+
+// DescribeSkips returns one line for each reason to skip cases. It refuses a misspelled ability.
+func DescribeSkips(files []*File, abilities []string) (lines []string, err error) {
+	sentences, counts := map[string]string{}, map[string]int{}
+	for _, file := range files {
+		maps.Copy(sentences, file.Abilities)
+		for _, group := range file.Groups {
+			for _, name := range group.skipReasons(abilities) {
+				counts[name] += len(group.Cases)
+			}
+		}
+	}
+	for _, name := range abilities {
+		if _, isKnown := sentences[name]; !isKnown && len(sentences) > 0 {
+			return nil, fmt.Errorf("unknown ability %q. Use: %s", name, strings.Join(sortedKeysOf(sentences), ", "))
+		}
+		// This assumption drops late replies even if it skips no case.
+		if _, isCounted := counts[name]; !isCounted && name == matchedReplies {
+			counts[name] = 0
+		}
+	}
+	for _, name := range sortedKeysOf(counts) {
+		label := "Undeclared ability"
+		if slices.Contains(abilities, name) {
+			label = "Assumption"
+		}
+		line := fmt.Sprintf("%s %q (%d skipped). %s", label, name, counts[name], sentences[name])
+		lines = append(lines, strings.TrimSpace(line))
+	}
+	return lines, nil
+}
+
+func sortedKeysOf[T any](table map[string]T) (keys []string) {
+	for key := range table {
+		keys = append(keys, key)
+	}
+	slices.Sort(keys)
+	return keys
 }
 
 func checkDefined[T any](noun string, names []string, table map[string]T) error {

@@ -10,12 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from paxos_runner import Adapter, Json, load, lookup_key, run
+from paxos_runner import Adapter, Json, describe_skips, load, lookup_key, run
 
 DEFAULT_FIXTURES = Path(__file__).parent / "../../../traces/vectors/fixtures"
 FIXTURES = Path(os.environ.get("PAXOS_VECTOR_FIXTURES", DEFAULT_FIXTURES))
 SMALL = FIXTURES / "small.json"
-RUNS = json.loads((FIXTURES / "expected.json").read_text("utf-8"))["runs"]
+EXPECTED = json.loads((FIXTURES / "expected.json").read_text("utf-8"))
+RUNS = EXPECTED["runs"] + EXPECTED["optionalRuns"]
 
 
 def scripted(script: list[Json]) -> Adapter:
@@ -41,6 +42,17 @@ def test_reports_the_expected_results(fixture: Json) -> None:
         "failures": [{"id": f.id, "step": f.step, "rule": f.rule} for f in failures],
     }
     assert script == fixture["script"], "The runner changed the adapter's messages."
+    if "skips" in fixture:
+        assert describe_skips([file], fixture["abilities"]) == fixture["skips"]
+    if "report" in fixture:
+        assert failures[0].text.splitlines() == fixture["report"]
+
+
+def test_refuses_a_misspelled_ability_unless_no_file_lists_the_abilities() -> None:
+    with pytest.raises(ValueError, match='"restrat". Use: matched-replies, restart, retry'):
+        describe_skips([load(FIXTURES / "optional.json")], ["restrat"])
+    lines = describe_skips([load(SMALL)], ["restrat", "retry", "any-strings"])
+    assert lines == ['Undeclared ability "restart" (1 skipped).']
 
 
 def test_refuses_invalid_and_missing_files() -> None:

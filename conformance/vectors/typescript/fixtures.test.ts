@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, expect, it } from 'vitest';
-import { load, run } from './runner.js';
+import { describeSkips, load, run } from './runner.js';
 import type { Adapter, Message } from './runner.js';
 
 type ScriptEntry = { input: Message; occurrence: number; outputs: Message[] };
@@ -14,12 +14,17 @@ type Run = {
   abilities: string[];
   script: ScriptEntry[];
   expected: object;
+  skips?: string[];
+  report?: string[];
 };
 
 const FIXTURES = process.env.PAXOS_VECTOR_FIXTURES ?? 'traces/vectors/fixtures';
 const SMALL_FILE = join(FIXTURES, 'small.json');
-const { runs } = JSON.parse(readFileSync(join(FIXTURES, 'expected.json'), 'utf8')) as {
+const { runs, optionalRuns } = JSON.parse(
+  readFileSync(join(FIXTURES, 'expected.json'), 'utf8'),
+) as {
   runs: Run[];
+  optionalRuns: Run[];
 };
 
 const tempFolder = mkdtempSync(join(tmpdir(), 'vector-fixtures-'));
@@ -36,14 +41,26 @@ function scriptedAdapter(script: ScriptEntry[]): Adapter {
   };
 }
 
-it.each(runs)(
+it.each([...runs, ...optionalRuns])(
   'gives the expected summary for $name',
-  async ({ file, abilities, script, expected }) => {
-    const summary = await run(load(join(FIXTURES, file)), () => scriptedAdapter(script), abilities);
+  async ({ file, abilities, script, expected, skips, report }) => {
+    const vectors = load(join(FIXTURES, file));
+    const summary = await run(vectors, () => scriptedAdapter(script), abilities);
     const failures = summary.failures.map(({ id, step, rule }) => ({ id, step, rule }));
     expect({ ...summary, failures }).toEqual(expected);
+    if (skips) expect(describeSkips([vectors], abilities)).toEqual(skips);
+    if (report) expect(summary.failures[0]?.text).toBe(report.join('\n'));
   },
 );
+
+it('refuses a misspelled ability, unless no file lists the abilities', () => {
+  expect(() => describeSkips([load(join(FIXTURES, 'optional.json'))], ['restrat'])).toThrow(
+    'Unknown ability "restrat". Use: matched-replies, restart, retry',
+  );
+  expect(describeSkips([load(SMALL_FILE)], ['restrat', 'retry', 'any-strings'])).toEqual([
+    'Undeclared ability "restart" (1 skipped).',
+  ]);
+});
 
 it.each([...readdirSync(join(FIXTURES, 'invalid')), 'absent.json'])(
   'refuses %s by name',

@@ -9,7 +9,7 @@ use runner::{Adapter, Summary};
 use serde_json::{json, Value};
 use std::path::{Path, PathBuf};
 use std::{env, fs};
-use vector_file::{items, load, text, texts};
+use vector_file::{describe_skips, items, load, text, texts};
 
 fn fixture(name: &str) -> PathBuf {
     let default_folder =
@@ -21,7 +21,8 @@ fn fixture(name: &str) -> PathBuf {
 fn expected_runs() -> Vec<Value> {
     let bytes = fs::read(fixture("expected.json")).unwrap();
     let expected: Value = serde_json::from_slice(&bytes).unwrap();
-    items(&expected["runs"]).cloned().collect()
+    let runs = items(&expected["runs"]).chain(items(&expected["optionalRuns"]));
+    runs.cloned().collect()
 }
 
 fn scripted_adapter(script: Value) -> Adapter {
@@ -37,9 +38,13 @@ fn scripted_adapter(script: Value) -> Adapter {
     })
 }
 
+fn list(strings: &Value) -> Vec<&str> {
+    texts(strings).collect()
+}
+
 fn replay(run: &Value, start: impl Fn(&Value) -> Adapter) -> Summary {
     let file = load(&fixture(text(&run["file"]))).unwrap();
-    runner::run(&file, start, &Vec::from_iter(texts(&run["abilities"])))
+    runner::run(&file, start, &list(&run["abilities"]))
 }
 
 fn assert_expected_results(translate: fn(&Value) -> Value) {
@@ -58,7 +63,7 @@ fn assert_expected_results(translate: fn(&Value) -> Value) {
             "completed": summary.completed,
             "ended": summary.ended,
             "skipped": summary.skipped,
-            "failures": Vec::from_iter(failures),
+            "failures": failures.collect::<Value>(),
         });
         assert_eq!(actual, run["expected"], "{}", run["name"]);
     }
@@ -85,33 +90,38 @@ fn treats_whole_floats_as_integers() {
 #[test]
 fn refuses_missing_and_invalid_files_by_name() {
     let entries = fs::read_dir(fixture("invalid")).unwrap();
-    let mut paths = Vec::from_iter(entries.map(|entry| entry.unwrap().path()));
+    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
     assert!(!paths.is_empty());
     paths.push(fixture("absent.json"));
     for path in paths {
         let error = load(&path)
             .err()
-            .unwrap_or_else(|| panic!("loaded {path:?}"));
-        assert!(error.contains(path.to_str().unwrap()), "{error}");
+            .unwrap_or_else(|| panic!("loaded {:?}", path));
+        assert!(error.contains(path.to_str().unwrap()), "{}", error);
     }
 }
 
 #[test]
-fn describes_the_step_message_rule_and_sentence_of_a_failure() {
-    let file = load(&fixture("small.json")).unwrap();
-    let start =
-        |_: &Value| -> Adapter { Box::new(|_| vec![json!({"kind": "prepare", "ballot": 4})]) };
-    let summary = runner::run(&file, start, &[]);
-    let group = &file["groups"][0];
-    let line = text(&group["cases"][0]);
-    let expected = format!(
-        "small/{}/{line}\n  step 1 ({}) sent {}\n  [ballot-owned] {}",
-        text(&group["id"]),
-        line.split(' ').next().unwrap(),
-        json!({"kind": "prepare", "ballot": 4}),
-        text(&file["rules"]["ballot-owned"]),
-    );
-    assert_eq!(summary.failures[0].to_string(), expected);
+fn explains_failures_and_skipped_cases() {
+    let files = [load(&fixture("optional.json")).unwrap()];
+    let mut runs = expected_runs();
+    runs.retain(|run| run["file"] == "optional.json");
+    assert!(!runs.is_empty());
+    for run in runs {
+        let skips = describe_skips(&files, &list(&run["abilities"])).unwrap();
+        assert_eq!(skips, list(&run["skips"]));
+        if let Some(report) = run.get("report") {
+            let summary = replay(&run, |_| scripted_adapter(run["script"].clone()));
+            assert_eq!(summary.failures[0].to_string(), list(report).join("\n"));
+        }
+    }
+}
+
+#[test]
+fn refuses_a_misspelled_ability() {
+    let files = [load(&fixture("optional.json")).unwrap()];
+    let expected = r#"Unknown ability "restrat". Use: matched-replies, restart, retry"#;
+    assert_eq!(describe_skips(&files, &["restrat"]), Err(expected.into()));
 }
 
 #[test]

@@ -5,6 +5,7 @@ mod example;
 mod runner;
 mod vector_file;
 
+use serde_json::Value;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
@@ -14,8 +15,11 @@ const SHOWN_FAILURES: usize = 3;
 fn vector_files() -> Vec<PathBuf> {
     let default_folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("paxos-vectors");
     let folder = env::var_os("PAXOS_VECTORS").map_or(default_folder, PathBuf::from);
-    let mut paths: Vec<PathBuf> = fs::read_dir(&folder)
-        .unwrap_or_else(|error| panic!("cannot read {}: {error}", folder.display()))
+    let entries = fs::read_dir(&folder)
+        .unwrap_or_else(|error| panic!("cannot read {}: {}", folder.display(), error));
+    let colocated_entries = fs::read_dir(folder.join("colocated")).into_iter().flatten();
+    let mut paths: Vec<PathBuf> = entries
+        .chain(colocated_entries)
         .map(|entry| entry.expect("a readable folder").path())
         .filter(|path| path.extension() == Some("json".as_ref()))
         .collect();
@@ -24,17 +28,16 @@ fn vector_files() -> Vec<PathBuf> {
     paths
 }
 
+/// Cargo hides the `println!` output of a passing test, but skipped cases must stay visible.
+fn show(line: &str) {
+    writeln!(io::stdout(), "{line}").expect("stdout");
+}
+
 /// Prints the file's summary, and returns the problems to report.
-fn replay(path: &Path) -> Vec<String> {
-    let file = match vector_file::load(path) {
-        Ok(file) => file,
-        Err(error) => return vec![error],
-    };
-    let summary = runner::run(&file, adapter::start, adapter::ABILITIES);
+fn replay(file: &Value) -> Vec<String> {
+    let summary = runner::run(file, adapter::start, adapter::ABILITIES);
     let id = file["id"].as_str().unwrap_or_default();
-    // Cargo hides the `println!` output of a passing test, but skipped cases must stay visible.
-    let line = format!("{id}: {summary}\n");
-    io::stdout().write_all(line.as_bytes()).expect("stdout");
+    show(&format!("{id}: {summary}"));
     if summary.completed == 0 && summary.failures.is_empty() {
         return vec![format!("{id}: no case was completed")];
     }
@@ -45,7 +48,12 @@ fn replay(path: &Path) -> Vec<String> {
 // Rust's test harness cannot create a test per file at run time, so one test replays all files.
 #[test]
 fn passes_every_vector_file() {
-    let paths = vector_files();
-    let problems: Vec<String> = paths.iter().flat_map(|path| replay(path)).collect();
+    let load = |path: &PathBuf| vector_file::load(path).unwrap_or_else(|error| panic!("{}", error));
+    let files: Vec<Value> = vector_files().iter().map(load).collect();
+    let mut problems: Vec<String> = files.iter().flat_map(replay).collect();
+    match vector_file::describe_skips(&files, adapter::ABILITIES) {
+        Ok(lines) => lines.iter().for_each(|line| show(line)),
+        Err(error) => problems.push(error),
+    }
     assert!(problems.is_empty(), "\n{}\n", problems.join("\n\n"));
 }

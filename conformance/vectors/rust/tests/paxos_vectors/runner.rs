@@ -1,10 +1,14 @@
 //! Replays a paxos-vectors file (see its README). The runner compares JSON and has no Paxos logic.
 
-use crate::vector_file::{fields, integer, items, number, text, texts};
+use crate::vector_file::{
+    fields, integer, items, number, skip_reasons, text, texts, MATCHED_REPLIES,
+};
 use serde_json::{json, Value};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::fmt;
 use std::panic::{catch_unwind, AssertUnwindSafe};
+
+const MAX_ANSWER_LENGTH: usize = 160;
 
 /// Gives one input to the implementation, and returns the messages that it sends.
 pub type Adapter = Box<dyn FnMut(&Value) -> Vec<Value>>;
@@ -24,6 +28,8 @@ pub struct Failure {
     pub rule: String,
     pub sentence: String,
     pub detail: String,
+    /// The steps of the case in words.
+    pub history: Vec<String>,
 }
 
 /// Runs every case of a loaded file. `start` returns a new implementation with empty storage.
@@ -31,47 +37,56 @@ pub fn run(file: &Value, start: impl Fn(&Value) -> Adapter, abilities: &[&str]) 
     let outputs = fields(&file["outputs"]);
     let name_by_key = outputs.map(|(name, output)| (key_of(&output["message"]), name));
     let name_by_key = &name_by_key.collect();
-    let failure = |id, step, rule: &str, detail| Failure {
+    let failure = |id, step, rule: &str, detail, history| Failure {
         id,
         step,
         rule: rule.into(),
         sentence: text(&file["rules"][rule]).into(),
         detail,
+        history,
     };
     let run_case = |line| {
         let mut replay = Replay {
             file,
             name_by_key,
+            drops_late_replies: abilities.contains(&MATCHED_REPLIES),
             adapter: start(&file["init"]),
             seen: HashSet::new(),
             own: Vec::new(),
+            history: Vec::new(),
         };
         let mut steps = (1..).zip(str::split(line, ' '));
-        steps.find_map(|(step, name)| Some((step, name, replay.step(name).err()?)))
+        let stop = steps.find_map(|(step, name)| Some((step, replay.step(step, name).err()?)));
+        (replay, stop)
     };
     let mut summary = Summary::default();
     for group in items(&file["groups"]) {
         let group_id = format!("{}/{}", text(&file["id"]), text(&group["id"]));
         let (case_count, ended_before) = (items(&group["cases"]).count(), summary.ended);
-        if !texts(&group["requires"]).all(|ability| abilities.contains(&ability)) {
+        if !skip_reasons(group, abilities).is_empty() {
             summary.skipped += case_count;
             continue;
         }
+        let mut first_replay = None;
         for line in texts(&group["cases"]) {
             let id = format!("{group_id}/{line}");
-            match catch_unwind(AssertUnwindSafe(|| run_case(line))) {
-                Err(_) => panic!("the panic above occurred in the case {id}"),
-                Ok(None) => summary.completed += 1,
-                Ok(Some((_, _, Stop::Ended))) => summary.ended += 1,
-                Ok(Some((step, name, Stop::Failed(rule, message)))) => {
-                    let detail = format!("({name}) sent {message}");
-                    summary.failures.push(failure(id, step, rule, detail));
+            let (replay, stop) = catch_unwind(AssertUnwindSafe(|| run_case(line)))
+                .unwrap_or_else(|_| panic!("the panic above occurred in the case {}", id));
+            match stop {
+                None => summary.completed += 1,
+                Some((_, Stop::Ended)) => summary.ended += 1,
+                Some((step, Stop::Failed(rule, message))) => {
+                    let failure =
+                        failure(id, step, rule, format!("sent {message}"), replay.describe());
+                    summary.failures.push(failure);
                 }
             }
+            first_replay.get_or_insert(replay);
         }
-        if group["progress"] == true && summary.ended - ended_before == case_count {
-            let detail = format!("no case was completed, such as {}", group["cases"][0]);
-            let failure = failure(group_id, 0, "progress", detail);
+        let is_stuck = group["progress"] == true && summary.ended - ended_before == case_count;
+        if let Some(replay) = first_replay.filter(|_| is_stuck) {
+            let what = "every case of the group ended early, like this one";
+            let failure = failure(group_id, 0, "progress", what.into(), replay.describe());
             summary.failures.push(failure);
         }
     }
@@ -88,83 +103,213 @@ enum Stop<'a> {
 struct Replay<'a> {
     file: &'a Value,
     name_by_key: &'a HashMap<String, &'a str>,
+    drops_late_replies: bool,
     adapter: Adapter,
     seen: HashSet<&'a str>,
     own: Vec<i64>,
+    /// The label, name and messages of each step and retry. A wait or undelivered input has `None`.
+    history: Vec<(String, &'a str, Option<Vec<Value>>)>,
 }
 
 impl<'a> Replay<'a> {
-    fn step(&mut self, name: &'a str) -> Result<(), Stop<'a>> {
+    fn step(&mut self, step: usize, name: &'a str) -> Result<(), Stop<'a>> {
+        let label = format!("{step}. ");
         let Some(wait) = self.file["waits"].get(name) else {
-            return self.give(name);
+            return self.give(name, label);
         };
+        self.history.push((label, name, None));
         let mut retries = (0..number(&wait["times"])).flat_map(|_| texts(&wait["retry"]));
         while !texts(&wait["until"]).any(|name| self.seen.contains(name)) {
-            self.give(retries.next().ok_or(Stop::Ended)?)?;
+            self.give(retries.next().ok_or(Stop::Ended)?, "     ".into())?;
         }
         Ok(())
     }
 
-    fn give(&mut self, name: &'a str) -> Result<(), Stop<'a>> {
+    fn give(&mut self, name: &'a str, label: String) -> Result<(), Stop<'a>> {
         let entry = &self.file["inputs"][name];
+        let ballot = &entry["input"]["message"]["ballot"];
+        let is_late = ballot["plus"] == 0 && number(&ballot["own"]) < self.own.len() as i64;
+        if self.drops_late_replies && is_late {
+            self.history
+                .push((label + "too late to deliver: ", name, None));
+            return Ok(());
+        }
         self.seen.insert(name);
         self.seen.extend(texts(&entry["facts"]));
         let input = self.with_own_ballots(&entry["input"]);
         let mut messages = (self.adapter)(&input);
         messages.sort_by(|a, b| text(&a["kind"]).cmp(text(&b["kind"])));
-        messages.iter().try_for_each(|message| self.check(message))
+        let result = messages.iter().try_for_each(|sent| {
+            let mut parts = parts_of(sent, self.file).into_iter();
+            parts.try_for_each(|part| self.check(part, sent))
+        });
+        self.history.push((label, name, Some(messages)));
+        result
     }
 
     fn with_own_ballots(&self, value: &Value) -> Value {
-        let fill = |value| self.with_own_ballots(value);
-        match value {
-            Value::Object(object) if object.contains_key("own") => {
-                json!(self.own[number(&value["own"]) as usize - 1] + number(&value["plus"]))
-            }
-            Value::Object(_) => fields(value).map(|(key, item)| (key, fill(item))).collect(),
-            Value::Array(_) => items(value).map(fill).collect(),
-            _ => value.clone(),
+        match value.get("own") {
+            Some(own) => json!(self.own[number(own) as usize - 1] + number(&value["plus"])),
+            None => map_children(value, |_, item| self.with_own_ballots(item)),
         }
     }
 
-    fn check(&mut self, sent: &Value) -> Result<(), Stop<'a>> {
-        let (file, kind, mut message) = (self.file, text(&sent["kind"]), sent.clone());
+    fn with_relative_ballots(&self, field: &str, value: &Value) -> Value {
+        if let ("ballot", Some(ballot)) = (field, integer(value)) {
+            let plus = ballot % number(&self.file["ownBallots"]["multipleOf"]);
+            if let Ok(index) = self.own.binary_search(&(ballot - plus)) {
+                return json!({"own": index + 1, "plus": plus});
+            }
+        }
+        map_children(value, |key, item| self.with_relative_ballots(key, item))
+    }
+
+    fn check(&mut self, mut part: Value, sent: &Value) -> Result<(), Stop<'a>> {
+        let (file, kind) = (self.file, text(&sent["kind"]));
         let fail = |rule| Err(Stop::Failed(rule, sent.clone()));
         if texts(&file["ignored"]).any(|ignored| ignored == kind) {
             return Ok(());
         }
-        if fields(&file["limits"]).any(|(field, limit)| sent[field].as_f64() > limit.as_f64()) {
+        if fields(&file["limits"]).any(|(field, limit)| part[field].as_f64() > limit.as_f64()) {
             return Err(Stop::Ended);
         }
-        if let (Some(own), Some(ballot)) = (file.get("ownBallots"), integer(&sent["ballot"])) {
-            if ballot <= 0 || ballot % number(&own["multipleOf"]) != 0 {
-                return fail(text(&own["rule"]));
+        if let (Some(own), Some(ballot)) = (file.get("ownBallots"), integer(&part["ballot"])) {
+            let is_reply = texts(&own["replyKinds"]).any(|reply| reply == kind);
+            let is_owned = ballot > 0 && ballot % number(&own["multipleOf"]) == 0;
+            match (is_reply, is_owned) {
+                (true, true) => return Ok(()),
+                (true, false) => part = self.with_relative_ballots("", &part),
+                (false, true) => part["ballot"] = json!({"own": self.open(ballot)?, "plus": 0}),
+                (false, false) => return fail(text(&own["rule"])),
             }
-            let index = self.own.partition_point(|&earlier| earlier < ballot);
-            if self.own.get(index) != Some(&ballot) {
-                if index < self.own.len() || index as i64 == number(&own["count"]) {
-                    return Err(Stop::Ended);
-                }
-                self.own.push(ballot);
-            }
-            message["ballot"] = json!({"own": index + 1, "plus": 0});
         }
-        let Some(&name) = self.name_by_key.get(&key_of(&message)) else {
+        let Some(&name) = self.name_by_key.get(&key_of(&part)) else {
             return fail(file["unlisted"][kind].as_str().unwrap_or("message-format"));
         };
         let (output, is_seen) = (&file["outputs"][name], |name| self.seen.contains(name));
         if is_seen(name) {
             return Ok(());
         }
-        let is_met = |need: &'a Value| items(&need["anyOf"]).any(|names| texts(names).all(is_seen));
-        let unmet = items(&output["needs"]).find(|need| !is_met(need));
-        let forbidden = items(&output["notAfter"]).find(|ban| texts(&ban["names"]).any(is_seen));
+        let is_met = |lists: &'a Value| items(lists).any(|names| texts(names).all(is_seen));
+        let unmet = items(&output["needs"]).find(|need| !is_met(&need["anyOf"]));
+        let forbidden = items(&output["notAfter"])
+            .find(|ban| texts(&ban["names"]).any(is_seen) && !is_met(&ban["unless"]));
         if let Some(violation) = unmet.or(forbidden) {
             return fail(text(&violation["rule"]));
         }
         self.seen.insert(name);
         self.seen.extend(texts(&output["facts"]));
         Ok(())
+    }
+
+    /// Returns the position of the ballot in `own`, and appends it if it is new.
+    fn open(&mut self, ballot: i64) -> Result<usize, Stop<'a>> {
+        let index = self.own.partition_point(|&earlier| earlier < ballot);
+        if self.own.get(index) != Some(&ballot) {
+            if index < self.own.len() || index as i64 == number(&self.file["ownBallots"]["count"]) {
+                return Err(Stop::Ended);
+            }
+            self.own.push(ballot);
+        }
+        Ok(index + 1)
+    }
+
+    /// Returns one line for each step and retry. Equal lines in a row become one.
+    fn describe(&self) -> Vec<String> {
+        let mut runs: Vec<(String, usize)> = Vec::new();
+        for (label, name, sent) in &self.history {
+            let entry = self.file["waits"]
+                .get(name)
+                .unwrap_or(&self.file["inputs"][name]);
+            let words = entry["text"].as_str().map(|text| self.fill_text(text));
+            let answer = sent.as_deref().map(describe_answer).unwrap_or_default();
+            let line = format!("{label}{}{answer}", words.as_deref().unwrap_or(name));
+            match runs.last_mut() {
+                Some((last, count)) if *last == line => *count += 1,
+                _ => runs.push((line, 1)),
+            }
+        }
+        let lines = runs.into_iter().map(|(line, count)| match count {
+            1 => line,
+            _ => format!("{line} ({count} times)"),
+        });
+        lines.collect()
+    }
+
+    /// Replaces `$n`, `$n+k` and `$n-k` by the real ballot.
+    fn fill_text(&self, text: &str) -> String {
+        let fill = |piece: &str| {
+            let (position, rest) = leading_integer(piece)?;
+            let (plus, rest) = leading_integer(rest).unwrap_or((0, rest));
+            let ballot = self.own.get((position - 1) as usize)?;
+            Some(format!("{}{rest}", ballot + plus))
+        };
+        let mut pieces = text.split('$');
+        let start = pieces.next().unwrap_or_default().to_string();
+        pieces.fold(start, |filled, piece| {
+            filled + &fill(piece).unwrap_or(format!("${piece}"))
+        })
+    }
+}
+
+/// Splits a text into the signed integer at its start and the rest.
+fn leading_integer(text: &str) -> Option<(i64, &str)> {
+    let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
+    let rest = unsigned.trim_start_matches(|letter: char| letter.is_ascii_digit());
+    Some((text[..text.len() - rest.len()].parse().ok()?, rest))
+}
+
+fn describe_answer(sent: &[Value]) -> String {
+    let mut texts = Vec::new();
+    for message in sent {
+        let others = fields(message).filter(|(key, _)| *key != "kind");
+        let mut details: Vec<String> = others.map(|(key, item)| format!("{key} {item}")).collect();
+        details.sort();
+        let words = format!("{}({})", text(&message["kind"]), details.join(", "));
+        if !texts.contains(&words) {
+            texts.push(words);
+        }
+    }
+    let answer = texts.join("; ");
+    match answer.char_indices().nth(MAX_ANSWER_LENGTH) {
+        Some((end, _)) => format!(" -> sends {}...", &answer[..end]),
+        None if sent.is_empty() => " -> no answer".into(),
+        None => format!(" -> sends {answer}"),
+    }
+}
+
+/// Splits a promise into one part for each slot. Any other message is its only part.
+fn parts_of(message: &Value, file: &Value) -> Vec<Value> {
+    let has_lists =
+        message["votes"].is_array() && message.get("decided").iter().all(|list| list.is_array());
+    if file.get("promiseSlots").is_none() || message["kind"] != "promise" || !has_lists {
+        return vec![message.clone()];
+    }
+    let part_for = |slot| {
+        let in_slot = |field| -> Value {
+            let list = items(&message[field]).filter(|item| number(&item["slot"]) == slot);
+            list.cloned().collect()
+        };
+        let kept = fields(message).filter(|(key, _)| !["floor", "decided"].contains(key));
+        let mut part: Value = kept.map(|(key, item)| (key, item.clone())).collect();
+        (part["slot"], part["votes"]) = (json!(slot), in_slot("votes"));
+        if in_slot("decided") != json!([]) {
+            part["decided"] = in_slot("decided");
+        }
+        part
+    };
+    let slots = number(&message["floor"]).max(1)..=number(&file["promiseSlots"]);
+    slots.map(part_for).collect()
+}
+
+/// Copies a list or object, and changes each item. The items of a list have no key.
+fn map_children(value: &Value, change: impl Fn(&str, &Value) -> Value) -> Value {
+    match value {
+        Value::Object(_) => fields(value)
+            .map(|(key, item)| (key, change(key, item)))
+            .collect(),
+        Value::Array(_) => items(value).map(|item| change("", item)).collect(),
+        _ => value.clone(),
     }
 }
 
@@ -176,7 +321,10 @@ fn key_of(value: &Value) -> String {
             let entry = |(key, item)| format!("{key:?}:{},", key_of(item));
             format!("{{{}}}", sorted.into_iter().map(entry).collect::<String>())
         }
-        Value::Array(_) => format!("[{}]", Vec::from_iter(items(value).map(key_of)).join(",")),
+        Value::Array(_) => format!(
+            "[{}]",
+            items(value).map(key_of).collect::<Vec<_>>().join(",")
+        ),
         _ => integer(value).map_or_else(|| value.to_string(), |number| number.to_string()),
     }
 }
@@ -195,9 +343,10 @@ impl fmt::Display for Summary {
 
 impl fmt::Display for Failure {
     fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        writeln!(out, "{}\n  {}", self.id, self.history.join("\n  "))?;
         match self.step {
-            0 => writeln!(out, "{}\n  {}", self.id, self.detail)?,
-            step => writeln!(out, "{}\n  step {step} {}", self.id, self.detail)?,
+            0 => writeln!(out, "  {}", self.detail)?,
+            step => writeln!(out, "  step {step} {}", self.detail)?,
         }
         write!(out, "  [{}] {}", self.rule, self.sentence)
     }

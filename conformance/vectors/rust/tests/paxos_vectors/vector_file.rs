@@ -1,7 +1,10 @@
 //! Reads and validates a paxos-vectors file, and gives typed access to its JSON.
 
 use serde_json::{json, Value};
+use std::collections::BTreeMap;
 use std::{error::Error, fs, path::Path};
+
+pub const MATCHED_REPLIES: &str = "matched-replies";
 
 /// The fields that a file must have, with their types. `*` stands for every key of an object.
 const SHAPE: &str = r#"{
@@ -62,6 +65,49 @@ fn check_shape(value: &Value, shape: &Value, path: &str) -> Result<(), String> {
         Some(shape) => fields(value).try_for_each(|(key, _)| check_field(key, shape)),
         None => fields(shape).try_for_each(|(key, shape)| check_field(key, shape)),
     }
+}
+
+/// Returns the declared assumptions that rule out a group, or else the abilities that it lacks.
+pub fn skip_reasons<'a>(group: &'a Value, abilities: &[&str]) -> Vec<&'a str> {
+    let is_declared = |name: &&str| abilities.contains(name);
+    let mut reasons: Vec<&str> = texts(&group["unless"]).filter(is_declared).collect();
+    if reasons.is_empty() {
+        reasons.extend(texts(&group["requires"]).filter(|name| !is_declared(name)));
+    }
+    reasons
+}
+
+/// Returns one line for each reason to skip cases. Refuses a misspelled ability.
+pub fn describe_skips(files: &[Value], abilities: &[&str]) -> Result<Vec<String>, String> {
+    let entries = files.iter().flat_map(|file| fields(&file["abilities"]));
+    let sentences: BTreeMap<&str, &str> = entries.map(|(name, line)| (name, text(line))).collect();
+    let is_unknown = |name: &&&str| !sentences.is_empty() && !sentences.contains_key(**name);
+    if let Some(name) = abilities.iter().find(is_unknown) {
+        let names: Vec<&str> = sentences.keys().copied().collect();
+        return Err(format!(
+            "Unknown ability {name:?}. Use: {}",
+            names.join(", ")
+        ));
+    }
+    let mut counts = BTreeMap::new();
+    if abilities.contains(&MATCHED_REPLIES) {
+        counts.insert(MATCHED_REPLIES, 0);
+    }
+    for group in files.iter().flat_map(|file| items(&file["groups"])) {
+        for name in skip_reasons(group, abilities) {
+            *counts.entry(name).or_default() += items(&group["cases"]).count();
+        }
+    }
+    let describe = |(name, count)| {
+        let label = match abilities.contains(&name) {
+            true => "Assumption",
+            false => "Undeclared ability",
+        };
+        let sentence = sentences.get(name).unwrap_or(&"");
+        let line = format!("{label} {name:?} ({count} skipped). {sentence}");
+        line.trim_end().to_string()
+    };
+    Ok(counts.into_iter().map(describe).collect())
 }
 
 /// Also accepts 3.0, which is the same JSON number as 3.

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -22,17 +23,32 @@ class PaxosVectorsTest {
   Stream<DynamicTest> passesVectorFile() throws IOException {
     Path folder = Path.of(System.getenv().getOrDefault("PAXOS_VECTORS", "paxos-vectors"));
     assertTrue(Files.isDirectory(folder), "there is no folder " + folder.toAbsolutePath());
-    List<Path> paths;
-    try (Stream<Path> entries = Files.list(folder)) {
-      paths = entries.filter(path -> path.toString().endsWith(".json")).sorted().toList();
+    List<VectorFile> files = new ArrayList<>(loadAll(folder));
+    if (Files.isDirectory(folder.resolve("colocated"))) {
+      files.addAll(loadAll(folder.resolve("colocated")));
     }
-    assertFalse(paths.isEmpty(), "no vector files in " + folder.toAbsolutePath());
-    return paths.stream()
-        .map(path -> dynamicTest(path.getFileName().toString(), () -> replay(path)));
+    assertFalse(files.isEmpty(), "no vector files in " + folder.toAbsolutePath());
+    return Stream.concat(
+        files.stream().map(file -> dynamicTest(file.table().id() + ".json", () -> replay(file))),
+        Stream.of(dynamicTest("the declared abilities exist", () -> printSkips(files))));
   }
 
-  private static void replay(Path path) throws IOException {
-    VectorFile file = VectorFile.load(path);
+  private static List<VectorFile> loadAll(Path folder) throws IOException {
+    List<VectorFile> files = new ArrayList<>();
+    try (Stream<Path> entries = Files.list(folder)) {
+      for (Path path :
+          entries.filter(path -> path.toString().endsWith(".json")).sorted().toList()) {
+        files.add(VectorFile.load(path));
+      }
+    }
+    return files;
+  }
+
+  private static void printSkips(List<VectorFile> files) {
+    VectorFile.describeSkips(files, Adapter.ABILITIES).forEach(System.out::println);
+  }
+
+  private static void replay(VectorFile file) {
     Runner.Summary summary = Runner.run(file, Adapter::start, Adapter.ABILITIES);
     String line = file.table().id() + ": " + summary;
     System.out.println(line);

@@ -9,10 +9,15 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Replays a paxos-vectors file (see its README). It compares JSON and has no Paxos logic. */
 final class Runner {
@@ -45,6 +50,11 @@ final class Runner {
   /** Why a case stops early: the violated rule and the message, or {@code ENDED}. */
   private record Stop(String rule, JsonNode message) {}
 
+  /** A step or retry. For a wait or an undelivered input, {@code sent} is null. */
+  private record Event(String label, String name, List<JsonNode> sent) {}
+
+  private static final int MAX_ANSWER_LENGTH = 160;
+  private static final Pattern BALLOT_REFERENCE = Pattern.compile("\\$(\\d+)([+-]\\d+)?");
   private static final Stop ENDED = new Stop(null, null);
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
@@ -54,17 +64,20 @@ final class Runner {
   private final Summary summary = new Summary();
   private final Set<String> seen = new HashSet<>();
   private final List<Long> own = new ArrayList<>();
+  private final List<Event> history = new ArrayList<>();
+  private final boolean dropsLateReplies;
 
-  private Runner(VectorFile file) {
+  private Runner(VectorFile file, Set<String> abilities) {
+    dropsLateReplies = abilities.contains(VectorFile.MATCHED_REPLIES);
     table = file.table();
     ownBallots = file.ownBallots();
     table.outputs().forEach((name, output) -> nameByMessage.put(widen(output.message()), name));
   }
 
   static Summary run(VectorFile file, Starter starter, Set<String> abilities) {
-    Runner runner = new Runner(file);
+    Runner runner = new Runner(file, abilities);
     for (VectorFile.Group group : file.table().groups()) {
-      if (abilities.containsAll(group.requires())) {
+      if (group.skipReasons(abilities).isEmpty()) {
         runner.runGroup(group, starter);
       } else {
         runner.summary.skipped += group.cases().size();
@@ -76,6 +89,7 @@ final class Runner {
   private void runGroup(VectorFile.Group group, Starter starter) {
     String groupId = table.id() + "/" + group.id();
     int endedBefore = summary.ended;
+    String firstHistory = null;
     for (String line : group.cases()) {
       String id = groupId + "/" + line;
       try {
@@ -83,25 +97,28 @@ final class Runner {
       } catch (Exception | AssertionError error) {
         throw new IllegalStateException("error in the case " + id + ": " + error, error);
       }
+      firstHistory = firstHistory == null ? describeHistory() : firstHistory;
     }
     if (group.progress() && summary.ended - endedBefore == group.cases().size()) {
-      String example = group.cases().stream().findFirst().orElse("");
-      fail(groupId, 0, "progress", "no case was completed, such as: " + example);
+      String what = "every case of the group ended early, like this one";
+      fail(groupId, 0, "progress", firstHistory + what);
     }
   }
 
   private void runCase(String id, List<String> steps, Node node) throws Exception {
     seen.clear();
     own.clear();
+    history.clear();
     for (int step = 1; step <= steps.size(); step++) {
       String name = steps.get(step - 1);
-      VectorFile.Wait wait = table.waits().get(name);
-      Stop stop = wait == null ? give(name, node) : await(wait, node);
+      String label = step + ". ";
+      Stop stop =
+          table.waits().containsKey(name) ? await(name, label, node) : give(name, label, node);
       if (stop == ENDED) {
         summary.ended++;
         return;
       } else if (stop != null) {
-        fail(id, step, stop.rule, "step %d (%s) sent %s".formatted(step, name, stop.message));
+        fail(id, step, stop.rule, describeHistory() + "step " + step + " sent " + stop.message);
         return;
       }
     }
@@ -113,61 +130,79 @@ final class Runner {
     summary.failures.add(new Failure(id, step, rule, text));
   }
 
-  // The next three methods return null if the case goes on.
+  // The next four methods return null if the case goes on.
 
-  private Stop await(VectorFile.Wait wait, Node node) throws Exception {
+  private Stop await(String name, String label, Node node) throws Exception {
+    history.add(new Event(label, name, null));
+    VectorFile.Wait wait = table.waits().get(name);
     List<String> retry = wait.retry();
     Stop stop = null;
     for (int i = 0; stop == null && Collections.disjoint(seen, wait.until()); i++) {
-      stop = i < retry.size() * wait.times() ? give(retry.get(i % retry.size()), node) : ENDED;
+      boolean hasRetry = i < retry.size() * wait.times();
+      stop = hasRetry ? give(retry.get(i % retry.size()), "     ", node) : ENDED;
     }
     return stop;
   }
 
-  private Stop give(String name, Node node) throws Exception {
+  private Stop give(String name, String label, Node node) throws Exception {
     VectorFile.Input input = table.inputs().get(name);
+    JsonNode ballot = input.input().at("/message/ballot");
+    boolean isLate = ballot.path("plus").asInt(1) == 0 && ballot.path("own").asInt() < own.size();
+    if (dropsLateReplies && isLate) {
+      history.add(new Event(label + "too late to deliver: ", name, null));
+      return null;
+    }
     seen.add(name);
     seen.addAll(input.facts());
     List<JsonNode> messages = new ArrayList<>(node.handle(withOwnBallots(input.input())));
     messages.sort(Comparator.comparing(message -> message.path("kind").asText()));
-    for (JsonNode message : messages) {
-      Stop stop = check(message);
-      if (stop != null) {
-        return stop;
+    history.add(new Event(label, name, messages));
+    for (JsonNode sent : messages) {
+      for (JsonNode part : partsOf(widen(sent))) {
+        Stop stop = check(part, sent);
+        if (stop != null) {
+          return stop;
+        }
       }
     }
     return null;
   }
 
-  private Stop check(JsonNode sent) {
-    String kind = sent.path("kind").asText();
+  private Stop check(JsonNode part, JsonNode sent) {
+    String kind = part.path("kind").asText();
     if (table.ignored().contains(kind)) {
       return null;
     }
     for (Map.Entry<String, Long> limit : table.limits().entrySet()) {
-      if (sent.path(limit.getKey()).doubleValue() > limit.getValue()) {
+      if (part.path(limit.getKey()).doubleValue() > limit.getValue()) {
         return ENDED;
       }
     }
-    JsonNode message = widen(sent);
-    if (ownBallots != null && message.path("ballot").isLong()) {
-      long ballot = message.get("ballot").longValue();
-      if (ballot <= 0 || ballot % ownBallots.multipleOf() != 0) {
-        return new Stop(ownBallots.rule(), sent);
-      }
-      if (!own.contains(ballot)) {
-        if (own.size() == ownBallots.count() || own.stream().anyMatch(other -> ballot < other)) {
-          return ENDED;
-        }
-        own.add(ballot);
-      }
-      ((ObjectNode) message)
-          .putObject("ballot")
-          .put("own", own.indexOf(ballot) + 1L)
-          .put("plus", 0L);
+    if (ownBallots == null || !part.path("ballot").isLong()) {
+      return checkConditions(part, sent);
     }
-    String name = nameByMessage.get(message);
+    long ballot = part.get("ballot").longValue();
+    boolean isOwned = ballot > 0 && ballot % ownBallots.multipleOf() == 0;
+    if (ownBallots.replyKinds().contains(kind)) {
+      return isOwned ? null : checkConditions(withRelativeBallots("", part), sent);
+    }
+    if (!isOwned) {
+      return new Stop(ownBallots.rule(), sent);
+    }
+    if (!own.contains(ballot)) {
+      if (own.size() == ownBallots.count() || own.stream().anyMatch(other -> ballot < other)) {
+        return ENDED;
+      }
+      own.add(ballot);
+    }
+    ((ObjectNode) part).set("ballot", withRelativeBallots("ballot", part.get("ballot")));
+    return checkConditions(part, sent);
+  }
+
+  private Stop checkConditions(JsonNode part, JsonNode sent) {
+    String name = nameByMessage.get(part);
     if (name == null) {
+      String kind = part.path("kind").asText();
       return new Stop(table.unlisted().getOrDefault(kind, "message-format"), sent);
     }
     if (seen.contains(name)) {
@@ -180,7 +215,8 @@ final class Runner {
       }
     }
     for (VectorFile.Ban ban : output.notAfter()) {
-      if (!Collections.disjoint(seen, ban.names())) {
+      boolean isExcused = ban.unless().stream().anyMatch(seen::containsAll);
+      if (!isExcused && !Collections.disjoint(seen, ban.names())) {
         return new Stop(ban.rule(), sent);
       }
     }
@@ -189,27 +225,117 @@ final class Runner {
     return null;
   }
 
+  /** Splits a promise into one part for each slot. Any other message is its only part. */
+  private List<JsonNode> partsOf(JsonNode message) {
+    JsonNode decided = message.path("decided");
+    boolean hasLists =
+        message.path("votes").isArray() && (decided.isMissingNode() || decided.isArray());
+    if (table.promiseSlots() == 0
+        || !message.path("kind").asText().equals("promise")
+        || !hasLists) {
+      return List.of(message);
+    }
+    List<JsonNode> parts = new ArrayList<>();
+    long floor = Math.max(message.path("floor").longValue(), 1);
+    for (long slot = floor; slot <= table.promiseSlots(); slot++) {
+      ObjectNode part = message.deepCopy();
+      part.remove(List.of("floor", "decided"));
+      part.put("slot", slot).set("votes", itemsInSlot(message.get("votes"), slot));
+      ArrayNode decisions = itemsInSlot(decided, slot);
+      parts.add(decisions.isEmpty() ? part : part.set("decided", decisions));
+    }
+    return parts;
+  }
+
+  private static ArrayNode itemsInSlot(JsonNode list, long slot) {
+    ArrayNode items = JSON.arrayNode();
+    for (JsonNode item : list) {
+      if (item.path("slot").doubleValue() == slot) {
+        items.add(item);
+      }
+    }
+    return items;
+  }
+
+  /** Returns one line for each step and retry. Equal lines in a row become one. */
+  private String describeHistory() {
+    List<String> lines = history.stream().map(this::describe).toList();
+    StringBuilder text = new StringBuilder();
+    int count = 1;
+    for (int i = 0; i < lines.size(); i++) {
+      if (i + 1 < lines.size() && lines.get(i + 1).equals(lines.get(i))) {
+        count++;
+      } else {
+        text.append(lines.get(i)).append(count == 1 ? "" : " (" + count + " times)").append("\n  ");
+        count = 1;
+      }
+    }
+    return text.toString();
+  }
+
+  private String describe(Event event) {
+    VectorFile.Wait wait = table.waits().get(event.name);
+    String text = wait == null ? table.inputs().get(event.name).text() : wait.text();
+    String words =
+        text.isEmpty() ? event.name : BALLOT_REFERENCE.matcher(text).replaceAll(this::realBallot);
+    return event.label + words + (event.sent == null ? "" : " -> " + describeAnswer(event.sent));
+  }
+
+  private String realBallot(MatchResult reference) {
+    int position = Integer.parseInt(reference.group(1));
+    long plus = reference.group(2) == null ? 0 : Long.parseLong(reference.group(2));
+    return position < 1 || position > own.size()
+        ? Matcher.quoteReplacement(reference.group())
+        : String.valueOf(own.get(position - 1) + plus);
+  }
+
+  private static String describeAnswer(List<JsonNode> sent) {
+    Set<String> texts = new LinkedHashSet<>();
+    for (JsonNode message : sent) {
+      Map<String, String> fields = new TreeMap<>();
+      message.fieldNames().forEachRemaining(key -> fields.put(key, key + " " + message.get(key)));
+      fields.remove("kind");
+      texts.add(message.path("kind").asText() + "(" + String.join(", ", fields.values()) + ")");
+    }
+    String text = String.join("; ", texts);
+    if (text.length() > MAX_ANSWER_LENGTH) {
+      text = text.substring(0, MAX_ANSWER_LENGTH) + "...";
+    }
+    return sent.isEmpty() ? "no answer" : "sends " + text;
+  }
+
+  private JsonNode withRelativeBallots(String field, JsonNode value) {
+    if (field.equals("ballot") && value.isLong()) {
+      long plus = value.longValue() % ownBallots.multipleOf();
+      long position = own.indexOf(value.longValue() - plus) + 1;
+      return position == 0 ? value : JSON.objectNode().put("own", position).put("plus", plus);
+    }
+    return mapChildren(value, this::withRelativeBallots);
+  }
+
   private JsonNode withOwnBallots(JsonNode value) {
     return value.has("own")
         ? JSON.numberNode(own.get(value.get("own").intValue() - 1) + value.get("plus").longValue())
-        : mapChildren(value, this::withOwnBallots);
+        : mapChildren(value, (key, item) -> withOwnBallots(item));
   }
 
   /** Makes every integer a long, because Jackson's equality tells 3 from 3L and 3.0. */
   static JsonNode widen(JsonNode value) {
     return value.canConvertToExactIntegral() && value.canConvertToLong()
         ? JSON.numberNode(value.longValue())
-        : mapChildren(value, Runner::widen);
+        : mapChildren(value, (key, item) -> widen(item));
   }
 
-  private static JsonNode mapChildren(JsonNode value, UnaryOperator<JsonNode> change) {
+  /** Copies a list or object, and changes each item. The items of a list have no key. */
+  private static JsonNode mapChildren(
+      JsonNode value, BiFunction<String, JsonNode, JsonNode> change) {
     if (value.isArray()) {
       ArrayNode copy = JSON.arrayNode();
-      value.forEach(item -> copy.add(change.apply(item)));
+      value.forEach(item -> copy.add(change.apply("", item)));
       return copy;
     }
     ObjectNode copy = JSON.objectNode();
-    value.fieldNames().forEachRemaining(key -> copy.set(key, change.apply(value.get(key))));
+    value.fieldNames().forEachRemaining(key -> copy.set(key, change.apply(key, value.get(key))));
     return value.isObject() ? copy : value;
   }
 }

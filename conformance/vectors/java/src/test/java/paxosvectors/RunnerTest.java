@@ -63,18 +63,28 @@ class RunnerTest {
   }
 
   @Test
-  void describesTheStepMessageRuleAndSentenceOfEachFailure() throws IOException {
-    VectorFile file = VectorFile.load(FIXTURES.resolve("small.json"));
-    JsonNode prepare = JSON.createObjectNode().put("kind", "prepare").put("ballot", 4);
-    Runner.Summary summary = Runner.run(file, init -> input -> List.of(prepare), Set.of());
-    VectorFile.Group group = file.table().groups().get(0);
-    String line = group.cases().get(0);
-    List<String> expected =
-        List.of(
-            "small/" + group.id() + "/" + line,
-            "  step 1 (" + line.split(" ")[0] + ") sent " + prepare,
-            "  [ballot-owned] " + file.table().rules().get("ballot-owned"));
-    assertEquals(expected, summary.failures.get(0).text().lines().toList());
+  void explainsFailuresAndSkippedCases() throws IOException {
+    VectorFile file = VectorFile.load(FIXTURES.resolve("optional.json"));
+    for (JsonNode run : runsOf("optionalRuns")) {
+      Set<String> abilities = Set.copyOf(texts(run.get("abilities")));
+      assertEquals(texts(run.get("skips")), VectorFile.describeSkips(List.of(file), abilities));
+      if (run.has("report")) {
+        Runner.Starter starter = init -> scriptedNode(run.get("script"), message -> message);
+        String text = Runner.run(file, starter, abilities).failures.get(0).text();
+        assertEquals(texts(run.get("report")), text.lines().toList());
+      }
+    }
+  }
+
+  @Test
+  void refusesMisspelledAbilities() throws IOException {
+    List<VectorFile> files = List.of(VectorFile.load(FIXTURES.resolve("optional.json")));
+    Exception error =
+        assertThrows(
+            IllegalArgumentException.class,
+            () -> VectorFile.describeSkips(files, Set.of("restrat")));
+    assertEquals(
+        "Unknown ability \"restrat\". Use: matched-replies, restart, retry", error.getMessage());
   }
 
   @Test
@@ -93,16 +103,24 @@ class RunnerTest {
 
   private static Stream<DynamicTest> testEveryScript(UnaryOperator<JsonNode> translate)
       throws IOException {
-    JsonNode runs = JSON.readTree(FIXTURES.resolve("expected.json").toFile()).get("runs");
-    assertFalse(runs.isEmpty());
-    return runs.valueStream()
+    return Stream.concat(runsOf("runs").stream(), runsOf("optionalRuns").stream())
         .map(run -> dynamicTest(run.get("name").asText(), () -> assertResult(run, translate)));
+  }
+
+  private static List<JsonNode> runsOf(String field) throws IOException {
+    JsonNode runs = JSON.readTree(FIXTURES.resolve("expected.json").toFile()).get(field);
+    assertFalse(runs.isEmpty());
+    return runs.valueStream().toList();
+  }
+
+  private static List<String> texts(JsonNode list) {
+    return list.valueStream().map(JsonNode::asText).toList();
   }
 
   private static void assertResult(JsonNode run, UnaryOperator<JsonNode> translate)
       throws IOException {
     VectorFile file = VectorFile.load(FIXTURES.resolve(run.get("file").asText()));
-    Set<String> abilities = Set.of(JSON.treeToValue(run.get("abilities"), String[].class));
+    Set<String> abilities = Set.copyOf(texts(run.get("abilities")));
     Runner.Summary summary =
         Runner.run(file, init -> scriptedNode(run.get("script"), translate), abilities);
     ObjectNode actual = JSON.createObjectNode().put("completed", summary.completed);

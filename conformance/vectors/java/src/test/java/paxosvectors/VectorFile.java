@@ -6,12 +6,17 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** The contents of a paxos-vectors file. Only a leader's file has {@code ownBallots}. */
 record VectorFile(Table table, OwnBallots ownBallots) {
-  /** The fields that every file must have. */
+  static final String MATCHED_REPLIES = "matched-replies";
+
+  /** The fields that every file has, after {@code addDefaults}. */
   record Table(
       String id,
       ObjectNode init,
@@ -20,24 +25,39 @@ record VectorFile(Table table, OwnBallots ownBallots) {
       Map<String, Wait> waits,
       List<Group> groups,
       Map<String, String> rules,
+      Map<String, String> abilities,
+      int promiseSlots,
       List<String> ignored,
       Map<String, String> unlisted,
       Map<String, Long> limits) {}
 
-  record Input(ObjectNode input, List<String> facts) {}
+  record Input(String text, ObjectNode input, List<String> facts) {}
 
   record Output(ObjectNode message, List<String> facts, List<Need> needs, List<Ban> notAfter) {}
 
   record Need(String rule, List<List<String>> anyOf) {}
 
-  record Ban(String rule, List<String> names) {}
+  record Ban(String rule, List<String> names, List<List<String>> unless) {}
 
-  record Wait(List<String> until, List<String> retry, int times) {}
+  record Wait(String text, List<String> until, List<String> retry, int times) {}
 
   record Group(
-      String id, String about, List<String> requires, boolean progress, List<String> cases) {}
+      String id,
+      String about,
+      List<String> requires,
+      List<String> unless,
+      boolean progress,
+      List<String> cases) {
+    /** Returns the declared assumptions that rule out the group, or else its missing abilities. */
+    List<String> skipReasons(Set<String> abilities) {
+      List<String> assumptions = unless.stream().filter(abilities::contains).toList();
+      return assumptions.isEmpty()
+          ? requires.stream().filter(name -> !abilities.contains(name)).toList()
+          : assumptions;
+    }
+  }
 
-  record OwnBallots(long multipleOf, int count, String rule) {}
+  record OwnBallots(long multipleOf, int count, String rule, List<String> replyKinds) {}
 
   private static final ObjectMapper JSON =
       new ObjectMapper()
@@ -56,6 +76,7 @@ record VectorFile(Table table, OwnBallots ownBallots) {
       if (json.path("version").doubleValue() != 1) {
         throw new IOException("version " + json.get("version") + "; this runner reads version 1");
       }
+      addDefaults(json);
       OwnBallots own = JSON.treeToValue(json.get("ownBallots"), OwnBallots.class);
       VectorFile file = new VectorFile(JSON.treeToValue(json, Table.class), own);
       file.checkReferences();
@@ -63,6 +84,55 @@ record VectorFile(Table table, OwnBallots ownBallots) {
     } catch (IOException | IllegalArgumentException error) {
       throw new IOException("cannot load " + path + ": " + error.getMessage(), error);
     }
+  }
+
+  /** Adds the optional fields that the file omits. */
+  private static void addDefaults(JsonNode file) {
+    addDefault(file, "abilities", Map.of());
+    addDefault(file, "promiseSlots", 0);
+    addDefault(file.path("ownBallots"), "replyKinds", List.of());
+    file.path("inputs").forEach(input -> addDefault(input, "text", ""));
+    file.path("waits").forEach(wait -> addDefault(wait, "text", ""));
+    file.path("groups").forEach(group -> addDefault(group, "unless", List.of()));
+    for (JsonNode output : file.path("outputs")) {
+      output.path("notAfter").forEach(ban -> addDefault(ban, "unless", List.of()));
+    }
+  }
+
+  private static void addDefault(JsonNode node, String field, Object value) {
+    if (node instanceof ObjectNode object && !object.has(field)) {
+      object.set(field, JSON.valueToTree(value));
+    }
+  }
+
+  /** Returns one line for each reason to skip cases. Refuses a misspelled ability. */
+  static List<String> describeSkips(List<VectorFile> files, Set<String> abilities) {
+    Map<String, String> sentences = new TreeMap<>();
+    Map<String, Integer> counts = new TreeMap<>();
+    if (abilities.contains(MATCHED_REPLIES)) {
+      counts.put(MATCHED_REPLIES, 0);
+    }
+    for (VectorFile file : files) {
+      sentences.putAll(file.table.abilities);
+      for (Group group : file.table.groups) {
+        for (String name : group.skipReasons(abilities)) {
+          counts.merge(name, group.cases.size(), Integer::sum);
+        }
+      }
+    }
+    for (String name : abilities) {
+      if (!sentences.isEmpty() && !sentences.containsKey(name)) {
+        String known = String.join(", ", sentences.keySet());
+        throw new IllegalArgumentException("Unknown ability \"" + name + "\". Use: " + known);
+      }
+    }
+    List<String> lines = new ArrayList<>();
+    for (String name : counts.keySet()) {
+      String label = abilities.contains(name) ? "Assumption" : "Undeclared ability";
+      String line = "%s \"%s\" (%d skipped). ".formatted(label, name, counts.get(name));
+      lines.add((line + sentences.getOrDefault(name, "")).strip());
+    }
+    return lines;
   }
 
   private void checkReferences() {
