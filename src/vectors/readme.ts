@@ -3,7 +3,7 @@
 /** Two apostrophes stand for a backtick, which a template literal would have to escape. */
 export const VECTORS_README = `# Paxos test vectors
 
-These JSON files test a Paxos acceptor, leader (proposer) or learner from its own unit tests.
+These JSON files test a Paxos acceptor, leader (proposer), learner or colocated node from its own unit tests.
 A short *runner* gives each case's inputs to your implementation, and looks up every output in the file's table.
 [vectors.md](vectors.md) specifies the format and the runner, and [schema/vectors.schema.json](schema/vectors.schema.json) defines the syntax.
 
@@ -14,13 +14,15 @@ A short *runner* gives each case's inputs to your implementation, and looks up e
 |---|---|---|
 | ''acceptor.json'' | ''multi-acceptor.json'' | an acceptor |
 | ''leader-N.json'' | ''multi-leader-N.json'' | a leader with N acceptors, for N from 3 to 5 |
+| | ''multi-leader-long.json'' | a leader with three acceptors whose promises report 10 and 100 slots |
+| ''colocated/node-N.json'' | ''colocated/multi-node-N.json'' | a colocated node: a leader that is also one of the N acceptors, and counts its own promise and vote without a message |
 | ''learner-N.json'' | ''multi-learner-N.json'' | a learner with N acceptors |
 
 A pass shows that the implementation violated no safety rule in these cases. It does not prove that the implementation is correct.
 
 ## Reading a case
 
-A case is a list of step names. Runners treat names as opaque; this section helps you read a failure.
+A case is a list of step names. A runner prints the steps of a failure in words, so you need the names only to read a case's id or the files themselves.
 For example, ''A1x P2 X P3'' tells an acceptor to accept "x" in ballot 1, prepares ballot 2, restarts the acceptor, and prepares ballot 3.
 
 | name | input |
@@ -41,7 +43,7 @@ For example, ''A1x P2 X P3'' tells an acceptor to accept "x" in ballot 1, prepar
 | ''?$1'' | wait until the leader has prepared its first ballot. Every name that starts with ''?'' is an entry of ''waits'' |
 | ''?$1x'', ''?$1*'' | wait until the leader has proposed "x", or any value, in ballot ''$1'' |
 
-- A leader picks its own ballots. ''$1'' is the first that it uses, ''$2'' the second, and ''$2-1'' the rival's ballot just below ''$2''.
+- A leader picks its own ballots. ''$1'' is the first that it uses, ''$2'' the second, and ''$2-1'' and ''$2+1'' the rivals' ballots just below and above ''$2''.
 - ''EMPTY'', ''UNICODE'' and ''LONG'' stand for an empty, a non-ASCII and a long value.
 - An output is named by its kind and fields: ''promise(2,1x)'' promises ballot 2 and reports the vote for "x" in ballot 1.
 - A group's id ends with the abilities that it requires, such as ''+restart''.
@@ -53,10 +55,11 @@ For example, ''A1x P2 X P3'' tells an acceptor to accept "x" in ballot 1, prepar
 | file | content |
 |---|---|
 | ''small.json'' | a small vector file for a leader, with invented rules |
+| ''optional.json'' | one for a colocated node, which uses every optional field |
 | ''expected.json'' | scripted implementations, and the results that a runner must report for them |
 | ''invalid/*.json'' | files that a runner must refuse when it loads them; each name states the defect |
 
-''expected.json'' is ''{"runs":[…]}''. Each run has these fields:
+''expected.json'' is ''{"runs":[…],"optionalRuns":[…]}'', for ''small.json'' and ''optional.json''. Each run has these fields:
 
 | field | meaning |
 |---|---|
@@ -64,6 +67,7 @@ For example, ''A1x P2 X P3'' tells an acceptor to accept "x" in ballot 1, prepar
 | ''file'', ''abilities'' | the vector file to replay, and the abilities to declare |
 | ''script'' | a list of {''input'', ''occurrence'', ''outputs''} |
 | ''expected'' | the numbers of ''completed'', ''ended'' and ''skipped'' cases, and the ''failures'' {''id'', ''step'', ''rule''} in file order |
+| ''skips'', ''report'' | only in ''optionalRuns'': the lines that paxcheck's runners print about skipped cases, and in some runs about the first failure. Your wording may differ |
 
 Write an adapter that counts how often the current case has given it each input, including the current time.
 It returns the ''outputs'' of the first script entry that has an equal ''input'' and whose ''occurrence'' is that count or 0. If there is none, it returns an empty list. A restart does not reset the counts.
