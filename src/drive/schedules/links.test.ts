@@ -83,3 +83,13 @@ test.each(
     expect(report.assumptions.join()).toContain(assumptionText);
   },
 );
+
+test('says that caps.matchedReplies does not apply to a cluster', async () => {
+  const nodes = sequenceNumberNodes(undefined, () => false);
+  const { assumptions } = await driveClusterModule(
+    { ...nodes, capabilities: { matchedReplies: true } },
+    'subject',
+    { schedules: 1, runs: 1 },
+  );
+  expect(assumptions.join()).toContain('caps.matchedReplies applies only to --role leader');
+});
