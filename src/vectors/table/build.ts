@@ -226,7 +226,7 @@ export function buildVectorFile(id: string, role: Role, groups: readonly CaseGro
     ignored,
     unlisted,
     rules: {
-      ...sortedRecord([...new Set(ruleIds)].map((rule) => [rule, ruleExplanation(rule, init)])),
+      ...sortedRecord([...new Set(ruleIds)].map((rule) => [rule, ruleExplanation(rule, role)])),
       ...FORMAT_RULES,
     },
     abilities: ABILITY_SENTENCES,

@@ -1,6 +1,6 @@
 /** The sentences that a runner prints to explain a failure or a skipped case. */
 import { ruleNamed } from '../../../model/rules/rules.js';
-import type { Ability, Assumption, JsonObject } from './format.js';
+import type { Ability, Assumption, VectorFile } from './format.js';
 
 /** Every file lists all names, so that a runner can recognize a misspelled one. */
 export const ABILITY_SENTENCES: Readonly<Record<Ability | Assumption, string>> = {
@@ -28,12 +28,18 @@ const COLOCATED_ADVICE =
   'If your leader is also an acceptor and counts its own promise and vote without a message, ' +
   'test it with the files in colocated/ (role "colocated") instead of this file.';
 
+const UNLISTED_ADVICE = 'A message with a missing or extra field also fails with this rule.';
+
 /** A correct colocated node violates these rules in a leader's file. */
 const QUORUM_RULES = ['accept-has-quorum', 'decision-has-quorum'];
 
-export function ruleExplanation(rule: string, init: JsonObject): string {
-  const { sentence } = ruleNamed(rule);
-  return init.role === 'leader' && QUORUM_RULES.includes(rule)
-    ? `${sentence} ${COLOCATED_ADVICE}`
-    : sentence;
-}
+/** Returns the rule's sentence, and the ways in which a correct implementation can violate it. */
+export const ruleExplanation = (
+  rule: string,
+  { init, unlisted }: Pick<VectorFile, 'init' | 'unlisted'>,
+): string =>
+  [
+    ruleNamed(rule).sentence,
+    ...(init.role === 'leader' && QUORUM_RULES.includes(rule) ? [COLOCATED_ADVICE] : []),
+    ...(Object.values(unlisted).includes(rule) ? [UNLISTED_ADVICE] : []),
+  ].join(' ');

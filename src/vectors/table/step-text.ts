@@ -114,14 +114,14 @@ export function inputText(input: JsonObject): string {
   }
 }
 
-/** Describes a wait for any of the messages. */
+/** Describes a wait for any of the messages, which an earlier step may already have caused. */
 export function waitText(awaitedMessages: readonly JsonObject[]): string {
   const [first, ...others] = awaitedMessages as unknown as readonly [Message, ...Message[]];
-  if (others.some(({ kind }) => kind !== first.kind)) return 'wait for an answer';
+  if (others.some(({ kind }) => kind !== first.kind)) return 'wait until it has answered';
   // The awaited ballot has no number yet if the case stops in this step.
-  if (first.kind === 'prepare') return 'wait for the prepare of a new ballot';
-  if (first.kind !== 'accept') return `wait for the ${first.kind} message`;
-  if (others.length === 0) return `wait for a proposal of ${voteText(first)}`;
+  if (first.kind === 'prepare') return 'wait until it has prepared a new ballot';
+  if (first.kind !== 'accept') return `wait until it has sent its ${first.kind} message`;
+  if (others.length === 0) return `wait until it has proposed ${voteText(first)}`;
   const isOneSlot = first.slot !== undefined && others.every(({ slot }) => slot === first.slot);
-  return `wait for a proposal${isOneSlot ? ` in slot ${first.slot}` : ''}`;
+  return `wait until it has proposed a value${isOneSlot ? ` in slot ${first.slot}` : ''}`;
 }
