@@ -1,8 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { loadLeaderFiles } from './testing/leader-files.js';
 import { historyChecker } from './testing/possible-history.js';
+import { loadShipped } from './testing/shipped-files.js';
 
-const FILES = [...loadLeaderFiles('leader'), ...loadLeaderFiles('multi-leader')];
+const FILES = [
+  ...loadLeaderFiles('leader'),
+  ...loadLeaderFiles('multi-leader'),
+  loadShipped('multi-leader-long'),
+];
 
 describe('the leader cases', () => {
   it.each(FILES.map((file) => [file.id, file] as const))(
@@ -10,7 +15,7 @@ describe('the leader cases', () => {
     (_id, file) => {
       const problemOf = historyChecker(file);
       const cases = file.groups.flatMap((group) => group.cases);
-      expect(cases.length).toBeGreaterThan(100);
+      expect(cases.length).toBeGreaterThan(file.id.endsWith('long') ? 10 : 100);
       expect(
         cases.flatMap((line) => (problemOf(line) ? `${line}: ${problemOf(line)}` : [])),
       ).toEqual([]);

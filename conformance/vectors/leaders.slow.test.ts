@@ -2,11 +2,14 @@ import { describe, expect, it } from 'vitest';
 import type { NodeModule } from '../../src/drive/module/module.js';
 import { UNSAFE_LEADER_VARIANTS } from '../subjects/leader-habits.js';
 import { LOG_SUBJECTS } from '../subjects/logs/logs.js';
+import { modelLeader } from '../subjects/model-leader.js';
 import { UNSAFE_STATEFUL_LEADERS } from '../subjects/remembering.js';
 import { ROLE_VARIANTS, detectableMutantIds, mutantLeader } from '../subjects/roles.js';
 import { loadLeaderFiles } from './testing/leader-files.js';
-import { runModule } from './testing/module-adapter.js';
-import type { VectorFile } from './typescript/runner.js';
+import { FRESH_LEADERS } from './testing/fresh-leaders/fresh-leaders.js';
+import { abilitiesOf, runModule, startModule } from './testing/module-adapter.js';
+import type { Adapter, Message, VectorFile } from './typescript/runner.js';
+import { run } from './typescript/runner.js';
 
 type Subject = readonly [id: string, module: () => NodeModule, files: readonly VectorFile[]];
 
@@ -28,6 +31,14 @@ const UNSAFE: Subject[] = [
   ...logLeaders('unsafe'),
 ];
 
+/** The single-decree bugs, which the Multi-Paxos files must find on their own. */
+const LIFTED: Subject[] = [
+  ...UNSAFE.filter(([, , files]) => files === SYNOD_FILES),
+  ...FRESH_LEADERS.filter(({ isWrong, filePrefix }) => isWrong && filePrefix === 'leader').map(
+    ({ name, createModule }) => [name, createModule] as const,
+  ),
+].map(([id, module]) => [id, module, MULTI_FILES]);
+
 const CORRECT: Subject[] = [
   // The vectors have integer ballots, to which an adapter would translate the pairs.
   ...ROLE_VARIANTS.filter(({ role, id }) => role === 'leader' && id !== 'pairs').map(
@@ -39,11 +50,31 @@ const CORRECT: Subject[] = [
 /** These leaders need more than one promise from each member of a majority, which few cases give. */
 const DEMANDING_LEADERS = ['flexible', 'doubting'];
 
+/** Presents a single-decree leader as a Multi-Paxos leader that works only on slot 1. */
+const liftedToFirstSlot =
+  (adapter: Adapter): Adapter =>
+  async (input) => {
+    const { slot = 1, floor, votes, ...message } = (input.message ?? {}) as Message;
+    if (slot !== 1 || floor !== undefined) return [];
+    if (votes !== undefined)
+      message.votes = (votes as Message[]).flatMap(({ slot, ...vote }) => (slot === 1 ? vote : []));
+    const outputs = await adapter({ ...input, message });
+    return outputs.map((output) => (output.kind === 'prepare' ? output : { ...output, slot: 1 }));
+  };
+
 /** Returns the first violated safety rule. It runs the smallest groups first, to save time. */
-async function firstViolation([, module, files]: Subject): Promise<string | undefined> {
+async function firstViolation(
+  [, createModule, files]: Subject,
+  translate = (adapter: Adapter): Adapter => adapter,
+): Promise<string | undefined> {
   for (const file of files)
     for (const group of [...file.groups].sort((a, b) => a.cases.length - b.cases.length)) {
-      const { failures } = await runModule({ ...file, groups: [group] }, module());
+      const module = createModule();
+      const { failures } = await run(
+        { ...file, groups: [group] },
+        async (init) => translate(await startModule(module, init)),
+        abilitiesOf(module, 'leader'),
+      );
       const violation = failures.find(({ rule }) => !['progress', 'message-format'].includes(rule));
       if (violation !== undefined) return violation.rule;
     }
@@ -60,6 +91,15 @@ describe('the leader vectors', () => {
 
   it.each(UNSAFE)('fail the unsafe leader %s', async (...subject) => {
     expect(await firstViolation(subject)).toBeDefined();
+  });
+
+  it.each(LIFTED)('fail the unsafe leader %s in slot 1 of Multi-Paxos', async (...subject) => {
+    expect(await firstViolation(subject, liftedToFirstSlot)).toBeDefined();
+  });
+
+  it('pass a correct single-decree leader in slot 1 of Multi-Paxos', async () => {
+    const subject: Subject = ['reference', () => modelLeader(), MULTI_FILES];
+    expect(await firstViolation(subject, liftedToFirstSlot)).toBeUndefined();
   });
 
   it.each(CORRECT)('pass the correct leader %s', async (id, module, files) => {

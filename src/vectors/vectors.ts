@@ -5,6 +5,7 @@
 import { acceptorGroups } from './cases/acceptor.js';
 import { colocatedGroups } from './cases/colocated.js';
 import { leaderGroups } from './cases/leader.js';
+import { LONG_LOG_SHAPE, longLogGroups } from './cases/leader/long-logs.js';
 import { learnerGroups } from './cases/learner.js';
 import { multiAcceptorGroups } from './cases/multi-acceptor.js';
 import { multiLeaderGroups, MULTI_LEADER_SLOTS } from './cases/multi-leader.js';
@@ -63,6 +64,7 @@ export const VECTOR_FILE_DEFINITIONS: readonly FileDefinition[] = [
       groups: colocatedGroups,
     },
   ]),
+  { id: 'multi-leader-long', shape: LONG_LOG_SHAPE, role: leaderRole, groups: longLogGroups },
 ];
 
 export const VECTOR_FILE_IDS: readonly string[] = VECTOR_FILE_DEFINITIONS.map(({ id }) => id);

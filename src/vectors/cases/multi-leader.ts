@@ -7,22 +7,29 @@ import { groupsFromPlan } from './leader/groups.js';
 export const MULTI_LEADER_SLOTS = 4;
 
 const THREE_ACCEPTORS: Plan = {
-  adoption: { ownBallots: 2, width: 60, rivalSlots: [1, 2, 3], trims: true, cases: 60 },
-  disturbance: { ownBallots: 2, width: 32, rivalSlots: [1, 2], cases: 540 },
+  firstSlotAdoption: { ownBallots: 3, width: 32, rivalSlots: [1], cases: 50 },
+  adoption: { ownBallots: 2, width: 60, rivalSlots: [1, 2, 3], trims: true, cases: 52 },
+  disturbance: { ownBallots: 2, width: 32, rivalSlots: [1, 2], cases: 1080 },
+  termCases: [90, 60, 6],
+  electionNoop: {
+    disturbance: { ownBallots: 2, width: 16, rivalSlots: [1], cases: 160 },
+    termCases: [36, 10],
+  },
   hasExtremes: true,
 };
 
 /** Larger clusters have large tables, and add only the size of a quorum and the order within it. */
-const largerCluster = (adoptionCases: number): Plan => ({
-  adoption: { ownBallots: 1, width: 32, rivalSlots: [1, 2], trims: true, cases: adoptionCases },
+const largerCluster = (firstSlotCases: number, twoSlotCases: number): Plan => ({
+  firstSlotAdoption: { ownBallots: 1, width: 32, rivalSlots: [1], cases: firstSlotCases },
+  adoption: { ownBallots: 1, width: 32, rivalSlots: [1, 2], trims: true, cases: twoSlotCases },
   disturbance: { ownBallots: 1, width: 16, rivalSlots: [], cases: 110 },
   hasExtremes: false,
 });
 
 const PLANS: Readonly<Record<number, Plan>> = {
   3: THREE_ACCEPTORS,
-  4: largerCluster(8),
-  5: largerCluster(16),
+  4: largerCluster(8, 4),
+  5: largerCluster(44, 10),
 };
 
 export const multiLeaderGroups = (shape: ClusterShape): CaseGroup[] =>

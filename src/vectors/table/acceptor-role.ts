@@ -247,7 +247,6 @@ export const acceptorRole = ({ acceptors, slots }: ClusterShape): Role => ({
   },
   limits: {},
   notation,
-  picksBallots: false,
   factsOf,
   conditionsOf: cachedConditions(),
 });

@@ -19,8 +19,6 @@ import { inputText, waitText } from './step-text.js';
 import type { CaseGroup, Input, Step, TestCase, Wait } from './steps.js';
 import { AWKWARD_VALUES, LEADER_COUNT, inputsOf } from './steps.js';
 
-/** A leader may open this many ballots more than the cases refer to, before a case ends early. */
-const SPARE_BALLOTS = 8;
 const FIRST_WIDE_BALLOT = 2 ** 31;
 
 /** Compares by code unit, so that the files do not depend on the locale. */
@@ -77,24 +75,24 @@ class MergedConditions {
 
   toEntry({ notation }: Role): OutputEntry {
     const { output, facts, needs } = this.first;
+    const message = notation.outputJson(output);
+    const mergedNeeds = needs
+      .map(({ rule }, index) => ({ rule, anyOf: minimalSets(this.justifications[index]!) }))
+      .filter(({ anyOf }) => anyOf[0]?.length !== 0);
+    // No runner gets past a requirement that can never hold.
+    const lastIndex = mergedNeeds.findIndex(({ anyOf }) => anyOf.length === 0);
+    if (lastIndex >= 0)
+      return { message, facts: [], needs: mergedNeeds.slice(0, lastIndex + 1), notAfter: [] };
     return {
-      message: notation.outputJson(output),
+      message,
       facts,
-      needs: needs
-        .map(({ rule }, index) => ({ rule, anyOf: minimalSets(this.justifications[index]!) }))
-        .filter(({ anyOf }) => anyOf[0]?.length !== 0),
+      needs: mergedNeeds,
       notAfter: Object.entries(sortedRecord(this.conflictsByRule)).flatMap(([rule, conflicts]) =>
         prohibitionsOf(rule, conflicts),
       ),
     };
   }
 }
-
-/** Returns the highest ballot that the leader under test opens in a case that it completes. */
-const highestAwaitedBallot = (cases: readonly TestCase[]): number =>
-  cases
-    .flatMap((testCase) => testCase.flatMap((step) => (step.kind === 'wait' ? step.until : [])))
-    .reduce((max, output) => (output.kind === 'prepare' ? Math.max(max, output.ballot) : max), 0);
 
 function buildOutputs(
   role: Role,
@@ -183,10 +181,10 @@ function splitGroup({ notation }: Role, group: CaseGroup): GroupEntry[] {
 export function buildVectorFile(id: string, role: Role, groups: readonly CaseGroup[]): VectorFile {
   const { init, limits, ignored, unlisted, notation } = role;
   const cases = groups.flatMap((group) => group.cases);
-  const ownBallots = role.picksBallots
+  const ownBallots = role.ownBallotCount
     ? {
         multipleOf: LEADER_COUNT,
-        count: highestAwaitedBallot(cases) / LEADER_COUNT + SPARE_BALLOTS,
+        count: role.ownBallotCount,
         rule: 'ballot-owned',
         ...(role.replyKinds && { replyKinds: role.replyKinds }),
       }

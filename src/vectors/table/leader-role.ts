@@ -31,8 +31,12 @@ const { mayAccept } = usingKnownValues(
 
 /** The most own ballots that get promises in one case. */
 const MAX_PROMISED_BALLOTS = 4;
-/** The highest `ownBallots.count` of a file, as leaders.slow.test.ts checks. */
-const MAX_OPENED_BALLOTS = 12;
+/**
+ * A leader may open two ballots more than the cases refer to, and each of them enlarges the table.
+ * The cases of clusters with more than three acceptors refer to at most three ballots.
+ */
+const defaultOwnBallots = (acceptors: number): number =>
+  (acceptors > 3 ? 3 : MAX_PROMISED_BALLOTS) + 2;
 
 /** One acceptor's promise, projected onto one slot. */
 interface Report {
@@ -55,7 +59,7 @@ interface SlotEvents {
 const promisedFact = ({ acceptor, ballot, slot }: Report): string =>
   `${acceptorName(acceptor)}:${notation.ballotName(ballot)}${slotSuffix(slot)}`;
 const reportFact = (report: Report): string =>
-  `${promisedFact(report)}=${report.vote ? notation.ballotName(report.vote.ballot) + valueName(report.vote.value) : 'none'}`;
+  `${promisedFact(report)}=${report.vote ? notation.ballotName(report.vote.ballot) + valueName(report.vote.value) : '-'}`;
 export const voteFact = (vote: SlotVote): string => `vote(${notation.voteName(vote)})`;
 const valueFact = (value: string): string => `value(${valueName(value)})`;
 const acceptName = (vote: SlotVote): string => notation.outputName({ kind: 'accept', vote });
@@ -87,12 +91,14 @@ function contextOf(
       })),
   );
   const known = { ...NO_KNOWLEDGE, ...knowledge };
-  return { ...toModelVote(proposal), opened: true, proposed: [], heard, quorums, known };
+  const { ballot, value } = toModelVote(proposal);
+  return { ballot, value, opened: true, proposed: [], heard, quorums, known };
 }
 
 interface Cluster {
   readonly acceptors: number;
   readonly quorums: Quorums;
+  readonly ownBallots: number;
 }
 
 /** Returns each smallest set of reports for the proposal's ballot that the guard takes for a quorum. */
@@ -119,11 +125,12 @@ function adoptionsOf(
   events: SlotEvents,
   cluster: Cluster,
 ): string[][] {
+  const context = contextOf(proposal, quorum, cluster);
   const isAllowedWith = (...proposals: SlotVote[]): boolean =>
-    allows(
-      mayAccept,
-      contextOf(proposal, quorum, cluster, { proposals: proposals.map(toModelVote) }),
-    );
+    allows(mayAccept, {
+      ...context,
+      known: { ...NO_KNOWLEDGE, proposals: proposals.map(toModelVote) },
+    });
   const reportFacts = quorum.map(reportFact);
   if (isAllowedWith()) return [reportFacts];
   return [
@@ -170,10 +177,11 @@ function proposalConditions(
   const validValues = events.values.filter((known) =>
     allows(validity, { value, proposed: [valueIndex(known)] }),
   );
+  const context = contextOf(proposal, [], cluster);
   const conflictingValues = events.values.filter(
     (earlierValue) =>
       !mayAccept['one-value-per-ballot']!.holds({
-        ...contextOf(proposal, [], cluster),
+        ...context,
         proposed: [valueIndex(earlierValue)],
       }),
   );
@@ -206,14 +214,16 @@ function proposalConditions(
   };
 }
 
-/** Lists the proposals of chosen values that a leader may send in ballots without promises. */
-function repeatedChoiceConditions(events: SlotEvents, cluster: Cluster): OutputConditions[] {
+/**
+ * Lists the proposals in ballots without promises, where only a chosen value is legal. The others
+ * are listed too, so that an unlisted proposal is always one with an unknown value.
+ */
+function unpromisedConditions(events: SlotEvents, cluster: Cluster): OutputConditions[] {
   const { slot, ballots, values } = events;
   return values.flatMap((value) => {
     const slotValue = { ...(slot !== undefined && { slot }), value };
     const anyOf = choicesOf({ ...slotValue, ballot: Infinity }, events, cluster);
-    if (anyOf.length === 0) return [];
-    return range(ballots.length + 1, MAX_OPENED_BALLOTS).map((own): OutputConditions => {
+    return range(ballots.length + 1, cluster.ownBallots).map((own): OutputConditions => {
       const vote = { ...slotValue, ballot: own * LEADER_COUNT };
       if (own <= MAX_PROMISED_BALLOTS) return proposalConditions(vote, events, cluster);
       // The other rules hold for any chosen value, and leaving them out halves these entries.
@@ -231,11 +241,12 @@ function slotConditions(events: SlotEvents, cluster: Cluster): OutputConditions[
       proposalConditions({ ...(slot !== undefined && { slot }), ballot, value }, events, cluster),
     ),
   );
-  return [...proposals, ...repeatedChoiceConditions(events, cluster)];
+  return [...proposals, ...unpromisedConditions(events, cluster)];
 }
 
-export function leaderRole({ acceptors, slots: slotCount }: ClusterShape): Role {
-  const cluster = { acceptors, quorums: majorities(acceptors) };
+export function leaderRole(shape: ClusterShape): Role {
+  const { acceptors, slots: slotCount, ownBallots = defaultOwnBallots(acceptors) } = shape;
+  const cluster = { acceptors, quorums: majorities(acceptors), ownBallots };
   const slots: Slot[] = slotCount === undefined ? [undefined] : range(1, slotCount);
   const fillers = slotCount === undefined ? [] : [NOOP];
   // Many cases differ only in the order of their inputs, or in other slots.
@@ -272,7 +283,11 @@ export function leaderRole({ acceptors, slots: slotCount }: ClusterShape): Role 
         conditionsByEvents.set(key, slotConditions(events, cluster));
       return conditionsByEvents.get(key)!;
     });
-    return [...proposals, ...decisionConditions('chosen', notation, knownVotes, cluster.quorums)];
+    // A decision without any proof would violate the same rule if it were unlisted.
+    const decisions = decisionConditions('chosen', notation, knownVotes, cluster.quorums).filter(
+      ({ needs }) => needs.every(({ anyOf }) => anyOf.length > 0),
+    );
+    return [...proposals, ...decisions];
   }
 
   return {
@@ -285,10 +300,10 @@ export function leaderRole({ acceptors, slots: slotCount }: ClusterShape): Role 
       ...(slotCount !== undefined && { noop: NOOP }),
     },
     ignored: [],
-    unlisted: { accept: 'accept-has-quorum', chosen: 'decision-has-quorum' },
+    unlisted: { accept: 'validity', chosen: 'decision-has-quorum' },
     limits: slotCount === undefined ? {} : { slot: slotCount },
     notation,
-    picksBallots: true,
+    ownBallotCount: ownBallots,
     factsOf: (input) => [
       ...reportsOf(input, slots).flatMap((report) => [promisedFact(report), reportFact(report)]),
       ...knownVotesOf(input).flatMap((known) => [

@@ -20,7 +20,6 @@ export function learnerRole({ acceptors, slots }: ClusterShape): Role {
     unlisted: { decided: 'decision-has-quorum' },
     limits: {},
     notation,
-    picksBallots: false,
     factsOf: () => [],
     conditionsOf: (testCase) =>
       decisionConditions('decided', notation, inputsOf(testCase).flatMap(knownVotesOf), quorums),

@@ -8,6 +8,9 @@ const NAME_BY_VALUE = new Map<string, string>(
   Object.entries(AWKWARD_VALUES).map(([name, value]) => [value, name]),
 );
 
+/** A longer report is named by its length and its last slot, which must identify it in a file. */
+const MAX_NAMED_VOTES = 5;
+
 export const valueName = (value: string): string => NAME_BY_VALUE.get(value) ?? value;
 export const acceptorName = (acceptor: number): string => `a${acceptor + 1}`;
 export const slotSuffix = (slot: number | undefined): string =>
@@ -49,7 +52,10 @@ export class Notation {
       case 'install':
         return `${input.kind}${input.upto}`;
       case 'promise': {
-        const details = input.votes.map((vote) => this.voteName(vote));
+        const details =
+          input.votes.length > MAX_NAMED_VOTES
+            ? [`${input.votes.length}votes-upto${input.votes.at(-1)!.slot!}`]
+            : input.votes.map((vote) => this.voteName(vote));
         if (input.floor !== undefined) details.push(`floor${input.floor}`);
         const report = details.length === 0 ? '' : `[${details.join()}]`;
         return `${acceptorName(input.acceptor)}:P${this.ballotName(input.ballot)}${report}`;

@@ -21,8 +21,8 @@ export interface Role extends Pick<
   'init' | 'ignored' | 'unlisted' | 'limits' | 'promiseSlots'
 > {
   readonly notation: Notation;
-  /** Whether the implementation picks its own ballots. */
-  readonly picksBallots: boolean;
+  /** The number of own ballots that the table covers. Absent if the implementation picks none. */
+  readonly ownBallotCount?: number;
   /** The kinds of output that answer a rival, and so open no ballot. */
   readonly replyKinds?: readonly string[];
   /** Returns the names, besides its own, that count as seen once the input has been given. */

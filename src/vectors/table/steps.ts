@@ -100,6 +100,8 @@ export interface ClusterShape {
   readonly acceptors: number;
   /** The highest slot that the file's table covers. Absent for single-decree Paxos. */
   readonly slots?: number;
+  /** Leaders only: the number of own ballots that the table covers, if it is not the default. */
+  readonly ownBallots?: number;
 }
 
 export const RESTART: Input = { kind: 'restart' };

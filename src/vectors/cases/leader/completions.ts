@@ -30,7 +30,7 @@ const phaseOfReply = (step: Step): Phase =>
   step.kind === 'nack' ? step.of : step.kind === 'promise' ? 'prepare' : 'accept';
 
 /** Sorts the acceptors so that those who have been silent longest, above all in `phase`, come first. */
-function freshFirst({ steps }: Run, acceptors: readonly number[], phase: Phase): number[] {
+export function freshFirst({ steps }: Run, acceptors: readonly number[], phase: Phase): number[] {
   const lastReply = (acceptor: number, isRelevant: (step: Step) => boolean): number =>
     steps
       .map((step) => 'acceptor' in step && step.acceptor === acceptor && isRelevant(step))

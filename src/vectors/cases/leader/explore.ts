@@ -92,7 +92,7 @@ export function rivalProposals(cluster: Cluster, slot: Slot, ballot: Ballot): Sl
     .map((value) => slotVote(slot, ballot, value));
 }
 
-function trimsOf(run: Run): Run[] {
+export function trimsOf(run: Run): Run[] {
   const { cluster, ballot } = run;
   const firstOpenSlot = cluster.slots.findIndex((slot) => !cluster.isChosen(slot)) + 1;
   return range(2, firstOpenSlot).flatMap((floor) =>

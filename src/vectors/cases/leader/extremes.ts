@@ -22,8 +22,8 @@ import {
 import type { Sampler } from './sampler.js';
 import { refusal } from './waits.js';
 
-/** Ballots tend to compare wrongly across these limits, as text or as short integers. */
-const BALLOT_LIMITS = [10, 100, 2 ** 8, 2 ** 16];
+/** Ballots tend to compare wrongly across these limits, as text, short integers or floats. */
+const BALLOT_LIMITS = [10, 100, 2 ** 7, 2 ** 8, 2 ** 15, 2 ** 16, 2 ** 24];
 const WIDE_BALLOT_LIMITS = [2 ** 31, 2 ** 32];
 
 /** Returns a gap up to a rival's ballot. One such gap stays below the limit, and two cross it. */

@@ -21,8 +21,15 @@ import {
   slotPairs,
   stateOf,
 } from './features.js';
+import { splitByMatching } from './matching.js';
 import { progressGroups } from './progress.js';
-import { awaitedBallot, mirrored, normalized, withPromisesTwice } from './renamings.js';
+import {
+  awaitedBallot,
+  mirrored,
+  normalized,
+  promiseSharer,
+  withPromisesTwice,
+} from './renamings.js';
 import type { Run } from './run.js';
 import {
   currentProposals,
@@ -36,6 +43,7 @@ import {
   withPromise,
 } from './run.js';
 import { Sampler } from './sampler.js';
+import { termRuns } from './terms.js';
 import { refusal } from './waits.js';
 
 /** The size of one file. The numbers of cases are upper limits. */
@@ -44,6 +52,12 @@ export interface Plan {
   readonly adoption: Bounds & { readonly cases: number };
   /** The exploration whose positions are disturbed. */
   readonly disturbance: Bounds & { readonly cases: number };
+  /** Multi-Paxos only: more `adoption` cases, which use only slot 1 and so can have more ballots. */
+  readonly firstSlotAdoption?: Plan['adoption'];
+  /** Multi-Paxos only: the numbers of cases with two terms, three terms and so on. */
+  readonly termCases?: readonly number[];
+  /** Multi-Paxos only: the cases for leaders that propose a no-op when they are elected. */
+  readonly electionNoop?: Pick<Plan, 'disturbance' | 'termCases'>;
   /** Whether the file tests unusual values, ballots and starts, which do not depend on the cluster's size. */
   readonly hasExtremes: boolean;
 }
@@ -122,6 +136,18 @@ function coverReports(quorums: readonly Run[], limit: number, sampler: Sampler):
   );
 }
 
+function adoptionCasesFrom(
+  start: Run,
+  plan: Plan['adoption'] | undefined,
+  sampler: Sampler,
+): TestCase[] {
+  if (plan === undefined) return [];
+  const quorums = new Explorer(plan, sampler).positions(start).filter(isAtQuorum);
+  return coverReports(quorums, plan.cases, sampler).map((run) =>
+    caseOf(withLastTimeout(withSurplusPromises(run))),
+  );
+}
+
 function withEitherRetry(run: Run): [Run, Retry][] {
   const previousBallot = run.ballot - LEADER_COUNT;
   if (previousBallot === 0) return [[run, 'none']];
@@ -186,15 +212,18 @@ function disturbanceCases(
   const selected = sampler.cover(
     disturbedRuns(positions, sampler),
     limit,
+    (run) => (run.completion === 0 ? `${run.phase} ${run.disturbance}` : []),
+    (run) => (isDirect(run) ? `${run.phase} ${run.kind} ${run.completion}` : []),
+    (run) => (run.completion === 0 ? `${run.state} ${run.disturbance}` : []),
+    (run) => `${run.phase} ${run.kind} ${run.completion}`,
     (run) => (isDirect(run) ? `${run.phase} ${run.disturbance} ${run.completion}` : []),
     (run) => (isDirect(run) ? `${run.phase} ${run.retry} ${run.kind} ${run.completion}` : []),
-    (run) => `${run.phase} ${run.kind} ${run.completion}`,
+    (run) => `${run.phase} ${run.disturbance} ${run.completion}`,
     (run) =>
       isDirect(run) && run.past === 'first'
         ? `${run.state} ${run.disturbance} ${run.completion}`
         : [],
     (run) => (isDirect(run) ? `${run.state} ${run.disturbance} ${run.completion}` : []),
-    (run) => `${run.phase} ${run.disturbance} ${run.completion}`,
     (run) => (isDirect(run) ? `${run.state} ${run.retry} ${run.kind} ${run.completion}` : []),
     (run) => `${run.state} ${run.disturbance} ${run.completion}`,
     (run) => `${run.state} ${run.retry} ${run.disturbance} ${run.completion}`,
@@ -224,25 +253,43 @@ function lateRequestCases(start: Run, sampler: Sampler): TestCase[] {
     .map((run) => caseOf(anotherQuorum(withRequest(run, FIRST_REQUEST))));
 }
 
+function disturbablePositions(start: Run, bounds: Bounds, sampler: Sampler): Run[] {
+  // Thinning favours rich runs, so each number of slots gets its own exploration.
+  const { rivalSlots } = bounds;
+  return range(1, Math.max(1, rivalSlots.length)).flatMap((count) =>
+    new Explorer({ ...bounds, rivalSlots: rivalSlots.slice(0, count) }, sampler).positions(start),
+  );
+}
+
+const termCases = (start: Run, counts: readonly number[] = [], sampler: Sampler): TestCase[] =>
+  counts.flatMap((count, index) => termRuns(start, index + 2, count, sampler).map(caseOf));
+
+/** A no-op moves the requests to other slots, so such a leader ends the other cases that wait for one. */
+function electionNoopCases(
+  usualStart: Run,
+  plan: Plan['electionNoop'],
+  sampler: Sampler,
+): TestCase[] {
+  if (plan === undefined) return [];
+  const start: Run = { ...usualStart, expectsElectionNoop: true };
+  const positions = disturbablePositions(start, plan.disturbance, sampler).filter(
+    (run) => hasQuorum(run) || run.proposals.length > 0,
+  );
+  const casesByKind = disturbanceCases(positions, plan.disturbance.cases, sampler);
+  return [...[...casesByKind.values()].flat(), ...termCases(start, plan.termCases, sampler)];
+}
+
 export function groupsFromPlan(shape: ClusterShape, plan: Plan): CaseGroup[] {
   // Each cluster size gets another seed, so that the files leave out different cases.
   const sampler = new Sampler(shape.acceptors);
   const start = initialRun(shape);
-  const quorums = coverReports(
-    new Explorer(plan.adoption, sampler).positions(start).filter(isAtQuorum),
-    plan.adoption.cases,
-    sampler,
-  );
-  // Thinning favours rich runs, so each number of slots gets its own exploration.
-  const { rivalSlots } = plan.disturbance;
-  const positions = range(1, Math.max(1, rivalSlots.length)).flatMap((count) =>
-    new Explorer(
-      { ...plan.disturbance, rivalSlots: rivalSlots.slice(0, count) },
-      sampler,
-    ).positions(start),
-  );
+  const shared = shape.acceptors === 3 ? promiseSharer() : (testCase: TestCase) => testCase;
+  const adoptionCases = [
+    ...adoptionCasesFrom(initialRun({ ...shape, slots: 1 }), plan.firstSlotAdoption, sampler),
+    ...adoptionCasesFrom(start, plan.adoption, sampler),
+  ].map(shared);
+  const positions = disturbablePositions(start, plan.disturbance, sampler);
   const casesByKind = disturbanceCases(positions, plan.disturbance.cases, sampler);
-  const adoptionCases = quorums.map((run) => caseOf(withLastTimeout(withSurplusPromises(run))));
   const firstBallotCases = adoptionCases.filter((testCase) => !needsRetry(testCase));
   const groups: CaseGroup[] = [
     {
@@ -250,16 +297,30 @@ export function groupsFromPlan(shape: ClusterShape, plan: Plan): CaseGroup[] {
       about: 'Promises report votes of earlier ballots, in any order.',
       cases: adoptionCases,
     },
-    ...[...casesByKind].map(([id, cases]) => ({ id, about: ABOUT_DISTURBANCE[id], cases })),
+    ...[...casesByKind].map(([id, cases]) => ({
+      id,
+      about: ABOUT_DISTURBANCE[id],
+      cases: cases.map(shared),
+    })),
     {
       id: 'promises-twice',
       about: 'Every promise arrives twice.',
-      cases: adoptionCases.slice(0, plan.adoption.cases / 8).map(withPromisesTwice),
+      cases: adoptionCases.slice(0, Math.max(8, plan.adoption.cases / 8)).map(withPromisesTwice),
     },
     {
       id: 'last-acceptors',
       about: 'The acceptors answer in reverse order.',
       cases: firstBallotCases.slice(0, 3).map((testCase) => mirrored(testCase, shape.acceptors)),
+    },
+    {
+      id: 'terms',
+      about: 'The leader is elected several times, after idle terms, decisions and rivals.',
+      cases: termCases(start, plan.termCases, sampler).map(shared),
+    },
+    {
+      id: 'election-noop',
+      about: 'The leader proposes a no-op when it is elected.',
+      cases: electionNoopCases(start, plan.electionNoop, sampler).map(shared),
     },
   ];
   if (plan.hasExtremes)
@@ -268,5 +329,5 @@ export function groupsFromPlan(shape: ClusterShape, plan: Plan): CaseGroup[] {
       about: 'The leader prepares before the first request arrives.',
       cases: lateRequestCases(start, sampler),
     });
-  return [...progressGroups(start), ...groups.flatMap(splitByRetry)];
+  return [...progressGroups(start), ...groups.flatMap(splitByMatching).flatMap(splitByRetry)];
 }

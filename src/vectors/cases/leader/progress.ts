@@ -5,7 +5,7 @@
 import type { CaseGroup, TestCase } from '../../table/steps.js';
 import { NOOP } from '../../table/steps.js';
 import { slotVote } from './cluster.js';
-import { mirrored, withPromisesTwice } from './renamings.js';
+import { mirrored } from './renamings.js';
 import type { Run } from './run.js';
 import {
   FIRST_REQUEST,
@@ -31,12 +31,17 @@ function withAnyProposal(run: Run): Run {
 /** Some leaders drop a request that they cannot serve at once, and expect the client to repeat it. */
 const withOptionalRepeat = (run: Run): Run[] => [run, withRequest(run, FIRST_REQUEST)];
 
-/** Returns the runs in which a majority or all acceptors promise, and the leader then proposes. */
-const proposing = (run: Run): Run[] =>
-  [run.cluster.majority, run.cluster.acceptors.length]
-    .map((count) => run.cluster.acceptors.slice(0, count).reduce(withPromise, run))
+/**
+ * Returns the runs in which a majority or all acceptors promise, and the leader then proposes. A
+ * leader with matched replies also runs these cases, so promises repeat only after all have arrived.
+ */
+function proposing(run: Run): Run[] {
+  const { acceptors, majority } = run.cluster;
+  return [acceptors.slice(0, majority), acceptors, [...acceptors, ...acceptors]]
+    .map((promisers) => promisers.reduce(withPromise, run))
     .flatMap(withOptionalRepeat)
     .map(withAnyProposal);
+}
 
 /** Returns the runs in which the leader opens another ballot, with or without a refusal first. */
 function retrying(run: Run, phase: 'prepare' | 'accept'): Run[] {
@@ -55,8 +60,7 @@ export function progressGroups(start: Run): CaseGroup[] {
   const opened = withNextBallot(start);
   const rivalVote = slotVote(cluster.slots[0], 1, RIVAL_VALUE);
   const contested = { ...opened, cluster: cluster.withVotes(rivalVote, [0]) };
-  const casesOf = (runs: readonly Run[]): TestCase[] =>
-    runs.flatMap(({ steps }) => [steps, withPromisesTwice(steps)]);
+  const casesOf = (runs: readonly Run[]): TestCase[] => runs.map(({ steps }) => steps);
   const firstCases = casesOf(proposing(opened));
   const groups: CaseGroup[] = [
     {

@@ -1,4 +1,6 @@
 /** Rewrites cases in ways that keep them possible: other names, other values, repeats and gaps. */
+import { combinationsOf, range } from '../../../../model/util/lists.js';
+import { RELATIVE_BALLOTS as notation } from '../../table/notation.js';
 import type { SlotVote, Step, TestCase } from '../../table/steps.js';
 import { LEADER_COUNT } from '../../table/steps.js';
 import { proposalWait, refusal } from './waits.js';
@@ -12,6 +14,32 @@ const renameAcceptors = (testCase: TestCase, rename: (acceptor: number) => numbe
 export function normalized(testCase: TestCase): TestCase {
   const order = [...new Set(testCase.flatMap((step) => ('acceptor' in step ? step.acceptor : [])))];
   return renameAcceptors(testCase, (acceptor) => order.indexOf(acceptor));
+}
+
+const ORDERS_OF_THREE = combinationsOf([range(0, 2), range(0, 2), range(0, 2)]).filter(
+  (order) => new Set(order).size === order.length,
+);
+
+/**
+ * Returns a function that renames the three acceptors of a case, so that the case adds the fewest
+ * promises to those of the cases before it. Promises take most of a Multi-Paxos file's size.
+ */
+export function promiseSharer(): (testCase: TestCase) => TestCase {
+  const sendersByPromise = new Map<string, Set<number>>();
+  return (testCase) => {
+    const promises = testCase.flatMap((step) => {
+      if (step.kind !== 'promise') return [];
+      const name = notation.inputName({ ...step, acceptor: 0 });
+      if (!sendersByPromise.has(name)) sendersByPromise.set(name, new Set());
+      return { acceptor: step.acceptor, senders: sendersByPromise.get(name)! };
+    });
+    const costs = ORDERS_OF_THREE.map(
+      (order) => promises.filter(({ acceptor, senders }) => !senders.has(order[acceptor]!)).length,
+    );
+    const order = ORDERS_OF_THREE[costs.indexOf(Math.min(...costs))]!;
+    for (const { acceptor, senders } of promises) senders.add(order[acceptor]!);
+    return renameAcceptors(testCase, (acceptor) => order[acceptor]!);
+  };
 }
 
 export const mirrored = (testCase: TestCase, acceptorCount: number): TestCase =>

@@ -2,7 +2,7 @@
 import type { Ballot } from '../../../../model/types.js';
 import type { ClusterShape, Input, SlotVote, Step } from '../../table/steps.js';
 import { LEADER_COUNT, NOOP, RESTART } from '../../table/steps.js';
-import type { PromiseInput } from './cluster.js';
+import type { PromiseInput, Slot } from './cluster.js';
 import { Cluster, slotVote } from './cluster.js';
 import type { Phase } from './waits.js';
 import { FIRST_BALLOT_WAIT, nextBallotWait, proposalWait } from './waits.js';
@@ -19,6 +19,8 @@ export interface Run {
   readonly promises: readonly PromiseInput[];
   /** The leader's awaited proposals in all ballots. */
   readonly proposals: readonly SlotVote[];
+  /** Whether the run expects a no-op in the first free slot of each ballot. */
+  readonly expectsElectionNoop?: true;
 }
 
 export const FIRST_REQUEST = 'x';
@@ -97,6 +99,16 @@ export const possibleVoters = ({ cluster }: Run, proposal: SlotVote): number[] =
       (proposal.slot ?? 1) >= cluster.floorOf(acceptor, proposal.ballot),
   );
 
+/** Returns the highest slot that the current promises report or have trimmed, or 0. */
+export const lastReportedSlot = ({ promises }: Run): number =>
+  Math.max(
+    0,
+    ...promises.flatMap(({ floor = 1, votes }) => [
+      floor - 1,
+      ...votes.map(({ slot = 0 }) => slot),
+    ]),
+  );
+
 /**
  * Returns the next proposals that the model's guard allows. The table accepts any slot, but a case
  * can wait for only one: a reported slot, a gap, or the next free slot for a request.
@@ -106,22 +118,21 @@ export function possibleProposals(run: Run): SlotVote[] {
   const { cluster, ballot, promises } = run;
   const reports = promises.flatMap(({ votes }) => votes);
   const proposals = currentProposals(run);
-  const lastUsedSlot = Math.max(
-    ...promises.map(({ floor = 1 }) => floor - 1),
-    ...[...reports, ...proposals].map(({ slot = 0 }) => slot),
-  );
+  const firstFreeSlot = lastReportedSlot(run) + 1;
+  const lastUsedSlot = Math.max(firstFreeSlot - 1, ...proposals.map(({ slot = 0 }) => slot));
+  const isUnused = (request: string): boolean =>
+    [...reports, ...proposals].every(({ value }) => value !== request);
+  const freeValuesIn = (slot: Slot): readonly string[] => {
+    if (slot === undefined) return run.requests;
+    if (run.expectsElectionNoop && slot <= firstFreeSlot) return [NOOP];
+    return [...run.requests.filter(isUnused).slice(0, 1), ...(slot < lastUsedSlot ? [NOOP] : [])];
+  };
   return cluster.slots.flatMap((slot) => {
     if (proposals.some((proposal) => proposal.slot === slot) || (slot ?? 0) > lastUsedSlot + 1)
       return [];
     const reportedValues = reports.filter((vote) => vote.slot === slot).map(({ value }) => value);
-    const isUnused = (request: string): boolean =>
-      [...reports, ...proposals].every(({ value }) => value !== request);
-    const freeValues =
-      slot === undefined
-        ? run.requests
-        : [...run.requests.filter(isUnused).slice(0, 1), ...(slot < lastUsedSlot ? [NOOP] : [])];
     return cluster
-      .proposable(slot, ballot, promisersOf(run), [...reportedValues, ...freeValues])
+      .proposable(slot, ballot, promisersOf(run), [...reportedValues, ...freeValuesIn(slot)])
       .map((value) => slotVote(slot, ballot, value));
   });
 }

@@ -55,10 +55,14 @@ export const proposalWait = (vote: SlotVote): Wait => ({
   times: PROPOSAL_TIMEOUTS,
 });
 
-/** Waits for any of the proposals, which must be all that the leader can make in the ballot. */
-export const anyProposalWait = (ballot: Ballot, proposals: readonly SlotVote[]): Wait => ({
+/** Waits for any of the proposals. Without `suffix`, they must be all that the ballot can have. */
+export const anyProposalWait = (
+  ballot: Ballot,
+  proposals: readonly SlotVote[],
+  suffix = '',
+): Wait => ({
   kind: 'wait',
-  label: `${notation.ballotName(ballot)}*`,
+  label: `${notation.ballotName(ballot)}*${suffix}`,
   until: proposals.map((vote) => ({ kind: 'accept', vote })),
   retry: [TIMEOUT],
   times: PATIENCE_TIMEOUTS,

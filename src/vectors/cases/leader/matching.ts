@@ -1,0 +1,39 @@
+/** Separates the cases that cannot occur if blocking RPC matches each reply to its call. */
+import type { AcceptorReply, CaseGroup, TestCase } from '../../table/steps.js';
+import { awaitedBallot } from './renamings.js';
+
+const ballotOf = (reply: AcceptorReply): number =>
+  reply.kind === 'accepted' ? reply.vote.ballot : reply.ballot;
+
+/** Names the call that the reply answers. A nack has no slot, so it refers to the first. */
+function callOf(reply: AcceptorReply): string {
+  const isOfPrepare = reply.kind === 'promise' || (reply.kind === 'nack' && reply.of === 'prepare');
+  const slot = (reply.kind === 'accepted' ? reply.vote.slot : undefined) ?? 1;
+  return `${reply.acceptor} ${ballotOf(reply)} ${isOfPrepare ? 'prepare' : slot}`;
+}
+
+/**
+ * Returns whether a call is answered twice, or after a restart or the next ballot's prepare. Only
+ * a runner can know whether a leader has opened a ballot that the case does not wait for.
+ */
+function hasUnmatchedReply(testCase: TestCase): boolean {
+  const answeredCalls = new Set<string>();
+  let openBallot = 0;
+  for (const step of testCase) {
+    openBallot = step.kind === 'restart' ? 0 : awaitedBallot(step) || openBallot;
+    if (!('acceptor' in step)) continue;
+    if (ballotOf(step) !== openBallot || answeredCalls.has(callOf(step))) return true;
+    answeredCalls.add(callOf(step));
+  }
+  return false;
+}
+
+export const splitByMatching = (group: CaseGroup): CaseGroup[] => [
+  { ...group, cases: group.cases.filter((testCase) => !hasUnmatchedReply(testCase)) },
+  {
+    ...group,
+    id: `${group.id}-unmatched`,
+    unless: ['matched-replies'],
+    cases: group.cases.filter(hasUnmatchedReply),
+  },
+];
