@@ -1,6 +1,7 @@
 // Runs `paxcheck init --vectors` and the commands that it prints in a new project for each language.
 // Then adds the runner's fixture test, and runs the language's static checks in the same project, so
-// that nothing is compiled twice. Usage: node .ci/vectors.mjs PAXCHECK [LANGUAGE...]
+// that nothing is compiled twice. Finally plants a bug in the example, which the test must report.
+// Usage: node .ci/vectors.mjs PAXCHECK [LANGUAGE...]
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
@@ -10,8 +11,8 @@ import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mj
 const [paxcheck, ...requestedLanguages] = process.argv.slice(2);
 assert(paxcheck !== undefined, 'Usage: node .ci/vectors.mjs PAXCHECK [LANGUAGE...]');
 const root = fileURLToPath(new URL('..', import.meta.url));
-const vectorIds = readdirSync(`${root}traces/vectors`)
-  .filter((name) => name.endsWith('.json'))
+const vectorIds = readdirSync(`${root}traces/vectors`, { recursive: true })
+  .filter((name) => name.endsWith('.json') && !/^(fixtures|schema)\//.test(name))
   .map((name) => name.replace(/\.json$/, ''));
 
 const NODE_PROGRAMS = ['node', 'nodejs', 'npm', 'npx'];
@@ -36,6 +37,30 @@ function checkGuide(shell, testCommand) {
   assert(output.includes(failure), `docs/guides/test-vectors.md is outdated:\n${output}`);
 }
 
+const PLANTED_BUG_FILE = 'paxos-vectors/colocated/node-3.json';
+
+/**
+ * Plants the bug and removes the ability `retry`. The test must fail, and must name the failing
+ * case, its steps in words, the violated rule and the undeclared ability.
+ */
+function checkFailureReport(shell, testCommand, { adapter, example, plantedBug }) {
+  const read = (file) => readFileSync(join(shell.folder, file), 'utf8');
+  applyDiff(join(shell.folder, example), plantedBug);
+  writeFileSync(join(shell.folder, adapter), read(adapter).replace(/["']retry["'],/, ''));
+  // The other files would only cost time.
+  shell.run(`find paxos-vectors -name '*.json' ! -path ${PLANTED_BUG_FILE} -delete`);
+  const output = shell.run(`${testCommand} || echo 'The test failed.'`);
+
+  const { id, rules, abilities } = JSON.parse(read(PLANTED_BUG_FILE));
+  for (const expected of ['The test failed.', `${id}/`, 'crash and restart', abilities.retry])
+    assert(output.includes(expected), `The output lacks "${expected}":\n${output}`);
+  const ruleLines = Object.entries(rules).map(([rule, sentence]) => `[${rule}] ${sentence}`);
+  assert(
+    ruleLines.some((line) => output.includes(line)),
+    `The output names no rule:\n${output}`,
+  );
+}
+
 const pythonTools = newFolder();
 const TSC_OPTIONS =
   '--noEmit --strict --erasableSyntaxOnly --skipLibCheck --module nodenext --types node';
@@ -43,6 +68,8 @@ const TSC_OPTIONS =
 /**
  * For each language: a `probe` that fails if a tool is unavailable, the project's `files`, and shell
  * scripts that run before `init` and after its test. $SOURCE is the runner's folder in the checkout.
+ * `plantedBug` is a diff for the `example`, after which the colocated node loses its own promise
+ * and votes in a restart.
  */
 const PROJECTS = {
   typescript: {
@@ -50,24 +77,30 @@ const PROJECTS = {
     needsNode: true,
     files: { 'package.json': '{"type":"module","devDependencies":{"vitest":"*"}}' },
     prepare: 'ln -s "$ROOT/node_modules" node_modules',
-    // `npm run lint` covers this folder.
+    // `npm run lint` and `npm run format:check` cover this folder.
     checks: `cp "$SOURCE/fixtures.test.ts" vector-tests
       npx vitest run fixtures
-      npx prettier --check "$SOURCE"
       npx tsc ${TSC_OPTIONS} vector-tests/*.ts`,
     finalCheck: checkGuide,
+    adapter: 'vector-tests/adapter.ts',
+    example: 'vector-tests/example.ts',
+    plantedBug: `-    this.acceptor = new Acceptor(disk);
++    this.acceptor = new Acceptor(new Disk());
+`,
   },
   python: {
     // The versions are pinned, because new releases format and lint differently.
-    probe: `python3 -m venv "${pythonTools}" && "${pythonTools}/bin/pip" install --no-compile pytest ruff~=0.17.8 mypy~=2.5.0`,
+    probe: `python3 -m venv --without-pip "${pythonTools}" && python3 -m pip --python "${pythonTools}" install --no-compile pytest ruff~=0.17.8 mypy~=2.5.0`,
     files: { 'pytest.ini': '[pytest]\n' },
-    prepare: `. "${pythonTools}/bin/activate"`,
+    prepare: `. "${pythonTools}/bin/activate"
+      export MYPY_CACHE_DIR="$PWD/.mypy_cache"`,
     checks: `cd tests/paxos_vectors
       cp "$SOURCE/check_runner.py" "$SOURCE/pyproject.toml" .
       python3 -m pytest check_runner.py
       ruff format --check .
       ruff check .
       mypy --strict .
+      rm check_runner.py pyproject.toml # They would replace the project's own test.
 
       mkdir ../../tutorial
       cd ../../tutorial
@@ -78,6 +111,11 @@ const PROJECTS = {
       ruff format --check $files
       ruff check $files
       mypy --strict --follow-imports=silent --untyped-calls-exclude=paxos_trace $files`,
+    adapter: 'tests/paxos_vectors/paxos_adapter.py',
+    example: 'tests/paxos_vectors/paxos_example.py',
+    plantedBug: `-        self.acceptor = Acceptor(leader.disk)
++        self.acceptor = Acceptor(Disk())
+`,
   },
   go: {
     probe: 'go version',
@@ -86,32 +124,60 @@ const PROJECTS = {
       go test -skip '^TestVectors$' ./...
       go vet ./...
       test -z "$(gofmt -l . | tee /dev/stderr)"`,
+    adapter: 'paxosvectors/adapter.go',
+    example: 'paxosvectors/example.go',
+    plantedBug: `-\treturn &colocatedNode{name, &l, newAcceptor(l.disk), newLearner(l.quorum)}
++\treturn &colocatedNode{name, &l, newAcceptor(&disk{}), newLearner(l.quorum)}
+`,
   },
   rust: {
     probe: 'cargo --version && cargo fmt --version && cargo clippy --version',
-    prepare: 'cargo init --lib --name mine --edition 2021 --vcs none',
+    // As the compiler's wrapper, Clippy needs no second pass over the dependencies.
+    prepare: `export RUSTC_WORKSPACE_WRAPPER=clippy-driver RUSTFLAGS='-D warnings'
+      export CARGO_PROFILE_DEV_DEBUG=false CARGO_INCREMENTAL=0
+      cargo init --lib --name mine --edition 2018 --vcs none`,
     checks: `cp "$SOURCE/tests/fixtures.rs" tests
       cargo test --test fixtures
       cargo fmt --check
-      cargo clippy --all-targets -- -D warnings`,
+      for edition in 2021 2024; do
+        CARGO_MANIFEST_DIR=. clippy-driver --edition $edition -D warnings --test --emit metadata \\
+          -L target/debug/deps --extern serde_json tests/paxos_vectors/main.rs
+      done`,
+    adapter: 'tests/paxos_vectors/adapter.rs',
+    example: 'tests/paxos_vectors/example.rs',
+    plantedBug: `-        self.acceptor.restart();
++        self.acceptor = Acceptor::default();
+`,
   },
   java: {
     probe: 'mvn --version && javac -version',
     // This pom.xml has the dependencies that `init` names. The fixture test is copied early, so that
     // the first test command compiles it too.
-    prepare: `export MAVEN_OPTS="$MAVEN_OPTS -XX:TieredStopAtLevel=1" # Short runs need no optimizing JIT.
+    prepare: `# Short runs need no optimizing JIT and no concurrent garbage collector.
+      export JAVA_TOOL_OPTIONS="$JAVA_TOOL_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
       cp "$SOURCE/pom.xml" .
+      mkdir .mvn
+      echo -DforkCount=0 > .mvn/maven.config # The tests run in Maven's own JVM.
       mkdir -p src/test/java/paxosvectors
       cp "$SOURCE/src/test/java/paxosvectors/RunnerTest.java" src/test/java/paxosvectors`,
     checks: 'mvn --batch-mode spotless:check checkstyle:check surefire:test -Dtest=RunnerTest',
+    // No bug is planted, because a third Maven run would take longer than all of Go's checks.
   },
 };
 
 function testProject(language) {
-  const { needsNode, files = {}, prepare = '', checks, finalCheck } = PROJECTS[language];
-  const shell = new UserShell(newFolder());
+  const {
+    needsNode,
+    files = {},
+    prepare = '',
+    checks,
+    finalCheck,
+    plantedBug,
+  } = PROJECTS[language];
+  const folder = newFolder();
+  const shell = new UserShell(folder);
   shell.env = { ...shell.env, ROOT: root, SOURCE: `${root}conformance/vectors/${language}` };
-  for (const [file, text] of Object.entries(files)) writeFileSync(join(shell.folder, file), text);
+  for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
   const pathWithNode = shell.env.PATH;
   if (!needsNode) shell.env.PATH = pathWithoutNode;
   shell.run(prepare);
@@ -123,10 +189,13 @@ function testProject(language) {
   if (!needsNode) shell.run('command -v node', 1);
   const output = shell.run(result.next.join('\n'));
   for (const id of vectorIds)
-    assert.match(output, new RegExp(`(?<!-)\\b${id}: [1-9]\\d* completed, .* 0 failed`));
+    assert.match(output, new RegExp(`(?<![-/])\\b${id}: [1-9]\\d* completed, .* 0 failed`));
 
   shell.run(`export PAXOS_VECTOR_FIXTURES="$ROOT/traces/vectors/fixtures"\n${checks}`);
-  finalCheck?.(shell, result.next.at(-1));
+  shell.folder = folder;
+  const testCommand = result.next.at(-1);
+  finalCheck?.(shell, testCommand);
+  if (plantedBug) checkFailureReport(shell, testCommand, PROJECTS[language]);
 }
 
 for (const language of requestedLanguages.length > 0 ? requestedLanguages : Object.keys(PROJECTS))
