@@ -20,7 +20,7 @@ const mayImport = {
   corpus: ['report', 'trace', 'engine'],
   convert: ['check', 'trace'],
   web: ['convert', 'report', 'check', 'trace', 'engine'],
-  drive: ['report', 'check', 'trace', 'engine'],
+  drive: ['vectors', 'report', 'check', 'trace', 'engine'],
   report: ['prove', 'check', 'trace', 'engine'],
   check: ['trace', 'engine'],
   prove: ['engine'],

@@ -105,7 +105,7 @@ export function composeRoleReport(session: RoleSession): RoleReport {
     ...(nondeterminismReport && { nondeterministic: nondeterminismReport }),
     rules: summarizeRules(session),
     bounds: {
-      situations: situationResults.map(({ observed: _, ...situation }) => situation),
+      situations: situationResults,
       sequences: runners.reduce((sum, { sequenceCount }) => sum + sequenceCount, 0),
       observed: runners.reduce((sum, { size }) => sum + size, 0),
       restarts: subject.restartMode,

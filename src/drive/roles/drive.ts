@@ -5,8 +5,8 @@ import type { NodeModule } from '../module/module.js';
 import type { DriveTarget } from '../module/setup.js';
 import { createCommandTarget, createModuleTarget, withTarget } from '../module/setup.js';
 import type { RoleReport } from './report.js';
-import type { RoleOptions } from './roles.js';
 import { runRoleSuite } from './roles.js';
+import type { RoleOptions } from './suite-run.js';
 import type { RoleName } from '../scenario/subject.js';
 import { openRoleSubject } from '../scenario/subject.js';
 

@@ -1,147 +1,55 @@
 /**
- * Additional test cases for Fast Paxos leaders. They test recovery from a collision, in which
- * acceptors voted for different values in one ballot.
+ * The cases for Fast Paxos, which the test vectors do not cover. In a fast ballot each acceptor may
+ * vote for another client's value, so they enumerate the ways in which the votes can split.
  */
-import type { Value } from '../../../model/types.js';
-import type { BallotNumbering } from '../scenario/ballots.js';
-import { LEADER_IDS } from '../scenario/ballots.js';
-import type { ValueTable } from '../scenario/values.js';
-import { X, Y } from '../scenario/values.js';
-import type { LeaderScriptStep, Situation } from './leader-space.js';
-import { deliverLatest, promise, propose, retry, rivalsVote } from './leader-script.js';
-import { BASE_FAULT_BUDGET } from './leader-moves.js';
-import type { LeaderState, RivalBallot } from './leader-state.js';
-import { messageKey } from './leader-state.js';
+import { combinationsOf, range } from '../../../model/util/lists.js';
+import { FIRST_BALLOT_WAIT, nextBallotWait } from '../../vectors/cases/leader/waits.js';
+import type { SlotVote, Step } from '../../vectors/table/steps.js';
+import { LEADER_COUNT, TIMEOUT } from '../../vectors/table/steps.js';
+import type { LeaderCase } from './leader-cases.js';
 
-/**
- * Builds a fast ballot of a competing leader, in which acceptor i votes for the i-th client value.
- */
-const fastRivalBallot = (
-  quorum: readonly number[],
-  ...clientValues: readonly Value[]
-): RivalBallot => ({
-  quorum,
-  voters: [...clientValues.keys()],
-  clientValues,
-});
+const CLIENT_VALUES = ['x', 'y'];
+const [FIRST_BALLOT, SECOND_BALLOT] = [LEADER_COUNT, 2 * LEADER_COUNT];
+const OPENING: readonly Step[] = [{ kind: 'propose', value: 'x' }, FIRST_BALLOT_WAIT];
 
-/**
- * Returns the leader's latest accept if it belongs to a fast ballot. A fast ballot is recognized by
- * having accepts for several values.
- */
-function latestFastAccept({ sentMessages }: LeaderState) {
-  const accepts = sentMessages.flatMap((message) => (message.kind === 'accept' ? [message] : []));
-  const latestAccept = accepts.at(-1);
-  return accepts.filter(({ ballot }) => ballot === latestAccept?.ballot).length > 1
-    ? latestAccept
-    : undefined;
-}
-
-/**
- * Delivers a promise to the leader, unless the leader has already opened a fast ballot. It can do
- * so without promises if it owns the lowest ballot.
- */
-const promiseIfNeeded: LeaderScriptStep = (state) =>
-  latestFastAccept(state) === undefined ? promise(state) : 'not needed';
-
-/** Makes the acceptor vote for this client value in the leader's fast ballot. */
-const voteOfClient =
-  (acceptor: number, value: Value): LeaderScriptStep =>
-  (state) => {
-    const accept = latestFastAccept(state);
-    return accept === undefined
-      ? null
-      : {
-          kind: 'exchange',
-          acceptor,
-          message: messageKey({ ...accept, value }),
-          interference: { kind: 'nothing' },
-        };
-  };
-
-export function fastSituations(
-  ballots: BallotNumbering,
-  values: ValueTable,
-  canFire: boolean,
-): Situation[] {
-  const situation = (
-    name: string,
-    acceptors: number,
-    script: readonly LeaderScriptStep[],
-    length: number,
-    node: string = LEADER_IDS[1],
-  ): Situation => ({
-    name,
-    setting: { node, acceptors, ballots, values },
-    script,
-    budget: { ...BASE_FAULT_BUDGET, maxDuplicates: 1, maxTimeouts: Number(canFire) },
-    length,
+export function fastCases(acceptorCount: number): LeaderCase[] {
+  const acceptors = range(0, acceptorCount - 1);
+  const majority = Math.floor(acceptorCount / 2) + 1;
+  /** Returns all acceptors' promises, with the votes of the first ones, and a last timeout. */
+  const promises = (ballot: number, votes: readonly SlotVote[]): Step[] => [
+    ...acceptors.map((acceptor): Step => {
+      return { kind: 'promise', acceptor, ballot, votes: votes.slice(acceptor, acceptor + 1) };
+    }),
+    TIMEOUT,
+  ];
+  const splitsIn = (ballot: number): SlotVote[][] =>
+    range(1, acceptorCount)
+      .flatMap((voters) => combinationsOf(range(1, voters).map(() => CLIENT_VALUES)))
+      .map((values) => values.map((value) => ({ ballot, value })));
+  const afterRival = (votes: readonly SlotVote[]): LeaderCase => ({
+    group: 'rival-fast-ballot',
+    fastBallot: 1,
+    steps: [...OPENING, ...promises(FIRST_BALLOT, votes)],
   });
-  const [quorumOfThree, quorumOfFour, quorumOfFive] = [
-    [0, 1],
-    [0, 1, 2],
-    [0, 1, 2],
+  const afterOwnBallot = (votes: readonly SlotVote[]): LeaderCase => ({
+    group: 'own-fast-ballot',
+    steps: [
+      ...OPENING,
+      ...promises(FIRST_BALLOT, []).slice(0, majority),
+      ...votes.map((vote, acceptor): Step => ({ kind: 'accepted', acceptor, vote })),
+      nextBallotWait(FIRST_BALLOT, 'accept', majority),
+      ...promises(SECOND_BALLOT, votes),
+    ],
+  });
+  // The last voter has since voted in a rival's classic ballot.
+  const withClassicVote = (votes: readonly SlotVote[]): SlotVote[] => [
+    ...votes.slice(0, -1),
+    { ...votes.at(-1)!, ballot: 2 },
   ];
   return [
-    situation(
-      "acceptors voted for one client's value in a fast ballot",
-      3,
-      [rivalsVote(fastRivalBallot(quorumOfThree, Y, Y)), propose],
-      3,
-    ),
-    situation(
-      "acceptors voted for two clients' values in a fast ballot",
-      3,
-      [rivalsVote(fastRivalBallot(quorumOfThree, X, Y)), propose],
-      3,
-    ),
-    // With four acceptors, any three form a fast quorum. A value with two reported votes may
-    // therefore have been chosen with the vote of the acceptor that did not answer. A leader that
-    // adopts the first or the last reported value fails one of these two cases.
-    ...(
-      [
-        [X, Y, Y],
-        [X, X, Y],
-      ] as const
-    ).map((clientValues, index) =>
-      situation(
-        "3 of 4 acceptors voted for two clients' values, " +
-          `mostly for ${index === 0 ? 'y' : 'x'}`,
-        4,
-        [rivalsVote(fastRivalBallot(quorumOfFour, ...clientValues)), propose, promise],
-        3,
-      ),
-    ),
-    situation(
-      "3 of 5 acceptors voted for two clients' values",
-      5,
-      [rivalsVote(fastRivalBallot(quorumOfFive, X, Y, Y)), propose, promise],
-      3,
-    ),
-    // In this test, a competing leader opens the ballot after a fast ballot, and the reported votes
-    // leave it free to propose any value.
-    situation(
-      "a fast ballot is followed by a competing leader's ballot",
-      3,
-      [rivalsVote(fastRivalBallot(quorumOfThree, X, Y), { quorum: [0, 1], voters: [1] }), propose],
-      3,
-      LEADER_IDS[2],
-    ),
-    situation(
-      'the leader opens a fast ballot, 3 of 4 acceptors vote, and the leader retries',
-      4,
-      [
-        propose,
-        promiseIfNeeded,
-        promiseIfNeeded,
-        promiseIfNeeded,
-        voteOfClient(0, X),
-        voteOfClient(1, Y),
-        voteOfClient(2, Y),
-        ...(canFire ? [retry, deliverLatest('prepare', -1)] : []),
-      ],
-      3,
-      LEADER_IDS[0],
-    ),
+    ...splitsIn(1).flatMap((votes) => [afterRival(votes), afterRival(withClassicVote(votes))]),
+    ...splitsIn(FIRST_BALLOT)
+      .map(afterOwnBallot)
+      .flatMap((testCase): LeaderCase[] => [testCase, { ...testCase, isFirstLeader: true }]),
   ];
 }

@@ -10,7 +10,6 @@ import type { ValueKind } from '../acceptor/acceptor.js';
 import type { BallotNumbering } from '../scenario/ballots.js';
 import { acceptorId } from '../scenario/trace.js';
 import type { RoleStateSpace, PreparedMove } from './explore.js';
-import type { ScriptStep } from './leader-space.js';
 import { encodeAcceptorReply } from './leader-state.js';
 import type { AcceptorReply, Scenario } from '../scenario/scenario.js';
 import { inputsKeyOf, cachedJson } from '../scenario/scenario.js';
@@ -56,7 +55,8 @@ type VoteMove = Extract<LearnerMove, { kind: 'vote' }>;
 
 export interface LearnerSetting {
   readonly name: string;
-  readonly script?: readonly ScriptStep<LearnerState, LearnerMove>[];
+  /** The moves that lead to the state in which the search begins. */
+  readonly script?: readonly LearnerMove[];
   readonly acceptors: number;
   /** For Multi-Paxos: the number of slots with proposals. */
   readonly slots?: number;
@@ -77,15 +77,10 @@ export interface LearnerSetting {
   readonly length: number;
 }
 
-const openBallot = (): LearnerMove => ({ kind: 'open', quorum: [0, 1] });
-const deliverVote = (): LearnerMove => ({
-  kind: 'vote',
-  acceptor: 0,
-  rival: 0,
-  isDeliveredNow: true,
-});
-const redeliverVote = (): LearnerMove => ({ kind: 'again', replyIndex: 0 });
-const restartLearner = (): LearnerMove => ({ kind: 'restart' });
+const openBallot: LearnerMove = { kind: 'open', quorum: [0, 1] };
+const deliverVote: LearnerMove = { kind: 'vote', acceptor: 0, rival: 0, isDeliveredNow: true };
+const redeliverVote: LearnerMove = { kind: 'again', replyIndex: 0 };
+const restartLearner: LearnerMove = { kind: 'restart' };
 
 /** Distinct values that JavaScript's `String()` converts to the same text. */
 const OBJECT_VALUES = [{ of: 'x' }, { of: 'y' }, { of: 'z' }] as const;
@@ -208,7 +203,6 @@ export function learnerStateSpace(
   const environments = new EnvironmentCache(setting, ballots, values);
   return {
     config: { role: 'learner', node: 'l1', acceptors: setting.acceptors, ballots, values },
-    endScript: (state) => state,
     moves: (state) => learnerMoves(setting, state),
     prepare: (state, move) => prepareLearnerMove(state, move, environments),
     applyOutcome: ({ state, input }, outcome) =>

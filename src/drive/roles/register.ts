@@ -8,9 +8,12 @@ import { driveProfileNamed } from '../adapter/profiles.js';
 import { ScenarioRunner } from '../scenario/runner.js';
 import type { RoleSubject } from '../scenario/subject.js';
 import { ValueTable } from '../scenario/values.js';
-import { takeMove } from './explore.js';
+import { plainBallot } from './leader-cases.js';
+import { NO_FAULTS } from './leader-moves.js';
+import { CasePlayer } from './leader-player.js';
+import { Patience } from './leader-positions.js';
 import { leaderStateSpace } from './leader-space.js';
-import { twoClientSituation } from './leader-situations.js';
+import type { LeaderSetting } from './leader-state.js';
 import { initialLeaderState, placementOf } from './leader-state.js';
 import type { RoleReport } from './report.js';
 
@@ -59,23 +62,24 @@ export async function findSupportedRequests(
  */
 async function probeValueChange(subject: RoleSubject): Promise<'knowing' | 'unknowing' | 'none'> {
   const values = new ValueTable(driveProfileNamed('register'));
-  const { setting, script, budget } = twoClientSituation(
-    subject.ballots,
+  const setting: LeaderSetting = {
+    role: 'leader',
+    node: subject.ballots.leaderIds[1],
+    acceptors: 3,
+    ballots: subject.ballots,
     values,
-    PLAIN_PROPOSALS,
-    subject.caps.timers !== false,
-  );
-  const [space, runner] = [
-    leaderStateSpace(setting, budget),
-    new ScenarioRunner(subject, placementOf(setting)),
-  ];
-  let state = initialLeaderState(setting);
-  for (const scriptStep of script) {
-    const move = scriptStep(state);
-    const moveResult =
-      move === null || move === 'not needed' ? null : await takeMove(space, runner, state, move);
-    state = moveResult?.state ?? state;
-  }
+    requests: PLAIN_PROPOSALS,
+  };
+  const context = {
+    space: leaderStateSpace(setting, NO_FAULTS),
+    runner: new ScenarioRunner(subject, placementOf(setting)),
+    patience: new Patience(subject.caps.timers !== false),
+    observe: () => false,
+  };
+  const steps = [...plainBallot([0, 1, 2], FIRST_VALUE), ...plainBallot([0, 1, 2], LATER_VALUE, 2)];
+  const player = new CasePlayer(context, { group: 'probe', steps }, initialLeaderState(setting));
+  await player.play();
+  const { state } = player;
   if (
     !state.sentMessages.some(
       (sentMessage) =>
@@ -110,7 +114,12 @@ export async function retestIfUndeclaredRegister(
   subject: RoleSubject,
   runSuite: (requests: RequestPair) => Promise<RoleReport>,
 ): Promise<RoleReport> {
-  if (report.verdict !== 'unsafe' || subject.role !== 'leader' || subject.declaresProfile)
+  if (
+    report.verdict !== 'unsafe' ||
+    subject.role !== 'leader' ||
+    subject.declaresProfile ||
+    subject.caps.colocated === true
+  )
     return report;
   const change = await probeValueChange(subject);
   if (change !== 'knowing')

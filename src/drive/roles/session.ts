@@ -5,9 +5,7 @@ import type { RoleReport } from './report.js';
 import type { ScenarioRunner } from '../scenario/runner.js';
 import type { RoleSubject } from '../scenario/subject.js';
 
-export type SituationResult = RoleReport['bounds']['situations'][number] & {
-  readonly observed: number;
-};
+export type SituationResult = RoleReport['bounds']['situations'][number];
 
 /** Everything that one run of the leader or learner suite observed. */
 export interface RoleSession {

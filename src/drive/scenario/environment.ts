@@ -262,7 +262,7 @@ export const openFastBallot = (
  * Returns the proposal that the ballot's leader may make in the value's slot, preferring the given
  * value.
  */
-function proposalFor(
+export function proposalFor(
   { protocol, cluster, rivalProposals }: SimulatedEnvironment,
   { ballot, value }: Vote,
 ): Vote | undefined {
@@ -295,11 +295,12 @@ export function voteFor(
 
 /**
  * Makes the acceptor learn the chosen values in the decided prefix of the replicated log, and
- * discard those slots (log compaction). Returns null if that changes nothing.
+ * discard up to `maxSlots` of those slots (log compaction). Returns null if that changes nothing.
  */
 export function trimDecidedSlots(
   update: EnvironmentUpdate,
   acceptor: number,
+  maxSlots: number,
 ): EnvironmentUpdate | null {
   const { protocol, cluster } = update.environment;
   const chosenValueList = chosenValues(messageHistoryOf(protocol, cluster));
@@ -308,7 +309,7 @@ export function trimDecidedSlots(
       (slot) => !chosenValueList.some((value) => slotOf(protocol, value) === slot),
     ) ?? Infinity;
   const nextUpdate = chosenValueList
-    .filter((value) => slotOf(protocol, value) < firstUndecidedSlot)
+    .filter((value) => slotOf(protocol, value) < Math.min(firstUndecidedSlot, maxSlots))
     .reduce(
       (updateSoFar, value) => applyAction(updateSoFar, { kind: 'learn', acceptor, value }),
       update,

@@ -1,0 +1,346 @@
+/**
+ * The leader test suite. For each cluster size, it plays the generated cases and then searches all
+ * short continuations of the positions that they reached. It ends at the first counterexample.
+ */
+import { groupBy, range } from '../../../model/util/lists.js';
+import { memoizeByKey } from '../../base/memoize.js';
+import { DriverError } from '../adapter/error.js';
+import { inputsOf } from '../scenario/scenario.js';
+import type { ValueTable } from '../scenario/values.js';
+import { takeMove } from './explore.js';
+import type { LeaderCase } from './leader-cases.js';
+import {
+  contestedVariants,
+  generatedCases,
+  hasRestart,
+  highestSlotOf,
+  plainBallot,
+  reachOf,
+  spreadSample,
+} from './leader-cases.js';
+import { fastCases } from './leader-fast.js';
+import type { FaultBudget } from './leader-moves.js';
+import { CasePlayer, isRepeatedPromise } from './leader-player.js';
+import { Patience, positionOf } from './leader-positions.js';
+import type { LeaderStateSpace } from './leader-space.js';
+import { leaderStateSpace } from './leader-space.js';
+import type { LeaderSetting, LeaderState } from './leader-state.js';
+import { initialLeaderState } from './leader-state.js';
+import type { SuiteRun } from './suite-run.js';
+
+const CLUSTER_SIZES = [3, 4, 5];
+/** Larger clusters multiply a search's branches, and add only the size of a quorum. */
+const SEARCHED_CLUSTER_SIZE = 3;
+
+/** The default number of inputs to explore after the first request, and from other positions. */
+const [FIRST_SEARCH_LENGTH, SEARCH_LENGTH] = [3, 2];
+
+/** The number of faults in a search. A longer search may have one fewer than it has inputs. */
+export const maxFaultsOf = (length = 0): number => Math.max(2, length - 1);
+
+/** The slots beyond a case's own, for leaders that place their proposals differently. */
+const SPARE_SLOTS = 2;
+/** A search from a longer log would have too many branches. */
+const MAX_SEARCHED_SLOTS = 4 + SPARE_SLOTS;
+
+/** Reaching such a ballot takes long for a leader that counts up to it, so no search starts there. */
+const MIN_SLOW_BALLOT = 2 ** 15;
+/** From this ballot on, an adapter's failure is tolerated, because its ballot type may overflow. */
+const MIN_OVERFLOWING_BALLOT = 2 ** 31;
+
+/** The size of each group's sample: if a restart needs a new process, and with `--length 1`. */
+const [RESTARTS_PER_GROUP, QUICK_CASES_PER_GROUP] = [20, 20];
+/** The number of cases that are played again with the leader as the owner of the lowest ballot. */
+const FIRST_LEADER_CASES = 150;
+/** The number of cases with a harmless violation that are played again in harsher clusters. */
+const MAX_ESCALATED_CASES = 100;
+
+type Placement = Pick<LeaderSetting, 'node' | 'acceptors' | 'slots' | 'allowsRepeatedPromises'>;
+
+interface Start {
+  readonly space: LeaderStateSpace;
+  readonly state: LeaderState;
+}
+
+const sampleOfEachGroup = (cases: readonly LeaderCase[], count: number): LeaderCase[] =>
+  [...groupBy(cases, ({ group }) => group).values()].flatMap((group) => spreadSample(group, count));
+
+export class LeaderSuite {
+  private readonly patience: Patience;
+  private duplicatesPromises = false;
+  /** The reach of the first case with high ballots in which the adapter timed out or failed. */
+  private lowestFailedReach = Infinity;
+  private readonly spaceByKey = memoizeByKey((key: string) =>
+    this.createSpace(JSON.parse(key) as Placement),
+  );
+
+  constructor(
+    private readonly run: SuiteRun,
+    private readonly values: ValueTable,
+    private readonly requests: LeaderSetting['requests'],
+  ) {
+    this.patience = new Patience(run.subject.caps.timers !== false);
+  }
+
+  private get isOver(): boolean {
+    return this.run.findings.unsafeViolation !== undefined || this.run.isNondeterministic;
+  }
+
+  async test(): Promise<void> {
+    const { subject } = this.run;
+    // A breadth-first search finds the shortest counterexamples, so it comes first.
+    await this.searchFirstBallot(subject.ballots.leaderIds[1]);
+    await this.detectDuplicatePromises();
+    await this.searchFirstBallot(subject.ballots.leaderIds[0]);
+    for (const acceptors of CLUSTER_SIZES) {
+      if (this.isOver) return;
+      const cases = this.casesFor(acceptors);
+      const { starts, violatingCases } = await this.playCases(cases, acceptors);
+      await this.escalate(violatingCases, acceptors);
+      for (const [position, start] of starts) await this.search(position, start, SEARCH_LENGTH);
+    }
+  }
+
+  /** Looks for a disagreement if these cases have shown violations that cause none as they are. */
+  private async escalate(violatingCases: readonly LeaderCase[], acceptors: number): Promise<void> {
+    if (violatingCases.length === 0) return;
+    const violations = [...this.run.findings.shortestViolations.values()];
+    const slots = [...new Set([1, ...violations.map(({ finding }) => finding.slot ?? 1)])];
+    const cases = violatingCases.slice(0, MAX_ESCALATED_CASES);
+    await this.playCases(
+      cases.flatMap((testCase) => contestedVariants(testCase, slots)),
+      acceptors,
+    );
+    if (violations.some(({ finding }) => finding.rule === 'ballot-owned'))
+      await this.playCases(cases, acceptors, { allowsRepeatedPromises: true });
+    if (acceptors % 2 === 0) await this.playTwoInstances(acceptors);
+  }
+
+  private spaceFor(placement: Placement): LeaderStateSpace {
+    return this.spaceByKey(JSON.stringify(placement));
+  }
+
+  private createSpace(placement: Placement): LeaderStateSpace {
+    const { ballots, noop, caps, restartMode } = this.run.subject;
+    const total = maxFaultsOf(this.run.options.length);
+    const budget: FaultBudget = {
+      total,
+      rival: 2,
+      request: 1,
+      timeout: this.patience.hasTimer ? 2 : 0,
+      // A restart that needs a new process is too slow to try at every step.
+      restart: restartMode === 'crash' ? 1 : 0,
+      duplicate: 2,
+      delay: 1,
+    };
+    const setting: LeaderSetting = {
+      ...placement,
+      role: 'leader',
+      ballots,
+      values: this.values,
+      noop,
+      requests: this.requests,
+      duplicatesPromises: this.duplicatesPromises,
+      hasMatchedReplies: caps.matchedReplies === true,
+    };
+    return leaderStateSpace(setting, budget);
+  }
+
+  /** Returns the space of a leader that has been asked for nothing but its first ballot. */
+  private firstBallotSpace(node: string, acceptors = 3): LeaderStateSpace {
+    return this.createSpace({ node, acceptors, slots: this.values.isMultiPaxos ? 2 : undefined });
+  }
+
+  private async searchFirstBallot(node: string): Promise<void> {
+    if (this.isOver) return;
+    const space = this.firstBallotSpace(node);
+    const initialState = initialLeaderState(space.config);
+    const runner = this.run.runnerFor(space.config);
+    const { state } = (await takeMove(space, runner, initialState, { kind: 'propose' }))!;
+    this.run.findings.checkLastStep(space, state);
+    await this.search(`a client sends a request to ${node}`, { space, state }, FIRST_SEARCH_LENGTH);
+  }
+
+  /** Delivers every promise twice from now on, if only that makes the leader propose. */
+  private async detectDuplicatePromises(): Promise<void> {
+    const { subject } = this.run;
+    const testCase = { group: 'probe', steps: plainBallot([0, 1, 2], 'x') };
+    const proposes = async (): Promise<boolean> => {
+      const { state } = await this.play(
+        testCase,
+        this.firstBallotSpace(subject.ballots.leaderIds[2]),
+      );
+      return state.sentMessages.some(({ kind }) => kind === 'accept');
+    };
+    if (this.isOver || (await proposes()) || subject.caps.matchedReplies === true) return;
+    this.duplicatesPromises = true;
+    this.duplicatesPromises = await proposes();
+  }
+
+  private nameOf(situation: string): string {
+    return this.duplicatesPromises ? `${situation}; promises arrive twice` : situation;
+  }
+
+  private async search(
+    name: string,
+    { space, state }: Start,
+    defaultLength: number,
+  ): Promise<void> {
+    if (this.isOver) return;
+    const length = this.run.options.length ?? defaultLength;
+    await this.run.search(this.nameOf(name), space, { ...state, faults: [] }, length);
+  }
+
+  /** Returns the cases to play, shortest first, so that the first counterexample is a short one. */
+  private casesFor(acceptors: number): LeaderCase[] {
+    const { subject, findings, options } = this.run;
+    const isRegister = this.requests !== undefined;
+    let cases = [
+      ...generatedCases({ subject, hasSlots: findings.hasNamedSlots, isRegister }, acceptors),
+      ...(this.values.isFast ? fastCases(acceptors) : []),
+    ];
+    // The cases of a colocated node depend on which acceptor is its own.
+    if (acceptors === 3 && subject.caps.colocated !== true) {
+      const ordinaryCases = cases.filter(({ steps }) => reachOf(steps) < MIN_SLOW_BALLOT);
+      for (const { steps } of spreadSample(ordinaryCases, FIRST_LEADER_CASES))
+        cases.push({ group: 'lowest-ballot', steps, isFirstLeader: true });
+    }
+    if (subject.restartMode === 'kill') {
+      const restartCases = cases.filter(({ steps }) => acceptors === 3 && hasRestart(steps));
+      cases = [
+        ...cases.filter(({ steps }) => !hasRestart(steps)),
+        ...sampleOfEachGroup(restartCases, RESTARTS_PER_GROUP),
+      ];
+    }
+    if (options.length !== undefined && options.length < SEARCH_LENGTH)
+      cases = sampleOfEachGroup(cases, QUICK_CASES_PER_GROUP);
+    const costs = new Map(
+      cases.map((testCase) => {
+        const { steps } = testCase;
+        return [testCase, steps.length + highestSlotOf(steps) + reachOf(steps)];
+      }),
+    );
+    return cases.sort((a, b) => costs.get(a)! - costs.get(b)!);
+  }
+
+  /** Plays the cases, and returns the earliest state of each position that they reach. */
+  private async playCases(
+    cases: readonly LeaderCase[],
+    acceptors: number,
+    { allowsRepeatedPromises = false } = {},
+  ): Promise<{ readonly starts: Map<string, Start>; readonly violatingCases: LeaderCase[] }> {
+    const { subject, findings, options, situationResults } = this.run;
+    const starts = new Map<string, Start>();
+    const violatingCases: LeaderCase[] = [];
+    const suffix = allowsRepeatedPromises ? ', with repeated promises' : '';
+    const resultOf = memoizeByKey((group: string) => {
+      const name = this.nameOf(`generated cases: ${group}${suffix}`);
+      const counts = { length: 0, sequences: 0, states: 0 };
+      const result = { name, acceptors, reached: false, ...counts, complete: true };
+      options.progress?.(name);
+      situationResults.push(result);
+      return result;
+    });
+    for (const testCase of cases) {
+      const { steps, isFirstLeader } = testCase;
+      if (this.isOver || reachOf(steps) >= this.lowestFailedReach) break;
+      const space = this.spaceFor({
+        node: subject.ballots.leaderIds[isFirstLeader ? 0 : 2],
+        acceptors,
+        slots: findings.hasNamedSlots ? highestSlotOf(steps) + SPARE_SLOTS : undefined,
+        allowsRepeatedPromises:
+          allowsRepeatedPromises ||
+          steps.some((step) => step.kind === 'promise' && isRepeatedPromise(step)),
+      });
+      const isSearchable = this.isSearchable(testCase, space.config);
+      const result = resultOf(testCase.group);
+      const sequencesBefore = this.run.sequenceCount;
+      const violationsBefore = findings.safetyViolationCount;
+      await this.toleratingHighBallots(reachOf(steps), async () => {
+        const { isComplete } = await this.play(testCase, space, undefined, (state) => {
+          result.states++;
+          if (isSearchable) keepIfEarliest(starts, { space, state });
+        });
+        result.reached ||= isComplete;
+      });
+      result.sequences += this.run.sequenceCount - sequencesBefore;
+      if (findings.safetyViolationCount > violationsBefore) violatingCases.push(testCase);
+    }
+    return { starts, violatingCases };
+  }
+
+  private isSearchable({ steps, isFirstLeader }: LeaderCase, setting: LeaderSetting): boolean {
+    return (
+      setting.acceptors === SEARCHED_CLUSTER_SIZE &&
+      isFirstLeader !== true &&
+      setting.allowsRepeatedPromises !== true &&
+      (setting.slots ?? 1) <= MAX_SEARCHED_SLOTS &&
+      reachOf(steps) < MIN_SLOW_BALLOT &&
+      (this.run.subject.restartMode !== 'kill' || !hasRestart(steps))
+    );
+  }
+
+  private async play(
+    testCase: LeaderCase,
+    space: LeaderStateSpace,
+    start = initialLeaderState(space.config),
+    visit?: (state: LeaderState) => void,
+  ): Promise<{ readonly state: LeaderState; readonly isComplete: boolean }> {
+    const observe = (state: LeaderState, isSilent: boolean): boolean => {
+      visit?.(state);
+      if (!isSilent) this.run.findings.checkLastStep(space, state);
+      return this.isOver;
+    };
+    const runner = this.run.runnerFor(space.config);
+    const context = { space, runner, patience: this.patience, observe };
+    const player = new CasePlayer(context, testCase, start);
+    const isComplete = await player.play();
+    return { state: player.state, isComplete };
+  }
+
+  /**
+   * A correct leader that counts up to its next ballot may time out, and a ballot type may overflow.
+   * The cases with such ballots and higher ones are then reported as not checked.
+   */
+  private async toleratingHighBallots(reach: number, play: () => Promise<void>): Promise<void> {
+    try {
+      await play();
+    } catch (error) {
+      if (!(error instanceof DriverError)) throw error;
+      const isTimeout = error.code === 'ADAPTER_TIMEOUT';
+      if (reach < (isTimeout ? MIN_SLOW_BALLOT : MIN_OVERFLOWING_BALLOT)) throw error;
+      await this.run.subject.restartAfterFailure();
+      this.lowestFailedReach = reach;
+      const reason = isTimeout
+        ? 'the leader timed out (if it counts up to its next ballot, compute the ballot directly)'
+        : error.message.split('\n')[0]!;
+      this.run.skippedTestNotes.push(`competing ballots near ${reach} and above: ${reason}`);
+    }
+  }
+
+  /**
+   * Gives two instances of the leader different halves of the acceptors. Taking half for a majority
+   * is harmless among correct rivals, so no case with one instance shows a disagreement.
+   */
+  private async playTwoInstances(acceptors: number): Promise<void> {
+    const { subject } = this.run;
+    if (this.isOver || subject.caps.colocated) return;
+    const [, firstNode, secondNode] = subject.ballots.leaderIds;
+    const space = this.firstBallotSpace(firstNode, acceptors);
+    const withHalf = (first: number, value: string): LeaderCase => ({
+      group: 'half',
+      steps: plainBallot(range(first, first + acceptors / 2 - 1), value),
+    });
+    const { state } = await this.play(withHalf(0, 'x'), space);
+    const move = { kind: 'another', node: secondNode } as const;
+    const takeover = await takeMove(space, this.run.runnerFor(space.config), state, move);
+    await this.play(withHalf(acceptors / 2, 'z'), space, takeover!.state);
+  }
+}
+
+function keepIfEarliest(starts: Map<string, Start>, start: Start): void {
+  const position = positionOf(start.state);
+  const known = starts.get(position);
+  const inputCount = ({ state }: Start): number => inputsOf(state.scenario).length;
+  if (known === undefined || inputCount(start) < inputCount(known)) starts.set(position, start);
+}
