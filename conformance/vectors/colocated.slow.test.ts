@@ -50,6 +50,8 @@ const FAULTS: readonly (readonly [fault: Fault, rules: readonly string[], accept
   ['counts its own vote without casting it', ['promise-kept', ...REPORT_RULES, ADOPTION_RULE], 3],
   ['counts its own promise twice', ['accept-has-quorum'], 5],
   ['counts its own vote twice', ['decision-has-quorum'], 5],
+  ['counts a repeated promise twice', ['accept-has-quorum'], 5],
+  ['counts a repeated vote twice', ['decision-has-quorum'], 5],
   ['takes half of the nodes for a quorum', ['accept-has-quorum'], 4],
   ['does not store its own promise', ['promise-kept'], 3],
   ['does not store its own vote', [...REPORT_RULES, ADOPTION_RULE], 3],

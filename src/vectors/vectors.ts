@@ -3,7 +3,12 @@
  * the conditions on each output from the model's guards.
  */
 import { acceptorGroups } from './cases/acceptor.js';
-import { colocatedGroups } from './cases/colocated.js';
+import {
+  COLOCATED_LONG_LOG_SHAPE,
+  colocatedGroups,
+  colocatedLongLogGroups,
+  colocatedShape,
+} from './cases/colocated.js';
 import { leaderGroups } from './cases/leader.js';
 import { LONG_LOG_SHAPE, longLogGroups } from './cases/leader/long-logs.js';
 import { learnerGroups } from './cases/learner.js';
@@ -53,18 +58,24 @@ export const VECTOR_FILE_DEFINITIONS: readonly FileDefinition[] = [
     },
     {
       id: `colocated/node-${acceptors}`,
-      shape: { acceptors },
+      shape: colocatedShape(acceptors, 'synod'),
       role: colocatedRole,
       groups: colocatedGroups,
     },
     {
       id: `colocated/multi-node-${acceptors}`,
-      shape: { acceptors, slots: MULTI_LEADER_SLOTS },
+      shape: colocatedShape(acceptors, 'multi'),
       role: colocatedRole,
       groups: colocatedGroups,
     },
   ]),
   { id: 'multi-leader-long', shape: LONG_LOG_SHAPE, role: leaderRole, groups: longLogGroups },
+  {
+    id: 'colocated/multi-node-long',
+    shape: COLOCATED_LONG_LOG_SHAPE,
+    role: colocatedRole,
+    groups: colocatedLongLogGroups,
+  },
 ];
 
 export const VECTOR_FILE_IDS: readonly string[] = VECTOR_FILE_DEFINITIONS.map(({ id }) => id);

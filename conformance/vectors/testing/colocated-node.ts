@@ -24,6 +24,8 @@ export type Fault =
   | 'counts its own vote without casting it'
   | 'counts its own promise twice'
   | 'counts its own vote twice'
+  | 'counts a repeated promise twice'
+  | 'counts a repeated vote twice'
   | 'takes half of the nodes for a quorum'
   | 'does not store its own promise'
   | 'does not store its own vote'
@@ -211,7 +213,8 @@ class ColocatedNode {
   private onPromise(votes: readonly Vote[], floor: number, from: string): void {
     if (this.design.sharesLog) for (const vote of votes) this.keep(vote, [this.memory, this.disk]);
     if (this.isElected) return;
-    this.reports.set(from, votes);
+    const isRepeat = this.reports.has(from) && this.has('counts a repeated promise twice');
+    this.reports.set(isRepeat ? `${from} again` : from, votes);
     this.floor = Math.max(this.floor, floor);
     const { promisesAt } = this.design;
     if (this.reports.size === this.quorum - 1 && !['prepare', 'never'].includes(promisesAt))
@@ -252,7 +255,9 @@ class ColocatedNode {
   }
 
   private onVote(vote: Vote, from: string): void {
-    this.count(vote, from);
+    const isRepeat =
+      this.proposals.get(vote.slot)?.voters.has(from) && this.has('counts a repeated vote twice');
+    this.count(vote, isRepeat ? `${from} again` : from);
     const voterCount = this.proposals.get(vote.slot)?.voters.size;
     if (this.design.votesAt === 'decision' && voterCount === this.quorum - 1)
       this.voteForItself(vote);

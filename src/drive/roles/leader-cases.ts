@@ -28,18 +28,14 @@ export interface CaseFilter {
   readonly isRegister: boolean;
 }
 
-type FileDefinition = (typeof VECTOR_FILE_DEFINITIONS)[number];
+const groupsOfFile = memoizeByKey((id: string): readonly CaseGroup[] => {
+  const definition = VECTOR_FILE_DEFINITIONS.find((file) => file.id === id);
+  return definition?.groups(definition.shape) ?? [];
+});
 
-const groupsOfFile = memoizeByKey((file: FileDefinition): readonly CaseGroup[] =>
-  file.groups(file.shape),
-);
-
-function filesFor({ subject, hasSlots }: CaseFilter, acceptors: number): FileDefinition[] {
-  const profile = hasSlots ? 'multi-' : '';
-  const prefix = subject.caps.colocated ? `colocated/${profile}node-` : `${profile}leader-`;
-  return VECTOR_FILE_DEFINITIONS.filter(
-    ({ id, shape }) => id.startsWith(prefix) && shape.acceptors === acceptors,
-  );
+function fileIdOf({ subject, hasSlots }: CaseFilter, acceptors: number): string {
+  const name = `${hasSlots ? 'multi-' : ''}${subject.caps.colocated ? 'node' : 'leader'}`;
+  return `${subject.caps.colocated ? 'colocated/' : ''}${name}-${acceptors}`;
 }
 
 /** Returns about how high the case's refusals push the ballots. */
@@ -84,12 +80,9 @@ export const spreadSample = <T>(items: readonly T[], count: number): T[] =>
 /** Returns the cases for a cluster of this size. */
 export function generatedCases(filter: CaseFilter, acceptors: number): LeaderCase[] {
   const { caps, valueKind } = filter.subject;
-  const cases = filesFor(filter, acceptors)
-    .flatMap((file) => groupsOfFile(file))
+  const cases = groupsOfFile(fileIdOf(filter, acceptors))
     .filter(({ unless }) => !(caps.matchedReplies && unless?.includes('matched-replies')))
-    .flatMap(({ id, cases }) =>
-      cases.map((steps) => ({ group: id.replace(/-unmatched$/, ''), steps })),
-    )
+    .flatMap(({ id, cases }) => cases.map((steps) => ({ group: id, steps })))
     .filter(({ steps }) => isApplicable(filter, steps));
   const nullCases = cases
     .filter(({ steps }) => valueKind === 'json' && hasValue(steps, [AWKWARD_VALUES.EMPTY]))

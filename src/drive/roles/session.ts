@@ -16,12 +16,10 @@ export interface RoleSession {
   /** The protocol family whose rules were applied, which may differ from the declared one. */
   readonly profile: DriveProfile;
   readonly seed: number;
-  /** The maximum number of faults in one search. */
+  /** The maximum number of faults in one test case. */
   readonly maxFaults: number;
-  /** The highest slot in which the simulated cluster acted. */
-  readonly highestSlot: number;
   /** Descriptions of skipped tests, each with its reason. */
   readonly skippedTestNotes: readonly string[];
-  /** The maximum number of states explored in each search. */
+  /** The maximum number of states explored in each test case. */
   readonly maxStates: number;
 }

@@ -18,10 +18,21 @@ import { finish } from './leader/completions.js';
 import { Explorer } from './leader/explore.js';
 import type { Plan } from './leader/groups.js';
 import { groupsFromPlan, splitByRetry } from './leader/groups.js';
+import { LONG_LOG_SHAPE, longLogGroups } from './leader/long-logs.js';
 import { awaitedBallot } from './leader/renamings.js';
 import { FIRST_REQUEST, RIVAL_VALUES, initialRun } from './leader/run.js';
 import { Sampler } from './leader/sampler.js';
 import { FIRST_BALLOT_WAIT } from './leader/waits.js';
+
+/** Every slot and own ballot enlarges the table, so these files cover fewer than a leader's. */
+export const colocatedShape = (acceptors: number, profile: 'synod' | 'multi'): ClusterShape => ({
+  acceptors,
+  ownBallots: acceptors === LEADER_COUNT ? 4 : 2,
+  ...(profile === 'multi' && { slots: 3 }),
+});
+
+/** The slots above the longest log leave room for a no-op and two requests. */
+export const COLOCATED_LONG_LOG_SHAPE: ClusterShape = { ...LONG_LOG_SHAPE, slots: 14 };
 
 /** The size of one file: the plan of its leader cases, and the rivals that interfere with its runs. */
 interface ColocatedPlan extends Plan {
@@ -29,36 +40,53 @@ interface ColocatedPlan extends Plan {
 }
 
 const SINGLE_DECREE_PLAN: ColocatedPlan = {
-  adoption: { ownBallots: 2, width: 40, rivalSlots: [undefined], cases: 70 },
-  disturbance: { ownBallots: 2, width: 16, rivalSlots: [undefined], cases: 350 },
+  adoption: { ownBallots: 2, width: 40, rivalSlots: [undefined], cases: 36 },
+  disturbance: { ownBallots: 2, width: 16, rivalSlots: [undefined], cases: 280 },
   hasExtremes: true,
-  rivals: { ownBallots: 2, isExhaustive: true, cases: 800 },
+  rivals: { ownBallots: 2, isExhaustive: true, cases: 700 },
 };
 
 const MULTI_PLAN: ColocatedPlan = {
-  adoption: { ownBallots: 2, width: 32, rivalSlots: [1, 2], trims: true, cases: 40 },
-  disturbance: { ownBallots: 2, width: 16, rivalSlots: [1], cases: 280 },
+  adoption: { ownBallots: 2, width: 32, rivalSlots: [1, 2], trims: true, cases: 16 },
+  disturbance: { ownBallots: 2, width: 16, rivalSlots: [1], cases: 240 },
+  termCases: [28, 8],
+  electionNoop: {
+    disturbance: { ownBallots: 1, width: 8, rivalSlots: [], cases: 20 },
+    termCases: [4],
+  },
   hasExtremes: true,
   rivals: { ownBallots: 2, isExhaustive: true, cases: 1000 },
 };
 
-/** Larger clusters add only the size of a quorum, and the order of the replies within it. */
-const largerCluster = ({ acceptors, slots }: ClusterShape): ColocatedPlan => ({
+/** Five nodes add the order of the replies within a quorum, and replies that are counted twice. */
+const fiveNodePlan = ({ slots }: ClusterShape): ColocatedPlan => ({
   adoption: {
     ownBallots: 1,
     width: 16,
     rivalSlots: [slots === undefined ? undefined : 1],
-    cases: acceptors === 4 ? 4 : 24,
+    cases: 10,
   },
-  disturbance: { ownBallots: 1, width: 8, rivalSlots: [], cases: acceptors === 4 ? 24 : 100 },
+  disturbance: { ownBallots: 1, width: 8, rivalSlots: [], cases: 220 },
   hasExtremes: false,
-  rivals: { ownBallots: 1, isExhaustive: false, cases: acceptors === 4 ? 0 : 60 },
+  rivals: { ownBallots: 1, isExhaustive: false, cases: 24 },
 });
 
+/** Four nodes add only that half of them are no quorum. */
+const FOUR_NODE_PLAN: ColocatedPlan = {
+  adoption: { ownBallots: 1, width: 8, rivalSlots: [], cases: 1 },
+  disturbance: { ownBallots: 1, width: 8, rivalSlots: [], cases: 8 },
+  hasExtremes: false,
+  rivals: { ownBallots: 1, isExhaustive: false, cases: 0 },
+};
+
 function planFor(shape: ClusterShape): ColocatedPlan {
-  if (shape.acceptors > LEADER_COUNT) return largerCluster(shape);
+  if (shape.acceptors === 4) return FOUR_NODE_PLAN;
+  if (shape.acceptors === 5) return fiveNodePlan(shape);
   return shape.slots === undefined ? SINGLE_DECREE_PLAN : MULTI_PLAN;
 }
+
+/** A further ballot with promises would enlarge the table by a tenth. */
+const LAST_AWAITED_BALLOT = 3 * LEADER_COUNT;
 
 const countOf = (steps: TestCase, kind: Step['kind']): number =>
   steps.filter((step) => step.kind === kind).length;
@@ -85,9 +113,9 @@ function inherited(group: CaseGroup, shape: ClusterShape, sampler: Sampler): Cas
       ...group,
       cases: group.cases.flatMap((steps) => viewsOf(steps, acceptors.slice(-1), shape)),
     };
-  const cases = group.cases.flatMap((steps) =>
-    firstUsable(viewsOf(steps, sampler.shuffle(acceptors), shape), shape),
-  );
+  const cases = group.cases
+    .filter((steps) => steps.every((step) => awaitedBallot(step) <= LAST_AWAITED_BALLOT))
+    .flatMap((steps) => firstUsable(viewsOf(steps, sampler.shuffle(acceptors), shape), shape));
   return { ...group, cases };
 }
 
@@ -157,6 +185,10 @@ const splitByDecision = (group: CaseGroup): CaseGroup[] => [
   },
 ];
 
+/** Three nodes already show what a node keeps from one ballot or request to the next. */
+const testsQuorumSize = ({ id, requires }: CaseGroup): boolean =>
+  !requires?.includes('retry') && !/^(restart|timeout|request)/.test(id);
+
 export function colocatedGroups(shape: ClusterShape): CaseGroup[] {
   const plan = planFor(shape);
   const sampler = new Sampler(shape.acceptors);
@@ -178,5 +210,16 @@ export function colocatedGroups(shape: ClusterShape): CaseGroup[] {
     ...[...inheritedGroups, ...splitByRetry(rivals)].flatMap((group) =>
       group.isProgress ? group : splitByDecision(group),
     ),
-  ];
+  ].filter((group) => shape.acceptors === LEADER_COUNT || testsQuorumSize(group));
 }
+
+/** Returns the cases with ten slots, in which the node or another acceptor holds the long log. */
+export const colocatedLongLogGroups = (shape: ClusterShape): CaseGroup[] =>
+  longLogGroups(LONG_LOG_SHAPE)
+    .filter(({ id }) => id !== 'hundred-slots')
+    .map((group) => ({
+      ...group,
+      cases: group.cases
+        .flatMap((steps) => viewsOf(steps, range(0, shape.acceptors - 1), shape))
+        .flatMap((view) => firstUsable([view], shape)),
+    }));

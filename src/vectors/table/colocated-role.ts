@@ -251,9 +251,14 @@ function promisesFor(
 ): PromiseOutput[] {
   const inSlot = slot === undefined ? {} : { slot };
   const promise = { kind: 'promise' as const, ballot, ...inSlot, votes: [] };
+  // A rival's prepare arrives before the node gets promises for a ballot beyond its next one.
+  const rivalBallots = reports.map((vote) => vote.ballot).filter((other) => !isOwnBallot(other));
+  const isInTime = (vote: SlotVote): boolean =>
+    vote.ballot < Math.max(ballot, ...rivalBallots) + LEADER_COUNT ||
+    choices.some(({ output }) => output.value === vote.value);
   return [
     promise,
-    ...reports.map((vote) => ({ ...promise, votes: [vote] })),
+    ...reports.filter(isInTime).map((vote) => ({ ...promise, votes: [vote] })),
     ...choices.map(({ output: { value } }) => ({ ...promise, decided: [{ ...inSlot, value }] })),
   ];
 }

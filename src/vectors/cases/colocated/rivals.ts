@@ -27,6 +27,11 @@ type Continuation = (steps: TestCase) => readonly Step[] | undefined;
 
 interface Move {
   readonly name: string;
+  /** The slot of a rival's proposal. */
+  readonly slot?: Slot;
+  /** Whether the node's answer depends on its earlier votes, and not only on its promise. */
+  readonly showsVotes?: true;
+  readonly restarts?: true;
   readonly next: Continuation;
 }
 
@@ -39,6 +44,7 @@ const currentBallot = (steps: TestCase): Ballot => Math.max(0, ...steps.map(awai
 
 const rivalPrepare = (distance: number): Move => ({
   name: `prepare${distance}`,
+  showsVotes: true,
   next(steps) {
     const ballot = currentBallot(steps) + distance;
     return ballot > 0 ? [{ kind: 'prepare', ballot }] : undefined;
@@ -48,6 +54,7 @@ const rivalPrepare = (distance: number): Move => ({
 /** The rival proposes a value that is new to the slot if it can, so that a lost vote shows. */
 const rivalAccept = (distance: number, slot: Slot, shape: ClusterShape): Move => ({
   name: `accept${distance}@${slot}`,
+  slot,
   next(steps) {
     const ballot = currentBallot(steps) + distance;
     const usedValues = proposalsIn(steps)
@@ -64,6 +71,7 @@ const request: Step = { kind: 'propose', value: SECOND_REQUEST };
 /** The acceptors with the fewest votes promise, so that the node depends on its own report. */
 const nextBallot = (shape: ClusterShape): Move => ({
   name: 'ballot',
+  showsVotes: true,
   next(steps) {
     const ballot = currentBallot(steps);
     const cluster = clusterOf(steps, shape);
@@ -80,22 +88,29 @@ const nextBallot = (shape: ClusterShape): Move => ({
   },
 });
 
-const afterRestart = ({ name, next }: Move): Move => ({
-  name: `restart ${name}`,
+const afterRestart = (move: Move): Move => ({
+  ...move,
+  name: `restart ${move.name}`,
+  restarts: true,
   next(steps) {
-    const probe = next(steps);
+    const probe = move.next(steps);
     return probe && [RESTART, ...probe];
   },
 });
 
 const inTurn = (first: Move, second: Move): Move => ({
   name: `${first.name} ${second.name}`,
+  slot: first.slot ?? second.slot,
   next(steps) {
     const firstSteps = first.next(steps);
     const secondSteps = firstSteps && second.next([...steps, ...firstSteps]);
     return secondSteps && [...firstSteps, ...secondSteps];
   },
 });
+
+/** Proposals in different slots do not affect each other. */
+const sharesSlot = (first: Move, second: Move): boolean =>
+  first.slot === undefined || second.slot === undefined || first.slot === second.slot;
 
 const ANOTHER_REQUEST: Move = { name: 'request', next: () => [request, TIMEOUT] };
 const NO_MOVE: Move = { name: '', next: () => [] };
@@ -130,17 +145,6 @@ function caseOf({ run, from, to, move, probe }: Interference, shape: ClusterShap
   return testCase ? [testCase] : [];
 }
 
-/** Returns every move, in the given slots, at the given distances from the node's ballot. */
-const movesAt = (
-  distances: readonly number[],
-  slots: readonly Slot[],
-  shape: ClusterShape,
-): Move[] =>
-  distances.flatMap((distance) => [
-    rivalPrepare(distance),
-    ...slots.map((slot) => rivalAccept(distance, slot, shape)),
-  ]);
-
 /** Returns the pairs of indices within the run's last ballot, and just before it. */
 function spansOf(run: TestCase, majority: number): Pick<Interference, 'from' | 'to' | 'span'>[] {
   const ballot = currentBallot(run);
@@ -164,14 +168,17 @@ export function rivalCases(
 ): TestCase[] {
   const { majority, slots: allSlots } = Cluster.initial(shape);
   const slots = allSlots.slice(0, isExhaustive ? PROMISE_SLOTS : 1);
-  const usualMoves = movesAt(USUAL_DISTANCES, slots, shape);
-  const allMoves = movesAt(DISTANCES, slots, shape);
-  const pairs = allMoves.flatMap((first) => allMoves.map((second) => inTurn(first, second)));
-  const directProbes = [
-    rivalPrepare(2),
-    ...[-1, 1].flatMap((distance) => slots.map((slot) => rivalAccept(distance, slot, shape))),
-    nextBallot(shape),
-  ];
+  const acceptsAt = (distance: number): Move[] =>
+    slots.map((slot) => rivalAccept(distance, slot, shape));
+  const usualMoves = [rivalPrepare(2), ...USUAL_DISTANCES.flatMap(acceptsAt)];
+  const allMoves = DISTANCES.flatMap((distance) => [
+    rivalPrepare(distance),
+    ...acceptsAt(distance),
+  ]);
+  const pairs = allMoves.flatMap((first) =>
+    allMoves.filter((second) => sharesSlot(first, second)).map((second) => inTurn(first, second)),
+  );
+  const directProbes = [rivalPrepare(2), ...[-1, 1].flatMap(acceptsAt), nextBallot(shape)];
   const probes = [...directProbes, ...directProbes.map(afterRestart), ANOTHER_REQUEST];
   const interferences = runs.flatMap((run, runIndex) =>
     spansOf(run, majority).flatMap(({ from, to, span }) => {
@@ -187,27 +194,32 @@ export function rivalCases(
         .filter((move) => isUsable(move, from))
         .flatMap((move) =>
           probes
-            .filter((probe) => isUsable(probe, to))
+            .filter((probe) => isUsable(probe, to) && sharesSlot(move, probe))
             .map((probe): Interference => ({ run, runIndex, from, to, move, probe, span })),
         );
     }),
   );
   const isSingle = ({ move }: Interference): boolean => !pairs.includes(move);
   const isSimple = (item: Interference): boolean => item.runIndex === 0 && isSingle(item);
+  const exactly = ({ span, move, probe }: Interference): string =>
+    `${span} ${move.name} ${probe.name}`;
   return sampler
     .cover(
       interferences,
       cases,
-      (item) => (item.move === NO_MOVE && isSimple(item) ? `${item.span} ${item.probe.name}` : []),
+      (item) => (isSimple(item) && item.move === NO_MOVE ? exactly(item) : []),
       (item) => (isSimple(item) ? `${item.span} ${item.move.name}` : []),
+      (item) => (isSimple(item) && item.from === item.to ? exactly(item) : []),
+      (item) => (item.to === 0 && !item.probe.restarts ? exactly(item) : []),
       (item) =>
-        isSimple(item) && item.from === item.to
-          ? `${item.span} ${item.move.name} ${item.probe.name}`
+        item.move === NO_MOVE && item.to === item.run.length && item.probe.showsVotes
+          ? `${item.runIndex} ${exactly(item)}`
           : [],
-      (item) => (item.from === 0 && item.to === 0 ? `${item.move.name} ${item.probe.name}` : []),
-      (item) => (item.move === NO_MOVE ? `${item.runIndex} ${item.span} ${item.probe.name}` : []),
+      (item) =>
+        isSimple(item) && item.probe.showsVotes && !item.probe.restarts ? exactly(item) : [],
+      (item) => (item.move === NO_MOVE ? `${item.runIndex} ${exactly(item)}` : []),
       (item) => (isSingle(item) ? `${item.runIndex} ${item.span} ${item.move.name}` : []),
-      (item) => `${item.span} ${item.move.name} ${item.probe.name}`,
+      exactly,
     )
     .flatMap((interference) => caseOf(interference, shape));
 }
