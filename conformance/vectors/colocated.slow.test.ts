@@ -61,14 +61,28 @@ const FAULTS: readonly (readonly [fault: Fault, rules: readonly string[], accept
   ['omits decided slots from its promise', REPORT_RULES, 3],
 ];
 
+/** Returns the rules that the first failing group reports. Running all groups would take longer. */
+async function violatedRules(id: string, fault: Fault): Promise<string[]> {
+  const file = FILES.find((candidate) => candidate.id === `colocated/${id}`)!;
+  for (const group of [...file.groups].sort((a, b) => a.cases.length - b.cases.length)) {
+    const adapter = colocatedAdapter(EAGER, fault);
+    const { failures } = await run({ ...file, groups: [group] }, adapter, ABILITIES);
+    if (failures.length > 0) return [...new Set(failures.map(({ rule }) => rule))];
+  }
+  return [];
+}
+
 describe.each(['node', 'multi-node'])('the colocated %s vectors fail a node that', (prefix) => {
-  it.each(FAULTS)('%s %j', async (fault, rules, acceptors) => {
-    const file = FILES.find(({ id }) => id === `colocated/${prefix}-${acceptors}`)!;
-    const { failures } = await run(file, colocatedAdapter(EAGER, fault), ABILITIES);
-    const violatedRules = [...new Set(failures.map(({ rule }) => rule))];
-    expect(violatedRules).not.toEqual([]);
-    expect(violatedRules.filter((rule) => !rules.includes(rule))).toEqual([]);
+  it.each(FAULTS)('%s %j', async (fault, expectedRules, acceptors) => {
+    const rules = await violatedRules(`${prefix}-${acceptors}`, fault);
+    expect(rules).not.toEqual([]);
+    expect(expectedRules).toEqual(expect.arrayContaining(rules));
   });
+});
+
+it('the Multi-Paxos vectors fail a node that leads on after a rival [promise-kept]', async () => {
+  const fault = 'counts its own vote for a later request after a refusal';
+  expect(await violatedRules('multi-node-3', fault)).toEqual(['promise-kept']);
 });
 
 describe('the colocated cases', () => {

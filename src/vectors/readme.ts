@@ -15,6 +15,7 @@ A short *runner* gives each case's inputs to your implementation, and looks up e
 | ''acceptor.json'' | ''multi-acceptor.json'' | an acceptor |
 | ''leader-N.json'' | ''multi-leader-N.json'' | a leader with N acceptors, for N from 3 to 5 |
 | | ''multi-leader-long.json'' | a leader with three acceptors whose promises report 10 and 100 slots |
+| | ''colocated/multi-node-long.json'' | one of three colocated nodes, with votes in 10 slots |
 | ''colocated/node-N.json'' | ''colocated/multi-node-N.json'' | a colocated node: a leader that is also one of the N acceptors, and counts its own promise and vote without a message |
 | ''learner-N.json'' | ''multi-learner-N.json'' | a learner with N acceptors |
 

@@ -21,6 +21,7 @@ export type Fault =
   | 'prefers its own vote to higher reports'
   | 'counts its own promise without making it'
   | 'counts its own vote after a refusal'
+  | 'counts its own vote for a later request after a refusal'
   | 'counts its own vote without casting it'
   | 'counts its own promise twice'
   | 'counts its own vote twice'
@@ -248,7 +249,11 @@ class ColocatedNode {
 
   private voteForItself(vote: Vote): void {
     const isCast = this.has('counts its own vote without casting it') || this.vote(vote);
-    if (!isCast && !this.has('counts its own vote after a refusal')) return;
+    const ignoresRefusal =
+      this.has('counts its own vote after a refusal') ||
+      (this.has('counts its own vote for a later request after a refusal') &&
+        this.requests.indexOf(vote.value) > 0);
+    if (!isCast && !ignoresRefusal) return;
     if (this.design.announcesOwnVotes) this.outbox.push({ kind: 'accepted', ...this.wire(vote) });
     this.count(vote, 'own');
     if (this.has('counts its own vote twice')) this.count(vote, 'own again');

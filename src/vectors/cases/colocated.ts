@@ -43,7 +43,7 @@ const SINGLE_DECREE_PLAN: ColocatedPlan = {
   adoption: { ownBallots: 2, width: 40, rivalSlots: [undefined], cases: 36 },
   disturbance: { ownBallots: 2, width: 16, rivalSlots: [undefined], cases: 280 },
   hasExtremes: true,
-  rivals: { ownBallots: 2, isExhaustive: true, cases: 700 },
+  rivals: { ownBallots: 2, isExhaustive: true, cases: 740 },
 };
 
 const MULTI_PLAN: ColocatedPlan = {
@@ -55,7 +55,7 @@ const MULTI_PLAN: ColocatedPlan = {
     termCases: [4],
   },
   hasExtremes: true,
-  rivals: { ownBallots: 2, isExhaustive: true, cases: 1000 },
+  rivals: { ownBallots: 2, isExhaustive: true, cases: 1080 },
 };
 
 /** Five nodes add the order of the replies within a quorum, and replies that are counted twice. */

@@ -9,9 +9,9 @@ import { LEADER_COUNT, PROMISE_SLOTS, RESTART, TIMEOUT } from '../../table/steps
 import type { Slot } from '../leader/cluster.js';
 import { Cluster, slotVote } from '../leader/cluster.js';
 import { awaitedBallot } from '../leader/renamings.js';
-import { RIVAL_VALUES, SECOND_REQUEST } from '../leader/run.js';
+import { RIVAL_VALUES, SECOND_REQUEST, accepted } from '../leader/run.js';
 import type { Sampler } from '../leader/sampler.js';
-import { FIRST_BALLOT_WAIT, nextBallotWait } from '../leader/waits.js';
+import { FIRST_BALLOT_WAIT, nextBallotWait, proposalWait } from '../leader/waits.js';
 import { awaitedProposal, clusterOf, madePossible, proposalsIn } from './history.js';
 import { colocatedWait, lastTimelyIndex, otherAcceptors } from './own-acceptor.js';
 
@@ -112,7 +112,39 @@ const inTurn = (first: Move, second: Move): Move => ({
 const sharesSlot = (first: Move, second: Move): boolean =>
   first.slot === undefined || second.slot === undefined || first.slot === second.slot;
 
-const ANOTHER_REQUEST: Move = { name: 'request', next: () => [request, TIMEOUT] };
+const ANOTHER_REQUEST: Move = { name: 'request', next: () => [request] };
+const A_TIMEOUT: Move = { name: 'timeout', next: () => [TIMEOUT] };
+
+/** The others vote for the node's second request, which shows whether it counts its own vote. */
+const requestWithVotes = (shape: ClusterShape): Move => ({
+  name: 'votes',
+  next(steps) {
+    const ballot = currentBallot(steps);
+    const slot = proposalsIn(steps)
+      .filter((vote) => vote.ballot === ballot)
+      .at(-1)?.slot;
+    if (slot === undefined || slot === shape.slots) return undefined;
+    const proposal = slotVote(slot + 1, ballot, SECOND_REQUEST);
+    const voters = otherAcceptors(shape.acceptors).slice(0, Cluster.initial(shape).majority - 1);
+    return [request, proposalWait(proposal), ...voters.map((voter) => accepted(voter, proposal))];
+  },
+});
+
+/** All others promise the current ballot, again or late, and a third client makes a request. */
+const allPromises = (shape: ClusterShape): Move => ({
+  name: 'promises',
+  next(steps) {
+    const [ballot, cluster] = [currentBallot(steps), clusterOf(steps, shape)];
+    if (ballot === 0) return undefined;
+    return [
+      ...otherAcceptors(shape.acceptors)
+        .reverse()
+        .map((acceptor) => cluster.promise(acceptor, ballot)),
+      { kind: 'propose', value: RIVAL_VALUES[1]! },
+    ];
+  },
+});
+
 const NO_MOVE: Move = { name: '', next: () => [] };
 
 /** A rival's move before step `from` of a run, and a probe that replaces the steps from `to` on. */
@@ -179,7 +211,16 @@ export function rivalCases(
     allMoves.filter((second) => sharesSlot(first, second)).map((second) => inTurn(first, second)),
   );
   const directProbes = [rivalPrepare(2), ...[-1, 1].flatMap(acceptsAt), nextBallot(shape)];
-  const probes = [...directProbes, ...directProbes.map(afterRestart), ANOTHER_REQUEST];
+  const probes = [
+    ...directProbes,
+    ...directProbes.map(afterRestart),
+    inTurn(ANOTHER_REQUEST, inTurn(rivalPrepare(2), A_TIMEOUT)),
+    requestWithVotes(shape),
+  ];
+  // A timeout need not open a ballot, so these probes go on with the current one.
+  const probesWithoutMove = [NO_MOVE, A_TIMEOUT].map((first) =>
+    inTurn(first, inTurn(ANOTHER_REQUEST, allPromises(shape))),
+  );
   const interferences = runs.flatMap((run, runIndex) =>
     spansOf(run, majority).flatMap(({ from, to, span }) => {
       const getsAll = isExhaustive && runIndex === 0;
@@ -193,7 +234,7 @@ export function rivalCases(
       return moves
         .filter((move) => isUsable(move, from))
         .flatMap((move) =>
-          probes
+          [...probes, ...(move === NO_MOVE ? probesWithoutMove : [])]
             .filter((probe) => isUsable(probe, to) && sharesSlot(move, probe))
             .map((probe): Interference => ({ run, runIndex, from, to, move, probe, span })),
         );
