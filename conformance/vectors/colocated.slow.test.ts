@@ -14,17 +14,31 @@ const LATE: Design = { promisesAt: 'quorum', votesAt: 'decision', onRival: 'cont
 
 /** Each design comes with the share of the cases that it must follow to their end. */
 const DESIGNS: readonly (readonly [name: string, design: Design, share: number])[] = [
-  ['promises and votes at once', EAGER, 0.8],
-  ['promises and votes last', LATE, 0.6],
-  ['promises slot by slot', { ...EAGER, promisesAt: 'proposal', refusesSilently: true }, 0.6],
-  ['counts only the others', { ...EAGER, promisesAt: 'never', votesAt: 'never' }, 0.3],
-  ['votes without a promise', { ...EAGER, promisesAt: 'never', announcesOwnVotes: true }, 0.3],
   [
-    'steps down and reports decisions',
-    { ...EAGER, onRival: 'step down', reportsDecisions: true },
+    'promises and votes at once, and freezes decided slots',
+    { ...EAGER, freezesDecisions: true },
+    0.8,
+  ],
+  [
+    'promises and votes last, competes and shares one log',
+    { ...LATE, onRival: 'compete', sharesLog: true },
+    0.5,
+  ],
+  [
+    'promises slot by slot, steps down and reports decisions',
+    { ...EAGER, promisesAt: 'proposal', onRival: 'step down', reportsDecisions: true },
     0.6,
   ],
-  ['competes and shares one log', { ...LATE, onRival: 'compete', sharesLog: true }, 0.5],
+  [
+    'counts only the others, and refuses in silence',
+    { ...EAGER, promisesAt: 'never', votesAt: 'never', refusesSilently: true },
+    0.3,
+  ],
+  [
+    'votes last without a promise, and announces that vote',
+    { ...LATE, promisesAt: 'never', announcesOwnVotes: true },
+    0.3,
+  ],
 ];
 
 describe('the colocated vectors pass a node that', () => {

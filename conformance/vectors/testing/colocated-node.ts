@@ -11,6 +11,8 @@ export interface Design {
   /** The log also keeps the votes that other acceptors report, and promises pass them on. */
   readonly sharesLog?: true;
   readonly reportsDecisions?: true;
+  /** The log entry of a decided slot never changes, although the node goes on voting there. */
+  readonly freezesDecisions?: true;
   /** The node broadcasts its votes for its own proposals to the learners. */
   readonly announcesOwnVotes?: true;
 }
@@ -145,6 +147,7 @@ class ColocatedNode {
 
   /** A vote raises no promise here, so that the tests see a lost promise apart from the vote. */
   private keep(vote: Vote, states: readonly AcceptorState[]): void {
+    if (this.design.freezesDecisions && this.decisions.has(vote.slot)) return;
     for (const { votes } of states)
       if (vote.ballot > (votes.get(vote.slot)?.ballot ?? 0)) votes.set(vote.slot, vote);
   }
@@ -268,9 +271,11 @@ class ColocatedNode {
       this.voteForItself(vote);
   }
 
-  private count({ slot, value }: Vote, voter: string): void {
+  private count(vote: Vote, voter: string): void {
+    const { slot, value } = vote;
     const voters = this.proposals.get(slot)?.voters.add(voter);
     if (voters === undefined || voters.size < this.quorum) return;
+    if (this.design.freezesDecisions) this.keep(vote, [this.memory, this.disk]);
     this.decisions.set(slot, value);
     this.outbox.push({ kind: 'chosen', ...this.wire({ slot, value }) });
   }

@@ -208,6 +208,12 @@ function slotConditions(events: SlotEvents): OutputConditions[] {
         notAfter: prohibitionsOf(choice.output),
       };
     const hiddenBallots = range(1, promise.ballot).filter((voted) => hidesBallot(promise, voted));
+    // A vote for a value that is chosen by its ballot is as good as any later vote.
+    const proofsOfReport = promise.votes.flatMap(({ ballot, value }) =>
+      choices
+        .filter(({ output }) => output.value === value)
+        .flatMap(({ proofs }) => proofs.filter(([known]) => known!.vote.ballot <= ballot)),
+    );
     return {
       output: promise,
       facts: promise.votes.map(({ ballot }) => votedFact(ballot, slot)),
@@ -219,6 +225,7 @@ function slotConditions(events: SlotEvents): OutputConditions[] {
         {
           rule: reportRuleOf(promise),
           names: hiddenBallots.map((ballot) => votedFact(ballot, slot)),
+          unless: proofsOfReport.map(namesOfProof),
         },
         ...prohibitionsOf(promise),
       ],
