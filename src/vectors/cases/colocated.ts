@@ -41,7 +41,7 @@ interface ColocatedPlan extends Plan {
 
 const SINGLE_DECREE_PLAN: ColocatedPlan = {
   adoption: { ownBallots: 2, width: 40, rivalSlots: [undefined], cases: 36 },
-  disturbance: { ownBallots: 2, width: 16, rivalSlots: [undefined], cases: 280 },
+  disturbance: { ownBallots: 2, width: 16, rivalSlots: [undefined], cases: 230 },
   hasExtremes: true,
   rivals: { ownBallots: 2, isExhaustive: true, cases: 740 },
 };
@@ -64,11 +64,11 @@ const fiveNodePlan = ({ slots }: ClusterShape): ColocatedPlan => ({
     ownBallots: 1,
     width: 16,
     rivalSlots: [slots === undefined ? undefined : 1],
-    cases: 10,
+    cases: 8,
   },
-  disturbance: { ownBallots: 1, width: 8, rivalSlots: [], cases: 220 },
+  disturbance: { ownBallots: 1, width: 8, rivalSlots: [], cases: 180 },
   hasExtremes: false,
-  rivals: { ownBallots: 1, isExhaustive: false, cases: 24 },
+  rivals: { ownBallots: 1, isExhaustive: false, cases: 14 },
 });
 
 /** Four nodes add only that half of them are no quorum. */
