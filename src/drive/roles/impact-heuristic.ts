@@ -5,6 +5,8 @@
 import type { AcceptorState } from '../../../model/acceptor.js';
 import type { Ballot, Value, Vote } from '../../../model/types.js';
 import { noneOtherChoosableAt } from '../../../model/properties/invariants.js';
+import { chosenVotes } from '../../../model/learner.js';
+import { hasVote } from '../../../model/history.js';
 import { membersOf } from '../../../model/quorum.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import type { Scenario } from '../scenario/scenario.js';
@@ -68,6 +70,7 @@ export function estimateImpact({
     );
   if (cluster.accepts.some(({ ballot, value }) => hasChoosableRival(ballot, value)))
     return 'likely';
+  if (chosenVotes(messageHistory).some((vote) => isHiddenByVoter(cluster, vote))) return 'likely';
   if (
     decidedValues.some(
       (value) =>
@@ -83,6 +86,16 @@ export function estimateImpact({
     ? 'unlikely'
     : 'open';
 }
+
+/** Returns true if a colocated node cast this vote, and left it out of a higher promise. */
+const isHiddenByVoter = ({ acceptors }: SimulatedEnvironment['cluster'], vote: Vote): boolean =>
+  acceptors.some(
+    ({ history }) =>
+      hasVote(history, vote) &&
+      history.promises.some(
+        (promise) => promise.ballot > vote.ballot && (promise.vote?.ballot ?? 0) < vote.ballot,
+      ),
+  );
 
 /**
  * Returns the lower ballots to examine when showing that a value is safe at `ballot`, since there

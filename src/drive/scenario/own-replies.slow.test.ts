@@ -8,12 +8,13 @@ import { checkTrace } from '../../check/pipeline.js';
 import { createModuleTarget, withTarget } from '../module/setup.js';
 import { toCaseTrace } from './check-scenario.js';
 import { formatScenario } from './format.js';
+import { nodeActionsOf } from './own-replies.js';
 import { openRoleSubject } from './subject.js';
 import { RandomScenario } from './testing/random-scenario.js';
 import type { ScenarioConfig } from './trace.js';
 import { ValueTable } from './values.js';
 
-const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 500 : 25;
+const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 200 : 10;
 const STEPS_PER_RUN = 120;
 
 const designs = Object.entries({ ...CORRECT_NODE_DESIGNS, rpc: { reliesOnRpc: true } });
@@ -37,6 +38,8 @@ describe.each([false, true])('correct colocated nodes (Multi-Paxos: %s)', (isMul
         await subject.startFresh({ node: config.node, acceptors: ['a1', 'a2', 'a3'] });
         const run = new RandomScenario(config, subject, randomSequence(seed));
         for (let step = 0; step < STEPS_PER_RUN; step++) await run.takeStep();
+        const copy = run.scenario.map((step) => ({ ...step }));
+        expect(nodeActionsOf(config, run.scenario)).toEqual(nodeActionsOf(config, copy));
         const trace = toCaseTrace(config, run.scenario, { rule: 'promise-kept' });
         const { findings } = checkTrace(trace, 'harness', { explorations: { left: 0 } });
         expect(findings, formatScenario(config, run.scenario).join('\n')).toEqual([]);

@@ -14,6 +14,7 @@ import { NO_KNOWLEDGE, usingKnownValues } from '../../../model/rules/known-value
 import { promisesIn, slotOf, votesIn } from '../../../model/slots.js';
 import type { Ballot, PromiseMessage, Reply, Slots, Value, Vote } from '../../../model/types.js';
 import { sameVote } from '../../../model/types.js';
+import { memoizeByKey } from '../../base/memoize.js';
 import type { DriveAnnouncement, DrivePromise, DriveReply } from '../../trace/wire/wire.js';
 import type { NodeAction, OwnReply, Scenario, ScenarioStep } from './scenario.js';
 import type { RoleOutcome } from './subject.js';
@@ -25,7 +26,11 @@ import { VALUES_IN_SLOT } from './values.js';
 type InputStep = Extract<ScenarioStep, { kind: 'input' }>;
 type ActionsByStep = readonly (readonly NodeAction[])[];
 
-const actionsCache = new WeakMap<Scenario, ActionsByStep>();
+/**
+ * The timeline of the scenario that ends with each step. Search states share their earlier steps,
+ * so only new steps need inference. own-replies.slow.test.ts compares this with a fresh timeline.
+ */
+const timelineCache = new WeakMap<ScenarioStep, Timeline>();
 
 /**
  * Returns what the implementation did in each step. For a colocated node this includes its promises
@@ -35,13 +40,23 @@ export function nodeActionsOf(config: ScenarioConfig, scenario: Scenario): Actio
   const acceptor = ownAcceptorOf(config);
   if (acceptor === undefined)
     return scenario.map((step) => (step.kind === 'input' ? step.outcome.out : []));
-  if (!actionsCache.has(scenario))
-    actionsCache.set(scenario, new Timeline(config, scenario, acceptor).actionsByStep());
-  return actionsCache.get(scenario)!;
+  const timeline = new Timeline(config, scenario, acceptor, longestCachedPrefix(scenario));
+  if (scenario.length > 0) timelineCache.set(scenario.at(-1)!, timeline);
+  return timeline.actionsByStep();
+}
+
+function longestCachedPrefix(scenario: Scenario): Timeline | undefined {
+  for (let index = scenario.length - 1; index >= 0; index--) {
+    const timeline = timelineCache.get(scenario[index]!);
+    if (timeline?.scenario.every((step, position) => step === scenario[position])) return timeline;
+  }
+  return undefined;
 }
 
 /** Tells the model's slot functions how `ValueTable` encodes slots. */
 const LAYOUT: Slots = { values: VALUES_IN_SLOT };
+
+const majoritiesOf = memoizeByKey((acceptors: number) => majorities(acceptors));
 
 const INFORMED_LEADER = usingKnownValues(lenientLeader);
 
@@ -107,16 +122,19 @@ const inferredPromise = (ballot: Ballot, earlierEntries: readonly Entry[]): OwnR
 
 /** The actions of a colocated node in order. */
 class Timeline {
-  private entries: Entry[] = [];
+  private entries: Entry[];
   /** The index of the scenario step whose actions are being added. */
   private step = 0;
 
   constructor(
     private readonly config: ScenarioConfig,
-    private readonly scenario: Scenario,
+    readonly scenario: Scenario,
     private readonly ownAcceptor: number,
+    prefix?: Timeline,
   ) {
-    for (const [index, step] of scenario.entries()) {
+    this.entries = [...(prefix?.entries ?? [])];
+    for (let index = prefix?.scenario.length ?? 0; index < scenario.length; index++) {
+      const step = scenario[index]!;
       if (step.kind !== 'input') continue;
       this.step = index;
       for (const reply of step.outcome.replies ?? []) this.addShownReply(reply, step);
@@ -264,7 +282,7 @@ class Timeline {
       opened: true,
       proposed: [],
       heard,
-      quorums: majorities(acceptors),
+      quorums: majoritiesOf(acceptors),
     };
     if (allows(lenientLeader.mayAccept, context)) return true;
     const proposals = [

@@ -45,6 +45,7 @@ export type WireProposal = Partial<WireValue> & { readonly any?: true };
 
 export class ValueTable {
   private readonly extraValues: unknown[] = [];
+  private readonly indexByKey: Map<string, Value>;
 
   /** `names` gives the wire values of x, y and z. */
   constructor(
@@ -54,7 +55,9 @@ export class ValueTable {
       PLAIN_NAMES.value(Y),
       PLAIN_NAMES.value(Z),
     ],
-  ) {}
+  ) {
+    this.indexByKey = new Map([Z, Y, X].map((value) => [jsonValueKey(names[value]), value]));
+  }
 
   copyWithWireValues(...names: readonly [unknown, unknown, unknown]): ValueTable {
     return new ValueTable(this.profile, names);
@@ -96,14 +99,12 @@ export class ValueTable {
   }
 
   indexOf(token: unknown): Value {
-    const identicalValue = [X, Y, Z].find((value) => this.toWireValue(value) === token);
-    if (identicalValue !== undefined) return identicalValue;
+    const namedValue = this.names.indexOf(token);
+    if (namedValue >= 0) return namedValue;
     const key = jsonValueKey(token);
-    const isEqual = (otherToken: unknown): boolean => jsonValueKey(otherToken) === key;
-    const equalValue = [X, Y, Z].find((value) => isEqual(this.toWireValue(value)));
-    if (equalValue !== undefined) return equalValue;
-    const extraIndex = this.extraValues.findIndex(isEqual);
-    return NAMED_VALUE_COUNT + (extraIndex >= 0 ? extraIndex : this.extraValues.push(token) - 1);
+    if (!this.indexByKey.has(key))
+      this.indexByKey.set(key, NAMED_VALUE_COUNT + this.extraValues.push(token) - 1);
+    return this.indexByKey.get(key)!;
   }
 
   format(value: Value): string {

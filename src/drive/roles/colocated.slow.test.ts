@@ -1,0 +1,136 @@
+import { describe, expect, it } from 'vitest';
+import type { NodeDesign } from '../../../conformance/subjects/colocated-node.js';
+import {
+  COLOCATED_BUGS,
+  CORRECT_NODE_DESIGNS,
+  colocatedNode,
+} from '../../../conformance/subjects/colocated-node.js';
+import { check, readTraces } from '../../index.js';
+import type { DriveCaps } from '../../trace/wire/wire.js';
+import { declaringRunStart } from '../../trace/wire/versions.js';
+import { writeTrace } from '../../trace/write.js';
+import type { NodeModule } from '../module/module.js';
+import { driveRoleModule } from './drive.js';
+import { describeRoleReport } from './report-text.js';
+import type { RoleCase, RoleReport } from './report.js';
+
+const IS_EXHAUSTIVE = process.env.PAXCHECK_SLOW === 'all';
+
+/** A faulty node ends the full suite early. A correct one gets only a sample, which is quicker. */
+const drive = (module: NodeModule): Promise<RoleReport> =>
+  driveRoleModule('leader', module, 'node');
+const driveSample = (module: NodeModule): Promise<RoleReport> =>
+  driveRoleModule('leader', module, 'node', IS_EXHAUSTIVE ? {} : { length: 0 });
+
+/** Random scenarios test every design (own-replies.slow.test.ts). `yielding` proposes a no-op. */
+const CORRECT_DESIGNS = (
+  IS_EXHAUSTIVE ? Object.keys(CORRECT_NODE_DESIGNS) : ['lazy', 'yielding']
+).map((name) => [name] as const);
+
+const PLAIN_LEADER: NodeDesign = { promisesAt: 'never', votesAt: 'never' };
+
+const plainLeader = (design: NodeDesign, capabilities: DriveCaps = {}): NodeModule =>
+  colocatedNode({ ...PLAIN_LEADER, ...design }, { colocated: false, ...capabilities });
+
+/** Pairs each item with single-decree Paxos and Multi-Paxos, in turn unless the run is exhaustive. */
+const inBothProfiles = <T extends readonly unknown[]>(items: readonly T[]): [...T, boolean][] =>
+  items.flatMap((item, index) =>
+    (IS_EXHAUSTIVE ? [false, true] : [index % 2 === 1]).map((isMultiPaxos): [...T, boolean] => [
+      ...item,
+      isMultiPaxos,
+    ]),
+  );
+
+async function verdictOfSavedTrace({ trace: [header, ...events] }: RoleCase): Promise<string> {
+  const text = writeTrace({ ...declaringRunStart(header), events: events.length }, events);
+  for await (const trace of readTraces(text, 'saved.ndjson')) return check(trace).verdict;
+  throw new Error('The saved text holds no trace.');
+}
+
+describe('a colocated node', () => {
+  it.each(inBothProfiles(CORRECT_DESIGNS))(
+    'conforms with the design %s (Multi-Paxos: %s)',
+    async (name, isMultiPaxos) => {
+      const report = await driveSample(
+        colocatedNode({ ...CORRECT_NODE_DESIGNS[name], isMultiPaxos }),
+      );
+      expect(report).toMatchObject({ verdict: 'conforms', tested: true, others: [] });
+      expect(report.rules.find(({ id }) => id === 'promise-kept')?.result).toBe('kept');
+      expect(report.assumptions.join()).toContain('caps.colocated');
+    },
+  );
+
+  it.each(inBothProfiles(Object.entries(COLOCATED_BUGS)))(
+    'is unsafe with the bug %s, also in its saved trace [%s] (Multi-Paxos: %s)',
+    async (bug, rule, isMultiPaxos) => {
+      const report = await drive(
+        colocatedNode({ bug: bug as keyof typeof COLOCATED_BUGS, isMultiPaxos }),
+      );
+      expect(report).toMatchObject({ verdict: 'unsafe', consequence: { property: 'Agreement' } });
+      expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
+      expect(await verdictOfSavedTrace(report.proof ?? report.symptom!)).toBe('unsafe');
+    },
+  );
+
+  it('is told to declare caps.colocated', async () => {
+    const report = await drive(colocatedNode({}, { colocated: false }));
+    expect(report).toMatchObject({ verdict: 'unsafe', symptom: { rule: 'accept-has-quorum' } });
+    expect(describeRoleReport(report).join('\n')).toContain('declare caps.colocated');
+  });
+
+  it.each(['fast', 'register'] as const)('is refused with the profile %s', async (profile) => {
+    await expect(drive({ ...colocatedNode(), profiles: [profile] })).rejects.toThrow(
+      `declares caps.colocated with the profile "${profile}"`,
+    );
+  });
+});
+
+/** Wraps a leader whose protocol refuses with a promise for the acceptor's current ballot. */
+function refusedByPromises(dropsNacksOfOwnBallots: boolean): NodeModule {
+  const module = plainLeader({});
+  return {
+    ...module,
+    async createLeader(init) {
+      const leader = await module.createLeader!(init);
+      const leaders: readonly string[] = init.leaders!;
+      return {
+        propose: (value) => leader.propose(value),
+        fire: (timer) => leader.fire!(timer),
+        deliver(message, from) {
+          if (message.kind !== 'nack') return leader.deliver(message, from);
+          const ballot = Number(message.promised);
+          if (leaders[(ballot - 1) % leaders.length] !== init.node)
+            return leader.deliver(message, from);
+          return dropsNacksOfOwnBallots
+            ? []
+            : leader.deliver({ kind: 'promise', ballot, votes: [] }, from);
+        },
+      };
+    },
+  };
+}
+
+describe('other correct leader designs', () => {
+  it('passes a leader that relies on blocking RPC only if it declares caps.matchedReplies', async () => {
+    const report = await driveSample(plainLeader({ reliesOnRpc: true }));
+    expect(report.verdict).toBe('conforms');
+    expect(describeRoleReport(report).join('\n')).toMatch(
+      /Each reply is matched .*caps\.matchedReplies/,
+    );
+    const undeclared = await drive(plainLeader({ reliesOnRpc: true }, { matchedReplies: false }));
+    expect(undeclared.verdict).toBe('unsafe');
+    expect(undeclared.next.join()).toContain('declare caps.matchedReplies');
+  });
+
+  it.runIf(IS_EXHAUSTIVE)('passes a leader that proposes a no-op when it is elected', async () => {
+    const report = await driveSample(
+      plainLeader({ isMultiPaxos: true, proposesNoopWhenElected: true }),
+    );
+    expect(report).toMatchObject({ verdict: 'conforms', tested: true });
+  });
+
+  it('passes a leader that is refused by promises, if its adapter drops nacks of its own ballots', async () => {
+    expect((await driveSample(refusedByPromises(true))).verdict).toBe('conforms');
+    expect((await drive(refusedByPromises(false))).next.join()).toContain('drop such a nack');
+  });
+});
