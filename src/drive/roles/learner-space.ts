@@ -10,7 +10,7 @@ import type { ValueKind } from '../acceptor/acceptor.js';
 import type { BallotNumbering } from '../scenario/ballots.js';
 import { acceptorId } from '../scenario/trace.js';
 import type { RoleStateSpace, PreparedMove } from './explore.js';
-import { encodeAcceptorReply } from './leader-state.js';
+import { encodeAcceptorReply } from './leader/state.js';
 import type { AcceptorReply, Scenario } from '../scenario/scenario.js';
 import { inputsKeyOf, cachedJson } from '../scenario/scenario.js';
 import type { RoleInput } from '../scenario/subject.js';

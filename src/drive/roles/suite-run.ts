@@ -6,7 +6,7 @@ import type { RoleSubject } from '../scenario/subject.js';
 import type { ScenarioConfig } from '../scenario/trace.js';
 import type { RoleStateSpace } from './explore.js';
 import { RoleFindings, exploreAll } from './explore.js';
-import { placementOf } from './leader-state.js';
+import { placementOf } from './leader/state.js';
 import type { SituationResult } from './session.js';
 
 export interface RoleOptions {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Action } from '../../../model/synod.js';
 import type { DriveAnnouncement, DriveReply } from '../../trace/wire/wire.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
-import { encodeAcceptorReply } from '../roles/leader-state.js';
+import { encodeAcceptorReply } from '../roles/leader/state.js';
 import { BallotNumbering, COLOCATED_LEADER_IDS } from './ballots.js';
 import { checkLastStep, findScenarioImpact } from './check-scenario.js';
 import { rivalRequestInput } from './colocated.js';

@@ -3,7 +3,7 @@ import type { Action } from '../../../../model/synod.js';
 import { isEnabled } from '../../../../model/synod.js';
 import type { RandomNumbers } from '../../../base/random.js';
 import { randomBelow } from '../../../base/random.js';
-import { encodeAcceptorReply } from '../../roles/leader-state.js';
+import { encodeAcceptorReply } from '../../roles/leader/state.js';
 import { rivalRequestInput, withOwnAcceptor } from '../colocated.js';
 import type { SimulatedEnvironment } from '../environment.js';
 import { applyAction, createEnvironment, emptyUpdate, promisedBy } from '../environment.js';

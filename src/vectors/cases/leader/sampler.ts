@@ -36,7 +36,8 @@ export class Sampler {
       const covered = new Set([...selected].flatMap(criterion));
       for (const item of candidates) {
         if (selected.size >= limit) return [...selected];
-        const features = [criterion(item)].flat();
+        const result = criterion(item);
+        const features = typeof result === 'string' ? [result] : result;
         if (features.every((feature) => covered.has(feature))) continue;
         selected.add(item);
         for (const feature of features) covered.add(feature);

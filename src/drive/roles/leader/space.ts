@@ -1,10 +1,10 @@
 /** The state space for testing a leader. It contains every continuation within a fault budget. */
-import type { RoleStateSpace } from './explore.js';
-import type { FaultBudget } from './leader-moves.js';
-import { leaderMoves } from './leader-moves.js';
-import type { LeaderState, LeaderMove, LeaderSetting } from './leader-state.js';
-import { applyLeaderOutcome, prepareLeaderMove } from './leader-state.js';
-import { inputsKeyOf, cachedJson } from '../scenario/scenario.js';
+import type { RoleStateSpace } from '../explore.js';
+import type { FaultBudget } from './moves.js';
+import { leaderMoves } from './moves.js';
+import type { LeaderState, LeaderMove, LeaderSetting } from './state.js';
+import { applyLeaderOutcome, prepareLeaderMove } from './state.js';
+import { inputsKeyOf, cachedJson } from '../../scenario/scenario.js';
 
 export interface LeaderStateSpace extends RoleStateSpace<LeaderState, LeaderMove> {
   readonly config: LeaderSetting;

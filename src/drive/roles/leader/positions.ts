@@ -2,10 +2,10 @@
  * A position is an abstraction of a leader's state, as far as its messages show it. The search
  * starts once from each position that the generated cases reach.
  */
-import type { Wait } from '../../vectors/table/steps.js';
-import { plural } from '../../base/base.js';
-import type { LeaderState } from './leader-state.js';
-import { ownBallotsOf } from './leader-state.js';
+import type { Wait } from '../../../vectors/table/steps.js';
+import { plural } from '../../../base/base.js';
+import type { LeaderState } from './state.js';
+import { ownBallotsOf } from './state.js';
 
 /** Describes the leader's position. Equal descriptions mean the same position. */
 export function positionOf(state: LeaderState): string {

@@ -2,13 +2,13 @@
  * The leader test suite. For each cluster size, it plays the generated cases and then searches all
  * short continuations of the positions that they reached. It ends at the first counterexample.
  */
-import { groupBy, range } from '../../../model/util/lists.js';
-import { memoizeByKey } from '../../base/memoize.js';
-import { DriverError } from '../adapter/error.js';
-import { inputsOf } from '../scenario/scenario.js';
-import type { ValueTable } from '../scenario/values.js';
-import { takeMove } from './explore.js';
-import type { LeaderCase } from './leader-cases.js';
+import { groupBy, range } from '../../../../model/util/lists.js';
+import { memoizeByKey } from '../../../base/memoize.js';
+import { DriverError } from '../../adapter/error.js';
+import { inputsOf } from '../../scenario/scenario.js';
+import type { ValueTable } from '../../scenario/values.js';
+import { takeMove } from '../explore.js';
+import type { LeaderCase } from './cases.js';
 import {
   contestedVariants,
   generatedCases,
@@ -17,16 +17,17 @@ import {
   plainBallot,
   reachOf,
   spreadSample,
-} from './leader-cases.js';
-import { fastCases } from './leader-fast.js';
-import type { FaultBudget } from './leader-moves.js';
-import { CasePlayer, isRepeatedPromise } from './leader-player.js';
-import { Patience, positionOf } from './leader-positions.js';
-import type { LeaderStateSpace } from './leader-space.js';
-import { leaderStateSpace } from './leader-space.js';
-import type { LeaderSetting, LeaderState } from './leader-state.js';
-import { initialLeaderState } from './leader-state.js';
-import type { SuiteRun } from './suite-run.js';
+} from './cases.js';
+import { fastCases } from './fast.js';
+import type { FaultBudget } from './moves.js';
+import type { PlayContext } from './player.js';
+import { CasePlayer, isRepeatedPromise } from './player.js';
+import { Patience, positionOf } from './positions.js';
+import type { LeaderStateSpace } from './space.js';
+import { leaderStateSpace } from './space.js';
+import type { LeaderSetting, LeaderState } from './state.js';
+import { initialLeaderState } from './state.js';
+import type { SuiteRun } from '../suite-run.js';
 
 const CLUSTER_SIZES = [3, 4, 5];
 /** Larger clusters multiply a search's branches, and add only the size of a quorum. */
@@ -54,6 +55,8 @@ const [RESTARTS_PER_GROUP, QUICK_CASES_PER_GROUP] = [20, 20];
 const FIRST_LEADER_CASES = 150;
 /** The number of cases with a harmless violation that are played again in harsher clusters. */
 const MAX_ESCALATED_CASES = 100;
+/** Only this many steps of a case are candidates for shortening its counterexample. */
+const MAX_SHORTENED_STEPS = 30;
 
 type Placement = Pick<LeaderSetting, 'node' | 'acceptors' | 'slots' | 'allowsRepeatedPromises'>;
 
@@ -61,6 +64,8 @@ interface Start {
   readonly space: LeaderStateSpace;
   readonly state: LeaderState;
 }
+
+const PLAIN_CASE: LeaderCase = { group: 'plain', steps: plainBallot([0, 1, 2], 'x') };
 
 const sampleOfEachGroup = (cases: readonly LeaderCase[], count: number): LeaderCase[] =>
   [...groupBy(cases, ({ group }) => group).values()].flatMap((group) => spreadSample(group, count));
@@ -88,10 +93,13 @@ export class LeaderSuite {
 
   async test(): Promise<void> {
     const { subject } = this.run;
-    // A breadth-first search finds the shortest counterexamples, so it comes first.
-    await this.searchFirstBallot(subject.ballots.leaderIds[1]);
     await this.detectDuplicatePromises();
-    await this.searchFirstBallot(subject.ballots.leaderIds[0]);
+    // A breadth-first search finds the shortest counterexamples, so it comes first.
+    const [lowestLeader, middleLeader] = subject.ballots.leaderIds;
+    await this.searchFirstBallot(middleLeader);
+    await this.searchFirstBallot(lowestLeader);
+    // The proposal shows whether the leader names slots, which selects the cases.
+    if (!this.isOver) await this.play(PLAIN_CASE, this.firstBallotSpace(middleLeader));
     for (const acceptors of CLUSTER_SIZES) {
       if (this.isOver) return;
       const cases = this.casesFor(acceptors);
@@ -164,15 +172,13 @@ export class LeaderSuite {
   /** Delivers every promise twice from now on, if only that makes the leader propose. */
   private async detectDuplicatePromises(): Promise<void> {
     const { subject } = this.run;
-    const testCase = { group: 'probe', steps: plainBallot([0, 1, 2], 'x') };
     const proposes = async (): Promise<boolean> => {
-      const { state } = await this.play(
-        testCase,
-        this.firstBallotSpace(subject.ballots.leaderIds[2]),
-      );
-      return state.sentMessages.some(({ kind }) => kind === 'accept');
+      const space = this.firstBallotSpace(subject.ballots.leaderIds[1]);
+      const player = this.playerOf(PLAIN_CASE, space, () => false);
+      await player.play();
+      return player.state.sentMessages.some(({ kind }) => kind === 'accept');
     };
-    if (this.isOver || (await proposes()) || subject.caps.matchedReplies === true) return;
+    if (subject.caps.matchedReplies === true || (await proposes())) return;
     this.duplicatesPromises = true;
     this.duplicatesPromises = await proposes();
   }
@@ -265,6 +271,8 @@ export class LeaderSuite {
       });
       result.sequences += this.run.sequenceCount - sequencesBefore;
       if (findings.safetyViolationCount > violationsBefore) violatingCases.push(testCase);
+      if (findings.unsafeViolation !== undefined && reachOf(steps) < MIN_SLOW_BALLOT)
+        await this.shorten(testCase, space);
     }
     return { starts, violatingCases };
   }
@@ -291,11 +299,34 @@ export class LeaderSuite {
       if (!isSilent) this.run.findings.checkLastStep(space, state);
       return this.isOver;
     };
-    const runner = this.run.runnerFor(space.config);
-    const context = { space, runner, patience: this.patience, observe };
-    const player = new CasePlayer(context, testCase, start);
+    const player = this.playerOf(testCase, space, observe, start);
     const isComplete = await player.play();
     return { state: player.state, isComplete };
+  }
+
+  private playerOf(
+    testCase: LeaderCase,
+    space: LeaderStateSpace,
+    observe: PlayContext['observe'],
+    start = initialLeaderState(space.config),
+  ): CasePlayer {
+    const runner = this.run.runnerFor(space.config);
+    return new CasePlayer({ space, runner, patience: this.patience, observe }, testCase, start);
+  }
+
+  /** Leaves out each step of the case that its counterexample does not need. */
+  private async shorten(testCase: LeaderCase, space: LeaderStateSpace): Promise<void> {
+    const { findings } = this.run;
+    const observe: PlayContext['observe'] = (state, isSilent) =>
+      inputsOf(state.scenario).length >= inputsOf(findings.unsafeViolation!.scenario).length ||
+      (!isSilent && findings.checkLastStep(space, state));
+    let { steps } = testCase;
+    for (let index = Math.min(steps.length, MAX_SHORTENED_STEPS) - 1; index >= 0; index--) {
+      const shortestSoFar = findings.unsafeViolation;
+      const fewerSteps = steps.filter((_, other) => other !== index);
+      await this.playerOf({ ...testCase, steps: fewerSteps }, space, observe).play();
+      if (findings.unsafeViolation !== shortestSoFar) steps = fewerSteps;
+    }
   }
 
   /**

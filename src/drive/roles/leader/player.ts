@@ -6,35 +6,30 @@
  * A case numbers the leader's ballots 3, 6, 9 and so on, and the rivals' ballots in between. The
  * cluster runs these ballots one after another, and holds back the replies that arrive late.
  */
-import type { Ballot, Value } from '../../../model/types.js';
-import { range } from '../../../model/util/lists.js';
+import type { Ballot, Value } from '../../../../model/types.js';
+import { range } from '../../../../model/util/lists.js';
 import type {
   AcceptorReply as ReplyStep,
   Input,
   SlotVote,
   Wait,
-} from '../../vectors/table/steps.js';
-import { LEADER_COUNT, NOOP, isOwnBallot } from '../../vectors/table/steps.js';
-import type { EnvironmentUpdate } from '../scenario/environment.js';
-import { emptyUpdate, trimDecidedSlots, voteFor } from '../scenario/environment.js';
-import type { ScenarioRunner } from '../scenario/runner.js';
-import type { AcceptorReply, SentLeaderMessage } from '../scenario/scenario.js';
-import { ownAcceptorOf } from '../scenario/trace.js';
-import { ANY_VALUE, VALUES_IN_SLOT, Y } from '../scenario/values.js';
-import { takeMove } from './explore.js';
-import type { LeaderCase } from './leader-cases.js';
-import type { CaseVote, PromiseStep } from './leader-history.js';
-import { votesBehind } from './leader-history.js';
-import {
-  findRivalProposal,
-  isRivalBallot,
-  prepareAsRival,
-  proposeAsRival,
-} from './leader-rivals.js';
-import type { LeaderStateSpace } from './leader-space.js';
-import type { LeaderMove, LeaderSetting, LeaderState } from './leader-state.js';
-import { messageKey, ownBallotsOf, recordUpdate } from './leader-state.js';
-import type { Patience } from './leader-positions.js';
+} from '../../../vectors/table/steps.js';
+import { LEADER_COUNT, NOOP, isOwnBallot } from '../../../vectors/table/steps.js';
+import type { EnvironmentUpdate } from '../../scenario/environment.js';
+import { emptyUpdate, trimDecidedSlots, voteFor } from '../../scenario/environment.js';
+import type { ScenarioRunner } from '../../scenario/runner.js';
+import type { AcceptorReply, SentLeaderMessage } from '../../scenario/scenario.js';
+import { ownAcceptorOf } from '../../scenario/trace.js';
+import { ANY_VALUE, VALUES_IN_SLOT, Y } from '../../scenario/values.js';
+import { takeMove } from '../explore.js';
+import type { LeaderCase } from './cases.js';
+import type { CaseVote, PromiseStep } from './history.js';
+import { votesBehind } from './history.js';
+import { findRivalProposal, isRivalBallot, prepareAsRival, proposeAsRival } from './rivals.js';
+import type { LeaderStateSpace } from './space.js';
+import type { LeaderMove, LeaderSetting, LeaderState } from './state.js';
+import { messageKey, ownBallotsOf, recordUpdate } from './state.js';
+import type { Patience } from './positions.js';
 
 /** What a player needs besides the case. */
 export interface PlayContext {

@@ -1,11 +1,11 @@
 /** Selects the generated cases (src/vectors/cases) that apply to a leader. */
-import { range } from '../../../model/util/lists.js';
-import { memoizeByKey } from '../../base/memoize.js';
-import type { CaseGroup, Step, TestCase } from '../../vectors/table/steps.js';
-import { AWKWARD_VALUES, LEADER_COUNT, isOwnBallot } from '../../vectors/table/steps.js';
-import { FIRST_BALLOT_WAIT } from '../../vectors/cases/leader/waits.js';
-import { VECTOR_FILE_DEFINITIONS } from '../../vectors/vectors.js';
-import type { RoleSubject } from '../scenario/subject.js';
+import { range } from '../../../../model/util/lists.js';
+import { memoizeByKey } from '../../../base/memoize.js';
+import type { CaseGroup, Step, TestCase } from '../../../vectors/table/steps.js';
+import { AWKWARD_VALUES, LEADER_COUNT, isOwnBallot } from '../../../vectors/table/steps.js';
+import { FIRST_BALLOT_WAIT } from '../../../vectors/cases/leader/waits.js';
+import { VECTOR_FILE_DEFINITIONS } from '../../../vectors/vectors.js';
+import type { RoleSubject } from '../../scenario/subject.js';
 
 export interface LeaderCase {
   /** The id of the case's group. */

@@ -1,8 +1,8 @@
 /** The steps of the simulated competing leaders ("rivals") in a leader test. */
-import { membersOf } from '../../../model/quorum.js';
-import { isEnabled } from '../../../model/synod.js';
-import type { Ballot, Value, Vote } from '../../../model/types.js';
-import type { EnvironmentUpdate, SimulatedEnvironment } from '../scenario/environment.js';
+import { membersOf } from '../../../../model/quorum.js';
+import { isEnabled } from '../../../../model/synod.js';
+import type { Ballot, Value, Vote } from '../../../../model/types.js';
+import type { EnvironmentUpdate, SimulatedEnvironment } from '../../scenario/environment.js';
 import {
   applyAction,
   emptyUpdate,
@@ -12,11 +12,11 @@ import {
   proposalFor,
   rivalBallots,
   voteFor,
-} from '../scenario/environment.js';
-import { withFastBallot } from '../scenario/fast.js';
-import type { ScenarioConfig } from '../scenario/trace.js';
-import { ownAcceptorOf } from '../scenario/trace.js';
-import { ANY_VALUE, FAST_CLIENT_VALUES, Y, Z } from '../scenario/values.js';
+} from '../../scenario/environment.js';
+import { withFastBallot } from '../../scenario/fast.js';
+import type { ScenarioConfig } from '../../scenario/trace.js';
+import { ownAcceptorOf } from '../../scenario/trace.js';
+import { ANY_VALUE, FAST_CLIENT_VALUES, Y, Z } from '../../scenario/values.js';
 
 /** Returns true if a rival owns the ballot and the wire format can express it. */
 export const isRivalBallot = ({ ballots, node }: ScenarioConfig, ballot: Ballot): boolean =>
