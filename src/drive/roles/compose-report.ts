@@ -377,7 +377,9 @@ function listAssumptions({ subject, runners, findings }: RoleSession): string[] 
         ]
       : []),
     ...(subject.role === 'leader' && subject.ballots.kind === 'integer'
-      ? ['The leader owns ballots 2, 5, 8, ... as p1, and ballots 1, 4, 7, ... as p0.']
+      ? [
+          `The leader owns ballots 3, 6, 9, ... as ${subject.ballots.leaderIds[2]}. Some scenarios run it as another leader.`,
+        ]
       : []),
     ...[...skipCounts].map(
       ([reason, skipCount]) =>
@@ -393,6 +395,7 @@ function listUnchecked({
   findings,
   profile,
   skippedTestNotes,
+  highestSlot,
 }: RoleSession): string[] {
   const { ballots } = subject;
   const uncheckedBallots =
@@ -409,16 +412,19 @@ function listUnchecked({
       : []),
     ...situationResults
       .filter(({ reached }) => !reached)
-      .map(({ name }) => `the scenario "${name}" (its starting state was not reached)`),
+      .map(
+        ({ name }) => `the scenario "${name}" (the leader did not open the ballots that it needs)`,
+      ),
     ...skippedTestNotes,
     ...(subject.role === 'leader'
       ? [
-          `more than ${maxFaults} disruptions in most scenarios (competing ballots, new ` +
+          `more than ${maxFaults} disruptions in one search (competing ballots, new ` +
             'requests, timeouts, restarts, late or duplicate messages)',
           'liveness: whether the leader eventually gets a value chosen',
           uncheckedBallots,
-          'values other than x, y, ' +
-            `z${subject.valueKind === 'word' || profile.hasMutableValue ? '' : ' and the empty value'}`,
+          subject.valueKind === 'word' || profile.hasMutableValue
+            ? 'values other than short words'
+            : 'values other than short words and an empty, a long and a non-ASCII string',
         ]
       : [
           'messages without a sender',
@@ -433,9 +439,7 @@ function listUnchecked({
     'quorums other than majorities' +
       (profile.hasFastBallots ? ' and minimal fast quorums' : '') +
       ', ' +
-      (findings.hasNamedSlots
-        ? `more than ${subject.role === 'leader' ? 'three' : 'two'} slots`
-        : 'multiple slots') +
+      (findings.hasNamedSlots ? `more than ${highestSlot} slots` : 'multiple slots') +
       ', reconfiguration',
   ];
 }

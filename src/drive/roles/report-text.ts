@@ -113,7 +113,8 @@ function statisticsLines({ bounds }: RoleReport): string[] {
       .filter(({ reached }) => reached)
       .map(
         ({ name, acceptors, length, sequences, complete }) =>
-          `Scenario "${name}": ${acceptors} acceptors, up to ${plural(length, 'further input')}, ` +
+          `Scenario "${name}": ${acceptors} acceptors, ` +
+          (length === 0 ? '' : `up to ${plural(length, 'further input')}, `) +
           `${plural(sequences, 'new sequence')}${complete ? '' : ', stopped at --max-states'}`,
       ),
   ];

@@ -16,10 +16,12 @@ export interface RoleSession {
   /** The protocol family whose rules were applied, which may differ from the declared one. */
   readonly profile: DriveProfile;
   readonly seed: number;
-  /** The maximum number of faults in one test case. */
+  /** The maximum number of faults in one search. */
   readonly maxFaults: number;
+  /** The highest slot in which the simulated cluster acted. */
+  readonly highestSlot: number;
   /** Descriptions of skipped tests, each with its reason. */
   readonly skippedTestNotes: readonly string[];
-  /** The maximum number of states explored in each test case. */
+  /** The maximum number of states explored in each search. */
   readonly maxStates: number;
 }

@@ -22,6 +22,8 @@ export class SuiteRun {
   readonly findings: RoleFindings;
   readonly situationResults: SituationResult[] = [];
   readonly skippedTestNotes: string[] = [];
+  /** The highest slot of any test. Every search of a Multi-Paxos role covers two slots. */
+  highestSlot = 2;
   private readonly runnersByPlacement = new Map<string, ScenarioRunner>();
 
   constructor(

@@ -28,14 +28,18 @@ export interface CaseFilter {
   readonly isRegister: boolean;
 }
 
-const groupsOfFile = memoizeByKey((id: string): readonly CaseGroup[] => {
-  const definition = VECTOR_FILE_DEFINITIONS.find((file) => file.id === id);
-  return definition?.groups(definition.shape) ?? [];
-});
+type FileDefinition = (typeof VECTOR_FILE_DEFINITIONS)[number];
 
-function fileIdOf({ subject, hasSlots }: CaseFilter, acceptors: number): string {
-  const name = `${hasSlots ? 'multi-' : ''}${subject.caps.colocated ? 'node' : 'leader'}`;
-  return `${subject.caps.colocated ? 'colocated/' : ''}${name}-${acceptors}`;
+const groupsOfFile = memoizeByKey((file: FileDefinition): readonly CaseGroup[] =>
+  file.groups(file.shape),
+);
+
+function filesFor({ subject, hasSlots }: CaseFilter, acceptors: number): FileDefinition[] {
+  const profile = hasSlots ? 'multi-' : '';
+  const prefix = subject.caps.colocated ? `colocated/${profile}node-` : `${profile}leader-`;
+  return VECTOR_FILE_DEFINITIONS.filter(
+    ({ id, shape }) => id.startsWith(prefix) && shape.acceptors === acceptors,
+  );
 }
 
 /** Returns about how high the case's refusals push the ballots. */
@@ -80,9 +84,12 @@ export const spreadSample = <T>(items: readonly T[], count: number): T[] =>
 /** Returns the cases for a cluster of this size. */
 export function generatedCases(filter: CaseFilter, acceptors: number): LeaderCase[] {
   const { caps, valueKind } = filter.subject;
-  const cases = groupsOfFile(fileIdOf(filter, acceptors))
+  const cases = filesFor(filter, acceptors)
+    .flatMap((file) => groupsOfFile(file))
     .filter(({ unless }) => !(caps.matchedReplies && unless?.includes('matched-replies')))
-    .flatMap(({ id, cases }) => cases.map((steps) => ({ group: id, steps })))
+    .flatMap(({ id, cases }) =>
+      cases.map((steps) => ({ group: id.replace(/-unmatched$/, ''), steps })),
+    )
     .filter(({ steps }) => isApplicable(filter, steps));
   const nullCases = cases
     .filter(({ steps }) => valueKind === 'json' && hasValue(steps, [AWKWARD_VALUES.EMPTY]))

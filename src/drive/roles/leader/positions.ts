@@ -23,14 +23,18 @@ export function positionOf(state: LeaderState): string {
     return size < majority ? plural(size, noun) : `a majority of ${noun}s`;
   };
   const proposals = sentMessages.filter(({ kind }) => kind === 'accept');
-  const phase = proposals.some((proposal) => proposal.ballot === ballot)
+  const hasProposed = proposals.some((proposal) => proposal.ballot === ballot);
+  const phase = hasProposed
     ? `a proposal with ${countReplies('accepted', 'vote')}`
     : countReplies('promise', 'promise');
-  if (scenario.some((step) => step.kind === 'input' && step.input.kind === 'restart'))
-    return `${phase} after a restart`;
-  if (ballots.length === 1) return `${phase} in the first ballot`;
   const hasEarlierProposal = proposals.some((proposal) => proposal.ballot !== ballot);
-  return `${phase} after a ballot ${hasEarlierProposal ? 'with' : 'without'} a proposal`;
+  const hasRestarted = scenario.some(
+    (step) => step.kind === 'input' && step.input.kind === 'restart',
+  );
+  // Once the leader has proposed, only the votes for an earlier proposal can still mislead it.
+  if (hasRestarted && !hasProposed) return `${phase} after a restart`;
+  if (hasEarlierProposal) return `${phase} after a ballot with a proposal`;
+  return ballots.length === 1 || hasProposed ? phase : `${phase} after a ballot without a proposal`;
 }
 
 /** The number of consecutive timeouts that every wait allows. */

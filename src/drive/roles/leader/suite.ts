@@ -50,7 +50,7 @@ const MIN_SLOW_BALLOT = 2 ** 15;
 const MIN_OVERFLOWING_BALLOT = 2 ** 31;
 
 /** The size of each group's sample: if a restart needs a new process, and with `--length 1`. */
-const [RESTARTS_PER_GROUP, QUICK_CASES_PER_GROUP] = [20, 20];
+const [RESTARTS_PER_GROUP, QUICK_CASES_PER_GROUP] = [20, 10];
 /** The number of cases that are played again with the leader as the owner of the lowest ballot. */
 const FIRST_LEADER_CASES = 150;
 /** The number of cases with a harmless violation that are played again in harsher clusters. */
@@ -91,8 +91,15 @@ export class LeaderSuite {
     return this.run.findings.unsafeViolation !== undefined || this.run.isNondeterministic;
   }
 
+  private get isQuick(): boolean {
+    return (this.run.options.length ?? SEARCH_LENGTH) < SEARCH_LENGTH;
+  }
+
   async test(): Promise<void> {
-    const { subject } = this.run;
+    const { subject, skippedTestNotes } = this.run;
+    if (this.isQuick) skippedTestNotes.push('most generated cases (--length 1 plays a sample)');
+    if (subject.restartMode === 'kill')
+      skippedTestNotes.push('most generated cases with a restart (declare caps.crash to play all)');
     await this.detectDuplicatePromises();
     // A breadth-first search finds the shortest counterexamples, so it comes first.
     const [lowestLeader, middleLeader] = subject.ballots.leaderIds;
@@ -105,7 +112,8 @@ export class LeaderSuite {
       const cases = this.casesFor(acceptors);
       const { starts, violatingCases } = await this.playCases(cases, acceptors);
       await this.escalate(violatingCases, acceptors);
-      for (const [position, start] of starts) await this.search(position, start, SEARCH_LENGTH);
+      for (const [position, start] of starts)
+        await this.search(`the leader has ${position}`, start, SEARCH_LENGTH);
     }
   }
 
@@ -199,7 +207,7 @@ export class LeaderSuite {
 
   /** Returns the cases to play, shortest first, so that the first counterexample is a short one. */
   private casesFor(acceptors: number): LeaderCase[] {
-    const { subject, findings, options } = this.run;
+    const { subject, findings } = this.run;
     const isRegister = this.requests !== undefined;
     let cases = [
       ...generatedCases({ subject, hasSlots: findings.hasNamedSlots, isRegister }, acceptors),
@@ -218,8 +226,7 @@ export class LeaderSuite {
         ...sampleOfEachGroup(restartCases, RESTARTS_PER_GROUP),
       ];
     }
-    if (options.length !== undefined && options.length < SEARCH_LENGTH)
-      cases = sampleOfEachGroup(cases, QUICK_CASES_PER_GROUP);
+    if (this.isQuick) cases = sampleOfEachGroup(cases, QUICK_CASES_PER_GROUP);
     const costs = new Map(
       cases.map((testCase) => {
         const { steps } = testCase;
@@ -250,14 +257,16 @@ export class LeaderSuite {
     for (const testCase of cases) {
       const { steps, isFirstLeader } = testCase;
       if (this.isOver || reachOf(steps) >= this.lowestFailedReach) break;
+      const highestSlot = highestSlotOf(steps);
       const space = this.spaceFor({
         node: subject.ballots.leaderIds[isFirstLeader ? 0 : 2],
         acceptors,
-        slots: findings.hasNamedSlots ? highestSlotOf(steps) + SPARE_SLOTS : undefined,
+        slots: findings.hasNamedSlots ? highestSlot + SPARE_SLOTS : undefined,
         allowsRepeatedPromises:
           allowsRepeatedPromises ||
           steps.some((step) => step.kind === 'promise' && isRepeatedPromise(step)),
       });
+      this.run.highestSlot = Math.max(this.run.highestSlot, highestSlot);
       const isSearchable = this.isSearchable(testCase, space.config);
       const result = resultOf(testCase.group);
       const sequencesBefore = this.run.sequenceCount;
