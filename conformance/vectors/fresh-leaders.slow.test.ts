@@ -6,15 +6,6 @@ import { abilitiesOf, runModule, startModule } from './testing/module-adapter.js
 import type { Adapter, Failure, Message } from './typescript/runner.js';
 import { run } from './typescript/runner.js';
 
-/** These leaders can get two values chosen, but `drive` does not report them as unsafe. */
-const DRIVE_GAPS = [
-  'StandbyStayingPrepared',
-  // No situation of `drive` has two promises with different floors.
-  'PipelineWithLastFloor',
-  // `drive` finds the violation, but its search for the impact is inconclusive.
-  'StragglersCountingAnswers',
-];
-
 const FILES_BY_PREFIX: Record<string, ReturnType<typeof loadLeaderFiles>> = {
   leader: loadLeaderFiles('leader'),
   'multi-leader': loadLeaderFiles('multi-leader'),
@@ -55,7 +46,8 @@ describe.each(FRESH_LEADERS)('$name', ({ name, isWrong, filePrefix, createModule
       expect(completed).toBeGreaterThan(ended);
     });
 
-  const runsDrive = process.env.PAXCHECK_SLOW === 'all' && !DRIVE_GAPS.includes(name);
+  // drive stops at a counterexample, but takes several seconds to pass a correct leader.
+  const runsDrive = isWrong || process.env.PAXCHECK_SLOW === 'all';
   test.runIf(runsDrive)('gets the same verdict from drive', async () => {
     const { verdict } = await driveLeader(createModule());
     expect(verdict).toBe(isWrong ? 'unsafe' : 'conforms');

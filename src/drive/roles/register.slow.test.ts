@@ -7,8 +7,8 @@ import type { RoleReport } from '../drive.js';
 import { driveRoleModule } from '../drive.js';
 import type { NodeModule } from '../module/module.js';
 
-const driveRegisterLeader = (bug: RegisterLeaderBug): Promise<RoleReport> =>
-  driveRoleModule('leader', registerLeader(bug), bug, { length: 2 });
+const driveRegisterLeader = (bug: RegisterLeaderBug, length = 2): Promise<RoleReport> =>
+  driveRoleModule('leader', registerLeader(bug), bug, { length });
 
 /** Returns the verdict of `check` on the trace of the case that proves the leader unsafe. */
 async function checkCaseTrace({ proof, symptom }: RoleReport): Promise<string> {
@@ -65,7 +65,7 @@ describe('register leaders', () => {
         };
       },
     };
-    const report = await driveRoleModule('leader', miscountingLeader, 'late', { length: 3 });
+    const report = await driveRoleModule('leader', miscountingLeader, 'late');
     expect(report).toMatchObject({ verdict: 'unsafe', symptom: { rule: 'decision-has-quorum' } });
     expect(await checkCaseTrace(report)).toBe('unsafe');
   });
@@ -98,7 +98,7 @@ describe('register leaders', () => {
   );
 
   test('an undeclared register is inconclusive, not unsafe, and the report says that it looks like a register', async () => {
-    const report = await driveRegisterLeader('plain');
+    const report = await driveRegisterLeader('plain', 1);
     expect(report).toMatchObject({
       verdict: 'inconclusive',
       changes: true,

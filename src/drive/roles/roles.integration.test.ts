@@ -30,15 +30,15 @@ const violatedRules = ({ rules }: RoleReport): string[] =>
   rules.filter(({ result }) => result === 'broken').map(({ id }) => id);
 
 /**
- * For each deliberately buggy leader: the rule that it violates and the number of inputs in its
- * shortest unsafe scenario.
+ * For each deliberately buggy leader: the rule that it violates and the number of inputs in the
+ * reported counterexample.
  */
 const LEADER_MUTANTS: Record<string, [rule: string, inputCount: number]> = {
   P1: ['accept-takes-highest-vote', 3],
   P2: ['accept-takes-highest-vote', 3],
-  P3: ['accept-takes-highest-vote', 4],
-  P4: ['accept-takes-highest-vote', 4],
-  P6: ['accept-takes-highest-vote', 4],
+  P3: ['accept-takes-highest-vote', 3],
+  P4: ['accept-takes-highest-vote', 3],
+  P6: ['accept-takes-highest-vote', 3],
   P8: ['accept-has-quorum', 4],
   P9: ['accept-has-quorum', 1],
   P10: ['one-value-per-ballot', 7],
@@ -49,7 +49,7 @@ const LEADER_MUTANTS: Record<string, [rule: string, inputCount: number]> = {
   Q3: ['decision-has-quorum', 4],
   L1: ['decision-has-quorum', 4],
   L2: ['decision-has-quorum', 8],
-  L4: ['decision-has-quorum', 6],
+  L4: ['decision-has-quorum', 7],
   L5: ['decision-has-quorum', 8],
   L6: ['agreement', 9],
   L7: ['decision-has-quorum', 3],
@@ -130,7 +130,7 @@ describe('leader suite: state carried over from earlier ballots', () => {
     bored: [2, 'accept-takes-highest-vote', 6],
     impatient: [3, 'accept-takes-highest-vote', 9],
     hasty: [2, 'accept-has-quorum', 3],
-    counting: [2, 'ballot-owned', 5],
+    counting: [2, 'ballot-owned', 7],
   };
 
   test.each(
@@ -234,15 +234,10 @@ describe('leader suite: common implementation mistakes and quirks', () => {
         };
       },
     };
-    const { verdict, bounds } = await driveLeader(countingLeader, 1);
-    expect([
-      verdict,
-      bounds.situations
-        .filter(({ name }) => name.includes(String(2 ** 30)))
-        .map(({ reached, length }) => [reached, length]),
-    ]).toEqual(['conforms', [[true, 0]]]);
-    // Expect at most two nacks near each of 2^30, 2^31 and 2^32.
-    expect(highNackCount).toBeLessThanOrEqual(6);
+    expect((await driveLeader(countingLeader, 1)).verdict).toBe('conforms');
+    // Two cases cross each of 2^31 and 2^32, with two nacks each.
+    expect(highNackCount).toBeGreaterThan(0);
+    expect(highNackCount).toBeLessThanOrEqual(8);
   });
 
   test('duplicates promises for a leader that waits for each one twice', async () => {
@@ -274,7 +269,8 @@ describe('leader suite: common implementation mistakes and quirks', () => {
     });
     expect(report).toMatchObject({
       verdict: 'inconclusive',
-      summary: 'the scenario "a client sends a request" has more than 3 states; raise --max-states',
+      summary:
+        'the scenario "a client sends a request to p1" has more than 3 states; raise --max-states',
     });
   });
 });

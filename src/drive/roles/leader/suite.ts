@@ -257,6 +257,9 @@ export class LeaderSuite {
     for (const testCase of cases) {
       const { steps, isFirstLeader } = testCase;
       if (this.isOver || reachOf(steps) >= this.lowestFailedReach) break;
+      const result = resultOf(testCase.group);
+      result.complete = result.states < options.maxStates;
+      if (!result.complete) continue;
       const highestSlot = highestSlotOf(steps);
       const space = this.spaceFor({
         node: subject.ballots.leaderIds[isFirstLeader ? 0 : 2],
@@ -268,7 +271,6 @@ export class LeaderSuite {
       });
       this.run.highestSlot = Math.max(this.run.highestSlot, highestSlot);
       const isSearchable = this.isSearchable(testCase, space.config);
-      const result = resultOf(testCase.group);
       const sequencesBefore = this.run.sequenceCount;
       const violationsBefore = findings.safetyViolationCount;
       await this.toleratingHighBallots(reachOf(steps), async () => {
