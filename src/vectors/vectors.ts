@@ -8,6 +8,7 @@ import {
   colocatedGroups,
   colocatedLongLogGroups,
   colocatedShape,
+  multiColocatedShape,
 } from './cases/colocated.js';
 import { leaderGroups } from './cases/leader.js';
 import { LONG_LOG_SHAPE, longLogGroups } from './cases/leader/long-logs.js';
@@ -58,13 +59,13 @@ export const VECTOR_FILE_DEFINITIONS: readonly FileDefinition[] = [
     },
     {
       id: `colocated/node-${acceptors}`,
-      shape: colocatedShape(acceptors, 'synod'),
+      shape: colocatedShape(acceptors),
       role: colocatedRole,
       groups: colocatedGroups,
     },
     {
       id: `colocated/multi-node-${acceptors}`,
-      shape: colocatedShape(acceptors, 'multi'),
+      shape: multiColocatedShape(acceptors),
       role: colocatedRole,
       groups: colocatedGroups,
     },

@@ -97,7 +97,7 @@ class ColocatedNode {
     return this.fault === fault;
   }
 
-  private wire<T extends { slot: number }>({ slot, ...fields }: T): Message {
+  private wire({ slot, ...fields }: Omit<Vote, 'ballot'>): Message {
     return this.lastSlot === 1 ? fields : { slot, ...fields };
   }
 

@@ -25,10 +25,14 @@ import { Sampler } from './leader/sampler.js';
 import { FIRST_BALLOT_WAIT } from './leader/waits.js';
 
 /** Every slot and own ballot enlarges the table, so these files cover fewer than a leader's. */
-export const colocatedShape = (acceptors: number, profile: 'synod' | 'multi'): ClusterShape => ({
+export const colocatedShape = (acceptors: number): ClusterShape => ({
   acceptors,
   ownBallots: acceptors === LEADER_COUNT ? 4 : 2,
-  ...(profile === 'multi' && { slots: 3 }),
+});
+
+export const multiColocatedShape = (acceptors: number): ClusterShape => ({
+  ...colocatedShape(acceptors),
+  slots: 3,
 });
 
 /** The slots above the longest log leave room for a no-op and two requests. */

@@ -1,0 +1,256 @@
+/**
+ * Derives the conditions on a colocated node's answers to rivals in one slot, and the conflicts
+ * between those answers and the proposals and decisions that rely on its replies to itself.
+ */
+import { adoptsHighest } from '../../../model/leader.js';
+import type { Ballot } from '../../../model/types.js';
+import { range } from '../../../model/util/lists.js';
+import { hidesVote } from './acceptor-role.js';
+import type { KnownVote } from './decisions.js';
+import { knownVoteName } from './decisions.js';
+import type { Prohibition } from './format.js';
+import { voteFact } from './leader-role.js';
+import { COLOCATED_BALLOTS as notation, RELATIVE_BALLOTS, slotSuffix } from './notation.js';
+import type { OutputConditions } from './role.js';
+import { toModelVote, valueIndex } from './role.js';
+import type { Input, Output, PromiseOutput, SlotVote } from './steps.js';
+import { LEADER_COUNT, OWN_ACCEPTOR, isOwnBallot } from './steps.js';
+
+export type Slot = number | undefined;
+export type AnyOf = readonly (readonly string[])[];
+
+/** A proposal that the node may send. */
+export interface Proposal {
+  readonly vote: SlotVote;
+  /** The justifications that need no promise from the node itself. */
+  readonly byOthers: AnyOf;
+}
+
+/** A value that the node may find to be chosen, and the sets of votes that show it. */
+export interface Choice {
+  readonly output: Extract<Output, { value: string }>;
+  readonly proofs: readonly (readonly KnownVote[])[];
+}
+
+/** What can happen in one slot of one case. */
+interface SlotEvents {
+  readonly slot: Slot;
+  /** The rivals' proposals that the node is asked to vote for. */
+  readonly offers: readonly SlotVote[];
+  /** The rivals' proposals that the node hears of in any way. */
+  readonly rivalProposals: readonly SlotVote[];
+  readonly proposals: readonly Proposal[];
+  readonly choices: readonly Choice[];
+  /** The promises that the node may send to rivals, projected onto the slot. */
+  readonly promises: readonly PromiseOutput[];
+}
+
+export const ADOPTION_RULE = 'accept-takes-highest-vote';
+
+const acceptName = (vote: SlotVote): string => notation.outputName({ kind: 'accept', vote });
+const acceptedName = (vote: SlotVote): string => notation.outputName({ kind: 'accepted', vote });
+const votedFact = (ballot: Ballot, slot: Slot): string =>
+  `voted(${notation.ballotName(ballot)}${slotSuffix(slot)})`;
+export const voteNameOf = (known: KnownVote): string => knownVoteName(RELATIVE_BALLOTS, known);
+
+/** Returns the name that shows that the node knows the proposal. */
+const knowledgeOf = (vote: SlotVote): string =>
+  isOwnBallot(vote.ballot) ? acceptName(vote) : voteFact(vote);
+
+export const ownVote = (vote: SlotVote): Input & KnownVote => ({
+  kind: 'accepted',
+  acceptor: OWN_ACCEPTOR,
+  vote,
+});
+
+/** A node votes for its own proposal without a message, so other votes for it imply that vote. */
+const isImplicit = ({ acceptor, vote }: KnownVote): boolean =>
+  acceptor === OWN_ACCEPTOR && isOwnBallot(vote.ballot);
+
+const namesOfProof = (proof: readonly KnownVote[]): string[] =>
+  proof.filter((known) => !isImplicit(known)).map(voteNameOf);
+
+export const ownBallotsBelow = (ballot: Ballot): Ballot[] =>
+  range(1, ballot - 1).filter(isOwnBallot);
+
+function hidesBallot({ ballot, votes: [report], decided }: PromiseOutput, voted: Ballot): boolean {
+  const promise = { kind: 'promise' as const, ballot, vote: report ? toModelVote(report) : null };
+  return decided === undefined && hidesVote(promise, { ballot: voted, value: 0 });
+}
+
+/** Returns true if a quorum whose promises report these votes allows the proposal. */
+const isAdopted = ({ ballot, value }: SlotVote, ...votes: SlotVote[]): boolean =>
+  adoptsHighest(
+    votes.map((vote) => ({ kind: 'promise', ballot, vote: toModelVote(vote) })),
+    valueIndex(value),
+    ballot,
+  );
+
+/** Two outputs that contradict each other. The later one violates its rule. */
+interface Conflict {
+  readonly sides: readonly { readonly name: string; readonly rule: string }[];
+  readonly unless: AnyOf;
+}
+
+const conflict = (
+  vote: string,
+  promise: string,
+  reportRule: string,
+  unless: AnyOf = [],
+): Conflict => ({
+  sides: [
+    { name: vote, rule: 'promise-kept' },
+    { name: promise, rule: reportRule },
+  ],
+  unless,
+});
+
+const reportRuleOf = ({ slot, votes }: PromiseOutput): string =>
+  slot !== undefined && votes.length === 0
+    ? 'promise-covers-slots'
+    : 'promise-reports-highest-vote';
+
+/** The node's own promise for a proposal must report its votes for rivals, and rule out later ones. */
+function conflictsOfOffer(offer: SlotVote, events: SlotEvents): Conflict[] {
+  const known = [...events.rivalProposals, ...events.proposals.map(({ vote }) => vote)];
+  return events.proposals
+    .filter(({ vote }) => offer.ballot < vote.ballot && !isAdopted(vote, offer))
+    .map(({ vote, byOthers }) => {
+      const overriding = known.filter(
+        (other) =>
+          ![offer.ballot, vote.ballot].includes(other.ballot) && isAdopted(vote, offer, other),
+      );
+      return conflict(acceptedName(offer), acceptName(vote), ADOPTION_RULE, [
+        ...byOthers,
+        ...overriding.map((other) => [knowledgeOf(other)]),
+      ]);
+    });
+}
+
+/** A decision may count the node's vote for its own proposal, which no promise may then hide. */
+function conflictsOfChoice({ output, proofs }: Choice, events: SlotEvents): Conflict[] {
+  const conflictWith = (name: string, rule: string, hiddenBallots: Ballot[]): Conflict[] => {
+    if (hiddenBallots.length === 0) return [];
+    const isHidden = (known: KnownVote): boolean =>
+      isImplicit(known) && hiddenBallots.includes(known.vote.ballot);
+    const unless = proofs.filter((proof) => !proof.some(isHidden)).map(namesOfProof);
+    return [conflict(notation.outputName(output), name, rule, unless)];
+  };
+  return [
+    ...events.promises.flatMap((promise) =>
+      conflictWith(
+        notation.outputName(promise),
+        reportRuleOf(promise),
+        ownBallotsBelow(promise.ballot).filter((ballot) => hidesBallot(promise, ballot)),
+      ),
+    ),
+    ...events.proposals.flatMap(({ vote }) =>
+      conflictWith(
+        acceptName(vote),
+        ADOPTION_RULE,
+        ownBallotsBelow(vote.ballot).filter((ballot) => !isAdopted(vote, { ...output, ballot })),
+      ),
+    ),
+  ];
+}
+
+export function slotConditions(events: SlotEvents): OutputConditions[] {
+  const { slot, offers, proposals, choices, promises } = events;
+  const conflicts = [
+    ...offers.flatMap((offer) => conflictsOfOffer(offer, events)),
+    ...choices.flatMap((choice) => conflictsOfChoice(choice, events)),
+  ];
+  const prohibitionsOf = (output: Output): Prohibition[] => {
+    const name = notation.outputName(output);
+    return conflicts.flatMap(({ sides, unless }) => {
+      const index = sides.findIndex((side) => side.name === name);
+      return index < 0 ? [] : { rule: sides[index]!.rule, names: [sides[1 - index]!.name], unless };
+    });
+  };
+
+  const voteConditions = (vote: SlotVote): OutputConditions => ({
+    output: { kind: 'accepted', vote },
+    facts: [voteNameOf(ownVote(vote)), votedFact(vote.ballot, slot)],
+    needs: [{ rule: 'vote-has-proposal', anyOf: [[notation.inputName({ kind: 'accept', vote })]] }],
+    notAfter: [
+      {
+        rule: 'promise-kept',
+        names: promises
+          .filter((promise) => hidesBallot(promise, vote.ballot))
+          .map((promise) => notation.outputName(promise)),
+      },
+      ...prohibitionsOf({ kind: 'accepted', vote }),
+    ],
+  });
+
+  function promiseConditions(promise: PromiseOutput): OutputConditions {
+    const choice = choices.find(({ output }) => output.value === promise.decided?.[0]?.value);
+    if (choice !== undefined)
+      return {
+        output: promise,
+        facts: [notation.outputName(choice.output)],
+        needs: [{ rule: 'decision-has-quorum', anyOf: choice.proofs.map(namesOfProof) }],
+        notAfter: prohibitionsOf(choice.output),
+      };
+    const hiddenBallots = range(1, promise.ballot).filter((voted) => hidesBallot(promise, voted));
+    // A vote for a value that is chosen by its ballot is as good as any later vote.
+    const proofsOfReport = promise.votes.flatMap(({ ballot, value }) =>
+      choices
+        .filter(({ output }) => output.value === value)
+        .flatMap(({ proofs }) => proofs.filter(([known]) => known!.vote.ballot <= ballot)),
+    );
+    return {
+      output: promise,
+      facts: promise.votes.map(({ ballot }) => votedFact(ballot, slot)),
+      needs: promise.votes.map((vote) => ({
+        rule: 'promise-reports-highest-vote',
+        anyOf: [[knowledgeOf(vote)]],
+      })),
+      notAfter: [
+        {
+          rule: reportRuleOf(promise),
+          names: hiddenBallots.map((ballot) => votedFact(ballot, slot)),
+          unless: proofsOfReport.map(namesOfProof),
+        },
+        ...prohibitionsOf(promise),
+      ],
+    };
+  }
+
+  // The leader's table has the requirements of these outputs.
+  const leaderOutputs = [
+    ...proposals.map(({ vote }): Output => ({ kind: 'accept', vote })),
+    ...choices.map(({ output }) => output),
+  ];
+  return [
+    ...offers.map(voteConditions),
+    ...promises.map(promiseConditions),
+    ...leaderOutputs
+      .map((output) => ({ output, facts: [], needs: [], notAfter: prohibitionsOf(output) }))
+      .filter(({ notAfter }) => notAfter.length > 0),
+  ];
+}
+
+/**
+ * Lists the promises for a ballot. Nodes often keep the votes that they hear of in the same log as
+ * their own, and a report of any real proposal above the node's own vote is safe.
+ */
+export function promisesFor(
+  ballot: Ballot,
+  slot: Slot,
+  reports: readonly SlotVote[],
+  choices: readonly Choice[],
+): PromiseOutput[] {
+  const inSlot = slot === undefined ? {} : { slot };
+  const promise = { kind: 'promise' as const, ballot, ...inSlot, votes: [] };
+  // A rival's prepare arrives before the node gets promises for a ballot beyond its next one.
+  const rivalBallots = reports.map((vote) => vote.ballot).filter((other) => !isOwnBallot(other));
+  const isInTime = (vote: SlotVote): boolean =>
+    vote.ballot < Math.max(ballot, ...rivalBallots) + LEADER_COUNT ||
+    choices.some(({ output }) => output.value === vote.value);
+  return [
+    promise,
+    ...reports.filter(isInTime).map((vote) => ({ ...promise, votes: [vote] })),
+    ...choices.map(({ output: { value } }) => ({ ...promise, decided: [{ ...inSlot, value }] })),
+  ];
+}
