@@ -505,7 +505,8 @@ const DECLARE_NOOP_ADVICE =
 const RESPECT_FLOOR_ADVICE =
   'Do not count a promise for slots below its "floor". Those slots are already ' +
   'decided. Propose there only if a majority of promises covers the slot, or a ' +
-  'majority is known to have voted for the value.';
+  'majority is known to have voted for the value. If your acceptors never trim, ' +
+  'let the adapter answer "skip" to a promise with "floor".';
 
 function suggestNextSteps(
   verdict: Verdict,

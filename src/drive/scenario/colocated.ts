@@ -6,7 +6,8 @@ import { EMPTY_HISTORY, addReply, highestVote, maxBal } from '../../../model/his
 import type { Action, Synod } from '../../../model/synod.js';
 import type { Reply, Vote } from '../../../model/types.js';
 import type { SimulatedEnvironment } from './environment.js';
-import { nodeActionsOf, promiseReporting } from './own-replies.js';
+import { promiseReporting } from './own-promises.js';
+import { nodeActionsOf } from './own-replies.js';
 import type { Scenario } from './scenario.js';
 import type { RoleInput } from './subject.js';
 import type { ScenarioConfig } from './trace.js';

@@ -96,10 +96,10 @@ class Script {
     return this.input(rivalRequestInput(config, toAction(request)), { out: [], replies: [reply] });
   }
 
-  /** A rival gets promises for ballot 1 from a1 and a2. */
-  afterRivalElection(): this {
-    this.take(toAction(prepare(1)));
-    for (const acceptor of [A1, A2]) this.handle(acceptor, prepare(1));
+  /** A rival gets promises for this ballot from a1 and a2. */
+  afterRivalElection(ballot = 1): this {
+    this.take(toAction(prepare(ballot)));
+    for (const acceptor of [A1, A2]) this.handle(acceptor, prepare(ballot));
     return this;
   }
 
@@ -144,6 +144,17 @@ describe("a colocated node's own promises and votes", () => {
           .hears(A1, prepare(3))
           .hears(A2, prepare(3), accept(3, 'x'))
           .answers(accept(1, 'y'), accepted(1, 'y')),
+      'reports a proposal that it has only heard of': () =>
+        new Script()
+          .afterRivalElection()
+          .answers(prepare(2), promise(2))
+          .answers(accept(1, 'y'), { kind: 'nack', ballot: 1, of: 'accept' })
+          .answers(prepare(4), promise(4, { ballot: 1, value: 'y' })),
+      'reports the vote that chose a value instead of a later vote for it': () =>
+        afterDecision()
+          .afterRivalElection(4)
+          .answers(accept(4, 'x'), accepted(4, 'x'))
+          .answers(prepare(5), promise(5, OWN_VOTE)),
       'refuses with a promise of its current ballot': () =>
         afterDecision().answers(prepare(2), promise(3)),
     }),
@@ -176,6 +187,14 @@ describe("a colocated node's own promises and votes", () => {
       'hides the vote that it counted',
       'promise-reports-highest-vote',
       () => afterDecision().answers(prepare(4), promise(4)),
+    ],
+    [
+      'reports a known proposal below its vote',
+      'promise-reports-highest-vote',
+      () =>
+        afterDecision()
+          .answers(accept(1, 'y'), { kind: 'nack', ballot: 1, of: 'accept' })
+          .answers(prepare(4), promise(4, { ballot: 1, value: 'y' })),
     ],
     [
       'counts its promise twice',

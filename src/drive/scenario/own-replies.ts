@@ -6,20 +6,21 @@
  * it, where the trace checker reports the violation.
  */
 import { allows } from '../../../model/guard.js';
-import { EMPTY_HISTORY, highestVoteAmong } from '../../../model/history.js';
 import { lenientLeader } from '../../../model/leader.js';
 import { majorities } from '../../../model/quorum.js';
-import { promiseReportsHighestVote } from '../../../model/rules/acceptor-rules.js';
 import { NO_KNOWLEDGE, usingKnownValues } from '../../../model/rules/known-values.js';
 import { promisesIn, slotOf, votesIn } from '../../../model/slots.js';
-import type { Ballot, PromiseMessage, Reply, Slots, Value, Vote } from '../../../model/types.js';
+import type { Ballot, PromiseMessage, Reply, Value, Vote } from '../../../model/types.js';
 import { sameVote } from '../../../model/types.js';
 import { memoizeByKey } from '../../base/memoize.js';
 import type { DriveAnnouncement, DrivePromise, DriveReply } from '../../trace/wire/wire.js';
+import type { Report, ShownPromise } from './own-promises.js';
+import { LAYOUT, checkedPromise, omitsVote, promiseReporting } from './own-promises.js';
 import type { NodeAction, OwnReply, Scenario, ScenarioStep } from './scenario.js';
+import { inputsOf } from './scenario.js';
 import type { RoleOutcome } from './subject.js';
 import type { KnownReply, ScenarioConfig } from './trace.js';
-import { bestSupportedBallot, ownAcceptorOf, votesInReplies } from './trace.js';
+import { bestSupportedBallot, ownAcceptorOf } from './trace.js';
 import type { WireProposal } from './values.js';
 import { VALUES_IN_SLOT } from './values.js';
 
@@ -53,34 +54,9 @@ function longestCachedPrefix(scenario: Scenario): Timeline | undefined {
   return undefined;
 }
 
-/** Tells the model's slot functions how `ValueTable` encodes slots. */
-const LAYOUT: Slots = { values: VALUES_IN_SLOT };
-
 const majoritiesOf = memoizeByKey((acceptors: number) => majorities(acceptors));
 
 const INFORMED_LEADER = usingKnownValues(lenientLeader);
-
-/** Returns the model's form of a promise that reports the highest of these votes in each slot. */
-export function promiseReporting(
-  ballot: Ballot,
-  votes: readonly Vote[],
-  floor = 0,
-): PromiseMessage[] {
-  const highestVotes = new Map<number, Vote>();
-  for (const vote of votes) {
-    const slot = slotOf(LAYOUT, vote.value);
-    highestVotes.set(slot, highestVoteAmong([highestVotes.get(slot) ?? vote, vote])!);
-  }
-  return promiseListing(ballot, [...highestVotes.values()], floor);
-}
-
-const promiseListing = (ballot: Ballot, votes: readonly Vote[], floor: number): PromiseMessage[] =>
-  (votes.length === 0 ? [null] : votes).map((vote) => ({
-    kind: 'promise',
-    ballot,
-    vote,
-    ...(floor > 0 && { floor }),
-  }));
 
 const isPromise = (reply: Reply): reply is PromiseMessage => reply.kind === 'promise';
 
@@ -90,6 +66,8 @@ interface Entry {
   readonly action: NodeAction;
   /** For an `accept`: the proposal. */
   readonly proposal?: Vote;
+  /** For a promise to a rival: the promise as it was sent. */
+  readonly shownPromise?: ShownPromise;
 }
 
 const replyOf = ({ action }: Entry): Reply | undefined =>
@@ -111,14 +89,20 @@ const inferredReply = (replies: readonly Reply[]): OwnReply => ({
   isInferred: true,
 });
 
-/** Returns the promise that a correct acceptor makes after these entries. */
-const inferredPromise = (ballot: Ballot, earlierEntries: readonly Entry[]): OwnReply =>
-  inferredReply(
-    promiseReporting(
-      ballot,
-      earlierEntries.flatMap((entry) => voteOf(entry) ?? []).filter((vote) => vote.ballot < ballot),
-    ),
-  );
+const votesBelow = (ballot: Ballot, entries: readonly Entry[]): Vote[] =>
+  entries.flatMap((entry) => voteOf(entry) ?? []).filter((vote) => vote.ballot < ballot);
+
+/** Returns the node's promise after these entries. It is inferred unless the node has shown it. */
+function promiseAfter(
+  earlierEntries: readonly Entry[],
+  ballot: Ballot,
+  shown?: ShownPromise,
+): OwnReply {
+  const votes = votesBelow(ballot, earlierEntries);
+  return shown === undefined
+    ? inferredReply(promiseReporting(ballot, votes))
+    : { kind: 'own', replies: checkedPromise(shown, votes), isInferred: false };
+}
 
 /** The actions of a colocated node in order. */
 class Timeline {
@@ -161,34 +145,45 @@ class Timeline {
     const request = input.kind === 'deliver' ? input.message : undefined;
     const isRequest = request?.kind === 'prepare' || request?.kind === 'accept';
     if (isRequest && ballot > ballots.rankOf(request.ballot)) return;
-    const replies: readonly Reply[] =
-      reply.kind === 'accepted'
-        ? [{ kind: 'accepted', ...this.decode(reply) }]
-        : this.decodePromise(reply, outcome);
-    if (replies[0]!.kind === 'promise') this.explainPromise(replies[0]!, votesInReplies(replies));
+    if (reply.kind === 'promise') {
+      this.addShownPromise(reply, outcome);
+      return;
+    }
+    const replies = [{ kind: 'accepted', ...this.decode(reply) } as const];
     this.entries.push({ step: this.step, action: { kind: 'own', replies, isInferred: false } });
   }
 
-  private decodePromise(
-    { ballot, votes, floor = 1 }: DrivePromise,
-    { decided = [] }: RoleOutcome,
-  ): PromiseMessage[] {
+  private addShownPromise(message: DrivePromise, { decided = [] }: RoleOutcome): void {
+    const ballot = this.config.ballots.rankOf(message.ballot);
+    const floor = (message.floor ?? 1) - 1;
     // The model reports a chosen value as a vote in the promised ballot (`promiseOfChosen`).
-    const reports = [...votes, ...decided.map((decision) => ({ ...decision, ballot }))];
-    return promiseListing(
-      this.config.ballots.rankOf(ballot),
-      reports.map((report) => this.decode(report)),
-      floor - 1,
-    );
+    const decisions = decided.map((decision) => ({ ...decision, ballot: message.ballot }));
+    const votes = [...message.votes, ...decisions].map((vote) => this.decode(vote));
+    this.explainPromise(ballot, floor, votes);
+    const shownPromise = { ballot, floor, reports: this.classifyReports(ballot, votes) };
+    const action = promiseAfter(this.entries, ballot, shownPromise);
+    this.entries.push({ step: this.step, action, shownPromise });
   }
 
   /** Infers the votes that a promise reports, and those that chose the slots it calls decided. */
-  private explainPromise({ ballot, floor = 0 }: PromiseMessage, reports: readonly Vote[]): void {
-    for (const report of reports)
-      if (!this.tryToInferVote(report) && report.ballot >= ballot)
-        this.tryToInferChoice(report.value);
+  private explainPromise(ballot: Ballot, floor: number, reportedVotes: readonly Vote[]): void {
+    for (const vote of reportedVotes)
+      if (!this.tryToInferVote(vote) && vote.ballot >= ballot) this.tryToInferChoice(vote.value);
     for (const { value } of this.ownProposals())
       if (slotOf(LAYOUT, value) < floor) this.tryToInferChoice(value);
+  }
+
+  private classifyReports(promisedBallot: Ballot, votes: readonly Vote[]): Report[] {
+    const knownProposals = [...this.ownProposals(), ...this.receivedProposals()];
+    const knownReplies = this.knownReplies(this.entries, this.step);
+    return votes.map((vote) => ({
+      vote,
+      isKnownProposal:
+        vote.ballot < promisedBallot && knownProposals.some((proposal) => sameVote(proposal, vote)),
+      isKnownChoice:
+        vote.ballot < promisedBallot &&
+        this.isKnownToBeChosen(vote.value, knownReplies, vote.ballot),
+    }));
   }
 
   private addAnnouncement(action: DriveAnnouncement): void {
@@ -253,8 +248,15 @@ class Timeline {
     );
   }
 
-  private isKnownToBeChosen(value: Value, knownReplies: readonly KnownReply[]): boolean {
-    return bestSupportedBallot(knownReplies, value).voters.length * 2 > this.config.acceptors;
+  private isKnownToBeChosen(
+    value: Value,
+    knownReplies: readonly KnownReply[],
+    maxBallot = Infinity,
+  ): boolean {
+    const extraVotes = (ballot: Ballot): number => (ballot > maxBallot ? Infinity : 0);
+    return (
+      bestSupportedBallot(knownReplies, value, extraVotes).voters.length * 2 > this.config.acceptors
+    );
   }
 
   /** Returns the replies that the node had received by this step, and its own in `entries`. */
@@ -329,12 +331,12 @@ class Timeline {
     );
     const higherPromiseIndex = this.indexOrEnd((entry) => (promisedBallotOf(entry) ?? 0) > ballot);
     const index = prepareIndex < higherPromiseIndex ? higherPromiseIndex : entries.length;
-    return this.inserting(inferredPromise(ballot, entries.slice(0, index)), index);
+    return this.inserting(promiseAfter(entries.slice(0, index), ballot), index);
   }
 
   /**
    * Adds the vote before the node's first higher promise or vote. Returns false, and adds nothing,
-   * if the node had not heard of the proposal by then or if its later messages deny the vote.
+   * if the node had not made that proposal by then, or if its later messages deny the vote.
    */
   private tryToInferVote(vote: Vote): boolean {
     if (this.entries.some((entry) => sameVote(voteOf(entry) ?? null, vote))) return true;
@@ -344,15 +346,17 @@ class Timeline {
       const isInOtherSlot = reply?.kind === 'accepted' && slotOf(LAYOUT, reply.value) !== slot;
       return reply !== undefined && reply.ballot > vote.ballot && !isInOtherSlot;
     });
-    if (!this.hadHeardOf(vote, index)) return false;
+    if (!this.entries.slice(0, index).some(({ proposal = null }) => sameVote(proposal, vote)))
+      return false;
     const entries = this.inserting(inferredReply([{ kind: 'accepted', ...vote }]), index);
     for (let later = index + 1; later < entries.length; later++) {
-      const { step, action, proposal } = entries[later]!;
-      if (action.kind === 'own' && isPromise(action.replies[0]!)) {
-        const { ballot } = action.replies[0];
-        if (action.isInferred)
-          entries[later] = { step, action: inferredPromise(ballot, entries.slice(0, later)) };
-        else if (omitsVote(action, vote)) return false;
+      const entry = entries[later]!;
+      const { step, proposal, shownPromise } = entry;
+      const promisedBallot = promisedBallotOf(entry);
+      if (promisedBallot !== undefined) {
+        const action = promiseAfter(entries.slice(0, later), promisedBallot, shownPromise);
+        if (omitsVote(action.replies.filter(isPromise), vote)) return false;
+        entries[later] = { ...entry, action };
       }
       const isAffected = proposal !== undefined && slotOf(LAYOUT, proposal.value) === slot;
       if (isAffected && !this.isJustified(proposal, entries.slice(0, later), step)) return false;
@@ -361,32 +365,13 @@ class Timeline {
     return true;
   }
 
-  /** Returns true if the node had made or received this proposal before the entry at `index`. */
-  private hadHeardOf(vote: Vote, index: number): boolean {
-    if (this.entries.slice(0, index).some(({ proposal = null }) => sameVote(proposal, vote)))
-      return true;
-    return this.scenario.slice(0, (this.entries[index]?.step ?? this.step) + 1).some((step) => {
-      if (step.kind !== 'input' || step.input.kind !== 'deliver') return false;
-      const { message } = step.input;
-      const proposals =
-        message.kind === 'promise' ? message.votes : message.kind === 'accept' ? [message] : [];
-      return proposals.some((proposal) => sameVote(this.decode(proposal), vote));
+  /** Returns the proposals in the accepts and promises that the node has received. */
+  private receivedProposals(): Vote[] {
+    return inputsOf(this.scenario.slice(0, this.step + 1)).flatMap((input) => {
+      if (input.kind !== 'deliver') return [];
+      const { message } = input;
+      if (message.kind === 'promise') return message.votes.map((vote) => this.decode(vote));
+      return message.kind === 'accept' ? this.decode(message) : [];
     });
   }
-}
-
-/** Returns true if the promise would have had to report the vote, and does not. */
-function omitsVote({ replies }: OwnReply, vote: Vote): boolean {
-  const slot = slotOf(LAYOUT, vote.value);
-  const { ballot, floor } = replies[0] as PromiseMessage;
-  const [promise] = promisesIn(
-    LAYOUT,
-    promiseReporting(ballot, votesInReplies(replies), floor),
-    slot,
-  );
-  const history = { ...EMPTY_HISTORY, votes: votesIn(LAYOUT, [vote], slot) };
-  return (
-    promise !== undefined &&
-    !promiseReportsHighestVote['no-higher-vote-was-cast']!.holds({ history, promise })
-  );
 }
