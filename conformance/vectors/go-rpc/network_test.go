@@ -117,8 +117,7 @@ func (n *network) deliver(peer int, reply message) {
 // timeout fails the unanswered calls of the outstanding requests. If the node then sends nothing
 // new, it advances the fake clock until the node does.
 func (n *network) timeout() {
-	expired := n.outstanding
-	n.outstanding = nil
+	expired := take(n, &n.outstanding)
 	for _, request := range expired {
 		for peer := range n.addresses {
 			n.complete(callID{request, peer}, nil)
@@ -127,7 +126,10 @@ func (n *network) timeout() {
 	isNew := func(r request) bool { return !slices.Contains(expired, r) }
 	synctest.Wait()
 	for start := time.Now(); time.Since(start) < longestTimer; synctest.Wait() {
-		if slices.ContainsFunc(n.outstanding, isNew) {
+		n.mu.Lock()
+		hasMovedOn := slices.ContainsFunc(n.outstanding, isNew)
+		n.mu.Unlock()
+		if hasMovedOn {
 			return
 		}
 		time.Sleep(clockStep + time.Since(start)/2)
@@ -137,9 +139,16 @@ func (n *network) timeout() {
 // takeSent waits until every goroutine is blocked or asleep, and returns the node's new outputs.
 func (n *network) takeSent() []paxosvectors.Message {
 	synctest.Wait()
-	sent := n.sent
-	n.sent = nil
-	return sent
+	return take(n, &n.sent)
+}
+
+// take empties one of the network's lists, and returns its items.
+func take[T any](n *network, list *[]T) []T {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	items := *list
+	*list = nil
+	return items
 }
 
 // withFakeClock runs a test in which time passes only while all goroutines are blocked.

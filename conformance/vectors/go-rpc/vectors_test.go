@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	"paxos/paxosvectors"
@@ -20,7 +21,16 @@ const seq = 0
 
 var abilities = []string{"matched-replies", "retry", "any-strings", "wide-ballots"}
 
+// current is the adapter of the running case.
+var current atomic.Pointer[adapter]
+
 func TestVectors(t *testing.T) {
+	realCall := call
+	defer func() { call = realCall }()
+	call = func(address, _ string, args, reply any) bool {
+		return current.Load().fakeCall(address, args, reply)
+	}
+
 	var files []*paxosvectors.File
 	for _, id := range []string{"node-3", "node-4", "node-5"} {
 		t.Run(id, func(t *testing.T) {
@@ -44,7 +54,7 @@ type adapter struct {
 func startNode(config paxosvectors.Init) paxosvectors.Adapter {
 	a := &adapter{network: newNetwork(config.Nodes), names: config.Nodes}
 	a.node = Make(a.addresses, slices.Index(config.Nodes, config.Node))
-	call = a.fakeCall
+	current.Store(a)
 	return a.handle
 }
 
@@ -58,7 +68,7 @@ func (a *adapter) toVector(ballot int) int {
 }
 
 // fakeCall replaces the RPC. It runs in the node's goroutines.
-func (a *adapter) fakeCall(address, _ string, args, reply any) bool {
+func (a *adapter) fakeCall(address string, args, reply any) bool {
 	peer := a.peerAt(address)
 	switch args := args.(type) {
 	case *PrepareArgs:
