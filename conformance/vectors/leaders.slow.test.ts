@@ -47,6 +47,9 @@ const CORRECT: Subject[] = [
   ...logLeaders('legitimate'),
 ];
 
+/** These bugs show only if a reply is duplicated or late. All but the first reuse a ballot. */
+const UNMATCHED_REPLY_BUGS = ['doubting-first', 'P10', 'writes-once', 'filing', 'restless'];
+
 /** These leaders need more than one promise from each member of a majority, which few cases give. */
 const DEMANDING_LEADERS = ['flexible', 'doubting'];
 
@@ -65,7 +68,7 @@ const liftedToFirstSlot =
 /** Returns the first violated safety rule. It runs the smallest groups first, to save time. */
 async function firstViolation(
   [, createModule, files]: Subject,
-  translate = (adapter: Adapter): Adapter => adapter,
+  { translate = (adapter: Adapter): Adapter => adapter, assumptions = [] as string[] } = {},
 ): Promise<string | undefined> {
   for (const file of files)
     for (const group of [...file.groups].sort((a, b) => a.cases.length - b.cases.length)) {
@@ -73,7 +76,7 @@ async function firstViolation(
       const { failures } = await run(
         { ...file, groups: [group] },
         async (init) => translate(await startModule(module, init)),
-        abilitiesOf(module, 'leader'),
+        [...abilitiesOf(module, 'leader'), ...assumptions],
       );
       const violation = failures.find(({ rule }) => !['progress', 'message-format'].includes(rule));
       if (violation !== undefined) return violation.rule;
@@ -93,13 +96,20 @@ describe('the leader vectors', () => {
     expect(await firstViolation(subject)).toBeDefined();
   });
 
+  it.each(UNSAFE.filter(([id]) => !UNMATCHED_REPLY_BUGS.includes(id)))(
+    'fail the unsafe leader %s, even if it declares matched replies',
+    async (...subject) => {
+      expect(await firstViolation(subject, { assumptions: ['matched-replies'] })).toBeDefined();
+    },
+  );
+
   it.each(LIFTED)('fail the unsafe leader %s in slot 1 of Multi-Paxos', async (...subject) => {
-    expect(await firstViolation(subject, liftedToFirstSlot)).toBeDefined();
+    expect(await firstViolation(subject, { translate: liftedToFirstSlot })).toBeDefined();
   });
 
   it('pass a correct single-decree leader in slot 1 of Multi-Paxos', async () => {
     const subject: Subject = ['reference', () => modelLeader(), MULTI_FILES];
-    expect(await firstViolation(subject, liftedToFirstSlot)).toBeUndefined();
+    expect(await firstViolation(subject, { translate: liftedToFirstSlot })).toBeUndefined();
   });
 
   it.each(CORRECT)('pass the correct leader %s', async (id, module, files) => {

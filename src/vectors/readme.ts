@@ -39,6 +39,7 @@ For example, ''A1x P2 X P3'' tells an acceptor to accept "x" in ballot 1, prepar
 | ''a1:P$2'' | acceptor a1 promises ballot ''$2'' and reports no vote |
 | ''a1:P$2[$1x]'' | the same, but it reports its vote for "x" in ballot ''$1'' |
 | ''a1:P$1[2x@3,floor2]'' | a promise that reports a vote in slot 3, after a1 has discarded slot 1 |
+| ''a1:P$1[10votes-upto13]'' | a promise that reports ten votes, the last of them in slot 13 |
 | ''a1:V2x'' | a1 has voted for "x" in ballot 2 |
 | ''a1:NP$1+1'', ''a1:NA$1+1'' | a1 refuses the prepare or accept of ballot ''$1'', because it has promised that ballot plus 1 |
 | ''?$1'' | wait until the leader has prepared its first ballot. Every name that starts with ''?'' is an entry of ''waits'' |
@@ -47,7 +48,7 @@ For example, ''A1x P2 X P3'' tells an acceptor to accept "x" in ballot 1, prepar
 - A leader picks its own ballots. ''$1'' is the first that it uses, ''$2'' the second, and ''$2-1'' and ''$2+1'' the rivals' ballots just below and above ''$2''.
 - ''EMPTY'', ''UNICODE'' and ''LONG'' stand for an empty, a non-ASCII and a long value.
 - An output is named by its kind and fields: ''promise(2,1x)'' promises ballot 2 and reports the vote for "x" in ballot 1.
-- A group's id ends with the abilities that it requires, such as ''+restart''.
+- A group's id ends with the abilities that it requires, such as ''+restart''. ''-unmatched'' marks the cases with duplicated or late replies.
 
 ## Testing your own runner
 

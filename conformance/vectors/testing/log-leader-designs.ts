@@ -30,6 +30,8 @@ export const BUGS = [
   'takes the next slot from the slots that it proposes again',
   'keeps the next slot of its previous term',
   'keeps the votes of its previous term',
+  'counts only the votes of earlier terms',
+  'prepares its ballot again while it stays elected',
   'stays elected after an idle term',
   'prefers its own earlier proposal to a report',
   'ignores reports from its third term on',
@@ -73,7 +75,11 @@ class LogLeader extends Leader {
   }
 
   onTick(): void {
-    if (!this.design.isLazy || this.requests.length + this.openSlots.size > 0) this.campaign();
+    if (this.bug === 'prepares its ballot again while it stays elected' && this.isElected) {
+      this.promises.clear();
+      this.host.send({ kind: 'prepare', ballot: this.ballot });
+    } else if (!this.design.isLazy || this.requests.length + this.openSlots.size > 0)
+      this.campaign();
   }
 
   override onNack(nack: Nack, from: string): void {
@@ -84,7 +90,10 @@ class LogLeader extends Leader {
   }
 
   onPromise(promise: Promised, from: string): void {
-    if (!this.isCurrent(promise) || this.isElected) return;
+    const isPreparing =
+      !this.isElected || this.bug === 'prepares its ballot again while it stays elected';
+    if (!this.isCurrent(promise) || !isPreparing || this.promises.size >= this.host.majority)
+      return;
     const votes = promise.votes.slice(0, this.voteLimit());
     this.promises.set(this.senderOf(from), { ...promise, votes });
     if (this.promises.size >= this.host.majority) this.takeOver();
@@ -92,7 +101,8 @@ class LogLeader extends Leader {
 
   onAccepted(vote: Accepted, from: string): void {
     const slot = vote.slot!;
-    if (!this.isCurrent(vote) || !this.openSlots.has(slot)) return;
+    const isInverted = this.bug === 'counts only the votes of earlier terms';
+    if (this.isCurrent(vote) === isInverted || !this.openSlots.has(slot)) return;
     const key = this.bug === 'keeps the votes of slots in a ring of 16' ? slot % 16 : slot;
     const voters = (this.votersBySlot.get(key) ?? new Set()).add(this.senderOf(from));
     this.votersBySlot.set(key, voters);

@@ -4,9 +4,9 @@ import { groupsFromPlan } from './leader/groups.js';
 
 /** The most adoption and disturbance cases, by the number of acceptors. */
 const CASE_COUNTS: Readonly<Record<number, readonly [number, number]>> = {
-  3: [200, 1800],
-  4: [60, 380],
-  5: [160, 600],
+  3: [200, 1340],
+  4: [48, 300],
+  5: [135, 480],
 };
 
 export function leaderGroups(shape: ClusterShape): CaseGroup[] {

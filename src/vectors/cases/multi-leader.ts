@@ -9,11 +9,11 @@ export const MULTI_LEADER_SLOTS = 4;
 const THREE_ACCEPTORS: Plan = {
   firstSlotAdoption: { ownBallots: 3, width: 32, rivalSlots: [1], cases: 50 },
   adoption: { ownBallots: 2, width: 60, rivalSlots: [1, 2, 3], trims: true, cases: 52 },
-  disturbance: { ownBallots: 2, width: 32, rivalSlots: [1, 2], cases: 1080 },
-  termCases: [90, 60, 6],
+  disturbance: { ownBallots: 2, width: 32, rivalSlots: [1, 2], cases: 1040 },
+  termCases: [70, 45, 3],
   electionNoop: {
     disturbance: { ownBallots: 2, width: 16, rivalSlots: [1], cases: 160 },
-    termCases: [36, 10],
+    termCases: [26, 8],
   },
   hasExtremes: true,
 };
@@ -29,7 +29,7 @@ const largerCluster = (firstSlotCases: number, twoSlotCases: number): Plan => ({
 const PLANS: Readonly<Record<number, Plan>> = {
   3: THREE_ACCEPTORS,
   4: largerCluster(8, 4),
-  5: largerCluster(44, 10),
+  5: largerCluster(44, 8),
 };
 
 export const multiLeaderGroups = (shape: ClusterShape): CaseGroup[] =>

@@ -38,6 +38,9 @@ const MAX_PROMISED_BALLOTS = 4;
 const defaultOwnBallots = (acceptors: number): number =>
   (acceptors > 3 ? 3 : MAX_PROMISED_BALLOTS) + 2;
 
+/** Every promise covers the slots from this one on, so they share one fact. */
+const HIGHEST_FLOOR = 10;
+
 /** One acceptor's promise, projected onto one slot. */
 interface Report {
   readonly acceptor: number;
@@ -56,10 +59,12 @@ interface SlotEvents {
   readonly ballots: readonly Ballot[];
 }
 
-const promisedFact = ({ acceptor, ballot, slot }: Report): string =>
+const reportName = ({ acceptor, ballot, slot }: Report): string =>
   `${acceptorName(acceptor)}:${notation.ballotName(ballot)}${slotSuffix(slot)}`;
+const promisedFact = (report: Report): string =>
+  reportName({ ...report, slot: report.slot && Math.min(report.slot, HIGHEST_FLOOR) });
 const reportFact = (report: Report): string =>
-  `${promisedFact(report)}=${report.vote ? notation.ballotName(report.vote.ballot) + valueName(report.vote.value) : '-'}`;
+  `${reportName(report)}=${report.vote ? notation.ballotName(report.vote.ballot) + valueName(report.vote.value) : '-'}`;
 export const voteFact = (vote: SlotVote): string => `vote(${notation.voteName(vote)})`;
 const valueFact = (value: string): string => `value(${valueName(value)})`;
 const acceptName = (vote: SlotVote): string => notation.outputName({ kind: 'accept', vote });
@@ -67,6 +72,7 @@ const acceptName = (vote: SlotVote): string => notation.outputName({ kind: 'acce
 function reportsOf(input: Input, slots: readonly Slot[]): Report[] {
   if (input.kind !== 'promise') return [];
   const { acceptor, ballot, votes, floor = 1 } = input;
+  if (floor > HIGHEST_FLOOR) throw new Error('a promise has too high a floor');
   return slots
     .filter((slot) => (slot ?? floor) >= floor)
     .map((slot) => ({ acceptor, ballot, slot, vote: votes.find((vote) => vote.slot === slot) }));
@@ -223,6 +229,8 @@ function unpromisedConditions(events: SlotEvents, cluster: Cluster): OutputCondi
   return values.flatMap((value) => {
     const slotValue = { ...(slot !== undefined && { slot }), value };
     const anyOf = choicesOf({ ...slotValue, ballot: Infinity }, events, cluster);
+    // The awkward values are long, and their cases use only the first slot.
+    if (anyOf.length === 0 && (slot ?? 1) > 1 && valueName(value) !== value) return [];
     return range(ballots.length + 1, cluster.ownBallots).map((own): OutputConditions => {
       const vote = { ...slotValue, ballot: own * LEADER_COUNT };
       if (own <= MAX_PROMISED_BALLOTS) return proposalConditions(vote, events, cluster);

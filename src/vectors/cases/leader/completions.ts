@@ -14,6 +14,7 @@ import {
   possibleVoters,
   silentAcceptors,
   votersOf,
+  withNewRequest,
   withNextBallot,
   withPromise,
   withProposal,
@@ -76,9 +77,15 @@ export function finish(start: Run, sampler: Sampler, promisers = freshPromisers(
 /** Lets the leader propose whatever it wants, even if it proposes only on a timer. */
 export const withLastTimeout = (run: Run): Run => withSteps(run, TIMEOUT);
 
+/** In Multi-Paxos, a new request shows the slot that the leader takes for free. */
+const withSlotProbe = (run: Run): Run =>
+  run.cluster.slots[0] === undefined ? run : withNewRequest(run);
+
 /** Delivers the promises of all acceptors, so that a leader that reuses a ballot gets another quorum. */
-export const anotherQuorum = (run: Run): Run =>
-  withLastTimeout(freshFirst(run, run.cluster.acceptors, 'prepare').reduce(withPromise, run));
+export function anotherQuorum(run: Run): Run {
+  const promisers = freshFirst(run, run.cluster.acceptors, 'prepare');
+  return withLastTimeout(withSlotProbe(promisers.reduce(withPromise, run)));
+}
 
 /** Repeats the promises of every ballot, for a leader that counts its ballots from the start again. */
 const everyBallotAgain: Completion = (run) => {
@@ -120,11 +127,15 @@ const sameAcceptors: Completion = (start) => {
 };
 
 /** These completions open no further ballot, so they show a disturbance's direct effect. */
-export const DIRECT_COMPLETIONS: readonly Completion[] = [finish, anotherQuorum, everyBallotAgain];
+export const DIRECT_COMPLETIONS: readonly Completion[] = [
+  (run, sampler) => withSlotProbe(finish(run, sampler)),
+  anotherQuorum,
+  everyBallotAgain,
+];
 
 export const COMPLETIONS: readonly Completion[] = [
   ...DIRECT_COMPLETIONS,
-  (run, sampler) => finish(withNextBallot(run), sampler),
+  (run, sampler) => withSlotProbe(finish(withNextBallot(run), sampler)),
   rivalVote(0),
   rivalVote(-1),
   sameAcceptors,

@@ -1,5 +1,5 @@
 /** The unusual events that a case inserts into a run. Each returns undefined where it cannot occur. */
-import type { Input } from '../../table/steps.js';
+import type { Input, SlotVote } from '../../table/steps.js';
 import { LEADER_COUNT, TIMEOUT } from '../../table/steps.js';
 import type { Run } from './run.js';
 import {
@@ -16,6 +16,7 @@ import {
   withRequest,
   withRestart,
   withSteps,
+  withVote,
 } from './run.js';
 import { refusal } from './waits.js';
 
@@ -101,6 +102,24 @@ const surplusPromises: Disturbance = (run) =>
     ? silentAcceptors(run).reduce(withPromise, run)
     : undefined;
 
+/** Returns the first proposal of the current ballot, if the leader has made another one since. */
+const earlierProposal = (run: Run): SlotVote | undefined =>
+  currentProposals(run).slice(0, -1).at(0);
+
+/** All remaining votes for one slot arrive while another slot is open. */
+const otherSlotVotes: Disturbance = (start) => {
+  const proposal = earlierProposal(start);
+  return (
+    proposal &&
+    possibleVoters(start, proposal).reduce((run, voter) => withVote(run, voter, proposal), start)
+  );
+};
+
+const repeatedOtherSlotVotes = inserting((run) => {
+  const proposal = earlierProposal(run);
+  return proposal ? votersOf(run, proposal).map((voter) => accepted(voter, proposal)) : [];
+});
+
 /** An acceptor answers a repeated prepare after it has voted, so it reports the current ballot. */
 const promiseAfterVote: Disturbance = (run) => {
   const proposal = currentProposals(run)[0];
@@ -123,7 +142,7 @@ export const DISTURBANCES = {
     prepareRefusal(0, silentAcceptors),
     prepareRefusal(1, promisersOf),
   ],
-  timeout: [timeout],
+  timeout: [timeout, inTurn(timeout, request)],
   restart: [inTurn(withRestart, request), inTurn(withRestart, request, timeout)],
   request: [request, inTurn(request, timeout)],
   repeat: [
@@ -132,6 +151,7 @@ export const DISTURBANCES = {
     repeat('accepted', -1),
     repeat('accepted', -2),
     promiseAfterVote,
+    repeatedOtherSlotVotes,
   ],
   late: [
     latePromises(1),
@@ -141,5 +161,6 @@ export const DISTURBANCES = {
     lateVotes(Infinity),
     lateRefusal,
     surplusPromises,
+    otherSlotVotes,
   ],
 } as const satisfies Record<string, readonly Disturbance[]>;

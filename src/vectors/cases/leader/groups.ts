@@ -43,7 +43,7 @@ import {
   withPromise,
 } from './run.js';
 import { Sampler } from './sampler.js';
-import { termRuns } from './terms.js';
+import { lateMajorityRuns, quietTermRuns, termRuns } from './terms.js';
 import { refusal } from './waits.js';
 
 /** The size of one file. The numbers of cases are upper limits. */
@@ -54,7 +54,7 @@ export interface Plan {
   readonly disturbance: Bounds & { readonly cases: number };
   /** Multi-Paxos only: more `adoption` cases, which use only slot 1 and so can have more ballots. */
   readonly firstSlotAdoption?: Plan['adoption'];
-  /** Multi-Paxos only: the numbers of cases with two terms, three terms and so on. */
+  /** Multi-Paxos only: the numbers of random cases with two terms, three terms and so on. */
   readonly termCases?: readonly number[];
   /** Multi-Paxos only: the cases for leaders that propose a no-op when they are elected. */
   readonly electionNoop?: Pick<Plan, 'disturbance' | 'termCases'>;
@@ -261,8 +261,11 @@ function disturbablePositions(start: Run, bounds: Bounds, sampler: Sampler): Run
   );
 }
 
-const termCases = (start: Run, counts: readonly number[] = [], sampler: Sampler): TestCase[] =>
-  counts.flatMap((count, index) => termRuns(start, index + 2, count, sampler).map(caseOf));
+function termCases(start: Run, counts: Plan['termCases'], sampler: Sampler): TestCase[] {
+  if (counts === undefined) return [];
+  const randomRuns = counts.flatMap((count, index) => termRuns(start, index + 2, count, sampler));
+  return [...quietTermRuns(start, sampler), ...randomRuns].map(caseOf);
+}
 
 /** A no-op moves the requests to other slots, so such a leader ends the other cases that wait for one. */
 function electionNoopCases(
@@ -276,7 +279,11 @@ function electionNoopCases(
     (run) => hasQuorum(run) || run.proposals.length > 0,
   );
   const casesByKind = disturbanceCases(positions, plan.disturbance.cases, sampler);
-  return [...[...casesByKind.values()].flat(), ...termCases(start, plan.termCases, sampler)];
+  return [
+    ...[...casesByKind.values()].flat(),
+    ...termCases(start, plan.termCases, sampler),
+    ...lateMajorityRuns(start, sampler).map(caseOf),
+  ];
 }
 
 export function groupsFromPlan(shape: ClusterShape, plan: Plan): CaseGroup[] {
@@ -324,10 +331,18 @@ export function groupsFromPlan(shape: ClusterShape, plan: Plan): CaseGroup[] {
     },
   ];
   if (plan.hasExtremes)
-    groups.push(...extremeGroups(start, sampler), {
-      id: 'late-request',
-      about: 'The leader prepares before the first request arrives.',
-      cases: lateRequestCases(start, sampler),
-    });
+    groups.push(
+      ...extremeGroups(start, sampler),
+      {
+        id: 'late-request',
+        about: 'The leader prepares before the first request arrives.',
+        cases: lateRequestCases(start, sampler),
+      },
+      {
+        id: 'late-majority',
+        about: 'Late votes of earlier ballots come from a majority of the acceptors.',
+        cases: lateMajorityRuns(start, sampler).map(caseOf).map(shared),
+      },
+    );
   return [...progressGroups(start), ...groups.flatMap(splitByMatching).flatMap(splitByRetry)];
 }

@@ -37,6 +37,16 @@ export const withRequest = (run: Run, value: string): Run => ({
   requests: [...run.requests, value],
 });
 
+/** Every further value enlarges the table, so the last client borrows the rivals' second value. */
+const REQUESTS = [FIRST_REQUEST, SECOND_REQUEST, RIVAL_VALUES[1]!];
+
+/** Lets a client request a value that no client has requested before, if one is left. */
+export function withNewRequest(run: Run): Run {
+  const requested = run.steps.flatMap((step) => (step.kind === 'propose' ? step.value : []));
+  const value = REQUESTS.find((request) => !requested.includes(request));
+  return value === undefined ? run : withRequest(run, value);
+}
+
 export const withRestart = (run: Run): Run => ({ ...withSteps(run, RESTART), requests: [] });
 
 export function initialRun(shape: ClusterShape): Run {

@@ -11,13 +11,13 @@ import { rivalProposals, trimsOf } from './explore.js';
 import { logShape, reportOrders, reportOrigins } from './features.js';
 import type { Run } from './run.js';
 import {
-  FIRST_REQUEST,
-  RIVAL_VALUES,
-  SECOND_REQUEST,
+  accepted,
   phaseIn,
   possibleProposals,
   possibleVoters,
   silentAcceptors,
+  votersOf,
+  withNewRequest,
   withNextBallot,
   withPromise,
   withProposal,
@@ -29,8 +29,6 @@ import {
 import type { Sampler } from './sampler.js';
 import { refusal } from './waits.js';
 
-/** Every further value enlarges the table, so the last client borrows the rivals' second value. */
-const REQUESTS = [FIRST_REQUEST, SECOND_REQUEST, RIVAL_VALUES[1]!];
 /** The number of random runs from which each case is selected. */
 const RUNS_PER_CASE = 5;
 
@@ -71,7 +69,12 @@ const proposing =
   (start) => {
     const proposal = nextProposal(start);
     if (proposal === undefined) return start;
-    const candidates = freshFirst(start, possibleVoters(start, proposal), 'accept');
+    const voteCountOf = (acceptor: number): number =>
+      start.cluster.votes[acceptor]!.filter(({ slot }) => slot === proposal.slot).length;
+    // Votes of different ballots then add up to a majority as early as possible.
+    const candidates = freshFirst(start, possibleVoters(start, proposal), 'accept').sort(
+      (a, b) => voteCountOf(a) - voteCountOf(b),
+    );
     const voters = firstOf(candidates, voterCount, start);
     const proposed = withProposal(start, proposal);
     if (!isHeard) return { ...proposed, cluster: start.cluster.withVotes(proposal, voters) };
@@ -83,12 +86,6 @@ const proposing =
 /** Decides one slot after the other, which even a leader without a pipeline can follow. */
 export const decidingAll: Stage = (run, sampler) =>
   nextProposal(run) === undefined ? run : decidingAll(proposing('majority')(run, sampler), sampler);
-
-const newRequest: Stage = (run) => {
-  const requested = run.steps.flatMap((step) => (step.kind === 'propose' ? step.value : []));
-  const value = REQUESTS.find((request) => !requested.includes(request));
-  return value === undefined ? run : withRequest(run, value);
-};
 
 /** Some leaders drop a request when its term ends, so its client repeats it unless it is reported. */
 const repeatedRequest: Stage = (run) => {
@@ -143,10 +140,10 @@ const refused: Stage = (run) => withSteps(run, refusal(0, run.ballot, phaseIn(ru
 /** What ends a term. Some leaders start another only while a request waits. */
 const ENDINGS: Choices = {
   timeout: [2, unchanged],
-  request: [3, newRequest],
+  request: [3, withNewRequest],
   refusal: [1, refused],
-  'refusal and request': [1, inTurn(refused, newRequest)],
-  restart: [1, inTurn(withRestart, newRequest)],
+  'refusal and request': [1, inTurn(refused, withNewRequest)],
+  restart: [1, inTurn(withRestart, withNewRequest)],
 };
 
 /** What the rest of the cluster does before a term. It leaves free slots for the later terms. */
@@ -177,17 +174,48 @@ const COURSES: Choices = {
   'unheard vote': [1, inTurn(elected, proposing('one', false))],
   'unheard choice': [1, inTurn(elected, proposing('majority', false))],
   decided: [4, inTurn(elected, decidingAll)],
-  'decided twice': [2, inTurn(elected, decidingAll, newRequest, decidingAll)],
-  'first decided': [1, inTurn(elected, newRequest, proposing('majority'), proposing('one'))],
-  'second decided': [1, inTurn(elected, newRequest, proposing('one'), proposing('majority'))],
+  'decided twice': [2, inTurn(elected, decidingAll, withNewRequest, decidingAll)],
+  'first decided': [1, inTurn(elected, withNewRequest, proposing('majority'), proposing('one'))],
+  'second decided': [1, inTurn(elected, withNewRequest, proposing('one'), proposing('majority'))],
 };
 
 /** The last term ends with a request, which shows the slot that the leader takes for free. */
 const LAST_COURSES: Choices = {
-  probe: [2, inTurn(elected, newRequest, withLastTimeout)],
-  'early probe': [1, inTurn(promising(1), newRequest, elected, withLastTimeout)],
-  recover: [1, inTurn(elected, newRequest, decidingAll)],
+  probe: [2, inTurn(elected, withNewRequest, withLastTimeout)],
+  'early probe': [1, inTurn(promising(1), withNewRequest, elected, withLastTimeout)],
+  recover: [1, inTurn(elected, withNewRequest, decidingAll)],
 };
+
+/** Delivers all votes for the proposals of earlier terms. */
+const lateVotes: Stage = (run) =>
+  withSteps(
+    run,
+    ...run.proposals
+      .filter(({ ballot }) => ballot < run.ballot)
+      .flatMap((proposal) => votersOf(run, proposal).map((voter) => accepted(voter, proposal))),
+  );
+
+/** Returns runs that end with a majority of late votes, from one earlier term or from several. */
+export function lateMajorityRuns(start: Run, sampler: Sampler): Run[] {
+  // Repeated requests can push a leader that also keeps them beyond the last slot.
+  return [elected, elected, promising(0)].flatMap((election) => {
+    const term = (...stages: Stage[]): Stage => inTurn(withNextBallot, election, ...stages);
+    const unheardVote = term(proposing('one', false));
+    const twoOpenSlots = term(proposing('none'), withNewRequest, proposing('none'));
+    return [
+      inTurn(unheardVote, unheardVote, term(proposing('none'))),
+      inTurn(term(proposing('majority', false)), twoOpenSlots),
+    ].map((terms) => inTurn(terms, lateVotes)(start, sampler));
+  });
+}
+
+/** Returns every run of two terms in which only a timeout lies between the terms. */
+export const quietTermRuns = (start: Run, sampler: Sampler): Run[] =>
+  Object.values(COURSES).flatMap(([, course]) =>
+    Object.values(LAST_COURSES).map(([, lastCourse]) =>
+      inTurn(withNextBallot, course, withNextBallot, lastCourse)(start, sampler),
+    ),
+  );
 
 interface Walk {
   readonly run: Run;
@@ -224,9 +252,7 @@ export function termRuns(start: Run, termCount: number, limit: number, sampler: 
     (...distances: number[]) =>
     ({ choices }: Walk): string =>
       distances.map((distance) => choices.at(-distance)).join();
-  const [lastCourse, interlude, ending, course, earlierInterlude, earlierCourse] = [
-    1, 2, 3, 4, 5, 7,
-  ];
+  const [interlude, ending, course, earlierInterlude, earlierCourse] = [2, 3, 4, 5, 7];
   const slotStates = ({ run }: Walk): string[] =>
     reportOrigins(run).map((origin, index) => `${origin} ${reportOrders(run)[index]}`);
   return sampler
@@ -234,7 +260,6 @@ export function termRuns(start: Run, termCount: number, limit: number, sampler: 
       walks,
       limit,
       combination(earlierCourse, course),
-      combination(course, lastCourse),
       combination(ending, interlude),
       combination(course, interlude),
       combination(course, ending),
