@@ -35,6 +35,7 @@ function checkGuide(shell, testCommand) {
   applyDiff(join(shell.folder, 'vector-tests/example.ts'), diff);
   const output = shell.run(`${testCommand} --testNamePattern '^acceptor$'`, 1);
   assert(output.includes(failure), `docs/guides/test-vectors.md is outdated:\n${output}`);
+  shell.run('cp "$SOURCE/example.ts" vector-tests');
 }
 
 const PLANTED_BUG_FILE = 'paxos-vectors/colocated/node-3.json';
