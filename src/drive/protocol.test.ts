@@ -117,6 +117,12 @@ describe('driver protocol', () => {
     expect(findAnswerProblem(command, answer)).toBeNull();
   });
 
+  test("allows an acceptor's reply from a leader only in answer to a rival's request", () => {
+    const answer = { id: 1, out: [{ kind: 'promise', ballot: 4, votes: [] }] };
+    expect(findAnswerProblem('deliver', answer, 'colocated node')).toBeNull();
+    expect(findAnswerProblem('propose', answer, 'leader or learner')).toContain('caps.colocated');
+  });
+
   test('an in-process module does not offer restart, and killing it throws', async () => {
     const connection = new LocalConnection(mutantModule('H9'), 'reference');
     expect((await connection.start()).caps).toMatchObject({ crash: true, restart: false });
