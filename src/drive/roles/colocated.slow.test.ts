@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeDesign } from '../../../conformance/subjects/colocated-node.js';
+import type { NodeDesign } from '../../../conformance/subjects/colocated/node.js';
 import {
   COLOCATED_BUGS,
   CORRECT_NODE_DESIGNS,
   colocatedNode,
-} from '../../../conformance/subjects/colocated-node.js';
+} from '../../../conformance/subjects/colocated/node.js';
 import { check, readTraces } from '../../index.js';
 import type { DriveCaps } from '../../trace/wire/wire.js';
 import { declaringRunStart } from '../../trace/wire/versions.js';

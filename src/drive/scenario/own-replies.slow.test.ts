@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import {
   CORRECT_NODE_DESIGNS,
   colocatedNode,
-} from '../../../conformance/subjects/colocated-node.js';
+} from '../../../conformance/subjects/colocated/node.js';
 import { randomSequence } from '../../base/random.js';
 import { checkTrace } from '../../check/pipeline.js';
 import { createModuleTarget, withTarget } from '../module/setup.js';
