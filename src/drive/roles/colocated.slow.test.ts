@@ -23,9 +23,12 @@ const driveSample = (module: NodeModule): Promise<RoleReport> =>
   driveRoleModule('leader', module, 'node', IS_EXHAUSTIVE ? {} : { length: 0 });
 
 /** Random scenarios test every design (own-replies.slow.test.ts). `yielding` proposes a no-op. */
-const CORRECT_DESIGNS = (
-  IS_EXHAUSTIVE ? Object.keys(CORRECT_NODE_DESIGNS) : ['lazy', 'yielding']
-).map((name) => [name] as const);
+const CORRECT_DESIGNS: [string, boolean][] = IS_EXHAUSTIVE
+  ? Object.keys(CORRECT_NODE_DESIGNS).flatMap((name): [string, boolean][] => [
+      [name, false],
+      [name, true],
+    ])
+  : [['yielding', true]];
 
 const PLAIN_LEADER: NodeDesign = { promisesAt: 'never', votesAt: 'never' };
 
@@ -48,7 +51,7 @@ async function verdictOfSavedTrace({ trace: [header, ...events] }: RoleCase): Pr
 }
 
 describe('a colocated node', () => {
-  it.each(inBothProfiles(CORRECT_DESIGNS))(
+  it.each(CORRECT_DESIGNS)(
     'conforms with the design %s (Multi-Paxos: %s)',
     async (name, isMultiPaxos) => {
       const report = await driveSample(
@@ -112,12 +115,14 @@ function refusedByPromises(dropsNacksOfOwnBallots: boolean): NodeModule {
 
 describe('other correct leader designs', () => {
   it('passes a leader that relies on blocking RPC only if it declares caps.matchedReplies', async () => {
-    const report = await driveSample(plainLeader({ reliesOnRpc: true }));
+    // The colocated cases are already generated, so a colocated node is quicker to test.
+    const create = IS_EXHAUSTIVE ? plainLeader : colocatedNode;
+    const report = await driveSample(create({ reliesOnRpc: true }));
     expect(report.verdict).toBe('conforms');
     expect(describeRoleReport(report).join('\n')).toMatch(
       /Each reply is matched .*caps\.matchedReplies/,
     );
-    const undeclared = await drive(plainLeader({ reliesOnRpc: true }, { matchedReplies: false }));
+    const undeclared = await drive(create({ reliesOnRpc: true }, { matchedReplies: false }));
     expect(undeclared.verdict).toBe('unsafe');
     expect(undeclared.next.join()).toContain('declare caps.matchedReplies');
   });
@@ -129,8 +134,11 @@ describe('other correct leader designs', () => {
     expect(report).toMatchObject({ verdict: 'conforms', tested: true });
   });
 
-  it('passes a leader that is refused by promises, if its adapter drops nacks of its own ballots', async () => {
-    expect((await driveSample(refusedByPromises(true))).verdict).toBe('conforms');
-    expect((await drive(refusedByPromises(false))).next.join()).toContain('drop such a nack');
-  });
+  it.runIf(IS_EXHAUSTIVE)(
+    'passes a leader that is refused by promises, if its adapter drops nacks of its own ballots',
+    async () => {
+      expect((await driveSample(refusedByPromises(true))).verdict).toBe('conforms');
+      expect((await drive(refusedByPromises(false))).next.join()).toContain('drop such a nack');
+    },
+  );
 });
