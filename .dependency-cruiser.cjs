@@ -142,8 +142,8 @@ function findOversizedFolders(folder) {
   ];
 }
 
-// The erasure properties are tests too, with a command of their own.
-const test = '\\.test\\.ts$|/testing/|^conformance/erasure/';
+// The erasure properties and the mutation score are tests too, with commands of their own.
+const test = '\\.test\\.ts$|/testing/|^conformance/(erasure|mutation-score)/';
 const thirdPartyAdapter = '^conformance/adapters/gryadka/';
 // The files directly in src are the package's entry points.
 const entryPoints = '^src/[^/]+\\.ts$';

@@ -1,6 +1,7 @@
 /**
  * `npm run mutation-score [-- suites or ids]`: prints the mutation score of the test suites. Exits
- * with 1 if any implementation gets an unexpected verdict.
+ * with 1 if any implementation gets an unexpected verdict. These implementations have handwritten
+ * bugs; with the first argument `source`, source/ generates the bugs mechanically.
  */
 import {
   SUITES,
@@ -15,6 +16,11 @@ import type { SuiteEntry } from './roles.js';
 
 const isJson = process.argv.includes('--json');
 const requestedNames = process.argv.slice(2).filter((argument) => argument !== '--json');
+if (requestedNames[0] === 'source') {
+  // Imported here, because the instrumenter takes seconds to load.
+  const { printSourceScores } = await import('./source/command.js');
+  process.exit(await printSourceScores(requestedNames.slice(1), isJson));
+}
 const acceptorEntries = entries().map((entry): SuiteEntry => ({
   suite: 'acceptor',
   id: entry.id,

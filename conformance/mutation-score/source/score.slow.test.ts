@@ -1,0 +1,54 @@
+import { beforeAll, describe, expect, test } from 'vitest';
+import { randomBelow, randomSequence } from '../../../src/base/random.js';
+import { findDisagreement } from './random-cluster.js';
+import { loadVectorFiles, replayVectors, runDrive, showsViolation } from './routes.js';
+import type { MutatedSubject } from './subjects.js';
+import { mutateSubject, SOURCE_SUBJECTS } from './subjects.js';
+
+const isExhaustive = process.env.PAXCHECK_SLOW === 'all';
+const SEED = 1;
+const CLUSTER_RUNS = 100;
+const SAMPLE_SIZE = isExhaustive ? 20 : 4;
+/** `drive` is much the slower route, so by default it gets one subject and one of its mutants. */
+const DRIVEN_SUBJECT = 'shared-log-node';
+
+/** Draws mutants at random until the random cluster has shown enough of them to be unsafe. */
+function sampleUnsafeMutants({ mutants, load }: MutatedSubject) {
+  const [random, remaining] = [randomSequence(SEED), [...mutants]];
+  const sample = [];
+  while (sample.length < SAMPLE_SIZE && remaining.length > 0) {
+    const [mutant] = remaining.splice(randomBelow(random, remaining.length), 1);
+    if (findDisagreement(load(mutant), CLUSTER_RUNS) !== undefined) sample.push(mutant!);
+  }
+  return sample;
+}
+
+describe.each(SOURCE_SUBJECTS)('$name', (subject) => {
+  const files = loadVectorFiles(subject.isColocated);
+  const isDriven = isExhaustive || subject.name === DRIVEN_SUBJECT;
+  let mutated: MutatedSubject;
+  beforeAll(async () => {
+    mutated = await mutateSubject(subject);
+  });
+
+  test('passes the random cluster and the vectors without a mutation', async () => {
+    expect(findDisagreement(mutated.load(), CLUSTER_RUNS)).toBeUndefined();
+    expect(await replayVectors(mutated.load(), files)).toMatchObject({ outcome: 'passed' });
+  });
+
+  test.runIf(isDriven)('conforms in drive without a mutation', async () => {
+    const { detail } = await runDrive(mutated.load(), isExhaustive ? {} : { length: 1 });
+    expect(detail).toBe('conforms');
+  });
+
+  test('shows a violation for each unsafe mutant in a seeded sample', async () => {
+    const sample = sampleUnsafeMutants(mutated);
+    expect(sample).toHaveLength(SAMPLE_SIZE);
+    for (const [index, mutant] of sample.entries()) {
+      const loaded = mutated.load(mutant);
+      expect(await replayVectors(loaded, files), mutant.description).toSatisfy(showsViolation);
+      if (isDriven && (isExhaustive || index === 0))
+        expect(await runDrive(loaded), mutant.description).toSatisfy(showsViolation);
+    }
+  });
+});

@@ -1,0 +1,44 @@
+/** Lists the correct implementations whose source is mutated, and starts their mutants. */
+import type { MutatedSource, SourceMutant } from './mutants.js';
+import { mutateSource } from './mutants.js';
+import type { ClusterSubject } from './random-cluster.js';
+import type { Start } from './subjects/types.js';
+
+export interface SourceSubject {
+  /** The name of its file in subjects/. */
+  readonly name: string;
+  readonly isColocated: boolean;
+}
+
+export const SOURCE_SUBJECTS: readonly SourceSubject[] = [
+  { name: 'pipelined-leader', isColocated: false },
+  { name: 'shared-log-node', isColocated: true },
+];
+
+export interface MutatedSubject {
+  readonly mutants: readonly SourceMutant[];
+  /** Returns one mutant, or the correct implementation. It throws instead of running for ever. */
+  readonly load: (mutant?: SourceMutant) => ClusterSubject;
+}
+
+export async function mutateSubject(subject: SourceSubject): Promise<MutatedSubject> {
+  const source = await mutateSource<{ start: Start }>(
+    new URL(`subjects/${subject.name}.ts`, import.meta.url),
+  );
+  return {
+    mutants: source.mutants,
+    load: (mutant) => ({ isColocated: subject.isColocated, start: boundedStart(source, mutant) }),
+  };
+}
+
+function boundedStart(source: MutatedSource<{ start: Start }>, mutant?: SourceMutant): Start {
+  const { exports, bounded } = source.load(mutant);
+  return (membership, disk) => {
+    const process = bounded(() => exports.start(membership, disk));
+    return {
+      propose: (value) => bounded(() => process.propose(value)),
+      timeout: () => bounded(() => process.timeout()),
+      deliver: (message, from) => bounded(() => process.deliver(message, from)),
+    };
+  };
+}
