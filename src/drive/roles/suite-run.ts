@@ -25,6 +25,7 @@ export class SuiteRun {
   /** The highest slot of any test. Every search of a Multi-Paxos role covers two slots. */
   highestSlot = 2;
   private readonly runnersByPlacement = new Map<string, ScenarioRunner>();
+  private latestRunner: ScenarioRunner | undefined;
 
   constructor(
     readonly subject: RoleSubject,
@@ -51,7 +52,9 @@ export class SuiteRun {
     const key = `${config.node} ${config.acceptors}`;
     if (!this.runnersByPlacement.has(key))
       this.runnersByPlacement.set(key, new ScenarioRunner(this.subject, placementOf(config)));
-    return this.runnersByPlacement.get(key)!;
+    const runner = this.runnersByPlacement.get(key)!;
+    if (runner !== this.latestRunner) runner.forgetInstance();
+    return (this.latestRunner = runner);
   }
 
   /** Explores every continuation of up to `length` inputs, and records the result under `name`. */

@@ -107,6 +107,11 @@ export class ScenarioRunner {
     }
   }
 
+  /** Call this when another runner has replaced the running instance. */
+  forgetInstance(): void {
+    this.currentInputs = undefined;
+  }
+
   /** Runs the whole sequence on a new instance, even if it is cached. */
   async rerun(inputs: readonly RoleInput[]): Promise<void> {
     await this.startFresh(inputs);

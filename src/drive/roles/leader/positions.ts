@@ -33,8 +33,20 @@ export function positionOf(state: LeaderState): string {
   );
   // Once the leader has proposed, only the votes for an earlier proposal can still mislead it.
   if (hasRestarted && !hasProposed) return `${phase} after a restart`;
+  const staleVotes = phase === `a proposal with ${plural(0, 'vote')}` ? countStaleVotes(state) : 0;
+  if (staleVotes > 0) return `${phase} after votes in ${plural(staleVotes, 'earlier ballot')}`;
   if (hasEarlierProposal) return `${phase} after a ballot with a proposal`;
   return ballots.length === 1 || hasProposed ? phase : `${phase} after a ballot without a proposal`;
+}
+
+/** Counts, up to two, the votes that can still arrive and that differ in acceptor and ballot. */
+function countStaleVotes({ receivedReplies, delayedReplies }: LeaderState): number {
+  const votes = [...receivedReplies, ...delayedReplies].filter(
+    ({ replies: [reply] }) => reply?.kind === 'accepted',
+  );
+  const acceptors = new Set(votes.map(({ from }) => from));
+  const ballots = new Set(votes.map(({ replies: [reply] }) => reply?.ballot));
+  return Math.min(2, acceptors.size, ballots.size);
 }
 
 /** The number of consecutive timeouts that every wait allows. */

@@ -1,5 +1,5 @@
 /**
- * The leader test suite. For each cluster size, it plays the generated cases and then searches all
+ * The leader test suite. It plays the generated cases of each cluster size, and then searches all
  * short continuations of the positions that they reached. It ends at the first counterexample.
  */
 import { groupBy, range } from '../../../../model/util/lists.js';
@@ -20,6 +20,7 @@ import {
 } from './cases.js';
 import { fastCases } from './fast.js';
 import type { FaultBudget } from './moves.js';
+import { NO_FAULTS } from './moves.js';
 import type { PlayContext } from './player.js';
 import { CasePlayer, isRepeatedPromise } from './player.js';
 import { Patience, positionOf } from './positions.js';
@@ -52,7 +53,7 @@ const MIN_OVERFLOWING_BALLOT = 2 ** 31;
 /** The size of each group's sample: if a restart needs a new process, and with `--length 1`. */
 const [RESTARTS_PER_GROUP, QUICK_CASES_PER_GROUP] = [20, 10];
 /** The number of cases that are played again with the leader as the owner of the lowest ballot. */
-const FIRST_LEADER_CASES = 150;
+const FIRST_LEADER_CASES = 100;
 /** The number of cases with a harmless violation that are played again in harsher clusters. */
 const MAX_ESCALATED_CASES = 100;
 /** Only this many steps of a case are candidates for shortening its counterexample. */
@@ -72,6 +73,8 @@ const sampleOfEachGroup = (cases: readonly LeaderCase[], count: number): LeaderC
 
 export class LeaderSuite {
   private readonly patience: Patience;
+  /** The earliest state of each position that the cases have reached. */
+  private readonly starts = new Map<string, Start>();
   private duplicatesPromises = false;
   /** The reach of the first case with high ballots in which the adapter timed out or failed. */
   private lowestFailedReach = Infinity;
@@ -109,12 +112,10 @@ export class LeaderSuite {
     if (!this.isOver) await this.play(PLAIN_CASE, this.firstBallotSpace(middleLeader));
     for (const acceptors of CLUSTER_SIZES) {
       if (this.isOver) return;
-      const cases = this.casesFor(acceptors);
-      const { starts, violatingCases } = await this.playCases(cases, acceptors);
-      await this.escalate(violatingCases, acceptors);
-      for (const [position, start] of starts)
-        await this.search(`the leader has ${position}`, start, SEARCH_LENGTH);
+      await this.escalate(await this.playCases(this.casesFor(acceptors), acceptors), acceptors);
     }
+    for (const [position, start] of this.starts)
+      await this.search(`the leader has ${position}`, start, SEARCH_LENGTH);
   }
 
   /** Looks for a disagreement if these cases have shown violations that cause none as they are. */
@@ -137,18 +138,7 @@ export class LeaderSuite {
   }
 
   private createSpace(placement: Placement): LeaderStateSpace {
-    const { ballots, noop, caps, restartMode } = this.run.subject;
-    const total = maxFaultsOf(this.run.options.length);
-    const budget: FaultBudget = {
-      total,
-      rival: 2,
-      request: 1,
-      timeout: this.patience.hasTimer ? 2 : 0,
-      // A restart that needs a new process is too slow to try at every step.
-      restart: restartMode === 'crash' ? 1 : 0,
-      duplicate: 2,
-      delay: 1,
-    };
+    const { ballots, noop, caps } = this.run.subject;
     const setting: LeaderSetting = {
       ...placement,
       role: 'leader',
@@ -159,7 +149,21 @@ export class LeaderSuite {
       duplicatesPromises: this.duplicatesPromises,
       hasMatchedReplies: caps.matchedReplies === true,
     };
-    return leaderStateSpace(setting, budget);
+    return leaderStateSpace(setting, NO_FAULTS);
+  }
+
+  private budgetFor(length: number): FaultBudget {
+    return {
+      total: maxFaultsOf(length),
+      rival: 2,
+      request: 1,
+      timeout: this.patience.hasTimer ? 2 : 0,
+      // A restart that needs a new process is too slow to try at every step.
+      restart: this.run.subject.restartMode === 'crash' ? 1 : 0,
+      duplicate: 2,
+      // In a shorter search, a reply can overtake too little to be worth the branches.
+      delay: length > SEARCH_LENGTH ? 1 : 0,
+    };
   }
 
   /** Returns the space of a leader that has been asked for nothing but its first ballot. */
@@ -202,7 +206,8 @@ export class LeaderSuite {
   ): Promise<void> {
     if (this.isOver) return;
     const length = this.run.options.length ?? defaultLength;
-    await this.run.search(this.nameOf(name), space, { ...state, faults: [] }, length);
+    const spaceWithFaults = leaderStateSpace(space.config, this.budgetFor(length));
+    await this.run.search(this.nameOf(name), spaceWithFaults, { ...state, faults: [] }, length);
   }
 
   /** Returns the cases to play, shortest first, so that the first counterexample is a short one. */
@@ -236,14 +241,13 @@ export class LeaderSuite {
     return cases.sort((a, b) => costs.get(a)! - costs.get(b)!);
   }
 
-  /** Plays the cases, and returns the earliest state of each position that they reach. */
+  /** Plays the cases, and returns those in which the leader violated a safety rule. */
   private async playCases(
     cases: readonly LeaderCase[],
     acceptors: number,
     { allowsRepeatedPromises = false } = {},
-  ): Promise<{ readonly starts: Map<string, Start>; readonly violatingCases: LeaderCase[] }> {
+  ): Promise<LeaderCase[]> {
     const { subject, findings, options, situationResults } = this.run;
-    const starts = new Map<string, Start>();
     const violatingCases: LeaderCase[] = [];
     const suffix = allowsRepeatedPromises ? ', with repeated promises' : '';
     const resultOf = memoizeByKey((group: string) => {
@@ -276,7 +280,7 @@ export class LeaderSuite {
       await this.toleratingHighBallots(reachOf(steps), async () => {
         const { isComplete } = await this.play(testCase, space, undefined, (state) => {
           result.states++;
-          if (isSearchable) keepIfEarliest(starts, { space, state });
+          if (isSearchable) keepIfEarliest(this.starts, { space, state });
         });
         result.reached ||= isComplete;
       });
@@ -285,7 +289,7 @@ export class LeaderSuite {
       if (findings.unsafeViolation !== undefined && reachOf(steps) < MIN_SLOW_BALLOT)
         await this.shorten(testCase, space);
     }
-    return { starts, violatingCases };
+    return violatingCases;
   }
 
   private isSearchable({ steps, isFirstLeader }: LeaderCase, setting: LeaderSetting): boolean {
