@@ -77,7 +77,11 @@ async function probeValueChange(subject: RoleSubject): Promise<'knowing' | 'unkn
     observe: () => false,
   };
   const steps = [...plainBallot([0, 1, 2], FIRST_VALUE), ...plainBallot([0, 1, 2], LATER_VALUE, 2)];
-  const player = new CasePlayer(context, { group: 'probe', steps }, initialLeaderState(setting));
+  const player = new CasePlayer(
+    context,
+    { group: 'probe', acceptors: 3, steps },
+    initialLeaderState(setting),
+  );
   await player.play();
   const { state } = player;
   if (

@@ -130,7 +130,7 @@ describe('leader suite: state carried over from earlier ballots', () => {
     bored: [2, 'accept-takes-highest-vote', 6],
     impatient: [3, 'accept-takes-highest-vote', 9],
     hasty: [2, 'accept-has-quorum', 3],
-    counting: [2, 'ballot-owned', 7],
+    counting: [2, 'ballot-owned', 5],
   };
 
   test.each(

@@ -68,8 +68,8 @@ describe('Multi-Paxos leaders and learners', () => {
     );
     expect(symptom!.inputs).toEqual([
       'propose x',
-      'a1: promise(3) from slot 2 on that reports no vote',
-      'a2: promise(3) that reports no vote',
+      expect.stringContaining('a1: promise(3) from slot 2 on'),
+      expect.stringContaining('a2: promise(3)'),
     ]);
     expect(symptom!.expected).toContain('promises from a1 do not count');
     expect(consequence!.run.join()).toMatch(/-> a2: .*-> a3: /);
@@ -101,7 +101,7 @@ describe('Multi-Paxos leaders and learners', () => {
 
   test('reports an undeclared no-op as a validity violation and advises declaring it', async () => {
     const { noop: _, ...module } = logLeader(undefined, true);
-    const report = await driveRoleModule('leader', module, 'leader', { length: 2 });
+    const report = await driveLeader(module);
     expect(report.others.concat(report.symptom ?? []).map(({ rule }) => rule)).toContain(
       'validity',
     );

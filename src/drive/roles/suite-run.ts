@@ -18,6 +18,8 @@ export interface RoleOptions {
   readonly progress?: (phase: string) => void;
 }
 
+type MutableResult = { -readonly [Field in keyof SituationResult]: SituationResult[Field] };
+
 export class SuiteRun {
   readonly findings: RoleFindings;
   readonly situationResults: SituationResult[] = [];
@@ -55,6 +57,15 @@ export class SuiteRun {
     const runner = this.runnersByPlacement.get(key)!;
     if (runner !== this.latestRunner) runner.forgetInstance();
     return (this.latestRunner = runner);
+  }
+
+  /** Starts the result of a scenario that is no search. The caller updates it. */
+  addResult(name: string, acceptors: number): MutableResult {
+    const counts = { length: 0, sequences: 0, states: 0 };
+    const result = { name, acceptors, reached: false, ...counts, complete: true };
+    this.options.progress?.(name);
+    this.situationResults.push(result);
+    return result;
   }
 
   /** Explores every continuation of up to `length` inputs, and records the result under `name`. */

@@ -12,7 +12,6 @@ import { referenceLeader } from '../../../model/leader.js';
 import { fastAcceptor, fastPaxos } from '../../../model/fast.js';
 import { chosenValues } from '../../../model/learner.js';
 import { log, trimmingAcceptor } from '../../../model/log.js';
-import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { membersOf } from '../../../model/quorum.js';
 import { historyIn, slotOf, slotsOf, votesIn } from '../../../model/slots.js';
 import { highestVote, votedFor } from '../../../model/history.js';
@@ -61,9 +60,11 @@ export function createEnvironment(
     slots,
   }: EnvironmentOptions = {},
 ): SimulatedEnvironment {
-  const machine = allowsRepeatedPromises
-    ? mutantNamed('H3')!.machine!(0, acceptors)
-    : referenceAcceptor;
+  const strictMachine: AcceptorMachine =
+    slots === undefined
+      ? referenceAcceptor
+      : trimmingAcceptor({ slots, values: slots * VALUES_IN_SLOT });
+  const machine = allowsRepeatedPromises ? repeatingPromises(strictMachine) : strictMachine;
   if (isFast)
     return initialEnvironment(
       fastPaxos(acceptors, 0, ANY_VALUE, {
@@ -74,18 +75,20 @@ export function createEnvironment(
         }),
       }),
     );
-  if (slots !== undefined)
-    return initialEnvironment(
-      log(acceptors, 0, slots, VALUES_IN_SLOT, {
-        machines: repeatMachine(
-          acceptors,
-          trimmingAcceptor({ slots, values: slots * VALUES_IN_SLOT }),
-        ),
-      }),
-    );
   const machines = repeatMachine(acceptors, machine);
+  if (slots !== undefined)
+    return initialEnvironment(log(acceptors, 0, slots, VALUES_IN_SLOT, { machines }));
   return initialEnvironment(synod(acceptors, 0, VALUES_IN_SLOT, { machines, leader: rivalLeader }));
 }
+
+/** Returns an acceptor that answers a prepare for its promised ballot as if it were the first. */
+const repeatingPromises = (machine: AcceptorMachine): AcceptorMachine => ({
+  ...machine,
+  prepare: (state, ballot) =>
+    (state as AcceptorState).promised === ballot
+      ? machine.prepare({ ...(state as AcceptorState), promised: ballot - 1 }, ballot)
+      : machine.prepare(state, ballot),
+});
 
 const repeatMachine = (acceptors: number, machine: AcceptorMachine): AcceptorMachine[] =>
   Array.from({ length: acceptors }, () => machine);

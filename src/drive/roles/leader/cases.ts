@@ -2,7 +2,7 @@
 import { range } from '../../../../model/util/lists.js';
 import { memoizeByKey } from '../../../base/memoize.js';
 import type { CaseGroup, Step, TestCase } from '../../../vectors/table/steps.js';
-import { AWKWARD_VALUES, LEADER_COUNT, isOwnBallot } from '../../../vectors/table/steps.js';
+import { AWKWARD_VALUES, LEADER_COUNT } from '../../../vectors/table/steps.js';
 import { FIRST_BALLOT_WAIT } from '../../../vectors/cases/leader/waits.js';
 import { VECTOR_FILE_DEFINITIONS } from '../../../vectors/vectors.js';
 import type { RoleSubject } from '../../scenario/subject.js';
@@ -11,12 +11,15 @@ export interface LeaderCase {
   /** The id of the case's group. */
   readonly group: string;
   readonly steps: TestCase;
-  /** Set if the leader owns the lowest ballots. The generator gives it the highest. */
-  readonly isFirstLeader?: true;
+  readonly acceptors: number;
+  /** The index of the leader under test among the leaders. By default it is the last. */
+  readonly leader?: number;
+  /** True if acceptors promise a ballot again even if no step shows that they do. */
+  readonly allowsRepeatedPromises?: boolean;
   /** For Fast Paxos: the rival's ballot in which clients propose. */
   readonly fastBallot?: number;
-  /** The slots in which rivals also propose in the ballots that the leader never hears of. */
-  readonly contestedSlots?: readonly number[];
+  /** The slot in which rivals also propose in the ballots that the leader never hears of. */
+  readonly contestedSlot?: number;
   /** Set if `null` replaces the empty string. */
   readonly hasNullForEmpty?: true;
 }
@@ -88,31 +91,13 @@ export function generatedCases(filter: CaseFilter, acceptors: number): LeaderCas
     .flatMap((file) => groupsOfFile(file))
     .filter(({ unless }) => !(caps.matchedReplies && unless?.includes('matched-replies')))
     .flatMap(({ id, cases }) =>
-      cases.map((steps) => ({ group: id.replace(/-unmatched$/, ''), steps })),
+      cases.map((steps) => ({ group: id.replace(/-unmatched$/, ''), acceptors, steps })),
     )
     .filter(({ steps }) => isApplicable(filter, steps));
   const nullCases = cases
     .filter(({ steps }) => valueKind === 'json' && hasValue(steps, [AWKWARD_VALUES.EMPTY]))
     .map((testCase): LeaderCase => ({ ...testCase, hasNullForEmpty: true }));
   return [...cases, ...nullCases];
-}
-
-/**
- * Returns variants of a case in which a violation is more likely to cause a disagreement. Rivals
- * propose other values without the leader's knowledge, besides or instead of the reported ones.
- */
-export function contestedVariants(testCase: LeaderCase, slots: readonly number[]): LeaderCase[] {
-  const withoutRivalVotes = testCase.steps.map((step) =>
-    step.kind === 'promise'
-      ? { ...step, votes: step.votes.filter(({ ballot }) => isOwnBallot(ballot)) }
-      : step,
-  );
-  return [testCase.steps, withoutRivalVotes].map((steps) => ({
-    ...testCase,
-    group: 'unseen-rivals',
-    steps,
-    contestedSlots: slots,
-  }));
 }
 
 /** Returns the steps in which these acceptors promise and vote in the leader's n-th ballot. */

@@ -28,11 +28,13 @@ export function fastCases(acceptorCount: number): LeaderCase[] {
       .map((values) => values.map((value) => ({ ballot, value })));
   const afterRival = (votes: readonly SlotVote[]): LeaderCase => ({
     group: 'rival-fast-ballot',
+    acceptors: acceptorCount,
     fastBallot: 1,
     steps: [...OPENING, ...promises(FIRST_BALLOT, votes)],
   });
   const afterOwnBallot = (votes: readonly SlotVote[]): LeaderCase => ({
     group: 'own-fast-ballot',
+    acceptors: acceptorCount,
     steps: [
       ...OPENING,
       ...promises(FIRST_BALLOT, []).slice(0, majority),
@@ -50,6 +52,6 @@ export function fastCases(acceptorCount: number): LeaderCase[] {
     ...splitsIn(1).flatMap((votes) => [afterRival(votes), afterRival(withClassicVote(votes))]),
     ...splitsIn(FIRST_BALLOT)
       .map(afterOwnBallot)
-      .flatMap((testCase): LeaderCase[] => [testCase, { ...testCase, isFirstLeader: true }]),
+      .flatMap((testCase): LeaderCase[] => [testCase, { ...testCase, leader: 0 }]),
   ];
 }

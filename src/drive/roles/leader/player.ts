@@ -302,8 +302,8 @@ export class CasePlayer {
       const isScaled = this.setting.ballots.kind === 'pair' && gap > LEADER_COUNT;
       const promised =
         this.ownBallot(caseBallot)! + (isScaled ? (gap - 1) * LEADER_COUNT + 1 : gap);
-      if (!isRivalBallot(this.setting, promised)) return;
-      this.updateCluster((update) => prepareAsRival(this.setting, update, promised, [acceptor]));
+      if (isRivalBallot(this.setting, promised))
+        this.updateCluster((update) => prepareAsRival(this.setting, update, promised, [acceptor]));
     }
     await this.exchange('exchange', acceptor, request ?? prepare);
   }
@@ -346,12 +346,10 @@ export class CasePlayer {
   }
 
   private runRivalBallot(caseBallot: number): void {
-    const { contestedSlots = [] } = this.testCase;
-    const shownVotes = this.votes.filter((vote) => vote.ballot === caseBallot);
-    const unseenProposals = contestedSlots
-      .filter((slot) => shownVotes.every((vote) => (vote.slot ?? 1) !== slot))
-      .map((slot): CaseVote => ({ slot, ballot: caseBallot, value: UNSEEN_VALUE }));
-    const votes = [...shownVotes, ...unseenProposals];
+    const { contestedSlot } = this.testCase;
+    const votes = this.votes.filter((vote) => vote.ballot === caseBallot);
+    if (contestedSlot !== undefined && votes.every(({ slot = 1 }) => slot !== contestedSlot))
+      votes.push({ slot: contestedSlot, ballot: caseBallot, value: UNSEEN_VALUE });
     const ballot = votes.length === 0 ? undefined : this.rivalBallot(caseBallot);
     if (ballot === undefined) return;
     const { setting } = this;

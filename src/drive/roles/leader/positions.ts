@@ -2,8 +2,10 @@
  * A position is an abstraction of a leader's state, as far as its messages show it. The search
  * starts once from each position that the generated cases reach.
  */
+import type { Vote } from '../../../../model/types.js';
 import type { Wait } from '../../../vectors/table/steps.js';
 import { plural } from '../../../base/base.js';
+import { VALUES_IN_SLOT } from '../../scenario/values.js';
 import type { LeaderState } from './state.js';
 import { ownBallotsOf } from './state.js';
 
@@ -39,14 +41,19 @@ export function positionOf(state: LeaderState): string {
   return ballots.length === 1 || hasProposed ? phase : `${phase} after a ballot without a proposal`;
 }
 
-/** Counts, up to two, the votes that can still arrive and that differ in acceptor and ballot. */
-function countStaleVotes({ receivedReplies, delayedReplies }: LeaderState): number {
-  const votes = [...receivedReplies, ...delayedReplies].filter(
-    ({ replies: [reply] }) => reply?.kind === 'accepted',
+/**
+ * Counts, up to two, the acceptors with a vote in the slot of the leader's latest proposal that can
+ * still arrive. Two votes count only if their ballots differ, because then they choose nothing.
+ */
+function countStaleVotes({ sentMessages, receivedReplies, delayedReplies }: LeaderState): number {
+  const slotOf = ({ value }: Vote): number => Math.floor(value / VALUES_IN_SLOT);
+  const slot = slotOf(sentMessages.filter((sent) => sent.kind === 'accept').at(-1)!);
+  const votes = [...receivedReplies, ...delayedReplies].flatMap(({ from, replies: [reply] }) =>
+    reply?.kind === 'accepted' && slotOf(reply) === slot ? { from, ballot: reply.ballot } : [],
   );
-  const acceptors = new Set(votes.map(({ from }) => from));
-  const ballots = new Set(votes.map(({ replies: [reply] }) => reply?.ballot));
-  return Math.min(2, acceptors.size, ballots.size);
+  const voterCount = new Set(votes.map(({ from }) => from)).size;
+  const ballotCount = new Set(votes.map(({ ballot }) => ballot)).size;
+  return Math.min(ballotCount === votes.length ? 2 : 1, voterCount);
 }
 
 /** The number of consecutive timeouts that every wait allows. */

@@ -1,16 +1,19 @@
 /**
- * The leader test suite. It plays the generated cases of each cluster size, and then searches all
- * short continuations of the positions that they reached. It ends at the first counterexample.
+ * The leader test suite. It plays the generated cases of each cluster size. From the positions that
+ * they reach, it then takes random walks and searches all short continuations. It ends at the first
+ * counterexample.
  */
 import { groupBy, range } from '../../../../model/util/lists.js';
 import { memoizeByKey } from '../../../base/memoize.js';
+import { increment } from '../../../base/counts.js';
+import { Sampler } from '../../../vectors/cases/leader/sampler.js';
 import { DriverError } from '../../adapter/error.js';
 import { inputsOf } from '../../scenario/scenario.js';
 import type { ValueTable } from '../../scenario/values.js';
+import type { RoleViolation } from '../explore.js';
 import { takeMove } from '../explore.js';
 import type { LeaderCase } from './cases.js';
 import {
-  contestedVariants,
   generatedCases,
   hasRestart,
   highestSlotOf,
@@ -18,6 +21,7 @@ import {
   reachOf,
   spreadSample,
 } from './cases.js';
+import { caseOfViolation, harsherCases } from './escalation.js';
 import { fastCases } from './fast.js';
 import type { FaultBudget } from './moves.js';
 import { NO_FAULTS } from './moves.js';
@@ -28,6 +32,7 @@ import type { LeaderStateSpace } from './space.js';
 import { leaderStateSpace } from './space.js';
 import type { LeaderSetting, LeaderState } from './state.js';
 import { initialLeaderState } from './state.js';
+import { pickMove } from './walks.js';
 import type { SuiteRun } from '../suite-run.js';
 
 const CLUSTER_SIZES = [3, 4, 5];
@@ -39,6 +44,9 @@ const [FIRST_SEARCH_LENGTH, SEARCH_LENGTH] = [3, 2];
 
 /** The number of faults in a search. A longer search may have one fewer than it has inputs. */
 export const maxFaultsOf = (length = 0): number => Math.max(2, length - 1);
+
+/** The number of random walks from each position, and the moves in each. */
+const [WALKS_PER_POSITION, WALK_LENGTH] = [20, 12];
 
 /** The slots beyond a case's own, for leaders that place their proposals differently. */
 const SPARE_SLOTS = 2;
@@ -54,8 +62,8 @@ const MIN_OVERFLOWING_BALLOT = 2 ** 31;
 const [RESTARTS_PER_GROUP, QUICK_CASES_PER_GROUP] = [20, 10];
 /** The number of cases that are played again with the leader as the owner of the lowest ballot. */
 const FIRST_LEADER_CASES = 100;
-/** The number of cases with a harmless violation that are played again in harsher clusters. */
-const MAX_ESCALATED_CASES = 100;
+/** The number of violations of one rule, in one stage of the suite, that get harsher cases. */
+const MAX_ESCALATIONS = 30;
 /** Only this many steps of a case are candidates for shortening its counterexample. */
 const MAX_SHORTENED_STEPS = 30;
 
@@ -66,7 +74,7 @@ interface Start {
   readonly state: LeaderState;
 }
 
-const PLAIN_CASE: LeaderCase = { group: 'plain', steps: plainBallot([0, 1, 2], 'x') };
+const PLAIN_CASE: LeaderCase = { group: 'plain', acceptors: 3, steps: plainBallot([0, 1, 2], 'x') };
 
 const sampleOfEachGroup = (cases: readonly LeaderCase[], count: number): LeaderCase[] =>
   [...groupBy(cases, ({ group }) => group).values()].flatMap((group) => spreadSample(group, count));
@@ -75,6 +83,7 @@ export class LeaderSuite {
   private readonly patience: Patience;
   /** The earliest state of each position that the cases have reached. */
   private readonly starts = new Map<string, Start>();
+  private readonly escalationCounts = new Map<string, number>();
   private duplicatesPromises = false;
   /** The reach of the first case with high ballots in which the adapter timed out or failed. */
   private lowestFailedReach = Infinity;
@@ -99,7 +108,7 @@ export class LeaderSuite {
   }
 
   async test(): Promise<void> {
-    const { subject, skippedTestNotes } = this.run;
+    const { subject, findings, skippedTestNotes } = this.run;
     if (this.isQuick) skippedTestNotes.push('most generated cases (--length 1 plays a sample)');
     if (subject.restartMode === 'kill')
       skippedTestNotes.push('most generated cases with a restart (declare caps.crash to play all)');
@@ -108,32 +117,45 @@ export class LeaderSuite {
     const [lowestLeader, middleLeader] = subject.ballots.leaderIds;
     await this.searchFirstBallot(middleLeader);
     await this.searchFirstBallot(lowestLeader);
+    if (this.isOver) return;
     // The proposal shows whether the leader names slots, which selects the cases.
-    if (!this.isOver) await this.play(PLAIN_CASE, this.firstBallotSpace(middleLeader));
-    for (const acceptors of CLUSTER_SIZES) {
-      if (this.isOver) return;
-      await this.escalate(await this.playCases(this.casesFor(acceptors), acceptors), acceptors);
-    }
-    for (const [position, start] of this.starts)
+    await this.play(PLAIN_CASE, this.firstBallotSpace(middleLeader));
+    await this.escalate('first ballot');
+    await this.playTwoInstances();
+    for (const acceptors of CLUSTER_SIZES) if (!this.isOver) await this.playCases(acceptors);
+    if (!this.isQuick && !this.isOver) await this.takeWalks();
+    for (const [position, start] of this.starts) {
       await this.search(`the leader has ${position}`, start, SEARCH_LENGTH);
+      await this.escalate('search');
+    }
+    if (findings.unsafeViolation !== undefined) await this.shorten(findings.unsafeViolation);
   }
 
-  /** Looks for a disagreement if these cases have shown violations that cause none as they are. */
-  private async escalate(violatingCases: readonly LeaderCase[], acceptors: number): Promise<void> {
-    if (violatingCases.length === 0) return;
-    const violations = [...this.run.findings.shortestViolations.values()];
-    const slots = [...new Set([1, ...violations.map(({ finding }) => finding.slot ?? 1)])];
-    const cases = violatingCases.slice(0, MAX_ESCALATED_CASES);
-    await this.playCases(
-      cases.flatMap((testCase) => contestedVariants(testCase, slots)),
+  /** Plays harsher cases for the latest violations, unless a counterexample is known. */
+  private async escalate(stage: string): Promise<void> {
+    const { newViolations } = this.run.findings;
+    for (const violation of newViolations.splice(0)) {
+      const key = `${stage} ${violation.finding.rule}`;
+      increment(this.escalationCounts, key);
+      if (this.escalationCounts.get(key)! > MAX_ESCALATIONS) continue;
+      for (const testCase of harsherCases(violation))
+        if (!this.isOver && reachOf(testCase.steps) < MIN_SLOW_BALLOT)
+          await this.play(testCase, this.spaceFor(testCase));
+    }
+    newViolations.length = 0;
+  }
+
+  private spaceFor({ steps, acceptors, leader = 2, ...testCase }: LeaderCase): LeaderStateSpace {
+    const { subject, findings } = this.run;
+    const highestSlot = Math.max(highestSlotOf(steps), testCase.contestedSlot ?? 1);
+    const placement: Placement = {
+      node: subject.ballots.leaderIds[leader]!,
       acceptors,
-    );
-    if (violations.some(({ finding }) => finding.rule === 'ballot-owned'))
-      await this.playCases(cases, acceptors, { allowsRepeatedPromises: true });
-    if (acceptors % 2 === 0) await this.playTwoInstances(acceptors);
-  }
-
-  private spaceFor(placement: Placement): LeaderStateSpace {
+      slots: findings.hasNamedSlots ? highestSlot + SPARE_SLOTS : undefined,
+      allowsRepeatedPromises:
+        testCase.allowsRepeatedPromises === true ||
+        steps.some((step) => step.kind === 'promise' && isRepeatedPromise(step)),
+    };
     return this.spaceByKey(JSON.stringify(placement));
   }
 
@@ -153,14 +175,15 @@ export class LeaderSuite {
   }
 
   private budgetFor(length: number): FaultBudget {
+    const total = maxFaultsOf(length);
     return {
-      total: maxFaultsOf(length),
-      rival: 2,
-      request: 1,
-      timeout: this.patience.hasTimer ? 2 : 0,
+      total,
+      rival: Math.ceil(total / 4) + 1,
+      request: Math.ceil(total / 4),
+      timeout: this.patience.hasTimer ? total : 0,
       // A restart that needs a new process is too slow to try at every step.
       restart: this.run.subject.restartMode === 'crash' ? 1 : 0,
-      duplicate: 2,
+      duplicate: total,
       // In a shorter search, a reply can overtake too little to be worth the branches.
       delay: length > SEARCH_LENGTH ? 1 : 0,
     };
@@ -222,7 +245,7 @@ export class LeaderSuite {
     if (acceptors === 3 && subject.caps.colocated !== true) {
       const ordinaryCases = cases.filter(({ steps }) => reachOf(steps) < MIN_SLOW_BALLOT);
       for (const { steps } of spreadSample(ordinaryCases, FIRST_LEADER_CASES))
-        cases.push({ group: 'lowest-ballot', steps, isFirstLeader: true });
+        cases.push({ group: 'lowest-ballot', acceptors, steps, leader: 0 });
     }
     if (subject.restartMode === 'kill') {
       const restartCases = cases.filter(({ steps }) => acceptors === 3 && hasRestart(steps));
@@ -241,42 +264,20 @@ export class LeaderSuite {
     return cases.sort((a, b) => costs.get(a)! - costs.get(b)!);
   }
 
-  /** Plays the cases, and returns those in which the leader violated a safety rule. */
-  private async playCases(
-    cases: readonly LeaderCase[],
-    acceptors: number,
-    { allowsRepeatedPromises = false } = {},
-  ): Promise<LeaderCase[]> {
-    const { subject, findings, options, situationResults } = this.run;
-    const violatingCases: LeaderCase[] = [];
-    const suffix = allowsRepeatedPromises ? ', with repeated promises' : '';
-    const resultOf = memoizeByKey((group: string) => {
-      const name = this.nameOf(`generated cases: ${group}${suffix}`);
-      const counts = { length: 0, sequences: 0, states: 0 };
-      const result = { name, acceptors, reached: false, ...counts, complete: true };
-      options.progress?.(name);
-      situationResults.push(result);
-      return result;
-    });
-    for (const testCase of cases) {
-      const { steps, isFirstLeader } = testCase;
+  private async playCases(acceptors: number): Promise<void> {
+    const resultOf = memoizeByKey((group: string) =>
+      this.run.addResult(this.nameOf(`generated cases: ${group}`), acceptors),
+    );
+    for (const testCase of this.casesFor(acceptors)) {
+      const { steps, group } = testCase;
       if (this.isOver || reachOf(steps) >= this.lowestFailedReach) break;
-      const result = resultOf(testCase.group);
-      result.complete = result.states < options.maxStates;
+      const result = resultOf(group);
+      result.complete = result.states < this.run.options.maxStates;
       if (!result.complete) continue;
-      const highestSlot = highestSlotOf(steps);
-      const space = this.spaceFor({
-        node: subject.ballots.leaderIds[isFirstLeader ? 0 : 2],
-        acceptors,
-        slots: findings.hasNamedSlots ? highestSlot + SPARE_SLOTS : undefined,
-        allowsRepeatedPromises:
-          allowsRepeatedPromises ||
-          steps.some((step) => step.kind === 'promise' && isRepeatedPromise(step)),
-      });
-      this.run.highestSlot = Math.max(this.run.highestSlot, highestSlot);
+      this.run.highestSlot = Math.max(this.run.highestSlot, highestSlotOf(steps));
+      const space = this.spaceFor(testCase);
       const isSearchable = this.isSearchable(testCase, space.config);
       const sequencesBefore = this.run.sequenceCount;
-      const violationsBefore = findings.safetyViolationCount;
       await this.toleratingHighBallots(reachOf(steps), async () => {
         const { isComplete } = await this.play(testCase, space, undefined, (state) => {
           result.states++;
@@ -285,17 +286,39 @@ export class LeaderSuite {
         result.reached ||= isComplete;
       });
       result.sequences += this.run.sequenceCount - sequencesBefore;
-      if (findings.safetyViolationCount > violationsBefore) violatingCases.push(testCase);
-      if (findings.unsafeViolation !== undefined && reachOf(steps) < MIN_SLOW_BALLOT)
-        await this.shorten(testCase, space);
+      await this.escalate(`cases for ${acceptors}`);
     }
-    return violatingCases;
   }
 
-  private isSearchable({ steps, isFirstLeader }: LeaderCase, setting: LeaderSetting): boolean {
+  private async takeWalks(): Promise<void> {
+    const { findings, options } = this.run;
+    const sampler = new Sampler(options.seed);
+    const result = this.run.addResult(this.nameOf('random walks'), SEARCHED_CLUSTER_SIZE);
+    result.reached = true;
+    const budget = this.budgetFor(WALK_LENGTH);
+    for (const start of range(1, WALKS_PER_POSITION).flatMap(() => [...this.starts.values()])) {
+      if (this.isOver || result.states >= options.maxStates) return;
+      const space = leaderStateSpace(start.space.config, budget);
+      const runner = this.run.runnerFor(space.config);
+      const sequencesBefore = this.run.sequenceCount;
+      let state: LeaderState = { ...start.state, faults: [] };
+      for (let moveCount = 0; moveCount < WALK_LENGTH && !this.isOver; moveCount++) {
+        const move = pickMove(state, space.moves(state), sampler);
+        const moveResult = move && (await takeMove(space, runner, state, move));
+        if (!moveResult) continue;
+        ({ state } = moveResult);
+        result.states++;
+        if (!moveResult.isSilent) findings.checkLastStep(space, state);
+      }
+      result.sequences += this.run.sequenceCount - sequencesBefore;
+      await this.escalate('walks');
+    }
+  }
+
+  private isSearchable({ steps, leader }: LeaderCase, setting: LeaderSetting): boolean {
     return (
       setting.acceptors === SEARCHED_CLUSTER_SIZE &&
-      isFirstLeader !== true &&
+      leader === undefined &&
       setting.allowsRepeatedPromises !== true &&
       (setting.slots ?? 1) <= MAX_SEARCHED_SLOTS &&
       reachOf(steps) < MIN_SLOW_BALLOT &&
@@ -329,9 +352,15 @@ export class LeaderSuite {
     return new CasePlayer({ space, runner, patience: this.patience, observe }, testCase, start);
   }
 
-  /** Leaves out each step of the case that its counterexample does not need. */
-  private async shorten(testCase: LeaderCase, space: LeaderStateSpace): Promise<void> {
+  /** Leaves out each input that the counterexample does not need. */
+  private async shorten(violation: RoleViolation): Promise<void> {
     const { findings } = this.run;
+    const testCase = caseOfViolation(violation);
+    const contested = { ...testCase, contestedSlot: violation.finding.slot ?? 1 };
+    const variants = [testCase, contested];
+    const hasTwoInstances = inputsOf(violation.scenario).some(({ kind }) => kind === 'another');
+    if (hasTwoInstances || reachOf(testCase.steps) >= MIN_SLOW_BALLOT) return;
+    const space = this.spaceFor(contested);
     const observe: PlayContext['observe'] = (state, isSilent) =>
       inputsOf(state.scenario).length >= inputsOf(findings.unsafeViolation!.scenario).length ||
       (!isSilent && findings.checkLastStep(space, state));
@@ -339,7 +368,9 @@ export class LeaderSuite {
     for (let index = Math.min(steps.length, MAX_SHORTENED_STEPS) - 1; index >= 0; index--) {
       const shortestSoFar = findings.unsafeViolation;
       const fewerSteps = steps.filter((_, other) => other !== index);
-      await this.playerOf({ ...testCase, steps: fewerSteps }, space, observe).play();
+      for (const variant of variants)
+        if (findings.unsafeViolation === shortestSoFar)
+          await this.playerOf({ ...variant, steps: fewerSteps }, space, observe).play();
       if (findings.unsafeViolation !== shortestSoFar) steps = fewerSteps;
     }
   }
@@ -368,19 +399,23 @@ export class LeaderSuite {
    * Gives two instances of the leader different halves of the acceptors. Taking half for a majority
    * is harmless among correct rivals, so no case with one instance shows a disagreement.
    */
-  private async playTwoInstances(acceptors: number): Promise<void> {
+  private async playTwoInstances(): Promise<void> {
     const { subject } = this.run;
+    const acceptors = 4;
     if (this.isOver || subject.caps.colocated) return;
     const [, firstNode, secondNode] = subject.ballots.leaderIds;
     const space = this.firstBallotSpace(firstNode, acceptors);
     const withHalf = (first: number, value: string): LeaderCase => ({
       group: 'half',
+      acceptors,
       steps: plainBallot(range(first, first + acceptors / 2 - 1), value),
     });
     const { state } = await this.play(withHalf(0, 'x'), space);
     const move = { kind: 'another', node: secondNode } as const;
     const takeover = await takeMove(space, this.run.runnerFor(space.config), state, move);
     await this.play(withHalf(acceptors / 2, 'z'), space, takeover!.state);
+    // No case has two instances, so none can repeat these violations.
+    this.run.findings.newViolations.length = 0;
   }
 }
 
