@@ -43,7 +43,7 @@ import {
   withPromise,
 } from './run.js';
 import { Sampler } from './sampler.js';
-import { lateMajorityRuns, quietTermRuns, termRuns } from './terms.js';
+import { lateMajorityRuns, quietTermRuns, termRuns, waitFreeRuns } from './terms.js';
 import { refusal } from './waits.js';
 
 /** The size of one file. The numbers of cases are upper limits. */
@@ -337,6 +337,11 @@ export function groupsFromPlan(shape: ClusterShape, plan: Plan): CaseGroup[] {
         id: 'late-request',
         about: 'The leader prepares before the first request arrives.',
         cases: lateRequestCases(start, sampler),
+      },
+      {
+        id: 'no-waits',
+        about: 'Promises, requests, refusals and timeouts arrive whatever the leader sends.',
+        cases: waitFreeRuns(start, sampler).map(caseOf).map(shared),
       },
       {
         id: 'late-majority',

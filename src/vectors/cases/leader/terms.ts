@@ -1,11 +1,12 @@
 /**
- * Random runs in which a Multi-Paxos leader is elected several times. A term is one of its ballots.
+ * Runs in which a leader is elected several times. A term is one of its ballots.
  * The runs test what a leader carries from term to term: its next slot, requests and decisions.
  * They wait only for proposals that most designs make, so that most leaders reach the last term.
  */
-import { range } from '../../../../model/util/lists.js';
+import { combinationsOf, range } from '../../../../model/util/lists.js';
 import type { SlotVote } from '../../table/steps.js';
 import { LEADER_COUNT, NOOP } from '../../table/steps.js';
+import type { Slot } from './cluster.js';
 import { freshFirst, withLastTimeout } from './completions.js';
 import { rivalProposals, trimsOf } from './explore.js';
 import { logShape, reportOrders, reportOrigins } from './features.js';
@@ -104,11 +105,11 @@ const promising =
 
 const elected = inTurn(promising(0), repeatedRequest);
 
-function withRivalVotes(run: Run, slot: number, voters: readonly number[]): Run {
+function withRivalVotes(run: Run, slot: Slot, voters: readonly number[]): Run {
   const { cluster, ballot } = run;
   const [proposal] = rivalProposals(cluster, slot, ballot - 1);
   // The last slot stays free for a request.
-  if (proposal === undefined || slot >= cluster.slots.length) return run;
+  if (proposal === undefined || (slot ?? 0) >= cluster.slots.length) return run;
   const ableVoters = possibleVoters(run, proposal).filter((voter) => voters.includes(voter));
   return { ...run, cluster: cluster.withVotes(proposal, ableVoters) };
 }
@@ -130,7 +131,7 @@ const rivalVotes =
 const rivalFillsLog: Stage = (start, sampler) => {
   const { acceptors, slots } = start.cluster;
   const voters = firstOf(sampler.shuffle(acceptors), 'majority', start);
-  return slots.reduce((run, slot) => withRivalVotes(run, slot!, voters), start);
+  return slots.reduce((run, slot) => withRivalVotes(run, slot, voters), start);
 };
 
 const trimming: Stage = (run, sampler) => sampler.pick(trimsOf(run)) ?? run;
@@ -216,6 +217,24 @@ export const quietTermRuns = (start: Run, sampler: Sampler): Run[] =>
       inTurn(withNextBallot, course, withNextBallot, lastCourse)(start, sampler),
     ),
   );
+
+/**
+ * Returns runs that wait for nothing but the first prepare, so even a leader that behaves oddly stays
+ * in them. Its ballot gets several quorums and further requests, between refusals and timeouts.
+ */
+export function waitFreeRuns(start: Run, sampler: Sampler): Run[] {
+  const events = [unchanged, refused, withLastTimeout];
+  const everyPromise: Stage = (run) => run.cluster.acceptors.reduce(withPromise, run);
+  const inReverse: Stage = (run) => run.cluster.acceptors.reduceRight(withPromise, run);
+  const opened = withNextBallot(start);
+  const contested = withRivalVotes(opened, opened.cluster.slots[0], [0]);
+  return combinationsOf([events, events, events]).map(([first, second, third], index) =>
+    inTurn(
+      inTurn(first!, promising(0), second!, withNewRequest),
+      inTurn(everyPromise, third!, withNewRequest, inReverse),
+    )(index % 2 === 0 ? opened : contested, sampler),
+  );
+}
 
 interface Walk {
   readonly run: Run;
