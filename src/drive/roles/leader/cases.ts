@@ -1,35 +1,30 @@
 /** Selects the generated cases (src/vectors/cases) that apply to a leader. */
-import { range } from '../../../../model/util/lists.js';
+import { groupBy, range } from '../../../../model/util/lists.js';
 import { memoizeByKey } from '../../../base/memoize.js';
 import type { CaseGroup, Step, TestCase } from '../../../vectors/table/steps.js';
 import { AWKWARD_VALUES, LEADER_COUNT } from '../../../vectors/table/steps.js';
 import { FIRST_BALLOT_WAIT } from '../../../vectors/cases/leader/waits.js';
 import { VECTOR_FILE_DEFINITIONS } from '../../../vectors/vectors.js';
 import type { RoleSubject } from '../../scenario/subject.js';
-
-export interface LeaderCase {
-  /** The id of the case's group. */
-  readonly group: string;
-  readonly steps: TestCase;
-  readonly acceptors: number;
-  /** The index of the leader under test among the leaders. By default it is the last. */
-  readonly leader?: number;
-  /** True if acceptors promise a ballot again even if no step shows that they do. */
-  readonly allowsRepeatedPromises?: boolean;
-  /** For Fast Paxos: the rival's ballot in which clients propose. */
-  readonly fastBallot?: number;
-  /** The slot in which rivals also propose in the ballots that the leader never hears of. */
-  readonly contestedSlot?: number;
-  /** Set if `null` replaces the empty string. */
-  readonly hasNullForEmpty?: true;
-}
+import { fastCases } from './fast.js';
+import type { LeaderCase } from './player.js';
 
 /** What decides which cases apply. */
-export interface CaseFilter {
+interface CaseFilter {
   readonly subject: RoleSubject;
   readonly hasSlots: boolean;
   readonly isRegister: boolean;
+  /** True if a sample of each group is enough. */
+  readonly isQuick: boolean;
 }
+
+/** Reaching such a ballot takes long for a leader that counts up to it, so no search starts there. */
+export const MIN_SLOW_BALLOT = 2 ** 15;
+
+/** The size of each group's sample: if a restart needs a new process, and in a quick test. */
+const [RESTARTS_PER_GROUP, QUICK_CASES_PER_GROUP] = [20, 10];
+/** The number of cases that are played again with the leader as the owner of the lowest ballot. */
+const FIRST_LEADER_CASES = 100;
 
 type FileDefinition = (typeof VECTOR_FILE_DEFINITIONS)[number];
 
@@ -79,13 +74,15 @@ function isApplicable({ subject, isRegister }: CaseFilter, steps: TestCase): boo
 }
 
 /** Returns at most `count` items, evenly spread over the list. */
-export const spreadSample = <T>(items: readonly T[], count: number): T[] =>
+const spreadSample = <T>(items: readonly T[], count: number): T[] =>
   range(0, Math.min(count, items.length) - 1).map(
     (index) => items[Math.floor(index * Math.max(1, items.length / count))]!,
   );
 
-/** Returns the cases for a cluster of this size. */
-export function generatedCases(filter: CaseFilter, acceptors: number): LeaderCase[] {
+const sampleOfEachGroup = (cases: readonly LeaderCase[], count: number): LeaderCase[] =>
+  [...groupBy(cases, ({ group }) => group).values()].flatMap((group) => spreadSample(group, count));
+
+function generatedCases(filter: CaseFilter, acceptors: number): LeaderCase[] {
   const { caps, valueKind } = filter.subject;
   const cases = filesFor(filter, acceptors)
     .flatMap((file) => groupsOfFile(file))
@@ -98,6 +95,34 @@ export function generatedCases(filter: CaseFilter, acceptors: number): LeaderCas
     .filter(({ steps }) => valueKind === 'json' && hasValue(steps, [AWKWARD_VALUES.EMPTY]))
     .map((testCase): LeaderCase => ({ ...testCase, hasNullForEmpty: true }));
   return [...cases, ...nullCases];
+}
+
+/** Returns the cases to play, shortest first, so that the first counterexample is a short one. */
+export function selectCases(filter: CaseFilter, acceptors: number): LeaderCase[] {
+  const { profile, caps, restartMode } = filter.subject;
+  let cases = [
+    ...generatedCases(filter, acceptors),
+    ...(profile.hasFastBallots ? fastCases(acceptors) : []),
+  ];
+  // The cases of a colocated node depend on which acceptor is its own.
+  if (acceptors === 3 && caps.colocated !== true) {
+    const ordinaryCases = cases.filter(({ steps }) => reachOf(steps) < MIN_SLOW_BALLOT);
+    for (const { steps } of spreadSample(ordinaryCases, FIRST_LEADER_CASES))
+      cases.push({ group: 'lowest-ballot', acceptors, steps, leader: 0 });
+  }
+  if (restartMode === 'kill') {
+    const restartCases = cases.filter(({ steps }) => acceptors === 3 && hasRestart(steps));
+    cases = [
+      ...cases.filter(({ steps }) => !hasRestart(steps)),
+      ...sampleOfEachGroup(restartCases, RESTARTS_PER_GROUP),
+    ];
+  }
+  const sizeOf = memoizeByKey(
+    ({ steps }: LeaderCase) => steps.length + highestSlotOf(steps) + reachOf(steps),
+  );
+  return (filter.isQuick ? sampleOfEachGroup(cases, QUICK_CASES_PER_GROUP) : cases).sort(
+    (a, b) => sizeOf(a) - sizeOf(b),
+  );
 }
 
 /** Returns the steps in which these acceptors promise and vote in the leader's n-th ballot. */

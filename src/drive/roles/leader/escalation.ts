@@ -13,7 +13,7 @@ import type { RoleInput } from '../../scenario/subject.js';
 import type { ScenarioConfig } from '../../scenario/trace.js';
 import { acceptorId } from '../../scenario/trace.js';
 import type { RoleViolation } from '../explore.js';
-import type { LeaderCase } from './cases.js';
+import type { LeaderCase } from './player.js';
 
 function ownBallotsIn({ ballots }: ScenarioConfig, scenario: Scenario): Ballot[] {
   const sent = scenario.flatMap((step) => (step.kind === 'input' ? step.outcome.out : []));

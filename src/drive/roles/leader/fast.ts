@@ -6,7 +6,7 @@ import { combinationsOf, range } from '../../../../model/util/lists.js';
 import { FIRST_BALLOT_WAIT, nextBallotWait } from '../../../vectors/cases/leader/waits.js';
 import type { SlotVote, Step } from '../../../vectors/table/steps.js';
 import { LEADER_COUNT, TIMEOUT } from '../../../vectors/table/steps.js';
-import type { LeaderCase } from './cases.js';
+import type { LeaderCase } from './player.js';
 
 const CLIENT_VALUES = ['x', 'y'];
 const [FIRST_BALLOT, SECOND_BALLOT] = [LEADER_COUNT, 2 * LEADER_COUNT];

@@ -12,6 +12,7 @@ import type {
   AcceptorReply as ReplyStep,
   Input,
   SlotVote,
+  TestCase,
   Wait,
 } from '../../../vectors/table/steps.js';
 import { LEADER_COUNT, NOOP, isOwnBallot } from '../../../vectors/table/steps.js';
@@ -22,7 +23,6 @@ import type { AcceptorReply, SentLeaderMessage } from '../../scenario/scenario.j
 import { ownAcceptorOf } from '../../scenario/trace.js';
 import { ANY_VALUE, VALUES_IN_SLOT, Y } from '../../scenario/values.js';
 import { takeMove } from '../explore.js';
-import type { LeaderCase } from './cases.js';
 import type { CaseVote, PromiseStep } from './history.js';
 import { votesBehind } from './history.js';
 import { findRivalProposal, isRivalBallot, prepareAsRival, proposeAsRival } from './rivals.js';
@@ -30,6 +30,23 @@ import type { LeaderStateSpace } from './space.js';
 import type { LeaderMove, LeaderSetting, LeaderState } from './state.js';
 import { messageKey, ownBallotsOf, recordUpdate } from './state.js';
 import type { Patience } from './positions.js';
+
+export interface LeaderCase {
+  /** The id of the case's group. */
+  readonly group: string;
+  readonly steps: TestCase;
+  readonly acceptors: number;
+  /** The index of the leader under test among the leaders. By default it is the last. */
+  readonly leader?: number;
+  /** True if acceptors promise a ballot again even if no step shows that they do. */
+  readonly allowsRepeatedPromises?: boolean;
+  /** For Fast Paxos: the rival's ballot in which clients propose. */
+  readonly fastBallot?: number;
+  /** The slot in which rivals also propose in the ballots that the leader never hears of. */
+  readonly contestedSlot?: number;
+  /** Set if `null` replaces the empty string. */
+  readonly hasNullForEmpty?: true;
+}
 
 /** What a player needs besides the case. */
 export interface PlayContext {

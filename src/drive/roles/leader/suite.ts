@@ -3,7 +3,7 @@
  * they reach, it then takes random walks and searches all short continuations. It ends at the first
  * counterexample.
  */
-import { groupBy, range } from '../../../../model/util/lists.js';
+import { range } from '../../../../model/util/lists.js';
 import { memoizeByKey } from '../../../base/memoize.js';
 import { increment } from '../../../base/counts.js';
 import { Sampler } from '../../../vectors/cases/leader/sampler.js';
@@ -12,32 +12,32 @@ import { inputsOf } from '../../scenario/scenario.js';
 import type { ValueTable } from '../../scenario/values.js';
 import type { RoleViolation } from '../explore.js';
 import { takeMove } from '../explore.js';
-import type { LeaderCase } from './cases.js';
 import {
-  generatedCases,
+  MIN_SLOW_BALLOT,
   hasRestart,
   highestSlotOf,
   plainBallot,
   reachOf,
-  spreadSample,
+  selectCases,
 } from './cases.js';
 import { caseOfViolation, harsherCases } from './escalation.js';
-import { fastCases } from './fast.js';
 import type { FaultBudget } from './moves.js';
 import { NO_FAULTS } from './moves.js';
-import type { PlayContext } from './player.js';
+import type { LeaderCase, PlayContext } from './player.js';
 import { CasePlayer, isRepeatedPromise } from './player.js';
 import { Patience, positionOf } from './positions.js';
 import type { LeaderStateSpace } from './space.js';
 import { leaderStateSpace } from './space.js';
 import type { LeaderSetting, LeaderState } from './state.js';
 import { initialLeaderState } from './state.js';
-import { pickMove } from './walks.js';
+import { WALK_LENGTH, takeWalk } from './walks.js';
 import type { SuiteRun } from '../suite-run.js';
 
 const CLUSTER_SIZES = [3, 4, 5];
 /** Larger clusters multiply a search's branches, and add only the size of a quorum. */
 const SEARCHED_CLUSTER_SIZE = 3;
+/** Among three colocated nodes, one reply completes a quorum, so a miscount needs five to show. */
+const COLOCATED_WALK_SIZE = 5;
 
 /** The default number of inputs to explore after the first request, and from other positions. */
 const [FIRST_SEARCH_LENGTH, SEARCH_LENGTH] = [3, 2];
@@ -45,23 +45,16 @@ const [FIRST_SEARCH_LENGTH, SEARCH_LENGTH] = [3, 2];
 /** The number of faults in a search. A longer search may have one fewer than it has inputs. */
 export const maxFaultsOf = (length = 0): number => Math.max(2, length - 1);
 
-/** The number of random walks from each position, and the moves in each. */
-const [WALKS_PER_POSITION, WALK_LENGTH] = [20, 12];
+const WALKS_PER_POSITION = 20;
 
 /** The slots beyond a case's own, for leaders that place their proposals differently. */
 const SPARE_SLOTS = 2;
 /** A search from a longer log would have too many branches. */
 const MAX_SEARCHED_SLOTS = 4 + SPARE_SLOTS;
 
-/** Reaching such a ballot takes long for a leader that counts up to it, so no search starts there. */
-const MIN_SLOW_BALLOT = 2 ** 15;
 /** From this ballot on, an adapter's failure is tolerated, because its ballot type may overflow. */
 const MIN_OVERFLOWING_BALLOT = 2 ** 31;
 
-/** The size of each group's sample: if a restart needs a new process, and with `--length 1`. */
-const [RESTARTS_PER_GROUP, QUICK_CASES_PER_GROUP] = [20, 10];
-/** The number of cases that are played again with the leader as the owner of the lowest ballot. */
-const FIRST_LEADER_CASES = 100;
 /** The number of violations of one rule, in one stage of the suite, that get harsher cases. */
 const MAX_ESCALATIONS = 30;
 /** Only this many steps of a case are candidates for shortening its counterexample. */
@@ -76,13 +69,10 @@ interface Start {
 
 const PLAIN_CASE: LeaderCase = { group: 'plain', acceptors: 3, steps: plainBallot([0, 1, 2], 'x') };
 
-const sampleOfEachGroup = (cases: readonly LeaderCase[], count: number): LeaderCase[] =>
-  [...groupBy(cases, ({ group }) => group).values()].flatMap((group) => spreadSample(group, count));
-
 export class LeaderSuite {
   private readonly patience: Patience;
-  /** The earliest state of each position that the cases have reached. */
-  private readonly starts = new Map<string, Start>();
+  /** For each cluster size, the earliest state of each position that the cases have reached. */
+  private readonly startsIn = memoizeByKey((_acceptors: number) => new Map<string, Start>());
   private readonly escalationCounts = new Map<string, number>();
   private duplicatesPromises = false;
   /** The reach of the first case with high ballots in which the adapter timed out or failed. */
@@ -123,8 +113,9 @@ export class LeaderSuite {
     await this.escalate('first ballot');
     await this.playTwoInstances();
     for (const acceptors of CLUSTER_SIZES) if (!this.isOver) await this.playCases(acceptors);
-    if (!this.isQuick && !this.isOver) await this.takeWalks();
-    for (const [position, start] of this.starts) {
+    await this.takeWalks(SEARCHED_CLUSTER_SIZE);
+    if (subject.caps.colocated === true) await this.takeWalks(COLOCATED_WALK_SIZE);
+    for (const [position, start] of this.startsIn(SEARCHED_CLUSTER_SIZE)) {
       await this.search(`the leader has ${position}`, start, SEARCH_LENGTH);
       await this.escalate('search');
     }
@@ -233,42 +224,17 @@ export class LeaderSuite {
     await this.run.search(this.nameOf(name), spaceWithFaults, { ...state, faults: [] }, length);
   }
 
-  /** Returns the cases to play, shortest first, so that the first counterexample is a short one. */
-  private casesFor(acceptors: number): LeaderCase[] {
-    const { subject, findings } = this.run;
-    const isRegister = this.requests !== undefined;
-    let cases = [
-      ...generatedCases({ subject, hasSlots: findings.hasNamedSlots, isRegister }, acceptors),
-      ...(this.values.isFast ? fastCases(acceptors) : []),
-    ];
-    // The cases of a colocated node depend on which acceptor is its own.
-    if (acceptors === 3 && subject.caps.colocated !== true) {
-      const ordinaryCases = cases.filter(({ steps }) => reachOf(steps) < MIN_SLOW_BALLOT);
-      for (const { steps } of spreadSample(ordinaryCases, FIRST_LEADER_CASES))
-        cases.push({ group: 'lowest-ballot', acceptors, steps, leader: 0 });
-    }
-    if (subject.restartMode === 'kill') {
-      const restartCases = cases.filter(({ steps }) => acceptors === 3 && hasRestart(steps));
-      cases = [
-        ...cases.filter(({ steps }) => !hasRestart(steps)),
-        ...sampleOfEachGroup(restartCases, RESTARTS_PER_GROUP),
-      ];
-    }
-    if (this.isQuick) cases = sampleOfEachGroup(cases, QUICK_CASES_PER_GROUP);
-    const costs = new Map(
-      cases.map((testCase) => {
-        const { steps } = testCase;
-        return [testCase, steps.length + highestSlotOf(steps) + reachOf(steps)];
-      }),
-    );
-    return cases.sort((a, b) => costs.get(a)! - costs.get(b)!);
-  }
-
   private async playCases(acceptors: number): Promise<void> {
     const resultOf = memoizeByKey((group: string) =>
       this.run.addResult(this.nameOf(`generated cases: ${group}`), acceptors),
     );
-    for (const testCase of this.casesFor(acceptors)) {
+    const filter = {
+      subject: this.run.subject,
+      hasSlots: this.run.findings.hasNamedSlots,
+      isRegister: this.requests !== undefined,
+      isQuick: this.isQuick,
+    };
+    for (const testCase of selectCases(filter, acceptors)) {
       const { steps, group } = testCase;
       if (this.isOver || reachOf(steps) >= this.lowestFailedReach) break;
       const result = resultOf(group);
@@ -281,7 +247,7 @@ export class LeaderSuite {
       await this.toleratingHighBallots(reachOf(steps), async () => {
         const { isComplete } = await this.play(testCase, space, undefined, (state) => {
           result.states++;
-          if (isSearchable) keepIfEarliest(this.starts, { space, state });
+          if (isSearchable) keepIfEarliest(this.startsIn(acceptors), { space, state });
         });
         result.reached ||= isComplete;
       });
@@ -290,34 +256,27 @@ export class LeaderSuite {
     }
   }
 
-  private async takeWalks(): Promise<void> {
-    const { findings, options } = this.run;
-    const sampler = new Sampler(options.seed);
-    const result = this.run.addResult(this.nameOf('random walks'), SEARCHED_CLUSTER_SIZE);
+  private async takeWalks(acceptors: number): Promise<void> {
+    if (this.isQuick || this.isOver) return;
+    const { run } = this;
+    const starts = [...this.startsIn(acceptors).values()];
+    const sampler = new Sampler(run.options.seed);
+    const result = run.addResult(this.nameOf('random walks'), acceptors);
     result.reached = true;
-    const budget = this.budgetFor(WALK_LENGTH);
-    for (const start of range(1, WALKS_PER_POSITION).flatMap(() => [...this.starts.values()])) {
-      if (this.isOver || result.states >= options.maxStates) return;
-      const space = leaderStateSpace(start.space.config, budget);
-      const runner = this.run.runnerFor(space.config);
-      const sequencesBefore = this.run.sequenceCount;
-      let state: LeaderState = { ...start.state, faults: [] };
-      for (let moveCount = 0; moveCount < WALK_LENGTH && !this.isOver; moveCount++) {
-        const move = pickMove(state, space.moves(state), sampler);
-        const moveResult = move && (await takeMove(space, runner, state, move));
-        if (!moveResult) continue;
-        ({ state } = moveResult);
-        result.states++;
-        if (!moveResult.isSilent) findings.checkLastStep(space, state);
-      }
-      result.sequences += this.run.sequenceCount - sequencesBefore;
+    for (const start of range(1, WALKS_PER_POSITION).flatMap(() => starts)) {
+      result.complete = result.states < run.options.maxStates;
+      if (this.isOver || !result.complete) return;
+      const space = leaderStateSpace(start.space.config, this.budgetFor(WALK_LENGTH));
+      const sequencesBefore = run.sequenceCount;
+      result.states += await takeWalk(run, space, { ...start.state, faults: [] }, sampler);
+      result.sequences += run.sequenceCount - sequencesBefore;
       await this.escalate('walks');
     }
   }
 
   private isSearchable({ steps, leader }: LeaderCase, setting: LeaderSetting): boolean {
     return (
-      setting.acceptors === SEARCHED_CLUSTER_SIZE &&
+      (setting.acceptors === SEARCHED_CLUSTER_SIZE || this.run.subject.caps.colocated === true) &&
       leader === undefined &&
       setting.allowsRepeatedPromises !== true &&
       (setting.slots ?? 1) <= MAX_SEARCHED_SLOTS &&

@@ -1,14 +1,19 @@
-/** Chooses the moves of random walks, which combine more faults than a search can. */
+/** Random walks through a leader's state space. They combine more faults than a search can. */
 import { groupBy, range } from '../../../../model/util/lists.js';
 import type { Sampler } from '../../../vectors/cases/leader/sampler.js';
+import { takeMove } from '../explore.js';
+import type { SuiteRun } from '../suite-run.js';
+import type { LeaderStateSpace } from './space.js';
 import type { LeaderMove, LeaderState } from './state.js';
 import { messageKey, ownBallotsOf } from './state.js';
+
+export const WALK_LENGTH = 12;
 
 /** Progress is more frequent than each kind of fault, so that walks reach proposals and decisions. */
 const PROGRESS_WEIGHT = 4;
 
 /** Picks a kind of move first, because some kinds have far more moves than others. */
-export function pickMove(
+function pickMove(
   state: LeaderState,
   moves: readonly LeaderMove[],
   sampler: Sampler,
@@ -27,4 +32,24 @@ export function pickMove(
     range(1, kind === 'progress' ? PROGRESS_WEIGHT : 1).map(() => movesOfKind),
   );
   return sampler.pick(sampler.pick(lots) ?? []);
+}
+
+/** Takes one walk, and checks each answer. Returns the number of states that it visited. */
+export async function takeWalk(
+  run: SuiteRun,
+  space: LeaderStateSpace,
+  start: LeaderState,
+  sampler: Sampler,
+): Promise<number> {
+  const runner = run.runnerFor(space.config);
+  let [state, stateCount] = [start, 0];
+  for (let attempt = 0; attempt < WALK_LENGTH; attempt++) {
+    const move = pickMove(state, space.moves(state), sampler);
+    const result = move && (await takeMove(space, runner, state, move));
+    if (!result) continue;
+    ({ state } = result);
+    stateCount++;
+    if (!result.isSilent && run.findings.checkLastStep(space, state)) break;
+  }
+  return stateCount;
 }
