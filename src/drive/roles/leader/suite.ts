@@ -45,7 +45,8 @@ const [FIRST_SEARCH_LENGTH, SEARCH_LENGTH] = [3, 2];
 /** The number of faults in a search. A longer search may have one fewer than it has inputs. */
 export const maxFaultsOf = (length = 0): number => Math.max(2, length - 1);
 
-const WALKS_PER_POSITION = 20;
+/** Each round takes one walk from every position, including those that earlier walks reached. */
+const WALK_ROUNDS = 15;
 
 /** The slots beyond a case's own, for leaders that place their proposals differently. */
 const SPARE_SLOTS = 2;
@@ -259,19 +260,22 @@ export class LeaderSuite {
   private async takeWalks(acceptors: number): Promise<void> {
     if (this.isQuick || this.isOver) return;
     const { run } = this;
-    const starts = [...this.startsIn(acceptors).values()];
+    const starts = this.startsIn(acceptors);
     const sampler = new Sampler(run.options.seed);
     const result = run.addResult(this.nameOf('random walks'), acceptors);
     result.reached = true;
-    for (const start of range(1, WALKS_PER_POSITION).flatMap(() => starts)) {
-      result.complete = result.states < run.options.maxStates;
-      if (this.isOver || !result.complete) return;
-      const space = leaderStateSpace(start.space.config, this.budgetFor(WALK_LENGTH));
-      const sequencesBefore = run.sequenceCount;
-      result.states += await takeWalk(run, space, { ...start.state, faults: [] }, sampler);
-      result.sequences += run.sequenceCount - sequencesBefore;
-      await this.escalate('walks');
-    }
+    for (let round = 0; round < WALK_ROUNDS; round++)
+      for (const start of [...starts.values()]) {
+        result.complete = result.states < run.options.maxStates;
+        if (this.isOver || !result.complete) return;
+        const space = leaderStateSpace(start.space.config, this.budgetFor(WALK_LENGTH));
+        const sequencesBefore = run.sequenceCount;
+        const states = await takeWalk(run, space, { ...start.state, faults: [] }, sampler);
+        for (const state of states) keepIfEarliest(starts, { space, state });
+        result.states += states.length;
+        result.sequences += run.sequenceCount - sequencesBefore;
+        await this.escalate('walks');
+      }
   }
 
   private isSearchable({ steps, leader }: LeaderCase, setting: LeaderSetting): boolean {
