@@ -3,6 +3,7 @@ import { groupBy, range } from '../../../../model/util/lists.js';
 import { memoizeByKey } from '../../../base/memoize.js';
 import type { CaseGroup, Step, TestCase } from '../../../vectors/table/steps.js';
 import { AWKWARD_VALUES, LEADER_COUNT } from '../../../vectors/table/steps.js';
+import { asColocated } from '../../../vectors/cases/colocated/own-acceptor.js';
 import { FIRST_BALLOT_WAIT } from '../../../vectors/cases/leader/waits.js';
 import { VECTOR_FILE_DEFINITIONS } from '../../../vectors/vectors.js';
 import type { RoleSubject } from '../../scenario/subject.js';
@@ -32,12 +33,24 @@ const groupsOfFile = memoizeByKey((file: FileDefinition): readonly CaseGroup[] =
   file.groups(file.shape),
 );
 
-function filesFor({ subject, hasSlots }: CaseFilter, acceptors: number): FileDefinition[] {
-  const profile = hasSlots ? 'multi-' : '';
-  const prefix = subject.caps.colocated ? `colocated/${profile}node-` : `${profile}leader-`;
-  return VECTOR_FILE_DEFINITIONS.filter(
+const groupsOf = (prefix: string, acceptors: number): CaseGroup[] =>
+  VECTOR_FILE_DEFINITIONS.filter(
     ({ id, shape }) => id.startsWith(prefix) && shape.acceptors === acceptors,
-  );
+  ).flatMap((file) => groupsOfFile(file));
+
+/**
+ * A colocated node combines two replies only among five nodes. Its vector files have no room for
+ * all the leader's cases of that size, so they are added here.
+ */
+function groupsFor({ subject, hasSlots }: CaseFilter, acceptors: number): CaseGroup[] {
+  const profile = hasSlots ? 'multi-' : '';
+  const leaderGroups = (): CaseGroup[] => groupsOf(`${profile}leader-`, acceptors);
+  if (subject.caps.colocated !== true) return leaderGroups();
+  const inheritedGroups = (acceptors === 5 ? leaderGroups() : []).map((group) => ({
+    ...group,
+    cases: group.cases.map((steps) => asColocated(steps, acceptors - 1, acceptors)),
+  }));
+  return [...groupsOf(`colocated/${profile}node-`, acceptors), ...inheritedGroups];
 }
 
 /** Returns about how high the case's refusals push the ballots. */
@@ -84,8 +97,7 @@ const sampleOfEachGroup = (cases: readonly LeaderCase[], count: number): LeaderC
 
 function generatedCases(filter: CaseFilter, acceptors: number): LeaderCase[] {
   const { caps, valueKind } = filter.subject;
-  const cases = filesFor(filter, acceptors)
-    .flatMap((file) => groupsOfFile(file))
+  const cases = groupsFor(filter, acceptors)
     .filter(({ unless }) => !(caps.matchedReplies && unless?.includes('matched-replies')))
     .flatMap(({ id, cases }) =>
       cases.map((steps) => ({ group: id.replace(/-unmatched$/, ''), acceptors, steps })),

@@ -363,13 +363,14 @@ export class CasePlayer {
   }
 
   private runRivalBallot(caseBallot: number): void {
+    const { setting } = this;
     const { contestedSlot } = this.testCase;
     const votes = this.votes.filter((vote) => vote.ballot === caseBallot);
-    if (contestedSlot !== undefined && votes.every(({ slot = 1 }) => slot !== contestedSlot))
-      votes.push({ slot: contestedSlot, ballot: caseBallot, value: UNSEEN_VALUE });
-    const ballot = votes.length === 0 ? undefined : this.rivalBallot(caseBallot);
+    if (votes.length === 0 && contestedSlot === undefined) return;
+    const ballot = this.rivalBallot(caseBallot);
     if (ballot === undefined) return;
-    const { setting } = this;
+    if (contestedSlot !== undefined && votes.every(({ slot = 1 }) => slot !== contestedSlot))
+      this.proposeUnseenValue(ballot, contestedSlot);
     const values =
       caseBallot === this.testCase.fastBallot
         ? [ANY_VALUE]
@@ -382,6 +383,15 @@ export class CasePlayer {
       if (acceptor !== undefined && proposal !== undefined)
         this.updateCluster((update) => voteFor(update, acceptor, proposal));
     }
+  }
+
+  /** A rival that would have to adopt a value stays silent, because its promises prevent votes. */
+  private proposeUnseenValue(ballot: Ballot, slot: number): void {
+    const value = this.valueOf({ slot, value: UNSEEN_VALUE });
+    this.updateCluster((before) => {
+      const after = proposeAsRival(this.setting, before, ballot, [value]);
+      return after.environment.rivalProposals.at(-1)?.value === value ? after : null;
+    });
   }
 
   /** If the leader uses a rival's ballot, and acceptors promise it twice, the rival uses it too. */
