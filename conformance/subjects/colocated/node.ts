@@ -26,8 +26,11 @@ export const COLOCATED_BUGS = {
 
 export interface NodeDesign {
   readonly isMultiPaxos?: boolean;
-  /** When the node promises its own ballot. At the `quorum`, it does so only if it needs to. */
-  readonly promisesAt?: 'prepare' | 'quorum' | 'never';
+  /**
+   * When the node promises its own ballot. At the `quorum`, it does so only if it needs to. At a
+   * `proposal`, it promises only for that slot.
+   */
+  readonly promisesAt?: 'prepare' | 'quorum' | 'proposal' | 'never';
   readonly votesAt?: 'proposal' | 'quorum' | 'never';
   /** With `promise`, the node refuses by promising its current ballot again. */
   readonly refusesWith?: 'nack' | 'silence' | 'promise';
@@ -36,6 +39,10 @@ export interface NodeDesign {
   /** How a Multi-Paxos promise describes the slots that the node knows to be decided. */
   readonly reportsDecisionsAs?: 'votes' | 'floor' | 'decided';
   readonly proposesNoopWhenElected?: boolean;
+  /** True if the node's promises pass on the votes that other acceptors reported to it. */
+  readonly passesOnReports?: boolean;
+  /** True if the node takes a majority of equal reported votes for a decision. */
+  readonly decidesOnReports?: boolean;
   /** True if the node counts replies without looking at their ballots or senders. */
   readonly reliesOnRpc?: boolean;
   readonly bug?: keyof typeof COLOCATED_BUGS;
@@ -49,6 +56,8 @@ export const CORRECT_NODE_DESIGNS: Readonly<Record<string, NodeDesign>> = {
     refusesWith: 'silence',
     reportsDecisionsAs: 'floor',
   },
+  slotwise: { promisesAt: 'proposal' },
+  merging: { passesOnReports: true },
   aloof: { promisesAt: 'never', votesAt: 'never', refusesWith: 'promise' },
   yielding: {
     stepsDown: true,
@@ -69,6 +78,7 @@ interface Vote {
 interface Disk {
   highestBallot: number;
   promised: number;
+  readonly promisedBySlot: Map<number, number>;
   readonly votes: Map<number, Vote>;
 }
 
@@ -86,7 +96,12 @@ export function colocatedNode(design: NodeDesign = {}, capabilities: DriveCaps =
     disks: 'names',
     createLeader(init) {
       if (!disks.has(init.dir))
-        disks.set(init.dir, { highestBallot: 0, promised: 0, votes: new Map() });
+        disks.set(init.dir, {
+          highestBallot: 0,
+          promised: 0,
+          promisedBySlot: new Map(),
+          votes: new Map(),
+        });
       return new ColocatedNode(init, design, disks.get(init.dir)!);
     },
   };
@@ -163,21 +178,42 @@ class ColocatedNode implements LocalLeader {
       value,
     }));
     term.promises.set(sender, { votes, floor: message.floor ?? 1 });
-    if (design.promisesAt === 'quorum' && term.promises.size === this.majority - 1)
-      this.promiseOwnBallot(term);
-    return this.takeOverIfElected(term);
+    if (design.passesOnReports === true) for (const vote of votes) this.keepIfHighest(vote);
+    const promisesLate = design.promisesAt === 'quorum' || design.promisesAt === 'proposal';
+    if (promisesLate && term.promises.size === this.majority - 1) this.promiseOwnBallot(term);
+    const decisions = design.decidesOnReports === true ? this.decideOnReports(term, votes) : [];
+    return [...decisions, ...this.takeOverIfElected(term)];
   }
 
   tells(): readonly DriveDecision[] {
     return this.reportedDecisions;
   }
 
+  private keepIfHighest(vote: Vote): void {
+    if (vote.ballot > (this.votes.get(vote.slot)?.ballot ?? 0))
+      for (const votes of [this.votes, this.disk.votes]) votes.set(vote.slot, vote);
+  }
+
+  private decideOnReports({ promises }: Term, votes: readonly Vote[]): DriveRoleOutput[] {
+    return votes.flatMap((vote) => {
+      const isSame = ({ slot, ballot }: Vote): boolean =>
+        slot === vote.slot && ballot === vote.ballot;
+      const reporters = [...promises].filter(([, promise]) => promise.votes.some(isSame));
+      return this.announceIfChosen(vote, new Set(reporters.map(([sender]) => sender)));
+    });
+  }
+
+  private keepOwnPromise(ballot: number): void {
+    const { bug, promisesAt } = this.design;
+    if (bug === 'keeps-no-own-promise' || promisesAt === 'proposal') return;
+    this.promised = Math.max(this.promised, ballot);
+    if (bug !== 'does-not-store-own-promise') this.disk.promised = this.promised;
+  }
+
   private promiseOwnBallot({ ballot, promises }: Term): void {
     const { bug } = this.design;
     if (ballot < this.promised) return;
-    if (bug !== 'keeps-no-own-promise') this.promised = ballot;
-    if (bug !== 'keeps-no-own-promise' && bug !== 'does-not-store-own-promise')
-      this.disk.promised = ballot;
+    this.keepOwnPromise(ballot);
     const promise = {
       votes: bug === 'ignores-own-votes' ? [] : [...this.votes.values()],
       floor: 1,
@@ -219,6 +255,12 @@ class ColocatedNode implements LocalLeader {
 
   private proposeInNextSlot(term: Term, value: unknown): DriveRoleOutput[] {
     const vote = { slot: term.nextSlot++, ballot: term.ballot, value };
+    if (this.design.promisesAt === 'proposal') {
+      this.disk.promisedBySlot.set(vote.slot, vote.ballot);
+      // The node may have voted in this slot since its election. A new ballot will report that vote.
+      const ownVote = this.votes.get(vote.slot);
+      if (ownVote !== undefined && ownVote.value !== value) return [];
+    }
     const voters = new Set<string>();
     term.proposals.set(vote.slot, { vote, voters });
     if ((this.design.votesAt ?? 'proposal') === 'proposal') this.voteForOwnProposal(vote, voters);
@@ -230,8 +272,7 @@ class ColocatedNode implements LocalLeader {
     if (vote.ballot < this.promised && bug !== 'counts-own-vote-after-higher-promise') return;
     this.votes.set(vote.slot, vote);
     if (bug !== 'does-not-store-own-vote') this.disk.votes.set(vote.slot, vote);
-    if (bug !== 'keeps-no-own-promise' && bug !== 'does-not-store-own-promise')
-      this.disk.promised = this.promised = Math.max(this.promised, vote.ballot);
+    this.keepOwnPromise(vote.ballot);
     voters.add(this.init.node);
     if (bug === 'counts-own-vote-twice') voters.add('itself');
   }
@@ -254,7 +295,12 @@ class ColocatedNode implements LocalLeader {
 
   private answerRival(request: DriveRequest): DriveRoleOutput[] {
     const ballot = Number(request.ballot);
-    if (ballot < this.promised) return this.refuse(request);
+    const { promisedBySlot } = this.disk;
+    const slotPromises =
+      request.kind === 'prepare'
+        ? promisedBySlot.values()
+        : [promisedBySlot.get(request.slot ?? 1) ?? 0];
+    if (ballot < Math.max(this.promised, ...slotPromises)) return this.refuse(request);
     this.disk.promised = this.promised = ballot;
     if (this.design.stepsDown === true) this.term = undefined;
     if (request.kind === 'prepare') return [this.promiseToRival()];

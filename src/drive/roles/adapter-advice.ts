@@ -1,6 +1,8 @@
 /** Recognizes the violations that a correct leader shows if its adapter misdescribes it. */
 import { isMatchedReply } from '../scenario/matched-replies.js';
+import { inputsOf } from '../scenario/scenario.js';
 import type { RoleSubject } from '../scenario/subject.js';
+import { promisesFor, senderIds } from '../scenario/trace.js';
 import type { RoleFindings, RoleViolation } from './explore.js';
 
 /** Returns advice for each feature of the reported scenarios that suggests such an adapter. */
@@ -29,15 +31,25 @@ export function suggestAdapterChanges(
   ].filter((advice) => advice !== false);
 }
 
+/** Returns true if the counterexample has a promise whose `floor` excludes the violation's slot. */
+export function restsOnTrimmedSlot({ unsafeViolation }: RoleFindings): boolean {
+  if (unsafeViolation?.finding.rule !== 'accept-has-quorum') return false;
+  const { slot = 1 } = unsafeViolation.finding;
+  return inputsOf(unsafeViolation.scenario).some(
+    (input) =>
+      input.kind === 'deliver' &&
+      input.message.kind === 'promise' &&
+      (input.message.floor ?? 1) > slot,
+  );
+}
+
 function lacksOnePromise({ config, scenario, finding }: RoleViolation): boolean {
   const lastStep = scenario.at(-1);
   if (finding.rule !== 'accept-has-quorum' || lastStep?.kind !== 'input') return false;
   const proposal = lastStep.outcome.out.find((message) => message.kind === 'accept')!;
   const ballot = config.ballots.rankOf(proposal.ballot);
-  const promises = lastStep.receivedReplies.filter(
-    ({ replies: [reply] }) => reply?.kind === 'promise' && reply.ballot === ballot,
-  );
-  return new Set(promises.map(({ from }) => from)).size === Math.floor(config.acceptors / 2);
+  const promises = promisesFor(lastStep.receivedReplies, ballot, proposal.slot ?? 1);
+  return senderIds(promises).length === Math.floor(config.acceptors / 2);
 }
 
 function followsUnmatchedReply({ config, scenario }: RoleViolation): boolean {

@@ -6,7 +6,7 @@ import {
   colocatedNode,
 } from '../../../conformance/subjects/colocated/node.js';
 import { check, readTraces } from '../../index.js';
-import type { DriveCaps } from '../../trace/wire/wire.js';
+import type { DriveCaps, DriveReply, InitCommand } from '../../trace/wire/wire.js';
 import { declaringRunStart } from '../../trace/wire/versions.js';
 import { writeTrace } from '../../trace/write.js';
 import type { NodeModule } from '../module/module.js';
@@ -75,6 +75,18 @@ describe('a colocated node', () => {
     },
   );
 
+  it('is inconclusive if it decides on the kind of report that it passes on', async () => {
+    const report = await driveSample(
+      colocatedNode({ passesOnReports: true, decidesOnReports: true }),
+    );
+    expect(report.verdict).toBe('inconclusive');
+    expect(report.next[0]).toContain('Decide only on "accepted" messages');
+  });
+
+  it.runIf(IS_EXHAUSTIVE)('conforms if it decides on reports and passes none on', async () => {
+    expect((await driveSample(colocatedNode({ decidesOnReports: true }))).verdict).toBe('conforms');
+  });
+
   it('is told to declare caps.colocated', async () => {
     const report = await drive(colocatedNode({}, { colocated: false }));
     expect(report).toMatchObject({ verdict: 'unsafe', symptom: { rule: 'accept-has-quorum' } });
@@ -88,32 +100,55 @@ describe('a colocated node', () => {
   });
 });
 
+/** Returns an adapter that translates each delivered message, and skips those without a translation. */
+const translating = (
+  module: NodeModule,
+  translate: (message: DriveReply, init: InitCommand) => DriveReply | undefined,
+): NodeModule => ({
+  ...module,
+  async createLeader(init) {
+    const leader = await module.createLeader!(init);
+    return {
+      propose: (value) => leader.propose(value),
+      fire: (timer) => leader.fire!(timer),
+      deliver(message, from) {
+        const translation = translate(message, init);
+        return translation === undefined
+          ? { skip: { reason: 'the protocol has no such message' } }
+          : leader.deliver(translation, from);
+      },
+    };
+  },
+});
+
 /** Wraps a leader whose protocol refuses with a promise for the acceptor's current ballot. */
-function refusedByPromises(dropsNacksOfOwnBallots: boolean): NodeModule {
-  const module = plainLeader({});
-  return {
-    ...module,
-    async createLeader(init) {
-      const leader = await module.createLeader!(init);
-      const leaders: readonly string[] = init.leaders!;
-      return {
-        propose: (value) => leader.propose(value),
-        fire: (timer) => leader.fire!(timer),
-        deliver(message, from) {
-          if (message.kind !== 'nack') return leader.deliver(message, from);
-          const ballot = Number(message.promised);
-          if (leaders[(ballot - 1) % leaders.length] !== init.node)
-            return leader.deliver(message, from);
-          return dropsNacksOfOwnBallots
-            ? []
-            : leader.deliver({ kind: 'promise', ballot, votes: [] }, from);
-        },
-      };
-    },
-  };
-}
+const refusedByPromises = (dropsNacksOfOwnBallots: boolean): NodeModule =>
+  translating(plainLeader({}), (message, init) => {
+    if (message.kind !== 'nack') return message;
+    const leaders: readonly string[] = init.leaders!;
+    const ballot = Number(message.promised);
+    if (leaders[(ballot - 1) % leaders.length] !== init.node) return message;
+    return dropsNacksOfOwnBallots ? undefined : { kind: 'promise', ballot, votes: [] };
+  });
+
+/** Wraps a Multi-Paxos node whose protocol has no `floor`. */
+const withoutFloors = (skipsThem: boolean): NodeModule =>
+  translating(colocatedNode({ isMultiPaxos: true }), (message) => {
+    if (message.kind !== 'promise' || message.floor === undefined) return message;
+    return skipsThem ? undefined : { ...message, floor: 1 };
+  });
 
 describe('other correct leader designs', () => {
+  it('tells a leader that ignores "floor" first how to skip such promises', async () => {
+    const report = await driveSample(withoutFloors(false));
+    expect(describeRoleReport(report)[0]).toMatch(/^UNSAFE .* if its acceptors trim their logs$/);
+    expect(report.next[0]).toContain('answer "skip" to each promise that has a "floor"');
+  });
+
+  it.runIf(IS_EXHAUSTIVE)('passes a leader whose adapter skips promises with "floor"', async () => {
+    expect((await driveSample(withoutFloors(true))).verdict).toBe('conforms');
+  });
+
   it('passes a leader that relies on blocking RPC only if it declares caps.matchedReplies', async () => {
     // The colocated cases are already generated, so a colocated node is quicker to test.
     const create = IS_EXHAUSTIVE ? plainLeader : colocatedNode;

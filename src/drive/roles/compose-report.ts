@@ -12,8 +12,8 @@ import type { DriveProfileId } from '../adapter/profiles.js';
 import { formatWireValue } from '../module/token-text.js';
 import { acceptorId } from '../scenario/trace.js';
 import type { ScenarioConfig } from '../scenario/trace.js';
-import { suggestAdapterChanges } from './adapter-advice.js';
-import type { RoleViolation } from './explore.js';
+import { restsOnTrimmedSlot, suggestAdapterChanges } from './adapter-advice.js';
+import type { RoleFindings, RoleViolation } from './explore.js';
 import { severityOf } from './explore.js';
 import type { RoleCase, RoleReport } from './report.js';
 import type { RoleSession } from './session.js';
@@ -163,6 +163,9 @@ function describeLimitsReached({ findings, situationResults, maxStates }: RoleSe
 const isNondeterministic = ({ runners }: RoleSession): boolean =>
   runners.some(({ nondeterminism }) => nondeterminism !== undefined);
 
+const decidesOnUncastVotes = ({ reportUses }: RoleFindings): boolean =>
+  reportUses.has('reports-uncast-vote') && reportUses.has('decides-on-reports');
+
 function listImpacts({ findings }: RoleSession): Impact[] {
   if (findings.unsafeViolation !== undefined) return ['counterexample'];
   if (findings.unknownImpacts.size + findings.skippedImpactSearches > 0) return ['unknown'];
@@ -179,6 +182,9 @@ function roleEvidence(session: RoleSession): SuiteEvidence {
       isNondeterministic(session) &&
         `the ${subject.role} is nondeterministic: it answered the same inputs in two different ways`,
       profile.hasMutableValue && !subject.declaresProfile && LOOKS_LIKE_REGISTER,
+      decidesOnUncastVotes(findings) &&
+        'the node reports proposals that it has not voted for, and also decides on reported ' +
+          'votes; a cluster of such nodes may decide a value that is not chosen',
       ...describeLimitsReached(session),
     ].filter((gap) => gap !== false),
     tested: REQUIRED_OUTPUT_KINDS[subject.role].some((kind) => findings.outputCounts.has(kind)),
@@ -192,7 +198,11 @@ function summarize(
 ): string {
   const { role } = session.subject;
   if (verdict === 'unsafe')
-    return `a cluster with this ${role} can ${session.profile.hasMutableValue ? 'lose an update' : 'choose or decide two values'}`;
+    return (
+      `a cluster with this ${role} can ` +
+      (session.profile.hasMutableValue ? 'lose an update' : 'choose or decide two values') +
+      (restsOnTrimmedSlot(session.findings) ? ' if its acceptors trim their logs' : '')
+    );
   if (!tested && !isNondeterministic(session))
     return (
       `nothing was tested: the ${role} ` +
@@ -502,11 +512,17 @@ const DECLARE_NOOP_ADVICE =
   'If this value is the no-op that fills gaps in the replicated ' +
   'log, declare it as "noop" in the answer to hello.';
 
-const RESPECT_FLOOR_ADVICE =
-  'Do not count a promise for slots below its "floor". Those slots are already ' +
-  'decided. Propose there only if a majority of promises covers the slot, or a ' +
-  'majority is known to have voted for the value. If your acceptors never trim, ' +
-  'let the adapter answer "skip" to a promise with "floor".';
+const FLOOR_ADVICE = [
+  'If your acceptors never trim their logs, this run cannot happen. Let the adapter answer ' +
+    '"skip" to each promise that has a "floor", and test again.',
+  'Otherwise, do not count a promise for slots below its "floor". Those slots are already ' +
+    'decided. Propose there only if a majority of promises covers the slot, or a ' +
+    'majority is known to have voted for the value.',
+];
+
+const REPORTS_AS_VOTES_ADVICE =
+  'Decide only on "accepted" messages, or report only the votes that the node has cast. ' +
+  'To search for a counterexample, test whole nodes with --role cluster.';
 
 function suggestNextSteps(
   verdict: Verdict,
@@ -533,8 +549,8 @@ function suggestNextSteps(
     ...(isColocatedLeader(subject) && COLOCATED_ADVICE),
   };
   const advice = [...new Set(rules.flatMap((rule) => adviceByRule[rule] ?? []))];
-  if (profile.hasSlots && role === 'leader' && rules.includes('accept-has-quorum'))
-    advice.push(RESPECT_FLOOR_ADVICE);
+  if (restsOnTrimmedSlot(findings)) advice.unshift(...FLOOR_ADVICE);
+  if (decidesOnUncastVotes(findings)) advice.push(REPORTS_AS_VOTES_ADVICE);
   if (profile.hasSlots && noop === undefined && rules.includes('validity'))
     advice.push(DECLARE_NOOP_ADVICE);
   if (role === 'leader') advice.push(...suggestAdapterChanges(subject, findings));

@@ -11,7 +11,7 @@ import { nodeActionsOf } from './own-replies.js';
 import type { Scenario } from './scenario.js';
 import type { RoleInput } from './subject.js';
 import type { ScenarioConfig } from './trace.js';
-import { ownAcceptorOf, votesInReplies } from './trace.js';
+import { bestSupportedBallot, ownAcceptorOf, votesInReplies } from './trace.js';
 import { VALUES_IN_SLOT } from './values.js';
 
 /** Returns the input that delivers a rival's prepare or accept to the node. */
@@ -51,6 +51,34 @@ export function withOwnAcceptor(
     index === ownAcceptor ? { state, history } : acceptor,
   );
   return { ...environment, cluster: { ...cluster, acceptors } };
+}
+
+/**
+ * Two uses of the votes in promises. Each is safe alone, but a cluster of nodes with both can decide
+ * a value that only one acceptor voted for. No scenario shows that, because its other acceptors
+ * report only real votes.
+ */
+export type ReportUse = 'reports-uncast-vote' | 'decides-on-reports';
+
+/** Returns the uses that a colocated node shows in the last step of the scenario. */
+export function reportUsesOf(config: ScenarioConfig, scenario: Scenario): ReportUse[] {
+  const lastStep = scenario.at(-1);
+  if (ownAcceptorOf(config) === undefined || lastStep?.kind !== 'input') return [];
+  const acceptedMessages = lastStep.receivedReplies.filter(
+    ({ replies: [reply] }) => reply?.kind === 'accepted',
+  );
+  return nodeActionsOf(config, scenario)
+    .at(-1)!
+    .flatMap((action): ReportUse | [] => {
+      if (action.kind === 'own') return action.reportsUncastVote ? 'reports-uncast-vote' : [];
+      if (action.kind === 'prepare' || action.kind === 'accept') return [];
+      const { voters } = bestSupportedBallot(
+        acceptedMessages,
+        config.values.decodeProposal(action),
+      );
+      const votersWithNode = voters.length + 1;
+      return votersWithNode * 2 > config.acceptors ? [] : 'decides-on-reports';
+    });
 }
 
 /** Restricts a promise or vote to the slots that the simulated cluster models. */

@@ -98,7 +98,8 @@ function formatInferredReplies(
     const [reply] = action.replies as readonly [Reply];
     return reply.kind === 'accepted'
       ? `its own vote for ${values.format(reply.value)} in ballot ${ballots.format(reply.ballot)}`
-      : `its own promise of ballot ${ballots.format(reply.ballot)}`;
+      : `its own promise of ballot ${ballots.format(reply.ballot)}` +
+          (action.onlySlot === undefined ? '' : ` in slot ${action.onlySlot}`);
   });
   return descriptions.length === 0 ? '' : ` (inferred: ${descriptions.join(', ')})`;
 }

@@ -3,6 +3,7 @@ import { EMPTY_HISTORY, highestVoteAmong } from '../../../model/history.js';
 import { promiseReportsHighestVote } from '../../../model/rules/acceptor-rules.js';
 import { promisesIn, slotOf, votesIn } from '../../../model/slots.js';
 import type { Ballot, PromiseMessage, Slots, Vote } from '../../../model/types.js';
+import type { OwnReply } from './scenario.js';
 import { VALUES_IN_SLOT } from './values.js';
 
 /** Tells the model's slot functions how `ValueTable` encodes slots. */
@@ -56,16 +57,23 @@ export const promiseReporting = (
 export function checkedPromise(
   { ballot, floor, reports }: ShownPromise,
   castVotes: readonly Vote[],
-): PromiseMessage[] {
+): OwnReply {
   const highestVotes = highestVotesBySlot(castVotes);
-  const votes = reports.flatMap(({ vote, isKnownProposal, isKnownChoice }) => {
-    const highestVote = highestVotes.get(slotOf(LAYOUT, vote.value));
-    const replacesHighestVote =
-      (isKnownProposal && vote.ballot > (highestVote?.ballot ?? 0)) ||
-      (isKnownChoice && vote.value === highestVote?.value);
-    return replacesHighestVote ? (highestVote ?? []) : vote;
-  });
-  return promiseListing(ballot, votes, floor);
+  const highestVoteFor = ({ vote }: Report): Vote | undefined =>
+    highestVotes.get(slotOf(LAYOUT, vote.value));
+  const isUncast = (report: Report): boolean =>
+    report.isKnownProposal && report.vote.ballot > (highestVoteFor(report)?.ballot ?? 0);
+  const isEarlierChoice = (report: Report): boolean =>
+    report.isKnownChoice && report.vote.value === highestVoteFor(report)?.value;
+  const votes = reports.flatMap((report) =>
+    isUncast(report) || isEarlierChoice(report) ? (highestVoteFor(report) ?? []) : report.vote,
+  );
+  return {
+    kind: 'own',
+    replies: promiseListing(ballot, votes, floor),
+    isInferred: false,
+    reportsUncastVote: reports.some((report) => isUncast(report) && !report.isKnownChoice),
+  };
 }
 
 /** Returns true if the promise would have had to report the vote, and does not. */

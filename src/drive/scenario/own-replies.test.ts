@@ -6,6 +6,7 @@ import { encodeAcceptorReply } from '../roles/leader/state.js';
 import { BallotNumbering, COLOCATED_LEADER_IDS } from './ballots.js';
 import { checkLastStep, findScenarioImpact } from './check-scenario.js';
 import { rivalRequestInput } from './colocated.js';
+import type { SimulatedEnvironment } from './environment.js';
 import { applyAction, createEnvironment, emptyUpdate } from './environment.js';
 import { formatScenario } from './format.js';
 import { isMatchedReply } from './matched-replies.js';
@@ -17,18 +18,20 @@ import { ValueTable } from './values.js';
 
 const [A1, A2] = [0, 1];
 
-const config: ScenarioConfig = {
+const SINGLE_DECREE: ScenarioConfig = {
   role: 'leader',
   node: 'a3',
   acceptors: 3,
   ballots: new BallotNumbering('integer', Infinity, COLOCATED_LEADER_IDS),
   values: new ValueTable(driveProfileNamed()),
 };
+const MULTI = { ...SINGLE_DECREE, values: new ValueTable(driveProfileNamed('multi')) };
 
 type Request = Extract<DriveAnnouncement, { kind: 'prepare' | 'accept' }>;
 
 const prepare = (ballot: number): Request => ({ kind: 'prepare', ballot });
 const accept = (ballot: number, value: string): Request => ({ kind: 'accept', ballot, value });
+const inSlot = <T>(slot: number, message: T): T => ({ ...message, slot });
 const chosen = (value: string): DriveAnnouncement => ({ kind: 'chosen', value });
 const accepted = (ballot: number, value: string): DriveReply => ({
   kind: 'accepted',
@@ -41,19 +44,18 @@ const promise = (ballot: number, ...votes: { ballot: number; value: string }[]):
   votes,
 });
 
-function toAction(request: Request): Extract<Action, { kind: 'prepare' | 'accept' }> {
-  const ballot = config.ballots.rankOf(request.ballot);
-  return request.kind === 'prepare'
-    ? { kind: 'prepare', ballot }
-    : { kind: 'accept', ballot, value: config.values.decodeProposal(request) };
-}
-
 /** A scenario with handwritten answers of the node a3, which owns the multiples of 3. */
 class Script {
   scenario: Scenario = [];
   readonly violatedRules: string[] = [];
-  private environment = createEnvironment(config.acceptors);
+  private environment: SimulatedEnvironment;
   private receivedReplies: readonly AcceptorReply[] = [];
+
+  constructor(readonly config = SINGLE_DECREE) {
+    this.environment = createEnvironment(config.acceptors, {
+      slots: config.values.isMultiPaxos ? 2 : undefined,
+    });
+  }
 
   input(input: RoleInput, outcome: RoleOutcome): this {
     this.scenario = [
@@ -61,7 +63,7 @@ class Script {
       { kind: 'input', input, receivedReplies: this.receivedReplies, outcome },
     ];
     this.violatedRules.push(
-      ...checkLastStep(config, this.scenario).findings.map(({ rule }) => rule),
+      ...checkLastStep(this.config, this.scenario).findings.map(({ rule }) => rule),
     );
     return this;
   }
@@ -73,7 +75,7 @@ class Script {
 
   /** A simulated acceptor handles a request. */
   handle(acceptor: number, request: Request): AcceptorReply {
-    const action = toAction(request);
+    const action = this.toAction(request);
     const { replies } = this.take(
       action.kind === 'prepare'
         ? { ...action, kind: 'promise', acceptor }
@@ -86,21 +88,31 @@ class Script {
   hears(acceptor: number, request: Request, ...out: DriveAnnouncement[]): this {
     const reply = this.handle(acceptor, request);
     this.receivedReplies = [...this.receivedReplies, reply];
-    const message = encodeAcceptorReply(config, this.environment, reply);
+    const message = encodeAcceptorReply(this.config, this.environment, reply);
     return this.input({ kind: 'deliver', from: acceptorId(acceptor), message }, { out });
   }
 
   /** A rival sends a request, and the node answers it. */
   answers(request: Request, reply: DriveReply): this {
-    this.take(toAction(request));
-    return this.input(rivalRequestInput(config, toAction(request)), { out: [], replies: [reply] });
+    this.take(this.toAction(request));
+    return this.input(rivalRequestInput(this.config, this.toAction(request)), {
+      out: [],
+      replies: [reply],
+    });
   }
 
   /** A rival gets promises for this ballot from a1 and a2. */
   afterRivalElection(ballot = 1): this {
-    this.take(toAction(prepare(ballot)));
+    this.take(this.toAction(prepare(ballot)));
     for (const acceptor of [A1, A2]) this.handle(acceptor, prepare(ballot));
     return this;
+  }
+
+  private toAction(request: Request): Extract<Action, { kind: 'prepare' | 'accept' }> {
+    const ballot = this.config.ballots.rankOf(request.ballot);
+    return request.kind === 'prepare'
+      ? { kind: 'prepare', ballot }
+      : { kind: 'accept', ballot, value: this.config.values.decodeProposal(request) };
   }
 
   private take(action: Action): { readonly replies: AcceptorReply['replies'] } {
@@ -115,6 +127,15 @@ class Script {
 const afterProposal = (): Script =>
   new Script().afterRivalElection().opens(3).hears(A1, prepare(3), accept(3, 'x'));
 const afterDecision = (): Script => afterProposal().hears(A1, accept(3, 'x'), chosen('x'));
+/** The node has proposed x in slot 1 of ballot 3, and then voted for y in ballot 1 of this slot. */
+const afterLowerVote = (slot: number): Script =>
+  new Script(MULTI)
+    .afterRivalElection()
+    .opens(3)
+    .hears(A1, prepare(3), inSlot(1, accept(3, 'x')))
+    .answers(inSlot(slot, accept(1, 'y')), inSlot(slot, accepted(1, 'y')));
+const proposesInSlot2 = (script: Script, value: string): Script =>
+  script.input({ kind: 'propose', value: 'z' }, { out: [inSlot(2, accept(3, value))] });
 const OWN_VOTE = { ballot: 3, value: 'x' };
 
 describe("a colocated node's own promises and votes", () => {
@@ -155,6 +176,7 @@ describe("a colocated node's own promises and votes", () => {
           .afterRivalElection(4)
           .answers(accept(4, 'x'), accepted(4, 'x'))
           .answers(prepare(5), promise(5, OWN_VOTE)),
+      'promises its own ballot slot by slot': () => proposesInSlot2(afterLowerVote(2), 'y'),
       'refuses with a promise of its current ballot': () =>
         afterDecision().answers(prepare(2), promise(3)),
     }),
@@ -177,6 +199,12 @@ describe("a colocated node's own promises and votes", () => {
       'breaks the promise that it counted',
       'promise-kept',
       () => afterProposal().answers(accept(1, 'y'), accepted(1, 'y')),
+    ],
+    ['breaks its promise in the slot of its proposal', 'promise-kept', () => afterLowerVote(1)],
+    [
+      'ignores a vote that it cast in another slot after its election',
+      'accept-takes-highest-vote',
+      () => proposesInSlot2(afterLowerVote(2), 'z'),
     ],
     [
       'counts a vote that its higher promise denied',
@@ -208,7 +236,7 @@ describe("a colocated node's own promises and votes", () => {
       () => new Script().opens(3).hears(A1, prepare(3), accept(3, 'x'), chosen('x')),
     ],
   ])('finds a counterexample for a node that %s [%s]', (_, rule, script) => {
-    const { violatedRules, scenario } = script();
+    const { violatedRules, scenario, config } = script();
     expect(violatedRules[0]).toBe(rule);
     const [finding] = checkLastStep(config, scenario).findings;
     expect(findScenarioImpact(config, scenario, finding!).verdict).toBe('unsafe');
@@ -216,7 +244,9 @@ describe("a colocated node's own promises and votes", () => {
 
   it('shows each inferred reply in the step where the trace has it', () => {
     const { scenario } = afterProposal().answers(prepare(4), promise(4, OWN_VOTE));
-    expect(formatScenario(config, scenario).filter((line) => line.includes('inferred'))).toEqual([
+    expect(
+      formatScenario(SINGLE_DECREE, scenario).filter((line) => line.includes('inferred')),
+    ).toEqual([
       'a1: promise(3) that reports no vote -> a3: sends accept(3, x) (inferred: its own promise of ballot 3)',
       'a1: prepare(4) -> a3: answers promise(4) that reports x in ballot 3 (inferred: its own vote for x in ballot 3)',
     ]);
@@ -249,6 +279,6 @@ describe('isMatchedReply', () => {
   ])('%s: %s', (_, isMatched, continueScript) => {
     const script = new Script().opens(3);
     const reply = new Script().handle(A1, prepare(3));
-    expect(isMatchedReply(config, continueScript(script).scenario, reply)).toBe(isMatched);
+    expect(isMatchedReply(SINGLE_DECREE, continueScript(script).scenario, reply)).toBe(isMatched);
   });
 });

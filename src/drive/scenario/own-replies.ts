@@ -3,7 +3,8 @@
  * without a message. A correct node may make them early, late or never, so a reply is inferred only
  * when one of the node's messages relies on it or reports it. The reply is then placed as late as
  * the acceptor rules allow. If no place is valid, it goes just before the message that relies on
- * it, where the trace checker reports the violation.
+ * it, where the trace checker reports the violation. An inferred promise covers only the slot of
+ * the proposal that relies on it.
  */
 import { allows } from '../../../model/guard.js';
 import { lenientLeader } from '../../../model/leader.js';
@@ -20,7 +21,7 @@ import type { NodeAction, OwnReply, Scenario, ScenarioStep } from './scenario.js
 import { inputsOf } from './scenario.js';
 import type { RoleOutcome } from './subject.js';
 import type { KnownReply, ScenarioConfig } from './trace.js';
-import { bestSupportedBallot, ownAcceptorOf } from './trace.js';
+import { bestSupportedBallot, ownAcceptorOf, promisesFor } from './trace.js';
 import type { WireProposal } from './values.js';
 import { VALUES_IN_SLOT } from './values.js';
 
@@ -83,26 +84,17 @@ function voteOf(entry: Entry): Vote | undefined {
   return reply?.kind === 'accepted' ? { ballot: reply.ballot, value: reply.value } : undefined;
 }
 
-const inferredReply = (replies: readonly Reply[]): OwnReply => ({
+const inferredVote = (vote: Vote): OwnReply => ({
   kind: 'own',
-  replies,
+  replies: [{ kind: 'accepted', ...vote }],
   isInferred: true,
 });
 
 const votesBelow = (ballot: Ballot, entries: readonly Entry[]): Vote[] =>
   entries.flatMap((entry) => voteOf(entry) ?? []).filter((vote) => vote.ballot < ballot);
 
-/** Returns the node's promise after these entries. It is inferred unless the node has shown it. */
-function promiseAfter(
-  earlierEntries: readonly Entry[],
-  ballot: Ballot,
-  shown?: ShownPromise,
-): OwnReply {
-  const votes = votesBelow(ballot, earlierEntries);
-  return shown === undefined
-    ? inferredReply(promiseReporting(ballot, votes))
-    : { kind: 'own', replies: checkedPromise(shown, votes), isInferred: false };
-}
+const promiseAsShown = (earlierEntries: readonly Entry[], shown: ShownPromise): OwnReply =>
+  checkedPromise(shown, votesBelow(shown.ballot, earlierEntries));
 
 /** The actions of a colocated node in order. */
 class Timeline {
@@ -161,7 +153,7 @@ class Timeline {
     const votes = [...message.votes, ...decisions].map((vote) => this.decode(vote));
     this.explainPromise(ballot, floor, votes);
     const shownPromise = { ballot, floor, reports: this.classifyReports(ballot, votes) };
-    const action = promiseAfter(this.entries, ballot, shownPromise);
+    const action = promiseAsShown(this.entries, shownPromise);
     this.entries.push({ step: this.step, action, shownPromise });
   }
 
@@ -200,7 +192,7 @@ class Timeline {
   /** Infers the node's own promise, or the vote that lets it skip phase 1, if it needs either. */
   private explainProposal(proposal: Vote): void {
     if (this.isJustified(proposal, this.entries, this.step)) return;
-    const entriesWithPromise = this.withPromise(proposal.ballot);
+    const entriesWithPromise = this.withPromiseFor(proposal);
     const skipsPhase1 =
       !this.isJustified(proposal, entriesWithPromise, this.step) &&
       this.tryToInferChoice(proposal.value);
@@ -213,10 +205,7 @@ class Timeline {
     if (this.tryToInferChoice(value)) return;
     const [forbiddenVote] = this.decisiveVotes(value);
     if (forbiddenVote !== undefined) {
-      this.entries = this.inserting(
-        inferredReply([{ kind: 'accepted', ...forbiddenVote }]),
-        this.entries.length,
-      );
+      this.entries = this.inserting(inferredVote(forbiddenVote), this.entries.length);
       return;
     }
     // The decision lacks a quorum anyway, but the counterexample must not omit the node's own vote.
@@ -243,7 +232,7 @@ class Timeline {
         vote.value === value &&
         this.isKnownToBeChosen(value, [
           ...knownReplies,
-          { from: this.ownAcceptor, replies: [{ kind: 'accepted', ...vote }] },
+          { ...inferredVote(vote), from: this.ownAcceptor },
         ]),
     );
   }
@@ -263,19 +252,19 @@ class Timeline {
   private knownReplies(entries: readonly Entry[], step: number): KnownReply[] {
     const knownReplies: KnownReply[] = [...(this.scenario[step] as InputStep).receivedReplies];
     for (const { action } of entries)
-      if (action.kind === 'own')
-        knownReplies.push({ from: this.ownAcceptor, replies: action.replies });
+      if (action.kind === 'own') knownReplies.push({ ...action, from: this.ownAcceptor });
     return knownReplies;
   }
 
   /** Returns true if the leader rules allow the proposal in this step, after these entries. */
   private isJustified({ ballot, value }: Vote, entries: readonly Entry[], step: number): boolean {
-    const { acceptors } = this.config;
+    const { acceptors, values } = this.config;
     const slot = slotOf(LAYOUT, value);
     const knownReplies = this.knownReplies(entries, step);
+    const promises = promisesFor(knownReplies, ballot, values.slotOf(value));
     const heard = Array.from({ length: acceptors }, (_, acceptor) =>
-      knownReplies
-        .filter(({ from, replies }) => from === acceptor && replies[0]?.ballot === ballot)
+      promises
+        .filter(({ from }) => from === acceptor)
         .flatMap(({ replies }) => promisesIn(LAYOUT, replies.filter(isPromise), slot)),
     );
     const context = {
@@ -319,19 +308,43 @@ class Timeline {
     return index < 0 ? this.entries.length : index;
   }
 
+  /** Returns true if the entry is a promise or vote that applies to the slot of this value. */
+  private concernsSlotOf(value: Value, entry: Entry): boolean {
+    const { action } = entry;
+    if (action.kind !== 'own') return false;
+    const { values } = this.config;
+    const vote = voteOf(entry);
+    const slot = vote === undefined ? action.onlySlot : values.slotOf(vote.value);
+    return slot === undefined || slot === values.slotOf(value);
+  }
+
+  /** Returns the promise that follows these entries in the slot of this value. */
+  private inferredPromise(earlierEntries: readonly Entry[], { ballot, value }: Vote): OwnReply {
+    const { values } = this.config;
+    const entriesInSlot = earlierEntries.filter((entry) => this.concernsSlotOf(value, entry));
+    return {
+      kind: 'own',
+      replies: promiseReporting(ballot, votesBelow(ballot, entriesInSlot)),
+      isInferred: true,
+      ...(values.isMultiPaxos && { onlySlot: values.slotOf(value) }),
+    };
+  }
+
   /**
-   * Returns the entries with the node's promise of its own ballot. If the node promised a higher
+   * Returns the entries with the node's promise for its own proposal. If the node promised a higher
    * ballot after its prepare, its own promise comes before that one.
    */
-  private withPromise(ballot: Ballot): Entry[] {
+  private withPromiseFor({ ballot, value }: Vote): Entry[] {
     const { entries, config } = this;
-    if (entries.some((entry) => promisedBallotOf(entry) === ballot)) return entries;
+    const promisedInSlot = (entry: Entry): Ballot =>
+      this.concernsSlotOf(value, entry) ? (promisedBallotOf(entry) ?? 0) : 0;
+    if (entries.some((entry) => promisedInSlot(entry) === ballot)) return entries;
     const prepareIndex = this.indexOrEnd(
       ({ action }) => action.kind === 'prepare' && config.ballots.rankOf(action.ballot) === ballot,
     );
-    const higherPromiseIndex = this.indexOrEnd((entry) => (promisedBallotOf(entry) ?? 0) > ballot);
+    const higherPromiseIndex = this.indexOrEnd((entry) => promisedInSlot(entry) > ballot);
     const index = prepareIndex < higherPromiseIndex ? higherPromiseIndex : entries.length;
-    return this.inserting(promiseAfter(entries.slice(0, index), ballot), index);
+    return this.inserting(this.inferredPromise(entries.slice(0, index), { ballot, value }), index);
   }
 
   /**
@@ -341,25 +354,27 @@ class Timeline {
   private tryToInferVote(vote: Vote): boolean {
     if (this.entries.some((entry) => sameVote(voteOf(entry) ?? null, vote))) return true;
     const slot = slotOf(LAYOUT, vote.value);
-    const index = this.indexOrEnd((entry) => {
-      const reply = replyOf(entry);
-      const isInOtherSlot = reply?.kind === 'accepted' && slotOf(LAYOUT, reply.value) !== slot;
-      return reply !== undefined && reply.ballot > vote.ballot && !isInOtherSlot;
-    });
+    const index = this.indexOrEnd(
+      (entry) => this.concernsSlotOf(vote.value, entry) && replyOf(entry)!.ballot > vote.ballot,
+    );
     if (!this.entries.slice(0, index).some(({ proposal = null }) => sameVote(proposal, vote)))
       return false;
-    const entries = this.inserting(inferredReply([{ kind: 'accepted', ...vote }]), index);
+    const entries = this.inserting(inferredVote(vote), index);
     for (let later = index + 1; later < entries.length; later++) {
       const entry = entries[later]!;
       const { step, proposal, shownPromise } = entry;
       const promisedBallot = promisedBallotOf(entry);
-      if (promisedBallot !== undefined) {
-        const action = promiseAfter(entries.slice(0, later), promisedBallot, shownPromise);
+      const earlierEntries = entries.slice(0, later);
+      if (promisedBallot !== undefined && this.concernsSlotOf(vote.value, entry)) {
+        const action =
+          shownPromise === undefined
+            ? this.inferredPromise(earlierEntries, { ...vote, ballot: promisedBallot })
+            : promiseAsShown(earlierEntries, shownPromise);
         if (omitsVote(action.replies.filter(isPromise), vote)) return false;
         entries[later] = { ...entry, action };
       }
       const isAffected = proposal !== undefined && slotOf(LAYOUT, proposal.value) === slot;
-      if (isAffected && !this.isJustified(proposal, entries.slice(0, later), step)) return false;
+      if (isAffected && !this.isJustified(proposal, earlierEntries, step)) return false;
     }
     this.entries = entries;
     return true;

@@ -55,6 +55,10 @@ export interface OwnReply {
   readonly replies: readonly Reply[];
   /** True if the node sent no such message, and its other messages imply the reply. */
   readonly isInferred: boolean;
+  /** The only slot that an inferred Multi-Paxos promise covers, counted from 1. */
+  readonly onlySlot?: number;
+  /** True if the promise, as the node sent it, passes on a proposal that it has not voted for. */
+  readonly reportsUncastVote?: boolean;
 }
 
 /** Something that the implementation did in answer to an input. */

@@ -9,7 +9,7 @@ import type { DriveAnnouncement, TraceEvent, TraceHeader } from '../../trace/wir
 import { PLAIN_NAMES } from '../../../model/types.js';
 import type { BallotNumbering } from './ballots.js';
 import { fastQuorumRule, extraFastVotes } from './fast.js';
-import type { AcceptorReply, NodeAction, Scenario } from './scenario.js';
+import type { AcceptorReply, NodeAction, OwnReply, Scenario } from './scenario.js';
 import type { RoleName } from './subject.js';
 import type { ValueTable } from './values.js';
 import { ANY_VALUE, FAST_CLIENT_VALUES } from './values.js';
@@ -55,7 +55,18 @@ export function ownAcceptorOf({
 }
 
 /** A reply that the implementation knows of, because it received the reply or made it itself. */
-export type KnownReply = Pick<AcceptorReply, 'from' | 'replies'>;
+export type KnownReply = Pick<AcceptorReply, 'from' | 'replies'> & Pick<OwnReply, 'onlySlot'>;
+
+/** Returns the promises of this ballot, except those that were made for another slot only. */
+export const promisesFor = (
+  knownReplies: readonly KnownReply[],
+  ballot: Ballot,
+  slot: number,
+): KnownReply[] =>
+  knownReplies.filter(
+    ({ replies: [reply], onlySlot = slot }) =>
+      reply?.kind === 'promise' && reply.ballot === ballot && onlySlot === slot,
+  );
 
 /** Returns the id of the node that received the last input. */
 export const activeNode = ({ node }: Pick<ScenarioConfig, 'node'>, scenario: Scenario): string =>
@@ -88,8 +99,8 @@ export function scenarioToTrace(
       const nodeConfig = node === config.node ? config : { ...config, node };
       for (const action of actionsByStep[index]!) {
         if (action.kind === 'own') {
-          ownReplies.push({ from: ownAcceptorOf(config)!, replies: action.replies });
-          events.push(replyEvent(config, node, action.replies));
+          ownReplies.push({ ...action, from: ownAcceptorOf(config)! });
+          events.push(replyEvent(config, node, action.replies, action.onlySlot));
           continue;
         }
         const knownReplies = [...step.receivedReplies, ...ownReplies];
@@ -231,6 +242,7 @@ function replyEvent(
   { ballots, values }: ScenarioConfig,
   at: string,
   replies: readonly Reply[],
+  onlySlot?: number,
 ): TraceEvent {
   const [reply] = replies as readonly [Reply];
   const ballot = ballots.toPair(reply.ballot);
@@ -245,6 +257,7 @@ function replyEvent(
           ...values.encodeValue(vote.value),
         })),
         ...wireFloorOf(reply),
+        ...(onlySlot !== undefined && { slot: onlySlot }),
       };
     case 'accepted':
       return { at, kind: 'accepted', ballot, ...values.encodeValue(reply.value) };
@@ -267,11 +280,9 @@ function withUnannouncedChoice(
   const isMajority = ({ length }: readonly unknown[]): boolean => length * 2 > acceptors;
   const [ballot, value] = [ballots.rankOf(message.ballot), values.decodeProposal(message)];
   const choice = bestSupportedBallot(knownReplies, value);
-  const promises = knownReplies.filter(
-    ({ replies: [reply] }) =>
-      reply?.kind === 'promise' &&
-      reply.ballot === ballot &&
-      (reply.floor ?? 0) < values.slotOf(value),
+  const slot = values.slotOf(value);
+  const promises = promisesFor(knownReplies, ballot, slot).filter(
+    ({ replies: [reply] }) => reply?.kind === 'promise' && (reply.floor ?? 0) < slot,
   );
   // Promises report the chosen value, unless it was chosen in a higher ballot.
   const isReported = isMajority(senderIds(promises)) && choice.ballot <= ballot;
@@ -295,15 +306,12 @@ function outputEvent(
       return { at: node, kind: 'prepare', ballot: ballots.toPair(ballots.rankOf(message.ballot)) };
     case 'accept': {
       const rank = ballots.rankOf(message.ballot);
-      const promises = knownReplies.filter(
-        ({ replies: [reply] }) => reply?.kind === 'promise' && reply.ballot === rank,
-      );
       return {
         at: node,
         kind: 'accept',
         ballot: ballots.toPair(rank),
         ...values.encodeProposal(values.decodeProposal(message)),
-        quorum: senderIds(promises),
+        quorum: senderIds(promisesFor(knownReplies, rank, message.slot ?? 1)),
       };
     }
     case 'chosen':
@@ -321,7 +329,7 @@ function outputEvent(
   }
 }
 
-const senderIds = (replies: readonly KnownReply[]): string[] =>
+export const senderIds = (replies: readonly KnownReply[]): string[] =>
   [...new Set(replies.map(({ from }) => acceptorId(from)))].sort();
 
 /**

@@ -5,6 +5,7 @@ import type { CaseGroup, Step, TestCase } from '../../../vectors/table/steps.js'
 import { AWKWARD_VALUES, LEADER_COUNT } from '../../../vectors/table/steps.js';
 import { asColocated } from '../../../vectors/cases/colocated/own-acceptor.js';
 import { FIRST_BALLOT_WAIT } from '../../../vectors/cases/leader/waits.js';
+import { otherAcceptors } from '../../../vectors/cases/colocated/own-acceptor.js';
 import { VECTOR_FILE_DEFINITIONS } from '../../../vectors/vectors.js';
 import type { RoleSubject } from '../../scenario/subject.js';
 import { fastCases } from './fast.js';
@@ -106,7 +107,7 @@ function generatedCases(filter: CaseFilter, acceptors: number): LeaderCase[] {
   const nullCases = cases
     .filter(({ steps }) => valueKind === 'json' && hasValue(steps, [AWKWARD_VALUES.EMPTY]))
     .map((testCase): LeaderCase => ({ ...testCase, hasNullForEmpty: true }));
-  return [...cases, ...nullCases];
+  return [...cases, ...nullCases, ...(caps.colocated ? reportUseCases(acceptors) : [])];
 }
 
 /** Returns the cases to play, shortest first, so that the first counterexample is a short one. */
@@ -148,4 +149,26 @@ export function plainBallot(acceptors: readonly number[], value: string, n = 1):
     { ...FIRST_BALLOT_WAIT, until: [{ kind: 'accept', vote }], times: 1 },
     ...acceptors.map((acceptor): Step => ({ kind: 'accepted', acceptor, vote })),
   ];
+}
+
+/**
+ * Returns the cases that show each `ReportUse` of a colocated node. The vectors lack them, because
+ * either use is allowed, and a runner cannot combine what two cases show.
+ */
+function reportUseCases(acceptors: number): LeaderCase[] {
+  const ballot = LEADER_COUNT;
+  const opening: Step[] = [{ kind: 'propose', value: 'x' }, FIRST_BALLOT_WAIT];
+  const votes = [{ ballot: 1, value: 'y' }];
+  const promises = otherAcceptors(acceptors).map((acceptor): Step => ({
+    kind: 'promise',
+    acceptor,
+    ballot,
+    votes,
+  }));
+  const rivalPrepare = (distance: number): Step => ({ kind: 'prepare', ballot: ballot + distance });
+  return [
+    promises,
+    [promises[0]!, rivalPrepare(1)],
+    [rivalPrepare(1), promises[0]!, rivalPrepare(2)],
+  ].map((steps) => ({ group: 'reported-votes', acceptors, steps: [...opening, ...steps] }));
 }
