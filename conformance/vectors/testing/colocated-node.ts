@@ -30,6 +30,11 @@ export type Fault =
   | 'counts a repeated promise twice'
   | 'counts a repeated vote twice'
   | 'takes half of the nodes for a quorum'
+  | 'decides with the votes of half of the nodes'
+  | 'counts a vote of its previous ballot'
+  | 'keeps the promises of its previous ballot'
+  | 'keeps the voters of its previous ballot'
+  | 'prefers its own proposal to higher reports'
   | 'does not store its own promise'
   | 'does not store its own vote'
   | 'does not store a promise to a rival'
@@ -67,6 +72,7 @@ class ColocatedNode {
   private highestRival = 0;
   private ballot = 0;
   private readonly reports = new Map<string, readonly Vote[]>();
+  private staleProposals = new Map<number, { voters: Set<string> }>();
   private floor = 1;
   private isElected = false;
   private readonly proposals = new Map<number, { vote: Vote; voters: Set<string> }>();
@@ -112,7 +118,11 @@ class ColocatedNode {
     else if (message.kind === 'accept') this.answer(ballot, this.voteForRival(voteOf(message)));
     else if (message.kind === 'nack')
       this.highestRival = Math.max(this.highestRival, message.promised as number);
-    else if (ballot !== this.ballot) return;
+    else if (
+      ballot !== this.ballot &&
+      !(message.kind === 'accepted' && this.has('counts a vote of its previous ballot'))
+    )
+      return;
     else if (message.kind === 'accepted') this.onVote(voteOf(message), from);
     else this.onPromise((message.votes as Message[]).map(voteOf), Number(message.floor ?? 1), from);
   }
@@ -189,7 +199,10 @@ class ColocatedNode {
     const highest = Math.max(this.disk.lastBallot, this.highestRival, this.promised(ALL_SLOTS));
     this.ballot = highest - (highest % LEADER_COUNT) + LEADER_COUNT;
     this.disk.lastBallot = this.ballot;
-    this.reports.clear();
+    if (this.isElected || !this.has('keeps the promises of its previous ballot'))
+      this.reports.clear();
+    if (this.has('keeps the voters of its previous ballot'))
+      this.staleProposals = new Map(this.proposals);
     this.proposals.clear();
     this.floor = 1;
     this.isElected = false;
@@ -207,8 +220,17 @@ class ColocatedNode {
           ? 'does not merge its votes for itself'
           : 'does not merge its votes for rivals',
       );
-    const rank = this.has('prefers its own vote to higher reports') ? { ballot: Infinity } : {};
-    const report = votes?.filter((vote) => !ignored(vote)).map((vote) => ({ ...vote, ...rank }));
+    const rankOf = ({ ballot }: Vote): number =>
+      this.has(
+        isOwn(ballot)
+          ? 'prefers its own proposal to higher reports'
+          : 'prefers its own vote to higher reports',
+      )
+        ? Infinity
+        : ballot;
+    const report = votes
+      ?.filter((vote) => !ignored(vote))
+      .map((vote) => ({ ...vote, ballot: rankOf(vote) }));
     if (report === undefined) this.reports.delete('own');
     else this.reports.set('own', report);
     if (report && this.has('counts its own promise twice')) this.reports.set('own again', report);
@@ -245,7 +267,7 @@ class ColocatedNode {
     const reports = [...this.reports.values()].flat().filter((vote) => vote.slot === slot);
     const value = reports.sort((a, b) => b.ballot - a.ballot)[0]?.value ?? freeValue;
     const vote = { slot, ballot: this.ballot, value };
-    this.proposals.set(slot, { vote, voters: new Set() });
+    this.proposals.set(slot, { vote, voters: new Set(this.staleProposals.get(slot)?.voters) });
     this.outbox.push({ kind: 'accept', ...this.wire(vote) });
     if (this.design.votesAt === 'proposal') this.voteForItself(vote);
   }
@@ -274,7 +296,8 @@ class ColocatedNode {
   private count(vote: Vote, voter: string): void {
     const { slot, value } = vote;
     const voters = this.proposals.get(slot)?.voters.add(voter);
-    if (voters === undefined || voters.size < this.quorum) return;
+    const quorum = this.quorum - Number(this.has('decides with the votes of half of the nodes'));
+    if (voters === undefined || voters.size < quorum) return;
     if (this.design.freezesDecisions) this.keep(vote, [this.memory, this.disk]);
     this.decisions.set(slot, value);
     this.outbox.push({ kind: 'chosen', ...this.wire({ slot, value }) });

@@ -19,6 +19,7 @@ import { Explorer } from './leader/explore.js';
 import type { Plan } from './leader/groups.js';
 import { groupsFromPlan, splitByRetry } from './leader/groups.js';
 import { LONG_LOG_SHAPE, longLogGroups } from './leader/long-logs.js';
+import { splitByMatching } from './leader/matching.js';
 import { awaitedBallot } from './leader/renamings.js';
 import { FIRST_REQUEST, RIVAL_VALUES, initialRun } from './leader/run.js';
 import { Sampler } from './leader/sampler.js';
@@ -36,49 +37,65 @@ export const multiColocatedShape = (acceptors: number): ClusterShape => ({
 });
 
 /** The slots above the longest log leave room for a no-op and two requests. */
-export const COLOCATED_LONG_LOG_SHAPE: ClusterShape = { ...LONG_LOG_SHAPE, slots: 14 };
+export const COLOCATED_LONG_LOG_SHAPE: ClusterShape = {
+  ...LONG_LOG_SHAPE,
+  slots: 14,
+  promiseSlots: 14,
+};
 
 /** The size of one file: the plan of its leader cases, and the rivals that interfere with its runs. */
 interface ColocatedPlan extends Plan {
   readonly rivals: RivalPlan & { readonly ownBallots: number };
 }
 
+/**
+ * A rival's ballot lies just above an own one here, so the first refusal must cross the limit. The
+ * second rival's ballot then lies so close above the limit that truncation makes it the lowest.
+ */
+const gapAcross = (limit: number): number =>
+  (Math.floor(limit / LEADER_COUNT) - 2) * LEADER_COUNT + 1;
+
 const SINGLE_DECREE_PLAN: ColocatedPlan = {
   adoption: { ownBallots: 2, width: 40, rivalSlots: [undefined], cases: 36 },
-  disturbance: { ownBallots: 2, width: 16, rivalSlots: [undefined], cases: 230 },
+  disturbance: { ownBallots: 2, width: 16, rivalSlots: [undefined], cases: 170 },
   hasExtremes: true,
-  rivals: { ownBallots: 2, isExhaustive: true, cases: 740 },
+  gapAcross,
+  rivals: { ownBallots: 2, isExhaustive: true, cases: 680 },
 };
 
 const MULTI_PLAN: ColocatedPlan = {
-  adoption: { ownBallots: 2, width: 32, rivalSlots: [1, 2], trims: true, cases: 16 },
-  disturbance: { ownBallots: 2, width: 16, rivalSlots: [1], cases: 240 },
-  termCases: [28, 8],
+  adoption: { ownBallots: 2, width: 32, rivalSlots: [1, 2], trims: true, cases: 12 },
+  disturbance: { ownBallots: 2, width: 16, rivalSlots: [1], cases: 200 },
+  termCases: [20, 6],
   electionNoop: {
     disturbance: { ownBallots: 1, width: 8, rivalSlots: [], cases: 20 },
     termCases: [4],
   },
   hasExtremes: true,
-  rivals: { ownBallots: 2, isExhaustive: true, cases: 1080 },
+  gapAcross,
+  rivals: { ownBallots: 2, isExhaustive: true, cases: 980 },
 };
 
-/** Five nodes add the order of the replies within a quorum, and replies that are counted twice. */
+/**
+ * Among three nodes, one reply completes a quorum. Only five show the order of the replies, and a
+ * reply that is counted twice or kept from an earlier ballot.
+ */
 const fiveNodePlan = ({ slots }: ClusterShape): ColocatedPlan => ({
   adoption: {
     ownBallots: 1,
-    width: 16,
+    width: 40,
     rivalSlots: [slots === undefined ? undefined : 1],
-    cases: 8,
+    cases: 20,
   },
-  disturbance: { ownBallots: 1, width: 8, rivalSlots: [], cases: 180 },
+  disturbance: { ownBallots: 2, width: 8, rivalSlots: [], cases: 60 },
   hasExtremes: false,
-  rivals: { ownBallots: 1, isExhaustive: false, cases: 14 },
+  rivals: { ownBallots: 1, isExhaustive: false, cases: 78 },
 });
 
 /** Four nodes add only that half of them are no quorum. */
 const FOUR_NODE_PLAN: ColocatedPlan = {
   adoption: { ownBallots: 1, width: 8, rivalSlots: [], cases: 1 },
-  disturbance: { ownBallots: 1, width: 8, rivalSlots: [], cases: 8 },
+  disturbance: { ownBallots: 1, width: 8, rivalSlots: [], cases: 0 },
   hasExtremes: false,
   rivals: { ownBallots: 1, isExhaustive: false, cases: 0 },
 };
@@ -109,6 +126,11 @@ function firstUsable(views: readonly TestCase[], shape: ClusterShape): TestCase[
   return [];
 }
 
+const usableViews = (steps: TestCase, shape: ClusterShape): TestCase[] =>
+  viewsOf(steps, range(0, shape.acceptors - 1), shape).flatMap((view) =>
+    firstUsable([view], shape),
+  );
+
 function inherited(group: CaseGroup, shape: ClusterShape, sampler: Sampler): CaseGroup {
   const acceptors = range(0, shape.acceptors - 1);
   // A node that counts only the others must find a case in which all of them answer.
@@ -117,6 +139,9 @@ function inherited(group: CaseGroup, shape: ClusterShape, sampler: Sampler): Cas
       ...group,
       cases: group.cases.flatMap((steps) => viewsOf(steps, acceptors.slice(-1), shape)),
     };
+  // With several other reports, it matters which of all reports is the node's own.
+  if (group.id === 'adoption' && shape.acceptors > LEADER_COUNT)
+    return { ...group, cases: group.cases.flatMap((steps) => usableViews(steps, shape)) };
   const cases = group.cases
     .filter((steps) => steps.every((step) => awaitedBallot(step) <= LAST_AWAITED_BALLOT))
     .flatMap((steps) => firstUsable(viewsOf(steps, sampler.shuffle(acceptors), shape), shape));
@@ -189,9 +214,12 @@ const splitByDecision = (group: CaseGroup): CaseGroup[] => [
   },
 ];
 
-/** Three nodes already show what a node keeps from one ballot or request to the next. */
-const testsQuorumSize = ({ id, requires }: CaseGroup): boolean =>
-  !requires?.includes('retry') && !/^(restart|timeout|request)/.test(id);
+/** These groups show little more in a larger cluster, and would make its file a third larger. */
+const isForThreeNodes = ({ id }: CaseGroup): boolean =>
+  /^(recovers|request|refusal|promises-twice)/.test(id);
+
+const withRepliesTwice = (steps: TestCase): TestCase =>
+  steps.flatMap((step): Step[] => ('acceptor' in step ? [step, step] : [step]));
 
 export function colocatedGroups(shape: ClusterShape): CaseGroup[] {
   const plan = planFor(shape);
@@ -199,31 +227,46 @@ export function colocatedGroups(shape: ClusterShape): CaseGroup[] {
   const inheritedGroups = groupsFromPlan(shape, plan).map((group) =>
     inherited(group, shape, sampler),
   );
+  const runs = decidingRuns(shape, plan.rivals.ownBallots, sampler);
+  const [simplestRun] = runs;
+  const decisions: CaseGroup = {
+    id: 'decision',
+    about: 'Replies arrive once or twice, until a value is chosen.',
+    cases: [simplestRun!, withRepliesTwice(simplestRun!)],
+  };
   const rivals: CaseGroup = {
     id: 'rival',
     about: 'Rivals send their prepares and proposals to the node, at any point of a run.',
-    cases: rivalCases(
-      decidingRuns(shape, plan.rivals.ownBallots, sampler),
-      shape,
-      plan.rivals,
-      sampler,
-    ),
+    cases: rivalCases(runs, shape, plan.rivals, sampler),
   };
   return [
     ...acceptorProgress(shape),
-    ...[...inheritedGroups, ...splitByRetry(rivals)].flatMap((group) =>
-      group.isProgress ? group : splitByDecision(group),
-    ),
-  ].filter((group) => shape.acceptors === LEADER_COUNT || testsQuorumSize(group));
+    ...[
+      ...inheritedGroups,
+      ...[...splitByMatching(decisions), rivals].flatMap(splitByRetry),
+    ].flatMap((group) => (group.isProgress ? group : splitByDecision(group))),
+  ].filter((group) => shape.acceptors === LEADER_COUNT || !isForThreeNodes(group));
 }
 
 /** Returns the cases with ten slots, in which the node or another acceptor holds the long log. */
-export const colocatedLongLogGroups = (shape: ClusterShape): CaseGroup[] =>
-  longLogGroups(LONG_LOG_SHAPE)
+export function colocatedLongLogGroups(shape: ClusterShape): CaseGroup[] {
+  const groups = longLogGroups(LONG_LOG_SHAPE)
     .filter(({ id }) => id !== 'hundred-slots')
     .map((group) => ({
       ...group,
-      cases: group.cases
-        .flatMap((steps) => viewsOf(steps, range(0, shape.acceptors - 1), shape))
-        .flatMap((view) => firstUsable([view], shape)),
+      cases: group.cases.flatMap((steps) => usableViews(steps, shape)),
     }));
+  const reportCases = groups
+    .flatMap(({ cases }) => cases)
+    .map((steps) => steps.filter((step) => step.kind === 'accept' && step.vote.ballot === 1))
+    .filter((accepts) => accepts.length > 0)
+    .map((accepts): TestCase => [...accepts, { kind: 'prepare', ballot: 2 }]);
+  return [
+    ...groups,
+    {
+      id: 'rival',
+      about: 'A rival prepares after the node has voted in many slots.',
+      cases: reportCases,
+    },
+  ];
+}

@@ -66,7 +66,8 @@ const inSlot = (slot: Slot, votes: readonly SlotVote[]): SlotVote[] =>
 export function colocatedRole(shape: ClusterShape): Role {
   const leader = leaderRole(shape);
   const quorums = majorities(shape.acceptors);
-  const promiseSlots: Slot[] = shape.slots === undefined ? [undefined] : range(1, PROMISE_SLOTS);
+  const promiseSlots: Slot[] =
+    shape.slots === undefined ? [undefined] : range(1, shape.promiseSlots ?? PROMISE_SLOTS);
   const ownFactsOf = (input: Input): string[] => leader.factsOf(input).filter(isOwnFact);
 
   /** The facts of the node's replies to itself, and the visible names that they stand for. */
@@ -164,7 +165,7 @@ export function colocatedRole(shape: ClusterShape): Role {
     },
     notation,
     replyKinds: ['promise', 'accepted'],
-    ...(shape.slots !== undefined && { promiseSlots: PROMISE_SLOTS }),
+    ...(shape.slots !== undefined && { promiseSlots: promiseSlots.length }),
     factsOf: (input) =>
       input.kind === 'accept'
         ? leader.factsOf(ownVote(input.vote)).filter((fact) => !isOwnFact(fact))

@@ -102,6 +102,8 @@ export interface ClusterShape {
   readonly slots?: number;
   /** Leaders only: the number of own ballots that the table covers, if it is not the default. */
   readonly ownBallots?: number;
+  /** Colocated nodes only: the number of slots in which promises are checked, if not the default. */
+  readonly promiseSlots?: number;
 }
 
 export const RESTART: Input = { kind: 'restart' };
@@ -129,7 +131,7 @@ export const isOwnBallot = (ballot: Ballot): boolean => ballot % LEADER_COUNT ==
 /** The first three acceptors of a colocated cluster are its leaders, so the node is the third. */
 export const OWN_ACCEPTOR = LEADER_COUNT - 1;
 
-/** A colocated node's promises are checked in the slots up to this one. */
+/** By default, a colocated node's promises are checked in the slots up to this one. */
 export const PROMISE_SLOTS = 2;
 
 /** Returns the inputs of a case in order, with each of a wait's retries once. */

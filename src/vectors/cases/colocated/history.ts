@@ -97,14 +97,18 @@ function hasVoteBelowRival(steps: TestCase): boolean {
   });
 }
 
-/** Returns true if the others could all have voted in the trimmed slots, and so have chosen them. */
-function canOthersTrim(steps: TestCase, proposals: readonly SlotVote[]): boolean {
+/** Returns true if a majority of other acceptors could have chosen each trimmed slot. */
+function canOthersTrim(steps: TestCase, proposals: readonly SlotVote[], others: Cluster): boolean {
   const promises = steps.filter((step) => step.kind === 'promise');
-  return promises.every(
-    ({ ballot, floor = 1 }) =>
-      promises.every((other) => other.ballot < ballot || (other.floor ?? 1) >= floor) &&
-      proposals.every((vote) => vote.ballot < ballot || (vote.slot ?? 1) >= floor),
-  );
+  return promises.every(({ ballot, floor = 1 }) => {
+    const reporters = promises
+      .filter((other) => other.ballot >= ballot && (other.floor ?? 1) < floor)
+      .map(({ acceptor }) => acceptor);
+    return (
+      others.acceptors.length - 1 - new Set(reporters).size >= others.majority &&
+      proposals.every((vote) => vote.ballot < ballot || (vote.slot ?? 1) >= floor)
+    );
+  });
 }
 
 /** Adds the prepare and the awaited promise without which the rival could not make its proposal. */
@@ -137,9 +141,9 @@ export function madePossible(steps: TestCase, shape: ClusterShape): TestCase | u
   const proposals = proposalsIn(steps);
   const hasOneValuePerBallot =
     distinctBy(proposals, ({ slot, ballot }) => `${slot} ${ballot}`).length === proposals.length;
-  if (!hasOneValuePerBallot || hasVoteBelowRival(steps) || !canOthersTrim(steps, proposals))
-    return undefined;
   const others = clusterOf(steps, shape);
+  if (!hasOneValuePerBallot || hasVoteBelowRival(steps) || !canOthersTrim(steps, proposals, others))
+    return undefined;
   return proposals
     .filter(({ ballot }) => !isOwnBallot(ballot))
     .filter((proposal) => !isProposable(others, proposal, otherAcceptors(shape.acceptors)))

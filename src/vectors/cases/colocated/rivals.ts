@@ -11,8 +11,8 @@ import { Cluster, slotVote } from '../leader/cluster.js';
 import { awaitedBallot } from '../leader/renamings.js';
 import { RIVAL_VALUES, SECOND_REQUEST, accepted } from '../leader/run.js';
 import type { Sampler } from '../leader/sampler.js';
-import { FIRST_BALLOT_WAIT, nextBallotWait, proposalWait } from '../leader/waits.js';
-import { awaitedProposal, clusterOf, madePossible, proposalsIn } from './history.js';
+import { FIRST_BALLOT_WAIT, nextBallotWait, proposalWait, refusal } from '../leader/waits.js';
+import { awaitedProposal, clusterOf, madePossible, proposalsIn, votesOfOthers } from './history.js';
 import { colocatedWait, lastTimelyIndex, otherAcceptors } from './own-acceptor.js';
 
 export interface RivalPlan {
@@ -68,23 +68,102 @@ const rivalAccept = (distance: number, slot: Slot, shape: ClusterShape): Move =>
 
 const request: Step = { kind: 'propose', value: SECOND_REQUEST };
 
-/** The acceptors with the fewest votes promise, so that the node depends on its own report. */
-const nextBallot = (shape: ClusterShape): Move => ({
-  name: 'ballot',
+/** Returns the others, those with the fewest votes and then the fewest replies first. */
+function quietestFirst(steps: TestCase, shape: ClusterShape): number[] {
+  const { votes } = clusterOf(steps, shape);
+  const replyCount = (acceptor: number): number =>
+    steps.filter((step) => 'acceptor' in step && step.acceptor === acceptor).length;
+  return otherAcceptors(shape.acceptors).sort(
+    (a, b) => votes[a]!.length - votes[b]!.length || replyCount(a) - replyCount(b),
+  );
+}
+
+/**
+ * The quietest acceptors promise the next ballot, so that the node depends on its own report. The
+ * first of them may have voted for a rival's proposal, which the node has not received.
+ */
+const nextBallot = (shape: ClusterShape, rivalMove = NO_MOVE): Move => ({
+  name: `ballot ${rivalMove.name}`,
   showsVotes: true,
   next(steps) {
     const ballot = currentBallot(steps);
-    const cluster = clusterOf(steps, shape);
     const hasProposed = steps.some((step) => awaitedProposal(step)?.ballot === ballot);
+    const { majority } = Cluster.initial(shape);
     const wait =
       ballot === 0
         ? FIRST_BALLOT_WAIT
-        : nextBallotWait(ballot, hasProposed ? 'accept' : 'prepare', cluster.majority);
-    const promises = otherAcceptors(shape.acceptors)
-      .sort((a, b) => cluster.votes[a]!.length - cluster.votes[b]!.length)
-      .slice(0, cluster.majority - 1)
-      .map((acceptor) => cluster.promise(acceptor, ballot + LEADER_COUNT));
-    return [request, colocatedWait(wait), ...promises, TIMEOUT];
+        : nextBallotWait(ballot, hasProposed ? 'accept' : 'prepare', majority);
+    const promisers = quietestFirst(steps, shape).slice(0, majority - 1);
+    const rivalVote = rivalMove.next(steps)?.find((step) => step.kind === 'accept')?.vote;
+    const heard = clusterOf(steps, shape);
+    const cluster = rivalVote ? heard.withVotes(rivalVote, promisers.slice(0, 1)) : heard;
+    // An acceptor's earlier promises and votes must not have passed the rival's ballot.
+    const isTooLate = (step: Step): boolean =>
+      'acceptor' in step && step.acceptor === promisers[0] && rivalVote!.ballot < ballot;
+    if (rivalVote && steps.some(isTooLate)) return undefined;
+    const promises = promisers.map((acceptor) => cluster.promise(acceptor, ballot + LEADER_COUNT));
+    return [request, colocatedWait(wait), ...promises];
+  },
+});
+
+/** The node proposes again, and one vote for its previous proposal would complete a quorum. */
+const oldVote = (shape: ClusterShape): Move => ({
+  name: 'old vote',
+  next(steps) {
+    const ballot = currentBallot(steps);
+    const earlier = proposalsIn(steps).find((vote) => vote.ballot === ballot - LEADER_COUNT);
+    if (earlier === undefined) return undefined;
+    const proposal = { ...earlier, ballot };
+    const others = otherAcceptors(shape.acceptors);
+    const heardVoter = votesOfOthers(steps)[0]?.acceptor;
+    const hasPromised = (acceptor: number): boolean =>
+      steps.some(
+        (step) => step.kind === 'promise' && step.ballot === ballot && step.acceptor === acceptor,
+      );
+    const oldVoter = heardVoter ?? others.find((acceptor) => !hasPromised(acceptor))!;
+    const voters = others
+      .filter((acceptor) => acceptor !== oldVoter)
+      .slice(0, Cluster.initial(shape).majority - 2);
+    return [
+      proposalWait(proposal),
+      ...voters.map((voter) => accepted(voter, proposal)),
+      ...(heardVoter === undefined ? [accepted(oldVoter, earlier)] : []),
+    ];
+  },
+});
+
+/** A surplus promise reports a rival's vote after the node has proposed, and then the votes arrive. */
+const lateReport = (shape: ClusterShape, rivalMove: Move): Move => ({
+  name: `late report ${rivalMove.name}`,
+  next(steps) {
+    const proposal = awaitedProposal(steps.at(-1) ?? TIMEOUT);
+    const rivalVote = rivalMove.next(steps)?.find((step) => step.kind === 'accept')?.vote;
+    if (proposal === undefined || rivalVote === undefined) return undefined;
+    const [reporter, ...voters] = quietestFirst(steps, shape);
+    const cluster = clusterOf(steps, shape).withVotes(rivalVote, [reporter!]);
+    return [
+      cluster.promise(reporter!, proposal.ballot),
+      ...voters.slice(0, cluster.majority - 1).map((voter) => accepted(voter, proposal)),
+      request,
+    ];
+  },
+});
+
+/** The first promises come from acceptors that have trimmed their logs up to these floors. */
+const trimmedPromises = (shape: ClusterShape, floors: readonly number[]): Move => ({
+  name: `floors ${floors.join()}`,
+  next(steps) {
+    const ballot = currentBallot(steps);
+    if (shape.slots === undefined || awaitedBallot(steps.at(-1) ?? TIMEOUT) === 0) return undefined;
+    return otherAcceptors(shape.acceptors)
+      .slice(0, Cluster.initial(shape).majority - 1)
+      .map((acceptor, index) => ({
+        kind: 'promise',
+        acceptor,
+        ballot,
+        votes: [],
+        floor: floors[index]!,
+      }));
   },
 });
 
@@ -113,6 +192,12 @@ const sharesSlot = (first: Move, second: Move): boolean =>
   first.slot === undefined || second.slot === undefined || first.slot === second.slot;
 
 const ANOTHER_REQUEST: Move = { name: 'request', next: () => [request] };
+/** The refusal names a ballot that can be below the node's own promise. */
+const A_REFUSAL: Move = {
+  name: 'refusal',
+  next: (steps) =>
+    currentBallot(steps) > 0 ? [refusal(0, currentBallot(steps), 'prepare')] : undefined,
+};
 const A_TIMEOUT: Move = { name: 'timeout', next: () => [TIMEOUT] };
 
 /** The others vote for the node's second request, which shows whether it counts its own vote. */
@@ -210,17 +295,33 @@ export function rivalCases(
   const pairs = allMoves.flatMap((first) =>
     allMoves.filter((second) => sharesSlot(first, second)).map((second) => inTurn(first, second)),
   );
-  const directProbes = [rivalPrepare(2), ...[-1, 1].flatMap(acceptsAt), nextBallot(shape)];
+  const directProbes = [
+    rivalPrepare(2),
+    ...[-1, 1].flatMap(acceptsAt),
+    { ...inTurn(nextBallot(shape), A_TIMEOUT), showsVotes: true as const },
+  ];
   const probes = [
     ...directProbes,
     ...directProbes.map(afterRestart),
     inTurn(ANOTHER_REQUEST, inTurn(rivalPrepare(2), A_TIMEOUT)),
     requestWithVotes(shape),
   ];
-  // A timeout need not open a ballot, so these probes go on with the current one.
-  const probesWithoutMove = [NO_MOVE, A_TIMEOUT].map((first) =>
-    inTurn(first, inTurn(ANOTHER_REQUEST, allPromises(shape))),
-  );
+  const probesWithoutMove = [
+    // A timeout need not open a ballot, so these probes go on with the current one.
+    ...[NO_MOVE, A_TIMEOUT].map((first) =>
+      inTurn(first, inTurn(ANOTHER_REQUEST, allPromises(shape))),
+    ),
+    ...[-1, 1].map((distance) =>
+      inTurn(nextBallot(shape, rivalAccept(distance, slots[0], shape)), A_TIMEOUT),
+    ),
+    inTurn(rivalPrepare(2), inTurn(A_REFUSAL, rivalAccept(1, slots[0], shape))),
+    // A vote in the last slot leaves the longest gap.
+    inTurn(nextBallot(shape, rivalAccept(2, shape.slots, shape)), A_TIMEOUT),
+    inTurn(nextBallot(shape), oldVote(shape)),
+    ...acceptsAt(-1).map((rivalMove) => lateReport(shape, rivalMove)),
+    inTurn(trimmedPromises(shape, [3, 2]), A_TIMEOUT),
+    inTurn(trimmedPromises(shape, [2, 3]), A_TIMEOUT),
+  ];
   const interferences = runs.flatMap((run, runIndex) =>
     spansOf(run, majority).flatMap(({ from, to, span }) => {
       const getsAll = isExhaustive && runIndex === 0;
@@ -248,6 +349,10 @@ export function rivalCases(
     .cover(
       interferences,
       cases,
+      (item) =>
+        isSimple(item) && probesWithoutMove.includes(item.probe)
+          ? `${item.to} ${item.probe.name}`
+          : [],
       (item) => (isSimple(item) && item.move === NO_MOVE ? exactly(item) : []),
       (item) => (isSimple(item) ? `${item.span} ${item.move.name}` : []),
       (item) => (isSimple(item) && item.from === item.to ? exactly(item) : []),

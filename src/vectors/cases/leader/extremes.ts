@@ -27,7 +27,7 @@ const BALLOT_LIMITS = [10, 100, 2 ** 7, 2 ** 8, 2 ** 15, 2 ** 16, 2 ** 24];
 const WIDE_BALLOT_LIMITS = [2 ** 31, 2 ** 32];
 
 /** Returns a gap up to a rival's ballot. One such gap stays below the limit, and two cross it. */
-const gapAcross = (limit: number): number => Math.floor(limit / 5) * LEADER_COUNT + 1;
+const twoStepGap = (limit: number): number => Math.floor(limit / 5) * LEADER_COUNT + 1;
 
 /** Opens the next ballot after a rival has got the acceptor's vote for `value`. */
 function afterRivalVote(start: Run, acceptor: number, value: string): Run {
@@ -67,7 +67,7 @@ function repeatedJump(start: Run, idleAcceptor: number, gap: number): TestCase {
   return withLastTimeout(withQuorum(restarted)).steps;
 }
 
-export function extremeGroups(start: Run, sampler: Sampler): CaseGroup[] {
+export function extremeGroups(start: Run, sampler: Sampler, gapAcross = twoStepGap): CaseGroup[] {
   const idleAcceptor = start.cluster.acceptors.length - 1;
   const across = (limits: readonly number[]): TestCase[] =>
     limits.flatMap((limit) =>

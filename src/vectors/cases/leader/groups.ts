@@ -60,6 +60,8 @@ export interface Plan {
   readonly electionNoop?: Pick<Plan, 'disturbance' | 'termCases'>;
   /** Whether the file tests unusual values, ballots and starts, which do not depend on the cluster's size. */
   readonly hasExtremes: boolean;
+  /** Returns the gap of a refusal that pushes the ballots across the limit, if not the usual one. */
+  readonly gapAcross?: (limit: number) => number;
 }
 
 type DisturbanceKind = keyof typeof DISTURBANCES;
@@ -332,7 +334,7 @@ export function groupsFromPlan(shape: ClusterShape, plan: Plan): CaseGroup[] {
   ];
   if (plan.hasExtremes)
     groups.push(
-      ...extremeGroups(start, sampler),
+      ...extremeGroups(start, sampler, plan.gapAcross),
       {
         id: 'late-request',
         about: 'The leader prepares before the first request arrives.',
