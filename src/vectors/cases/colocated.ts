@@ -89,7 +89,7 @@ const fiveNodePlan = ({ slots }: ClusterShape): ColocatedPlan => ({
   },
   disturbance: { ownBallots: 2, width: 8, rivalSlots: [], cases: 60 },
   hasExtremes: false,
-  rivals: { ownBallots: 1, isExhaustive: false, cases: 78 },
+  rivals: { ownBallots: 1, isExhaustive: false, cases: 90 },
 });
 
 /** Four nodes add only that half of them are no quorum. */
