@@ -75,6 +75,8 @@ export class LeaderSuite {
   /** For each cluster size, the earliest state of each position that the cases have reached. */
   private readonly startsIn = memoizeByKey((_acceptors: number) => new Map<string, Start>());
   private readonly escalationCounts = new Map<string, number>();
+  /** Harsher cases with more acceptors. They come last, because their counterexamples are long. */
+  private readonly enlargedCases: LeaderCase[] = [];
   private duplicatesPromises = false;
   /** The reach of the first case with high ballots in which the adapter timed out or failed. */
   private lowestFailedReach = Infinity;
@@ -120,6 +122,8 @@ export class LeaderSuite {
       await this.search(`the leader has ${position}`, start, SEARCH_LENGTH);
       await this.escalate('search');
     }
+    for (const testCase of this.enlargedCases)
+      if (!this.isOver) await this.play(testCase, this.spaceFor(testCase));
     if (findings.unsafeViolation !== undefined) await this.shorten(findings.unsafeViolation);
   }
 
@@ -130,9 +134,11 @@ export class LeaderSuite {
       const key = `${stage} ${violation.finding.rule}`;
       increment(this.escalationCounts, key);
       if (this.escalationCounts.get(key)! > MAX_ESCALATIONS) continue;
-      for (const testCase of harsherCases(violation))
-        if (!this.isOver && reachOf(testCase.steps) < MIN_SLOW_BALLOT)
-          await this.play(testCase, this.spaceFor(testCase));
+      for (const testCase of harsherCases(violation)) {
+        if (this.isOver || reachOf(testCase.steps) >= MIN_SLOW_BALLOT) break;
+        if (testCase.acceptors > violation.config.acceptors) this.enlargedCases.push(testCase);
+        else await this.play(testCase, this.spaceFor(testCase));
+      }
     }
     newViolations.length = 0;
   }
