@@ -179,12 +179,7 @@ interface DrivenScenario {
 async function drivenScenarios(role: RoleName, { id, module }: Subject): Promise<DrivenScenario[]> {
   const spy = vi.spyOn(RoleFindings.prototype, 'checkLastStep');
   try {
-    await driveRoleModule(
-      role,
-      module(),
-      id,
-      id === 'proud' ? { maxStates: 60, ...(IS_EXHAUSTIVE && DRIVE_BOUNDS) } : DRIVE_BOUNDS,
-    );
+    await driveRoleModule(role, module(), id, id === 'proud' ? {} : DRIVE_BOUNDS);
     const scenarios = spy.mock.calls
       .map(([{ config, scenarioOf }, state]) => ({ config, scenario: scenarioOf(state) }))
       .filter(({ scenario }) => {

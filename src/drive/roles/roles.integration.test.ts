@@ -49,7 +49,7 @@ const LEADER_MUTANTS: Record<string, [rule: string, inputCount: number]> = {
   Q3: ['decision-has-quorum', 4],
   L1: ['decision-has-quorum', 4],
   L2: ['decision-has-quorum', 8],
-  L4: ['decision-has-quorum', 7],
+  L4: ['decision-has-quorum', 8],
   L5: ['decision-has-quorum', 8],
   L6: ['agreement', 9],
   L7: ['decision-has-quorum', 3],
@@ -129,7 +129,7 @@ describe('leader suite: state carried over from earlier ballots', () => {
     stubborn: [2, 'accept-takes-highest-vote', 6],
     bored: [2, 'accept-takes-highest-vote', 6],
     impatient: [3, 'accept-takes-highest-vote', 9],
-    hasty: [2, 'accept-has-quorum', 3],
+    hasty: [2, 'accept-has-quorum', 5],
     counting: [2, 'ballot-owned', 5],
   };
 

@@ -110,6 +110,12 @@ function generatedCases(filter: CaseFilter, acceptors: number): LeaderCase[] {
   return [...cases, ...nullCases, ...(caps.colocated ? reportUseCases(acceptors) : [])];
 }
 
+/** A second acceptor that trims comes late: a counterexample may need its vote in a trimmed slot. */
+function complexityOf(steps: TestCase): number {
+  const trims = steps.filter((step) => step.kind === 'promise' && step.floor !== undefined);
+  return steps.length * Math.max(1, trims.length) + highestSlotOf(steps) + reachOf(steps);
+}
+
 /** Returns the cases to play, shortest first, so that the first counterexample is a short one. */
 export function selectCases(filter: CaseFilter, acceptors: number): LeaderCase[] {
   const { profile, caps, restartMode } = filter.subject;
@@ -130,9 +136,7 @@ export function selectCases(filter: CaseFilter, acceptors: number): LeaderCase[]
       ...sampleOfEachGroup(restartCases, RESTARTS_PER_GROUP),
     ];
   }
-  const sizeOf = memoizeByKey(
-    ({ steps }: LeaderCase) => steps.length + highestSlotOf(steps) + reachOf(steps),
-  );
+  const sizeOf = memoizeByKey(({ steps }: LeaderCase) => complexityOf(steps));
   return (filter.isQuick ? sampleOfEachGroup(cases, QUICK_CASES_PER_GROUP) : cases).sort(
     (a, b) => sizeOf(a) - sizeOf(b),
   );
