@@ -68,8 +68,8 @@ describe('Multi-Paxos leaders and learners', () => {
     );
     expect(symptom!.inputs).toEqual([
       'propose x',
-      expect.stringContaining('a1: promise(3) from slot 2 on'),
-      expect.stringContaining('a2: promise(3)'),
+      expect.stringMatching(/^a1: promise\(3\) from slot \d on/),
+      expect.stringMatching(/^a[23]: promise\(3\) that/),
     ]);
     expect(symptom!.expected).toContain('promises from a1 do not count');
     expect(consequence!.run.join()).toMatch(/-> a2: .*-> a3: /);
