@@ -157,7 +157,8 @@ describe('other correct leader designs', () => {
     expect(describeRoleReport(report).join('\n')).toMatch(
       /Each reply is matched .*caps\.matchedReplies/,
     );
-    const undeclared = await drive(create({ reliesOnRpc: true }, { matchedReplies: false }));
+    const module = create({ reliesOnRpc: true }, { matchedReplies: false });
+    const undeclared = await driveRoleModule('leader', module, 'node', { length: 1 });
     expect(undeclared.verdict).toBe('unsafe');
     expect(undeclared.next.join()).toContain('declare caps.matchedReplies');
   });

@@ -11,7 +11,7 @@ import { nodeActionsOf } from './own-replies.js';
 import type { Scenario } from './scenario.js';
 import type { RoleInput } from './subject.js';
 import type { ScenarioConfig } from './trace.js';
-import { bestSupportedBallot, ownAcceptorOf, votesInReplies } from './trace.js';
+import { bestSupportedBallot, isMajority, ownAcceptorOf, votesInReplies } from './trace.js';
 import { VALUES_IN_SLOT } from './values.js';
 
 /** Returns the input that delivers a rival's prepare or accept to the node. */
@@ -77,13 +77,13 @@ export function reportUsesOf(config: ScenarioConfig, scenario: Scenario): Report
         config.values.decodeProposal(action),
       );
       const votersWithNode = voters.length + 1;
-      return votersWithNode * 2 > config.acceptors ? [] : 'decides-on-reports';
+      return isMajority(votersWithNode, config.acceptors) ? [] : 'decides-on-reports';
     });
 }
 
 /** Restricts a promise or vote to the slots that the simulated cluster models. */
 function inSimulatedSlots({ slots = 1 }: Synod, replies: readonly Reply[]): readonly Reply[] {
-  const [reply] = replies as readonly [Reply];
+  const reply = replies[0]!;
   const votes = votesInReplies(replies).filter(({ value }: Vote) => value < slots * VALUES_IN_SLOT);
   if (reply.kind !== 'promise') return votes.length > 0 ? replies : [];
   return (reply.floor ?? 0) < slots ? promiseReporting(reply.ballot, votes, reply.floor) : [];

@@ -95,7 +95,7 @@ function formatInferredReplies(
 ): string {
   const descriptions = actions.flatMap((action) => {
     if (action.kind !== 'own' || !action.isInferred) return [];
-    const [reply] = action.replies as readonly [Reply];
+    const reply = action.replies[0]!;
     return reply.kind === 'accepted'
       ? `its own vote for ${values.format(reply.value)} in ballot ${ballots.format(reply.ballot)}`
       : `its own promise of ballot ${ballots.format(reply.ballot)}` +

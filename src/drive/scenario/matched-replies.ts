@@ -17,7 +17,7 @@ export function isMatchedReply(
   scenario: Scenario,
   { from, replies }: Pick<AcceptorReply, 'from' | 'replies'>,
 ): boolean {
-  const [reply] = replies as readonly [Reply];
+  const reply = replies[0]!;
   const [sender, requestKind] = [acceptorId(from), requestKindOf(reply)];
   // A nack names no slot, so it may answer the call for any slot.
   const isInSlot = ({ slot = 1 }: { readonly slot?: number }): boolean =>

@@ -21,7 +21,7 @@ import type { NodeAction, OwnReply, Scenario, ScenarioStep } from './scenario.js
 import { inputsOf } from './scenario.js';
 import type { RoleOutcome } from './subject.js';
 import type { KnownReply, ScenarioConfig } from './trace.js';
-import { bestSupportedBallot, ownAcceptorOf, promisesFor } from './trace.js';
+import { bestSupportedBallot, isMajority, ownAcceptorOf, promisesFor } from './trace.js';
 import type { WireProposal } from './values.js';
 import { VALUES_IN_SLOT } from './values.js';
 
@@ -243,17 +243,17 @@ class Timeline {
     maxBallot = Infinity,
   ): boolean {
     const extraVotes = (ballot: Ballot): number => (ballot > maxBallot ? Infinity : 0);
-    return (
-      bestSupportedBallot(knownReplies, value, extraVotes).voters.length * 2 > this.config.acceptors
-    );
+    const { voters } = bestSupportedBallot(knownReplies, value, extraVotes);
+    return isMajority(voters.length, this.config.acceptors);
   }
 
   /** Returns the replies that the node had received by this step, and its own in `entries`. */
   private knownReplies(entries: readonly Entry[], step: number): KnownReply[] {
-    const knownReplies: KnownReply[] = [...(this.scenario[step] as InputStep).receivedReplies];
-    for (const { action } of entries)
-      if (action.kind === 'own') knownReplies.push({ ...action, from: this.ownAcceptor });
-    return knownReplies;
+    const scenarioStep = this.scenario[step]!;
+    const ownReplies = entries.flatMap(({ action }) =>
+      action.kind === 'own' ? { ...action, from: this.ownAcceptor } : [],
+    );
+    return [...(scenarioStep.kind === 'input' ? scenarioStep.receivedReplies : []), ...ownReplies];
   }
 
   /** Returns true if the leader rules allow the proposal in this step, after these entries. */

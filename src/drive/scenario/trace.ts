@@ -54,6 +54,8 @@ export function ownAcceptorOf({
   return undefined;
 }
 
+export const isMajority = (count: number, acceptors: number): boolean => count * 2 > acceptors;
+
 /** A reply that the implementation knows of, because it received the reply or made it itself. */
 export type KnownReply = Pick<AcceptorReply, 'from' | 'replies'> & Pick<OwnReply, 'onlySlot'>;
 
@@ -244,7 +246,7 @@ function replyEvent(
   replies: readonly Reply[],
   onlySlot?: number,
 ): TraceEvent {
-  const [reply] = replies as readonly [Reply];
+  const reply = replies[0]!;
   const ballot = ballots.toPair(reply.ballot);
   switch (reply.kind) {
     case 'promise':
@@ -277,7 +279,6 @@ function withUnannouncedChoice(
 ): readonly DriveAnnouncement[] {
   if (message.kind !== 'accept' || values.profile.hasMutableValue || values.isFast)
     return [message];
-  const isMajority = ({ length }: readonly unknown[]): boolean => length * 2 > acceptors;
   const [ballot, value] = [ballots.rankOf(message.ballot), values.decodeProposal(message)];
   const choice = bestSupportedBallot(knownReplies, value);
   const slot = values.slotOf(value);
@@ -285,8 +286,8 @@ function withUnannouncedChoice(
     ({ replies: [reply] }) => reply?.kind === 'promise' && (reply.floor ?? 0) < slot,
   );
   // Promises report the chosen value, unless it was chosen in a higher ballot.
-  const isReported = isMajority(senderIds(promises)) && choice.ballot <= ballot;
-  return isMajority(choice.voters) && !isReported
+  const isReported = isMajority(senderIds(promises).length, acceptors) && choice.ballot <= ballot;
+  return isMajority(choice.voters.length, acceptors) && !isReported
     ? [{ kind: 'chosen', ...values.encodeValue(value) }, message]
     : [message];
 }

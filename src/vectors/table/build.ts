@@ -118,7 +118,7 @@ function buildWaits({ notation }: Role, waits: readonly Wait[]): Record<string, 
   const entryByName = new Map<string, WaitEntry>();
   for (const { label, until, retry, times } of new Set(waits)) {
     const entry = {
-      text: waitText(until.map((output) => notation.outputJson(output))),
+      text: waitText(notation, until),
       until: until.map((output) => notation.outputName(output)),
       retry: retry.map((input) => notation.inputName(input)),
       times,
@@ -207,7 +207,10 @@ export function buildVectorFile(id: string, role: Role, groups: readonly CaseGro
   const inputs = [...inputByName].map(([name, input]) => {
     const facts = role.factsOf(input).filter((fact) => fact !== name && usedNames.has(fact));
     const json = notation.inputJson(input);
-    return [name, { text: inputText(json), input: json, facts: [...new Set(facts)] }] as const;
+    return [
+      name,
+      { text: inputText(notation, input), input: json, facts: [...new Set(facts)] },
+    ] as const;
   });
   const ruleIds = [
     ...Object.values(unlisted),

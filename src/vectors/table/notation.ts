@@ -18,12 +18,7 @@ export const slotSuffix = (slot: number | undefined): string =>
 
 const signed = (offset: number): string => (offset > 0 ? `+${offset}` : String(offset));
 
-export type BallotJson = number | { readonly own: number; readonly plus: number };
-
-export const ballotText = (ballot: BallotJson): string =>
-  typeof ballot === 'number'
-    ? String(ballot)
-    : `$${ballot.own}${ballot.plus === 0 ? '' : signed(ballot.plus)}`;
+type BallotJson = number | { readonly own: number; readonly plus: number };
 
 /**
  * Writes ballots literally, or relative to the ballots that the leader under test picks. `round`
@@ -32,8 +27,16 @@ export const ballotText = (ballot: BallotJson): string =>
 export class Notation {
   constructor(private readonly round?: (ratio: number) => number) {}
 
-  ballotName(ballot: Ballot): string {
-    return ballotText(this.ballotJson(ballot));
+  /** Names the ballot that is `gap` above `ballot`, relative to the same own ballot. */
+  ballotName(ballot: Ballot, gap = 0): string {
+    const json = this.ballotJson(ballot, gap);
+    if (typeof json === 'number') return String(json);
+    return `$${json.own}${json.plus === 0 ? '' : signed(json.plus)}`;
+  }
+
+  /** Returns the ballot's owner if the file names it. Only a colocated node has named rivals. */
+  rivalName(ballot: Ballot): string | undefined {
+    return this.round && acceptorName((ballot - 1) % LEADER_COUNT);
   }
 
   voteName({ ballot, value, slot }: SlotVote): string {
@@ -157,20 +160,16 @@ export class Notation {
     }
   }
 
-  /** Only a colocated node has both ballots of its own and requests from rivals. */
   private deliveryOf(ballot: Ballot): JsonObject {
-    const owner = acceptorName((ballot - 1) % LEADER_COUNT);
-    return { command: 'deliver', ...(this.round && { from: owner }) };
+    const from = this.rivalName(ballot);
+    return { command: 'deliver', ...(from !== undefined && { from }) };
   }
 
   private replyJson(reply: Extract<Input, { acceptor: number }>): JsonObject {
     if (reply.kind === 'accepted') return { kind: 'accepted', ...this.voteJson(reply.vote) };
     const ballot = this.ballotJson(reply.ballot);
     if (reply.kind === 'nack') {
-      const promised =
-        typeof ballot === 'number'
-          ? ballot + reply.gap
-          : { ...ballot, plus: ballot.plus + reply.gap };
+      const promised = this.ballotJson(reply.ballot, reply.gap);
       return { kind: 'nack', ballot, of: reply.of, promised };
     }
     return {
@@ -185,10 +184,10 @@ export class Notation {
     return { ...(slot !== undefined && { slot }), ballot: this.ballotJson(ballot), value };
   }
 
-  private ballotJson(ballot: Ballot): BallotJson {
-    if (!this.round || ballot < LEADER_COUNT) return ballot;
+  private ballotJson(ballot: Ballot, gap = 0): BallotJson {
+    if (!this.round || ballot < LEADER_COUNT) return ballot + gap;
     const own = this.round(ballot / LEADER_COUNT);
-    return { own, plus: ballot - own * LEADER_COUNT };
+    return { own, plus: ballot + gap - own * LEADER_COUNT };
   }
 }
 

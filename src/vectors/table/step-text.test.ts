@@ -35,12 +35,15 @@ it.each<[Input, string]>([
     'a2 prepares ballot 2 from slot 3 on; the write stays pending',
   ],
 ])('describes input %# in words', (input, text) => {
-  expect(inputText(RELATIVE_BALLOTS.inputJson(input))).toBe(text);
+  expect(inputText(RELATIVE_BALLOTS, input)).toBe(text);
 });
 
 it('names only what all awaited proposals have in common', () => {
   const textOf = (...votes: SlotVote[]): string =>
-    waitText(votes.map((vote) => RELATIVE_BALLOTS.outputJson({ kind: 'accept', vote })));
+    waitText(
+      RELATIVE_BALLOTS,
+      votes.map((vote) => ({ kind: 'accept', vote })),
+    );
   expect(textOf(...inSlots([1], 'x', 3))).toBe('wait until it has proposed x in slot 1, ballot $1');
   expect(textOf(...inSlots([1], 'x'), ...inSlots([1], 'y'))).toMatch(/a value in slot 1$/);
   expect(textOf(...inSlots([1, 2], 'x'))).toMatch(/a value$/);

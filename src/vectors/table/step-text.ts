@@ -1,24 +1,9 @@
 /** Describes inputs and waits in words. A runner prints these texts for the steps of a failure. */
-import type { JsonObject } from './format.js';
-import { ballotText } from './notation.js';
-import type { BallotJson } from './notation.js';
+import { groupBy } from '../../../model/util/lists.js';
+import type { Notation } from './notation.js';
+import { acceptorName } from './notation.js';
+import type { AcceptorInput, AcceptorReply, Input, Output, SlotVote } from './steps.js';
 import { AWKWARD_VALUES } from './steps.js';
-
-interface Vote {
-  readonly slot?: number;
-  readonly ballot: BallotJson;
-  readonly value: string;
-}
-
-/** The fields of all kinds of message. Each kind has only some of them. */
-interface Message extends Vote {
-  readonly kind: string;
-  readonly votes: readonly Vote[];
-  readonly from?: number;
-  readonly floor?: number;
-  readonly of: string;
-  readonly promised: BallotJson;
-}
 
 /** Longer lists of slots or votes lose their middle. */
 const MAX_LIST_LENGTH = 6;
@@ -31,8 +16,8 @@ const DESCRIPTION_BY_VALUE = new Map<string, string>([
 
 const valueText = (value: string): string => DESCRIPTION_BY_VALUE.get(value) ?? value;
 
-const voteText = ({ value, slot, ballot }: Vote): string =>
-  `${valueText(value)} in ${slot === undefined ? '' : `slot ${slot}, `}ballot ${ballotText(ballot)}`;
+const voteText = (notation: Notation, { value, slot, ballot }: SlotVote): string =>
+  `${valueText(value)} in ${slot === undefined ? '' : `slot ${slot}, `}ballot ${notation.ballotName(ballot)}`;
 
 const abbreviated = (items: readonly string[]): readonly string[] =>
   items.length > MAX_LIST_LENGTH
@@ -50,78 +35,80 @@ function slotRanges(slots: readonly number[]): string {
 }
 
 /** Describes votes that differ only in their slots. */
-function equalVotesText(votes: readonly Vote[]): string {
+function equalVotesText(notation: Notation, votes: readonly SlotVote[]): string {
   const first = votes[0]!;
-  if (votes.length === 1) return voteText(first);
+  if (votes.length === 1) return voteText(notation, first);
   const slots = slotRanges(votes.map(({ slot }) => slot!));
-  return `${valueText(first.value)} in slots ${slots}, ballot ${ballotText(first.ballot)}`;
+  return `${valueText(first.value)} in slots ${slots}, ballot ${notation.ballotName(first.ballot)}`;
 }
 
-function reportText(votes: readonly Vote[]): string {
+function reportText(notation: Notation, votes: readonly SlotVote[]): string {
   if (votes.length === 0) return 'no vote';
-  const votesByKey = new Map<string, Vote[]>();
-  for (const vote of votes) {
-    const key = JSON.stringify([vote.ballot, vote.value]);
-    votesByKey.set(key, [...(votesByKey.get(key) ?? []), vote]);
-  }
+  const groups = groupBy(votes, ({ ballot, value }) => `${ballot} ${value}`);
+  const texts = [...groups.values()].map((group) => equalVotesText(notation, group));
   const count = votes.length > MAX_LIST_LENGTH ? `${votes.length} votes: ` : '';
-  return count + abbreviated([...votesByKey.values()].map(equalVotesText)).join('; ');
+  return count + abbreviated(texts).join('; ');
 }
 
 const fromSlotText = (slot: number | undefined): string =>
   slot === undefined ? '' : ` from slot ${slot} on`;
 
-function deliveryText(sender: string, message: Message): string {
-  const ballot = `ballot ${ballotText(message.ballot)}`;
-  switch (message.kind) {
-    case 'prepare':
-      return `${sender} prepares ${ballot}${fromSlotText(message.from)}`;
-    case 'accept':
-      return `${sender} proposes ${voteText(message)}`;
-    case 'promise':
-      return `${sender} promises ${ballot}${fromSlotText(message.floor)} and reports ${reportText(message.votes)}`;
-    case 'accepted':
-      return `${sender} votes for ${voteText(message)}`;
-    case 'nack':
-      return `${sender} refuses the ${message.of} of ${ballot}, having promised ${ballotText(message.promised)}`;
-    default:
-      throw new Error(`there is no text for a message of kind ${message.kind}`);
-  }
+function requestText(
+  notation: Notation,
+  request: Extract<AcceptorInput, { kind: 'prepare' | 'accept' }>,
+): string {
+  const { ballot } = request.kind === 'prepare' ? request : request.vote;
+  const sender = notation.rivalName(ballot) ?? 'a leader';
+  const action =
+    request.kind === 'prepare'
+      ? `prepares ballot ${notation.ballotName(ballot)}${fromSlotText(request.from)}`
+      : `proposes ${voteText(notation, request.vote)}`;
+  return `${sender} ${action}${request.hold ? '; the write stays pending' : ''}`;
 }
 
-export function inputText(input: JsonObject): string {
-  const { command, from = 'a leader', message, hold, value, slot, upto } = input;
-  switch (command) {
-    case 'deliver':
-      return (
-        deliveryText(from as string, message as Message) +
-        (hold === true ? '; the write stays pending' : '')
-      );
+function replyText(notation: Notation, reply: AcceptorReply): string {
+  const sender = acceptorName(reply.acceptor);
+  if (reply.kind === 'accepted') return `${sender} votes for ${voteText(notation, reply.vote)}`;
+  const ballot = notation.ballotName(reply.ballot);
+  return reply.kind === 'promise'
+    ? `${sender} promises ballot ${ballot}${fromSlotText(reply.floor)} and reports ${reportText(notation, reply.votes)}`
+    : `${sender} refuses the ${reply.of} of ballot ${ballot}, having promised ${notation.ballotName(reply.ballot, reply.gap)}`;
+}
+
+export function inputText(notation: Notation, input: Input): string {
+  switch (input.kind) {
+    case 'prepare':
+    case 'accept':
+      return requestText(notation, input);
+    case 'promise':
+    case 'accepted':
+    case 'nack':
+      return replyText(notation, input);
     case 'propose':
-      return `a client requests ${valueText(value as string)}`;
+      return `a client requests ${valueText(input.value)}`;
     case 'decided':
-      return `${valueText(value as string)} is decided in slot ${slot as number}`;
+      return `${valueText(input.value)} is decided in slot ${input.slot}`;
     case 'trim':
-      return `discard the slots up to ${upto as number}`;
+      return `discard the slots up to ${input.upto}`;
     case 'install':
-      return `install a snapshot of the slots up to ${upto as number}`;
+      return `install a snapshot of the slots up to ${input.upto}`;
     case 'timeout':
       return 'timeout';
     case 'restart':
       return 'crash and restart';
-    default:
-      throw new Error(`there is no text for the input ${JSON.stringify(input)}`);
   }
 }
 
-/** Describes a wait for any of the messages, which an earlier step may already have caused. */
-export function waitText(awaitedMessages: readonly JsonObject[]): string {
-  const [first, ...others] = awaitedMessages as unknown as readonly [Message, ...Message[]];
-  if (others.some(({ kind }) => kind !== first.kind)) return 'wait until it has answered';
+/** Describes a wait for any of the outputs, which an earlier step may already have caused. */
+export function waitText(notation: Notation, outputs: readonly Output[]): string {
+  const first = outputs[0]!;
+  if (outputs.some(({ kind }) => kind !== first.kind)) return 'wait until it has answered';
   // The awaited ballot has no number yet if the case stops in this step.
   if (first.kind === 'prepare') return 'wait until it has prepared a new ballot';
   if (first.kind !== 'accept') return `wait until it has sent its ${first.kind} message`;
-  if (others.length === 0) return `wait until it has proposed ${voteText(first)}`;
-  const isOneSlot = first.slot !== undefined && others.every(({ slot }) => slot === first.slot);
-  return `wait until it has proposed a value${isOneSlot ? ` in slot ${first.slot}` : ''}`;
+  if (outputs.length === 1) return `wait until it has proposed ${voteText(notation, first.vote)}`;
+  const { slot } = first.vote;
+  const isOneSlot =
+    slot !== undefined && outputs.every((output) => 'vote' in output && output.vote.slot === slot);
+  return `wait until it has proposed a value${isOneSlot ? ` in slot ${slot}` : ''}`;
 }
