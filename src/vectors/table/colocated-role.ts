@@ -7,7 +7,7 @@
 import { majorities } from '../../../model/quorum.js';
 import type { Ballot } from '../../../model/types.js';
 import { range } from '../../../model/util/lists.js';
-import type { AnyOf, Choice, Proposal, Slot } from './colocated-slot.js';
+import type { AnyOf, Choice, Proposal } from './colocated-slot.js';
 import {
   ADOPTION_RULE,
   ownBallotsBelow,
@@ -21,7 +21,7 @@ import { leaderRole } from './leader-role.js';
 import { COLOCATED_BALLOTS as notation, acceptorName } from './notation.js';
 import type { OutputConditions, Role } from './role.js';
 import { distinctBy } from './role.js';
-import type { ClusterShape, Input, SlotVote, TestCase } from './steps.js';
+import type { ClusterShape, Input, Slot, SlotVote, TestCase } from './steps.js';
 import { LEADER_COUNT, OWN_ACCEPTOR, PROMISE_SLOTS, inputsOf, isOwnBallot } from './steps.js';
 
 const isOwnFact = (name: string): boolean => name.startsWith(`${acceptorName(OWN_ACCEPTOR)}:`);

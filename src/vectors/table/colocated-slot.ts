@@ -13,10 +13,9 @@ import { voteFact } from './leader-role.js';
 import { COLOCATED_BALLOTS as notation, RELATIVE_BALLOTS, slotSuffix } from './notation.js';
 import type { OutputConditions } from './role.js';
 import { toModelVote, valueIndex } from './role.js';
-import type { Input, Output, PromiseOutput, SlotVote } from './steps.js';
+import type { Input, Output, PromiseOutput, Slot, SlotVote } from './steps.js';
 import { LEADER_COUNT, OWN_ACCEPTOR, isOwnBallot } from './steps.js';
 
-export type Slot = number | undefined;
 export type AnyOf = readonly (readonly string[])[];
 
 /** A proposal that the node may send. */

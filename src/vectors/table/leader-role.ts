@@ -17,10 +17,8 @@ import { decisionConditions, knownVoteName, knownVotesOf, proofsOfChoice } from 
 import { RELATIVE_BALLOTS as notation, acceptorName, slotSuffix, valueName } from './notation.js';
 import type { OutputConditions, Role } from './role.js';
 import { distinctBy, toModelVote, valueIndex } from './role.js';
-import type { ClusterShape, Input, SlotVote, TestCase } from './steps.js';
+import type { ClusterShape, Input, Slot, SlotVote, TestCase } from './steps.js';
 import { LEADER_COUNT, NOOP, inputsOf } from './steps.js';
-
-type Slot = number | undefined;
 
 /** A case's ballot `b - 1` is the leader's own ballot minus one, so no ballot lies in between. */
 const { mayAccept } = usingKnownValues(

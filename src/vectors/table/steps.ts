@@ -2,6 +2,9 @@
 import type { Ballot } from '../../../model/types.js';
 import type { Ability, Assumption } from './format.js';
 
+/** Single-decree Paxos has no slot. */
+export type Slot = number | undefined;
+
 /** A proposal or vote. Single-decree Paxos has no slot, and Multi-Paxos counts slots from 1. */
 export interface SlotVote {
   readonly slot?: number;

@@ -7,9 +7,16 @@ import type { KnownVote } from '../../table/decisions.js';
 import { knownVotesOf } from '../../table/decisions.js';
 import { COLOCATED_BALLOTS as notation } from '../../table/notation.js';
 import { distinctBy } from '../../table/role.js';
-import type { ClusterShape, Output, SlotVote, Step, TestCase, Wait } from '../../table/steps.js';
+import type {
+  ClusterShape,
+  Output,
+  Slot,
+  SlotVote,
+  Step,
+  TestCase,
+  Wait,
+} from '../../table/steps.js';
 import { OWN_ACCEPTOR, PROMISE_SLOTS, isOwnBallot } from '../../table/steps.js';
-import type { Slot } from '../leader/cluster.js';
 import { Cluster } from '../leader/cluster.js';
 import { awaitedBallot } from '../leader/renamings.js';
 import { insertedAt, lastTimelyIndex, otherAcceptors } from './own-acceptor.js';

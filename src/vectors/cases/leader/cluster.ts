@@ -11,10 +11,8 @@ import { includesQuorum, majorities, setOf } from '../../../../model/quorum.js';
 import type { Ballot, PromiseMessage } from '../../../../model/types.js';
 import { range } from '../../../../model/util/lists.js';
 import { valueIndex } from '../../table/role.js';
-import type { ClusterShape, Input, SlotVote } from '../../table/steps.js';
+import type { ClusterShape, Input, Slot, SlotVote } from '../../table/steps.js';
 
-/** Single-decree Paxos has one slot, which is `undefined`. */
-export type Slot = number | undefined;
 export type PromiseInput = Extract<Input, { kind: 'promise' }>;
 
 interface Trim {

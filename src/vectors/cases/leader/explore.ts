@@ -7,9 +7,9 @@ import type { Ballot } from '../../../../model/types.js';
 import { range } from '../../../../model/util/lists.js';
 import { RELATIVE_BALLOTS as notation } from '../../table/notation.js';
 import { distinctBy } from '../../table/role.js';
-import type { SlotVote } from '../../table/steps.js';
+import type { Slot, SlotVote } from '../../table/steps.js';
 import { LEADER_COUNT } from '../../table/steps.js';
-import type { Cluster, Slot } from './cluster.js';
+import type { Cluster } from './cluster.js';
 import { slotVote } from './cluster.js';
 import {
   exactReports,

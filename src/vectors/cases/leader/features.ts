@@ -1,7 +1,7 @@
 /** Abstractions of a run, which serve as coverage criteria. None refers to a particular bug. */
-import type { SlotVote } from '../../table/steps.js';
+import type { Slot, SlotVote } from '../../table/steps.js';
 import { LEADER_COUNT } from '../../table/steps.js';
-import type { PromiseInput, Slot } from './cluster.js';
+import type { PromiseInput } from './cluster.js';
 import type { Run } from './run.js';
 import { currentProposals, silentAcceptors, votersOf } from './run.js';
 

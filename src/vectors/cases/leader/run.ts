@@ -1,8 +1,8 @@
 /** A run of the model cluster, its projection onto the leader under test, and its ordinary steps. */
 import type { Ballot } from '../../../../model/types.js';
-import type { ClusterShape, Input, SlotVote, Step } from '../../table/steps.js';
+import type { ClusterShape, Input, Slot, SlotVote, Step } from '../../table/steps.js';
 import { LEADER_COUNT, NOOP, RESTART } from '../../table/steps.js';
-import type { PromiseInput, Slot } from './cluster.js';
+import type { PromiseInput } from './cluster.js';
 import { Cluster, slotVote } from './cluster.js';
 import type { Phase } from './waits.js';
 import { FIRST_BALLOT_WAIT, nextBallotWait, proposalWait } from './waits.js';

@@ -4,9 +4,8 @@
  * They wait only for proposals that most designs make, so that most leaders reach the last term.
  */
 import { combinationsOf, range } from '../../../../model/util/lists.js';
-import type { SlotVote } from '../../table/steps.js';
+import type { Slot, SlotVote } from '../../table/steps.js';
 import { LEADER_COUNT, NOOP } from '../../table/steps.js';
-import type { Slot } from './cluster.js';
 import { freshFirst, withLastTimeout } from './completions.js';
 import { rivalProposals, trimsOf } from './explore.js';
 import { logShape, reportOrders, reportOrigins } from './features.js';
