@@ -104,6 +104,11 @@ it('the Multi-Paxos vectors fail a node that leads on after a rival [promise-kep
   expect(await violatedRules('multi-node-3', fault)).toEqual(['promise-kept']);
 });
 
+it('the Multi-Paxos vectors fail a node whose floor hides an undecided slot [progress]', async () => {
+  const fault = 'puts its floor above its votes';
+  expect(await violatedRules('multi-node-3', fault)).toEqual(['progress']);
+});
+
 describe('the colocated cases', () => {
   it.each(FILES.map((file) => [file.id, file] as const))(
     'of %s are histories of a correct cluster, whatever the node promises and votes for',

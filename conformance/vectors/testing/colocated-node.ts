@@ -40,7 +40,8 @@ export type Fault =
   | 'does not store a promise to a rival'
   | 'does not store a vote for a rival'
   | 'lets a lower prepare lower its promise'
-  | 'omits decided slots from its promise';
+  | 'omits decided slots from its promise'
+  | 'puts its floor above its votes';
 
 interface Vote {
   readonly slot: number;
@@ -165,6 +166,8 @@ class ColocatedNode {
   private promiseToRival(ballot: number): Message | undefined {
     const votes = this.promise(ballot);
     if (votes === undefined) return undefined;
+    if (this.has('puts its floor above its votes'))
+      return { kind: 'promise', ballot, votes: [], floor: (votes.at(-1)?.slot ?? 0) + 1 };
     const hidesDecided =
       this.design.reportsDecisions ?? this.has('omits decided slots from its promise');
     const reported = votes.filter(({ slot }) => !hidesDecided || !this.decisions.has(slot));

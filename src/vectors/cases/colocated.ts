@@ -1,6 +1,7 @@
 /** The cases of a node that is leader and acceptor in one. They are derived from a leader's cases. */
+import type { Ballot } from '../../../model/types.js';
 import { groupBy, range } from '../../../model/util/lists.js';
-import type { CaseGroup, ClusterShape, Step, TestCase } from '../table/steps.js';
+import type { CaseGroup, ClusterShape, SlotVote, Step, TestCase } from '../table/steps.js';
 import { LEADER_COUNT, isOwnBallot } from '../table/steps.js';
 import {
   answerWait,
@@ -13,7 +14,7 @@ import {
 import { asColocated, colocatedWait } from './colocated/own-acceptor.js';
 import type { RivalPlan } from './colocated/rivals.js';
 import { rivalCases } from './colocated/rivals.js';
-import { slotVote } from './leader/cluster.js';
+import { Cluster, slotVote } from './leader/cluster.js';
 import { finish } from './leader/completions.js';
 import { Explorer } from './leader/explore.js';
 import type { Plan } from './leader/groups.js';
@@ -23,7 +24,7 @@ import { splitByMatching } from './leader/matching.js';
 import { awaitedBallot } from './leader/renamings.js';
 import { FIRST_REQUEST, RIVAL_VALUES, initialRun } from './leader/run.js';
 import { Sampler } from './leader/sampler.js';
-import { FIRST_BALLOT_WAIT } from './leader/waits.js';
+import { FIRST_BALLOT_WAIT, nextBallotWait } from './leader/waits.js';
 
 /** Every slot and own ballot enlarges the table, so these files cover fewer than a leader's. */
 export const colocatedShape = (acceptors: number): ClusterShape => ({
@@ -168,16 +169,22 @@ function decidingRuns(shape: ClusterShape, ownBallots: number, sampler: Sampler)
   return [...groupBy(runs, mixOf).values()].flatMap((mix) => firstUsable(mix, shape));
 }
 
+const OPENING: TestCase = [
+  { kind: 'propose', value: FIRST_REQUEST },
+  colocatedWait(FIRST_BALLOT_WAIT),
+];
+
+const awaitedVote = (vote: SlotVote): Step[] => [
+  { kind: 'accept', vote },
+  answerWait({ kind: 'accepted', vote }),
+];
+
 /** A node may open a ballot as soon as it starts, so the rival also tries a ballot above that one. */
 function acceptorProgress(shape: ClusterShape): CaseGroup[] {
   const slot = shape.slots === undefined ? undefined : 1;
-  const opening: TestCase = [
-    { kind: 'propose', value: FIRST_REQUEST },
-    colocatedWait(FIRST_BALLOT_WAIT),
-  ];
   const casesOf = (ending: (ballot: number) => Step[]): TestCase[] => [
     [{ kind: 'prepare', ballot: 1 }, ...ending(1)],
-    [...opening, { kind: 'prepare', ballot: LEADER_COUNT + 1 }, ...ending(LEADER_COUNT + 1)],
+    [...OPENING, { kind: 'prepare', ballot: LEADER_COUNT + 1 }, ...ending(LEADER_COUNT + 1)],
   ];
   return [
     {
@@ -188,12 +195,42 @@ function acceptorProgress(shape: ClusterShape): CaseGroup[] {
     {
       id: 'votes',
       about: "The node votes for a rival's proposal.",
-      cases: casesOf((ballot) => {
-        const vote = slotVote(slot, ballot, RIVAL_VALUES[0]!);
-        return [{ kind: 'accept', vote }, answerWait({ kind: 'accepted', vote })];
-      }),
+      cases: casesOf((ballot) => awaitedVote(slotVote(slot, ballot, RIVAL_VALUES[0]!))),
     },
   ].map((group) => ({ ...group, isProgress: true }));
+}
+
+/**
+ * A runner checks no slot below a promise's `floor`, so only a wait shows that the `floor` is too
+ * high. The node may open a ballot at any point, and may refuse a second rival for a while.
+ */
+function floorProgress(shape: ClusterShape): CaseGroup[] {
+  if (shape.slots === undefined || shape.acceptors !== LEADER_COUNT) return [];
+  const caseOf = (voted: Ballot, between: TestCase, promised: Ballot): TestCase => {
+    const vote = slotVote(1, voted, RIVAL_VALUES[0]!);
+    return [
+      ...(voted > LEADER_COUNT ? OPENING : []),
+      ...awaitedVote(vote),
+      ...between,
+      { kind: 'prepare', ballot: promised },
+      promiseWait(promised, 1, [vote]),
+    ];
+  };
+  const { majority } = Cluster.initial(shape);
+  const nextBallot = colocatedWait(nextBallotWait(LEADER_COUNT, 'prepare', majority));
+  return [
+    {
+      id: 'undecided-slot',
+      about: 'The node reports its vote in an undecided slot, and does not hide it below a floor.',
+      isProgress: true,
+      cases: [
+        caseOf(1, [], 2),
+        caseOf(1, OPENING, 4),
+        caseOf(4, [], 5),
+        caseOf(4, [nextBallot], 7),
+      ],
+    },
+  ];
 }
 
 /** Returns true if a rival prepares after another acceptor has voted for a proposal of the node. */
@@ -241,6 +278,7 @@ export function colocatedGroups(shape: ClusterShape): CaseGroup[] {
   };
   return [
     ...acceptorProgress(shape),
+    ...floorProgress(shape),
     ...[
       ...inheritedGroups,
       ...[...splitByMatching(decisions), rivals].flatMap(splitByRetry),
