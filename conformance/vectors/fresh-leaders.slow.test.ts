@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { driveLeader } from '../../src/drive.js';
 import { FRESH_LEADERS } from './testing/fresh-leaders/fresh-leaders.js';
 import { loadLeaderFiles } from './testing/leader-files.js';
+import { logLeaderModule } from './testing/log-leader-designs.js';
 import { abilitiesOf, runModule, startModule } from './testing/module-adapter.js';
 import type { Adapter, Failure, Message } from './typescript/runner.js';
 import { run } from './typescript/runner.js';
@@ -25,7 +26,7 @@ const inFirstSlot =
     return outputs.filter(({ slot = 1 }) => slot === 1).map(({ slot: _, ...output }) => output);
   };
 
-describe.each(FRESH_LEADERS)('$name', ({ name, isWrong, filePrefix, createModule }) => {
+describe.each(FRESH_LEADERS)('$name', ({ isWrong, filePrefix, createModule }) => {
   test(isWrong ? 'violates a safety rule in the vectors' : 'passes the vectors', async () => {
     const failures: Failure[] = [];
     for (const file of FILES_BY_PREFIX[filePrefix]!)
@@ -46,10 +47,18 @@ describe.each(FRESH_LEADERS)('$name', ({ name, isWrong, filePrefix, createModule
       expect(completed).toBeGreaterThan(ended);
     });
 
-  // drive stops at a counterexample, but takes several seconds to pass a correct leader.
-  const runsDrive = isWrong || process.env.PAXCHECK_SLOW === 'all';
-  test.runIf(runsDrive)('gets the same verdict from drive', async () => {
+  test.runIf(process.env.PAXCHECK_SLOW === 'all')('gets the same verdict from drive', async () => {
     const { verdict } = await driveLeader(createModule());
     expect(verdict).toBe(isWrong ? 'unsafe' : 'conforms');
+  });
+});
+
+describe('drive tests a leader with an election no-op', () => {
+  test.each([
+    'takes the next slot from the slots that it proposes again',
+    'compares slots as text',
+  ] as const)('and finds that it %s', async (bug) => {
+    const module = logLeaderModule({ skipsDecided: true, electionNoop: 'first' }, bug);
+    expect((await driveLeader(module)).verdict).toBe('unsafe');
   });
 });

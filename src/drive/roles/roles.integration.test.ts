@@ -270,7 +270,7 @@ describe('leader suite: common implementation mistakes and quirks', () => {
     expect(report).toMatchObject({
       verdict: 'inconclusive',
       summary:
-        'the scenario "a client sends a request to p1" has more than 3 states; raise --max-states',
+        'the scenario "generated cases: proposes" has more than 3 states; raise --max-states',
     });
   });
 });

@@ -93,17 +93,6 @@ export class BallotNumbering {
     return LEADER_IDS.length + 1;
   }
 
-  /**
-   * Returns the lowest model ballot that a competing leader may use in a test of ballot numbers
-   * around `limit`. It is just below `limit` for the first competing leader and above `limit` for
-   * later ones.
-   */
-  rivalBallotNear(limit: number, rival: number): Ballot {
-    return this.kind === 'pair'
-      ? (limit - 1 + rival) * LEADER_IDS.length + 1
-      : (rival === 0 ? limit - LEADER_IDS.length : limit + rival) + LEADER_IDS.length;
-  }
-
   ownerOf(rank: Ballot): string {
     return this.leaderIds[(rank - 1) % LEADER_IDS.length]!;
   }

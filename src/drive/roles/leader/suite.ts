@@ -92,7 +92,7 @@ export class LeaderSuite {
     this.patience = new Patience(run.subject.caps.timers !== false);
   }
 
-  private get isOver(): boolean {
+  private isOver(): boolean {
     return this.run.findings.unsafeViolation !== undefined || this.run.isNondeterministic;
   }
 
@@ -110,12 +110,12 @@ export class LeaderSuite {
     const [lowestLeader, middleLeader] = subject.ballots.leaderIds;
     await this.searchFirstBallot(middleLeader);
     await this.searchFirstBallot(lowestLeader);
-    if (this.isOver) return;
+    if (this.isOver()) return;
     // The proposal shows whether the leader names slots, which selects the cases.
     await this.play(PLAIN_CASE, this.firstBallotSpace(middleLeader));
     await this.escalate('first ballot');
     await this.playTwoInstances();
-    for (const acceptors of CLUSTER_SIZES) if (!this.isOver) await this.playCases(acceptors);
+    for (const acceptors of CLUSTER_SIZES) if (!this.isOver()) await this.playCases(acceptors);
     await this.takeWalks(SEARCHED_CLUSTER_SIZE);
     if (subject.caps.colocated === true) await this.takeWalks(COLOCATED_WALK_SIZE);
     for (const [position, start] of this.startsIn(SEARCHED_CLUSTER_SIZE)) {
@@ -123,7 +123,7 @@ export class LeaderSuite {
       await this.escalate('search');
     }
     for (const testCase of this.enlargedCases)
-      if (!this.isOver) await this.play(testCase, this.spaceFor(testCase));
+      if (!this.isOver()) await this.play(testCase, this.spaceFor(testCase));
     if (findings.unsafeViolation !== undefined) await this.shorten(findings.unsafeViolation);
   }
 
@@ -135,7 +135,7 @@ export class LeaderSuite {
       increment(this.escalationCounts, key);
       if (this.escalationCounts.get(key)! > MAX_ESCALATIONS) continue;
       for (const testCase of harsherCases(violation)) {
-        if (this.isOver || reachOf(testCase.steps) >= MIN_SLOW_BALLOT) break;
+        if (this.isOver() || reachOf(testCase.steps) >= MIN_SLOW_BALLOT) break;
         if (testCase.acceptors > violation.config.acceptors) this.enlargedCases.push(testCase);
         else await this.play(testCase, this.spaceFor(testCase));
       }
@@ -193,7 +193,7 @@ export class LeaderSuite {
   }
 
   private async searchFirstBallot(node: string): Promise<void> {
-    if (this.isOver) return;
+    if (this.isOver()) return;
     const space = this.firstBallotSpace(node);
     const initialState = initialLeaderState(space.config);
     const runner = this.run.runnerFor(space.config);
@@ -225,7 +225,7 @@ export class LeaderSuite {
     { space, state }: Start,
     defaultLength: number,
   ): Promise<void> {
-    if (this.isOver) return;
+    if (this.isOver()) return;
     const length = this.run.options.length ?? defaultLength;
     const spaceWithFaults = leaderStateSpace(space.config, this.budgetFor(length));
     await this.run.search(this.nameOf(name), spaceWithFaults, { ...state, faults: [] }, length);
@@ -243,7 +243,7 @@ export class LeaderSuite {
     };
     for (const testCase of selectCases(filter, acceptors)) {
       const { steps, group } = testCase;
-      if (this.isOver || reachOf(steps) >= this.lowestFailedReach) break;
+      if (this.isOver() || reachOf(steps) >= this.lowestFailedReach) break;
       const result = resultOf(group);
       result.complete = result.states < this.run.options.maxStates;
       if (!result.complete) continue;
@@ -264,7 +264,7 @@ export class LeaderSuite {
   }
 
   private async takeWalks(acceptors: number): Promise<void> {
-    if (this.isQuick || this.isOver) return;
+    if (this.isQuick || this.isOver()) return;
     const { run } = this;
     const starts = this.startsIn(acceptors);
     const sampler = new Sampler(run.options.seed);
@@ -273,7 +273,7 @@ export class LeaderSuite {
     for (let round = 0; round < WALK_ROUNDS; round++)
       for (const start of [...starts.values()]) {
         result.complete = result.states < run.options.maxStates;
-        if (this.isOver || !result.complete) return;
+        if (this.isOver() || !result.complete) return;
         const space = leaderStateSpace(start.space.config, this.budgetFor(WALK_LENGTH));
         const sequencesBefore = run.sequenceCount;
         const states = await takeWalk(run, space, { ...start.state, faults: [] }, sampler);
@@ -304,7 +304,7 @@ export class LeaderSuite {
     const observe = (state: LeaderState, isSilent: boolean): boolean => {
       visit?.(state);
       if (!isSilent) this.run.findings.checkLastStep(space, state);
-      return this.isOver;
+      return this.isOver();
     };
     const player = this.playerOf(testCase, space, observe, start);
     const isComplete = await player.play();
@@ -371,7 +371,7 @@ export class LeaderSuite {
   private async playTwoInstances(): Promise<void> {
     const { subject } = this.run;
     const acceptors = 4;
-    if (this.isOver || subject.caps.colocated) return;
+    if (this.isOver() || subject.caps.colocated) return;
     const [, firstNode, secondNode] = subject.ballots.leaderIds;
     const space = this.firstBallotSpace(firstNode, acceptors);
     const withHalf = (first: number, value: string): LeaderCase => ({
