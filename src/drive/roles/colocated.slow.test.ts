@@ -138,6 +138,20 @@ const withoutFloors = (skipsThem: boolean): NodeModule =>
     return skipsThem ? undefined : { ...message, floor: 1 };
   });
 
+describe('a colocated node with a long log', () => {
+  it('is unsafe if it reads only the first 64 votes of a promise', async () => {
+    const report = await driveSample(
+      translating(colocatedNode({ isMultiPaxos: true }), (message) =>
+        message.kind === 'promise' ? { ...message, votes: message.votes.slice(0, 64) } : message,
+      ),
+    );
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      symptom: { rule: 'accept-takes-highest-vote' },
+    });
+  });
+});
+
 describe('other correct leader designs', () => {
   it('tells a leader that ignores "floor" first how to skip such promises', async () => {
     const report = await driveSample(withoutFloors(false));

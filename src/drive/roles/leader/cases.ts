@@ -40,14 +40,17 @@ const groupsOf = (prefix: string, acceptors: number): CaseGroup[] =>
   ).flatMap((file) => groupsOfFile(file));
 
 /**
- * A colocated node combines two replies only among five nodes. Its vector files have no room for
- * all the leader's cases of that size, so they are added here.
+ * A colocated node also gets the leader's cases for which its vector files have no room: the longest
+ * logs, and all those for five nodes, because it combines two replies only among five nodes.
  */
 function groupsFor({ subject, hasSlots }: CaseFilter, acceptors: number): CaseGroup[] {
   const profile = hasSlots ? 'multi-' : '';
   const leaderGroups = (): CaseGroup[] => groupsOf(`${profile}leader-`, acceptors);
   if (subject.caps.colocated !== true) return leaderGroups();
-  const inheritedGroups = (acceptors === 5 ? leaderGroups() : []).map((group) => ({
+  const longestLogs = groupsOf(`${profile}leader-long`, acceptors).filter(
+    ({ id }) => id === 'hundred-slots',
+  );
+  const inheritedGroups = (acceptors === 5 ? leaderGroups() : longestLogs).map((group) => ({
     ...group,
     cases: group.cases.map((steps) => asColocated(steps, acceptors - 1, acceptors)),
   }));
