@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -18,7 +18,10 @@ test('paxcheck vectors creates the folder, and --json describes each file', () =
   const { status, stdout } = runVectors('--out', 'new/out', '--json');
   expect(status).toBe(0);
   const { files } = JSON.parse(stdout) as { files: { file: string; bytes: number }[] };
-  expect(files).toHaveLength(14);
+  const shippedFiles = readdirSync('traces/vectors', { recursive: true, encoding: 'utf8' }).filter(
+    (path) => /^(colocated\/)?[\w-]+\.json$/.test(path),
+  );
+  expect(files.map(({ file }) => file).sort()).toEqual(shippedFiles.sort());
   for (const { file, bytes } of files)
     expect(statSync(join(folder, 'new/out', file)).size).toBe(bytes);
   expect(readFileSync(join(folder, 'new/out/vectors.md'), 'utf8')).toContain('Checking a message');
