@@ -13,6 +13,7 @@ export interface SourceSubject {
 export const SOURCE_SUBJECTS: readonly SourceSubject[] = [
   { name: 'pipelined-leader', isColocated: false },
   { name: 'shared-log-node', isColocated: true },
+  { name: 'journal-node', isColocated: true },
 ];
 
 export interface MutatedSubject {
