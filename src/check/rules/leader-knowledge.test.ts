@@ -152,6 +152,16 @@ describe('a decided value [accept-has-quorum]', () => {
     expect(await outcomesOf([...CHOSEN_X, ...steps], OMISSIONS)).toEqual(['conforms']);
   });
 
+  it('needs no promises if only votes show that the leader proposed it before', async () => {
+    const run = [...CHOSEN_X, 'n1 decided x', 'n1 prepare 5', 'n1 accept 5 x', 'n2 accepted 5 x'];
+    expect(await outcomesOf(run, OMISSIONS)).toEqual(['conforms']);
+  });
+
+  it('needs a quorum if those votes are for the ballot of another leader', async () => {
+    const run = [...CHOSEN_X, 'n2 decided x', 'n2 prepare 5', 'n2 accept 5 x', 'n2 accepted 5 x'];
+    expect(await outcomesOf(run, [[], ['accept']])).toEqual(['accept-has-quorum']);
+  });
+
   it('needs no promises if an acceptor has trimmed the slot', async () => {
     const run = [
       ...CHOSEN_X,

@@ -241,12 +241,17 @@ export function decisionsThatWaivePhase1(
   );
   const eventsOfBallot = leaderEvents.filter((event) => rankOf(event.ballot) === ballot);
   const leader = eventsOfBallot[0]?.at;
+  // If proposals are unlogged, a vote shows what the leader that prepared its ballot proposed.
+  const hasImpliedProposal = (preparedBallot: Ballot): boolean =>
+    mayBeUnlogged.proposals &&
+    acceptors.some(({ votes }) => votes.get(preparedBallot)?.value === value);
   const hasProposedValue = leaderEvents.some(
     (event) =>
       event.at === leader &&
-      event.kind === 'accept' &&
       rankOf(event.ballot) !== ballot &&
-      valueOf(event.value) === value,
+      (event.kind === 'accept'
+        ? valueOf(event.value) === value
+        : hasImpliedProposal(rankOf(event.ballot))),
   );
   const context = {
     ballot,
