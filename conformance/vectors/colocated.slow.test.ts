@@ -78,6 +78,8 @@ const FAULTS: readonly (readonly [fault: Fault, rules: readonly string[], accept
   ['does not store a vote for a rival', [...REPORT_RULES, ADOPTION_RULE], 3],
   ['lets a lower prepare lower its promise', ['promise-kept', ADOPTION_RULE], 3],
   ['omits decided slots from its promise', REPORT_RULES, 3],
+  ['keeps the old ballot when it votes for the same value', REPORT_RULES, 3],
+  ['lets a lower vote replace a recovered one', REPORT_RULES, 3],
 ];
 
 /** Returns the rules that the first failing group reports. Running all groups would take longer. */
@@ -107,6 +109,14 @@ it('the Multi-Paxos vectors fail a node that leads on after a rival [promise-kep
 it('the Multi-Paxos vectors fail a node whose floor hides an undecided slot [progress]', async () => {
   const fault = 'puts its floor above its votes';
   expect(await violatedRules('multi-node-3', fault)).toEqual(['progress']);
+});
+
+it.each<[Fault, string]>([
+  ['omits the slots below its last decision from its promise', 'promise-covers-slots'],
+  ['does not merge its votes below its last decision', ADOPTION_RULE],
+  ['does not store a no-op', 'promise-covers-slots'],
+])('the Multi-Paxos vectors fail a node that %s [%s]', async (fault, rule) => {
+  expect(await violatedRules('multi-node-3', fault)).toContain(rule);
 });
 
 describe('the colocated cases', () => {

@@ -41,6 +41,11 @@ export type Fault =
   | 'does not store a vote for a rival'
   | 'lets a lower prepare lower its promise'
   | 'omits decided slots from its promise'
+  | 'omits the slots below its last decision from its promise'
+  | 'does not merge its votes below its last decision'
+  | 'does not store a no-op'
+  | 'keeps the old ballot when it votes for the same value'
+  | 'lets a lower vote replace a recovered one'
   | 'puts its floor above its votes';
 
 interface Vote {
@@ -66,6 +71,7 @@ const isOwn = (ballot: number): boolean => ballot % LEADER_COUNT === 0;
 class ColocatedNode {
   private readonly outbox: Message[] = [];
   private readonly memory: AcceptorState;
+  private readonly recoveredSlots: ReadonlySet<number>;
   private readonly quorum: number;
   private readonly lastSlot: number;
   private readonly requests: string[] = [];
@@ -85,6 +91,7 @@ class ColocatedNode {
     private readonly fault?: Fault,
   ) {
     this.memory = structuredClone(disk);
+    this.recoveredSlots = new Set(disk.votes.keys());
     const half = (init.nodes as string[]).length / 2;
     this.quorum = this.has('takes half of the nodes for a quorum')
       ? Math.ceil(half)
@@ -144,7 +151,15 @@ class ColocatedNode {
     );
     for (const state of isLost ? [this.memory] : [this.memory, this.disk])
       state.promises.set(slot, ballot);
-    return [...this.memory.votes.values()].sort((a, b) => a.slot - b.slot);
+    const skipsSlots = this.has(
+      isOwn(ballot)
+        ? 'does not merge its votes below its last decision'
+        : 'omits the slots below its last decision from its promise',
+    );
+    const firstSlot = skipsSlots ? Math.max(1, ...this.decisions.keys()) : 1;
+    return [...this.memory.votes.values()]
+      .filter((vote) => vote.slot >= firstSlot || (isOwn(ballot) && this.decisions.has(vote.slot)))
+      .sort((a, b) => a.slot - b.slot);
   }
 
   private vote(vote: Vote): boolean {
@@ -152,15 +167,26 @@ class ColocatedNode {
     const isLost = this.has(
       isOwn(vote.ballot) ? 'does not store its own vote' : 'does not store a vote for a rival',
     );
-    this.keep(vote, isLost ? [this.memory] : [this.memory, this.disk]);
+    const isLostNoop = this.has('does not store a no-op') && vote.value === this.init.noop;
+    this.keep(vote, isLost || isLostNoop ? [this.memory] : [this.memory, this.disk]);
     return true;
   }
 
   /** A vote raises no promise here, so that the tests see a lost promise apart from the vote. */
   private keep(vote: Vote, states: readonly AcceptorState[]): void {
     if (this.design.freezesDecisions && this.decisions.has(vote.slot)) return;
+    const isSameValue = this.memory.votes.get(vote.slot)?.value === vote.value;
+    if (
+      isSameValue &&
+      !isOwn(vote.ballot) &&
+      this.has('keeps the old ballot when it votes for the same value')
+    )
+      return;
+    const overwrites =
+      this.has('lets a lower vote replace a recovered one') && this.recoveredSlots.has(vote.slot);
     for (const { votes } of states)
-      if (vote.ballot > (votes.get(vote.slot)?.ballot ?? 0)) votes.set(vote.slot, vote);
+      if (overwrites || vote.ballot > (votes.get(vote.slot)?.ballot ?? 0))
+        votes.set(vote.slot, vote);
   }
 
   private promiseToRival(ballot: number): Message | undefined {

@@ -11,7 +11,8 @@ import {
   suitsEagerNode,
   votesOfOthers,
 } from './colocated/history.js';
-import { asColocated, colocatedWait } from './colocated/own-acceptor.js';
+import { OPENING, asColocated, colocatedWait } from './colocated/own-acceptor.js';
+import { ownLogCases } from './colocated/own-log.js';
 import type { RivalPlan } from './colocated/rivals.js';
 import { rivalCases } from './colocated/rivals.js';
 import { Cluster, slotVote } from './leader/cluster.js';
@@ -22,9 +23,9 @@ import { groupsFromPlan, splitByRetry } from './leader/groups.js';
 import { LONG_LOG_SHAPE, longLogGroups } from './leader/long-logs.js';
 import { splitByMatching } from './leader/matching.js';
 import { awaitedBallot } from './leader/renamings.js';
-import { FIRST_REQUEST, RIVAL_VALUES, initialRun } from './leader/run.js';
+import { RIVAL_VALUES, initialRun } from './leader/run.js';
 import { Sampler } from './leader/sampler.js';
-import { FIRST_BALLOT_WAIT, nextBallotWait } from './leader/waits.js';
+import { nextBallotWait } from './leader/waits.js';
 
 /** Every slot and own ballot enlarges the table, so these files cover fewer than a leader's. */
 export const colocatedShape = (acceptors: number): ClusterShape => ({
@@ -169,11 +170,6 @@ function decidingRuns(shape: ClusterShape, ownBallots: number, sampler: Sampler)
   return [...groupBy(runs, mixOf).values()].flatMap((mix) => firstUsable(mix, shape));
 }
 
-const OPENING: TestCase = [
-  { kind: 'propose', value: FIRST_REQUEST },
-  colocatedWait(FIRST_BALLOT_WAIT),
-];
-
 const awaitedVote = (vote: SlotVote): Step[] => [
   { kind: 'accept', vote },
   answerWait({ kind: 'accepted', vote }),
@@ -276,12 +272,17 @@ export function colocatedGroups(shape: ClusterShape): CaseGroup[] {
     about: 'Rivals send their prepares and proposals to the node, at any point of a run.',
     cases: rivalCases(runs, shape, plan.rivals, sampler),
   };
+  const ownLog: CaseGroup = {
+    id: 'own-log',
+    about: 'The node votes twice, and then needs or reports its votes.',
+    cases: ownLogCases(shape),
+  };
   return [
     ...acceptorProgress(shape),
     ...floorProgress(shape),
     ...[
       ...inheritedGroups,
-      ...[...splitByMatching(decisions), rivals].flatMap(splitByRetry),
+      ...[...splitByMatching(decisions), rivals, ownLog].flatMap(splitByRetry),
     ].flatMap((group) => (group.isProgress ? group : splitByDecision(group))),
   ].filter((group) => shape.acceptors === LEADER_COUNT || !isForThreeNodes(group));
 }

@@ -10,6 +10,7 @@ import type { Input, Step, TestCase, Wait } from '../../table/steps.js';
 import { OWN_ACCEPTOR, TIMEOUT, isOwnBallot } from '../../table/steps.js';
 import { awaitedBallot } from '../leader/renamings.js';
 import { FIRST_REQUEST } from '../leader/run.js';
+import { FIRST_BALLOT_WAIT } from '../leader/waits.js';
 
 /** Returns the acceptors besides the node. */
 export const otherAcceptors = (acceptorCount: number): number[] =>
@@ -55,6 +56,11 @@ export function colocatedWait(wait: Wait): Wait {
   }
   return waitsByOriginal.get(wait)!;
 }
+
+export const OPENING: TestCase = [
+  { kind: 'propose', value: FIRST_REQUEST },
+  colocatedWait(FIRST_BALLOT_WAIT),
+];
 
 /** Returns the case as the node sees it if it is the acceptor `own`. */
 export function asColocated(testCase: TestCase, own: number, acceptorCount: number): TestCase {
