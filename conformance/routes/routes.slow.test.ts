@@ -38,7 +38,13 @@ import { run } from '../vectors/typescript/runner.js';
 import { hasUnusualProposal, sampleOf } from './testing/samples.js';
 import { judgeSavedTrace } from './testing/saved-trace.js';
 import type { Subject } from './testing/subjects.js';
-import { ACCEPTORS, CLUSTER_NODES, LEADERS, LEARNERS } from './testing/subjects.js';
+import {
+  ACCEPTORS,
+  CLUSTER_NODES,
+  COLOCATED_NODES,
+  LEADERS,
+  LEARNERS,
+} from './testing/subjects.js';
 
 const IS_EXHAUSTIVE = process.env.PAXCHECK_SLOW === 'all';
 /** How many behaviours of one implementation are compared, of each kind: rejected, unusual, any. */
@@ -216,9 +222,11 @@ const rulesViolatedIn = ({ config, scenario }: DrivenScenario): Finding['rule'][
     .findings.filter(isSafetyFinding)
     .map(({ rule }) => rule);
 
+const DRIVEN_SUBJECTS = { leader: [...LEADERS, ...COLOCATED_NODES], learner: LEARNERS };
+
 describe.each(['leader', 'learner'] as const)('what drive sees of the %s', (role) => {
   // Driving takes long, so the slow suite takes a sample, with a subject of each profile.
-  const subjects = SUBJECTS[role].filter(
+  const subjects = DRIVEN_SUBJECTS[role].filter(
     ({ id }, index) =>
       IS_EXHAUSTIVE || index % 12 === 0 || [...EXCEPTION_USERS, ...ONE_PER_PROFILE].includes(id),
   );

@@ -4,6 +4,12 @@ import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import type { NodeModule as RoleModule } from '../../../src/drive/module/module.js';
 import type { NodeModule } from '../../../src/drive/module/node.js';
 import { acceptorEntries } from '../../mutation-score/mutation-score.js';
+import type { NodeDesign } from '../../subjects/colocated/node.js';
+import {
+  COLOCATED_BUGS,
+  CORRECT_NODE_DESIGNS,
+  colocatedNode,
+} from '../../subjects/colocated/node.js';
 import { fastNode } from '../../subjects/fast/node.js';
 import type { FastLeaderOptions } from '../../subjects/fast/roles.js';
 import { fastLeader, fastLearner, majority } from '../../subjects/fast/roles.js';
@@ -85,6 +91,22 @@ export const LEADERS: readonly Subject[] = [
     fastLeader({ opensFastBallots: true, [option]: true }),
   ),
 ];
+
+const COLOCATED_DESIGNS: Readonly<Record<string, NodeDesign>> = {
+  ...CORRECT_NODE_DESIGNS,
+  ...Object.fromEntries(
+    (Object.keys(COLOCATED_BUGS) as (keyof typeof COLOCATED_BUGS)[]).map((bug) => [bug, { bug }]),
+  ),
+};
+
+/** `drive` tests these nodes as leaders. The leader vectors do not apply to them. */
+export const COLOCATED_NODES: readonly Subject[] = [false, true].flatMap((isMultiPaxos) =>
+  subjectsOf(
+    isMultiPaxos ? 'colocated-multi-' : 'colocated-',
+    Object.keys(COLOCATED_DESIGNS),
+    (id) => colocatedNode({ ...COLOCATED_DESIGNS[id], isMultiPaxos }),
+  ),
+);
 
 export const LEARNERS: readonly Subject[] = [
   ...ROLE_VARIANTS.filter(({ role }) => role === 'learner'),

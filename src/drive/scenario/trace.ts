@@ -256,7 +256,10 @@ function replyEvent(
         ballot,
         votes: votesInReplies(replies).map((vote) => ({
           ballot: ballots.toPair(vote.ballot),
-          ...values.encodeValue(vote.value),
+          // The trace format allows a slot on the promise or on its votes, but not on both.
+          ...(onlySlot === undefined
+            ? values.encodeValue(vote.value)
+            : { value: values.encodeValue(vote.value).value }),
         })),
         ...wireFloorOf(reply),
         ...(onlySlot !== undefined && { slot: onlySlot }),
