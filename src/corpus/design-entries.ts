@@ -5,7 +5,7 @@
 import type { PromiseVote, TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 import { endingIn, entryOf } from './example.js';
-import { SYNOD_HEADER } from './headers.js';
+import { ACCEPTORS, nodesWith, SYNOD_HEADER } from './headers.js';
 import type { Step } from './notation.js';
 import { CHOSEN_X, eventOf, VOTED_X } from './notation.js';
 
@@ -87,6 +87,81 @@ const knownValueEntries = (): CorpusEntry[] => [
   ),
 ];
 
+function colocatedEntry(
+  name: string,
+  about: string,
+  steps: readonly Step[],
+  rule?: string,
+): CorpusEntry {
+  return entryOf(
+    { id: `design-${name}`, about, ...endingIn(steps, rule) },
+    { ...SYNOD_HEADER, nodes: nodesWith(['acceptor', 'leader', 'learner'], ACCEPTORS) },
+    { ballots: 4, values: 2 },
+  );
+}
+
+const A1_VOTED_X = VOTED_X.map((step) => step.replace('p1', 'a1'));
+const A2_PASSED_ON_X = [
+  ...A1_VOTED_X,
+  'a2 prepare 2',
+  'a2 promise 2',
+  'a1 promise 2 1:x',
+  'a3 prepare 3',
+  'a2 promise 3 1:x',
+];
+
+const substituteEntries = (): CorpusEntry[] => [
+  colocatedEntry(
+    'passed-on-proposal-kept',
+    'a2 reports x, which it read in a promise for its own ballot but never voted for',
+    [...A2_PASSED_ON_X, 'a3 promise 3', 'a3 accept 3 x'],
+  ),
+  colocatedEntry(
+    'passed-on-proposal-broken',
+    'a3 takes two reports of x for a quorum, but only a1 voted, so a2 and a3 can choose y',
+    [...A2_PASSED_ON_X, 'a1 promise 3 1:x', 'a3 decided x'],
+    'decision-has-quorum',
+  ),
+  colocatedEntry(
+    'choosing-vote-kept',
+    'a1 reports its vote in ballot 1, which chose x, although it voted for x again in ballot 2',
+    [
+      ...A1_VOTED_X,
+      'a2 accepted 1 x',
+      'a1 decided x',
+      'a2 prepare 2',
+      'a1 promise 2 1:x',
+      'a2 promise 2 1:x',
+      'a2 accept 2 x',
+      'a1 accepted 2 x',
+      'a3 prepare 3',
+      'a1 promise 3 1:x',
+    ],
+  ),
+  colocatedEntry(
+    'choosing-vote-broken',
+    "a1 reports x from ballot 1, but ballot 3 chose x, so a2's vote for y in ballot 2 outranks it",
+    [
+      ...A1_VOTED_X,
+      'a2 prepare 2',
+      'a2 promise 2',
+      'a3 promise 2',
+      'a2 accept 2 y',
+      'a2 accepted 2 y',
+      'a3 prepare 3',
+      'a1 promise 3 1:x',
+      'a3 promise 3',
+      'a3 accept 3 x',
+      'a1 accepted 3 x',
+      'a3 accepted 3 x',
+      'a1 decided x',
+      'a2 prepare 4',
+      'a1 promise 4 1:x',
+    ],
+    'promise-reports-highest-vote',
+  ),
+];
+
 export const designEntries = (): CorpusEntry[] => [
   ...chosenReportEntries('chosen-flag', { value: 'x', chosen: true }),
   ...chosenReportEntries('infinite-ballot', { ballot: 2 ** 31 - 1, value: 'x' }),
@@ -105,4 +180,5 @@ export const designEntries = (): CorpusEntry[] => [
     'accept-has-quorum',
   ),
   ...knownValueEntries(),
+  ...substituteEntries(),
 ];

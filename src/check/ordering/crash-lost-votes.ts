@@ -7,6 +7,7 @@ import { sameVote } from '../../../model/types.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { SymbolTable } from '../rules/symbol-table.js';
 import { promisedBallotIn } from '../rules/reports.js';
+import { mayReportSubstitutes } from '../rules/substitute-reports.js';
 import { translateVotes } from '../rules/symbol-table.js';
 
 /**
@@ -26,6 +27,7 @@ export function findCrashLostVotes(
   for (const event of events) {
     const wasCastBeforeCrash = (vote: Vote): boolean =>
       !seenVotes.some((seenVote) => sameVote(seenVote, vote)) &&
+      (event.kind !== 'promise' || !mayReportSubstitutes(symbols.header, event.at)) &&
       (event.kind !== 'accepted' || vote.ballot < promisedBallot);
     // Two consecutive restarts imply an unlogged crash between them. That crash may also have kept
     // a vote from being logged.

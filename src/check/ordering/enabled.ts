@@ -11,6 +11,7 @@ import { allows } from '../../../model/guard.js';
 import { hasVote } from '../../../model/history.js';
 import { isSafetySeverity, ruleNamed } from '../../../model/rules/rules.js';
 import { voteHasProposal } from '../../../model/rules/acceptor-rules.js';
+import { allowsSubstitute } from '../../../model/rules/substitute-reports.js';
 import type { Vote } from '../../../model/types.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext } from '../rules/context.js';
@@ -21,6 +22,7 @@ import { translateDecision, isBareReply, isEmptyResult } from '../rules/learner.
 import { mayBeUnloggedVote } from '../rules/hidden-votes.js';
 import { isProposalJustified } from '../rules/leader.js';
 import { chosenReportsIn } from '../rules/reports.js';
+import { assumingChoice, neededSubstitute } from '../rules/substitute-reports.js';
 import { translateVotes } from '../rules/symbol-table.js';
 
 export type RuleFilter = (rule: string) => boolean;
@@ -52,13 +54,20 @@ export function isEventEnabled(
           ballot: symbols.rankOf(event.ballot),
           prepares: state.prepares,
         });
+      const substitute = neededSubstitute(checker, event);
+      if (substitute !== undefined && allowsSubstitute(substitute)) return hasPrepare;
       // A vote that a crash left unlogged appears only in this promise's report, so the promise
       // must wait for that vote's proposal.
       const acceptor = symbols.acceptors.indexOf(event.at);
       const chosenReports = Object.values(chosenReportsIn(checker, event)).flat();
       const votes = (event.votes ?? []).filter((vote) => !chosenReports.includes(vote));
+      const awaitsSubstitute =
+        substitute !== undefined &&
+        chosenReports.length === 0 &&
+        allowsSubstitute(assumingChoice(checker, substitute));
       return (
         hasPrepare &&
+        !awaitsSubstitute &&
         chosenReports.every(({ value }) => isDecisionEnabled(checker, { value })) &&
         areVotesEnabled(
           checker,

@@ -21,16 +21,25 @@ import {
   voteMonotone,
 } from '../../../model/rules/acceptor-rules.js';
 import { promiseOfChosen } from '../../../model/rules/report-rules.js';
+import { allowsSubstitute } from '../../../model/rules/substitute-reports.js';
 import type { PromiseMessage, Vote } from '../../../model/types.js';
 import { sameVote, showVote } from '../../../model/types.js';
 import type { AcceptedEvent, NackEvent, PromiseEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext, EventSite } from './context.js';
-import { acceptLines, isComplete, valuesProposedIn, checkRule, voteLine } from './context.js';
+import {
+  acceptLines,
+  isComplete,
+  valuesProposedIn,
+  checkRule,
+  markExercised,
+  voteLine,
+} from './context.js';
 import { checkChosenAfterVote, checkChosenReport } from './learner.js';
 import { effectiveChosenReports, markIfConclusive } from './reports.js';
 import { narrowFoundationsByVote } from './hidden-promises.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
 import { checkProposal } from './leader.js';
+import { neededSubstitute, prerequisitesOfSubstitute } from './substitute-reports.js';
 import { translateVotes } from './symbol-table.js';
 import type { Prerequisite } from './prerequisites.js';
 import { leaderMessage, ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
@@ -123,12 +132,16 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
       }),
     );
   }
-  checkReportedVotes(checker, acceptor, votes, promise, eventSite);
+  const substitute = chosenValue === undefined ? neededSubstitute(checker, event) : undefined;
+  const isSubstitute = substitute !== undefined && allowsSubstitute(substitute);
+  const ownVotes = isSubstitute ? votes.filter((vote) => !sameVote(vote, promise.vote)) : votes;
+  checkReportedVotes(checker, acceptor, ownVotes, promise, eventSite);
   const { history } = state.acceptors[acceptor]!;
   const highestCastVote = highestVoteBelow(history, promise.ballot) ?? highestVote(history);
   for (const value of chosenValues)
     checkChosenReport(checker, 'promise-reports-highest-vote', value, eventSite);
-  if (chosenValue === undefined)
+  if (isSubstitute) onSubstitute(checker, substitute.promise.vote, eventSite);
+  else if (chosenValue === undefined)
     checkRule(
       checker,
       'promise-reports-highest-vote',
@@ -147,10 +160,12 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
           voteLine(checker, acceptor, highestCastVote),
           voteLine(checker, acceptor, promise.vote),
         ],
-        needs: () =>
-          allows(omitsNoVoteGuard, { history, promise })
+        needs: () => [
+          ...(allows(omitsNoVoteGuard, { history, promise })
             ? earlierVotePrerequisite(checker, acceptor, promise.vote!)
-            : [],
+            : []),
+          ...prerequisitesOfSubstitute(checker, at, substitute),
+        ],
       }),
     );
   checkRule(
@@ -168,8 +183,16 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
       because: [highestPromiseLine(checker, acceptor)],
     }),
   );
-  if (chosenValue === undefined) state.recordReply(acceptor, promise, line);
-  else state.recordChosenReport(acceptor, promise, line);
+  if (chosenValue === undefined && !isSubstitute) state.recordReply(acceptor, promise, line);
+  else state.recordPromiseKeepingVote(acceptor, promise, line);
+}
+
+/** A valid substitute is no vote, but it may reveal an unlogged proposal. */
+function onSubstitute(checker: CheckerContext, proposal: Vote, eventSite: EventSite): void {
+  markExercised(checker, 'promise-reports-highest-vote');
+  checker.onSubstituteReport?.();
+  if (valuesProposedIn(checker, proposal.ballot).length === 0)
+    checkProposal(checker, proposal, eventSite);
 }
 
 const omitsNoVoteGuard = {

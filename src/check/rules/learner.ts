@@ -24,6 +24,7 @@ import { acceptLines, markExercised, isComplete, valuesProposedIn, checkRule } f
 import { isSafetyFinding } from './finding.js';
 import { checkProposal } from './leader.js';
 import { possibleQuorums } from './hidden-votes.js';
+import { maySubstituteHide } from './substitute-reports.js';
 import type { SymbolTable } from './symbol-table.js';
 import {
   anyDecision,
@@ -286,6 +287,8 @@ function checkDecisionWasPossible(
   const { state, symbols } = checker;
   if (isComplete(checker, 'accepted') || !isComplete(checker, 'accept') || !symbols.isInOrder)
     return;
+  // The value is decided already, and the search for unlogged events checks the ballot.
+  if (ballot !== undefined && maySubstituteHide(checker, { ballot, value })) return;
   const proposals = state.accepts.filter(
     (accept) => accept.value === value && (ballot === undefined || accept.ballot === ballot),
   );

@@ -3,8 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import { majorities } from '../../../model/quorum.js';
 import type { Reply } from '../../../model/types.js';
-import { ballotsInState } from './mentioned-ballots.js';
-import { CheckState } from './state.js';
+import { CheckState, ballotsInState } from './state.js';
 
 const ballot = fc.integer({ min: 1, max: 6 });
 const vote = fc.record({ ballot, value: fc.nat(1) });

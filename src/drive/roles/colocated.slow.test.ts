@@ -70,7 +70,10 @@ describe('a colocated node', () => {
         colocatedNode({ bug: bug as keyof typeof COLOCATED_BUGS, isMultiPaxos }),
       );
       expect(report).toMatchObject({ verdict: 'unsafe', consequence: { property: 'Agreement' } });
-      expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
+      // These bugs omit a vote, for which Multi-Paxos has a rule of its own.
+      const omitsSlot = isMultiPaxos && rule === 'promise-reports-highest-vote';
+      const ruleId = omitsSlot ? 'promise-covers-slots' : rule;
+      expect(report.rules.find(({ id }) => id === ruleId)?.result).toBe('broken');
       expect(await verdictOfSavedTrace(report.proof ?? report.symptom!)).toBe('unsafe');
     },
   );

@@ -8,6 +8,7 @@ import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { checkTrace } from '../../check/pipeline.js';
 import { projectOntoSlot } from '../../check/profiles/multi/slots/projection.js';
+import { withSlot } from '../../check/profiles/multi/stream/slot-analyses.js';
 import { compileTrace } from '../../check/rules/compile.js';
 import { createCheckerContext } from '../../check/rules/context.js';
 import { checkEvent } from '../../check/rules/check-event.js';
@@ -33,8 +34,8 @@ export interface StepCheckResult {
    */
   readonly mayHaveImpact: boolean;
   /**
-   * True if a proposal rests on messages of other ballots. The leader may not have received them,
-   * so the same inputs can violate a rule in another cluster.
+   * True if a proposal or report rests on messages of other ballots. The node may not have received
+   * them, so the same inputs can violate a rule in another cluster.
    */
   readonly dependsOnCluster: boolean;
 }
@@ -154,8 +155,15 @@ function checkLastStepInSlot(
   const findings = checkTrace(trace, 'harness', optionsWithoutImpactSearch()).findings.filter(
     ({ line, at }) => at === activeNode(config, scenario) && line > firstNewEventIndex + 1,
   );
+  const linesOmittingSlot = new Set(
+    trace.events.flatMap(({ event, line }) =>
+      event.kind === 'promise' && event.votes?.length === 0 ? line : [],
+    ),
+  );
   return {
-    findings: findings.map((finding) => ({ ...finding, ...(slot !== undefined && { slot }) })),
+    findings: findings.map((finding) =>
+      slot === undefined ? finding : withSlot(finding, slot, linesOmittingSlot),
+    ),
     exercisedRules,
     dependsOnCluster,
     mayHaveImpact: violatedRules.some((rule) => rule !== 'ballot-owned'),
@@ -179,7 +187,12 @@ function quickCheck(
     checkEvent(context, event, line);
   const exercisedCountsBefore = { ...context.exercised };
   let dependsOnCluster = false;
-  const observedContext = { ...context, onUnreportedValue: () => void (dependsOnCluster = true) };
+  const onException = (): void => void (dependsOnCluster = true);
+  const observedContext = {
+    ...context,
+    onUnreportedValue: onException,
+    onSubstituteReport: onException,
+  };
   for (const { event, line } of trace.events.filter(isNew))
     checkEvent(observedContext, event, line);
   return {

@@ -1,30 +1,22 @@
 /** Builds the promises of a colocated node in the model's form: one message per reported vote. */
+import { allows } from '../../../model/guard.js';
 import { EMPTY_HISTORY, highestVoteAmong } from '../../../model/history.js';
 import { promiseReportsHighestVote } from '../../../model/rules/acceptor-rules.js';
+import type { SubstituteContext } from '../../../model/rules/substitute-reports.js';
+import { keepsChosenVote } from '../../../model/rules/substitute-reports.js';
 import { promisesIn, slotOf, votesIn } from '../../../model/slots.js';
 import type { Ballot, PromiseMessage, Slots, Vote } from '../../../model/types.js';
-import type { OwnReply } from './scenario.js';
 import { VALUES_IN_SLOT } from './values.js';
 
 /** Tells the model's slot functions how `ValueTable` encodes slots. */
 export const LAYOUT: Slots = { values: VALUES_IN_SLOT };
 
-/** A promise as the node sent it. `floor` is the number of leading slots that it omits. */
-export interface ShownPromise {
-  readonly ballot: Ballot;
-  readonly floor: number;
-  readonly reports: readonly Report[];
-}
-
-export interface Report {
-  readonly vote: Vote;
-  /** True if the node had made or received this proposal, in a ballot below the promised one. */
-  readonly isKnownProposal: boolean;
-  /** True if the node knew that the value was chosen in this ballot or a lower one. */
-  readonly isKnownChoice: boolean;
-}
-
-const promiseListing = (ballot: Ballot, votes: readonly Vote[], floor: number): PromiseMessage[] =>
+/** Returns a promise that reports exactly these votes, and omits the first `floor` slots. */
+export const promiseListing = (
+  ballot: Ballot,
+  votes: readonly Vote[],
+  floor: number,
+): PromiseMessage[] =>
   (votes.length === 0 ? [null] : votes).map((vote) => ({
     kind: 'promise',
     ballot,
@@ -49,35 +41,17 @@ export const promiseReporting = (
 ): PromiseMessage[] => promiseListing(ballot, [...highestVotesBySlot(votes).values()], floor);
 
 /**
- * Returns the promise to check, given the node's votes below its ballot. Many nodes keep one log for
- * both roles, so they report a higher proposal that they only heard of, or the vote that chose a
- * value. A rival may adopt either value (model/rules/known-values.ts), so such a report counts as a
- * report of the node's highest vote.
+ * Returns true if the promise would have had to report the vote, and does not. `reports` holds what
+ * the node knew about each of its reports.
  */
-export function checkedPromise(
-  { ballot, floor, reports }: ShownPromise,
-  castVotes: readonly Vote[],
-): OwnReply {
-  const highestVotes = highestVotesBySlot(castVotes);
-  const highestVoteFor = ({ vote }: Report): Vote | undefined =>
-    highestVotes.get(slotOf(LAYOUT, vote.value));
-  const isUncast = (report: Report): boolean =>
-    report.isKnownProposal && report.vote.ballot > (highestVoteFor(report)?.ballot ?? 0);
-  const isEarlierChoice = (report: Report): boolean =>
-    report.isKnownChoice && report.vote.value === highestVoteFor(report)?.value;
-  const votes = reports.flatMap((report) =>
-    isUncast(report) || isEarlierChoice(report) ? (highestVoteFor(report) ?? []) : report.vote,
-  );
-  return {
-    kind: 'own',
-    replies: promiseListing(ballot, votes, floor),
-    isInferred: false,
-    reportsUncastVote: reports.some((report) => isUncast(report) && !report.isKnownChoice),
-  };
-}
-
-/** Returns true if the promise would have had to report the vote, and does not. */
-export function omitsVote(messages: readonly PromiseMessage[], vote: Vote): boolean {
+export function omitsVote(
+  messages: readonly PromiseMessage[],
+  reports: readonly SubstituteContext[],
+  vote: Vote,
+): boolean {
+  const historyWithVote = { ...EMPTY_HISTORY, votes: [vote] };
+  if (reports.some((report) => allows(keepsChosenVote, { ...report, history: historyWithVote })))
+    return false;
   const slot = slotOf(LAYOUT, vote.value);
   const history = { ...EMPTY_HISTORY, votes: votesIn(LAYOUT, [vote], slot) };
   const reportsHighestVote = promiseReportsHighestVote['no-higher-vote-was-cast']!;

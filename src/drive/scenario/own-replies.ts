@@ -7,16 +7,18 @@
  * the proposal that relies on it.
  */
 import { allows } from '../../../model/guard.js';
+import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import { lenientLeader } from '../../../model/leader.js';
 import { majorities } from '../../../model/quorum.js';
 import { NO_KNOWLEDGE, usingKnownValues } from '../../../model/rules/known-values.js';
+import type { SubstituteContext } from '../../../model/rules/substitute-reports.js';
+import { passesOnProposal } from '../../../model/rules/substitute-reports.js';
 import { promisesIn, slotOf, votesIn } from '../../../model/slots.js';
 import type { Ballot, PromiseMessage, Reply, Value, Vote } from '../../../model/types.js';
 import { sameVote } from '../../../model/types.js';
 import { memoizeByKey } from '../../base/memoize.js';
 import type { DriveAnnouncement, DrivePromise, DriveReply } from '../../trace/wire/wire.js';
-import type { Report, ShownPromise } from './own-promises.js';
-import { LAYOUT, checkedPromise, omitsVote, promiseReporting } from './own-promises.js';
+import { LAYOUT, omitsVote, promiseListing, promiseReporting } from './own-promises.js';
 import type { NodeAction, OwnReply, Scenario, ScenarioStep } from './scenario.js';
 import { inputsOf } from './scenario.js';
 import type { RoleOutcome } from './subject.js';
@@ -67,8 +69,8 @@ interface Entry {
   readonly action: NodeAction;
   /** For an `accept`: the proposal. */
   readonly proposal?: Vote;
-  /** For a promise to a rival: the promise as it was sent. */
-  readonly shownPromise?: ShownPromise;
+  /** For a promise to a rival: what the node knew about each of its reports. */
+  readonly reports?: readonly SubstituteContext[];
 }
 
 const replyOf = ({ action }: Entry): Reply | undefined =>
@@ -92,9 +94,6 @@ const inferredVote = (vote: Vote): OwnReply => ({
 
 const votesBelow = (ballot: Ballot, entries: readonly Entry[]): Vote[] =>
   entries.flatMap((entry) => voteOf(entry) ?? []).filter((vote) => vote.ballot < ballot);
-
-const promiseAsShown = (earlierEntries: readonly Entry[], shown: ShownPromise): OwnReply =>
-  checkedPromise(shown, votesBelow(shown.ballot, earlierEntries));
 
 /** The actions of a colocated node in order. */
 class Timeline {
@@ -152,9 +151,19 @@ class Timeline {
     const decisions = decided.map((decision) => ({ ...decision, ballot: message.ballot }));
     const votes = [...message.votes, ...decisions].map((vote) => this.decode(vote));
     this.explainPromise(ballot, floor, votes);
-    const shownPromise = { ballot, floor, reports: this.classifyReports(ballot, votes) };
-    const action = promiseAsShown(this.entries, shownPromise);
-    this.entries.push({ step: this.step, action, shownPromise });
+    const reports = this.contextsOf(ballot, votes);
+    const action: OwnReply = {
+      kind: 'own',
+      replies: promiseListing(ballot, votes, floor),
+      isInferred: false,
+      reportsUncastVote: reports.some(
+        (report) =>
+          !this.hasVoted(report.promise.vote) &&
+          !report.hasDecided &&
+          allows(passesOnProposal, report),
+      ),
+    };
+    this.entries.push({ step: this.step, action, reports });
   }
 
   /** Infers the votes that a promise reports, and those that chose the slots it calls decided. */
@@ -163,19 +172,41 @@ class Timeline {
       if (!this.tryToInferVote(vote) && vote.ballot >= ballot) this.tryToInferChoice(vote.value);
     for (const { value } of this.ownProposals())
       if (slotOf(LAYOUT, value) < floor) this.tryToInferChoice(value);
+    // A node that had no reason to refuse a rival's proposal, and reports it, has voted in silence.
+    const uncastVotes = reportedVotes.filter((vote) => !this.hasVoted(vote));
+    for (const report of this.contextsOf(ballot, uncastVotes))
+      if (
+        !allows(passesOnProposal, report) &&
+        allows(passesOnProposal, { ...report, ledBallot: Infinity })
+      )
+        this.entries.push({ step: this.step, action: inferredVote(report.promise.vote) });
   }
 
-  private classifyReports(promisedBallot: Ballot, votes: readonly Vote[]): Report[] {
-    const knownProposals = [...this.ownProposals(), ...this.receivedProposals()];
+  /** Returns what the node knows now about each of these reports, within the report's slot. */
+  private contextsOf(ballot: Ballot, votes: readonly Vote[]): SubstituteContext[] {
+    if (votes.length === 0) return [];
+    const proposals = [...this.ownProposals(), ...this.receivedProposals()];
     const knownReplies = this.knownReplies(this.entries, this.step);
-    return votes.map((vote) => ({
-      vote,
-      isKnownProposal:
-        vote.ballot < promisedBallot && knownProposals.some((proposal) => sameVote(proposal, vote)),
-      isKnownChoice:
-        vote.ballot < promisedBallot &&
-        this.isKnownToBeChosen(vote.value, knownReplies, vote.ballot),
-    }));
+    const ledBallots = this.entries.map(({ action }) =>
+      action.kind === 'prepare' ? this.config.ballots.rankOf(action.ballot) : 0,
+    );
+    return votes.map((vote) => {
+      const isChosen = this.isKnownToBeChosen(vote.value, knownReplies, vote.ballot);
+      return {
+        history: this.entries
+          .filter((entry) => this.concernsSlotOf(vote.value, entry))
+          .reduce((history, entry) => addReply(history, replyOf(entry)!), EMPTY_HISTORY),
+        promise: { kind: 'promise', ballot, vote },
+        proposals,
+        chosenIn: isChosen ? vote.ballot : Infinity,
+        ledBallot: Math.max(0, ...ledBallots),
+        hasDecided: isChosen,
+      };
+    });
+  }
+
+  private hasVoted(vote: Vote): boolean {
+    return this.entries.some((entry) => sameVote(voteOf(entry) ?? null, vote));
   }
 
   private addAnnouncement(action: DriveAnnouncement): void {
@@ -352,7 +383,7 @@ class Timeline {
    * if the node had not made that proposal by then, or if its later messages deny the vote.
    */
   private tryToInferVote(vote: Vote): boolean {
-    if (this.entries.some((entry) => sameVote(voteOf(entry) ?? null, vote))) return true;
+    if (this.hasVoted(vote)) return true;
     const slot = slotOf(LAYOUT, vote.value);
     const index = this.indexOrEnd(
       (entry) => this.concernsSlotOf(vote.value, entry) && replyOf(entry)!.ballot > vote.ballot,
@@ -362,15 +393,15 @@ class Timeline {
     const entries = this.inserting(inferredVote(vote), index);
     for (let later = index + 1; later < entries.length; later++) {
       const entry = entries[later]!;
-      const { step, proposal, shownPromise } = entry;
+      const { step, proposal, reports } = entry;
       const promisedBallot = promisedBallotOf(entry);
       const earlierEntries = entries.slice(0, later);
       if (promisedBallot !== undefined && this.concernsSlotOf(vote.value, entry)) {
         const action =
-          shownPromise === undefined
+          reports === undefined
             ? this.inferredPromise(earlierEntries, { ...vote, ballot: promisedBallot })
-            : promiseAsShown(earlierEntries, shownPromise);
-        if (omitsVote(action.replies.filter(isPromise), vote)) return false;
+            : (entry.action as OwnReply);
+        if (omitsVote(action.replies.filter(isPromise), reports ?? [], vote)) return false;
         entries[later] = { ...entry, action };
       }
       const isAffected = proposal !== undefined && slotOf(LAYOUT, proposal.value) === slot;

@@ -57,7 +57,7 @@ export interface OwnReply {
   readonly isInferred: boolean;
   /** The only slot that an inferred Multi-Paxos promise covers, counted from 1. */
   readonly onlySlot?: number;
-  /** True if the promise, as the node sent it, passes on a proposal that it has not voted for. */
+  /** True if the promise passes on a proposal that it has not voted for. */
   readonly reportsUncastVote?: boolean;
 }
 

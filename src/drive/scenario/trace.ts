@@ -57,7 +57,8 @@ export function ownAcceptorOf({
 export const isMajority = (count: number, acceptors: number): boolean => count * 2 > acceptors;
 
 /** A reply that the implementation knows of, because it received the reply or made it itself. */
-export type KnownReply = Pick<AcceptorReply, 'from' | 'replies'> & Pick<OwnReply, 'onlySlot'>;
+export type KnownReply = Pick<AcceptorReply, 'from' | 'replies'> &
+  Partial<Pick<OwnReply, 'kind' | 'onlySlot'>>;
 
 /** Returns the promises of this ballot, except those that were made for another slot only. */
 export const promisesFor = (
@@ -169,7 +170,10 @@ function buildHeader({
   const acceptorIds = Array.from({ length: acceptors }, (_, index) => acceptorId(index));
   const acceptorNodes = acceptorIds.map((id) => ({
     id,
-    roles: ['acceptor' as const, ...(leaderIds.includes(id) ? ['leader' as const] : [])],
+    roles: [
+      'acceptor' as const,
+      ...(leaderIds.includes(id) ? (['leader', 'learner'] as const) : []),
+    ],
   }));
   return {
     format: 'paxos-trace',
@@ -365,7 +369,9 @@ export function bestSupportedBallot(
   extraVotes: (ballot: Ballot) => number = () => 0,
 ): { readonly ballot: Ballot; readonly voters: readonly number[] } {
   const voters = new Map<Ballot, Set<number>>();
-  for (const { from, replies } of knownReplies) {
+  for (const { kind, from, replies } of knownReplies) {
+    // A colocated node's promise may report a substitute. Its real votes are replies of their own.
+    if (kind === 'own' && replies[0]?.kind === 'promise') continue;
     for (const vote of votesInReplies(replies))
       if (vote.value === value)
         voters.set(vote.ballot, (voters.get(vote.ballot) ?? new Set()).add(from));

@@ -2,7 +2,11 @@
  * Derives the conditions on a colocated node's answers to rivals in one slot, and the conflicts
  * between those answers and the proposals and decisions that rely on its replies to itself.
  */
+import { allows } from '../../../model/guard.js';
+import { EMPTY_HISTORY } from '../../../model/history.js';
 import { adoptsHighest } from '../../../model/leader.js';
+import type { SubstituteContext } from '../../../model/rules/substitute-reports.js';
+import { keepsChosenVote, passesOnProposal } from '../../../model/rules/substitute-reports.js';
 import type { Ballot } from '../../../model/types.js';
 import { range } from '../../../model/util/lists.js';
 import { hidesVote } from './acceptor-role.js';
@@ -85,6 +89,30 @@ const isAdopted = ({ ballot, value }: SlotVote, ...votes: SlotVote[]): boolean =
     ballot,
   );
 
+/** Describes a report by a node that knows this proposal. Its votes are checked by `hidesBallot`. */
+const reportContext = (
+  ballot: Ballot,
+  report: SlotVote,
+  proposal: SlotVote,
+): SubstituteContext => ({
+  history: EMPTY_HISTORY,
+  promise: { kind: 'promise', ballot, vote: toModelVote(report) },
+  proposals: [toModelVote(proposal)],
+  chosenIn: Infinity,
+  // The table shows what the node has heard, so its ballots need not.
+  ledBallot: Infinity,
+  hasDecided: false,
+});
+
+/** Returns true if a node that knows of this choice may send the report in spite of later votes. */
+const mayKeepReport = (ballot: Ballot, report: SlotVote, choice: SlotVote): boolean =>
+  allows(keepsChosenVote, {
+    ...reportContext(ballot, report, report),
+    // Every later vote is for the chosen value.
+    history: { ...EMPTY_HISTORY, votes: [toModelVote({ ...choice, ballot: ballot - 1 })] },
+    chosenIn: choice.ballot,
+  });
+
 /** Two outputs that contradict each other. The later one violates its rule. */
 interface Conflict {
   readonly sides: readonly { readonly name: string; readonly rule: string }[];
@@ -109,13 +137,17 @@ const reportRuleOf = ({ slot, votes }: PromiseOutput): string =>
     ? 'promise-covers-slots'
     : 'promise-reports-highest-vote';
 
+const knownProposals = ({ rivalProposals, proposals }: SlotEvents): SlotVote[] => [
+  ...rivalProposals,
+  ...proposals.map(({ vote }) => vote),
+];
+
 /** The node's own promise for a proposal must report its votes for rivals, and rule out later ones. */
 function conflictsOfOffer(offer: SlotVote, events: SlotEvents): Conflict[] {
-  const known = [...events.rivalProposals, ...events.proposals.map(({ vote }) => vote)];
   return events.proposals
     .filter(({ vote }) => offer.ballot < vote.ballot && !isAdopted(vote, offer))
     .map(({ vote, byOthers }) => {
-      const overriding = known.filter(
+      const overriding = knownProposals(events).filter(
         (other) =>
           ![offer.ballot, vote.ballot].includes(other.ballot) && isAdopted(vote, offer, other),
       );
@@ -192,18 +224,22 @@ export function slotConditions(events: SlotEvents): OutputConditions[] {
         notAfter: prohibitionsOf(choice.output),
       };
     const hiddenBallots = range(1, promise.ballot).filter((voted) => hidesBallot(promise, voted));
-    // A vote for a value that is chosen by its ballot is as good as any later vote.
-    const proofsOfReport = promise.votes.flatMap(({ ballot, value }) =>
+    const proofsOfReport = promise.votes.flatMap((report) =>
       choices
-        .filter(({ output }) => output.value === value)
-        .flatMap(({ proofs }) => proofs.filter(([known]) => known!.vote.ballot <= ballot)),
+        .flatMap(({ proofs }) => proofs)
+        .filter(([known]) => mayKeepReport(promise.ballot, report, known!.vote)),
     );
     return {
       output: promise,
-      facts: promise.votes.map(({ ballot }) => votedFact(ballot, slot)),
-      needs: promise.votes.map((vote) => ({
+      // A report of the node's own proposal shows its vote. A rival's may only be passed on.
+      facts: promise.votes
+        .filter(({ ballot }) => isOwnBallot(ballot))
+        .map(({ ballot }) => votedFact(ballot, slot)),
+      needs: promise.votes.map((report) => ({
         rule: 'promise-reports-highest-vote',
-        anyOf: [[knowledgeOf(vote)]],
+        anyOf: knownProposals(events)
+          .filter((known) => allows(passesOnProposal, reportContext(promise.ballot, report, known)))
+          .map((known) => [knowledgeOf(known)]),
       })),
       notAfter: [
         {
@@ -230,10 +266,7 @@ export function slotConditions(events: SlotEvents): OutputConditions[] {
   ];
 }
 
-/**
- * Lists the promises for a ballot. Nodes often keep the votes that they hear of in the same log as
- * their own, and a report of any real proposal above the node's own vote is safe.
- */
+/** Lists the promises for a ballot that the table judges. */
 export function promisesFor(
   ballot: Ballot,
   slot: Slot,

@@ -19,7 +19,8 @@ import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import type { ExerciseCounts } from '../../../rules/context.js';
 import { createExerciseCounts } from '../../../rules/context.js';
 import { checkDecreeEvent } from '../../../rules/check-event.js';
-import { ballotsInState } from '../../../rules/mentioned-ballots.js';
+import type { CheckState } from '../../../rules/state.js';
+import { ballotsInState } from '../../../rules/state.js';
 import type { BallotRecord } from './idle-ballots.js';
 import {
   activeBallotsOf,
@@ -38,7 +39,6 @@ import type { TransitionKey, TransitionKeys } from './transition-keys.js';
 import { isPartiallyLogged } from '../../../single-decree/partial-events.js';
 import type { CompletedEvent } from './omitted-values.js';
 import { fillOmittedValues } from './omitted-values.js';
-import type { CheckState } from '../../../rules/state.js';
 
 /**
  * The canonical state of a slot, shared by all slots that differ only in their values and ballots.

@@ -1,0 +1,148 @@
+/**
+ * Applies the exceptions of model/rules/substitute-reports.ts to a trace. A report counts as a vote
+ * wherever the node can have cast that vote unlogged, and as a substitute only otherwise.
+ */
+import { allows } from '../../../model/guard.js';
+import { hasVote, highestVoteAmong } from '../../../model/history.js';
+import { includesQuorum } from '../../../model/quorum.js';
+import {
+  hiddenVoteWasPossible,
+  promiseReportsHighestVote,
+} from '../../../model/rules/acceptor-rules.js';
+import type { SubstituteContext } from '../../../model/rules/substitute-reports.js';
+import { allowsSubstitute, keepsChosenVote } from '../../../model/rules/substitute-reports.js';
+import type { Ballot, Vote } from '../../../model/types.js';
+import { NO_BALLOT } from '../../../model/types.js';
+import type { PromiseEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type { CheckerContext } from './context.js';
+import { isComplete, valuesProposedIn } from './context.js';
+import { hiddenVoteContext, mayBeUnloggedVote, possibleQuorums } from './hidden-votes.js';
+import { mayBeLeader } from './leader-knowledge.js';
+import { isProposalJustified } from './leader.js';
+import type { Prerequisite } from './prerequisites.js';
+import { ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
+import { allowsShortcuts } from './reports.js';
+import { translateVotes } from './symbol-table.js';
+
+export const mayReportSubstitutes = (header: TraceHeader, node: string): boolean =>
+  allowsShortcuts(header) && mayBeLeader(header, node);
+
+type Report = Pick<SubstituteContext, 'history' | 'promise'>;
+
+/** Returns the promise's highest report, unless it has none or its node may report no substitute. */
+export function reportOf(
+  { symbols, state }: CheckerContext,
+  event: PromiseEvent,
+): Report | undefined {
+  const vote = highestVoteAmong(translateVotes(symbols, event.votes ?? []));
+  if (vote === null || !mayReportSubstitutes(symbols.header, event.at)) return undefined;
+  return {
+    history: state.acceptors[symbols.acceptors.indexOf(event.at)]!.history,
+    promise: { kind: 'promise', ballot: symbols.rankOf(event.ballot), vote },
+  };
+}
+
+/** Returns the context for the exceptions if the promise needs one, whether or not one applies. */
+export function neededSubstitute(
+  checker: CheckerContext,
+  event: PromiseEvent,
+): SubstituteContext | undefined {
+  const report = reportOf(checker, event);
+  if (report === undefined) return undefined;
+  const { vote } = report.promise;
+  const acceptor = checker.symbols.acceptors.indexOf(event.at);
+  const mayBeCast =
+    hasVote(report.history, vote) ||
+    (mayBeUnloggedVote(checker, acceptor, vote) &&
+      allows(hiddenVoteWasPossible, hiddenVoteContext(checker, acceptor, vote)));
+  return mayBeCast && promiseReportsHighestVote['no-higher-vote-was-cast']!.holds(report)
+    ? undefined
+    : substituteContextOf(checker, event.at, report);
+}
+
+export function substituteContextOf(
+  checker: CheckerContext,
+  node: string,
+  report: Report,
+): SubstituteContext {
+  const { state } = checker;
+  const { vote } = report.promise;
+  const mayBeUnloggedProposal =
+    !isComplete(checker, 'accept') &&
+    valuesProposedIn(checker, vote.ballot).length === 0 &&
+    isProposalJustified(checker, vote, undefined, () => true);
+  const hasLoggedDecision = state.decisionOf(node) === vote.value;
+  const chosenIn = lowestChoosingBallot(checker, vote, hasLoggedDecision);
+  return {
+    ...report,
+    proposals: mayBeUnloggedProposal ? [vote] : state.accepts,
+    chosenIn,
+    ledBallot: state.ballotOwners.reduce(
+      (highest, { at, ballot }) => (at === node ? Math.max(highest, ballot) : highest),
+      isComplete(checker, 'prepare') ? NO_BALLOT : Infinity,
+    ),
+    hasDecided: hasLoggedDecision || (chosenIn < Infinity && !isComplete(checker, 'decided')),
+  };
+}
+
+/** Unlogged votes count only for a decided value. The search for unlogged events must supply them. */
+function lowestChoosingBallot(
+  checker: CheckerContext,
+  { value }: Vote,
+  isDecided: boolean,
+): Ballot {
+  const { accepts, quorums, tallies } = checker.state;
+  const possibleTallies =
+    isDecided && !isComplete(checker, 'accepted')
+      ? possibleQuorums(checker, accepts, undefined).possible
+      : tallies;
+  return possibleTallies
+    .filter(({ vote, voters }) => vote.value === value && includesQuorum(quorums.phase2, voters))
+    .reduce((lowest, { vote }) => Math.min(lowest, vote.ballot), Infinity);
+}
+
+/** Returns true if a promise may have left out this unlogged vote, because its value was chosen. */
+export function maySubstituteHide(checker: CheckerContext, hiddenVote: Vote): boolean {
+  const { state, symbols } = checker;
+  return symbols.acceptors.some((node, acceptor) => {
+    if (state.decisionOf(node) !== hiddenVote.value || !mayReportSubstitutes(symbols.header, node))
+      return false;
+    const history = { ...state.acceptors[acceptor]!.history, votes: [hiddenVote] };
+    return history.promises.some(
+      ({ vote, ...promise }) =>
+        vote !== null &&
+        vote.ballot < hiddenVote.ballot &&
+        hiddenVote.ballot < promise.ballot &&
+        allows(
+          keepsChosenVote,
+          substituteContextOf(checker, node, { history, promise: { ...promise, vote } }),
+        ),
+    );
+  });
+}
+
+/** Assumes that the reported proposal was sent, and that its value is chosen in the lowest ballot. */
+export const assumingChoice = (
+  checker: CheckerContext,
+  context: SubstituteContext,
+): SubstituteContext => ({
+  ...context,
+  proposals: [context.promise.vote],
+  chosenIn: Math.min(context.promise.vote.ballot, context.ledBallot || Infinity),
+  hasDecided: context.hasDecided || !isComplete(checker, 'decided'),
+});
+
+/** Returns the missing events with which an exception would have applied. */
+export function prerequisitesOfSubstitute(
+  checker: CheckerContext,
+  node: string,
+  context: SubstituteContext | undefined,
+): Prerequisite[] {
+  if (context === undefined) return [];
+  const { vote } = context.promise;
+  if (allowsSubstitute({ ...context, proposals: [vote] })) return proposalFor(checker, vote);
+  if (allowsSubstitute({ ...context, hasDecided: true })) return [ownEvent('decided', node)];
+  return allowsSubstitute(assumingChoice(checker, context))
+    ? quorumOfVotes(checker, vote.value, vote.ballot)
+    : [];
+}
