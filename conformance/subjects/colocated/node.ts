@@ -19,6 +19,7 @@ export const COLOCATED_BUGS = {
   'counts-own-vote-after-higher-promise': 'promise-kept',
   'counts-own-promise-twice': 'accept-has-quorum',
   'counts-own-vote-twice': 'decision-has-quorum',
+  'takes-half-for-majority': 'accept-has-quorum',
   'hides-own-vote': 'promise-reports-highest-vote',
   'does-not-store-own-promise': 'promise-kept',
   'does-not-store-own-vote': 'promise-reports-highest-vote',
@@ -136,7 +137,9 @@ class ColocatedNode implements LocalLeader {
     private readonly design: NodeDesign,
     private readonly disk: Disk,
   ) {
-    this.majority = Math.floor(init.nodes.length / 2) + 1;
+    const half = init.nodes.length / 2;
+    this.majority =
+      design.bug === 'takes-half-for-majority' ? Math.ceil(half) : Math.floor(half) + 1;
     this.leaders = init.leaders!;
     this.promised = disk.promised;
     this.votes = new Map(disk.votes);

@@ -11,7 +11,13 @@ import { nodeActionsOf } from './own-replies.js';
 import type { Scenario } from './scenario.js';
 import type { RoleInput } from './subject.js';
 import type { ScenarioConfig } from './trace.js';
-import { bestSupportedBallot, isMajority, ownAcceptorOf, votesInReplies } from './trace.js';
+import {
+  activeNode,
+  bestSupportedBallot,
+  isMajority,
+  ownAcceptorOf,
+  votesInReplies,
+} from './trace.js';
 import { VALUES_IN_SLOT } from './values.js';
 
 /** Returns the input that delivers a rival's prepare or accept to the node. */
@@ -39,10 +45,14 @@ export function withOwnAcceptor(
   environment: SimulatedEnvironment,
   scenario: Scenario,
 ): SimulatedEnvironment {
-  const ownAcceptor = ownAcceptorOf(config);
+  const ownAcceptor = ownAcceptorOf({ ...config, node: activeNode(config, scenario) });
   if (ownAcceptor === undefined) return environment;
   const { protocol, cluster } = environment;
+  const takeoverIndex = scenario.findIndex(
+    (step) => step.kind === 'input' && step.input.kind === 'another',
+  );
   const history = nodeActionsOf(config, scenario)
+    .slice(takeoverIndex + 1)
     .flat()
     .flatMap((action) => (action.kind === 'own' ? inSimulatedSlots(protocol, action.replies) : []))
     .reduce(addReply, EMPTY_HISTORY);

@@ -44,6 +44,13 @@ export function nodeActionsOf(config: ScenarioConfig, scenario: Scenario): Actio
   const acceptor = ownAcceptorOf(config);
   if (acceptor === undefined)
     return scenario.map((step) => (step.kind === 'input' ? step.outcome.out : []));
+  // A second instance has its own acceptor, and knows nothing of the first one's messages.
+  for (const [index, step] of scenario.entries())
+    if (step.kind === 'input' && step.input.kind === 'another' && step.input.node !== config.node)
+      return [
+        ...nodeActionsOf(config, scenario.slice(0, index)),
+        ...nodeActionsOf({ ...config, node: step.input.node }, scenario.slice(index)),
+      ];
   const timeline = new Timeline(config, scenario, acceptor, longestCachedPrefix(scenario));
   if (scenario.length > 0) timelineCache.set(scenario.at(-1)!, timeline);
   return timeline.actionsByStep();

@@ -96,13 +96,16 @@ export function scenarioToTrace(
   for (const [index, step] of scenario.entries()) {
     if (step.kind === 'step') events.push(...stepEvents(config, step.transition));
     else {
-      if (step.input.kind === 'another') ({ node } = step.input);
+      if (step.input.kind === 'another') {
+        ({ node } = step.input);
+        ownReplies.length = 0;
+      }
       if (step.input.kind === 'propose')
         events.push({ at: node, kind: 'propose', value: step.input.value });
       const nodeConfig = node === config.node ? config : { ...config, node };
       for (const action of actionsByStep[index]!) {
         if (action.kind === 'own') {
-          ownReplies.push({ ...action, from: ownAcceptorOf(config)! });
+          ownReplies.push({ ...action, from: ownAcceptorOf(nodeConfig)! });
           events.push(replyEvent(config, node, action.replies, action.onlySlot));
           continue;
         }

@@ -38,6 +38,8 @@ export interface LeaderCase {
   readonly acceptors: number;
   /** The index of the leader under test among the leaders. By default it is the last. */
   readonly leader?: number;
+  /** The only acceptors that the leader's messages reach. By default they reach all. */
+  readonly reachableAcceptors?: readonly number[];
   /** True if acceptors promise a ballot again even if no step shows that they do. */
   readonly allowsRepeatedPromises?: boolean;
   /** For Fast Paxos: the rival's ballot in which clients propose. */
@@ -266,6 +268,7 @@ export class CasePlayer {
     { isNewOnly = kind === 'hold' } = {},
   ): Promise<void> {
     if (sentMessage === undefined) return;
+    if (this.testCase.reachableAcceptors?.includes(acceptor) === false) return;
     const message = messageKey(sentMessage);
     if (isNewOnly && this.state.deliveryKeys.includes(`${acceptor} ${message}`)) return;
     await this.take({ kind, acceptor, message, interference: { kind: 'nothing' } });

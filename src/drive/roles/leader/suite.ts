@@ -3,7 +3,6 @@
  * they reach, it then takes random walks and searches all short continuations. It ends at the first
  * counterexample.
  */
-import { range } from '../../../../model/util/lists.js';
 import { memoizeByKey } from '../../../base/memoize.js';
 import { increment } from '../../../base/counts.js';
 import { Sampler } from '../../../vectors/cases/leader/sampler.js';
@@ -371,18 +370,21 @@ export class LeaderSuite {
   private async playTwoInstances(): Promise<void> {
     const { subject } = this.run;
     const acceptors = 4;
-    if (this.isOver() || subject.caps.colocated) return;
+    if (this.isOver()) return;
     const [, firstNode, secondNode] = subject.ballots.leaderIds;
     const space = this.firstBallotSpace(firstNode, acceptors);
-    const withHalf = (first: number, value: string): LeaderCase => ({
+    // Colocated instances are themselves the two middle acceptors.
+    const isColocated = subject.caps.colocated === true;
+    const withHalf = (half: readonly number[], value: string): LeaderCase => ({
       group: 'half',
       acceptors,
-      steps: plainBallot(range(first, first + acceptors / 2 - 1), value),
+      steps: plainBallot(half, value),
+      ...(isColocated && { reachableAcceptors: half }),
     });
-    const { state } = await this.play(withHalf(0, 'x'), space);
+    const { state } = await this.play(withHalf(isColocated ? [0] : [0, 1], 'x'), space);
     const move = { kind: 'another', node: secondNode } as const;
     const takeover = await takeMove(space, this.run.runnerFor(space.config), state, move);
-    await this.play(withHalf(acceptors / 2, 'z'), space, takeover!.state);
+    await this.play(withHalf(isColocated ? [3] : [2, 3], 'z'), space, takeover!.state);
     // No case has two instances, so none can repeat these violations.
     this.run.findings.newViolations.length = 0;
   }
