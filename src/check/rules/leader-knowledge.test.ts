@@ -157,6 +157,34 @@ describe('a decided value [accept-has-quorum]', () => {
     expect(await outcomesOf(run, OMISSIONS)).toEqual(['conforms']);
   });
 
+  it('needs no promises if neither its earlier proposal nor any vote is logged', async () => {
+    const run = [
+      ...[...CHOSEN_X, 'n1 decided x', 'n1 prepare 5', 'n1 accept 5 x', 'n2 accepted 5 x'],
+      ...['n3 prepare 7', 'n2 promise 7 5:x'],
+    ];
+    expect(await outcomesOf(run, OMISSIONS)).toEqual(['conforms']);
+  });
+
+  describe('in a trace without decisions', () => {
+    const omissions = [['decided'], ['decided', 'accept']];
+
+    it.each([
+      ['led the ballot that chose it', ['n1 prepare 5', 'n1 accept 5 x']],
+      ['prepares only later slots', ['n2 prepare 5 from=2', 'n2 accept 5 x']],
+    ])('needs no promises if the leader %s', async (_, steps) => {
+      const run = [...CHOSEN_X, ...steps, 'n2 accepted 5 x'];
+      expect(await outcomesOf(run, omissions)).toEqual(['conforms']);
+    });
+
+    it.each([
+      ['is not chosen', [...VOTED_X, 'n1 prepare 5', 'n1 accept 5 x']],
+      ['was chosen for another leader', [...CHOSEN_X, 'n2 prepare 5', 'n2 accept 5 x']],
+    ])('needs a quorum if the value %s', async (_, steps) => {
+      const run = [...steps, 'n2 accepted 5 x'];
+      expect(await outcomesOf(run, omissions)).toEqual(['accept-has-quorum']);
+    });
+  });
+
   it('needs a quorum if those votes are for the ballot of another leader', async () => {
     const run = [...CHOSEN_X, 'n2 decided x', 'n2 prepare 5', 'n2 accept 5 x', 'n2 accepted 5 x'];
     expect(await outcomesOf(run, [[], ['accept']])).toEqual(['accept-has-quorum']);

@@ -7,7 +7,7 @@ import type { Decision, LeaderKnowledge } from '../../../model/leader.js';
 import { lenientLeader, promisesForBallot } from '../../../model/leader.js';
 import { distinct } from '../../../model/learner.js';
 import { NO_KNOWLEDGE, usingKnownValues } from '../../../model/rules/known-values.js';
-import type { Vote } from '../../../model/types.js';
+import type { Ballot, Vote } from '../../../model/types.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
 import { isComplete, valuesProposedIn } from './context.js';
@@ -42,23 +42,42 @@ export const mayBeLeader = ({ nodes }: TraceHeader, node: string, leader?: strin
     ? nodes.some(({ id, roles }) => id === node && roles.includes('leader'))
     : node === leader;
 
+/** Returns true if the trace declares none of the event kinds complete that show a decision. */
+export const mayOmitDecisions = ({ complete }: TraceHeader): boolean =>
+  !['chosen', 'decided', 'applied'].some((kind) => complete.includes(kind));
+
 function decisionOf(
-  { state, symbols }: CheckerContext,
-  { ballot, value }: Vote,
+  checker: CheckerContext,
+  proposal: Vote,
   leader: string | undefined,
 ): Decision | undefined {
-  const decision = state.decisionsByNode.find(({ node }) =>
+  const { state, symbols } = checker;
+  const { value } = proposal;
+  const logged = state.decisionsByNode.find(({ node }) =>
     mayBeLeader(symbols.header, node, leader),
   );
-  if (decision === undefined || decision.hasSeenVotes) return decision;
-  // Acceptors send their votes to the leader that proposed the value.
-  const hasSeenVotes = state.accepts.some(
-    (earlier) =>
-      earlier.value === value &&
-      earlier.ballot !== ballot &&
-      state.ownerOf(earlier.ballot)?.at === decision.node,
+  if (logged !== undefined)
+    return logged.hasSeenVotes
+      ? logged
+      : { value: logged.value, hasSeenVotes: mayHaveSeenVotes(checker, proposal, logged.node) };
+  if (!state.chosen.includes(value) || !mayOmitDecisions(symbols.header)) return undefined;
+  return {
+    value,
+    hasSeenVotes: leader !== undefined && mayHaveSeenVotes(checker, proposal, leader),
+  };
+}
+
+/** Acceptors send their votes to the leader that proposed the value, here in another ballot. */
+function mayHaveSeenVotes(checker: CheckerContext, { ballot, value }: Vote, node: string): boolean {
+  const { state } = checker;
+  const isOtherBallotOfNode = (other: Ballot): boolean =>
+    other !== ballot && state.ownerOf(other)?.at === node;
+  if (state.accepts.some((other) => other.value === value && isOtherBallotOfNode(other.ballot)))
+    return true;
+  if (isComplete(checker, 'accept') || isComplete(checker, 'accepted')) return false;
+  return state.prepares.some(
+    (other) => isOtherBallotOfNode(other) && valuesProposedIn(checker, other).length === 0,
   );
-  return { value: decision.value, hasSeenVotes };
 }
 
 const REMEMBERING_LEADER = usingKnownValues(lenientLeader);

@@ -123,6 +123,7 @@ function* repeatedDecisionChoices(
     ))
       yield (choicePoint) => {
         candidateRun.assumeLeaderDecision({ ballot, value, step });
+        if (eventIndex === null) return choose(choicePoint);
         return (
           order.requireBefore(eventSteps[eventIndex]!, step, choicePoint) ?? choose(choicePoint)
         );

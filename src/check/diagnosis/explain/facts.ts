@@ -4,6 +4,7 @@
  */
 import { highestVoteAmong } from '../../../../model/history.js';
 import { allows } from '../../../../model/guard.js';
+import type { Decision } from '../../../../model/leader.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setOf } from '../../../../model/quorum.js';
 import { NO_KNOWLEDGE, repeatsChosenValue } from '../../../../model/rules/known-values.js';
@@ -20,7 +21,7 @@ import type {
 } from '../../../trace/wire/wire.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 import { isUnknownVotesMarker } from '../../rules/hidden-votes.js';
-import { mayBeLeader } from '../../rules/leader-knowledge.js';
+import { mayBeLeader, mayOmitDecisions } from '../../rules/leader-knowledge.js';
 import { showsVotesSeen, translateDecision } from '../../rules/learner.js';
 import {
   allowsShortcuts,
@@ -228,12 +229,12 @@ function decisionsIn(
 
 /**
  * Returns the indices of the decision events after which the proposal's leader needs no phase 1,
- * provided that the value is chosen.
+ * provided that the value is chosen. Null stands for a decision that the trace omits.
  */
 export function decisionsThatWaivePhase1(
   { compiledTrace, lines, acceptors, mayBeUnlogged }: TraceFacts,
   { ballot, value }: Vote,
-): number[] {
+): (number | null)[] {
   const { header, rankOf, valueOf, quorums } = compiledTrace;
   if (!allowsShortcuts(header)) return [];
   const leaderEvents = lines.flatMap(({ event }) =>
@@ -242,9 +243,14 @@ export function decisionsThatWaivePhase1(
   const eventsOfBallot = leaderEvents.filter((event) => rankOf(event.ballot) === ballot);
   const leader = eventsOfBallot[0]?.at;
   // If proposals are unlogged, a vote shows what the leader that prepared its ballot proposed.
-  const hasImpliedProposal = (preparedBallot: Ballot): boolean =>
-    mayBeUnlogged.proposals &&
-    acceptors.some(({ votes }) => votes.get(preparedBallot)?.value === value);
+  // If votes are unlogged too, a ballot without a known vote may have had any value.
+  const hasImpliedProposal = (preparedBallot: Ballot): boolean => {
+    const values = acceptors.flatMap(({ votes }) => votes.get(preparedBallot)?.value ?? []);
+    return (
+      mayBeUnlogged.proposals &&
+      (values.length === 0 ? mayBeUnlogged.votes : values.includes(value))
+    );
+  };
   const hasProposedValue = leaderEvents.some(
     (event) =>
       event.at === leader &&
@@ -266,15 +272,22 @@ export function decisionsThatWaivePhase1(
     ),
   };
   const isTrimmed = lines.some(({ event }) => isTrimmedPromise(event));
-  return lines.flatMap(({ event }, eventIndex) => {
+  const waivesPhase1 = (decision: Decision): boolean =>
+    allows(repeatsChosenValue, {
+      ...context,
+      known: { ...NO_KNOWLEDGE, chosen: [value], decision, isTrimmed },
+    });
+  const loggedIndices = lines.flatMap(({ event }, eventIndex) => {
     const [logged] = mayBeLeader(header, event.at, leader) ? decisionsIn(compiledTrace, event) : [];
     const decision = logged && {
       value: logged.value,
       hasSeenVotes: hasProposedValue || showsVotesSeen(event),
     };
-    const known = { ...NO_KNOWLEDGE, chosen: [value], decision, isTrimmed };
-    return decision && allows(repeatsChosenValue, { ...context, known }) ? [eventIndex] : [];
+    return decision && waivesPhase1(decision) ? [eventIndex] : [];
   });
+  return mayOmitDecisions(header) && waivesPhase1({ value, hasSeenVotes: hasProposedValue })
+    ? [...loggedIndices, null]
+    : loggedIndices;
 }
 
 /**
