@@ -59,10 +59,14 @@ const countOf = (
   outcome: RouteResult['outcome'],
 ): number => unsafeMutants.filter((mutant) => mutant[route].outcome === outcome).length;
 
+/** A hang or a malformed message also fails the user's test, so such a mutant does not survive. */
+const isRejected = (result: RouteResult): boolean =>
+  showsViolation(result) || result.outcome === 'error';
+
 export const meetsTarget = ({ unsafeMutants }: SourceScore): boolean =>
   ROUTES.every((route) => {
-    const caught = unsafeMutants.filter((mutant) => showsViolation(mutant[route]));
-    return 100 * caught.length >= TARGET_PERCENT * unsafeMutants.length;
+    const rejected = unsafeMutants.filter((mutant) => isRejected(mutant[route]));
+    return 100 * rejected.length >= TARGET_PERCENT * unsafeMutants.length;
   });
 
 const describeWitness = (disagreement: Disagreement | undefined): string =>
@@ -70,7 +74,7 @@ const describeWitness = (disagreement: Disagreement | undefined): string =>
     ? 'drive found two chosen values'
     : `cluster seed ${disagreement.seed} chose ${disagreement.values.join(' and ')} in slot ${disagreement.slot}`;
 
-/** Gives each route's counts, followed by the unsafe mutants that the route did not catch. */
+/** Gives each route's counts, followed by the unsafe mutants in which it found no violation. */
 export const describeSourceScore = (score: SourceScore): string[] => [
   `${score.subject}: ${score.mutantCount} mutants, ${score.unsafeMutants.length} unsafe`,
   ...ROUTES.flatMap((route) => [
