@@ -262,6 +262,10 @@ describe('leader suite: common implementation mistakes and quirks', () => {
     ]).toEqual(['unsafe', true]);
   });
 
+  test('passes a leader whose pair ballots count from 1 and which takes 0 for no vote', async () => {
+    expect((await driveLeader(modelLeader({ ballotKind: 'pair' }), 1)).verdict).toBe('conforms');
+  });
+
   test('reports the state limit that ended a search early and the option that raises it', async () => {
     const report = await driveRoleModule('leader', modelLeader(), 'leader', {
       length: 1,

@@ -87,7 +87,7 @@ export class BallotNumbering {
   }
 
   /**
-   * The model's number for ballot [1, p0], which is the lowest ballot that competing leaders use.
+   * The model's number for ballot [1, p0], at which competing leaders normally start.
    */
   get firstRivalRank(): Ballot {
     return LEADER_IDS.length + 1;

@@ -71,7 +71,7 @@ function rivalRequests(setting: LeaderSetting, state: LeaderState): LeaderMove[]
     (slot) => slot * VALUES_IN_SLOT + Y,
   );
   return ballots
-    .filter((ballot) => isRivalBallot(setting, ballot))
+    .filter((ballot) => isRivalBallot(setting, ownBallotsOf(state), ballot))
     .flatMap((ballot): LeaderMove[] => [
       { kind: 'rival-prepare', ballot },
       ...values.map((value): LeaderMove => ({ kind: 'rival-accept', ballot, value })),

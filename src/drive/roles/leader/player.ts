@@ -223,7 +223,7 @@ export class CasePlayer {
     if (base === undefined) return undefined;
     const ballot = this.rivalBallots.get(caseBallot) ?? base + offset;
     this.rivalBallots.set(caseBallot, ballot);
-    return isRivalBallot(this.setting, ballot) ? ballot : undefined;
+    return isRivalBallot(this.setting, ownBallotsOf(this.state), ballot) ? ballot : undefined;
   }
 
   private valueOf({ slot = 1, value }: Pick<SlotVote, 'slot' | 'value'>): Value {
@@ -322,7 +322,7 @@ export class CasePlayer {
       const isScaled = this.setting.ballots.kind === 'pair' && gap > LEADER_COUNT;
       const promised =
         this.ownBallot(caseBallot)! + (isScaled ? (gap - 1) * LEADER_COUNT + 1 : gap);
-      if (isRivalBallot(this.setting, promised))
+      if (isRivalBallot(this.setting, ownBallotsOf(this.state), promised))
         this.updateCluster((update) => prepareAsRival(this.setting, update, promised, [acceptor]));
     }
     await this.exchange('exchange', acceptor, request ?? prepare);
@@ -402,7 +402,11 @@ export class CasePlayer {
     const { setting, state } = this;
     const ballot = this.ownBallot(caseBallot);
     if (setting.allowsRepeatedPromises !== true || ballot === undefined) return;
-    if (!isRivalBallot(setting, ballot) || this.proposalsIn(caseBallot).length > 0) return;
+    if (
+      !isRivalBallot(setting, ownBallotsOf(state), ballot) ||
+      this.proposalsIn(caseBallot).length > 0
+    )
+      return;
     // The cluster must forget the leader's prepare, so that the rival sends its own.
     const { cluster } = state.environment;
     const prepares = cluster.prepares.filter((opened) => opened !== ballot);

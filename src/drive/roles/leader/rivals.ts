@@ -18,9 +18,19 @@ import type { ScenarioConfig } from '../../scenario/trace.js';
 import { ownAcceptorOf } from '../../scenario/trace.js';
 import { ANY_VALUE, FAST_CLIENT_VALUES, Y, Z } from '../../scenario/values.js';
 
-/** Returns true if a rival owns the ballot and the wire format can express it. */
-export const isRivalBallot = ({ ballots, node }: ScenarioConfig, ballot: Ballot): boolean =>
-  ballot >= ballots.lowestRank && ballots.ownerOf(ballot) !== node;
+/**
+ * Returns true if a rival may use the ballot. Many implementations reserve the counter 0 for "no
+ * ballot", so rivals use that counter only if one of the leader's `ownBallots` has it.
+ */
+export function isRivalBallot(
+  { ballots, node }: ScenarioConfig,
+  ownBallots: readonly Ballot[],
+  ballot: Ballot,
+): boolean {
+  const countsFromZero = ownBallots.some((own) => own < ballots.firstRivalRank);
+  const lowestBallot = countsFromZero ? ballots.lowestRank : ballots.firstRivalRank;
+  return ballot >= lowestBallot && ballots.ownerOf(ballot) !== node;
+}
 
 /** Makes the ballot's owner send its prepare, and these simulated acceptors promise if they can. */
 export function prepareAsRival(
