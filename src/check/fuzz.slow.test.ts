@@ -2,12 +2,19 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { PROPERTIES } from '../../model/properties/invariants.js';
 import { referenceParts } from '../../model/acceptor.js';
-import { highestVoteAmong, EMPTY_HISTORY, addReply } from '../../model/history.js';
+import {
+  hasVote,
+  highestVoteAmong,
+  highestVoteBelow,
+  EMPTY_HISTORY,
+  addReply,
+} from '../../model/history.js';
 import { distinct } from '../../model/learner.js';
 import { includesQuorum, setOf } from '../../model/quorum.js';
 import type { Cluster, Transition } from '../../model/synod.js';
 import { synod } from '../../model/synod.js';
 import type { Reply, Vote } from '../../model/types.js';
+import { sameVote } from '../../model/types.js';
 import { storedCorpus, tracesIn } from '../corpus/testing/stored-node.js';
 import { TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
@@ -15,6 +22,7 @@ import type { PromiseEvent, TraceEvent } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
 import { translateVotes } from './rules/symbol-table.js';
 import { check } from './testing/harness.js';
+import type { CompiledTrace } from './rules/compile.js';
 import { compileTrace } from './rules/compile.js';
 
 /**
@@ -27,6 +35,37 @@ function checkBytes(bytes: Uint8Array): { trace: Trace; verdict: string }[] | nu
     expect(error).toBeInstanceOf(TraceError);
     return null;
   }
+}
+
+/**
+ * Returns the reported vote, or the node's own vote if the report is a safe substitute for it. The
+ * invariants describe the reference acceptor, which reports no substitutes.
+ */
+function voteBehindReport(
+  trace: CompiledTrace,
+  { accepts, acceptors }: Cluster,
+  { at, ballot, votes = [] }: PromiseEvent,
+): Vote | null {
+  const report = highestVoteAmong(translateVotes(trace, votes));
+  const isLeader = trace.header.nodes.some(
+    ({ id, roles }) => id === at && roles.includes('leader'),
+  );
+  if (report === null || !isLeader || !accepts.some((vote) => sameVote(vote, report)))
+    return report;
+  const ownVote = highestVoteBelow(
+    acceptors[trace.acceptors.indexOf(at)]!.history,
+    trace.rankOf(ballot),
+  );
+  const isChosen = accepts.some(
+    (vote) =>
+      vote.value === report.value &&
+      vote.ballot <= report.ballot &&
+      includesQuorum(
+        trace.quorums.phase2,
+        setOf(acceptors.flatMap(({ history }, index) => (hasVote(history, vote) ? index : []))),
+      ),
+  );
+  return isChosen || report.ballot > (ownVote?.ballot ?? 0) ? ownVote : report;
 }
 
 /**
@@ -92,7 +131,7 @@ function violatedInvariants(trace: Trace): string[] {
         sendReply({
           kind: 'promise',
           ballot: compiledTrace.rankOf(event.ballot),
-          vote: highestVoteAmong(translateVotes(compiledTrace, event.votes ?? [])),
+          vote: voteBehindReport(compiledTrace, cluster, event),
         });
         break;
       case 'accepted':

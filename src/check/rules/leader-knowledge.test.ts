@@ -1,73 +1,6 @@
 /** The exceptions for leaders give one verdict, whatever else the trace logs or omits. */
 import { describe, expect, it } from 'vitest';
-import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { toNodeLogs } from '../pipeline.js';
-import { check, checkMultiPaxosNodeLogs } from '../testing/harness.js';
-import type { CheckResult } from '../types/result.js';
-
-const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
-
-/** Parses `node kind [ballot] [value] [ballot:value] [field=number]`, for slot 1. */
-function eventOf(text: string): Record<string, unknown> {
-  const [at, kind = '', ...words] = text.split(' ');
-  const event: Record<string, unknown> = { at, kind, ...(kind === 'promise' && { votes: [] }) };
-  for (const word of words) {
-    const [left = '', right] = word.split(/[:=]/);
-    if (word.includes(':')) event.votes = [{ slot: 1, ballot: Number(left), value: right }];
-    else if (word.includes('=')) event[left] = Number(right);
-    else if (/\d/.test(word)) event.ballot = Number(word);
-    else Object.assign(event, { slot: 1, value: word });
-  }
-  return event;
-}
-
-/** Returns the first violated rule, or else the verdict, under every way of logging the run. */
-async function outcomesOf(
-  steps: readonly string[],
-  omissions: readonly string[][] = [[]],
-  outcomeOf = ({ first, verdict }: CheckResult): string => first?.rule ?? verdict,
-): Promise<string[]> {
-  const hasSlotRanges = steps.some((step) => step.includes('='));
-  const profiles: TraceHeader['profile'][] = hasSlotRanges ? ['multi'] : ['multi', 'synod'];
-  const outcomes = profiles.flatMap((profile) =>
-    (['total', 'per-node'] as const).flatMap((order) =>
-      omissions.flatMap((omitted) =>
-        [steps, [...steps, 'n3 crash']].map(async (run) => {
-          const logged = run.map(eventOf).filter(({ kind }) => !omitted.includes(kind as string));
-          const events = logged.map((event, index) => {
-            const i = logged.slice(0, index).filter(({ at }) => at === event.at).length;
-            const text = JSON.stringify({ ...event, i }, (key, value: unknown) =>
-              key === 'slot' && profile === 'synod' ? undefined : value,
-            );
-            return { event: JSON.parse(text) as TraceEvent, line: index + 2 };
-          });
-          const header: TraceHeader = {
-            format: 'paxos-trace',
-            version: '1.5',
-            profile,
-            order,
-            nodes: ['n1', 'n2', 'n3'].map((id) => ({
-              id,
-              roles: ['leader', 'acceptor', 'learner'],
-            })),
-            quorums: { kind: 'majority' },
-            ballots: { kind: 'integer' },
-            complete: KINDS.filter((kind) => !omitted.includes(kind)),
-            durable: 'before-send',
-            source: { implementation: 'by hand' },
-          };
-          const trace = { file: 'run', headerLine: 1, warnings: [], header, events };
-          const result =
-            profile === 'multi' && order === 'per-node'
-              ? await checkMultiPaxosNodeLogs(toNodeLogs([trace]))
-              : check(trace);
-          return outcomeOf(result);
-        }),
-      ),
-    ),
-  );
-  return [...new Set(await Promise.all(outcomes))];
-}
+import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
 
 const VOTED_X = [
   'n1 prepare 1',
@@ -75,16 +8,6 @@ const VOTED_X = [
   'n2 promise 1',
   'n1 accept 1 x',
   'n1 accepted 1 x',
-];
-const OMISSIONS = [
-  [],
-  ['prepare'],
-  ['promise'],
-  ['accept'],
-  ['accepted'],
-  ['accept', 'accepted'],
-  ['promise', 'accept'],
-  ['prepare', 'promise', 'accept'],
 ];
 
 describe('a remembered proposal [accept-takes-highest-vote]', () => {

@@ -8,6 +8,8 @@
  * - A proposal follows a quorum of promises that allow it. An unlogged promise is placed just
  *   before its proposal, because an earlier position would only forbid more votes. The exceptions of
  *   model/rules/known-values.ts apply.
+ * - A substitute report follows its proposal. If it hides votes, it also follows a quorum of votes
+ *   in its ballot or a lower one.
  * - A decision follows a quorum of votes.
  * - A logged acceptor state follows the promises and votes that it covers, and precedes all higher
  *   ones.
@@ -43,8 +45,9 @@ export type Obligation =
       readonly ballot: 0;
       readonly at: number;
       readonly value: Value;
-      readonly loggedBallot: Ballot | undefined;
-      readonly countedVoters: AcceptorSet | undefined;
+      readonly maxBallot?: Ballot;
+      readonly loggedBallot?: Ballot | undefined;
+      readonly countedVoters?: AcceptorSet | undefined;
     }
   | {
       readonly kind: 'found';
@@ -156,6 +159,7 @@ export class CandidateRun {
         loggedBallot: ballot,
         countedVoters,
       });
+    this.readSubstitutes();
     this.loggedObligations.sort(compareObligations);
   }
 
@@ -211,6 +215,21 @@ export class CandidateRun {
         );
       if (usedQuorum !== undefined)
         this.addProposalObligation({ ballot, value }, this.eventSteps[eventIndex]!, usedQuorum, 0);
+    }
+  }
+
+  private readSubstitutes(): void {
+    for (const [at, { ballot, value, isChoice }] of this.facts.substitutes) {
+      this.recordInitialConflict(this.proposeBefore({ ballot, value }, this.eventSteps[at]!, 0));
+      if (isChoice)
+        this.loggedObligations.push({
+          kind: 'decide',
+          choicePoint: 0,
+          ballot: 0,
+          at,
+          value,
+          maxBallot: ballot,
+        });
     }
   }
 
@@ -382,7 +401,12 @@ export class CandidateRun {
     const proposalConflict = this.propose({ ballot, value }, choicePoint);
     if (proposalConflict !== null) return proposalConflict;
     const vote = { ballot, value };
-    if (promises.some((promise) => promiseRulesOutVote(promise, vote))) return EMPTY_CONFLICT_SET;
+    const isRuledOut = promises.some(
+      (promise) =>
+        promiseRulesOutVote(promise, vote) &&
+        this.facts.substitutes.get(promise.eventIndex)?.isChoice !== true,
+    );
+    if (isRuledOut) return EMPTY_CONFLICT_SET;
     const hiddenPromise = this.promises[acceptor]!.find(
       (promise) => promiseForbidsVote(promise, vote) && ballot > promise.maxReportedBallot,
     );

@@ -195,6 +195,7 @@ function ballotsForValue(
 interface RequiredChoice {
   readonly step: number;
   readonly value: Value;
+  readonly maxBallot?: Ballot;
   readonly loggedBallot?: Ballot | undefined;
   readonly countedVoters?: AcceptorSet | undefined;
 }
@@ -205,7 +206,7 @@ interface RequiredChoice {
  */
 function* decisionChoices(
   candidateRun: CandidateRun,
-  { step, value, loggedBallot, countedVoters }: RequiredChoice,
+  { step, value, maxBallot = Infinity, loggedBallot, countedVoters }: RequiredChoice,
   options: ChoiceOptions,
   conflicts: Set<number>,
 ): Generator<Choice> {
@@ -218,6 +219,7 @@ function* decisionChoices(
       ? new Set([...chosenBallots, ...ballotsForValue(candidateRun, value, options, conflicts)])
       : [loggedBallot];
   for (const ballot of candidateBallots) {
+    if (ballot > maxBallot) continue;
     const vote = { ballot, value };
     const voteConflicts = candidateRun.facts.acceptors.map((_, acceptor) =>
       probe(candidateRun, () =>

@@ -31,6 +31,7 @@ import {
 } from '../../rules/reports.js';
 import type { CheckedPromise } from '../../rules/state.js';
 import { isNoBallot, translateVotes } from '../../rules/symbol-table.js';
+import type { Substitutes } from './substitutes.js';
 
 /**
  * A logged promise. `eventIndex` is its position in the list of events given to the search for
@@ -85,6 +86,7 @@ export interface TraceFacts {
   readonly acceptors: readonly AcceptorFacts[];
   readonly proposals: readonly LoggedProposal[];
   readonly decisions: readonly LoggedDecision[];
+  readonly substitutes: Substitutes;
   /**
    * Returns the direct predecessors of each event. In a totally ordered trace, that is the previous
    * event. Otherwise they are the same node's previous event and the event named by `cause`.
@@ -104,6 +106,7 @@ export interface TraceFacts {
 export function extractFacts(
   compiledTrace: CompiledTrace,
   lines: readonly TracedEvent[],
+  substitutes: Substitutes = new Map(),
 ): TraceFacts {
   const hasUnknownVotes = lines.some(({ event }) => isUnknownVotesMarker(event));
   const mayBeUnlogged = (kind: TraceEvent['kind']): boolean =>
@@ -118,7 +121,9 @@ export function extractFacts(
   const crashedNodes = new Set<string>();
   lines.forEach(({ event: loggedEvent }, eventIndex) => {
     const acceptorFacts = acceptors[compiledTrace.acceptors.indexOf(loggedEvent.at)];
+    const substitute = substitutes.get(eventIndex) ?? null;
     const mayHaveCast = (vote: Vote): boolean =>
+      sameVote(substitute, vote) ||
       (mayBeUnlogged('accepted') &&
         (mayBeUnlogged('accept') || compiledTrace.hasEventsIn(vote.ballot))) ||
       acceptorFacts!.votes.get(vote.ballot)?.value === vote.value ||
@@ -133,6 +138,7 @@ export function extractFacts(
         eventIndex,
         crashedNodes,
         mayBeUnlogged('restart'),
+        substitute,
       );
     if (event.kind === 'accept') proposals.push(toLoggedProposal(compiledTrace, event, eventIndex));
     decisions.push(
@@ -148,6 +154,7 @@ export function extractFacts(
     acceptors,
     proposals,
     decisions: withoutRepeats(compiledTrace, lines, decisions),
+    substitutes,
     predecessors: () => computePredecessors(compiledTrace, lines),
     mayBeUnlogged: {
       votes: mayBeUnlogged('accepted'),
@@ -324,6 +331,7 @@ function readAcceptorEvent(
   eventIndex: number,
   crashedNodes: Set<string>,
   hidesRestarts: boolean,
+  substitute: Vote | null,
 ): void {
   const recordVotes = (votes: readonly Vote[], isFirstMentionedByAccepted: boolean): void => {
     for (const vote of votes)
@@ -348,7 +356,10 @@ function readAcceptorEvent(
         ...markIfConclusive(compiledTrace.header, event, promise),
         eventIndex,
       });
-      recordVotes(votes, false);
+      recordVotes(
+        votes.filter((vote) => !sameVote(substitute, vote)),
+        false,
+      );
       break;
     }
     case 'accepted':

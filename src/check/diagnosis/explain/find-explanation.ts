@@ -20,6 +20,7 @@ import type { Leniency } from './choices.js';
 import type { TraceFacts } from './facts.js';
 import { extractFacts } from './facts.js';
 import { searchHiddenSteps } from './search.js';
+import { substituteReadings } from './substitutes.js';
 import type { Witness } from './witness.js';
 import { violationsInWitness, buildWitness } from './witness.js';
 import type { CompiledTrace } from '../../rules/compile.js';
@@ -104,7 +105,22 @@ export function findExplanation(
   budget: ExplanationBudget,
   leniency: Leniency = {},
 ): ExplanationOutcome {
-  const facts = extractFacts(compiledTrace, events);
+  for (const substitutes of substituteReadings(compiledTrace, events)) {
+    const outcome = explainFacts(
+      extractFacts(compiledTrace, events, substitutes),
+      budget,
+      leniency,
+    );
+    if (outcome.kind !== 'contradiction') return outcome;
+  }
+  return { kind: 'contradiction' };
+}
+
+function explainFacts(
+  facts: TraceFacts,
+  budget: ExplanationBudget,
+  leniency: Leniency,
+): ExplanationOutcome {
   const isLenient = leniency.ignoresPromises === true || leniency.allowsAnyValue === true;
   if (!isLenient && overridesBindingVotes(facts)) return { kind: 'contradiction' };
   for (const { gapCapacities, lowestBallot } of unseenBallotOptions(facts)) {

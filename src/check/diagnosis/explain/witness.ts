@@ -68,8 +68,13 @@ export function buildWitness(steps: CandidateRun): Witness {
   const rankOf = (ballot: Ballot): number => ballots.indexOf(ballot) + 1;
   const translateEvent = (event: TraceEvent): TraceEvent =>
     renumberEvent(compiledTrace, rankOf, event);
+  const completeHeader = withCompleteLogging(compiledTrace.header);
   const header: TraceHeader = {
-    ...withCompleteLogging(compiledTrace.header),
+    ...completeHeader,
+    // The search adds no prepares or decisions, which would show how a node knows its substitutes.
+    complete: completeHeader.complete.filter(
+      (kind) => kind !== 'prepare' || facts.substitutes.size === 0,
+    ),
     ballots: { kind: 'integer' },
     order: 'total',
     linearized: false,

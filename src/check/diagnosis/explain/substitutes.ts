@@ -1,0 +1,73 @@
+/**
+ * Finds the reports that the search may read as substitutes instead of votes
+ * (model/rules/substitute-reports.ts). The run that it finds is checked with the rules again.
+ */
+import { allows } from '../../../../model/guard.js';
+import { keepsChosenVote, passesOnProposal } from '../../../../model/rules/substitute-reports.js';
+import type { Vote } from '../../../../model/types.js';
+import type { TracedEvent } from '../../../trace/trace.js';
+import type { PromiseEvent } from '../../../trace/wire/wire.js';
+import { checkEvent } from '../../rules/check-event.js';
+import type { CompiledTrace } from '../../rules/compile.js';
+import { createCheckerContext } from '../../rules/context.js';
+import {
+  mayReportSubstitutes,
+  reportOf,
+  substituteContextOf,
+} from '../../rules/substitute-reports.js';
+
+export interface Substitute extends Vote {
+  /** True if the value must be chosen by this ballot, so that the node may have higher votes. */
+  readonly isChoice: boolean;
+}
+
+/** The substitutes by the index of their promise event. */
+export type Substitutes = ReadonlyMap<number, Substitute>;
+
+/**
+ * Yields ever more lenient readings: no substitutes, those that the rules need, and every report
+ * that can be one.
+ */
+export function* substituteReadings(
+  compiledTrace: CompiledTrace,
+  events: readonly TracedEvent[],
+): Generator<Substitutes> {
+  yield new Map();
+  const { header, acceptors, rankOf, valueOf } = compiledTrace;
+  if (!acceptors.some((node) => mayReportSubstitutes(header, node))) return;
+  const checker = createCheckerContext(compiledTrace);
+  const decidedVotes = events.flatMap(({ event }) =>
+    (event.kind === 'chosen' || event.kind === 'decided') && event.ballot !== undefined
+      ? { ballot: rankOf(event.ballot), value: valueOf(event.value) }
+      : [],
+  );
+
+  function substituteIn(event: PromiseEvent): Substitute | undefined {
+    const report = reportOf(checker, event);
+    if (report === undefined) return undefined;
+    const {
+      history,
+      promise: { vote },
+    } = report;
+    const context = substituteContextOf(checker, event.at, report);
+    // The node may have helped, unlogged, to choose the value again.
+    const unloggedVotes = compiledTrace.isComplete('accepted') ? [] : decidedVotes;
+    const votes = [...history.votes, ...unloggedVotes]
+      .filter(({ ballot }) => ballot > vote.ballot)
+      .sort((a, b) => a.ballot - b.ballot);
+    const isChoice = allows(keepsChosenVote, { ...context, history: { ...history, votes } });
+    return isChoice || allows(passesOnProposal, context) ? { ...vote, isChoice } : undefined;
+  }
+
+  const [needed, possible] = [new Map<number, Substitute>(), new Map<number, Substitute>()];
+  for (const [index, { event, line }] of events.entries()) {
+    const substitute = event.kind === 'promise' ? substituteIn(event) : undefined;
+    if (substitute !== undefined) possible.set(index, substitute);
+    const onSubstituteReport = (): void => {
+      if (substitute !== undefined) needed.set(index, substitute);
+    };
+    checkEvent({ ...checker, onSubstituteReport }, event, line);
+  }
+  if (needed.size > 0) yield needed;
+  if (possible.size > needed.size) yield possible;
+}

@@ -1,0 +1,99 @@
+/** The exceptions for colocated nodes give one verdict, whatever else the trace logs or omits. */
+import { describe, expect, it } from 'vitest';
+import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
+
+const RULE = 'promise-reports-highest-vote';
+const PROPOSED_X = ['n1 prepare 1', 'n1 promise 1', 'n2 promise 1', 'n1 accept 1 x'];
+const VOTED_X = [...PROPOSED_X, 'n1 accepted 1 x'];
+const CHOSEN_X = [...VOTED_X, 'n2 accepted 1 x'];
+const ADOPTS_X = [
+  'n3 promise 6',
+  'n3 accept 6 x',
+  'n2 accepted 6 x',
+  'n3 accepted 6 x',
+  'n3 decided x',
+];
+
+describe(`a report of a proposal without a vote [${RULE}]`, () => {
+  const HEARD_X = [
+    ...VOTED_X,
+    'n2 prepare 2',
+    'n2 promise 2',
+    'n1 promise 2 1:x',
+    'n3 prepare 6',
+    'n2 promise 6 1:x',
+  ];
+  const OWN_X = [...PROPOSED_X, 'n3 prepare 6', 'n1 promise 6 1:x'];
+
+  it.each(
+    Object.entries({
+      'read it in a promise': HEARD_X,
+      'made it': OWN_X,
+      'made it after a restart': ['n1 crash', 'n1 restart', ...OWN_X],
+      'had to refuse it': [
+        ...VOTED_X,
+        'n3 prepare 3',
+        'n2 promise 3',
+        'n3 prepare 6',
+        'n2 promise 6 1:x',
+      ],
+      'decided its value': [
+        ...VOTED_X,
+        'n3 accepted 1 x',
+        'n2 decided x',
+        'n3 prepare 6',
+        'n2 promise 6 1:x',
+        'n1 promise 6 1:x',
+      ],
+    }),
+  )('conforms if the node %s', async (_, run) => {
+    const ending = run.includes('n3 accepted 1 x') ? ADOPTS_X.slice(1) : ADOPTS_X;
+    expect(await outcomesOf([...run, ...ending], OMISSIONS)).toEqual(['conforms']);
+  });
+
+  it('is a violation if the node had no way to know the proposal', async () => {
+    expect(await outcomesOf([...VOTED_X, 'n3 prepare 6', 'n2 promise 6 1:x', ...ADOPTS_X])).toEqual(
+      [RULE],
+    );
+  });
+
+  it('is a violation if the ballot proposed another value', async () => {
+    const run = [...HEARD_X.slice(0, -1), 'n2 promise 6 1:y', 'n1 promise 6 1:x', ...ADOPTS_X];
+    expect(await outcomesOf(run)).toEqual([RULE]);
+  });
+
+  it('does not count as a vote', async () => {
+    const run = [...HEARD_X, 'n1 promise 6 1:x', 'n3 promise 6', 'n3 decided x'];
+    expect(await outcomesOf(run, [[], ['accepted']])).toEqual(['decision-has-quorum']);
+  });
+});
+
+describe(`a report of an earlier vote for the same value [${RULE}]`, () => {
+  const votesAgain = (report: string): string[] => [
+    'n2 prepare 2',
+    'n1 promise 2 1:x',
+    `n2 promise 2${report}`,
+    'n2 accept 2 x',
+    'n1 accepted 2 x',
+    'n2 accepted 2 x',
+    'n2 decided 2 x',
+  ];
+  const REPORTS_FIRST_VOTE = ['n3 prepare 6', 'n1 promise 6 1:x', ...ADOPTS_X];
+
+  it('conforms if that vote chose the value', async () => {
+    const run = [...CHOSEN_X, 'n1 decided x', ...votesAgain(' 1:x'), ...REPORTS_FIRST_VOTE];
+    expect(await outcomesOf(run, OMISSIONS)).toEqual(['conforms']);
+  });
+
+  it('conforms if the later vote is counted after the report', async () => {
+    const again = votesAgain(' 1:x').slice(0, -1);
+    const run = [...CHOSEN_X, 'n1 decided x', ...again, ...REPORTS_FIRST_VOTE, 'n2 decided 2 x'];
+    expect(await outcomesOf(run, OMISSIONS)).toEqual(['conforms']);
+  });
+
+  it('is a violation if only the later vote chose the value', async () => {
+    const run = [...VOTED_X, ...votesAgain(''), 'n1 decided x', ...REPORTS_FIRST_VOTE];
+    expect(await outcomesOf(run)).toEqual([RULE]);
+    expect(await outcomesOf(run, [['accepted']])).not.toContain('conforms');
+  });
+});
