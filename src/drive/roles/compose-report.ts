@@ -506,7 +506,8 @@ const COLOCATED_ADVICE: typeof ADVICE_BY_RULE = {
   'promise-reports-highest-vote':
     "Report the node's votes for its own proposals too, also after a restart and in decided slots.",
   'promise-covers-slots':
-    'Report the votes of all slots from the promise\'s "floor" on, and put only decided slots below it.',
+    'Report the votes of all slots from the promise\'s "floor" on, including the node\'s ' +
+    'votes for its own proposals. Store those votes on disk, and put only decided slots below the floor.',
   'promise-monotone': "Choose a ballot above the node's own promise.",
 };
 
