@@ -60,7 +60,7 @@ export const keepsChosenVote: Guard<SubstituteContext> = {
     holds: ({ chosenIn, promise }) => chosenIn <= promise.vote.ballot,
     numbers: ({ promise }, names) => `${showVote(promise.vote, names)} is not chosen`,
   },
-  // Agreement needs only the condition above. The others expose a node that fails to store votes.
+  // Agreement needs only the two conditions above. The others expose a node that fails to store votes.
   'highest-vote-has-value': {
     formula: "the node's highest vote below b is for v",
     holds: ({ history, promise }) =>

@@ -1,4 +1,5 @@
 import type { Ballot } from '../../../model/types.js';
+import { NO_BALLOT } from '../../../model/types.js';
 
 /**
  * The leader of a ballot. `at` is its node id, and `node` names its incarnation (see
@@ -30,3 +31,9 @@ export class NodeFacts {
     return restarts === 0 ? nodeId : `${nodeId} after restart ${restarts}`;
   }
 }
+
+export const highestLedBallot = (owners: readonly BallotOwner[], node: string): Ballot =>
+  owners.reduce(
+    (highest, { at, ballot }) => (at === node ? Math.max(highest, ballot) : highest),
+    NO_BALLOT,
+  );

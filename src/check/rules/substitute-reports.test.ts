@@ -1,5 +1,6 @@
 /** The exceptions for colocated nodes give one verdict, whatever else the trace logs or omits. */
 import { describe, expect, it } from 'vitest';
+import { range } from '../../../model/util/lists.js';
 import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
 
 const RULE = 'promise-reports-highest-vote';
@@ -49,6 +50,17 @@ describe(`a report of a proposal without a vote [${RULE}]`, () => {
   )('conforms if the node %s', async (_, run) => {
     const ending = run.includes('n3 accepted 1 x') ? ADOPTS_X.slice(1) : ADOPTS_X;
     expect(await outcomesOf([...run, ...ending], OMISSIONS)).toEqual(['conforms']);
+  });
+
+  it('conforms if the node read it in a promise many elections ago', async () => {
+    const run = [
+      ...VOTED_X,
+      'n3 prepare 2',
+      'n1 promise 2 1:x',
+      ...range(3, 20).flatMap((ballot) => [`n2 prepare ${ballot}`, `n1 promise ${ballot} 1:x`]),
+      'n3 promise 20 1:x',
+    ];
+    expect(await outcomesOf(run)).toEqual(['conforms']);
   });
 
   it('is a violation if the node had no way to know the proposal', async () => {

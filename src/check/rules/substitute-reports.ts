@@ -12,13 +12,13 @@ import {
 import type { SubstituteContext } from '../../../model/rules/substitute-reports.js';
 import { allowsSubstitute, keepsChosenVote } from '../../../model/rules/substitute-reports.js';
 import type { Ballot, Vote } from '../../../model/types.js';
-import { NO_BALLOT } from '../../../model/types.js';
 import type { PromiseEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
 import { isComplete, valuesProposedIn } from './context.js';
 import { hiddenVoteContext, mayBeUnloggedVote, possibleQuorums } from './hidden-votes.js';
 import { mayBeLeader } from './leader-knowledge.js';
 import { isProposalJustified } from './leader.js';
+import { highestLedBallot } from './node-facts.js';
 import type { Prerequisite } from './prerequisites.js';
 import { ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
 import { allowsShortcuts } from './reports.js';
@@ -77,10 +77,9 @@ export function substituteContextOf(
     ...report,
     proposals: mayBeUnloggedProposal ? [vote] : state.accepts,
     chosenIn,
-    ledBallot: state.ballotOwners.reduce(
-      (highest, { at, ballot }) => (at === node ? Math.max(highest, ballot) : highest),
-      isComplete(checker, 'prepare') ? NO_BALLOT : Infinity,
-    ),
+    ledBallot: isComplete(checker, 'prepare')
+      ? highestLedBallot(state.ballotOwners, node)
+      : Infinity,
     hasDecided: hasLoggedDecision || (chosenIn < Infinity && !isComplete(checker, 'decided')),
   };
 }
@@ -121,7 +120,7 @@ export function maySubstituteHide(checker: CheckerContext, hiddenVote: Vote): bo
   });
 }
 
-/** Assumes that the reported proposal was sent, and that its value is chosen in the lowest ballot. */
+/** Assumes that the reported proposal was sent, and that its value was chosen early enough. */
 export const assumingChoice = (
   checker: CheckerContext,
   context: SubstituteContext,

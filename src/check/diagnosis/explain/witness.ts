@@ -71,7 +71,7 @@ export function buildWitness(steps: CandidateRun): Witness {
   const completeHeader = withCompleteLogging(compiledTrace.header);
   const header: TraceHeader = {
     ...completeHeader,
-    // The search adds no prepares or decisions, which would show how a node knows its substitutes.
+    // A substitute may need its node to have led an unlogged ballot, so prepares stay incomplete.
     complete: completeHeader.complete.filter(
       (kind) => kind !== 'prepare' || facts.substitutes.size === 0,
     ),

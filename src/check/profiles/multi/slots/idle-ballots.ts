@@ -7,10 +7,12 @@
  * need two facts about each acceptor: its highest promise, and whether a promise above some ballot
  * b reports no vote in b or above. A promise is archived only if the state keeps a promise for a
  * higher ballot that reports no higher vote, so the second fact is unchanged. The highest promise,
- * all votes and all proposals are never archived.
+ * all votes and all proposals are never archived. Nor is the highest ballot that each acceptor has
+ * led, which the rules for substitute reports read.
  */
 import type { Ballot, PromiseMessage } from '../../../../../model/types.js';
 import type { BallotOwner } from '../../../rules/node-facts.js';
+import { highestLedBallot } from '../../../rules/node-facts.js';
 import type { CheckState } from '../../../rules/state.js';
 
 /** The phase 1 events of one ballot. */
@@ -39,6 +41,7 @@ export interface BallotArchive {
 export function removeIdleBallots(
   state: CheckState,
   maxActiveBallots: number,
+  acceptorIds: readonly string[],
 ): readonly BallotRecord[] {
   if (
     state.prepares.length <= maxActiveBallots &&
@@ -46,7 +49,7 @@ export function removeIdleBallots(
     state.acceptors.every(({ history }) => history.promises.length <= maxActiveBallots)
   )
     return [];
-  const idleBallots = findIdleBallots(state, maxActiveBallots >> 1);
+  const idleBallots = findIdleBallots(state, maxActiveBallots >> 1, acceptorIds);
   const records = idleBallots.map((ballot) => extractRecord(state, ballot));
   if (idleBallots.length > 0) dropBallots(state, new Set(idleBallots));
   return records;
@@ -116,14 +119,15 @@ export const ballotsInRecord = ({ ballot, promises }: BallotRecord): Ballot[] =>
 /**
  * Returns the ballots that can be archived. The `keepCount` highest ballots are always kept. A
  * ballot is also kept if an acceptor's promise for it reports a lower vote than all of that
- * acceptor's promises for higher ballots.
+ * acceptor's promises for higher ballots, or if it is the highest that an acceptor has led.
  */
 function findIdleBallots(
   { prepares, ballotOwners, acceptors }: CheckState,
   keepCount: number,
+  acceptorIds: readonly string[],
 ): Ballot[] {
   const allBallots = new Set([...prepares, ...ballotOwners.map(({ ballot }) => ballot)]);
-  const neededBallots = new Set<Ballot>();
+  const neededBallots = new Set(acceptorIds.map((id) => highestLedBallot(ballotOwners, id)));
   for (const {
     history: { promises },
   } of acceptors) {

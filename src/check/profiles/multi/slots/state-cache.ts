@@ -434,7 +434,7 @@ export class SlotStateCache {
     const isCertain = suspectedRules.size > 0;
     const isAssumptionRefuted = symbols.lowestBallot < symbols.assumedLowestBallot;
     if (isAssumptionRefuted) suspectedRules.add('accept-has-quorum');
-    const archivedRecords = removeIdleBallots(state, this.maxActiveBallots);
+    const archivedRecords = removeIdleBallots(state, this.maxActiveBallots, symbols.acceptors);
     const { nextState, keptBallots } = this.canonicalize(
       state,
       archivedRecords.length > 0,
