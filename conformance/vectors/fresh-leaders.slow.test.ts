@@ -12,7 +12,7 @@ const FILES_BY_PREFIX: Record<string, ReturnType<typeof loadLeaderFiles>> = {
   'multi-leader': loadLeaderFiles('multi-leader'),
 };
 
-/** Presents slot 1 of a Multi-Paxos leader as a single-decree leader, as the guide describes. */
+/** Presents slot 1 of a Multi-Paxos leader as a single-decree leader. */
 const inFirstSlot =
   (adapter: Adapter): Adapter =>
   async (input) => {

@@ -60,7 +60,7 @@ const countOf = (
 ): number => unsafeMutants.filter((mutant) => mutant[route].outcome === outcome).length;
 
 /** A hang or a malformed message also fails the user's test, so such a mutant does not survive. */
-const isRejected = (result: RouteResult): boolean =>
+export const isRejected = (result: RouteResult): boolean =>
   showsViolation(result) || result.outcome === 'error';
 
 export const meetsTarget = ({ unsafeMutants }: SourceScore): boolean =>
