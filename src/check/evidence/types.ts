@@ -147,6 +147,8 @@ export type EvidenceGap =
    * The log map declares these kinds of event fully logged, but the input contains no such event.
    */
   | { readonly kind: 'never-logged'; readonly eventKinds: readonly string[] }
+  /** A promise of this node is valid only if the node did not cast the vote that it reports. */
+  | { readonly kind: 'ambiguous-report'; readonly at: string }
   /** A slot is chosen in one ballot and proposed in a later one, and their values are not logged. */
   | { readonly kind: 'values-not-comparable'; readonly slot?: number }
   /** No client proposed the slot's value, which has no `ops` but may be a batch of requests. */

@@ -1,4 +1,4 @@
-/** The exceptions for colocated nodes give one verdict, whatever else the trace logs or omits. */
+/** The exceptions for colocated nodes blame no correct node, whatever the trace logs or omits. */
 import { describe, expect, it } from 'vitest';
 import { range } from '../../../model/util/lists.js';
 import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
@@ -49,7 +49,23 @@ describe(`a report of a proposal without a vote [${RULE}]`, () => {
     }),
   )('conforms if the node %s', async (_, run) => {
     const ending = run.includes('n3 accepted 1 x') ? ADOPTS_X.slice(1) : ADOPTS_X;
-    expect(await outcomesOf([...run, ...ending], OMISSIONS)).toEqual(['conforms']);
+    // After a higher promise, only logged votes tell this report from a broken promise.
+    const followsHigherPromise = run.includes('n2 promise 2') || run.includes('n2 promise 3');
+    for (const omitted of OMISSIONS) {
+      const isAmbiguous = followsHigherPromise && omitted.includes('accepted');
+      expect(await outcomesOf([...run, ...ending], [omitted]), omitted.join()).toEqual([
+        isAmbiguous ? 'inconclusive' : 'conforms',
+      ]);
+    }
+  });
+
+  it('does not hide an unlogged vote that broke a promise', async () => {
+    const run = [
+      ...[...VOTED_X, 'n3 prepare 3', 'n2 promise 3', 'n3 promise 3', 'n2 accepted 1 x'],
+      ...['n3 prepare 6', 'n2 promise 6 1:x', ...ADOPTS_X],
+    ];
+    expect(await outcomesOf(run)).toEqual(['promise-kept']);
+    expect(await outcomesOf(run, [['accepted']])).toEqual(['inconclusive']);
   });
 
   it('conforms if the node read it in a promise many elections ago', async () => {

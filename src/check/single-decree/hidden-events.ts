@@ -99,7 +99,11 @@ export function withHiddenEvents(
     : explainUnderAnyGuess(compiledTrace, budget);
   const explanation = { steps: stepLimit - budget.left, hidden: hiddenKinds };
   if (outcome.kind === 'explained')
-    return { ...analysis, explanation: { outcome: 'found', ...explanation } };
+    return {
+      ...analysis,
+      gaps: [...analysis.gaps, ...outcome.gaps],
+      explanation: { outcome: 'found', ...explanation },
+    };
   if (outcome.kind === 'spent')
     return {
       ...analysis,

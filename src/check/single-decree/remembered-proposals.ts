@@ -53,7 +53,9 @@ export function readWithRememberedProposals(
   const isTooLong = events.length > limitOf(limits, 'unlogged-events');
   const stepLimit = Math.min(maxSteps, Number.MAX_SAFE_INTEGER);
   const budget = { left: stepLimit };
-  const outcome = isTooLong ? { kind: 'spent' } : findExplanation(compiledTrace, events, budget);
+  const outcome = isTooLong
+    ? ({ kind: 'spent' } as const)
+    : findExplanation(compiledTrace, events, budget);
   if (outcome.kind === 'contradiction') return readWithoutAssumptions();
 
   const lenientTrace = { ...compiledTrace, assumesProposalsBefore: endLine };
@@ -66,6 +68,6 @@ export function readWithRememberedProposals(
       gaps: [{ kind: 'search-limit' }],
     };
   return endLine === Infinity
-    ? { ...reading, explanation: { outcome: 'found', ...effort } }
+    ? { ...reading, gaps: outcome.gaps, explanation: { outcome: 'found', ...effort } }
     : reading;
 }

@@ -91,6 +91,7 @@ const GAPS = Object.values({
   },
   'never-logged': { kind: 'never-logged', eventKinds: ['chosen'] },
   'ambiguous-logs': { kind: 'ambiguous-logs', reasons: ['There may be two holders.'] },
+  'ambiguous-report': { kind: 'ambiguous-report', at: 'n2' },
   'unlisted-batch': { kind: 'unlisted-batch', slot: 4 },
   'values-not-comparable': { kind: 'values-not-comparable', slot: 4 },
   'mostly-excused': { kind: 'mostly-excused', excused: 5, checked: 2 },

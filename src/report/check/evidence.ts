@@ -377,6 +377,10 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
     text: `the log files may show a violation. ${reasons.slice(0, MAX_LISTED_ITEMS).join(' ')}`,
     remedy: "read the cited lines, and supply every node's log files, also the later ones",
   }),
+  'ambiguous-report': ({ at }) => ({
+    text: `a promise of ${at} reports either an invalid vote or a proposal that ${at} only heard of`,
+    remedy: 'log every accepted event',
+  }),
   'never-logged': ({ eventKinds }, result) => neverLoggedNote(eventKinds, result),
   'unlisted-batch': ({ slot }) => ({
     text: `cannot check validity${slotSuffix(slot)}: no client proposed its value, which may be a batch of requests`,

@@ -23,6 +23,7 @@ import { searchHiddenSteps } from './search.js';
 import { substituteReadings } from './substitutes.js';
 import type { Witness } from './witness.js';
 import { violationsInWitness, buildWitness } from './witness.js';
+import type { EvidenceGap } from '../../evidence/types.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 
 /** The remaining search effort, counted in choices tried and steps visited. */
@@ -31,7 +32,7 @@ export interface ExplanationBudget {
 }
 
 export type ExplanationOutcome =
-  | { readonly kind: 'explained'; readonly witness: Witness }
+  | { readonly kind: 'explained'; readonly witness: Witness; readonly gaps: readonly EvidenceGap[] }
   | { readonly kind: 'contradiction' }
   /** No answer: the budget ran out or, with `isRunRejected`, the run found failed its re-check. */
   | { readonly kind: 'spent'; readonly isRunRejected?: true };
@@ -116,6 +117,14 @@ export function findExplanation(
   return { kind: 'contradiction' };
 }
 
+/** If votes are unlogged, a proposal that a node passed on looks like a vote that broke a promise. */
+function ambiguousReportsIn({ compiledTrace, substitutes, lines }: TraceFacts): EvidenceGap[] {
+  const [index] = [...substitutes].find(([, { isChoice }]) => !isChoice) ?? [];
+  return index === undefined || compiledTrace.isComplete('accepted')
+    ? []
+    : [{ kind: 'ambiguous-report', at: lines[index]!.event.at }];
+}
+
 function explainFacts(
   facts: TraceFacts,
   budget: ExplanationBudget,
@@ -135,7 +144,7 @@ function explainFacts(
     if (!isExplained) continue;
     const witness = buildWitness(candidateRun);
     return isLenient || violationsInWitness(witness).length === 0
-      ? { kind: 'explained', witness }
+      ? { kind: 'explained', witness, gaps: ambiguousReportsIn(facts) }
       : { kind: 'spent', isRunRejected: true };
   }
   return { kind: 'contradiction' };

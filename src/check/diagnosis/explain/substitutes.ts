@@ -25,8 +25,8 @@ export interface Substitute extends Vote {
 export type Substitutes = ReadonlyMap<number, Substitute>;
 
 /**
- * Yields ever more lenient readings: no substitutes, those that the rules need, and every report
- * that can be one.
+ * Yields ever more lenient readings: no substitutes, those that the rules need, also the reports of
+ * chosen values, and every report that can be a substitute.
  */
 export function* substituteReadings(
   compiledTrace: CompiledTrace,
@@ -69,5 +69,7 @@ export function* substituteReadings(
     checkEvent({ ...checker, onSubstituteReport }, event, line);
   }
   if (needed.size > 0) yield needed;
-  if (possible.size > needed.size) yield possible;
+  const withChoices = new Map([...needed, ...[...possible].filter(([, { isChoice }]) => isChoice)]);
+  if (withChoices.size > needed.size) yield withChoices;
+  if (possible.size > withChoices.size) yield possible;
 }
