@@ -27,7 +27,8 @@ import { MAX_NODES, nodeIds } from '../cluster/schedule.js';
 import type { ModuleFile, WorkerSubject } from '../parallel/task.js';
 import { asShardReport } from './shard-report.js';
 import type { WorkSplit } from './simulated-runs.js';
-import { runClusterSuite, replaySchedule } from './search.js';
+import { replaySchedule } from './replay.js';
+import { runClusterSuite } from './search.js';
 
 export interface DriveClusterOptions
   extends Partial<ClusterOptions>, Pick<DriverOptions, 'timeout' | 'startTimeout' | 'maxBytes'> {

@@ -11,7 +11,7 @@ import { describeClusterReport } from './report-text.js';
 import type { ClusterReport } from './report.js';
 import type { Schedule } from '../cluster/schedule.js';
 import { MAX_EVENTS_PER_RUN } from '../cluster/trace-recorder.js';
-import type { NodeFailure } from './search.js';
+import type { NodeFailure } from '../shrink/node-failure.js';
 
 const driveNodes = (
   module: NodeModule,

@@ -25,22 +25,11 @@ import type { WorkSplit } from './simulated-runs.js';
 import { SimulatedRuns } from './simulated-runs.js';
 import type { ClusterReport } from './report.js';
 import { composeClusterReport } from './report.js';
-import type { Schedule } from '../cluster/schedule.js';
+import { NodeFailure } from '../shrink/node-failure.js';
 import type { SystematicResult } from './systematic.js';
 import { DelayBoundedSearch } from './systematic.js';
-import type { EdgeValueCoverage, ReportedFailure } from './failures.js';
-import { classifyFailure } from './failures.js';
-import { FailureTriage, analyzeRun } from './triage.js';
-
-/** A failure of a node or its adapter, with the schedule that led to it. */
-export class NodeFailure extends DriverError {
-  constructor(
-    { code, message, command, stderr, hint }: DriverError,
-    readonly schedule: Schedule,
-  ) {
-    super(code, message, { stderr, ...(command !== undefined && { command }) }, hint);
-  }
-}
+import type { EdgeValueCoverage } from './failures.js';
+import { FailureTriage } from './triage.js';
 
 /** Runs the suite. Throws NodeFailure if a node or its adapter fails. Does not close the hosts. */
 export async function runClusterSuite(
@@ -56,41 +45,6 @@ export async function runClusterSuite(
   } catch (error) {
     throw error instanceof DriverError ? new NodeFailure(error, harness.latestSchedule) : error;
   }
-}
-
-/** Replays one schedule without shrinking it. Throws DriverError. */
-export async function replaySchedule(
-  hosts: NodeHosts,
-  disks: Disks,
-  schedule: Schedule,
-  options: Partial<ClusterOptions> = {},
-): Promise<ClusterReport> {
-  const harness = new ClusterHarness(hosts, disks, {
-    ...CLUSTER_DEFAULTS,
-    ...options,
-    nodes: schedule.nodes,
-    seed: schedule.seed,
-  });
-  harness.usesPrecheck = false;
-  const run = await harness.run(schedule.actions, 'none');
-  const failureKind = classifyFailure(run);
-  const failures: ReportedFailure[] =
-    failureKind === null
-      ? []
-      : [
-          {
-            failureKind,
-            run,
-            result: analyzeRun(harness, failureKind, run),
-            rerunDifference: null,
-          },
-        ];
-  return composeClusterReport({
-    harness,
-    coverage: { systematicResult: null, partialBallotRuns: null, randomRuns: null },
-    failures,
-    replayed: { schedule, run },
-  });
 }
 
 /**
