@@ -2,7 +2,7 @@
 import type { ClientRequest } from '../adapter/client-request.js';
 import type { ClusterHarness } from '../cluster/harness.js';
 import { clientValueAt } from '../cluster/options.js';
-import type { Environment, NodeStep } from './environment.js';
+import type { NodeStep, Stepper } from './stepper.js';
 import type { RandomChoices } from './random-choices.js';
 import type { RunSettings } from './swarm.js';
 
@@ -19,7 +19,7 @@ export class Clients {
 
   constructor(
     private readonly harness: ClusterHarness,
-    private readonly environment: Environment,
+    private readonly environment: Stepper,
     private readonly settings: RunSettings,
     private readonly random: RandomChoices,
     private readonly limits: { readonly proposals: number; readonly values: number },

@@ -1,49 +1,20 @@
 /**
- * The network and the clock of a simulated run. They decide when each message arrives and each
+ * The network and the clock of a timed run. They decide when each message arrives and each
  * timer fires, and perform that as an ordinary schedule action. Messages are opaque.
  */
 import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster/cluster.js';
-import type { NodeAction } from '../cluster/schedule.js';
 import { Agenda } from './agenda.js';
 import type { RandomChoices } from './random-choices.js';
+import type { NodeStep } from './stepper.js';
+import { Stepper } from './stepper.js';
 import type { RunSettings } from './swarm.js';
 
 export type LinkTest = (from: string, to: string) => boolean;
 
-type ActionAtNode = Extract<NodeAction, { do: 'propose' | 'fire' | 'crash' | 'restart' }>;
-
-/** What a node did in one step, as far as can be seen without reading its messages. */
-export interface NodeStep {
-  readonly node: string;
-  readonly input: ActionAtNode['do'] | 'deliver';
-  /** The index of the step's first event in the trace. */
-  readonly firstEventIndex: number;
-  readonly sentCount: number;
-  readonly timerCount: number;
-}
-
 /** The typical timer duration that is assumed until a node has stated one. */
 const INITIAL_TIMER_MS = 100;
 
-/** The most timers that fire in a row to make a node time out. A node may count ticks. */
-const MAX_TICKS_PER_TIMEOUT = 30;
-
-export class Environment {
-  /** The number of steps so far, in each of which a node handled one input. */
-  stepCount = 0;
-  /**
-   * The latest two nodes that broadcast in response to a message or request, as leaders do. The
-   * second may be a deposed leader that still serves clients.
-   */
-  leaders: readonly string[] = [];
-  /** The faults that cannot be told from the actions of the run. */
-  readonly faultCounts = {
-    partitions: 0,
-    oneWayPartitions: 0,
-    pauses: 0,
-    delays: 0,
-    earlyTimers: 0,
-  };
+export class Environment extends Stepper {
   /** Returns true for the links that a partition currently cuts. */
   private isCut: LinkTest | null = null;
   private readonly pausedNodes = new Set<string>();
@@ -53,21 +24,19 @@ export class Environment {
   private readonly delayedMessages = new Agenda<InFlightMessage>();
   /** Inputs that wait for the end of a partition, pause or crash. */
   private heldInputs: (InFlightMessage | PendingTimer)[] = [];
-  /** The messages and timers that the latest action produced. */
-  private sentCount = 0;
-  private timerCount = 0;
   /** The geometric mean of the timer durations so far. */
   private typicalTimerMs = INITIAL_TIMER_MS;
   private timedCount = 0;
   private readonly linkFactors = new Map<string, Map<string, number>>();
 
   constructor(
-    readonly cluster: DrivenCluster,
+    cluster: DrivenCluster,
     private readonly settings: RunSettings,
     private readonly random: RandomChoices,
-    private readonly isOver: () => boolean,
-    private readonly observe: (step: NodeStep) => void,
+    isOver: () => boolean,
+    observe: (step: NodeStep) => void,
   ) {
+    super(cluster, isOver, observe);
     const { nodes } = cluster;
     for (const from of nodes)
       this.linkFactors.set(
@@ -76,31 +45,14 @@ export class Environment {
       );
     for (const timer of cluster.timers) this.startTimer(timer);
     for (const message of cluster.inFlightMessages) this.send(message);
-    cluster.listener = {
-      onSend: (message) => {
-        this.sentCount++;
-        this.send(message);
-      },
-      onTimer: (timer) => {
-        this.timerCount++;
-        this.startTimer(timer);
-      },
-    };
   }
 
   get isPartitioned(): boolean {
     return this.isCut !== null;
   }
 
-  isRunning(node: string): boolean {
-    return !this.cluster.crashedNodes.has(node) && !this.pausedNodes.has(node);
-  }
-
-  /** Performs an action, unless the run is over. */
-  async perform(action: ActionAtNode): Promise<void> {
-    const firstEventIndex = this.beginAction();
-    if (!this.isOver() && (await this.cluster.apply(action)) && action.do !== 'crash')
-      this.endStep(action.node, action.do, firstEventIndex);
+  override isRunning(node: string): boolean {
+    return super.isRunning(node) && !this.pausedNodes.has(node);
   }
 
   /** Advances the clock until a node has handled a message or timer. Returns false if none is due. */
@@ -147,13 +99,7 @@ export class Environment {
 
   /** Fires a node's timers early, until the node sends a message. */
   async timeOut(node: string): Promise<void> {
-    for (let tick = 0; tick < MAX_TICKS_PER_TIMEOUT && this.isRunning(node); tick++) {
-      const timers = this.cluster.timers.filter((timer) => timer.node === node);
-      if (timers.length === 0) return;
-      if (tick === 0) this.faultCounts.earlyTimers++;
-      await this.perform({ do: 'fire', node, timer: this.random.pick(timers).timer });
-      if (this.sentCount > 0) return;
-    }
+    await this.fireTimers(node, (timers) => this.random.pick(timers));
   }
 
   /** Delivers the delayed and held messages for a node now, even across a partition. */
@@ -166,25 +112,10 @@ export class Environment {
       ...this.heldInputs.filter(isForNode),
     ];
     this.heldInputs = this.heldInputs.filter((input) => !isForNode(input));
-    for (const message of messages) await this.deliver(message);
+    for (const message of messages) await this.deliver(this.nextInLine(message));
   }
 
-  /** Returns the index of the action's first event. */
-  private beginAction(): number {
-    this.sentCount = 0;
-    this.timerCount = 0;
-    return this.cluster.recorder.events.length;
-  }
-
-  private endStep(node: string, input: NodeStep['input'], firstEventIndex: number): void {
-    const { sentCount, timerCount } = this;
-    this.stepCount++;
-    if (sentCount > 1 && input !== 'fire' && node !== this.leaders[0])
-      this.leaders = [node, ...this.leaders.slice(0, 1)];
-    this.observe({ node, input, firstEventIndex, sentCount, timerCount });
-  }
-
-  private startTimer(timer: PendingTimer): void {
+  protected override startTimer(timer: PendingTimer): void {
     const { random } = this;
     const { afterMs } = timer;
     if (afterMs > 0)
@@ -197,7 +128,7 @@ export class Environment {
     this.dueInputs.add(this.nowMs + delayMs, timer);
   }
 
-  private send(message: InFlightMessage): void {
+  protected send(message: InFlightMessage): void {
     const { random, settings } = this;
     if (random.chance(settings.delayRate)) {
       this.faultCounts.delays++;
@@ -245,17 +176,7 @@ export class Environment {
     }
     if (cluster.links.once !== true && random.chance(settings.duplicateRate))
       void cluster.applyToMessage('duplicate', this.nextInLine(message));
-    return this.deliver(message);
-  }
-
-  private deliver(message: InFlightMessage): Promise<void> | undefined {
-    if (this.isOver()) return undefined;
-    const firstEventIndex = this.beginAction();
-    const outcome = this.cluster.applyToMessage('deliver', this.nextInLine(message));
-    if (outcome instanceof Promise)
-      return outcome.then(() => this.endStep(message.to, 'deliver', firstEventIndex));
-    this.endStep(message.to, 'deliver', firstEventIndex);
-    return undefined;
+    return this.deliver(this.nextInLine(message));
   }
 
   /** On a FIFO link, the oldest message of the link takes the place of the one that is due. */

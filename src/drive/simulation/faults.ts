@@ -5,8 +5,9 @@
  */
 import { Agenda } from './agenda.js';
 import type { Clients } from './clients.js';
-import type { Environment, LinkTest, NodeStep } from './environment.js';
+import type { Environment, LinkTest } from './environment.js';
 import type { RandomChoices } from './random-choices.js';
+import type { NodeStep } from './stepper.js';
 import type { FaultKind, RunSettings } from './swarm.js';
 
 const MEAN_STEPS_TO_HEAL = 20;
