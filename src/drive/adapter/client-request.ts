@@ -1,10 +1,11 @@
-/** Client requests: a proposed value, or an operation on a register. */
+/** Client requests: a proposed value, a read, or an operation on a register. */
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
 
 export interface ClientRequest {
+  /** For a read of a replicated log, this only names the read. */
   readonly value: unknown;
-  /** The register operation type; absent for a plain proposal. */
+  /** The operation type; absent for a plain proposal. A replicated log has only `read`. */
   readonly does?: ClientDeed;
   /** For compare-and-set, the value to replace. Null means that nothing has been written yet. */
   readonly expected?: unknown;

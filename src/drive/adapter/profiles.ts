@@ -1,15 +1,16 @@
 /**
- * The capabilities of each protocol family (single-decree, Multi-Paxos, register, Fast Paxos), as
- * needed to test live implementations. Code in src/drive reads this table instead of comparing
- * profile names.
+ * The capabilities of each protocol family (single-decree, Multi-Paxos, whole-log, register, Fast
+ * Paxos), as needed to test live implementations. Code in src/drive reads this table instead of
+ * comparing profile names.
  */
 import type { Leader } from '../../../model/leader.js';
 import { acceptGuard, quorumOfPhase1, referenceLeader } from '../../../model/leader.js';
 import type { ClientDeed, HelloAnswer } from '../../trace/wire/wire.js';
 import { REGISTER_OPERATION_TYPES } from './client-request.js';
+import { DriverError } from './error.js';
 
 /** The protocol families that an adapter can declare in its answer to `hello`. */
-export type DriveProfileId = 'synod' | 'multi' | 'register' | 'fast';
+export type DriveProfileId = 'synod' | 'multi' | 'register' | 'fast' | 'whole-log';
 
 /** The fields by which an event says which of a run's decisions it concerns. */
 export interface DecisionFields {
@@ -23,6 +24,8 @@ export interface DriveProfile {
   readonly id: DriveProfileId;
   /** True if messages carry slot numbers and one promise covers all slots. */
   readonly hasSlots: boolean;
+  /** True if a leader adopts one node's entire replicated log, as in Raft. Events then give lengths. */
+  readonly adoptsWholeLog: boolean;
   /** True if clients may propose directly in some ballots, which then need larger quorums. */
   readonly hasFastBallots: boolean;
   /** True if later ballots may change the chosen value, as in a CASPaxos register. */
@@ -42,7 +45,7 @@ export interface DriveProfile {
   /** Returns what distinguishes this decision from the run's other decisions. */
   readonly positionOf: (decision: DecisionFields) => unknown;
   /** Additional fields for the trace header of a cluster run. */
-  readonly clusterHeaderFields: { readonly version?: '1.1'; readonly initial?: null };
+  readonly clusterHeaderFields: { readonly version?: '1.1' | '1.5'; readonly initial?: null };
   /**
    * The number of model checker runs allowed for deciding whether one rule violation can break
    * safety.
@@ -52,11 +55,11 @@ export interface DriveProfile {
    * The protocol family whose rules are used to check the trace of a leader or learner test.
    * Each step of a register test is checked as single-decree Paxos (scenario/lineages.ts).
    */
-  readonly scenarioTraceProfile: Exclude<DriveProfileId, 'register'>;
+  readonly scenarioTraceProfile: Exclude<DriveProfileId, 'register' | 'whole-log'>;
   /** The behaviour of the simulated leaders that compete with the node under test in one slot. */
   readonly rivalLeader: Leader;
   /** The `profile` field of a report on one role. Reports on single-decree Paxos omit it. */
-  readonly reportFields: { readonly profile?: Exclude<DriveProfileId, 'synod'> };
+  readonly reportFields: { readonly profile?: Exclude<DriveProfileId, 'synod' | 'whole-log'> };
   /**
    * The words that reports use for this family's safety failure: a noun such as "disagreement", verb
    * phrases for a possible and an actual failure, the violated property, and what violates it.
@@ -73,6 +76,7 @@ export interface DriveProfile {
 const SINGLE_DECREE: DriveProfile = {
   id: 'synod',
   hasSlots: false,
+  adoptsWholeLog: false,
   hasFastBallots: false,
   hasMutableValue: false,
   isSingleDecree: true,
@@ -105,6 +109,14 @@ const DRIVE_PROFILES: Readonly<Record<DriveProfileId, DriveProfile>> = {
     isSingleDecree: false,
     scenarioTraceProfile: 'multi',
     reportFields: { profile: 'multi' },
+  },
+  'whole-log': {
+    ...SINGLE_DECREE,
+    id: 'whole-log',
+    hasSlots: true,
+    adoptsWholeLog: true,
+    isSingleDecree: false,
+    clusterHeaderFields: { version: '1.5' },
   },
   register: {
     ...SINGLE_DECREE,
@@ -146,3 +158,15 @@ export const driveProfileNamed = (id: DriveProfileId = 'synod'): DriveProfile =>
 /** Returns the family that an adapter declares. The default is single-decree Paxos. */
 export const driveProfileOf = ({ profiles = [] }: Pick<HelloAnswer, 'profiles'>): DriveProfile =>
   Object.values(DRIVE_PROFILES).find(({ id }) => profiles.includes(id)) ?? SINGLE_DECREE;
+
+/** Like `driveProfileOf`, for the test of one role. Throws DriverError if the family has none. */
+export function singleRoleProfileOf(hello: Pick<HelloAnswer, 'profiles'>): DriveProfile {
+  const profile = driveProfileOf(hello);
+  if (!profile.adoptsWholeLog) return profile;
+  throw new DriverError(
+    'ADAPTER_ERROR',
+    `The adapter declares the profile "${profile.id}", which has no tests for a single acceptor, leader or learner`,
+    {},
+    'Test whole nodes with "paxcheck drive --role cluster".',
+  );
+}

@@ -38,6 +38,19 @@ export interface ClusterCoverage {
   /** The `snapshot` and `trim` events. */
   readonly snapshots: number | null;
   readonly livenessChecks: number;
+  /** The reads of a replicated log, if there were any. They are not among `requests`. */
+  readonly reads?: Readonly<Record<'sent' | 'answered', number>>;
+  readonly wholeLog?: WholeLogCoverage;
+}
+
+/** How far the events of whole-log nodes could be judged, including those of liveness phases. */
+interface WholeLogCoverage {
+  /** The runs whose events identify the decided entries. A length alone does not. */
+  readonly comparedRuns: number;
+  /** The runs with an apparent violation that unreported events could explain, by rule. */
+  readonly unresolvedRules: Counts;
+  /** The same runs, by the events or fields that would settle the question. */
+  readonly missingEvents: Counts;
 }
 
 export const NO_COVERAGE: ClusterCoverage = {
@@ -71,7 +84,25 @@ const addCounts = (a: Counts, b: Counts): Counts =>
       .filter(([, sum]) => sum > 0),
   );
 
+const mergeReads = ({ reads: a }: ClusterCoverage, { reads: b }: ClusterCoverage) =>
+  a && b && { reads: { sent: a.sent + b.sent, answered: a.answered + b.answered } };
+
+const mergeWholeLog = ({ wholeLog: a }: ClusterCoverage, { wholeLog: b }: ClusterCoverage) =>
+  a &&
+  b && {
+    wholeLog: {
+      comparedRuns: a.comparedRuns + b.comparedRuns,
+      unresolvedRules: addCounts(a.unresolvedRules, b.unresolvedRules),
+      missingEvents: addCounts(a.missingEvents, b.missingEvents),
+    },
+  };
+
 export const mergeCoverage = (a: ClusterCoverage, b: ClusterCoverage): ClusterCoverage => ({
+  // These supply the optional fields that only one side has.
+  ...a,
+  ...b,
+  ...mergeReads(a, b),
+  ...mergeWholeLog(a, b),
   runs: a.runs + b.runs,
   evidenceRuns: a.evidenceRuns + b.evidenceRuns,
   simulatedRuns: a.simulatedRuns + b.simulatedRuns,
@@ -120,6 +151,8 @@ function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
     decidedRequests: new Set(),
     operations: new Set(),
     snapshots: 0,
+    reads: { sent: 0, answered: 0 },
+    decidedLength: 0,
   };
   const proposedValues = new Set();
   for (const [index, event] of events.entries())
@@ -142,6 +175,8 @@ function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
         const { value, op, ops } = decision;
         const position = keyOf(profile.positionOf(decision));
         tally.decisions.add(position);
+        if (profile.adoptsWholeLog)
+          tally.decidedLength = Math.max(tally.decidedLength, Number(position));
         if (event.kind === 'executed') tally.operations.add(op);
         else if (value === undefined || profile.hasMutableValue)
           tally.decidedRequests.add(position);
@@ -151,6 +186,9 @@ function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
       }
       case 'returned':
         tally.operations.add(event.op ?? index);
+        break;
+      case 'read':
+        tally.reads[event.upto === undefined ? 'sent' : 'answered']++;
         break;
       case 'snapshot':
       case 'trim':
@@ -189,10 +227,44 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     requests: proposalCount,
     ballots: ifReported(tally.ballots.size, 'prepare'),
     elections: ifReported(tally.elections.size, 'accept'),
-    decisions: ifReported(tally.decisions.size, 'decided', 'chosen'),
+    decisions: ifReported(
+      profile.adoptsWholeLog ? tally.decidedLength : tally.decisions.size,
+      'decided',
+      'chosen',
+    ),
     operations: ifReported(tally.operations.size, 'returned', 'executed'),
     snapshots: ifReported(tally.snapshots, 'snapshot', 'trim'),
     livenessChecks: 0,
+    ...(tally.reads.sent > 0 && { reads: tally.reads }),
+    ...wholeLogCoverageOf(cluster),
+  };
+}
+
+const countOnce = (keys: readonly string[]): Counts =>
+  Object.fromEntries(keys.map((key) => [key, 1]));
+
+export function wholeLogCoverageOf({
+  profile,
+  recorder,
+}: DrivenCluster): Pick<ClusterCoverage, 'wholeLog'> {
+  if (!profile.adoptsWholeLog) return {};
+  const reports = (kind: string): boolean => recorder.events.some((event) => event.kind === kind);
+  const unresolved =
+    recorder.currentResult().evidence?.gaps.filter((gap) => gap.kind === 'unresolved') ?? [];
+  const missingEvents = unresolved.flatMap(({ needs, blindSpots }) => {
+    const fields = blindSpots.filter((spot) => spot.kind === 'omitted-field');
+    return fields.length > 0
+      ? fields.map(({ eventKind, field }) => `"${field}" in ${eventKind} events`)
+      : needs.map((kind) => `every ${kind} event`);
+  });
+  return {
+    wholeLog: {
+      comparedRuns: Number(
+        ['accept', 'accepted'].every(reports) || ['applied', 'executed'].some(reports),
+      ),
+      unresolvedRules: countOnce(unresolved.map(({ rule }) => rule)),
+      missingEvents: countOnce(missingEvents),
+    },
   };
 }
 

@@ -8,7 +8,13 @@ import type { ClientRequest } from '../adapter/client-request.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { DrivenCluster } from './cluster.js';
 import type { ClusterCoverage, SimulatedCoverage } from './coverage.js';
-import { NO_COVERAGE, asSimulatedRun, coverageOfRun, mergeCoverage } from './coverage.js';
+import {
+  NO_COVERAGE,
+  asSimulatedRun,
+  coverageOfRun,
+  mergeCoverage,
+  wholeLogCoverageOf,
+} from './coverage.js';
 import type { NodeHosts } from './hosts.js';
 import type { StopCondition } from './trace-recorder.js';
 import { createRecorderFactory } from './trace-recorder.js';
@@ -186,6 +192,7 @@ export class ClusterHarness {
     this.reached = mergeCoverage(this.reached, {
       ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
       livenessChecks: Number(checksLiveness),
+      ...wholeLogCoverageOf(cluster),
     });
     return this.recordStatistics({
       cluster,

@@ -20,6 +20,7 @@ import { DriverError } from '../adapter/error.js';
 import type { DriveProfile } from '../adapter/profiles.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import { fastQuorumRule } from '../scenario/fast.js';
+import { readIdFor } from './request-ids.js';
 
 /**
  * Event kinds that only the harness logs. Nodes may report `restart` themselves, with their
@@ -39,8 +40,9 @@ export function clusterTraceHeader(
   nodes: readonly string[],
   hasOperationIds = false,
 ): CheckerHeader {
-  const { implementation, complete = [], noop, ballots } = hello;
+  const { implementation, complete = [], noop, ballots, stamp = 'entry' } = hello;
   const profile = driveProfileOf(hello);
+  const harnessKinds = profile.adoptsWholeLog ? [...HARNESS_EVENT_KINDS, 'restart'] : ['propose'];
   return {
     profile: profile.id,
     nodes: nodes.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
@@ -52,8 +54,9 @@ export function clusterTraceHeader(
     complete:
       profile.hasMutableValue && !hasOperationIds
         ? complete.filter((kind) => kind !== 'propose')
-        : [...new Set(['propose', ...complete])],
+        : [...new Set([...harnessKinds, ...complete])],
     ...(noop !== undefined && { noop }),
+    ...(profile.adoptsWholeLog && { stamp }),
     ...profile.clusterHeaderFields,
     source: {
       implementation: implementation.name,
@@ -169,6 +172,7 @@ export class TraceRecorder {
   private readonly reportedDecisions = new Set<string>();
   /** The number of events that `reportedDecisions` covers. It is needed only after a violation. */
   private decisionScanLength = 0;
+  private readonly readIds = new Set<unknown>();
   private readonly histories = new Map<string, string>();
   /** The number of events that `histories` covers. */
   private historyLength = 0;
@@ -229,6 +233,14 @@ export class TraceRecorder {
     for (const event of events) this.logNodeEvent(node, event, step);
   }
 
+  /** Logs the start of a client's read, and returns its id. */
+  logReadStart(node: string, name: unknown, step: number): string {
+    const op = readIdFor(name, this.readIds);
+    this.readIds.add(op);
+    this.log({ at: node, kind: 'read', op }, step);
+    return op;
+  }
+
   private logNodeEvent(node: string, event: NodeEvent, step: number): void {
     if (HARNESS_EVENT_KINDS.includes(event.kind))
       throw invalidEventError(
@@ -268,6 +280,20 @@ export class TraceRecorder {
         'the event names no request',
         'Declare the capability "requests", and copy "op" from the propose command into the event.',
       );
+    if (this.readIds.size > 0) {
+      const concernsRead = this.readIds.has(event.op);
+      // A refused read has no effect, and the trace format has no event for it.
+      if (concernsRead && (event.kind === 'failed' || event.kind === 'unknown')) return;
+      const isAnswer = concernsRead && event.kind === 'read' && event.upto !== undefined;
+      if (!isAnswer && (event.kind === 'read' || (concernsRead && event.kind === 'returned')))
+        throw invalidEventError(
+          node,
+          event,
+          'expected the answer to a read, {"kind":"read","op":...,"upto":...}',
+          'Copy "op" from the propose command, and set "upto" to the last slot that the answer ' +
+            'reflects. paxcheck logs the start of each read itself.',
+        );
+    }
     const hasAt = event.at !== undefined;
     event.at = node;
     try {
@@ -292,9 +318,10 @@ export class TraceRecorder {
     this.eventSteps.push(step);
     if (findings.length > 0) this.noteFindings(findings);
     // After a violation, the incremental checker stops checking the affected slot, so compute the
-    // full result to detect a later disagreement.
+    // full result to detect a later disagreement. The whole-log checker never stops.
     if (
       !isDeferred &&
+      !this.profile.adoptsWholeLog &&
       this.firstViolation !== undefined &&
       this.consensusViolation === undefined &&
       this.isLatestEventNewDecision()
@@ -324,8 +351,11 @@ export class TraceRecorder {
    * violations can break safety.
    */
   currentResult(): CheckResult {
-    if (this.cachedResult === undefined)
-      this.noteFindings((this.cachedResult = this.startChecker().result()).findings);
+    if (this.cachedResult !== undefined) return this.cachedResult;
+    this.cachedResult = this.startChecker().result();
+    // The whole-log checker withdraws a finding once later events show that omissions may explain it.
+    if (this.profile.adoptsWholeLog) this.firstViolation = this.consensusViolation = undefined;
+    this.noteFindings(this.cachedResult.findings);
     return this.cachedResult;
   }
 
@@ -344,12 +374,14 @@ export class TraceRecorder {
     { isLate, maxStates }: ImpactSearchLimits,
     maxImpactSearches = DEFAULT_MAX_IMPACT_SEARCHES,
   ): CheckResult {
-    const explorations = { left: 0, isLate, maxStates };
+    const searchCount = maxImpactSearches * this.profile.searchesPerViolation;
+    // The whole-log checker keeps no earlier states, so it searches when a violation occurs.
+    const explorations = { left: this.profile.adoptsWholeLog ? searchCount : 0, isLate, maxStates };
     const checker = createChecker(this.header, { explorations });
     for (const event of this.events) checker.append(event);
-    // Allow counterexample searches only after all events are added, so that the searches run once
+    // Other checkers may search only after all events are added, so that the searches run once
     // rather than after every event.
-    explorations.left = maxImpactSearches * this.profile.searchesPerViolation;
+    explorations.left = searchCount;
     return checker.result();
   }
 

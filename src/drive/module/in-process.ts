@@ -32,7 +32,7 @@ export async function buildAnswer(id: number, body: () => Promise<object>): Prom
   }
 }
 
-/** A client request's id (`op`) and, for a register, its type (`does`) and expected value. */
+/** A client request's id (`op`) and, for a register or a read, its type (`does`) and expected value. */
 export type ClientOperation = Pick<ProposeCommand, 'does' | 'expected' | 'op'>;
 
 export function operationOf({ does, expected, op }: ClientOperation): ClientOperation {

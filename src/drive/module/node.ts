@@ -29,7 +29,10 @@ export type Effects =
   | undefined;
 
 export interface LocalNode {
-  /** Handles a client request. `operation` applies to registers, and with `capabilities.requests`. */
+  /**
+   * Handles a client request. `operation` applies to registers, and with `capabilities.requests` or
+   * `capabilities.reads`.
+   */
   propose(value: unknown, operation?: ClientOperation): Effects | Promise<Effects>;
   deliver(message: unknown, from: string): Effects | Promise<Effects>;
   /** Fires a timer that the node has set. */
@@ -55,6 +58,7 @@ const HELLO_FIELDS = [
   'ballots',
   'values',
   'profiles',
+  'stamp',
   'complete',
   'noop',
   'quorums',

@@ -14,7 +14,7 @@ import type { ValueKind } from '../acceptor/acceptor.js';
 import type { CommandBody, Connection } from '../adapter/connection.js';
 import { DriverError } from '../adapter/error.js';
 import type { DriveProfile } from '../adapter/profiles.js';
-import { driveProfileOf } from '../adapter/profiles.js';
+import { singleRoleProfileOf } from '../adapter/profiles.js';
 import type { ClientRequest } from '../adapter/client-request.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { BallotNumbering, COLOCATED_LEADER_IDS, LEADER_IDS } from './ballots.js';
@@ -100,6 +100,7 @@ export async function openRoleSubject(
   seed: number,
 ): Promise<RoleSubject> {
   const hello = await connection.start();
+  const { hasFastBallots, hasMutableValue, id } = singleRoleProfileOf(hello);
   if (!hello.roles.includes(role))
     throw new DriverError(
       'ADAPTER_ERROR',
@@ -107,7 +108,6 @@ export async function openRoleSubject(
       {},
       `Add "${role}" to "roles" in the answer to hello, or choose another --role.`,
     );
-  const { hasFastBallots, hasMutableValue, id } = driveProfileOf(hello);
   if (isColocatedLeader({ role, caps: hello.caps ?? {} }) && (hasFastBallots || hasMutableValue))
     throw new DriverError(
       'ADAPTER_ERROR',
@@ -180,7 +180,7 @@ class ConnectedRole implements RoleSubject {
   ) {
     this.implementation = hello.implementation;
     this.caps = hello.caps ?? {};
-    this.profile = driveProfileOf(hello);
+    this.profile = singleRoleProfileOf(hello);
     this.declaresProfile = hello.profiles !== undefined;
     this.noop = hello.noop;
     this.valueKind = hello.values?.kind ?? 'string';

@@ -41,6 +41,7 @@ export function coverageLines({ reached, rules }: CoveredReport): string[] {
       `${plural(reached.steps, 'step')}, ${count(Math.round(reached.virtualMs / 1000))} s of virtual time`,
     `faults: ${faults.length === 0 ? 'none' : listCounts(faults)}`,
     listCounts([['requests', reached.requests], ...reported, ['restarts', reached.restarts]]),
+    ...(reached.reads === undefined ? [] : [`reads: ${listCounts(Object.entries(reached.reads))}`]),
     ...(unreported.length === 0
       ? []
       : [`not reported by the adapter: ${unreported.map(([, label]) => label).join(', ')}`]),

@@ -4,6 +4,7 @@
  */
 import type { Severity, Verdict } from '../../../model/rules/rules.js';
 import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
+import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../model/rules/whole-log-rules.js';
 import type { UnknownImpact } from '../../check/diagnosis/impact-search.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { isSafetyFinding } from '../../check/rules/finding.js';
@@ -19,6 +20,12 @@ import { decideVerdict, impactsBehind, verdictRowFor } from '../verdict.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import type { ClusterCoverage } from '../cluster/coverage.js';
 import { coverageOfRun, missingEvidence } from '../cluster/coverage.js';
+import {
+  adviseDecisionEvents,
+  adviseProtocolEvents,
+  listEventGaps,
+  listUncheckedReads,
+} from '../cluster/event-advice.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { NodeAction, Schedule } from '../cluster/schedule.js';
 import type { SearchCoverage, ReportedFailure, Shrinking } from './failures.js';
@@ -138,9 +145,10 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   const reached = replayed === undefined ? harness.reached : coverageOfRun(replayed.run.cluster);
   const isCutShort = wasCutShort(results);
   const shortfall = replayed === undefined ? missingEvidence(reached, isCutShort) : null;
+  const eventGaps = listEventGaps(reached);
   const evidence: SuiteEvidence = {
     impacts: findings.flatMap(({ verdict }) => impactsBehind(verdict)),
-    gaps: listGaps(results),
+    gaps: [...listGaps(results), ...eventGaps.map(({ reason }) => reason)],
     // A safety violation shows that the nodes were really tested, even if no node decided a value.
     tested:
       harness.hasDecided ||
@@ -184,12 +192,9 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     notChecked: listUnchecked(results, reached),
     next: [
       ...(verdict === 'conforms' && hasIncompletePhase2Log(harness)
-        ? [
-            'Report every promise, accept and accepted event, and list these kinds ' +
-              'under "complete" in the answer to hello. Otherwise a bug is detected only ' +
-              'in the few runs that end in conflicting decisions.',
-          ]
+        ? [adviseProtocolEvents(harness.hosts.hello)]
         : []),
+      ...(verdict === 'inconclusive' ? eventGaps.map(({ remedy }) => remedy) : []),
       ...suggestNextSteps(common, findings, results),
       ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
       ...(onlyLacksRuns && !isCutShort
@@ -353,9 +358,10 @@ function summarize(
 
 /** Returns the outcomes of the searches that could not determine a violation's safety impact. */
 const unknownImpacts = (failures: readonly ReportedFailure[]): UnknownImpact[] =>
-  failures.flatMap(({ result: { consequence } }) =>
-    consequence?.consequence.kind === 'unknown' ? [consequence.consequence] : [],
-  );
+  failures.flatMap(({ result: { consequence, whole } }) => {
+    const impact = consequence?.consequence ?? whole?.cost;
+    return impact?.kind === 'unknown' ? [impact] : [];
+  });
 
 /** Suggests the options that help when a limit was reached. */
 function suggestRaisingLimits(results: ClusterSuiteResults): string[] {
@@ -390,7 +396,14 @@ function summarizeRules(
       ...result.findings.filter(isSafetyFinding).map(({ rule }) => rule),
     ]),
   );
-  return [...RULES, LINEARIZABILITY_RULE, ...SERVICE_RULES].flatMap((rule) => {
+  const rules = [
+    ...WHOLE_LOG_RULES,
+    ...MEMBERSHIP_RULES,
+    ...RULES,
+    LINEARIZABILITY_RULE,
+    ...SERVICE_RULES,
+  ];
+  return rules.flatMap((rule) => {
     const exercisedCount = harness.exercisedCounts.get(rule.id);
     if (exercisedCount === undefined) return [];
     const isBroken = violatedRules.has(rule.id);
@@ -461,6 +474,7 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     ...(failure === undefined
       ? []
       : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
+    ...listUncheckedReads(hello, reached),
     reached.livenessChecks === 0 && replayed === undefined
       ? 'liveness'
       : 'liveness during faults or on a slow network',
@@ -476,6 +490,7 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
 const SELF_COUNTED_KINDS: Readonly<Record<string, 'promise' | 'accepted'>> = {
   'accept-has-quorum': 'promise',
   'decision-has-quorum': 'accepted',
+  'leader-has-quorum': 'promise',
 };
 
 function hintAtUnreportedOwnEvent({ rule, at, line, events }: ClusterFinding): string | null {
@@ -506,11 +521,7 @@ function suggestNextSteps(
       'Test again with --threads 1.',
       'Keep no state outside the nodes, and use neither the clock nor unseeded random numbers.',
     ];
-  if (!tested)
-    return [
-      'Make the adapter report events. At a minimum, report ' +
-        '{"kind":"decided","value":...} when a node learns a decision.',
-    ];
+  if (!tested) return [adviseDecisionEvents(results.harness.hosts.hello)];
   if (findings.some(({ differs }) => differs !== undefined))
     return [
       'Make the adapter deterministic (clocks, random numbers, ' +

@@ -2,6 +2,7 @@
 import type { ClientRequest } from '../adapter/client-request.js';
 import type { ClusterHarness } from '../cluster/harness.js';
 import { clientValueAt } from '../cluster/options.js';
+import { wantsReads } from '../cluster/request-ids.js';
 import type { NodeStep, Stepper } from './stepper.js';
 import type { RandomChoices } from './random-choices.js';
 import type { RunSettings } from './swarm.js';
@@ -16,6 +17,7 @@ const UPDATE_CHOICES = ['write', 'write', 'compare-and-set'] as const;
 export class Clients {
   /** The steps in which the unanswered register operations began, oldest first. */
   private readonly openOperationsByNode = new Map<string, number[]>();
+  private readCount = 0;
 
   constructor(
     private readonly harness: ClusterHarness,
@@ -58,7 +60,21 @@ export class Clients {
         environment.stepCount,
       ]);
     await environment.perform({ do: 'propose', node, ...request });
+    if (wantsReads(this.harness.hosts.hello)) await this.sendReads();
     return true;
+  }
+
+  /**
+   * Reads of a replicated log come on top of the requests, which other bugs need. Any node may get
+   * one, because a stale answer comes from a node that is no longer the leader, or only just.
+   */
+  private async sendReads(): Promise<void> {
+    const { environment, random, settings } = this;
+    for (const node of environment.cluster.nodes) {
+      if (!environment.isRunning(node) || !random.chance(settings.readShare)) continue;
+      const name = String(++this.readCount);
+      await environment.perform({ do: 'propose', node, does: 'read', value: name });
+    }
   }
 
   /**

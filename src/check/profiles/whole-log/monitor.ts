@@ -4,7 +4,13 @@
  */
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { CheckContext, Diagnosis, Monitor, TraceInfo } from '../../types/profile.js';
+import type {
+  CheckContext,
+  Diagnosis,
+  Monitor,
+  MonitorOptions,
+  TraceInfo,
+} from '../../types/profile.js';
 import { WholeLogChecker } from './checker.js';
 
 /**
@@ -24,7 +30,10 @@ export class WholeLogMonitor implements Monitor {
   /** The last line up to which `keptEvents` has no gaps. */
   private completeUpTo = Infinity;
 
-  constructor(context: CheckContext) {
+  constructor(
+    context: CheckContext,
+    private readonly options: MonitorOptions = {},
+  ) {
     this.checker = new WholeLogChecker(context);
   }
 
@@ -53,8 +62,10 @@ export class WholeLogMonitor implements Monitor {
 
   diagnose(traceInfo: TraceInfo): Diagnosis {
     const completeUpTo = traceInfo.events === undefined ? this.completeUpTo : Infinity;
+    // Minimizing causes takes up to a second, which is too long for each run of a search.
+    const minimizesUpTo = this.options.series === undefined ? completeUpTo : 0;
     return {
-      finish: () => this.checker.analyze({ events: this.keptEvents, ...traceInfo }, completeUpTo),
+      finish: () => this.checker.analyze({ events: this.keptEvents, ...traceInfo }, minimizesUpTo),
     };
   }
 }

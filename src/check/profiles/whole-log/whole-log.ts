@@ -19,7 +19,7 @@ export const wholeLogProfile: CheckProfile = {
   isStreaming: true,
   relabelsValues: false,
   findViolations: ({ header, events }) => findWholeLogViolations(header, events),
-  createMonitor: (context) => new WholeLogMonitor(context),
+  createMonitor: (context, options) => new WholeLogMonitor(context, options),
   analyzeNodeTraces: (traces, context) => analyzeJoinedParts(joinParts(traces), context),
   orderedTraceOf: ({ trace }) => trace,
   analyzeNodeLogs: analyzeWholeLogStreams,

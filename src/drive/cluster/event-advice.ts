@@ -1,0 +1,69 @@
+/** Says what the events of a cluster's nodes leave unchecked, and which events would help. */
+import { count } from '../../base/base.js';
+import type { HelloAnswer } from '../../trace/wire/wire.js';
+import { driveProfileOf } from '../adapter/profiles.js';
+import type { ClusterCoverage } from './coverage.js';
+import { wantsReads } from './request-ids.js';
+
+/** A reason why a search without findings cannot pass. */
+interface EventGap {
+  readonly reason: string;
+  readonly remedy: string;
+}
+
+/** A node may ignore a read, so a few unanswered ones say nothing about its adapter. */
+const MAX_READS_WITHOUT_ANSWER = 200;
+
+export function listEventGaps({ reads, wholeLog }: ClusterCoverage): EventGap[] {
+  const { unresolvedRules = {}, missingEvents = {}, comparedRuns } = wholeLog ?? {};
+  const rules = Object.keys(unresolvedRules);
+  return [
+    comparedRuns === 0 && {
+      reason: 'agreement was not tested: the events do not show which entries the nodes decided',
+      remedy:
+        'Report the promise, accept and accepted events of spec/whole-logs.md, or report ' +
+        '{"kind":"applied","slot":...,"value":...} for each entry.',
+    },
+    rules.length > 0 && {
+      reason: `the nodes appear to violate ${rules.join(', ')}, but unreported events could explain it`,
+      remedy:
+        `Report ${Object.keys(missingEvents).join(', ')}, and list these kinds under "complete" ` +
+        'in the answer to hello.',
+    },
+    reads?.answered === 0 &&
+      reads.sent > MAX_READS_WITHOUT_ANSWER && {
+        reason: `the adapter declares caps.reads, but answered none of ${count(reads.sent)} reads`,
+        remedy: 'Report the answer to a read as {"kind":"read","op":...,"upto":...}.',
+      },
+  ].filter((gap) => gap !== false);
+}
+
+export function listUncheckedReads(hello: HelloAnswer, { reads }: ClusterCoverage): string[] {
+  if (!driveProfileOf(hello).hasSlots) return [];
+  if (!wantsReads(hello)) return ['reads (the adapter does not declare caps.reads)'];
+  return (reads?.answered ?? 0) === 0 ? ['reads (none was answered)'] : [];
+}
+
+/** The advice for nodes that reported no decision. */
+export function adviseDecisionEvents(hello: HelloAnswer): string {
+  const { adoptsWholeLog, hasSlots } = driveProfileOf(hello);
+  if (adoptsWholeLog)
+    return 'Make the adapter report the promise, accept, accepted and decided events of spec/whole-logs.md.';
+  return (
+    'Make the adapter report events. At a minimum, report ' +
+    `{"kind":"decided",${hasSlots ? '"slot":...,' : ''}"value":...} when a node learns a decision.`
+  );
+}
+
+/** The advice for nodes that pass without declaring their proposals and votes complete. */
+export function adviseProtocolEvents(hello: HelloAnswer): string {
+  const { adoptsWholeLog, hasSlots } = driveProfileOf(hello);
+  const advice =
+    'Report every promise, accept and accepted event, and list these kinds ' +
+    'under "complete" in the answer to hello. Otherwise a bug is detected only ' +
+    'in the few runs that end in conflicting decisions.';
+  return hasSlots && !adoptsWholeLog
+    ? `${advice} For Raft or Viewstamped Replication, first change "profiles" to ["whole-log"] ` +
+        '(spec/whole-logs.md), because their events violate the rules of "multi".'
+    : advice;
+}
