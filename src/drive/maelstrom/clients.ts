@@ -3,6 +3,7 @@
  * at most. A new client joins whenever a node's clients are all waiting, so an unreachable node
  * takes no load away from the others.
  */
+import type { RandomChoices } from '../simulation/random-choices.js';
 import type { Key } from './keys.js';
 import type { Message, Network } from './network/types.js';
 import type { Completion, Counts } from './replies.js';
@@ -10,7 +11,8 @@ import { interpretReply, newCounts } from './replies.js';
 import type { Run } from './run.js';
 import type { MaelstromOperation } from './types.js';
 
-const BUSY_INTERVAL_MS = 150;
+/** Retries wait a random time up to this limit, so that requests that collided drift apart. */
+const MAX_BACKOFF_MS = 300;
 const RECENT_MS = 1000;
 const MAX_ERROR_CODES = 100;
 
@@ -25,7 +27,10 @@ interface NodeClients {
   readonly idleClients: Client[];
   /** In the order of their start. */
   readonly pending: Set<MaelstromOperation>;
-  lastRequestMs: number;
+  /** When the node gets its next request, if it is slow to answer. */
+  retryAtMs: number;
+  /** Set if a request timed out while all clients were waiting, and none has been sent since. */
+  isBackingOff: boolean;
 }
 
 export class Clients {
@@ -39,10 +44,16 @@ export class Clients {
   constructor(
     private readonly run: Run,
     private readonly network: Network,
+    private readonly random: RandomChoices,
   ) {
     this.concurrency = run.settings.concurrencyFor(network.nodeIds.length);
     for (const node of network.nodeIds)
-      this.clientsByNode.set(node, { idleClients: [], pending: new Set(), lastRequestMs: 0 });
+      this.clientsByNode.set(node, {
+        idleClients: [],
+        pending: new Set(),
+        retryAtMs: 0,
+        isBackingOff: false,
+      });
   }
 
   get pendingCount(): number {
@@ -61,10 +72,12 @@ export class Clients {
    * Old requests do not count: they were probably lost, and the node may be healthy again.
    */
   isBusy(node: string): boolean {
-    const { pending, lastRequestMs } = this.clientsByNode.get(node)!;
+    const { pending, retryAtMs, isBackingOff } = this.clientsByNode.get(node)!;
     const nowMs = this.run.nowMs();
     const { busyRequestCount } = this.run.settings;
-    if (pending.size < busyRequestCount || nowMs >= lastRequestMs + BUSY_INTERVAL_MS) return false;
+    if (nowMs >= retryAtMs) return false;
+    if (isBackingOff) return true;
+    if (pending.size < busyRequestCount) return false;
     return [...pending].at(-busyRequestCount)!.startMs > nowMs - RECENT_MS;
   }
 
@@ -93,7 +106,8 @@ export class Clients {
     key.operationCount++;
     key.pendingCount++;
     nodeClients.pending.add(operation);
-    nodeClients.lastRequestMs = operation.startMs;
+    nodeClients.retryAtMs = this.drawRetryTime();
+    nodeClients.isBackingOff = false;
     const fields = { read: {}, write: { value }, cas: { from, to: value } }[type];
     const call = this.network
       .call(client.name, node, { type, key: key.id, ...fields }, run.settings.timeoutMs)
@@ -108,6 +122,11 @@ export class Clients {
         if (completion.outcome === 'info') {
           client.process = run.newProcess();
           key.unknownCount++;
+        }
+        // With few clients, the fixed timeout would otherwise set the period of the retries.
+        if (reply === undefined && !this.canSendTo(node)) {
+          nodeClients.retryAtMs = this.drawRetryTime();
+          nodeClients.isBackingOff = true;
         }
         key.pendingCount--;
         nodeClients.pending.delete(operation);
@@ -124,6 +143,10 @@ export class Clients {
   /** Resolves when every pending operation is recorded. Closing the network ends them at once. */
   async settle(): Promise<void> {
     await Promise.all(this.pendingCalls);
+  }
+
+  private drawRetryTime(): number {
+    return this.run.nowMs() + MAX_BACKOFF_MS * this.random.fraction();
   }
 
   private noteError({ error, outcome }: Completion): void {

@@ -25,6 +25,8 @@ const PROGRESS_INTERVAL_MS = 1000;
 /** How long the last requests may take before they count as timed out. */
 const MAX_DRAIN_MS = 300;
 const MAX_PROBE_MS = 10_000;
+/** Backoffs have their own random numbers, so that they leave the workload's choices alone. */
+const BACKOFF_STREAM = 2 ** 30;
 
 export class Round {
   private readonly number: number;
@@ -58,7 +60,11 @@ export class Round {
       onStderrLine: (node, line) => this.traces.addLine(node, line),
       stderrFolder: this.stderrFolder,
     });
-    const clients = new Clients(run, network);
+    const clients = new Clients(
+      run,
+      network,
+      new RandomChoices(settings.seed, BACKOFF_STREAM + this.number),
+    );
     const keys = new Keys(settings.keyCount, () => run.newKeyId());
     const random = new RandomChoices(settings.seed, this.number);
     const workload = new Workload(run, network.nodeIds, clients, keys, random);
@@ -120,7 +126,12 @@ export class Round {
     const round = this.summarize(startMs, beforeFaults);
     run.rounds.push(round);
     if (run.history.violation !== undefined)
-      run.violation = describeViolation(run.history.violation, round, run.messageLog);
+      run.violation = describeViolation(
+        run.history.violation,
+        round,
+        run.messageLog,
+        run.settings.latencyMs,
+      );
     run.traces = await this.traces.check(run.traces);
     if (network.failure !== undefined && !run.isUnsafe) throw network.failure;
     run.nodeFailure = network.failure?.message;

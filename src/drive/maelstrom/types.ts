@@ -136,6 +136,10 @@ export interface MaelstromMessage {
   readonly fate: string;
   /** The message as JSON text, shortened if it is long. */
   readonly text: string;
+  /** The time in transit. Set only on the late messages that may have caused the violation. */
+  readonly delayMs?: number;
+  /** Set only on the phase 1 replies that may have caused the violation. */
+  readonly phase1Reply?: true;
 }
 
 export interface MaelstromViolation {

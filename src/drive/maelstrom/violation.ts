@@ -2,24 +2,29 @@
 import type { KeyViolation } from './history.js';
 import type { MessageLog } from './network/message-log.js';
 import type { LoggedMessage } from './network/types.js';
+import { findSuspectMessages, isClient } from './suspect-messages.js';
 import type { MaelstromOperation, MaelstromRound, MaelstromViolation } from './types.js';
 
 const MESSAGES_AROUND_LAST_OPERATION = 120;
 const MESSAGES_AROUND_OTHER_OPERATIONS = 30;
 /** The cause of a wrong reply often arrives shortly before the request. */
 const LEAD_MS = 200;
+/** An election or a late message can do its damage well before a client sees it. */
+const SUSPECT_LEAD_MS = 3000;
 
 export function describeViolation(
   violation: KeyViolation,
   round: MaelstromRound,
   messageLog: MessageLog,
+  latencyMs: number,
 ): MaelstromViolation {
   const { operations } = violation;
   const startMs = Math.min(...operations.map((operation) => operation.startMs));
   const endMs = operations.at(-1)!.endMs!;
   const earlierFaults = round.faults.filter((fault) => fault.startMs <= endMs);
   const activeFaults = earlierFaults.filter((fault) => (fault.endMs ?? Infinity) >= startMs);
-  const logged = messageLog.between(startMs - LEAD_MS, endMs);
+  const logged = messageLog.between(startMs - SUSPECT_LEAD_MS, endMs);
+  const { late, phase1Replies } = findSuspectMessages(violation, logged, latencyMs);
   const selected = new Set(
     operations.flatMap((operation) =>
       messagesAround(
@@ -31,18 +36,21 @@ export function describeViolation(
       ),
     ),
   );
+  for (const message of [...late, ...phase1Replies]) selected.add(message);
   return {
     round: round.round,
     ...violation,
     faults: activeFaults.length > 0 ? activeFaults : earlierFaults.slice(-1),
     messages: logged
       .filter((message) => selected.has(message))
-      .map(({ atMs, from, dest, fate, body }) => ({
-        timeMs: atMs,
-        from,
-        to: dest,
-        fate,
-        text: body,
+      .map((message) => ({
+        timeMs: message.atMs,
+        from: message.from,
+        to: message.dest,
+        fate: message.fate,
+        text: message.body,
+        ...(late.includes(message) && { delayMs: Math.round(message.atMs - message.sentAtMs) }),
+        ...(phase1Replies.includes(message) && { phase1Reply: true }),
       })),
   };
 }
@@ -53,7 +61,6 @@ function messagesAround(
   logged: readonly LoggedMessage[],
   count: number,
 ): LoggedMessage[] {
-  const isClient = (name: string): boolean => /^c\d+$/.test(name);
   const nearby = logged.filter(
     ({ atMs }) => atMs >= startMs - LEAD_MS && atMs <= (endMs ?? Infinity),
   );
