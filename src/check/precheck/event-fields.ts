@@ -16,6 +16,7 @@ export interface UsualFields {
   readonly quorum?: readonly unknown[];
   readonly of?: 'prepare' | 'accept';
   readonly op?: string;
+  readonly ops?: readonly string[];
 }
 
 /** Each field is one bit, so that a set of fields is a number. */
@@ -23,7 +24,7 @@ const [AT, KIND, BALLOT, VALUE, SLOT, FROM, FLOOR, UPTO] = [1, 2, 4, 8, 16, 32, 
 const [VOTES, OF, PROMISED, OP, DOES, EXPECTED, APPLIED] = [
   256, 512, 1024, 2048, 4096, 8192, 16384,
 ];
-const [QUORUM, UNUSUAL] = [32768, 65536];
+const [QUORUM, OPS, RESULT, INSTALLED, UNUSUAL] = [1 << 15, 1 << 16, 1 << 17, 1 << 18, 1 << 19];
 
 interface FieldSets {
   readonly required: number;
@@ -37,19 +38,25 @@ const event = (required = 0, optional = 0): FieldSets => ({
 
 export const LOG_VOTE: FieldSets = { required: SLOT | BALLOT | VALUE, optional: 0 };
 export const LOG_EVENTS: ReadonlyMap<string, FieldSets> = new Map([
-  ['propose', event(VALUE)],
+  ['propose', event(VALUE, OP)],
   ['prepare', event(BALLOT, FROM)],
   ['promise', event(BALLOT | VOTES, FROM | FLOOR)],
-  ['accept', event(BALLOT | SLOT | VALUE, QUORUM)],
-  ['accepted', event(BALLOT | SLOT | VALUE)],
+  ['accept', event(BALLOT | SLOT | VALUE, QUORUM | OPS)],
+  ['accepted', event(BALLOT | SLOT | VALUE, OPS)],
   ['nack', event(BALLOT | OF, SLOT | PROMISED)],
-  ['chosen', event(SLOT | VALUE, BALLOT)],
-  ['decided', event(SLOT | VALUE, BALLOT)],
-  ['applied', event(SLOT | VALUE)],
+  ['chosen', event(SLOT | VALUE, BALLOT | OPS)],
+  ['decided', event(SLOT | VALUE, BALLOT | OPS)],
+  ['applied', event(SLOT | VALUE, OPS)],
+  ['executed', event(SLOT | OP, RESULT)],
+  ['skipped', event(SLOT | OP, RESULT)],
+  ['returned', event(0, OP | SLOT | VALUE)],
+  ['failed', event(0, OP)],
+  ['unknown', event(0, OP)],
+  ['read', event(0, OP | UPTO)],
   ['trim', event(UPTO)],
-  ['snapshot', event(UPTO)],
+  ['snapshot', event(UPTO, VALUE | INSTALLED)],
   ['crash', event()],
-  ['restart', event()],
+  ['restart', event(0, PROMISED | VOTES)],
 ]);
 
 export const REGISTER_VOTE: FieldSets = { required: BALLOT | VALUE, optional: 0 };
@@ -65,7 +72,7 @@ export const REGISTER_EVENTS: ReadonlyMap<string, FieldSets> = new Map([
   ['returned', event(OP, VALUE | APPLIED)],
   ['unknown', event(OP)],
   ['crash', event()],
-  ['restart', event()],
+  ['restart', event(0, PROMISED | VOTES)],
 ]);
 
 /** Slots index arrays, so higher ones are left to the checker. */
@@ -79,6 +86,9 @@ const isSlot = (value: unknown): boolean =>
 
 const isValue = (value: unknown): boolean =>
   typeof value === 'string' || isSafeJson(value, VALUE_DEPTH);
+
+const isOperationId = (value: unknown): boolean =>
+  typeof value === 'string' && value.length >= 1 && value.length <= 128;
 
 function bitOf(name: string, value: unknown): number {
   switch (name) {
@@ -107,7 +117,13 @@ function bitOf(name: string, value: unknown): number {
     case 'promised':
       return PROMISED;
     case 'op':
-      return typeof value === 'string' && /^[\w-]{1,64}$/.test(value) ? OP : UNUSUAL;
+      return isOperationId(value) ? OP : UNUSUAL;
+    case 'ops':
+      return Array.isArray(value) && value.every(isOperationId) ? OPS : UNUSUAL;
+    case 'result':
+      return isValue(value) ? RESULT : UNUSUAL;
+    case 'installed':
+      return typeof value === 'boolean' ? INSTALLED : UNUSUAL;
     case 'does':
       return value === 'read' || value === 'write' || value === 'compare-and-set' ? DOES : UNUSUAL;
     case 'expected':

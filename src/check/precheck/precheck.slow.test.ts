@@ -17,6 +17,10 @@ interface Setup {
   /** The event kinds that the nodes do not report. */
   omitted: string[];
   hasPairs?: true;
+  /** Nodes report their promise and votes on restart. */
+  reportsState?: true;
+  /** Nodes report commands, replies, reads and snapshot states, and the `ops` of values or not. */
+  service?: 'with ops' | 'without ops';
 }
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -50,6 +54,44 @@ const SETUPS: Record<string, Setup> = {
     complete: ['decided'],
     omitted: [...PROTOCOL, 'nack'],
   },
+  'a log with state on restart': {
+    profile: 'multi',
+    complete: PROTOCOL,
+    omitted: [],
+    reportsState: true,
+  },
+  'a log with commands': {
+    profile: 'multi',
+    complete: [...PROTOCOL, 'executed', 'skipped', 'snapshot', 'restart'],
+    omitted: [],
+    hasPairs: true,
+    reportsState: true,
+    service: 'with ops',
+  },
+  'a log with decisions and commands': {
+    profile: 'multi',
+    complete: ['decided', 'executed', 'skipped', 'returned'],
+    omitted: [...PROTOCOL, 'nack', 'applied'],
+    service: 'with ops',
+  },
+  'a log with undeclared commands': {
+    profile: 'multi',
+    complete: [],
+    omitted: [...PROTOCOL, 'nack'],
+    service: 'without ops',
+  },
+  'a log whose commands are implied by applied slots': {
+    profile: 'multi',
+    complete: ['decided', 'applied', 'snapshot'],
+    omitted: [...PROTOCOL, 'nack', 'executed'],
+    service: 'with ops',
+  },
+  'a register with state on restart': {
+    profile: 'register',
+    complete: PROTOCOL,
+    omitted: [],
+    reportsState: true,
+  },
   'a register': { profile: 'register', complete: PROTOCOL, omitted: [] },
   'a register with pairs as ballots, and without prepares': {
     profile: 'register',
@@ -72,6 +114,8 @@ const headerOf = ({ profile, complete, hasPairs }: Setup): CheckerHeader => ({
   ...(profile === 'multi' ? { noop: 'noop' } : { version: '1.1', initial: null }),
 });
 
+const requestOf = (value: unknown): string => `request ${JSON.stringify(value)}`;
+
 function createRandom(seed: number): (bound: number) => number {
   let state = seed * 7919 + 1;
   return (bound) => (state = (state * 48271) % 2147483647) % bound;
@@ -83,6 +127,7 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
   const events: Fields[] = [];
   const messages: (() => void)[] = [];
   const chosen = new Map<number, unknown>();
+  let highestServedSlot = 0;
   const nodes = NODES.map((id) => ({
     id,
     promised: 0,
@@ -100,7 +145,10 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
     ...(isLog && { slot }),
   });
   const log = ({ id }: Node, kind: string, fields: Fields = {}): void => {
-    if (!setup.omitted.includes(kind)) events.push({ at: id, kind, ...fields });
+    if (setup.omitted.includes(kind)) return;
+    const hasOps = setup.service === 'with ops' && /^(accept|decided|applied)/.test(kind);
+    const ops = fields.value === 'noop' ? [] : [requestOf(fields.value)];
+    events.push({ at: id, kind, ...fields, ...(hasOps && { ops }) });
   };
   const namesBallot = (): boolean => !setup.omitted.includes('accepted') && below(2) === 0;
   const broadcast = (handle: (node: Node) => void): void => {
@@ -120,14 +168,50 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
     });
   }
 
+  function serve(node: Node, slot: number): void {
+    const value = chosen.get(slot);
+    if (value === 'noop') return;
+    const op = requestOf(value);
+    const isRetry = [...chosen].some(([other, held]) => other < slot && requestOf(held) === op);
+    log(node, isRetry ? 'skipped' : 'executed', {
+      slot,
+      op,
+      ...(below(2) === 0 && { result: op }),
+    });
+    log(node, 'returned', [{ op }, { op, slot }, { op, slot, value }][below(3)]);
+    highestServedSlot = Math.max(highestServedSlot, slot);
+    if (below(2) === 0) {
+      log(node, 'read', { op: 'read' });
+      log(node, 'read', { op: 'read', upto: highestServedSlot });
+    } else {
+      const refused = `refused ${events.length}`;
+      log(node, 'propose', { value: refused, op: refused });
+      log(node, below(2) === 0 ? 'failed' : 'unknown', { op: refused });
+    }
+  }
+
+  function recoveredState({ promised, votes, floor }: Node): Fields {
+    const keptVotes = [...votes.values()].filter(({ slot }) => slot >= floor);
+    return {
+      ...(below(4) > 0 && { promised: promised === 0 ? [] : tokenOf(promised) }),
+      ...(below(4) > 0 && { votes: keptVotes.map(fieldsOf) }),
+    };
+  }
+
   function lead(leader: Node, ballot: number): void {
     const { life, next } = leader;
-    const [value, op] = [below(4) === 0 ? { v: ballot } : `v${ballot}`, String(ballot)];
+    // Few distinct values make some requests retries.
+    const number = setup.service ? below(3) : ballot;
+    const [value, op] = [below(4) === 0 ? { v: number } : `v${number}`, String(ballot)];
     const isRead = !isLog && below(2) === 0;
     log(
       leader,
       'propose',
-      isLog ? { value } : isRead ? { value: null, does: 'read', op } : { value, does: 'write', op },
+      isLog
+        ? { value, ...(setup.service && { op: requestOf(value) }) }
+        : isRead
+          ? { value: null, does: 'read', op }
+          : { value, does: 'write', op },
     );
     const range = isLog ? { from: next } : {};
     log(leader, 'prepare', { ballot: tokenOf(ballot), ...range });
@@ -176,7 +260,7 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
     });
   }
 
-  for (let step = 1; step <= 70; step++) {
+  for (let step = 1; step <= (setup.service ? 110 : 70); step++) {
     const index = below(3);
     const node = nodes[index]!;
     const choice = below(20);
@@ -185,14 +269,18 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
       node.life++;
       node.next = Math.max(1, node.floor);
       log(node, 'crash');
-      log(node, 'restart');
+      log(node, 'restart', setup.reportsState && recoveredState(node));
     } else if (choice < 7 && chosen.has(node.next)) {
       const slot = node.next++;
       if (choice < 5) {
         log(node, 'decided', { slot, value: chosen.get(slot) });
+        if (setup.service) serve(node, slot);
         log(node, 'applied', { slot, value: chosen.get(slot) });
       } else {
-        log(node, 'snapshot', { upto: slot });
+        log(node, 'snapshot', {
+          upto: slot,
+          ...(setup.service && { value: slot, installed: true }),
+        });
         log(node, 'trim', { upto: slot });
         node.floor = slot + 1;
       }

@@ -4,9 +4,9 @@
  * It never reports a violation: at the first event that it does not accept, the caller gives the
  * whole run to the checker.
  *
- * The precheck restates rules of model/, because the rules themselves are too slow for the simulator
- * (docs/internals/performance.md). Its scope is therefore frozen: make the checker faster instead of
- * accepting more here. A new rule that textbook runs exercise must be added, or those runs refused.
+ * The precheck restates the rules on ballots and decisions, because those of model/ are too slow for
+ * the simulator (docs/internals/performance.md). A new rule of that kind must be added here, or the
+ * runs that exercise it refused. All other rules come from the checker's monitors (service-rules.ts).
  * precheck.slow.test.ts requires the checker's findings and rule counts for whatever is accepted, and
  * the simulator sends a sample of the accepted runs through the checker.
  */
@@ -31,6 +31,7 @@ import {
 } from './event-fields.js';
 import type { RuleCounts } from './rule-counts.js';
 import { createRuleCounts, reportableCounts } from './rule-counts.js';
+import { ServiceRules } from './service-rules.js';
 import type { Report } from './textbook-paxos.js';
 import { TextbookPaxos } from './textbook-paxos.js';
 
@@ -43,18 +44,13 @@ const PROTOCOL_KINDS = ['prepare', ...REQUIRED_KINDS];
 const KNOWN_KINDS = new Set([...LOG_EVENTS.keys(), ...REGISTER_EVENTS.keys()]);
 const MAX_COUNTER = 2 ** 31 - 1;
 
-/** The header of a cluster run, in which each node has every role and owns ballots. */
-type RunHeader = Pick<
-  TraceHeader,
-  'profile' | 'nodes' | 'quorums' | 'ballots' | 'complete' | 'noop' | 'initial'
->;
-
 /**
  * Returns a factory of prechecks for runs with this header, or undefined if there is no precheck
- * for it. `zeroCounts` is the checker's rule coverage for a trace without events.
+ * for it. `zeroCounts` is the checker's rule coverage for a trace without events. As in a
+ * cluster run, each node must have every role and own ballots.
  */
 export function createPrecheckFactory(
-  header: RunHeader,
+  header: TraceHeader,
   zeroCounts: CheckResult['exercised'],
 ): (() => Precheck) | undefined {
   const isComplete = (kind: string): boolean => header.complete.includes(kind);
@@ -101,16 +97,22 @@ export class Precheck {
   private readonly objectsByJson = new Map<string, unknown>();
   /** The first slot that no snapshot has covered. */
   private firstUncoveredSlot = 0;
-  private hasSnapshot = false;
+  /** Rules that a result lists once a run has their events, even if it never exercises them. */
+  private readonly listedRules: Record<string, 0> = {};
   /** A log may start at slot 0 or 1. */
   private usesSlotZero = false;
   /** True if some state machine began above slot 0. */
   private hasPassedSlotZero = false;
   private readonly clientEvents: TracedEvent[] = [];
   private readonly pendingOperations = new Set<string | undefined>();
+  /** Undefined until an event of a log needs these rules, which most nodes never report. */
+  private service: ServiceRules | undefined;
+  /** The events before `service` was started, and the indexes of those that settled a slot. */
+  private readonly backlog: TraceEvent[] = [];
+  private readonly settlingIndexes: number[] = [];
 
   constructor(
-    private readonly header: RunHeader,
+    private readonly header: TraceHeader,
     private readonly zeroCounts: CheckResult['exercised'],
   ) {
     const { nodes, noop } = header;
@@ -147,22 +149,67 @@ export class Precheck {
         return false;
       this.usesSlotZero = true;
     }
+    if (this.isRegister) return this.takeStep(node, data);
+    // A batch needs no proposal of its own.
+    if (data.ops !== undefined && this.startService().areProposed(data.ops))
+      this.validValues.add(this.identityOf(data.value));
+    const wasSettled = this.isSettled(data.slot);
+    if (!this.takeStep(node, data)) return false;
+    const settlesSlot = !wasSettled && this.isSettled(data.slot);
+    if (this.service !== undefined) {
+      this.service.feed(event, settlesSlot);
+      return !this.service.hasSuspicion;
+    }
+    if (settlesSlot) this.settlingIndexes.push(this.backlog.length);
+    this.backlog.push(event);
+    return true;
+  }
+
+  private isSettled(slot: number | undefined): boolean {
+    const values = this.showsBallots ? this.paxos.chosen : this.decisions;
+    return slot !== undefined && values[slot] !== undefined;
+  }
+
+  private startService(): ServiceRules {
+    if (this.service !== undefined) return this.service;
+    const service = new ServiceRules(this.header);
+    const settlingIndexes = new Set(this.settlingIndexes);
+    this.backlog.forEach((event, index) => service.feed(event, settlingIndexes.has(index)));
+    return (this.service = service);
+  }
+
+  private takeStep(node: NodeState, event: UsualFields): boolean {
     switch (event.kind) {
       case 'decided':
       case 'chosen':
-        return this.decide(node, data);
+        return this.decide(node, event);
       case 'applied':
-        return this.apply(node, data);
+        return this.apply(node, event);
       case 'propose':
+        if (this.isRegister) return this.recordClientEvent(event);
+        this.validValues.add(this.identityOf(event.value));
+        return true;
       case 'returned':
       case 'unknown':
         if (this.isRegister) return this.recordClientEvent(event);
-        this.validValues.add(this.identityOf(data.value));
+        this.startService();
+        return event.slot === undefined || this.replyWithSlot(node, event);
+      case 'executed':
+      case 'skipped':
+      case 'failed':
+        this.startService();
+        if (event.kind === 'failed') this.listedRules['failed-has-no-effect'] = 0;
         return true;
+      case 'read':
+        this.startService();
+        this.listedRules['snapshot-is-chosen'] = 0;
+        return event.upto === undefined || this.coverSlots(event.upto);
       case 'trim':
+        this.paxos.trim(node.index, event.upto!);
         return true;
       case 'snapshot':
-        return this.loadSnapshot(node, data.upto!);
+        if (event.value !== undefined) this.startService();
+        return this.loadSnapshot(node, event.upto!);
       case 'crash':
         node.isDown = true;
         this.paxos.crash(node.index);
@@ -174,9 +221,9 @@ export class Precheck {
         this.exercised['down-is-silent']++;
         // The node may have restarted and crashed again without logging it.
         if (!this.isComplete('restart')) this.paxos.crash(node.index);
-        return true;
+        return this.recover(node, event);
       default:
-        return this.showsBallots && this.takeProtocolStep(node, data);
+        return this.showsBallots && this.takeProtocolStep(node, event);
     }
   }
 
@@ -185,9 +232,13 @@ export class Precheck {
     const counts = this.isRegister ? this.registerCounts() : this.exercised;
     const exercised: Record<string, number> = {
       ...this.zeroCounts,
-      ...(this.hasSnapshot && { 'snapshot-is-chosen': 0 }),
+      ...this.listedRules,
       ...reportableCounts(counts, this.header.complete),
     };
+    const serviceCounts = this.service === undefined ? {} : this.service.ruleCounts();
+    if (serviceCounts === undefined) return undefined;
+    for (const [rule, count] of Object.entries(serviceCounts))
+      if (count > 0) exercised[rule] = (exercised[rule] ?? 0) + count;
     if (!this.isRegister) return { findings: [], exercised, tested: isTested(exercised), lost: 0 };
     if (!this.isLinearizable()) return undefined;
     const operations = this.clientEvents.filter(({ event }) => event.kind === 'returned').length;
@@ -265,6 +316,16 @@ export class Precheck {
     }
   }
 
+  private recover(node: NodeState, { promised, votes }: UsualFields): boolean {
+    if (promised === undefined && votes === undefined) return true;
+    const ballot = Array.isArray(promised) && promised.length === 0 ? 0 : this.ordinalOf(promised);
+    const reports = votes && this.reportsOf(votes);
+    if (promised !== undefined && ballot === undefined) return false;
+    if (votes !== undefined && reports === undefined) return false;
+    if (ballot !== undefined && ballot > 0) this.lowestBallot = Math.min(this.lowestBallot, ballot);
+    return this.showsBallots && this.paxos.recover(node.index, ballot, reports);
+  }
+
   private vote(node: NodeState, ballot: number, slot: number, value: unknown): boolean {
     const { paxos } = this;
     const { choiceCount } = paxos;
@@ -318,6 +379,13 @@ export class Precheck {
     return this.recordDecision(node, slot, value);
   }
 
+  /** A reply with a value is a decision, except that null may stand for no value. */
+  private replyWithSlot(node: NodeState, event: UsualFields): boolean {
+    if (event.value !== undefined) return event.value !== null && this.decide(node, event);
+    if (this.showsBallots) this.exercised['decision-has-quorum']++;
+    return this.isSettled(event.slot);
+  }
+
   private recordDecision(node: NodeState, slot: number, value: unknown): boolean {
     if (node.decidedSlots.has(slot)) this.exercised['decision-stable']++;
     else node.decidedSlots.add(slot);
@@ -347,9 +415,13 @@ export class Precheck {
   }
 
   private loadSnapshot(node: NodeState, upto: number): boolean {
-    this.hasSnapshot = true;
+    this.listedRules['snapshot-is-chosen'] = 0;
     node.nextSlot = Math.max(node.mayRepeat ? 0 : (node.nextSlot ?? 0), upto + 1);
     node.mayRepeat = false;
+    return this.coverSlots(upto);
+  }
+
+  private coverSlots(upto: number): boolean {
     if (!this.showsBallots || upto < this.firstUncoveredSlot) return true;
     for (let slot = this.firstUncoveredSlot; slot <= upto; slot++)
       if (this.paxos.chosen[slot] === undefined && (slot > 0 || this.usesSlotZero)) return false;
@@ -359,9 +431,9 @@ export class Precheck {
   }
 
   /** Accepts one answer for each request. `summary` checks what the answers say. */
-  private recordClientEvent(event: TraceEvent & { readonly op?: string }): boolean {
+  private recordClientEvent(event: UsualFields): boolean {
     const { clientEvents, pendingOperations } = this;
-    clientEvents.push({ event, line: clientEvents.length + 1 });
+    clientEvents.push({ event: event as TraceEvent, line: clientEvents.length + 1 });
     if (event.kind !== 'propose') return pendingOperations.delete(event.op);
     if (pendingOperations.has(event.op)) return false;
     pendingOperations.add(event.op);

@@ -22,6 +22,7 @@ export const createRuleCounts = () => ({
   'applied-is-decided': 0,
   'applied-in-order': 0,
   'snapshot-is-chosen': 0,
+  'restart-remembers': 0,
   'down-is-silent': 0,
 });
 

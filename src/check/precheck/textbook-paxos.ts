@@ -50,11 +50,16 @@ interface Acceptor {
   readonly promises: SentPromise[];
   /** The number of proposals in the run when the acceptor last crashed. */
   proposalCountAtCrash: number;
+  /** True for the slots whose vote the acceptor has reported on restarting from that crash. */
+  hasRecovered: (slot: number) => boolean;
+  /** The first slot that the acceptor has not trimmed. */
+  floor: number;
   /** The latest vote in each slot. */
   readonly votes: (Proposal | undefined)[];
 }
 
 const NO_REPORTS: ReadonlyMap<number, Proposal> = new Map();
+const inNoSlot = (): boolean => false;
 
 export class TextbookPaxos {
   /** The chosen value of each slot. For a register, it is the one that was chosen last. */
@@ -79,6 +84,8 @@ export class TextbookPaxos {
       highestBallot: 0,
       promises: [],
       proposalCountAtCrash: 0,
+      hasRecovered: inNoSlot,
+      floor: 0,
       votes: [],
     }));
   }
@@ -155,7 +162,11 @@ export class TextbookPaxos {
     exercised['vote-has-proposal']++;
     if (hasPromisedIn(state, slot)) exercised['promise-kept']++;
     // After a crash, the checker allows that the vote was cast earlier and is only logged now.
-    if (state.votes[slot] !== proposal && proposal.position < state.proposalCountAtCrash)
+    if (
+      state.votes[slot] !== proposal &&
+      proposal.position < state.proposalCountAtCrash &&
+      !state.hasRecovered(slot)
+    )
       proposal.interruptedVoters |= 1 << acceptor;
     if (state.votes[slot] !== undefined && (proposal.interruptedVoters & (1 << acceptor)) === 0)
       exercised['vote-monotone']++;
@@ -172,7 +183,37 @@ export class TextbookPaxos {
   }
 
   crash(acceptor: number): void {
-    this.acceptors[acceptor]!.proposalCountAtCrash = this.proposalCount;
+    const state = this.acceptors[acceptor]!;
+    state.proposalCountAtCrash = this.proposalCount;
+    state.hasRecovered = inNoSlot;
+  }
+
+  trim(acceptor: number, upto: number): void {
+    const state = this.acceptors[acceptor]!;
+    state.floor = Math.max(state.floor, upto + 1);
+  }
+
+  /**
+   * Takes the state that an acceptor reports on restart. An empty list of votes speaks for every
+   * untrimmed slot, and any other list only for the slots that it names.
+   */
+  recover(
+    acceptor: number,
+    promised: number | undefined,
+    reported: readonly Report[] | undefined,
+  ): boolean {
+    const state = this.acceptors[acceptor]!;
+    const { votes, floor, highestBallot } = state;
+    const reports = matchReports(reported ?? [], votes, 0);
+    const claimsNoVotes = reported?.length === 0;
+    if (reports === undefined || (claimsNoVotes && votes.length > floor)) return false;
+    state.hasRecovered = (slot) => (claimsNoVotes ? slot >= floor : reports.has(slot));
+    state.highestBallot = promised ?? highestBallot;
+    const hasPromised = state.promises.length > 0;
+    this.exercised['restart-remembers'] += this.isRegister
+      ? Number(hasPromised || votes.length > 0)
+      : reports.size + Number(hasPromised && (promised !== undefined || claimsNoVotes));
+    return state.highestBallot >= highestBallot;
   }
 
   /** Returns true if the acceptor's latest promise forces it to refuse the request. */

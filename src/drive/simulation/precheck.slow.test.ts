@@ -16,8 +16,7 @@ afterEach(() => vi.restoreAllMocks());
 async function ruleCountsOf(module: NodeModule, usesPrecheck: boolean) {
   const harness = await createThreeNodeHarness(module);
   harness.usesPrecheck = usesPrecheck;
-  // After a crash, the Multi-Paxos node reports its state, which ends the precheck.
-  const bounds = simulationBoundsFor({ actions: 400, crashes: 0 }, [3]);
+  const bounds = simulationBoundsFor({ actions: 400 }, [3]);
   for (let runNumber = 0; runNumber < RUNS; runNumber++)
     await simulateRun(harness, bounds, runNumber);
   return harness.exercisedCounts;
