@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { compileFunction } from 'node:vm';
 import { Instrumenter } from '@stryker-mutator/instrumenter';
 import ts from 'typescript';
+import { randomBelow, randomSequence } from '../../../src/base/random.js';
 
 export interface SourceMutant {
   readonly id: string;
@@ -132,4 +133,10 @@ export async function mutateSource<Exports>(file: URL): Promise<MutatedSource<Ex
         `${quote(textBetween(content, start, end))} -> ${quote(replacement)}`,
     })),
   };
+}
+
+/** Returns the mutants in a random order, so that each prefix is a sample. */
+export function shuffleMutants(mutants: readonly SourceMutant[], seed: number): SourceMutant[] {
+  const [random, remaining] = [randomSequence(seed), [...mutants]];
+  return mutants.flatMap(() => remaining.splice(randomBelow(random, remaining.length), 1));
 }

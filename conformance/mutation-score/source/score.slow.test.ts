@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { randomBelow, randomSequence } from '../../../src/base/random.js';
+import { shuffleMutants } from './mutants.js';
 import { findDisagreement } from './random-cluster.js';
 import { loadVectorFiles, replayVectors, runDrive, showsViolation } from './routes.js';
 import { isRejected } from './score.js';
@@ -18,11 +18,10 @@ const isCaught = isExhaustive ? isRejected : showsViolation;
 
 /** Draws mutants at random until the random cluster has shown enough of them to be unsafe. */
 function sampleUnsafeMutants({ mutants, load }: MutatedSubject) {
-  const [random, remaining] = [randomSequence(SEED), [...mutants]];
   const sample = [];
-  while (sample.length < SAMPLE_SIZE && remaining.length > 0) {
-    const [mutant] = remaining.splice(randomBelow(random, remaining.length), 1);
-    if (findDisagreement(load(mutant), CLUSTER_RUNS) !== undefined) sample.push(mutant!);
+  for (const mutant of shuffleMutants(mutants, SEED)) {
+    if (sample.length === SAMPLE_SIZE) break;
+    if (findDisagreement(load(mutant), CLUSTER_RUNS) !== undefined) sample.push(mutant);
   }
   return sample;
 }

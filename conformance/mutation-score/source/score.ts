@@ -42,8 +42,12 @@ async function testMutant(
   return isUnsafe ? { disagreement, vectors, drive } : undefined;
 }
 
-export async function scoreSource(subject: SourceSubject): Promise<SourceScore> {
-  const { mutants, load } = await mutateSubject(subject);
+export async function scoreSource(
+  subject: SourceSubject,
+  select: (all: readonly SourceMutant[]) => readonly SourceMutant[],
+): Promise<SourceScore> {
+  const { mutants: all, load } = await mutateSubject(subject);
+  const mutants = select(all);
   const files = loadVectorFiles(subject.isColocated);
   const unsafeMutants: (SourceMutant & UnsafeResults)[] = [];
   for (const mutant of mutants) {

@@ -25,3 +25,31 @@ export interface Process {
 
 /** Starts a process, or restarts it if the disk was used before. */
 export type Start = (membership: Membership, disk: Disk) => Process;
+
+/** The environment of a whole node. Its effects take place when the node's handler returns. */
+export interface Host<NodeMessage, Saved> {
+  readonly id: string;
+  /** All nodes, in the same order everywhere. `peers` omits this node. */
+  readonly nodes: readonly string[];
+  readonly peers: readonly string[];
+  readonly noop: string;
+  send(to: string, message: NodeMessage): void;
+  /** Sets or resets a timer, which fires once. An election timeout lasts several heartbeats. */
+  setTimer(timer: Timer): void;
+  /** Reports the decision at a 0-based index of the replicated log. */
+  decide(index: number, value: string): void;
+  /** Writes fields to stable storage. Arrays are copied, but their items must be immutable. */
+  save(fields: Partial<Saved>): void;
+  load(defaults: Saved): Saved;
+}
+
+export type Timer = 'election' | 'heartbeat';
+
+export interface WholeNode<NodeMessage> {
+  propose(value: string): void;
+  deliver(message: NodeMessage, from: string): void;
+  fire(timer: Timer): void;
+}
+
+/** Starts or restarts a whole node. */
+export type StartNode = (host: Host<unknown, object>) => WholeNode<unknown>;

@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import type { SearchResult } from './cluster-search.js';
+import { searchCluster } from './cluster-search.js';
+import type { NodeScore } from './node-score.js';
+import { describeNodeScore, missesNodeTarget } from './node-score.js';
+import { mutateNode, NODE_SUBJECTS } from './subjects.js';
+
+const SHORT_SEARCH = { runs: 100, schedules: 20, maxSeconds: Infinity };
+
+test.each(NODE_SUBJECTS)('%s conforms without a mutation', async (name) => {
+  const { load } = await mutateNode(name);
+  expect(await searchCluster(load(), SHORT_SEARCH)).toMatchObject({ outcome: 'conforms' });
+});
+
+test.each([
+  ['raft-node', '`{host.save({ log });}` -> `{}`', 'unsafe'],
+  ['raft-node', '`{voters.add(from);}` -> `{}`', 'stuck'],
+  ['multi-paxos-node', '`2 * count > size` -> `true`', 'unsafe'],
+  ['multi-paxos-node', '`vote?.value` -> `vote.value`', 'error'],
+  ['multi-paxos-node', '`pending.length > 0` -> `pending.length >= 0`', 'error'],
+])('classifies %s with %s as %s', async (name, change, outcome) => {
+  const { mutants, load } = await mutateNode(name);
+  const mutant = mutants.find(({ description }) => description.endsWith(change));
+  expect(mutant).toBeDefined();
+  expect(await searchCluster(load(mutant), SHORT_SEARCH)).toMatchObject({ outcome });
+});
+
+type Outcome = SearchResult['outcome'];
+
+const scoreOf = (...outcomes: [Outcome, Outcome?][]): NodeScore => ({
+  subject: 'node',
+  mutantCount: outcomes.length,
+  testedMutants: outcomes.map(([first, second], index) => ({
+    id: String(index),
+    description: '',
+    default: { outcome: first, detail: '', cpuSeconds: 0 },
+    ...(second && { reference: { outcome: second, detail: '', cpuSeconds: 0 } }),
+  })),
+});
+
+test('counts neither an error nor a stuck cluster as a found violation', () => {
+  const score = scoreOf(['unsafe'], ['error'], ['stuck', 'unsafe'], ['conforms', 'conforms']);
+  expect(describeNodeScore(score).at(-1)).toContain('found 1 of 2');
+  expect(missesNodeTarget(score)).toBe(true);
+});
+
+test('gives no score if a survivor had no reference search', () => {
+  expect(describeNodeScore(scoreOf(['unsafe'], ['conforms'])).at(-1)).toContain('No score');
+});
