@@ -1,8 +1,10 @@
 /**
- * A Raft node with elections, heartbeats, request forwarding and one optional known bug. It reports
- * only its decisions, so a bug shows only when two nodes commit different entries in one slot.
+ * A Raft node with elections, heartbeats, request forwarding and one optional known bug. Under the
+ * profile `multi` it reports only its decisions, so a bug shows only when two nodes commit different
+ * entries in one slot. Under `whole-log` it also reports elections and replication.
  */
-import type { InitCommand } from '../../../src/trace/wire/wire.js';
+import type { InitCommand, NodeEvent } from '../../../src/trace/wire/wire.js';
+import type { ClientOperation } from '../../../src/drive/module/in-process.js';
 import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
 import { createMemoryStore } from '../../../src/drive/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../../../src/drive/module/node.js';
@@ -17,6 +19,15 @@ export const RAFT_NODES = {
   'counts-acks': 'counts a repeated acknowledgement as another replica',
 } as const;
 export type RaftBug = keyof typeof RAFT_NODES;
+
+export interface RaftOptions {
+  readonly profile?: 'multi' | 'whole-log';
+  /**
+   * When a leader answers a read. `confirmed` is correct: after it has committed an entry that it
+   * appended for the read. `local` answers at once, although the leader may have been deposed.
+   */
+  readonly reads?: 'confirmed' | 'local';
+}
 
 interface Entry {
   readonly term: number;
@@ -67,6 +78,8 @@ type Role =
       readonly followers: ReadonlyMap<string, Progress>;
       /** The number of acknowledgements for each index. Only the bug `counts-acks` relies on it. */
       readonly ackCounts: Map<number, number>;
+      /** The answers that are due when the entry at each index is committed. */
+      readonly answers: Map<number, NodeEvent>;
     };
 
 /** The value with which a new leader commits the entries of earlier terms. */
@@ -87,6 +100,7 @@ class RaftNode extends BaseNode<Message, Disk> {
     init: InitCommand,
     store: StateStore,
     private readonly bug: RaftBug,
+    private readonly options: RaftOptions,
   ) {
     super(init, store);
     this.disk = { term: 0, votedFor: null, log: [], ...this.loadSavedState() };
@@ -97,8 +111,8 @@ class RaftNode extends BaseNode<Message, Disk> {
     return this.runStep(() => this.resetElectionTimer());
   }
 
-  propose(value: unknown): Effects {
-    return this.runStep(() => this.submit(value));
+  propose(value: unknown, { does, op }: ClientOperation = {}): Effects {
+    return this.runStep(() => (does === 'read' ? this.read(op!) : this.submit(value, op)));
   }
 
   fire(timer: string): Effects {
@@ -150,10 +164,27 @@ class RaftNode extends BaseNode<Message, Disk> {
     this.role = { name: 'follower', leader: null };
   }
 
-  private submit(value: unknown): void {
+  private read(op: string): void {
+    const { role, disk, commitIndex } = this;
+    if (role.name !== 'leader' || !this.hasEntry({ index: commitIndex, term: disk.term }))
+      this.logEvent({ kind: 'failed', op });
+    else if (this.options.reads === 'local') this.logEvent({ kind: 'read', op, upto: commitIndex });
+    else {
+      const upto = disk.log.length + 1;
+      role.answers.set(upto, { kind: 'read', op, upto });
+      this.submit(NOOP);
+    }
+  }
+
+  /** Only a client that asks the leader gets an answer. */
+  private submit(value: unknown, op?: string): void {
     const { role, disk } = this;
     if (role.name === 'leader') {
       disk.log = [...disk.log, { term: disk.term, value }];
+      const upto = disk.log.length;
+      this.logInTerm({ kind: 'accept', upto });
+      this.logInTerm({ kind: 'accepted', upto });
+      if (op !== undefined) role.answers.set(upto, { kind: 'returned', op, slot: upto });
       for (const [follower, progress] of role.followers) this.replicate(follower, progress);
       // A leader without followers is a majority by itself.
       if (this.majority === 1) this.commitUpTo(disk.log.length);
@@ -172,6 +203,8 @@ class RaftNode extends BaseNode<Message, Disk> {
     this.role = { name: 'candidate', voters: new Set() };
     this.resetElectionTimer();
     const last = this.positionAt(this.disk.log.length);
+    this.logInTerm({ kind: 'prepare' });
+    this.logInTerm({ kind: 'promise', to: this.init.node, last: [last.term, last.index] });
     for (const peer of this.peers) this.sendInTerm(peer, { kind: 'request-vote', last });
     this.onVote(this.init.node);
   }
@@ -185,6 +218,7 @@ class RaftNode extends BaseNode<Message, Disk> {
     if (!isUpToDate || (this.disk.votedFor ?? candidate) !== candidate) return;
     this.disk.votedFor = candidate;
     this.resetElectionTimer();
+    this.logInTerm({ kind: 'promise', to: candidate, last: [ownLast.term, ownLast.index] });
     this.sendInTerm(candidate, { kind: 'vote' });
   }
 
@@ -195,7 +229,9 @@ class RaftNode extends BaseNode<Message, Disk> {
       name: 'leader',
       followers: new Map(this.peers.map((peer) => [peer, { nextIndex, matchIndex: 0 }])),
       ackCounts: new Map(),
+      answers: new Map(),
     };
+    this.logInTerm({ kind: 'accept', upto: this.disk.log.length });
     this.setTimer('heartbeat', HEARTBEAT_MS);
     this.submit(NOOP);
     this.submitWaitingValues();
@@ -233,6 +269,7 @@ class RaftNode extends BaseNode<Message, Disk> {
     if (!hasAllEntries || bug === 'truncates-on-append')
       disk.log = [...disk.log.slice(0, previous.index), ...entries];
     const matchIndex = previous.index + entries.length;
+    this.logInTerm({ kind: 'accepted', upto: matchIndex, last: disk.log.length });
     this.commitUpTo(Math.min(commitIndex, matchIndex));
     this.sendInTerm(leader, { kind: 'appended', matchIndex });
   }
@@ -272,8 +309,21 @@ class RaftNode extends BaseNode<Message, Disk> {
   }
 
   private commitUpTo(index: number): void {
-    for (const { value } of this.disk.log.slice(this.commitIndex, index))
-      this.logEvent({ kind: 'decided', slot: ++this.commitIndex, value });
+    for (const { value } of this.disk.log.slice(this.commitIndex, index)) {
+      const slot = ++this.commitIndex;
+      this.logEvent(
+        this.options.profile === 'whole-log'
+          ? { kind: 'decided', upto: slot }
+          : { kind: 'decided', slot, value },
+      );
+      const answer = this.role.name === 'leader' ? this.role.answers.get(slot) : undefined;
+      if (answer !== undefined) this.logEvent(answer);
+    }
+  }
+
+  /** Reports a step of an election or of replication, which only `whole-log` can describe. */
+  private logInTerm(event: NodeEvent): void {
+    if (this.options.profile === 'whole-log') this.logEvent({ ...event, ballot: this.disk.term });
   }
 
   private positionAt(index: number): Position {
@@ -300,18 +350,19 @@ class RaftNode extends BaseNode<Message, Disk> {
 }
 
 /** Returns a module of Raft nodes with the given bug. Their disks are kept in memory. */
-export function raftModule(bug: RaftBug): NodeModule {
+export function raftModule(bug: RaftBug, options: RaftOptions = {}): NodeModule {
+  const { profile = 'multi', reads } = options;
   const disks = createMemoryStore();
   return {
     implementation: {
       name: bug === 'right' ? 'a Raft node' : `buggy Raft node ${bug}`,
       language: 'TypeScript',
     },
-    capabilities: { crash: true },
-    profiles: ['multi'],
+    capabilities: { crash: true, ...(reads !== undefined && { reads: true }) },
+    profiles: [profile],
     noop: NOOP,
-    complete: ['decided'],
+    complete: profile === 'multi' ? ['decided'] : ['promise', 'accept', 'accepted', 'decided'],
     disks: 'names',
-    createNode: (init) => new RaftNode(init, disks, bug),
+    createNode: (init) => new RaftNode(init, disks, bug, options),
   };
 }

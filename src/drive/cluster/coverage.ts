@@ -4,6 +4,7 @@ import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { DecisionFields, DriveProfile } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
+import { RequestEntries } from './request-entries.js';
 import type { NodeAction } from './schedule.js';
 
 type Counts = Readonly<Record<string, number>>;
@@ -152,7 +153,6 @@ function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
     operations: new Set(),
     snapshots: 0,
     reads: { sent: 0, answered: 0 },
-    decidedLength: 0,
   };
   const proposedValues = new Set();
   for (const [index, event] of events.entries())
@@ -171,12 +171,11 @@ function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
       case 'decided':
       case 'applied':
       case 'executed': {
+        if (profile.adoptsWholeLog && 'upto' in event) break;
         const decision = event as DecisionFields & { op?: unknown; ops?: readonly unknown[] };
         const { value, op, ops } = decision;
         const position = keyOf(profile.positionOf(decision));
         tally.decisions.add(position);
-        if (profile.adoptsWholeLog)
-          tally.decidedLength = Math.max(tally.decidedLength, Number(position));
         if (event.kind === 'executed') tally.operations.add(op);
         else if (value === undefined || profile.hasMutableValue)
           tally.decidedRequests.add(position);
@@ -204,6 +203,8 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
   const { recorder, performedActions, profile, nodes, nowMs, proposalCount, completeKinds } =
     cluster;
   const tally = tallyEvents(recorder.events, profile);
+  const entries = new RequestEntries(completeKinds);
+  if (profile.adoptsWholeLog) for (const event of recorder.events) entries.observe(event);
   const ifReported = (total: number, ...kinds: string[]): number | null =>
     total > 0 || kinds.some((kind) => completeKinds.includes(kind)) ? total : null;
   const faults: Record<string, number> = {};
@@ -213,7 +214,11 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     if (fault !== undefined) faults[fault] = (faults[fault] ?? 0) + 1;
     if (action.do === 'restart') restarts++;
   }
-  const completed = Math.max(tally.decidedRequests.size, tally.operations.size);
+  const completed = Math.max(
+    tally.decidedRequests.size,
+    tally.operations.size,
+    entries.decidedCount,
+  );
   return {
     runs: 1,
     evidenceRuns: Number(isEvidence(completed, tally.requests.size, profile.isSingleDecree)),
@@ -228,7 +233,7 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     ballots: ifReported(tally.ballots.size, 'prepare'),
     elections: ifReported(tally.elections.size, 'accept'),
     decisions: ifReported(
-      profile.adoptsWholeLog ? tally.decidedLength : tally.decisions.size,
+      profile.adoptsWholeLog ? entries.decidedLength : tally.decisions.size,
       'decided',
       'chosen',
     ),
@@ -249,8 +254,11 @@ export function wholeLogCoverageOf({
 }: DrivenCluster): Pick<ClusterCoverage, 'wholeLog'> {
   if (!profile.adoptsWholeLog) return {};
   const reports = (kind: string): boolean => recorder.events.some((event) => event.kind === kind);
-  const unresolved =
-    recorder.currentResult().evidence?.gaps.filter((gap) => gap.kind === 'unresolved') ?? [];
+  const absentKinds = ['accept', 'accepted'].filter((kind) => !reports(kind));
+  // Without any such event the replicated logs are mere guesses, and their rules count as unchecked.
+  const unresolved = (recorder.currentResult().evidence?.gaps ?? [])
+    .filter((gap) => gap.kind === 'unresolved')
+    .filter(({ needs }) => !needs.some((kind) => absentKinds.includes(kind)));
   const missingEvents = unresolved.flatMap(({ needs, blindSpots }) => {
     const fields = blindSpots.filter((spot) => spot.kind === 'omitted-field');
     return fields.length > 0
@@ -259,9 +267,7 @@ export function wholeLogCoverageOf({
   });
   return {
     wholeLog: {
-      comparedRuns: Number(
-        ['accept', 'accepted'].every(reports) || ['applied', 'executed'].some(reports),
-      ),
+      comparedRuns: Number(absentKinds.length === 0 || ['applied', 'executed'].some(reports)),
       unresolvedRules: countOnce(unresolved.map(({ rule }) => rule)),
       missingEvents: countOnce(missingEvents),
     },

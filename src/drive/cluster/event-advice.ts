@@ -14,16 +14,17 @@ interface EventGap {
 /** A node may ignore a read, so a few unanswered ones say nothing about its adapter. */
 const MAX_READS_WITHOUT_ANSWER = 200;
 
-export function listEventGaps({ reads, wholeLog }: ClusterCoverage): EventGap[] {
+export function listEventGaps({ reads, wholeLog, decisions }: ClusterCoverage): EventGap[] {
   const { unresolvedRules = {}, missingEvents = {}, comparedRuns } = wholeLog ?? {};
   const rules = Object.keys(unresolvedRules);
   return [
-    comparedRuns === 0 && {
-      reason: 'agreement was not tested: the events do not show which entries the nodes decided',
-      remedy:
-        'Report the promise, accept and accepted events of spec/whole-logs.md, or report ' +
-        '{"kind":"applied","slot":...,"value":...} for each entry.',
-    },
+    comparedRuns === 0 &&
+      (decisions ?? 0) > 0 && {
+        reason: 'agreement was not tested: the events do not show which entries the nodes decided',
+        remedy:
+          'Report the promise, accept and accepted events of spec/whole-logs.md, or report ' +
+          '{"kind":"applied","slot":...,"value":...} for each entry.',
+      },
     rules.length > 0 && {
       reason: `the nodes appear to violate ${rules.join(', ')}, but unreported events could explain it`,
       remedy:
@@ -53,6 +54,27 @@ export function adviseDecisionEvents(hello: HelloAnswer): string {
     'Make the adapter report events. At a minimum, report ' +
     `{"kind":"decided",${hasSlots ? '"slot":...,' : ''}"value":...} when a node learns a decision.`
   );
+}
+
+/** The rules that a correct node violates first if it is checked under the wrong stamp. */
+const STAMP_RULES = [
+  'promise-reports-log',
+  'adopts-most-up-to-date',
+  'chosen-has-votes',
+  'decided-is-chosen',
+];
+
+/** Names what a whole-log adapter may have left out, if that would explain the violated rule. */
+export function adviseDeclarations(hello: HelloAnswer, rule: string): string[] {
+  if (!driveProfileOf(hello).adoptsWholeLog) return [];
+  if (hello.stamp === undefined && STAMP_RULES.includes(rule))
+    return [
+      'The nodes were checked as Raft nodes. For Viewstamped Replication or Sequence Paxos, ' +
+        'add "stamp": "history" to the answer to hello.',
+    ];
+  return hello.stamp === 'history' && rule === 'leader-has-quorum'
+    ? ['If the first ballot starts without an election, report it as ballot 0.']
+    : [];
 }
 
 /** The advice for nodes that pass without declaring their proposals and votes complete. */

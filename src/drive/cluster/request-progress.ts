@@ -5,6 +5,7 @@ import type { ClientRequest } from '../adapter/client-request.js';
 import type { DecisionFields } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
 import { clientValueAt } from './options.js';
+import { RequestEntries } from './request-entries.js';
 
 /** The fields by which a decision or an answer names its request. */
 interface RequestFields extends DecisionFields {
@@ -37,9 +38,12 @@ export class RequestProgress {
   private readonly stagesOfNewRequests = new Set<Stage>();
   private reportsServing = false;
   private nextValueIndex = 0;
+  private readonly entries: RequestEntries | undefined;
 
   constructor(private readonly cluster: DrivenCluster) {
+    if (cluster.profile.adoptsWholeLog) this.entries = new RequestEntries(cluster.completeKinds);
     this.readEvents(false);
+    this.entries?.restartCount();
   }
 
   /** Returns the request, with another value if a client has already proposed its value. */
@@ -54,12 +58,12 @@ export class RequestProgress {
   /** Returns true if a new request is decided, and also served if the nodes report that. */
   hasCompletedRequest(): boolean {
     this.readEvents(true);
-    return this.stagesOfNewRequests.has(this.reportsServing ? 'served' : 'decided');
+    return this.reportsServing ? this.stagesOfNewRequests.has('served') : this.hasDecidedRequest;
   }
 
   /** True if a new request is decided, even if no node has applied or answered it. */
   get hasDecidedRequest(): boolean {
-    return this.stagesOfNewRequests.has('decided');
+    return this.stagesOfNewRequests.has('decided') || (this.entries?.decidedCount ?? 0) > 0;
   }
 
   private readEvents(areNew: boolean): void {
@@ -68,6 +72,8 @@ export class RequestProgress {
     for (; this.readEventCount < events.length; this.readEventCount++) {
       const event = events[this.readEventCount]!;
       const stage = STAGE_BY_KIND[event.kind];
+      this.entries?.observe(event);
+      if (stage === 'decided' && profile.adoptsWholeLog) continue;
       if (event.kind === 'propose') {
         (areNew ? this.newValues : this.oldValues).add(canonicalJson(event.value ?? null));
         if (areNew && event.op !== undefined) this.newOperations.add(event.op);

@@ -22,6 +22,7 @@ import type { ClusterCoverage } from '../cluster/coverage.js';
 import { coverageOfRun, missingEvidence } from '../cluster/coverage.js';
 import {
   adviseDecisionEvents,
+  adviseDeclarations,
   adviseProtocolEvents,
   listEventGaps,
   listUncheckedReads,
@@ -146,12 +147,15 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   const isCutShort = wasCutShort(results);
   const shortfall = replayed === undefined ? missingEvidence(reached, isCutShort) : null;
   const eventGaps = listEventGaps(reached);
+  // Elections alone exercise whole-log rules, but without decisions every cluster looks stuck.
+  const omitsDecisions =
+    replayed === undefined && reached.wholeLog !== undefined && reached.decisions === null;
   const evidence: SuiteEvidence = {
     impacts: findings.flatMap(({ verdict }) => impactsBehind(verdict)),
     gaps: [...listGaps(results), ...eventGaps.map(({ reason }) => reason)],
     // A safety violation shows that the nodes were really tested, even if no node decided a value.
     tested:
-      harness.hasDecided ||
+      (harness.hasDecided && !omitsDecisions) ||
       (replayed !== undefined && findings.length > 0) ||
       findings.some(({ severity }) => severity === 'consensus' || severity === 'safety'),
     hasTooFewRuns: shortfall !== null,
@@ -539,6 +543,7 @@ function suggestNextSteps(
   if (findings.length > 0)
     return [
       ...ownEventHints,
+      ...adviseDeclarations(results.harness.hosts.hello, findings[0]!.rule),
       ...staleStateHints,
       'To inspect the events, write them with --save-trace ' +
         'FILE and run "paxcheck check FILE".',
