@@ -1,6 +1,6 @@
 /** Moves the counters of a run from a worker's harness to the harness of the main thread. */
 import { increment } from '../../base/counts.js';
-import { mergeCoverage } from '../cluster/coverage.js';
+import { NO_COVERAGE, mergeCoverage } from '../cluster/coverage.js';
 import type { ClusterHarness } from '../cluster/harness.js';
 
 const SUMMED_FIELDS = [
@@ -22,6 +22,16 @@ export type RunStatistics = Pick<ClusterHarness, (typeof FIELDS)[number]>;
 
 export const statisticsOf = (harness: ClusterHarness): RunStatistics =>
   Object.fromEntries(FIELDS.map((field) => [field, harness[field]])) as RunStatistics;
+
+/** Makes the harness count and behave like a new one, whose set-up would take longer than a run. */
+export function resetHarness(harness: ClusterHarness): void {
+  for (const field of SUMMED_FIELDS) harness[field] = 0;
+  harness.exercisedCounts.clear();
+  harness.skipReasons.clear();
+  harness.hasDecided = false;
+  harness.reached = NO_COVERAGE;
+  harness.stuckRunCount = 0;
+}
 
 export function addStatistics(harness: ClusterHarness, statistics: RunStatistics): void {
   for (const field of SUMMED_FIELDS) harness[field] += statistics[field];

@@ -5,7 +5,9 @@ import type { WorkerResult, WorkerTask } from './task.js';
 import { NEXT_POSITION, POSITION_LIMIT, STOPPED } from './task.js';
 
 /** Limits the work that is wasted while the main thread shrinks a failing run. */
-const RUNS_AHEAD_PER_THREAD = 8;
+const RUNS_AHEAD_PER_THREAD = 64;
+/** The main thread claims its runs this far ahead, so that it seldom waits for a worker's run. */
+const CLAIMED_RUNS = 16;
 const DEADLINE_CHECK_MS = 100;
 /** The time in which a worker may finish its run and remove its processes and folders. */
 const GRACE_MS = 2000;
@@ -17,6 +19,8 @@ export class WorkerPool {
   private readonly results = new Map<number, WorkerResult>();
   private readonly workers: readonly Worker[];
   private readonly exits: readonly Promise<unknown>[];
+  /** The positions that the main thread has claimed and not yet reached, lowest first. */
+  private readonly claimedPositions: number[] = [];
   private isStopped = false;
   private resumeReader: () => void = () => undefined;
 
@@ -43,9 +47,22 @@ export class WorkerPool {
     this.exits = this.workers.map((worker) => new Promise((resolve) => worker.on('exit', resolve)));
   }
 
-  /** Returns the result of a run, or null if the workers have stopped or the time is up. */
+  /** Claims runs for the main thread. Call it before each `resultAt` to share the work. */
+  claimRuns(): void {
+    while (this.claimedPositions.length < CLAIMED_RUNS)
+      this.claimedPositions.push(Atomics.add(this.control, NEXT_POSITION, 1));
+  }
+
+  /**
+   * Returns the result of a run, or null if the main thread has claimed it, the workers have stopped
+   * or the time is up. Positions must be consecutive.
+   */
   async resultAt(position: number, isLate: () => boolean): Promise<WorkerResult | null> {
     if (!this.isStopped) this.setLimit(position + RUNS_AHEAD_PER_THREAD * this.workers.length);
+    if (position === this.claimedPositions[0]) {
+      this.claimedPositions.shift();
+      return null;
+    }
     while (!this.results.has(position) && !this.isStopped && !isLate())
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, DEADLINE_CHECK_MS);

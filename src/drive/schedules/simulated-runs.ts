@@ -32,9 +32,9 @@ const ONLY_SHARD: Shard = { number: 1, shardCount: 1 };
 /** One run in this many is handed to the caller even if it passes, for the test of determinism. */
 const SAMPLE_INTERVAL = 40;
 /** The time spent on the main thread before its speed is used for an estimate. */
-const MEASURING_MS = 1000;
+const MEASURING_MS = 500;
 /** A worker must load and optimize the code anew, so each needs this much work to be worthwhile. */
-const MIN_MS_PER_WORKER = 4000;
+const MIN_MS_PER_WORKER = 2000;
 
 export class SimulatedRuns {
   /** The number of runs that this shard should perform. */
@@ -70,6 +70,7 @@ export class SimulatedRuns {
     if (harness.stuckRunCount > 0) await this.close();
     if (!this.isClosed) this.pool ??= this.startPoolIfUseful();
     const position = this.performedCount++;
+    if (this.sharesWork) this.pool?.claimRuns();
     const result = await this.pool?.resultAt(position, harness.options.isLate);
     const isUsable = result?.operationTypes === [...harness.hosts.operationTypes].join();
     const isSample = position % SAMPLE_INTERVAL === 0;
@@ -95,6 +96,11 @@ export class SimulatedRuns {
     this.pool = null;
   }
 
+  /** Workers that start by default join a main thread whose code is already optimized. */
+  private get sharesWork(): boolean {
+    return this.split.threads === undefined;
+  }
+
   private startPoolIfUseful(): WorkerPool | null {
     const { subject, threads = this.usefulThreadCount() } = this.split;
     const threadCount = Math.min(threads, this.plannedCount - this.performedCount);
@@ -108,7 +114,8 @@ export class SimulatedRuns {
       bounds: this.bounds,
       shard: this.shard,
     };
-    return new WorkerPool(WORKER_URL, task, threadCount, this.performedCount);
+    const workerCount = this.sharesWork ? threadCount - 1 : threadCount;
+    return new WorkerPool(WORKER_URL, task, workerCount, this.performedCount);
   }
 
   private usefulThreadCount(): number {

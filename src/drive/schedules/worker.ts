@@ -1,14 +1,12 @@
 /** The entry point of a thread that performs simulated runs for simulated-runs.ts. */
 import assert from 'node:assert/strict';
 import { parentPort, workerData } from 'node:worker_threads';
-import type { Disks } from '../adapter/temp-folder.js';
 import { ClusterHarness } from '../cluster/harness.js';
-import type { NodeHosts } from '../cluster/hosts.js';
 import { openHosts } from '../cluster/hosts.js';
 import { nodeIds } from '../cluster/schedule.js';
 import { withDisks } from '../module/setup.js';
 import { prepareSubject } from '../parallel/connect.js';
-import { statisticsOf } from '../parallel/statistics.js';
+import { resetHarness, statisticsOf } from '../parallel/statistics.js';
 import type { WorkerResult, WorkerTask } from '../parallel/task.js';
 import {
   NEXT_POSITION,
@@ -34,9 +32,9 @@ function takePosition(): number | null {
   }
 }
 
-async function performRun(hosts: NodeHosts, disks: Disks, position: number): Promise<WorkerResult> {
-  // A new harness counts only this run.
-  const harness = new ClusterHarness(hosts, disks, { ...options, isLate: () => false });
+async function performRun(harness: ClusterHarness, position: number): Promise<WorkerResult> {
+  const { hosts } = harness;
+  resetHarness(harness);
   const typesBefore = [...hosts.operationTypes];
   const run = await simulateRun(harness, bounds, runNumberAt(shard, position));
   return {
@@ -54,8 +52,9 @@ await withDisks(disks, async () => {
     assert.deepEqual(hosts.hello, hello);
     for (const type of hosts.operationTypes)
       if (!operationTypes.includes(type)) hosts.operationTypes.delete(type);
+    const harness = new ClusterHarness(hosts, disks, { ...options, isLate: () => false });
     for (let position = takePosition(); position !== null; position = takePosition())
-      parentPort!.postMessage(await performRun(hosts, disks, position));
+      parentPort!.postMessage(await performRun(harness, position));
   } finally {
     await hosts.close();
   }
