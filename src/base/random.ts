@@ -12,7 +12,9 @@ export function randomNumbers(seed: number, stream: number): RandomNumbers {
   let [a, b, c, counter] = [seed | 0, stream | 0, Math.floor(stream / 2 ** 32) | 0, 1];
   const nextRandom = (): number => {
     const result = (a + b + counter++) | 0;
-    [a, b, c] = [b ^ (b >>> 9), (c + (c << 3)) | 0, (((c << 21) | (c >>> 11)) + result) | 0];
+    a = b ^ (b >>> 9);
+    b = (c + (c << 3)) | 0;
+    c = (((c << 21) | (c >>> 11)) + result) | 0;
     return result >>> 0;
   };
   // Discard the first outputs, which are correlated for similar seeds.

@@ -77,6 +77,22 @@ export function isSameJson(a: unknown, b: unknown): boolean {
   return names.length === Object.keys(a).length && names.every((name) => Object.hasOwn(a, name));
 }
 
+/** Returns a cheap hash of JSON data. It is equal for values for which `isSameJson` is true. */
+export function fingerprintOf(value: unknown): number {
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    return shallowFingerprintOf(value);
+  let sum = 0;
+  for (const name in value)
+    sum = (sum + Math.imul(name.length, shallowFingerprintOf((value as Fields)[name]))) | 0;
+  return sum;
+}
+
+function shallowFingerprintOf(value: unknown): number {
+  if (typeof value === 'number') return value | 0;
+  if (typeof value === 'string') return value.length << 10;
+  return Array.isArray(value) ? value.length << 16 : 0;
+}
+
 /** Returns true if arrays and objects are nested more than `levels` deep. */
 export const isNestedDeeperThan = (value: unknown, levels: number): boolean =>
   typeof value === 'object' &&

@@ -92,14 +92,17 @@ const forceRemove = (path: string): void =>
 
 /**
  * Removes a data folder, faster than `rmSync` does in the usual case of few files. Returns true if
- * the folder was empty. Pass `mayBeEmpty` as true if all folders removed so far were empty.
+ * it held only `subfolders`, all empty. Pass `mayBeEmpty` as true if that was so for all folders so far.
  */
-function removeDisk(path: string, mayBeEmpty = false): boolean {
+function removeDisk(path: string, mayBeEmpty = false, subfolders: readonly string[] = []): boolean {
   try {
-    if (mayBeEmpty) rmdirSync(path);
+    if (mayBeEmpty && subfolders.length === 0) rmdirSync(path);
     // The adapter may have replaced the folder with a symbolic link, which must not be followed.
-    else if (lstatSync(path).isDirectory()) removeFolder(path);
-    else unlinkSync(path);
+    else if (!lstatSync(path).isDirectory()) unlinkSync(path);
+    else if (mayBeEmpty) {
+      for (const name of subfolders) rmdirSync(`${path}${sep}${name}`);
+      rmdirSync(path);
+    } else removeFolder(path);
     return mayBeEmpty;
   } catch {
     forceRemove(path);
@@ -135,6 +138,7 @@ export function createTemporaryDisks(): Disks {
   /** The number of the most recently created disk folder. */
   let createdCount = 0;
   let currentDisk: string | undefined;
+  let currentSubfolders: readonly string[] = [];
   const copiesFolder = join(root, 'kept');
   let copyCount = 0;
   let wereAllEmpty = true;
@@ -149,11 +153,13 @@ export function createTemporaryDisks(): Disks {
       for (; createdCount < diskNumber; createdCount++) mkdirSync(pathOf(createdCount + 1));
     });
   const nextDisk = (subfolders: readonly string[] = []): string => {
-    if (currentDisk !== undefined) wereAllEmpty = removeDisk(currentDisk, wereAllEmpty);
+    if (currentDisk !== undefined)
+      wereAllEmpty = removeDisk(currentDisk, wereAllEmpty, currentSubfolders);
+    currentSubfolders = subfolders;
     createDisksUpTo(++usedCount);
     const disk = pathOf(usedCount);
     withWriteErrors(() => {
-      for (const name of subfolders) mkdirSync(join(disk, name));
+      for (const name of subfolders) mkdirSync(`${disk}${sep}${name}`);
     });
     return (currentDisk = disk);
   };

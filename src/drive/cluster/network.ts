@@ -3,7 +3,7 @@
  * step looks at one link only. network.test.ts compares it with a single list.
  */
 import { canonicalJson } from '../../trace/wire/values.js';
-import { isSameJson } from '../adapter/json.js';
+import { fingerprintOf, isSameJson } from '../adapter/json.js';
 import type { Envelope } from './schedule.js';
 
 /** A message in flight. */
@@ -17,10 +17,13 @@ interface QueuedMessage extends InFlightMessage {
   /** The position in the order of all messages. Ties are in the order of their link. */
   rank: number;
   readonly queue: QueuedMessage[];
+  /** Spares most comparisons with the messages that wait on the same link. */
+  readonly fingerprint: number;
 }
 
 class MessageWithLazyKey implements QueuedMessage {
   private cachedKey: string | undefined;
+  private cachedFingerprint: number | undefined;
 
   constructor(
     readonly from: string,
@@ -30,6 +33,10 @@ class MessageWithLazyKey implements QueuedMessage {
     readonly queue: QueuedMessage[],
   ) {}
 
+  get fingerprint(): number {
+    return (this.cachedFingerprint ??= fingerprintOf(this.message));
+  }
+
   get key(): string {
     return (this.cachedKey ??= `${this.from}>${this.to} ${canonicalJson(this.message)}`);
   }
@@ -38,19 +45,16 @@ class MessageWithLazyKey implements QueuedMessage {
 export class Network {
   /** The number of messages in flight. */
   size = 0;
-  private readonly queuesBySender: ReadonlyMap<string, ReadonlyMap<string, QueuedMessage[]>>;
-  private readonly queues: readonly QueuedMessage[][];
+  /** One queue for each link, ordered by sender and then by receiver. */
+  private readonly queues: QueuedMessage[][] = [];
   private nextRank = 0;
   private cachedList: readonly QueuedMessage[] | undefined;
 
   constructor(
-    nodes: readonly string[],
+    private readonly nodes: readonly string[],
     private readonly isFifo: boolean,
   ) {
-    this.queuesBySender = new Map(
-      nodes.map((from) => [from, new Map(nodes.map((to) => [to, []]))]),
-    );
-    this.queues = [...this.queuesBySender.values()].flatMap((queues) => [...queues.values()]);
+    while (this.queues.length < nodes.length * nodes.length) this.queues.push([]);
   }
 
   /** Lists all messages, oldest first. */
@@ -88,10 +92,11 @@ export class Network {
   makeOldestOfEquals(inFlight: InFlightMessage): boolean {
     const queued = inFlight as QueuedMessage;
     const { queue, message, rank } = queued;
+    if (queue[0] === queued) return true;
     const index = queue.indexOf(queued);
     for (let olderIndex = 0; olderIndex < index; olderIndex++) {
       const older = queue[olderIndex]!;
-      if (!isSameJson(older.message, message)) continue;
+      if (older.fingerprint !== queued.fingerprint || !isSameJson(older.message, message)) continue;
       queued.message = older.message;
       queued.rank = older.rank;
       older.message = message;
@@ -144,7 +149,10 @@ export class Network {
   }
 
   private queueOf(from: string, to: string): QueuedMessage[] | undefined {
-    return this.queuesBySender.get(from)?.get(to);
+    const { nodes } = this;
+    const sender = nodes.indexOf(from);
+    const receiver = nodes.indexOf(to);
+    return sender < 0 || receiver < 0 ? undefined : this.queues[sender * nodes.length + receiver];
   }
 
   private resize(change: number): void {

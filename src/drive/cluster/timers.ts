@@ -42,6 +42,11 @@ export class Timers {
     return list.sort(compareExpiry);
   }
 
+  /** Lists one node's timers, earliest first. */
+  listAt(node: string): PendingTimer[] {
+    return [...this.timersByNode.get(node)!.values()].sort(compareExpiry);
+  }
+
   earliest(): PendingTimer | undefined {
     let earliest: PendingTimer | undefined;
     for (const timers of this.timersByNode.values())

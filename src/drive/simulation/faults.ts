@@ -52,7 +52,7 @@ export class FaultInjector {
     }
     const count = (this.countsByStepShape.get(shape) ?? 0) + 1;
     this.countsByStepShape.set(shape, count);
-    const novelty = 1 / count ** 3;
+    const novelty = 1 / (count * count * count);
     if (random.chance(settings.aimedRequestRate * novelty)) {
       const target = random.chance(0.5) ? node : (environment.leaders[1] ?? node);
       this.plannedChanges.add(environment.stepCount, () => this.clients.sendRequestTo(target));
@@ -96,9 +96,9 @@ export class FaultInjector {
 
   private bitOf(eventKind: string): number {
     const { bitsByEventKind } = this;
-    if (!bitsByEventKind.has(eventKind))
-      bitsByEventKind.set(eventKind, 256 << bitsByEventKind.size);
-    return bitsByEventKind.get(eventKind)!;
+    let bit = bitsByEventKind.get(eventKind);
+    if (bit === undefined) bitsByEventKind.set(eventKind, (bit = 256 << bitsByEventKind.size));
+    return bit;
   }
 
   private async inject(kind: FaultKind, node: string): Promise<void> {
