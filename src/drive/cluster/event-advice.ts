@@ -45,6 +45,11 @@ export function listUncheckedReads(hello: HelloAnswer, { reads }: ClusterCoverag
   return (reads?.answered ?? 0) === 0 ? ['reads (none was answered)'] : [];
 }
 
+export const listUncheckedValues = (hello: HelloAnswer): string[] =>
+  driveProfileOf(hello).adoptsWholeLog && hello.complete?.includes('applied') !== true
+    ? ['the values of entries (needs applied events, listed under "complete")']
+    : [];
+
 /** The advice for nodes that reported no decision. */
 export function adviseDecisionEvents(hello: HelloAnswer): string {
   const { adoptsWholeLog, hasSlots } = driveProfileOf(hello);

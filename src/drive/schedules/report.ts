@@ -26,6 +26,7 @@ import {
   adviseProtocolEvents,
   listEventGaps,
   listUncheckedReads,
+  listUncheckedValues,
 } from '../cluster/event-advice.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { NodeAction, Schedule } from '../cluster/schedule.js';
@@ -478,6 +479,7 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     ...(failure === undefined
       ? []
       : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
+    ...listUncheckedValues(hello),
     ...listUncheckedReads(hello, reached),
     reached.livenessChecks === 0 && replayed === undefined
       ? 'liveness'

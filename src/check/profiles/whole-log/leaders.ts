@@ -182,12 +182,16 @@ function checkElection(
 
 /**
  * Returns true if the ballot needs no promises, because it is the lowest and no node can have voted
- * below it.
+ * below it. Viewstamped Replication starts in view 0 even if all promises are logged.
  */
 const needsNoPromises = (
   { lowestBallot, symbols }: WholeLogCheckerState,
   { ballot, promises }: BallotState,
-): boolean => promises.size === 0 && ballot <= lowestBallot && !symbols.isComplete('promise');
+): boolean =>
+  promises.size === 0 &&
+  ballot <= lowestBallot &&
+  (!symbols.isComplete('promise') ||
+    (symbols.stamp === 'history' && String(symbols.tokenOf(ballot)) === '0'));
 
 /**
  * Returns the promises that a leader may use. A leader implicitly promises its own ballot, unless
