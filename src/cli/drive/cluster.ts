@@ -14,7 +14,7 @@ import {
   CLUSTER_DEFAULTS,
   MAX_NODES,
   NodeFailure,
-  formatNodeAction,
+  describeNodeFailure,
   describeSchedule,
   describeScheduleFailure,
   driveClusterCommand,
@@ -25,7 +25,7 @@ import {
 import { severityRankOf } from '../../../model/rules/rules.js';
 import type { SubjectFinding } from '../../report/formats/subject-report.js';
 import type { DriveTextOptions } from '../../report/text/drive-layout.js';
-import { formatCommand } from '../../report/text/drive-layout.js';
+import { indent } from '../../report/text/lines.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { DriveOutput } from './formats.js';
@@ -181,40 +181,28 @@ export async function driveCluster(
   return withShardOrigin(report, module === undefined ? command : [module]);
 }
 
-/** The number of actions printed from the end of the schedule when a node fails. */
-const MAX_SHOWN_ACTIONS = 30;
-
 /**
  * Reports the schedule that led to a node's failure: saves it if `--save` was given, and prints its
  * last actions in text format.
  */
 export function reportFailedSchedule(
   error: DriverError,
-  { save, format }: { readonly save?: string | undefined; readonly format: string },
+  {
+    save,
+    replay,
+    format,
+    verbose,
+  }: Pick<ClusterCommandOptions, 'save' | 'replay'> & {
+    readonly format: string;
+    readonly verbose?: boolean | undefined;
+  },
 ): void {
   if (!(error instanceof NodeFailure) || error.schedule.actions.length === 0) return;
   const { schedule } = error;
   if (save !== undefined) saveText(save, `${JSON.stringify(schedule)}\n`);
   if (format !== 'text') return;
-  const firstShownIndex = Math.max(0, schedule.actions.length - MAX_SHOWN_ACTIONS);
-  const steps = schedule.actions
-    .slice(firstShownIndex)
-    .map((action, index) => `    ${firstShownIndex + index + 1}. ${formatNodeAction(action)}`);
-  console.error(
-    [
-      `  The failure occurred in action ${schedule.actions.length} of this ` +
-        `schedule${firstShownIndex > 0 ? ` (last ${MAX_SHOWN_ACTIONS} actions shown)` : ''}:`,
-      ...steps,
-    ]
-      .map(toPrintable)
-      .join('\n'),
-  );
-  console.error(
-    save === undefined
-      ? '  To reproduce the failure, save the schedule with ' +
-          '--save FILE and run it with --replay FILE.'
-      : `  To reproduce the failure, use --replay ${formatCommand([save])}`,
-  );
+  const lines = describeNodeFailure(error, save ?? replay, verbose === true);
+  console.error(indent(lines).map(toPrintable).join('\n'));
 }
 
 /** Prepares a cluster report for output in any format. */

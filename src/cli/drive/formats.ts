@@ -8,6 +8,7 @@ import type {
   LearnReport,
 } from '../../drive/drive.js';
 import {
+  NodeFailure,
   describeCase,
   describeConsequence,
   reproduceCommands,
@@ -276,9 +277,17 @@ export function reportAdapterFailure(
   jsonFormatName = 'paxcheck-drive',
 ): void {
   const { name, code, message, hint, command, stderr } = error;
+  const reproduction = error instanceof NodeFailure && {
+    schedule: error.schedule,
+    shrinking: error.shrinking,
+  };
   printFailure(
     subjectFailure(subject, role, error),
-    { format: jsonFormatName, version: 1, error: { name, code, message, hint, command, stderr } },
+    {
+      format: jsonFormatName,
+      version: 1,
+      error: { name, code, message, hint, command, stderr, ...reproduction },
+    },
     [`paxcheck: ${message} [${code}]`, ...indent(failureDetails(error, role, '  '))],
     outputOptions,
   );

@@ -25,6 +25,8 @@ import type { ClusterReport } from './report.js';
 import type { Schedule } from '../cluster/schedule.js';
 import { MAX_NODES, nodeIds } from '../cluster/schedule.js';
 import type { ModuleFile, WorkerSubject } from '../parallel/task.js';
+import type { NodeFailure } from '../shrink/node-failure.js';
+import { isShrinkable, shrinkNodeFailure } from '../shrink/node-failure.js';
 import { asShardReport } from './shard-report.js';
 import type { WorkSplit } from './simulated-runs.js';
 import { replaySchedule } from './replay.js';
@@ -127,17 +129,48 @@ async function replayOrSearch(
   const hasExplicitBudget = options.runs !== undefined || options.schedules !== undefined;
   const { replay, maxSeconds = hasExplicitBudget ? Infinity : defaultSeconds } = options;
   const startMs = performance.now();
+  const searchOptions = {
+    isLate: (timeShare = 1) => performance.now() - startMs > 1000 * maxSeconds * timeShare,
+    ...options,
+    // A transcript must contain every run, in order.
+    subject: options.transcript === undefined ? subject : undefined,
+  };
   const report = await withDisks(disks, () =>
     replay === undefined
-      ? searchClusterSizes(connect, disks, {
-          isLate: (timeShare = 1) => performance.now() - startMs > 1000 * maxSeconds * timeShare,
-          ...options,
-          // A transcript must contain every run, in order.
-          subject: options.transcript === undefined ? subject : undefined,
+      ? searchClusterSizes(connect, disks, searchOptions).catch(async (error: unknown) => {
+          throw isShrinkable(error)
+            ? await shrinkOnNewNodes(error, connect, disks, searchOptions)
+            : error;
         })
       : withNodes(connect, replay.nodes, (hosts) => replaySchedule(hosts, disks, replay, options)),
   );
   return options.shard === undefined ? report : asShardReport(report, options.shard, options);
+}
+
+/** Shrinks a node's failure. If the adapter no longer starts, returns the failure as it is. */
+async function shrinkOnNewNodes(
+  failure: NodeFailure,
+  connect: ConnectToNode,
+  disks: Disks,
+  options: DriveClusterOptions,
+): Promise<NodeFailure> {
+  const { nodes } = failure.schedule;
+  const connections = new Map(nodeIds(nodes).map((node) => [node, connect(node)]));
+  const connectionOf: ConnectToNode = (node) => connections.get(node)!;
+  try {
+    return await withNodes(connectionOf, nodes, (hosts) => {
+      const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options, nodes });
+      const restartAdapter = async (node: string): Promise<void> => {
+        const connection = connectionOf(hosts.caps.cluster === true ? harness.nodes[0]! : node);
+        await connection.restartAfterFailure?.();
+        connection.startSpareProcess?.();
+      };
+      return shrinkNodeFailure(failure, harness, restartAdapter, options.progress);
+    });
+  } catch (error) {
+    if (!(error instanceof DriverError)) throw error;
+    return failure;
+  }
 }
 
 /** Starts hosts for `nodeCount` nodes, runs `action` on them and closes them. */

@@ -8,8 +8,10 @@ import {
 } from '../../report/text/drive-layout.js';
 import { describeEvent } from '../../report/text/event.js';
 import { indent } from '../../report/text/lines.js';
+import type { NodeAction } from '../cluster/schedule.js';
 import { formatNodeAction } from '../cluster/schedule.js';
-import type { Shrinking } from './failures.js';
+import type { NodeFailure } from '../shrink/node-failure.js';
+import type { Shrinking } from '../shrink/shrink.js';
 import type { ClusterFinding, ClusterReport } from './report.js';
 
 /** Lists the commands that repeat the report's first failure. */
@@ -94,7 +96,10 @@ export const describeScheduleFailure = ({
     ? `no request completes after ${plural(actions.length, 'action')}`
     : `${at ?? 'a node'} violates ${rule} in action ${(events[line - 1]?.action ?? actions.length - 1) + 1}`;
 
-function describeEarlyStop({ actions, shrinking }: ClusterFinding): string[] {
+function describeEarlyStop(
+  actions: readonly NodeAction[],
+  shrinking: Shrinking | undefined,
+): string[] {
   if (shrinking?.stoppedBy === undefined) return [];
   const reasons: Record<NonNullable<Shrinking['stoppedBy']>, string> = {
     'shrink-seconds': 'at its time limit; raise --shrink-seconds for a shorter schedule',
@@ -125,7 +130,28 @@ export function describeFinding(finding: ClusterFinding, verbose: boolean): stri
   return [
     ...explanation,
     ...indent(isShownInFull ? describeSchedule(finding) : describeScheduleExcerpt(finding)),
-    ...indent(describeEarlyStop(finding)),
+    ...indent(describeEarlyStop(actions, finding.shrinking)),
+  ].map(escapeControlCharacters);
+}
+
+/** Formats the end of the schedule that made a node fail. `scheduleFile` is where it was saved. */
+export function describeNodeFailure(
+  { schedule: { actions }, shrinking }: NodeFailure,
+  scheduleFile: string | undefined,
+  verbose: boolean,
+): string[] {
+  const lines = actions.map((action, index) => `${index + 1}. ${formatNodeAction(action)}`);
+  const shown = verbose ? lines : lines.slice(-MAX_FULL_SCHEDULE_ACTIONS);
+  const originalCount = shrinking?.originalActions ?? actions.length;
+  return [
+    `The failure occurred in action ${actions.length} of this schedule` +
+      (originalCount > actions.length ? `, shrunk from ${plural(originalCount, 'action')}` : '') +
+      (shown.length < lines.length ? ` (last ${shown.length} shown; --verbose shows all):` : ':'),
+    ...indent(shown),
+    ...describeEarlyStop(actions, shrinking),
+    scheduleFile === undefined
+      ? 'To reproduce the failure, save the schedule with --save FILE and run it with --replay FILE.'
+      : `To reproduce the failure, use --replay ${formatCommand([scheduleFile])}`,
   ].map(escapeControlCharacters);
 }
 

@@ -7,6 +7,7 @@ import { isSafetyFinding } from '../../check/rules/finding.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceRecorder } from '../cluster/trace-recorder.js';
 import type { ClusterRun } from '../cluster/harness.js';
+import type { Shrinking } from '../shrink/shrink.js';
 import type { SystematicResult } from './systematic.js';
 
 /**
@@ -24,15 +25,6 @@ export interface ReportedFailure {
   readonly rerunDifference: string | null;
   readonly simulatedRun?: number | undefined;
   readonly shrinking?: Shrinking;
-}
-
-/** How a failing run was shrunk. */
-export interface Shrinking {
-  readonly originalActions: number;
-  /** The number of shorter schedules that were tried. */
-  readonly runs: number;
-  /** The option whose limit ended shrinking early, or `error` if a node's failure did. */
-  readonly stoppedBy?: 'shrink-seconds' | 'shrink-runs' | 'max-seconds' | 'error';
 }
 
 export interface SearchCoverage {

@@ -42,10 +42,15 @@ export function describeClusterReport(
   );
 }
 
-function boundsLines({ bounds, cutShort }: ClusterReport): string[] {
+function boundsLines({ bounds, cutShort, replay }: ClusterReport): string[] {
   const { systematic, random, restarts, replayed, crashes } = bounds;
-  if (replayed !== null)
-    return [`one schedule of ${plural(replayed, 'action')} on ${plural(bounds.nodes, 'node')}`];
+  if (replayed !== null && replay !== undefined)
+    return [
+      `one schedule of ${plural(replayed, 'action')} on ${plural(bounds.nodes, 'node')}: ` +
+        `${count(replay.matched)} matched` +
+        (replay.changed > 0 ? ` (${count(replay.changed)} with a changed message)` : '') +
+        `, ${count(replay.skipped)} skipped`,
+    ];
   const crashText =
     restarts === 'none' ? 'no crashes' : `${crashes} ${crashes === 1 ? 'crash' : 'crashes'}`;
   return [

@@ -30,7 +30,8 @@ import {
 } from '../cluster/event-advice.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { NodeAction, Schedule } from '../cluster/schedule.js';
-import type { SearchCoverage, ReportedFailure, Shrinking } from './failures.js';
+import type { Shrinking } from '../shrink/shrink.js';
+import type { SearchCoverage, ReportedFailure } from './failures.js';
 import { findingFor } from './failures.js';
 import { hasIncompletePhase2Log } from './partial-ballots.js';
 import { SYSTEMATIC_KILL_SHARE } from './systematic.js';
@@ -66,6 +67,16 @@ export interface ClusterFinding {
   readonly shrinking?: Shrinking;
   /** The events as a paxos-trace file. */
   readonly trace: string;
+}
+
+/** How closely a replay followed the actions of its schedule. */
+export interface ReplayFit {
+  readonly matched: number;
+  /** The matched actions whose message differs from the saved one. */
+  readonly changed: number;
+  readonly skipped: number;
+  /** Why the schedule does not fit the nodes. The replay then cannot pass. */
+  readonly mismatch?: string;
 }
 
 export interface ClusterReport extends CommonReport<'cluster'> {
@@ -111,6 +122,7 @@ export interface ClusterReport extends CommonReport<'cluster'> {
     readonly steps: number;
   };
   readonly reached: ClusterCoverage;
+  readonly replay?: ReplayFit;
   /** Present if the job performed only a share of the simulated runs. All shards must agree. */
   readonly shard?: {
     /** The shard as `i/n`. */
@@ -136,7 +148,12 @@ interface ClusterSuiteResults {
   readonly nondeterminism?: string | null;
   /** A simulated run that failed in a worker thread, but passed when the main thread repeated it. */
   readonly unrepeatedRunNumber?: number | null;
-  readonly replayed?: { readonly schedule: Schedule; readonly run: ClusterRun };
+  readonly replayed?: {
+    readonly schedule: Schedule;
+    readonly run: ClusterRun;
+    readonly fit: ReplayFit;
+    readonly decidesWithoutFaults: boolean;
+  };
 }
 
 export function composeClusterReport(results: ClusterSuiteResults): ClusterReport {
@@ -157,7 +174,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     // A safety violation shows that the nodes were really tested, even if no node decided a value.
     tested:
       (harness.hasDecided && !omitsDecisions) ||
-      (replayed !== undefined && findings.length > 0) ||
+      (replayed !== undefined && (replayed.decidesWithoutFaults || findings.length > 0)) ||
       findings.some(({ severity }) => severity === 'consensus' || severity === 'safety'),
     hasTooFewRuns: shortfall !== null,
   };
@@ -178,6 +195,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     rules: summarizeRules(harness, failures),
     bounds: describeBounds(results),
     reached,
+    ...(replayed !== undefined && { replay: replayed.fit }),
     ...(isCutShort && { cutShort: true }),
     ...(onlyLacksRuns && { tooLittleEvidence: true }),
     assumptions: [
@@ -212,18 +230,17 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   };
 }
 
-function describeImpossibleAction({ replayed }: ClusterSuiteResults): string | undefined {
-  const index = replayed?.run.impossibleActionIndex ?? null;
-  return index === null
+function describeReplayMismatch({ replayed }: ClusterSuiteResults): string | undefined {
+  const mismatch = replayed?.fit.mismatch;
+  return mismatch === undefined
     ? undefined
-    : `action ${index + 1} of the schedule cannot be replayed, ` +
-        'because the nodes behave differently than when it was saved';
+    : `the schedule cannot be replayed on these nodes: ${mismatch}`;
 }
 
 function listGaps(results: ClusterSuiteResults): string[] {
   const { harness, unrepeatedRunNumber = null } = results;
   return [
-    describeImpossibleAction(results),
+    describeReplayMismatch(results),
     unrepeatedRunNumber !== null &&
       `simulated run ${unrepeatedRunNumber} failed in a worker thread but passed when ` +
         'repeated, so the nodes are not deterministic',
@@ -326,8 +343,8 @@ function summarize(
   const { harness, replayed, failures } = results;
   const nodes = failures[0]?.run.cluster.nodes.length ?? harness.options.nodes;
   const { failureWording } = driveProfileOf(harness.hosts.hello);
-  const impossibleAction = describeImpossibleAction(results);
-  if (impossibleAction !== undefined) return impossibleAction;
+  const replayMismatch = describeReplayMismatch(results);
+  if (replayMismatch !== undefined) return replayMismatch;
   const [primaryFinding] = findings;
   switch (verdict) {
     case 'unsafe':
@@ -520,8 +537,11 @@ function suggestNextSteps(
   findings: readonly ClusterFinding[],
   results: ClusterSuiteResults,
 ): string[] {
-  if (describeImpossibleAction(results) !== undefined)
-    return ['Save a new schedule from this adapter with --save.'];
+  if (describeReplayMismatch(results) !== undefined)
+    return [
+      'Check that the schedule belongs to this implementation. If its messages or timers were ' +
+        'renamed, rename them in the file too, or save a new schedule with --save.',
+    ];
   if (typeof results.unrepeatedRunNumber === 'number' && verdict === 'inconclusive')
     return [
       'Test again with --threads 1.',
@@ -550,9 +570,18 @@ function suggestNextSteps(
       'To inspect the events, write them with --save-trace ' +
         'FILE and run "paxcheck check FILE".',
     ];
-  return verdict === 'conforms'
-    ? [
-        'To test more schedules, raise --random-runs, --max-schedules or --delay-bound, or change --seed.',
-      ]
-    : [];
+  if (verdict !== 'conforms') return [];
+  if (results.replayed !== undefined)
+    return [
+      'Also search without --replay, because a changed node can have the same bug on another schedule.',
+    ];
+  return [
+    ...(driveProfileOf(results.harness.hosts.hello).isSingleDecree
+      ? []
+      : [
+          'If the node batches entries or takes snapshots, also test it with a batch size of 1 or 2 ' +
+            'and a snapshot every few entries. Short runs then reach the bugs in that code.',
+        ]),
+    'To test more schedules, raise --random-runs, --max-schedules or --delay-bound, or change --seed.',
+  ];
 }

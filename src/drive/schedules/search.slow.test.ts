@@ -383,7 +383,7 @@ describe('cluster suite: reproducibility', () => {
     expect(otherSeedRun[0]).not.toBe(firstRun[0]);
   });
 
-  test('replay reproduces a finding, does not blame a correct node and flags an impossible action', async () => {
+  test('replay reproduces a finding, does not blame a correct node and counts an impossible action', async () => {
     const report = await driveNodes(nodeModule('own-value'));
     const schedule = scheduleOf(report);
     const { rule, line, check, events } = report.findings[0]!;
@@ -391,8 +391,8 @@ describe('cluster suite: reproducibility', () => {
       verdict: 'unsafe',
       findings: [{ rule, line, check, events }],
     });
-    expect(await driveNodes(nodeModule('right'), { replay: schedule })).not.toMatchObject({
-      verdict: 'unsafe',
+    expect(await driveNodes(nodeModule('right'), { replay: schedule })).toMatchObject({
+      verdict: 'conforms',
     });
     const impossibleReplay = await driveNodes(nodeModule('right'), {
       replay: {
@@ -404,8 +404,8 @@ describe('cluster suite: reproducibility', () => {
       },
     });
     expect(impossibleReplay).toMatchObject({
-      verdict: 'inconclusive',
-      summary: expect.stringContaining('cannot be replayed'),
+      verdict: 'conforms',
+      replay: { matched: schedule.actions.length, skipped: 1 },
     });
   });
 

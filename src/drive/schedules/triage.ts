@@ -8,10 +8,10 @@ import type { CheckResult } from '../../check/types/result.js';
 import { DriverError } from '../adapter/error.js';
 import type { StopCondition } from '../cluster/trace-recorder.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
-import type { ShrinkTarget } from '../shrink/shrink.js';
+import type { Shrinking, ShrinkTarget } from '../shrink/shrink.js';
 import { shrinkSchedule } from '../shrink/shrink.js';
 import { DeterminismCheck, findRerunDifference } from './determinism.js';
-import type { FailureKind, ReportedFailure, Shrinking } from './failures.js';
+import type { FailureKind, ReportedFailure } from './failures.js';
 import {
   ImpactSearchQuota,
   classifyFailure,
@@ -30,8 +30,6 @@ const MAX_SPECULATIVE_SHRINKS = 8;
 const SPECULATIVE_SHRINK_SHARE = 0.1;
 /** The share of `shrinkSeconds` for cutting an unsafe run off at its first rule violation. */
 const CUT_OFF_TIME_SHARE = 0.7;
-/** Shrinking ends at this share of the suite's time limit, so that the result can still be judged. */
-const SHRINKING_TIME_SHARE = 0.95;
 
 /**
  * Simulated runs have many ballots, so an impact search may take very long. These limits apply to
@@ -275,22 +273,14 @@ export class FailureTriage {
     target: ShrinkTarget,
     isOutOfShrinkTime: () => boolean,
   ): Promise<Candidate> {
-    const { shrinkRuns, isLate } = this.harness.options;
-    const { run, runCount, limit, error } = await shrinkSchedule(
+    const { run, runCount, stoppedBy, error } = await shrinkSchedule(
       this.harness,
       candidate.run,
       target,
-      {
-        maxRuns: shrinkRuns,
-        isLate: () => isOutOfShrinkTime() || isLate(SHRINKING_TIME_SHARE),
-        progress: this.progress,
-      },
+      { options: this.harness.options, isOutOfShrinkTime, progress: this.progress },
     );
     if (error !== undefined && !this.isKnownUnsafe(candidate.run)) throw error;
     const { originalActions, runs } = candidate.shrinking;
-    const timeLimit = isOutOfShrinkTime() ? 'shrink-seconds' : 'max-seconds';
-    const stoppedBy =
-      error !== undefined ? 'error' : limit && (limit === 'runs' ? 'shrink-runs' : timeLimit);
     return {
       ...candidate,
       run,

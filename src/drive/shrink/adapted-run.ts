@@ -2,10 +2,13 @@
  * Runs a schedule from which actions were removed. One request fewer changes the slots and ballots
  * in all later messages, so a message is identified here by the step that sent it, not by its
  * content. The run records the exact actions, which replay like any other schedule.
+ *
+ * A saved schedule runs in the same way on nodes whose code has changed.
  */
 import { isSameJson } from '../adapter/json.js';
 import type { DrivenCluster } from '../cluster/cluster.js';
 import type { Envelope, NodeAction } from '../cluster/schedule.js';
+import { isExtensionOf, kindOf } from './message-format.js';
 import { nearestMessage } from './similarity.js';
 
 /** An action whose identity stays the same in all shorter schedules. */
@@ -22,9 +25,10 @@ const START = -1;
 /**
  * Which message a step uses. `content`: the oldest equal one, as in a replay, or else the nearest.
  * `origin`: one that the step's origin sent. `substitute`: the same, or else a similar message that
- * no other step uses.
+ * no other step uses. `saved`: the oldest that is equal apart from added or removed fields, or else
+ * a similar one of the same kind that no later step names.
  */
-export type Matching = 'content' | 'origin' | 'substitute';
+export type Matching = 'content' | 'origin' | 'substitute' | 'saved';
 
 /** Below this similarity, two messages are probably of different kinds. */
 const MIN_SUBSTITUTE_SIMILARITY = 0.6;
@@ -34,6 +38,32 @@ interface SentMessage extends Envelope {
 }
 
 const linkOf = ({ from, to }: Envelope): string => `${from}>${to}`;
+
+/** How many steps ahead a saved schedule can reserve a message. It keeps long replays fast. */
+const MAX_RESERVING_STEPS = 200;
+
+const isCounterpart = (a: Envelope, b: Envelope): boolean =>
+  linkOf(a) === linkOf(b) &&
+  (isExtensionOf(a.message, b.message) || isExtensionOf(b.message, a.message));
+
+function findSavedMessage(
+  wanted: Envelope,
+  messages: readonly SentMessage[],
+  laterSteps: readonly Step[],
+): SentMessage | undefined {
+  const counterpart =
+    messages.find(({ message }) => isSameJson(message, wanted.message)) ??
+    messages.find((message) => isCounterpart(message, wanted));
+  if (counterpart !== undefined) return counterpart;
+  const kind = kindOf(wanted.message);
+  const candidates = messages.filter(({ message }) => kindOf(message) === kind);
+  for (const { action } of laterSteps) {
+    const index =
+      'message' in action ? candidates.findIndex((message) => isCounterpart(message, action)) : -1;
+    if (index >= 0) candidates.splice(index, 1);
+  }
+  return nearestMessage(wanted, candidates, kind === undefined ? MIN_SUBSTITUTE_SIMILARITY : 0);
+}
 
 export class AdaptedRun {
   /** The steps that were possible, with their exact messages. */
@@ -65,14 +95,21 @@ export class AdaptedRun {
     };
     cluster.inFlightMessages.forEach(onSend);
     cluster.listener = { onSend, onTimer: () => undefined };
-    for (const step of this.plannedSteps) {
+    for (const [index, step] of this.plannedSteps.entries()) {
       const { id, action } = step;
       if (!('message' in action)) {
         yield* this.attempt(cluster, step);
         continue;
       }
       const messages = this.messagesOn(action);
-      const match = this.findMatch(action, step.origin, messages);
+      const match =
+        this.matching === 'saved'
+          ? findSavedMessage(
+              action,
+              messages,
+              this.plannedSteps.slice(index + 1, index + MAX_RESERVING_STEPS),
+            )
+          : this.findMatch(action, step.origin, messages);
       if (match === undefined) continue;
       // A message on a FIFO link arrives only if the messages before it are lost.
       if (cluster.links.fifo === true && action.do === 'deliver')

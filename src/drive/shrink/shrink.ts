@@ -3,11 +3,13 @@
  * each attempt is asynchronous and may remove more actions than it was asked to.
  *
  * In this folder, adapted-run.ts runs a schedule whose messages have changed, similarity.ts compares
- * messages, and causal-past.ts finds the actions that a violation can depend on.
+ * messages, and causal-past.ts finds the actions that a violation can depend on. node-failure.ts
+ * shrinks the schedule that makes a node fail.
  */
 import type { Finding } from '../../check/rules/finding.js';
 import { DriverError } from '../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
+import type { ClusterOptions } from '../cluster/options.js';
 import type { NodeAction } from '../cluster/schedule.js';
 import { actingNode } from '../cluster/schedule.js';
 import type { StopCondition } from '../cluster/trace-recorder.js';
@@ -15,34 +17,47 @@ import type { Matching, Step } from './adapted-run.js';
 import { AdaptedRun } from './adapted-run.js';
 import { causalPast } from './causal-past.js';
 
+/** Shrinking ends at this share of the suite's time limit, so that the result can still be judged. */
+const SHRINKING_TIME_SHARE = 0.95;
+
 /** The failure that a shrunk schedule must still produce. */
 export interface ShrinkTarget {
   /** The condition on which each trial run stops early. */
   readonly stopCondition: StopCondition;
   readonly hasSameFailure: (run: ClusterRun) => boolean;
-  /** Returns the violation in a failing run, or undefined for a liveness failure. */
+  /** Returns the violation in a failing run, or undefined for another kind of failure. */
   readonly findingOf: (run: ClusterRun) => Finding | undefined;
+  /** True if the failure is that of the node that handles the run's last action. */
+  readonly isNodeFailure?: boolean;
 }
 
 export interface ShrinkBudget {
-  readonly maxRuns: number;
-  readonly isLate: () => boolean;
+  readonly options: Pick<ClusterOptions, 'shrinkRuns' | 'isLate'>;
+  readonly isOutOfShrinkTime: () => boolean;
   readonly progress: (text: string) => void;
+}
+
+/** How a failing run was shrunk. */
+export interface Shrinking {
+  readonly originalActions: number;
+  /** The number of shorter schedules that were tried. */
+  readonly runs: number;
+  /** The option whose limit ended shrinking early, or `error` if a node's failure did. */
+  readonly stoppedBy?: 'shrink-seconds' | 'shrink-runs' | 'max-seconds' | 'error';
 }
 
 export interface ShrinkResult {
   /** The shortest failing run. It is the original run only if the failure never recurred. */
   readonly run: ClusterRun;
   readonly runCount: number;
-  /** The limit that ended shrinking early, if any. */
-  readonly limit?: 'runs' | 'time';
+  readonly stoppedBy: Shrinking['stoppedBy'];
   /** The failure of a node or its adapter that ended shrinking early, if any. */
   readonly error?: DriverError;
 }
 
 /** Removes actions from a failing run for as long as the same failure occurs. */
 export async function shrinkSchedule(
-  harness: ClusterHarness,
+  harness: Pick<ClusterHarness, 'run'>,
   run: ClusterRun,
   target: ShrinkTarget,
   budget: ShrinkBudget,
@@ -53,7 +68,7 @@ export async function shrinkSchedule(
     return shrinker.result;
   } catch (error) {
     if (!(error instanceof DriverError)) throw error;
-    return { ...shrinker.result, error };
+    return { ...shrinker.result, stoppedBy: 'error', error };
   }
 }
 
@@ -86,10 +101,10 @@ class Shrinker {
   private steps: readonly Step[];
   private cost = Infinity;
   private runCount = 0;
-  private limit: ShrinkResult['limit'];
+  private limit: Shrinking['stoppedBy'];
 
   constructor(
-    private readonly harness: ClusterHarness,
+    private readonly harness: Pick<ClusterHarness, 'run'>,
     private run: ClusterRun,
     private readonly target: ShrinkTarget,
     private readonly budget: ShrinkBudget,
@@ -99,7 +114,7 @@ class Shrinker {
 
   get result(): ShrinkResult {
     const { run, runCount, limit } = this;
-    return { run, runCount, ...(limit !== undefined && { limit }) };
+    return { run, runCount, stoppedBy: limit };
   }
 
   async shrink(): Promise<void> {
@@ -137,6 +152,8 @@ class Shrinker {
   }
 
   private async keepCausalPast(): Promise<void> {
+    if (this.target.isNodeFailure === true)
+      await this.trySteps(causalPast(this.steps, [this.steps.length - 1]), 'origin');
     const finding = this.target.findingOf(this.run);
     if (finding === undefined) return;
     const { recorder } = this.run.cluster;
@@ -171,8 +188,10 @@ class Shrinker {
 
   private async trySteps(steps: readonly Step[], matching: Matching): Promise<boolean> {
     if (steps.length === this.steps.length) return false;
-    if (this.runCount >= this.budget.maxRuns) this.limit ??= 'runs';
-    if (this.budget.isLate()) this.limit ??= 'time';
+    const { options, isOutOfShrinkTime } = this.budget;
+    if (this.runCount >= options.shrinkRuns) this.limit ??= 'shrink-runs';
+    if (isOutOfShrinkTime()) this.limit ??= 'shrink-seconds';
+    if (options.isLate(SHRINKING_TIME_SHARE)) this.limit ??= 'max-seconds';
     if (this.limit !== undefined) return false;
     this.budget.progress(`shrinking the schedule: ${this.steps.length} actions`);
     this.runCount++;
