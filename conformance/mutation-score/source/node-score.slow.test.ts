@@ -25,6 +25,19 @@ test.each([
   expect(await searchCluster(load(mutant), SHORT_SEARCH)).toMatchObject({ outcome });
 });
 
+test.each([
+  ['does not save its vote', '`{host.save({ votedFor });}` -> `{}`'],
+  ["keeps its followers' progress from an earlier term", '`{matched.clear();}` -> `{}`'],
+  ['commits an entry of an earlier term', '`termBefore(length) === term` -> `true`'],
+  ['treats half of four nodes as a quorum', '-> `2 * count >= host.nodes.length`'],
+])('the default runs expose a Raft node that %s', async (_, change) => {
+  const { mutants, load } = await mutateNode('raft-node');
+  const mutant = mutants.find(({ description }) => description.endsWith(change));
+  expect(await searchCluster(load(mutant), { schedules: 0, maxSeconds: Infinity })).toMatchObject({
+    outcome: 'unsafe',
+  });
+});
+
 type Outcome = SearchResult['outcome'];
 
 const scoreOf = (...outcomes: [Outcome, Outcome?][]): NodeScore => ({

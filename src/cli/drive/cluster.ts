@@ -12,6 +12,7 @@ import type {
 } from '../../drive/drive.js';
 import {
   CLUSTER_DEFAULTS,
+  MAX_RUN_NUMBER,
   MAX_NODES,
   NodeFailure,
   describeNodeFailure,
@@ -114,7 +115,7 @@ export const CLUSTER_OPTIONS = {
   timeLimit: new Option('--time-limit <s>', 'Cluster, Maelstrom: same as --max-seconds')
     .argParser(parsePositive)
     .conflicts('maxSeconds'),
-  run: integerOption('--run <k>', 'perform only simulated run k of --seed', [0, 1_000_000_000]),
+  run: integerOption('--run <k>', 'perform only simulated run k of --seed', [0, MAX_RUN_NUMBER]),
   shrinkRuns: integerOption(
     '--shrink-runs <n>',
     `maximum runs spent on shrinking a failure (default: ${CLUSTER_DEFAULTS.shrinkRuns})`,

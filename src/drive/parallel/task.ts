@@ -3,6 +3,7 @@ import type { ClientDeed, HelloAnswer } from '../../trace/wire/wire.js';
 import type { Shard } from '../../base/shard.js';
 import type { DriverOptions } from '../adapter/driver.js';
 import type { ClusterOptions, SimulationBounds } from '../cluster/options.js';
+import { runNumberOf } from '../simulation/run-numbers.js';
 import type { RunStatistics } from './statistics.js';
 
 export interface ModuleFile {
@@ -47,7 +48,7 @@ export interface WorkerResult {
 
 /** Shards take the runs in turn, so each shard gets some of the first runs, which kill processes. */
 export const runNumberAt = ({ number, shardCount }: Shard, position: number): number =>
-  position * shardCount + number - 1;
+  runNumberOf(position * shardCount + number - 1);
 
 export const runCountOf = ({ number, shardCount }: Shard, runs: number): number =>
   Math.floor((runs + shardCount - number) / shardCount);

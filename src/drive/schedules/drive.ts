@@ -18,7 +18,7 @@ import { quorumsFor, validateQuorums } from '../cluster/trace-recorder.js';
 import type { NodeModule } from '../module/node.js';
 import { LocalClusterConnection } from '../module/node.js';
 import { ClusterHarness } from '../cluster/harness.js';
-import type { ClusterOptions } from '../cluster/options.js';
+import type { ClusterOptions, SimulationBounds } from '../cluster/options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../cluster/options.js';
 import { retestClusterIfRegister } from './undeclared-register.js';
 import type { ClusterReport } from './report.js';
@@ -202,16 +202,13 @@ async function searchClusterSizes(
   const runSuite = (
     hosts: NodeHosts,
     overrides?: Partial<ClusterOptions>,
-    sizes?: readonly number[],
+    sizes?: Pick<SimulationBounds, 'sizes' | 'evenSize'>,
   ): Promise<ClusterReport> => {
     const suiteOptions = { ...options, ...overrides };
-    return runClusterSuite(
-      hosts,
-      disks,
-      suiteOptions,
-      options.progress,
-      simulationBoundsFor(suiteOptions, sizes),
-    );
+    return runClusterSuite(hosts, disks, suiteOptions, options.progress, {
+      ...simulationBoundsFor(suiteOptions),
+      ...sizes,
+    });
   };
   const runHalvesOnly = (hosts: NodeHosts, nodeCount: number): Promise<ClusterReport> =>
     runSuite(hosts, { ...HALVES_ONLY_OPTIONS, nodes: nodeCount });
@@ -242,9 +239,10 @@ async function searchClusterSizes(
         )
       : undefined;
   const sizes = largeClusterProblem === null ? [nodes, nodes, nodes, LARGE_CLUSTER_NODES] : [nodes];
+  const hasEvenSize = largeClusterProblem === null && !(evenSplitReport instanceof DriverError);
   const { report, hello } = await withNodes(connect, Math.max(...sizes), async (hosts) => {
     const runAllSizes = (suiteHosts: NodeHosts): Promise<ClusterReport> =>
-      runSuite(suiteHosts, {}, sizes);
+      runSuite(suiteHosts, {}, { sizes, ...(hasEvenSize && { evenSize: nodes + 1 }) });
     const suiteReport = await retestClusterIfRegister(
       await runAllSizes(hosts),
       hosts,

@@ -6,7 +6,8 @@
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import { clientValueAt } from '../cluster/options.js';
-import { supportsPairScripts, runBallotScripts } from './partial-ballots.js';
+import { ALL_WAVES } from '../simulation/waves.js';
+import { FIRST_PAIR, SECOND_PAIR, runHandover, supportsHandovers } from './handovers.js';
 
 const EDGE_STRINGS = ['', '0', 'a b,\nü'];
 const EDGE_VALUES_BY_KIND = {
@@ -18,7 +19,7 @@ const EDGE_VALUES_BY_KIND = {
 /** Returns the edge-case values that the nodes support, except their no-op. */
 export function edgeValuesFor(harness: ClusterHarness): readonly unknown[] {
   const { values, noop } = harness.hosts.hello;
-  if (!supportsPairScripts(harness) || harness.options.schedules === 0) return [];
+  if (!supportsHandovers(harness) || harness.options.schedules === 0) return [];
   return EDGE_VALUES_BY_KIND[values?.kind ?? 'string'].filter(
     (value) => noop === undefined || canonicalJson(value) !== canonicalJson(noop),
   );
@@ -32,27 +33,10 @@ export async function* valueAdoptionRuns(
   harness: ClusterHarness,
   value: unknown,
 ): AsyncGenerator<ClusterRun> {
-  const {
-    nodes: [firstNode = '', commonNode = '', lastNode = ''],
-    options,
-    hosts,
-  } = harness;
-  const [firstPair, secondPair] = [
-    [firstNode, commonNode],
-    [lastNode, commonNode],
-  ] as const;
-  const rivalBallot = {
-    phase1Nodes: secondPair,
-    voters: secondPair,
-    request: { value: clientValueAt(1) },
-  };
-  yield runBallotScripts(harness, [
-    { phase1Nodes: firstPair, voters: firstPair, request: { value } },
-    rivalBallot,
-  ]);
-  if (hosts.canCrash && options.crashes > 0)
-    yield runBallotScripts(harness, [
-      { phase1Nodes: firstPair, voters: firstPair, request: { value }, restartedNode: commonNode },
-      rivalBallot,
+  const mayRestart = harness.hosts.canCrash && harness.options.crashes > 0;
+  for (const endsWithRestart of mayRestart ? [false, true] : [false])
+    yield runHandover(harness, [
+      { electors: FIRST_PAIR, value, waves: ALL_WAVES, endsWithRestart },
+      { electors: SECOND_PAIR, value: clientValueAt(1), waves: ALL_WAVES, endsWithRestart: false },
     ]);
 }

@@ -33,8 +33,7 @@ import type { NodeAction, Schedule } from '../cluster/schedule.js';
 import type { Shrinking } from '../shrink/shrink.js';
 import type { SearchCoverage, ReportedFailure } from './failures.js';
 import { findingFor } from './failures.js';
-import { hasIncompletePhase2Log } from './partial-ballots.js';
-import { SYSTEMATIC_KILL_SHARE } from './systematic.js';
+import { KILL_SHARES } from '../cluster/options.js';
 
 /** A failing schedule with the checker's explanation. */
 export interface ClusterFinding {
@@ -450,7 +449,7 @@ function describeBounds({
     seed,
     restarts: !hosts.canCrash ? 'none' : hosts.caps.crash === true ? 'crash' : 'kill',
     ...(replayed === undefined &&
-      !harness.mayKill(SYSTEMATIC_KILL_SHARE) && { kills: harness.crashCount }),
+      !harness.mayKill(KILL_SHARES.systematic) && { kills: harness.crashCount }),
     systematic: systematicResult && {
       schedules: systematicResult.scheduleCount,
       departures: options.departures,
@@ -584,4 +583,10 @@ function suggestNextSteps(
         ]),
     'To test more schedules, raise --random-runs, --max-schedules or --delay-bound, or change --seed.',
   ];
+}
+
+/** Returns true if the nodes may omit proposals or votes, so that a bug may show only in decisions. */
+function hasIncompletePhase2Log({ hosts }: ClusterHarness): boolean {
+  const { complete = [] } = hosts.hello;
+  return !complete.includes('accept') || !complete.includes('accepted');
 }

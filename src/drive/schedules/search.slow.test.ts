@@ -9,6 +9,7 @@ import { driveClusterModule } from './drive.js';
 import type { Effects, LocalNode, NodeModule } from '../module/node.js';
 import { describeClusterReport } from './report-text.js';
 import type { ClusterReport } from './report.js';
+import { CLUSTER_DEFAULTS } from '../cluster/options.js';
 import type { Schedule } from '../cluster/schedule.js';
 import { MAX_EVENTS_PER_RUN } from '../cluster/trace-recorder.js';
 import type { NodeFailure } from '../shrink/node-failure.js';
@@ -30,9 +31,9 @@ const scheduleOf = ({ findings, bounds }: ClusterReport): Schedule => ({
 describe('cluster suite: a correct node', () => {
   test(
     'conforms with crashes and satisfies every exercised ' +
-      'single-decree rule (3 nodes, 60 + 60 schedules)',
+      'single-decree rule (3 nodes, 60 + 300 schedules)',
     async () => {
-      const report = await driveNodes(nodeModule('right'));
+      const report = await driveNodes(nodeModule('right'), { runs: 300 });
       expect(report).toMatchObject({
         role: 'cluster',
         verdict: 'conforms',
@@ -44,7 +45,7 @@ describe('cluster suite: a correct node', () => {
         nodes: 3,
         restarts: 'crash',
         systematic: { schedules: 60, departures: 2, complete: 0, exhausted: false },
-        random: { runs: 60 },
+        random: { runs: 300 },
       });
       expect(report.bounds.quiet.phases).toBeGreaterThan(80);
       const satisfiedRules = report.rules
@@ -118,7 +119,7 @@ describe('cluster suite: nodes with a bug', () => {
     [
       'counts-twice',
       'decision-has-quorum',
-      { schedules: 0, runs: 40, seed: 2, proposals: 1, crashes: 0 },
+      { schedules: 0, runs: 200, seed: 2, proposals: 1, crashes: 0 },
     ],
     ['own-value', 'accept-takes-highest-vote', {}],
     ['minority', 'decision-has-quorum', { schedules: 0, runs: 40, seed: 2 }],
@@ -173,9 +174,8 @@ describe('cluster suite: nodes with a bug', () => {
     '%s: state carried into the next ballot is unsafe and violates %s',
     async (bug, rule) => {
       const report = await driveNodes(nodeModule(bug), {
-        schedules: 300,
-        runs: 0,
-        departures: 0,
+        schedules: 0,
+        runs: CLUSTER_DEFAULTS.runs,
         shrinkRuns: 30,
       });
       expect(report.verdict).toBe('unsafe');
@@ -186,9 +186,8 @@ describe('cluster suite: nodes with a bug', () => {
   test('ballots with few voters catch mutant L2, which adds up votes for a value across ballots', async () => {
     expect(
       await driveNodes(modelNode('L2'), {
-        schedules: 300,
-        runs: 0,
-        departures: 0,
+        schedules: 0,
+        runs: CLUSTER_DEFAULTS.runs,
         shrinkRuns: 30,
       }),
     ).toMatchObject({ verdict: 'unsafe' });
@@ -205,9 +204,8 @@ describe('cluster suite: nodes with a bug', () => {
 
   test('a late vote exposes a node that overwrites its higher vote as unsafe [promise-reports-highest-vote]', async () => {
     const report = await driveNodes(nodeModule('overwrites'), {
-      schedules: 600,
-      runs: 0,
-      departures: 0,
+      schedules: 0,
+      runs: CLUSTER_DEFAULTS.runs,
       shrinkRuns: 150,
     });
     expect(report).toMatchObject({

@@ -3,7 +3,7 @@
  * schedules exhaustively, then scripted schedules, then simulated runs. The trace checker checks the
  * events that nodes report, and systematic and simulated runs end with a liveness phase.
  *
- * In this folder, systematic.ts has the delay-bounded search, and partial-ballots.ts and its
+ * In this folder, systematic.ts has the delay-bounded search, and handovers.ts and its
  * neighbours have the scripts. triage.ts examines the runs, failures.ts classifies failing ones,
  * ../shrink shrinks them and report.ts builds the report. drive.ts starts the nodes.
  */
@@ -15,11 +15,9 @@ import type { ClusterRun } from '../cluster/harness.js';
 import { ClusterHarness } from '../cluster/harness.js';
 import type { ClusterOptions, SimulationBounds } from '../cluster/options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../cluster/options.js';
-import { contestedValueRuns } from './contested.js';
-import { partialBallotRuns } from './partial-ballots.js';
+import { restartRuns } from './handovers.js';
 import { splitClusterRuns } from './split-cluster.js';
 import { edgeValuesFor, valueAdoptionRuns } from './edge-values.js';
-import { nackAsPromiseRuns } from './nack-as-promise.js';
 import { simulateRun } from '../simulation/simulator.js';
 import type { WorkSplit } from './simulated-runs.js';
 import { SimulatedRuns } from './simulated-runs.js';
@@ -77,11 +75,10 @@ class ClusterSuite {
     const systematicResult =
       this.hasFoundUnsafe || skipsSystematic ? null : await this.runSystematic();
     const partialBallotRuns =
-      this.hasFoundUnsafe || skipsSystematic ? null : await this.runPartialBallots();
+      this.hasFoundUnsafe || skipsSystematic
+        ? null
+        : await this.examineAll(restartRuns(this.harness));
     const randomRuns = this.hasFoundUnsafe ? null : await this.runSimulation();
-    // These scripted schedules run late because the other searches find shorter failing schedules.
-    for (const runs of [nackAsPromiseRuns, contestedValueRuns])
-      await this.examineAll(runs(this.harness));
     await this.triage.reportMilderFailures();
     const values = await this.runEdgeValues();
     return composeClusterReport({
@@ -103,12 +100,15 @@ class ClusterSuite {
     return this.triage.hasFoundUnsafe;
   }
 
-  private async examineAll(runs: AsyncGenerator<ClusterRun>): Promise<void> {
-    while (!this.hasFoundUnsafe && this.split.run === undefined) {
+  /** Returns the number of runs. */
+  private async examineAll(runs: AsyncGenerator<ClusterRun>): Promise<number> {
+    let runCount = 0;
+    for (; !this.hasFoundUnsafe && this.split.run === undefined; runCount++) {
       const nextRun = await runs.next();
-      if (nextRun.done === true) return;
+      if (nextRun.done === true) break;
       await this.triage.examine(nextRun.value);
     }
+    return runCount;
   }
 
   /**
@@ -139,16 +139,6 @@ class ClusterSuite {
       if (this.hasFoundUnsafe || this.isOutOfTime(SYSTEMATIC_TIME_SHARE)) break;
     }
     return systematicSearch.result;
-  }
-
-  private async runPartialBallots(): Promise<number> {
-    let runCount = 0;
-    for await (const run of partialBallotRuns(this.harness)) {
-      this.progress(`${++runCount} schedules with interrupted ballots`);
-      await this.triage.examine(run);
-      if (this.hasFoundUnsafe) break;
-    }
-    return runCount;
   }
 
   private async runSimulation(): Promise<number> {

@@ -13,6 +13,7 @@ import type { RandomNumbers } from '../../base/random.js';
 import { randomBelow, randomSequence } from '../../base/random.js';
 import type { DrivenCluster } from '../cluster/cluster.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
+import { KILL_SHARES } from '../cluster/options.js';
 import type { NodeAction } from '../cluster/schedule.js';
 import { actingNode } from '../cluster/schedule.js';
 
@@ -26,12 +27,6 @@ type SchedulingMove =
   | { readonly move: 'fire'; readonly node: string; readonly timer: string };
 
 const DEFAULT_MOVE: SchedulingMove = { move: 'next' };
-
-/**
- * The fraction of the allowed process kills (`--kills`) that the systematic search may use. The
- * rest is left for random schedules.
- */
-export const SYSTEMATIC_KILL_SHARE = 0.7;
 
 /**
  * A schedule that is waiting to be run. It lists the scheduling decisions up to its last deviation
@@ -130,7 +125,7 @@ export class DelayBoundedSearch {
       if (
         branch.deviationCount > 1 &&
         branch.moves.some(({ move }) => move === 'crash' || move === 'bounce') &&
-        !this.harness.mayKill(SYSTEMATIC_KILL_SHARE)
+        !this.harness.mayKill(KILL_SHARES.systematic)
       ) {
         this.lowestSkippedLevel = Math.min(this.lowestSkippedLevel, branch.deviationCount);
         continue;

@@ -22,7 +22,10 @@ export class Clients {
   constructor(
     private readonly harness: ClusterHarness,
     private readonly environment: Stepper,
-    private readonly settings: RunSettings,
+    private readonly settings: Pick<
+      RunSettings,
+      'leaderAffinity' | 'readShare' | 'clientsPerNode' | 'patienceSteps'
+    >,
     private readonly random: RandomChoices,
     private readonly limits: { readonly proposals: number; readonly values: number },
   ) {}

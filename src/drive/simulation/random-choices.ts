@@ -26,6 +26,20 @@ export class RandomChoices {
     return choices[this.below(choices.length)]!;
   }
 
+  /** Picks one value for each name, in the order of the names. */
+  pickEach<Name extends string, T>(choices: Readonly<Record<Name, readonly T[]>>): Record<Name, T> {
+    const entries = Object.entries<readonly T[]>(choices);
+    return Object.fromEntries(entries.map(([name, values]) => [name, this.pick(values)])) as Record<
+      Name,
+      T
+    >;
+  }
+
+  shuffled<T>(items: readonly T[]): T[] {
+    const remaining = [...items];
+    return items.map(() => remaining.splice(this.below(remaining.length), 1)[0]!);
+  }
+
   exponential(mean: number): number {
     return -mean * Math.log(1 - this.fraction());
   }

@@ -8,6 +8,7 @@ import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../cluster/options.js';
 import { nodeIds } from '../cluster/schedule.js';
 import type { NodeModule } from '../module/node.js';
 import { LocalClusterConnection } from '../module/node.js';
+import { FIRST_LEADERSHIP_RUN, runNumberOf } from './run-numbers.js';
 import { simulateRun } from './simulator.js';
 
 /** Nodes that broadcast a rising number on each request and timer. They never decide. */
@@ -40,14 +41,15 @@ async function createHarness(
   });
 }
 
-async function simulateRuns(
+async function simulateRunsFrom(
+  firstRun: number,
   harness: ClusterHarness,
   options: Partial<ClusterOptions> = {},
 ): Promise<ClusterRun[]> {
   const bounds = simulationBoundsFor({ actions: 200, ...options }, [3, 5]);
   const runs: ClusterRun[] = [];
   for (let runNumber = 0; runNumber < 30; runNumber++)
-    runs.push(await simulateRun(harness, bounds, runNumber));
+    runs.push(await simulateRun(harness, bounds, firstRun + runNumber));
   return runs;
 }
 
@@ -71,11 +73,28 @@ function deliveryOrders(runs: readonly ClusterRun[]): string[] {
 const countActions = ({ actions }: ClusterRun, kind: string): number =>
   actions.filter((action) => action.do === kind).length;
 
-describe('the simulator', () => {
+it('gives a search every run of both kinds once, and every fifth run is timed', () => {
+  const numbers = Array.from({ length: 15 }, (_, index) => runNumberOf(index));
+  expect(numbers.filter((_, index) => index % 5 === 0)).toEqual([0, 1, 2]);
+  expect(numbers.filter((_, index) => index % 5 > 0)).toEqual(
+    Array.from({ length: 12 }, (_, index) => FIRST_LEADERSHIP_RUN + index),
+  );
+});
+
+describe.each([
+  ['timed runs', 0, ['drops', 'partitions', 'oneWayPartitions', 'pauses']],
+  ['runs of short leaderships', FIRST_LEADERSHIP_RUN, []],
+])('the simulator of %s', (_, firstRun, ownFaults) => {
+  const simulateRuns = simulateRunsFrom.bind(null, firstRun);
   const bounds = simulationBoundsFor({ actions: 200 }, [3, 5]);
   const actionsOf = async (seed: number, runNumber: number) =>
-    (await simulateRun(await createHarness(chatteringNodes(), { seed }), bounds, runNumber))
-      .actions;
+    (
+      await simulateRun(
+        await createHarness(chatteringNodes(), { seed }),
+        bounds,
+        firstRun + runNumber,
+      )
+    ).actions;
 
   it('derives a run from the seed and the run number', async () => {
     const actions = await actionsOf(1, 7);
@@ -89,7 +108,7 @@ describe('the simulator', () => {
       const run = await simulateRun(
         await createHarness(chatteringNodes({ links })),
         bounds,
-        runNumber,
+        firstRun + runNumber,
       );
       const harness = await createHarness(chatteringNodes({ links }));
       const replay = await harness.run(run.actions, 'none', false, run.cluster.nodes.length);
@@ -112,14 +131,13 @@ describe('the simulator', () => {
     const harness = await createHarness(chatteringNodes());
     const runs = await simulateRuns(harness);
     expect(new Set(runs.map(({ cluster }) => cluster.nodes.length))).toEqual(new Set([3, 5]));
-    for (const kind of ['drop', 'duplicate', 'crash', 'restart'])
+    for (const kind of ['duplicate', 'crash', 'restart'])
       expect(
         runs.some((run) => countActions(run, kind) > 0),
         kind,
       ).toBe(true);
-    const { partitions, oneWayPartitions, pauses, longDelays, earlyTimeouts } =
-      harness.reached.faults;
-    expect([partitions, oneWayPartitions, pauses, longDelays, earlyTimeouts]).not.toContain(0);
+    for (const fault of [...ownFaults, 'delays', 'earlyTimers'])
+      expect(harness.reached.faults[fault], fault).toBeGreaterThan(0);
   });
 
   it('keeps to explicit bounds', async () => {
@@ -142,7 +160,7 @@ describe('the simulator', () => {
         deliver: () => undefined,
       }),
     });
-    const { actions, cluster } = await simulateRun(harness, bounds, 0);
+    const { actions, cluster } = await simulateRun(harness, bounds, firstRun);
     expect(cluster.recorder.stepOf(cluster.recorder.consensusViolation!)).toBe(actions.length - 1);
   });
 });

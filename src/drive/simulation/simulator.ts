@@ -2,18 +2,25 @@
  * A deterministic simulator for clusters, in the manner of FoundationDB and TigerBeetle. It only
  * chooses schedule actions, so a failing run is replayed and shrunk like any other schedule.
  *
- * In this folder, swarm.ts draws the settings of a run, environment.ts is its network and clock,
- * clients.ts sends requests and faults.ts injects faults.
+ * There are two kinds of run. In a *timed run*, environment.ts is the network and the clock, faults.ts
+ * injects faults and swarm.ts draws the settings. leaderships.ts describes a *run of short
+ * leaderships*. In both, clients.ts sends the requests.
  */
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { SimulationBounds } from '../cluster/options.js';
-import { SIMULATION_KILL_SHARE } from '../cluster/options.js';
+import type { DrivenCluster } from '../cluster/cluster.js';
+import { KILL_SHARES } from '../cluster/options.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import { Clients } from './clients.js';
 import { Environment } from './environment.js';
 import { FaultInjector } from './faults.js';
 import { RandomChoices } from './random-choices.js';
+import { drawLeadershipSettings } from './leadership-settings.js';
+import { Leaderships } from './leaderships.js';
+import { FIRST_LEADERSHIP_RUN, isLeadershipRun } from './run-numbers.js';
+import type { Stepper } from './stepper.js';
+import { WaveNetwork } from './waves.js';
 import { drawSettings } from './swarm.js';
 
 /** A run ends early if its nodes send messages much faster than they can be delivered. */
@@ -21,6 +28,9 @@ const MAX_MESSAGES_IN_FLIGHT = 1000;
 
 /** Faults that prevent all progress for this long test little, so the run ends. */
 const MAX_STEPS_WITHOUT_PROGRESS = 500;
+
+/** A run of short leaderships reaches this many steps only if its nodes are very talkative. */
+const MAX_LEADERSHIP_RUN_STEPS = 1500;
 
 /** The most requests to a single-decree cluster, which can decide only one of them. */
 const MAX_SINGLE_DECREE_REQUESTS = 6;
@@ -33,9 +43,26 @@ const AUDIT_INTERVAL = 200;
 
 function killAllowance({ hosts, options }: ClusterHarness, runNumber: number): number {
   if (hosts.caps.crash === true) return Infinity;
-  const remainingKills =
-    Math.floor(options.kills * SIMULATION_KILL_SHARE) - KILLS_PER_RUN * runNumber;
-  return Math.min(KILLS_PER_RUN, remainingKills);
+  const [share, earlierRuns] = isLeadershipRun(runNumber)
+    ? [KILL_SHARES.leadershipRuns, runNumber - FIRST_LEADERSHIP_RUN]
+    : [KILL_SHARES.timedRuns, runNumber];
+  return Math.min(KILLS_PER_RUN, Math.floor(options.kills * share) - KILLS_PER_RUN * earlierRuns);
+}
+
+/** What both kinds of run are given. */
+interface RunContext {
+  readonly harness: ClusterHarness;
+  readonly bounds: SimulationBounds;
+  readonly random: RandomChoices;
+  readonly requestLimits: { readonly proposals: number; readonly values: number };
+  readonly mustStop: (cluster: DrivenCluster) => boolean;
+  readonly mayCrash: (cluster: DrivenCluster) => boolean;
+}
+
+interface PerformedRun {
+  readonly stepper: Stepper;
+  readonly virtualMs: number;
+  readonly livenessRate: number;
 }
 
 /**
@@ -51,31 +78,53 @@ export async function simulateRun(
 ): Promise<ClusterRun> {
   const random = new RandomChoices(harness.options.seed, runNumber);
   const profile = driveProfileOf(harness.hosts.hello);
-  const settings = drawSettings(random, profile);
-  const cluster = await harness.createCluster(random.pick(bounds.sizes));
-  const { recorder } = cluster;
   const { actions = Infinity, crashes = Infinity, values = Infinity } = bounds;
   const { proposals = profile.isSingleDecree ? MAX_SINGLE_DECREE_REQUESTS : Infinity } = bounds;
-  const steps = bounds.actions ?? settings.steps;
-
-  const hasFailed = (): boolean =>
+  const maxCrashes = Math.min(crashes, killAllowance(harness, runNumber));
+  const hasFailed = ({ recorder }: DrivenCluster): boolean =>
     recorder.consensusViolation !== undefined ||
     (recorder.firstViolation !== undefined && stopsAt(recorder.firstViolation));
-  const isOver = (): boolean =>
-    hasFailed() ||
-    environment.stepCount >= steps ||
-    environment.stepCount - faults.lastProgressStep > MAX_STEPS_WITHOUT_PROGRESS ||
-    cluster.performedActions.length >= actions ||
-    cluster.inFlightCount >= MAX_MESSAGES_IN_FLIGHT;
-  const maxCrashes = cluster.canCrash ? Math.min(crashes, killAllowance(harness, runNumber)) : 0;
-  const mayCrash = (): boolean => cluster.crashCount < maxCrashes;
 
+  const performRun = isLeadershipRun(runNumber) ? performLeadershipRun : performTimedRun;
+  const { stepper, virtualMs, livenessRate } = await performRun({
+    harness,
+    bounds,
+    random,
+    requestLimits: { proposals, values },
+    mustStop: (cluster) =>
+      hasFailed(cluster) ||
+      cluster.performedActions.length >= actions ||
+      cluster.inFlightCount >= MAX_MESSAGES_IN_FLIGHT,
+    mayCrash: (cluster) => cluster.canCrash && cluster.crashCount < maxCrashes,
+  });
+  const { cluster, faultCounts } = stepper;
+  cluster.listener = undefined;
+  const run = await harness.finishRun(
+    cluster,
+    hasFailed(cluster) || !random.chance(livenessRate) ? null : random.pick(cluster.nodes),
+    { faults: faultCounts, virtualMs },
+  );
+  if ((harness.options.seed + runNumber) % AUDIT_INTERVAL === 0) harness.auditPrecheck(run);
+  return run;
+}
+
+async function performTimedRun(context: RunContext): Promise<PerformedRun> {
+  const { harness, bounds, random, requestLimits, mustStop, mayCrash } = context;
+  const settings = drawSettings(random, driveProfileOf(harness.hosts.hello));
+  const cluster = await harness.createCluster(random.pick(bounds.sizes));
+  const steps = bounds.actions ?? settings.steps;
+  const isOver = (): boolean =>
+    mustStop(cluster) ||
+    environment.stepCount >= steps ||
+    environment.stepCount - faults.lastProgressStep > MAX_STEPS_WITHOUT_PROGRESS;
   const environment: Environment = new Environment(cluster, settings, random, isOver, (step) => {
     faults.observe(step);
     clients.observe(step);
   });
-  const clients = new Clients(harness, environment, settings, random, { proposals, values });
-  const faults: FaultInjector = new FaultInjector(environment, clients, settings, random, mayCrash);
+  const clients = new Clients(harness, environment, settings, random, requestLimits);
+  const faults: FaultInjector = new FaultInjector(environment, clients, settings, random, () =>
+    mayCrash(cluster),
+  );
 
   while (!isOver()) {
     while (faults.isChangeDue) await faults.makeNextChange();
@@ -91,15 +140,26 @@ export async function simulateRun(
       (await clients.sendRequestAnywhere());
     if (!hasContinued) break;
   }
-  cluster.listener = undefined;
-  const run = await harness.finishRun(
-    cluster,
-    hasFailed() || !random.chance(settings.livenessRate) ? null : random.pick(cluster.nodes),
-    {
-      faults: environment.faultCounts,
-      virtualMs: environment.nowMs,
-    },
-  );
-  if ((harness.options.seed + runNumber) % AUDIT_INTERVAL === 0) harness.auditPrecheck(run);
-  return run;
+  return {
+    stepper: environment,
+    virtualMs: environment.nowMs,
+    livenessRate: settings.livenessRate,
+  };
+}
+
+async function performLeadershipRun(context: RunContext): Promise<PerformedRun> {
+  const { harness, bounds, random, requestLimits, mustStop, mayCrash } = context;
+  const settings = drawLeadershipSettings(random, driveProfileOf(harness.hosts.hello));
+  const { nodeCount, livenessRate } = settings;
+  const isSupported = bounds.sizes.includes(nodeCount) || nodeCount === bounds.evenSize;
+  const cluster = await harness.createCluster(isSupported ? nodeCount : bounds.sizes[0]);
+  const isOver = (): boolean => mustStop(cluster) || network.stepCount >= MAX_LEADERSHIP_RUN_STEPS;
+  const network: WaveNetwork = new WaveNetwork(cluster, settings, random, isOver, (step) => {
+    leaderships.observe(step);
+    clients.observe(step);
+  });
+  const clients = new Clients(harness, network, settings, random, requestLimits);
+  const leaderships = new Leaderships(network, clients, settings, random, () => mayCrash(cluster));
+  await leaderships.run();
+  return { stepper: network, virtualMs: cluster.nowMs, livenessRate };
 }

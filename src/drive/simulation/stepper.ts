@@ -37,12 +37,14 @@ export abstract class Stepper {
   /** The messages and timers that the latest action produced. */
   private sentCount = 0;
   private timerCount = 0;
+  private readonly completionKinds: readonly string[];
 
   constructor(
     readonly cluster: DrivenCluster,
     readonly isOver: () => boolean,
     private readonly observe: (step: NodeStep) => void,
   ) {
+    this.completionKinds = cluster.profile.completionKinds;
     cluster.listener = {
       onSend: (message) => {
         this.sentCount++;
@@ -57,6 +59,19 @@ export abstract class Stepper {
 
   isRunning(node: string): boolean {
     return !this.cluster.crashedNodes.has(node);
+  }
+
+  /** Returns true if the latest step has an event of one of these kinds. */
+  hasReported({ firstEventIndex }: NodeStep, kinds: readonly string[]): boolean {
+    const { events } = this.cluster.recorder;
+    for (let index = firstEventIndex; index < events.length; index++)
+      if (kinds.includes(events[index]!.kind)) return true;
+    return false;
+  }
+
+  /** Returns true if the node decided a value or answered a client in the latest step. */
+  hasCompleted(step: NodeStep): boolean {
+    return this.hasReported(step, this.completionKinds);
   }
 
   /** Performs an action, unless the run is over. */

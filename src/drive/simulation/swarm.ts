@@ -102,9 +102,7 @@ export function drawSettings(random: RandomChoices, profile: DriveProfile): RunS
     : profile.hasMutableValue
       ? REGISTER_RUN_CHOICES
       : LONG_RUN_CHOICES;
-  const numbers = Object.fromEntries(
-    Object.entries(choices).map(([name, values]) => [name, random.pick(values)]),
-  ) as Record<keyof typeof choices, number>;
+  const numbers = random.pickEach(choices);
   const faultKinds = FAULT_KINDS.filter((kind) => random.chance(FAULT_SHARES[kind]));
   return { ...numbers, faultKinds: faultKinds.length > 0 ? faultKinds : FAULT_KINDS };
 }

@@ -1,15 +1,14 @@
 import { expect, test } from 'vitest';
-import { modelNode } from '../../../conformance/subjects/model-node.js';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import type { NodeModule } from '../module/node.js';
-import { partialBallotRuns } from './partial-ballots.js';
+import { restartRuns } from './handovers.js';
 
 /**
- * Runs the partial-ballot schedules until consensus is violated. Returns the number of runs and
+ * Runs the handovers until consensus is violated. Returns the number of runs and
  * which violations occurred.
  */
-async function runPartialBallots(
+async function runHandovers(
   module: NodeModule,
   schedules: number,
 ): Promise<{ runs: number; violatesConsensus: boolean; violatesRule: boolean }> {
@@ -17,7 +16,7 @@ async function runPartialBallots(
   let [runs, violatesRule] = [0, false];
   for await (const {
     cluster: { recorder },
-  } of partialBallotRuns(harness)) {
+  } of restartRuns(harness)) {
     runs++;
     violatesRule ||= recorder.firstViolation !== undefined;
     if (recorder.consensusViolation !== undefined)
@@ -26,25 +25,13 @@ async function runPartialBallots(
   return { runs, violatesConsensus: false, violatesRule };
 }
 
-test('a correct node satisfies all rules in partial ballots (60 runs)', async () => {
-  expect(await runPartialBallots(nodeModule('right'), 60)).toEqual({
-    runs: 60,
+test('a correct node satisfies all rules in all twelve handovers', async () => {
+  expect(await runHandovers(nodeModule('right'), 60)).toEqual({
+    runs: 12,
     violatesConsensus: false,
     violatesRule: false,
   });
 });
-
-const faultyNodes: readonly [string, () => NodeModule][] = [
-  ['adds up votes of different ballots', () => nodeModule('keeps-votes')],
-  ['adds up votes for a value across ballots (L2)', () => modelNode('L2')],
-  ['counts promises of its earlier ballots', () => nodeModule('keeps-promises')],
-];
-test.each(faultyNodes.filter((_, index) => process.env.PAXCHECK_SLOW !== undefined || index !== 1))(
-  'a node that %s decides two values',
-  async (_, module) => {
-    expect(await runPartialBallots(module(), 200)).toMatchObject({ violatesConsensus: true });
-  },
-);
 
 test('catches a node that silently loses its promise in a restart within a few runs [promise-kept]', async () => {
   const module = nodeModule('forgets-promise');
@@ -52,21 +39,21 @@ test('catches a node that silently loses its promise in a restart within a few r
     ...module,
     createNode: async (init) => Object.assign(await module.createNode(init), { start: undefined }),
   };
-  expect(await runPartialBallots(moduleWithoutRestartReport, 12)).toMatchObject({
+  expect(await runHandovers(moduleWithoutRestartReport, 12)).toMatchObject({
     violatesRule: true,
   });
 });
 
 test('restarts no node if crashes are disabled', async () => {
   const harness = await createThreeNodeHarness(nodeModule('right'), { schedules: 12, crashes: 0 });
-  for await (const { cluster } of partialBallotRuns(harness)) expect(cluster.crashCount).toBe(0);
+  expect(await restartRuns(harness).next()).toMatchObject({ done: true });
 });
 
 test('sends client requests even to nodes that set a timer at start-up', async () => {
   const module = nodeModule('forgets-promise');
   const tick = () => ({ timers: [{ id: 'tick' }] });
   expect(
-    await runPartialBallots(
+    await runHandovers(
       {
         ...module,
         createNode: async (init) =>
