@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { isSafeJson, scanJson } from '../../trace/parse/scan.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import { copyJson, isSameJson } from './json.js';
+import { cloneJson, copyJson, fingerprintOf, isSameJson } from './json.js';
 
 class Point {
   x = 1;
@@ -32,9 +32,19 @@ test('copyJson gives what a round trip through text gives', () => {
   expect(Object.keys(copyJson({ absent: undefined }) as object)).toEqual([]);
 });
 
-test('a copy shares nothing with the original', () => {
+test('cloneJson keeps JSON data as it is', () => {
+  for (const value of VALUES.map(throughText))
+    expect(JSON.stringify(cloneJson(value))).toBe(JSON.stringify(value));
+});
+
+test('the fingerprint does not depend on the order of fields', () => {
+  for (const value of [...VALUES.map(throughText), { term: 2 ** 31, id: -1.5, list: [1], a: 'x' }])
+    expect(fingerprintOf(JSON.parse(canonicalJson(value)))).toBe(fingerprintOf(value));
+});
+
+test.each([copyJson, cloneJson])('a copy shares nothing with the original (%o)', (copyOf) => {
   const original = { list: [{ count: 1 }] };
-  const copy = copyJson(original);
+  const copy = copyOf(original);
   original.list[0]!.count++;
   original.list.push({ count: 3 });
   expect(copy).toEqual({ list: [{ count: 1 }] });

@@ -38,12 +38,17 @@ function copyPlainData(value: unknown, depth: number): unknown {
   return isPlainObject(value) ? copyFields(value, depth + 1) : undefined;
 }
 
+const isKeptByJson = (value: unknown): boolean =>
+  typeof value === 'number'
+    ? Number.isFinite(value) && !Object.is(value, -0)
+    : typeof value === 'string' || typeof value === 'boolean' || value === null;
+
 // Cloning and then replacing the few nested parts is faster than building a copy part by part.
 function copyItems(items: readonly unknown[], depth: number): unknown[] | undefined {
   const copy = items.slice();
   for (let index = 0; index < copy.length; index++) {
     const item = copy[index];
-    if (typeof item !== 'string' && (copy[index] = copyPlainData(item, depth)) === undefined)
+    if (!isKeptByJson(item) && (copy[index] = copyPlainData(item, depth)) === undefined)
       return undefined;
   }
   return copy;
@@ -53,10 +58,21 @@ function copyFields(fields: Readonly<Fields>, depth: number): Fields | undefined
   const copy = { ...fields };
   for (const name in copy) {
     const field = copy[name];
-    if (typeof field === 'string' || (typeof field === 'number' && field > 0 && field < Infinity))
-      continue;
+    if (isKeptByJson(field)) continue;
     if (field === undefined) Reflect.deleteProperty(copy, name);
     else if ((copy[name] = copyPlainData(field, depth)) === undefined) return undefined;
+  }
+  return copy;
+}
+
+/** A faster `copyJson` for data that is known to be JSON, such as an earlier copy. */
+export function cloneJson(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map(cloneJson);
+  const copy: Fields = { ...value };
+  for (const name in copy) {
+    const field = copy[name];
+    if (typeof field === 'object' && field !== null) copy[name] = cloneJson(field);
   }
   return copy;
 }

@@ -56,6 +56,7 @@ const ITEMS = {
 };
 const EFFECTS: unknown[] = [
   ...[undefined, null, 1, [], {}, { extra: [] }, { skip: { reason: 'busy' } }],
+  { out: [DELIVERY, DELIVERY, 1, DELIVERY].map((message) => ({ to: 'n1', message })) },
   Promise.resolve({ timers: [{ id: 't' }] }),
   ...Object.entries(ITEMS).flatMap(([field, items]) =>
     [undefined, null, [], [null], [[]], ...items.map((item) => [item])].map((list) => ({

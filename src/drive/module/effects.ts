@@ -4,7 +4,7 @@
  * effects.test.ts checks that the two agree.
  */
 import type { NodeEvent, NodeOutAnswer, NodeTimer, SentMessage } from '../../trace/wire/wire.js';
-import { copyJson, isPlainObject } from '../adapter/json.js';
+import { copyJson } from '../adapter/json.js';
 
 const NONE: never[] = [];
 
@@ -21,21 +21,21 @@ export function copyUsualEffects(
   nodes: Pick<ReadonlySet<string>, 'has'>,
 ): NodeOutAnswer | undefined {
   if (effects === undefined) return { id, out: NONE };
-  if (!isPlainObject(effects)) return undefined;
+  if (!isPlainEnvelope(effects)) return undefined;
   const answer: NodeOutAnswer = { id, out: NONE };
   for (const name in effects) {
     const items = effects[name];
     if (!Array.isArray(items)) return undefined;
     if (name === 'out') {
-      const out = copyEach(items, copyMessage, nodes);
+      const out = copyMessages(items, nodes);
       if (out === undefined) return undefined;
       answer.out = out;
     } else if (name === 'events') {
-      const events = copyEach(items, copyEvent, nodes);
+      const events = copyEach(items, copyEvent);
       if (events === undefined) return undefined;
       answer.events = events;
     } else if (name === 'timers') {
-      const timers = copyEach(items, copyTimer, nodes);
+      const timers = copyEach(items, copyTimer);
       if (timers === undefined) return undefined;
       answer.timers = timers;
     } else return undefined;
@@ -48,36 +48,51 @@ type NodeIds = Pick<ReadonlySet<string>, 'has'>;
 
 function copyEach<Item>(
   items: readonly unknown[],
-  copyItem: (item: Fields, nodes: NodeIds) => Item | undefined,
-  nodes: NodeIds,
+  copyItem: (item: unknown) => Item | undefined,
 ): Item[] | undefined {
   if (items.length === 0) return NONE;
   const copies = new Array<Item>(items.length);
   for (let index = 0; index < items.length; index++) {
-    const item = items[index];
-    const copy = isPlainObject(item) ? copyItem(item, nodes) : undefined;
+    const copy = copyItem(items[index]);
     if (copy === undefined) return undefined;
     copies[index] = copy;
   }
   return copies;
 }
 
-function copyMessage(item: Fields, nodes: NodeIds): SentMessage | undefined {
-  for (const name in item) if (name !== 'to' && name !== 'message') return undefined;
-  const { to } = item;
-  const message = copyJson(item.message);
-  return typeof to === 'string' && nodes.has(to) && message !== undefined
-    ? { to, message }
+/** Repeats `isPlainObject`, because V8 is much faster in a function that sees few object shapes. */
+const isPlainEnvelope = (value: unknown): value is Fields =>
+  typeof value === 'object' &&
+  value?.constructor === Object &&
+  (value as Fields).toJSON === undefined;
+
+/** The receivers of a broadcast share one copy, because each delivery copies it again. */
+function copyMessages(items: readonly unknown[], nodes: NodeIds): SentMessage[] | undefined {
+  if (items.length === 0) return NONE;
+  const copies = new Array<SentMessage>(items.length);
+  let original: unknown;
+  let message: unknown;
+  for (let index = 0; index < items.length; index++) {
+    const item = items[index];
+    if (!isPlainEnvelope(item)) return undefined;
+    for (const name in item) if (name !== 'to' && name !== 'message') return undefined;
+    const { to } = item;
+    if (item.message !== original) message = copyJson((original = item.message));
+    if (typeof to !== 'string' || !nodes.has(to) || message === undefined) return undefined;
+    copies[index] = { to, message };
+  }
+  return copies;
+}
+
+function copyEvent(item: unknown): NodeEvent | undefined {
+  const event = copyJson(item) as Fields | null | undefined;
+  return typeof event?.kind === 'string' && (event.at === undefined || typeof event.at === 'string')
+    ? (event as NodeEvent)
     : undefined;
 }
 
-function copyEvent(item: Fields): NodeEvent | undefined {
-  return typeof item.kind === 'string' && (item.at === undefined || typeof item.at === 'string')
-    ? (copyJson(item) as NodeEvent)
-    : undefined;
-}
-
-function copyTimer(item: Fields): NodeTimer | undefined {
+function copyTimer(item: unknown): NodeTimer | undefined {
+  if (!isPlainEnvelope(item)) return undefined;
   for (const name in item) if (name !== 'id' && name !== 'after') return undefined;
   const { id, after } = item;
   if (typeof id !== 'string' || id === '' || id.length > MAX_TIMER_ID_LENGTH) return undefined;

@@ -10,7 +10,7 @@ import type {
   SentMessage,
 } from '../../trace/wire/wire.js';
 import type { NodeRequest, TranscriptRecorder } from '../adapter/connection.js';
-import { copyJson } from '../adapter/json.js';
+import { cloneJson, copyJson } from '../adapter/json.js';
 import { copyUsualEffects } from './effects.js';
 import type { ClientOperation } from './in-process.js';
 import { InProcessConnection, buildAnswer, operationOf, Responder } from './in-process.js';
@@ -165,7 +165,7 @@ export class LocalClusterConnection extends InProcessConnection<NodeResponder> {
     try {
       let effects: Effects | Promise<Effects>;
       if (request.command === 'deliver')
-        effects = node.deliver(copyJson(request.message), request.from!);
+        effects = node.deliver(cloneJson(request.message), request.from!);
       else if (request.command === 'fire' && node.fire !== undefined)
         effects = node.fire(request.timer);
       else if (request.command === 'propose')

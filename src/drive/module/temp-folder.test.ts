@@ -58,6 +58,19 @@ describe('temporary disks', () => {
     },
   );
 
+  test('removes the folders of nodes, whether or not they were used', () => {
+    const disks = createTemporaryDisks();
+    try {
+      for (const isUsed of [false, true, false, true]) {
+        const disk = disks.next(['n1', 'n2']);
+        expect(readdirSync(disks.root, { recursive: true })).toHaveLength(3);
+        if (isUsed) writeFileSync(join(disk, 'n2', 'state'), '1');
+      }
+    } finally {
+      disks.remove();
+    }
+  });
+
   test.each([
     ['missing/below', /missing\/below: the folder does not exist/],
     ['file', /file: the path is not a folder/],
