@@ -30,7 +30,7 @@ import {
   hasOnlyFields,
 } from './event-fields.js';
 import type { RuleCounts } from './rule-counts.js';
-import { createRuleCounts, reportableCounts } from './rule-counts.js';
+import { addReportableCounts, createRuleCounts } from './rule-counts.js';
 import { ServiceRules } from './service-rules.js';
 import type { Report } from './textbook-paxos.js';
 import { TextbookPaxos } from './textbook-paxos.js';
@@ -230,11 +230,8 @@ export class Precheck {
   /** Summarizes the events so far, or returns undefined if the checker must judge them. */
   summary(): CheckSummary | undefined {
     const counts = this.isRegister ? this.registerCounts() : this.exercised;
-    const exercised: Record<string, number> = {
-      ...this.zeroCounts,
-      ...this.listedRules,
-      ...reportableCounts(counts, this.header.complete),
-    };
+    const exercised: Record<string, number> = { ...this.zeroCounts, ...this.listedRules };
+    addReportableCounts(exercised, counts, this.header.complete);
     const serviceCounts = this.service === undefined ? {} : this.service.ruleCounts();
     if (serviceCounts === undefined) return undefined;
     for (const [rule, count] of Object.entries(serviceCounts))

@@ -36,13 +36,12 @@ const NEEDED_KINDS: Readonly<Record<string, readonly string[] | undefined>> = {
 };
 
 /** Leaves out the rules that the checker would not have applied under these declarations. */
-export const reportableCounts = (
-  counts: RuleCounts,
+export function addReportableCounts(
+  exercised: Record<string, number>,
+  counts: Readonly<Record<string, number>>,
   complete: readonly string[],
-): Record<string, number> =>
-  Object.fromEntries(
-    Object.entries(counts).filter(
-      ([rule, count]) =>
-        count > 0 && (NEEDED_KINDS[rule]?.every((kind) => complete.includes(kind)) ?? true),
-    ),
-  );
+): void {
+  for (const rule in counts)
+    if (counts[rule]! > 0 && (NEEDED_KINDS[rule]?.every((kind) => complete.includes(kind)) ?? true))
+      exercised[rule] = counts[rule]!;
+}

@@ -29,8 +29,11 @@ export interface WorkSplit {
 const WORKER_URL = new URL('./worker.js', import.meta.url);
 const ONLY_SHARD: Shard = { number: 1, shardCount: 1 };
 
-/** One run in this many is handed to the caller even if it passes, for the test of determinism. */
-const SAMPLE_INTERVAL = 40;
+/**
+ * One run in this many is handed to the caller even if it passes, for the test of determinism. The
+ * number is prime, so that the samples include every kind of run.
+ */
+const SAMPLE_INTERVAL = 41;
 /** The time spent on the main thread before its speed is used for an estimate. */
 const MEASURING_MS = 500;
 /** A worker must load and optimize the code anew, so each needs this much work to be worthwhile. */

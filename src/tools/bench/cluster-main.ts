@@ -14,6 +14,7 @@ import type { NodeModule } from '../../drive/module/node.js';
 import { LocalClusterConnection } from '../../drive/module/node.js';
 import { createDisksFor, withDisks } from '../../drive/module/setup.js';
 import { classifyFailure } from '../../drive/schedules/failures.js';
+import { runNumberOf } from '../../drive/simulation/run-numbers.js';
 import { simulateRun } from '../../drive/simulation/simulator.js';
 import type { Disks } from '../../drive/adapter/temp-folder.js';
 import type { Simulate } from './detection.js';
@@ -23,7 +24,7 @@ import { log, print } from './script.js';
 import { median } from './statistics.js';
 
 const USAGE =
-  'usage: npm run bench:cluster -- [--detect] [--seeds 20] [--max-steps 1000000] [--rounds 5] ' +
+  'usage: npm run bench:cluster -- [--detect] [--timed] [--seeds 20] [--max-steps 1000000] [--rounds 5] ' +
   'PEER [NAME=VALUE ...] MODULE ...';
 
 interface Peer {
@@ -59,12 +60,12 @@ async function ownSimulation(module: NodeModule, disks: Disks): Promise<Simulate
   const hosts = await openHosts(nodes, () => new LocalClusterConnection(module, 'the module'));
   const bounds = simulationBoundsFor({}, CLUSTER_SIZES);
   const harnesses: ClusterHarness[] = [];
-  return async (seed, runNumber) => {
+  return async (seed, index) => {
     const harness = (harnesses[seed] ??= new ClusterHarness(hosts, disks, {
       ...CLUSTER_DEFAULTS,
       seed,
     }));
-    const run = await simulateRun(harness, bounds, runNumber);
+    const run = await simulateRun(harness, bounds, options.timed ? index : runNumberOf(index));
     const failure = classifyFailure(run);
     let steps = run.cluster.nodes.length;
     for (const action of run.cluster.performedActions) if (STEP_ACTIONS.has(action.do)) steps++;
@@ -112,6 +113,7 @@ const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     detect: { type: 'boolean', default: false },
+    timed: { type: 'boolean', default: false },
     seeds: { type: 'string', default: '20' },
     'max-steps': { type: 'string', default: '1000000' },
     rounds: { type: 'string', default: '5' },
