@@ -40,11 +40,6 @@ export interface PlannedFault {
   readonly maxDurationMs: number;
 }
 
-export function shuffled<T>(items: readonly T[], random: RandomChoices): T[] {
-  const remaining = [...items];
-  return items.flatMap(() => remaining.splice(random.below(remaining.length), 1));
-}
-
 /** The faults for one cluster size: first those that it must get, then all kinds, over and over. */
 export class FaultPlan {
   private readonly random: RandomChoices;
@@ -62,13 +57,10 @@ export class FaultPlan {
     const required =
       cluster === 'only' ? kinds : REQUIRED_KINDS[cluster].filter((kind) => kinds.includes(kind));
     // With slow nodes, the longest fault would take the time of the others, so it gets what is left.
-    this.requiredKinds = shuffled(required, this.random).sort(
-      (a, b) => Number(a === 'leader-churn') - Number(b === 'leader-churn'),
-    );
-    this.furtherKinds = shuffled(
-      kinds.filter((kind) => !required.includes(kind)),
-      this.random,
-    );
+    this.requiredKinds = this.random
+      .shuffled(required)
+      .sort((a, b) => Number(a === 'leader-churn') - Number(b === 'leader-churn'));
+    this.furtherKinds = this.random.shuffled(kinds.filter((kind) => !required.includes(kind)));
   }
 
   /** Makes up for the required faults for which an earlier cluster had no time. */
@@ -80,7 +72,7 @@ export class FaultPlan {
   next(remainingMs: number): PlannedFault | undefined {
     const isRequired = this.requiredKinds.length > 0;
     if (remainingMs < (isRequired ? MIN_FAULT_MS / 4 : MIN_FAULT_MS)) return undefined;
-    if (this.furtherKinds.length === 0) this.furtherKinds = shuffled(this.kinds, this.random);
+    if (this.furtherKinds.length === 0) this.furtherKinds = this.random.shuffled(this.kinds);
     const kind = this.requiredKinds.shift() ?? this.furtherKinds.shift();
     if (kind === undefined) return undefined;
     const occurrence = this.occurrences.get(kind) ?? 0;

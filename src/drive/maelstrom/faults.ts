@@ -4,7 +4,6 @@
  */
 import { increment } from '../../base/counts.js';
 import type { RandomChoices } from '../simulation/random-choices.js';
-import { shuffled } from './fault-plan.js';
 import type { LinkRule, Links } from './links.js';
 import { cutAround } from './links.js';
 import type { Network } from './network/types.js';
@@ -119,7 +118,7 @@ const cutLinks: Fault = (context) => {
   const brokenLinks =
     occurrence % 3 === 2 && ring.length > 3
       ? allLinks.filter(({ gap }) => gap > 1 && gap < ring.length - 1)
-      : shuffled(allLinks, random).slice(0, Math.ceil(0.35 * allLinks.length));
+      : random.shuffled(allLinks).slice(0, Math.ceil(0.35 * allLinks.length));
   const names = new Set(brokenLinks.map(({ name }) => name));
   context.describe([], `messages are lost from ${list([...names])}`);
   links.rule = (from, to) => (names.has(`${from} to ${to}`) ? 'drop' : 0);

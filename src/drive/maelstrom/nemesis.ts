@@ -1,7 +1,6 @@
 /** Injects one round's faults, one at a time, and lets the cluster recover after each. */
 import type { Clients } from './clients.js';
 import type { FaultPlan, PlannedFault } from './fault-plan.js';
-import { shuffled } from './fault-plan.js';
 import { FAULTS } from './faults.js';
 import type { Keys } from './keys.js';
 import type { Links } from './links.js';
@@ -108,7 +107,7 @@ export class Nemesis {
       random,
       occurrence,
       leader,
-      followers: shuffled(network.nodeIds, random).filter((node) => node !== leader),
+      followers: random.shuffled(network.nodeIds).filter((node) => node !== leader),
       electionMs: this.electionMs,
       describe: (nodes, description) => {
         if (cluster.isStopped() && fault.description !== '') return;

@@ -33,7 +33,7 @@ export interface SearchCoverage {
    * The number of scripted runs in which only some nodes vote in each ballot, or null if those runs
    * were skipped.
    */
-  readonly partialBallotRuns: number | null;
+  readonly handoverRuns: number | null;
   /** The number of random runs, or null if the random search was skipped. */
   readonly randomRuns: number | null;
   readonly values?: EdgeValueCoverage;

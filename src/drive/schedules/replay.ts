@@ -80,7 +80,7 @@ export async function replaySchedule(
       : undefined;
   return composeClusterReport({
     harness,
-    coverage: { systematicResult: null, partialBallotRuns: null, randomRuns: null },
+    coverage: { systematicResult: null, handoverRuns: null, randomRuns: null },
     failures,
     replayed: {
       schedule,

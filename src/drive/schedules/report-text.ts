@@ -92,7 +92,7 @@ function statisticsLines({ bounds }: ClusterReport): string[] {
         ? 'No systematic run was pruned, because the adapter does not declare caps.state.'
         : `${count(systematic.pruned)} systematic runs were pruned at a known state.`),
     halfWay !== undefined &&
-      `${plural(halfWay, 'scripted schedule')} interrupted ballots, mostly after a single vote.`,
+      `${plural(halfWay, 'scripted schedule')} restarted the node that two leaders' majorities share.`,
     halves !== undefined &&
       `With ${plural(halves, 'node')} split into halves, neither half decided alone.`,
     oneMore !== undefined &&

@@ -434,7 +434,7 @@ function summarizeRules(
 
 function describeBounds({
   harness,
-  coverage: { systematicResult, partialBallotRuns, randomRuns },
+  coverage: { systematicResult, handoverRuns, randomRuns },
   replayed,
   failures,
 }: ClusterSuiteResults): ClusterReport['bounds'] {
@@ -458,7 +458,7 @@ function describeBounds({
       pruned: systematicResult.prunedRunCount,
     },
     random: randomRuns === null ? null : { runs: randomRuns },
-    ...(partialBallotRuns !== null && partialBallotRuns > 0 && { halfWay: partialBallotRuns }),
+    ...(handoverRuns !== null && handoverRuns > 0 && { halfWay: handoverRuns }),
     replayed: replayed === undefined ? null : replayed.schedule.actions.length,
     quiet: { steps: quietSteps, phases: livenessPhaseCount },
     runs: runCount,

@@ -74,7 +74,7 @@ class ClusterSuite {
     const skipsSystematic = this.split.run !== undefined || (this.split.shard?.number ?? 1) > 1;
     const systematicResult =
       this.hasFoundUnsafe || skipsSystematic ? null : await this.runSystematic();
-    const partialBallotRuns =
+    const handoverRuns =
       this.hasFoundUnsafe || skipsSystematic
         ? null
         : await this.examineAll(restartRuns(this.harness));
@@ -85,7 +85,7 @@ class ClusterSuite {
       harness: this.harness,
       coverage: {
         systematicResult,
-        partialBallotRuns,
+        handoverRuns,
         randomRuns,
         values,
         wasCutShort: this.wasCutShort,

@@ -81,7 +81,7 @@ function examineLongRun(
     await triage.examine(await harness.finishRun(cluster, null), RUN_NUMBER);
     return composeClusterReport({
       harness,
-      coverage: { systematicResult: null, partialBallotRuns: null, randomRuns: 1 },
+      coverage: { systematicResult: null, handoverRuns: null, randomRuns: 1 },
       failures: triage.reportedFailures,
       nondeterminism: triage.nondeterminism,
     });
