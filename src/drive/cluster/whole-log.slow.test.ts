@@ -121,6 +121,22 @@ describe('whole-log clusters', () => {
     expect(findings.map(({ rule }) => rule)).toEqual(rules);
   });
 
+  test('advice to raise a limit names the command that has --limit', async () => {
+    const createNode: NodeModule['createNode'] = () => ({
+      propose: () => ({
+        events: [
+          { kind: 'promise', ballot: 2 },
+          { kind: 'promise', ballot: 1 },
+        ],
+      }),
+      deliver: () => undefined,
+    });
+    const { findings } = await replay({ ...wholeLogRaft(), createNode }, [
+      { do: 'propose', node: 'n1', value: 'x' },
+    ]);
+    expect(findings[0]!.check.join()).toContain('"paxcheck check --limit whole-log-steps=N"');
+  });
+
   test('a Raft node under multi is told of whole-log', async () => {
     expect((await search(raftModule('right'), { runs: 5 })).next.join()).toContain('["whole-log"]');
     await expect(search({ ...wholeLogRaft(), profiles: ['multi'] })).rejects.toHaveProperty(

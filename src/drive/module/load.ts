@@ -15,6 +15,19 @@ const FACTORY_EXAMPLES = {
   createNode: '(init) { return { propose(value) { ... }, deliver(message, from) { ... } }; }',
 } as const;
 
+const ROLES_BY_FACTORY: Readonly<Record<keyof typeof FACTORY_EXAMPLES, string>> = {
+  createAcceptor: 'acceptor',
+  createLeader: 'leader',
+  createLearner: 'learner',
+  createNode: 'cluster',
+};
+
+/** Names the role of each factory that the module does export. */
+const roleHints = (moduleExports: Readonly<Record<string, unknown>>): string[] =>
+  Object.entries(ROLES_BY_FACTORY)
+    .filter(([name]) => typeof moduleExports[name] === 'function')
+    .map(([name, role]) => `It exports ${name}; test that with "paxcheck drive --role ${role}".`);
+
 /** Error codes from Node when it cannot run a TypeScript file without a loader. */
 const TYPESCRIPT_ERROR_CODES = ['ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX', 'ERR_UNKNOWN_FILE_EXTENSION'];
 
@@ -65,7 +78,7 @@ async function importWithFactory<Module>(
       'ADAPTER_NOT_FOUND',
       `The module ${path} does not export a function ${factoryName}`,
       {},
-      hint,
+      roleHints(moduleExports).join(' ') || hint,
     );
   return moduleExports as Module;
 }

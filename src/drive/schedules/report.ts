@@ -6,6 +6,7 @@ import type { Severity, Verdict } from '../../../model/rules/rules.js';
 import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
 import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../model/rules/whole-log-rules.js';
 import type { UnknownImpact } from '../../check/diagnosis/impact-search.js';
+import { referLimitHintsToCheck } from '../../check/evidence/limits.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { isSafetyFinding } from '../../check/rules/finding.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
@@ -320,7 +321,7 @@ function buildFinding({
     expected,
     got,
     because,
-    check: describeCheck(result),
+    check: describeCheck(result).map(referLimitHintsToCheck),
   };
 }
 
