@@ -59,6 +59,14 @@ test('a new field changes neither verdict', async () => {
   expect((await replay(arbiter('ignore', encode))).verdict).toBe('conforms');
 });
 
+test('a bug does not pass because one kind of message was renamed', async () => {
+  const encode: Encode = (type, value) => plain(type === 'grant' ? 'allow' : type, value);
+  expect(await replay(arbiter('grant', encode))).toMatchObject({
+    verdict: 'inconclusive',
+    summary: expect.stringContaining('"allow" in place of the message "grant"'),
+  });
+});
+
 test('a substitute is never a message that a later action names', async () => {
   const [propose, ...deliveries] = request('n1', 'x');
   const report = await replay(arbiter('ignore'), [propose!, request('n1', 'y')[1]!, ...deliveries]);

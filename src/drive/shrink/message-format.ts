@@ -3,6 +3,7 @@
  * changes values, and may add or remove fields. Another implementation has other kinds and fields.
  */
 import { isObject } from '../../base/objects.js';
+import { isSameJson } from '../adapter/json.js';
 
 const KIND_FIELDS = [/^(m|msg|message)?_?type$/i, /^kind$/i, /^(tag|method|t|k)$/i];
 
@@ -53,6 +54,14 @@ function fieldsByPath(messages: readonly unknown[]): Map<string, Set<string>> {
   return fields;
 }
 
+/** Returns what a message says apart from its kind. */
+function contentOf(message: unknown): unknown {
+  const kind = kindOf(message);
+  if (kind === undefined || !isObject(message)) return message;
+  if (Object.keys(message).length === 1) return message[kind] ?? {};
+  return Object.fromEntries(Object.entries(message).filter(([, value]) => value !== kind));
+}
+
 /**
  * Says why the saved messages cannot come from the implementation that sent the others, or returns
  * undefined if they can. Either list may lack the implementation's rare kinds of message.
@@ -66,6 +75,14 @@ export function findFormatMismatch(
   const unknownKinds = savedKinds.filter((kind) => kind !== undefined && !sentKinds.has(kind));
   if (unknownKinds.length > savedKinds.length / 2)
     return `the nodes send no ${JSON.stringify(unknownKinds[0])} message`;
+  // One renamed kind is enough to skip the deliveries that show the bug.
+  const newMessages = sent.filter((message) => !savedKinds.includes(kindOf(message)));
+  for (const kind of unknownKinds) {
+    const content = contentOf(saved.find((message) => kindOf(message) === kind));
+    const newKind = kindOf(newMessages.find((message) => isSameJson(contentOf(message), content)));
+    if (newKind !== undefined)
+      return `the nodes send ${JSON.stringify(newKind)} in place of the message ${JSON.stringify(kind)}`;
+  }
   const sentFields = fieldsByPath(sent);
   for (const [path, savedNames] of fieldsByPath(saved)) {
     const sentNames = sentFields.get(path) ?? savedNames;
