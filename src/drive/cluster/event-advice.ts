@@ -42,7 +42,12 @@ export function listEventGaps({ reads, wholeLog, decisions }: ClusterCoverage): 
 export function listUncheckedReads(hello: HelloAnswer, { reads }: ClusterCoverage): string[] {
   if (!driveProfileOf(hello).hasSlots) return [];
   if (!wantsReads(hello)) return ['reads (the adapter does not declare caps.reads)'];
-  return (reads?.answered ?? 0) === 0 ? ['reads (none was answered)'] : [];
+  if ((reads?.answered ?? 0) === 0) return ['reads (none was answered)'];
+  return hello.complete?.includes('returned') === true
+    ? []
+    : [
+        'whether reads see every completed write (needs returned events with "slot", listed under "complete")',
+      ];
 }
 
 export const listUncheckedValues = (hello: HelloAnswer): string[] =>

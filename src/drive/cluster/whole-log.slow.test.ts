@@ -167,6 +167,11 @@ describe.each(['multi', 'whole-log'] as const)('reads under %s', (profile) => {
     expect(await replay(stale(), report.findings[0]!.actions)).toMatchObject(failure);
   });
 
+  test('without replies to writes, the report says what reads were not compared with', async () => {
+    const { notChecked } = await search(without(confirming(), 'returned'), { runs: 5 });
+    expect(notChecked.join()).toContain('whether reads see every completed write');
+  });
+
   test('nodes that answer no read are inconclusive', async () => {
     const { verdict, summary } = await search(without(confirming(), 'read'));
     expect(verdict).toBe('inconclusive');
