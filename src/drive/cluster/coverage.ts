@@ -77,13 +77,16 @@ const addReported = (a: number | null, b: number | null): number | null =>
   a === null ? b : a + (b ?? 0);
 
 /** Sorts the keys, so that the order of merging does not show in a report. */
-const addCounts = (a: Counts, b: Counts): Counts =>
-  Object.fromEntries(
-    Object.keys({ ...a, ...b })
-      .sort()
-      .map((key) => [key, (a[key] ?? 0) + (b[key] ?? 0)] as const)
-      .filter(([, sum]) => sum > 0),
-  );
+function addCounts(a: Counts, b: Counts): Counts {
+  const keys = Object.keys(a);
+  for (const key in b) if (!(key in a)) keys.push(key);
+  const sums: Record<string, number> = {};
+  for (const key of keys.sort()) {
+    const sum = (a[key] ?? 0) + (b[key] ?? 0);
+    if (sum > 0) sums[key] = sum;
+  }
+  return sums;
+}
 
 const mergeReads = ({ reads: a }: ClusterCoverage, { reads: b }: ClusterCoverage) =>
   a && b && { reads: { sent: a.sent + b.sent, answered: a.answered + b.answered } };
@@ -155,7 +158,7 @@ function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
     reads: { sent: 0, answered: 0 },
   };
   const proposedValues = new Set();
-  for (const [index, event] of events.entries())
+  for (const event of events)
     switch (event.kind) {
       case 'propose':
         tally.requests.add(event.op ?? keyOf(event.value));
@@ -184,7 +187,7 @@ function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
         break;
       }
       case 'returned':
-        tally.operations.add(event.op ?? index);
+        tally.operations.add(event.op ?? event);
         break;
       case 'read':
         tally.reads[event.upto === undefined ? 'sent' : 'answered']++;
@@ -209,10 +212,11 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     total > 0 || kinds.some((kind) => completeKinds.includes(kind)) ? total : null;
   const faults: Record<string, number> = {};
   let restarts = 0;
-  for (const action of performedActions) {
-    const fault = FAULT_BY_ACTION[action.do];
+  for (const { do: kind } of performedActions) {
+    if (kind === 'deliver' || kind === 'fire' || kind === 'propose') continue;
+    const fault = FAULT_BY_ACTION[kind];
     if (fault !== undefined) faults[fault] = (faults[fault] ?? 0) + 1;
-    if (action.do === 'restart') restarts++;
+    if (kind === 'restart') restarts++;
   }
   const completed = Math.max(
     tally.decidedRequests.size,

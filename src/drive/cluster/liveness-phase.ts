@@ -185,7 +185,9 @@ class HealedCluster {
       if (this.steps > SETTLING_STEPS && this.progress?.hasCompletedRequest() === true) return;
       for (let left = cluster.inFlightCount; left > 0 && this.mayContinue; left--) {
         const favouredMessage = favouredNode === null ? undefined : this.messageOf(favouredNode);
-        await cluster.applyToMessage('deliver', favouredMessage ?? cluster.oldestDeliverable()!);
+        const message = favouredMessage ?? cluster.oldestDeliverable()!;
+        const outcome = cluster.applyToMessage('deliver', message);
+        if (outcome instanceof Promise) await outcome;
       }
     }
   }

@@ -77,7 +77,10 @@ export const MAX_NODES = 7;
 
 /** Returns the node ids n1, n2, and so on. */
 export const nodeIds = (count: number): string[] =>
-  Array.from({ length: count }, (_, index) => `n${index + 1}`);
+  Array.from({ length: count }, (_, index) => LITERAL_IDS[index] ?? `n${index + 1}`);
+
+/** V8 compares literals by address, but computed strings by content. */
+const LITERAL_IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
 const ACTION_KINDS: readonly NodeAction['do'][] = [
   'propose',

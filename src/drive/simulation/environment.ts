@@ -55,8 +55,11 @@ export class Environment extends Stepper {
     return super.isRunning(node) && !this.pausedNodes.has(node);
   }
 
-  /** Advances the clock until a node has handled a message or timer. Returns false if none is due. */
-  async advance(): Promise<boolean> {
+  /**
+   * Advances the clock until a node has handled a message or timer. Returns false if none is due.
+   * The result is a promise only if the node answers asynchronously.
+   */
+  advance(): boolean | Promise<boolean> {
     const { dueInputs, delayedMessages, stepCount } = this;
     while (delayedMessages.nextTime <= stepCount) this.endNextDelay();
     while (this.stepCount === stepCount && !this.isOver()) {
@@ -64,7 +67,8 @@ export class Environment extends Stepper {
       this.nowMs = dueInputs.nextTime;
       const input = dueInputs.takeNext()!;
       const outcome = 'timer' in input ? this.expire(input) : this.arrive(input);
-      if (outcome !== undefined) await outcome;
+      if (outcome !== undefined)
+        return outcome.then(() => this.stepCount > stepCount || this.advance());
     }
     return true;
   }

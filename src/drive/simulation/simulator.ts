@@ -130,7 +130,9 @@ async function performTimedRun(context: RunContext): Promise<PerformedRun> {
     while (faults.isChangeDue) await faults.makeNextChange();
     if (random.chance(settings.faultRate)) await faults.injectAtRandom();
     if (random.chance(settings.requestRate)) await clients.sendRequest();
-    if (await environment.advance()) continue;
+    // Awaiting a plain value in every step would slow the run noticeably.
+    const hasAdvanced = environment.advance();
+    if (hasAdvanced === true || (await hasAdvanced)) continue;
     // The cluster is idle, so skip ahead to the next request, delayed message or end of a fault.
     const hasContinued =
       (random.chance(0.5) && (await clients.sendRequest())) ||

@@ -74,11 +74,17 @@ export abstract class Stepper {
     return this.hasReported(step, this.completionKinds);
   }
 
-  /** Performs an action, unless the run is over. */
-  async perform(action: ActionAtNode): Promise<void> {
+  /** Performs an action, unless the run is over. The result is a promise only if it must wait. */
+  perform(action: ActionAtNode): Promise<void> | undefined {
     const firstEventIndex = this.beginAction();
-    if (!this.isOver() && (await this.cluster.apply(action)) && action.do !== 'crash')
-      this.endStep(action.node, action.do, firstEventIndex);
+    const { node, do: input } = action;
+    const outcome = !this.isOver() && this.cluster.applyAtOnce(action);
+    if (outcome instanceof Promise)
+      return outcome.then(() => {
+        if (input !== 'crash') this.endStep(node, input, firstEventIndex);
+      });
+    if (outcome) this.endStep(node, input, firstEventIndex);
+    return undefined;
   }
 
   /** Fires a node's timers early, until the node sends a message. Returns false if it sends none. */
@@ -87,7 +93,7 @@ export abstract class Stepper {
     choose: (timers: readonly PendingTimer[]) => PendingTimer,
   ): Promise<boolean> {
     for (let tick = 0; tick < MAX_TICKS_PER_TIMEOUT && this.isRunning(node); tick++) {
-      const timers = this.cluster.timers.filter((timer) => timer.node === node);
+      const timers = this.cluster.timersAt(node);
       if (timers.length === 0) break;
       if (tick === 0) this.faultCounts.earlyTimers++;
       await this.perform({ do: 'fire', node, timer: choose(timers).timer });
