@@ -348,6 +348,25 @@ test('leaves a run to the checker if the checker may infer unlogged events', () 
   expect(precheck.accepts({ at: 'n1', kind: 'prepare', ballot: 1 })).toBe(false);
 });
 
+test.each([{ ops: ['first', 'never sent'] }, {}])(
+  'a valid batch does not make its value valid in another slot (%j)',
+  (fields) => {
+    const precheck = precheckFactoryFor(
+      headerOf({ profile: 'multi', complete: [], omitted: [] }),
+    )!();
+    const events = [
+      { kind: 'propose', value: 'x', op: 'first' },
+      { kind: 'decided', slot: 1, value: 'batch', ops: ['first'] },
+      { kind: 'decided', slot: 2, value: 'batch', ...fields },
+    ];
+    expect(events.map((event) => precheck.accepts({ at: 'n1', ...event } as TraceEvent))).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  },
+);
+
 describe.each(Object.entries(SETUPS))('the precheck of %s', (_, setup) => {
   const header = headerOf(setup);
   const createPrecheck = precheckFactoryFor(header)!;

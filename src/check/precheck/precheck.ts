@@ -88,6 +88,8 @@ export class Precheck {
   private readonly decisions: unknown[] = [];
   /** The values that a log may hold: those that clients proposed, and the no-op. */
   private readonly validValues = new Set<unknown>();
+  /** The latest batch of each slot. A batch of proposed requests needs no proposal of its own. */
+  private readonly batchBySlot = new Map<number | undefined, unknown>();
   private readonly chosenRegisterValues = new Set<unknown>();
   private readonly registerDecisions: {
     readonly node: NodeState;
@@ -150,9 +152,10 @@ export class Precheck {
       this.usesSlotZero = true;
     }
     if (this.isRegister) return this.takeStep(node, data);
-    // A batch needs no proposal of its own.
-    if (data.ops !== undefined && this.startService().areProposed(data.ops))
-      this.validValues.add(this.identityOf(data.value));
+    if (data.ops !== undefined) {
+      if (!this.startService().areProposed(data.ops)) return false;
+      this.batchBySlot.set(data.slot, this.identityOf(data.value));
+    }
     const wasSettled = this.isSettled(data.slot);
     if (!this.takeStep(node, data)) return false;
     const settlesSlot = !wasSettled && this.isSettled(data.slot);
@@ -290,7 +293,7 @@ export class Precheck {
         const heard = this.setOf(event.quorum);
         return (
           mayLead(event) &&
-          (this.isRegister || this.validValues.has(value)) &&
+          (this.isRegister || this.isValid(slot, value)) &&
           paxos.accept(node.incarnation, ballot, slot, value, heard)
         );
       }
@@ -383,6 +386,12 @@ export class Precheck {
     return this.isSettled(event.slot);
   }
 
+  private isValid(slot: number, value: unknown): boolean {
+    return (
+      this.validValues.has(value) || (value !== undefined && this.batchBySlot.get(slot) === value)
+    );
+  }
+
   private recordDecision(node: NodeState, slot: number, value: unknown): boolean {
     if (node.decidedSlots.has(slot)) this.exercised['decision-stable']++;
     else node.decidedSlots.add(slot);
@@ -391,7 +400,7 @@ export class Precheck {
     if (this.showsBallots) return this.paxos.chosen[slot] === value;
     if (this.decisions[slot] !== undefined) return this.decisions[slot] === value;
     this.decisions[slot] = value;
-    return this.validValues.has(value);
+    return this.isValid(slot, value);
   }
 
   private apply(node: NodeState, event: UsualFields): boolean {

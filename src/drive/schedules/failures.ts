@@ -29,10 +29,7 @@ export interface ReportedFailure {
 
 export interface SearchCoverage {
   readonly systematicResult: SystematicResult | null;
-  /**
-   * The number of scripted runs in which only some nodes vote in each ballot, or null if those runs
-   * were skipped.
-   */
+  /** The number of scripted handovers (handovers.ts), or null if they were skipped. */
   readonly handoverRuns: number | null;
   /** The number of random runs, or null if the random search was skipped. */
   readonly randomRuns: number | null;

@@ -110,7 +110,7 @@ export interface ClusterReport extends CommonReport<'cluster'> {
       readonly pruned: number | null;
     } | null;
     readonly random: { readonly runs: number } | null;
-    /** The number of scripted runs of two or three ballots in which only some nodes vote. */
+    /** The number of scripted runs that restart a node between two leaders. */
     readonly halfWay?: number;
     readonly replayed: number | null;
     /** The size of the additional cluster that was split into equal halves. */

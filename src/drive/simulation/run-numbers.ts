@@ -9,12 +9,18 @@ export const MAX_RUN_NUMBER = 3_000_000_000;
 /** One run in this many is timed. Timed runs are longer, so each kind gets about half the steps. */
 const TIMED_RUN_INTERVAL = 5;
 
+/** Its multiples have evenly spread fractions, with no period that a shard count could match. */
+const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
+
 export const isLeadershipRun = (runNumber: number): boolean => runNumber >= FIRST_LEADERSHIP_RUN;
 
-/** Returns the number of the run that has this index among all runs of a search. */
+/**
+ * Returns the number of the run that has this index among all runs of a search. The timed run's
+ * place in each group of five varies, or one of five shards would get all timed runs.
+ */
 export function runNumberOf(index: number): number {
-  const earlierTimedRuns = Math.ceil(index / TIMED_RUN_INTERVAL);
-  return index % TIMED_RUN_INTERVAL === 0
-    ? earlierTimedRuns
-    : FIRST_LEADERSHIP_RUN + index - earlierTimedRuns;
+  const group = Math.floor(index / TIMED_RUN_INTERVAL);
+  const shift = Math.floor(((group * GOLDEN_RATIO) % 1) * TIMED_RUN_INTERVAL);
+  const place = (index + shift) % TIMED_RUN_INTERVAL;
+  return place === 0 ? group : FIRST_LEADERSHIP_RUN + (TIMED_RUN_INTERVAL - 1) * group + place - 1;
 }

@@ -73,12 +73,14 @@ function deliveryOrders(runs: readonly ClusterRun[]): string[] {
 const countActions = ({ actions }: ClusterRun, kind: string): number =>
   actions.filter((action) => action.do === kind).length;
 
-it('gives a search every run of both kinds once, and every fifth run is timed', () => {
-  const numbers = Array.from({ length: 15 }, (_, index) => runNumberOf(index));
-  expect(numbers.filter((_, index) => index % 5 === 0)).toEqual([0, 1, 2]);
-  expect(numbers.filter((_, index) => index % 5 > 0)).toEqual(
-    Array.from({ length: 12 }, (_, index) => FIRST_LEADERSHIP_RUN + index),
-  );
+it('gives a search each run once, and each of five shards some timed runs', () => {
+  const numbers = Array.from({ length: 100 }, (_, index) => runNumberOf(index));
+  expect([...numbers].sort((a, b) => a - b)).toEqual([
+    ...Array.from({ length: 20 }, (_, index) => index),
+    ...Array.from({ length: 80 }, (_, index) => FIRST_LEADERSHIP_RUN + index),
+  ]);
+  const shards = numbers.flatMap((number, index) => (number < 20 ? [index % 5] : []));
+  expect(new Set(shards).size).toBe(5);
 });
 
 describe.each([
@@ -151,6 +153,25 @@ describe.each([
   it('crashes no node that cannot recover', async () => {
     const runs = await simulateRuns(await createHarness(chatteringNodes({ capabilities: {} })));
     expect(runs.filter((run) => countActions(run, 'crash') > 0)).toEqual([]);
+  });
+
+  it('ends a run whose events keep doubling, without an adapter error', async () => {
+    let count = 2000;
+    const harness = await createHarness({
+      profiles: ['multi'],
+      createNode: () => ({
+        propose: () => ({
+          events: Array.from({ length: (count *= 2) }, () => ({
+            kind: 'decided',
+            slot: 1,
+            value: 'x',
+          })),
+        }),
+        deliver: () => undefined,
+      }),
+    });
+    const { cluster } = await simulateRun(harness, bounds, firstRun);
+    expect(cluster.proposalCount).toBe(4);
   });
 
   it('stops at the step that violates agreement', async () => {

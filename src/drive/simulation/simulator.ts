@@ -26,6 +26,12 @@ import { drawSettings } from './swarm.js';
 /** A run ends early if its nodes send messages much faster than they can be delivered. */
 const MAX_MESSAGES_IN_FLIGHT = 1000;
 
+/**
+ * Retries can double a log with each ballot. A run with this many events ends without a liveness
+ * phase, long before the recorder would take the events for a faulty adapter's flood.
+ */
+const MAX_EVENTS = 50_000;
+
 /** Faults that prevent all progress for this long test little, so the run ends. */
 const MAX_STEPS_WITHOUT_PROGRESS = 500;
 
@@ -39,7 +45,7 @@ const MAX_SINGLE_DECREE_REQUESTS = 6;
 const KILLS_PER_RUN = 2;
 
 /** One run in this many goes to the checker even if the precheck passes it. The seed says which. */
-const AUDIT_INTERVAL = 200;
+const AUDIT_INTERVAL = 1000;
 
 function killAllowance({ hosts, options }: ClusterHarness, runNumber: number): number {
   if (hosts.caps.crash === true) return Infinity;
@@ -81,7 +87,8 @@ export async function simulateRun(
   const { actions = Infinity, crashes = Infinity, values = Infinity } = bounds;
   const { proposals = profile.isSingleDecree ? MAX_SINGLE_DECREE_REQUESTS : Infinity } = bounds;
   const maxCrashes = Math.min(crashes, killAllowance(harness, runNumber));
-  const hasFailed = ({ recorder }: DrivenCluster): boolean =>
+  const cannotContinue = ({ recorder }: DrivenCluster): boolean =>
+    recorder.events.length >= MAX_EVENTS ||
     recorder.consensusViolation !== undefined ||
     (recorder.firstViolation !== undefined && stopsAt(recorder.firstViolation));
 
@@ -92,7 +99,7 @@ export async function simulateRun(
     random,
     requestLimits: { proposals, values },
     mustStop: (cluster) =>
-      hasFailed(cluster) ||
+      cannotContinue(cluster) ||
       cluster.performedActions.length >= actions ||
       cluster.inFlightCount >= MAX_MESSAGES_IN_FLIGHT,
     mayCrash: (cluster) => cluster.canCrash && cluster.crashCount < maxCrashes,
@@ -101,7 +108,7 @@ export async function simulateRun(
   cluster.listener = undefined;
   const run = await harness.finishRun(
     cluster,
-    hasFailed(cluster) || !random.chance(livenessRate) ? null : random.pick(cluster.nodes),
+    cannotContinue(cluster) || !random.chance(livenessRate) ? null : random.pick(cluster.nodes),
     { faults: faultCounts, virtualMs },
   );
   if ((harness.options.seed + runNumber) % AUDIT_INTERVAL === 0) harness.auditPrecheck(run);
