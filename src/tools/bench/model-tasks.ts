@@ -10,13 +10,21 @@ import type { Peer } from './peers/peers.js';
 import { BREADTH_FIRST_PEER } from './peers/stateright.js';
 import type { BenchTask, CpuGoal } from './task.js';
 
-/** Goals apply from `minStates` on. In smaller searches, Node's start-up and memory dominate. */
-const GOALS: readonly { readonly minStates: number; readonly goal: CpuGoal }[] = [
-  { minStates: 100_000, goal: { mode: 'plain Protocol', maxRatio: 2 } },
-  { minStates: 1_000_000, goal: { mode: 'node model', maxRatio: 0.5, maxBytesPerState: 100 } },
-];
+/** Small searches have no goal, because Node's start-up and memory dominate them. */
+function goalsOf({ model, states }: ModelWorkload): CpuGoal[] {
+  const goals: CpuGoal[] = states < 100_000 ? [] : [{ mode: 'plain Protocol', maxRatio: 2 }];
+  if (states < 1_000_000) return goals;
+  // The leader of Paxos Commit reads its inbox, so few of its steps can be memoised.
+  if (model === 'paxos-commit') return [{ mode: 'node model', maxRatio: 1 }];
+  const maxBytesPerState = states < 10_000_000 ? 100 : 32;
+  return [...goals, { mode: 'node model', maxRatio: 0.5, maxBytesPerState }];
+}
 
 function titleOf({ model, bounds }: ModelWorkload): string {
+  if (model === 'epaxos')
+    return `EPaxos as a custom model, ${plural(bounds[0], 'recovery ballot')}`;
+  if (model === 'paxos-commit')
+    return `Paxos Commit as a custom model, ${plural(bounds[0], 'resource manager')}, ${plural(bounds[1], 'ballot')}`;
   if (model === 'commit')
     return `two-phase commit as a custom model, ${plural(bounds[0], 'member')}`;
   const [acceptors, ballots, values] = bounds;
@@ -37,7 +45,7 @@ export const modelTask = (
   right: { count: workload.states, depth: workload.depth },
   cpuComparison: {
     reference: BREADTH_FIRST_PEER,
-    goals: GOALS.filter(({ minStates }) => workload.states >= minStates).map(({ goal }) => goal),
+    goals: goalsOf(workload),
   },
   contenders: [
     ...builds.flatMap((build) => paxcheckModelContenders(workload, build)),

@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { bundleModelProgram } from './models/bundle.js';
 import type { ModelRequest } from './models/main.js';
 import type { ModelSize } from './models/workloads.js';
-import { MODEL_FORMS } from './models/workloads.js';
+import { formsOf } from './models/workloads.js';
 import type { BenchAnswer, Contender } from './peers.js';
 import type { Workload } from './workloads.js';
 
@@ -100,7 +100,7 @@ export function paxcheckModelContenders(
   { name, main }: PaxcheckBuild,
 ): Contender[] {
   const entryPointUrl = (file: string): string => new URL(`../${file}`, pathToFileURL(main)).href;
-  return MODEL_FORMS.map((form) => ({
+  return formsOf(size).map((form) => ({
     who: name,
     mode: form,
     prepare: async (folder) => {

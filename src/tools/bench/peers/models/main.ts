@@ -28,8 +28,12 @@ function explore<S, A>(protocol: Protocol<S, A>): void {
   process.stdout.write(`${JSON.stringify({ verdict, complete, distinct, depth })}\n`);
 }
 
-if (form === 'node model') {
-  // Imported on demand, so that the time of a plain `Protocol` does not include loading them.
+// Node models are imported on demand, so that the time of a plain `Protocol` does not include them.
+if (size.model === 'paxos-commit')
+  explore((await import('./paxos-commit.js')).paxosCommitNodes(...size.bounds));
+else if (size.model === 'epaxos')
+  explore((await import('./epaxos.js')).epaxosNodes(...size.bounds));
+else if (form === 'node model') {
   const { paxosNodes, commitNodes } = await import('../node-models.js');
   if (size.model === 'paxos') explore(paxosNodes(...size.bounds));
   else explore(commitNodes(...size.bounds));

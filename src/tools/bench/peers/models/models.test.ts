@@ -3,6 +3,8 @@ import type { Protocol } from '../../../../../model/protocol.js';
 import { exploreProtocol } from '../../../../engine/protocol.js';
 import { commitNodes, paxosNodes } from '../node-models.js';
 import { commitProtocol } from './commit.js';
+import { epaxosNodes } from './epaxos.js';
+import { paxosCommitNodes } from './paxos-commit.js';
 import { paxosProtocol } from './paxos.js';
 
 function explore<S, A>(protocol: Protocol<S, A>) {
@@ -65,4 +67,9 @@ describe.each([
     // A member gets ready, the coordinator counts it and commits, one member commits, one aborts.
     expect(exploreCommit(3, true)).toMatchObject({ verdict: 'unsafe', counterexampleLength: 5 });
   });
+});
+
+it("Paxos Commit and EPaxos have Stateright's state counts", () => {
+  expect(explore(paxosCommitNodes(1, 2))).toMatchObject({ verdict: 'conforms', distinct: 1_461 });
+  expect(explore(epaxosNodes(2))).toMatchObject({ verdict: 'conforms', distinct: 17_131 });
 });

@@ -1,30 +1,44 @@
 /**
- * The sizes at which the benchmark explores its custom models. The state counts and depths are
- * those of Stateright's breadth-first search.
+ * The sizes at which the benchmark explores its custom models. The state counts are Stateright's.
  */
 
 /** How a custom model is written: as a plain `Protocol`, or as nodes and messages. */
-export const MODEL_FORMS = ['plain Protocol', 'node model'] as const;
-export type ModelForm = (typeof MODEL_FORMS)[number];
+export type ModelForm = 'plain Protocol' | 'node model';
 
 export type ModelSize =
   | {
       readonly model: 'paxos';
       readonly bounds: readonly [acceptors: number, ballots: number, values: number];
     }
-  | { readonly model: 'commit'; readonly bounds: readonly [members: number] };
+  | { readonly model: 'commit'; readonly bounds: readonly [members: number] }
+  | {
+      readonly model: 'paxos-commit';
+      readonly bounds: readonly [managers: number, ballots: number];
+    }
+  | { readonly model: 'epaxos'; readonly bounds: readonly [recoveries: number] };
+
+/** Only two models are also written as a plain `Protocol`, which takes minutes with nine members. */
+export const formsOf = ({ model, bounds }: ModelSize): ModelForm[] =>
+  model === 'paxos' || (model === 'commit' && bounds[0] < 9)
+    ? ['plain Protocol', 'node model']
+    : ['node model'];
 
 export type ModelWorkload = ModelSize & { readonly states: number; readonly depth: number };
 
-/** Each model has two sizes, which show how time and memory grow with the number of states. */
+/** Several sizes of one model show how time and memory grow with the number of states. */
 export const MODEL_WORKLOADS: readonly ModelWorkload[] = [
   { model: 'paxos', bounds: [3, 3, 2], states: 185_369, depth: 25 },
   { model: 'paxos', bounds: [3, 4, 1], states: 2_825_761, depth: 33 },
   { model: 'commit', bounds: [7], states: 296_448, depth: 23 },
   { model: 'commit', bounds: [8], states: 1_745_408, depth: 26 },
+  { model: 'commit', bounds: [9], states: 10_340_352, depth: 29 },
+  { model: 'paxos-commit', bounds: [2, 2], states: 1_321_761, depth: 28 },
+  { model: 'epaxos', bounds: [3], states: 436_812, depth: 28 },
 ];
 
 export const QUICK_MODEL_WORKLOADS: readonly ModelWorkload[] = [
   { model: 'paxos', bounds: [3, 2, 2], states: 3_921, depth: 17 },
   { model: 'commit', bounds: [4], states: 1_568, depth: 14 },
+  { model: 'paxos-commit', bounds: [1, 2], states: 1_461, depth: 15 },
+  { model: 'epaxos', bounds: [1], states: 621, depth: 14 },
 ];

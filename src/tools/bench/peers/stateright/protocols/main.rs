@@ -1,13 +1,16 @@
-//! Checks the models of `../../models/paxos.ts` and `../../models/commit.ts` with Stateright,
-//! on one thread. Like those models, and unlike `../main.rs`, these use ordinary data structures.
+//! Checks the models in `../../models` with Stateright, on one thread.
+//! Like those models, and unlike `../main.rs`, these use ordinary data structures.
 mod commit;
+mod epaxos;
 mod paxos;
+mod paxos_commit;
 
 use stateright::{Checker, Model};
 use std::{env, hash::Hash, process};
 
 const USAGE: &str =
-    "usage: protocols (bfs | dfs) (paxos ACCEPTORS BALLOTS VALUES | commit MEMBERS)";
+    "usage: protocols (bfs | dfs) (paxos ACCEPTORS BALLOTS VALUES | commit MEMBERS \
+    | paxos-commit MANAGERS BALLOTS | epaxos RECOVERIES)";
 
 fn exit_with_usage() -> ! {
     eprintln!("{USAGE}");
@@ -57,6 +60,14 @@ fn main() {
                 values: parse_bound(values),
             };
             check(model, search)
+        }
+        [search, "paxos-commit", managers, ballots] => {
+            let (managers, ballots) = (parse_bound(managers), parse_bound(ballots));
+            check(paxos_commit::PaxosCommit { managers, ballots }, search)
+        }
+        [search, "epaxos", recoveries] => {
+            let recoveries = parse_bound(recoveries);
+            check(epaxos::EPaxos { recoveries }, search)
         }
         [search, "commit", members] => {
             let members = parse_bound(members);
