@@ -35,32 +35,35 @@ const CRASH_HASH_HIGH = 0x85ebca6b | 0;
 /** Replaces a move whose target differs from the source and is known to be visited. */
 const TO_VISITED_STATE = -1;
 
-class NodeFrontier<S, A> implements Frontier {
+export class NodeFrontier<S, A> implements Frontier {
   readonly fingerprint = new Int32Array(2);
   isCandidateVisited = false;
-  private readonly nodeCount: number;
-  private readonly source: Int32Array;
-  private readonly candidate: Int32Array;
+  protected readonly nodeCount: number;
+  protected readonly source: Int32Array;
+  protected readonly candidate: Int32Array;
   /** The source's moves, in the order of the protocol's steps, padded with `TO_VISITED_STATE`. */
   private sourceMoves = new Int32Array(0);
   private stepCount = 0;
-  private readonly hasStepInvariant: boolean;
-  private readonly views: Views;
+  /** Whether `dequeue` may skip commuting moves, which is unsound if distinct states are merged. */
+  protected skipsCommutingMoves: boolean;
+  protected readonly views: Views;
   private readonly queue: RowQueue;
-  private readonly properties: MemoisedProperties;
+  protected readonly properties: MemoisedProperties;
 
   constructor(
     protocol: Protocol<S, A>,
-    private readonly cluster: Cluster,
+    protected readonly cluster: Cluster,
   ) {
     // The properties are those of this protocol object, which may be an edited copy of the model.
     const properties = protocol.properties as readonly ClusterProperty[];
-    this.hasStepInvariant = properties.some(({ kind }) => kind === 'step');
+    const hasStepInvariant = properties.some(({ kind }) => kind === 'step');
+    // A step invariant needs the target of every step, visited or not.
+    this.skipsCommutingMoves = !hasStepInvariant;
     this.nodeCount = cluster.nodes.length;
     this.source = new Int32Array(this.nodeCount + 2);
     this.candidate = new Int32Array(this.nodeCount + 2);
     this.queue = new RowQueue(this.nodeCount + 2);
-    this.views = new Views(cluster, this.hasStepInvariant);
+    this.views = new Views(cluster, hasStepInvariant);
     const { views, source, candidate } = this;
     this.properties = new MemoisedProperties(cluster, properties, views, source, candidate);
   }
@@ -92,8 +95,7 @@ class NodeFrontier<S, A> implements Frontier {
     this.stepCount = 0;
     this.queue.shiftInto(source);
     const arrival = source[nodeCount + 1]!;
-    // A step invariant needs the target of every step, visited or not.
-    const maySkip = arrival !== ABSENT && !this.hasStepInvariant;
+    const maySkip = arrival !== ABSENT && this.skipsCommutingMoves;
     const arrivalNode = maySkip ? views.moves.items[arrival + NODE]! : 0;
     const arrivalConflicts = maySkip ? views.moves.items[arrival + CONFLICTS]! : 0;
     const canCrash = source[nodeCount]! < this.cluster.maxCrashes;
@@ -168,7 +170,7 @@ class NodeFrontier<S, A> implements Frontier {
     this.sourceMoves = larger;
   }
 
-  private fingerprintCandidate(): void {
+  protected fingerprintCandidate(): void {
     const { candidate, nodeCount } = this;
     const table = this.views.table.items;
     let low = Math.imul(candidate[nodeCount]!, CRASH_HASH_LOW);

@@ -7,7 +7,7 @@ import { crashSteps, localSteps } from '../../../model/nodes/local-steps.js';
 import type { LocalStep } from '../../../model/nodes/local-steps.js';
 import { literalOf } from '../../../model/nodes/text.js';
 import type { NodeAction } from '../../../model/nodes/types.js';
-import { randomNumbers } from '../../base/random.js';
+import { hashOfPair } from '../general/fingerprint.js';
 import { quoteState } from '../general/plain-data.js';
 import { notDeterministic } from '../general/properties.js';
 import { ABSENT, IntList, PairMap } from './tables.js';
@@ -56,7 +56,6 @@ export class Views {
   private readonly viewIds: PairMap[];
   /** The view that results from adding an envelope to a view's inbox. */
   private readonly deliveries = new PairMap();
-  private readonly nextRandom = randomNumbers(1, 0);
   private learnedCount = 0;
 
   constructor(
@@ -156,16 +155,10 @@ export class Views {
     const known = ids.get(local, inbox);
     if (known !== ABSENT) return known;
     const view = this.table.length;
-    this.table.push(
-      this.nextRandom() | 0,
-      this.nextRandom() | 0,
-      local,
-      inbox,
-      ABSENT,
-      ABSENT,
-      0,
-      0,
-    );
+    // Threads number views differently, so the hash must not depend on any id.
+    const content = hashOfPair(this.locals[node]!.hashes[local]!, this.inboxes.hashes[inbox]!);
+    const { low, high } = hashOfPair({ low: node, high: 0 }, content);
+    this.table.push(low, high, local, inbox, ABSENT, ABSENT, 0, 0);
     return ids.add(local, inbox, view);
   }
 }
