@@ -49,7 +49,7 @@ async function runModel<S, A>(
     .map(({ name }) => name);
   if (options.random !== undefined) {
     const walks = await runRandomWalks(options.random, options, (walkOptions) =>
-      walkProtocol(protocol, walkOptions),
+      walkProtocol(protocol, walkOptions, options.module === undefined ? 'uniform' : 'swarm'),
     );
     return { model, skipped, again: formatExploreCommand(options), ...walks };
   }

@@ -3,6 +3,7 @@ import type { Protocol } from '../../../model/protocol.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { RandomNumbers } from '../../base/random.js';
 import { randomBelow } from '../../base/random.js';
+import { Swarm } from './swarm.js';
 import type { Stepper, WalkCounts, WalkOptions } from './walk-loop.js';
 import { runWalks } from './walk-loop.js';
 import { HashFingerprinter } from './fingerprint.js';
@@ -17,11 +18,16 @@ export interface ProtocolWalkResult<S, A> extends Readonly<WalkCounts> {
   readonly properties: readonly ProtocolPropertyResult<S, A>[];
 }
 
+/** The built-in models choose `uniform` steps, because their seeds must keep giving the same runs. */
 export function* walkProtocol<S, A>(
   protocol: Protocol<S, A>,
   options: WalkOptions,
+  choice: 'swarm' | 'uniform' = 'swarm',
 ): Generator<undefined, ProtocolWalkResult<S, A>> {
-  const stepper = new ProtocolStepper(protocol);
+  const stepper = new ProtocolStepper(
+    protocol,
+    choice === 'swarm' ? new Swarm(protocol) : undefined,
+  );
   const counts = yield* runWalks(stepper, options);
   return { ...stepper.findings.results(false), ...counts };
 }
@@ -32,7 +38,10 @@ class ProtocolStepper<S, A> implements Stepper {
   private readonly frontier: StateFrontier<S, A>;
   private stepIndices: number[] = [];
 
-  constructor(protocol: Protocol<S, A>) {
+  constructor(
+    protocol: Protocol<S, A>,
+    private readonly swarm: Swarm<S, A> | undefined,
+  ) {
     this.frontier = new StateFrontier(protocol, new HashFingerprinter());
     this.findings = new Findings(protocol, this.frontier);
   }
@@ -43,19 +52,23 @@ class ProtocolStepper<S, A> implements Stepper {
 
   start(): void {
     this.stepIndices = [];
+    this.swarm?.startRun();
     this.frontier.selectInitial();
     this.checkState();
   }
 
   step(random: RandomNumbers): boolean {
-    const { frontier, findings, stepIndices } = this;
+    const { frontier, findings, stepIndices, swarm } = this;
     frontier.enqueue();
     const untried = Array.from({ length: frontier.dequeue() }, (_, index) => index);
+    swarm?.weighSteps(frontier.source, frontier.steps, random);
     while (untried.length > 0) {
-      const stepIndex = untried.splice(randomBelow(random, untried.length), 1)[0]!;
+      const position = swarm?.draw(untried, random) ?? randomBelow(random, untried.length);
+      const stepIndex = untried.splice(position, 1)[0]!;
       const changesState = frontier.select(stepIndex);
       findings.check(findings.stepProperties, () => [...stepIndices, stepIndex]);
       if (!changesState) continue;
+      swarm?.recordStep(stepIndex);
       stepIndices.push(stepIndex);
       this.checkState();
       return true;

@@ -19,10 +19,10 @@ export class StateFrontier<S, A> implements Frontier {
   protected candidate: ProtocolStep<S, A>;
   private candidateLow = 0;
   private candidateHigh = 0;
-  private source: S;
+  source: S;
   private sourceLow = 0;
   private sourceHigh = 0;
-  private steps: readonly ProtocolStep<S, A>[] = [];
+  steps: readonly ProtocolStep<S, A>[] = [];
   private wasSourceReadAgain = false;
   private dequeuedCount = 0;
   private reading: Batch<S> = { states: [], words: [] };
