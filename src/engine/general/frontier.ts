@@ -11,8 +11,8 @@ export interface Frontier {
    */
   readonly fingerprint: Int32Array;
   /**
-   * True if the frontier knows that the candidate was visited, and so need not compute its
-   * fingerprint. The frontier may rely on the search selecting every step, in order.
+   * True if the frontier knows that another step reaches the candidate by the end of this level,
+   * and so need not compute its fingerprint. The search must select every step of every state.
    */
   readonly isCandidateVisited: boolean;
   /** The memory that the frontier holds outside the JavaScript heap. */
@@ -27,6 +27,14 @@ export interface Frontier {
    */
   select(stepIndex: number): boolean;
   enqueue(): void;
+  /** Removes the oldest queued state, which another thread expands, and sets `fingerprint` to its. */
+  discard(): void;
+  /**
+   * Follows a path that another thread found. Takes a step from the initial state if `position` is 0,
+   * and otherwise from the target of the latest call with `position - 1`. Makes the step's target the
+   * candidate, or returns false if there is no such step.
+   */
+  retrace(position: number, stepIndex: number): boolean;
   /**
    * Evaluates `protocol.properties[propertyIndex]`. The search evaluates a step invariant after every
    * `select`, and any other property after `enqueue`.

@@ -27,6 +27,7 @@ export class StateFrontier<S, A> implements Frontier {
   private dequeuedCount = 0;
   private reading: Batch<S> = { states: [], words: [] };
   private readPosition = 0;
+  private readonly retraced: { state: S; steps?: readonly ProtocolStep<S, A>[] }[] = [];
   private writing: Batch<S> = { states: [], words: [] };
 
   constructor(
@@ -49,8 +50,6 @@ export class StateFrontier<S, A> implements Frontier {
   }
 
   dequeue(): number {
-    if (this.wasSourceReadAgain) this.assertSourceUnchanged();
-    this.wasSourceReadAgain = false;
     this.takeSource();
     this.steps = stepsFrom(this.protocol, this.source);
     // Freezing states would also reveal modifications, but it slows V8's array methods, and code
@@ -75,6 +74,23 @@ export class StateFrontier<S, A> implements Frontier {
     this.symmetry?.verifyProperties(this.candidate.next);
   }
 
+  discard(): void {
+    this.takeSource();
+    this.assertSourceUnchanged();
+    this.setCandidate(stepTo(this.source));
+    this.classifyCandidate();
+  }
+
+  retrace(position: number, stepIndex: number): boolean {
+    const from = (this.retraced[position] ??= { state: this.protocol.initial });
+    const step = (from.steps ??= stepsFrom(this.protocol, from.state))[stepIndex];
+    if (step === undefined) return false;
+    this.retraced[position + 1] = { state: step.next };
+    this.setCandidate(step);
+    this.classifyCandidate();
+    return true;
+  }
+
   holds(propertyIndex: number): boolean {
     const property = this.protocol.properties[propertyIndex]!;
     this.wasSourceReadAgain ||= property.kind === 'step';
@@ -96,6 +112,8 @@ export class StateFrontier<S, A> implements Frontier {
   }
 
   private takeSource(): void {
+    if (this.wasSourceReadAgain) this.assertSourceUnchanged();
+    this.wasSourceReadAgain = false;
     if (this.readPosition === this.reading.states.length) {
       this.reading = this.writing;
       this.writing = { states: [], words: [] };

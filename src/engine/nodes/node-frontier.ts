@@ -44,6 +44,7 @@ export class NodeFrontier<S, A> implements Frontier {
   /** The source's moves, in the order of the protocol's steps, padded with `TO_VISITED_STATE`. */
   private sourceMoves = new Int32Array(0);
   private stepCount = 0;
+  private readonly retraced: Int32Array[] = [];
   /** Whether `dequeue` may skip commuting moves, which is unsound if distinct states are merged. */
   protected skipsCommutingMoves: boolean;
   protected readonly views: Views;
@@ -84,10 +85,11 @@ export class NodeFrontier<S, A> implements Frontier {
   /**
    * Most steps need no lookup in the visited set, which would miss the processor's cache. Let
    * `arrival` be the move that first reached the source, from its parent. A move of another node
-   * commutes with `arrival` if neither sends to the other's node. If the move's node is the earlier
-   * one, the parent took that move before `arrival`. The resulting state precedes the source in the
-   * queue, and its own `arrival` step has already visited the move's target. Unlike partial-order
-   * reduction, this omits no state or transition.
+   * commutes with `arrival` if neither sends to the other's node. Such a move is skipped if its
+   * node is the earlier one. The parent has that move too, to a state of this level or an earlier one,
+   * from which `arrival` leads to the same target. That step is skipped only in favour of a still
+   * later node, so some state takes a step to the target, in whatever order and on whichever threads
+   * the level is expanded. Unlike partial-order reduction, this omits no state or transition.
    */
   dequeue(): number {
     const { source, nodeCount, views, sourceMoves } = this;
@@ -144,6 +146,28 @@ export class NodeFrontier<S, A> implements Frontier {
 
   enqueue(): void {
     this.queue.push(this.candidate);
+  }
+
+  discard(): void {
+    this.queue.shiftInto(this.candidate);
+    this.fingerprintCandidate();
+  }
+
+  retrace(position: number, stepIndex: number): boolean {
+    const { source, candidate, retraced, nodeCount } = this;
+    if (position === 0) this.selectInitial();
+    source.set(position === 0 ? candidate : retraced[position - 1]!);
+    this.sourceMoves.fill(TO_VISITED_STATE, 0, this.stepCount);
+    this.stepCount = 0;
+    // `dequeue` relies on the moves of all nodes having been learned in a state's parent.
+    for (let node = 0; node < nodeCount; node++) {
+      this.listMoves(node, MOVES, 0);
+      if (source[nodeCount]! < this.cluster.maxCrashes) this.listMoves(node, CRASHES, 0);
+    }
+    if (stepIndex >= this.stepCount) return false;
+    this.selectMove(this.sourceMoves[stepIndex]!);
+    (retraced[position] ??= new Int32Array(candidate.length)).set(candidate);
+    return true;
   }
 
   holds(propertyIndex: number): boolean {

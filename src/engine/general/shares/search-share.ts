@@ -1,0 +1,221 @@
+/** One thread's share of the breadth-first search: it expands the states that it was first to reach. */
+import type { Protocol } from '../../../../model/protocol.js';
+import type { Frontier } from '../frontier.js';
+import type { Heap } from '../memory.js';
+import { Pacer } from '../pacer.js';
+import { Findings } from '../properties.js';
+import { VisitedStates } from '../visited-states.js';
+import { spreadGroups } from './balance.js';
+import type { StepPaths } from './search-tree.js';
+import { SearchTree } from './search-tree.js';
+import type { ExpandTask, ShareReport, ShareTask } from './tasks.js';
+import { NeedsOneThread, PAUSE, RUN, STOP } from './tasks.js';
+
+export interface ShareOptions {
+  readonly exhaust?: boolean;
+  /** Without it, the memory limit does not count the states in the queue. */
+  readonly heap?: Heap;
+}
+
+export class SearchShare<S, A> {
+  readonly visited = new VisitedStates();
+  readonly findings: Findings<S, A>;
+  private readonly tree = new SearchTree();
+  private readonly pacer = new Pacer();
+  private readonly heapBytesAtStart: number;
+  private isHeapFull = false;
+  private distinct = 0;
+  private transitions = 0;
+  private checksum = 0;
+  /** The number of the state being expanded, the index of its latest step, and its step count. */
+  private source = -1;
+  private stepIndex = 0;
+  private stepCount = 0;
+  private finishedCount = 0;
+  /** The distance of the source from the initial state, and the first state that is farther. */
+  private level = -1;
+  private levelEnd = 0;
+  /** The queued states that other threads expand, in ascending order and followed by -1. */
+  private givenStates = Int32Array.of(-1);
+  private givenPosition = 0;
+
+  constructor(
+    protocol: Protocol<S, A>,
+    private readonly frontier: Frontier,
+    private readonly options: ShareOptions,
+  ) {
+    this.findings = new Findings(protocol, frontier);
+    this.heapBytesAtStart = options.heap?.usedBytes() ?? 0;
+  }
+
+  get isDecided(): boolean {
+    return this.findings.hasViolation && this.options.exhaust !== true;
+  }
+
+  visitInitial(): void {
+    this.frontier.selectInitial();
+    this.visitCandidate();
+    this.enterLevel(0);
+  }
+
+  /** Yields every few milliseconds. */
+  *perform(task: ShareTask): Generator<undefined, ShareReport> {
+    if (task.kind === 'give') return { ...this.report(), given: this.giveAway(task.counts) };
+    this.visited.attach(task.buffers);
+    if (task.kind === 'split') this.visited.split(task.thread, task.threadCount);
+    else yield* this.expand(task);
+    return this.report();
+  }
+
+  report(): ShareReport {
+    const heapBytes = Math.max(0, (this.options.heap?.usedBytes() ?? 0) - this.heapBytesAtStart);
+    return {
+      level: this.level,
+      distinct: this.distinct,
+      transitions: this.transitions,
+      remaining: this.levelEnd - this.finishedCount,
+      waiting: this.tree.size - this.levelEnd,
+      checksum: this.checksum,
+      runs: this.findings.stepIndicesByProperty,
+      bytes: this.tree.bytes + this.frontier.bufferBytes + heapBytes,
+      isHeapFull: this.isHeapFull,
+      given: [],
+    };
+  }
+
+  private enterLevel(level: number): void {
+    this.level = level;
+    this.levelEnd = this.tree.size;
+  }
+
+  private *expand(task: ExpandTask): Generator<undefined, void> {
+    const { pacer } = this;
+    for (const paths of task.adopted) yield* this.adopt(paths, task);
+    if (task.level !== this.level) this.enterLevel(task.level);
+    this.visited.isConcurrent = task.soloWidth === 0;
+    const slotLimit = this.distinct + task.slotQuota;
+    const stateLimit = Math.min(slotLimit - 1, this.distinct + task.stateQuota);
+    while (this.expandStates(pacer.startBatch(), task, slotLimit, stateLimit)) {
+      pacer.endBatch();
+      this.watchHeap(task);
+      yield;
+    }
+    this.watchHeap(task);
+    if (this.isDecided) Atomics.or(task.signal, 0, STOP);
+    else if (this.finishedCount < this.levelEnd) Atomics.or(task.signal, 0, PAUSE);
+  }
+
+  private watchHeap({ signal }: ExpandTask): void {
+    this.isHeapFull ||= this.options.heap?.isNearlyFull() === true;
+    if (this.isHeapFull) Atomics.or(signal, 0, STOP);
+  }
+
+  /** Returns false if the task has ended. */
+  private expandStates(
+    count: number,
+    { signal, soloWidth }: ExpandTask,
+    slotLimit: number,
+    stateLimit: number,
+  ): boolean {
+    for (let expanded = 0; expanded < count; expanded++) {
+      if (this.isDecided || this.distinct > stateLimit || signal[0] !== RUN) return false;
+      if (this.finishedCount === this.levelEnd) {
+        const width = this.tree.size - this.levelEnd;
+        if (width === 0 || width >= soloWidth) return false;
+        this.enterLevel(this.level + 1);
+      }
+      if (this.source < this.finishedCount) this.takeSource();
+      this.takeSteps(slotLimit);
+    }
+    return true;
+  }
+
+  private takeSource(): void {
+    this.stepIndex = -1;
+    if (++this.source === this.givenStates[this.givenPosition]) {
+      this.givenPosition++;
+      this.stepCount = 0;
+      this.frontier.discard();
+      this.noteHandover();
+    } else {
+      this.stepCount = this.frontier.dequeue();
+    }
+  }
+
+  /** Takes the source's remaining steps. A full visited set interrupts them. */
+  private takeSteps(slotLimit: number): void {
+    const { frontier, findings, stepCount } = this;
+    for (let stepIndex = this.stepIndex + 1; stepIndex < stepCount; stepIndex++) {
+      this.stepIndex = stepIndex;
+      const changesState = frontier.select(stepIndex);
+      if (findings.stepProperties.length > 0) {
+        findings.check(findings.stepProperties, this.stepIndicesToCandidate);
+        if (this.isDecided) return;
+      }
+      if (!changesState) continue;
+      this.transitions++;
+      if (frontier.isCandidateVisited) continue;
+      if (this.visitCandidate() && (this.isDecided || this.distinct >= slotLimit)) return;
+    }
+    this.finishedCount++;
+  }
+
+  /** Returns true if the candidate is new. */
+  private visitCandidate(): boolean {
+    const { frontier, findings } = this;
+    const { fingerprint } = frontier;
+    if (!this.visited.add(fingerprint[0]!, fingerprint[1]!)) return false;
+    this.distinct++;
+    this.tree.add(this.source, this.stepIndex);
+    frontier.enqueue();
+    findings.check(findings.stateProperties, this.stepIndicesToCandidate);
+    return true;
+  }
+
+  /** Multiplies, because the fingerprints of node models are exclusive ors, and so could cancel. */
+  private noteHandover(): void {
+    const { fingerprint } = this.frontier;
+    this.checksum ^= Math.imul(fingerprint[0]!, fingerprint[1]! | 1);
+  }
+
+  private giveAway(counts: readonly number[]): StepPaths[] {
+    const groups = spreadGroups(this.levelEnd, this.tree.size - this.levelEnd, counts);
+    this.givenStates = new Int32Array(([] as number[]).concat(...groups, -1));
+    this.givenStates.subarray(0, -1).sort();
+    this.givenPosition = 0;
+    return groups.map((states) => this.tree.pathsTo(states, this.level + 1));
+  }
+
+  /** Queues the states at the ends of the paths. Their first thread has checked their properties. */
+  private *adopt(paths: StepPaths, task: ExpandTask): Generator<undefined, void> {
+    const pacer = new Pacer();
+    const ancestors = new Int32Array(task.level);
+    for (let start = 0; start < paths.length && task.signal[0]! < STOP;) {
+      const end = start + 2 * pacer.startBatch();
+      this.followPaths(paths.subarray(start, end), ancestors);
+      start = end;
+      pacer.endBatch();
+      this.watchHeap(task);
+      yield;
+    }
+  }
+
+  private followPaths(paths: StepPaths, ancestors: Int32Array): void {
+    const { frontier, tree } = this;
+    for (let index = 0; index < paths.length; index += 2) {
+      const position = paths[index]!;
+      const stepIndex = paths[index + 1]!;
+      if (!frontier.retrace(position, stepIndex)) throw new NeedsOneThread();
+      if (position + 1 < ancestors.length) {
+        ancestors[position + 1] = tree.addAncestor(ancestors[position]!, stepIndex);
+      } else {
+        tree.add(ancestors[position]!, stepIndex);
+        this.noteHandover();
+        frontier.enqueue();
+      }
+    }
+  }
+
+  private readonly stepIndicesToCandidate = (): number[] =>
+    this.source < 0 ? [] : [...this.tree.stepIndicesTo(this.source, this.level), this.stepIndex];
+}
