@@ -23,6 +23,30 @@ export function literalOf(value: unknown): string {
   return `{${fields.join(', ')}}`;
 }
 
+/** The fields that commonly hold the type of a message or action, in order of preference. */
+const TYPE_FIELDS = ['type', 'kind', 'tag', '_tag', 'mtype', 't', 'op', 'action', 'phase', 'name'];
+
+function typeFieldOf(value: object): string | undefined {
+  const fields = value as Readonly<Record<string, unknown>>;
+  // Named reads are much faster than computed ones, and this runs for each step of a search.
+  if (typeof fields.type === 'string' || typeof fields.type === 'number') return 'type';
+  if (typeof fields.kind === 'string' || typeof fields.kind === 'number') return 'kind';
+  return TYPE_FIELDS.find((field) => typeof fields[field] === 'string');
+}
+
+/** Names the type of a message or action. An object without a type field is named by its keys. */
+export function typeNameOf(value: unknown): string {
+  const head: unknown = Array.isArray(value) && value.length > 0 ? value[0] : value;
+  if (typeof head === 'string') return head;
+  if (head === null) return '(null)';
+  if (typeof head !== 'object') return `(${typeof head})`;
+  const fields = head as Readonly<Record<string, unknown>>;
+  const typeField = typeFieldOf(head);
+  if (typeField !== undefined) return String(fields[typeField]);
+  const keys = Object.keys(fields).filter((key) => fields[key] !== undefined);
+  return `{${keys.sort().join(', ')}}`;
+}
+
 function describeCause(action: NodeAction<unknown>): string {
   if (action.kind === 'step') return `${action.node} takes step ${action.name}`;
   if (action.kind === 'crash') return `${action.node} crashes and restarts`;

@@ -1,4 +1,5 @@
 /** The interface between the breadth-first search (search.ts) and a representation of states. */
+import type { Coverage } from '../coverage/coverage.js';
 
 /**
  * A queue of unexpanded states. The search never sees a state: it dequeues a *source* state, selects
@@ -40,4 +41,6 @@ export interface Frontier {
    * `select`, and any other property after `enqueue`.
    */
   holds(propertyIndex: number): boolean;
+  /** Counts the steps of the dequeued states. `sumCoverage` adds the counts of several frontiers. */
+  coverage(): Coverage;
 }

@@ -3,6 +3,7 @@ import type { Protocol } from '../../../model/protocol.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { RandomNumbers } from '../../base/random.js';
 import { randomBelow } from '../../base/random.js';
+import type { Coverage } from '../coverage/coverage.js';
 import { Swarm } from './swarm.js';
 import type { Stepper, WalkCounts, WalkOptions } from './walk-loop.js';
 import { runWalks } from './walk-loop.js';
@@ -16,6 +17,7 @@ export interface ProtocolWalkResult<S, A> extends Readonly<WalkCounts> {
   readonly verdict: Verdict;
   /** A counterexample from a random run need not be a shortest one. */
   readonly properties: readonly ProtocolPropertyResult<S, A>[];
+  readonly coverage: Coverage;
 }
 
 /** The built-in models choose `uniform` steps, because their seeds must keep giving the same runs. */
@@ -29,13 +31,13 @@ export function* walkProtocol<S, A>(
     choice === 'swarm' ? new Swarm(protocol) : undefined,
   );
   const counts = yield* runWalks(stepper, options);
-  return { ...stepper.findings.results(false), ...counts };
+  return { ...stepper.findings.results(false), ...counts, coverage: stepper.frontier.coverage() };
 }
 
 /** The current state is the candidate of a frontier that never holds more than one state. */
 class ProtocolStepper<S, A> implements Stepper {
   readonly findings: Findings<S, A>;
-  private readonly frontier: StateFrontier<S, A>;
+  readonly frontier: StateFrontier<S, A>;
   private stepIndices: number[] = [];
 
   constructor(

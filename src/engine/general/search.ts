@@ -65,6 +65,7 @@ export class GeneralSearch<S, A> {
       limit: this.limit,
       exploredLength: this.level,
       bytes: this.bytes,
+      coverage: this.frontier.coverage(),
     };
   }
 

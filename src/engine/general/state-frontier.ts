@@ -1,5 +1,8 @@
 /** The frontier for any `Protocol`: it queues the states themselves and calls `next` on each. */
 import type { Protocol, ProtocolStep } from '../../../model/protocol.js';
+import type { Coverage } from '../coverage/coverage.js';
+import type { StepCounter } from '../coverage/step-counter.js';
+import { stepCounterFor } from '../coverage/step-counter.js';
 import type { Fingerprinter } from './fingerprint.js';
 import type { Frontier } from './frontier.js';
 import { ModelError } from './model-error.js';
@@ -29,12 +32,14 @@ export class StateFrontier<S, A> implements Frontier {
   private readPosition = 0;
   private readonly retraced: { state: S; steps?: readonly ProtocolStep<S, A>[] }[] = [];
   private writing: Batch<S> = { states: [], words: [] };
+  private readonly counter: StepCounter<S, A>;
 
   constructor(
     private readonly protocol: Protocol<S, A>,
     private readonly fingerprinter: Fingerprinter,
     private readonly symmetry?: SymmetryReduction<S, A>,
   ) {
+    this.counter = stepCounterFor(protocol);
     this.source = protocol.initial;
     this.candidate = stepTo(protocol.initial);
   }
@@ -57,13 +62,16 @@ export class StateFrontier<S, A> implements Frontier {
     this.assertSourceUnchanged();
     if (isSampled(this.dequeuedCount++)) this.assertDeterministic();
     this.symmetry?.verifySteps(this.source, this.steps, this.assertSourceUnchanged);
+    this.counter.noteSource?.(this.source);
     return this.steps.length;
   }
 
   select(stepIndex: number): boolean {
     this.setCandidate(this.steps[stepIndex]!);
-    if (this.candidateLow === this.sourceLow && this.candidateHigh === this.sourceHigh)
-      return false;
+    const changesState =
+      this.candidateLow !== this.sourceLow || this.candidateHigh !== this.sourceHigh;
+    this.counter.count(this.source, this.candidate, changesState);
+    if (!changesState) return false;
     this.classifyCandidate();
     return true;
   }
@@ -95,6 +103,10 @@ export class StateFrontier<S, A> implements Frontier {
     const property = this.protocol.properties[propertyIndex]!;
     this.wasSourceReadAgain ||= property.kind === 'step';
     return evaluate(property, this.source, this.candidate);
+  }
+
+  coverage(): Coverage {
+    return this.counter.coverage();
   }
 
   private setCandidate(step: ProtocolStep<S, A>): void {

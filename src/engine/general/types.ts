@@ -2,6 +2,7 @@
 import type { ProtocolProperty, ProtocolStep } from '../../../model/protocol.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { SearchLimits, StopReason } from '../bfs/search.js';
+import type { Coverage } from '../coverage/coverage.js';
 
 export interface ProtocolOptions extends SearchLimits {
   /** Whether to continue after the first violation. Default: false. */
@@ -64,4 +65,6 @@ export interface ProtocolSearchResult<S, A> extends ProtocolExploration<S, A> {
   readonly collisionProbability: number;
   /** The memory that the search used at its end. */
   readonly bytes: number;
+  /** How often each action, or each handler of a node model, ran and had an effect. */
+  readonly coverage: Coverage;
 }

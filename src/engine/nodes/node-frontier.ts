@@ -7,14 +7,18 @@
 import type { Cluster } from '../../../model/nodes/cluster.js';
 import { clusterBehind } from '../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../model/protocol.js';
+import type { Coverage } from '../coverage/coverage.js';
 import type { Frontier } from '../general/frontier.js';
 import { MemoisedProperties } from './properties.js';
 import type { ClusterProperty } from './properties.js';
 import { ABSENT, RowQueue } from './tables.js';
+import { coverageOfViews } from './view-counter.js';
 import {
   ALL_CONFLICTS,
   CONFLICTS,
+  CRASH_EXPANSIONS,
   CRASHES,
+  EXPANSIONS,
   HASH_HIGH,
   HASH_LOW,
   IS_CRASH,
@@ -107,6 +111,8 @@ export class NodeFrontier<S, A> implements Frontier {
       const conflicts = mayCommute ? nodeBit(arrivalNode) | nodeBit(node) : 0;
       const view = source[node]!;
       const table = views.table.items;
+      table[view + EXPANSIONS]!++;
+      if (canCrash) table[view + CRASH_EXPANSIONS]!++;
       // A node that may commute has its parent's view, so its moves have been learned.
       if (mayCommute && (table[view + ALL_CONFLICTS]! & conflicts) === 0)
         this.stepCount += table[view + MOVE_COUNT]!;
@@ -172,6 +178,10 @@ export class NodeFrontier<S, A> implements Frontier {
 
   holds(propertyIndex: number): boolean {
     return this.properties.holds(propertyIndex, this.candidate[this.nodeCount + 1]!);
+  }
+
+  coverage(): Coverage {
+    return coverageOfViews(this.views);
   }
 
   /** Appends a list of moves to the source's. Skips those without `conflicts`, unless that is 0. */
