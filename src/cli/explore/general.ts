@@ -15,9 +15,10 @@ import { writeGraph } from './graph-file.js';
 import { printReport } from './print-report.js';
 import { formatExploreCommand } from './repeat-command.js';
 import { runInterruptibly, runRandomWalks, withSearchLimits } from './search-limits.js';
+import { withHelpers } from './threads/helpers.js';
 
 /** Returns the protocol with only the named properties and `alwaysChecked`, or unchanged if none is named. */
-function selectProperties<S, A>(
+export function selectProperties<S, A>(
   protocol: Protocol<S, A>,
   names: readonly string[],
   alwaysChecked: readonly string[],
@@ -59,15 +60,16 @@ async function runModel<S, A>(
     writeGraph(options.graph, () =>
       describeGeneralGraph(buildProtocolGraph(protocol, { symmetry }), model),
     );
+  const searchOptions = {
+    exhaust: options.exhaust === true,
+    symmetry,
+    exact: options.exact === true,
+  } as const;
   const search = await withSearchLimits(options, (limits) =>
-    runInterruptibly(
-      searchProtocol(protocol, {
-        ...limits,
-        exhaust: options.exhaust === true,
-        symmetry,
-        exact: options.exact === true,
-        heap: nodeHeap,
-      }),
+    withHelpers(options, searchOptions, (helpers) =>
+      runInterruptibly(
+        searchProtocol(protocol, { ...limits, ...searchOptions, heap: nodeHeap, helpers }),
+      ),
     ),
   );
   return { model, skipped, ...search };

@@ -285,7 +285,7 @@ describe('the built-in models of the general model checker', () => {
 describe('an option that cannot apply is a usage error', () => {
   it.each([
     [[...counters, '-a', '3'], '--acceptors does not apply to --module'],
-    [[...counters, '--threads', '2'], 'uses one thread'],
+    [[...counters, '--exact', '--threads', '2'], 'uses one thread'],
     [[...counters, '--random', '2', '--exact'], '--random cannot be combined with --exact'],
     [[...counters, '--param', 'max'], 'expected name=value'],
     [[...counters, '--invariant', 'Typo'], 'Use one of: Bounded, CanReachThree'],

@@ -21,7 +21,7 @@ const EXPORT_HINT =
   'Write "export default { initial, next, properties }", or export a function that returns such ' +
   'an object. See docs/guides/custom-models.md.';
 
-function parseParams(assignments: readonly string[]): Fields {
+export function parseParams(assignments: readonly string[]): Fields {
   const params = new Map<string, unknown>();
   for (const assignment of assignments) {
     const [, name, text = ''] = /^([^=]+)=(.*)$/s.exec(assignment) ?? [];
@@ -150,7 +150,10 @@ function trackReads(params: Fields, unreadNames: Set<string>): Fields {
   return copy;
 }
 
-async function loadProtocol(file: string, params: Fields): Promise<Protocol<unknown, unknown>> {
+export async function loadProtocol(
+  file: string,
+  params: Fields,
+): Promise<Protocol<unknown, unknown>> {
   const exported = selectExport(await importModule(file));
   const protocol = asProtocol(
     await (typeof exported === 'function'

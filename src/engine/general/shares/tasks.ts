@@ -68,4 +68,8 @@ export interface SearchHelpers {
 }
 
 /** Thrown if only a search on one thread can give a reliable result for the model. */
-export class NeedsOneThread extends Error {}
+export class NeedsOneThread extends Error {
+  constructor(message = 'The model took different steps in two threads.') {
+    super(message);
+  }
+}
