@@ -5,12 +5,13 @@
  */
 import type { Protocol } from '../../../model/protocol.js';
 import type { SearchLimits, StopReason } from '../bfs/search.js';
+import { sumCoverage } from '../coverage/coverage.js';
 import type { Frontier } from './frontier.js';
 import { planHandovers } from './shares/balance.js';
 import type { ShareOptions } from './shares/search-share.js';
 import { SearchShare } from './shares/search-share.js';
 import type { StepPaths } from './shares/search-tree.js';
-import type { SearchHelpers, ShareReport, ShareTask } from './shares/tasks.js';
+import type { SearchHelpers, ShareReport, ShareSummary, ShareTask } from './shares/tasks.js';
 import { NeedsOneThread, PAUSE, RUN, STOP } from './shares/tasks.js';
 import type { ProtocolSearchResult } from './types.js';
 
@@ -55,17 +56,20 @@ export class GeneralSearch<S, A> {
       if (this.canContinue()) this.pollLimits();
       yield;
     }
-    const isComplete = this.queueLength === 0 && this.limit === null;
+    const { limit } = this;
+    const isComplete = this.queueLength === 0 && limit === null;
+    const summaries = yield* this.summarise();
     return {
       ...share.findings.results(isComplete),
       distinct: this.total('distinct'),
       depth: this.level + (this.total('waiting') > 0 ? 2 : 1),
       transitions: this.total('transitions'),
       complete: isComplete,
-      limit: this.limit,
+      limit,
       exploredLength: this.level,
       bytes: this.bytes,
-      coverage: this.frontier.coverage(),
+      coverage: sumCoverage(summaries.map(({ coverage }) => coverage)),
+      threads: this.reports.length,
     };
   }
 
@@ -156,6 +160,11 @@ export class GeneralSearch<S, A> {
     const checksum = reports.reduce((sum, report) => sum ^ report.checksum, 0);
     if (checksum !== 0 && this.limit === null && this.total('remaining') === 0)
       throw new NeedsOneThread();
+  }
+
+  private *summarise(): Generator<undefined, ShareSummary[]> {
+    yield* this.perform(() => ({ kind: 'summary' }));
+    return this.reports.map(({ summary }) => summary!);
   }
 
   private allocate(): void {

@@ -65,6 +65,7 @@ export interface ProtocolSearchResult<S, A> extends ProtocolExploration<S, A> {
   readonly collisionProbability: number;
   /** The memory that the search used at its end. */
   readonly bytes: number;
+  readonly threads: number;
   /** How often each action, or each handler of a node model, ran and had an effect. */
   readonly coverage: Coverage;
 }

@@ -8,7 +8,7 @@ import { VisitedStates } from '../visited-states.js';
 import { spreadGroups } from './balance.js';
 import type { StepPaths } from './search-tree.js';
 import { SearchTree } from './search-tree.js';
-import type { ExpandTask, ShareReport, ShareTask } from './tasks.js';
+import type { ExpandTask, ShareReport, ShareSummary, ShareTask } from './tasks.js';
 import { NeedsOneThread, PAUSE, RUN, STOP } from './tasks.js';
 
 export interface ShareOptions {
@@ -61,6 +61,7 @@ export class SearchShare<S, A> {
   /** Yields every few milliseconds. */
   *perform(task: ShareTask): Generator<undefined, ShareReport> {
     if (task.kind === 'give') return { ...this.report(), given: this.giveAway(task.counts) };
+    if (task.kind === 'summary') return { ...this.report(), summary: this.summarise() };
     this.visited.attach(task.buffers);
     if (task.kind === 'split') this.visited.split(task.thread, task.threadCount);
     else yield* this.expand(task);
@@ -81,6 +82,10 @@ export class SearchShare<S, A> {
       isHeapFull: this.isHeapFull,
       given: [],
     };
+  }
+
+  private summarise(): ShareSummary {
+    return { coverage: this.frontier.coverage() };
   }
 
   private enterLevel(level: number): void {

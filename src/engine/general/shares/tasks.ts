@@ -1,4 +1,5 @@
 /** The messages between the search (../search.ts) and the share of each thread. */
+import type { Coverage } from '../../coverage/coverage.js';
 import type { StepPaths } from './search-tree.js';
 
 /** The values of `ExpandTask.signal`. After `PAUSE` the search continues, and after `STOP` it ends. */
@@ -35,7 +36,16 @@ export interface SplitTask {
   readonly threadCount: number;
 }
 
-export type ShareTask = ExpandTask | GiveTask | SplitTask;
+/** Reports what is too slow to collect after every task. */
+export interface SummaryTask {
+  readonly kind: 'summary';
+}
+
+export interface ShareSummary {
+  readonly coverage: Coverage;
+}
+
+export type ShareTask = ExpandTask | GiveTask | SplitTask | SummaryTask;
 
 /** A share's totals after a task. */
 export interface ShareReport {
@@ -54,6 +64,8 @@ export interface ShareReport {
   readonly isHeapFull: boolean;
   /** The result of a `GiveTask`. */
   readonly given: readonly StepPaths[];
+  /** The result of a `SummaryTask`. */
+  readonly summary?: ShareSummary;
 }
 
 /** The other threads of a search, numbered from 1. Each runs a `SearchShare` of the same model. */
