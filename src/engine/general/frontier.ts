@@ -1,6 +1,13 @@
 /** The interface between the breadth-first search (search.ts) and a representation of states. */
 import type { Coverage } from '../coverage/coverage.js';
 
+/** Keeps candidates in numbered places, so that the search can look up many at once. */
+export interface CandidateStore {
+  save(place: number): void;
+  /** Makes the saved state the candidate again, for `enqueue` and `holds`. */
+  restore(place: number): void;
+}
+
 /**
  * A queue of unexpanded states. The search never sees a state: it dequeues a *source* state, selects
  * each successor in turn as the *candidate*, and enqueues the candidate if its fingerprint is new.
@@ -18,6 +25,8 @@ export interface Frontier {
   readonly isCandidateVisited: boolean;
   /** The memory that the frontier holds outside the JavaScript heap. */
   readonly bufferBytes: number;
+  /** Must be absent if the protocol has a step invariant. */
+  readonly store?: CandidateStore | undefined;
   /** Makes the initial state the candidate. */
   selectInitial(): void;
   /** Makes the oldest queued state the source, and returns its number of steps. */

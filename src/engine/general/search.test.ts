@@ -6,6 +6,7 @@ import { runToCompletion } from '../bfs/search.js';
 import { exploreProtocol } from '../protocol.js';
 import type { ProtocolSearchResult } from '../protocol.js';
 import { exploreNaively } from '../reference-explorer.js';
+import { interleavedHelpers } from '../testing/interleaved-helpers.js';
 import { buildProtocolGraph } from './graph.js';
 import { walkProtocol } from './random-walk.js';
 
@@ -87,6 +88,20 @@ describe('on random protocols, compared with the reference explorer', () => {
         expect(lengthsOf(result)).toEqual(shortestLengths);
       }),
       { numRuns: 40 },
+    );
+  });
+
+  it('has the same counts and shortest runs on several threads', () => {
+    const options = { exhaust: true, symmetry: 'none' } as const;
+    fc.assert(
+      fc.property(randomProtocol, fc.nat(), ({ protocol }, seed) => {
+        const { shortestLengths, ...counts } = exploreNaively(protocol);
+        const helpers = interleavedHelpers(protocol, options, seed);
+        const result = exploreProtocol(protocol, { ...options, helpers });
+        expect(result).toMatchObject({ ...counts, complete: true });
+        expect(lengthsOf(result)).toEqual(shortestLengths);
+      }),
+      { numRuns: 40, seed: 1 },
     );
   });
 

@@ -90,7 +90,7 @@ export class GeneralSearch<S, A> {
   }
 
   private canContinue(): boolean {
-    if (this.limit !== null || this.share.isDecided) return false;
+    if (this.limit !== null || this.share.isDecided()) return false;
     if (this.total('distinct') > (this.options.maxStates ?? Infinity)) this.limit = 'states';
     return this.limit === null && this.queueLength > 0;
   }
@@ -205,7 +205,7 @@ export class GeneralSearch<S, A> {
       let step = work.next();
       for (; step.done !== true; step = work.next()) {
         reports[0] = share.report();
-        if (!share.isDecided && this.queueLength > 0) poll();
+        if (!share.isDecided() && this.queueLength > 0) poll();
         yield;
       }
       reports[0] = step.value;

@@ -94,6 +94,12 @@ export class VisitedStates {
     }
   }
 
+  /** Reads the slot of a fingerprint, which brings it into the processor's cache. */
+  touch(low: number): number {
+    const { segments } = this;
+    return segments[segmentHash(low) & (segments.length - 1)]![(low << 1) & WORD_MASK]!;
+  }
+
   private addAll(words: Int32Array): void {
     for (let index = 0; index < SEGMENT_WORDS; index += 2)
       if (words[index] !== 0) this.add(words[index]!, words[index + 1]!);

@@ -8,10 +8,10 @@ import type { Cluster } from '../../../model/nodes/cluster.js';
 import { clusterBehind } from '../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../model/protocol.js';
 import type { Coverage } from '../coverage/coverage.js';
-import type { Frontier } from '../general/frontier.js';
+import type { CandidateStore, Frontier } from '../general/frontier.js';
 import { MemoisedProperties } from './properties.js';
 import type { ClusterProperty } from './properties.js';
-import { ABSENT, RowQueue } from './tables.js';
+import { ABSENT, RowQueue, RowStore } from './tables.js';
 import { coverageOfViews } from './view-counter.js';
 import {
   ALL_CONFLICTS,
@@ -75,6 +75,10 @@ export class NodeFrontier<S, A> implements Frontier {
 
   get bufferBytes(): number {
     return this.queue.bytes + this.views.bytes + this.properties.bytes;
+  }
+
+  get store(): CandidateStore | undefined {
+    return this.skipsCommutingMoves ? new RowStore(this.candidate) : undefined;
   }
 
   selectInitial(): void {

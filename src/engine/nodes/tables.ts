@@ -72,6 +72,26 @@ export class PairMap {
   }
 }
 
+/** Keeps copies of one row in numbered places. */
+export class RowStore {
+  private readonly copies: Int32Array[] = [];
+
+  constructor(private readonly row: Int32Array) {}
+
+  save(place: number): void {
+    copyRow(this.row, (this.copies[place] ??= new Int32Array(this.row.length)));
+  }
+
+  restore(place: number): void {
+    copyRow(this.copies[place]!, this.row);
+  }
+}
+
+/** Faster than `set` for short rows. */
+function copyRow(from: Int32Array, to: Int32Array): void {
+  for (let column = from.length - 1; column >= 0; column--) to[column] = from[column]!;
+}
+
 const CHUNK_WORDS = 1 << 15;
 /** The number of columns that one word of a stored row marks as changed. */
 const MASK_BITS = 30;
@@ -132,7 +152,7 @@ export class RowQueue {
         mask ^= 1 << bit;
       }
     this.headOffset = offset;
-    for (let column = 0; column < width; column++) row[column] = lastShifted[column]!;
+    copyRow(lastShifted, row);
   }
 
   private addChunk(): void {

@@ -1,7 +1,7 @@
 /** Decides which threads hand over states before a level. */
 
 /** Handing over a state costs about as much as expanding it, so a small excess stays. */
-const MAX_EXCESS = 0.06;
+const MAX_EXCESS = 0.03;
 
 export interface Handover {
   readonly from: number;

@@ -1,6 +1,6 @@
 /** One thread's share of the breadth-first search: it expands the states that it was first to reach. */
 import type { Protocol } from '../../../../model/protocol.js';
-import type { Frontier } from '../frontier.js';
+import type { CandidateStore, Frontier } from '../frontier.js';
 import type { Heap } from '../memory.js';
 import { Pacer } from '../pacer.js';
 import { Findings } from '../properties.js';
@@ -16,6 +16,13 @@ export interface ShareOptions {
   /** Without it, the memory limit does not count the states in the queue. */
   readonly heap?: Heap;
 }
+
+/**
+ * A lookup in a large visited set waits for main memory. The processor overlaps those waits if
+ * lookups follow each other closely, so the share defers candidates until it has a batch.
+ */
+const BATCH_SIZE = 64;
+const MIN_BYTES_FOR_BATCHES = 1 << 19;
 
 export class SearchShare<S, A> {
   readonly visited = new VisitedStates();
@@ -38,6 +45,16 @@ export class SearchShare<S, A> {
   /** The queued states that other threads expand, in ascending order and followed by -1. */
   private givenStates = Int32Array.of(-1);
   private givenPosition = 0;
+  private store: CandidateStore | undefined;
+  private deferredCount = 0;
+  /** `touched` only keeps the compiler from removing the reads. */
+  private readonly deferred = {
+    lows: new Int32Array(BATCH_SIZE),
+    highs: new Int32Array(BATCH_SIZE),
+    sources: new Int32Array(BATCH_SIZE),
+    stepIndices: new Int32Array(BATCH_SIZE),
+    touched: new Int32Array(BATCH_SIZE),
+  };
 
   constructor(
     protocol: Protocol<S, A>,
@@ -48,7 +65,7 @@ export class SearchShare<S, A> {
     this.heapBytesAtStart = options.heap?.usedBytes() ?? 0;
   }
 
-  get isDecided(): boolean {
+  isDecided(): boolean {
     return this.findings.hasViolation && this.options.exhaust !== true;
   }
 
@@ -98,6 +115,7 @@ export class SearchShare<S, A> {
     for (const paths of task.adopted) yield* this.adopt(paths, task);
     if (task.level !== this.level) this.enterLevel(task.level);
     this.visited.isConcurrent = task.soloWidth === 0;
+    if (this.visited.bytes >= MIN_BYTES_FOR_BATCHES) this.store = this.frontier.store;
     const slotLimit = this.distinct + task.slotQuota;
     const stateLimit = Math.min(slotLimit - 1, this.distinct + task.stateQuota);
     while (this.expandStates(pacer.startBatch(), task, slotLimit, stateLimit)) {
@@ -105,8 +123,9 @@ export class SearchShare<S, A> {
       this.watchHeap(task);
       yield;
     }
+    this.visitDeferred();
     this.watchHeap(task);
-    if (this.isDecided) Atomics.or(task.signal, 0, STOP);
+    if (this.isDecided()) Atomics.or(task.signal, 0, STOP);
     else if (this.finishedCount < this.levelEnd) Atomics.or(task.signal, 0, PAUSE);
   }
 
@@ -123,14 +142,15 @@ export class SearchShare<S, A> {
     stateLimit: number,
   ): boolean {
     for (let expanded = 0; expanded < count; expanded++) {
-      if (this.isDecided || this.distinct > stateLimit || signal[0] !== RUN) return false;
+      if (this.isDecided() || this.distinct > stateLimit || signal[0] !== RUN) return false;
       if (this.finishedCount === this.levelEnd) {
+        this.visitDeferred();
         const width = this.tree.size - this.levelEnd;
-        if (width === 0 || width >= soloWidth) return false;
+        if (this.isDecided() || width === 0 || width >= soloWidth) return false;
         this.enterLevel(this.level + 1);
       }
       if (this.source < this.finishedCount) this.takeSource();
-      this.takeSteps(slotLimit);
+      this.takeSteps(slotLimit, stateLimit);
     }
     return true;
   }
@@ -148,33 +168,65 @@ export class SearchShare<S, A> {
   }
 
   /** Takes the source's remaining steps. A full visited set interrupts them. */
-  private takeSteps(slotLimit: number): void {
+  private takeSteps(slotLimit: number, stateLimit: number): void {
     const { frontier, findings, stepCount } = this;
     for (let stepIndex = this.stepIndex + 1; stepIndex < stepCount; stepIndex++) {
       this.stepIndex = stepIndex;
       const changesState = frontier.select(stepIndex);
       if (findings.stepProperties.length > 0) {
         findings.check(findings.stepProperties, this.stepIndicesToCandidate);
-        if (this.isDecided) return;
+        if (this.isDecided()) return;
       }
       if (!changesState) continue;
       this.transitions++;
       if (frontier.isCandidateVisited) continue;
-      if (this.visitCandidate() && (this.isDecided || this.distinct >= slotLimit)) return;
+      if (this.store !== undefined && this.distinct + BATCH_SIZE < stateLimit)
+        this.deferCandidate();
+      else this.visitCandidate();
+      if (this.isDecided() || this.distinct >= slotLimit) return;
     }
     this.finishedCount++;
   }
 
-  /** Returns true if the candidate is new. */
-  private visitCandidate(): boolean {
+  private visitCandidate(): void {
+    const { fingerprint } = this.frontier;
+    if (this.visited.add(fingerprint[0]!, fingerprint[1]!)) this.acceptCandidate();
+  }
+
+  private deferCandidate(): void {
+    const { deferred, frontier } = this;
+    const place = this.deferredCount++;
+    deferred.lows[place] = frontier.fingerprint[0]!;
+    deferred.highs[place] = frontier.fingerprint[1]!;
+    deferred.sources[place] = this.source;
+    deferred.stepIndices[place] = this.stepIndex;
+    this.store!.save(place);
+    if (this.deferredCount === BATCH_SIZE) this.visitDeferred();
+  }
+
+  private visitDeferred(): void {
+    const { visited, source, stepIndex, deferredCount } = this;
+    const { lows, highs, sources, stepIndices, touched } = this.deferred;
+    for (let place = 0; place < deferredCount; place++)
+      touched[place] = visited.touch(lows[place]!);
+    for (let place = 0; place < deferredCount && !this.isDecided(); place++) {
+      if (!visited.add(lows[place]!, highs[place]!)) continue;
+      this.source = sources[place]!;
+      this.stepIndex = stepIndices[place]!;
+      this.store!.restore(place);
+      this.acceptCandidate();
+    }
+    this.deferredCount = 0;
+    this.source = source;
+    this.stepIndex = stepIndex;
+  }
+
+  private acceptCandidate(): void {
     const { frontier, findings } = this;
-    const { fingerprint } = frontier;
-    if (!this.visited.add(fingerprint[0]!, fingerprint[1]!)) return false;
     this.distinct++;
     this.tree.add(this.source, this.stepIndex);
     frontier.enqueue();
     findings.check(findings.stateProperties, this.stepIndicesToCandidate);
-    return true;
   }
 
   /** Multiplies, because the fingerprints of node models are exclusive ors, and so could cancel. */
