@@ -9,17 +9,24 @@ export function isObjectLiteral(value: unknown): boolean {
 }
 
 /** Formats a value like a JavaScript literal. Keys are sorted, so equal data has equal text. */
-export function literalOf(value: unknown): string {
+export const literalOf = (value: unknown): string => formatLiteral(value, false);
+
+/** Like `literalOf`, but for people: the type of a message comes first. */
+export const displayOf = (value: unknown): string => formatLiteral(value, true);
+
+function formatLiteral(value: unknown, isTypeFirst: boolean): string {
+  const format = isTypeFirst ? displayOf : literalOf;
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value !== 'object' || value === null) return String(value);
-  if (Array.isArray(value)) return `[${value.map(literalOf).join(', ')}]`;
+  if (Array.isArray(value)) return `[${value.map(format).join(', ')}]`;
   // A Set must not pass for `{}`: it has to reach a state, where the search refuses it.
   if (!isObjectLiteral(value)) return `<${value.constructor.name}>`;
+  const first = isTypeFirst ? typeFieldOf(value) : undefined;
   const fields = Object.entries(value)
     .filter(([, field]) => field !== undefined)
-    .sort(([left], [right]) => (left < right ? -1 : 1))
-    .map(([key, field]) => `${/^\w+$/.test(key) ? key : JSON.stringify(key)}: ${literalOf(field)}`);
+    .sort(([left], [right]) => (left === first || (right !== first && left < right) ? -1 : 1))
+    .map(([key, field]) => `${/^\w+$/.test(key) ? key : JSON.stringify(key)}: ${format(field)}`);
   return `{${fields.join(', ')}}`;
 }
 
@@ -47,16 +54,23 @@ export function typeNameOf(value: unknown): string {
   return `{${keys.sort().join(', ')}}`;
 }
 
-function describeCause(action: NodeAction<unknown>): string {
+function describeCause(action: NodeAction<unknown>, format: typeof literalOf): string {
   if (action.kind === 'step') return `${action.node} takes step ${action.name}`;
   if (action.kind === 'crash') return `${action.node} crashes and restarts`;
-  const delivery = `${literalOf(action.message)} from ${action.from}`;
+  const delivery = `${format(action.message)} from ${action.from}`;
   if (action.kind === 'lose') return `the network loses ${delivery} to ${action.node}`;
   return `${action.node} receives ${action.kind === 'duplicate' ? 'a copy of ' : ''}${delivery}`;
 }
 
-export const describeNodeAction = (action: NodeAction<unknown>): string =>
+const formatNodeAction = (action: NodeAction<unknown>, format: typeof literalOf): string =>
   [
-    describeCause(action),
-    ...action.sent.map(({ to, message }) => `sends ${literalOf(message)} to ${to.join(', ')}`),
+    describeCause(action, format),
+    ...action.sent.map(({ to, message }) => `sends ${format(message)} to ${to.join(', ')}`),
   ].join('; ');
+
+/** JSON reports hold this text, so its keys stay sorted. */
+export const describeNodeAction = (action: NodeAction<unknown>): string =>
+  formatNodeAction(action, literalOf);
+
+export const displayNodeAction = (action: NodeAction<unknown>): string =>
+  formatNodeAction(action, displayOf);

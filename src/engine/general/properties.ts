@@ -148,6 +148,6 @@ export const notDeterministic = (observation: string): ModelError =>
   new ModelError(
     'NOT_DETERMINISTIC',
     `${observation}, so the model is not deterministic.`,
-    'Let next and the properties depend only on the state: no Math.random, clock or outer variable. ' +
+    'Let the steps and properties depend only on the state: no Math.random, clock or outer variable. ' +
       'Return one step for each possible outcome.',
   );

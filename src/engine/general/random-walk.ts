@@ -8,6 +8,7 @@ import { Swarm } from './swarm.js';
 import type { Stepper, WalkCounts, WalkOptions } from './walk-loop.js';
 import { runWalks } from './walk-loop.js';
 import { HashFingerprinter } from './fingerprint.js';
+import type { FailureListener } from './model-error.js';
 import { Findings } from './properties.js';
 import { StateFrontier } from './state-frontier.js';
 import type { ProtocolPropertyResult } from './types.js';
@@ -23,22 +24,27 @@ export interface ProtocolWalkResult<S, A> extends Readonly<WalkCounts> {
 /** The built-in models choose `uniform` steps, because their seeds must keep giving the same runs. */
 export function* walkProtocol<S, A>(
   protocol: Protocol<S, A>,
-  options: WalkOptions,
+  options: WalkOptions & FailureListener,
   choice: 'swarm' | 'uniform' = 'swarm',
 ): Generator<undefined, ProtocolWalkResult<S, A>> {
   const stepper = new ProtocolStepper(
     protocol,
     choice === 'swarm' ? new Swarm(protocol) : undefined,
   );
-  const counts = yield* runWalks(stepper, options);
-  return { ...stepper.findings.results(false), ...counts, coverage: stepper.frontier.coverage() };
+  try {
+    const counts = yield* runWalks(stepper, options);
+    return { ...stepper.findings.results(false), ...counts, coverage: stepper.frontier.coverage() };
+  } catch (error) {
+    options.onFailure?.(stepper.stepIndices);
+    throw error;
+  }
 }
 
 /** The current state is the candidate of a frontier that never holds more than one state. */
 class ProtocolStepper<S, A> implements Stepper {
   readonly findings: Findings<S, A>;
   readonly frontier: StateFrontier<S, A>;
-  private stepIndices: number[] = [];
+  stepIndices: number[] = [];
 
   constructor(
     protocol: Protocol<S, A>,

@@ -152,7 +152,9 @@ describe('on random protocols, compared with the reference explorer', () => {
   it('has a graph with the same states and steps', () => {
     fc.assert(
       fc.property(randomProtocol, ({ protocol }) => {
-        const { states, edges } = buildProtocolGraph(protocol, { symmetry: 'none' });
+        const { states, edges } = runToCompletion(
+          buildProtocolGraph(protocol, { symmetry: 'none' }),
+        );
         const { distinct, transitions, shortestLengths } = exploreNaively(protocol);
         expect([states.length, edges.length]).toEqual([distinct, transitions]);
         expect(states.find(({ broken }) => broken.length > 0)?.level).toBe(

@@ -163,7 +163,7 @@ export class StateFrontier<S, A> implements Frontier {
     this.assertSourceUnchanged();
     if (firstTargets !== secondTargets)
       throw notDeterministic(
-        `Two calls of next gave different steps from ${quoteState(this.source)}`,
+        `Two evaluations gave different steps from ${quoteState(this.source)}`,
       );
   }
 }

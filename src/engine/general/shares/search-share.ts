@@ -2,6 +2,7 @@
 import type { Protocol } from '../../../../model/protocol.js';
 import type { CandidateStore, Frontier } from '../frontier.js';
 import type { Heap } from '../memory.js';
+import type { FailureListener } from '../model-error.js';
 import { Pacer } from '../pacer.js';
 import { Findings } from '../properties.js';
 import { VisitedStates } from '../visited-states.js';
@@ -11,7 +12,7 @@ import { SearchTree } from './search-tree.js';
 import type { ExpandTask, ShareReport, ShareSummary, ShareTask } from './tasks.js';
 import { NeedsOneThread, PAUSE, RUN, STOP } from './tasks.js';
 
-export interface ShareOptions {
+export interface ShareOptions extends FailureListener {
   readonly exhaust?: boolean;
   /** Without it, the memory limit does not count the states in the queue. */
   readonly heap?: Heap;
@@ -80,8 +81,14 @@ export class SearchShare<S, A> {
     if (task.kind === 'give') return { ...this.report(), given: this.giveAway(task.counts) };
     if (task.kind === 'summary') return { ...this.report(), summary: this.summarise() };
     this.visited.attach(task.buffers);
-    if (task.kind === 'split') this.visited.split(task.thread, task.threadCount);
-    else yield* this.expand(task);
+    try {
+      if (task.kind === 'split') this.visited.split(task.thread, task.threadCount);
+      else yield* this.expand(task);
+    } catch (error) {
+      if (!(error instanceof NeedsOneThread))
+        this.options.onFailure?.(this.stepIndicesToCandidate().slice(0, -1));
+      throw error;
+    }
     return this.report();
   }
 
