@@ -10,25 +10,32 @@ const MAX_LISTED_ROWS = 24;
 const labelOf = ({ kind, name = '' }: CoverageRow): string =>
   kind === 'action' ? name : `${kind} ${name}`.trim();
 
-function describeIdleRow<R>(row: CoverageRow, { model, random }: ExploreReport<R>): string {
+function describeIdleRow(row: CoverageRow, isSearch: boolean): string {
   const { kind, group = '', name = '', taken } = row;
-  const note = model.explainIdleRow?.(row) ?? '';
   if (kind === 'action') return `Action ${name} never changed the state`;
-  if (kind === 'receive') return `Message ${name} to ${group} was always ignored${note}`;
+  if (kind === 'receive') return `Message ${name} to ${group} was always ignored`;
   const subject = `${kind === 'restart' ? 'The restart handler' : `Step ${name}`} of ${group}`;
   if (taken > 0) return `${subject} never had an effect`;
-  if (kind === 'restart') return `${subject} never ran${note}`;
-  return `${subject} was never ${random === undefined ? 'enabled' : 'taken'}`;
+  if (kind === 'restart') return `${subject} never ran`;
+  return `${subject} was never ${isSearch ? 'enabled' : 'taken'}`;
 }
+
+/** A restart that changes nothing is no slip: the node keeps its whole state on disk. */
+const isIdle = ({ kind, taken, effective, readBySteps }: CoverageRow): boolean =>
+  kind === 'restart' ? taken === 0 : effective === 0 && !readBySteps;
 
 /** Returns nothing after a violation or a limit, when a step may only be yet to come. */
 export function coverageWarnings<R>(report: ExploreReport<R>): string[] {
   const { verdict, limit, coverage = [] } = report.result;
   const isSearch = report.random === undefined;
   if (verdict === 'unsafe' || (isSearch && limit !== null)) return [];
+  const scope = isSearch ? '' : ' in these runs';
   return coverage
-    .filter(({ effective, readBySteps }) => effective === 0 && !readBySteps)
-    .map((row) => `${describeIdleRow(row, report)}${isSearch ? '' : ' (in these runs)'}.`);
+    .filter(isIdle)
+    .map(
+      (row) =>
+        `${describeIdleRow(row, isSearch)}${scope}${report.model.explainIdleRow?.(row) ?? ''}.`,
+    );
 }
 
 function describeGroup(rows: Coverage, verbose: boolean): string {
