@@ -56,7 +56,6 @@ const subfolderOrder = {
     'custom',
     'nodes',
     'general',
-    'coverage',
     'liveness',
     'count',
     'sweep',

@@ -32,16 +32,17 @@ function saveCounterexample(text: string | undefined, file: string): void {
 }
 
 /**
- * Throws UsageError if an output file cannot be written. Checking up front makes a bad path
+ * Throws UsageError if the `--save-trace` file cannot be written. Checking up front makes a bad path
  * fail before a long search instead of after it.
  */
-export function assertWritable(file: string, content: 'trace' | 'graph'): void {
+export function assertWritable(file: string): void {
   try {
-    accessSync(existsSync(file) ? file : dirname(resolve(file)), constants.W_OK);
+    accessSync(dirname(resolve(file)), constants.W_OK);
+    if (existsSync(file)) accessSync(file, constants.W_OK);
   } catch {
     throw new UsageError(
-      `Cannot write the ${content} to ${file}.`,
-      `Pass ${content === 'trace' ? '--save-trace' : '--graph'} a file in an existing, writable folder.`,
+      `Cannot write the trace to ${file}.`,
+      'Pass --save-trace a file in an existing, writable folder.',
     );
   }
 }
@@ -59,7 +60,7 @@ export async function printReport<R extends AnyRun>(
   };
   print(
     options.json
-      ? toPrintableJson(exploreJson(report, options.verbose))
+      ? toPrintableJson(exploreJson(report))
       : describeExploration(report, textOptions).join('\n'),
   );
   const { verdict } = report.result;

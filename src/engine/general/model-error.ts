@@ -9,8 +9,3 @@ export class ModelError extends Error {
     super(message);
   }
 }
-
-export interface FailureListener {
-  /** Before an exception ends a search, receives the run to the state that was being expanded. */
-  readonly onFailure?: ((stepIndices: readonly number[]) => void) | undefined;
-}

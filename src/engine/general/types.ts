@@ -2,7 +2,6 @@
 import type { ProtocolProperty, ProtocolStep } from '../../../model/protocol.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { SearchLimits, StopReason } from '../bfs/search.js';
-import type { Coverage } from '../coverage/coverage.js';
 
 export interface ProtocolOptions extends SearchLimits {
   /** Whether to continue after the first violation. Default: false. */
@@ -65,7 +64,4 @@ export interface ProtocolSearchResult<S, A> extends ProtocolExploration<S, A> {
   readonly collisionProbability: number;
   /** The memory that the search used at its end. */
   readonly bytes: number;
-  readonly threads: number;
-  /** How often each action, or each handler of a node model, ran and had an effect. */
-  readonly coverage: Coverage;
 }
