@@ -66,13 +66,13 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
 
     testPackage(
       'gryadka/node_modules/gryadka',
-      'npm gryadka 1.61.8 cluster overwrites an abandoned update, but the client history is linearizable (20 schedules, 11 simulated runs) [linearizable]',
+      'npm gryadka 1.61.8 cluster overwrites an abandoned update, but the client history is linearizable (20 schedules, 55 simulated runs) [linearizable]',
       async () => {
         const report = await driveClusterCommand(
           [process.execPath, adapterPath('gryadka/node.mjs')],
           {
             schedules: 20,
-            runs: 11,
+            runs: 55,
             timeout: 20_000,
             startTimeout: 60_000,
           },
@@ -81,7 +81,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
           verdict: 'deviates',
           tested: true,
           findings: [{ rule: 'accept-has-quorum' }],
-          bounds: { random: { runs: 11 } },
+          bounds: { random: { runs: 55 } },
         });
         expect(report.rules.find(({ id }) => id === 'linearizable')?.result).toBe('kept');
       },
