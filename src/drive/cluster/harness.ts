@@ -192,7 +192,7 @@ export class ClusterHarness {
     this.reached = mergeCoverage(this.reached, {
       ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
       livenessChecks: Number(checksLiveness),
-      ...wholeLogCoverageOf(cluster),
+      ...(checksLiveness && wholeLogCoverageOf(cluster)),
     });
     return this.recordStatistics({
       cluster,

@@ -9,7 +9,7 @@ import { DriverError } from '../adapter/error.js';
 import type { StopCondition } from '../cluster/trace-recorder.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { Shrinking, ShrinkTarget } from '../shrink/shrink.js';
-import { shrinkSchedule } from '../shrink/shrink.js';
+import { deadlineIn, shrinkSchedule } from '../shrink/shrink.js';
 import { DeterminismCheck, findRerunDifference } from './determinism.js';
 import type { FailureKind, ReportedFailure } from './failures.js';
 import {
@@ -55,12 +55,6 @@ interface SearchState {
   readonly impactQuota: ImpactSearchQuota;
   /** The rule ids and violation keys (see `violationSignature`) for which a run has been shrunk. */
   readonly shrunkSignatures: Set<string>;
-}
-
-/** Returns a function that tells whether `seconds` have passed since this call. */
-function deadlineIn(seconds: number): () => boolean {
-  const deadlineMs = performance.now() + 1000 * seconds;
-  return () => performance.now() >= deadlineMs;
 }
 
 /** Like `deadlineIn`, but counts processor time, so that a busy machine does not change a verdict. */

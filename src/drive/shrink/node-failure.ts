@@ -5,7 +5,7 @@ import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { Schedule } from '../cluster/schedule.js';
 import { actingNode } from '../cluster/schedule.js';
 import type { Shrinking } from './shrink.js';
-import { shrinkSchedule } from './shrink.js';
+import { deadlineIn, shrinkSchedule } from './shrink.js';
 
 /** A failure of a node or its adapter, with the schedule that led to it. */
 export class NodeFailure extends DriverError {
@@ -87,7 +87,7 @@ export async function shrinkNodeFailure(
   restartAdapter: RestartAdapter,
   progress: (text: string) => void = () => undefined,
 ): Promise<NodeFailure> {
-  const deadlineMs = performance.now() + 1000 * harness.options.shrinkSeconds;
+  const isOutOfShrinkTime = deadlineIn(harness.options.shrinkSeconds);
   const runner = new FailureTolerantRunner(harness, restartAdapter);
   const hasSameFailure = (run: ClusterRun): boolean => {
     const error = runner.errors.get(run);
@@ -101,7 +101,7 @@ export async function shrinkNodeFailure(
     { stopCondition: 'none', hasSameFailure, findingOf: () => undefined, isNodeFailure: true },
     {
       options: harness.options,
-      isOutOfShrinkTime: () => performance.now() >= deadlineMs,
+      isOutOfShrinkTime,
       progress,
     },
   );

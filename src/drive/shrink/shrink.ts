@@ -37,6 +37,12 @@ export interface ShrinkBudget {
   readonly progress: (text: string) => void;
 }
 
+/** Returns a function that tells whether `seconds` have passed since this call. */
+export function deadlineIn(seconds: number): () => boolean {
+  const deadlineMs = performance.now() + 1000 * seconds;
+  return () => performance.now() >= deadlineMs;
+}
+
 /** How a failing run was shrunk. */
 export interface Shrinking {
   readonly originalActions: number;

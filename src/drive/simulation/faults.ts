@@ -20,7 +20,6 @@ export class FaultInjector {
   /** The counts start anew with each leader. */
   private countedLeader: string | undefined;
   private partitionCount = 0;
-  private readonly completionBits: number;
   /** The latest step in which a node decided a value or answered a client. */
   lastProgressStep = 0;
 
@@ -30,13 +29,11 @@ export class FaultInjector {
     private readonly settings: RunSettings,
     private readonly random: RandomChoices,
     private readonly mayCrash: () => boolean,
-  ) {
-    const { completionKinds } = environment.cluster.profile;
-    this.completionBits = completionKinds.reduce((bits, kind) => bits | this.bitOf(kind), 0);
-  }
+  ) {}
 
   /** Plans a request or a fault after a step, with a probability that falls as such steps recur. */
-  observe({ node, input, firstEventIndex, sentCount, timerCount }: NodeStep): void {
+  observe(step: NodeStep): void {
+    const { node, input, firstEventIndex, sentCount, timerCount } = step;
     const { random, settings, environment } = this;
     const { events } = environment.cluster.recorder;
     const isRoutine = firstEventIndex === events.length && sentCount < 2;
@@ -45,7 +42,7 @@ export class FaultInjector {
     let shape = 4 * timerCount + (sentCount > 1 ? 2 : 0) + (input === 'fire' ? 1 : 0);
     for (let index = firstEventIndex; index < events.length; index++)
       shape |= this.bitOf(events[index]!.kind);
-    if ((shape & this.completionBits) !== 0) this.noteProgress();
+    if (environment.hasCompleted(step)) this.noteProgress();
     if (environment.leaders[0] !== this.countedLeader) {
       this.countedLeader = environment.leaders[0];
       this.countsByStepShape.clear();

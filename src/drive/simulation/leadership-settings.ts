@@ -33,8 +33,9 @@ const CHOICES = {
   outsideVoteRate: [0, 0.5],
   /** The latest leader stands again at once. */
   reelectionRate: [0, 0, 0.3],
-  /** The previous leader stands again, if its successor has reached it and if not. */
+  /** The previous leader stands again after it has heard from its successor. */
   comebackRate: [0, 0.9],
+  /** The previous leader stands again without having heard from its successor. */
   unawareComebackRate: [0, 0.4],
   /** The replies from a node's earlier leaderships arrive during its election, or after a burst. */
   lateVoteRate: [0, 0, 0.7],

@@ -114,7 +114,7 @@ export class Leaderships {
     await this.completeRequest(electors);
   }
 
-  /** A follower that learned a single decree would take no part in a conflicting decision. */
+  /** In single-decree Paxos, followers do not hear the decision, or they would never lead again. */
   private async completeRequest(group: readonly string[]): Promise<void> {
     const { network } = this;
     this.reachedNodes = new Set(group);

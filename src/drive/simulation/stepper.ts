@@ -37,14 +37,12 @@ export abstract class Stepper {
   /** The messages and timers that the latest action produced. */
   private sentCount = 0;
   private timerCount = 0;
-  private readonly completionKinds: readonly string[];
 
   constructor(
     readonly cluster: DrivenCluster,
     readonly isOver: () => boolean,
     private readonly observe: (step: NodeStep) => void,
   ) {
-    this.completionKinds = cluster.profile.completionKinds;
     cluster.listener = {
       onSend: (message) => {
         this.sentCount++;
@@ -71,7 +69,7 @@ export abstract class Stepper {
 
   /** Returns true if the node decided a value or answered a client in the latest step. */
   hasCompleted(step: NodeStep): boolean {
-    return this.hasReported(step, this.completionKinds);
+    return this.hasReported(step, this.cluster.profile.completionKinds);
   }
 
   /** Performs an action, unless the run is over. The result is a promise only if it must wait. */
