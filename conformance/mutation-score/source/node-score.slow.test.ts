@@ -26,12 +26,17 @@ test.each([
 });
 
 test.each([
-  ['does not save its vote', '`{host.save({ votedFor });}` -> `{}`'],
-  ["keeps its followers' progress from an earlier term", '`{matched.clear();}` -> `{}`'],
-  ['commits an entry of an earlier term', '`termBefore(length) === term` -> `true`'],
-  ['treats half of four nodes as a quorum', '-> `2 * count >= host.nodes.length`'],
-])('the default runs expose a Raft node that %s', async (_, change) => {
-  const { mutants, load } = await mutateNode('raft-node');
+  ['raft-node', 'does not save its vote', '`{host.save({ votedFor });}` -> `{}`'],
+  [
+    'raft-node',
+    "keeps its followers' progress from an earlier term",
+    '`{matched.clear();}` -> `{}`',
+  ],
+  ['raft-node', 'commits an entry of an earlier term', '`termBefore(length) === term` -> `true`'],
+  ['raft-node', 'treats half of four nodes as a quorum', '-> `2 * count >= host.nodes.length`'],
+  ['multi-paxos-node', 'treats half of four nodes as a quorum', '-> `2 * count >= size`'],
+])('the default runs expose a %s that %s', async (name, _, change) => {
+  const { mutants, load } = await mutateNode(name);
   const mutant = mutants.find(({ description }) => description.endsWith(change));
   expect(await searchCluster(load(mutant), { schedules: 0, maxSeconds: Infinity })).toMatchObject({
     outcome: 'unsafe',

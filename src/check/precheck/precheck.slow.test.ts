@@ -367,6 +367,25 @@ test.each([{ ops: ['first', 'never sent'] }, {}])(
   },
 );
 
+test.each([
+  [3, true],
+  [[], false],
+])(
+  'after a promise for ballot 3, a restart with the promise %j is accepted: %s',
+  (promised, isAccepted) => {
+    const complete = ['promise', 'accept', 'accepted'];
+    const precheck = precheckFactoryFor(headerOf({ profile: 'multi', complete, omitted: [] }))!();
+    const events = [
+      { kind: 'prepare', ballot: 3 },
+      { kind: 'promise', ballot: 3, votes: [] },
+      { kind: 'crash' },
+      { kind: 'restart', promised, votes: [] },
+    ];
+    const answers = events.map((event) => precheck.accepts({ at: 'n1', ...event } as TraceEvent));
+    expect(answers).toEqual([true, true, true, isAccepted]);
+  },
+);
+
 describe.each(Object.entries(SETUPS))('the precheck of %s', (_, setup) => {
   const header = headerOf(setup);
   const createPrecheck = precheckFactoryFor(header)!;

@@ -44,7 +44,7 @@ test('a sampled run exposes a faulty precheck, which later runs then do without'
     }),
     disks: 'names',
   };
-  const harness = await createThreeNodeHarness(inventingNodes, { seed: 999, quietSteps: 0 });
+  const harness = await createThreeNodeHarness(inventingNodes, { seed: 199, quietSteps: 0 });
   const bounds = simulationBoundsFor({ actions: 20 }, [3]);
   const failures = [];
   for (const runNumber of [0, 1, 2])

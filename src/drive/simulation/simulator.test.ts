@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { createNameOnlyDisks } from '../adapter/temp-folder.js';
+import { DrivenCluster } from '../cluster/cluster.js';
 import type { ClusterRun } from '../cluster/harness.js';
 import { ClusterHarness } from '../cluster/harness.js';
 import { openHosts } from '../cluster/hosts.js';
@@ -127,6 +128,14 @@ describe.each([
   ])('with links %j delivers messages that are %j', async (links, expected) => {
     const runs = await simulateRuns(await createHarness(chatteringNodes({ links })));
     expect(deliveryOrders(runs)).toEqual(expected);
+  });
+
+  it('tries no delivery that a FIFO link would refuse', async () => {
+    const apply = vi.spyOn(DrivenCluster.prototype, 'applyToMessage');
+    await simulateRuns(await createHarness(chatteringNodes({ links: { fifo: true } })));
+    const outcomes = new Set(apply.mock.results.map(({ value }): unknown => value));
+    apply.mockRestore();
+    expect([...outcomes]).toEqual([true]);
   });
 
   it('uses every kind of fault and both cluster sizes', async () => {

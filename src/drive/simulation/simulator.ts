@@ -45,7 +45,7 @@ const MAX_SINGLE_DECREE_REQUESTS = 6;
 const KILLS_PER_RUN = 2;
 
 /** One run in this many goes to the checker even if the precheck passes it. The seed says which. */
-const AUDIT_INTERVAL = 1000;
+const AUDIT_INTERVAL = 200;
 
 function killAllowance({ hosts, options }: ClusterHarness, runNumber: number): number {
   if (hosts.caps.crash === true) return Infinity;
