@@ -85,6 +85,12 @@ describe('generated peer models', () => {
 
 describe('custom models', () => {
   const peers = stateright.findMissingTools() === undefined ? [stateright] : [];
+  const forms = {
+    paxos: ['plain Protocol', 'node model'],
+    commit: ['plain Protocol', 'node model'],
+    'paxos-commit': ['node model'],
+    epaxos: ['node model'],
+  };
   it.each(QUICK_MODEL_WORKLOADS)(
     '$model $bounds has $states states in the built package and in Stateright',
     async (workload) => {
@@ -96,11 +102,9 @@ describe('custom models', () => {
         { newFolder: tempDirs.newFolder, run: (program) => stopwatch.run(program), log: () => {} },
       );
       expect(results.map(({ mode, answer, detail }) => [mode, detail ?? answer?.count])).toEqual(
-        [
-          'plain Protocol',
-          'node model',
-          ...peers.flatMap(() => ['breadth first', 'depth first']),
-        ].map((mode) => [mode, workload.states]),
+        [...forms[workload.model], ...peers.flatMap(() => ['breadth first', 'depth first'])].map(
+          (mode) => [mode, workload.states],
+        ),
       );
     },
   );
