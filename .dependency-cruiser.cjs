@@ -56,6 +56,7 @@ const subfolderOrder = {
     'custom',
     'nodes',
     'general',
+    'coverage',
     'liveness',
     'count',
     'sweep',

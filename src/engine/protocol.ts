@@ -5,9 +5,11 @@
 import type { Protocol } from '../../model/protocol.js';
 import { hasProvenSymmetry } from '../../model/properties/proven-symmetry.js';
 import { runToCompletion } from './bfs/search.js';
+import type { Frontier } from './general/frontier.js';
 import type { GeneralSearchOptions } from './general/search.js';
 import { GeneralSearch } from './general/search.js';
 import { StateFrontier } from './general/state-frontier.js';
+import type { StateIdentity } from './general/state-identity.js';
 import { stateIdentityFor } from './general/state-identity.js';
 import type { ProtocolOptions, ProtocolSearchResult } from './general/types.js';
 import { nodeFrontierOf } from './nodes/node-frontier.js';
@@ -30,16 +32,25 @@ export function exploreProtocol<S, A>(
   return runToCompletion(searchProtocol(protocol, options));
 }
 
-/** Like `exploreProtocol`, but yields every few milliseconds. */
-export function* searchProtocol<S, A>(
+/** Each thread of a search has its own frontier, and all must give a state the same fingerprint. */
+export function frontierFor<S, A>(
   protocol: Protocol<S, A>,
-  options: ProtocolOptions & GeneralSearchOptions = {},
-): Generator<undefined, ProtocolSearchResult<S, A>> {
+  options: ProtocolOptions,
+): { readonly frontier: Frontier; readonly reduction: StateIdentity<S, A>['reduction'] } {
   const { fingerprinter, reduction } = stateIdentityFor(protocol, options);
   const canMemoise = options.exact !== true && reduction === undefined;
   const frontier =
     (canMemoise ? nodeFrontierOf(protocol) : undefined) ??
     new StateFrontier(protocol, fingerprinter, reduction);
+  return { frontier, reduction };
+}
+
+/** Like `exploreProtocol`, but yields every few milliseconds. */
+export function* searchProtocol<S, A>(
+  protocol: Protocol<S, A>,
+  options: ProtocolOptions & GeneralSearchOptions = {},
+): Generator<undefined, ProtocolSearchResult<S, A>> {
+  const { frontier, reduction } = frontierFor(protocol, options);
   const outcome = yield* new GeneralSearch(protocol, frontier, options).run();
   const isAssumed = reduction?.hasSkippedVerification === true && !hasProvenSymmetry(protocol);
   const fingerprintedStates = outcome.distinct * (reduction?.largestOrbit ?? 1);

@@ -4,10 +4,11 @@
  */
 import { propertiesOf } from '../../model/properties/invariants.js';
 import type { Action, Cluster, Synod } from '../../model/synod.js';
+import { runToCompletion } from './bfs/search.js';
 import { createStateCheck } from './invariants/invariants.js';
 import { successorsOf } from './space/successors.js';
-import type { Graph, GraphEdge, GraphState } from './general/explicit-graph.js';
-import { graphTooLarge, MAX_GRAPH_STATES } from './general/explicit-graph.js';
+import type { Graph, GraphEdge, GraphLimits, GraphState } from './general/explicit-graph.js';
+import { graphTooLarge, graphUnfinished, MAX_GRAPH_STATES } from './general/explicit-graph.js';
 import type { TabulatedState, StateSpace } from './space/space.js';
 import { decodeCluster, canonicalKeyOf, stateFromKey } from './space/space.js';
 
@@ -19,17 +20,30 @@ export interface StateGraph extends Graph<Cluster, Action> {
 
 /**
  * Builds the graph breadth first from the start state. Its states and edges match the distinct
- * states and transitions of `explore` (see state-graph.test.ts). Throws LimitError if there are
- * more than `maxStates` states.
+ * states and transitions of `explore` (see state-graph.test.ts). Throws LimitError if the graph
+ * exceeds a limit.
  */
-export function buildStateGraph(
+export const buildStateGraph = (space: StateSpace, limits: GraphLimits = {}): StateGraph =>
+  runToCompletion(searchStateGraph(space, limits));
+
+const STATES_BETWEEN_POLLS = 256;
+
+/** Like `buildStateGraph`, but yields regularly, so that the caller can handle signals. */
+export function* searchStateGraph(
   space: StateSpace,
-  { maxStates = MAX_GRAPH_STATES }: { readonly maxStates?: number } = {},
-): StateGraph {
+  { maxStates = MAX_GRAPH_STATES, maxBytes = Infinity, heap, interrupted }: GraphLimits,
+): Generator<undefined, StateGraph> {
+  const maxHeapBytes = maxBytes + (heap?.usedBytes() ?? 0);
   const registry = new StateRegistry(space, maxStates);
   const edges: GraphEdge<Action>[] = [];
   registry.idOf(space.start, 0);
   for (let from = 0; from < registry.states.length; from++) {
+    if (from % STATES_BETWEEN_POLLS === 0) {
+      yield;
+      const isFull = heap !== undefined && (heap.usedBytes() > maxHeapBytes || heap.isNearlyFull());
+      const limit = isFull ? 'memory' : interrupted?.();
+      if (limit) throw graphUnfinished(limit);
+    }
     const { sentMessages, rows } = registry.tabulatedStates[from]!;
     const level = registry.states[from]!.level + 1;
     for (const successor of successorsOf(space, sentMessages, rows))

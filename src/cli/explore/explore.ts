@@ -23,7 +23,8 @@ function selectProtocol({ protocol, mutant = '' }: ExploreOptions): AnyProtocolN
 
 export const exploreCommand = () =>
   defineExploreCommand().action(async (options) => {
-    if (options.trace !== undefined) assertWritable(options.trace);
+    if (options.trace !== undefined) assertWritable(options.trace, 'trace');
+    if (options.graph !== undefined) assertWritable(options.graph, 'graph');
     if (options.module !== undefined) {
       rejectGeneralConflicts('module', options);
       await (await import('./user-model.js')).exploreUserModel(options.module, options);

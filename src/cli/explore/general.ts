@@ -2,6 +2,7 @@
 import type { Protocol } from '../../../model/protocol.js';
 import { buildProtocolGraph } from '../../engine/general/graph.js';
 import { nodeHeap } from '../../engine/general/heap-node.js';
+import type { FailureListener } from '../../engine/general/model-error.js';
 import { walkProtocol } from '../../engine/general/random-walk.js';
 import type { ProtocolRun } from '../../engine/protocol.js';
 import { searchProtocol } from '../../engine/protocol.js';
@@ -11,13 +12,14 @@ import type { GeneralModel } from '../../report/explore/general/general-model.js
 import { toPrintable } from '../../trace/parse/show.js';
 import { UsageError } from '../terminal/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
-import { writeGraph } from './graph-file.js';
+import { saveGraph } from './graph-file.js';
 import { printReport } from './print-report.js';
 import { formatExploreCommand } from './repeat-command.js';
 import { runInterruptibly, runRandomWalks, withSearchLimits } from './search-limits.js';
+import { withHelpers } from './threads/helpers.js';
 
 /** Returns the protocol with only the named properties and `alwaysChecked`, or unchanged if none is named. */
-function selectProperties<S, A>(
+export function selectProperties<S, A>(
   protocol: Protocol<S, A>,
   names: readonly string[],
   alwaysChecked: readonly string[],
@@ -39,35 +41,44 @@ function selectProperties<S, A>(
   return Object.assign(copy, protocol, { properties });
 }
 
+const symmetryOf = (options: ExploreOptions): 'none' | 'assume' | 'verify' =>
+  options.symmetry === 'none' ? 'none' : options.assumeSymmetry ? 'assume' : 'verify';
+
 async function runModel<S, A>(
   model: GeneralModel<S, A>,
   protocol: Protocol<S, A>,
   options: ExploreOptions,
+  onFailure: FailureListener['onFailure'],
 ): Promise<ExploreReport<ProtocolRun<S, A>>> {
   const skipped = model.protocol.properties
     .filter((property) => !protocol.properties.includes(property))
     .map(({ name }) => name);
   if (options.random !== undefined) {
     const walks = await runRandomWalks(options.random, options, (walkOptions) =>
-      walkProtocol(protocol, walkOptions),
+      walkProtocol(
+        protocol,
+        { ...walkOptions, onFailure },
+        options.module === undefined ? 'uniform' : 'swarm',
+      ),
     );
     return { model, skipped, again: formatExploreCommand(options), ...walks };
   }
-  const symmetry =
-    options.symmetry === 'none' ? 'none' : options.assumeSymmetry ? 'assume' : 'verify';
-  if (options.graph !== undefined)
-    writeGraph(options.graph, () =>
-      describeGeneralGraph(buildProtocolGraph(protocol, { symmetry }), model),
-    );
+  const searchOptions = {
+    exhaust: options.exhaust === true,
+    symmetry: symmetryOf(options),
+    exact: options.exact === true,
+  } as const;
   const search = await withSearchLimits(options, (limits) =>
-    runInterruptibly(
-      searchProtocol(protocol, {
-        ...limits,
-        exhaust: options.exhaust === true,
-        symmetry,
-        exact: options.exact === true,
-        heap: nodeHeap,
-      }),
+    withHelpers(options, searchOptions, (helpers) =>
+      runInterruptibly(
+        searchProtocol(protocol, {
+          ...limits,
+          ...searchOptions,
+          heap: nodeHeap,
+          helpers,
+          onFailure,
+        }),
+      ),
     ),
   );
   return { model, skipped, ...search };
@@ -81,7 +92,14 @@ export async function exploreGeneralModel<S, A>(
   model: GeneralModel<S, A>,
   options: ExploreOptions,
   alwaysChecked: readonly string[] = [],
+  onFailure?: FailureListener['onFailure'],
 ): Promise<void> {
   const protocol = selectProperties(model.protocol, options.invariant, alwaysChecked);
-  await printReport(await runModel(model, protocol, options), options);
+  const report = await runModel(model, protocol, options, onFailure);
+  await printReport(report, options);
+  if (options.graph === undefined) return;
+  await saveGraph(options.graph, report, options, function* (limits) {
+    const graphOptions = { ...limits, symmetry: symmetryOf(options), onFailure };
+    return describeGeneralGraph(yield* buildProtocolGraph(protocol, graphOptions), model);
+  });
 }

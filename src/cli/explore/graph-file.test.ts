@@ -13,7 +13,12 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { synod } from '../../../model/synod.js';
 import { LimitError } from '../../base/base.js';
-import { graphFormatOf, saveGraph } from './graph-file.js';
+import type { GraphLimits } from '../../engine/general/explicit-graph.js';
+import { buildStateSpace } from '../../engine/space/space.js';
+import type { Symmetry } from '../../engine/space/symmetry.js';
+import { buildStateGraph } from '../../engine/state-graph.js';
+import { describeSynodGraph } from '../../report/explore/synod-graph.js';
+import { graphFormatOf, writeGraph } from './graph-file.js';
 import { UsageError } from '../terminal/usage-error.js';
 
 let folder = '';
@@ -23,6 +28,17 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const protocol = synod(2, 2, 2);
+
+function saveGraph(
+  model: typeof protocol,
+  symmetry: Symmetry,
+  file: string,
+  mutant?: string,
+  limits?: GraphLimits,
+) {
+  const graph = buildStateGraph(buildStateSpace(model, symmetry, []), limits);
+  return writeGraph(file, describeSynodGraph(graph, mutant), limits);
+}
 
 describe('explore --graph', () => {
   it('chooses Graphviz for .dot and .gv, and NDJSON for any other extension', () => {
@@ -52,6 +68,13 @@ describe('explore --graph', () => {
     writeFileSync(file, 'old');
     expect(() => saveGraph(protocol, 'none', file, undefined, { maxStates: 10 })).toThrow(
       LimitError,
+    );
+    const heap = { usedBytes: () => 0, isNearlyFull: () => true };
+    expect(() => saveGraph(protocol, 'none', file, undefined, { heap })).toThrow('memory limit');
+    // The time runs out once the temporary file exists.
+    const interrupted = () => (readdirSync(folder).length > 1 ? 'time' : null);
+    expect(() => saveGraph(protocol, 'none', file, undefined, { interrupted })).toThrow(
+      'time limit',
     );
     expect(readFileSync(file, 'utf8')).toBe('old');
     expect(readdirSync(folder)).toEqual(['graph.dot']);

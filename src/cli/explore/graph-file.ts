@@ -1,16 +1,19 @@
 /** Writes the file of `explore --graph` atomically. */
 import { closeSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
-import type { Synod } from '../../../model/synod.js';
-import { buildStateGraph } from '../../engine/state-graph.js';
-import { buildStateSpace } from '../../engine/space/space.js';
-import type { Symmetry } from '../../engine/space/symmetry.js';
+import { LimitError } from '../../base/base.js';
+import { exitCodeOf } from '../../base/exit-code.js';
+import type { GraphLimits } from '../../engine/general/explicit-graph.js';
+import { graphUnfinished, MAX_GRAPH_STATES } from '../../engine/general/explicit-graph.js';
+import { nodeHeap } from '../../engine/general/heap-node.js';
+import type { ExploreReport } from '../../report/explore/explore-report.js';
 import type { DescribedGraph } from '../../report/explore/graph-export.js';
 import { graphDot, graphNdjson } from '../../report/explore/graph-export.js';
-import { describeSynodGraph } from '../../report/explore/synod-graph.js';
 import { inChunks } from '../terminal/save-text.js';
 import { closeQuietly, resolveOutputPaths } from '../terminal/target-file.js';
 import { fileGuard } from '../terminal/usage-error.js';
+import type { SearchLimitOptions } from './search-limits.js';
+import { runInterruptibly, withSearchLimits } from './search-limits.js';
 
 export type GraphFormat = 'dot' | 'ndjson';
 
@@ -25,29 +28,47 @@ export interface SavedGraph {
 }
 
 /**
- * Writes the state graph to the file and returns its size. An existing file is replaced only after
- * the whole graph is written. Throws UsageError if the file cannot be written, and LimitError if
- * the graph is too large.
+ * Builds and writes the graph within the limits, in the time that the search has left. A graph
+ * that exceeds a limit is not written, and the command then cannot exit with 0.
  */
-export function saveGraph(
-  protocol: Synod,
-  symmetry: Symmetry,
+export async function saveGraph<R, S, A>(
   file: string,
-  mutantId?: string,
-  limits: { readonly maxStates?: number } = {},
-): SavedGraph {
-  return writeGraph(file, () =>
-    describeSynodGraph(buildStateGraph(buildStateSpace(protocol, symmetry, []), limits), mutantId),
-  );
+  { result, seconds }: ExploreReport<R>,
+  options: SearchLimitOptions,
+  buildGraph: (limits: GraphLimits) => Generator<undefined, DescribedGraph<S, A>>,
+): Promise<void> {
+  const maxSeconds = (options.maxSeconds ?? Infinity) - seconds;
+  const maxStates = Math.min(options.maxStates ?? Infinity, MAX_GRAPH_STATES);
+  try {
+    if (result.limit !== null) throw graphUnfinished(result.limit);
+    await withSearchLimits({ ...options, maxSeconds, maxStates }, async (limits) => {
+      const graph = await runInterruptibly(buildGraph({ ...limits, heap: nodeHeap }));
+      writeGraph(file, graph, limits);
+    });
+  } catch (error) {
+    if (!(error instanceof LimitError)) throw error;
+    console.error(`paxcheck: ${file} was not written. ${error.message}\n  ${error.hint}`);
+    if (process.exitCode === 0) process.exitCode = exitCodeOf({ verdict: 'inconclusive' });
+  }
 }
 
-/** Does the work of `saveGraph` for any kind of graph. */
-export function writeGraph<S, A>(file: string, buildGraph: () => DescribedGraph<S, A>): SavedGraph {
+/**
+ * Writes the graph and returns its size. An existing file is replaced only after the whole graph
+ * is written. Throws UsageError if the file cannot be written, and LimitError if time runs out.
+ */
+export function writeGraph<S, A>(
+  file: string,
+  graph: DescribedGraph<S, A>,
+  { interrupted }: GraphLimits = {},
+): SavedGraph {
   return writeAtomically(file, (write) => {
-    const graph = buildGraph();
     const format = graphFormatOf(file);
     const lines = format === 'dot' ? graphDot(graph) : graphNdjson(graph);
-    for (const chunk of inChunks(lines)) write(chunk);
+    for (const chunk of inChunks(lines)) {
+      const limit = interrupted?.();
+      if (limit) throw graphUnfinished(limit);
+      write(chunk);
+    }
     return { format, states: graph.states.length, edges: graph.edges.length };
   });
 }
@@ -62,7 +83,6 @@ function writeAtomically<T>(file: string, writeContents: (write: (text: string) 
     'Pass --graph a file in an existing, writable folder.',
   );
   const { target, writePath } = guard(() => resolveOutputPaths(file));
-  // Open the file first, so that a bad path fails before the graph is built.
   const descriptor = guard(() => openSync(writePath, writePath === target ? 'w' : 'wx'));
   try {
     const result = writeContents((text) => guard(() => writeFileSync(descriptor, text)));

@@ -286,8 +286,14 @@ export function rejectGeneralConflicts(
     if (flag !== undefined) refuse(flag, `Remove ${flag}. ${reason}`);
   }
   const { threads = 1, symmetry, assumeSymmetry } = options;
-  if (threads > 1)
-    refuse(`--threads ${threads}`, 'Remove --threads. The general model checker uses one thread.');
+  if (threads > 1 && model !== 'module')
+    refuse(`--threads ${threads}`, 'Remove --threads. The search of this model uses one thread.');
+  const [soloFlag] = givenFlags(options, ['exact', 'random']);
+  if (threads > 1 && soloFlag !== undefined)
+    throw new UsageError(
+      `${soloFlag} cannot be combined with --threads ${threads}.`,
+      `Remove one of the options. ${soloFlag} uses one thread.`,
+    );
   if (symmetry === 'values' || (symmetry === 'acceptors' && model === 'module'))
     refuse(
       `--symmetry ${symmetry}`,

@@ -5,6 +5,8 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import type { Run } from '../../engine/counterexample/run.js';
 import type { ModelConfig } from '../../engine/model-config.js';
 import { buildProtocol } from '../../engine/model-config.js';
+import { buildStateSpace } from '../../engine/space/space.js';
+import { searchStateGraph } from '../../engine/state-graph.js';
 import { walkSynod } from '../../engine/walk/random-walk.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
 import { synodModel } from '../../report/explore/synod-model.js';
@@ -62,10 +64,6 @@ async function runModel(options: PaxosOptions): Promise<ExploreReport<Run>> {
       ...walks,
     });
   }
-  if (options.graph !== undefined) {
-    const { saveGraph } = await import('./graph-file.js');
-    saveGraph(protocol, options.symmetry ?? 'full', options.graph, mutant?.id);
-  }
   const search = await runExploration(recipe, options);
   const hintFor = (verdict: Verdict): string | undefined =>
     largerBoundsHint(recipe.protocol, mutant?.id, recipe, verdict);
@@ -76,5 +74,14 @@ async function runModel(options: PaxosOptions): Promise<ExploreReport<Run>> {
 export async function explorePaxos(options: PaxosOptions): Promise<void> {
   rejectConflictingOptions(options);
   const selectedInvariants = options.invariant.length > 0 ? options.invariant : undefined;
-  await printReport({ ...(await runModel(options)), selectedInvariants }, options);
+  const report = await runModel(options);
+  await printReport({ ...report, selectedInvariants }, options);
+  if (options.graph === undefined) return;
+  const { saveGraph } = await import('./graph-file.js');
+  const { describeSynodGraph } = await import('../../report/explore/synod-graph.js');
+  await saveGraph(options.graph, report, options, function* (limits) {
+    const { recipe, mutant } = resolveModel(options);
+    const space = buildStateSpace(buildProtocol(recipe), options.symmetry ?? 'full', []);
+    return describeSynodGraph(yield* searchStateGraph(space, limits), mutant?.id);
+  });
 }

@@ -32,17 +32,16 @@ function saveCounterexample(text: string | undefined, file: string): void {
 }
 
 /**
- * Throws UsageError if the `--save-trace` file cannot be written. Checking up front makes a bad path
+ * Throws UsageError if an output file cannot be written. Checking up front makes a bad path
  * fail before a long search instead of after it.
  */
-export function assertWritable(file: string): void {
+export function assertWritable(file: string, content: 'trace' | 'graph'): void {
   try {
-    accessSync(dirname(resolve(file)), constants.W_OK);
-    if (existsSync(file)) accessSync(file, constants.W_OK);
+    accessSync(existsSync(file) ? file : dirname(resolve(file)), constants.W_OK);
   } catch {
     throw new UsageError(
-      `Cannot write the trace to ${file}.`,
-      'Pass --save-trace a file in an existing, writable folder.',
+      `Cannot write the ${content} to ${file}.`,
+      `Pass ${content === 'trace' ? '--save-trace' : '--graph'} a file in an existing, writable folder.`,
     );
   }
 }
@@ -60,7 +59,7 @@ export async function printReport<R extends AnyRun>(
   };
   print(
     options.json
-      ? toPrintableJson(exploreJson(report))
+      ? toPrintableJson(exploreJson(report, options.verbose))
       : describeExploration(report, textOptions).join('\n'),
   );
   const { verdict } = report.result;

@@ -25,6 +25,9 @@ const HINTS = {
   check:
     'Fix the model. Its functions must accept every reachable state and leave it unchanged, and ' +
     '"next" must return an array of { action, next }.',
+  checkNodes:
+    'Fix the model. Its handlers and properties must accept every reachable state and message, and ' +
+    'leave them unchanged. A step or receive handler returns { state, send }, a list of those, or undefined.',
 };
 
 /** Returns the first `file:line` in a stack trace that is neither in paxcheck nor in a library. */
@@ -69,6 +72,7 @@ export async function withModelErrors<T>(
   file: string,
   phase: keyof typeof HINTS,
   action: () => Promise<T>,
+  contextLines: (error: unknown) => string[] = () => [],
 ): Promise<T> {
   Error.stackTraceLimit = STACK_FRAMES;
   try {
@@ -76,11 +80,11 @@ export async function withModelErrors<T>(
   } catch (error) {
     if (error instanceof UsageError || error instanceof LimitError) throw error;
     const isModelError = error instanceof ModelError;
+    const place = locate(error, resolve(file)) ?? file;
+    const headline = `${place}: Cannot ${phase === 'load' ? 'load' : 'check'} the model. ${describeError(error)}`;
     throw new ModelError(
       isModelError ? error.code : 'MODEL_THREW',
-      escapeLines(
-        `${locate(error, resolve(file)) ?? file}: Cannot ${phase} the model. ${describeError(error)}`,
-      ),
+      escapeLines([headline, ...contextLines(error).map(toPrintable)].join('\n')),
       escapeLines(isModelError ? error.hint : HINTS[phase]),
     );
   }

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -190,6 +190,96 @@ describe('paxcheck/model in a module is the running copy', () => {
   });
 });
 
+describe('the report of a node model', () => {
+  const ping = write(
+    'ping.mjs',
+    `import { nodeProtocol } from 'paxcheck/model';
+    export default ({ type = 'ping', max = 1, fault, crashes = 0 }) => {
+      const visit = (place, { pings }) => { if (fault === place && pings > 0) throw 'oops'; };
+      return nodeProtocol({
+        crashes,
+        nodes: {
+          clients: { names: ['c1', 'c2'], initial: 0, steps: {
+            start: () => ({ state: 1, send: { to: 's', message: { ballot: 1, type } } }),
+          } },
+          servers: {
+            names: ['s'],
+            initial: { pings: 0, other: 0 },
+            receive: (s, m) => visit('receive', s) ?? (m.type === 'ping' ? { state: { ...s, pings: 1 } } : []),
+            steps: { wait: (s) => visit('step', s) },
+            restart: (s) => visit('restart', s) ?? s,
+          },
+        },
+        properties: [
+          { name: 'Few', kind: 'state', holds: ({ nodes: { servers: { s } } }) => visit('property', s) ?? s.pings <= max },
+          { name: 'Starts', kind: 'possibility', holds: ({ nodes }) => nodes.clients.c2 === 1 },
+        ],
+      });
+    };`,
+  );
+  const withParams = (...params: string[]) => [
+    '--module',
+    ping,
+    ...params.map((param) => `--param=${param}`),
+  ];
+
+  it('names what never ran, and gives witnesses with --verbose', async () => {
+    const args = [...withParams('type=pnig'), '--verbose'];
+    expect(await exploreJson(args)).toMatchObject({
+      code: 0,
+      warnings: [
+        /wait of servers was never enabled/,
+        /pnig to servers was always ignored/,
+        /never ran; set "crashes"/,
+      ].map((pattern): unknown => expect.stringMatching(pattern)),
+      invariants: [{}, { witness: { actions: [{ node: 'c2' }] } }],
+    });
+    expect((await explore(args)).stdout).toMatch(
+      /step start \(8\)[^]*Warning: +Message pnig[^]*Shortest run that satisfies Starts, 1 step/,
+    );
+  });
+
+  it('ends a counterexample with what the property read', async () => {
+    const { stdout } = await explore(withParams('max=0'));
+    expect(stdout).toMatch(/c1, c2 = 0\n[^]*sends \{type: "ping", ballot: 1\}/);
+    expect(stdout).toContain('Few read:\n  nodes.servers.s.pings = 1\n\n');
+    expect(await exploreJson(withParams('max=0'))).toMatchObject({
+      violation: {
+        steps: [expect.anything(), 's receives {ballot: 1, type: "ping"} from c1'],
+        read: [{ path: ['nodes', 'servers', 's', 'pings'], value: 1 }],
+      },
+    });
+  });
+
+  it.each([
+    ['receive', '--threads=2', /s of servers, in receive\n.*pings: 1\}\n.*"ping".* from c1/],
+    ['step', '--random=9', /s of servers, in step wait/],
+    ['restart', '--exact', /s of servers, in restart/],
+    ['property', '--threads=1', /Property: Few/],
+  ])('locates an exception in a %s with %s', async (fault, option, place) => {
+    const { code, stderr } = await explore([...withParams(`fault=${fault}`, 'crashes=1'), option]);
+    expect([code, stderr]).toEqual([3, expect.stringMatching(place)]);
+    expect(stderr).toMatch(/takes step start[^]*s.pings: 0 -> 1/);
+    expect(stderr).not.toContain('next');
+  });
+});
+
+describe('--graph obeys the limits', () => {
+  // The search stops at the violation, but the graph is endless.
+  const endless = [...counters, '--param=max=1e9', '--param=sum=0'];
+  it.each([
+    [[...endless, '--max-states=50'], 1, 'limit of 50 states'],
+    [[...endless, '--max-seconds=0.01'], 1, 'time limit'],
+    [[...endless, '--max-memory=1M'], 1, 'memory limit'],
+    [[...counters, '--max-states=5'], 2, 'state limit'],
+    [['--reduce', '--symmetry=none', '-b2', '--max-states=3000'], 2, 'limit of 3,000 states'],
+  ])('%j', async (args, expectedCode, message) => {
+    const { code, stderr } = await explore([...args, '--graph=limited.dot']);
+    expect([code, stderr]).toEqual([expectedCode, expect.stringContaining(message)]);
+    expect(existsSync(join(folder, 'limited.dot'))).toBe(false);
+  });
+});
+
 describe('a search that cannot finish is inconclusive', () => {
   const endless = write(
     'endless.mjs',
@@ -285,7 +375,7 @@ describe('the built-in models of the general model checker', () => {
 describe('an option that cannot apply is a usage error', () => {
   it.each([
     [[...counters, '-a', '3'], '--acceptors does not apply to --module'],
-    [[...counters, '--threads', '2'], 'uses one thread'],
+    [[...counters, '--exact', '--threads', '2'], 'uses one thread'],
     [[...counters, '--random', '2', '--exact'], '--random cannot be combined with --exact'],
     [[...counters, '--param', 'max'], 'expected name=value'],
     [[...counters, '--invariant', 'Typo'], 'Use one of: Bounded, CanReachThree'],

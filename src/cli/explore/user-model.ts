@@ -2,8 +2,10 @@
 import Module from 'node:module';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { clusterBehind } from '../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../model/protocol.js';
 import { ModelError } from '../../engine/general/model-error.js';
+import { failureContextLines } from '../../report/explore/general/failure-context.js';
 import { moduleModel } from '../../report/explore/general/module-report.js';
 import { formatValue } from '../../report/explore/general/state-text.js';
 import { showText } from '../../trace/parse/show.js';
@@ -18,10 +20,10 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const MODEL_ENTRY_POINT = 'paxcheck/model';
 const EXPORT_HINT =
-  'Write "export default { initial, next, properties }", or export a function that returns such ' +
-  'an object. See docs/guides/custom-models.md.';
+  'Export the result of nodeProtocol, a Protocol, or a function that returns either, as the default. ' +
+  'Write each property as { name, kind, holds }. See docs/guides/custom-models.md.';
 
-function parseParams(assignments: readonly string[]): Fields {
+export function parseParams(assignments: readonly string[]): Fields {
   const params = new Map<string, unknown>();
   for (const assignment of assignments) {
     const [, name, text = ''] = /^([^=]+)=(.*)$/s.exec(assignment) ?? [];
@@ -150,7 +152,10 @@ function trackReads(params: Fields, unreadNames: Set<string>): Fields {
   return copy;
 }
 
-async function loadProtocol(file: string, params: Fields): Promise<Protocol<unknown, unknown>> {
+export async function loadProtocol(
+  file: string,
+  params: Fields,
+): Promise<Protocol<unknown, unknown>> {
   const exported = selectExport(await importModule(file));
   const protocol = asProtocol(
     await (typeof exported === 'function'
@@ -172,13 +177,24 @@ export async function exploreUserModel(file: string, options: ExploreOptions): P
   const protocol = await withModelErrors(file, 'load', () =>
     loadProtocol(file, trackReads(params, unreadNames)),
   );
+  const isNodeModel = clusterBehind(protocol) !== undefined;
   if (protocol.exchanges === undefined && (options.symmetry === 'full' || options.assumeSymmetry))
     throw new UsageError(
       `${options.assumeSymmetry ? '--assume-symmetry' : '--symmetry full'} does not apply to ${showText(file)}, which declares no symmetry.`,
-      'Remove the option, or add "exchanges" to the model.',
+      `Remove the option, or add ${isNodeModel ? '"symmetric: true" to a group' : '"exchanges" to the model'}.`,
     );
-  await withModelErrors(file, 'check', () =>
-    exploreGeneralModel(moduleModel(protocol, file, params), options),
+  let failedRun: readonly number[] = [];
+  await withModelErrors(
+    file,
+    isNodeModel ? 'checkNodes' : 'check',
+    () =>
+      exploreGeneralModel(
+        moduleModel(protocol, file, params),
+        options,
+        [],
+        (run) => (failedRun = run),
+      ),
+    (error) => failureContextLines(protocol, failedRun, error),
   );
   for (const name of unreadNames)
     console.error(`paxcheck: The model never read --param ${showText(name)}. Check its spelling.`);

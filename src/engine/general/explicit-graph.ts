@@ -1,5 +1,7 @@
 /** The explicit state graph that ../state-graph.ts and graph.ts build, for export. */
 import { count, LimitError } from '../../base/base.js';
+import type { SearchLimits, StopReason } from '../bfs/search.js';
+import type { Heap } from './memory.js';
 
 export interface GraphState<S> {
   /** States are numbered from 0 in order of discovery. */
@@ -35,4 +37,18 @@ export const graphTooLarge = (maxStates: number): LimitError =>
     'GRAPH_TOO_LARGE',
     `The state graph exceeds the limit of ${count(maxStates)} states.`,
     'Use smaller bounds, or full symmetry reduction.',
+  );
+
+export interface GraphLimits extends SearchLimits {
+  /** Without it, the memory limit does not count the graph. */
+  readonly heap?: Heap;
+}
+
+export const graphUnfinished = (limit: StopReason): LimitError =>
+  new LimitError(
+    'GRAPH_UNFINISHED',
+    limit === 'interrupt'
+      ? 'The state graph was interrupted.'
+      : `The state graph exceeds the ${limit === 'states' ? 'state' : limit} limit.`,
+    'Use smaller bounds or a higher limit.',
   );

@@ -55,15 +55,24 @@ const [INDEX_LOW, INDEX_HIGH] = [0x61c88647, 0x7ed55d17];
 const [ARRAY_LOW, ARRAY_HIGH] = [0x1f83d9ab, 0x5be0cd19];
 const [OBJECT_LOW, OBJECT_HIGH] = [0x428a2f98, 0x71374491];
 
-interface Hash {
+export interface Hash {
   low: number;
   high: number;
 }
 
-const hashOfText = (text: string): Hash => ({
+export const hashOfText = (text: string): Hash => ({
   low: hashText(text, TEXT_SEED_LOW),
   high: hashText(text, TEXT_SEED_HIGH),
 });
+
+/** Returns the hash of an ordered pair. */
+export function hashOfPair(first: Hash, second: Hash): Hash {
+  const firstLow = termLowOf(first, ARRAY_LOW);
+  const low = termLowOf(second, firstLow);
+  const high = termHighOf(second, termHighOf(first, ARRAY_HIGH, firstLow), low);
+  return { low: mix(low ^ high), high };
+}
+
 const NULL_HASH = hashOfText('null');
 const TRUE_HASH = hashOfText('true');
 const FALSE_HASH = hashOfText('false');

@@ -1,4 +1,12 @@
 /** The interface between the breadth-first search (search.ts) and a representation of states. */
+import type { Coverage } from '../coverage/coverage.js';
+
+/** Keeps candidates in numbered places, so that the search can look up many at once. */
+export interface CandidateStore {
+  save(place: number): void;
+  /** Makes the saved state the candidate again, for `enqueue` and `holds`. */
+  restore(place: number): void;
+}
 
 /**
  * A queue of unexpanded states. The search never sees a state: it dequeues a *source* state, selects
@@ -11,12 +19,14 @@ export interface Frontier {
    */
   readonly fingerprint: Int32Array;
   /**
-   * True if the frontier knows that the candidate was visited, and so need not compute its
-   * fingerprint. The frontier may rely on the search selecting every step, in order.
+   * True if the frontier knows that another step reaches the candidate by the end of this level,
+   * and so need not compute its fingerprint. The search must select every step of every state.
    */
   readonly isCandidateVisited: boolean;
   /** The memory that the frontier holds outside the JavaScript heap. */
   readonly bufferBytes: number;
+  /** Must be absent if the protocol has a step invariant. */
+  readonly store?: CandidateStore | undefined;
   /** Makes the initial state the candidate. */
   selectInitial(): void;
   /** Makes the oldest queued state the source, and returns its number of steps. */
@@ -27,9 +37,19 @@ export interface Frontier {
    */
   select(stepIndex: number): boolean;
   enqueue(): void;
+  /** Removes the oldest queued state, which another thread expands, and sets `fingerprint` to its. */
+  discard(): void;
+  /**
+   * Follows a path that another thread found. Takes a step from the initial state if `position` is 0,
+   * and otherwise from the target of the latest call with `position - 1`. Makes the step's target the
+   * candidate, or returns false if there is no such step.
+   */
+  retrace(position: number, stepIndex: number): boolean;
   /**
    * Evaluates `protocol.properties[propertyIndex]`. The search evaluates a step invariant after every
    * `select`, and any other property after `enqueue`.
    */
   holds(propertyIndex: number): boolean;
+  /** Counts the steps of the dequeued states. `sumCoverage` adds the counts of several frontiers. */
+  coverage(): Coverage;
 }

@@ -1,8 +1,7 @@
 /** Builds the explicit state graph of any protocol, for drawing and for export. */
 import type { Protocol } from '../../../model/protocol.js';
-import { runToCompletion } from '../bfs/search.js';
-import type { Graph, GraphEdge } from './explicit-graph.js';
-import { graphTooLarge, MAX_GRAPH_STATES } from './explicit-graph.js';
+import type { Graph, GraphEdge, GraphLimits } from './explicit-graph.js';
+import { graphTooLarge, graphUnfinished, MAX_GRAPH_STATES } from './explicit-graph.js';
 import { evaluate, stepTo } from './properties.js';
 import { GeneralSearch } from './search.js';
 import { StateFrontier } from './state-frontier.js';
@@ -36,15 +35,16 @@ class RecordingFrontier<S, A> extends StateFrontier<S, A> {
   }
 }
 
-/** Throws LimitError if the protocol has more than `maxStates` states. */
-export function buildProtocolGraph<S, A>(
+/** Yields every few milliseconds. Throws LimitError if the graph exceeds a limit. */
+export function* buildProtocolGraph<S, A>(
   protocol: Protocol<S, A>,
-  { maxStates = MAX_GRAPH_STATES, ...options }: ProtocolOptions = {},
-): Graph<S, A> {
+  { maxStates = MAX_GRAPH_STATES, ...options }: ProtocolOptions & GraphLimits = {},
+): Generator<undefined, Graph<S, A>> {
   const { fingerprinter, reduction } = stateIdentityFor(protocol, options);
   const frontier = new RecordingFrontier(protocol, fingerprinter, reduction);
-  const search = new GeneralSearch(protocol, frontier, { maxStates, exhaust: true });
-  if (!runToCompletion(search.run()).complete) throw graphTooLarge(maxStates);
+  const search = new GeneralSearch(protocol, frontier, { ...options, maxStates, exhaust: true });
+  const { limit } = yield* search.run();
+  if (limit !== null) throw limit === 'states' ? graphTooLarge(maxStates) : graphUnfinished(limit);
   const invariants = protocol.properties.filter(({ kind }) => kind === 'state');
   const violatedIn = (state: S): string[] =>
     invariants

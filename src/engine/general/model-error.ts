@@ -9,3 +9,8 @@ export class ModelError extends Error {
     super(message);
   }
 }
+
+export interface FailureListener {
+  /** Before an exception ends a search, receives the run to the state that was being expanded. */
+  readonly onFailure?: ((stepIndices: readonly number[]) => void) | undefined;
+}

@@ -69,7 +69,7 @@ export class Findings<S, A> {
   stepProperties: readonly number[];
   stateProperties: readonly number[];
   hasViolation = false;
-  private readonly stepIndicesByProperty = new Map<number, readonly number[]>();
+  readonly stepIndicesByProperty = new Map<number, readonly number[]>();
 
   constructor(
     private readonly protocol: Protocol<S, A>,
@@ -88,6 +88,13 @@ export class Findings<S, A> {
       if (this.frontier.holds(index) === isReachability)
         this.add(index, stepIndices(), isReachability);
     }
+  }
+
+  /** Takes another thread's runs for the properties that are still undecided. */
+  merge(runs: ReadonlyMap<number, readonly number[]>): void {
+    for (const [index, stepIndices] of runs)
+      if (!this.stepIndicesByProperty.has(index))
+        this.add(index, stepIndices, this.protocol.properties[index]!.kind === 'possibility');
   }
 
   private add(index: number, stepIndices: readonly number[], isReachability: boolean): void {
@@ -141,6 +148,6 @@ export const notDeterministic = (observation: string): ModelError =>
   new ModelError(
     'NOT_DETERMINISTIC',
     `${observation}, so the model is not deterministic.`,
-    'Let next and the properties depend only on the state: no Math.random, clock or outer variable. ' +
+    'Let the steps and properties depend only on the state: no Math.random, clock or outer variable. ' +
       'Return one step for each possible outcome.',
   );

@@ -3,9 +3,12 @@ import type { Protocol } from '../../../model/protocol.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { RandomNumbers } from '../../base/random.js';
 import { randomBelow } from '../../base/random.js';
+import type { Coverage } from '../coverage/coverage.js';
+import { Swarm } from './swarm.js';
 import type { Stepper, WalkCounts, WalkOptions } from './walk-loop.js';
 import { runWalks } from './walk-loop.js';
 import { HashFingerprinter } from './fingerprint.js';
+import type { FailureListener } from './model-error.js';
 import { Findings } from './properties.js';
 import { StateFrontier } from './state-frontier.js';
 import type { ProtocolPropertyResult } from './types.js';
@@ -15,24 +18,38 @@ export interface ProtocolWalkResult<S, A> extends Readonly<WalkCounts> {
   readonly verdict: Verdict;
   /** A counterexample from a random run need not be a shortest one. */
   readonly properties: readonly ProtocolPropertyResult<S, A>[];
+  readonly coverage: Coverage;
 }
 
+/** The built-in models choose `uniform` steps, because their seeds must keep giving the same runs. */
 export function* walkProtocol<S, A>(
   protocol: Protocol<S, A>,
-  options: WalkOptions,
+  options: WalkOptions & FailureListener,
+  choice: 'swarm' | 'uniform' = 'swarm',
 ): Generator<undefined, ProtocolWalkResult<S, A>> {
-  const stepper = new ProtocolStepper(protocol);
-  const counts = yield* runWalks(stepper, options);
-  return { ...stepper.findings.results(false), ...counts };
+  const stepper = new ProtocolStepper(
+    protocol,
+    choice === 'swarm' ? new Swarm(protocol) : undefined,
+  );
+  try {
+    const counts = yield* runWalks(stepper, options);
+    return { ...stepper.findings.results(false), ...counts, coverage: stepper.frontier.coverage() };
+  } catch (error) {
+    options.onFailure?.(stepper.stepIndices);
+    throw error;
+  }
 }
 
 /** The current state is the candidate of a frontier that never holds more than one state. */
 class ProtocolStepper<S, A> implements Stepper {
   readonly findings: Findings<S, A>;
-  private readonly frontier: StateFrontier<S, A>;
-  private stepIndices: number[] = [];
+  readonly frontier: StateFrontier<S, A>;
+  stepIndices: number[] = [];
 
-  constructor(protocol: Protocol<S, A>) {
+  constructor(
+    protocol: Protocol<S, A>,
+    private readonly swarm: Swarm<S, A> | undefined,
+  ) {
     this.frontier = new StateFrontier(protocol, new HashFingerprinter());
     this.findings = new Findings(protocol, this.frontier);
   }
@@ -43,19 +60,23 @@ class ProtocolStepper<S, A> implements Stepper {
 
   start(): void {
     this.stepIndices = [];
+    this.swarm?.startRun();
     this.frontier.selectInitial();
     this.checkState();
   }
 
   step(random: RandomNumbers): boolean {
-    const { frontier, findings, stepIndices } = this;
+    const { frontier, findings, stepIndices, swarm } = this;
     frontier.enqueue();
     const untried = Array.from({ length: frontier.dequeue() }, (_, index) => index);
+    swarm?.weighSteps(frontier.source, frontier.steps, random);
     while (untried.length > 0) {
-      const stepIndex = untried.splice(randomBelow(random, untried.length), 1)[0]!;
+      const position = swarm?.draw(untried, random) ?? randomBelow(random, untried.length);
+      const stepIndex = untried.splice(position, 1)[0]!;
       const changesState = frontier.select(stepIndex);
       findings.check(findings.stepProperties, () => [...stepIndices, stepIndex]);
       if (!changesState) continue;
+      swarm?.recordStep(stepIndex);
       stepIndices.push(stepIndex);
       this.checkState();
       return true;

@@ -6,6 +6,7 @@ import { runToCompletion } from '../bfs/search.js';
 import { exploreProtocol } from '../protocol.js';
 import type { ProtocolSearchResult } from '../protocol.js';
 import { exploreNaively } from '../reference-explorer.js';
+import { interleavedHelpers } from '../testing/interleaved-helpers.js';
 import { buildProtocolGraph } from './graph.js';
 import { walkProtocol } from './random-walk.js';
 
@@ -90,6 +91,20 @@ describe('on random protocols, compared with the reference explorer', () => {
     );
   });
 
+  it('has the same counts and shortest runs on several threads', () => {
+    const options = { exhaust: true, symmetry: 'none' } as const;
+    fc.assert(
+      fc.property(randomProtocol, fc.nat(), ({ protocol }, seed) => {
+        const { shortestLengths, ...counts } = exploreNaively(protocol);
+        const helpers = interleavedHelpers(protocol, options, seed);
+        const result = exploreProtocol(protocol, { ...options, helpers });
+        expect(result).toMatchObject({ ...counts, complete: true });
+        expect(lengthsOf(result)).toEqual(shortestLengths);
+      }),
+      { numRuns: 40, seed: 1 },
+    );
+  });
+
   it('stops at a shortest violation', () => {
     fc.assert(
       fc.property(randomProtocol, ({ protocol }) => {
@@ -137,7 +152,9 @@ describe('on random protocols, compared with the reference explorer', () => {
   it('has a graph with the same states and steps', () => {
     fc.assert(
       fc.property(randomProtocol, ({ protocol }) => {
-        const { states, edges } = buildProtocolGraph(protocol, { symmetry: 'none' });
+        const { states, edges } = runToCompletion(
+          buildProtocolGraph(protocol, { symmetry: 'none' }),
+        );
         const { distinct, transitions, shortestLengths } = exploreNaively(protocol);
         expect([states.length, edges.length]).toEqual([distinct, transitions]);
         expect(states.find(({ broken }) => broken.length > 0)?.level).toBe(

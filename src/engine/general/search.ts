@@ -1,149 +1,222 @@
 /**
- * The breadth-first search of the general model checker. It works on fingerprints and leaves the
- * states to a frontier. search.test.ts compares it with reference-explorer.ts on random protocols.
+ * The breadth-first search of the general model checker. It applies the limits and keeps all
+ * threads on the same level, so the first run that decides a property is a shortest one.
+ * search.test.ts compares it with reference-explorer.ts on random protocols.
  */
 import type { Protocol } from '../../../model/protocol.js';
 import type { SearchLimits, StopReason } from '../bfs/search.js';
+import { sumCoverage } from '../coverage/coverage.js';
 import type { Frontier } from './frontier.js';
-import type { Heap } from './memory.js';
-import { MemoryBudget } from './memory.js';
-import { Pacer } from './pacer.js';
-import { Findings } from './properties.js';
+import { planHandovers } from './shares/balance.js';
+import type { ShareOptions } from './shares/search-share.js';
+import { SearchShare } from './shares/search-share.js';
+import type { StepPaths } from './shares/search-tree.js';
+import type { SearchHelpers, ShareReport, ShareSummary, ShareTask } from './shares/tasks.js';
+import { NeedsOneThread, PAUSE, RUN, STOP } from './shares/tasks.js';
 import type { ProtocolSearchResult } from './types.js';
-import { VisitedStates } from './visited-states.js';
 
-export interface GeneralSearchOptions extends SearchLimits {
-  readonly exhaust?: boolean;
-  /** Without it, the memory limit does not count the states in the queue. */
-  readonly heap?: Heap;
+export interface GeneralSearchOptions extends SearchLimits, ShareOptions {
+  readonly helpers?: SearchHelpers | undefined;
 }
 
 type SearchOutcome<S, A> = Omit<ProtocolSearchResult<S, A>, 'symmetry' | 'collisionProbability'>;
 
+/** How often the other threads pause to report their progress and memory. */
+const REPORT_INTERVAL_MS = 250;
+
 export class GeneralSearch<S, A> {
-  private readonly visited = new VisitedStates();
-  private readonly findings: Findings<S, A>;
-  private readonly memory: MemoryBudget;
+  private readonly share: SearchShare<S, A>;
+  private readonly buffers: ArrayBufferLike[] = [];
+  private readonly signal: Int32Array;
+  private readonly emptyReport: ShareReport;
+  /** The latest report of each thread that has joined. */
+  private readonly reports: ShareReport[] = [];
   private limit: StopReason | null = null;
-  /** The number of the state being expanded, and of its step being taken. */
-  private source = -1;
-  private stepIndex = 0;
-  private expandedCount = 0;
-  private transitions = 0;
-  /** The distance of the source from the initial state, and the first state that is farther. */
-  private level = 0;
-  private levelEnd = 1;
 
   constructor(
     protocol: Protocol<S, A>,
     private readonly frontier: Frontier,
     private readonly options: GeneralSearchOptions,
   ) {
-    this.findings = new Findings(protocol, frontier);
-    this.memory = new MemoryBudget(options.maxBytes, options.heap);
+    this.share = new SearchShare(protocol, frontier, options);
+    this.emptyReport = this.share.report();
+    this.signal = new Int32Array(options.helpers ? new SharedArrayBuffer(4) : new ArrayBuffer(4));
   }
 
   /** Yields every few milliseconds, so that the caller can handle signals. */
   *run(): Generator<undefined, SearchOutcome<S, A>> {
-    this.frontier.selectInitial();
-    this.visitCandidate();
-    const pacer = new Pacer();
+    const { share } = this;
+    this.allocate();
+    share.visitInitial();
+    this.reports.push(share.report());
     while (this.canContinue()) {
-      this.expandStates(pacer.startBatch());
-      pacer.endBatch();
-      if (!this.canContinue()) break;
-      this.pollLimits();
+      if (share.visited.shouldGrow(this.total('distinct'))) yield* this.grow();
+      else if (this.total('remaining') > 0) yield* this.expand(this.level, []);
+      else yield* this.expand(this.level + 1, yield* this.balance());
+      if (this.canContinue()) this.pollLimits();
       yield;
     }
-    const isComplete = this.expandedCount === this.visited.size && this.limit === null;
-    const depth = this.level + (this.visited.size > this.levelEnd ? 2 : 1);
-    const bytes = this.memory.usedBytes(this.bufferBytes);
+    const { limit } = this;
+    const isComplete = this.queueLength === 0 && limit === null;
+    const summaries = yield* this.summarise();
     return {
-      ...this.findings.results(isComplete),
-      distinct: this.visited.size,
-      depth,
-      transitions: this.transitions,
+      ...share.findings.results(isComplete),
+      distinct: this.total('distinct'),
+      depth: this.level + (this.total('waiting') > 0 ? 2 : 1),
+      transitions: this.total('transitions'),
       complete: isComplete,
-      limit: this.limit,
-      exploredLength: isComplete ? depth - 1 : this.level,
-      bytes,
+      limit,
+      exploredLength: this.level,
+      bytes: this.bytes,
+      coverage: sumCoverage(summaries.map(({ coverage }) => coverage)),
+      threads: this.reports.length,
     };
   }
 
-  private get bufferBytes(): number {
-    return this.visited.bytes + this.frontier.bufferBytes;
+  private total(field: 'distinct' | 'transitions' | 'remaining' | 'waiting' | 'bytes'): number {
+    return this.reports.reduce((sum, report) => sum + report[field], 0);
   }
 
-  private mustStop(): boolean {
-    return this.limit !== null || (this.findings.hasViolation && this.options.exhaust !== true);
+  private get level(): number {
+    return this.reports[0]!.level;
+  }
+
+  private get queueLength(): number {
+    return this.total('remaining') + this.total('waiting');
+  }
+
+  private get bytes(): number {
+    return this.share.visited.bytes + this.total('bytes');
   }
 
   private canContinue(): boolean {
-    if (this.mustStop()) return false;
-    if (this.visited.size > (this.options.maxStates ?? Infinity)) this.limit = 'states';
-    return this.limit === null && this.expandedCount < this.visited.size;
+    if (this.limit !== null || this.share.isDecided()) return false;
+    if (this.total('distinct') > (this.options.maxStates ?? Infinity)) this.limit = 'states';
+    return this.limit === null && this.queueLength > 0;
+  }
+
+  private hasRoomFor(extraBytes: number): boolean {
+    return this.bytes + extraBytes <= (this.options.maxBytes ?? Number.MAX_SAFE_INTEGER);
   }
 
   private pollLimits(): void {
     const { progress, interrupted } = this.options;
     progress?.({
-      states: this.visited.size,
-      bytes: this.memory.usedBytes(this.bufferBytes),
+      states: this.total('distinct'),
+      bytes: this.bytes,
       length: this.level,
-      queue: this.visited.size - this.expandedCount,
+      queue: this.queueLength,
     });
-    this.limit = this.memory.allows(this.bufferBytes) ? (interrupted?.() ?? null) : 'memory';
+    this.limit ??= this.hasRoomFor(0) ? (interrupted?.() ?? null) : 'memory';
+    if (this.limit !== null) Atomics.or(this.signal, 0, STOP);
   }
 
-  private expandStates(count: number): void {
-    for (let expanded = 0; expanded < count && this.canContinue(); expanded++) this.expandNext();
+  /** Lets ready threads join, and returns the states of the next level that each thread takes over. */
+  private *balance(): Generator<undefined, StepPaths[][]> {
+    const { reports } = this;
+    const { helpers } = this.options;
+    if (helpers === undefined) return [];
+    while (reports.length <= helpers.readyCount()) reports.push(this.emptyReport);
+    const widths = reports.map(({ waiting }) => waiting);
+    const handovers = planHandovers(widths, helpers.minLevelWidth);
+    const byGiver = reports.map((_, thread) => handovers.filter(({ from }) => from === thread));
+    yield* this.perform((thread) => {
+      const counts = byGiver[thread]!.map(({ count }) => count);
+      return counts.length > 0 ? { kind: 'give', counts } : undefined;
+    });
+    const adopted = reports.map((): StepPaths[] => []);
+    for (const gifts of byGiver)
+      for (const [index, { from, to }] of gifts.entries())
+        adopted[to]!.push(reports[from]!.given[index]!);
+    return adopted;
   }
 
-  private expandNext(): void {
-    const { frontier, findings } = this;
-    if (++this.source === this.levelEnd) {
-      this.level++;
-      this.levelEnd = this.visited.size;
-    }
-    const stepCount = frontier.dequeue();
-    for (let stepIndex = 0; stepIndex < stepCount; stepIndex++) {
-      this.stepIndex = stepIndex;
-      const changesState = frontier.select(stepIndex);
-      if (findings.stepProperties.length > 0) {
-        findings.check(findings.stepProperties, this.stepIndicesToCandidate);
-        if (this.mustStop()) return;
-      }
-      if (!changesState) continue;
-      this.transitions++;
-      if (frontier.isCandidateVisited) continue;
-      if (this.visitCandidate() && this.mustStop()) return;
-    }
-    this.expandedCount++;
+  private *expand(level: number, adopted: readonly StepPaths[][]): Generator<undefined, void> {
+    const { reports, buffers, signal } = this;
+    const { helpers, maxStates = Infinity } = this.options;
+    const hasStates = reports.map(
+      ({ remaining, waiting }, thread) =>
+        thread === 0 || remaining + waiting > 0 || (adopted[thread] ?? []).length > 0,
+    );
+    const threadCount = hasStates.filter(Boolean).length;
+    const quotaOf = (limit: number): number =>
+      Math.floor((limit - this.total('distinct')) / threadCount);
+    const task = {
+      kind: 'expand',
+      level,
+      buffers,
+      signal,
+      slotQuota: quotaOf(this.share.visited.capacity),
+      stateQuota: quotaOf(maxStates),
+      soloWidth: threadCount > 1 ? 0 : (helpers?.minLevelWidth ?? Infinity),
+    } as const;
+    Atomics.store(signal, 0, this.limit === null ? RUN : STOP);
+    yield* this.perform((thread) =>
+      hasStates[thread]! ? { ...task, adopted: adopted[thread] ?? [] } : undefined,
+    );
+    if (reports.some(({ isHeapFull }) => isHeapFull)) this.limit ??= 'memory';
+    for (const { runs } of reports) this.share.findings.merge(runs);
+    // If threads list a state's steps in different orders, a path leads each to another state.
+    const checksum = reports.reduce((sum, report) => sum ^ report.checksum, 0);
+    if (checksum !== 0 && this.limit === null && this.total('remaining') === 0)
+      throw new NeedsOneThread();
   }
 
-  /** Returns true if the candidate is new. */
-  private visitCandidate(): boolean {
-    const { frontier, findings, visited } = this;
-    const { fingerprint } = frontier;
-    if (!visited.add(fingerprint[0]!, fingerprint[1]!, this.source, this.stepIndex)) return false;
-    frontier.enqueue();
-    findings.check(findings.stateProperties, this.stepIndicesToCandidate);
-    if (visited.isFull && !this.tryToGrow()) this.limit = 'memory';
-    return true;
+  private *summarise(): Generator<undefined, ShareSummary[]> {
+    yield* this.perform(() => ({ kind: 'summary' }));
+    return this.reports.map(({ summary }) => summary!);
   }
 
-  private tryToGrow(): boolean {
-    if (!this.memory.allows(this.bufferBytes + this.visited.growthBytes)) return false;
+  private allocate(): void {
+    const { visited } = this.share;
+    this.buffers.push(visited.allocate(this.options.helpers !== undefined));
+    visited.attach(this.buffers);
+  }
+
+  private *grow(): Generator<undefined, void> {
     try {
-      this.visited.grow();
-      return true;
+      if (this.hasRoomFor(this.share.visited.growthBytes)) this.allocate();
+      else this.limit = 'memory';
     } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
       // The operating system refused the allocation.
-      if (error instanceof RangeError) return false;
-      throw error;
+      this.limit = 'memory';
     }
+    if (this.limit !== null) return;
+    const { buffers } = this;
+    const threadCount = this.reports.length;
+    yield* this.perform((thread) => ({ kind: 'split', buffers, thread, threadCount }));
   }
 
-  private readonly stepIndicesToCandidate = (): number[] =>
-    this.source < 0 ? [] : [...this.visited.stepIndicesTo(this.source), this.stepIndex];
+  /** Runs a task on each thread that has one, and waits for all reports. */
+  private *perform(taskOf: (thread: number) => ShareTask | undefined): Generator<undefined, void> {
+    const { reports, share } = this;
+    const { helpers } = this.options;
+    const tasks = reports.map((_, thread) => taskOf(thread));
+    const busyThreads = [...tasks.keys()].filter((thread) => thread > 0 && tasks[thread]);
+    for (const thread of busyThreads) helpers!.assign(thread, tasks[thread]!);
+    const pauseMs = performance.now() + REPORT_INTERVAL_MS;
+    const poll = (): void => {
+      this.pollLimits();
+      if (helpers && performance.now() > pauseMs) Atomics.or(this.signal, 0, PAUSE);
+    };
+    if (tasks[0] !== undefined) {
+      const work = share.perform(tasks[0]);
+      let step = work.next();
+      for (; step.done !== true; step = work.next()) {
+        reports[0] = share.report();
+        if (!share.isDecided() && this.queueLength > 0) poll();
+        yield;
+      }
+      reports[0] = step.value;
+    }
+    for (const thread of busyThreads) {
+      let report = helpers!.reportOf(thread);
+      for (; report === undefined; report = helpers!.reportOf(thread)) {
+        poll();
+        yield;
+      }
+      reports[thread] = report;
+    }
+  }
 }

@@ -1,5 +1,8 @@
 /** The frontier for any `Protocol`: it queues the states themselves and calls `next` on each. */
 import type { Protocol, ProtocolStep } from '../../../model/protocol.js';
+import type { Coverage } from '../coverage/coverage.js';
+import type { StepCounter } from '../coverage/step-counter.js';
+import { stepCounterFor } from '../coverage/step-counter.js';
 import type { Fingerprinter } from './fingerprint.js';
 import type { Frontier } from './frontier.js';
 import { ModelError } from './model-error.js';
@@ -19,21 +22,24 @@ export class StateFrontier<S, A> implements Frontier {
   protected candidate: ProtocolStep<S, A>;
   private candidateLow = 0;
   private candidateHigh = 0;
-  private source: S;
+  source: S;
   private sourceLow = 0;
   private sourceHigh = 0;
-  private steps: readonly ProtocolStep<S, A>[] = [];
+  steps: readonly ProtocolStep<S, A>[] = [];
   private wasSourceReadAgain = false;
   private dequeuedCount = 0;
   private reading: Batch<S> = { states: [], words: [] };
   private readPosition = 0;
+  private readonly retraced: { state: S; steps?: readonly ProtocolStep<S, A>[] }[] = [];
   private writing: Batch<S> = { states: [], words: [] };
+  private readonly counter: StepCounter<S, A>;
 
   constructor(
     private readonly protocol: Protocol<S, A>,
     private readonly fingerprinter: Fingerprinter,
     private readonly symmetry?: SymmetryReduction<S, A>,
   ) {
+    this.counter = stepCounterFor(protocol);
     this.source = protocol.initial;
     this.candidate = stepTo(protocol.initial);
   }
@@ -49,8 +55,6 @@ export class StateFrontier<S, A> implements Frontier {
   }
 
   dequeue(): number {
-    if (this.wasSourceReadAgain) this.assertSourceUnchanged();
-    this.wasSourceReadAgain = false;
     this.takeSource();
     this.steps = stepsFrom(this.protocol, this.source);
     // Freezing states would also reveal modifications, but it slows V8's array methods, and code
@@ -58,13 +62,16 @@ export class StateFrontier<S, A> implements Frontier {
     this.assertSourceUnchanged();
     if (isSampled(this.dequeuedCount++)) this.assertDeterministic();
     this.symmetry?.verifySteps(this.source, this.steps, this.assertSourceUnchanged);
+    this.counter.noteSource?.(this.source);
     return this.steps.length;
   }
 
   select(stepIndex: number): boolean {
     this.setCandidate(this.steps[stepIndex]!);
-    if (this.candidateLow === this.sourceLow && this.candidateHigh === this.sourceHigh)
-      return false;
+    const changesState =
+      this.candidateLow !== this.sourceLow || this.candidateHigh !== this.sourceHigh;
+    this.counter.count(this.source, this.candidate, changesState);
+    if (!changesState) return false;
     this.classifyCandidate();
     return true;
   }
@@ -75,10 +82,31 @@ export class StateFrontier<S, A> implements Frontier {
     this.symmetry?.verifyProperties(this.candidate.next);
   }
 
+  discard(): void {
+    this.takeSource();
+    this.assertSourceUnchanged();
+    this.setCandidate(stepTo(this.source));
+    this.classifyCandidate();
+  }
+
+  retrace(position: number, stepIndex: number): boolean {
+    const from = (this.retraced[position] ??= { state: this.protocol.initial });
+    const step = (from.steps ??= stepsFrom(this.protocol, from.state))[stepIndex];
+    if (step === undefined) return false;
+    this.retraced[position + 1] = { state: step.next };
+    this.setCandidate(step);
+    this.classifyCandidate();
+    return true;
+  }
+
   holds(propertyIndex: number): boolean {
     const property = this.protocol.properties[propertyIndex]!;
     this.wasSourceReadAgain ||= property.kind === 'step';
     return evaluate(property, this.source, this.candidate);
+  }
+
+  coverage(): Coverage {
+    return this.counter.coverage();
   }
 
   private setCandidate(step: ProtocolStep<S, A>): void {
@@ -96,6 +124,8 @@ export class StateFrontier<S, A> implements Frontier {
   }
 
   private takeSource(): void {
+    if (this.wasSourceReadAgain) this.assertSourceUnchanged();
+    this.wasSourceReadAgain = false;
     if (this.readPosition === this.reading.states.length) {
       this.reading = this.writing;
       this.writing = { states: [], words: [] };
@@ -133,7 +163,7 @@ export class StateFrontier<S, A> implements Frontier {
     this.assertSourceUnchanged();
     if (firstTargets !== secondTargets)
       throw notDeterministic(
-        `Two calls of next gave different steps from ${quoteState(this.source)}`,
+        `Two evaluations gave different steps from ${quoteState(this.source)}`,
       );
   }
 }

@@ -2,6 +2,7 @@
 import type { ProtocolProperty, ProtocolStep } from '../../../model/protocol.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { SearchLimits, StopReason } from '../bfs/search.js';
+import type { Coverage } from '../coverage/coverage.js';
 
 export interface ProtocolOptions extends SearchLimits {
   /** Whether to continue after the first violation. Default: false. */
@@ -15,6 +16,14 @@ export interface ProtocolOptions extends SearchLimits {
    */
   readonly symmetry?: 'verify' | 'assume' | 'none';
 }
+
+/**
+ * Objects that differ only in the order of their keys are normally one state.
+ * `compared`: the model behaves alike on all key orders that occur. `sampled`: it does so on a
+ * sample of them. `explored`: it does not, so each order was explored as a state of its own.
+ * `unchecked`: the search did not finish, or the model is a built-in one.
+ */
+export type KeyOrder = 'compared' | 'sampled' | 'explored' | 'unchecked';
 
 export interface ProtocolRun<S, A> {
   readonly start: S;
@@ -64,4 +73,7 @@ export interface ProtocolSearchResult<S, A> extends ProtocolExploration<S, A> {
   readonly collisionProbability: number;
   /** The memory that the search used at its end. */
   readonly bytes: number;
+  readonly threads: number;
+  /** How often each action, or each handler of a node model, ran and had an effect. */
+  readonly coverage: Coverage;
 }

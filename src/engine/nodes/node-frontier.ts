@@ -7,14 +7,18 @@
 import type { Cluster } from '../../../model/nodes/cluster.js';
 import { clusterBehind } from '../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../model/protocol.js';
-import type { Frontier } from '../general/frontier.js';
+import type { Coverage } from '../coverage/coverage.js';
+import type { CandidateStore, Frontier } from '../general/frontier.js';
 import { MemoisedProperties } from './properties.js';
 import type { ClusterProperty } from './properties.js';
-import { ABSENT, RowQueue } from './tables.js';
+import { ABSENT, RowQueue, RowStore } from './tables.js';
+import { coverageOfViews } from './view-counter.js';
 import {
   ALL_CONFLICTS,
   CONFLICTS,
+  CRASH_EXPANSIONS,
   CRASHES,
+  EXPANSIONS,
   HASH_HIGH,
   HASH_LOW,
   IS_CRASH,
@@ -35,38 +39,46 @@ const CRASH_HASH_HIGH = 0x85ebca6b | 0;
 /** Replaces a move whose target differs from the source and is known to be visited. */
 const TO_VISITED_STATE = -1;
 
-class NodeFrontier<S, A> implements Frontier {
+export class NodeFrontier<S, A> implements Frontier {
   readonly fingerprint = new Int32Array(2);
   isCandidateVisited = false;
-  private readonly nodeCount: number;
-  private readonly source: Int32Array;
-  private readonly candidate: Int32Array;
+  protected readonly nodeCount: number;
+  protected readonly source: Int32Array;
+  protected readonly candidate: Int32Array;
   /** The source's moves, in the order of the protocol's steps, padded with `TO_VISITED_STATE`. */
   private sourceMoves = new Int32Array(0);
   private stepCount = 0;
-  private readonly hasStepInvariant: boolean;
-  private readonly views: Views;
+  private readonly retraced: Int32Array[] = [];
+  /** Whether `dequeue` may skip commuting moves, which is unsound if distinct states are merged. */
+  protected skipsCommutingMoves: boolean;
+  protected readonly views: Views;
   private readonly queue: RowQueue;
-  private readonly properties: MemoisedProperties;
+  protected readonly properties: MemoisedProperties;
 
   constructor(
     protocol: Protocol<S, A>,
-    private readonly cluster: Cluster,
+    protected readonly cluster: Cluster,
   ) {
     // The properties are those of this protocol object, which may be an edited copy of the model.
     const properties = protocol.properties as readonly ClusterProperty[];
-    this.hasStepInvariant = properties.some(({ kind }) => kind === 'step');
+    const hasStepInvariant = properties.some(({ kind }) => kind === 'step');
+    // A step invariant needs the target of every step, visited or not.
+    this.skipsCommutingMoves = !hasStepInvariant;
     this.nodeCount = cluster.nodes.length;
     this.source = new Int32Array(this.nodeCount + 2);
     this.candidate = new Int32Array(this.nodeCount + 2);
     this.queue = new RowQueue(this.nodeCount + 2);
-    this.views = new Views(cluster, this.hasStepInvariant);
+    this.views = new Views(cluster, hasStepInvariant);
     const { views, source, candidate } = this;
     this.properties = new MemoisedProperties(cluster, properties, views, source, candidate);
   }
 
   get bufferBytes(): number {
     return this.queue.bytes + this.views.bytes + this.properties.bytes;
+  }
+
+  get store(): CandidateStore | undefined {
+    return this.skipsCommutingMoves ? new RowStore(this.candidate) : undefined;
   }
 
   selectInitial(): void {
@@ -81,10 +93,11 @@ class NodeFrontier<S, A> implements Frontier {
   /**
    * Most steps need no lookup in the visited set, which would miss the processor's cache. Let
    * `arrival` be the move that first reached the source, from its parent. A move of another node
-   * commutes with `arrival` if neither sends to the other's node. If the move's node is the earlier
-   * one, the parent took that move before `arrival`. The resulting state precedes the source in the
-   * queue, and its own `arrival` step has already visited the move's target. Unlike partial-order
-   * reduction, this omits no state or transition.
+   * commutes with `arrival` if neither sends to the other's node. Such a move is skipped if its
+   * node is the earlier one. The parent has that move too, to a state of this level or an earlier one,
+   * from which `arrival` leads to the same target. That step is skipped only in favour of a still
+   * later node, so some state takes a step to the target, in whatever order and on whichever threads
+   * the level is expanded. Unlike partial-order reduction, this omits no state or transition.
    */
   dequeue(): number {
     const { source, nodeCount, views, sourceMoves } = this;
@@ -92,8 +105,7 @@ class NodeFrontier<S, A> implements Frontier {
     this.stepCount = 0;
     this.queue.shiftInto(source);
     const arrival = source[nodeCount + 1]!;
-    // A step invariant needs the target of every step, visited or not.
-    const maySkip = arrival !== ABSENT && !this.hasStepInvariant;
+    const maySkip = arrival !== ABSENT && this.skipsCommutingMoves;
     const arrivalNode = maySkip ? views.moves.items[arrival + NODE]! : 0;
     const arrivalConflicts = maySkip ? views.moves.items[arrival + CONFLICTS]! : 0;
     const canCrash = source[nodeCount]! < this.cluster.maxCrashes;
@@ -103,6 +115,8 @@ class NodeFrontier<S, A> implements Frontier {
       const conflicts = mayCommute ? nodeBit(arrivalNode) | nodeBit(node) : 0;
       const view = source[node]!;
       const table = views.table.items;
+      table[view + EXPANSIONS]!++;
+      if (canCrash) table[view + CRASH_EXPANSIONS]!++;
       // A node that may commute has its parent's view, so its moves have been learned.
       if (mayCommute && (table[view + ALL_CONFLICTS]! & conflicts) === 0)
         this.stepCount += table[view + MOVE_COUNT]!;
@@ -144,8 +158,34 @@ class NodeFrontier<S, A> implements Frontier {
     this.queue.push(this.candidate);
   }
 
+  discard(): void {
+    this.queue.shiftInto(this.candidate);
+    this.fingerprintCandidate();
+  }
+
+  retrace(position: number, stepIndex: number): boolean {
+    const { source, candidate, retraced, nodeCount } = this;
+    if (position === 0) this.selectInitial();
+    source.set(position === 0 ? candidate : retraced[position - 1]!);
+    this.sourceMoves.fill(TO_VISITED_STATE, 0, this.stepCount);
+    this.stepCount = 0;
+    // `dequeue` relies on the moves of all nodes having been learned in a state's parent.
+    for (let node = 0; node < nodeCount; node++) {
+      this.listMoves(node, MOVES, 0);
+      if (source[nodeCount]! < this.cluster.maxCrashes) this.listMoves(node, CRASHES, 0);
+    }
+    if (stepIndex >= this.stepCount) return false;
+    this.selectMove(this.sourceMoves[stepIndex]!);
+    (retraced[position] ??= new Int32Array(candidate.length)).set(candidate);
+    return true;
+  }
+
   holds(propertyIndex: number): boolean {
     return this.properties.holds(propertyIndex, this.candidate[this.nodeCount + 1]!);
+  }
+
+  coverage(): Coverage {
+    return coverageOfViews(this.views);
   }
 
   /** Appends a list of moves to the source's. Skips those without `conflicts`, unless that is 0. */
@@ -168,7 +208,7 @@ class NodeFrontier<S, A> implements Frontier {
     this.sourceMoves = larger;
   }
 
-  private fingerprintCandidate(): void {
+  protected fingerprintCandidate(): void {
     const { candidate, nodeCount } = this;
     const table = this.views.table.items;
     let low = Math.imul(candidate[nodeCount]!, CRASH_HASH_LOW);

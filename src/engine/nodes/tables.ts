@@ -72,42 +72,93 @@ export class PairMap {
   }
 }
 
-const CHUNK_ROWS = 1 << 12;
+/** Keeps copies of one row in numbered places. */
+export class RowStore {
+  private readonly copies: Int32Array[] = [];
 
-/** A first-in, first-out queue of rows of equal width. It reuses the chunks that it has read. */
+  constructor(private readonly row: Int32Array) {}
+
+  save(place: number): void {
+    copyRow(this.row, (this.copies[place] ??= new Int32Array(this.row.length)));
+  }
+
+  restore(place: number): void {
+    copyRow(this.copies[place]!, this.row);
+  }
+}
+
+/** Faster than `set` for short rows. */
+function copyRow(from: Int32Array, to: Int32Array): void {
+  for (let column = from.length - 1; column >= 0; column--) to[column] = from[column]!;
+}
+
+const CHUNK_WORDS = 1 << 15;
+/** The number of columns that one word of a stored row marks as changed. */
+const MASK_BITS = 30;
+
+/**
+ * A first-in, first-out queue of rows of equal width. Neighbours differ in few columns, so it stores
+ * a mask of the changed columns, followed by their values. It reuses the chunks that it has read.
+ */
 export class RowQueue {
   bytes = 0;
   private readonly unread: Int32Array[] = [];
   private readonly spare: Int32Array[] = [];
   private head: Int32Array = new Int32Array(0);
   private tail: Int32Array = this.head;
-  private headOffset = 0;
-  private tailOffset = 0;
+  private headOffset = CHUNK_WORDS;
+  private tailOffset = CHUNK_WORDS;
+  private readonly lastPushed: Int32Array;
+  private readonly lastShifted: Int32Array;
 
-  constructor(private readonly width: number) {}
+  constructor(private readonly width: number) {
+    this.lastPushed = new Int32Array(width);
+    this.lastShifted = new Int32Array(width);
+  }
 
   push(row: Int32Array): void {
-    if (this.tailOffset === this.tail.length) this.addChunk();
-    const { tail, tailOffset, width } = this;
-    for (let column = 0; column < width; column++) tail[tailOffset + column] = row[column]!;
-    this.tailOffset += width;
+    if (this.tailOffset >= CHUNK_WORDS) this.addChunk();
+    const { tail, lastPushed, width } = this;
+    let offset = this.tailOffset;
+    for (let start = 0; start < width; start += MASK_BITS) {
+      const maskOffset = offset++;
+      let mask = 0;
+      for (let column = Math.min(width, start + MASK_BITS) - 1; column >= start; column--) {
+        const value = row[column]!;
+        // Arithmetic is faster here than a branch, which the processor could not predict.
+        const changed = 1 - (Math.clz32(value ^ lastPushed[column]!) >> 5);
+        tail[offset] = lastPushed[column] = value;
+        offset += changed;
+        mask = (mask << 1) | changed;
+      }
+      tail[maskOffset] = mask;
+    }
+    this.tailOffset = offset;
   }
 
   /** Moves the oldest row into `row`. The queue must not be empty. */
   shiftInto(row: Int32Array): void {
-    if (this.headOffset === this.head.length) {
+    if (this.headOffset >= CHUNK_WORDS) {
       if (this.head.length > 0) this.spare.push(this.head);
       this.head = this.unread.shift()!;
       this.headOffset = 0;
     }
-    const { head, headOffset, width } = this;
-    for (let column = 0; column < width; column++) row[column] = head[headOffset + column]!;
-    this.headOffset += width;
+    const { head, lastShifted, width } = this;
+    let offset = this.headOffset;
+    for (let start = 0; start < width; start += MASK_BITS)
+      for (let mask = head[offset++]!; mask !== 0;) {
+        const bit = 31 - Math.clz32(mask);
+        lastShifted[start + bit] = head[offset++]!;
+        mask ^= 1 << bit;
+      }
+    this.headOffset = offset;
+    copyRow(lastShifted, row);
   }
 
   private addChunk(): void {
     if (this.spare.length === 0) {
-      this.spare.push(new Int32Array(CHUNK_ROWS * this.width));
+      // The last row may end beyond `CHUNK_WORDS`.
+      this.spare.push(new Int32Array(CHUNK_WORDS + 2 * this.width));
       this.bytes += this.spare[0]!.byteLength;
     }
     this.tail = this.spare.pop()!;

@@ -2,6 +2,8 @@
 import { withEnvelope } from '../../../model/nodes/network.js';
 import type { Inbox } from '../../../model/nodes/network.js';
 import type { NodeEnvelope, NodeNetwork } from '../../../model/nodes/types.js';
+import { hashOfPair, hashOfText } from '../general/fingerprint.js';
+import type { Hash } from '../general/fingerprint.js';
 import { ModelError } from '../general/model-error.js';
 import { canonicalText, hiddenPartOf, isPlainObject, quoteState } from '../general/plain-data.js';
 
@@ -35,6 +37,8 @@ function isEqual(value: unknown, json: unknown): boolean {
 /** Gives equal plain data the same id. */
 export class ValueIds<T> {
   readonly values: T[] = [];
+  /** Unlike the ids, the hashes depend only on the values, so all threads agree on them. */
+  readonly hashes: Hash[] = [];
   private readonly originals: unknown[] = [];
   private readonly idByText = new Map<string, number>();
 
@@ -44,6 +48,7 @@ export class ValueIds<T> {
     if (id === undefined) {
       id = this.values.push(value) - 1;
       this.originals.push(JSON.parse(text));
+      this.hashes.push(hashOfText(text));
       this.idByText.set(text, id);
     }
     return id;
@@ -55,9 +60,12 @@ export class ValueIds<T> {
   }
 }
 
+const EMPTY_INBOX_HASH = hashOfText('[]');
+
 /** Gives equal inboxes the same id. */
 export class InboxIds {
   readonly values: Inbox[] = [];
+  readonly hashes: Hash[] = [];
   private readonly envelopes = new ValueIds<NodeEnvelope<unknown>>();
   private readonly idByEnvelope = new Map<NodeEnvelope<unknown>, number>();
   private readonly contents: number[][] = [];
@@ -79,6 +87,8 @@ export class InboxIds {
     if (id === undefined) {
       id = this.values.push(inbox) - 1;
       this.contents.push(content);
+      const envelopeHashes = content.map((envelopeId) => this.envelopes.hashes[envelopeId]!);
+      this.hashes.push(envelopeHashes.reduce(hashOfPair, EMPTY_INBOX_HASH));
       this.idByContent.set(key, id);
     }
     return id;

@@ -7,7 +7,8 @@ import { crashSteps, localSteps } from '../../../model/nodes/local-steps.js';
 import type { LocalStep } from '../../../model/nodes/local-steps.js';
 import { literalOf } from '../../../model/nodes/text.js';
 import type { NodeAction } from '../../../model/nodes/types.js';
-import { randomNumbers } from '../../base/random.js';
+import { NodeTally } from '../coverage/node-tally.js';
+import { hashOfPair } from '../general/fingerprint.js';
 import { quoteState } from '../general/plain-data.js';
 import { notDeterministic } from '../general/properties.js';
 import { ABSENT, IntList, PairMap } from './tables.js';
@@ -25,6 +26,12 @@ export const CRASHES = 5;
 /** The number of ordinary moves, and the union of their `CONFLICTS`. */
 export const MOVE_COUNT = 6;
 export const ALL_CONFLICTS = 7;
+/** For coverage: the number of expanded states with this view, and of those that allow a crash. */
+export const EXPANSIONS = 8;
+export const CRASH_EXPANSIONS = 9;
+/** The view's node. */
+export const OWNER = 10;
+export const VIEW_WIDTH = 11;
 
 /**
  * The columns of a move. A move's id is its offset in `Views.moves`, and `ABSENT` ends a list of
@@ -36,7 +43,9 @@ export const TARGET = 2;
 export const IS_CRASH = 3;
 /** The `nodeBit` of every receiver, and of the node itself if the move keeps its view. */
 export const CONFLICTS = 4;
-export const SENDS = 5;
+/** The move's row in `Views.tally`. */
+export const COVERAGE_ROW = 5;
+export const SENDS = 6;
 
 /** Nodes share a bit if there are more than 32, so a set bit means only "possibly this node". */
 export const nodeBit = (node: number): number => 1 << (node & 31);
@@ -50,13 +59,13 @@ export class Views {
   /** Each node numbers its own local states, because read-tree.ts is faster on small ids. */
   readonly locals: ValueIds<unknown>[];
   readonly inboxes: InboxIds;
+  readonly tally: NodeTally;
   /** The action of each move. Only step invariants read actions, so they are kept on request. */
   readonly actions = new Map<number, NodeAction<unknown>>();
   /** For each node, the view of a local state and an inbox. */
   private readonly viewIds: PairMap[];
   /** The view that results from adding an envelope to a view's inbox. */
   private readonly deliveries = new PairMap();
-  private readonly nextRandom = randomNumbers(1, 0);
   private learnedCount = 0;
 
   constructor(
@@ -64,6 +73,7 @@ export class Views {
     private readonly keepsActions: boolean,
   ) {
     this.inboxes = new InboxIds(cluster.network);
+    this.tally = new NodeTally(cluster);
     this.locals = cluster.nodes.map(() => new ValueIds());
     this.viewIds = cluster.nodes.map(() => new PairMap());
   }
@@ -132,6 +142,7 @@ export class Views {
       target,
       action.kind === 'crash' ? 1 : 0,
       target === view ? nodeBit(node) : 0,
+      this.tally.rowIdOf(node, action),
     );
     for (const { to, message } of action.sent) {
       const envelope = this.inboxes.envelopeIdOf({ from: action.node, message });
@@ -156,16 +167,10 @@ export class Views {
     const known = ids.get(local, inbox);
     if (known !== ABSENT) return known;
     const view = this.table.length;
-    this.table.push(
-      this.nextRandom() | 0,
-      this.nextRandom() | 0,
-      local,
-      inbox,
-      ABSENT,
-      ABSENT,
-      0,
-      0,
-    );
+    // Threads number views differently, so the hash must not depend on any id.
+    const content = hashOfPair(this.locals[node]!.hashes[local]!, this.inboxes.hashes[inbox]!);
+    const { low, high } = hashOfPair({ low: node, high: 0 }, content);
+    this.table.push(low, high, local, inbox, ABSENT, ABSENT, 0, 0, 0, 0, node);
     return ids.add(local, inbox, view);
   }
 }

@@ -1,7 +1,6 @@
 /** Manages the worker threads, and keeps the main thread responsive while it explores. */
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import type { ModelConfig } from '../model-config.js';
 import { PeerThreadError } from './errors.js';
 import type { WorkerMessage, WorkerTask } from './tasks-node.js';
 import { createPayoffEstimator } from './thread-heuristics.js';
@@ -29,13 +28,17 @@ export async function runInTimeSlices<T>(
 }
 
 /** The worker threads of one exploration. */
-export class WorkerPool {
+export class WorkerPool<Task = WorkerTask, Message = WorkerMessage> {
   private readonly workers: Worker[] = [];
   private failure: Error | null = null;
   private readyCount = 0;
   private readonly createdAt = performance.now();
 
-  constructor(private readonly config: ModelConfig) {}
+  /** The default entry point takes a `ModelConfig` as its data. */
+  constructor(
+    private readonly workerData: unknown,
+    private readonly entryPoint = new URL('./worker.js', import.meta.url),
+  ) {}
 
   /**
    * Starts worker threads until there are `count` of them. Each worker first builds its state
@@ -43,9 +46,7 @@ export class WorkerPool {
    */
   start(count: number): void {
     while (this.workers.length < count) {
-      const worker = new Worker(new URL('./worker.js', import.meta.url), {
-        workerData: this.config,
-      });
+      const worker = new Worker(this.entryPoint, { workerData: this.workerData });
       worker.on('error', (error) => (this.failure ??= error));
       worker.once('message', () => this.readyCount++);
       this.workers.push(worker);
@@ -79,16 +80,14 @@ export class WorkerPool {
    * Sends a task to the worker with this 1-based id. `onMessage` returns true for the task's last
    * message.
    */
-  assign(id: number, task: WorkerTask, onMessage: (message: WorkerMessage) => boolean): void {
+  assign(id: number, task: Task, onMessage: (message: Message) => boolean): void {
     this.start(id);
     const worker = this.workers[id - 1]!;
-    let isDone = false;
-    worker.on('message', (message: WorkerMessage) => {
-      if (onMessage(message)) isDone = true;
-    });
-    worker.on('exit', () => {
-      if (!isDone) this.failure ??= new PeerThreadError();
-    });
+    const onExit = (): void => void (this.failure ??= new PeerThreadError());
+    const listener = (message: Message): void => {
+      if (onMessage(message)) worker.off('message', listener).off('exit', onExit);
+    };
+    worker.on('message', listener).on('exit', onExit);
     worker.postMessage(task);
   }
 

@@ -1,5 +1,6 @@
 /** Formats the result of `paxcheck explore` as JSON (see docs/reference/json.md). */
 import { omitUndefined } from '../../base/objects.js';
+import { coverageWarnings } from './action-coverage.js';
 import type {
   AnyRun,
   ExploreReport,
@@ -13,6 +14,7 @@ import {
   outDegreeStatistics,
   reportedViolationOf,
   untakenActionKinds,
+  witnessOf,
 } from './explore-report.js';
 
 const searchFields = <R>({ model, result, seconds }: SearchReport<R>): object => ({
@@ -56,11 +58,15 @@ const walkFields = <R>({ random, again, result, seconds }: WalkReport<R>): objec
 const findingFields = ({ run, walk, foundLength, because }: PropertyOutcome<AnyRun>): object =>
   omitUndefined({ length: run?.transitions.length, run: walk, foundLength, because });
 
-export function exploreJson<R extends AnyRun>(report: ExploreReport<R>): object {
+export function exploreJson<R extends AnyRun>(report: ExploreReport<R>, verbose = false): object {
   const { model, result, skipped = [] } = report;
   const isSearch = report.random === undefined;
   const violation = reportedViolationOf(report);
   const bounds = model.boundsText === '' ? '' : ` (${model.boundsText})`;
+  const witnessFields = (property: PropertyOutcome<R>): object | undefined => {
+    const run = witnessOf(model, property);
+    return run && { witness: model.counterexampleJson(run, property.name) };
+  };
   return omitUndefined({
     format: isSearch ? 'paxcheck-exploration' : 'paxcheck-random',
     version: 1,
@@ -69,11 +75,14 @@ export function exploreJson<R extends AnyRun>(report: ExploreReport<R>): object 
     ...model.identityJson,
     hint: model.hintFor?.(result.verdict),
     ...(isSearch ? searchFields(report) : walkFields(report)),
+    coverage: result.coverage,
+    warnings: result.coverage && coverageWarnings(report),
     invariants: result.properties.map((property) => ({
       name: property.name,
       kind: property.kind,
       holds: property.holds,
       ...findingFields(property),
+      ...(verbose && witnessFields(property)),
     })),
     skipped: skipped.length > 0 ? skipped : undefined,
     violation: violation && {

@@ -6,6 +6,7 @@ import { CONSENSUS, safetyPropertyNames } from '../../../model/properties/invari
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import type { StopReason } from '../../engine/bfs/search.js';
+import type { Coverage, CoverageRow } from '../../engine/coverage/coverage.js';
 import type { Exploration } from '../../engine/engine.js';
 import type { ProtocolSearchResult } from '../../engine/general/types.js';
 import type { WalkPropertyResult, WalkResult } from '../../engine/walk/random-walk.js';
@@ -40,6 +41,12 @@ export interface ModelDescription<R> {
   readonly describeLemmaViolations?: (lemmas: readonly string[], isSearch: boolean) => string;
   /** Returns the numbered steps of a counterexample. */
   readonly counterexampleLines: (run: R, verbose: boolean) => string[];
+  /** Returns the lines that follow a run: the part of its final state that the property read. */
+  readonly finalStateLines?: (run: R, property: string) => string[];
+  /** True if `--verbose` shows the run that satisfies each reachability property. */
+  readonly showsWitnesses?: boolean;
+  /** Returns a clause to append to the warning that a handler had no effect. */
+  readonly explainIdleRow?: (row: CoverageRow) => string;
   /** Returns the fields of `violation` that hold the counterexample. */
   readonly counterexampleJson: (run: R, invariant: string) => object;
   /** Converts a run to trace lines. Absent if the trace format cannot express the model's runs. */
@@ -64,6 +71,7 @@ interface Outcome<R> {
   readonly verdict: Verdict;
   readonly limit: StopReason | null;
   readonly properties: readonly PropertyOutcome<R>[];
+  readonly coverage?: Coverage;
 }
 
 /** The facts that both model checkers report, and the optional ones that only one of them knows. */
@@ -143,6 +151,12 @@ export const reportedViolationOf = <R extends AnyRun>({
   selectedInvariants,
 }: ExploreReport<R>): Violation<R> | undefined =>
   selectViolation(result.properties, selectedInvariants);
+
+/** Returns the run to show for a reachability property that holds. */
+export const witnessOf = <R>(
+  model: ModelDescription<R>,
+  { kind, run }: PropertyOutcome<R>,
+): R | undefined => (model.showsWitnesses === true && kind === 'possibility' ? run : undefined);
 
 /** Returns the clause that follows the verdict in the headline. */
 export function describeOutcome<R extends AnyRun>(report: ExploreReport<R>): string {

@@ -4,6 +4,7 @@ import { plural } from '../../base/base.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { indent } from '../text/lines.js';
 import { escapeWorkflowCommands } from '../text/terminal.js';
+import { actionCoverageLines } from './action-coverage.js';
 import { coverageLines, isSkippedByReduction, statisticsLines } from './coverage-text.js';
 import type {
   AnyRun,
@@ -17,6 +18,7 @@ import {
   formatExploredLength,
   reportedViolationOf,
   selectViolation,
+  witnessOf,
 } from './explore-report.js';
 import { commandLine, fieldLines, headlineLines } from './layout.js';
 
@@ -45,6 +47,7 @@ export function violationLines<R extends AnyRun>(
       ? 'The initial state already violates this property.'
       : `${title}, ${plural(length, 'step')}:`,
     ...indent(model.counterexampleLines(run, verbose)),
+    ...(model.finalStateLines?.(run, name) ?? []),
   ];
 }
 
@@ -93,6 +96,20 @@ function propertyTableLines<R extends AnyRun>(report: ExploreReport<R>): string[
   return rows.length === 0 ? [] : ['', 'Properties:', ...rows];
 }
 
+function witnessLines<R extends AnyRun>({ model, result, random }: ExploreReport<R>): string[] {
+  const title = random === undefined ? 'Shortest run' : 'A run';
+  return result.properties.flatMap((property) => {
+    const run = witnessOf(model, property);
+    if (run === undefined) return [];
+    return [
+      '',
+      `${title} that satisfies ${property.name}, ${plural(run.transitions.length, 'step')}:`,
+      ...indent(model.counterexampleLines(run, false)),
+      ...(model.finalStateLines?.(run, property.name) ?? []),
+    ];
+  });
+}
+
 /** Suggests the commands that show and save the counterexample. */
 function counterexampleCommandLines<R extends AnyRun>(
   report: ExploreReport<R>,
@@ -127,6 +144,7 @@ export function describeExploration<R extends AnyRun>(
       ? []
       : [...violationLines(model, violation, counterexampleTitle(report, violation), verbose), '']),
     ...coverageLines(report),
+    ...actionCoverageLines(report, verbose),
     ...(showsTable || hiddenCount === 0
       ? []
       : fieldLines('Hidden', `${plural(hiddenCount, 'other violation')}; use --verbose.`)),
@@ -134,6 +152,7 @@ export function describeExploration<R extends AnyRun>(
     ...counterexampleCommandLines(report, command),
     ...(verbose ? statisticsLines(report) : []),
     ...(showsTable ? propertyTableLines(report) : []),
+    ...(verbose ? witnessLines(report) : []),
   ];
   // Any line can quote the user's text. The headline is escaped before it gets its colour.
   const headline = toPrintable(`${model.name}: ${describeOutcome(report)}`);

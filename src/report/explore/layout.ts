@@ -22,7 +22,8 @@ export function headlineLines<V extends string>(
 /** Returns `Label:  text`, wrapped so that the text stays in its own column. */
 export const fieldLines = (label: string, text: string, width = REPORT_WIDTH): string[] =>
   wrapLine(text, width - LABEL_WIDTH).map(
-    (line, index) => (index === 0 ? `${label}: ` : '').padEnd(LABEL_WIDTH) + line.trimStart(),
+    (line, index) =>
+      (index === 0 && label !== '' ? `${label}: ` : '').padEnd(LABEL_WIDTH) + line.trimStart(),
   );
 
 /** Returns `Label:  command` on one line, so that the command can be copied. */

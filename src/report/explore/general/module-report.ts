@@ -1,45 +1,37 @@
 /** Describes a user's model, from `explore --module`, for the reports. */
+import type { Cluster } from '../../../../model/nodes/cluster.js';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../model/protocol.js';
+import type { CoverageRow } from '../../../engine/coverage/coverage.js';
 import type { ProtocolRun } from '../../../engine/protocol.js';
-import { wrapLine } from '../../text/terminal.js';
+import { indent } from '../../text/lines.js';
 import type { GeneralModel } from './general-model.js';
 import { fieldLines } from '../layout.js';
-import { formatAction, stateChangeLines, stateLines, toJsonValue } from './state-text.js';
+import { runLines, statePartLines } from './module-run.js';
+import type { StatePart } from './property-reads.js';
+import { partsReadBy } from './property-reads.js';
+import { formatAction, toJsonValue } from './state-text.js';
 
-/** Leaves room for the report's indentation within 80 columns. */
-const STEP_WIDTH = 78;
-
-/** Returns the local states of a node model by node name. */
-const localStatesOf = (state: unknown): unknown =>
-  Object.fromEntries(
-    Object.values((state as { nodes: Record<string, object> }).nodes).flatMap((group) =>
-      Object.entries(group),
-    ),
-  );
-
-/** Lists the initial state as step 0, and then each action with the changes that it makes. */
-function counterexampleLines<S, A>(
+function finalReads<S, A>(
   protocol: Protocol<S, A>,
-  { start, transitions }: ProtocolRun<S, A>,
-  verbose: boolean,
-): string[] {
-  const states = [start, ...transitions.map(({ next }) => next)];
-  // A node model's actions already name the messages, so the changes to its inboxes add nothing.
-  const shownStates =
-    verbose || clusterBehind(protocol) === undefined ? states : states.map(localStatesOf);
-  const steps = [
-    { title: 'initial state', details: stateLines(shownStates[0]) },
-    ...transitions.map(({ action }, index) => ({
-      title: formatAction(protocol, action),
-      details: stateChangeLines(shownStates[index], shownStates[index + 1]),
-    })),
-  ];
-  const width = String(transitions.length).length;
-  return steps.flatMap(({ title, details }, index) => [
-    ...wrapLine(`${String(index).padStart(width)}. ${title}`, STEP_WIDTH),
-    ...details.map((line) => ' '.repeat(width + 4) + line),
-  ]);
+  run: ProtocolRun<S, A>,
+  name: string,
+): StatePart[] {
+  const isNodeModel = clusterBehind(protocol) !== undefined;
+  // A message means little without its sender and its other fields.
+  const isInbox = ({ path }: StatePart): boolean =>
+    isNodeModel && path[0] === 'inboxes' && path.length === 2;
+  return protocol.properties
+    .filter((property) => property.name === name)
+    .flatMap((property) => partsReadBy(property, run, isInbox));
+}
+
+function explainIdleRow(cluster: Cluster | undefined, { kind, group }: CoverageRow): string {
+  if (kind === 'restart' && cluster?.maxCrashes === 0)
+    return '; set "crashes" to 1 or more to explore crashes';
+  if (kind === 'receive' && !cluster?.nodes.some((node) => node.group === group && node.receive))
+    return '; the group has no receive handler, so only properties can use it';
+  return '';
 }
 
 export function moduleModel<S, A>(
@@ -58,11 +50,18 @@ export function moduleModel<S, A>(
     identityJson: { protocol: 'module', module: file, params },
     safeText: 'every invariant holds',
     describeViolation: (invariant) => ({ headline: `${invariant} is violated` }),
-    counterexampleLines: (run, verbose) => counterexampleLines(protocol, run, verbose),
-    counterexampleJson: ({ start, transitions }) => ({
+    counterexampleLines: (run, verbose) => runLines(protocol, run, verbose),
+    finalStateLines(run, name) {
+      const lines = finalReads(protocol, run, name).flatMap(statePartLines);
+      return lines.length === 0 ? [] : ['', `In the final state, ${name} read:`, ...indent(lines)];
+    },
+    explainIdleRow: (row) => explainIdleRow(clusterBehind(protocol), row),
+    showsWitnesses: true,
+    counterexampleJson: ({ start, transitions }, name) => ({
       steps: transitions.map(({ action }) => formatAction(protocol, action)),
       actions: transitions.map(({ action }) => toJsonValue(action)),
       states: [start, ...transitions.map(({ next }) => next)].map(toJsonValue),
+      read: finalReads(protocol, { start, transitions }, name),
     }),
   };
 }

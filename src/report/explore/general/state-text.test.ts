@@ -17,13 +17,13 @@ describe('the changes between two states', () => {
       'a sorted set whose other items shift',
       { sent: [1, 2, 3].map(message) },
       { sent: [2, 3, 4].map(message) },
-      ['sent: removed {ballot: 1, type: "prepare"}', 'sent: added {ballot: 4, type: "prepare"}'],
+      ['sent: removed {type: "prepare", ballot: 1}', 'sent: added {type: "prepare", ballot: 4}'],
     ],
     [
       'a duplicate in a multiset',
       { sent: [1, 2].map(message) },
       { sent: [1, 1, 2].map(message) },
-      ['sent: added {ballot: 1, type: "prepare"}'],
+      ['sent: added {type: "prepare", ballot: 1}'],
     ],
   ])('%s', (_, before, after, expected) => {
     expect(stateChangeLines(before, after)).toEqual(expected);
@@ -33,7 +33,7 @@ describe('the changes between two states', () => {
 it('shows a state with one line per field, and splits long fields', () => {
   expect(stateLines({ round: 0, sent: [1, 2, 3].map(message) })).toEqual([
     'round = 0',
-    ...[1, 2, 3].map((ballot) => `sent[${ballot - 1}] = {ballot: ${ballot}, type: "prepare"}`),
+    ...[1, 2, 3].map((ballot) => `sent[${ballot - 1}] = {type: "prepare", ballot: ${ballot}}`),
   ]);
 });
 

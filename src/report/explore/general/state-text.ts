@@ -1,6 +1,6 @@
 /** Formats the states and actions of any model, and the difference between two states. */
 import { inspect, isDeepStrictEqual } from 'node:util';
-import { literalOf } from '../../../../model/nodes/text.js';
+import { displayOf, literalOf } from '../../../../model/nodes/text.js';
 import type { Protocol } from '../../../../model/protocol.js';
 import { isObject } from '../../../base/objects.js';
 
@@ -16,7 +16,7 @@ function survivesJson(value: unknown): boolean {
 /** Formats a value on one line in JavaScript syntax, without omitting any part. */
 export const formatValue = (value: unknown): string =>
   survivesJson(value)
-    ? literalOf(value)
+    ? displayOf(value)
     : inspect(value, {
         depth: null,
         breakLength: Infinity,
@@ -25,12 +25,19 @@ export const formatValue = (value: unknown): string =>
         maxStringLength: null,
       });
 
-export const formatAction = <S, A>(protocol: Protocol<S, A>, action: A): string =>
-  // A JavaScript model can return anything from `describeAction`.
-  formatText(protocol.describeAction?.(action) ?? action);
+const formatSorted = (value: unknown): string =>
+  survivesJson(value) ? literalOf(value) : formatValue(value);
 
-const formatText = (value: unknown): string =>
-  typeof value === 'string' ? value : formatValue(value);
+/** By default the keys are sorted, as in JSON reports and graph files. */
+export function formatAction<S, A>(
+  protocol: Protocol<S, A>,
+  action: A,
+  format: (value: unknown) => string = formatSorted,
+): string {
+  // A JavaScript model can return anything from `describeAction`.
+  const description = protocol.describeAction?.(action) ?? action;
+  return typeof description === 'string' ? description : format(description);
+}
 
 /** Returns the value, or its text if JSON cannot express it. Actions need not be plain data. */
 export const toJsonValue = (value: unknown): unknown =>
@@ -38,7 +45,7 @@ export const toJsonValue = (value: unknown): unknown =>
 
 const isList = (value: unknown): value is readonly unknown[] => Array.isArray(value);
 
-function fieldPath(path: string, key: string): string {
+export function fieldPath(path: string, key: string): string {
   if (!/^[A-Za-z_$][\w$]*$/.test(key)) return `${path}[${formatValue(key)}]`;
   return path === '' ? key : `${path}.${key}`;
 }

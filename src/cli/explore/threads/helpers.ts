@@ -1,0 +1,41 @@
+/** Starts and stops the worker threads of `explore --module`. */
+import type { SearchHelpers } from '../../../engine/general/shares/tasks.js';
+import { NeedsOneThread } from '../../../engine/general/shares/tasks.js';
+import type { ProtocolOptions } from '../../../engine/protocol.js';
+import { WorkerHelpers } from '../../../engine/threads/general-node.js';
+import { maxUsableThreads } from '../../terminal/options.js';
+import type { ExploreOptions } from '../explore-options.js';
+
+export interface ModuleSearch extends Pick<ExploreOptions, 'param' | 'invariant'> {
+  readonly file: string;
+  /** A model may read `process.argv`, which a worker does not inherit. */
+  readonly argv: string[];
+  readonly searchOptions: ProtocolOptions;
+}
+
+/** Without `--threads`, workers start after about the time that they need to reach full speed. */
+const SOLO_MS = 1000;
+
+/** Calls `search` with helper threads, unless the search must use one thread. */
+export async function withHelpers<T>(
+  { module: file, param, invariant, threads, exact }: ExploreOptions,
+  searchOptions: ProtocolOptions,
+  search: (helpers?: SearchHelpers) => Promise<T>,
+): Promise<T> {
+  const workerCount = (threads ?? maxUsableThreads()) - 1;
+  if (file === undefined || exact === true || workerCount === 0) return search();
+  const helpers = new WorkerHelpers(
+    { file, param, invariant, argv: process.argv, searchOptions } satisfies ModuleSearch,
+    new URL('./worker.js', import.meta.url),
+  );
+  helpers.start(workerCount, threads === undefined ? SOLO_MS : 0);
+  try {
+    return await search(helpers);
+  } catch (error) {
+    if (!(error instanceof NeedsOneThread)) throw error;
+    console.error(`paxcheck: ${error.message} Repeating the search on one thread.`);
+  } finally {
+    await helpers.terminate();
+  }
+  return search();
+}

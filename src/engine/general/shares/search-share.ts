@@ -1,0 +1,285 @@
+/** One thread's share of the breadth-first search: it expands the states that it was first to reach. */
+import type { Protocol } from '../../../../model/protocol.js';
+import type { CandidateStore, Frontier } from '../frontier.js';
+import type { Heap } from '../memory.js';
+import type { FailureListener } from '../model-error.js';
+import { Pacer } from '../pacer.js';
+import { Findings } from '../properties.js';
+import { VisitedStates } from '../visited-states.js';
+import { spreadGroups } from './balance.js';
+import type { StepPaths } from './search-tree.js';
+import { SearchTree } from './search-tree.js';
+import type { ExpandTask, ShareReport, ShareSummary, ShareTask } from './tasks.js';
+import { NeedsOneThread, PAUSE, RUN, STOP } from './tasks.js';
+
+export interface ShareOptions extends FailureListener {
+  readonly exhaust?: boolean;
+  /** Without it, the memory limit does not count the states in the queue. */
+  readonly heap?: Heap;
+}
+
+/**
+ * A lookup in a large visited set waits for main memory. The processor overlaps those waits if
+ * lookups follow each other closely, so the share defers candidates until it has a batch.
+ */
+const BATCH_SIZE = 64;
+const MIN_BYTES_FOR_BATCHES = 1 << 19;
+
+export class SearchShare<S, A> {
+  readonly visited = new VisitedStates();
+  readonly findings: Findings<S, A>;
+  private readonly tree = new SearchTree();
+  private readonly pacer = new Pacer();
+  private readonly heapBytesAtStart: number;
+  private isHeapFull = false;
+  private distinct = 0;
+  private transitions = 0;
+  private checksum = 0;
+  /** The number of the state being expanded, the index of its latest step, and its step count. */
+  private source = -1;
+  private stepIndex = 0;
+  private stepCount = 0;
+  private finishedCount = 0;
+  /** The distance of the source from the initial state, and the first state that is farther. */
+  private level = -1;
+  private levelEnd = 0;
+  /** The queued states that other threads expand, in ascending order and followed by -1. */
+  private givenStates = Int32Array.of(-1);
+  private givenPosition = 0;
+  private store: CandidateStore | undefined;
+  private deferredCount = 0;
+  /** `touched` only keeps the compiler from removing the reads. */
+  private readonly deferred = {
+    lows: new Int32Array(BATCH_SIZE),
+    highs: new Int32Array(BATCH_SIZE),
+    sources: new Int32Array(BATCH_SIZE),
+    stepIndices: new Int32Array(BATCH_SIZE),
+    touched: new Int32Array(BATCH_SIZE),
+  };
+
+  constructor(
+    protocol: Protocol<S, A>,
+    private readonly frontier: Frontier,
+    private readonly options: ShareOptions,
+  ) {
+    this.findings = new Findings(protocol, frontier);
+    this.heapBytesAtStart = options.heap?.usedBytes() ?? 0;
+  }
+
+  isDecided(): boolean {
+    return this.findings.hasViolation && this.options.exhaust !== true;
+  }
+
+  visitInitial(): void {
+    this.frontier.selectInitial();
+    this.visitCandidate();
+    this.enterLevel(0);
+  }
+
+  /** Yields every few milliseconds. */
+  *perform(task: ShareTask): Generator<undefined, ShareReport> {
+    if (task.kind === 'give') return { ...this.report(), given: this.giveAway(task.counts) };
+    if (task.kind === 'summary') return { ...this.report(), summary: this.summarise() };
+    this.visited.attach(task.buffers);
+    try {
+      if (task.kind === 'split') this.visited.split(task.thread, task.threadCount);
+      else yield* this.expand(task);
+    } catch (error) {
+      if (!(error instanceof NeedsOneThread))
+        this.options.onFailure?.(this.stepIndicesToCandidate().slice(0, -1));
+      throw error;
+    }
+    return this.report();
+  }
+
+  report(): ShareReport {
+    const heapBytes = Math.max(0, (this.options.heap?.usedBytes() ?? 0) - this.heapBytesAtStart);
+    return {
+      level: this.level,
+      distinct: this.distinct,
+      transitions: this.transitions,
+      remaining: this.levelEnd - this.finishedCount,
+      waiting: this.tree.size - this.levelEnd,
+      checksum: this.checksum,
+      runs: this.findings.stepIndicesByProperty,
+      bytes: this.tree.bytes + this.frontier.bufferBytes + heapBytes,
+      isHeapFull: this.isHeapFull,
+      given: [],
+    };
+  }
+
+  private summarise(): ShareSummary {
+    return { coverage: this.frontier.coverage() };
+  }
+
+  private enterLevel(level: number): void {
+    this.level = level;
+    this.levelEnd = this.tree.size;
+  }
+
+  private *expand(task: ExpandTask): Generator<undefined, void> {
+    const { pacer } = this;
+    for (const paths of task.adopted) yield* this.adopt(paths, task);
+    if (task.level !== this.level) this.enterLevel(task.level);
+    this.visited.isConcurrent = task.soloWidth === 0;
+    if (this.visited.bytes >= MIN_BYTES_FOR_BATCHES) this.store = this.frontier.store;
+    const slotLimit = this.distinct + task.slotQuota;
+    const stateLimit = Math.min(slotLimit - 1, this.distinct + task.stateQuota);
+    while (this.expandStates(pacer.startBatch(), task, slotLimit, stateLimit)) {
+      pacer.endBatch();
+      this.watchHeap(task);
+      yield;
+    }
+    this.visitDeferred();
+    this.watchHeap(task);
+    if (this.isDecided()) Atomics.or(task.signal, 0, STOP);
+    else if (this.finishedCount < this.levelEnd) Atomics.or(task.signal, 0, PAUSE);
+  }
+
+  private watchHeap({ signal }: ExpandTask): void {
+    this.isHeapFull ||= this.options.heap?.isNearlyFull() === true;
+    if (this.isHeapFull) Atomics.or(signal, 0, STOP);
+  }
+
+  /** Returns false if the task has ended. */
+  private expandStates(
+    count: number,
+    { signal, soloWidth }: ExpandTask,
+    slotLimit: number,
+    stateLimit: number,
+  ): boolean {
+    for (let expanded = 0; expanded < count; expanded++) {
+      if (this.isDecided() || this.distinct > stateLimit || signal[0] !== RUN) return false;
+      if (this.finishedCount === this.levelEnd) {
+        this.visitDeferred();
+        const width = this.tree.size - this.levelEnd;
+        if (this.isDecided() || width === 0 || width >= soloWidth) return false;
+        this.enterLevel(this.level + 1);
+      }
+      if (this.source < this.finishedCount) this.takeSource();
+      this.takeSteps(slotLimit, stateLimit);
+    }
+    return true;
+  }
+
+  private takeSource(): void {
+    this.stepIndex = -1;
+    if (++this.source === this.givenStates[this.givenPosition]) {
+      this.givenPosition++;
+      this.stepCount = 0;
+      this.frontier.discard();
+      this.noteHandover();
+    } else {
+      this.stepCount = this.frontier.dequeue();
+    }
+  }
+
+  /** Takes the source's remaining steps. A full visited set interrupts them. */
+  private takeSteps(slotLimit: number, stateLimit: number): void {
+    const { frontier, findings, stepCount } = this;
+    for (let stepIndex = this.stepIndex + 1; stepIndex < stepCount; stepIndex++) {
+      this.stepIndex = stepIndex;
+      const changesState = frontier.select(stepIndex);
+      if (findings.stepProperties.length > 0) {
+        findings.check(findings.stepProperties, this.stepIndicesToCandidate);
+        if (this.isDecided()) return;
+      }
+      if (!changesState) continue;
+      this.transitions++;
+      if (frontier.isCandidateVisited) continue;
+      if (this.store !== undefined && this.distinct + BATCH_SIZE < stateLimit)
+        this.deferCandidate();
+      else this.visitCandidate();
+      if (this.isDecided() || this.distinct >= slotLimit) return;
+    }
+    this.finishedCount++;
+  }
+
+  private visitCandidate(): void {
+    const { fingerprint } = this.frontier;
+    if (this.visited.add(fingerprint[0]!, fingerprint[1]!)) this.acceptCandidate();
+  }
+
+  private deferCandidate(): void {
+    const { deferred, frontier } = this;
+    const place = this.deferredCount++;
+    deferred.lows[place] = frontier.fingerprint[0]!;
+    deferred.highs[place] = frontier.fingerprint[1]!;
+    deferred.sources[place] = this.source;
+    deferred.stepIndices[place] = this.stepIndex;
+    this.store!.save(place);
+    if (this.deferredCount === BATCH_SIZE) this.visitDeferred();
+  }
+
+  private visitDeferred(): void {
+    const { visited, source, stepIndex, deferredCount } = this;
+    const { lows, highs, sources, stepIndices, touched } = this.deferred;
+    for (let place = 0; place < deferredCount; place++)
+      touched[place] = visited.touch(lows[place]!);
+    for (let place = 0; place < deferredCount && !this.isDecided(); place++) {
+      if (!visited.add(lows[place]!, highs[place]!)) continue;
+      this.source = sources[place]!;
+      this.stepIndex = stepIndices[place]!;
+      this.store!.restore(place);
+      this.acceptCandidate();
+    }
+    this.deferredCount = 0;
+    this.source = source;
+    this.stepIndex = stepIndex;
+  }
+
+  private acceptCandidate(): void {
+    const { frontier, findings } = this;
+    this.distinct++;
+    this.tree.add(this.source, this.stepIndex);
+    frontier.enqueue();
+    findings.check(findings.stateProperties, this.stepIndicesToCandidate);
+  }
+
+  /** Multiplies, because the fingerprints of node models are exclusive ors, and so could cancel. */
+  private noteHandover(): void {
+    const { fingerprint } = this.frontier;
+    this.checksum ^= Math.imul(fingerprint[0]!, fingerprint[1]! | 1);
+  }
+
+  private giveAway(counts: readonly number[]): StepPaths[] {
+    const groups = spreadGroups(this.levelEnd, this.tree.size - this.levelEnd, counts);
+    this.givenStates = new Int32Array(([] as number[]).concat(...groups, -1));
+    this.givenStates.subarray(0, -1).sort();
+    this.givenPosition = 0;
+    return groups.map((states) => this.tree.pathsTo(states, this.level + 1));
+  }
+
+  /** Queues the states at the ends of the paths. Their first thread has checked their properties. */
+  private *adopt(paths: StepPaths, task: ExpandTask): Generator<undefined, void> {
+    const pacer = new Pacer();
+    const ancestors = new Int32Array(task.level);
+    for (let start = 0; start < paths.length && task.signal[0]! < STOP;) {
+      const end = start + 2 * pacer.startBatch();
+      this.followPaths(paths.subarray(start, end), ancestors);
+      start = end;
+      pacer.endBatch();
+      this.watchHeap(task);
+      yield;
+    }
+  }
+
+  private followPaths(paths: StepPaths, ancestors: Int32Array): void {
+    const { frontier, tree } = this;
+    for (let index = 0; index < paths.length; index += 2) {
+      const position = paths[index]!;
+      const stepIndex = paths[index + 1]!;
+      if (!frontier.retrace(position, stepIndex)) throw new NeedsOneThread();
+      if (position + 1 < ancestors.length) {
+        ancestors[position + 1] = tree.addAncestor(ancestors[position]!, stepIndex);
+      } else {
+        tree.add(ancestors[position]!, stepIndex);
+        this.noteHandover();
+        frontier.enqueue();
+      }
+    }
+  }
+
+  private readonly stepIndicesToCandidate = (): number[] =>
+    this.source < 0 ? [] : [...this.tree.stepIndicesTo(this.source, this.level), this.stepIndex];
+}

@@ -1,0 +1,56 @@
+/**
+ * The coverage of a memoised search. The search only counts how often it expands each view, and
+ * this file multiplies those counts by the view's moves.
+ */
+import { ABSENT } from './tables.js';
+import type { Views } from './views.js';
+import {
+  COVERAGE_ROW,
+  CRASH_EXPANSIONS,
+  CRASHES,
+  EXPANSIONS,
+  INBOX,
+  LOCAL,
+  MOVE_END,
+  MOVES,
+  OWNER,
+  SENDS,
+  TARGET,
+  VIEW_WIDTH,
+} from './views.js';
+import type { Coverage } from '../coverage/coverage.js';
+import { sumCoverage } from '../coverage/coverage.js';
+
+function countMoves(views: Views, view: number, listColumn: number, countColumn: number): void {
+  const table = views.table.items;
+  const moves = views.moves.items;
+  const times = table[view + countColumn]! >>> 0;
+  if (times === 0) return;
+  for (
+    let move = table[view + listColumn]!;
+    moves[move] !== ABSENT;
+    move = moves[move + MOVE_END]!
+  ) {
+    const sends = moves[move + MOVE_END]! > move + SENDS;
+    const changesLocal = table[moves[move + TARGET]! + LOCAL] !== table[view + LOCAL];
+    views.tally.count(moves[move + COVERAGE_ROW]!, sends || changesLocal, times);
+  }
+}
+
+export function coverageOfViews(views: Views): Coverage {
+  const { tally, locals, inboxes } = views;
+  const { items: table, length } = views.table;
+  for (const row of tally.rows) row.taken = row.effective = 0;
+  for (let view = 0; view < length; view += VIEW_WIDTH) {
+    countMoves(views, view, MOVES, EXPANSIONS);
+    countMoves(views, view, CRASHES, CRASH_EXPANSIONS);
+  }
+  // This pass comes second, because it runs handlers for each message that has had no effect.
+  for (let view = 0; view < length; view += VIEW_WIDTH) {
+    if (table[view + EXPANSIONS] === 0) continue;
+    const node = table[view + OWNER]!;
+    const local = locals[node]!.values[table[view + LOCAL]!];
+    tally.noteInbox(node, local, inboxes.values[table[view + INBOX]!]!);
+  }
+  return sumCoverage([tally.rows]);
+}
