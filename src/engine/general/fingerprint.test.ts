@@ -57,15 +57,23 @@ function editsOf(value: unknown, part: unknown): unknown[] {
   ];
 }
 
+/** Unlike the canonical text, keeps the order of keys and the fields that are `undefined`. */
+const orderedText = (value: unknown) =>
+  JSON.stringify(value, (_, child: unknown) => (child === undefined ? 'undefined' : child));
+
 describe.each([
-  ['hashes', HashFingerprinter],
-  ['exact numbers', ExactFingerprinter],
-])('%s', (_, FingerprinterClass) => {
+  ['hashes', HashFingerprinter, false],
+  ['exact numbers', ExactFingerprinter, false],
+  ['hashes that keep the key order', HashFingerprinter, true],
+  ['exact numbers that keep the key order', ExactFingerprinter, true],
+])('%s', (_, FingerprinterClass, keepsKeyOrder) => {
+  const textOf = keepsKeyOrder ? orderedText : canonicalText;
+
   it('gives two values the same words exactly if they are equal, whatever the base', () => {
-    const fingerprinter: Fingerprinter = new FingerprinterClass();
+    const fingerprinter: Fingerprinter = new FingerprinterClass(keepsKeyOrder);
     const wordsByText = new Map<string, string>();
     const observe = (value: unknown) => {
-      const [text, words] = [canonicalText(value), fingerprinter.words.join()];
+      const [text, words] = [textOf(value), fingerprinter.words.join()];
       if ((wordsByText.get(text) ?? words) !== words)
         throw new Error(`two fingerprints for ${text}`);
       wordsByText.set(text, words);
@@ -102,14 +110,14 @@ describe.each([
     [[1, undefined], 'not undefined in [1]'],
     [undefined, 'not undefined.'],
   ])('refuses %o', (value, message) => {
-    expect(() => new FingerprinterClass().setBase(value)).toThrow(message);
-    expect(() => new FingerprinterClass().fingerprint(value)).toThrow(message);
+    expect(() => new FingerprinterClass(keepsKeyOrder).setBase(value)).toThrow(message);
+    expect(() => new FingerprinterClass(keepsKeyOrder).fingerprint(value)).toThrow(message);
   });
 
   it('refuses a circular reference', () => {
     const circular: unknown[] = [];
     circular.push(circular);
-    expect(() => new FingerprinterClass().setBase({ circular })).toThrow(
+    expect(() => new FingerprinterClass(keepsKeyOrder).setBase({ circular })).toThrow(
       'circular reference in circular[0]',
     );
   });

@@ -1,6 +1,9 @@
 /**
  * Identifies plain-data states by two 32-bit words. fingerprint.test.ts compares the hash with
  * `canonicalText`, which defines equality.
+ *
+ * With `keepsKeyOrder`, equal objects must also list the same keys in the same order. That includes
+ * the key of an `undefined` field, because it keeps its position when a later step assigns to it.
  */
 import { canonicalText, isPlainObject } from './plain-data.js';
 
@@ -20,18 +23,27 @@ export class ExactFingerprinter implements Fingerprinter {
   private readonly idsByText = Array.from({ length: 256 }, () => new Map<string, number>());
   private textCount = 0;
 
+  constructor(private readonly keepsKeyOrder: boolean = false) {}
+
   setBase(state: unknown): void {
     this.fingerprint(state);
   }
 
   fingerprint(state: unknown): void {
-    const text = canonicalText(state);
+    const text = canonicalText(state) + (this.keepsKeyOrder ? keyOrderText(state) : '');
     const ids = this.idsByText[hashText(text, TEXT_SEED_LOW) & 255]!;
     let id = ids.get(text);
     if (id === undefined) ids.set(text, (id = this.textCount++));
     this.words[0] = mix(id);
     this.words[1] = 1;
   }
+}
+
+/** Lists the keys of every object in `value`, each in its own order. */
+function keyOrderText(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return '';
+  const keys = Array.isArray(value) ? '' : JSON.stringify(Object.keys(value));
+  return keys + Object.values(value).map(keyOrderText).join('');
 }
 
 /** A bijective 32-bit mixing function (lowbias32, by Chris Wellons). */
@@ -53,7 +65,7 @@ const [TEXT_SEED_LOW, TEXT_SEED_HIGH] = [0x3c6ef372, 0x510e527f];
 const [INTEGER_LOW, INTEGER_HIGH] = [0x2545f491, 0x6a09e667];
 const [INDEX_LOW, INDEX_HIGH] = [0x61c88647, 0x7ed55d17];
 const [ARRAY_LOW, ARRAY_HIGH] = [0x1f83d9ab, 0x5be0cd19];
-const [OBJECT_LOW, OBJECT_HIGH] = [0x428a2f98, 0x71374491];
+const OBJECT_HASH: Hash = { low: 0x428a2f98, high: 0x71374491 };
 
 export interface Hash {
   low: number;
@@ -123,6 +135,8 @@ export class HashFingerprinter implements Fingerprinter {
   private readonly result: Hash = { low: 0, high: 0 };
   private readonly textHashes = new Map<string, Hash>();
 
+  constructor(private readonly keepsKeyOrder: boolean = false) {}
+
   setBase(state: unknown): void {
     try {
       this.record(this.root, state);
@@ -184,8 +198,7 @@ export class HashFingerprinter implements Fingerprinter {
   private recordObject(part: Part, object: object): void {
     if (!isPlainObject(object)) throw new TypeError('not a plain object');
     const { fields } = part;
-    let low = OBJECT_LOW;
-    let high = OBJECT_HIGH;
+    let { low, high } = this.keepsKeyOrder ? this.hashKeyOrder(object) : OBJECT_HASH;
     let count = 0;
     for (const key in object) {
       const value = object[key];
@@ -233,8 +246,7 @@ export class HashFingerprinter implements Fingerprinter {
 
   private hashObject(object: object, { fields, fieldCount }: Part): Hash {
     if (!isPlainObject(object)) throw new TypeError('not a plain object');
-    let low = OBJECT_LOW;
-    let high = OBJECT_HIGH;
+    let { low, high } = this.keepsKeyOrder ? this.hashKeyOrder(object) : OBJECT_HASH;
     let position = 0;
     for (const key in object) {
       const value = object[key];
@@ -253,6 +265,12 @@ export class HashFingerprinter implements Fingerprinter {
       high = (high + termHighOf(hash, keyHash?.high ?? field.keyHigh, termLow)) | 0;
     }
     return this.resultOf(low, high);
+  }
+
+  private hashKeyOrder(object: object): Hash {
+    let hash = OBJECT_HASH;
+    for (const key in object) hash = hashOfPair(hash, this.hashString(key));
+    return hash;
   }
 
   private hashPrimitive(value: unknown): Hash {
