@@ -3,7 +3,7 @@ import { assertFields, refuse } from './cluster.js';
 import type { Cluster, ClusterNode } from './cluster.js';
 import { networkEvents } from './network.js';
 import type { Inbox } from './network.js';
-import type { NodeAction, NodeOutcomes } from './types.js';
+import type { NodeAction, NodeEnvelope, NodeOutcomes } from './types.js';
 
 export interface LocalStep {
   readonly action: NodeAction<unknown>;
@@ -12,16 +12,21 @@ export interface LocalStep {
   readonly inbox: Inbox;
 }
 
+/** One outcome of a handler, validated and with its defaults filled in. */
+export interface Effect {
+  readonly local: unknown;
+  readonly sent: NodeAction<unknown>['sent'];
+}
+
 const listOf = <T>(items: T | readonly T[] | undefined): readonly T[] =>
   items === undefined ? [] : Array.isArray(items) ? (items as readonly T[]) : [items as T];
 
-/** Validates a handler's result, and fills in its defaults. */
 function effectsOf(
   { indexByName }: Cluster,
   handler: string,
   local: unknown,
   outcomes: NodeOutcomes<unknown, unknown>,
-): { readonly local: unknown; readonly sent: NodeAction<unknown>['sent'] }[] {
+): Effect[] {
   return listOf(outcomes).map((outcome) => {
     assertFields(`The result of ${handler}`, outcome, ['state', 'send']);
     const sent = listOf(outcome.send).map((send) => {
@@ -39,27 +44,53 @@ function effectsOf(
   });
 }
 
+export function stepEffects(
+  cluster: Cluster,
+  { steps }: ClusterNode,
+  name: string,
+  local: unknown,
+  context: { readonly self: string; readonly inbox: Inbox },
+): Effect[] {
+  const step = steps![name]!;
+  return effectsOf(cluster, `${context.self}'s step ${name}`, local, step(local, context));
+}
+
+export const receiveEffects = (
+  cluster: Cluster,
+  { name: self, receive }: ClusterNode,
+  local: unknown,
+  { from, message }: NodeEnvelope<unknown>,
+): Effect[] =>
+  effectsOf(cluster, `${self}'s receive handler`, local, receive?.(local, message, { self, from }));
+
+export function restartEffects({ name: self, restart }: ClusterNode, local: unknown): Effect[] {
+  if (restart === undefined) return [];
+  const restarted = restart(local, { self });
+  if (restarted === undefined)
+    refuse(`The result of ${self}'s restart handler`, 'a local state', restarted);
+  return [{ local: restarted, sent: [] }];
+}
+
 /** Returns the node's spontaneous steps, then the deliveries and losses of its messages. */
 export function localSteps(
   cluster: Cluster,
-  { name: self, steps = {}, receive }: ClusterNode,
+  node: ClusterNode,
   local: unknown,
   inbox: Inbox,
 ): LocalStep[] {
+  const { name: self, steps = {} } = node;
   const result: LocalStep[] = [];
-  for (const [name, step] of Object.entries(steps)) {
-    const outcomes = step(local, { self, inbox });
-    for (const effect of effectsOf(cluster, `${self}'s step ${name}`, local, outcomes))
+  for (const name of Object.keys(steps))
+    for (const effect of stepEffects(cluster, node, name, local, { self, inbox }))
       result.push({
         action: { kind: 'step', node: self, name, sent: effect.sent },
         local: effect.local,
         inbox,
       });
-  }
-  for (const [position, { from, message }] of inbox.entries()) {
+  for (const [position, envelope] of inbox.entries()) {
+    const { from, message } = envelope;
     for (const { kind, inbox: rest } of networkEvents(cluster.network, inbox, position)) {
-      const outcomes = kind === 'lose' ? undefined : receive?.(local, message, { self, from });
-      const effects = effectsOf(cluster, `${self}'s receive handler`, local, outcomes);
+      const effects = kind === 'lose' ? [] : receiveEffects(cluster, node, local, envelope);
       // An ignored message still leaves a consuming network; it would otherwise block its channel.
       if (effects.length === 0 && rest !== inbox) effects.push({ local, sent: [] });
       for (const effect of effects)
@@ -74,14 +105,9 @@ export function localSteps(
 }
 
 /** Returns the node's crash and restart, if it has one. Messages in the network survive a crash. */
-export function crashSteps(
-  { name: self, restart }: ClusterNode,
-  local: unknown,
-  inbox: Inbox,
-): LocalStep[] {
-  if (restart === undefined) return [];
-  const restarted = restart(local, { self });
-  if (restarted === undefined)
-    refuse(`The result of ${self}'s restart handler`, 'a local state', restarted);
-  return [{ action: { kind: 'crash', node: self, sent: [] }, local: restarted, inbox }];
-}
+export const crashSteps = (node: ClusterNode, local: unknown, inbox: Inbox): LocalStep[] =>
+  restartEffects(node, local).map((effect) => ({
+    action: { kind: 'crash', node: node.name, sent: [] },
+    local: effect.local,
+    inbox,
+  }));

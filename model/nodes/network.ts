@@ -4,44 +4,58 @@ import type { NodeEnvelope, NodeNetwork } from './types.js';
 
 export type Inbox = readonly NodeEnvelope<unknown>[];
 
+/** True if the messages from one sender arrive in the order in which they were sent. */
+export const isFifo = (network: NodeNetwork): boolean =>
+  network !== 'persistent' && network.reordering !== true;
+
+const messageTextOf = ({ message }: NodeEnvelope<unknown>): string => literalOf(message);
+
 /**
  * Adds a message to an inbox. The inbox is sorted, so that two orders of sending give the same state
- * unless the receiver can tell them apart.
+ * unless the receiver can tell them apart. A caller that has cached the texts passes `textOf`.
  */
-export function withEnvelope(
+export function withEnvelope<E extends NodeEnvelope<unknown>>(
   network: NodeNetwork,
-  inbox: Inbox,
-  envelope: NodeEnvelope<unknown>,
-): Inbox {
-  const isFifo = network !== 'persistent' && network.reordering !== true;
+  inbox: readonly E[],
+  envelope: E,
+  textOf: (envelope: E) => string = messageTextOf,
+): readonly E[] {
+  const isSorted = !isFifo(network);
   // If one copy can arrive at any time and any number of times, a second copy adds no behaviour.
-  const isSet = network === 'persistent' || (!isFifo && network.duplication === true);
+  const isSet = network === 'persistent' || (isSorted && network.duplication === true);
   let text: string | undefined;
   let position = 0;
-  for (const { from, message } of inbox) {
-    if (from > envelope.from) break;
-    if (from === envelope.from && !isFifo) {
-      text ??= literalOf(envelope.message);
-      const otherText = literalOf(message);
+  for (const other of inbox) {
+    if (other.from > envelope.from) break;
+    if (other.from === envelope.from && isSorted) {
+      text ??= textOf(envelope);
+      const otherText = textOf(other);
       if (otherText === text && isSet) return inbox;
       if (otherText > text) break;
     }
     position++;
   }
-  return [...inbox.slice(0, position), envelope, ...inbox.slice(position)];
+  const extended = [...inbox];
+  extended.splice(position, 0, envelope);
+  return extended;
 }
 
-/** Lists what can happen next to the message at `position`, each with the inbox that remains. */
-export function networkEvents(
+export interface NetworkEvent<E> {
+  readonly kind: 'receive' | 'duplicate' | 'lose';
+  /** The inbox that remains. */
+  readonly inbox: readonly E[];
+}
+
+/** Lists what can happen next to the message at `position`. */
+export function networkEvents<E extends NodeEnvelope<unknown>>(
   network: NodeNetwork,
-  inbox: Inbox,
+  inbox: readonly E[],
   position: number,
-): { readonly kind: 'receive' | 'duplicate' | 'lose'; readonly inbox: Inbox }[] {
+): NetworkEvent<E>[] {
   if (network === 'persistent') return [{ kind: 'receive', inbox }];
   const rest = inbox.filter((_, index) => index !== position);
-  const canArrive =
-    network.reordering === true || inbox[position - 1]?.from !== inbox[position]!.from;
-  const events: ReturnType<typeof networkEvents> = [];
+  const canArrive = !isFifo(network) || inbox[position - 1]?.from !== inbox[position]!.from;
+  const events: NetworkEvent<E>[] = [];
   if (canArrive) events.push({ kind: 'receive', inbox: rest });
   if (canArrive && network.duplication === true) events.push({ kind: 'duplicate', inbox });
   if (network.loss === true) events.push({ kind: 'lose', inbox: rest });

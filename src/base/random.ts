@@ -36,3 +36,8 @@ export function randomSequence(seed: number): RandomNumbers {
 /** Returns a random integer from 0 to `count - 1`. */
 export const randomBelow = (nextRandom: RandomNumbers, count: number): number =>
   Math.floor((nextRandom() / 2 ** 32) * count);
+
+export function shuffled<T>(nextRandom: RandomNumbers, items: readonly T[]): T[] {
+  const remaining = [...items];
+  return items.map(() => remaining.splice(randomBelow(nextRandom, remaining.length), 1)[0]!);
+}

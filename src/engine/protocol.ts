@@ -6,10 +6,10 @@ import type { Protocol } from '../../model/protocol.js';
 import { hasProvenSymmetry } from '../../model/properties/proven-symmetry.js';
 import { runToCompletion } from './bfs/search.js';
 import type { Frontier } from './general/frontier.js';
-import type { GeneralSearchOptions } from './general/search.js';
+import type { GeneralSearchOptions, SearchOutcome } from './general/search.js';
 import { GeneralSearch } from './general/search.js';
 import { StateFrontier } from './general/state-frontier.js';
-import type { StateIdentity } from './general/state-identity.js';
+import type { IdentityOptions, StateIdentity } from './general/state-identity.js';
 import { stateIdentityFor } from './general/state-identity.js';
 import type { ProtocolOptions, ProtocolSearchResult } from './general/types.js';
 import { nodeFrontierOf } from './nodes/node-frontier.js';
@@ -35,12 +35,11 @@ export function exploreProtocol<S, A>(
 /** Each thread of a search has its own frontier, and all must give a state the same fingerprint. */
 export function frontierFor<S, A>(
   protocol: Protocol<S, A>,
-  options: ProtocolOptions,
+  options: IdentityOptions,
 ): { readonly frontier: Frontier; readonly reduction: StateIdentity<S, A>['reduction'] } {
   const { fingerprinter, reduction } = stateIdentityFor(protocol, options);
-  const canMemoise = options.exact !== true && reduction === undefined;
   const frontier =
-    (canMemoise ? nodeFrontierOf(protocol) : undefined) ??
+    (reduction === undefined ? nodeFrontierOf(protocol, options) : undefined) ??
     new StateFrontier(protocol, fingerprinter, reduction);
   return { frontier, reduction };
 }
@@ -50,6 +49,33 @@ export function* searchProtocol<S, A>(
   protocol: Protocol<S, A>,
   options: ProtocolOptions & GeneralSearchOptions = {},
 ): Generator<undefined, ProtocolSearchResult<S, A>> {
+  const comparesOrders = options.comparesOrders ?? !hasProvenSymmetry(protocol);
+  const { orders, ...result } = yield* searchOnce(protocol, { ...options, comparesOrders });
+  const { keyOrder = 'unchecked', inboxOrder = 'unchecked' } = orders ?? {};
+  if (keyOrder !== 'matters') return { ...result, keyOrder, inboxOrder };
+  const { orders: secondOrders, ...secondResult } = yield* searchOnce(protocol, {
+    ...options,
+    keepsKeyOrder: true,
+    // Renaming nodes gives key orders that may never occur.
+    symmetry: 'none',
+    // The helpers still hold the first search.
+    helpers: undefined,
+    comparesOrders: inboxOrder !== 'unchecked',
+  });
+  return {
+    ...secondResult,
+    keyOrder: 'explored',
+    inboxOrder: secondOrders?.inboxOrder ?? 'unchecked',
+  };
+}
+
+function* searchOnce<S, A>(
+  protocol: Protocol<S, A>,
+  options: ProtocolOptions & GeneralSearchOptions & IdentityOptions,
+): Generator<
+  undefined,
+  SearchOutcome<S, A> & Pick<ProtocolSearchResult<S, A>, 'symmetry' | 'collisionProbability'>
+> {
   const { frontier, reduction } = frontierFor(protocol, options);
   const outcome = yield* new GeneralSearch(protocol, frontier, options).run();
   const isAssumed = reduction?.hasSkippedVerification === true && !hasProvenSymmetry(protocol);

@@ -1,6 +1,6 @@
 /** The random choices of one simulated run. */
 import type { RandomNumbers } from '../../base/random.js';
-import { randomBelow, randomNumbers } from '../../base/random.js';
+import { randomBelow, randomNumbers, shuffled } from '../../base/random.js';
 
 export class RandomChoices {
   private readonly nextRandom: RandomNumbers;
@@ -36,8 +36,7 @@ export class RandomChoices {
   }
 
   shuffled<T>(items: readonly T[]): T[] {
-    const remaining = [...items];
-    return items.map(() => remaining.splice(this.below(remaining.length), 1)[0]!);
+    return shuffled(this.nextRandom, items);
   }
 
   exponential(mean: number): number {

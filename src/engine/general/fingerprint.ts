@@ -5,7 +5,7 @@
  * With `keepsKeyOrder`, equal objects must also list the same keys in the same order. That includes
  * the key of an `undefined` field, because it keeps its position when a later step assigns to it.
  */
-import { canonicalText, isPlainObject } from './plain-data.js';
+import { canonicalText, isPlainObject, orderedText } from './plain-data.js';
 
 export interface Fingerprinter {
   /** The result of the latest call. */
@@ -30,20 +30,13 @@ export class ExactFingerprinter implements Fingerprinter {
   }
 
   fingerprint(state: unknown): void {
-    const text = canonicalText(state) + (this.keepsKeyOrder ? keyOrderText(state) : '');
+    const text = this.keepsKeyOrder ? orderedText(state) : canonicalText(state);
     const ids = this.idsByText[hashText(text, TEXT_SEED_LOW) & 255]!;
     let id = ids.get(text);
     if (id === undefined) ids.set(text, (id = this.textCount++));
     this.words[0] = mix(id);
     this.words[1] = 1;
   }
-}
-
-/** Lists the keys of every object in `value`, each in its own order. */
-function keyOrderText(value: unknown): string {
-  if (typeof value !== 'object' || value === null) return '';
-  const keys = Array.isArray(value) ? '' : JSON.stringify(Object.keys(value));
-  return keys + Object.values(value).map(keyOrderText).join('');
 }
 
 /** A bijective 32-bit mixing function (lowbias32, by Chris Wellons). */

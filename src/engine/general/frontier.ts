@@ -1,11 +1,29 @@
 /** The interface between the breadth-first search (search.ts) and a representation of states. */
 import type { Coverage } from '../coverage/coverage.js';
+import type { InboxOrder } from './types.js';
 
 /** Keeps candidates in numbered places, so that the search can look up many at once. */
 export interface CandidateStore {
   save(place: number): void;
   /** Makes the saved state the candidate again, for `enqueue` and `holds`. */
   restore(place: number): void;
+}
+
+/** A local state or a message, with the number of the table that holds it. */
+export type SharedValue = readonly [table: number, value: unknown];
+
+export interface OrderFindings {
+  readonly keyOrder: 'compared' | 'sampled' | 'matters';
+  readonly inboxOrder: InboxOrder;
+}
+
+/** Checks after a complete search that the model ignores the orders which the search merged. */
+export interface OrderComparison {
+  /** Yields every few milliseconds. Throws ModelError if the order of an inbox matters. */
+  compare(): Generator<undefined, OrderFindings>;
+  /** A key order that one thread has seen can matter to a call that only another has made. */
+  takeNewValues(): SharedValue[];
+  addValues(values: readonly SharedValue[]): void;
 }
 
 /**
@@ -27,6 +45,8 @@ export interface Frontier {
   readonly bufferBytes: number;
   /** Must be absent if the protocol has a step invariant. */
   readonly store?: CandidateStore | undefined;
+  /** If absent, the search compares a sample of whole states (key-order-sample.ts). */
+  readonly orders?: OrderComparison;
   /** Makes the initial state the candidate. */
   selectInitial(): void;
   /** Makes the oldest queued state the source, and returns its number of steps. */

@@ -23,3 +23,31 @@ export class Pacer {
       : Math.ceil(this.batchSize / 2);
   }
 }
+
+/** Passes on the yields of `work`. Returns its result, or undefined if it was stopped. */
+export function* runUntil<T>(
+  work: Generator<undefined, T>,
+  shouldStop: () => boolean,
+): Generator<undefined, T | undefined> {
+  for (let step = work.next(); ; step = work.next()) {
+    if (step.done === true) return step.value;
+    yield;
+    if (shouldStop()) return undefined;
+  }
+}
+
+/** Calls `visit` on each item, and yields every few milliseconds. */
+export function* visitPaced<T>(
+  items: Iterable<T>,
+  visit: (item: T) => void,
+): Generator<undefined, void> {
+  const pacer = new Pacer();
+  let itemsLeft = pacer.startBatch();
+  for (const item of items) {
+    visit(item);
+    if (--itemsLeft > 0) continue;
+    pacer.endBatch();
+    yield;
+    itemsLeft = pacer.startBatch();
+  }
+}

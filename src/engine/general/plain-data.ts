@@ -15,6 +15,16 @@ export function canonicalText(value: unknown): string {
   return textAt(value, [], []);
 }
 
+/** Like `canonicalText`, but also tells apart the orders of keys, and undefined from absent fields. */
+export const orderedText = (value: unknown): string => canonicalText(value) + keyOrderText(value);
+
+/** Lists the keys of every object in `value`, each in its own order. */
+function keyOrderText(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return '';
+  const keys = Array.isArray(value) ? '' : JSON.stringify(Object.keys(value));
+  return keys + Object.values(value).map(keyOrderText).join('');
+}
+
 /** The deepest nesting of arrays and objects, well below the depth at which the stack overflows. */
 const MAX_NESTING = 1000;
 
@@ -91,8 +101,8 @@ function notPlainData(found: string, path: readonly (string | number)[]): ModelE
 
 const MAX_QUOTED_CHARACTERS = 300;
 
-/** Formats a state for an error message. */
-export function quoteState(state: unknown): string {
-  const text = canonicalText(state);
-  return text.length > MAX_QUOTED_CHARACTERS ? `${text.slice(0, MAX_QUOTED_CHARACTERS)}...` : text;
-}
+/** Shortens the text of a state for an error message. */
+export const quoteText = (text: string): string =>
+  text.length > MAX_QUOTED_CHARACTERS ? `${text.slice(0, MAX_QUOTED_CHARACTERS)}...` : text;
+
+export const quoteState = (state: unknown): string => quoteText(canonicalText(state));

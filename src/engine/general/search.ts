@@ -6,7 +6,9 @@
 import type { Protocol } from '../../../model/protocol.js';
 import type { SearchLimits, StopReason } from '../bfs/search.js';
 import { sumCoverage } from '../coverage/coverage.js';
-import type { Frontier } from './frontier.js';
+import type { Frontier, OrderFindings, SharedValue } from './frontier.js';
+import { compareKeyOrders } from './key-order-sample.js';
+import { runUntil } from './pacer.js';
 import { planHandovers } from './shares/balance.js';
 import type { ShareOptions } from './shares/search-share.js';
 import { SearchShare } from './shares/search-share.js';
@@ -17,9 +19,14 @@ import type { ProtocolSearchResult } from './types.js';
 
 export interface GeneralSearchOptions extends SearchLimits, ShareOptions {
   readonly helpers?: SearchHelpers | undefined;
+  /** Whether a complete search ends with a comparison of the orders of keys and inboxes. */
+  readonly comparesOrders?: boolean;
 }
 
-type SearchOutcome<S, A> = Omit<ProtocolSearchResult<S, A>, 'symmetry' | 'collisionProbability'>;
+export type SearchOutcome<S, A> = Omit<
+  ProtocolSearchResult<S, A>,
+  'symmetry' | 'collisionProbability' | 'keyOrder' | 'inboxOrder'
+> & { readonly orders: OrderFindings | undefined };
 
 /** How often the other threads pause to report their progress and memory. */
 const REPORT_INTERVAL_MS = 250;
@@ -34,7 +41,7 @@ export class GeneralSearch<S, A> {
   private limit: StopReason | null = null;
 
   constructor(
-    protocol: Protocol<S, A>,
+    private readonly protocol: Protocol<S, A>,
     private readonly frontier: Frontier,
     private readonly options: GeneralSearchOptions,
   ) {
@@ -56,8 +63,11 @@ export class GeneralSearch<S, A> {
       if (this.canContinue()) this.pollLimits();
       yield;
     }
+    const isExhausted = this.queueLength === 0 && this.limit === null;
+    const needsOrders = isExhausted && this.options.comparesOrders === true;
+    const orders = needsOrders ? yield* this.compareOrders() : undefined;
     const { limit } = this;
-    const isComplete = this.queueLength === 0 && limit === null;
+    const isComplete = isExhausted && limit === null;
     const summaries = yield* this.summarise();
     return {
       ...share.findings.results(isComplete),
@@ -70,6 +80,7 @@ export class GeneralSearch<S, A> {
       bytes: this.bytes,
       coverage: sumCoverage(summaries.map(({ coverage }) => coverage)),
       threads: this.reports.length,
+      orders,
     };
   }
 
@@ -162,6 +173,37 @@ export class GeneralSearch<S, A> {
       throw new NeedsOneThread();
   }
 
+  /** Returns undefined if a limit was reached. */
+  private *compareOrders(): Generator<undefined, OrderFindings | undefined> {
+    if (this.frontier.orders !== undefined) return yield* this.compareOrdersInShares();
+    const keyOrder = yield* runUntil(
+      compareKeyOrders(this.protocol, this.total('distinct')),
+      () => {
+        this.pollLimits();
+        return this.limit !== null;
+      },
+    );
+    return keyOrder && { keyOrder, inboxOrder: 'unchecked' };
+  }
+
+  /** The threads exchange their values until none of them has a new one. */
+  private *compareOrdersInShares(): Generator<undefined, OrderFindings | undefined> {
+    const { reports, signal } = this;
+    let values: SharedValue[] | undefined = reports.length > 1 ? [] : undefined;
+    for (;;) {
+      yield* this.perform(() => ({ kind: 'orders', values, signal }));
+      if (this.limit !== null) return undefined;
+      const findings = reports.map(({ orders }) => orders!);
+      values = findings.flatMap(({ newValues }) => newValues);
+      const keyOrders = findings.map(({ keyOrder }) => keyOrder);
+      const isSampled = findings.some(({ inboxOrder }) => inboxOrder === 'sampled');
+      const inboxOrder = isSampled ? 'sampled' : 'compared';
+      if (keyOrders.includes('matters')) return { keyOrder: 'matters', inboxOrder };
+      if (values.length === 0)
+        return { keyOrder: keyOrders.includes('sampled') ? 'sampled' : 'compared', inboxOrder };
+    }
+  }
+
   private *summarise(): Generator<undefined, ShareSummary[]> {
     yield* this.perform(() => ({ kind: 'summary' }));
     return this.reports.map(({ summary }) => summary!);
@@ -205,7 +247,7 @@ export class GeneralSearch<S, A> {
       let step = work.next();
       for (; step.done !== true; step = work.next()) {
         reports[0] = share.report();
-        if (!share.isDecided() && this.queueLength > 0) poll();
+        if (!share.isDecided() && (this.queueLength > 0 || tasks[0].kind === 'orders')) poll();
         yield;
       }
       reports[0] = step.value;

@@ -9,6 +9,11 @@ import type { ProtocolOptions } from './types.js';
 /** The number of classes that are verified even if the user asks to assume the symmetry. */
 const SAMPLED_CLASSES = 200;
 
+export interface IdentityOptions extends Pick<ProtocolOptions, 'exact' | 'symmetry'> {
+  /** Whether objects that differ only in the order of their keys are different states. */
+  readonly keepsKeyOrder?: boolean;
+}
+
 export interface StateIdentity<S, A> {
   readonly fingerprinter: Fingerprinter;
   readonly reduction: SymmetryReduction<S, A> | undefined;
@@ -16,9 +21,10 @@ export interface StateIdentity<S, A> {
 
 export function stateIdentityFor<S, A>(
   protocol: Protocol<S, A>,
-  { exact, symmetry = 'verify' }: ProtocolOptions,
+  { exact, symmetry = 'verify', keepsKeyOrder }: IdentityOptions,
 ): StateIdentity<S, A> {
-  const fingerprinter = exact === true ? new ExactFingerprinter() : new HashFingerprinter();
+  const fingerprinter =
+    exact === true ? new ExactFingerprinter(keepsKeyOrder) : new HashFingerprinter(keepsKeyOrder);
   const { exchanges = [] } = protocol;
   if (symmetry === 'none' || exchanges.length === 0) return { fingerprinter, reduction: undefined };
   const requestedClasses = symmetry === 'assume' ? SAMPLED_CLASSES : Infinity;

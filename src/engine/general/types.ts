@@ -25,6 +25,12 @@ export interface ProtocolOptions extends SearchLimits {
  */
 export type KeyOrder = 'compared' | 'sampled' | 'explored' | 'unchecked';
 
+/**
+ * Whether the steps and properties of a node model that read an inbox were `compared` on all of
+ * its orders, or on a `sampled` part of them. A model that depends on that order is refused.
+ */
+export type InboxOrder = 'compared' | 'sampled' | 'unchecked';
+
 export interface ProtocolRun<S, A> {
   readonly start: S;
   readonly transitions: readonly ProtocolStep<S, A>[];
@@ -69,6 +75,8 @@ export interface ProtocolSearchResult<S, A> extends ProtocolExploration<S, A> {
    * those of a built-in model. `assumed`: only the first states were checked.
    */
   readonly symmetry: 'none' | 'verified' | 'assumed';
+  readonly keyOrder: KeyOrder;
+  readonly inboxOrder: InboxOrder;
   /** The estimated probability that two states had the same fingerprint; 0 in exact mode. */
   readonly collisionProbability: number;
   /** The memory that the search used at its end. */

@@ -8,7 +8,10 @@ import type { Cluster } from '../../../model/nodes/cluster.js';
 import { clusterBehind } from '../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../model/protocol.js';
 import type { Coverage } from '../coverage/coverage.js';
-import type { CandidateStore, Frontier } from '../general/frontier.js';
+import { ExactFingerprinter } from '../general/fingerprint.js';
+import type { CandidateStore, Frontier, OrderComparison } from '../general/frontier.js';
+import type { IdentityOptions } from '../general/state-identity.js';
+import { NodeOrders } from './orders/node-orders.js';
 import { MemoisedProperties } from './properties.js';
 import type { ClusterProperty } from './properties.js';
 import { ABSENT, RowQueue, RowStore } from './tables.js';
@@ -21,7 +24,9 @@ import {
   EXPANSIONS,
   HASH_HIGH,
   HASH_LOW,
+  INBOX,
   IS_CRASH,
+  LOCAL,
   MOVE_COUNT,
   MOVE_END,
   MOVES,
@@ -54,10 +59,13 @@ export class NodeFrontier<S, A> implements Frontier {
   protected readonly views: Views;
   private readonly queue: RowQueue;
   protected readonly properties: MemoisedProperties;
+  private readonly exactFingerprinter: ExactFingerprinter | undefined;
+  readonly orders: OrderComparison;
 
   constructor(
     protocol: Protocol<S, A>,
     protected readonly cluster: Cluster,
+    { exact = false, keepsKeyOrder = false }: IdentityOptions,
   ) {
     // The properties are those of this protocol object, which may be an edited copy of the model.
     const properties = protocol.properties as readonly ClusterProperty[];
@@ -68,9 +76,11 @@ export class NodeFrontier<S, A> implements Frontier {
     this.source = new Int32Array(this.nodeCount + 2);
     this.candidate = new Int32Array(this.nodeCount + 2);
     this.queue = new RowQueue(this.nodeCount + 2);
-    this.views = new Views(cluster, hasStepInvariant);
+    this.views = new Views(cluster, hasStepInvariant, keepsKeyOrder);
     const { views, source, candidate } = this;
     this.properties = new MemoisedProperties(cluster, properties, views, source, candidate);
+    this.orders = new NodeOrders(cluster.network, views, [views.calls, this.properties]);
+    this.exactFingerprinter = exact ? new ExactFingerprinter() : undefined;
   }
 
   get bufferBytes(): number {
@@ -149,9 +159,9 @@ export class NodeFrontier<S, A> implements Frontier {
       );
     }
     this.fingerprintCandidate();
-    for (let column = 0; column <= nodeCount; column++)
-      if (candidate[column] !== source[column]) return true;
-    return false;
+    for (let node = 0; node < nodeCount; node++)
+      if (!views.areEqual(candidate[node]!, source[node]!)) return true;
+    return candidate[nodeCount] !== source[nodeCount];
   }
 
   enqueue(): void {
@@ -209,21 +219,39 @@ export class NodeFrontier<S, A> implements Frontier {
   }
 
   protected fingerprintCandidate(): void {
-    const { candidate, nodeCount } = this;
+    this.fingerprintRow(this.candidate);
+  }
+
+  protected fingerprintRow(row: Int32Array): void {
+    if (this.exactFingerprinter !== undefined) return this.numberRow(row, this.exactFingerprinter);
+    const { nodeCount } = this;
     const table = this.views.table.items;
-    let low = Math.imul(candidate[nodeCount]!, CRASH_HASH_LOW);
-    let high = Math.imul(candidate[nodeCount]!, CRASH_HASH_HIGH);
+    let low = Math.imul(row[nodeCount]!, CRASH_HASH_LOW);
+    let high = Math.imul(row[nodeCount]!, CRASH_HASH_HIGH);
     for (let node = 0; node < nodeCount; node++) {
-      low ^= table[candidate[node]! + HASH_LOW]!;
-      high ^= table[candidate[node]! + HASH_HIGH]!;
+      low ^= table[row[node]! + HASH_LOW]!;
+      high ^= table[row[node]! + HASH_HIGH]!;
     }
     this.fingerprint[0] = low;
     this.fingerprint[1] = high;
   }
+
+  private numberRow(row: Int32Array, fingerprinter: ExactFingerprinter): void {
+    const { table, locals, inboxes } = this.views;
+    const numbers = locals.flatMap((ids, node) => [
+      ids.firstEqualIdOf(table.items[row[node]! + LOCAL]!),
+      inboxes.firstEqualIdOf(table.items[row[node]! + INBOX]!),
+    ]);
+    fingerprinter.fingerprint([...numbers, row[this.nodeCount]].join());
+    this.fingerprint.set(fingerprinter.words);
+  }
 }
 
 /** Returns the memoising frontier if the protocol has the transitions of a node model. */
-export function nodeFrontierOf<S, A>(protocol: Protocol<S, A>): Frontier | undefined {
+export function nodeFrontierOf<S, A>(
+  protocol: Protocol<S, A>,
+  options: IdentityOptions = {},
+): Frontier | undefined {
   const cluster = clusterBehind(protocol);
-  return cluster && new NodeFrontier(protocol, cluster);
+  return cluster && new NodeFrontier(protocol, cluster, options);
 }

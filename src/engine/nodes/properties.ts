@@ -3,7 +3,9 @@ import type { Cluster } from '../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../model/nodes/exchanges.js';
 import type { NodeAction } from '../../../model/nodes/types.js';
 import type { ProtocolProperty } from '../../../model/protocol.js';
+import { randomBelow, randomSequence } from '../../base/random.js';
 import { evaluate } from '../general/properties.js';
+import type { Argument, CallLog, RecordedCall } from './orders/recorded-call.js';
 import { ReadTree } from './read-tree.js';
 import type { NumberedInputs } from './read-tree.js';
 import type { ValueIds } from './values.js';
@@ -24,6 +26,19 @@ const KIND_MASK = 3;
 const OF_SOURCE = 4;
 const COLUMN_SHIFT = 3;
 
+/** Beyond this number, the evaluations that are kept for `recordedCalls` are a random sample. */
+const MAX_KEPT_EVALUATIONS = 1 << 16;
+
+interface Evaluation {
+  readonly propertyIndex: number;
+  /** Absent unless the property is a step invariant. */
+  readonly source: readonly number[] | undefined;
+  readonly candidate: readonly number[];
+  readonly move: number;
+  readonly reads: readonly number[];
+  readonly answer: boolean;
+}
+
 /** Returns a function that makes a new object whose fields call these getters. */
 function objectMaker(getters: readonly (readonly [string, () => unknown])[]): () => unknown {
   const descriptors = Object.fromEntries(
@@ -32,12 +47,17 @@ function objectMaker(getters: readonly (readonly [string, () => unknown])[]): ()
   return () => Object.defineProperties({}, descriptors);
 }
 
-export class MemoisedProperties implements NumberedInputs {
+export class MemoisedProperties implements NumberedInputs, CallLog {
   private readonly trees: ReadTree[];
   private readonly makeSource: () => ClusterState;
   private readonly makeCandidate: () => ClusterState;
   private readonly reads = new Set<number>();
   private move = 0;
+  /** Replaces the values of inputs while a recorded evaluation is repeated. */
+  private substitutes: ReadonlyMap<number, unknown> | undefined;
+  private readonly evaluations: Evaluation[] = [];
+  private evaluationCount = 0;
+  private readonly random = randomSequence(1);
 
   /** `source` and `candidate` are the frontier's rows, which it overwrites in place. */
   constructor(
@@ -70,17 +90,64 @@ export class MemoisedProperties implements NumberedInputs {
     return this.views.table.items[cell + (kind === LOCAL_INPUT ? LOCAL : INBOX)]!;
   }
 
-  private learn(propertyIndex: number): boolean {
-    const property = this.properties[propertyIndex]!;
+  get isSample(): boolean {
+    return this.evaluationCount > this.evaluations.length;
+  }
+
+  /** The calls overwrite the source and the candidate, so the search must have ended. */
+  *recordedCalls(): Generator<RecordedCall> {
+    for (const evaluation of this.evaluations) {
+      const { propertyIndex, reads, answer } = evaluation;
+      const property = this.properties[propertyIndex]!;
+      this.restore(evaluation);
+      const args = reads.map((input) => this.argumentOf(input));
+      yield {
+        subject: `Property ${property.name}`,
+        args,
+        hasSameResult: (values) => {
+          this.restore(evaluation);
+          this.substitutes = new Map(reads.map((input, index) => [input, values[index]]));
+          try {
+            return this.evaluate(property) === answer;
+          } finally {
+            this.substitutes = undefined;
+          }
+        },
+      };
+    }
+  }
+
+  private restore({ source = [], candidate, move }: Evaluation): void {
+    this.source.set(source);
+    this.candidate.set(candidate);
+    this.move = move;
+  }
+
+  private argumentOf(input: number): Argument {
+    const { inboxes, actions } = this.views;
+    const id = this.valueIdOf(input);
+    const kind = input & KIND_MASK;
+    if (kind === LOCAL_INPUT) return this.localsOf(input).argumentOf(id);
+    if (kind === INBOX_INPUT) return inboxes.argumentOf(id);
+    if (kind === ACTION_INPUT) return inboxes.actionArgumentOf(actions.get(id)!);
+    return { parts: [], assemble: () => id };
+  }
+
+  private evaluate(property: ClusterProperty): boolean {
     this.reads.clear();
     const readAction = () => this.read(ACTION_INPUT) as NodeAction<unknown>;
     const next = this.makeCandidate();
-    const answer = evaluate(property, property.kind === 'step' ? this.makeSource() : next, {
+    return evaluate(property, property.kind === 'step' ? this.makeSource() : next, {
       get action() {
         return readAction();
       },
       next,
     });
+  }
+
+  private learn(propertyIndex: number): boolean {
+    const property = this.properties[propertyIndex]!;
+    const answer = this.evaluate(property);
     const culprit = `Property ${property.name}`;
     for (const input of this.reads) {
       const kind = input & KIND_MASK;
@@ -88,7 +155,24 @@ export class MemoisedProperties implements NumberedInputs {
       if (kind === INBOX_INPUT) this.views.inboxes.assertIntact(this.valueIdOf(input), culprit);
     }
     this.trees[propertyIndex]!.record(this.reads, answer);
+    this.keep(propertyIndex, answer);
     return answer;
+  }
+
+  /** Reservoir sampling: each evaluation is kept with the same probability. */
+  private keep(propertyIndex: number, answer: boolean): void {
+    const count = ++this.evaluationCount;
+    const place = count <= MAX_KEPT_EVALUATIONS ? count - 1 : randomBelow(this.random, count);
+    if (place >= MAX_KEPT_EVALUATIONS) return;
+    const isStepInvariant = this.properties[propertyIndex]!.kind === 'step';
+    this.evaluations[place] = {
+      propertyIndex,
+      source: isStepInvariant ? Array.from(this.source) : undefined,
+      candidate: Array.from(this.candidate),
+      move: this.move,
+      reads: [...this.reads],
+      answer,
+    };
   }
 
   private localsOf(input: number): ValueIds<unknown> {
@@ -96,11 +180,12 @@ export class MemoisedProperties implements NumberedInputs {
   }
 
   private read(input: number): unknown {
+    if (this.substitutes?.has(input) === true) return this.substitutes.get(input);
     this.reads.add(input);
     const id = this.valueIdOf(input);
     const kind = input & KIND_MASK;
     if (kind === LOCAL_INPUT) return this.localsOf(input).values[id];
-    if (kind === INBOX_INPUT) return this.views.inboxes.values[id];
+    if (kind === INBOX_INPUT) return this.views.inboxes.lend(id);
     return kind === ACTION_INPUT ? this.views.actions.get(id) : id;
   }
 

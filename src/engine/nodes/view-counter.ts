@@ -26,13 +26,15 @@ function countMoves(views: Views, view: number, listColumn: number, countColumn:
   const moves = views.moves.items;
   const times = table[view + countColumn]! >>> 0;
   if (times === 0) return;
+  const locals = views.locals[table[view + OWNER]!]!;
+  const local = table[view + LOCAL]!;
   for (
     let move = table[view + listColumn]!;
     moves[move] !== ABSENT;
     move = moves[move + MOVE_END]!
   ) {
     const sends = moves[move + MOVE_END]! > move + SENDS;
-    const changesLocal = table[moves[move + TARGET]! + LOCAL] !== table[view + LOCAL];
+    const changesLocal = !locals.areEqual(table[moves[move + TARGET]! + LOCAL]!, local);
     views.tally.count(moves[move + COVERAGE_ROW]!, sends || changesLocal, times);
   }
 }
@@ -50,7 +52,7 @@ export function coverageOfViews(views: Views): Coverage {
     if (table[view + EXPANSIONS] === 0) continue;
     const node = table[view + OWNER]!;
     const local = locals[node]!.values[table[view + LOCAL]!];
-    tally.noteInbox(node, local, inboxes.values[table[view + INBOX]!]!);
+    tally.noteInbox(node, local, inboxes.valueOf(table[view + INBOX]!));
   }
   return sumCoverage([tally.rows]);
 }

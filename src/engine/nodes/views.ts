@@ -3,16 +3,15 @@
  * that its handlers can read. A *move* is one step from a view. Both are rows of integer tables.
  */
 import type { Cluster } from '../../../model/nodes/cluster.js';
-import { crashSteps, localSteps } from '../../../model/nodes/local-steps.js';
-import type { LocalStep } from '../../../model/nodes/local-steps.js';
-import { literalOf } from '../../../model/nodes/text.js';
+import { networkEvents } from '../../../model/nodes/network.js';
 import type { NodeAction } from '../../../model/nodes/types.js';
 import { NodeTally } from '../coverage/node-tally.js';
 import { hashOfPair } from '../general/fingerprint.js';
-import { quoteState } from '../general/plain-data.js';
-import { notDeterministic } from '../general/properties.js';
+import { HandlerCalls } from './handler-calls.js';
+import type { NumberedEffect } from './handler-calls.js';
+import { EMPTY_INBOX, InboxIds } from './inboxes.js';
 import { ABSENT, IntList, PairMap } from './tables.js';
-import { InboxIds, ValueIds } from './values.js';
+import { ValueIds } from './values.js';
 
 /** The columns of a view. A view's id is its offset in `Views.table`. */
 export const HASH_LOW = 0;
@@ -50,15 +49,13 @@ export const SENDS = 6;
 /** Nodes share a bit if there are more than 32, so a set bit means only "possibly this node". */
 export const nodeBit = (node: number): number => 1 << (node & 31);
 
-/** Handlers run twice on this many first views, and then on one view in this many. */
-const DETERMINISM_SAMPLE_INTERVAL = 128;
-
 export class Views {
   readonly table = new IntList();
   readonly moves = new IntList();
   /** Each node numbers its own local states, because read-tree.ts is faster on small ids. */
   readonly locals: ValueIds<unknown>[];
   readonly inboxes: InboxIds;
+  readonly calls: HandlerCalls;
   readonly tally: NodeTally;
   /** The action of each move. Only step invariants read actions, so they are kept on request. */
   readonly actions = new Map<number, NodeAction<unknown>>();
@@ -66,26 +63,28 @@ export class Views {
   private readonly viewIds: PairMap[];
   /** The view that results from adding an envelope to a view's inbox. */
   private readonly deliveries = new PairMap();
-  private learnedCount = 0;
 
   constructor(
     private readonly cluster: Cluster,
     private readonly keepsActions: boolean,
+    keepsKeyOrder: boolean,
   ) {
-    this.inboxes = new InboxIds(cluster.network);
+    this.inboxes = new InboxIds(cluster.network, keepsKeyOrder);
     this.tally = new NodeTally(cluster);
-    this.locals = cluster.nodes.map(() => new ValueIds());
+    this.locals = cluster.nodes.map(() => new ValueIds(keepsKeyOrder));
+    this.calls = new HandlerCalls(cluster, this.locals, this.inboxes);
     this.viewIds = cluster.nodes.map(() => new PairMap());
   }
 
   get bytes(): number {
     const listBytes = this.table.items.byteLength + this.moves.items.byteLength;
-    return this.viewIds.reduce((sum, ids) => sum + ids.bytes, listBytes + this.deliveries.bytes);
+    const otherBytes = listBytes + this.deliveries.bytes + this.inboxes.bytes;
+    return this.viewIds.reduce((sum, ids) => sum + ids.bytes, otherBytes);
   }
 
   initialView(node: number): number {
     const local = this.locals[node]!.idOf(this.cluster.nodes[node]!.initial);
-    return this.viewOf(node, local, this.inboxes.idOf([]));
+    return this.viewOf(node, local, EMPTY_INBOX);
   }
 
   viewAfterSending(node: number, view: number, envelope: number): number {
@@ -93,84 +92,95 @@ export class Views {
     return known === ABSENT ? this.learnDelivery(node, view, envelope) : known;
   }
 
-  /** Runs the node's handlers, and returns the offset of the resulting list of moves. */
-  learnMoves(node: number, view: number, list: typeof MOVES | typeof CRASHES): number {
-    const definition = this.cluster.nodes[node]!;
-    const localId = this.table.items[view + LOCAL]!;
-    const inboxId = this.table.items[view + INBOX]!;
-    const locals = this.locals[node]!;
-    const local = locals.values[localId];
-    const inbox = this.inboxes.values[inboxId]!;
-    const culprit = `A handler of ${definition.name}`;
-    const runHandlers = (): LocalStep[] => {
-      const result =
-        list === MOVES
-          ? localSteps(this.cluster, definition, local, inbox)
-          : crashSteps(definition, local, inbox);
-      locals.assertIntact(localId, culprit);
-      this.inboxes.assertIntact(inboxId, culprit);
-      return result;
-    };
-    const steps = runHandlers();
-    if (
-      this.learnedCount++ % DETERMINISM_SAMPLE_INTERVAL === 0 ||
-      this.learnedCount < DETERMINISM_SAMPLE_INTERVAL
-    ) {
-      if (literalOf(steps) !== literalOf(runHandlers()))
-        throw notDeterministic(`${culprit} gave different results for ${quoteState(local)}`);
-    }
+  /** Two views can differ in the order of keys, and still be the same for the search. */
+  areEqual(view: number, other: number): boolean {
+    const { items } = this.table;
+    return (
+      view === other ||
+      (items[view + HASH_LOW] === items[other + HASH_LOW] &&
+        items[view + HASH_HIGH] === items[other + HASH_HIGH])
+    );
+  }
 
+  /** Lists the moves in the order of `localSteps` or `crashSteps`, and returns the list's offset. */
+  learnMoves(node: number, view: number, list: typeof MOVES | typeof CRASHES): number {
     const firstMove = this.moves.length;
-    for (const step of steps) {
-      const nextLocal = step.local === local ? localId : locals.idOf(step.local);
-      const nextInbox = step.inbox === inbox ? inboxId : this.inboxes.idOf(step.inbox);
-      const move = this.addMove(node, view, this.viewOf(node, nextLocal, nextInbox), step);
-      if (list === CRASHES) continue;
-      this.table.items[view + MOVE_COUNT]!++;
-      this.table.items[view + ALL_CONFLICTS]! |= this.moves.items[move + CONFLICTS]!;
-    }
+    if (list === MOVES) this.addOrdinaryMoves(node, view);
+    else this.addCrashes(node, view);
     this.moves.push(ABSENT);
     return (this.table.items[view + list] = firstMove);
   }
 
-  private addMove(node: number, view: number, target: number, { action }: LocalStep): number {
-    const move = this.moves.length;
-    if (this.keepsActions) this.actions.set(move, action);
-    this.moves.push(
-      ABSENT,
-      node,
-      target,
-      action.kind === 'crash' ? 1 : 0,
-      target === view ? nodeBit(node) : 0,
-      this.tally.rowIdOf(node, action),
-    );
-    for (const { to, message } of action.sent) {
-      const envelope = this.inboxes.envelopeIdOf({ from: action.node, message });
-      for (const name of to) {
-        const receiver = this.cluster.indexByName.get(name)!;
-        this.moves.push(receiver, envelope);
-        this.moves.items[move + CONFLICTS]! |= nodeBit(receiver);
+  viewOf(node: number, local: number, inbox: number): number {
+    const ids = this.viewIds[node]!;
+    const known = ids.get(local, inbox);
+    if (known !== ABSENT) return known;
+    const view = this.table.length;
+    // Threads number views differently, so the hash must not depend on any id.
+    const content = hashOfPair(this.locals[node]!.hashes[local]!, this.inboxes.hashOf(inbox));
+    const { low, high } = hashOfPair({ low: node, high: 0 }, content);
+    this.table.push(low, high, local, inbox, ABSENT, ABSENT, 0, 0, 0, 0, node);
+    return ids.add(local, inbox, view);
+  }
+
+  private addOrdinaryMoves(node: number, view: number): void {
+    const { calls, inboxes } = this;
+    const { name: self, steps = {}, receive } = this.cluster.nodes[node]!;
+    const { network } = this.cluster;
+    const local = this.table.items[view + LOCAL]!;
+    const inbox = this.table.items[view + INBOX]!;
+    for (const name of Object.keys(steps))
+      for (const effect of calls.step(node, name, local, inbox))
+        this.addMove(view, effect, inbox, { kind: 'step', node: self, name, sent: effect.sent });
+    if (receive === undefined && network === 'persistent') return;
+    const entries = inboxes.entriesOf(inbox);
+    for (const [position, { id, from, message }] of entries.entries()) {
+      for (const { kind, inbox: rest } of networkEvents(network, entries, position)) {
+        let effects = kind === 'lose' ? [] : calls.receive(node, local, id);
+        if (effects.length === 0 && rest !== entries) effects = [{ local, sent: [], sends: [] }];
+        const nextInbox = rest === entries ? inbox : inboxes.idOf(rest);
+        for (const effect of effects) {
+          const { sent } = effect;
+          this.addMove(view, effect, nextInbox, { kind, node: self, from, message, sent });
+        }
       }
     }
-    this.moves.items[move + MOVE_END] = this.moves.length;
-    return move;
+  }
+
+  private addCrashes(node: number, view: number): void {
+    const { name } = this.cluster.nodes[node]!;
+    const inbox = this.table.items[view + INBOX]!;
+    for (const effect of this.calls.restart(node, this.table.items[view + LOCAL]!))
+      this.addMove(view, effect, inbox, { kind: 'crash', node: name, sent: [] });
+  }
+
+  private addMove(
+    view: number,
+    { local, sends }: NumberedEffect,
+    inbox: number,
+    action: NodeAction<unknown>,
+  ): void {
+    const node = this.table.items[view + OWNER]!;
+    const target = this.viewOf(node, local, inbox);
+    const isCrash = action.kind === 'crash';
+    const conflicts = sends.reduce(
+      (bits, { receiver }) => bits | nodeBit(receiver),
+      this.areEqual(target, view) ? nodeBit(node) : 0,
+    );
+    const move = this.moves.length;
+    if (this.keepsActions) this.actions.set(move, action);
+    const end = move + SENDS + 2 * sends.length;
+    const coverageRow = this.tally.rowIdOf(node, action);
+    this.moves.push(end, node, target, isCrash ? 1 : 0, conflicts, coverageRow);
+    for (const { receiver, envelope } of sends) this.moves.push(receiver, envelope);
+    if (isCrash) return;
+    this.table.items[view + MOVE_COUNT]!++;
+    this.table.items[view + ALL_CONFLICTS]! |= conflicts;
   }
 
   private learnDelivery(node: number, view: number, envelope: number): number {
     const { items } = this.table;
     const inbox = this.inboxes.idAfterSending(items[view + INBOX]!, envelope);
     return this.deliveries.add(view, envelope, this.viewOf(node, items[view + LOCAL]!, inbox));
-  }
-
-  private viewOf(node: number, local: number, inbox: number): number {
-    const ids = this.viewIds[node]!;
-    const known = ids.get(local, inbox);
-    if (known !== ABSENT) return known;
-    const view = this.table.length;
-    // Threads number views differently, so the hash must not depend on any id.
-    const content = hashOfPair(this.locals[node]!.hashes[local]!, this.inboxes.hashes[inbox]!);
-    const { low, high } = hashOfPair({ low: node, high: 0 }, content);
-    this.table.push(low, high, local, inbox, ABSENT, ABSENT, 0, 0, 0, 0, node);
-    return ids.add(local, inbox, view);
   }
 }

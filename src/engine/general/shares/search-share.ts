@@ -3,13 +3,20 @@ import type { Protocol } from '../../../../model/protocol.js';
 import type { CandidateStore, Frontier } from '../frontier.js';
 import type { Heap } from '../memory.js';
 import type { FailureListener } from '../model-error.js';
-import { Pacer } from '../pacer.js';
+import { Pacer, runUntil } from '../pacer.js';
 import { Findings } from '../properties.js';
 import { VisitedStates } from '../visited-states.js';
 import { spreadGroups } from './balance.js';
 import type { StepPaths } from './search-tree.js';
 import { SearchTree } from './search-tree.js';
-import type { ExpandTask, ShareReport, ShareSummary, ShareTask } from './tasks.js';
+import type {
+  ExpandTask,
+  OrdersTask,
+  ShareOrders,
+  ShareReport,
+  ShareSummary,
+  ShareTask,
+} from './tasks.js';
 import { NeedsOneThread, PAUSE, RUN, STOP } from './tasks.js';
 
 export interface ShareOptions extends FailureListener {
@@ -80,6 +87,8 @@ export class SearchShare<S, A> {
   *perform(task: ShareTask): Generator<undefined, ShareReport> {
     if (task.kind === 'give') return { ...this.report(), given: this.giveAway(task.counts) };
     if (task.kind === 'summary') return { ...this.report(), summary: this.summarise() };
+    if (task.kind === 'orders')
+      return { ...this.report(), orders: yield* this.compareOrders(task) };
     this.visited.attach(task.buffers);
     try {
       if (task.kind === 'split') this.visited.split(task.thread, task.threadCount);
@@ -110,6 +119,13 @@ export class SearchShare<S, A> {
 
   private summarise(): ShareSummary {
     return { coverage: this.frontier.coverage() };
+  }
+
+  private *compareOrders(task: OrdersTask): Generator<undefined, ShareOrders | undefined> {
+    const orders = this.frontier.orders!;
+    orders.addValues(task.values ?? []);
+    const findings = yield* runUntil(orders.compare(), () => task.signal[0]! >= STOP);
+    return findings && { ...findings, newValues: task.values ? orders.takeNewValues() : [] };
   }
 
   private enterLevel(level: number): void {

@@ -1,5 +1,6 @@
 /** The messages between the search (../search.ts) and the share of each thread. */
 import type { Coverage } from '../../coverage/coverage.js';
+import type { OrderFindings, SharedValue } from '../frontier.js';
 import type { StepPaths } from './search-tree.js';
 
 /** The values of `ExpandTask.signal`. After `PAUSE` the search continues, and after `STOP` it ends. */
@@ -36,6 +37,17 @@ export interface SplitTask {
   readonly threadCount: number;
 }
 
+/** Runs the frontier's `OrderComparison`. `values` is absent if there is no other thread. */
+export interface OrdersTask {
+  readonly kind: 'orders';
+  readonly values: readonly SharedValue[] | undefined;
+  readonly signal: Int32Array;
+}
+
+export interface ShareOrders extends OrderFindings {
+  readonly newValues: readonly SharedValue[];
+}
+
 /** Reports what is too slow to collect after every task. */
 export interface SummaryTask {
   readonly kind: 'summary';
@@ -45,7 +57,7 @@ export interface ShareSummary {
   readonly coverage: Coverage;
 }
 
-export type ShareTask = ExpandTask | GiveTask | SplitTask | SummaryTask;
+export type ShareTask = ExpandTask | GiveTask | SplitTask | OrdersTask | SummaryTask;
 
 /** A share's totals after a task. */
 export interface ShareReport {
@@ -64,6 +76,8 @@ export interface ShareReport {
   readonly isHeapFull: boolean;
   /** The result of a `GiveTask`. */
   readonly given: readonly StepPaths[];
+  /** The result of an `OrdersTask`, unless it was stopped. */
+  readonly orders?: ShareOrders | undefined;
   /** The result of a `SummaryTask`. */
   readonly summary?: ShareSummary;
 }

@@ -1,0 +1,50 @@
+/** Describes a call of a handler or property, so that it can be repeated on other orders. */
+
+/** A local state or an envelope. */
+export interface Part {
+  readonly value: unknown;
+  /** The values seen so far that differ from it only in the order of keys, and the value itself. */
+  readonly variants: readonly unknown[];
+}
+
+export interface Argument {
+  readonly parts: readonly Part[];
+  readonly isInbox?: boolean;
+  /** Builds the argument from one value for each part. */
+  assemble(values: readonly unknown[]): unknown;
+}
+
+export interface RecordedCall {
+  /** The start of a sentence, such as "Step retry of p1". */
+  readonly subject: string;
+  readonly args: readonly Argument[];
+  /** Repeats the call with one value for each argument. */
+  hasSameResult(values: readonly unknown[]): boolean;
+}
+
+export interface CallLog {
+  /** True if some calls were not kept. */
+  readonly isSample: boolean;
+  /** Lists the calls in the same order each time. */
+  recordedCalls(): Iterable<RecordedCall>;
+}
+
+/** An exception counts as a different result, because the recorded call had none. */
+export function behavesAlike(call: RecordedCall, values: readonly unknown[]): boolean {
+  try {
+    return call.hasSameResult(values);
+  } catch {
+    return false;
+  }
+}
+
+/** The number of repeated calls that a comparison divides among the recorded ones. */
+const CALL_BUDGET = 40_000;
+
+/** Returns how often each of `callCount` calls may be repeated. */
+export const repeatsPerCall = (callCount: number, minimum: number): number =>
+  Math.max(minimum, Math.floor(CALL_BUDGET / Math.max(1, callCount)));
+
+export function* callsOf(logs: readonly CallLog[]): Generator<RecordedCall> {
+  for (const log of logs) yield* log.recordedCalls();
+}
