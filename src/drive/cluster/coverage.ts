@@ -41,6 +41,8 @@ export interface ClusterCoverage {
   readonly livenessChecks: number;
   /** The reads of a replicated log, if there were any. They are not among `requests`. */
   readonly reads?: Readonly<Record<'sent' | 'answered', number>>;
+  /** Set if a run with reads has a reply that names its slot, which later reads must reflect. */
+  readonly hasReplyWithSlot?: true;
   readonly wholeLog?: WholeLogCoverage;
 }
 
@@ -156,6 +158,7 @@ function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
     operations: new Set(),
     snapshots: 0,
     reads: { sent: 0, answered: 0 },
+    hasReplyWithSlot: false,
   };
   const proposedValues = new Set();
   for (const event of events)
@@ -188,6 +191,7 @@ function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
       }
       case 'returned':
         tally.operations.add(event.op ?? event);
+        tally.hasReplyWithSlot ||= event.slot !== undefined;
         break;
       case 'read':
         tally.reads[event.upto === undefined ? 'sent' : 'answered']++;
@@ -245,6 +249,7 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     snapshots: ifReported(tally.snapshots, 'snapshot', 'trim'),
     livenessChecks: 0,
     ...(tally.reads.sent > 0 && { reads: tally.reads }),
+    ...(tally.reads.sent > 0 && tally.hasReplyWithSlot && { hasReplyWithSlot: true }),
     ...wholeLogCoverageOf(cluster),
   };
 }

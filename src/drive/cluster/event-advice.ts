@@ -39,11 +39,14 @@ export function listEventGaps({ reads, wholeLog, decisions }: ClusterCoverage): 
   ].filter((gap) => gap !== false);
 }
 
-export function listUncheckedReads(hello: HelloAnswer, { reads }: ClusterCoverage): string[] {
+export function listUncheckedReads(
+  hello: HelloAnswer,
+  { reads, hasReplyWithSlot }: ClusterCoverage,
+): string[] {
   if (!driveProfileOf(hello).hasSlots) return [];
   if (!wantsReads(hello)) return ['reads (the adapter does not declare caps.reads)'];
   if ((reads?.answered ?? 0) === 0) return ['reads (none was answered)'];
-  return hello.complete?.includes('returned') === true
+  return hello.complete?.includes('returned') === true && hasReplyWithSlot === true
     ? []
     : [
         'whether reads see every completed write (needs returned events with "slot", listed under "complete")',

@@ -159,6 +159,16 @@ describe.each(['multi', 'whole-log'] as const)('reads under %s', (profile) => {
     expect(rules.find(({ id }) => id === 'read-is-fresh')?.exercised).toBeGreaterThan(0);
   });
 
+  test('complete replies without a slot leave the freshness of reads untested', async () => {
+    const untested = 'whether reads see every completed write';
+    const withSlots = { ...confirming(), complete: [...confirming().complete!, 'returned'] };
+    const withoutSlots = withEvents(withSlots, (event) => [
+      event.kind === 'returned' ? { kind: 'returned', op: event.op } : event,
+    ]);
+    expect((await search(withoutSlots)).notChecked.join()).toContain(untested);
+    expect((await search(withSlots)).notChecked.join()).not.toContain(untested);
+  });
+
   test("a deposed leader's local read is unsafe, and its schedule replays", async () => {
     const stale = (): NodeModule => raftModule('right', { profile, reads: 'local' });
     const failure = { verdict: 'unsafe', findings: [{ rule: 'read-is-fresh' }] };
