@@ -201,7 +201,7 @@ export const defineExploreCommand = () =>
       .option('--save-trace, --trace <file>', 'Write the counterexample as a trace')
       .option('--open', 'Step through the counterexample in the browser')
       .option('--strict', 'Also exit with 1 for the verdict "deviates"')
-      .option('--verbose', 'Show search statistics and every property')
+      .option('--verbose', "Show search statistics, every property, and a module's witnesses")
       .option('--json', 'Print the result as one JSON object'),
     HELP,
   );

@@ -1,9 +1,11 @@
 /** `paxcheck explore` for any `Protocol`: runs the general model checker and prints its report. */
 import type { Protocol } from '../../../model/protocol.js';
+import { graphTooLarge, MAX_GRAPH_STATES } from '../../engine/general/explicit-graph.js';
 import { buildProtocolGraph } from '../../engine/general/graph.js';
 import { nodeHeap } from '../../engine/general/heap-node.js';
 import type { FailureListener } from '../../engine/general/model-error.js';
 import { walkProtocol } from '../../engine/general/random-walk.js';
+import type { IdentityOptions } from '../../engine/general/state-identity.js';
 import type { ProtocolRun } from '../../engine/protocol.js';
 import { searchProtocol } from '../../engine/protocol.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
@@ -67,6 +69,7 @@ async function runModel<S, A>(
     exhaust: options.exhaust === true,
     symmetry: symmetryOf(options),
     exact: options.exact === true,
+    comparesOrders: options.module !== undefined,
   } as const;
   const search = await withSearchLimits(options, (limits) =>
     withHelpers(options, searchOptions, (helpers) =>
@@ -97,9 +100,17 @@ export async function exploreGeneralModel<S, A>(
   const protocol = selectProperties(model.protocol, options.invariant, alwaysChecked);
   const report = await runModel(model, protocol, options, onFailure);
   await printReport(report, options);
-  if (options.graph === undefined) return;
+  if (options.graph === undefined || report.random !== undefined) return;
+  const { keyOrder, distinct } = report.result;
+  // The graph must have the same states as the search.
+  const identity: IdentityOptions =
+    keyOrder === 'explored'
+      ? { keepsKeyOrder: true, symmetry: 'none' }
+      : { symmetry: symmetryOf(options) };
   await saveGraph(options.graph, report, options, function* (limits) {
-    const graphOptions = { ...limits, symmetry: symmetryOf(options), onFailure };
+    // Building a graph is much slower than searching, so do not start one that cannot fit.
+    if (distinct > MAX_GRAPH_STATES) throw graphTooLarge(MAX_GRAPH_STATES);
+    const graphOptions = { ...limits, ...identity, onFailure };
     return describeGeneralGraph(yield* buildProtocolGraph(protocol, graphOptions), model);
   });
 }

@@ -47,7 +47,7 @@ export async function saveGraph<R, S, A>(
     });
   } catch (error) {
     if (!(error instanceof LimitError)) throw error;
-    console.error(`paxcheck: ${file} was not written. ${error.message}\n  ${error.hint}`);
+    console.error(`paxcheck: ${file} was not written. ${error.message}\n  hint: ${error.hint}`);
     if (process.exitCode === 0) process.exitCode = exitCodeOf({ verdict: 'inconclusive' });
   }
 }

@@ -87,7 +87,7 @@ function checkPaxosMutant(protocol: ProtocolName, id: string): MutantOutcome {
 }
 
 function checkUnsafeProtocol<S, A>(protocol: Protocol<S, A>): MutantOutcome {
-  const { verdict, distinct, properties } = exploreProtocol(protocol);
+  const { verdict, distinct, properties } = exploreProtocol(protocol, { comparesOrders: false });
   return {
     verdict,
     distinct,

@@ -264,6 +264,109 @@ describe('the report of a node model', () => {
   });
 });
 
+describe('the report points out slips in a node model', () => {
+  const relay = write(
+    'relay.mjs',
+    `import { nodeProtocol } from 'paxcheck/model';
+    export default ({ slip }) => nodeProtocol({
+      nodes: {
+        clients: { names: ['c'], initial: 0, steps: {
+          start: () => ({ state: 1, send: slip === 'unsent' ? [] : { to: 's', message: 'ping' } }),
+        } },
+        servers: { names: ['s'], initial: 0, receive: (_, message) => ({
+          state: slip === 'nan' ? message.count + 1 : 1,
+          send: { to: 'log', message: 'done' },
+        }) },
+        observers: { names: ['log'], initial: null },
+      },
+      properties: [
+        { name: 'Once', kind: 'state', holds: (s) => slip === 'unread' || s.inboxes.log.length < 2 },
+        { name: 'Starts', kind: 'possibility', holds: (s) => s.nodes.clients.c === (slip === 'unreached' ? 2 : 1) },
+      ],
+    });`,
+  );
+  const withSlip = (slip: string) => ['--module', relay, `--param=slip=${slip}`];
+
+  it.each([
+    ['none', [], []],
+    [
+      'unread',
+      [],
+      ['Message done to observers was always ignored; the group has no receive handler.'],
+    ],
+    ['unsent', [], ['The receive handler of servers never got a message.']],
+    ['unreached', ['--random=5'], ['No state satisfied Starts in these runs.']],
+  ])('warns of the slip %s', async (slip, args, warnings) => {
+    expect(await exploreJson([...withSlip(slip), ...args])).toMatchObject({ warnings });
+  });
+
+  it('qualifies the headline of a pass only if there is a warning', async () => {
+    expect((await explore(withSlip('unsent'))).stdout).toMatch(/^CONFORMS.*holds, but part/);
+    expect((await explore(withSlip('none'))).stdout).toMatch(
+      /^CONFORMS.*holds\n[^]*Note: +Only properties can use message done to observers/,
+    );
+  });
+
+  it('locates the handler that returned a value that is not plain data', async () => {
+    const { code, stderr } = await explore(withSlip('nan'));
+    expect(code).toBe(3);
+    expect(stderr).toMatch(/NaN[^]*s of servers, in receive[^]*"ping" from c[^]*takes step start/);
+  });
+
+  it('asks for nodeProtocol if the module exports only its argument', async () => {
+    const file = write('bare.mjs', 'export default { nodes: {}, properties: [] };');
+    const { code, stderr } = await explore(['--module', file]);
+    expect([code, stderr]).toEqual([3, expect.stringContaining('Export nodeProtocol(')]);
+  });
+});
+
+describe('the report says how orders were checked', () => {
+  const race = write(
+    'race.mjs',
+    `import { nodeProtocol } from 'paxcheck/model';
+    export default ({ isSorted }) => nodeProtocol({
+      nodes: {
+        clients: { names: ['a', 'b'], initial: 0, steps: {
+          start: () => ({ state: 1, send: { to: 's', message: 'hello' } }),
+        } },
+        servers: {
+          names: ['s'],
+          initial: { heard: {}, first: null },
+          receive: (s, _, { from }) => ({ state: { ...s, heard: { ...s.heard, [from]: true } } }),
+          steps: { pick(s) {
+            const names = Object.keys(s.heard);
+            return names.length === 2 ? { state: { ...s, first: (isSorted ? names.sort() : names)[0] } } : [];
+          } },
+        },
+      },
+      properties: [{ name: 'True', kind: 'state', holds: () => true }],
+    });`,
+  );
+
+  it('adds no line if every order was compared', async () => {
+    const args = ['--module', race, '--param=isSorted=true'];
+    expect(await exploreJson(args)).toMatchObject({ keyOrder: 'compared', inboxOrder: 'compared' });
+    expect((await explore(args)).stdout).not.toContain('Order:');
+  });
+
+  it('draws the states of the search if key order matters', async () => {
+    const { stdout } = await explore(['--module', race, '--graph=race.ndjson']);
+    expect(stdout).toMatch(/Checked: +12 states[^]*Order: +The model depends on key order/);
+    const [header] = readFileSync(join(folder, 'race.ndjson'), 'utf8').split('\n');
+    expect(JSON.parse(header!)).toMatchObject({ states: 12 });
+  });
+
+  it('admits a sample', async () => {
+    const args = [...counters, '--param=max=250', '--symmetry=none', '--threads=1'];
+    expect(await exploreJson(args)).toMatchObject({ keyOrder: 'sampled' });
+    expect((await explore(args)).stdout).toMatch(/Order: .*key order was checked on a sample/);
+  });
+
+  it('omits the fields for a built-in model', async () => {
+    expect(await exploreJson(['-p', 'execution', '--slots', '1'])).not.toHaveProperty('keyOrder');
+  });
+});
+
 describe('--graph obeys the limits', () => {
   // The search stops at the violation, but the graph is endless.
   const endless = [...counters, '--param=max=1e9', '--param=sum=0'];
@@ -272,6 +375,7 @@ describe('--graph obeys the limits', () => {
     [[...endless, '--max-seconds=0.01'], 1, 'time limit'],
     [[...endless, '--max-memory=1M'], 1, 'memory limit'],
     [[...counters, '--max-states=5'], 2, 'state limit'],
+    [[...counters, '--param=max=450', '--symmetry=none'], 2, 'limit of 200,000 states'],
     [['--reduce', '--symmetry=none', '-b2', '--max-states=3000'], 2, 'limit of 3,000 states'],
   ])('%j', async (args, expectedCode, message) => {
     const { code, stderr } = await explore([...args, '--graph=limited.dot']);

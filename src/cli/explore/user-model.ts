@@ -107,6 +107,12 @@ const PROPERTY_KINDS: readonly unknown[] = ['state', 'step', 'possibility'];
 
 function asProtocol(value: unknown): Protocol<unknown, unknown> {
   expectShape(isObject(value), 'the model', 'an object', value);
+  if ('nodes' in value && !('next' in value))
+    throw new ModelError(
+      'MODULE_SHAPE',
+      'The module exports the description of a node model instead of a protocol.',
+      "Export nodeProtocol({ nodes, properties }). Import nodeProtocol from 'paxcheck/model'.",
+    );
   const { initial, next, properties, exchanges = [], describeAction } = value;
   expectShape(initial !== undefined, '"initial"', 'the initial state', initial);
   expectFunction('"next"', next);

@@ -5,6 +5,7 @@ import { graphTooLarge, graphUnfinished, MAX_GRAPH_STATES } from './explicit-gra
 import { evaluate, stepTo } from './properties.js';
 import { GeneralSearch } from './search.js';
 import { StateFrontier } from './state-frontier.js';
+import type { IdentityOptions } from './state-identity.js';
 import { stateIdentityFor } from './state-identity.js';
 import type { ProtocolOptions } from './types.js';
 
@@ -38,7 +39,10 @@ class RecordingFrontier<S, A> extends StateFrontier<S, A> {
 /** Yields every few milliseconds. Throws LimitError if the graph exceeds a limit. */
 export function* buildProtocolGraph<S, A>(
   protocol: Protocol<S, A>,
-  { maxStates = MAX_GRAPH_STATES, ...options }: ProtocolOptions & GraphLimits = {},
+  {
+    maxStates = MAX_GRAPH_STATES,
+    ...options
+  }: ProtocolOptions & IdentityOptions & GraphLimits = {},
 ): Generator<undefined, Graph<S, A>> {
   const { fingerprinter, reduction } = stateIdentityFor(protocol, options);
   const frontier = new RecordingFrontier(protocol, fingerprinter, reduction);

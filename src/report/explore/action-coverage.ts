@@ -2,7 +2,7 @@
 import { count } from '../../base/base.js';
 import type { Coverage, CoverageRow } from '../../engine/coverage/coverage.js';
 import type { ExploreReport } from './explore-report.js';
-import { fieldLines } from './layout.js';
+import { fieldLines, listLines } from './layout.js';
 
 /** Without `--verbose`, longer lists are cut. */
 const MAX_LISTED_ROWS = 24;
@@ -24,41 +24,73 @@ function describeIdleRow(row: CoverageRow, isSearch: boolean): string {
 const isIdle = ({ kind, taken, effective, readBySteps }: CoverageRow): boolean =>
   kind === 'restart' ? taken === 0 : effective === 0 && !readBySteps;
 
-/** Returns nothing after a violation or a limit, when a step may only be yet to come. */
-export function coverageWarnings<R>(report: ExploreReport<R>): string[] {
-  const { verdict, limit, coverage = [] } = report.result;
-  const isSearch = report.random === undefined;
-  if (verdict === 'unsafe' || (isSearch && limit !== null)) return [];
-  const scope = isSearch ? '' : ' in these runs';
-  return coverage
-    .filter(isIdle)
-    .map(
-      (row) =>
-        `${describeIdleRow(row, isSearch)}${scope}${report.model.explainIdleRow?.(row) ?? ''}.`,
-    );
+/** After a violation or a limit, a step that never ran may only be yet to come. */
+const canJudgeCoverage = <R>({ random, result }: ExploreReport<R>): boolean =>
+  result.verdict !== 'unsafe' && (random !== undefined || result.limit === null);
+
+/** Returns the messages that a model sends only for its properties to read. */
+function observedRows<R>({ model, result }: ExploreReport<R>): Coverage {
+  const rows = (result.coverage ?? []).filter((row) => row.kind === 'receive' && isIdle(row));
+  const groups = rows.length === 0 ? [] : (model.observedGroups?.() ?? []);
+  return rows.filter(({ group = '' }) => groups.includes(group));
 }
 
-function describeGroup(rows: Coverage, verbose: boolean): string {
+export function coverageWarnings<R>(report: ExploreReport<R>): string[] {
+  if (!canJudgeCoverage(report)) return [];
+  const { model, result } = report;
+  const { coverage = [], properties } = result;
+  const isSearch = report.random === undefined;
+  const scope = isSearch ? '' : ' in these runs';
+  const observed = observedRows(report);
+  const idleRows = coverage.filter((row) => isIdle(row) && !observed.includes(row));
+  const groupsWithoutMessages = (model.receivingGroups ?? []).filter(
+    (group) => !coverage.some((row) => row.kind === 'receive' && row.group === group),
+  );
+  // A search reports an unreachable possibility in its verdict, but random runs cannot.
+  const unreached = properties.filter(
+    ({ kind, holds }) => model.isUserModel === true && kind === 'possibility' && holds === null,
+  );
+  return [
+    ...idleRows.map(
+      (row) => `${describeIdleRow(row, isSearch)}${scope}${model.explainIdleRow?.(row) ?? ''}.`,
+    ),
+    ...groupsWithoutMessages.map(
+      (group) => `The receive handler of ${group} never got a message${scope}.`,
+    ),
+    ...unreached.map(({ name }) => `No state satisfied ${name}${scope}.`),
+  ];
+}
+
+/** Breaks lines only between rows, so that each count stays beside its name. */
+function groupLines(group: string | undefined, rows: Coverage, verbose: boolean): string[] {
   const listed = verbose ? rows : rows.slice(0, MAX_LISTED_ROWS);
   const items = listed.map(
     (row) => `${labelOf(row)} (${row.readBySteps ? 'through inbox' : count(row.effective)})`,
   );
   if (listed.length < rows.length)
     items.push(`and ${count(rows.length - listed.length)} more; use --verbose`);
-  return items.join(', ');
+  return listLines(group === undefined ? '' : `${group}: `, items);
 }
 
 export function actionCoverageLines<R>(report: ExploreReport<R>, verbose: boolean): string[] {
   const { coverage } = report.result;
   if (coverage === undefined) return [];
-  if (coverage.length === 0) return fieldLines('Coverage', 'No step was taken.');
-  const groupLines = [...new Set(coverage.map(({ group }) => group))].flatMap((group) => {
-    const rows = coverage.filter((row) => row.group === group);
-    return fieldLines('', (group === undefined ? '' : `${group}: `) + describeGroup(rows, verbose));
-  });
+  const groups = [...new Set(coverage.map(({ group }) => group))];
   return [
-    ...fieldLines('Coverage', 'How often each step had an effect:'),
-    ...groupLines,
+    ...fieldLines(
+      'Coverage',
+      coverage.length === 0 ? 'No step was taken.' : 'How often each step had an effect:',
+    ),
+    ...groups.flatMap((group) =>
+      groupLines(
+        group,
+        coverage.filter((row) => row.group === group),
+        verbose,
+      ),
+    ),
+    ...(canJudgeCoverage(report) ? observedRows(report) : []).flatMap(({ name = '', group = '' }) =>
+      fieldLines('Note', `Only properties can use message ${name} to ${group}.`),
+    ),
     ...coverageWarnings(report).flatMap((warning) => fieldLines('Warning', warning)),
   ];
 }

@@ -52,6 +52,23 @@ const LIMIT_ADVICE: Partial<Record<StopReason, string>> = {
     "Raise --max-memory and, if needed, Node's heap limit (NODE_OPTIONS=--max-old-space-size=MB)",
 };
 
+/** Says nothing if every order was compared, or if a sample cannot weaken the verdict. */
+function orderLines<R>({ result }: SearchReport<R>): string[] {
+  const { keyOrder, inboxOrder, verdict } = result;
+  const sampled = [
+    ...(keyOrder === 'sampled' ? ['key order'] : []),
+    ...(inboxOrder === 'sampled' ? ['inbox order'] : []),
+  ];
+  return [
+    ...(keyOrder === 'explored'
+      ? fieldLines('Order', 'The model depends on key order, so each order is a separate state.')
+      : []),
+    ...(sampled.length > 0 && verdict !== 'unsafe'
+      ? fieldLines('Order', `Independence of ${sampled.join(' and ')} was checked on a sample.`)
+      : []),
+  ];
+}
+
 function searchLines<R>(report: SearchReport<R>): string[] {
   const { result } = report;
   const { verdict, reduced, limit, glimpsed = 0, collisionProbability = 0 } = result;
@@ -85,6 +102,7 @@ function searchLines<R>(report: SearchReport<R>): string[] {
       "The model's symmetries were verified only in the first states. A wrong symmetry can hide " +
         'a violation; remove --assume-symmetry to verify every state.',
     );
+  lines.push(...orderLines(report));
   if (result.complete && verdict !== 'unsafe' && collisionProbability > 0)
     add(
       'Caveat',

@@ -31,6 +31,7 @@ const searchFields = <R>({ model, result, seconds }: SearchReport<R>): object =>
   exploredLength: result.exploredLength,
   symmetry: result.symmetry,
   collisionProbability: result.collisionProbability,
+  ...(model.isUserModel === true && { keyOrder: result.keyOrder, inboxOrder: result.inboxOrder }),
   seconds,
   threads: result.threads ?? 1,
   bytes: result.bytes,

@@ -43,8 +43,12 @@ export interface ModelDescription<R> {
   readonly counterexampleLines: (run: R, verbose: boolean) => string[];
   /** Returns the lines that follow a run: the part of its final state that the property read. */
   readonly finalStateLines?: (run: R, property: string) => string[];
-  /** True if `--verbose` shows the run that satisfies each reachability property. */
-  readonly showsWitnesses?: boolean;
+  /** True for a user's model, whose report also helps to find mistakes in the model itself. */
+  readonly isUserModel?: boolean;
+  /** The groups of nodes that have a receive handler. */
+  readonly receivingGroups?: readonly string[];
+  /** The groups of nodes that have no receive handler, and whose inboxes a property reads. */
+  readonly observedGroups?: () => readonly string[];
   /** Returns a clause to append to the warning that a handler had no effect. */
   readonly explainIdleRow?: (row: CoverageRow) => string;
   /** Returns the fields of `violation` that hold the counterexample. */
@@ -81,7 +85,10 @@ export type SearchFacts = Pick<
 > &
   Partial<
     Pick<Exploration, 'merged' | 'reduced' | 'actions' | 'degrees' | 'frontier' | 'glimpsed'> &
-      Pick<ProtocolSearchResult<unknown, unknown>, 'symmetry' | 'collisionProbability'>
+      Pick<
+        ProtocolSearchResult<unknown, unknown>,
+        'symmetry' | 'collisionProbability' | 'keyOrder' | 'inboxOrder'
+      >
   > & { readonly threads?: number };
 
 type WalkFacts = WalkCounts &
@@ -156,7 +163,7 @@ export const reportedViolationOf = <R extends AnyRun>({
 export const witnessOf = <R>(
   model: ModelDescription<R>,
   { kind, run }: PropertyOutcome<R>,
-): R | undefined => (model.showsWitnesses === true && kind === 'possibility' ? run : undefined);
+): R | undefined => (model.isUserModel === true && kind === 'possibility' ? run : undefined);
 
 /** Returns the clause that follows the verdict in the headline. */
 export function describeOutcome<R extends AnyRun>(report: ExploreReport<R>): string {

@@ -4,7 +4,7 @@ import { plural } from '../../base/base.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { indent } from '../text/lines.js';
 import { escapeWorkflowCommands } from '../text/terminal.js';
-import { actionCoverageLines } from './action-coverage.js';
+import { actionCoverageLines, coverageWarnings } from './action-coverage.js';
 import { coverageLines, isSkippedByReduction, statisticsLines } from './coverage-text.js';
 import type {
   AnyRun,
@@ -16,6 +16,7 @@ import type {
 import {
   describeOutcome,
   formatExploredLength,
+  hasInvariant,
   reportedViolationOf,
   selectViolation,
   witnessOf,
@@ -154,8 +155,14 @@ export function describeExploration<R extends AnyRun>(
     ...(showsTable ? propertyTableLines(report) : []),
     ...(verbose ? witnessLines(report) : []),
   ];
+  const isDoubtful =
+    model.isUserModel === true &&
+    result.verdict === 'conforms' &&
+    hasInvariant(report) &&
+    coverageWarnings(report).length > 0;
+  const caveat = isDoubtful ? ', but part of the model had no effect' : '';
   // Any line can quote the user's text. The headline is escaped before it gets its colour.
-  const headline = toPrintable(`${model.name}: ${describeOutcome(report)}`);
+  const headline = toPrintable(`${model.name}: ${describeOutcome(report)}${caveat}`);
   return [...headlineLines(result.verdict, headline, paint), ...body.map(toPrintable)].map(
     escapeWorkflowCommands,
   );

@@ -26,6 +26,19 @@ export const fieldLines = (label: string, text: string, width = REPORT_WIDTH): s
       (index === 0 && label !== '' ? `${label}: ` : '').padEnd(LABEL_WIDTH) + line.trimStart(),
   );
 
+/** Returns a comma-separated list in the text column, without a line break inside an item. */
+export function listLines(prefix: string, items: readonly string[]): string[] {
+  const lines: string[] = [];
+  for (const [index, item] of items.entries()) {
+    const text = index < items.length - 1 ? `${item},` : item;
+    const line = lines.pop();
+    if (line === undefined) lines.push(' '.repeat(LABEL_WIDTH) + prefix + text);
+    else if (line.length + 1 + text.length <= REPORT_WIDTH) lines.push(`${line} ${text}`);
+    else lines.push(line, ' '.repeat(LABEL_WIDTH + 2) + text);
+  }
+  return lines;
+}
+
 /** Returns `Label:  command` on one line, so that the command can be copied. */
 export const commandLine = (label: string, command: string): string =>
   `${label}: `.padEnd(LABEL_WIDTH) + command;

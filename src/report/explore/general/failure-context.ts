@@ -8,6 +8,8 @@ import { crashSteps, localSteps } from '../../../../model/nodes/local-steps.js';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { Protocol, ProtocolStep } from '../../../../model/protocol.js';
 import { plural } from '../../../base/base.js';
+import { ModelError } from '../../../engine/general/model-error.js';
+import { canonicalText } from '../../../engine/general/plain-data.js';
 import { evaluate, stepTo } from '../../../engine/general/properties.js';
 import { indent } from '../../text/lines.js';
 import { fieldLines } from '../layout.js';
@@ -16,6 +18,40 @@ import { formatValue } from './state-text.js';
 
 /** Returns true if the call throws the error that ended the search. */
 type Reproduces = (call: () => unknown) => boolean;
+
+const isDataError = (error: unknown): boolean =>
+  error instanceof ModelError && error.code === 'NOT_PLAIN_DATA';
+
+const textOf = (thrown: unknown): string =>
+  thrown instanceof Error ? thrown.message : formatValue(thrown);
+
+function throwsAgain(call: () => unknown, error: unknown): boolean {
+  try {
+    call();
+    return false;
+  } catch (thrown) {
+    // The text of a data error includes a path, which depends on the value that was checked.
+    return isDataError(error) ? isDataError(thrown) : textOf(thrown) === textOf(error);
+  }
+}
+
+/** The search refuses a value such as NaN only after the handler returns. This node throws at once. */
+function withDataChecks(node: ClusterNode): ClusterNode {
+  const checked =
+    <P extends unknown[], T>(handler: (...parameters: P) => T) =>
+    (...parameters: P): T => {
+      const result = handler(...parameters);
+      canonicalText({ result });
+      return result;
+    };
+  const { receive, restart, steps = {} } = node;
+  return {
+    ...node,
+    ...(receive && { receive: checked(receive) }),
+    ...(restart && { restart: checked(restart) }),
+    steps: Object.fromEntries(Object.entries(steps).map(([name, step]) => [name, checked(step)])),
+  };
+}
 
 /** Returns the lines that describe the node's failing handler call, if it has one. */
 function failingHandlerLines(
@@ -55,8 +91,9 @@ function failingHandlerLines(
 function contextLines<S, A>(
   protocol: Protocol<S, A>,
   stepIndices: readonly number[],
-  reproduces: Reproduces,
+  error: unknown,
 ): string[] {
+  const reproduces: Reproduces = (call) => throwsAgain(call, error);
   const transitions: ProtocolStep<S, A>[] = [];
   let state = protocol.initial;
   for (const index of stepIndices) {
@@ -73,7 +110,8 @@ function contextLines<S, A>(
       return withRun(fieldLines('Property', property.name));
   const cluster = clusterBehind(protocol);
   for (const node of cluster?.nodes ?? []) {
-    const lines = failingHandlerLines(cluster!, node, state as ClusterState, reproduces);
+    const suspect = isDataError(error) ? withDataChecks(node) : node;
+    const lines = failingHandlerLines(cluster!, suspect, state as ClusterState, reproduces);
     if (lines !== undefined) return withRun(lines);
   }
   if (reproduces(() => protocol.next(state)))
@@ -93,18 +131,8 @@ export function failureContextLines<S, A>(
   stepIndices: readonly number[],
   error: unknown,
 ): string[] {
-  const textOf = (thrown: unknown): string =>
-    thrown instanceof Error ? thrown.message : formatValue(thrown);
-  const reproduces: Reproduces = (call) => {
-    try {
-      call();
-      return false;
-    } catch (thrown) {
-      return textOf(thrown) === textOf(error);
-    }
-  };
   try {
-    return contextLines(protocol, stepIndices, reproduces);
+    return contextLines(protocol, stepIndices, error);
   } catch {
     // A model that modifies its states cannot be replayed. The first error is the one to report.
     return [];

@@ -1,5 +1,5 @@
 /** Describes a user's model, from `explore --module`, for the reports. */
-import type { Cluster } from '../../../../model/nodes/cluster.js';
+import type { Cluster, ClusterNode } from '../../../../model/nodes/cluster.js';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../model/protocol.js';
 import type { CoverageRow } from '../../../engine/coverage/coverage.js';
@@ -26,11 +26,25 @@ function finalReads<S, A>(
     .flatMap((property) => partsReadBy(property, run, isInbox));
 }
 
+/** Looks only at the initial state. A property that reads an inbox only later leaves a warning. */
+function observedGroups<S, A>(protocol: Protocol<S, A>, nodes: readonly ClusterNode[]): string[] {
+  const emptyRun = { start: protocol.initial, transitions: [] };
+  const paths = protocol.properties
+    .filter(({ kind }) => kind !== 'step')
+    .flatMap((property) => partsReadBy(property, emptyRun, () => false))
+    .map(({ path }) => path);
+  const isInboxRead = (node: string): boolean =>
+    paths.some(([field = 'inboxes', name = node]) => field === 'inboxes' && name === node);
+  return nodes
+    .filter(({ name, receive }) => receive === undefined && isInboxRead(name))
+    .map(({ group }) => group);
+}
+
 function explainIdleRow(cluster: Cluster | undefined, { kind, group }: CoverageRow): string {
   if (kind === 'restart' && cluster?.maxCrashes === 0)
     return '; set "crashes" to 1 or more to explore crashes';
   if (kind === 'receive' && !cluster?.nodes.some((node) => node.group === group && node.receive))
-    return '; the group has no receive handler, so only properties can use it';
+    return '; the group has no receive handler';
   return '';
 }
 
@@ -42,6 +56,7 @@ export function moduleModel<S, A>(
   const boundsText = Object.entries(params)
     .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
     .join(', ');
+  const nodes = clusterBehind(protocol)?.nodes ?? [];
   return {
     protocol,
     name: file,
@@ -56,7 +71,11 @@ export function moduleModel<S, A>(
       return lines.length === 0 ? [] : ['', `In the final state, ${name} read:`, ...indent(lines)];
     },
     explainIdleRow: (row) => explainIdleRow(clusterBehind(protocol), row),
-    showsWitnesses: true,
+    isUserModel: true,
+    receivingGroups: [
+      ...new Set(nodes.filter(({ receive }) => receive !== undefined).map(({ group }) => group)),
+    ],
+    observedGroups: () => observedGroups(protocol, nodes),
     counterexampleJson: ({ start, transitions }, name) => ({
       steps: transitions.map(({ action }) => formatAction(protocol, action)),
       actions: transitions.map(({ action }) => toJsonValue(action)),

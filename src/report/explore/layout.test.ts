@@ -1,0 +1,10 @@
+import { expect, it } from 'vitest';
+import { listLines } from './layout.js';
+
+it('wraps a list at 80 columns without splitting an item', () => {
+  const items = ['receive prepare (19,244)', 'receive accept (21,345)', 'restart (4,386)'];
+  expect(listLines('acceptors: ', items)).toEqual([
+    '          acceptors: receive prepare (19,244), receive accept (21,345),',
+    '            restart (4,386)',
+  ]);
+});
