@@ -8,17 +8,14 @@ export type Inbox = readonly NodeEnvelope<unknown>[];
 export const isFifo = (network: NodeNetwork): boolean =>
   network !== 'persistent' && network.reordering !== true;
 
-const messageTextOf = ({ message }: NodeEnvelope<unknown>): string => literalOf(message);
-
 /**
  * Adds a message to an inbox. The inbox is sorted, so that two orders of sending give the same state
- * unless the receiver can tell them apart. A caller that has cached the texts passes `textOf`.
+ * unless the receiver can tell them apart.
  */
 export function withEnvelope<E extends NodeEnvelope<unknown>>(
   network: NodeNetwork,
   inbox: readonly E[],
   envelope: E,
-  textOf: (envelope: E) => string = messageTextOf,
 ): readonly E[] {
   const isSorted = !isFifo(network);
   // If one copy can arrive at any time and any number of times, a second copy adds no behaviour.
@@ -28,16 +25,14 @@ export function withEnvelope<E extends NodeEnvelope<unknown>>(
   for (const other of inbox) {
     if (other.from > envelope.from) break;
     if (other.from === envelope.from && isSorted) {
-      text ??= textOf(envelope);
-      const otherText = textOf(other);
+      text ??= literalOf(envelope.message);
+      const otherText = literalOf(other.message);
       if (otherText === text && isSet) return inbox;
       if (otherText > text) break;
     }
     position++;
   }
-  const extended = [...inbox];
-  extended.splice(position, 0, envelope);
-  return extended;
+  return [...inbox.slice(0, position), envelope, ...inbox.slice(position)];
 }
 
 export interface NetworkEvent<E> {

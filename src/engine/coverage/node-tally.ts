@@ -14,9 +14,12 @@ export class NodeTally {
   private readonly idsByNode: RowIds[];
 
   constructor(private readonly cluster: Cluster) {
-    const idsByGroup = cluster.groups.map(
-      (): RowIds => ({ step: new Map(), receive: new Map(), lose: new Map(), restart: new Map() }),
-    );
+    const idsByGroup = cluster.groups.map((): RowIds => ({
+      step: new Map(),
+      receive: new Map(),
+      lose: new Map(),
+      restart: new Map(),
+    }));
     this.idsByNode = cluster.nodes.map(({ group }) => idsByGroup[cluster.groups.indexOf(group)]!);
     for (const [node, { steps = {}, restart }] of cluster.nodes.entries()) {
       for (const name of Object.keys(steps)) this.idOf(node, 'step', name);
@@ -36,8 +39,12 @@ export class NodeTally {
     if (hasEffect || row.kind === 'lose') row.effective += times;
   }
 
-  /** Gives each message a row, because an ignored message may cause no step at all. */
-  noteInbox(node: number, local: unknown, inbox: Inbox): void {
+  /**
+   * Gives each message a row, because an ignored message may cause no step at all. Returns true if all these
+   * messages are known to have an effect, so that they need not be noted again.
+   */
+  noteInbox(node: number, local: unknown, inbox: Inbox): boolean {
+    let areAllUsed = true;
     let previousName: string | undefined;
     for (const { message } of inbox) {
       const name = typeNameOf(message);
@@ -46,7 +53,9 @@ export class NodeTally {
       const row = this.rows[this.idOf(node, 'receive', name)]!;
       if (row.effective > 0 || row.readBySteps) continue;
       if (stepsDependOn(name, this.cluster.nodes[node]!, local, inbox)) row.readBySteps = true;
+      else areAllUsed = false;
     }
+    return areAllUsed;
   }
 
   private idOf(node: number, kind: Kind, name?: string): number {

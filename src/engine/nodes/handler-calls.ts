@@ -30,6 +30,7 @@ interface Handler {
   run(local: unknown, argument: () => unknown): Effect[];
   /** The index in `calls` for a local state and the id of the argument, or `NOT_READ`. */
   readonly callIndices: PairMap;
+  readonly results: Map<string, readonly NumberedEffect[]>;
 }
 
 interface Call {
@@ -69,6 +70,7 @@ export class HandlerCalls implements CallLog {
       takesInbox,
       run,
       callIndices: new PairMap(),
+      results: new Map(),
     });
     this.steps = cluster.nodes.map((definition, node) => {
       const stepOf = (name: string): Handler =>
@@ -102,22 +104,30 @@ export class HandlerCalls implements CallLog {
     return this.lookUp(handler, local, NOT_READ) ?? this.call(handler, local, NOT_READ);
   }
 
-  *recordedCalls(): Generator<RecordedCall> {
+  get callCount(): number {
+    return this.calls.length;
+  }
+
+  readsInbox(index: number): boolean {
+    const { handler, argument } = this.calls[index]!;
+    return handler.takesInbox && argument !== NOT_READ;
+  }
+
+  callAt(index: number): RecordedCall {
     const { inboxes } = this;
-    for (const { handler, local, argument, effects } of this.calls) {
-      const { node, subject, takesInbox } = handler;
-      const args = [this.locals[node]!.argumentOf(local)];
-      if (argument !== NOT_READ)
-        args.push((takesInbox ? inboxes : inboxes.envelopes).argumentOf(argument));
-      yield {
-        subject,
-        args,
-        hasSameResult: ([state, value]) => {
-          const others = handler.run(state, () => value ?? refuseNewRead());
-          return this.areAlike(node, effects, this.numberEffects(node, others));
-        },
-      };
-    }
+    const { handler, local, argument, effects } = this.calls[index]!;
+    const { node, subject, takesInbox } = handler;
+    const args = [this.locals[node]!.argumentOf(local)];
+    if (argument !== NOT_READ)
+      args.push((takesInbox ? inboxes : inboxes.envelopes).argumentOf(argument));
+    return {
+      subject,
+      args,
+      hasSameResult: ([state, value]) => {
+        const others = handler.run(state, () => value ?? refuseNewRead());
+        return this.areAlike(node, effects, this.numberEffects(node, others));
+      },
+    };
   }
 
   private lookUp(
@@ -141,8 +151,8 @@ export class HandlerCalls implements CallLog {
         return takesInbox ? inboxes.lend(offered) : inboxes.envelopes.values[offered];
       });
       locals.assertIntact(local, subject);
-      if (argument !== NOT_READ)
-        (takesInbox ? inboxes : inboxes.envelopes).assertIntact(argument, subject);
+      if (takesInbox) inboxes.assertIntact(subject);
+      else if (argument !== NOT_READ) inboxes.envelopes.assertIntact(argument, subject);
       return result;
     };
     const result = run();
@@ -151,11 +161,27 @@ export class HandlerCalls implements CallLog {
       count < DETERMINISM_SAMPLE_INTERVAL || count % DETERMINISM_SAMPLE_INTERVAL === 0;
     if (isSampled && literalOf(result) !== literalOf(run()))
       throw notDeterministic(`${subject} gave different results for ${quoteState(state)}`);
-    const effects = this.numberEffects(node, result, local);
+    const effects = this.shared(handler, this.numberEffects(node, result, local));
     // Only one view has this local state and inbox, and the view keeps its own moves.
     if (!takesInbox || argument === NOT_READ) handler.callIndices.add(local, argument, count);
     calls.push({ handler, local, argument, effects });
     return effects;
+  }
+
+  /** A step that reads the inbox has few results but very many calls, so equal results share a list. */
+  private shared(
+    { results }: Handler,
+    effects: readonly NumberedEffect[],
+  ): readonly NumberedEffect[] {
+    if (effects === NO_EFFECTS) return effects;
+    let key = '';
+    for (const { local, sent, sends } of effects) {
+      key += `;${local}`;
+      for (const { to } of sent) key += `/${to.length}`;
+      for (const { receiver, envelope } of sends) key += `,${receiver}:${envelope}`;
+    }
+    if (!results.has(key)) results.set(key, effects);
+    return results.get(key)!;
   }
 
   private numberEffects(

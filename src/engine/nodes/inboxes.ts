@@ -1,7 +1,6 @@
 /** Numbers the inboxes of a node model. An inbox is a shorter inbox followed by one envelope. */
 import { withEnvelope } from '../../../model/nodes/network.js';
 import type { Inbox } from '../../../model/nodes/network.js';
-import { literalOf } from '../../../model/nodes/text.js';
 import type { NodeAction, NodeEnvelope, NodeNetwork } from '../../../model/nodes/types.js';
 import { hashOfPair, hashOfText } from '../general/fingerprint.js';
 import type { Hash } from '../general/fingerprint.js';
@@ -19,24 +18,34 @@ const HASH_LOW = 2;
 const HASH_HIGH = 3;
 const WIDTH = 4;
 
+/** Where the network puts a new envelope, relative to one that the inbox holds. */
+const BEFORE = 0;
+const MERGED = 1;
+const AFTER = 2;
+
 /** Reading all messages of an inbox again takes longer than most steps, so few calls get the check. */
 const INTEGRITY_SAMPLE_INTERVAL = 128;
 
-/** An envelope with its id, and with the text by which the network sorts it. */
 export interface InboxEntry extends NodeEnvelope<unknown> {
   readonly id: number;
-  readonly text: string;
 }
 
-const textOf = ({ text }: InboxEntry): string => text;
+interface Loan {
+  readonly id: number;
+  readonly inbox: Inbox;
+  readonly original: Inbox;
+}
 
 export class InboxIds {
   readonly envelopes: ValueIds<NodeEnvelope<unknown>>;
   private readonly entries: InboxEntry[] = [];
   private readonly table = new IntList();
   private readonly appended = new PairMap();
-  /** The arrays that the running step or property has read. */
-  private readonly lent = new Map<number, Inbox>();
+  private readonly places = new PairMap();
+  /** The arrays that the running step or property has read, each with a copy of its contents. */
+  private readonly loans: Loan[] = [];
+  /** A node's steps read the same inbox one after the other. */
+  private latest = { id: EMPTY_INBOX, inbox: [] as Inbox };
   private integrityChecks = 0;
 
   constructor(
@@ -77,10 +86,28 @@ export class InboxIds {
     return entries.reduce((prefix, { id }) => this.append(prefix, id), EMPTY_INBOX);
   }
 
+  /** An inbox is sorted, so the envelope's place follows from comparisons with single envelopes. */
   idAfterSending(id: number, envelopeId: number): number {
-    const entries = this.entriesOf(id);
-    const extended = withEnvelope(this.network, entries, this.entryOf(envelopeId), textOf);
-    return extended === entries ? id : this.idOf(extended);
+    const { items } = this.table;
+    const later: number[] = [];
+    let prefix = id;
+    for (; prefix !== EMPTY_INBOX; prefix = items[prefix * WIDTH + PREFIX]!) {
+      const last = items[prefix * WIDTH + LAST_ENVELOPE]!;
+      const place = this.placeOf(envelopeId, last);
+      if (place === MERGED) return id;
+      if (place === AFTER) break;
+      later.push(last);
+    }
+    let extended = this.append(prefix, envelopeId);
+    while (later.length > 0) extended = this.append(extended, later.pop()!);
+    return extended;
+  }
+
+  everyEnvelope(id: number, predicate: (envelopeId: number) => boolean): boolean {
+    const { items } = this.table;
+    for (let rest = id; rest !== EMPTY_INBOX; rest = items[rest * WIDTH + PREFIX]!)
+      if (!predicate(items[rest * WIDTH + LAST_ENVELOPE]!)) return false;
+    return true;
   }
 
   /** Returns the same id for all inboxes whose messages are variants of each other. */
@@ -93,21 +120,19 @@ export class InboxIds {
 
   /** Returns the inbox for the model's code. Call `assertIntact` when that code has returned. */
   lend(id: number): Inbox {
-    if (!this.lent.has(id)) this.lent.set(id, this.valueOf(id));
-    return this.lent.get(id)!;
+    const loan = this.loans.find((other) => other.id === id);
+    if (loan !== undefined) return loan.inbox;
+    if (this.latest.id !== id) this.latest = { id, inbox: this.valueOf(id) };
+    const original = this.latest.inbox;
+    const inbox = original.slice();
+    this.loans.push({ id, inbox, original });
+    return inbox;
   }
 
-  assertIntact(id: number, culprit: string): void {
-    const inbox = this.lent.get(id);
-    if (inbox === undefined) return;
-    this.lent.delete(id);
-    const original = this.valueOf(id);
-    if (inbox.length !== original.length || original.some((item, index) => item !== inbox[index]))
-      refuseMutation(culprit, canonicalText(original), inbox);
-    const count = this.integrityChecks++;
-    if (count < INTEGRITY_SAMPLE_INTERVAL || count % INTEGRITY_SAMPLE_INTERVAL === 0)
-      for (const envelopeId of this.envelopeIdsOf(id))
-        this.envelopes.assertIntact(envelopeId, culprit);
+  /** Checks the inboxes that were lent since the last call. */
+  assertIntact(culprit: string): void {
+    for (let loan = this.loans.pop(); loan !== undefined; loan = this.loans.pop())
+      this.assertLoanIntact(loan, culprit);
   }
 
   argumentOf(id: number): Argument {
@@ -130,11 +155,29 @@ export class InboxIds {
     };
   }
 
+  private assertLoanIntact({ id, inbox, original }: Loan, culprit: string): void {
+    if (inbox.length !== original.length || original.some((item, index) => item !== inbox[index]))
+      refuseMutation(culprit, canonicalText(original), inbox);
+    const count = this.integrityChecks++;
+    if (count < INTEGRITY_SAMPLE_INTERVAL || count % INTEGRITY_SAMPLE_INTERVAL === 0)
+      for (const envelopeId of this.envelopeIdsOf(id))
+        this.envelopes.assertIntact(envelopeId, culprit);
+  }
+
+  private placeOf(envelopeId: number, otherId: number): number {
+    const known = this.places.get(envelopeId, otherId);
+    if (known !== ABSENT) return known;
+    const other = this.entryOf(otherId);
+    const both = withEnvelope(this.network, [other], this.entryOf(envelopeId));
+    const place = both.length === 1 ? MERGED : both[0] === other ? AFTER : BEFORE;
+    return this.places.add(envelopeId, otherId, place);
+  }
+
   private entryOf(id: number): InboxEntry {
     const { entries, envelopes } = this;
     while (entries.length <= id) {
       const { from, message } = envelopes.values[entries.length]!;
-      entries.push({ id: entries.length, from, message, text: literalOf(message) });
+      entries.push({ id: entries.length, from, message });
     }
     return entries[id]!;
   }

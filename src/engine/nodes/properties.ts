@@ -1,9 +1,11 @@
 /** Evaluates the properties of a node model on rows of view ids, once for each set of values read. */
 import type { Cluster } from '../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../model/nodes/exchanges.js';
+import { displayNodeAction, displayOf } from '../../../model/nodes/text.js';
 import type { NodeAction } from '../../../model/nodes/types.js';
 import type { ProtocolProperty } from '../../../model/protocol.js';
 import { randomBelow, randomSequence } from '../../base/random.js';
+import { quoteText } from '../general/plain-data.js';
 import { evaluate } from '../general/properties.js';
 import type { Argument, CallLog, RecordedCall } from './orders/recorded-call.js';
 import { ReadTree } from './read-tree.js';
@@ -26,7 +28,14 @@ const KIND_MASK = 3;
 const OF_SOURCE = 4;
 const COLUMN_SHIFT = 3;
 
-/** Beyond this number, the evaluations that are kept for `recordedCalls` are a random sample. */
+/** Returns the same input of another node. An input that belongs to no node stays as it is. */
+export function movedInput(input: number, moveNode: (node: number) => number): number {
+  const kind = input & KIND_MASK;
+  if (kind !== LOCAL_INPUT && kind !== INBOX_INPUT) return input;
+  return (moveNode(input >> COLUMN_SHIFT) << COLUMN_SHIFT) | (input & OF_SOURCE) | kind;
+}
+
+/** Beyond this number, the evaluations that are kept for `callAt` are a random sample. */
 const MAX_KEPT_EVALUATIONS = 1 << 16;
 
 interface Evaluation {
@@ -52,7 +61,10 @@ export class MemoisedProperties implements NumberedInputs, CallLog {
   private readonly makeSource: () => ClusterState;
   private readonly makeCandidate: () => ClusterState;
   private readonly reads = new Set<number>();
-  private move = 0;
+  /** The move that has reached the candidate. */
+  move = 0;
+  /** While this is set, it collects the inputs that the memo or the property reads. */
+  private notedInputs: Set<number> | undefined;
   /** Replaces the values of inputs while a recorded evaluation is repeated. */
   private substitutes: ReadonlyMap<number, unknown> | undefined;
   private readonly evaluations: Evaluation[] = [];
@@ -61,7 +73,7 @@ export class MemoisedProperties implements NumberedInputs, CallLog {
 
   /** `source` and `candidate` are the frontier's rows, which it overwrites in place. */
   constructor(
-    cluster: Cluster,
+    private readonly cluster: Cluster,
     private readonly properties: readonly ClusterProperty[],
     private readonly views: Views,
     private readonly source: Int32Array,
@@ -82,7 +94,30 @@ export class MemoisedProperties implements NumberedInputs, CallLog {
     return this.trees[propertyIndex]!.lookUp() ?? this.learn(propertyIndex);
   }
 
+  /** Like `holds`, but adds the inputs that decide the answer to `inputs`. */
+  holdsAndReads(propertyIndex: number, move: number, inputs: Set<number>): boolean {
+    this.notedInputs = inputs;
+    try {
+      return this.holds(propertyIndex, move);
+    } finally {
+      this.notedInputs = undefined;
+    }
+  }
+
+  /** Words an input and its current value, as the property would name them. */
+  describeInput(input: number, isOfStep: boolean): string {
+    const kind = input & KIND_MASK;
+    const value = this.read(input);
+    if (kind === ACTION_INPUT) return displayNodeAction(value as NodeAction<unknown>);
+    const node = this.cluster.nodes[input >> COLUMN_SHIFT];
+    const record = kind === LOCAL_INPUT ? `nodes.${node!.group}` : 'inboxes';
+    const path = node === undefined ? 'crashes' : `${record}.${node.name}`;
+    const prefix = isOfStep && (input & OF_SOURCE) === 0 ? 'next.' : '';
+    return `${prefix}${path} = ${quoteText(displayOf(value))}`;
+  }
+
   valueIdOf(input: number): number {
+    this.notedInputs?.add(input);
     const kind = input & KIND_MASK;
     if (kind === ACTION_INPUT) return this.move;
     const cell = ((input & OF_SOURCE) === 0 ? this.candidate : this.source)[input >> COLUMN_SHIFT]!;
@@ -94,27 +129,33 @@ export class MemoisedProperties implements NumberedInputs, CallLog {
     return this.evaluationCount > this.evaluations.length;
   }
 
-  /** The calls overwrite the source and the candidate, so the search must have ended. */
-  *recordedCalls(): Generator<RecordedCall> {
-    for (const evaluation of this.evaluations) {
-      const { propertyIndex, reads, answer } = evaluation;
-      const property = this.properties[propertyIndex]!;
-      this.restore(evaluation);
-      const args = reads.map((input) => this.argumentOf(input));
-      yield {
-        subject: `Property ${property.name}`,
-        args,
-        hasSameResult: (values) => {
-          this.restore(evaluation);
-          this.substitutes = new Map(reads.map((input, index) => [input, values[index]]));
-          try {
-            return this.evaluate(property) === answer;
-          } finally {
-            this.substitutes = undefined;
-          }
-        },
-      };
-    }
+  get callCount(): number {
+    return this.evaluations.length;
+  }
+
+  readsInbox(index: number): boolean {
+    return this.evaluations[index]!.reads.some((input) => (input & KIND_MASK) === INBOX_INPUT);
+  }
+
+  /** The call overwrites the source and the candidate, so the search must have ended. */
+  callAt(index: number): RecordedCall {
+    const evaluation = this.evaluations[index]!;
+    const { propertyIndex, reads, answer } = evaluation;
+    const property = this.properties[propertyIndex]!;
+    this.restore(evaluation);
+    return {
+      subject: `Property ${property.name}`,
+      args: reads.map((input) => this.argumentOf(input)),
+      hasSameResult: (values) => {
+        this.restore(evaluation);
+        this.substitutes = new Map(reads.map((input, position) => [input, values[position]]));
+        try {
+          return this.evaluate(property) === answer;
+        } finally {
+          this.substitutes = undefined;
+        }
+      },
+    };
   }
 
   private restore({ source = [], candidate, move }: Evaluation): void {
@@ -149,11 +190,10 @@ export class MemoisedProperties implements NumberedInputs, CallLog {
     const property = this.properties[propertyIndex]!;
     const answer = this.evaluate(property);
     const culprit = `Property ${property.name}`;
-    for (const input of this.reads) {
-      const kind = input & KIND_MASK;
-      if (kind === LOCAL_INPUT) this.localsOf(input).assertIntact(this.valueIdOf(input), culprit);
-      if (kind === INBOX_INPUT) this.views.inboxes.assertIntact(this.valueIdOf(input), culprit);
-    }
+    for (const input of this.reads)
+      if ((input & KIND_MASK) === LOCAL_INPUT)
+        this.localsOf(input).assertIntact(this.valueIdOf(input), culprit);
+    this.views.inboxes.assertIntact(culprit);
     this.trees[propertyIndex]!.record(this.reads, answer);
     this.keep(propertyIndex, answer);
     return answer;

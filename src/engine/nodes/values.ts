@@ -2,7 +2,14 @@
 import { hashOfText } from '../general/fingerprint.js';
 import type { Hash } from '../general/fingerprint.js';
 import { ModelError } from '../general/model-error.js';
-import { canonicalText, orderedText, quoteState, quoteText } from '../general/plain-data.js';
+import {
+  canonicalText,
+  hiddenPartOf,
+  isPlainObject,
+  orderedText,
+  quoteState,
+  quoteText,
+} from '../general/plain-data.js';
 import type { Argument, Part } from './orders/recorded-call.js';
 
 interface Variants<T> {
@@ -18,6 +25,35 @@ export function refuseMutation(culprit: string, beforeText: string, after: unkno
     `${culprit} modified its input: ${quoteText(beforeText)} became ${quoteState(after)}.`,
     'Build a new value instead, as in { ...state, field: value } or [...inbox].sort().',
   );
+}
+
+/** Returns undefined for a circular value or a bigint, which `orderedText` then refuses. */
+function jsonOf(value: unknown): string | undefined {
+  try {
+    return JSON.stringify(value);
+  } catch {
+    return undefined;
+  }
+}
+
+/** True if the value's JSON omits and converts nothing, and so identifies the value. */
+function isJson(value: unknown): boolean {
+  if (typeof value === 'number') return Number.isFinite(value);
+  if (typeof value !== 'object') return typeof value === 'string' || typeof value === 'boolean';
+  if (value === null) return true;
+  if (Array.isArray(value)) {
+    for (let index = 0; index < value.length; index++) if (!isJson(value[index])) return false;
+  } else {
+    if (!isPlainObject(value)) return false;
+    for (const key in value) if (!isJson(value[key])) return false;
+  }
+  return hiddenPartOf(value) === undefined;
+}
+
+/** Tells apart the same values as `orderedText`, several times faster. */
+function identityOf(value: unknown): string {
+  const json = jsonOf(value);
+  return json !== undefined && isJson(value) ? json : `~${orderedText(value)}`;
 }
 
 /**
@@ -43,7 +79,7 @@ export class ValueIds<T> {
   }
 
   idOf(value: T): number {
-    const text = orderedText(value);
+    const text = identityOf(value);
     return this.idByText.get(text) ?? this.add(value, text);
   }
 
@@ -66,13 +102,14 @@ export class ValueIds<T> {
 
   assertIntact(id: number, culprit: string): void {
     const value = this.values[id];
-    if (orderedText(value) !== this.texts[id])
+    const text = this.texts[id]!;
+    if (jsonOf(value) !== text && identityOf(value) !== text)
       refuseMutation(culprit, this.variants[id]!.text, value);
   }
 
   private add(value: T, text: string): number {
     const id = this.values.push(value) - 1;
-    const sharedText = this.keepsKeyOrder ? text : canonicalText(value);
+    const sharedText = this.keepsKeyOrder ? orderedText(value) : canonicalText(value);
     const variants = this.variantsByText.get(sharedText) ?? {
       firstId: id,
       text: sharedText,

@@ -48,11 +48,16 @@ export function coverageOfViews(views: Views): Coverage {
     countMoves(views, view, CRASHES, CRASH_EXPANSIONS);
   }
   // This pass comes second, because it runs handlers for each message that has had no effect.
+  const usedEnvelopes = locals.map((): (true | undefined)[] => []);
   for (let view = 0; view < length; view += VIEW_WIDTH) {
     if (table[view + EXPANSIONS] === 0) continue;
     const node = table[view + OWNER]!;
+    const inbox = table[view + INBOX]!;
+    const isUsed = usedEnvelopes[node]!;
+    if (inboxes.everyEnvelope(inbox, (envelope) => isUsed[envelope] === true)) continue;
     const local = locals[node]!.values[table[view + LOCAL]!];
-    tally.noteInbox(node, local, inboxes.valueOf(table[view + INBOX]!));
+    if (tally.noteInbox(node, local, inboxes.valueOf(inbox)))
+      for (const envelope of inboxes.envelopeIdsOf(inbox)) isUsed[envelope] = true;
   }
   return sumCoverage([tally.rows]);
 }

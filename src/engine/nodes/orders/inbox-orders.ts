@@ -7,13 +7,13 @@ import type { Inbox } from '../../../../model/nodes/network.js';
 import { displayOf } from '../../../../model/nodes/text.js';
 import type { NodeNetwork } from '../../../../model/nodes/types.js';
 import type { RandomNumbers } from '../../../base/random.js';
-import { randomSequence, shuffled } from '../../../base/random.js';
+import { randomBelow, randomSequence, shuffled } from '../../../base/random.js';
 import { ModelError } from '../../general/model-error.js';
 import { visitPaced } from '../../general/pacer.js';
 import { quoteText } from '../../general/plain-data.js';
 import type { InboxOrder } from '../../general/types.js';
 import type { Argument, CallLog, RecordedCall } from './recorded-call.js';
-import { behavesAlike, callsOf, repeatsPerCall } from './recorded-call.js';
+import { behavesAlike, CALL_BUDGET, repeatsPerCall } from './recorded-call.js';
 
 /** All orders of five messages. */
 const MAX_REPEATS = 120;
@@ -44,6 +44,13 @@ function inChannelOrder(original: Inbox, reordered: Inbox): Inbox {
 
 const isLongInbox = ({ isInbox, parts }: Argument): boolean => isInbox === true && parts.length > 1;
 
+function inboxReadersOf(log: CallLog): number[] {
+  const indices: number[] = [];
+  for (let index = 0; index < log.callCount; index++)
+    if (log.readsInbox(index)) indices.push(index);
+  return indices;
+}
+
 const describe = (inbox: Inbox): string =>
   quoteText(inbox.map(({ from, message }) => `${displayOf(message)} from ${from}`).join(', '));
 
@@ -61,15 +68,11 @@ export function* compareInboxOrders(
   network: NodeNetwork,
   logs: readonly CallLog[],
 ): Generator<undefined, InboxOrder> {
-  let callCount = 0;
-  let isSample = false;
-  for (const log of logs)
-    yield* visitPaced(log.recordedCalls(), ({ args }) => {
-      if (!args.some(isLongInbox)) return;
-      callCount++;
-      isSample ||= log.isSample;
-    });
-  if (callCount === 0) return 'compared';
+  const readers = logs.map(inboxReadersOf);
+  const callCount = readers.reduce((sum, indices) => sum + indices.length, 0);
+  let isSample =
+    callCount > CALL_BUDGET ||
+    logs.some((log, index) => log.isSample && readers[index]!.length > 0);
   const repeats = Math.min(MAX_REPEATS, repeatsPerCall(callCount, 1));
   const random = randomSequence(1);
   const compareCall = (call: RecordedCall): void => {
@@ -90,6 +93,9 @@ export function* compareInboxOrders(
       values[index] = inbox;
     }
   };
-  yield* visitPaced(callsOf(logs), compareCall);
+  for (const [position, log] of logs.entries())
+    yield* visitPaced(readers[position]!, (index) => {
+      if (randomBelow(random, callCount) < CALL_BUDGET) compareCall(log.callAt(index));
+    });
   return isSample ? 'sampled' : 'compared';
 }

@@ -25,8 +25,10 @@ export interface RecordedCall {
 export interface CallLog {
   /** True if some calls were not kept. */
   readonly isSample: boolean;
-  /** Lists the calls in the same order each time. */
-  recordedCalls(): Iterable<RecordedCall>;
+  readonly callCount: number;
+  callAt(index: number): RecordedCall;
+  /** Answers much faster than `callAt`. */
+  readsInbox(index: number): boolean;
 }
 
 /** An exception counts as a different result, because the recorded call had none. */
@@ -39,12 +41,13 @@ export function behavesAlike(call: RecordedCall, values: readonly unknown[]): bo
 }
 
 /** The number of repeated calls that a comparison divides among the recorded ones. */
-const CALL_BUDGET = 40_000;
+export const CALL_BUDGET = 40_000;
 
 /** Returns how often each of `callCount` calls may be repeated. */
 export const repeatsPerCall = (callCount: number, minimum: number): number =>
   Math.max(minimum, Math.floor(CALL_BUDGET / Math.max(1, callCount)));
 
 export function* callsOf(logs: readonly CallLog[]): Generator<RecordedCall> {
-  for (const log of logs) yield* log.recordedCalls();
+  for (const log of logs)
+    for (let index = 0; index < log.callCount; index++) yield log.callAt(index);
 }
