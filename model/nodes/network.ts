@@ -8,6 +8,10 @@ export type Inbox = readonly NodeEnvelope<unknown>[];
 export const isFifo = (network: NodeNetwork): boolean =>
   network !== 'persistent' && network.reordering !== true;
 
+/** If one copy can arrive at any time and any number of times, a second copy adds no behaviour. */
+export const keepsOneCopy = (network: NodeNetwork): boolean =>
+  network === 'persistent' || (network.reordering === true && network.duplication === true);
+
 /**
  * Adds a message to an inbox. The inbox is sorted, so that two orders of sending give the same state
  * unless the receiver can tell them apart.
@@ -18,8 +22,6 @@ export function withEnvelope<E extends NodeEnvelope<unknown>>(
   envelope: E,
 ): readonly E[] {
   const isSorted = !isFifo(network);
-  // If one copy can arrive at any time and any number of times, a second copy adds no behaviour.
-  const isSet = network === 'persistent' || (isSorted && network.duplication === true);
   let text: string | undefined;
   let position = 0;
   for (const other of inbox) {
@@ -27,7 +29,7 @@ export function withEnvelope<E extends NodeEnvelope<unknown>>(
     if (other.from === envelope.from && isSorted) {
       text ??= literalOf(envelope.message);
       const otherText = literalOf(other.message);
-      if (otherText === text && isSet) return inbox;
+      if (otherText === text && keepsOneCopy(network)) return inbox;
       if (otherText > text) break;
     }
     position++;

@@ -5,87 +5,99 @@
 import type { Cluster } from '../../../model/nodes/cluster.js';
 import { receiveEffects, restartEffects, stepEffects } from '../../../model/nodes/local-steps.js';
 import type { Effect } from '../../../model/nodes/local-steps.js';
-import { isFifo } from '../../../model/nodes/network.js';
 import type { Inbox } from '../../../model/nodes/network.js';
 import { literalOf } from '../../../model/nodes/text.js';
 import type { NodeEnvelope } from '../../../model/nodes/types.js';
 import { quoteState } from '../general/plain-data.js';
 import { notDeterministic } from '../general/properties.js';
+import { EffectLists } from './effects.js';
+import type { NumberedEffect } from './effects.js';
 import type { InboxIds } from './inboxes.js';
 import type { CallLog, RecordedCall } from './orders/recorded-call.js';
-import { ABSENT, PairMap } from './tables.js';
+import { ABSENT, IntList, PairMap } from './tables.js';
 import type { ValueIds } from './values.js';
 
-export interface NumberedEffect {
-  readonly local: number;
-  readonly sent: Effect['sent'];
-  readonly sends: readonly { readonly receiver: number; readonly envelope: number }[];
-}
-
-/** One handler of one node. Its second argument is an inbox or an envelope. */
+/** One handler of one node. After the local state, it may read an inbox or an envelope. */
 interface Handler {
+  readonly id: number;
   readonly node: number;
   readonly subject: string;
   readonly takesInbox: boolean;
-  run(local: unknown, argument: () => unknown): Effect[];
-  /** The index in `calls` for a local state and the id of the argument, or `NOT_READ`. */
-  readonly callIndices: PairMap;
-  readonly results: Map<string, readonly NumberedEffect[]>;
+  run(local: unknown): Effect[];
+  /** The id of the effects for a local state and the id of the argument, or `NOT_READ`. */
+  readonly results: PairMap;
 }
 
-interface Call {
-  readonly handler: Handler;
-  readonly local: number;
-  readonly argument: number;
-  readonly effects: readonly NumberedEffect[];
-}
+/** The columns of a call. */
+const HANDLER = 0;
+const LOCAL = 1;
+const ARGUMENT = 2;
+const EFFECTS = 3;
+const CALL_WIDTH = 4;
 
 /** Stands for the id of an argument that the handler did not read. */
 const NOT_READ = 2 ** 31 - 1;
-const NO_EFFECTS: readonly NumberedEffect[] = [];
 
-/** A handler runs twice in this many first calls, and then in one call of this many. */
-const DETERMINISM_SAMPLE_INTERVAL = 128;
+/** This many first calls get the slow checks, and then one call in this many. */
+const SAMPLE_INTERVAL = 128;
 
 export class HandlerCalls implements CallLog {
   readonly isSample = false;
-  private readonly calls: Call[] = [];
+  private readonly calls = new IntList();
+  private readonly effects: EffectLists;
+  private readonly handlers: Handler[] = [];
   private readonly steps: Map<string, Handler>[];
   private readonly receivers: Handler[];
   private readonly restarts: Handler[];
+  /** Returns the running handler's inbox or envelope. */
+  private readArgument: () => unknown = refuseNewRead;
 
   constructor(
-    private readonly cluster: Cluster,
+    cluster: Cluster,
     private readonly locals: readonly ValueIds<unknown>[],
     private readonly inboxes: InboxIds,
   ) {
-    const handlerOf = (
+    this.effects = new EffectLists(cluster, locals, inboxes.envelopes);
+    const add = (
       node: number,
       title: string,
       takesInbox: boolean,
       run: Handler['run'],
-    ): Handler => ({
-      node,
-      subject: `${title} of ${cluster.nodes[node]!.name}`,
-      takesInbox,
-      run,
-      callIndices: new PairMap(),
-      results: new Map(),
-    });
+    ): Handler => {
+      const subject = `${title} of ${cluster.nodes[node]!.name}`;
+      const id = this.handlers.length;
+      return (this.handlers[id] = { id, node, subject, takesInbox, run, results: new PairMap() });
+    };
+    const readInbox = (): Inbox => this.readArgument() as Inbox;
+    const readEnvelope = (): NodeEnvelope<unknown> => this.readArgument() as NodeEnvelope<unknown>;
     this.steps = cluster.nodes.map((definition, node) => {
+      // An object with a getter is slow to create, so all calls share one.
+      const context = Object.freeze({
+        self: definition.name,
+        get inbox() {
+          return readInbox();
+        },
+      });
       const stepOf = (name: string): Handler =>
-        handlerOf(node, `Step ${name}`, true, (local, readInbox) =>
-          stepEffects(cluster, definition, name, local, contextOf(definition.name, readInbox)),
+        add(node, `Step ${name}`, true, (local) =>
+          stepEffects(cluster, definition, name, local, context),
         );
       return new Map(Object.keys(definition.steps ?? {}).map((name) => [name, stepOf(name)]));
     });
     this.receivers = cluster.nodes.map((definition, node) =>
-      handlerOf(node, 'The receive handler', false, (local, readEnvelope) =>
-        receiveEffects(cluster, definition, local, readEnvelope() as NodeEnvelope<unknown>),
+      add(node, 'The receive handler', false, (local) =>
+        receiveEffects(cluster, definition, local, readEnvelope()),
       ),
     );
     this.restarts = cluster.nodes.map((definition, node) =>
-      handlerOf(node, 'The restart handler', false, (local) => restartEffects(definition, local)),
+      add(node, 'The restart handler', false, (local) => restartEffects(definition, local)),
+    );
+  }
+
+  get bytes(): number {
+    return this.handlers.reduce(
+      (sum, { results }) => sum + results.bytes,
+      this.calls.items.byteLength,
     );
   }
 
@@ -105,131 +117,73 @@ export class HandlerCalls implements CallLog {
   }
 
   get callCount(): number {
-    return this.calls.length;
+    return this.calls.length / CALL_WIDTH;
   }
 
   readsInbox(index: number): boolean {
-    const { handler, argument } = this.calls[index]!;
-    return handler.takesInbox && argument !== NOT_READ;
+    const { takesInbox } = this.handlers[this.cellOf(index, HANDLER)]!;
+    return takesInbox && this.cellOf(index, ARGUMENT) !== NOT_READ;
   }
 
   callAt(index: number): RecordedCall {
-    const { inboxes } = this;
-    const { handler, local, argument, effects } = this.calls[index]!;
+    const { inboxes, effects } = this;
+    const handler = this.handlers[this.cellOf(index, HANDLER)]!;
     const { node, subject, takesInbox } = handler;
-    const args = [this.locals[node]!.argumentOf(local)];
+    const argument = this.cellOf(index, ARGUMENT);
+    const args = [this.locals[node]!.argumentOf(this.cellOf(index, LOCAL))];
     if (argument !== NOT_READ)
       args.push((takesInbox ? inboxes : inboxes.envelopes).argumentOf(argument));
     return {
       subject,
       args,
       hasSameResult: ([state, value]) => {
-        const others = handler.run(state, () => value ?? refuseNewRead());
-        return this.areAlike(node, effects, this.numberEffects(node, others));
+        this.readArgument = () => value ?? refuseNewRead();
+        const otherId = effects.idOf(node, handler.run(state));
+        return effects.areAlike(node, this.cellOf(index, EFFECTS), otherId);
       },
     };
   }
 
+  private cellOf(index: number, column: number): number {
+    return this.calls.items[index * CALL_WIDTH + column]!;
+  }
+
   private lookUp(
-    { callIndices }: Handler,
+    { results }: Handler,
     local: number,
     argument: number,
   ): readonly NumberedEffect[] | undefined {
-    const index = callIndices.get(local, argument);
-    return index === ABSENT ? undefined : this.calls[index]!.effects;
+    const id = results.get(local, argument);
+    return id === ABSENT ? undefined : this.effects.lists[id];
   }
 
   private call(handler: Handler, local: number, offered: number): readonly NumberedEffect[] {
-    const { inboxes, calls } = this;
+    const { inboxes, callCount } = this;
     const { node, subject, takesInbox } = handler;
     const locals = this.locals[node]!;
     const state = locals.values[local];
     let argument = NOT_READ;
-    const run = (): Effect[] => {
-      const result = handler.run(state, () => {
-        argument = offered;
-        return takesInbox ? inboxes.lend(offered) : inboxes.envelopes.values[offered];
-      });
-      locals.assertIntact(local, subject);
-      if (takesInbox) inboxes.assertIntact(subject);
-      else if (argument !== NOT_READ) inboxes.envelopes.assertIntact(argument, subject);
-      return result;
+    this.readArgument = () => {
+      argument = offered;
+      return takesInbox ? inboxes.lend(offered) : inboxes.envelopes.values[offered];
     };
-    const result = run();
-    const count = calls.length;
-    const isSampled =
-      count < DETERMINISM_SAMPLE_INTERVAL || count % DETERMINISM_SAMPLE_INTERVAL === 0;
-    if (isSampled && literalOf(result) !== literalOf(run()))
+    const result = handler.run(state);
+    const isSampled = callCount < SAMPLE_INTERVAL || callCount % SAMPLE_INTERVAL === 0;
+    // Calls that read an inbox are very many. The order comparison checks all values once more.
+    const hasReadInbox = takesInbox && argument !== NOT_READ;
+    if (isSampled || !hasReadInbox) locals.assertIntact(local, subject);
+    if (takesInbox) inboxes.assertIntact(subject);
+    else if (argument !== NOT_READ) inboxes.envelopes.assertIntact(argument, subject);
+    if (isSampled && literalOf(result) !== literalOf(handler.run(state)))
       throw notDeterministic(`${subject} gave different results for ${quoteState(state)}`);
-    const effects = this.shared(handler, this.numberEffects(node, result, local));
+    if (isSampled) inboxes.assertIntact(subject);
+    const id = this.effects.idOf(node, result, local);
     // Only one view has this local state and inbox, and the view keeps its own moves.
-    if (!takesInbox || argument === NOT_READ) handler.callIndices.add(local, argument, count);
-    calls.push({ handler, local, argument, effects });
-    return effects;
-  }
-
-  /** A step that reads the inbox has few results but very many calls, so equal results share a list. */
-  private shared(
-    { results }: Handler,
-    effects: readonly NumberedEffect[],
-  ): readonly NumberedEffect[] {
-    if (effects === NO_EFFECTS) return effects;
-    let key = '';
-    for (const { local, sent, sends } of effects) {
-      key += `;${local}`;
-      for (const { to } of sent) key += `/${to.length}`;
-      for (const { receiver, envelope } of sends) key += `,${receiver}:${envelope}`;
-    }
-    if (!results.has(key)) results.set(key, effects);
-    return results.get(key)!;
-  }
-
-  private numberEffects(
-    node: number,
-    effects: readonly Effect[],
-    knownLocal = ABSENT,
-  ): readonly NumberedEffect[] {
-    if (effects.length === 0) return NO_EFFECTS;
-    const { indexByName, nodes } = this.cluster;
-    const locals = this.locals[node]!;
-    const knownState = knownLocal === ABSENT ? undefined : locals.values[knownLocal];
-    return effects.map(({ local, sent }) => ({
-      local: local === knownState ? knownLocal : locals.idOf(local),
-      sent,
-      sends: sent.flatMap(({ to, message }) => {
-        const envelope = this.inboxes.envelopes.idOf({ from: nodes[node]!.name, message });
-        return to.map((name) => ({ receiver: indexByName.get(name)!, envelope }));
-      }),
-    }));
-  }
-
-  /** Ignores the order of outcomes, and that of messages unless they share a FIFO channel. */
-  private areAlike(
-    node: number,
-    effects: readonly NumberedEffect[],
-    others: readonly NumberedEffect[],
-  ): boolean {
-    if (effects === others) return true;
-    const { envelopes } = this.inboxes;
-    const keepsOrder = isFifo(this.cluster.network);
-    const textOf = ({ local, sends }: NumberedEffect): string => {
-      const pairs = sends
-        .map(({ receiver, envelope }) => [receiver, envelopes.firstEqualIdOf(envelope)] as const)
-        .sort((a, b) => a[0] - b[0] || (keepsOrder ? 0 : a[1] - b[1]));
-      return `${this.locals[node]!.firstEqualIdOf(local)} ${pairs.join(' ')}`;
-    };
-    const texts = new Set(effects.map(textOf));
-    const otherTexts = new Set(others.map(textOf));
-    return texts.size === otherTexts.size && [...texts].every((text) => otherTexts.has(text));
+    if (!hasReadInbox) handler.results.add(local, argument, id);
+    this.calls.push(handler.id, local, argument, id);
+    return this.effects.lists[id]!;
   }
 }
-
-const contextOf = (self: string, readInbox: () => unknown): { self: string; inbox: Inbox } => ({
-  self,
-  get inbox() {
-    return readInbox() as Inbox;
-  },
-});
 
 /** The order comparison takes an exception for a different result. */
 function refuseNewRead(): never {

@@ -1,5 +1,5 @@
 /** Numbers the inboxes of a node model. An inbox is a shorter inbox followed by one envelope. */
-import { withEnvelope } from '../../../model/nodes/network.js';
+import { keepsOneCopy, withEnvelope } from '../../../model/nodes/network.js';
 import type { Inbox } from '../../../model/nodes/network.js';
 import type { NodeAction, NodeEnvelope, NodeNetwork } from '../../../model/nodes/types.js';
 import { hashOfPair, hashOfText } from '../general/fingerprint.js';
@@ -16,7 +16,11 @@ const PREFIX = 0;
 const LAST_ENVELOPE = 1;
 const HASH_LOW = 2;
 const HASH_HIGH = 3;
-const WIDTH = 4;
+/** Two words with a bit for each envelope that the inbox would not take a second time. */
+const HELD = 4;
+const WIDTH = 6;
+/** Only the envelopes with smaller ids have such a bit. They are the earliest, and so the most resent. */
+export const HELD_BITS = 64;
 
 /** Where the network puts a new envelope, relative to one that the inbox holds. */
 const BEFORE = 0;
@@ -54,7 +58,7 @@ export class InboxIds {
   ) {
     this.envelopes = new ValueIds(keepsKeyOrder);
     const { low, high } = hashOfText('[]');
-    this.table.push(ABSENT, ABSENT, low, high);
+    this.table.push(ABSENT, ABSENT, low, high, 0, 0);
   }
 
   get bytes(): number {
@@ -64,6 +68,10 @@ export class InboxIds {
   hashOf(id: number): Hash {
     const { items } = this.table;
     return { low: items[id * WIDTH + HASH_LOW]!, high: items[id * WIDTH + HASH_HIGH]! };
+  }
+
+  heldWordOf(id: number, word: 0 | 1): number {
+    return this.table.items[id * WIDTH + HELD + word]!;
   }
 
   envelopeIdsOf(id: number): number[] {
@@ -187,7 +195,10 @@ export class InboxIds {
     if (known !== ABSENT) return known;
     const id = this.table.length / WIDTH;
     const { low, high } = hashOfPair(this.hashOf(prefix), this.envelopes.hashes[envelopeId]!);
-    this.table.push(prefix, envelopeId, low, high);
+    const held = [this.heldWordOf(prefix, 0), this.heldWordOf(prefix, 1)];
+    if (envelopeId < HELD_BITS && keepsOneCopy(this.network))
+      held[envelopeId >> 5]! |= 1 << envelopeId;
+    this.table.push(prefix, envelopeId, low, high, held[0]!, held[1]!);
     return this.appended.add(prefix, envelopeId, id);
   }
 }

@@ -56,6 +56,9 @@ export class NodeFrontier<S, A> implements Frontier {
   private readonly retraced: Int32Array[] = [];
   /** Whether `dequeue` may skip commuting moves, which is unsound if distinct states are merged. */
   protected skipsCommutingMoves: boolean;
+  /** For each node, the number of first nodes that `dequeue` treats as earlier than it. */
+  protected readonly ranks: Int32Array;
+  private readonly hasStepInvariant: boolean;
   protected readonly views: Views;
   private readonly queue: RowQueue;
   protected readonly properties: MemoisedProperties;
@@ -72,7 +75,9 @@ export class NodeFrontier<S, A> implements Frontier {
     const hasStepInvariant = properties.some(({ kind }) => kind === 'step');
     // A step invariant needs the target of every step, visited or not.
     this.skipsCommutingMoves = !hasStepInvariant;
+    this.hasStepInvariant = hasStepInvariant;
     this.nodeCount = cluster.nodes.length;
+    this.ranks = Int32Array.from(cluster.nodes.keys());
     this.source = new Int32Array(this.nodeCount + 2);
     this.candidate = new Int32Array(this.nodeCount + 2);
     this.queue = new RowQueue(this.nodeCount + 2);
@@ -118,9 +123,10 @@ export class NodeFrontier<S, A> implements Frontier {
     const maySkip = arrival !== ABSENT && this.skipsCommutingMoves;
     const arrivalNode = maySkip ? views.moves.items[arrival + NODE]! : 0;
     const arrivalConflicts = maySkip ? views.moves.items[arrival + CONFLICTS]! : 0;
+    const arrivalRank = this.ranks[arrivalNode]!;
     const canCrash = source[nodeCount]! < this.cluster.maxCrashes;
     for (let node = 0; node < nodeCount; node++) {
-      const mayCommute = node < arrivalNode && (arrivalConflicts & nodeBit(node)) === 0;
+      const mayCommute = node < arrivalRank && (arrivalConflicts & nodeBit(node)) === 0;
       // The node's own bit marks a move that might leave the state unchanged.
       const conflicts = mayCommute ? nodeBit(arrivalNode) | nodeBit(node) : 0;
       const view = source[node]!;
@@ -140,7 +146,20 @@ export class NodeFrontier<S, A> implements Frontier {
   select(stepIndex: number): boolean {
     const move = this.sourceMoves[stepIndex]!;
     this.isCandidateVisited = move === TO_VISITED_STATE;
-    return this.isCandidateVisited || this.selectMove(move);
+    if (this.isCandidateVisited) return true;
+    // Only a step invariant reads the candidate of a step that changes nothing.
+    return (this.hasStepInvariant || !this.isIdle(move)) && this.selectMove(move);
+  }
+
+  /** True if the move keeps its node's state and only repeats messages that the network holds. */
+  private isIdle(move: number): boolean {
+    const { source, views } = this;
+    const moves = views.moves.items;
+    if (moves[move + TARGET] !== source[moves[move + NODE]!] || moves[move + IS_CRASH] === 1)
+      return false;
+    for (let send = move + SENDS, end = moves[move + MOVE_END]!; send < end; send += 2)
+      if (!views.holds(source[moves[send]!]!, moves[send + 1]!)) return false;
+    return true;
   }
 
   private selectMove(move: number): boolean {

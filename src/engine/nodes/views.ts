@@ -8,8 +8,8 @@ import type { NodeAction } from '../../../model/nodes/types.js';
 import { NodeTally } from '../coverage/node-tally.js';
 import { hashOfPair } from '../general/fingerprint.js';
 import { HandlerCalls } from './handler-calls.js';
-import type { NumberedEffect } from './handler-calls.js';
-import { EMPTY_INBOX, InboxIds } from './inboxes.js';
+import type { NumberedEffect } from './effects.js';
+import { EMPTY_INBOX, HELD_BITS, InboxIds } from './inboxes.js';
 import { ABSENT, IntList, PairMap } from './tables.js';
 import { ValueIds } from './values.js';
 
@@ -30,7 +30,9 @@ export const EXPANSIONS = 8;
 export const CRASH_EXPANSIONS = 9;
 /** The view's node. */
 export const OWNER = 10;
-export const VIEW_WIDTH = 11;
+/** A copy of the two words that mark the envelopes in the inbox (inboxes.ts). */
+const HELD = 11;
+export const VIEW_WIDTH = 13;
 
 /**
  * The columns of a move. A move's id is its offset in `Views.moves`, and `ABSENT` ends a list of
@@ -78,7 +80,7 @@ export class Views {
 
   get bytes(): number {
     const listBytes = this.table.items.byteLength + this.moves.items.byteLength;
-    const otherBytes = listBytes + this.deliveries.bytes + this.inboxes.bytes;
+    const otherBytes = listBytes + this.deliveries.bytes + this.inboxes.bytes + this.calls.bytes;
     return this.viewIds.reduce((sum, ids) => sum + ids.bytes, otherBytes);
   }
 
@@ -87,7 +89,16 @@ export class Views {
     return this.viewOf(node, local, EMPTY_INBOX);
   }
 
+  /** True if sending the envelope is known to leave the view unchanged. */
+  holds(view: number, envelope: number): boolean {
+    return (
+      envelope < HELD_BITS &&
+      (this.table.items[view + HELD + (envelope >> 5)]! & (1 << envelope)) !== 0
+    );
+  }
+
   viewAfterSending(node: number, view: number, envelope: number): number {
+    if (this.holds(view, envelope)) return view;
     const known = this.deliveries.get(view, envelope);
     return known === ABSENT ? this.learnDelivery(node, view, envelope) : known;
   }
@@ -119,7 +130,9 @@ export class Views {
     // Threads number views differently, so the hash must not depend on any id.
     const content = hashOfPair(this.locals[node]!.hashes[local]!, this.inboxes.hashOf(inbox));
     const { low, high } = hashOfPair({ low: node, high: 0 }, content);
-    this.table.push(low, high, local, inbox, ABSENT, ABSENT, 0, 0, 0, 0, node);
+    const heldLow = this.inboxes.heldWordOf(inbox, 0);
+    const heldHigh = this.inboxes.heldWordOf(inbox, 1);
+    this.table.push(low, high, local, inbox, ABSENT, ABSENT, 0, 0, 0, 0, node, heldLow, heldHigh);
     return ids.add(local, inbox, view);
   }
 
