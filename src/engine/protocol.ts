@@ -9,10 +9,12 @@ import type { Frontier } from './general/frontier.js';
 import type { GeneralSearchOptions, SearchOutcome } from './general/search.js';
 import { GeneralSearch } from './general/search.js';
 import { StateFrontier } from './general/state-frontier.js';
-import type { IdentityOptions, StateIdentity } from './general/state-identity.js';
+import type { IdentityOptions } from './general/state-identity.js';
 import { stateIdentityFor } from './general/state-identity.js';
+import type { ReductionFacts } from './general/symmetry.js';
 import type { ProtocolOptions, ProtocolSearchResult } from './general/types.js';
 import { nodeFrontierOf } from './nodes/node-frontier.js';
+import { symmetricFrontierOf } from './nodes/symmetry/symmetric-frontier.js';
 
 export type {
   ProtocolExploration,
@@ -36,8 +38,10 @@ export function exploreProtocol<S, A>(
 export function frontierFor<S, A>(
   protocol: Protocol<S, A>,
   options: IdentityOptions,
-): { readonly frontier: Frontier; readonly reduction: StateIdentity<S, A>['reduction'] } {
+): { readonly frontier: Frontier; readonly reduction: ReductionFacts | undefined } {
   const { fingerprinter, reduction } = stateIdentityFor(protocol, options);
+  const symmetric = reduction && symmetricFrontierOf(protocol, options, reduction.verifiedClasses);
+  if (symmetric !== undefined) return { frontier: symmetric, reduction: symmetric };
   const frontier =
     (reduction === undefined ? nodeFrontierOf(protocol, options) : undefined) ??
     new StateFrontier(protocol, fingerprinter, reduction);

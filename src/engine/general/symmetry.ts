@@ -3,6 +3,8 @@
  * `exchanges` lead to. The search expands one state of each class, which is sound if all states of a
  * class satisfy the same properties and have steps to the same classes.
  */
+import { pairBehind } from '../../../model/nodes/exchanges.js';
+import type { NodePair } from '../../../model/nodes/exchanges.js';
 import type { Protocol, ProtocolProperty, ProtocolStep } from '../../../model/protocol.js';
 import { count } from '../../base/base.js';
 import { ClassCache } from './class-cache.js';
@@ -23,11 +25,20 @@ interface Image<S> {
 }
 
 /** Packs 53 bits of a fingerprint into a number, to tell apart the states of one small set. */
-const keyOf = (words: Int32Array): number => words[0]! * 2 ** 21 + (words[1]! >>> 11);
+export const keyOf = (low: number, high: number): number => low * 2 ** 21 + (high >>> 11);
 
-export class SymmetryReduction<S, A> {
-  largestOrbit = 1;
+const keyOfWords = (words: Int32Array): number => keyOf(words[0]!, words[1]!);
+
+/** What a report says about any symmetry reduction. */
+export interface ReductionFacts {
+  /** The most states of one class whose fingerprints were compared. */
+  readonly largestOrbit: number;
   /** True once the search has used a class that was not verified. */
+  readonly hasSkippedVerification: boolean;
+}
+
+export class SymmetryReduction<S, A> implements ReductionFacts {
+  largestOrbit = 1;
   hasSkippedVerification = false;
   private readonly cache = new ClassCache();
   private readonly classWords = new Int32Array(2);
@@ -39,7 +50,7 @@ export class SymmetryReduction<S, A> {
     private readonly protocol: Protocol<S, A>,
     private readonly exchanges: readonly ((state: S) => S)[],
     private readonly fingerprinter: Fingerprinter,
-    private readonly verifiedClasses: number,
+    readonly verifiedClasses: number,
   ) {}
 
   get bufferBytes(): number {
@@ -68,7 +79,7 @@ export class SymmetryReduction<S, A> {
       const holds = evaluate(property, state, stepTo(state));
       for (const image of images)
         if (evaluate(property, image.state, stepTo(image.state)) !== holds)
-          throw notASymmetry(image, property.name);
+          throw this.notASymmetry(image, property.name);
     }
   }
 
@@ -87,10 +98,10 @@ export class SymmetryReduction<S, A> {
       const differing = invariants.find(
         (invariant, index) => holdsOnAll(invariant, image.state, imageSteps) !== answers[index],
       );
-      if (differing !== undefined) throw notASymmetry(image, differing.name);
+      if (differing !== undefined) throw this.notASymmetry(image, differing.name);
       const imageClasses = this.successorClasses(imageSteps);
       if (imageClasses.size !== classes.size || [...imageClasses].some((key) => !classes.has(key)))
-        throw notASymmetry(image, 'the set of successor states');
+        throw this.notASymmetry(image, 'the set of successor states');
     }
     assertUnchanged();
   }
@@ -103,7 +114,7 @@ export class SymmetryReduction<S, A> {
       classWords[0] = fingerprinter.words[0]!;
       classWords[1] = fingerprinter.words[1]!;
       this.replaceByClass(next, classWords);
-      classes.add(keyOf(classWords));
+      classes.add(keyOfWords(classWords));
     }
     return classes;
   }
@@ -114,7 +125,7 @@ export class SymmetryReduction<S, A> {
     const { words } = fingerprinter;
     fingerprinter.fingerprint(state);
     const orbit: Image<S>[] = [{ state, low: words[0]!, high: words[1]! }];
-    const positions = new Map<number, number>().set(keyOf(words), 0);
+    const positions = new Map<number, number>().set(keyOfWords(words), 0);
     /** Indexed by the position of an image and by an exchange. */
     const hasPreimage: boolean[] = exchanges.map(() => false);
     // `orbit` grows during the iteration.
@@ -122,11 +133,11 @@ export class SymmetryReduction<S, A> {
       for (let exchange = 0; exchange < exchanges.length; exchange++) {
         const image = exchanges[exchange]!(source.state);
         fingerprinter.fingerprint(image);
-        let position = positions.get(keyOf(words));
+        let position = positions.get(keyOfWords(words));
         if (position === undefined) {
           position = orbit.length;
           if (position === MAX_ORBIT_STATES) throw orbitTooLarge(state);
-          positions.set(keyOf(words), position);
+          positions.set(keyOfWords(words), position);
           const origin = { state: source.state, exchange };
           orbit.push({ state: image, low: words[0]!, high: words[1]!, origin });
           for (let index = 0; index < exchanges.length; index++) hasPreimage.push(false);
@@ -139,6 +150,20 @@ export class SymmetryReduction<S, A> {
     this.largestOrbit = Math.max(this.largestOrbit, orbit.length);
     return orbit;
   }
+
+  /** Images are checked in order, so the image's origin still agreed with the first state. */
+  private notASymmetry({ state, origin }: Image<S>, difference: string): ModelError {
+    const { exchange } = origin!;
+    const evidence = `differs between ${quoteState(origin!.state)} and ${quoteState(state)}.`;
+    const pair = pairBehind(this.exchanges[exchange]!);
+    if (pair !== undefined)
+      return notInterchangeable(pair, `For example, ${difference} ${evidence}`);
+    return new ModelError(
+      'NOT_A_SYMMETRY',
+      `exchanges[${exchange}] is not a symmetry: ${difference} ${evidence}`,
+      REMOVE_HINT,
+    );
+  }
 }
 
 const holdsOnAll = <S, A>(
@@ -149,13 +174,23 @@ const holdsOnAll = <S, A>(
 
 const REMOVE_HINT = 'Correct or remove the exchange, or turn symmetry reduction off.';
 
-/** Images are checked in order, so the image's origin still agreed with the first state. */
-function notASymmetry<S>({ state, origin }: Image<S>, difference: string): ModelError {
-  return new ModelError(
+/** The refusal for a node model, whose author wrote `symmetric: true` and no `exchanges`. */
+export const notInterchangeable = ({ first, second }: NodePair, evidence: string): ModelError =>
+  new ModelError(
     'NOT_A_SYMMETRY',
-    `exchanges[${origin!.exchange}] is not a symmetry: ${difference} differs ` +
-      `between ${quoteState(origin!.state)} and ${quoteState(state)}.`,
-    REMOVE_HINT,
+    `The group ${first.group} has symmetric: true, but ${first.name} and ${second.name} ` +
+      `are not interchangeable. ${evidence}`,
+    'Remove symmetric: true, or treat the nodes alike: do not single out or compare their names, ' +
+      'keep sets of nodes as objects instead of arrays, and do not rely on the order of keys or of inbox.',
+  );
+
+/** Limits the renamings of one part of a node model's state. */
+export function assertOrbitFits(size: number): void {
+  if (size <= MAX_ORBIT_STATES) return;
+  throw new ModelError(
+    'ORBIT_TOO_LARGE',
+    `Renaming the symmetric nodes turns one state into more than ${count(MAX_ORBIT_STATES)} states.`,
+    'Use fewer nodes, or remove symmetric: true from a group.',
   );
 }
 
