@@ -23,7 +23,7 @@ export class ExactFingerprinter implements Fingerprinter {
   private readonly idsByText = Array.from({ length: 256 }, () => new Map<string, number>());
   private textCount = 0;
 
-  constructor(private readonly keepsKeyOrder: boolean = false) {}
+  constructor(private readonly keepsKeyOrder = false) {}
 
   setBase(state: unknown): void {
     this.fingerprint(state);
@@ -128,7 +128,7 @@ export class HashFingerprinter implements Fingerprinter {
   private readonly result: Hash = { low: 0, high: 0 };
   private readonly textHashes = new Map<string, Hash>();
 
-  constructor(private readonly keepsKeyOrder: boolean = false) {}
+  constructor(private readonly keepsKeyOrder = false) {}
 
   setBase(state: unknown): void {
     try {
