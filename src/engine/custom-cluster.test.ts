@@ -156,9 +156,11 @@ describe('a custom state invariant', () => {
     );
   });
 
-  it('may return a falsy value other than false (A=2 B=1 V=2)', () => {
-    const properties = [stateInvariant(() => undefined as unknown as boolean)];
-    expect(exploreCustomCluster(synod(2, 1, 2), { properties }).verdict).toBe('deviates');
+  it.each([undefined, 1, 'error'])('is refused if it returns %s (A=2 B=1 V=2)', (answer) => {
+    const properties = [stateInvariant(() => answer as unknown as boolean)];
+    expect(() => exploreCustomCluster(synod(2, 1, 2), { properties })).toThrow(
+      'instead of true or false',
+    );
   });
 });
 

@@ -1,4 +1,5 @@
 /** Evaluates a protocol's properties, and turns the runs that decide them into results. */
+import { displayOf } from '../../../model/nodes/text.js';
 import type { Protocol, ProtocolProperty, ProtocolStep } from '../../../model/protocol.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { Frontier } from './frontier.js';
@@ -17,8 +18,8 @@ export function evaluate<S, A>(
 }
 
 /**
- * Converts what a property returned. A promise, a function or a generator is truthy although its
- * check has not run, so an invariant that returns one would always pass.
+ * Returns a property's answer, and refuses anything but a boolean. A promise, an array of booleans
+ * and an error message are all truthy, so an invariant that returns one would always pass.
  */
 export function toBoolean(propertyName: string, answer: unknown): boolean {
   if (typeof answer === 'boolean') return answer;
@@ -35,7 +36,39 @@ export function toBoolean(propertyName: string, answer: unknown): boolean {
         'instead of true or false.',
       'Let its holds function perform the check and return the result.',
     );
-  return Boolean(answer);
+  throw new ModelError(
+    'NON_BOOLEAN_PROPERTY',
+    `The property ${propertyName} returned ${quoteAnswer(answer)} instead of true or false.`,
+    hintFor(answer),
+  );
+}
+
+const MAX_ANSWER_CHARACTERS = 100;
+
+function quoteAnswer(answer: unknown): string {
+  try {
+    const text = displayOf(answer);
+    return text.length > MAX_ANSWER_CHARACTERS
+      ? `${text.slice(0, MAX_ANSWER_CHARACTERS)}...`
+      : text;
+  } catch {
+    // A circular reference overflows the stack.
+    return 'an object';
+  }
+}
+
+function hintFor(answer: unknown): string {
+  if (Array.isArray(answer))
+    return 'Use "every" or "some" instead of "map" or "filter", or compare the length of the array.';
+  if (answer === undefined)
+    return (
+      'Check for a missing "return" or a misspelled field, and use "every" instead of "forEach". ' +
+      'After "find" or "?.", compare the result, as in "x !== undefined".'
+    );
+  if (typeof answer === 'string')
+    return 'Return false instead of an error message, or compare the string with "===".';
+  if (typeof answer === 'number') return 'Compare the number, as in "count > 0".';
+  return 'Compare the value, as in "x !== null". Note that "a && b" and "a || b" return a or b.';
 }
 
 const isGenerator = (value: unknown): boolean =>

@@ -279,9 +279,9 @@ describe('the search', () => {
     expect(result).toMatchObject({ verdict: 'unsafe', distinct: 4, complete: false, limit: null });
   });
 
-  it('counts an invariant that returns undefined as violated', () => {
+  it('refuses an invariant that returns undefined', () => {
     const properties = invariant<number>(() => undefined as never);
-    expect(exploreProtocol({ ...counter, properties }).verdict).toBe('unsafe');
+    expect(() => exploreProtocol({ ...counter, properties })).toThrow('returned undefined');
   });
 
   it('reconstructs a run across several chunks of parent links', () => {
