@@ -13,8 +13,8 @@ export interface ModuleSearch extends Pick<ExploreOptions, 'param' | 'invariant'
   readonly searchOptions: ProtocolOptions;
 }
 
-/** Without `--threads`, workers start after about the time that they need to reach full speed. */
-const SOLO_MS = 1000;
+/** Without `--threads`, workers start after twice the time that they need to reach full speed. */
+const SOLO_MS = 2000;
 
 /** Calls `search` with helper threads, unless the search must use one thread. */
 export async function withHelpers<T>(

@@ -13,10 +13,13 @@ import { visitPaced } from '../../general/pacer.js';
 import { quoteText } from '../../general/plain-data.js';
 import type { InboxOrder } from '../../general/types.js';
 import type { Argument, CallLog, RecordedCall } from './recorded-call.js';
-import { behavesAlike, CALL_BUDGET, repeatsPerCall } from './recorded-call.js';
+import { behavesAlike, repeatsPerCall } from './recorded-call.js';
 
 /** All orders of five messages. */
 const MAX_REPEATS = 120;
+
+/** Of more calls than this, only a random sample is repeated. */
+const MAX_CALLS = 30_000;
 
 const factorial = (n: number): number => (n < 2 ? 1 : n * factorial(n - 1));
 
@@ -71,8 +74,7 @@ export function* compareInboxOrders(
   const readers = logs.map(inboxReadersOf);
   const callCount = readers.reduce((sum, indices) => sum + indices.length, 0);
   let isSample =
-    callCount > CALL_BUDGET ||
-    logs.some((log, index) => log.isSample && readers[index]!.length > 0);
+    callCount > MAX_CALLS || logs.some((log, index) => log.isSample && readers[index]!.length > 0);
   const repeats = Math.min(MAX_REPEATS, repeatsPerCall(callCount, 1));
   const random = randomSequence(1);
   const compareCall = (call: RecordedCall): void => {
@@ -95,7 +97,7 @@ export function* compareInboxOrders(
   };
   for (const [position, log] of logs.entries())
     yield* visitPaced(readers[position]!, (index) => {
-      if (randomBelow(random, callCount) < CALL_BUDGET) compareCall(log.callAt(index));
+      if (randomBelow(random, callCount) < MAX_CALLS) compareCall(log.callAt(index));
     });
   return isSample ? 'sampled' : 'compared';
 }

@@ -41,7 +41,7 @@ export function behavesAlike(call: RecordedCall, values: readonly unknown[]): bo
 }
 
 /** The number of repeated calls that a comparison divides among the recorded ones. */
-export const CALL_BUDGET = 40_000;
+const CALL_BUDGET = 10_000;
 
 /** Returns how often each of `callCount` calls may be repeated. */
 export const repeatsPerCall = (callCount: number, minimum: number): number =>
