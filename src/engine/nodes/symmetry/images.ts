@@ -15,6 +15,9 @@ import { INBOX, LOCAL, OWNER } from '../views.js';
 import type { Views } from '../views.js';
 import { ViewColumns } from './view-columns.js';
 
+const compareTexts = (left: string, right: string): number =>
+  left === right ? 0 : left < right ? -1 : 1;
+
 export class Images {
   readonly pairs: readonly NodePair[];
   private readonly viewImages: ViewColumns;
@@ -76,9 +79,13 @@ export class Images {
     const { table, inboxes } = this.views;
     const node = table.items[view + OWNER]!;
     const local = this.ofLocal(node, table.items[view + LOCAL]!, exchange);
-    let inbox = EMPTY_INBOX;
-    for (const envelope of inboxes.envelopeIdsOf(table.items[view + INBOX]!))
-      inbox = inboxes.idAfterSending(inbox, this.ofEnvelope(envelope, exchange));
+    const senderOf = (envelope: number): string => inboxes.envelopes.values[envelope]!.from;
+    // Sorting keeps each channel's order. It saves numbering the inboxes in between.
+    const inbox = inboxes
+      .envelopeIdsOf(table.items[view + INBOX]!)
+      .map((envelope) => this.ofEnvelope(envelope, exchange))
+      .sort((left, right) => compareTexts(senderOf(left), senderOf(right)))
+      .reduce((prefix, envelope) => inboxes.idAfterSending(prefix, envelope), EMPTY_INBOX);
     const image = this.views.viewOf(this.ofNode(node, exchange), local, inbox);
     this.viewImages.set(view, exchange, image);
     return image;

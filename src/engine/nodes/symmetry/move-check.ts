@@ -69,8 +69,11 @@ export class MoveCheck {
     for (const view of orbit) {
       for (let exchange = 0; exchange < this.images.pairs.length; exchange++) {
         const image = this.images.ofView(view, exchange);
-        this.matchMoves(view, image, list, exchange);
-        if (this.marks.get(image, column) !== VERIFIED) assertOrbitFits(orbit.add(image).size);
+        const isImageVerified = this.marks.get(image, column) === VERIFIED;
+        const wasMatched = isImageVerified && this.images.ofView(image, exchange) === view;
+        // A step invariant needs the images of moves in both directions.
+        if (!wasMatched || this.hasStepInvariant) this.matchMoves(view, image, list, exchange);
+        if (!isImageVerified) assertOrbitFits(orbit.add(image).size);
       }
       this.marks.set(view, column, VERIFIED);
     }
