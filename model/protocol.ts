@@ -6,7 +6,8 @@
 export interface Protocol<S, A> {
   /**
    * The initial state. States are plain data; represent sets as sorted lists so that equal sets
-   * are equal data. The order of an object's keys does not matter.
+   * are equal data. Objects that differ only in key order are one state, unless the model checker
+   * finds that the order matters.
    */
   readonly initial: S;
   /** Returns all transitions enabled in `state`. It must not modify `state`. */

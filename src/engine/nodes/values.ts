@@ -102,8 +102,7 @@ export class ValueIds<T> {
 
   assertIntact(id: number, culprit: string): void {
     const value = this.values[id];
-    const text = this.texts[id]!;
-    if (jsonOf(value) !== text && identityOf(value) !== text)
+    if (identityOf(value) !== this.texts[id])
       refuseMutation(culprit, this.variants[id]!.text, value);
   }
 
