@@ -11,7 +11,7 @@ export interface ProtocolOptions extends SearchLimits {
   readonly exact?: boolean;
   /**
    * How to use the symmetries that the protocol declares. `verify`, the default, checks them on
-   * every state, which takes as long as a search without symmetry reduction. `assume` checks only
+   * every state, which saves a plain protocol memory but no time. `assume` checks only
    * the first states. `none` ignores the symmetries.
    */
   readonly symmetry?: 'verify' | 'assume' | 'none';

@@ -242,7 +242,10 @@ export class NodeFrontier<S, A> implements Frontier {
   }
 
   protected fingerprintRow(row: Int32Array): void {
-    if (this.exactFingerprinter !== undefined) return this.numberRow(row, this.exactFingerprinter);
+    if (this.exactFingerprinter !== undefined) {
+      this.numberRow(row, this.exactFingerprinter);
+      return;
+    }
     const { nodeCount } = this;
     const table = this.views.table.items;
     let low = Math.imul(row[nodeCount]!, CRASH_HASH_LOW);
