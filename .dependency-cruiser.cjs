@@ -25,7 +25,7 @@ const mayImport = {
   check: ['trace', 'engine'],
   prove: ['engine'],
   map: ['trace'],
-  vectors: [],
+  vectors: ['engine'],
   trace: [],
   engine: [],
 };
@@ -109,9 +109,9 @@ const subfolderOrder = {
   ],
   'src/drive/maelstrom': ['report', '.', 'network'],
   'src/web': ['.', 'playground', 'views', 'diagram', 'lessons', 'playback', 'run'],
-  'src/vectors': ['.', 'fixtures', 'cases', 'table'],
+  'src/vectors': ['.', 'model', 'fixtures', 'cases', 'table'],
   'src/map': ['propose', 'history', '.', 'replies', 'fields', 'syntax', 'storage'],
-  'src/cli': ['.', 'check', 'drive', 'explore', 'init', 'terminal', 'loader'],
+  'src/cli': ['.', 'check', 'drive', 'init', 'explore', 'terminal', 'loader'],
   'src/tools': ['site', 'results', 'tla', 'bench'],
   'src/tools/bench': ['histories', '.', 'loops', 'peers'],
   conformance: [

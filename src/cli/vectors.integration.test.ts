@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, expect, test } from 'vitest';
 import { bundled } from '../../.ci/bundled.mjs';
 
@@ -32,4 +33,41 @@ test('paxcheck vectors reports a folder that cannot be written', () => {
   const { status, stderr } = runVectors('--out', 'file/out');
   expect(status).toBe(64);
   expect(stderr).toContain('Cannot write to file/out');
+});
+
+const VARIANT = ['--module', resolve('docs/examples/paxos-variant.ts')];
+
+test('paxcheck vectors --module writes the same files each time, for the nodes that send', () => {
+  const generate = (out: string) =>
+    runVectors(...VARIANT, '--param', 'syncPromises=true', '--out', out);
+  const { status, stdout } = generate('first');
+  expect(status).toBe(0);
+  expect(stdout).toContain('learner: no file');
+  generate('second');
+  const names = readdirSync(join(folder, 'first')).filter((name) => name.includes('.'));
+  expect(names.sort().join(' ')).toBe('README.md a1.json a2.json a3.json p1.json p2.json vectors.md');
+  const read = (out: string, name: string) => readFileSync(join(folder, out, name), 'utf8');
+  for (const name of names) expect(read('second', name)).toBe(read('first', name));
+  const schema = JSON.parse(read('first', 'schema/vectors.schema.json')) as object;
+  const validate = new Ajv2020({ strict: false }).compile(schema);
+  expect([validate(JSON.parse(read('first', 'a1.json'))), validate.errors]).toEqual([true, null]);
+});
+
+test('paxcheck vectors --module refuses an unsafe model, and writes nothing', () => {
+  const { status, stderr } = runVectors(...VARIANT, '--out', 'unsafe');
+  expect(status).toBe(1);
+  expect(stderr).toContain('Agreement is violated after 15 steps');
+  expect(readdirSync(folder)).not.toContain('unsafe');
+});
+
+test('paxcheck vectors --module explains that a plain protocol has no vectors', () => {
+  const plain = 'export default { initial: 0, next: () => [], properties: [] };';
+  writeFileSync(join(folder, 'plain.mjs'), plain);
+  const { status, stderr } = runVectors('--module', 'plain.mjs', '--out', 'plain');
+  expect(status).toBe(3);
+  expect(stderr).toContain('Test vectors need a node model');
+});
+
+test('paxcheck vectors refuses --param without --module', () => {
+  expect(runVectors('--param', 'a=1', '--out', 'none').status).toBe(64);
 });

@@ -1,31 +1,37 @@
 /** `paxcheck vectors`: generates the test vectors. The output is byte-for-byte reproducible. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../base/base.js';
 import { fixtureTexts } from '../vectors/fixtures/fixtures.js';
 import { VECTORS_README } from '../vectors/readme.js';
+import type { VectorFile } from '../vectors/table/format.js';
 import { serializeVectorFile } from '../vectors/table/serialize.js';
 import { VECTOR_FILE_IDS, generateVectorFile } from '../vectors/vectors.js';
+import type { ModelVectorRequest } from './explore/model-vectors.js';
 import type { HelpPage } from './terminal/help.js';
 import { withHelp } from './terminal/help.js';
+import { collectRepeated, integerParser, parseMemorySize } from './terminal/options.js';
+import { print } from './terminal/print.js';
 import { createProgressLine } from './terminal/progress.js';
-import { packagePath } from './terminal/shipped.js';
+import { vectorSpecTexts } from './terminal/shipped.js';
 import { outFolderGuard } from './terminal/save-text.js';
+import { UsageError } from './terminal/usage-error.js';
 
 const HELP: HelpPage = {
   examples: [
     ['Write the vector files and their specification', 'paxcheck vectors --out paxos-vectors'],
+    ['Generate vectors from your own model', 'paxcheck vectors --module my-model.ts --out vectors'],
     ['Add the vectors and a runner to your project instead', 'paxcheck init --vectors'],
   ],
   notes: [
     'Each file tests an acceptor, leader or learner, for single-decree Paxos or Multi-Paxos. ' +
       'The folder also gets a README, the specification, a JSON Schema, and fixtures for testing ' +
       'your own runner. The command overwrites these files and deletes nothing.',
+    'With --module, each file tests one node of the model. The model is checked first, and refused ' +
+      'if it is unsafe. See docs/guides/custom-models.md.',
   ],
 };
-
-const SCHEMA_PATH = 'schema/vectors.schema.json';
 
 interface FileSummary {
   readonly file: string;
@@ -33,18 +39,11 @@ interface FileSummary {
   readonly bytes: number;
 }
 
-const readSpecFile = (path: string): string => readFileSync(packagePath(`spec/${path}`), 'utf8');
-
-/** A link to the manual would be broken in the copy, so it becomes a path. */
-const withoutManualLinks = (markdown: string): string =>
-  markdown.replace(/\[([^\]]+)\]\(\.\.\/([^)]+)\)/g, '$1 (`$2` in the paxcheck package)');
-
 /** Returns the text of each file that accompanies the vectors, by its path in the folder. */
 export const companionTexts = (): Map<string, string> =>
   new Map([
     ['README.md', VECTORS_README],
-    ['vectors.md', withoutManualLinks(readSpecFile('vectors.md'))],
-    [SCHEMA_PATH, readSpecFile(SCHEMA_PATH)],
+    ...vectorSpecTexts(),
     ...[...fixtureTexts()].map(([path, text]) => [`fixtures/${path}`, text] as const),
   ]);
 
@@ -54,12 +53,17 @@ const writeInto = (folder: string, path: string, text: string): void =>
     writeFileSync(join(folder, path), text);
   });
 
+const summaryOf = ({ id, groups }: VectorFile, text: string): FileSummary => ({
+  file: `${id}.json`,
+  cases: groups.flatMap((group) => group.cases).length,
+  bytes: Buffer.byteLength(text),
+});
+
 function writeVectorFile(folder: string, id: string): FileSummary {
   const vectorFile = generateVectorFile(id);
-  const [file, text] = [`${id}.json`, serializeVectorFile(vectorFile)];
-  writeInto(folder, file, text);
-  const cases = vectorFile.groups.flatMap((group) => group.cases).length;
-  return { file, cases, bytes: Buffer.byteLength(text) };
+  const text = serializeVectorFile(vectorFile);
+  writeInto(folder, `${id}.json`, text);
+  return summaryOf(vectorFile, text);
 }
 
 function writeVectors(folder: string): FileSummary[] {
@@ -76,20 +80,68 @@ function writeVectors(folder: string): FileSummary[] {
   }
 }
 
+function printResult(
+  folder: string,
+  files: readonly FileSummary[],
+  details: readonly string[],
+  json: true | undefined,
+): void {
+  const cases = files.reduce((sum, file) => sum + file.cases, 0);
+  print(
+    json
+      ? JSON.stringify({ format: 'paxcheck-vectors', version: 1, folder, cases, files })
+      : [
+          ...details,
+          `${plural(files.length, 'vector file')} with ${plural(cases, 'case')} written to ${folder}`,
+          `Start with ${join(folder, 'README.md')}`,
+        ].join('\n'),
+  );
+}
+
+async function writeModelVectors(
+  folder: string,
+  module: string,
+  request: ModelVectorRequest,
+): Promise<{ files: FileSummary[]; summaryLines: readonly string[] }> {
+  const { modelVectorFiles } = await import('./explore/model-vectors.js');
+  const { texts, nodes, summaryLines } = await modelVectorFiles(module, request);
+  for (const [path, text] of texts) writeInto(folder, path, text);
+  const files = nodes.flatMap(({ file, ...facts }) =>
+    file === undefined ? [] : { ...summaryOf(file, texts.get(`${file.id}.json`)!), ...facts },
+  );
+  return { files, summaryLines };
+}
+
 export const vectorsCommand = () =>
   withHelp(
     new Command('vectors')
       .description('Generate test vectors: JSON files that your own unit tests replay.')
       .requiredOption('-o, --out <folder>', 'Write the vectors to this folder')
+      .option('--module <file>', 'Generate the vectors from your own node model')
+      .option(
+        '--param <name=value>',
+        "Pass a JSON value or a string to the module's function (repeatable)",
+        collectRepeated,
+        [] as string[],
+      )
+      .option(
+        '--max-size <size>',
+        "Sample a node's transitions if its file would exceed this size (default: 4M)",
+        parseMemorySize,
+      )
+      .option('--seed <s>', 'Seed that sample (default: 1)', integerParser(0, 4_294_967_295))
       .option('--json', 'Print the result as one JSON object'),
     HELP,
-  ).action(({ out, json }) => {
-    const files = writeVectors(out);
-    const cases = files.reduce((sum, file) => sum + file.cases, 0);
-    console.log(
-      json
-        ? JSON.stringify({ format: 'paxcheck-vectors', version: 1, folder: out, cases, files })
-        : `${plural(files.length, 'vector file')} with ${plural(cases, 'case')} written to ${out}\n` +
-            `Start with ${join(out, 'README.md')}`,
-    );
+  ).action(async ({ out, json, module, ...request }) => {
+    if (module !== undefined) {
+      const { files, summaryLines } = await writeModelVectors(out, module, request);
+      printResult(out, files, summaryLines, json);
+    } else if (request.param.length > 0 || (request.seed ?? request.maxSize) !== undefined) {
+      throw new UsageError(
+        '--param, --seed and --max-size apply only to vectors from your own model.',
+        'Add --module FILE, or remove the option.',
+      );
+    } else {
+      printResult(out, writeVectors(out), [], json);
+    }
   });

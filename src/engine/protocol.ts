@@ -52,12 +52,13 @@ export function frontierFor<S, A>(
 export function* searchProtocol<S, A>(
   protocol: Protocol<S, A>,
   options: ProtocolOptions & GeneralSearchOptions = {},
+  createFrontier: typeof frontierFor<S, A> = frontierFor,
 ): Generator<undefined, ProtocolSearchResult<S, A>> {
   const comparesOrders = options.comparesOrders ?? !hasProvenSymmetry(protocol);
-  const { orders, ...result } = yield* searchOnce(protocol, { ...options, comparesOrders });
+  const { orders, ...result } = yield* searchOnce(protocol, createFrontier, { ...options, comparesOrders });
   const { keyOrder = 'unchecked', inboxOrder = 'unchecked' } = orders ?? {};
   if (keyOrder !== 'matters') return { ...result, keyOrder, inboxOrder };
-  const { orders: secondOrders, ...secondResult } = yield* searchOnce(protocol, {
+  const { orders: secondOrders, ...secondResult } = yield* searchOnce(protocol, createFrontier, {
     ...options,
     keepsKeyOrder: true,
     // Renaming nodes gives key orders that may never occur.
@@ -75,12 +76,13 @@ export function* searchProtocol<S, A>(
 
 function* searchOnce<S, A>(
   protocol: Protocol<S, A>,
+  createFrontier: typeof frontierFor<S, A>,
   options: ProtocolOptions & GeneralSearchOptions & IdentityOptions,
 ): Generator<
   undefined,
   SearchOutcome<S, A> & Pick<ProtocolSearchResult<S, A>, 'symmetry' | 'collisionProbability'>
 > {
-  const { frontier, reduction } = frontierFor(protocol, options);
+  const { frontier, reduction } = createFrontier(protocol, options);
   const outcome = yield* new GeneralSearch(protocol, frontier, options).run();
   const isAssumed = reduction?.hasSkippedVerification === true && !hasProvenSymmetry(protocol);
   const fingerprintedStates = outcome.distinct * (reduction?.largestOrbit ?? 1);

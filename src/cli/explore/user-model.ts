@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { clusterBehind } from '../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../model/protocol.js';
+import type { FailureListener } from '../../engine/general/model-error.js';
 import { ModelError } from '../../engine/general/model-error.js';
 import { failureContextLines } from '../../report/explore/general/failure-context.js';
 import { moduleModel } from '../../report/explore/general/module-report.js';
@@ -176,32 +177,41 @@ export async function loadProtocol(
   return protocol;
 }
 
-export async function exploreUserModel(file: string, options: ExploreOptions): Promise<void> {
-  const params = parseParams(options.param);
+/** Loads the model and calls `check`. An error in the model is reported with its place and its run. */
+export async function withUserModel<T>(
+  file: string,
+  assignments: readonly string[],
+  check: (
+    protocol: Protocol<unknown, unknown>,
+    params: Fields,
+    onFailure: FailureListener['onFailure'],
+  ) => Promise<T>,
+): Promise<T> {
+  const params = parseParams(assignments);
   redirectModuleOutput();
   const unreadNames = new Set(Object.keys(params));
   const protocol = await withModelErrors(file, 'load', () =>
     loadProtocol(file, trackReads(params, unreadNames)),
   );
-  const isNodeModel = clusterBehind(protocol) !== undefined;
-  if (protocol.exchanges === undefined && (options.symmetry === 'full' || options.assumeSymmetry))
-    throw new UsageError(
-      `${options.assumeSymmetry ? '--assume-symmetry' : '--symmetry full'} does not apply to ${showText(file)}, which declares no symmetry.`,
-      `Remove the option, or add ${isNodeModel ? '"symmetric: true" to a group' : '"exchanges" to the model'}.`,
-    );
   let failedRun: readonly number[] = [];
-  await withModelErrors(
+  const result = await withModelErrors(
     file,
-    isNodeModel ? 'checkNodes' : 'check',
-    () =>
-      exploreGeneralModel(
-        moduleModel(protocol, file, params),
-        options,
-        [],
-        (run) => (failedRun = run),
-      ),
+    clusterBehind(protocol) === undefined ? 'check' : 'checkNodes',
+    () => check(protocol, params, (run) => (failedRun = run)),
     (error) => failureContextLines(protocol, failedRun, error),
   );
   for (const name of unreadNames)
     console.error(`paxcheck: The model never read --param ${showText(name)}. Check its spelling.`);
+  return result;
 }
+
+export const exploreUserModel = (file: string, options: ExploreOptions): Promise<void> =>
+  withUserModel(file, options.param, (protocol, params, onFailure) => {
+    const isNodeModel = clusterBehind(protocol) !== undefined;
+    if (protocol.exchanges === undefined && (options.symmetry === 'full' || options.assumeSymmetry))
+      throw new UsageError(
+        `${options.assumeSymmetry ? '--assume-symmetry' : '--symmetry full'} does not apply to ${showText(file)}, which declares no symmetry.`,
+        `Remove the option, or add ${isNodeModel ? '"symmetric: true" to a group' : '"exchanges" to the model'}.`,
+      );
+    return exploreGeneralModel(moduleModel(protocol, file, params), options, [], onFailure);
+  });

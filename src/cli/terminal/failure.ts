@@ -23,7 +23,8 @@ const printSafely = (text: string): void => console.error(escapeWorkflowCommands
 /** Classifies an error that a user can fix. Returns undefined for any other error. */
 function outcomeOfError(error: unknown): Outcome | undefined {
   if (error instanceof UsageError) return { error: 'usage' };
-  if (error instanceof ModelError) return { error: 'input' };
+  if (error instanceof ModelError)
+    return error.code === 'UNSAFE_MODEL' ? { verdict: 'unsafe' } : { error: 'input' };
   if (error instanceof LimitError) return { verdict: 'inconclusive' };
   if (error instanceof CheckpointError)
     return { error: error.code === 'NOT_WRITABLE' ? 'usage' : 'input' };

@@ -1,7 +1,7 @@
 /**
  * Locates files that ship with paxcheck, so that paths in help texts work wherever it is installed.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { quoteArgument } from '../../base/shell.js';
@@ -33,3 +33,15 @@ export function shippedPath(path: string): string {
       : existingPath;
   return quoteArgument(displayPath);
 }
+
+const readSpecFile = (path: string): string => readFileSync(packagePath(`spec/${path}`), 'utf8');
+
+/** A link to the manual would be broken in the copy, so it becomes a path. */
+const withoutManualLinks = (markdown: string): string =>
+  markdown.replace(/\[([^\]]+)\]\(\.\.\/([^)]+)\)/g, '$1 (`$2` in the paxcheck package)');
+
+/** The specification and the schema that accompany test vectors, by their paths in the folder. */
+export const vectorSpecTexts = (): [string, string][] => [
+  ['vectors.md', withoutManualLinks(readSpecFile('vectors.md'))],
+  ['schema/vectors.schema.json', readSpecFile('schema/vectors.schema.json')],
+];

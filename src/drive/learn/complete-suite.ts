@@ -20,6 +20,7 @@
  * complete-suite.slow.test.ts compares the suite with a search of the product machine, on random
  * faulty acceptors.
  */
+import { removePrefixes } from '../../vectors/cases/separating-words.js';
 import type { Alphabet, ProposalCode, InputWord } from '../acceptor/alphabet.js';
 import { NO_PROPOSALS } from '../acceptor/alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
@@ -161,17 +162,4 @@ function computeStateCover(
         alphabet.containsProposals(proposals, otherNode.proposals),
     );
   return nodes.filter(hasMinimalBindings);
-}
-
-/**
- * Removes duplicates and sequences that are a prefix of another, because running the longer
- * sequence also tests its prefixes.
- */
-function removePrefixes(words: readonly InputWord[]): InputWord[] {
-  const sortedWords = [...new Map(words.map((word) => [`${word.join()},`, word]))].sort(
-    ([a], [b]) => (a < b ? -1 : 1),
-  );
-  return sortedWords.flatMap(([text, word], position) =>
-    word.length === 0 || sortedWords[position + 1]?.[0].startsWith(text) === true ? [] : [word],
-  );
 }

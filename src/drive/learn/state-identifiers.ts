@@ -2,6 +2,8 @@
  * Computes harmonised state identifiers: for each pair of states, input suffixes that separate
  * them. Both states of a pair are tested with the same suffixes.
  */
+import type { PairedMachine } from '../../vectors/cases/separating-words.js';
+import { findSeparatingWord } from '../../vectors/cases/separating-words.js';
 import type { Alphabet, ProposalCode, InputWord } from '../acceptor/alphabet.js';
 import { NO_PROPOSALS } from '../acceptor/alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
@@ -24,41 +26,31 @@ const answersKey = (machine: Hypothesis, state: number, word: InputWord): string
  * Returns the shortest sequence of allowed inputs that a correct cluster can send in both states
  * and that the two states answer differently. Returns null if there is none.
  */
-function findSeparatingWord(
+function separateStates(
   alphabet: Alphabet,
   machine: Hypothesis,
   allowedInputs: readonly number[],
   firstState: StateWithBindings,
   secondState: StateWithBindings,
 ): InputWord | null {
-  const queue = [{ a: firstState, b: secondState, word: [] as InputWord }];
-  const visitedKeys = new Set<string>();
-  for (const { a, b, word } of queue) {
-    for (const index of allowedInputs) {
-      const [leftTransition, rightTransition] = [
-        machine[a.state]!.moves.get(index),
-        machine[b.state]!.moves.get(index),
+  const paired: PairedMachine<readonly [StateWithBindings, StateWithBindings]> = {
+    inputsOf: () => allowedInputs,
+    step([a, b], index) {
+      const left = machine[a.state]!.moves.get(index);
+      const right = machine[b.state]!.moves.get(index);
+      const leftProposals = alphabet.addProposal(a.proposals, index);
+      const rightProposals = alphabet.addProposal(b.proposals, index);
+      if (!left || !right || leftProposals === null || rightProposals === null) return null;
+      if (answerKey(left.answer) !== answerKey(right.answer)) return 'separated';
+      if (left.to === right.to) return null;
+      return [
+        { state: left.to, proposals: leftProposals },
+        { state: right.to, proposals: rightProposals },
       ];
-      const [leftProposals, rightProposals] = [
-        alphabet.addProposal(a.proposals, index),
-        alphabet.addProposal(b.proposals, index),
-      ];
-      if (!leftTransition || !rightTransition || leftProposals === null || rightProposals === null)
-        continue;
-      const extendedWord = [...word, index];
-      if (answerKey(leftTransition.answer) !== answerKey(rightTransition.answer))
-        return extendedWord;
-      const key = `${leftTransition.to} ${rightTransition.to} ${leftProposals} ${rightProposals}`;
-      if (leftTransition.to === rightTransition.to || visitedKeys.has(key)) continue;
-      visitedKeys.add(key);
-      queue.push({
-        a: { state: leftTransition.to, proposals: leftProposals },
-        b: { state: rightTransition.to, proposals: rightProposals },
-        word: extendedWord,
-      });
-    }
-  }
-  return null;
+    },
+    keyOf: ([a, b]) => `${a.state} ${b.state} ${a.proposals} ${b.proposals}`,
+  };
+  return findSeparatingWord(paired, [firstState, secondState]);
 }
 
 /**
@@ -151,7 +143,7 @@ export class StateIdentifiers {
     for (const [firstState, secondState] of pairs) {
       if (acceptFreeWords.some((word) => this.canDistinguish(word, firstState, secondState)))
         continue;
-      const word = findSeparatingWord(
+      const word = separateStates(
         alphabet,
         machine,
         nonAcceptInputs,
@@ -197,7 +189,7 @@ export class StateIdentifiers {
           )
         )
           continue;
-        const word = findSeparatingWord(
+        const word = separateStates(
           this.alphabet,
           this.machine,
           this.allowedInputs,

@@ -49,6 +49,7 @@ export class HandlerCalls implements CallLog {
   private readonly steps: Map<string, Handler>[];
   private readonly receivers: Handler[];
   private readonly restarts: Handler[];
+  private readonly inboxReaders = new Set<Handler>();
   /** Returns the running handler's inbox or envelope. */
   private readArgument: () => unknown = refuseNewRead;
 
@@ -116,6 +117,10 @@ export class HandlerCalls implements CallLog {
     return this.lookUp(handler, local, NOT_READ) ?? this.call(handler, local, NOT_READ);
   }
 
+  hasReadInbox(node: number, name: string): boolean {
+    return this.inboxReaders.has(this.steps[node]!.get(name)!);
+  }
+
   get callCount(): number {
     return this.calls.length / CALL_WIDTH;
   }
@@ -179,7 +184,8 @@ export class HandlerCalls implements CallLog {
     if (isSampled) inboxes.assertIntact(subject);
     const id = this.effects.idOf(node, result, local);
     // Only one view has this local state and inbox, and the view keeps its own moves.
-    if (!hasReadInbox) handler.results.add(local, argument, id);
+    if (hasReadInbox) this.inboxReaders.add(handler);
+    else handler.results.add(local, argument, id);
     this.calls.push(handler.id, local, argument, id);
     return this.effects.lists[id]!;
   }

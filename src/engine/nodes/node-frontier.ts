@@ -164,19 +164,9 @@ export class NodeFrontier<S, A> implements Frontier {
 
   private selectMove(move: number): boolean {
     const { source, candidate, views, nodeCount } = this;
-    const moves = views.moves.items;
+    for (let column = 0; column <= nodeCount; column++) candidate[column] = source[column]!;
     candidate[nodeCount + 1] = move;
-    for (let node = 0; node < nodeCount; node++) candidate[node] = source[node]!;
-    candidate[nodeCount] = source[nodeCount]! + moves[move + IS_CRASH]!;
-    candidate[moves[move + NODE]!] = moves[move + TARGET]!;
-    for (let send = move + SENDS, end = moves[move + MOVE_END]!; send < end; send += 2) {
-      const receiver = moves[send]!;
-      candidate[receiver] = views.viewAfterSending(
-        receiver,
-        candidate[receiver]!,
-        moves[send + 1]!,
-      );
-    }
+    views.applyMove(move, candidate);
     this.fingerprintCandidate();
     for (let node = 0; node < nodeCount; node++)
       if (!views.areEqual(candidate[node]!, source[node]!)) return true;

@@ -7,6 +7,7 @@ import { networkEvents } from '../../../model/nodes/network.js';
 import type { NodeAction } from '../../../model/nodes/types.js';
 import { NodeTally } from '../coverage/node-tally.js';
 import { hashOfPair } from '../general/fingerprint.js';
+import { causeOf, CRASH, DELIVERY_TAGS, STEP } from './causes.js';
 import { HandlerCalls } from './handler-calls.js';
 import type { NumberedEffect } from './effects.js';
 import { EMPTY_INBOX, HELD_BITS, InboxIds } from './inboxes.js';
@@ -46,7 +47,9 @@ export const IS_CRASH = 3;
 export const CONFLICTS = 4;
 /** The move's row in `Views.tally`. */
 export const COVERAGE_ROW = 5;
-export const SENDS = 6;
+/** See causes.ts. */
+export const CAUSE = 6;
+export const SENDS = 7;
 
 /** Nodes share a bit if there are more than 32, so a set bit means only "possibly this node". */
 export const nodeBit = (node: number): number => 1 << (node & 31);
@@ -122,6 +125,35 @@ export class Views {
     return (this.table.items[view + list] = firstMove);
   }
 
+  /** Returns the moves of a list, which it learns if necessary. */
+  movesOf(view: number, list: typeof MOVES | typeof CRASHES): number[] {
+    let move = this.table.items[view + list]!;
+    if (move === ABSENT) move = this.learnMoves(this.table.items[view + OWNER]!, view, list);
+    const { items } = this.moves;
+    const moves: number[] = [];
+    for (; items[move] !== ABSENT; move = items[move + MOVE_END]!) moves.push(move);
+    return moves;
+  }
+
+  sendsOf(move: number): NumberedEffect['sends'] {
+    const { items } = this.moves;
+    const sends: { receiver: number; envelope: number }[] = [];
+    for (let send = move + SENDS; send < items[move + MOVE_END]!; send += 2)
+      sends.push({ receiver: items[send]!, envelope: items[send + 1]! });
+    return sends;
+  }
+
+  /** Changes a row, which has a view for each node and then the number of crashes. */
+  applyMove(move: number, row: Int32Array): void {
+    const moves = this.moves.items;
+    row[this.locals.length]! += moves[move + IS_CRASH]!;
+    row[moves[move + NODE]!] = moves[move + TARGET]!;
+    for (let send = move + SENDS, end = moves[move + MOVE_END]!; send < end; send += 2) {
+      const receiver = moves[send]!;
+      row[receiver] = this.viewAfterSending(receiver, row[receiver]!, moves[send + 1]!);
+    }
+  }
+
   viewOf(node: number, local: number, inbox: number): number {
     const ids = this.viewIds[node]!;
     const known = ids.get(local, inbox);
@@ -142,9 +174,9 @@ export class Views {
     const { network } = this.cluster;
     const local = this.table.items[view + LOCAL]!;
     const inbox = this.table.items[view + INBOX]!;
-    for (const name of Object.keys(steps))
+    for (const [index, name] of Object.keys(steps).entries())
       for (const effect of calls.step(node, name, local, inbox))
-        this.addMove(view, effect, inbox, { kind: 'step', node: self, name, sent: effect.sent });
+        this.addMove(view, effect, inbox, causeOf(STEP, index), { kind: 'step', node: self, name, sent: effect.sent });
     if (receive === undefined && network === 'persistent') return;
     const entries = inboxes.entriesOf(inbox);
     for (const [position, { id, from, message }] of entries.entries()) {
@@ -152,9 +184,10 @@ export class Views {
         let effects = kind === 'lose' ? [] : calls.receive(node, local, id);
         if (effects.length === 0 && rest !== entries) effects = [{ local, sent: [], sends: [] }];
         const nextInbox = rest === entries ? inbox : inboxes.idOf(rest);
+        const cause = causeOf(DELIVERY_TAGS[kind], id);
         for (const effect of effects) {
           const { sent } = effect;
-          this.addMove(view, effect, nextInbox, { kind, node: self, from, message, sent });
+          this.addMove(view, effect, nextInbox, cause, { kind, node: self, from, message, sent });
         }
       }
     }
@@ -164,13 +197,14 @@ export class Views {
     const { name } = this.cluster.nodes[node]!;
     const inbox = this.table.items[view + INBOX]!;
     for (const effect of this.calls.restart(node, this.table.items[view + LOCAL]!))
-      this.addMove(view, effect, inbox, { kind: 'crash', node: name, sent: [] });
+      this.addMove(view, effect, inbox, causeOf(CRASH, 0), { kind: 'crash', node: name, sent: [] });
   }
 
   private addMove(
     view: number,
     { local, sends }: NumberedEffect,
     inbox: number,
+    cause: number,
     action: NodeAction<unknown>,
   ): void {
     const node = this.table.items[view + OWNER]!;
@@ -184,7 +218,7 @@ export class Views {
     if (this.keepsActions) this.actions.set(move, action);
     const end = move + SENDS + 2 * sends.length;
     const coverageRow = this.tally.rowIdOf(node, action);
-    this.moves.push(end, node, target, isCrash ? 1 : 0, conflicts, coverageRow);
+    this.moves.push(end, node, target, isCrash ? 1 : 0, conflicts, coverageRow, cause);
     for (const { receiver, envelope } of sends) this.moves.push(receiver, envelope);
     if (isCrash) return;
     this.table.items[view + MOVE_COUNT]!++;

@@ -25,6 +25,8 @@ export interface InputEntry {
   readonly text?: string;
   readonly input: JsonObject;
   readonly facts: readonly string[];
+  /** The lists of outputs that the input may cause. After one with `ends`, the case is ended. */
+  readonly outcomes?: readonly { readonly sent: readonly string[]; readonly ends?: true }[];
 }
 
 /** A condition that holds if all names of at least one list in `anyOf` have been seen. */
@@ -57,7 +59,8 @@ export interface WaitEntry {
 export interface GroupEntry {
   readonly id: string;
   readonly about: string;
-  readonly requires: readonly Ability[];
+  /** `choices` is built into every runner that knows `outcomes`. */
+  readonly requires: readonly (Ability | 'choices')[];
   readonly unless?: readonly Assumption[];
   readonly progress: boolean;
   readonly cases: readonly string[];
@@ -75,6 +78,7 @@ export interface VectorFile {
     readonly replyKinds?: readonly string[];
   };
   readonly promiseSlots?: number;
+  readonly fifo?: true;
   readonly limits: Readonly<Record<string, number>>;
   readonly ignored: readonly string[];
   readonly unlisted: Readonly<Record<string, string>>;

@@ -12,7 +12,7 @@ import { hashOfPair, hashOfText } from '../../general/fingerprint.js';
 import type { Hash } from '../../general/fingerprint.js';
 import type { ModelError } from '../../general/model-error.js';
 import { assertOrbitFits, keyOf, notInterchangeable } from '../../general/symmetry.js';
-import { ABSENT, PairMap } from '../tables.js';
+import { PairMap } from '../tables.js';
 import {
   HASH_HIGH,
   HASH_LOW,
@@ -81,9 +81,9 @@ export class MoveCheck {
 
   /** Pairs each move of the view with a different move of its image. */
   private matchMoves(view: number, image: number, list: MoveList, exchange: number): void {
-    const imageMoves = this.movesOf(image, list);
+    const imageMoves = this.views.movesOf(image, list);
     const unmatchedKeys = imageMoves.map((move): number | undefined => this.keyOfMove(move));
-    for (const [position, move] of this.movesOf(view, list).entries()) {
+    for (const [position, move] of this.views.movesOf(view, list).entries()) {
       const match = unmatchedKeys.indexOf(this.keyOfMove(move, exchange));
       if (match === -1) throw this.refusal(view, list, position, exchange);
       unmatchedKeys[match] = undefined;
@@ -91,15 +91,6 @@ export class MoveCheck {
     }
     const extra = unmatchedKeys.findIndex((key) => key !== undefined);
     if (extra !== -1) throw this.refusal(image, list, extra, exchange);
-  }
-
-  private movesOf(view: number, list: MoveList): number[] {
-    const { table, moves } = this.views;
-    let move = table.items[view + list]!;
-    if (move === ABSENT) move = this.views.learnMoves(table.items[view + OWNER]!, view, list);
-    const result: number[] = [];
-    for (; moves.items[move] !== ABSENT; move = moves.items[move + MOVE_END]!) result.push(move);
-    return result;
   }
 
   /** Hashes what a move does, after renaming it if an exchange is given. */
