@@ -45,7 +45,9 @@ test('paxcheck vectors --module writes the same files each time, for the nodes t
   expect(stdout).toContain('learner: no file');
   generate('second');
   const names = readdirSync(join(folder, 'first')).filter((name) => name.includes('.'));
-  expect(names.sort().join(' ')).toBe('README.md a1.json a2.json a3.json p1.json p2.json vectors.md');
+  expect(names.sort().join(' ')).toBe(
+    'README.md a1.json a2.json a3.json p1.json p2.json vectors.md',
+  );
   const read = (out: string, name: string) => readFileSync(join(folder, out, name), 'utf8');
   for (const name of names) expect(read('second', name)).toBe(read('first', name));
   const schema = JSON.parse(read('first', 'schema/vectors.schema.json')) as object;

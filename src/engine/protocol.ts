@@ -55,7 +55,10 @@ export function* searchProtocol<S, A>(
   createFrontier: typeof frontierFor<S, A> = frontierFor,
 ): Generator<undefined, ProtocolSearchResult<S, A>> {
   const comparesOrders = options.comparesOrders ?? !hasProvenSymmetry(protocol);
-  const { orders, ...result } = yield* searchOnce(protocol, createFrontier, { ...options, comparesOrders });
+  const { orders, ...result } = yield* searchOnce(protocol, createFrontier, {
+    ...options,
+    comparesOrders,
+  });
   const { keyOrder = 'unchecked', inboxOrder = 'unchecked' } = orders ?? {};
   if (keyOrder !== 'matters') return { ...result, keyOrder, inboxOrder };
   const { orders: secondOrders, ...secondResult } = yield* searchOnce(protocol, createFrontier, {

@@ -95,7 +95,11 @@ const generate = (
       const onProgress = (node: string): void => {
         progressLine.update(() => toPrintable(`Generating the cases of ${node}`));
         if (limits.interrupted() !== null)
-          throw new LimitError('INTERRUPTED', 'Interrupted. No vectors were written.', 'Run the command again.');
+          throw new LimitError(
+            'INTERRUPTED',
+            'Interrupted. No vectors were written.',
+            'Run the command again.',
+          );
       };
       const search = { ...limits, heap: nodeHeap, onFailure };
       return runInterruptibly(

@@ -176,7 +176,12 @@ export class Views {
     const inbox = this.table.items[view + INBOX]!;
     for (const [index, name] of Object.keys(steps).entries())
       for (const effect of calls.step(node, name, local, inbox))
-        this.addMove(view, effect, inbox, causeOf(STEP, index), { kind: 'step', node: self, name, sent: effect.sent });
+        this.addMove(view, effect, inbox, causeOf(STEP, index), {
+          kind: 'step',
+          node: self,
+          name,
+          sent: effect.sent,
+        });
     if (receive === undefined && network === 'persistent') return;
     const entries = inboxes.entriesOf(inbox);
     for (const [position, { id, from, message }] of entries.entries()) {

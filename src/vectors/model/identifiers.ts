@@ -73,7 +73,8 @@ export class Identifiers {
       if (this.isPossible(position, best.word)) choose(best);
     }
     for (const index of [...remaining]) {
-      if (memo.failedSearches[index] === MAX_FAILED_SEARCHES || !remaining.includes(index)) continue;
+      if (memo.failedSearches[index] === MAX_FAILED_SEARCHES || !remaining.includes(index))
+        continue;
       const start = { local: position.local, rival: rivals[index]!, position: () => position };
       const word = findSeparatingWord(this.pairedMachine, start, MAX_SUFFIX_LENGTH);
       if (word === null) {

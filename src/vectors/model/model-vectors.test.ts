@@ -16,7 +16,9 @@ function lock({ network = 'persistent' as NodeNetwork, crashes = 0, clients = ['
   const askers: NodeGroup<boolean, string> = {
     names: clients,
     initial: false,
-    steps: { ask: (hasAsked) => (hasAsked ? [] : { state: true, send: { to: 'l', message: 'ask' } }) },
+    steps: {
+      ask: (hasAsked) => (hasAsked ? [] : { state: true, send: { to: 'l', message: 'ask' } }),
+    },
   };
   const locks: NodeGroup<boolean, string> = {
     names: ['l'],
@@ -25,8 +27,9 @@ function lock({ network = 'persistent' as NodeNetwork, crashes = 0, clients = ['
       isHeld ? [] : { state: true, send: { to: from, message: 'grant' } },
     restart: () => false,
   };
+  const idlers: NodeGroup<null, string> = { names: ['idler'], initial: null };
   return nodeProtocol({
-    nodes: { askers, locks, idlers: { names: ['idler'], initial: null } },
+    nodes: { askers, locks, idlers },
     network,
     crashes,
     properties: [],
@@ -54,7 +57,8 @@ describe('vectors from a node model', () => {
     expect(coverage).toMatchObject({ transitions: 4, coveredTransitions: 4, separatedShare: 1 });
     const cases = casesOf(file!).map((text) => text.split('; '));
     // A grant, an ignored request, and a further request that shows that the lock is still held.
-    for (const steps of cases) expect(steps.slice(1).every((step) => step.endsWith('>'))).toBe(true);
+    for (const steps of cases)
+      expect(steps.slice(1).every((step) => step.endsWith('>'))).toBe(true);
     expect(new Set(cases.filter(({ length }) => length === 3).map((steps) => steps[1]))).toEqual(
       new Set(['receive "ask" from c1 >', 'receive "ask" from c2 >']),
     );
@@ -67,7 +71,9 @@ describe('vectors from a node model', () => {
 
   it('restart a node no more often than the model allows', () => {
     const restartCounts = (crashes: number) =>
-      casesOf(vectorsOf(lock({ crashes }), 'l').file!).map((text) => text.split('crash').length - 1);
+      casesOf(vectorsOf(lock({ crashes }), 'l').file!).map(
+        (text) => text.split('crash').length - 1,
+      );
     expect(Math.max(...restartCounts(0))).toBe(0);
     expect(Math.max(...restartCounts(1))).toBe(1);
   });
@@ -111,7 +117,9 @@ describe('vectors from a node model', () => {
       },
     };
     const protocol = nodeProtocol({ nodes: { voters, tellers }, properties: [] });
-    expect(casesOf(vectorsOf(protocol, 'teller').file!).filter((text) => /count/.test(text))).toEqual([
+    expect(
+      casesOf(vectorsOf(protocol, 'teller').file!).filter((text) => /count/.test(text)),
+    ).toEqual([
       'take step count with "yes" from v1 >',
       'take step count with "yes" from v1, "yes" from v2 > v1',
       'take step count with "yes" from v2 >',

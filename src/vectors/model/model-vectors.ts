@@ -68,7 +68,9 @@ function* vectorsOf(
     const { table, cases, coverage } = step.value;
     const init = { role: group, profile: 'model', node, nodes: names, params };
     const mustSend = cases.some((steps) => table.firstStepThatMustSend(steps) >= 0);
-    const file = mustSend ? buildNodeFile(ids[index]!, init, isFifo(network), step.value) : undefined;
+    const file = mustSend
+      ? buildNodeFile(ids[index]!, init, isFifo(network), step.value)
+      : undefined;
     vectors.push({ node, group, file, ...coverage });
   }
   return vectors;

@@ -55,7 +55,7 @@ function* inSampleOrder(
   random: RandomNumbers,
 ): Generator<{ readonly cause: number; readonly state: number }> {
   for (let round = 0, open = [...classes]; open.length > 0; round++) {
-    for (const waiting = [...open]; waiting.length > 0; ) {
+    for (const waiting = [...open]; waiting.length > 0;) {
       const { cause, states } = takeRandom(waiting, random);
       yield { cause, state: round === 0 ? states.shift()! : takeRandom(states, random) };
     }

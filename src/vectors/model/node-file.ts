@@ -43,7 +43,9 @@ function silenceCheckOf({ table, cases }: NodeCases): Pick<VectorFile, 'waits' |
   if (steps === undefined) return { waits: {}, groups: [] };
   const until = [...new Set(table.outputNamesOf(table.steps[steps.at(-1)!]!.expected))];
   return {
-    waits: { [WAIT_NAME]: { text: 'the node must have sent a message', until, retry: [], times: 1 } },
+    waits: {
+      [WAIT_NAME]: { text: 'the node must have sent a message', until, retry: [], times: 1 },
+    },
     groups: [
       {
         id: 'not-silent',
