@@ -77,8 +77,7 @@ export default defineConfig(
       'coverage/',
       'src/trace/wire/wire.ts',
       '.ci/consumer/',
-      // These import the installed package, so no TypeScript project contains them.
-      'docs/examples/*.ts',
+      // These adapters and starters predate the linter.
       'conformance/{adapters,starters}/**/*.{js,mjs,cjs}',
       '!conformance/adapters/maelstrom/*.mjs',
     ],

@@ -7,9 +7,9 @@ const ENTRY = fileURLToPath(new URL('main.ts', import.meta.url));
 const MODEL_FOLDER = join(REPO_ROOT, 'model') + sep;
 
 /**
- * Writes the program into the folder and returns its path. Its imports from `model/` go to
- * `modelUrl`, a build's `paxcheck/model`, because an engine recognizes only the node models that
- * its own package created.
+ * Writes the program into the folder and returns its path. Its imports from `model/` and
+ * `paxcheck/model` go to `modelUrl`, a build's `paxcheck/model`, because an engine recognizes only
+ * the node models that its own package created.
  */
 export async function bundleModelProgram(folder: string, modelUrl: string): Promise<string> {
   const { build } = await import('rolldown');
@@ -21,7 +21,8 @@ export async function bundleModelProgram(folder: string, modelUrl: string): Prom
       {
         name: 'built-package',
         resolveId: (id, importer) =>
-          importer !== undefined && resolve(dirname(importer), id).startsWith(MODEL_FOLDER)
+          id === 'paxcheck/model' ||
+          (importer !== undefined && resolve(dirname(importer), id).startsWith(MODEL_FOLDER))
             ? { id: modelUrl, external: true }
             : null,
       },

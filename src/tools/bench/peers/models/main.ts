@@ -28,12 +28,21 @@ function explore<S, A>(protocol: Protocol<S, A>): void {
   process.stdout.write(`${JSON.stringify({ verdict, complete, distinct, depth })}\n`);
 }
 
+/** The Stateright versions of the example models check only the invariants. */
+const withoutPossibilities = <S, A>(protocol: Protocol<S, A>): Protocol<S, A> => ({
+  ...protocol,
+  properties: protocol.properties.filter(({ kind }) => kind !== 'possibility'),
+});
+
 // Node models are imported on demand, so that the time of a plain `Protocol` does not include them.
-if (size.model === 'paxos-commit')
-  explore((await import('./paxos-commit.js')).paxosCommitNodes(...size.bounds));
-else if (size.model === 'epaxos')
-  explore((await import('./epaxos.js')).epaxosNodes(...size.bounds));
-else if (form === 'node model') {
+if (size.model === 'paxos-commit') {
+  const { default: paxosCommit } = await import('../../../../../docs/examples/paxos-commit.js');
+  const [managers, ballots] = size.bounds;
+  explore(withoutPossibilities(paxosCommit({ managers, ballots })));
+} else if (size.model === 'epaxos') {
+  const { default: epaxos } = await import('../../../../../docs/examples/epaxos.js');
+  explore(withoutPossibilities(epaxos({ recoveries: size.bounds[0], separateBallots: true })));
+} else if (form === 'node model') {
   const { paxosNodes, commitNodes } = await import('../node-models.js');
   if (size.model === 'paxos') explore(paxosNodes(...size.bounds));
   else explore(commitNodes(...size.bounds));

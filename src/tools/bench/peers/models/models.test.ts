@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import epaxos from '../../../../../docs/examples/epaxos.js';
+import paxosCommit from '../../../../../docs/examples/paxos-commit.js';
 import type { Protocol } from '../../../../../model/protocol.js';
 import { exploreProtocol } from '../../../../engine/protocol.js';
 import { commitNodes, paxosNodes } from '../node-models.js';
 import { commitProtocol } from './commit.js';
-import { epaxosNodes } from './epaxos.js';
-import { paxosCommitNodes } from './paxos-commit.js';
 import { paxosProtocol } from './paxos.js';
 
 function explore<S, A>(protocol: Protocol<S, A>) {
@@ -70,6 +70,12 @@ describe.each([
 });
 
 it("Paxos Commit and EPaxos have Stateright's state counts", () => {
-  expect(explore(paxosCommitNodes(1, 2))).toMatchObject({ verdict: 'conforms', distinct: 1_461 });
-  expect(explore(epaxosNodes(2))).toMatchObject({ verdict: 'conforms', distinct: 17_131 });
+  expect(explore(paxosCommit({ managers: 1, ballots: 2 }))).toMatchObject({
+    verdict: 'conforms',
+    distinct: 1_461,
+  });
+  expect(explore(epaxos({ recoveries: 2, separateBallots: true }))).toMatchObject({
+    verdict: 'conforms',
+    distinct: 17_131,
+  });
 });

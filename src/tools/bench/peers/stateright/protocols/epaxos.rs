@@ -1,4 +1,4 @@
-//! One EPaxos instance with recovery. It has the same states as `../../models/epaxos.ts`.
+//! One EPaxos instance with recovery. It has the same states as `docs/examples/epaxos.ts`.
 use stateright::{Model, Property};
 use std::collections::BTreeSet;
 

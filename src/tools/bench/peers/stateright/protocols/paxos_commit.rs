@@ -1,4 +1,4 @@
-//! Paxos Commit. It has the same states as `../../models/paxos-commit.ts`.
+//! Paxos Commit. It has the same states as `docs/examples/paxos-commit.ts`.
 use stateright::{Model, Property};
 use std::collections::BTreeSet;
 

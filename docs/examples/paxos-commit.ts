@@ -1,10 +1,22 @@
 /**
- * Paxos Commit (Gray and Lamport, "Consensus on Transaction Commit", 2006) with three acceptors.
- * Each resource manager has one Paxos instance, which decides whether that manager is prepared.
- * The leader reads its `inbox`, as in the paper's TLA+ specification.
+ * Paxos Commit with three acceptors. It follows Gray and Lamport, "Consensus on Transaction Commit"
+ * (ACM Transactions on Database Systems 31(1), 2006), and the TLA+ specification in its appendix.
+ *
+ * Each resource manager has one Paxos instance, which decides whether that manager is prepared. The
+ * transaction commits if every instance chooses "prepared". As in the specification, one leader
+ * stands for the leaders of all ballots, and acts on the messages in its `inbox`.
+ *
+ *   --param managers=N   the number of resource managers (default 2)
+ *   --param ballots=N    the number of ballots, including ballot 0 (default 2)
+ *
+ * With the defaults the model has 1,321,761 states. github.com/tlaplus/Examples publishes the same
+ * count for TLC on specifications/transaction_commit/PaxosCommit.tla.
+ *
+ * Left out, as in the specification: the BeginCommit and Prepare messages, the registrar, leader
+ * election, crashes, and the optimizations that save messages.
  */
-import { nodeProtocol } from '../../../../../model/nodes/node-protocol.js';
-import type { NodeEnvelope, NodeGroup, NodeOutcome } from '../../../../../model/nodes/types.js';
+import { nodeProtocol } from 'paxcheck/model';
+import type { NodeEnvelope, NodeGroup, NodeOutcome } from 'paxcheck/model';
 
 type Value = 'prepared' | 'aborted';
 type ManagerState = Value | 'working' | 'committed';
@@ -32,7 +44,7 @@ const QUORUM_SIZE = 2;
 const QUORUMS = ACCEPTORS.map((absent) => ACCEPTORS.filter((name) => name !== absent));
 
 /** A resource manager proposes its own value in ballot 0, which needs no phase 1. */
-const managers = (names: readonly string[]): NodeGroup<ManagerState, Message> => ({
+const resourceManagers = (names: readonly string[]): NodeGroup<ManagerState, Message> => ({
   names,
   initial: 'working',
   steps: {
@@ -72,7 +84,7 @@ const acceptors = (instances: readonly string[]): NodeGroup<AcceptorState, Messa
 const isInRound = (message: Round, { instance, ballot }: Round): boolean =>
   message.instance === instance && message.ballot === ballot;
 
-/** Returns the value that each quorum of promises lets the leader propose. */
+/** Returns the value that each quorum of promises forces, or "aborted" if it reports no vote. */
 const proposableValues = (inbox: Inbox, round: Round): Value[] =>
   QUORUMS.flatMap((quorum) => {
     const reports = inbox.flatMap(({ from, message }) =>
@@ -124,14 +136,14 @@ function leaders(
   };
 }
 
-export function paxosCommitNodes(managerCount: number, ballotCount: number) {
-  const names = Array.from({ length: managerCount }, (_, index) => `r${index + 1}`);
-  const ballots = Array.from({ length: ballotCount }, (_, ballot) => ballot);
+export default function paxosCommit({ managers = 2, ballots = 2 } = {}) {
+  const names = Array.from({ length: managers }, (_, index) => `r${index + 1}`);
+  const ballotNumbers = Array.from({ length: ballots }, (_, ballot) => ballot);
   return nodeProtocol({
     nodes: {
-      managers: managers(names),
+      managers: resourceManagers(names),
       acceptors: acceptors(names),
-      leaders: leaders(names, ballots),
+      leaders: leaders(names, ballotNumbers),
     },
     properties: [
       {
@@ -141,6 +153,11 @@ export function paxosCommitNodes(managerCount: number, ballotCount: number) {
           const states = Object.values(nodes.managers);
           return !(states.includes('committed') && states.includes('aborted'));
         },
+      },
+      {
+        name: 'CanCommit',
+        kind: 'possibility',
+        holds: ({ nodes }) => Object.values(nodes.managers).every((state) => state === 'committed'),
       },
     ],
   });
