@@ -1,7 +1,8 @@
 /**
  * `npm run mutation-score [-- suites or ids]`: prints the mutation score of the test suites. Exits
  * with 1 if any implementation gets an unexpected verdict. These implementations have handwritten
- * bugs; with the first argument `source`, source/ generates the bugs mechanically.
+ * bugs; with the first argument `source`, source/ generates the bugs mechanically. With `models`,
+ * models/ does the same for the vectors of node models.
  */
 import {
   SUITES,
@@ -20,6 +21,10 @@ if (requestedNames[0] === 'source') {
   // Imported here, because the instrumenter takes seconds to load.
   const { printSourceScores } = await import('./source/command.js');
   process.exit(await printSourceScores(requestedNames.slice(1), isJson));
+}
+if (requestedNames[0] === 'models') {
+  const { printModelScores } = await import('./models/command.js');
+  process.exit(await printModelScores(requestedNames.slice(1), isJson));
 }
 const acceptorEntries = entries().map((entry): SuiteEntry => ({
   suite: 'acceptor',

@@ -26,8 +26,8 @@ export interface LoadedSource<Exports> {
 
 export interface MutatedSource<Exports> {
   readonly mutants: readonly SourceMutant[];
-  /** Evaluates the file with one mutant switched on, or with none. */
-  readonly load: (mutant?: SourceMutant) => LoadedSource<Exports>;
+  /** Evaluates the file with one mutant switched on, or with none. `maxSteps` replaces the limit. */
+  readonly load: (mutant?: SourceMutant, maxSteps?: number) => LoadedSource<Exports>;
 }
 
 /** A step is the evaluation of one block or expression that has a mutant. */
@@ -86,8 +86,11 @@ function textBetween(source: string, start: Position, end: Position): string {
 
 const quote = (code: string): string => `\`${code.replace(/\s+/g, ' ')}\``;
 
-/** Instruments a file that imports only types. */
-export async function mutateSource<Exports>(file: URL): Promise<MutatedSource<Exports>> {
+/** Instruments a file that imports only types and the given `modules`, which are listed by name. */
+export async function mutateSource<Exports>(
+  file: URL,
+  modules: Readonly<Record<string, object>> = {},
+): Promise<MutatedSource<Exports>> {
   const name = fileURLToPath(file);
   const content = wrapStatements(readFileSync(file, 'utf8'));
   const { files, mutants } = await new Instrumenter(SILENT_LOGGER).instrument(
@@ -97,16 +100,21 @@ export async function mutateSource<Exports>(file: URL): Promise<MutatedSource<Ex
   const { outputText } = ts.transpileModule(files[0]!.content, {
     compilerOptions: { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.CommonJS },
   });
-  const evaluate = compileFunction(outputText, ['exports', ...STRYKER_HOOKS], {
+  const evaluate = compileFunction(outputText, ['exports', 'require', ...STRYKER_HOOKS], {
     filename: name,
-  }) as (exports: object, isActive: (id: string) => boolean, countStep: () => void) => void;
+  }) as (
+    exports: object,
+    require: (name: string) => object | undefined,
+    isActive: (id: string) => boolean,
+    countStep: () => void,
+  ) => void;
 
-  function load(mutant?: SourceMutant): LoadedSource<Exports> {
+  function load(mutant?: SourceMutant, maxSteps = MAX_STEPS): LoadedSource<Exports> {
     const activeId = mutant?.id;
     let steps = 0;
     function countStep(): void {
-      if (++steps > MAX_STEPS)
-        throw new StepLimitError(`${name} did not return within ${MAX_STEPS} steps`);
+      if (++steps > maxSteps)
+        throw new StepLimitError(`${name} did not return within ${maxSteps} steps`);
     }
     function isActive(id: string): boolean {
       if (id !== activeId) return false;
@@ -114,7 +122,7 @@ export async function mutateSource<Exports>(file: URL): Promise<MutatedSource<Ex
       return true;
     }
     const exports = {};
-    evaluate(exports, isActive, countStep);
+    evaluate(exports, (moduleName) => modules[moduleName], isActive, countStep);
     return {
       exports: exports as Exports,
       bounded(action) {
