@@ -1,0 +1,31 @@
+// Follows the worked example of docs/guides/custom-models.md with the installed package.
+// Usage: node .ci/model-example.mjs NODE_MODULES
+//
+// Each line of a `bash` block must exit with 0, or with 1 if it ends in "# fails". A `diff` block
+// edits the replica. A `text` block is a part of the preceding command's output.
+import assert from 'node:assert/strict';
+import { readFileSync, symlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
+
+const nodeModules = process.argv[2];
+assert(nodeModules !== undefined, 'Usage: node .ci/model-example.mjs NODE_MODULES');
+const page = readFileSync(new URL('../docs/guides/custom-models.md', import.meta.url), 'utf8');
+const section = page.split(/^## /m).find((text) => text.startsWith('4. Test an implementation'));
+
+function followExample() {
+  const shell = new UserShell(newFolder());
+  symlinkSync(resolve(nodeModules), join(shell.folder, 'node_modules'));
+  let output = '';
+  for (const [, kind, text] of section.matchAll(/^```(\w+)\n([^]*?)^```$/gm)) {
+    if (kind === 'diff') applyDiff(join(shell.folder, 'replica.py'), text);
+    else if (kind === 'text') assert(output.includes(text), `Expected:\n${text}\nin:\n${output}`);
+    else
+      for (const line of text.trimEnd().split('\n'))
+        output = shell.run(line, line.endsWith('# fails') ? 1 : 0);
+  }
+  for (const replica of ['p1', 'p2', 'p3'])
+    assert.match(output, new RegExp(`${replica}: [1-9]\\d* completed, .* 0 failed`));
+}
+
+runIfInstalled('the EPaxos example', 'pytest --version', followExample);
