@@ -1,10 +1,11 @@
 // Runs `paxcheck init --vectors` and the commands that it prints in a new project for each language.
 // Then adds the runner's fixture test, and runs the language's static checks in the same project, so
-// that nothing is compiled twice. Finally plants a bug in the example, which the test must report.
+// that nothing is compiled twice. Then plants a bug in the example, which the test must report.
+// Finally replaces the vectors with those of a model, whose unfilled adapter must fail the test.
 // Usage: node .ci/vectors.mjs PAXCHECK [LANGUAGE...]
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+import { existsSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
@@ -60,6 +61,24 @@ function checkFailureReport(shell, testCommand, { adapter, example, plantedBug }
     ruleLines.some((line) => output.includes(line)),
     `The output names no rule:\n${output}`,
   );
+}
+
+/** The adapter for a model must compile without the example, and must say what to fill in. */
+function checkModelAdapter(shell, initCommand, { vectors, written }) {
+  for (const path of [vectors, ...written])
+    rmSync(join(shell.folder, path), { recursive: true, force: true });
+  shell.run('cp "$ROOT/docs/examples/paxos-variant.ts" model.mts');
+  const { next, adapter } = JSON.parse(
+    shell.run(`${initCommand} --module model.mts --param syncPromises=true`),
+  );
+  const output = shell.run(`${next.at(-1)} || echo 'The test failed.'`);
+  // A compiler's error could quote the template's line, but would not name a case or a file's id.
+  const expected = [
+    /The test failed\./,
+    new RegExp(`fill in .* in ${basename(adapter)}`, 'i'),
+    /\ba1\b/,
+  ];
+  for (const pattern of expected) assert.match(output, pattern);
 }
 
 const pythonTools = newFolder();
@@ -183,9 +202,8 @@ function testProject(language) {
   if (!needsNode) shell.env.PATH = pathWithoutNode;
   shell.run(prepare);
 
-  const result = JSON.parse(
-    shell.run(`PATH="${pathWithNode}" "${resolve(paxcheck)}" init --vectors --json 2>/dev/null`),
-  );
+  const initCommand = `PATH="${pathWithNode}" "${resolve(paxcheck)}" init --vectors --json 2>/dev/null`;
+  const result = JSON.parse(shell.run(initCommand));
   assert.equal(result.language, language);
   if (!needsNode) shell.run('command -v node', 1);
   const output = shell.run(result.next.join('\n'));
@@ -197,6 +215,7 @@ function testProject(language) {
   const testCommand = result.next.at(-1);
   finalCheck?.(shell, testCommand);
   if (plantedBug) checkFailureReport(shell, testCommand, PROJECTS[language]);
+  checkModelAdapter(shell, initCommand, result);
 }
 
 for (const language of requestedLanguages.length > 0 ? requestedLanguages : Object.keys(PROJECTS))

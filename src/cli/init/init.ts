@@ -11,6 +11,7 @@ import { Command, Option } from '@commander-js/extra-typings';
 import { quoteArgument } from '../../base/shell.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
+import { collectRepeated } from '../terminal/options.js';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
 import { UsageError } from '../terminal/usage-error.js';
@@ -30,6 +31,7 @@ import type { WrittenFiles } from './write-files.js';
 const HELP: HelpPage = {
   examples: [
     ['Add test vectors and a runner that needs no Node', 'paxcheck init --vectors'],
+    ['Add test vectors from your own model', 'paxcheck init --vectors --module my-model.ts'],
     ['Add a trace logger and a sample test to this project', 'paxcheck init'],
     [
       'Set up a Go project in another folder, with a GitHub workflow',
@@ -45,6 +47,8 @@ const HELP: HelpPage = {
     '--vectors copies the test vectors to paxos-vectors/, and adds a runner, an example ' +
       'implementation and a test. JavaScript projects get the TypeScript runner, and C has none. ' +
       'Its CI job, .github/workflows/paxos-vectors.yml on GitHub, runs only that test.',
+    'With --module, the vectors come from your node model, which is checked first. There is no ' +
+      'example implementation, so the test fails until you fill in the adapter.',
     'The "logs" template is a trace logger and a sample test. The "acceptor" template is a sample ' +
       'acceptor with an adapter for "paxcheck drive". C has only the "acceptor" template.',
     '--ci github writes .github/workflows/paxcheck.yml, and --ci gitlab prints a job. With the "logs" ' +
@@ -63,6 +67,13 @@ export const initCommand = () =>
         'Add test vectors or a trace logger to your project, with a sample test and a CI job. Existing files are never changed.',
       )
       .option('--vectors', 'Add test vectors and a runner instead of a trace logger')
+      .option('--module <file>', 'With --vectors, generate them from your own node model')
+      .option(
+        '--param <name=value>',
+        "Pass a JSON value or a string to the module's function (repeatable)",
+        collectRepeated,
+        [] as string[],
+      )
       .addOption(
         new Option(
           '-l, --language <language>',
@@ -88,6 +99,16 @@ export const initCommand = () =>
       throw new UsageError(
         '--vectors cannot be combined with --template.',
         'To add both, run "paxcheck init" once with each option.',
+      );
+    if (options.module !== undefined && !vectors)
+      throw new UsageError(
+        '--module applies only to test vectors.',
+        'Add --vectors to generate test vectors from the model.',
+      );
+    if (options.param.length > 0 && options.module === undefined)
+      throw new UsageError(
+        '--param applies only to vectors from your own model.',
+        'Add --vectors --module FILE, or remove the option.',
       );
     const result = await (vectors ? initVectors : initProject)(options, !json);
     if (json) print(JSON.stringify({ format: 'paxcheck-init', version: 1, ...result }));

@@ -14,6 +14,8 @@ import type { Starter } from './starter.js';
 export interface VectorStarter extends Starter {
   /** The file in which the user connects their own implementation. */
   readonly adapter: string;
+  /** The template that replaces the adapter for a user's model, under `conformance/vectors`. */
+  readonly modelAdapter: string;
   /** Shell commands that add the dependencies that the project lacks. */
   readonly install: readonly string[];
   /** Changes to the project's build that the user must make by hand. */
@@ -30,6 +32,28 @@ const copyFiles = (source: string, target: string, names: readonly string[]): St
 const mentions = (folder: string, files: readonly string[], word: string): boolean =>
   files.some((file) => readProjectFile(folder, file)?.includes(word));
 
+const EXAMPLE_FILE = /example\.\w+$/i;
+const RUST_EXAMPLE_IMPORT = /^mod example;\r?\n/m;
+/** A model's adapter has a copy of this line for each group of nodes. */
+const GROUP_LINE = /^(.*)["']GROUP["'](.*\r?\n)/m;
+
+/** Replaces the example and its adapter with an adapter to fill in for the groups of a model. */
+export function forModel(starter: VectorStarter, groups: readonly string[]): VectorStarter {
+  const { files, adapter, modelAdapter, adaptText = (text) => text } = starter;
+  return {
+    ...starter,
+    files: files
+      .filter(([from]) => !EXAMPLE_FILE.test(from))
+      .map(([from, to]) => [to === adapter ? `vectors/${modelAdapter}` : from, to]),
+    adaptText: (text) =>
+      adaptText(text)
+        .replace(RUST_EXAMPLE_IMPORT, '')
+        .replace(GROUP_LINE, (_, before: string, after: string) =>
+          groups.map((group) => before + JSON.stringify(group) + after).join(''),
+        ),
+  };
+}
+
 const PYTEST_SETTINGS_FILES = ['pyproject.toml', 'pytest.ini', 'setup.cfg', 'tox.ini'];
 
 export function pythonVectors(folder: string): VectorStarter {
@@ -41,6 +65,7 @@ export function pythonVectors(folder: string): VectorStarter {
       ['vectors/python/replay_vectors.py', `${target}/test_paxos_vectors.py`],
     ],
     adapter: `${target}/paxos_adapter.py`,
+    modelAdapter: 'python/model_adapter.py',
     install: mentions(folder, PYTEST_SETTINGS_FILES, 'pytest') ? [] : ['pip install pytest'],
     // In this import mode, pytest does not let a test import the modules beside it.
     setup: mentions(folder, PYTEST_SETTINGS_FILES, 'importlib')
@@ -61,6 +86,8 @@ export const goVectors = (): VectorStarter => ({
     'vectors_test.go',
   ]),
   adapter: 'paxosvectors/adapter.go',
+  // Go ignores a folder whose name starts with an underscore.
+  modelAdapter: 'go/_model/adapter.go',
   install: [],
   setup: ['The test needs "go 1.21" or later in go.mod, and no other module.'],
   // Without -v, Go hides the summaries of passing tests.
@@ -79,6 +106,7 @@ export const rustVectors = (folder: string): VectorStarter => ({
     'main.rs',
   ]),
   adapter: `${RUST_FOLDER}/adapter.rs`,
+  modelAdapter: 'rust/model/adapter.rs',
   install: mentions(folder, ['Cargo.toml'], 'serde_json') ? [] : ['cargo add --dev serde_json'],
   setup: [],
   run: ['cargo test --test paxos_vectors'],
@@ -140,6 +168,7 @@ export function javaVectors(folder: string): VectorStarter {
       'PaxosVectorsTest.java',
     ]),
     adapter: `${JAVA_FOLDER}/Adapter.java`,
+    modelAdapter: 'java/model/Adapter.java',
     install: [],
     setup: isMaven(tool) ? mavenSetup(folder) : gradleSetup(folder),
     run: [javaTestCommand(tool, 'PaxosVectorsTest')],
@@ -165,6 +194,7 @@ export function typescriptVectors(folder: string): VectorStarter {
     ],
     ...(usesJest && { adaptText: adaptForJest }),
     adapter: `${target}/adapter.ts`,
+    modelAdapter: 'typescript/model-adapter.ts',
     install: hasVitest || usesJest ? [] : ['npm install --save-dev vitest'],
     setup:
       hasJest && !usesJest

@@ -1,5 +1,5 @@
 /** `paxcheck init --vectors`: copies the test vectors and a runner into the user's project. */
-import { readFileSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { quoteArgument } from '../../base/shell.js';
 import { print } from '../terminal/print.js';
@@ -8,8 +8,10 @@ import { UsageError } from '../terminal/usage-error.js';
 import { chooseLanguage } from './choose-language.js';
 import { VECTOR_JOB_GENERATORS } from './ci.js';
 import { LANGUAGES, languagesFor } from './languages.js';
+import { paxcheckCommandFor } from './paxcheck-command.js';
 import { detectCiService, repositoryOf } from './project.js';
 import type { CiService } from './project.js';
+import { forModel } from './vector-starters.js';
 import type { VectorStarter } from './vector-starters.js';
 import { filesOf, printFiles, requireProjectFolder, writeNewFiles } from './write-files.js';
 import type { NewFile, WrittenFiles } from './write-files.js';
@@ -21,6 +23,9 @@ interface VectorOptions {
   readonly language?: string | undefined;
   readonly ci?: CiService | 'none' | undefined;
   readonly dir: string;
+  /** The user's model. Without it, the project gets the built-in vectors. */
+  readonly module?: string | undefined;
+  readonly param?: readonly string[];
 }
 
 interface VectorResult extends WrittenFiles {
@@ -36,6 +41,12 @@ interface VectorResult extends WrittenFiles {
   readonly next: readonly string[];
   /** The job to add to .gitlab-ci.yml. */
   readonly gitlab?: string;
+  readonly model?: {
+    /** Says for each node what its file covers. */
+    readonly coverage: readonly string[];
+    /** The shell command that writes the vectors again, from the project's folder. */
+    readonly update: string;
+  };
 }
 
 /** Returns the vector files and their documentation. Only authors of runners need the fixtures. */
@@ -50,6 +61,35 @@ function vectorFiles(targetFolder: string): NewFile[] {
     }));
 }
 
+/** An adapter skips the files of the other kind, so its test would pass without replaying them. */
+function requireSameKind(vectors: string, isForModel: boolean): void {
+  if (!existsSync(vectors) || !statSync(vectors).isDirectory()) return;
+  const isFromModel = (name: string): boolean =>
+    /"profile":\s*"model"/.test(readFileSync(join(vectors, name), 'utf8'));
+  const hasOtherKind = readdirSync(vectors, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.json') && !name.endsWith('.schema.json'))
+    .some((name) => isFromModel(name) !== isForModel);
+  if (hasOtherKind)
+    throw new UsageError(
+      `${vectors} already holds ${isForModel ? 'the built-in vectors' : 'vectors from a model'}, which need another adapter.`,
+      'Remove that folder and its adapter first, or pass another folder to --dir.',
+    );
+}
+
+async function generateFromModel(module: string, param: readonly string[], dir: string) {
+  const { modelVectorFiles } = await import('../explore/model-vectors.js');
+  const { texts, roles, summaryLines } = await modelVectorFiles(module, { param });
+  const options = ['--module', relative(dir, module), ...param.flatMap((text) => ['--param', text])]
+    .map((argument) => quoteArgument(argument))
+    .join(' ');
+  const update = `${paxcheckCommandFor(dir).command} vectors ${options} --out ${VECTOR_FOLDER}`;
+  return {
+    files: [...texts].map(([name, text]) => ({ path: join(dir, VECTOR_FOLDER, name), text })),
+    roles,
+    model: { coverage: summaryLines, update },
+  };
+}
+
 function selectStarter(language: string, folder: string): VectorStarter {
   const { vectors } = LANGUAGES[language]!;
   if (vectors === undefined)
@@ -62,14 +102,18 @@ function selectStarter(language: string, folder: string): VectorStarter {
 
 /** Writes the files that the project does not have yet. */
 export async function initVectors(
-  { language: requestedLanguage, ci, dir }: VectorOptions,
+  { language: requestedLanguage, ci, dir, module, param = [] }: VectorOptions,
   canPrompt = false,
 ): Promise<VectorResult> {
   requireProjectFolder(dir);
   const language = requestedLanguage ?? (await chooseLanguage(dir, 'vectors', canPrompt));
   const starter = selectStarter(language, dir);
   const vectors = join(dir, VECTOR_FOLDER);
-  const files = [...vectorFiles(vectors), ...filesOf(starter, dir)];
+  requireSameKind(vectors, module !== undefined);
+  const generated = module === undefined ? undefined : await generateFromModel(module, param, dir);
+  const files = generated
+    ? [...generated.files, ...filesOf(forModel(starter, generated.roles), dir)]
+    : [...vectorFiles(vectors), ...filesOf(starter, dir)];
 
   const { root, relativePath } = repositoryOf(dir);
   const ciService = ci ?? detectCiService(root);
@@ -94,11 +138,12 @@ export async function initVectors(
       ...starter.run,
     ],
     ...(ciService === 'gitlab' && { gitlab: VECTOR_JOB_GENERATORS.gitlab(job) }),
+    ...(generated && { model: generated.model }),
   };
 }
 
 export function printVectorsResult(result: VectorResult): void {
-  const { vectors, adapter, setup, next, gitlab } = result;
+  const { vectors, adapter, setup, next, gitlab, model } = result;
   const isVectorFile = (path: string): boolean => path.startsWith(join(vectors, '/'));
   const summarize = (paths: readonly string[]): string[] => {
     const count = paths.filter(isVectorFile).length;
@@ -106,12 +151,21 @@ export function printVectorsResult(result: VectorResult): void {
       ? [`${count} files in ${vectors}`, ...paths.filter((path) => !isVectorFile(path))]
       : [...paths];
   };
+  const hasKeptVectors = result.kept.some(isVectorFile);
+  // Kept files may come from an earlier model, so the new coverage would not describe them.
+  if (model !== undefined && !hasKeptVectors) print(`${model.coverage.join('\n')}\n`);
   printFiles({ written: summarize(result.written), kept: summarize(result.kept) });
   if (gitlab !== undefined) print(`\nAdd this job to .gitlab-ci.yml:\n\n${gitlab.trimEnd()}`);
   for (const change of setup) print(`\n${change}`);
   print(`\nRun next:\n${next.map((line) => `  ${line}`).join('\n')}`);
+  if (model !== undefined) {
+    print(`\nThe test fails until ${adapter} calls your implementation.`);
+    if (hasKeptVectors) print('The existing vector files were kept, and may be out of date.');
+    print(`To update the vectors after a change to the model, run this in the project's folder:`);
+    print(`  ${model.update}`);
+    return;
+  }
   print(`\nThe test replays the vectors against an example implementation, which passes.`);
   print(`To test your own code instead, edit ${adapter}.`);
-  if (result.kept.some(isVectorFile))
-    print(`To update the vectors, delete ${vectors} and run this command again.`);
+  if (hasKeptVectors) print(`To update the vectors, delete ${vectors} and run this command again.`);
 }
