@@ -4,8 +4,11 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
 import { packagePath } from '../terminal/shipped.js';
 import { initCommand } from './init.js';
+import { LANGUAGES, languagesFor } from './languages.js';
 import { createProject } from './testing/projects.js';
+import { forModel } from './vector-starters.js';
 import { initVectors } from './vectors.js';
+import { filesOf } from './write-files.js';
 
 const packageJson = (...names: string[]) => ({
   'package.json': JSON.stringify({
@@ -129,6 +132,47 @@ describe('paxcheck init --vectors', () => {
     expect(gradle.setup[0]).toMatch(
       /:\n {2}testImplementation\("[\w.]+:jackson-databind:[\d.]+"\)$/,
     );
+  });
+});
+
+describe('paxcheck init --vectors --module', () => {
+  const modelFiles = (language: string, dir: string, groups: string[]) => {
+    const starter = LANGUAGES[language]!.vectors!(dir);
+    const files = filesOf(forModel(starter, groups), dir);
+    return { files, adapter: files.find(({ path }) => path === join(dir, starter.adapter))!.text };
+  };
+
+  it.each(languagesFor('vectors'))('gives %s an adapter to fill in, and no example', (language) => {
+    const { files, adapter } = modelFiles(language, createProject({}), ['replicas', 'a "$&" b']);
+    expect(adapter).toMatch(/"replicas".*\n.*"a \\"\$&\\" b"/);
+    expect(adapter).toMatch(/fill in/i);
+    for (const { path, text } of files) expect(path + text).not.toMatch(/GROUP|[Ee]xample[.;]/);
+  });
+
+  it('adapts the imports for Jest', () => {
+    const dir = createProject(packageJson('typescript', 'jest'));
+    for (const { text } of modelFiles('typescript', dir, ['replicas']).files)
+      expect(text).not.toMatch(/vitest|\.js'/);
+  });
+
+  it.each([
+    [['--module', 'model.ts'], /^--module applies only to test vectors/],
+    [['--vectors', '--param', 'a=1'], /^--param applies only to vectors from your own model/],
+    [['--vectors', '--module', 'model.ts', '--language', 'c'], /^There is no vector runner/],
+  ])('rejects %j and writes nothing', async (args, message) => {
+    const dir = createProject({ 'go.mod': '' });
+    await expect(runCommand('--dir', dir, ...args)).rejects.toThrow(message);
+    expect(readdirSync(dir)).toEqual(['go.mod']);
+  });
+
+  it.each([
+    ['colocated/node-3.json', 'synod', 'model.ts', /already holds the built-in vectors/],
+    ['p1.json', 'model', undefined, /already holds vectors from a model/],
+  ])('does not add the other kind of vectors to %s', async (name, profile, module, message) => {
+    const file = { [`paxos-vectors/${name}`]: JSON.stringify({ init: { profile } }) };
+    const dir = createProject({ 'go.mod': '', ...file });
+    await expect(initVectors({ dir, module })).rejects.toThrow(message);
+    expect(readdirSync(dir)).toEqual(['go.mod', 'paxos-vectors']);
   });
 });
 
