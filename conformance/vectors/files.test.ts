@@ -19,7 +19,9 @@ const shippedPaths = readdirSync(shippedVectorPath(''), { recursive: true, encod
 const duplicatesIn = (items: readonly string[]): string[] =>
   [...items].sort().filter((item, index, sorted) => item === sorted[index - 1]);
 
-describe.each([...VECTOR_FILE_IDS, 'fixtures/small', 'fixtures/optional'])('%s.json', (id) => {
+const FIXTURE_IDS = ['small', 'optional', 'model', 'model-fifo'].map((id) => `fixtures/${id}`);
+
+describe.each([...VECTOR_FILE_IDS, ...FIXTURE_IDS])('%s.json', (id) => {
   it('matches the schema', () => {
     validate(JSON.parse(readShipped(`${id}.json`)));
     expect(validate.errors).toBeNull();
@@ -52,6 +54,17 @@ describe.each([...VECTOR_FILE_IDS, 'fixtures/small', 'fixtures/optional'])('%s.j
 
 it.each(['other-format', 'newer-version', 'missing-field'])('the schema rejects %s', (name) => {
   expect(validate(JSON.parse(readShipped(`fixtures/invalid/${name}.json`)))).toBe(false);
+});
+
+it.each([
+  ['fixtures/small', '"command":"timeout"', '"command":"step","name":"timeout"'],
+  ['fixtures/small', '"kind":"chosen"', '"kind":"send"'],
+  ['fixtures/model', '"command":"restart"', '"command":"timeout"'],
+  ['fixtures/model', '"kind":"send"', '"kind":"chosen"'],
+])('the schema rejects %s if %s becomes %s', (id, original, replacement) => {
+  expect(validate(JSON.parse(readShipped(`${id}.json`).replace(original, replacement)))).toBe(
+    false,
+  );
 });
 
 describe('traces/vectors', () => {

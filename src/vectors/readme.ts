@@ -57,11 +57,13 @@ For example, ''A1x P2 X P3'' tells an acceptor to accept "x" in ballot 1, prepar
 | file | content |
 |---|---|
 | ''small.json'' | a small vector file for a leader, with invented rules |
-| ''optional.json'' | one for a colocated node, which uses every optional field |
+| ''optional.json'' | one for a colocated node, which uses the optional fields for Paxos |
+| ''model.json'', ''model-fifo.json'' | one for a node of an invented model, with ''outcomes''; the same with ''fifo'' |
 | ''expected.json'' | scripted implementations, and the results that a runner must report for them |
 | ''invalid/*.json'' | files that a runner must refuse when it loads them; each name states the defect |
+| ''model-undefined-output.json'' | a file that a runner must refuse if it checks ''outcomes'' |
 
-''expected.json'' is ''{"runs":[…],"optionalRuns":[…]}'', for ''small.json'' and ''optional.json''. Each run has these fields:
+''expected.json'' is ''{"runs":[…],"optionalRuns":[…],"modelRuns":[…]}'', for ''small.json'', ''optional.json'' and the two model files. Each run has these fields:
 
 | field | meaning |
 |---|---|
@@ -69,7 +71,7 @@ For example, ''A1x P2 X P3'' tells an acceptor to accept "x" in ballot 1, prepar
 | ''file'', ''abilities'' | the vector file to replay, and the abilities to declare |
 | ''script'' | a list of {''input'', ''occurrence'', ''outputs''} |
 | ''expected'' | the numbers of ''completed'', ''ended'' and ''skipped'' cases, and the ''failures'' {''id'', ''step'', ''rule''} in file order |
-| ''skips'', ''report'' | only in ''optionalRuns'': the lines that paxcheck's runners print about skipped cases, and in some runs about the first failure. Your wording may differ |
+| ''skips'', ''report'' | not in ''runs'': the lines that paxcheck's runners print about skipped cases, and in some runs about the first failure. Your wording may differ |
 
 Write an adapter that counts how often the current case has given it each input, including the current time.
 It returns the ''outputs'' of the first script entry that has an equal ''input'' and whose ''occurrence'' is that count or 0. If there is none, it returns an empty list. A restart does not reset the counts.
