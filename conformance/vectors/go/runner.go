@@ -111,6 +111,7 @@ type testCase struct {
 	own         []int64
 	history     []historyEntry
 	result      Result
+	detail      string // What the failing step sent, in words.
 }
 
 // historyEntry is a step or retry. Waits and late replies are not given to the adapter.
@@ -132,7 +133,7 @@ func (c *testCase) run(start func(Init) Adapter, steps []string) (err error) {
 		c.result.Step, c.result.StepName = index+1, name
 		if !c.step(name, fmt.Sprintf("%d. ", index+1)) {
 			if r := &c.result; r.Status == "failed" {
-				r.Text = c.describe(r.ID, r.Rule, fmt.Sprintf("step %d sent %s", r.Step, encode(r.Message)))
+				r.Text = c.describe(r.ID, r.Rule, fmt.Sprintf("step %d %s", r.Step, c.detail))
 			}
 			return nil
 		}
@@ -170,13 +171,57 @@ func (c *testCase) give(name, label string) bool {
 	messages := decode[[]Message](encode(sent))
 	slices.SortStableFunc(messages, func(a, b Message) int { return strings.Compare(a.kind(), b.kind()) })
 	c.history = append(c.history, historyEntry{label, name, true, messages})
+	if len(entry.Outcomes) > 0 {
+		return c.checkOutcomes(messages, entry.Outcomes)
+	}
 	for _, message := range messages {
 		if slices.ContainsFunc(c.partsOf(message), func(part Message) bool { return !c.check(part) }) {
-			c.result.Message = message
+			c.result.Message, c.detail = message, fmt.Sprintf("sent %s", encode(message))
 			return false
 		}
 	}
 	return true
+}
+
+// checkOutcomes compares all messages of a step with each outcome that the model allows.
+func (c *testCase) checkOutcomes(sent []Message, outcomes []modelOutcome) bool {
+	key := c.keyOfAll(sent)
+	var allowed [][]Message
+	for _, outcome := range outcomes {
+		var messages []Message
+		for _, name := range outcome.Sent {
+			messages = append(messages, c.Outputs[name].Message)
+		}
+		if !slices.Equal(c.keyOfAll(messages), key) {
+			allowed = append(allowed, messages)
+			continue
+		}
+		if outcome.Ends {
+			return c.stop("ended", "")
+		}
+		for _, name := range outcome.Sent {
+			c.see(name, c.Outputs[name].Facts)
+		}
+		return true
+	}
+	c.detail = c.describeMismatch(sent, allowed)
+	return c.stop("failed", "model-allows")
+}
+
+// keyOfAll ignores the order of the messages, except for each recipient in a FIFO file.
+func (c *testCase) keyOfAll(messages []Message) (keys []string) {
+	messages = slices.Clone(messages)
+	slices.SortStableFunc(messages, func(a, b Message) int { return bytes.Compare(encode(a["to"]), encode(b["to"])) })
+	for _, message := range messages {
+		// Unlike decode, Unmarshal gives 1 and 1.0 the same value.
+		var plain any
+		err := json.Unmarshal(encode(message), &plain)
+		keys = append(keys, string(encode(must(plain, err))))
+	}
+	if !c.Fifo {
+		slices.Sort(keys)
+	}
+	return keys
 }
 
 func (c *testCase) isLateReply(input map[string]any) bool {
@@ -282,7 +327,7 @@ func (c *testCase) withRelativeBallots(field string, value any) any {
 
 func (c *testCase) copyWithBallots(value any) any {
 	object, _ := value.(map[string]any)
-	if n, ok := object["own"].(float64); ok {
+	if n, ok := object["own"].(float64); ok && c.OwnBallots != nil {
 		if n < 1 || int(n) > len(c.own) {
 			panic("the file refers to a ballot that is not opened")
 		}
@@ -303,6 +348,29 @@ func (c *testCase) describe(id, rule, what string) string {
 		}
 	}
 	return strings.Join(append(lines, what, fmt.Sprintf("[%s] %s", rule, c.Rules[rule])), "\n  ")
+}
+
+// describeMismatch lists the messages that were sent and those of each allowed outcome, one on each line.
+func (c *testCase) describeMismatch(sent []Message, allowed [][]Message) string {
+	list := func(messages []Message) string {
+		if len(messages) == 0 {
+			return ":\n    nothing"
+		}
+		text := ":"
+		for _, message := range messages {
+			text += "\n    " + message.describe()
+		}
+		return text
+	}
+	var lists []string
+	for _, messages := range allowed {
+		lists = append(lists, list(messages))
+	}
+	order := ""
+	if c.Fifo {
+		order = ", in this order for each recipient"
+	}
+	return "sent" + list(sent) + "\n  the model allows" + order + strings.Join(lists, "\n  or")
 }
 
 var ballotReference = regexp.MustCompile(`\$(\d+)([+-]\d+)?`)
@@ -330,13 +398,7 @@ func (c *testCase) describeStep(entry historyEntry) string {
 func (entry historyEntry) answer() string {
 	var texts []string
 	for _, message := range entry.sent {
-		var fields []string
-		for _, key := range sortedKeysOf(message) {
-			if key != "kind" {
-				fields = append(fields, fmt.Sprintf("%s %s", key, encode(message[key])))
-			}
-		}
-		if text := message.kind() + "(" + strings.Join(fields, ", ") + ")"; !slices.Contains(texts, text) {
+		if text := message.describe(); !slices.Contains(texts, text) {
 			texts = append(texts, text)
 		}
 	}
@@ -371,6 +433,20 @@ func (c *testCase) hasSeenAll(names []string) bool {
 func (m Message) kind() string {
 	kind, _ := m["kind"].(string)
 	return kind
+}
+
+func (m Message) describe() string {
+	content, hasContent := m["message"]
+	if to, hasRecipient := m["to"].(string); m.kind() == "send" && hasRecipient && hasContent && len(m) == 3 {
+		return fmt.Sprintf("%s to %s", encode(content), to)
+	}
+	var fields []string
+	for _, key := range sortedKeysOf(m) {
+		if key != "kind" {
+			fields = append(fields, fmt.Sprintf("%s %s", key, encode(m[key])))
+		}
+	}
+	return m.kind() + "(" + strings.Join(fields, ", ") + ")"
 }
 
 // mapJSONChildren copies a list or object, and changes each item. The items of a list have no key.

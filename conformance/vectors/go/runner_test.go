@@ -73,17 +73,17 @@ func summarize(results []Result) summary {
 
 func TestRunnerReportsTheExpectedResults(t *testing.T) {
 	expected := readFixture[struct {
-		Runs, OptionalRuns []struct {
+		Runs, OptionalRuns, ModelRuns []struct {
 			Name, File               string
 			Abilities, Skips, Report []string
 			Script                   []scriptEntry
 			Expected                 summary
 		}
 	}]("expected.json")
-	if len(expected.Runs) == 0 || len(expected.OptionalRuns) == 0 {
+	if len(expected.Runs) == 0 || len(expected.OptionalRuns) == 0 || len(expected.ModelRuns) == 0 {
 		t.Fatal("expected.json has no runs")
 	}
-	for _, run := range append(expected.Runs, expected.OptionalRuns...) {
+	for _, run := range append(append(expected.Runs, expected.OptionalRuns...), expected.ModelRuns...) {
 		t.Run(run.Name, func(t *testing.T) {
 			file := must(Load(fixturePath(run.File)))
 			results := must(Run(file, scripted(run.Script), run.Abilities))
@@ -118,6 +118,21 @@ func TestRunnerRefusesInvalidAndMissingFiles(t *testing.T) {
 		if _, err := Load(path); err == nil || !strings.Contains(err.Error(), path) {
 			t.Errorf("%s: got the error %v", path, err)
 		}
+	}
+}
+
+func TestRunnerRefusesAnOutcomeThatNamesAnUndefinedOutput(t *testing.T) {
+	_, err := Load(fixturePath("model-undefined-output.json"))
+	if err == nil || !strings.Contains(err.Error(), `undefined output "ping-b"`) {
+		t.Errorf("got the error %v", err)
+	}
+}
+
+func TestRunnerTreatsWholeFloatsAsIntegersInOutcomes(t *testing.T) {
+	c := testCase{File: &File{}}
+	keyOf := func(number string) []string { return c.keyOfAll([]Message{{"message": json.Number(number)}}) }
+	if !slices.Equal(keyOf("1"), keyOf("1.0")) || slices.Equal(keyOf("1"), keyOf("1.5")) {
+		t.Errorf("got the keys %q, %q and %q", keyOf("1"), keyOf("1.0"), keyOf("1.5"))
 	}
 }
 

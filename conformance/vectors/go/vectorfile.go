@@ -13,14 +13,18 @@ import (
 
 const matchedReplies = "matched-replies"
 
+// choicesAbility is the ability to check outcomes. It belongs to the runner, so the user need not declare it.
+const choicesAbility = "choices"
+
 // File is a vector file. A field is required unless it is a pointer or has the tag omitempty.
 type File struct {
 	ID     string `json:"id"`
 	Init   Init
 	Inputs map[string]struct {
-		Text  string `json:",omitempty"`
-		Input map[string]any
-		Facts []string
+		Text     string `json:",omitempty"`
+		Input    map[string]any
+		Facts    []string
+		Outcomes []modelOutcome `json:",omitempty"`
 	}
 	Outputs map[string]struct {
 		Message map[string]any
@@ -43,6 +47,7 @@ type File struct {
 	Groups          []caseGroup
 	Abilities       map[string]string `json:",omitempty"`
 	PromiseSlots    int64             `json:",omitempty"`
+	Fifo            bool              `json:",omitempty"`
 	Rules, Unlisted map[string]string
 	Ignored         []string
 	Limits          map[string]float64
@@ -51,6 +56,11 @@ type File struct {
 		Rule              string
 		ReplyKinds        []string `json:",omitempty"`
 	}
+}
+
+type modelOutcome struct {
+	Sent []string
+	Ends bool `json:",omitempty"`
 }
 
 type caseGroup struct {
@@ -67,6 +77,7 @@ type Init struct {
 	Nodes               []string
 	Leaders             *[]string
 	Noop                *string
+	Params              json.RawMessage `json:",omitempty"` // The parameters of a model.
 }
 
 // Load reads a vector file, and refuses one that is malformed or has another version.
@@ -99,7 +110,8 @@ func (f *File) parse(data []byte) error {
 	if err := checkFields(raw, reflect.TypeOf(*f), "file"); err != nil {
 		return err
 	}
-	isLeader := f.Init.Role == "leader" || f.Init.Role == "colocated"
+	// The roles of a model are the names of its groups, which imply nothing.
+	isLeader := f.Init.Profile != "model" && (f.Init.Role == "leader" || f.Init.Role == "colocated")
 	if own := f.OwnBallots; own == nil && isLeader || own != nil && own.MultipleOf < 1 {
 		return errors.New("file.ownBallots is missing or invalid")
 	}
@@ -111,18 +123,19 @@ func checkFields(value any, t reflect.Type, path string) (err error) {
 	object, _ := value.(map[string]any)
 	list, _ := value.([]any)
 	switch kind := t.Kind(); {
-	case value == nil && kind != reflect.Pointer:
+	case value == nil && kind != reflect.Pointer && kind != reflect.Interface:
 		return fmt.Errorf("%s is missing", path)
 	case value != nil && kind == reflect.Pointer:
 		return checkFields(value, t.Elem(), path)
 	case kind == reflect.Struct:
 		for _, field := range reflect.VisibleFields(t) {
 			name, isTagged := field.Tag.Lookup("json")
-			if name == ",omitempty" {
-				continue
-			}
-			if !isTagged {
+			isOptional := name == ",omitempty"
+			if !isTagged || isOptional {
 				name = strings.ToLower(field.Name[:1]) + field.Name[1:]
+			}
+			if isOptional && object[name] == nil {
+				continue
 			}
 			err = errors.Join(err, checkFields(object[name], field.Type, path+"."+name))
 		}
@@ -166,7 +179,17 @@ func (f *File) checkReferences() error {
 			}
 		}
 	}
-	return errors.Join(checkDefined("rule", rules, f.Rules), checkDefined("step", inputs, f.Inputs))
+	var outputs []string
+	for _, input := range f.Inputs {
+		for _, outcome := range input.Outcomes {
+			outputs = append(outputs, outcome.Sent...)
+		}
+	}
+	return errors.Join(
+		checkDefined("rule", rules, f.Rules),
+		checkDefined("step", inputs, f.Inputs),
+		checkDefined("output", outputs, f.Outputs),
+	)
 }
 
 // skipReasons returns the declared assumptions that rule out the group, or else its missing abilities.
@@ -175,7 +198,9 @@ func (g caseGroup) skipReasons(abilities []string) []string {
 	if slices.ContainsFunc(g.Unless, isDeclared) {
 		return slices.DeleteFunc(slices.Clone(g.Unless), func(name string) bool { return !isDeclared(name) })
 	}
-	return slices.DeleteFunc(slices.Clone(g.Requires), isDeclared)
+	return slices.DeleteFunc(slices.Clone(g.Requires), func(name string) bool {
+		return name == choicesAbility || isDeclared(name)
+	})
 }
 
 // DescribeSkips returns one line for each reason to skip cases. It refuses a misspelled ability.

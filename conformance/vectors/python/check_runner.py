@@ -16,7 +16,7 @@ DEFAULT_FIXTURES = Path(__file__).parent / "../../../traces/vectors/fixtures"
 FIXTURES = Path(os.environ.get("PAXOS_VECTOR_FIXTURES", DEFAULT_FIXTURES))
 SMALL = FIXTURES / "small.json"
 EXPECTED = json.loads((FIXTURES / "expected.json").read_text("utf-8"))
-RUNS = EXPECTED["runs"] + EXPECTED["optionalRuns"]
+RUNS = EXPECTED["runs"] + EXPECTED["optionalRuns"] + EXPECTED["modelRuns"]
 
 
 def scripted(script: list[Json]) -> Adapter:
@@ -61,6 +61,11 @@ def test_refuses_invalid_and_missing_files() -> None:
     for path in [*paths, FIXTURES / "absent.json"]:
         with pytest.raises(ValueError, match=f"cannot use the vector file .*{path.name}"):
             load(path)
+
+
+def test_refuses_an_outcome_that_names_an_undefined_output() -> None:
+    with pytest.raises(ValueError, match='undefined output "ping-b"'):
+        load(FIXTURES / "model-undefined-output.json")
 
 
 @pytest.mark.parametrize("field", json.loads(SMALL.read_text("utf-8")))

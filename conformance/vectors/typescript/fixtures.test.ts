@@ -20,11 +20,12 @@ type Run = {
 
 const FIXTURES = process.env.PAXOS_VECTOR_FIXTURES ?? 'traces/vectors/fixtures';
 const SMALL_FILE = join(FIXTURES, 'small.json');
-const { runs, optionalRuns } = JSON.parse(
+const { runs, optionalRuns, modelRuns } = JSON.parse(
   readFileSync(join(FIXTURES, 'expected.json'), 'utf8'),
 ) as {
   runs: Run[];
   optionalRuns: Run[];
+  modelRuns: Run[];
 };
 
 const tempFolder = mkdtempSync(join(tmpdir(), 'vector-fixtures-'));
@@ -41,7 +42,7 @@ function scriptedAdapter(script: ScriptEntry[]): Adapter {
   };
 }
 
-it.each([...runs, ...optionalRuns])(
+it.each([...runs, ...optionalRuns, ...modelRuns])(
   'gives the expected summary for $name',
   async ({ file, abilities, script, expected, skips, report }) => {
     const vectors = load(join(FIXTURES, file));
@@ -69,6 +70,10 @@ it.each([...readdirSync(join(FIXTURES, 'invalid')), 'absent.json'])(
     expect(() => load(path)).toThrow(`Cannot load ${path}: `);
   },
 );
+
+it('refuses an outcome that names an undefined output', () => {
+  expect(() => load(join(FIXTURES, 'model-undefined-output.json'))).toThrow('the output "ping-b"');
+});
 
 it.each([
   ['"until":', '"other":', 'lacks the field "until"'],

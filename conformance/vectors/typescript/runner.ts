@@ -13,17 +13,19 @@ type Output = {
   needs: { rule: string; anyOf: string[][] }[];
   notAfter: { rule: string; names: string[]; unless?: string[][] }[];
 };
+type Outcome = { sent: string[]; ends?: boolean };
 export type VectorFile = {
   id: string;
   init: Message;
   ownBallots?: { multipleOf: number; count: number; rule: string; replyKinds?: string[] };
   promiseSlots?: number;
+  fifo?: boolean;
   limits: Record<string, number>;
   ignored: string[];
   unlisted: Record<string, string>;
   rules: Record<string, string>;
   abilities?: Record<string, string>;
-  inputs: Record<string, { text?: string; input: Message; facts: string[] }>;
+  inputs: Record<string, { text?: string; input: Message; facts: string[]; outcomes?: Outcome[] }>;
   outputs: Record<string, Output>;
   waits: Record<string, { text?: string; until: string[]; retry: string[]; times: number }>;
   groups: Group[];
@@ -37,11 +39,13 @@ type Group = {
 };
 
 type Context = { file: VectorFile; outputNames: Map<string, string>; abilities: readonly string[] };
-/** Why a case stops early: ENDED, or the rule that the message violates. */
-type Stop = { rule: string; message?: Message };
+/** Why a case stops early: ENDED, or the violated rule and a description of what was sent. */
+type Stop = { rule: string; detail?: string };
 
 const ENDED = 'ended';
 const MATCHED_REPLIES = 'matched-replies';
+/** The ability to check `outcomes`. It belongs to the runner, so the user need not declare it. */
+const CHOICES = 'choices';
 const MAX_ANSWER_LENGTH = 160;
 
 /** Reads a vector file. Throws if it is missing, malformed or newer than this runner. */
@@ -67,7 +71,12 @@ function validate(file: VectorFile): void {
     requireKeys('field', fields.split(' '), ...objects);
   requireFields('id init limits ignored unlisted rules inputs outputs waits groups', file);
   const [outputs, waits] = [Object.values(file.outputs), Object.values(file.waits)];
+  const outcomes = Object.values(file.inputs).flatMap((input) => input.outcomes ?? []);
   requireFields('input facts', ...Object.values(file.inputs));
+  for (const outcome of outcomes) {
+    requireFields('sent', outcome);
+    requireKeys('output', outcome.sent, file.outputs);
+  }
   requireFields('message facts needs notAfter', ...outputs);
   requireFields('until retry times', ...waits);
   requireFields('id requires progress cases', ...file.groups);
@@ -83,10 +92,17 @@ function validate(file: VectorFile): void {
 
 const isObject = (value: unknown): value is Message =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
-const keyOf = (message: Message): string =>
-  JSON.stringify(message, (_, value: unknown) =>
-    isObject(value) ? Object.fromEntries(Object.entries(value).sort()) : value,
-  );
+const compareTexts = (a: string, b: string): number => Number(a > b) - Number(a < b);
+const sortKeys = (object: Message): Message =>
+  Object.fromEntries(Object.entries(object).sort(([a], [b]) => compareTexts(a, b)));
+const keyOf = (json: unknown): string =>
+  JSON.stringify(json, (_, value: unknown) => (isObject(value) ? sortKeys(value) : value));
+
+/** Returns a key that ignores the order of the messages, except for each recipient if `fifo`. */
+function keyOfAll(messages: Message[], { fifo }: VectorFile): string {
+  const rankOf = (message: Message): string => (fifo ? String(message.to) : keyOf(message));
+  return keyOf([...messages].sort((a, b) => compareTexts(rankOf(a), rankOf(b))));
+}
 
 const isInteger = (value: unknown): value is number => Number.isInteger(value);
 
@@ -134,21 +150,38 @@ class Case {
 
   private async give(name: string, label: string): Promise<Stop | undefined> {
     const { file, abilities } = this.context;
-    const { input, facts } = file.inputs[name]!;
+    const { input, facts, outcomes } = file.inputs[name]!;
     if (abilities.includes(MATCHED_REPLIES) && this.isLateReply(input)) {
       this.history.push({ label: `${label}too late to deliver: `, name });
       return undefined;
     }
     for (const fact of [name, ...facts]) this.seen.add(fact);
-    const filledInput = JSON.parse(JSON.stringify(input), this.fillBallot) as Message;
+    const fillBallot = file.ownBallots && this.fillBallot;
+    const filledInput = JSON.parse(JSON.stringify(input), fillBallot) as Message;
     const sent = [...(await this.adapter(filledInput))];
     sent.sort((a, b) => String(a.kind).localeCompare(String(b.kind)));
     this.history.push({ label, name, sent });
+    if (outcomes) return this.checkOutcomes(sent, outcomes);
     for (const message of sent)
       for (const part of partsOf(message, file)) {
         const rule = this.check(part);
-        if (rule !== undefined) return { rule, message };
+        if (rule !== undefined) return { rule, detail: `sent ${JSON.stringify(message)}` };
       }
+    return undefined;
+  }
+
+  /** Compares all messages of a step with each outcome that the model allows. */
+  private checkOutcomes(sent: Message[], outcomes: Outcome[]): Stop | undefined {
+    const { file } = this.context;
+    const allowed = outcomes.map((outcome) =>
+      outcome.sent.map((name) => file.outputs[name]!.message),
+    );
+    const key = keyOfAll(sent, file);
+    const match = outcomes.find((_, index) => keyOfAll(allowed[index]!, file) === key);
+    if (!match) return { rule: 'model-allows', detail: describeMismatch(sent, allowed, file) };
+    if (match.ends) return { rule: ENDED };
+    for (const name of match.sent)
+      for (const fact of [name, ...file.outputs[name]!.facts]) this.seen.add(fact);
     return undefined;
   }
 
@@ -214,6 +247,8 @@ class Case {
 
 function describeMessage({ kind, ...fields }: Message): string {
   const entries = Object.entries(JSON.parse(keyOf(fields)) as Message);
+  const isSend = kind === 'send' && entries.length === 2 && fields.message !== undefined;
+  if (isSend && typeof fields.to === 'string') return `${keyOf(fields.message)} to ${fields.to}`;
   const texts = entries.map(([key, value]) => `${key} ${JSON.stringify(value)}`);
   return `${String(kind)}(${texts.join(', ')})`;
 }
@@ -222,6 +257,14 @@ function describeAnswer(sent: Message[]): string {
   if (sent.length === 0) return 'no answer';
   const text = [...new Set(sent.map(describeMessage))].join('; ');
   return `sends ${text.length > MAX_ANSWER_LENGTH ? `${text.slice(0, MAX_ANSWER_LENGTH)}...` : text}`;
+}
+
+/** Lists the messages that were sent and those of each allowed outcome, one on each line. */
+function describeMismatch(sent: Message[], allowed: Message[][], { fifo }: VectorFile): string {
+  const list = (messages: Message[]): string =>
+    `:\n    ${messages.map(describeMessage).join('\n    ') || 'nothing'}`;
+  const order = fifo ? ', in this order for each recipient' : '';
+  return `sent${list(sent)}\n  the model allows${order}${allowed.map(list).join('\n  or')}`;
 }
 
 /** Returns one line for each step and retry. Equal lines in a row become one. */
@@ -246,7 +289,7 @@ function skipReasons({ requires, unless = [] }: Group, abilities: readonly strin
   const assumptions = unless.filter((name) => abilities.includes(name));
   return assumptions.length > 0
     ? assumptions
-    : requires.filter((name) => !abilities.includes(name));
+    : requires.filter((name) => name !== CHOICES && !abilities.includes(name));
 }
 
 /** Runs every case. `start` returns a new implementation with empty storage. */
@@ -268,7 +311,7 @@ export async function run(
       const stop = await testCase.step(name, `${step}. `);
       if (stop === undefined) continue;
       if (stop.rule === ENDED) summary.ended++;
-      else fail(id, step, stop.rule, testCase, `step ${step} sent ${JSON.stringify(stop.message)}`);
+      else fail(id, step, stop.rule, testCase, `step ${step} ${stop.detail!}`);
       return;
     }
     summary.completed++;

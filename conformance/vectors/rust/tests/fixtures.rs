@@ -21,7 +21,8 @@ fn fixture(name: &str) -> PathBuf {
 fn expected_runs() -> Vec<Value> {
     let bytes = fs::read(fixture("expected.json")).unwrap();
     let expected: Value = serde_json::from_slice(&bytes).unwrap();
-    let runs = items(&expected["runs"]).chain(items(&expected["optionalRuns"]));
+    let lists = ["runs", "optionalRuns", "modelRuns"].iter();
+    let runs = lists.flat_map(|list| items(&expected[list]));
     runs.cloned().collect()
 }
 
@@ -102,12 +103,18 @@ fn refuses_missing_and_invalid_files_by_name() {
 }
 
 #[test]
+fn refuses_an_outcome_that_names_an_undefined_output() {
+    let error = load(&fixture("model-undefined-output.json")).unwrap_err();
+    assert!(error.contains(r#""ping-b" is not defined"#), "{}", error);
+}
+
+#[test]
 fn explains_failures_and_skipped_cases() {
-    let files = [load(&fixture("optional.json")).unwrap()];
     let mut runs = expected_runs();
-    runs.retain(|run| run["file"] == "optional.json");
+    runs.retain(|run| run["file"] != "small.json");
     assert!(!runs.is_empty());
     for run in runs {
+        let files = [load(&fixture(text(&run["file"]))).unwrap()];
         let skips = describe_skips(&files, &list(&run["abilities"])).unwrap();
         assert_eq!(skips, list(&run["skips"]));
         if let Some(report) = run.get("report") {

@@ -75,9 +75,8 @@ pub fn run(file: &Value, start: impl Fn(&Value) -> Adapter, abilities: &[&str]) 
             match stop {
                 None => summary.completed += 1,
                 Some((_, Stop::Ended)) => summary.ended += 1,
-                Some((step, Stop::Failed(rule, message))) => {
-                    let failure =
-                        failure(id, step, rule, format!("sent {message}"), replay.describe());
+                Some((step, Stop::Failed(rule, detail))) => {
+                    let failure = failure(id, step, rule, detail, replay.describe());
                     summary.failures.push(failure);
                 }
             }
@@ -93,10 +92,10 @@ pub fn run(file: &Value, start: impl Fn(&Value) -> Adapter, abilities: &[&str]) 
     summary
 }
 
-/// Why a case stops early. A failure carries the violated rule and the message.
+/// Why a case stops early. A failure carries the violated rule and what was sent, in words.
 enum Stop<'a> {
     Ended,
-    Failed(&'a str, Value),
+    Failed(&'a str, String),
 }
 
 /// The state of one case.
@@ -139,16 +138,43 @@ impl<'a> Replay<'a> {
         let input = self.with_own_ballots(&entry["input"]);
         let mut messages = (self.adapter)(&input);
         messages.sort_by(|a, b| text(&a["kind"]).cmp(text(&b["kind"])));
-        let result = messages.iter().try_for_each(|sent| {
-            let mut parts = parts_of(sent, self.file).into_iter();
-            parts.try_for_each(|part| self.check(part, sent))
-        });
+        let result = match entry.get("outcomes") {
+            Some(outcomes) => self.check_outcomes(&messages, outcomes),
+            None => messages.iter().try_for_each(|sent| {
+                let mut parts = parts_of(sent, self.file).into_iter();
+                parts.try_for_each(|part| self.check(part, sent))
+            }),
+        };
         self.history.push((label, name, Some(messages)));
         result
     }
 
+    /// Compares all messages of a step with each outcome that the model allows.
+    fn check_outcomes(&mut self, sent: &[Value], outcomes: &'a Value) -> Result<(), Stop<'a>> {
+        let (outputs, is_fifo) = (&self.file["outputs"], self.file["fifo"] == true);
+        let messages_of = |outcome: &Value| -> Vec<Value> {
+            let names = texts(&outcome["sent"]);
+            names.map(|name| outputs[name]["message"].clone()).collect()
+        };
+        let key = key_of_all(sent, is_fifo);
+        let is_match = |outcome: &&Value| key_of_all(&messages_of(outcome), is_fifo) == key;
+        let Some(outcome) = items(outcomes).find(is_match) else {
+            let allowed: Vec<_> = items(outcomes).map(messages_of).collect();
+            let detail = describe_mismatch(sent, &allowed, is_fifo);
+            return Err(Stop::Failed("model-allows", detail));
+        };
+        if outcome["ends"] == true {
+            return Err(Stop::Ended);
+        }
+        for name in texts(&outcome["sent"]) {
+            self.seen.insert(name);
+            self.seen.extend(texts(&outputs[name]["facts"]));
+        }
+        Ok(())
+    }
+
     fn with_own_ballots(&self, value: &Value) -> Value {
-        match value.get("own") {
+        match self.file.get("ownBallots").and(value.get("own")) {
             Some(own) => json!(self.own[number(own) as usize - 1] + number(&value["plus"])),
             None => map_children(value, |_, item| self.with_own_ballots(item)),
         }
@@ -166,7 +192,7 @@ impl<'a> Replay<'a> {
 
     fn check(&mut self, mut part: Value, sent: &Value) -> Result<(), Stop<'a>> {
         let (file, kind) = (self.file, text(&sent["kind"]));
-        let fail = |rule| Err(Stop::Failed(rule, sent.clone()));
+        let fail = |rule| Err(Stop::Failed(rule, format!("sent {sent}")));
         if texts(&file["ignored"]).any(|ignored| ignored == kind) {
             return Ok(());
         }
@@ -259,13 +285,40 @@ fn leading_integer(text: &str) -> Option<(i64, &str)> {
     Some((text[..text.len() - rest.len()].parse().ok()?, rest))
 }
 
+fn describe_message(message: &Value) -> String {
+    let is_send = message["kind"] == "send" && fields(message).count() == 3;
+    if let (true, Some(content), Some(to)) =
+        (is_send, message.get("message"), message["to"].as_str())
+    {
+        return format!("{content} to {to}");
+    }
+    let others = fields(message).filter(|(key, _)| *key != "kind");
+    let mut details: Vec<String> = others.map(|(key, item)| format!("{key} {item}")).collect();
+    details.sort();
+    format!("{}({})", text(&message["kind"]), details.join(", "))
+}
+
+/// Lists the messages that were sent and those of each allowed outcome, one on each line.
+fn describe_mismatch(sent: &[Value], allowed: &[Vec<Value>], is_fifo: bool) -> String {
+    let list = |messages: &[Value]| {
+        let lines: Vec<String> = messages.iter().map(describe_message).collect();
+        match lines.is_empty() {
+            true => ":\n    nothing".to_string(),
+            false => format!(":\n    {}", lines.join("\n    ")),
+        }
+    };
+    let order = match is_fifo {
+        true => ", in this order for each recipient",
+        false => "",
+    };
+    let lists: Vec<String> = allowed.iter().map(|messages| list(messages)).collect();
+    let (sent, allowed) = (list(sent), lists.join("\n  or"));
+    format!("sent{sent}\n  the model allows{order}{allowed}")
+}
+
 fn describe_answer(sent: &[Value]) -> String {
     let mut texts = Vec::new();
-    for message in sent {
-        let others = fields(message).filter(|(key, _)| *key != "kind");
-        let mut details: Vec<String> = others.map(|(key, item)| format!("{key} {item}")).collect();
-        details.sort();
-        let words = format!("{}({})", text(&message["kind"]), details.join(", "));
+    for words in sent.iter().map(describe_message) {
         if !texts.contains(&words) {
             texts.push(words);
         }
@@ -327,6 +380,13 @@ fn key_of(value: &Value) -> String {
         ),
         _ => integer(value).map_or_else(|| value.to_string(), |number| number.to_string()),
     }
+}
+
+/// Returns a key that ignores the order of the messages, except for each recipient if `is_fifo`.
+fn key_of_all(messages: &[Value], is_fifo: bool) -> Vec<String> {
+    let mut sorted: Vec<&Value> = messages.iter().collect();
+    sorted.sort_by_key(|message| key_of(if is_fifo { &message["to"] } else { message }));
+    sorted.into_iter().map(key_of).collect()
 }
 
 impl fmt::Display for Summary {

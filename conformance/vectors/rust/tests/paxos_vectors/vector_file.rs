@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use std::{error::Error, fs, path::Path};
 
 pub const MATCHED_REPLIES: &str = "matched-replies";
+/// The ability to check `outcomes`. It belongs to the runner, so the user need not declare it.
+const CHOICES: &str = "choices";
 
 /// The fields that a file must have, with their types. `*` stands for every key of an object.
 const SHAPE: &str = r#"{
@@ -46,6 +48,10 @@ fn read(path: &Path) -> Result<Value, Box<dyn Error>> {
     for name in inputs.chain(retries) {
         require("inputs", name)?;
     }
+    for outcome in fields(&file["inputs"]).flat_map(|(_, input)| items(&input["outcomes"])) {
+        check_shape(outcome, &json!({"sent": [""]}), "/inputs/outcomes")?;
+        texts(&outcome["sent"]).try_for_each(|name| require("outputs", name))?;
+    }
     for (_, output) in fields(&file["outputs"]) {
         for condition in items(&output["needs"]).chain(items(&output["notAfter"])) {
             require("rules", text(&condition["rule"]))?;
@@ -72,7 +78,8 @@ pub fn skip_reasons<'a>(group: &'a Value, abilities: &[&str]) -> Vec<&'a str> {
     let is_declared = |name: &&str| abilities.contains(name);
     let mut reasons: Vec<&str> = texts(&group["unless"]).filter(is_declared).collect();
     if reasons.is_empty() {
-        reasons.extend(texts(&group["requires"]).filter(|name| !is_declared(name)));
+        let is_missing = |name: &&str| *name != CHOICES && !is_declared(name);
+        reasons.extend(texts(&group["requires"]).filter(is_missing));
     }
     reasons
 }
@@ -112,7 +119,8 @@ pub fn describe_skips(files: &[Value], abilities: &[&str]) -> Result<Vec<String>
 
 /// Also accepts 3.0, which is the same JSON number as 3.
 pub fn integer(value: &Value) -> Option<i64> {
-    let whole_float = value.as_f64().filter(|float| float.fract() == 0.0);
+    let is_whole = |float: &f64| float.fract() == 0.0 && float.abs() < i64::MAX as f64;
+    let whole_float = value.as_f64().filter(is_whole);
     value.as_i64().or(whole_float.map(|float| float as i64))
 }
 

@@ -47,15 +47,19 @@ final class Runner {
     }
   }
 
-  /** Why a case stops early: the violated rule and the message, or {@code ENDED}. */
-  private record Stop(String rule, JsonNode message) {}
+  /** Why a case stops early: the violated rule and what was sent, in words, or {@code ENDED}. */
+  private record Stop(String rule, String detail) {
+    Stop(String rule, JsonNode message) {
+      this(rule, "sent " + message);
+    }
+  }
 
   /** A step or retry. For a wait or an undelivered input, {@code sent} is null. */
   private record Event(String label, String name, List<JsonNode> sent) {}
 
   private static final int MAX_ANSWER_LENGTH = 160;
   private static final Pattern BALLOT_REFERENCE = Pattern.compile("\\$(\\d+)([+-]\\d+)?");
-  private static final Stop ENDED = new Stop(null, null);
+  private static final Stop ENDED = new Stop(null, "");
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   private final VectorFile.Table table;
@@ -118,7 +122,7 @@ final class Runner {
         summary.ended++;
         return;
       } else if (stop != null) {
-        fail(id, step, stop.rule, describeHistory() + "step " + step + " sent " + stop.message);
+        fail(id, step, stop.rule, describeHistory() + "step " + step + " " + stop.detail);
         return;
       }
     }
@@ -130,7 +134,7 @@ final class Runner {
     summary.failures.add(new Failure(id, step, rule, text));
   }
 
-  // The next four methods return null if the case goes on.
+  // The next five methods return null if the case goes on.
 
   private Stop await(String name, String label, Node node) throws Exception {
     history.add(new Event(label, name, null));
@@ -157,6 +161,9 @@ final class Runner {
     List<JsonNode> messages = new ArrayList<>(node.handle(withOwnBallots(input.input())));
     messages.sort(Comparator.comparing(message -> message.path("kind").asText()));
     history.add(new Event(label, name, messages));
+    if (!input.outcomes().isEmpty()) {
+      return checkOutcomes(messages, input.outcomes());
+    }
     for (JsonNode sent : messages) {
       for (JsonNode part : partsOf(widen(sent))) {
         Stop stop = check(part, sent);
@@ -164,6 +171,23 @@ final class Runner {
           return stop;
         }
       }
+    }
+    return null;
+  }
+
+  /** Compares all messages of a step with each outcome that the model allows. */
+  private Stop checkOutcomes(List<JsonNode> sent, List<VectorFile.Outcome> outcomes) {
+    List<List<JsonNode>> allowed = outcomes.stream().map(this::messagesOf).toList();
+    int index = allowed.stream().map(this::keyOfAll).toList().indexOf(keyOfAll(sent));
+    if (index < 0) {
+      return new Stop("model-allows", describeMismatch(sent, allowed));
+    }
+    if (outcomes.get(index).ends()) {
+      return ENDED;
+    }
+    for (String name : outcomes.get(index).sent()) {
+      seen.add(name);
+      seen.addAll(table.outputs().get(name).facts());
     }
     return null;
   }
@@ -225,6 +249,19 @@ final class Runner {
     return null;
   }
 
+  private List<JsonNode> messagesOf(VectorFile.Outcome outcome) {
+    return outcome.sent().stream()
+        .<JsonNode>map(name -> table.outputs().get(name).message())
+        .toList();
+  }
+
+  /** Returns a key that ignores the order of the messages, except for each recipient if FIFO. */
+  private List<JsonNode> keyOfAll(List<JsonNode> messages) {
+    Comparator<JsonNode> order =
+        Comparator.comparing(message -> (table.fifo() ? message.path("to") : message).toString());
+    return messages.stream().map(message -> sortKeys(widen(message))).sorted(order).toList();
+  }
+
   /** Splits a promise into one part for each slot. Any other message is its only part. */
   private List<JsonNode> partsOf(JsonNode message) {
     JsonNode decided = message.path("decided");
@@ -276,8 +313,10 @@ final class Runner {
   private String describe(Event event) {
     VectorFile.Wait wait = table.waits().get(event.name);
     String text = wait == null ? table.inputs().get(event.name).text() : wait.text();
-    String words =
-        text.isEmpty() ? event.name : BALLOT_REFERENCE.matcher(text).replaceAll(this::realBallot);
+    if (ownBallots != null) {
+      text = BALLOT_REFERENCE.matcher(text).replaceAll(this::realBallot);
+    }
+    String words = text.isEmpty() ? event.name : text;
     return event.label + words + (event.sent == null ? "" : " -> " + describeAnswer(event.sent));
   }
 
@@ -289,14 +328,32 @@ final class Runner {
         : String.valueOf(own.get(position - 1) + plus);
   }
 
+  private static String describeMessage(JsonNode message) {
+    boolean isSend = message.path("kind").asText().equals("send") && message.size() == 3;
+    if (isSend && message.has("message") && message.path("to").isTextual()) {
+      return sortKeys(message.get("message")) + " to " + message.get("to").asText();
+    }
+    Map<String, String> fields = new TreeMap<>();
+    message.fieldNames().forEachRemaining(key -> fields.put(key, key + " " + message.get(key)));
+    fields.remove("kind");
+    return message.path("kind").asText() + "(" + String.join(", ", fields.values()) + ")";
+  }
+
+  /** Lists the messages that were sent and those of each allowed outcome, one on each line. */
+  private String describeMismatch(List<JsonNode> sent, List<List<JsonNode>> allowed) {
+    String order = table.fifo() ? ", in this order for each recipient" : "";
+    String lists = String.join("\n  or", allowed.stream().map(Runner::listMessages).toList());
+    return "sent" + listMessages(sent) + "\n  the model allows" + order + lists;
+  }
+
+  private static String listMessages(List<JsonNode> messages) {
+    List<String> lines = messages.stream().map(Runner::describeMessage).toList();
+    return ":\n    " + (lines.isEmpty() ? "nothing" : String.join("\n    ", lines));
+  }
+
   private static String describeAnswer(List<JsonNode> sent) {
     Set<String> texts = new LinkedHashSet<>();
-    for (JsonNode message : sent) {
-      Map<String, String> fields = new TreeMap<>();
-      message.fieldNames().forEachRemaining(key -> fields.put(key, key + " " + message.get(key)));
-      fields.remove("kind");
-      texts.add(message.path("kind").asText() + "(" + String.join(", ", fields.values()) + ")");
-    }
+    sent.forEach(message -> texts.add(describeMessage(message)));
     String text = String.join("; ", texts);
     if (text.length() > MAX_ANSWER_LENGTH) {
       text = text.substring(0, MAX_ANSWER_LENGTH) + "...";
@@ -314,16 +371,27 @@ final class Runner {
   }
 
   private JsonNode withOwnBallots(JsonNode value) {
-    return value.has("own")
+    return ownBallots != null && value.has("own")
         ? JSON.numberNode(own.get(value.get("own").intValue() - 1) + value.get("plus").longValue())
         : mapChildren(value, (key, item) -> withOwnBallots(item));
   }
 
-  /** Makes every integer a long, because Jackson's equality tells 3 from 3L and 3.0. */
+  /** Makes every number a long or else a double, because Jackson tells 3 from 3L and 3.0. */
   static JsonNode widen(JsonNode value) {
-    return value.canConvertToExactIntegral() && value.canConvertToLong()
-        ? JSON.numberNode(value.longValue())
+    if (value.canConvertToExactIntegral() && value.canConvertToLong()) {
+      return JSON.numberNode(value.longValue());
+    }
+    // A cast would turn the float 0.1 into 0.10000000149.
+    return value.isNumber()
+        ? JSON.numberNode(Double.parseDouble(value.asText()))
         : mapChildren(value, (key, item) -> widen(item));
+  }
+
+  private static JsonNode sortKeys(JsonNode value) {
+    JsonNode copy = mapChildren(value, (key, item) -> sortKeys(item));
+    return copy instanceof ObjectNode object
+        ? new ObjectNode(JSON, new TreeMap<>()).setAll(object)
+        : copy;
   }
 
   /** Copies a list or object, and changes each item. The items of a list have no key. */

@@ -63,9 +63,16 @@ class RunnerTest {
   }
 
   @Test
+  void refusesOutcomesThatNameUndefinedOutputs() {
+    Path path = FIXTURES.resolve("model-undefined-output.json");
+    IOException error = assertThrows(IOException.class, () -> VectorFile.load(path));
+    assertTrue(error.getMessage().contains("the output \"ping-b\""), error.getMessage());
+  }
+
+  @Test
   void explainsFailuresAndSkippedCases() throws IOException {
-    VectorFile file = VectorFile.load(FIXTURES.resolve("optional.json"));
-    for (JsonNode run : runsOf("optionalRuns")) {
+    for (JsonNode run : runsOf("optionalRuns", "modelRuns")) {
+      VectorFile file = VectorFile.load(FIXTURES.resolve(run.get("file").asText()));
       Set<String> abilities = Set.copyOf(texts(run.get("abilities")));
       assertEquals(texts(run.get("skips")), VectorFile.describeSkips(List.of(file), abilities));
       if (run.has("report")) {
@@ -103,14 +110,18 @@ class RunnerTest {
 
   private static Stream<DynamicTest> testEveryScript(UnaryOperator<JsonNode> translate)
       throws IOException {
-    return Stream.concat(runsOf("runs").stream(), runsOf("optionalRuns").stream())
+    return runsOf("runs", "optionalRuns", "modelRuns").stream()
         .map(run -> dynamicTest(run.get("name").asText(), () -> assertResult(run, translate)));
   }
 
-  private static List<JsonNode> runsOf(String field) throws IOException {
-    JsonNode runs = JSON.readTree(FIXTURES.resolve("expected.json").toFile()).get(field);
-    assertFalse(runs.isEmpty());
-    return runs.valueStream().toList();
+  private static List<JsonNode> runsOf(String... fields) throws IOException {
+    JsonNode expected = JSON.readTree(FIXTURES.resolve("expected.json").toFile());
+    List<JsonNode> runs = new ArrayList<>();
+    for (String field : fields) {
+      assertFalse(expected.get(field).isEmpty());
+      expected.get(field).forEach(runs::add);
+    }
+    return runs;
   }
 
   private static List<String> texts(JsonNode list) {

@@ -16,6 +16,9 @@ import java.util.TreeMap;
 record VectorFile(Table table, OwnBallots ownBallots) {
   static final String MATCHED_REPLIES = "matched-replies";
 
+  /** The ability to check outcomes. It belongs to the runner, so the user need not declare it. */
+  private static final String CHOICES = "choices";
+
   /** The fields that every file has, after {@code addDefaults}. */
   record Table(
       String id,
@@ -27,11 +30,14 @@ record VectorFile(Table table, OwnBallots ownBallots) {
       Map<String, String> rules,
       Map<String, String> abilities,
       int promiseSlots,
+      boolean fifo,
       List<String> ignored,
       Map<String, String> unlisted,
       Map<String, Long> limits) {}
 
-  record Input(String text, ObjectNode input, List<String> facts) {}
+  record Input(String text, ObjectNode input, List<String> facts, List<Outcome> outcomes) {}
+
+  record Outcome(List<String> sent, boolean ends) {}
 
   record Output(ObjectNode message, List<String> facts, List<Need> needs, List<Ban> notAfter) {}
 
@@ -52,7 +58,9 @@ record VectorFile(Table table, OwnBallots ownBallots) {
     List<String> skipReasons(Set<String> abilities) {
       List<String> assumptions = unless.stream().filter(abilities::contains).toList();
       return assumptions.isEmpty()
-          ? requires.stream().filter(name -> !abilities.contains(name)).toList()
+          ? requires.stream()
+              .filter(name -> !name.equals(CHOICES) && !abilities.contains(name))
+              .toList()
           : assumptions;
     }
   }
@@ -90,8 +98,13 @@ record VectorFile(Table table, OwnBallots ownBallots) {
   private static void addDefaults(JsonNode file) {
     addDefault(file, "abilities", Map.of());
     addDefault(file, "promiseSlots", 0);
+    addDefault(file, "fifo", false);
     addDefault(file.path("ownBallots"), "replyKinds", List.of());
-    file.path("inputs").forEach(input -> addDefault(input, "text", ""));
+    for (JsonNode input : file.path("inputs")) {
+      addDefault(input, "text", "");
+      addDefault(input, "outcomes", List.of());
+      input.path("outcomes").forEach(outcome -> addDefault(outcome, "ends", false));
+    }
     file.path("waits").forEach(wait -> addDefault(wait, "text", ""));
     file.path("groups").forEach(group -> addDefault(group, "unless", List.of()));
     for (JsonNode output : file.path("outputs")) {
@@ -144,6 +157,10 @@ record VectorFile(Table table, OwnBallots ownBallots) {
     for (Wait wait : table.waits.values()) {
       wait.retry.forEach(step -> require(table.inputs, "step", step));
     }
+    table.inputs.values().stream()
+        .flatMap(input -> input.outcomes.stream())
+        .flatMap(outcome -> outcome.sent.stream())
+        .forEach(name -> require(table.outputs, "output", name));
     for (Output output : table.outputs.values()) {
       output.needs.forEach(need -> require(table.rules, "rule", need.rule));
       output.notAfter.forEach(ban -> require(table.rules, "rule", ban.rule));
