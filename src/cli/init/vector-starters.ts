@@ -39,7 +39,7 @@ const GROUP_LINE = /^(.*)["']GROUP["'](.*\r?\n)/m;
 
 /** Replaces the example and its adapter with an adapter to fill in for the groups of a model. */
 export function forModel(starter: VectorStarter, groups: readonly string[]): VectorStarter {
-  const { files, adapter, modelAdapter, adaptText = (text) => text } = starter;
+  const { files, adapter, modelAdapter, adaptText = (text: string) => text } = starter;
   return {
     ...starter,
     files: files
