@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
-import type { NodeGroup, NodeNetwork } from '../../../model/nodes/types.js';
+import type { NodeGroup } from '../../../model/nodes/types.js';
 import type { Protocol } from '../../../model/protocol.js';
 import { runToCompletion } from '../../engine/bfs/search.js';
 import type { VectorFile } from '../table/format.js';
@@ -12,7 +12,7 @@ const generate = <S, A>(protocol: Protocol<S, A>, options?: ModelVectorOptions) 
   runToCompletion(generateModelVectors(protocol, options));
 
 /** Each client asks once, and a lock grants only the first request. A restart releases the lock. */
-function lock({ network = 'persistent' as NodeNetwork, crashes = 0, clients = ['c1', 'c2'] } = {}) {
+function lock({ network = 'persistent', crashes = 0, clients = ['c1', 'c2'] } = {}) {
   const askers: NodeGroup<boolean, string> = {
     names: clients,
     initial: false,
@@ -118,7 +118,7 @@ describe('vectors from a node model', () => {
     };
     const protocol = nodeProtocol({ nodes: { voters, tellers }, properties: [] });
     expect(
-      casesOf(vectorsOf(protocol, 'teller').file!).filter((text) => /count/.test(text)),
+      casesOf(vectorsOf(protocol, 'teller').file!).filter((text) => text.includes('count')),
     ).toEqual([
       'take step count with "yes" from v1 >',
       'take step count with "yes" from v1, "yes" from v2 > v1',
