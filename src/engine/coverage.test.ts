@@ -4,7 +4,7 @@ import type { NodeNetwork } from '../../model/nodes/types.js';
 import { runToCompletion } from './bfs/search.js';
 import type { Coverage } from './coverage/coverage.js';
 import { canonicalText } from './general/plain-data.js';
-import { walkProtocol } from './general/random-walk.js';
+import { walkProtocol } from './general/random/random-walk.js';
 import { exploreProtocol } from './protocol.js';
 
 const send = (type: string) => ({ to: 's', message: { type } });

@@ -4,7 +4,7 @@ import { graphTooLarge, MAX_GRAPH_STATES } from '../../engine/general/explicit-g
 import { buildProtocolGraph } from '../../engine/general/graph.js';
 import { nodeHeap } from '../../engine/general/heap-node.js';
 import type { FailureListener } from '../../engine/general/model-error.js';
-import { walkProtocol } from '../../engine/general/random-walk.js';
+import { walkProtocol } from '../../engine/general/random/random-walk.js';
 import type { IdentityOptions } from '../../engine/general/state-identity.js';
 import type { ProtocolRun } from '../../engine/protocol.js';
 import { searchProtocol } from '../../engine/protocol.js';

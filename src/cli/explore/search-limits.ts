@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { count } from '../../base/base.js';
 import type { Progress, SearchLimits } from '../../engine/bfs/search.js';
 import { defaultMemoryBytes } from '../../engine/general/heap-node.js';
-import type { WalkOptions } from '../../engine/general/walk-loop.js';
+import type { WalkOptions } from '../../engine/general/random/walk-loop.js';
 import type { ProgressLine } from '../terminal/progress.js';
 import { createProgressLine } from '../terminal/progress.js';
 

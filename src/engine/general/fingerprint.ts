@@ -18,7 +18,7 @@ export interface Fingerprinter {
 
 /** Numbers the distinct states, so that no two states have the same words. */
 export class ExactFingerprinter implements Fingerprinter {
-  readonly words = new Int32Array(2);
+  readonly words: Int32Array = new Int32Array(2);
   /** A Map holds at most 2^24 entries, so the texts are spread over several. */
   private readonly idsByText = Array.from({ length: 256 }, () => new Map<string, number>());
   private textCount = 0;
@@ -122,7 +122,7 @@ const MAX_CACHED_TEXTS = 1 << 16;
 
 /** Computes 64-bit hashes. A successor costs only as much as the parts that its step replaced. */
 export class HashFingerprinter implements Fingerprinter {
-  readonly words = new Int32Array(2);
+  readonly words: Int32Array = new Int32Array(2);
   private readonly root = new Part('', 0, 0);
   /** The return value of the hash methods, reused to avoid allocation. */
   private readonly result: Hash = { low: 0, high: 0 };

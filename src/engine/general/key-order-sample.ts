@@ -10,7 +10,7 @@ import { randomBelow, randomNumbers } from '../../base/random.js';
 import { HashFingerprinter, hashOfPair } from './fingerprint.js';
 import { Pacer } from './pacer.js';
 import { evaluate, stepsFrom, stepTo } from './properties.js';
-import { Swarm } from './swarm.js';
+import { Swarm } from './random/swarm.js';
 
 /**
  * A phase may continue until it has exceeded both numbers. They count work instead of time, so that

@@ -5,7 +5,7 @@ import { runToCompletion } from '../bfs/search.js';
 import { exploreProtocol } from '../protocol.js';
 import { buildProtocolGraph } from './graph.js';
 import { toBoolean } from './properties.js';
-import { walkProtocol } from './random-walk.js';
+import { walkProtocol } from './random/random-walk.js';
 
 const circular: unknown[] = [];
 circular.push(circular);

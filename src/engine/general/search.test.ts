@@ -8,7 +8,7 @@ import type { ProtocolSearchResult } from '../protocol.js';
 import { exploreNaively } from '../reference-explorer.js';
 import { interleavedHelpers } from '../testing/interleaved-helpers.js';
 import { buildProtocolGraph } from './graph.js';
-import { walkProtocol } from './random-walk.js';
+import { walkProtocol } from './random/random-walk.js';
 
 interface Counters {
   readonly nodes: readonly { readonly value: number }[];

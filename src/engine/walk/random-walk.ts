@@ -18,8 +18,8 @@ import { adaptToProtocol, propertiesToCheck } from '../invariants/selection.js';
 import { ModelStepper } from './model-stepper.js';
 import type { WalkFinding } from './synod-stepper.js';
 import { TabulatedStepper } from './tabulated-stepper.js';
-import type { WalkCounts, WalkOptions } from '../general/walk-loop.js';
-import { runWalks } from '../general/walk-loop.js';
+import type { WalkCounts, WalkOptions } from '../general/random/walk-loop.js';
+import { runWalks } from '../general/random/walk-loop.js';
 
 export interface SynodWalkOptions extends WalkOptions {
   /** The properties to check besides Agreement and Validity. Default: all. */

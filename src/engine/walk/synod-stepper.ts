@@ -3,7 +3,7 @@ import { safetyPropertyNames } from '../../../model/properties/invariants.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Action, Synod } from '../../../model/synod.js';
 import type { RandomNumbers } from '../../base/random.js';
-import type { Stepper } from '../general/walk-loop.js';
+import type { Stepper } from '../general/random/walk-loop.js';
 
 /** A walk that violates a property or, for a reachability property, satisfies it. */
 export interface WalkFinding {

@@ -10,7 +10,7 @@ import type { Coverage, CoverageRow } from '../../engine/coverage/coverage.js';
 import type { Exploration } from '../../engine/engine.js';
 import type { ProtocolSearchResult } from '../../engine/general/types.js';
 import type { WalkPropertyResult, WalkResult } from '../../engine/walk/random-walk.js';
-import type { WalkCounts } from '../../engine/general/walk-loop.js';
+import type { WalkCounts } from '../../engine/general/random/walk-loop.js';
 
 /** A run in the representation of either model checker. */
 export interface AnyRun {

@@ -5,7 +5,7 @@ import { modelProfileOf } from '../../../model/profiles.js';
 import type { Synod } from '../../../model/synod.js';
 import type { Run } from '../../engine/counterexample/run.js';
 import type { WalkResult } from '../../engine/walk/random-walk.js';
-import type { WalkOptions } from '../../engine/general/walk-loop.js';
+import type { WalkOptions } from '../../engine/general/random/walk-loop.js';
 import { wordingOf } from '../text/profiles.js';
 import type { WalkReport } from './explore-report.js';
 import { countClientValues, formatActionLabel, synodModel } from './synod-model.js';

@@ -1,12 +1,12 @@
 /**
  * The loop of seeded random walks, for models that are too large to search. A stepper connects it
  * to one representation of states: walk/tabulated-stepper.ts, walk/model-stepper.ts or
- * general/random-walk.ts.
+ * general/random/random-walk.ts.
  */
-import type { RandomNumbers } from '../../base/random.js';
-import { randomNumbers } from '../../base/random.js';
-import type { StopReason } from '../bfs/search.js';
-import { Pacer } from './pacer.js';
+import type { RandomNumbers } from '../../../base/random.js';
+import { randomNumbers } from '../../../base/random.js';
+import type { StopReason } from '../../bfs/search.js';
+import { Pacer } from '../pacer.js';
 
 /** Holds the current state of a walk, and checks the properties on every state and step. */
 export interface Stepper {

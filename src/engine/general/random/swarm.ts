@@ -3,12 +3,12 @@
  * ballot at once, and so repeat a few short runs that decide nothing. Every weight is positive, so
  * every run remains possible.
  */
-import type { ClusterState } from '../../../model/nodes/exchanges.js';
-import { clusterBehind } from '../../../model/nodes/node-protocol.js';
-import type { NodeAction } from '../../../model/nodes/types.js';
-import type { Protocol, ProtocolStep } from '../../../model/protocol.js';
-import type { RandomNumbers } from '../../base/random.js';
-import { HashFingerprinter } from './fingerprint.js';
+import type { ClusterState } from '../../../../model/nodes/exchanges.js';
+import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
+import type { NodeAction } from '../../../../model/nodes/types.js';
+import type { Protocol, ProtocolStep } from '../../../../model/protocol.js';
+import type { RandomNumbers } from '../../../base/random.js';
+import { HashFingerprinter } from '../fingerprint.js';
 
 /** Each run draws its factors between 1 and this number, uniformly on a logarithmic scale. */
 const MAX_FACTOR = 30;

@@ -1,17 +1,17 @@
 /** Seeded random runs of any protocol, for models that are too large to search. */
-import type { Protocol } from '../../../model/protocol.js';
-import type { Verdict } from '../../../model/rules/rules.js';
-import type { RandomNumbers } from '../../base/random.js';
-import { randomBelow } from '../../base/random.js';
-import type { Coverage } from '../coverage/coverage.js';
+import type { Protocol } from '../../../../model/protocol.js';
+import type { Verdict } from '../../../../model/rules/rules.js';
+import type { RandomNumbers } from '../../../base/random.js';
+import { randomBelow } from '../../../base/random.js';
+import type { Coverage } from '../../coverage/coverage.js';
 import { Swarm } from './swarm.js';
 import type { Stepper, WalkCounts, WalkOptions } from './walk-loop.js';
 import { runWalks } from './walk-loop.js';
-import { HashFingerprinter } from './fingerprint.js';
-import type { FailureListener } from './model-error.js';
-import { Findings } from './properties.js';
-import { StateFrontier } from './state-frontier.js';
-import type { ProtocolPropertyResult } from './types.js';
+import { HashFingerprinter } from '../fingerprint.js';
+import type { FailureListener } from '../model-error.js';
+import { Findings } from '../properties.js';
+import { StateFrontier } from '../state-frontier.js';
+import type { ProtocolPropertyResult } from '../types.js';
 
 export interface ProtocolWalkResult<S, A> extends Readonly<WalkCounts> {
   /** `unsafe` or `inconclusive`, because random runs cannot show that an invariant holds. */
