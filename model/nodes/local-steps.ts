@@ -63,11 +63,21 @@ export const receiveEffects = (
 ): Effect[] =>
   effectsOf(cluster, `${self}'s receive handler`, local, receive?.(local, message, { self, from }));
 
+const stateFieldOf = (value: unknown): unknown => (value as { state?: unknown } | null)?.state;
+
+/** True if a restart handler returned `{ state }`, as the other handlers do, and not the state. */
+const isOutcome = (restarted: unknown, local: unknown): boolean =>
+  typeof stateFieldOf(restarted) === typeof local &&
+  typeof stateFieldOf(local) !== typeof local &&
+  Object.keys(restarted as object).every((key) => key === 'state' || key === 'send');
+
 export function restartEffects({ name: self, restart }: ClusterNode, local: unknown): Effect[] {
   if (restart === undefined) return [];
   const restarted = restart(local, { self });
-  if (restarted === undefined)
-    refuse(`The result of ${self}'s restart handler`, 'a local state', restarted);
+  const place = `The result of ${self}'s restart handler`;
+  if (restarted === undefined) refuse(place, 'a local state', restarted);
+  if (isOutcome(restarted, local))
+    refuse(place, 'the local state itself, without { state } around it', restarted);
   return [{ local: restarted, sent: [] }];
 }
 

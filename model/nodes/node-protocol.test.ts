@@ -118,6 +118,12 @@ describe('nodeProtocol', () => {
     ['an unknown receiver', stepping({ send: { to: 'm', message: 1 } }), {}, /among n, got "m"/],
     ['a missing list of groups', {}, { nodes: undefined as never }, /^nodes: expected an object/],
     ['a table of receive handlers', { receive: {} as never }, {}, /g.receive: expected a function/],
+    [
+      'a restart with an outcome',
+      { restart: (state) => ({ state }) as never },
+      { crashes: 1 },
+      /without { state }/,
+    ],
     ['a state as restart handler', { restart: 0 as never }, {}, /g.restart: expected a function/],
     [
       'a step that is no function',
