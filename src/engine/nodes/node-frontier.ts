@@ -84,7 +84,7 @@ export class NodeFrontier<S, A> implements Frontier {
     this.views = new Views(cluster, hasStepInvariant, keepsKeyOrder);
     const { views, source, candidate } = this;
     this.properties = new MemoisedProperties(cluster, properties, views, source, candidate);
-    this.orders = new NodeOrders(cluster.network, views, [views.calls, this.properties]);
+    this.orders = new NodeOrders(cluster.network, views, [views.calls, this.properties], exact);
     this.exactFingerprinter = exact ? new ExactFingerprinter() : undefined;
   }
 

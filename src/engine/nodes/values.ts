@@ -17,6 +17,7 @@ interface Variants<T> {
   /** The text that all variants share. */
   readonly text: string;
   readonly values: T[];
+  keyCount?: number;
 }
 
 export function refuseMutation(culprit: string, beforeText: string, after: unknown): never {
@@ -48,6 +49,13 @@ function isJson(value: unknown): boolean {
     for (const key in value) if (!isJson(value[key])) return false;
   }
   return hiddenPartOf(value) === undefined;
+}
+
+function keyCountOf(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  const items = Object.values(value);
+  const ownCount = Array.isArray(value) ? 0 : items.length;
+  return items.reduce((sum: number, item) => sum + keyCountOf(item), ownCount);
 }
 
 /** Tells apart the same values as `orderedText`, several times faster. */
@@ -93,7 +101,13 @@ export class ValueIds<T> {
   }
 
   partOf(id: number): Part {
-    return { value: this.values[id], variants: this.variants[id]!.values };
+    const value = this.values[id];
+    const variants = this.variants[id]!;
+    return {
+      value,
+      variants: variants.values,
+      keyCount: (variants.keyCount ??= keyCountOf(value)),
+    };
   }
 
   argumentOf(id: number): Argument {

@@ -13,7 +13,10 @@ import { visitPaced } from '../../general/pacer.js';
 import { quoteText } from '../../general/plain-data.js';
 import type { InboxOrder } from '../../general/types.js';
 import type { Argument, CallLog, RecordedCall } from './recorded-call.js';
-import { behavesAlike, repeatsPerCall } from './recorded-call.js';
+import { behavesAlike } from './recorded-call.js';
+
+/** The number of repeated calls that the comparison divides among the recorded ones. */
+const BUDGET = 10_000;
 
 /** All orders of five messages. */
 const MAX_REPEATS = 120;
@@ -75,7 +78,7 @@ export function* compareInboxOrders(
   const callCount = readers.reduce((sum, indices) => sum + indices.length, 0);
   let isSample =
     callCount > MAX_CALLS || logs.some((log, index) => log.isSample && readers[index]!.length > 0);
-  const repeats = Math.min(MAX_REPEATS, repeatsPerCall(callCount, 1));
+  const repeats = Math.min(MAX_REPEATS, Math.max(1, Math.floor(BUDGET / callCount)));
   const random = randomSequence(1);
   const compareCall = (call: RecordedCall): void => {
     const values = call.args.map((argument) =>

@@ -20,12 +20,13 @@ export class NodeOrders implements OrderComparison {
     private readonly network: NodeNetwork,
     private readonly views: Views,
     private readonly logs: readonly CallLog[],
+    isExact: boolean,
   ) {
     this.tables = [views.inboxes.envelopes, ...views.locals];
     this.sharedCounts = this.tables.map(() => 0);
-    this.keyOrders = new KeyOrders(logs, () =>
-      this.tables.reduce((sum, { values }) => sum + values.length, 0),
-    );
+    const countValues = (): number =>
+      this.tables.reduce((sum, { values }) => sum + values.length, 0);
+    this.keyOrders = new KeyOrders(logs, countValues, isExact);
   }
 
   *compare(): Generator<undefined, OrderFindings> {

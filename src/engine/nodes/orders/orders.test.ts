@@ -128,6 +128,46 @@ describe('a node model that reads the order of keys', () => {
     expect(transitions).toBe(exploreNaively(protocol, canonicalText).transitions);
   });
 
+  /** A leader collects every vote. It goes wrong only if the last two voters come first. */
+  function leaderOf(voterCount: number, isFaulty: boolean) {
+    const names = Array.from({ length: voterCount }, (_, index) => `v${index}`);
+    const voters: NodeGroup<boolean, null> = {
+      names,
+      initial: false,
+      steps: {
+        vote: (isSent) => (isSent ? [] : { state: true, send: { to: 'l', message: null } }),
+      },
+    };
+    const leaders: NodeGroup<{ votes: Values; isWrong: boolean }, null> = {
+      names: ['l'],
+      initial: { votes: {}, isWrong: false },
+      receive: (state, _, { from }) => ({
+        state: { ...state, votes: { ...state.votes, [from]: 1 } },
+      }),
+      steps: {
+        decide({ votes }) {
+          const [first, second, ...rest] = Object.keys(votes);
+          if (rest.length + 2 < voterCount) return [];
+          const isWrong = isFaulty && first === names.at(-1) && second === names.at(-2);
+          return { state: { votes, isWrong } };
+        },
+      },
+    };
+    return nodeProtocol({
+      nodes: { voters, leaders },
+      properties: [{ name: 'Right', kind: 'state', holds: (s) => !s.nodes.leaders.l!.isWrong }],
+    });
+  }
+
+  it.each([6, 7])('is unsafe if few orders of %i keys violate the property', (voterCount) => {
+    expect(exploreProtocol(leaderOf(voterCount, true)).verdict).toBe('unsafe');
+  });
+
+  it('compares every order of six keys, and of seven in an exact search', () => {
+    expect(exploreProtocol(leaderOf(6, false)).keyOrder).toBe('compared');
+    expect(exploreProtocol(leaderOf(7, false), { exact: true }).keyOrder).toBe('compared');
+  });
+
   it('counts an undefined field as a key', () => {
     const g: NodeGroup<{ field?: undefined }, never> = {
       names: ['n'],

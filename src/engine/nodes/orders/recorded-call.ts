@@ -5,6 +5,8 @@ export interface Part {
   readonly value: unknown;
   /** The values seen so far that differ from it only in the order of keys, and the value itself. */
   readonly variants: readonly unknown[];
+  /** The number of keys in all of its objects. */
+  readonly keyCount: number;
 }
 
 export interface Argument {
@@ -39,13 +41,6 @@ export function behavesAlike(call: RecordedCall, values: readonly unknown[]): bo
     return false;
   }
 }
-
-/** The number of repeated calls that a comparison divides among the recorded ones. */
-const CALL_BUDGET = 10_000;
-
-/** Returns how often each of `callCount` calls may be repeated. */
-export const repeatsPerCall = (callCount: number, minimum: number): number =>
-  Math.max(minimum, Math.floor(CALL_BUDGET / Math.max(1, callCount)));
 
 export function* callsOf(logs: readonly CallLog[]): Generator<RecordedCall> {
   for (const log of logs)
