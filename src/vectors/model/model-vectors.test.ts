@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
-import type { NodeGroup } from '../../../model/nodes/types.js';
+import type { NodeGroup, NodeNetwork } from '../../../model/nodes/types.js';
 import type { Protocol } from '../../../model/protocol.js';
 import { runToCompletion } from '../../engine/bfs/search.js';
 import type { VectorFile } from '../table/format.js';
@@ -12,7 +12,8 @@ const generate = <S, A>(protocol: Protocol<S, A>, options?: ModelVectorOptions) 
   runToCompletion(generateModelVectors(protocol, options));
 
 /** Each client asks once, and a lock grants only the first request. A restart releases the lock. */
-function lock({ network = 'persistent', crashes = 0, clients = ['c1', 'c2'] } = {}) {
+function lock(options: { network?: NodeNetwork; crashes?: number; clients?: string[] } = {}) {
+  const { network = 'persistent', crashes = 0, clients = ['c1', 'c2'] } = options;
   const askers: NodeGroup<boolean, string> = {
     names: clients,
     initial: false,
@@ -101,6 +102,62 @@ describe('vectors from a node model', () => {
     );
     const outcomeCounts = Object.values(file!.inputs).map(({ outcomes }) => outcomes!.length);
     expect(outcomeCounts.sort()).toEqual([1, 1, 2, 2]);
+  });
+
+  it.each<NodeNetwork>(['persistent', {}])(
+    'test the later steps after each choice (%j)',
+    (network) => {
+      const names = ['a', 'b', 'c'];
+      const echoes: NodeGroup<null, string> = {
+        names,
+        initial: null,
+        receive: (_, message, { from }) => ({ send: { to: from, message } }),
+      };
+      // The caller pings any one node. After that, all choices lead to the same local states.
+      const callers: NodeGroup<string, string> = {
+        names: ['caller'],
+        initial: 'idle',
+        steps: {
+          start: (phase) =>
+            phase === 'idle'
+              ? names.map((to) => ({ state: 'ping', send: { to, message: 'ping' } }))
+              : [],
+        },
+        receive(phase, message) {
+          if (message !== phase) return [];
+          return phase === 'ping'
+            ? { state: 'pong', send: { to: 'a', message: 'pong' } }
+            : { state: 'done', send: { to: 'sink', message: 'done' } };
+        },
+      };
+      const sinks = { names: ['sink'], initial: null };
+      const protocol = nodeProtocol({ nodes: { echoes, callers, sinks }, network, properties: [] });
+      const finished = casesOf(vectorsOf(protocol, 'caller').file!, 'choices').filter((text) =>
+        text.includes('> sink'),
+      );
+      expect(new Set(finished.map((text) => /start > (\w)/.exec(text)![1]))).toEqual(
+        new Set(names),
+      );
+    },
+  );
+
+  it('have a file for a node that may be silent at first, but must send later', () => {
+    const greeters: NodeGroup<number, string> = {
+      names: ['greeter'],
+      initial: 0,
+      steps: {
+        tick(count) {
+          if (count === 0)
+            return [{ state: 1, send: { to: 'sink', message: 'hello' } }, { state: 1 }];
+          return count < 6 ? { state: count + 1 } : { send: { to: 'sink', message: 'done' } };
+        },
+      },
+    };
+    const sinks = { names: ['sink'], initial: null };
+    const protocol = nodeProtocol({ nodes: { greeters, sinks }, properties: [] });
+    expect(casesOf(vectorsOf(protocol, 'greeter').file!, 'choices')).toContainEqual(
+      expect.stringMatching(/^(take step tick >; ){6}take step tick > sink/),
+    );
   });
 
   it('give a step the inbox that it reads', () => {

@@ -2,8 +2,10 @@
 import { isFifo } from '../../../model/nodes/network.js';
 import { clusterBehind } from '../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../model/protocol.js';
+import { randomSequence } from '../../base/random.js';
 import { ModelError } from '../../engine/general/model-error.js';
 import type { GeneralSearchOptions } from '../../engine/general/search.js';
+import { addRandomRuns } from '../../engine/nodes/projection/random-runs.js';
 import type { RecordedRuns } from '../../engine/nodes/projection/run-recorder.js';
 import { RunRecorder } from '../../engine/nodes/projection/run-recorder.js';
 import type { ProtocolSearchResult } from '../../engine/protocol.js';
@@ -58,6 +60,7 @@ function* vectorsOf(
   const names = nodes.map(({ name }) => name);
   const ids = fileIdsOf(names);
   const vectors: NodeVectors[] = [];
+  addRandomRuns(runs, randomSequence(seed));
   for (const [index, { name: node, group }] of nodes.entries()) {
     const work = new NodeCaseBuilder(runs, index, seed).build(maxBytes);
     let step = work.next();

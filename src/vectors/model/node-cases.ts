@@ -6,7 +6,7 @@ import type { RandomNumbers } from '../../base/random.js';
 import { randomBelow, randomSequence } from '../../base/random.js';
 import { visitPaced } from '../../engine/general/pacer.js';
 import type { TransitionClass } from '../../engine/nodes/projection/local-transitions.js';
-import { transitionClassesOf } from '../../engine/nodes/projection/local-transitions.js';
+import { localTransitionsOf } from '../../engine/nodes/projection/local-transitions.js';
 import { NodeMachine } from '../../engine/nodes/projection/node-machine.js';
 import type { Position } from '../../engine/nodes/projection/positions.js';
 import { Positions } from '../../engine/nodes/projection/positions.js';
@@ -87,7 +87,11 @@ export class NodeCaseBuilder {
   /** Adds transitions until the file has about `maxBytes`. Yields every few milliseconds. */
   *build(maxBytes: number): Generator<undefined, NodeCases> {
     const { table, random } = this;
-    const classes = transitionClassesOf(this.runs, this.machine, this.positions);
+    const { first: classes, repeated } = localTransitionsOf(
+      this.runs,
+      this.machine,
+      this.positions,
+    );
     const transitions = classes.reduce((sum, { states }) => sum + states.length, 0);
     const locals = [...new Set(classes.map(({ local }) => local))];
     const localStates = locals.length;
@@ -102,6 +106,9 @@ export class NodeCaseBuilder {
       coveredTransitions++;
     });
     const separatedShare = this.rivalCount === 0 ? 1 : this.separatedCount / this.rivalCount;
+    yield* visitPaced(takeWhile(inSampleOrder(repeated, random), hasRoom), ({ state, cause }) =>
+      this.addTransition(state, cause, identifiers),
+    );
     return {
       table,
       cases: removePrefixes(this.words),
@@ -148,7 +155,7 @@ export class NodeCaseBuilder {
 
 function* takeWhile<T>(items: Iterable<T>, canContinue: () => boolean): Generator<T> {
   for (const item of items) {
-    yield item;
     if (!canContinue()) return;
+    yield item;
   }
 }

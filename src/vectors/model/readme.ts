@@ -59,8 +59,8 @@ Suppose that a node differs from a deterministic model in one covered transition
 ## What it does not
 
 - Only the model's bounds are tested: these nodes, values and numbers of ballots and crashes.
-- A transition is reached by one run. A node that remembers more than the model can still fail after another run.
+- A transition is reached by one run for each set of earlier choices. A node that remembers more than the model can still fail after another run.
 - If a file would exceed the size limit (\`--max-size\`), it covers a sample of the transitions, which \`--seed\` selects. Of more than ${MAX_RIVALS} local states, a sample is told apart.
-- Where the model allows several outcomes, any of them passes. A case *ends* if the node takes another outcome than the case expects, so the steps after that are not tested.
+- Where the model allows several outcomes, any of them passes. A case *ends* if the node takes another outcome than the case expects, so further cases repeat the transitions after the other outcomes. These cases use only the space that is left, and may miss a combination of choices whose runs lead to the same cluster state as another's.
 - A decision that no message reveals is not checked. Let the model send it, for example to a client.
 `;

@@ -2,13 +2,14 @@
  * Lists the *local transitions* of one node: the pairs of a local state and an input that occur in some
  * reachable state. For a step that reads the inbox, each inbox is an input of its own.
  */
-import { CRASH, causeOf, idOf, RECEIVE, tagOf } from '../causes.js';
+import { causeOf, idOf, RECEIVE, tagOf } from '../causes.js';
 import { ABSENT, PairMap } from '../tables.js';
 import type { Views } from '../views.js';
-import { CAUSE, LOCAL, MOVE_END, MOVES, OWNER, SENDS, TARGET } from '../views.js';
+import { CAUSE, LOCAL, MOVE_END, MOVES, SENDS, TARGET } from '../views.js';
 import type { NodeMachine } from './node-machine.js';
+import { visitsOf } from './node-visits.js';
 import type { Positions } from './positions.js';
-import type { FirstStates, RecordedRuns } from './run-recorder.js';
+import type { RecordedRuns } from './run-recorder.js';
 
 /** The transitions with one local state, cause and result. They differ only in the inbox. */
 export interface TransitionClass {
@@ -16,6 +17,13 @@ export interface TransitionClass {
   readonly cause: number;
   /** For each transition, the number of the first state that has it. */
   readonly states: number[];
+}
+
+export interface LocalTransitions {
+  /** Every transition once. */
+  readonly first: readonly TransitionClass[];
+  /** The same transitions after other choices of the node (see node-visits.ts). */
+  readonly repeated: readonly TransitionClass[];
 }
 
 /** Equal hashes only merge two classes, which makes a sample less even. */
@@ -31,37 +39,47 @@ function hashOfResult(views: Views, view: number, cause: number): number {
   return hash >>> 1;
 }
 
-export function transitionClassesOf(
-  { views, firstStates, firstStatesWithCrash }: RecordedRuns,
+/** Adds the pair to the set, and returns true if it is new. */
+function addPair(pairs: PairMap, first: number, second: number): boolean {
+  const isNew = pairs.get(first, second) === ABSENT;
+  if (isNew) pairs.add(first, second, 1);
+  return isNew;
+}
+
+function idOfPair(ids: PairMap, first: number, second: number): number {
+  const known = ids.get(first, second);
+  return known === ABSENT ? ids.add(first, second, ids.size) : known;
+}
+
+export function localTransitionsOf(
+  runs: RecordedRuns,
   machine: NodeMachine,
   positions: Positions,
-): TransitionClass[] {
-  const classes: TransitionClass[] = [];
+): LocalTransitions {
+  const { views } = runs;
+  const first = new Map<number, TransitionClass>();
+  const repeated = new Map<number, TransitionClass>();
   const pairIds = new PairMap();
+  const transitionIds = new PairMap();
   const classIds = new PairMap();
-  const add = (view: number, state: number, cause: number): void => {
+  const seenHistories = new PairMap();
+  for (const { state, view, history, canCrash } of visitsOf(runs, machine)) {
     const local = machine.classOf(views.table.items[view + LOCAL]!);
-    const isDelivery = tagOf(cause) === RECEIVE;
-    const sharedCause = isDelivery
-      ? causeOf(RECEIVE, views.inboxes.envelopes.firstEqualIdOf(idOf(cause)))
-      : cause;
-    const readsInbox = machine.readsInbox(cause);
-    let pair = pairIds.get(local, sharedCause);
-    if (pair !== ABSENT && !readsInbox) return;
-    if (pair === ABSENT) pair = pairIds.add(local, sharedCause, pairIds.size);
-    const result = readsInbox ? hashOfResult(views, view, cause) : 0;
-    const known = classIds.get(pair, result);
-    if (known !== ABSENT) classes[known]!.states.push(state);
-    else classIds.add(pair, result, classes.push({ local, cause, states: [state] }) - 1);
-  };
-  const addAll = ({ items, length }: FirstStates, causesIn: (view: number) => number[]): void => {
-    for (let index = 0; index < length; index += 2) {
-      const view = items[index]!;
-      if (views.table.items[view + OWNER] !== machine.node) continue;
-      for (const cause of causesIn(view)) add(view, items[index + 1]!, cause);
+    for (const cause of positions.causesIn(view, canCrash)) {
+      const isDelivery = tagOf(cause) === RECEIVE;
+      const sharedCause = isDelivery
+        ? causeOf(RECEIVE, views.inboxes.envelopes.firstEqualIdOf(idOf(cause)))
+        : cause;
+      const readsInbox = machine.readsInbox(cause);
+      const pair = idOfPair(pairIds, local, sharedCause);
+      const knownCount = transitionIds.size;
+      const transition = idOfPair(transitionIds, pair, readsInbox ? view : 0);
+      if (!addPair(seenHistories, transition, history)) continue;
+      const classes = transition === knownCount ? first : repeated;
+      const id = idOfPair(classIds, pair, readsInbox ? hashOfResult(views, view, cause) : 0);
+      if (!classes.has(id)) classes.set(id, { local, cause, states: [] });
+      classes.get(id)!.states.push(state);
     }
-  };
-  addAll(firstStates, (view) => positions.causesIn(view));
-  if (machine.definition.restart) addAll(firstStatesWithCrash, () => [causeOf(CRASH, 0)]);
-  return classes;
+  }
+  return { first: [...first.values()], repeated: [...repeated.values()] };
 }

@@ -4,10 +4,10 @@
  * built here is therefore the node's part of a real run.
  */
 import type { RandomNumbers } from '../../../base/random.js';
-import { randomBelow } from '../../../base/random.js';
 import { CRASH, causeOf, LOSE, RECEIVE, tagOf } from '../causes.js';
 import { CAUSE, CRASHES, INBOX, LOCAL, MOVES, NODE } from '../views.js';
 import type { NodeMachine } from './node-machine.js';
+import { initialRowOf, takeRandomMove } from './random-runs.js';
 import type { RecordedRuns } from './run-recorder.js';
 
 export interface Position {
@@ -40,13 +40,13 @@ export class Positions {
     this.node = machine.node;
   }
 
-  /** Returns the state with this number, and the node's part of the shortest run to it. */
+  /** Returns the state with this number, and the node's part of the recorded run to it. */
   runTo(state: number): { readonly row: Int32Array; readonly exchanges: Exchange[] } {
     const { machine, node } = this;
-    const { cluster, views } = this.runs;
-    const row = Int32Array.of(...cluster.nodes.map((_, index) => views.initialView(index)), 0);
+    const { tree, views } = this.runs;
+    const row = initialRowOf(this.runs);
     const exchanges: Exchange[] = [];
-    for (const move of this.runs.movesTo(state)) {
+    for (const move of tree.movesTo(state)) {
       const cause = views.moves.items[move + CAUSE]!;
       if (views.moves.items[move + NODE] === node && tagOf(cause) !== LOSE) {
         const input = machine.inputAt(row[node]!, cause);
@@ -57,8 +57,8 @@ export class Positions {
     return { row, exchanges };
   }
 
-  /** Lists the node's steps, enabled or not, and the messages that can arrive, ignored or not. */
-  causesIn(view: number): number[] {
+  /** Lists the node's steps, enabled or not, the messages that can arrive, and its restart. */
+  causesIn(view: number, canCrash: boolean): number[] {
     const { cluster, views } = this.runs;
     const deliveries =
       cluster.network === 'persistent'
@@ -69,7 +69,8 @@ export class Positions {
             .movesOf(view, MOVES)
             .map((move) => views.moves.items[move + CAUSE]!)
             .filter((cause) => tagOf(cause) === RECEIVE);
-    return [...this.machine.stepCauses, ...deliveries];
+    const crashes = canCrash && this.machine.definition.restart ? [causeOf(CRASH, 0)] : [];
+    return [...this.machine.stepCauses, ...deliveries, ...crashes];
   }
 
   /**
@@ -85,7 +86,7 @@ export class Positions {
       let row: Int32Array | undefined = position.row;
       for (let length = 0; row !== undefined && length < MAX_ENVIRONMENT_MOVES; length++) {
         const view: number = row[this.node]!;
-        row = this.moveAnotherNode(row);
+        row = takeRandomMove(this.runs.views, row, this.random, this.node)?.next;
         if (row !== undefined && row[this.node] !== view) this.addOffers(row, offers);
       }
     }
@@ -108,29 +109,10 @@ export class Positions {
 
   private addOffers(row: Int32Array, offers: Map<number, Int32Array>): void {
     const view = row[this.node]!;
-    const causes = this.causesIn(view);
     const canCrash = row.at(-1)! < this.runs.cluster.maxCrashes;
-    if (canCrash && this.machine.definition.restart) causes.push(causeOf(CRASH, 0));
-    for (const cause of causes) {
+    for (const cause of this.causesIn(view, canCrash)) {
       const input = this.machine.inputAt(view, cause);
       if (!offers.has(input)) offers.set(input, row);
     }
-  }
-
-  /** Returns the state after a random move that changes it, if another node has such a move. */
-  private moveAnotherNode(row: Int32Array): Int32Array | undefined {
-    const { views, cluster } = this.runs;
-    const moves: number[] = [];
-    for (let node = 0; node < cluster.nodes.length; node++)
-      if (node !== this.node) moves.push(...views.movesOf(row[node]!, MOVES));
-    const next = row.slice();
-    while (moves.length > 0) {
-      const index = randomBelow(this.random, moves.length);
-      views.applyMove(moves[index]!, next);
-      if (next.some((view, column) => view !== row[column])) return next;
-      moves[index] = moves.at(-1)!;
-      moves.pop();
-    }
-    return undefined;
   }
 }

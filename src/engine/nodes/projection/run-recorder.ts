@@ -1,44 +1,59 @@
-/** A frontier that remembers a run to each view, so that a node's part of that run can be replayed. */
+/** A frontier that remembers a run to each state, so that a node's part of that run can be replayed. */
 import type { Cluster } from '../../../../model/nodes/cluster.js';
 import { NodeFrontier } from '../node-frontier.js';
 import { ABSENT, IntList } from '../tables.js';
 import type { Views } from '../views.js';
-import { CRASH_EXPANSIONS, EXPANSIONS } from '../views.js';
 
-/** Pairs of a view and the number of the first state that has it. */
-export type FirstStates = IntList;
+/** Numbers states, and links each to its parent, which has a lower number. State 0 is the initial one. */
+export class RunTree {
+  private readonly links = new IntList();
 
-/** The result of a complete search on one thread. */
+  get size(): number {
+    return this.links.length / 2;
+  }
+
+  get bytes(): number {
+    return this.links.items.byteLength;
+  }
+
+  /** Returns the number of the new state. */
+  add(parent: number, move: number): number {
+    this.links.push(parent, move);
+    return this.size - 1;
+  }
+
+  parentOf(state: number): number {
+    return this.links.items[2 * state]!;
+  }
+
+  lastMoveTo(state: number): number {
+    return this.links.items[2 * state + 1]!;
+  }
+
+  movesTo(state: number): number[] {
+    const moves: number[] = [];
+    for (let rest = state; rest > 0; rest = this.parentOf(rest)) moves.push(this.lastMoveTo(rest));
+    return moves.reverse();
+  }
+}
+
+/** The result of a complete search on one thread. The tree has a shortest run to each state. */
 export interface RecordedRuns {
   readonly cluster: Cluster;
   readonly views: Views;
-  readonly firstStates: FirstStates;
-  /** The same, among the states that allow a further crash. */
-  readonly firstStatesWithCrash: FirstStates;
-  /** Returns the moves of a shortest run to the state with this number. */
-  movesTo(state: number): number[];
+  readonly tree: RunTree;
 }
 
 export class RunRecorder<S, A> extends NodeFrontier<S, A> {
-  private readonly firstStates = new IntList();
-  private readonly firstStatesWithCrash = new IntList();
-  /** For each state, its parent and the move from there. */
-  private readonly links = new IntList();
+  private readonly tree = new RunTree();
   private sourceNumber = ABSENT;
 
   get runs(): RecordedRuns {
-    const { cluster, views, firstStates, firstStatesWithCrash, links } = this;
-    const movesTo = (state: number): number[] => {
-      const moves: number[] = [];
-      for (let rest = state; rest > 0; rest = links.items[2 * rest]!)
-        moves.push(links.items[2 * rest + 1]!);
-      return moves.reverse();
-    };
-    return { cluster, views, firstStates, firstStatesWithCrash, movesTo };
+    return { cluster: this.cluster, views: this.views, tree: this.tree };
   }
 
   override get bufferBytes(): number {
-    return super.bufferBytes + this.links.items.byteLength + this.firstStates.items.byteLength;
+    return super.bufferBytes + this.tree.bytes;
   }
 
   /** A deferred candidate would be enqueued after its parent has been replaced. */
@@ -47,22 +62,12 @@ export class RunRecorder<S, A> extends NodeFrontier<S, A> {
   }
 
   override dequeue(): number {
-    const stepCount = super.dequeue();
-    const { source, nodeCount } = this;
-    const table = this.views.table.items;
-    const canCrash = source[nodeCount]! < this.cluster.maxCrashes;
-    const state = ++this.sourceNumber;
-    for (let node = 0; node < nodeCount; node++) {
-      const view = source[node]!;
-      if (table[view + EXPANSIONS] === 1) this.firstStates.push(view, state);
-      if (canCrash && table[view + CRASH_EXPANSIONS] === 1)
-        this.firstStatesWithCrash.push(view, state);
-    }
-    return stepCount;
+    this.sourceNumber++;
+    return super.dequeue();
   }
 
   override enqueue(): void {
     super.enqueue();
-    this.links.push(this.sourceNumber, this.candidate[this.nodeCount + 1]!);
+    this.tree.add(this.sourceNumber, this.candidate[this.nodeCount + 1]!);
   }
 }
