@@ -18,7 +18,7 @@ function followExample() {
   symlinkSync(resolve(nodeModules), join(shell.folder, 'node_modules'));
   let output = '';
   for (const [, kind, text] of section.matchAll(/^```(\w+)\n([^]*?)^```$/gm)) {
-    if (kind === 'diff') applyDiff(join(shell.folder, 'replica.py'), text);
+    if (kind === 'diff') applyDiff(join(shell.folder, 'tests/paxos_vectors/replica.py'), text);
     else if (kind === 'text') assert(output.includes(text), `Expected:\n${text}\nin:\n${output}`);
     else
       for (const line of text.trimEnd().split('\n'))

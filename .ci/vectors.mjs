@@ -116,6 +116,8 @@ const PROJECTS = {
       export MYPY_CACHE_DIR="$PWD/.mypy_cache"`,
     checks: `cd tests/paxos_vectors
       cp "$SOURCE/check_runner.py" "$SOURCE/pyproject.toml" .
+      cp "$ROOT"/docs/examples/epaxos-replica/replica.py .
+      cp "$ROOT"/docs/examples/epaxos-replica/paxos_adapter.py replica_adapter.py
       python3 -m pytest check_runner.py
       ruff format --check .
       ruff check .
