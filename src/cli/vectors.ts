@@ -8,7 +8,7 @@ import { VECTORS_README } from '../vectors/readme.js';
 import type { VectorFile } from '../vectors/table/format.js';
 import { serializeVectorFile } from '../vectors/table/serialize.js';
 import { VECTOR_FILE_IDS, generateVectorFile } from '../vectors/vectors.js';
-import type { ModelVectorRequest } from './explore/model-vectors.js';
+import type { ModelVectorRequest } from './init/model-vectors.js';
 import type { HelpPage } from './terminal/help.js';
 import { withHelp } from './terminal/help.js';
 import { collectRepeated, integerParser, parseMemorySize } from './terminal/options.js';
@@ -103,7 +103,7 @@ async function writeModelVectors(
   module: string,
   request: ModelVectorRequest,
 ): Promise<{ files: FileSummary[]; summaryLines: readonly string[] }> {
-  const { modelVectorFiles } = await import('./explore/model-vectors.js');
+  const { modelVectorFiles } = await import('./init/model-vectors.js');
   const { texts, nodes, summaryLines } = await modelVectorFiles(module, request);
   for (const [path, text] of texts) writeInto(folder, path, text);
   const files = nodes.flatMap(({ file, ...facts }) =>

@@ -77,7 +77,7 @@ function requireSameKind(vectors: string, isForModel: boolean): void {
 }
 
 async function generateFromModel(module: string, param: readonly string[], dir: string) {
-  const { modelVectorFiles } = await import('../explore/model-vectors.js');
+  const { modelVectorFiles } = await import('./model-vectors.js');
   const { texts, roles, summaryLines } = await modelVectorFiles(module, { param });
   const options = ['--module', relative(dir, module), ...param.flatMap((text) => ['--param', text])]
     .map((argument) => quoteArgument(argument))

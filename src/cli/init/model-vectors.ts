@@ -11,8 +11,8 @@ import { generateModelVectors } from '../../vectors/model/model-vectors.js';
 import { caseCountOf, modelVectorsReadme, percent } from '../../vectors/model/readme.js';
 import { serializeVectorFile } from '../../vectors/table/serialize.js';
 import { vectorSpecTexts } from '../terminal/shipped.js';
-import { runInterruptibly, withSearchLimits } from './search-limits.js';
-import { withUserModel } from './user-model.js';
+import { runInterruptibly, withSearchLimits } from '../explore/search-limits.js';
+import { withUserModel } from '../explore/user-model.js';
 
 export interface ModelVectorRequest {
   readonly param: readonly string[];
