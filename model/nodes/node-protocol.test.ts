@@ -120,7 +120,7 @@ describe('nodeProtocol', () => {
     ['a table of receive handlers', { receive: {} as never }, {}, /g.receive: expected a function/],
     [
       'a restart with an outcome',
-      { restart: (state) => ({ state }) as never },
+      { restart: (state: unknown) => ({ state }) },
       { crashes: 1 },
       /without { state }/,
     ],
