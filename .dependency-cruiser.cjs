@@ -108,7 +108,7 @@ const subfolderOrder = {
     'adapter',
   ],
   'src/drive/maelstrom': ['report', '.', 'network'],
-  'src/web': ['.', 'playground', 'views', 'diagram', 'lessons', 'playback', 'run'],
+  'src/web': ['.', 'playground', 'models', 'views', 'cluster', 'diagram', 'lessons', 'playback', 'run'],
   'src/vectors': ['.', 'model', 'fixtures', 'cases', 'table'],
   'src/map': ['propose', 'history', '.', 'replies', 'fields', 'syntax', 'storage'],
   'src/cli': ['.', 'check', 'drive', 'init', 'explore', 'terminal', 'loader'],

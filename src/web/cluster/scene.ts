@@ -1,0 +1,49 @@
+/**
+ * Defines a scene: what the cluster picture shows at one step. A scene is plain text and knows no
+ * protocol, so that Paxos runs, traces and users' models share one picture.
+ */
+
+/** Something that the student can do to a node or a message. */
+export interface SceneAction {
+  readonly label: string;
+  readonly perform: () => void;
+}
+
+/** One part of a node's stored state, such as "promised: ballot 2". */
+export interface SceneFact {
+  readonly label: string;
+  readonly text: string;
+  /** True if the current step changed this part. */
+  readonly isChanged?: boolean;
+}
+
+export interface SceneNode {
+  /** The node's name, which is unique in the scene. */
+  readonly id: string;
+  readonly facts: readonly SceneFact[];
+  /** True if the node takes the current step. */
+  readonly isActive?: boolean;
+  /** Says how the node has gone wrong, such as "went wrong in step 11". */
+  readonly fault?: string | undefined;
+  readonly actions?: readonly SceneAction[];
+}
+
+/** The nodes of one role, which the picture draws side by side. */
+export interface SceneGroup {
+  readonly title: string;
+  readonly nodes: readonly SceneNode[];
+}
+
+export interface SceneMessage {
+  readonly from: string;
+  readonly to: string;
+  readonly text: string;
+  /** A message is `delivered` or `lost` only in the step in which that happens. */
+  readonly status: 'in flight' | 'delivered' | 'lost';
+  readonly actions?: readonly SceneAction[];
+}
+
+export interface Scene {
+  readonly groups: readonly SceneGroup[];
+  readonly messages: readonly SceneMessage[];
+}
