@@ -36,6 +36,31 @@ function describeTimingOrigins(records: readonly { readonly taken?: TimingOrigin
 
 const isMutantRow = ({ name }: Comparison): boolean => /^(?:Log |Register )?[A-Z]\d+ /.test(name);
 
+const stateCount = ({ ours }: Comparison): number => (ours?.kind === 'holds' ? ours.distinct : 0);
+
+/** Returns each model's largest comparison that agrees, and every comparison that differs. */
+function rowsToShow(rows: readonly Comparison[]): Comparison[] {
+  const largestByModel = new Map<string, Comparison>();
+  for (const row of rows) {
+    if (isMutantRow(row) || row.agrees !== true) continue;
+    const model = row.name.split(' ')[0]!;
+    const largest = largestByModel.get(model);
+    if (largest === undefined || stateCount(row) > stateCount(largest))
+      largestByModel.set(model, row);
+  }
+  return [...largestByModel.values(), ...rows.filter(({ agrees }) => agrees === false)];
+}
+
+/** Returns a paragraph on the state graphs that are identical, and one on any that differ. */
+const describeGraphs = (graphs: RecordedComparisons['graphs']): string[] =>
+  [true, false].flatMap((isSame) => {
+    const names = graphs.filter(({ same }) => same === isSame).map(({ name }) => name);
+    const outcome = isSame ? 'have identical states and edges' : 'DIFFER';
+    return names.length === 0
+      ? []
+      : [`The two tools' state graphs ${outcome} for ${names.join(', ')}.`, ''];
+  });
+
 function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
   const countWhere = (agrees: boolean | null): number =>
     rows.filter((row) => row.agrees === agrees).length;
@@ -50,26 +75,20 @@ function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
       'The reference model was compared with majority quorums only. ' +
       describeTimingOrigins(rows),
     '',
-    'Synod is single-decree Paxos, and Voting is its abstraction; their bounds are (acceptors, ballots, values). ' +
-      'Log is Multi-Paxos, with (acceptors, ballots, slots, values). Register has (acceptors, ballots). ' +
-      'A dash means that TLC was skipped or timed out.',
+    'The table shows the largest search of each model that TLC finished; [spec/tla/results.json](../../spec/tla/results.json) has every comparison. ' +
+      'Synod is single-decree Paxos, and Voting is its abstraction; their bounds are (acceptors, ballots, values). ' +
+      'Log is Multi-Paxos, with (acceptors, ballots, slots, values). Register has (acceptors, ballots).',
     '',
     ...markdownTable(
-      ['model', 'states / depth', 'TLC'],
-      rows
-        .filter((row) => !isMutantRow(row))
-        .map((row) => [
-          row.name.replace(' up to renaming', ', symmetry'),
-          formatOutcome(row.ours),
-          row.agrees === null ? '-' : formatTlcCell(row),
-        ]),
+      ['model', 'states / depth', "TLC's result and time"],
+      rowsToShow(rows).map((row) => [
+        row.name.replace(' up to renaming', ', symmetry reduction'),
+        formatOutcome(row.ours),
+        formatTlcCell(row),
+      ]),
     ),
     '',
-    ...graphs.map(
-      ({ name, same }) =>
-        `- The state graphs of ${name} ${same ? 'have identical states and edges' : 'DIFFER'}.`,
-    ),
-    '',
+    ...describeGraphs(graphs),
     'TLC also confirms the single-decree, Multi-Paxos and register mutants, with these exceptions:',
     '',
     ...uncomparedMutants.map((row) => `- Mutant ${row.name}: ${formatTlcCell(row)}.`),
@@ -80,14 +99,10 @@ function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
 const reductionSection = (searches: readonly RecordedSearch[]): string[] => [
   '## State-space reduction',
   '',
-  'These are the state counts of single-decree Paxos with symmetry reduction and `--reduce`. ' +
-    'The "symmetry" rows above give the counts without `--reduce`.',
+  'With symmetry reduction and `--reduce`, single-decree Paxos has these state counts at the bounds (acceptors, ballots, values):',
   '',
-  ...markdownTable(
-    ['bounds (acceptors, ballots, values)', 'states'],
-    searches.flatMap(({ id, bounds, renamed }) =>
-      id === undefined ? [[formatBounds(bounds), count(renamed!)]] : [],
-    ),
+  ...searches.flatMap(({ id, bounds, renamed }) =>
+    id === undefined ? [`- ${formatBounds(bounds)}: ${count(renamed!)}`] : [],
   ),
   '',
 ];
@@ -116,7 +131,7 @@ function proofSection(proofs: readonly RecordedProof[]): string[] {
     ),
     '',
     `Of the ${mutantProofs.length} single-decree mutants, ${idsWith('fails').length} fail at least one obligation. ` +
-      `These mutants are proved safe: ${idsWith('proved').join(', ')}. ` +
+      `The following mutants and variants are proved safe: ${idsWith('proved').join(', ')}. ` +
       '[results.json](../../spec/results.json) lists the failed obligations of every single-decree and register mutant.',
     '',
   ];
@@ -131,7 +146,7 @@ const RETRY_DESCRIPTIONS = {
 const livenessSection = (lives: readonly RecordedLiveness[]): string[] => [
   '## Liveness',
   '',
-  '[`paxcheck live`](../guides/liveness.md) gives these results with two leaders.',
+  '[`paxcheck live`](../guides/liveness.md) gives these results with two leaders. A23 and A24 are [known bugs](bugs.md#bugs-that-preserve-agreement).',
   '',
   ...markdownTable(
     ['model', 'result'],
@@ -147,10 +162,6 @@ export const renderResultsPage = ({ searches, tlc, proofs, lives }: RecordedResu
   `${[
     '# Measurements',
     '',
-    '`npm run results` generates this page from [spec/results.json](../../spec/results.json), ' +
-      '[spec/tla/results.json](../../spec/tla/results.json) and `src/tools/results/benchmarks.txt`. ' +
-      'To record missing results, run `npm run results -- --record` and `npm run tla -- --record`.',
-    '',
     readFileSync(BENCHMARKS_FILE, 'utf8'),
     ...tlcSection(tlc),
     ...reductionSection(searches),
@@ -158,4 +169,6 @@ export const renderResultsPage = ({ searches, tlc, proofs, lives }: RecordedResu
     ...safeVariantsSection(searches),
     ...proofSection(proofs),
     ...livenessSection(lives),
+    '',
+    '`npm run results` [generates this page](../internals/scripts.md#generated-files).',
   ].join('\n')}\n`;

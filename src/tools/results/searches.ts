@@ -48,7 +48,7 @@ interface SearchOutcome extends Pick<Exploration, 'distinct' | 'depth'> {
 }
 
 interface Family {
-  /** The family's heading in docs/reference/measurements.md. */
+  /** The family's name in docs/reference/measurements.md. */
   readonly title: string;
   /** The meaning of the numbers in the family's bounds. */
   readonly boundsLegend: string;

@@ -1,80 +1,71 @@
 /** Renders the sections of docs/reference/measurements.md on mutants and safe variants. */
-import { count } from '../../base/base.js';
 import { markdownTable } from './cells.js';
 import type { FamilyName, RecordedSearch, SearchBounds } from './searches.js';
 import { FAMILIES } from './searches.js';
 
 export const formatBounds = (bounds: SearchBounds): string => `(${bounds.join()})`;
 
-/** Returns the violated safety property, or else the violation that takes the most steps. */
-function formatLastViolation({ breaks }: RecordedSearch): string {
-  const violations = Object.entries(breaks);
-  const [name, length] =
-    violations.find(([property]) => property === 'Agreement' || property === 'NoLostUpdate') ??
-    violations.at(-1)!;
-  return `${name} | ${length ?? 'unreachable'}`;
+/**
+ * Returns the length of the run that violates the safety property, or else of the longest
+ * violating run. Returns null if the bug only makes a state unreachable.
+ */
+function counterexampleLength({ breaks }: RecordedSearch): number | null {
+  return breaks.Agreement ?? breaks.NoLostUpdate ?? Object.values(breaks).at(-1) ?? null;
 }
 
-/** Returns a table of a family's bugs. Bugs with the same bounds and result share a row. */
-function familyLines(searches: readonly RecordedSearch[], protocol: FamilyName): string[] {
-  const idsByResult = new Map<string, string[]>();
-  for (const { id } of FAMILIES[protocol].mutants) {
+/** Returns a family's table row, with the range of its bugs' counterexample lengths. */
+function familyRow(searches: readonly RecordedSearch[], protocol: FamilyName): string[] {
+  const { title, boundsLegend, mutants } = FAMILIES[protocol];
+  const lengths = mutants.flatMap(({ id }) => {
     const search = searches
       .filter((candidate) => candidate.protocol === protocol && candidate.id === id)
       .filter(({ breaks }) => Object.keys(breaks).length > 0)
       .at(-1);
-    if (search === undefined) continue;
-    const result = `${formatBounds(search.bounds)} | ${formatLastViolation(search)}`;
-    idsByResult.set(result, [...(idsByResult.get(result) ?? []), id]);
-  }
-  const separator = protocol === 'lease' ? '; ' : ', ';
-  return [
-    `### ${FAMILIES[protocol].title}`,
-    '',
-    ...markdownTable(
-      ['bugs', `bounds (${FAMILIES[protocol].boundsLegend})`, 'violated property', 'steps'],
-      [...idsByResult].map(([result, ids]) => [ids.join(separator), ...result.split(' | ')]),
-    ),
-    '',
-  ];
+    return (search && counterexampleLength(search)) ?? [];
+  });
+  return [title, `${Math.min(...lengths)} to ${Math.max(...lengths)}`, boundsLegend];
 }
 
 export const shortestRunsSection = (searches: readonly RecordedSearch[]): string[] => [
   '## Shortest counterexamples',
   '',
-  'Each table gives the length of the shortest counterexample for the [known bugs](bugs.md). ' +
-    'A prepare, promise, accept, vote, crash or internal step counts as one step. Learning a value does not count. ' +
-    'A bug usually violates a lemma (a supporting invariant in the proof of agreement) in fewer steps. ' +
-    '`paxcheck explore --mutant A1 --verbose` lists the violated lemmas.',
+  '[spec/results.json](../../spec/results.json) has a line for each search of a [known bug](bugs.md). ' +
+    'Its field `breaks` gives the length of the shortest counterexample to each violated property. ' +
+    'A prepare, promise, accept, vote, crash or internal step counts as one step; learning a value does not count.',
   '',
-  'The single-decree bugs use three acceptors and the fewest ballots that expose the bug. ' +
-    'Many also fail with one acceptor, so `paxcheck mutants --run` uses the smallest cluster that exposes each bug. ' +
+  ...markdownTable(
+    ['model', 'steps', 'meaning of `bounds` in the file'],
+    (Object.keys(FAMILIES) as FamilyName[]).map((protocol) => familyRow(searches, protocol)),
+  ),
+  '',
+  'The recorded single-decree searches use three acceptors and the fewest ballots that expose the bug. ' +
+    '`paxcheck mutants --run` uses the smallest cluster that exposes each bug, which often has one acceptor. ' +
     'To confirm that those clusters are minimal, we checked that agreement holds with fewer acceptors (and up to four ballots), ' +
     'and with fewer ballots (and up to three acceptors).',
   '',
-  ...(Object.keys(FAMILIES) as FamilyName[]).flatMap((protocol) => familyLines(searches, protocol)),
 ];
 
-export const safeVariantsSection = (searches: readonly RecordedSearch[]): string[] => [
-  '## Safe variants',
-  '',
-  'These variants satisfy every property in every reachable state. H4 has too many states for a ' +
-    'complete search at (3,3,2); no run of up to 28 steps violates a property there.',
-  '',
-  ...markdownTable(
-    ['variant', 'bounds', 'states', 'with symmetry reduction', 'depth'],
-    FAMILIES.synod.mutants
-      .filter(({ breaks }) => breaks === 'nothing')
-      .flatMap(({ id }) =>
-        searches.filter((search) => search.protocol === 'synod' && search.id === id),
-      )
-      .map(({ id, bounds, states, renamed, depth }) => [
-        id!,
-        formatBounds(bounds),
-        count(states!),
-        count(renamed!),
-        String(depth),
-      ]),
-  ),
-  '',
-];
+export function safeVariantsSection(searches: readonly RecordedSearch[]): string[] {
+  const safeSearches = FAMILIES.synod.mutants
+    .filter(({ breaks }) => breaks === 'nothing')
+    .flatMap(({ id }) =>
+      searches.filter((search) => search.protocol === 'synod' && search.id === id),
+    );
+  const searchedBounds = [...new Set(safeSearches.map(({ bounds }) => formatBounds(bounds)))];
+  const idsAt = (wanted: string): string =>
+    safeSearches
+      .filter(({ bounds }) => formatBounds(bounds) === wanted)
+      .map(({ id }) => id)
+      .join(', ');
+  return [
+    '## Safe variants',
+    '',
+    'The [safe variants](bugs.md#safe-variants) satisfy every property in every reachable state at these bounds (acceptors, ballots, values). ' +
+      '[spec/results.json](../../spec/results.json) has the state counts.',
+    '',
+    ...searchedBounds.map((bounds) => `- ${bounds}: ${idsAt(bounds)}`),
+    '',
+    'H4 has too many states for a complete search at (3,3,2); no run of up to 28 steps violates a property there.',
+    '',
+  ];
+}
