@@ -137,24 +137,12 @@ function proofSection(proofs: readonly RecordedProof[]): string[] {
   ];
 }
 
-const RETRY_DESCRIPTIONS = {
-  higher: 'reference model',
-  never: '`--retry never`',
-  own: '`--retry own`',
-} as const;
-
 const livenessSection = (lives: readonly RecordedLiveness[]): string[] => [
   '## Liveness',
   '',
-  '[`paxcheck live`](../guides/liveness.md) gives these results with two leaders. A23 and A24 are [known bugs](bugs.md#bugs-that-preserve-agreement).',
-  '',
-  ...markdownTable(
-    ['model', 'result'],
-    lives.map((result) => [
-      result.mutant ?? RETRY_DESCRIPTIONS[result.retry ?? 'higher'],
-      describeLiveness(result),
-    ]),
-  ),
+  'With two leaders, [`paxcheck live`](../guides/liveness.md) gives this result for the reference model: ' +
+    `${describeLiveness(lives.find(({ mutant, retry }) => mutant === undefined && retry === undefined)!)}. ` +
+    '[spec/results.json](../../spec/results.json) also records the models that get stuck.',
 ];
 
 /** Renders the whole page as Markdown. */
@@ -165,7 +153,7 @@ export const renderResultsPage = ({ searches, tlc, proofs, lives }: RecordedResu
     readFileSync(BENCHMARKS_FILE, 'utf8'),
     ...tlcSection(tlc),
     ...reductionSection(searches),
-    ...shortestRunsSection(searches),
+    ...shortestRunsSection(),
     ...safeVariantsSection(searches),
     ...proofSection(proofs),
     ...livenessSection(lives),

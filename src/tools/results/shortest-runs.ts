@@ -1,42 +1,26 @@
 /** Renders the sections of docs/reference/measurements.md on mutants and safe variants. */
 import { markdownTable } from './cells.js';
-import type { FamilyName, RecordedSearch, SearchBounds } from './searches.js';
+import type { RecordedSearch, SearchBounds } from './searches.js';
 import { FAMILIES } from './searches.js';
 
 export const formatBounds = (bounds: SearchBounds): string => `(${bounds.join()})`;
 
-/**
- * Returns the length of the run that violates the safety property, or else of the longest
- * violating run. Returns null if the bug only makes a state unreachable.
- */
-function counterexampleLength({ breaks }: RecordedSearch): number | null {
-  return breaks.Agreement ?? breaks.NoLostUpdate ?? Object.values(breaks).at(-1) ?? null;
+/** Returns a table row for each meaning of the bounds, with the families that share it. */
+function boundsLegendRows(): string[][] {
+  const titlesByLegend = new Map<string, string[]>();
+  for (const { title, boundsLegend } of Object.values(FAMILIES))
+    titlesByLegend.set(boundsLegend, [...(titlesByLegend.get(boundsLegend) ?? []), title]);
+  return [...titlesByLegend].map(([legend, titles]) => [titles.join('; '), legend]);
 }
 
-/** Returns a family's table row, with the range of its bugs' counterexample lengths. */
-function familyRow(searches: readonly RecordedSearch[], protocol: FamilyName): string[] {
-  const { title, boundsLegend, mutants } = FAMILIES[protocol];
-  const lengths = mutants.flatMap(({ id }) => {
-    const search = searches
-      .filter((candidate) => candidate.protocol === protocol && candidate.id === id)
-      .filter(({ breaks }) => Object.keys(breaks).length > 0)
-      .at(-1);
-    return (search && counterexampleLength(search)) ?? [];
-  });
-  return [title, `${Math.min(...lengths)} to ${Math.max(...lengths)}`, boundsLegend];
-}
-
-export const shortestRunsSection = (searches: readonly RecordedSearch[]): string[] => [
+export const shortestRunsSection = (): string[] => [
   '## Shortest counterexamples',
   '',
-  '[spec/results.json](../../spec/results.json) has a line for each search of a [known bug](bugs.md). ' +
+  '[spec/results.json](../../spec/results.json) has a line for each search of a [known bug](bugs.md) or safe variant. ' +
     'Its field `breaks` gives the length of the shortest counterexample to each violated property. ' +
     'A prepare, promise, accept, vote, crash or internal step counts as one step; learning a value does not count.',
   '',
-  ...markdownTable(
-    ['model', 'steps', 'meaning of `bounds` in the file'],
-    (Object.keys(FAMILIES) as FamilyName[]).map((protocol) => familyRow(searches, protocol)),
-  ),
+  ...markdownTable(['model', 'meaning of `bounds` in that file'], boundsLegendRows()),
   '',
   'The recorded single-decree searches use three acceptors and the fewest ballots that expose the bug. ' +
     '`paxcheck mutants --run` uses the smallest cluster that exposes each bug, which often has one acceptor. ' +
@@ -60,8 +44,7 @@ export function safeVariantsSection(searches: readonly RecordedSearch[]): string
   return [
     '## Safe variants',
     '',
-    'The [safe variants](bugs.md#safe-variants) satisfy every property in every reachable state at these bounds (acceptors, ballots, values). ' +
-      '[spec/results.json](../../spec/results.json) has the state counts.',
+    'The [safe variants](bugs.md#safe-variants) satisfy every property in every reachable state at these bounds (acceptors, ballots, values):',
     '',
     ...searchedBounds.map((bounds) => `- ${bounds}: ${idsAt(bounds)}`),
     '',
