@@ -1,15 +1,69 @@
 /** `paxcheck web`: serves the teaching page on the loopback interface. */
+import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Command } from '@commander-js/extra-typings';
 import { count } from '../base/base.js';
+import { toPrintable } from '../report/text/terminal.js';
+import {
+  EXPLORE_JSON_HEAD_BYTES,
+  isExploreJson,
+  loadModelRuns,
+} from '../web/playback/model-file.js';
 import { MAX_PAGE_EVENTS } from '../web/playback/profiles.js';
+import type { InputOptions } from './check/runs/input-options.js';
 import { INPUT_PATHS_DESCRIPTION, INPUTS_NOTE, INPUT_OPTIONS } from './check/runs/input-options.js';
 import { loadAllRuns } from './check/runs/load-runs.js';
 import { MAX_PAGE_BYTES, toPageTraces } from './check/runs/page-traces.js';
 import { findBuiltPage, loadPageHtml, serveUntilInterrupted } from './terminal/browser.js';
 import type { HelpPage } from './terminal/help.js';
 import { withHelp } from './terminal/help.js';
-import { integerParser } from './terminal/options.js';
+import { flagOf, integerParser } from './terminal/options.js';
+import { isFile } from './terminal/paths.js';
+import { UsageError } from './terminal/usage-error.js';
+import type { EmbeddedTrace } from './terminal/web-server.js';
+
+/** Returns false for an unreadable file, so that the trace reader reports it. */
+function isSavedExploration(file: string): boolean {
+  const head = Buffer.alloc(EXPLORE_JSON_HEAD_BYTES);
+  try {
+    if (!isFile(file)) return false;
+    const descriptor = openSync(file, 'r');
+    readSync(descriptor, head);
+    closeSync(descriptor);
+  } catch {
+    return false;
+  }
+  return isExploreJson(head);
+}
+
+/** Returns the files to embed in the page: traces, or the saved output of `explore --json`. */
+async function loadPageFiles(
+  files: readonly string[],
+  options: InputOptions,
+): Promise<EmbeddedTrace[]> {
+  if (files.length === 0) return [];
+  if (!files.some(isSavedExploration)) return toPageTraces(await loadAllRuns(files, options));
+  const [option] = Object.keys(options);
+  if (option !== undefined)
+    throw new UsageError(
+      `${flagOf(option)} does not apply to the runs of a model.`,
+      'Remove the option.',
+    );
+  // Any other input stays empty, and `loadModelRuns` rejects it.
+  const reportFiles = files.filter(isSavedExploration);
+  if (reportFiles.reduce((sum, file) => sum + statSync(file).size, 0) > MAX_PAGE_BYTES)
+    throw new UsageError(
+      `The page cannot show more than ${MAX_PAGE_BYTES / 2 ** 20} MiB of runs.`,
+      'Explore the model with smaller parameters.',
+    );
+  const reports = files.map((name) => ({
+    name,
+    bytes: reportFiles.includes(name) ? readFileSync(name) : Buffer.alloc(0),
+  }));
+  const result = loadModelRuns(reports);
+  if (result.kind === 'error') throw new UsageError(toPrintable(result.message), result.hint);
+  return reports;
+}
 
 function helpPage(): HelpPage {
   const page = findBuiltPage();
@@ -17,10 +71,15 @@ function helpPage(): HelpPage {
     examples: [
       ['Open the lessons in the browser', 'paxcheck web --open'],
       ['Step through the traces of a failed test', 'paxcheck web --open TestFailover/'],
+      [
+        'Step through the saved counterexample of a node model',
+        'paxcheck web --open counterexample.json',
+      ],
       ['Serve one trace on port 8080', 'paxcheck web --port 8080 run.ndjson'],
     ],
     notes: [
       INPUTS_NOTE,
+      'It also accepts the output of "paxcheck explore --module FILE --json" for a node model.',
       'The page shows single-decree Paxos, Multi-Paxos and register traces, but not Fast Paxos or ' +
         `whole-log traces. Its limits are ${count(MAX_PAGE_EVENTS)} events per trace and ` +
         `${MAX_PAGE_BYTES / 2 ** 20} MiB in total.`,
@@ -50,6 +109,6 @@ export const webCommand = () =>
       .addOption(INPUT_OPTIONS.line),
     helpPage(),
   ).action(async (files, { port = 0, open, ...inputOptions }) => {
-    const traces = files.length === 0 ? [] : toPageTraces(await loadAllRuns(files, inputOptions));
+    const traces = await loadPageFiles(files, inputOptions);
     await serveUntilInterrupted(loadPageHtml(), traces, { port, open: open === true });
   });

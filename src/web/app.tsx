@@ -4,8 +4,9 @@
  * the browser, bundled into one HTML file.
  *
  * The subfolders, from the lowest layer up: `run` (executing a run of the model), `playback` (a run
- * or trace as rows for display), `lessons`, `diagram` (the sequence diagram and styles), `views`
- * (the main screen) and `playground` (the Lab drawer).
+ * or trace as rows for display), `lessons`, `diagram` (the sequence diagram and styles), `cluster`
+ * (the picture of the nodes), `views` (the main screen), `models` (the screen for a user's model)
+ * and `playground` (the Lab drawer).
  */
 import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
 import {
@@ -27,6 +28,8 @@ import { OpenLogsView } from './playground/open-logs.js';
 import type { PageCommand } from './views/page-state.js';
 import { INITIAL_PAGE_STATE, currentRun, reducePageState } from './views/page-state.js';
 import { RunPage } from './views/run-page.js';
+import { ModelPage } from './models/model-page.js';
+import { isExploreJson, loadModelRuns } from './playback/model-file.js';
 import type { LogFile } from './playback/trace-file.js';
 import { loadLogs } from './playback/trace-file.js';
 import { TracePage } from './views/trace.js';
@@ -96,7 +99,15 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
         setLabOpen={setLabOpen}
       />
       <main class="stage">
-        {state.trace === null ? (
+        {state.model !== null ? (
+          <ModelPage
+            model={state.model}
+            cursor={state.cursor}
+            dispatch={dispatch}
+            stepControls={stepControls}
+            nextAction={flow.next}
+          />
+        ) : state.trace === null ? (
           <RunPage
             state={state}
             dispatch={dispatch}
@@ -119,7 +130,7 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
           </TracePage>
         )}
       </main>
-      {isLabOpen && state.trace === null && (
+      {isLabOpen && state.trace === null && state.model === null && (
         <LabDrawer
           state={state}
           dispatch={dispatch}
@@ -187,6 +198,20 @@ const MAX_UPLOAD_BYTES = 256 * 2 ** 20;
 const describeFiles = (files: readonly { readonly name: string }[]): string =>
   files.length > 3 ? `${files.length} files` : files.map(({ name }) => name).join(', ');
 
+/** Returns the command that shows the files, which are traces or saved runs of a model. */
+async function commandToShow(files: EmbeddedLogs): Promise<PageCommand> {
+  if (files.some(({ bytes }) => isExploreJson(bytes))) {
+    const result = loadModelRuns(files);
+    return result.kind === 'model'
+      ? { kind: 'loadModel', model: result.model }
+      : { kind: 'warn', notice: `${result.message} ${result.hint}` };
+  }
+  const result = await loadLogs(files);
+  return result.kind === 'loaded'
+    ? { kind: 'load', trace: result.trace }
+    : { kind: 'warn', notice: result.message };
+}
+
 /**
  * Loads and checks log files. Checking a long log blocks the page, so the progress notice is
  * painted first.
@@ -197,13 +222,9 @@ function useLogLoader(embeddedLogs: EmbeddedLogs | null, onLoaded: (command: Pag
   );
   const load = async (files: () => Promise<EmbeddedLogs>): Promise<void> => {
     await afterNextPaint();
-    const loadResult = await loadLogs(await files());
+    const command = await commandToShow(await files());
     setLoadingLabel(null);
-    onLoaded(
-      loadResult.kind === 'loaded'
-        ? { kind: 'load', trace: loadResult.trace }
-        : { kind: 'warn', notice: loadResult.message },
-    );
+    onLoaded(command);
   };
   useEffect(() => {
     if (embeddedLogs !== null) void load(() => Promise.resolve(embeddedLogs));

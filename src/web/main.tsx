@@ -5,6 +5,7 @@ import { App } from './app.js';
 import type { WorkerScope } from './run/search-worker.js';
 import { serveSearch } from './run/search-worker.js';
 import { PAGE_STYLE } from './diagram/style.js';
+import { MODEL_STYLE } from './models/style.js';
 
 /** Returns the log files that `paxcheck web` embedded in the page, or null if there are none. */
 function readEmbeddedLogs(): EmbeddedLogs | null {
@@ -23,7 +24,7 @@ function readEmbeddedLogs(): EmbeddedLogs | null {
 
 function startPage(): void {
   const styleSheet = new CSSStyleSheet();
-  styleSheet.replaceSync(PAGE_STYLE);
+  styleSheet.replaceSync(PAGE_STYLE + MODEL_STYLE);
   document.adoptedStyleSheets = [styleSheet];
   render(<App embeddedLogs={readEmbeddedLogs()} />, document.getElementById('page')!);
 }

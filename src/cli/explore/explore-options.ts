@@ -199,7 +199,7 @@ export const defineExploreCommand = () =>
       )
       .option('--seed <s>', 'Seed the random runs (default: 1)', integerParser(0, 4_294_967_295))
       .option('--save-trace, --trace <file>', 'Write the counterexample as a trace')
-      .option('--open', 'Step through the counterexample in the browser')
+      .option('--open', 'Step through the counterexample or witness in the browser')
       .option('--strict', 'Also exit with 1 for the verdict "deviates"')
       .option('--verbose', "Show search statistics, every property, and a module's witnesses")
       .option('--json', 'Print the result as one JSON object'),

@@ -209,7 +209,10 @@ const GENERAL_REFUSALS: readonly Refusal[] = [
     'The general model checker cannot save a search.',
   ],
   [['reduce'], 'The reductions are sound only for the variants of single-decree Paxos.'],
-  [['open'], 'The teaching page cannot show this model. The report lists the steps.'],
+];
+const NO_PAGE: Refusal = [
+  ['open'],
+  'The teaching page cannot show this model. The report lists the steps.',
 ];
 const NO_TRACE: Refusal = [
   ['trace'],
@@ -279,6 +282,7 @@ export function rejectGeneralConflicts(
   const refusals = [
     ...REFUSALS_BY_MODEL[model],
     ...GENERAL_REFUSALS,
+    ...(model === 'module' ? [] : [NO_PAGE]),
     ...(model === 'membership' ? [] : [NO_MEMBERSHIP]),
   ];
   for (const [names, reason] of refusals) {

@@ -4,7 +4,11 @@ import { dirname, resolve } from 'node:path';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { exploreJson } from '../../report/explore/explore-json.js';
 import type { AnyRun, ExploreReport } from '../../report/explore/explore-report.js';
-import { hasInvariant, reportedViolationOf } from '../../report/explore/explore-report.js';
+import {
+  hasInvariant,
+  reportedViolationOf,
+  witnessOf,
+} from '../../report/explore/explore-report.js';
 import { describeExploration } from '../../report/explore/explore-text.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -22,6 +26,14 @@ function counterexampleTrace<R extends AnyRun>(report: ExploreReport<R>): string
   if (lines === undefined) return undefined;
   const [header, ...events] = lines as [TraceHeader, ...TraceEvent[]];
   return writeTrace(header, events);
+}
+
+/** Returns a user's model's report with its witnesses, or undefined if it has no run to show. */
+function modelRunsJson<R extends AnyRun>(report: ExploreReport<R>): string | undefined {
+  const hasRun =
+    reportedViolationOf(report) !== undefined ||
+    report.result.properties.some((property) => witnessOf(report.model, property) !== undefined);
+  return hasRun ? JSON.stringify(exploreJson(report, true)) : undefined;
 }
 
 /** Writes the trace, or prints a note if `text` is undefined because there was no violation. */
@@ -67,6 +79,8 @@ export async function printReport<R extends AnyRun>(
   process.exitCode = exitCodeOf({ verdict, isUntested }, options.strict);
   if (options.open === true) {
     const { showRunInBrowser } = await import('../terminal/browser.js');
-    await showRunInBrowser('run.ndjson', counterexampleTrace(report));
+    if (report.model.isUserModel === true)
+      await showRunInBrowser('run.json', modelRunsJson(report));
+    else await showRunInBrowser('run.ndjson', counterexampleTrace(report));
   }
 }

@@ -10,6 +10,7 @@ import { failureContextLines } from '../../report/explore/general/failure-contex
 import { moduleModel } from '../../report/explore/general/module-report.js';
 import { formatValue } from '../../report/explore/general/state-text.js';
 import { showText } from '../../trace/parse/show.js';
+import { NODE_MODEL_HINT } from '../../web/playback/model-file.js';
 import { redirectModuleOutput } from '../terminal/print.js';
 import { UsageError } from '../terminal/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
@@ -208,6 +209,11 @@ export async function withUserModel<T>(
 export const exploreUserModel = (file: string, options: ExploreOptions): Promise<void> =>
   withUserModel(file, options.param, (protocol, params, onFailure) => {
     const isNodeModel = clusterBehind(protocol) !== undefined;
+    if (options.open === true && !isNodeModel)
+      throw new UsageError(
+        `--open cannot show ${showText(file)}, because the page needs a node model.`,
+        `${NODE_MODEL_HINT} Without --open, the report lists the steps.`,
+      );
     if (protocol.exchanges === undefined && (options.symmetry === 'full' || options.assumeSymmetry))
       throw new UsageError(
         `${options.assumeSymmetry ? '--assume-symmetry' : '--symmetry full'} does not apply to ${showText(file)}, which declares no symmetry.`,

@@ -119,13 +119,11 @@ function counterexampleCommandLines<R extends AnyRun>(
   const { traceOf, canOpen } = report.model;
   const violation = reportedViolationOf(report);
   if (command === undefined || violation === undefined) return [];
+  const viewLines = canOpen === true ? [commandLine('View', `${command} --open`)] : [];
   if (traceOf === undefined)
-    return [commandLine('Save', `${command} --json > counterexample.json`)];
+    return [...viewLines, commandLine('Save', `${command} --json > counterexample.json`)];
   if (violation.run.transitions.length === 0) return [];
-  return [
-    ...(canOpen === true ? [commandLine('View', `${command} --open`)] : []),
-    commandLine('Save', `${command} --save-trace counterexample.ndjson`),
-  ];
+  return [...viewLines, commandLine('Save', `${command} --save-trace counterexample.ndjson`)];
 }
 
 export function describeExploration<R extends AnyRun>(

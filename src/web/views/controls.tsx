@@ -13,7 +13,7 @@ export interface StepControls {
 }
 
 interface ControlsProps {
-  readonly playback: Playback;
+  readonly playback: Pick<Playback, 'rows'>;
   /** The number of steps in the whole run, including those that a lesson still hides. */
   readonly stepCount: number;
   readonly cursor: number;

@@ -220,12 +220,12 @@ export function stateFromHash(hash: string): PageState | null {
 
 /**
  * Returns the URL hash that encodes the current run and step. Returns null if the page shows a
- * trace, or a run that continues from a trace.
+ * trace, a user's model, or a run that continues from a trace.
  */
 export function hashOfState(state: PageState, { lessonRun }: LessonFlow): string | null {
   const { cursor, lesson, trace } = state;
   const run = currentRun(state);
-  if (trace !== null || run.config.origin !== undefined) return null;
+  if (trace !== null || state.model !== null || run.config.origin !== undefined) return null;
   const isUnmodifiedLesson =
     lesson !== null &&
     lessonRun === LESSONS[lesson - 1]!.runs[0] &&

@@ -18,7 +18,7 @@ interface HeaderProps {
 }
 
 export function Header({
-  state: { lesson, trace },
+  state: { lesson, trace, model },
   dispatch,
   isFreePlay,
   setFreePlay,
@@ -31,7 +31,8 @@ export function Header({
       <strong class="brand wide">Paxos, step by step</strong>
       <LessonPicker
         lessonNumber={lesson}
-        isCustomRun={lesson === null && trace === null}
+        isCustomRun={lesson === null && trace === null && model === null}
+        fileTitle={model === null ? 'Your trace' : 'Your model'}
         onSelectLesson={(lessonNumber) => dispatch(openLesson(lessonNumber))}
         onSelectCustomRun={() => dispatch(openRun())}
       />
@@ -44,7 +45,7 @@ export function Header({
         <button type="button" class="wide" onClick={startPresenting}>
           Present
         </button>
-        {trace === null && (
+        {trace === null && model === null && (
           <button type="button" aria-expanded={isLabOpen} onClick={() => setLabOpen(!isLabOpen)}>
             Lab
           </button>
@@ -57,6 +58,8 @@ export function Header({
 interface LessonPickerProps {
   readonly lessonNumber: number | null;
   readonly isCustomRun: boolean;
+  /** The entry that stands for an opened file. */
+  readonly fileTitle: string;
   readonly onSelectLesson: (number: number) => void;
   readonly onSelectCustomRun: () => void;
 }
@@ -65,6 +68,7 @@ interface LessonPickerProps {
 const LessonPicker = ({
   lessonNumber,
   isCustomRun,
+  fileTitle,
   onSelectLesson,
   onSelectCustomRun,
 }: LessonPickerProps) => (
@@ -90,7 +94,7 @@ const LessonPicker = ({
         <option value="">Playground</option>
         {!isCustomRun && lessonNumber === null && (
           <option value="trace" disabled>
-            Your trace
+            {fileTitle}
           </option>
         )}
       </select>

@@ -11,6 +11,7 @@ import type { ParsedLink } from '../run/link.js';
 import type { TraceOrigin } from '../run/origin.js';
 import type { Run } from '../run/run.js';
 import { executeRun, validPrefix, withoutUnsupportedSteps } from '../run/run.js';
+import type { LoadedModel } from '../playback/model-file.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
 import { nextViolationStep } from '../run/verdicts.js';
 
@@ -43,6 +44,8 @@ export interface PageState {
    * return there. It is null if the run does not continue from a trace.
    */
   readonly sourceTrace: { readonly trace: LoadedTrace; readonly cursor: number } | null;
+  /** The runs of the user's own model, or null. The page shows them instead of a Paxos run. */
+  readonly model: LoadedModel | null;
   /** A message for the user, such as a problem with a link or file. */
   readonly notice: string | null;
 }
@@ -63,6 +66,7 @@ export type PageCommand =
       readonly answerCell?: AnswerCell;
     }
   | { readonly kind: 'load'; readonly trace: LoadedTrace | null }
+  | { readonly kind: 'loadModel'; readonly model: LoadedModel }
   /**
    * Starts a model run from a state of the loaded trace. `actions` optionally supplies the run's
    * steps.
@@ -85,6 +89,7 @@ export const INITIAL_PAGE_STATE: PageState = {
   answerCell: null,
   trace: null,
   sourceTrace: null,
+  model: null,
   notice: null,
 };
 
@@ -135,11 +140,14 @@ function applyCommand(state: PageState, command: PageCommand): PageState {
       return {
         ...state,
         trace: command.trace,
+        model: null,
         cursor: command.trace === null ? 0 : (command.trace.firstViolationStep ?? 0),
         lesson: null,
         answerCell: null,
         notice: null,
       };
+    case 'loadModel':
+      return { ...INITIAL_PAGE_STATE, model: command.model };
     case 'goOn':
       return {
         ...INITIAL_PAGE_STATE,
@@ -167,7 +175,7 @@ function applyCommand(state: PageState, command: PageCommand): PageState {
 /** Returns the number of steps in the current run or trace. */
 export const stepCountOf = (state: PageState): number =>
   state.trace === null
-    ? currentRun(state).actions.length
+    ? (state.model?.runs[state.model.selectedIndex] ?? currentRun(state)).actions.length
     : (state.trace.playback?.rows.length ?? 0);
 
 const clampCursor = (cursor: number, state: PageState): number =>
@@ -175,7 +183,8 @@ const clampCursor = (cursor: number, state: PageState): number =>
 
 /** Returns the next step with a violation, wrapping around, or null if there is none. */
 function nextViolation(state: PageState): number | null {
-  const { trace, cursor } = state;
+  const { trace, cursor, model } = state;
+  if (model?.runs[model.selectedIndex]?.kind === 'Counterexample') return stepCountOf(state);
   if (trace === null) return nextViolationStep(executeRun(currentRun(state)), cursor);
   const violationSteps = (trace.playback?.rows ?? []).flatMap(({ violations }, index) =>
     violations.length > 0 ? [index + 1] : [],

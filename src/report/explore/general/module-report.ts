@@ -72,6 +72,7 @@ export function moduleModel<S, A>(
     },
     explainIdleRow: (row) => explainIdleRow(clusterBehind(protocol), row),
     isUserModel: true,
+    canOpen: clusterBehind(protocol) !== undefined,
     receivingGroups: [
       ...new Set(nodes.filter(({ receive }) => receive !== undefined).map(({ group }) => group)),
     ],

@@ -1,0 +1,184 @@
+/** Prepares a run of a node model for display: its timeline, scenes and changes of state. */
+import { displayOf, typeNameOf } from '../../../model/nodes/text.js';
+import type { NodeAction } from '../../../model/nodes/types.js';
+import { PLAIN_NAMES } from '../../../model/types.js';
+import { isObject } from '../../base/objects.js';
+import type { Scene, SceneFact, SceneMessage } from '../cluster/scene.js';
+import type { ModelRun, ModelState } from '../playback/model-file.js';
+import { localStatesOf } from '../playback/model-file.js';
+import type { Playback, PlaybackRow } from '../playback/playback.js';
+import { NO_MESSAGES_TEXT } from '../playback/playback.js';
+
+type Action = NodeAction<unknown>;
+
+interface SentMessage {
+  readonly from: string;
+  readonly to: string;
+  readonly message: unknown;
+  /** Equal for the copies of one message. */
+  readonly key: string;
+  readonly stepIndex: number;
+}
+
+interface NetworkStep {
+  /** The message that the step delivers or loses. */
+  readonly handled: SentMessage | undefined;
+  readonly inFlight: readonly SentMessage[];
+}
+
+const keyOf = (from: string, to: string, message: unknown): string =>
+  displayOf([from, to, message]);
+
+/**
+ * Follows each message from its sending to its delivery. The inboxes alone do not tell what is in
+ * flight, because a persistent network keeps delivered messages.
+ */
+function followMessages({ actions, states }: ModelRun): NetworkStep[] {
+  const lastSent = new Map<string, SentMessage>();
+  let inFlight: readonly SentMessage[] = [];
+  return actions.map((action, stepIndex) => {
+    const key = 'from' in action ? keyOf(action.from, action.node, action.message) : '';
+    const handled = inFlight.find((sent) => sent.key === key) ?? lastSent.get(key);
+    const newMessages = action.sent.flatMap(({ to: receivers, message }) =>
+      receivers.map((to) => {
+        const from = action.node;
+        return { from, to, message, key: keyOf(from, to, message), stepIndex };
+      }),
+    );
+    for (const sent of newMessages) lastSent.set(sent.key, sent);
+    const remaining = inFlight.filter((sent) => sent !== handled || action.kind === 'duplicate');
+    inFlight = keptByNetwork([...remaining, ...newMessages], states[stepIndex + 1]!);
+    return { handled, inFlight };
+  });
+}
+
+/** Some networks keep only one copy of a message that is sent twice. */
+function keptByNetwork(messages: readonly SentMessage[], { inboxes }: ModelState): SentMessage[] {
+  const keys = Object.entries(inboxes).flatMap(([to, inbox]) =>
+    inbox.map(({ from, message }) => keyOf(from, to, message)),
+  );
+  return messages.filter(({ key }) => keys.includes(key) && keys.splice(keys.indexOf(key), 1));
+}
+
+/** Returns a message's type, or the whole message if it has no type. */
+function shortText(message: unknown): string {
+  const typeName = typeNameOf(message);
+  return /^[({]/.test(typeName) ? displayOf(message) : typeName;
+}
+
+/** Returns what happens in a step, and then one clause for each message that the node sends. */
+export function describeAction(action: Action, format: (message: unknown) => string): string[] {
+  const sends = action.sent.map(
+    ({ to, message }) => `sends ${format(message)} to ${to.join(', ')}`,
+  );
+  const { node } = action;
+  if (action.kind === 'step') return [`${node} takes step ${action.name}`, ...sends];
+  if (action.kind === 'crash') return [`${node} crashes and restarts`];
+  const delivery = `${format(action.message)} from ${action.from}`;
+  if (action.kind === 'lose') return [`The network loses ${delivery} to ${node}`];
+  return [
+    `${node} receives ${action.kind === 'duplicate' ? 'a copy of ' : ''}${delivery}`,
+    ...sends,
+  ];
+}
+
+export interface StateChange {
+  readonly path: string;
+  readonly before: string;
+  readonly after: string;
+}
+
+const fieldsOf = (value: object): Map<string, unknown> => new Map(Object.entries(value));
+const valueText = (value: unknown): string => (value === undefined ? '(absent)' : displayOf(value));
+
+function changesBetween(before: unknown, after: unknown, path: string): StateChange[] {
+  const change = { path, before: valueText(before), after: valueText(after) };
+  if (change.before === change.after) return [];
+  if (Array.isArray(before) && Array.isArray(after) && before.length === after.length)
+    return before.flatMap((item, index) => changesBetween(item, after[index], `${path}[${index}]`));
+  if (!isObject(before) || !isObject(after)) return [change];
+  const [oldFields, newFields] = [fieldsOf(before), fieldsOf(after)];
+  return [...new Set([...oldFields.keys(), ...newFields.keys()])].flatMap((key) =>
+    changesBetween(oldFields.get(key), newFields.get(key), `${path}.${key}`),
+  );
+}
+
+/** Returns the fields of local states that step number `cursor` changes. */
+export function changesAt({ states }: ModelRun, cursor: number): StateChange[] {
+  const oldLocals = localStatesOf(states[Math.max(0, cursor - 1)]!);
+  return [...localStatesOf(states[cursor]!)].flatMap(([node, local]) =>
+    changesBetween(oldLocals.get(node), local, node),
+  );
+}
+
+function factsOf(local: unknown, oldLocal: unknown): SceneFact[] {
+  if (local === null && oldLocal === null) return [];
+  const partsOf = (value: unknown) => fieldsOf(isObject(value) ? value : { state: value });
+  const oldParts = partsOf(oldLocal);
+  return [...partsOf(local)].map(([label, value]) => ({
+    label,
+    text: valueText(value),
+    isChanged: valueText(value) !== valueText(oldParts.get(label)),
+  }));
+}
+
+function sceneOf({ actions, states }: ModelRun, cursor: number, network?: NetworkStep): Scene {
+  const action = actions[cursor - 1];
+  const isLoss = action?.kind === 'lose';
+  const oldLocals = localStatesOf(states[Math.max(0, cursor - 1)]!);
+  const shown = ({ from, to, message }: SentMessage, status: SceneMessage['status']) => ({
+    from,
+    to,
+    text: shortText(message),
+    status,
+  });
+  return {
+    groups: Object.entries(states[cursor]!.nodes).map(([title, locals]) => ({
+      title,
+      nodes: Object.entries(locals).map(([id, local]) => ({
+        id,
+        facts: factsOf(local, oldLocals.get(id)),
+        isActive: id === action?.node && !isLoss,
+      })),
+    })),
+    messages: [
+      ...(network?.handled ? [shown(network.handled, isLoss ? 'lost' : 'delivered')] : []),
+      ...(network?.inFlight ?? []).map((sent) => shown(sent, 'in flight')),
+    ],
+  };
+}
+
+export interface ModelPlayback extends Pick<Playback, 'rows' | 'lanes' | 'names' | 'startText'> {
+  readonly sceneAt: (cursor: number) => Scene;
+}
+
+export function playbackOfModelRun(run: ModelRun): ModelPlayback {
+  const nodeNames = [...localStatesOf(run.states[0]!).keys()];
+  const network = followMessages(run);
+  const rows = run.actions.map((action, index): PlaybackRow => {
+    const clauses = describeAction(action, shortText);
+    const { handled } = network[index]!;
+    const isLast = index === run.actions.length - 1;
+    return {
+      actionText: clauses[0]!,
+      resultText: clauses.slice(1).join('; '),
+      sentence: clauses.join('; '),
+      outcomes: isLast && run.kind === 'Witness' ? [`${run.property} is satisfied`] : [],
+      shape: action.kind === 'crash' ? 'crash' : action.kind === 'lose' ? 'loss' : 'other',
+      laneIndex: nodeNames.indexOf(action.node),
+      ballot: null,
+      value: null,
+      causeStepIndexes: handled === undefined ? [] : [handled.stepIndex],
+      violations: isLast && run.kind === 'Counterexample' ? [run.property] : [],
+      isCause: false,
+    };
+  });
+  return {
+    rows,
+    lanes: nodeNames.map((id) => ({ id, role: 'acceptor' })),
+    // No row has a ballot or a value, so any names will do.
+    names: PLAIN_NAMES,
+    startText: NO_MESSAGES_TEXT,
+    sceneAt: (cursor) => sceneOf(run, cursor, network[cursor - 1]),
+  };
+}
