@@ -17,6 +17,8 @@ import { LESSONS } from './lessons.js';
 import { executeRun, clusterAt } from '../run/run.js';
 import { readLink, writeLink } from '../run/link.js';
 import { runOutcomeAt } from '../playback/text-export.js';
+import type { Playback } from '../playback/playback.js';
+import { withoutSpoilers } from '../playback/playback.js';
 import { playbackOfRun } from '../playback/run-playback.js';
 import { replayLasso } from '../../engine/liveness/duel-replay.js';
 import { explore } from '../../engine/engine.js';
@@ -61,6 +63,52 @@ const restrictBallot2ToReads = (protocol: Synod): Synod => ({
         promises: history.promises.filter(({ ballot }) => ballot === 2),
       })),
     }),
+});
+
+/** The steps in which a node goes wrong, by lesson and run. The other runs have no faulty node. */
+const LESSON_CAUSES: Readonly<Record<string, readonly string[]>> = {
+  '3.1': ['5: p1 proposes a second value in the same ballot'],
+  '5.1': ['10: p2 ignores the highest reported vote'],
+  '6.1': [
+    '9: a1 votes in ballot 1 after joining ballot 2',
+    '10: a2 votes in ballot 1 after joining ballot 2',
+  ],
+  '6.2': ['7: a1 restarts without its promise'],
+  '7.1': ['7: a1 restarts without its vote'],
+  '8.1': ['15: p1 ignores the highest reported vote'],
+  '9.1': ['11: a2 votes in ballot 1 after joining ballot 2'],
+  '10.1': ['17: the learner decides x too early'],
+  '12.1': [
+    '5: a1 rejects ballot 1 without having joined a higher one',
+    '6: a2 rejects ballot 1 without having joined a higher one',
+  ],
+  '13.1': ['8: p2 answers a read with v1 without writing it'],
+  '14.1': ['12: a2 discards all record of its promise'],
+  '15.2': ['12: p2 ignores the highest reported vote'],
+  '16.1': ['7: a2 discards all record of its vote'],
+};
+
+describe('the cause of a failure', () => {
+  const causesOf = ({ rows }: Playback): string[] =>
+    rows.flatMap(({ isCause, fault }, index) => (isCause ? `${index + 1}: ${fault!.text}` : []));
+
+  it.each(LESSON_OUTCOMES)('lesson %i, run %i: is marked, except as a spoiler', (lesson, run) => {
+    const playback = playbackOfRun(runOfLesson(lessonRunAt(lesson, run)));
+    expect(causesOf(playback)).toEqual(LESSON_CAUSES[`${lesson}.${run}`] ?? []);
+    const hiddenRows = withoutSpoilers(playback, playback.rows.length).rows;
+    expect(hiddenRows.filter(({ isCause, fault }) => isCause || fault)).toEqual([]);
+  });
+
+  it('belongs to the reading leader in lesson 13, not to the acceptor that promises', () => {
+    const { rows, lanes } = playbackOfRun(runOfLesson(lessonRunAt(13, 1)));
+    expect(lanes[rows[7]!.laneIndex]!.id).toBe('a2');
+    expect(lanes[rows[7]!.fault!.laneIndex!]!.id).toBe('p2');
+  });
+
+  it('is not a restart that loses nothing', () => {
+    const run = runOfLesson({ ...lessonRunAt(7, 1), actions: 'prepare1 prepare1~a1 crash~a1' });
+    expect(causesOf(playbackOfRun(run))).toEqual([]);
+  });
 });
 
 describe('lessons', () => {

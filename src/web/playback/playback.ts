@@ -19,6 +19,17 @@ export interface Lane {
   readonly role: 'leader' | 'acceptor' | 'learner' | 'client';
 }
 
+/** What a node does wrong in a step. */
+export interface Fault {
+  /**
+   * The faulty node's lane, or null if it has none. It differs from the step's lane if a node
+   * draws a wrong conclusion from a correct reply.
+   */
+  readonly laneIndex: number | null;
+  /** A clause such as `a2 restarts without its vote`. */
+  readonly text: string;
+}
+
 export interface PlaybackRow {
   /** The action in short form, such as `prepare(2) → a1`. */
   readonly actionText: string;
@@ -39,6 +50,10 @@ export interface PlaybackRow {
    * this event violates.
    */
   readonly violations: readonly string[];
+  /** True if a node goes wrong in this step. Violations in other steps are consequences. */
+  readonly isCause: boolean;
+  /** Describes the cause. It is absent if the step's violations say what went wrong. */
+  readonly fault?: Fault | undefined;
 }
 
 export const NO_MESSAGES_TEXT = 'No messages sent yet';
@@ -96,13 +111,15 @@ export const violationsUpTo = (
 
 /**
  * Returns a copy of a displayed run that does not give away a lesson's answer. The copy omits the
- * steps that the user has not reached and any wrong decisions by learners. The only violations it
- * keeps are a second chosen value and a lost update.
+ * steps that the user has not reached, the causes, and any wrong decisions by learners. The only
+ * violations it keeps are a second chosen value and a lost update.
  */
 export function withoutSpoilers(playback: Playback, seenStepCount: number): Playback {
   const isChosenOutcome = (outcome: string): boolean => outcome.includes(' is chosen');
   const rows = playback.rows.slice(0, seenStepCount).map((row) => ({
     ...row,
+    isCause: false,
+    fault: undefined,
     outcomes: row.outcomes.filter(isChosenOutcome),
     violations: row.outcomes.some(isChosenOutcome)
       ? row.violations.filter((name) => name === safetyPropertyNames(playback.protocol).at(-1))

@@ -14,6 +14,7 @@ import type { ClusterConfig } from '../run/config.js';
 import { describeLostState, describeRestart } from '../run/restart-text.js';
 import type { Execution, Run, ExecutedStep } from '../run/run.js';
 import { clusterAt, executeRun } from '../run/run.js';
+import { findFaults } from './faults.js';
 import type { Lane, PlaybackRow, GlyphShape, Playback } from './playback.js';
 import { NO_MESSAGES_TEXT } from './playback.js';
 import { firstViolationsByStep } from '../run/verdicts.js';
@@ -30,11 +31,14 @@ export function playbackOfRun(run: Run): Playback {
   const execution = executeRun(run);
   const names = namesOfConfig(run.config);
   const violationsByStep = firstViolationsByStep(execution);
+  const faults = findFaults(run);
   const causeTracker = new CauseTracker();
   const rows = execution.steps.map((step, stepIndex): PlaybackRow => ({
     ...buildPlaybackRow(execution, step, run.config, names),
     causeStepIndexes: causeTracker.record(execution.protocol, step, stepIndex),
     violations: violationsByStep.get(stepIndex + 1) ?? [],
+    isCause: faults[stepIndex] !== undefined,
+    fault: faults[stepIndex],
   }));
   const { origin } = run.config;
   const playback: Playback = {
@@ -68,7 +72,7 @@ function buildPlaybackRow(
   step: ExecutedStep,
   config: ClusterConfig,
   names: Names,
-): Omit<PlaybackRow, 'causeStepIndexes' | 'violations'> {
+): Omit<PlaybackRow, 'causeStepIndexes' | 'violations' | 'isCause'> {
   const { action: runAction, transition, before } = step;
   const modelAction = runAction.kind === 'lose' ? runAction.delivery : runAction;
   const laneIndex =

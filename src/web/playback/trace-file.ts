@@ -6,6 +6,7 @@ import { TraceError, describeError, traceError } from '../../trace/parse/errors.
 import type { Trace } from '../../trace/trace.js';
 import { TraceReader, collectTrace } from '../../trace/trace.js';
 import type { TracePlayback } from './trace-playback.js';
+import { findCause } from '../../report/check/summary.js';
 import { playbackOfTrace } from './trace-playback.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { checkNodeLogsWith, checkTraceWith, toNodeLogs } from '../../check/pipeline.js';
@@ -204,7 +205,7 @@ function prepareForDisplay(
       : relevantFindings.find((finding) => stepOfLine(finding.line) !== null)?.line;
   return {
     result,
-    playback: playbackOfTrace(relevantFindings, trace),
+    playback: playbackOfTrace(relevantFindings, trace, findCause(result)?.line),
     firstViolationStep: line === undefined ? null : stepOfLine(line),
     stepOfLine,
   };

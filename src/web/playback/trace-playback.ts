@@ -56,9 +56,13 @@ export interface TracePlayback extends Playback {
 
 /**
  * Prepares a single-decree trace for step-by-step display, and marks the events that the given
- * findings report as violations.
+ * findings report as violations. The event at `causeLine` is marked as their cause.
  */
-export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace): TracePlayback {
+export function playbackOfTrace(
+  findings: CheckResult['findings'],
+  trace: Trace,
+  causeLine: number | undefined,
+): TracePlayback {
   const compiledTrace = compileTrace(trace);
   const fullValueOf = (value: number): string => toPrintable(compiledTrace.names.value(value));
   const labelValue = createValueLabeler(
@@ -79,6 +83,7 @@ export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace)
     laneIndex: laneByNode.get(tracedEvent.event.at) ?? lanes.length - 1,
     causeStepIndexes: causes[eventIndex]!,
     violations: violationsByLine.get(tracedEvent.line) ?? [],
+    isCause: tracedEvent.line === causeLine,
   }));
   const protocol = synod(
     compiledTrace.acceptors.length,
@@ -172,7 +177,7 @@ function buildPlaybackRow(
   compiledTrace: CompiledTrace,
   trace: Trace,
   labelValue: ValueLabeler,
-): Omit<PlaybackRow, 'laneIndex' | 'causeStepIndexes' | 'violations'> {
+): Omit<PlaybackRow, 'laneIndex' | 'causeStepIndexes' | 'violations' | 'isCause'> {
   const { ballot, value } = event as { readonly ballot?: BallotToken; readonly value?: unknown };
   const shape = SHAPE_BY_EVENT[event.kind] ?? 'other';
   const carriesValue = shape === 'accept' || shape === 'vote';
