@@ -32,8 +32,10 @@ const LANE_HEADER_HEIGHT_REM = 2;
  */
 const MIN_TEXT_WIDTH_REM = 9;
 
+type TimelinePlayback = Pick<Playback, 'rows' | 'lanes' | 'names' | 'startText'>;
+
 export interface TimelineProps {
-  readonly playback: Playback;
+  readonly playback: TimelinePlayback;
   readonly cursor: number;
   readonly goToStep: (targetStep: number) => void;
 }
@@ -201,7 +203,7 @@ function StepRow({
 }
 
 interface SpaceTimeDiagramProps {
-  readonly playback: Playback;
+  readonly playback: TimelinePlayback;
   readonly cursor: number;
   readonly firstRow: number;
   readonly endRow: number;
