@@ -3,6 +3,11 @@ import { nodeProtocol } from '../../../../model/nodes/node-protocol.js';
 import type { NodeNetwork } from '../../../../model/nodes/types.js';
 import { moduleModel } from '../../../report/explore/general/module-report.js';
 
+interface Locals {
+  readonly clients: null;
+  readonly servers: { readonly seen: { readonly count: number }; readonly role: string };
+}
+
 interface PingOptions {
   readonly network?: NodeNetwork;
   /** The kinds of the counterexample's actions. The witness is its first action. */
@@ -17,7 +22,7 @@ export function pingReport({
   server = 's1',
   type = 'ping',
 }: PingOptions = {}) {
-  const protocol = nodeProtocol({
+  const protocol = nodeProtocol<Locals, unknown>({
     network,
     nodes: {
       clients: {
