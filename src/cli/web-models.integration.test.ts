@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../.ci/bundled.mjs';
 import { loadModelRuns } from '../web/playback/model-file.js';
@@ -25,6 +25,11 @@ writeFileSync(
   join(folder, 'plain.mjs'),
   `export default { initial: { n: 0 }, next: () => [], properties: [{ name: 'No', kind: 'state', holds: () => false }] };`,
 );
+
+// The test bundle has no page, and these tests read only what is embedded in it.
+const pageFile = bundled('src/web/page.html');
+mkdirSync(dirname(pageFile), { recursive: true });
+writeFileSync(pageFile, '<script id="code"></script>');
 
 /** Runs a command. If it serves the page, returns the embedded runs and stops the server. */
 async function paxcheck(command: string) {
@@ -71,11 +76,11 @@ describe("the teaching page for a user's model", () => {
     expect(await paxcheck('web saved.json')).toMatchObject({ runs: ['Counterexample Small'] });
     writeFileSync(join(folder, 'cut.json'), stdout.slice(0, -9));
     const { code, stderr } = await paxcheck('web cut.json');
-    expect([code, stderr]).toEqual([2, expect.stringContaining('cut.json: it is not valid JSON')]);
+    expect([code, stderr]).toEqual([64, expect.stringContaining('cut.json: it is not valid JSON')]);
   });
 
   it('says that the page needs a node model', async () => {
     const { code, stderr } = await paxcheck('explore --module plain.mjs --open');
-    expect([code, stderr]).toEqual([2, expect.stringContaining('the page needs a node model')]);
+    expect([code, stderr]).toEqual([64, expect.stringContaining('the page needs a node model')]);
   });
 });

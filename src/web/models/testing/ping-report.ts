@@ -3,11 +3,6 @@ import { nodeProtocol } from '../../../../model/nodes/node-protocol.js';
 import type { NodeNetwork } from '../../../../model/nodes/types.js';
 import { moduleModel } from '../../../report/explore/general/module-report.js';
 
-interface Locals {
-  readonly clients: null;
-  readonly servers: { readonly seen: { readonly count: number }; readonly role: string };
-}
-
 interface PingOptions {
   readonly network?: NodeNetwork;
   /** The kinds of the counterexample's actions. The witness is its first action. */
@@ -22,22 +17,20 @@ export function pingReport({
   server = 's1',
   type = 'ping',
 }: PingOptions = {}) {
-  const protocol = nodeProtocol<Locals, unknown>({
-    network,
-    nodes: {
-      clients: {
-        names: ['c'],
-        initial: null,
-        steps: { ping: () => ({ send: { to: [server, 's2'], message: { type, n: 1 } } }) },
-      },
-      servers: {
-        names: [server, 's2'],
-        initial: { seen: { count: 0 }, role: 'server' },
-        receive: ({ seen, role }) => ({ state: { seen: { count: seen.count + 1 }, role } }),
-      },
-    },
-    properties: [],
-  });
+  const clients = {
+    names: ['c'],
+    initial: null,
+    steps: { ping: () => ({ send: { to: [server, 's2'], message: { type, n: 1 } } }) },
+  };
+  const initial = { seen: { count: 0 }, role: 'server' };
+  const servers = {
+    names: [server, 's2'],
+    initial,
+    receive: ({ seen, role }: typeof initial) => ({
+      state: { seen: { count: seen.count + 1 }, role },
+    }),
+  };
+  const protocol = nodeProtocol({ network, nodes: { clients, servers }, properties: [] });
   const runJson = (actionKinds: readonly string[]) => {
     let state = protocol.initial;
     const transitions = actionKinds.map((kind) => {
