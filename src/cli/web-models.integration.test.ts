@@ -65,7 +65,7 @@ describe("the teaching page for a user's model", () => {
   it('explore --open serves the counterexample, or else a witness', async () => {
     const unsafe = await paxcheck('explore --module nodes.mjs --param max=1 --open');
     expect(unsafe).toMatchObject({ code: 1, runs: ['Counterexample Small', 'Witness CanAdd'] });
-    expect(unsafe.stdout).toMatch(/View: +paxcheck explore --module nodes.mjs .*--open\n/);
+    expect(unsafe.stdout).toMatch(/View: +paxcheck explore .*--module nodes.mjs --open\n/);
     const safe = await paxcheck('explore --module nodes.mjs --open');
     expect(safe).toMatchObject({ code: 0, runs: ['Witness CanAdd'] });
   });
