@@ -32,6 +32,8 @@ export interface SceneNode {
 export interface SceneGroup {
   readonly title: string;
   readonly nodes: readonly SceneNode[];
+  /** Set if the senders are drawn below this group. Incoming messages are above it otherwise. */
+  readonly hasMessagesBelow?: boolean;
 }
 
 export interface SceneMessage {
@@ -47,3 +49,7 @@ export interface Scene {
   readonly groups: readonly SceneGroup[];
   readonly messages: readonly SceneMessage[];
 }
+
+/** Identifies a message across steps. A scene has at most one message with each key. */
+export const messageKeyOf = ({ from, to, text }: SceneMessage): string =>
+  JSON.stringify([from, to, text]);

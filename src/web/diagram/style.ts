@@ -4,6 +4,7 @@
  */
 import { PALETTE } from '../../report/html/palette.js';
 import { TRACE_SECTION_STYLE } from '../../report/html/html-style.js';
+import { CLUSTER_STYLE } from './style-cluster.js';
 import { DIAGRAM_COLOURS } from './style-figure.js';
 import { COMPONENT_STYLE } from './style-parts.js';
 import { LAYOUT_STYLE } from './style-stage.js';
@@ -62,6 +63,7 @@ font-weight: normal; border-bottom: 1px solid var(--line); }
   .value { padding: 0 .25em; }
 }
 ${LAYOUT_STYLE}
+${CLUSTER_STYLE}
 @media print {
   html, body, #page, .stage, .scene, .figure { display: block; height: auto; overflow: visible; }
   button, header, .controls, .next-panel, .signs-line, .drawer, .notice { display: none; }
