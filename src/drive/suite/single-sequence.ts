@@ -26,6 +26,7 @@ import { projectOntoSlots } from '../acceptor/slot-projection.js';
 import type { AcceptorAnswer, AcceptorSubject } from '../acceptor/acceptor.js';
 import { formatAcceptorStep } from '../acceptor/format.js';
 import { formatDetail, formatHeadline } from '../../report/text/drive-layout.js';
+import { explainFormula } from '../../report/text/formula.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { Impact } from '../verdict.js';
 import { verdictRowFor } from '../verdict.js';
@@ -272,7 +273,7 @@ export function describeCaseReport(report: CaseReport): string[] {
     ...violations.flatMap(({ rule, formula, numbers }) => [
       `     ${formatDetail(['Violates', rule])}`,
       `     ${formatDetail(['Rule', ruleSentence(rule)])}`,
-      `     ${formatDetail(['Requires', formula])}`,
+      `     ${formatDetail(['Requires', explainFormula(formula)])}`,
       `     ${formatDetail(['Details', numbers])}`,
     ]),
   ];

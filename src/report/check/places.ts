@@ -96,12 +96,17 @@ export function headerPlace({ trace, evidence }: CheckResult): Required<SourcePo
   return file === undefined ? positionInTrace(trace, trace.headerLine) : { file, line: 1 };
 }
 
-/** Explains why an event cannot be placed in any interleaving of the nodes' traces. */
-export function describeWaitChain(waitChain: WaitChain): string {
+/**
+ * Explains why an event cannot be placed in any interleaving of the nodes' traces. If unlogged
+ * events could make the event valid (`isUnresolved`), the text speaks only of the logged events.
+ */
+export function describeWaitChain(waitChain: WaitChain, isUnresolved = false): string {
   const steps = waitChain.map(
     ({ how, file, line, kind }, index) =>
       `${index === 0 ? 'it' : 'which'} ${how === 'needed' ? 'needs' : 'comes after'} ${file}:${line} (${kind})`,
   );
   const reason = steps.length === 0 ? '' : `: ${steps.join(', ')}`;
-  return `no interleaving of these traces makes this event valid${reason}`;
+  return isUnresolved
+    ? `the logged events alone do not justify this event, in any order${reason}`
+    : `no interleaving of these traces makes this event valid${reason}`;
 }

@@ -5,6 +5,7 @@ import type { Finding } from '../../check/rules/finding.js';
 import { showText } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
 import { narrateEvent, originalLogLine, slotSuffix } from '../text/event.js';
+import { explainFormula } from '../text/formula.js';
 import { contextEvents, eventAt, traceOfFinding } from './event-lookup.js';
 import { describeWaitChain, formatPlace, formatShortPlace, isMapped } from './places.js';
 
@@ -85,7 +86,7 @@ function listFacts(
     ['Actual', got],
   ];
   for (const { formula, numbers } of blocked) {
-    if (verbose) facts.push(['Requires', formula]);
+    if (verbose) facts.push(['Requires', explainFormula(formula)]);
     // A bare comparison such as "1 >= 2" makes sense only below its formula.
     if (/[a-z] [a-z]/.test(numbers)) facts.push(['Details', numbers]);
     else if (verbose && numbers !== '')
@@ -93,7 +94,7 @@ function listFacts(
   }
   const waitChain = unexplained.get(line);
   if (waitChain !== undefined && (verbose || waitChain.length > 0))
-    facts.push(['Order', describeWaitChain(waitChain)]);
+    facts.push(['Order', describeWaitChain(waitChain, unresolved)]);
   if (unresolved === true)
     facts.push(['Unproven', 'events that were not logged could make this event valid']);
   return facts;

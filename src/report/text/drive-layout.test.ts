@@ -1,11 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import { formatCommand, formatHeadline } from './drive-layout.js';
+import { formatCommand, formatHeadline, violationDetails } from './drive-layout.js';
 
 describe('the layout of drive reports', () => {
   it('quotes arguments with spaces or shell syntax', () => {
     expect(formatCommand(['node', 'my adapter.mjs', "$(it's)", ''])).toBe(
       `node "my adapter.mjs" '$(it'\\''s)' ""`,
     );
+  });
+
+  it.each([
+    ['c < b', "c < b (b is this event's ballot, c is the ballot that the value is taken from)"],
+    ['1..B, 0..V-1', '1..B, 0..V-1 (B is the highest ballot used, V is the number of values)'],
+    ['a ballot has one value', 'a ballot has one value'],
+  ])('explains exactly the variables of the condition "%s"', (formula, explained) => {
+    const violation = { expected: '', got: '', formula, numbers: '' };
+    expect(violationDetails(violation, '', true)).toContainEqual(['Requires', explained]);
   });
 
   it("keeps the verdict's colour, and escapes the implementation's name", () => {

@@ -4,6 +4,7 @@ import { plural } from '../../base/base.js';
 import { quoteArgument } from '../../base/shell.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
+import { explainFormula } from './formula.js';
 import { formatImplementation, indent, titledList } from './lines.js';
 
 /** The parts of a command line that a report needs to suggest a command that reproduces it. */
@@ -94,7 +95,7 @@ export const violationDetails = (
   ['Rule', ruleSentence],
   ...(verbose && violation.formula !== ''
     ? ([
-        ['Requires', violation.formula],
+        ['Requires', explainFormula(violation.formula)],
         ['Details', violation.numbers],
       ] as const)
     : []),

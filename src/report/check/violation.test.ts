@@ -1,0 +1,92 @@
+import { describe, expect, it } from 'vitest';
+import { checkNodeTraces } from '../../check/pipeline.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import { check } from '../../check/testing/harness.js';
+import { ruleEntries } from '../../corpus/rule-entries.js';
+import type { Trace } from '../../trace/trace.js';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { traceSection } from '../html/html-trace.js';
+import { checkJson, describeCheck } from './check-report.js';
+import { summarizeViolation } from './violation.js';
+
+const traceOf = (file: string, header: TraceHeader, events: readonly TraceEvent[]): Trace => ({
+  file,
+  header,
+  headerLine: 1,
+  warnings: [],
+  events: events.map((event, index) => ({ line: index + 2, event })),
+});
+
+/** Checks per-node traces in which a1 votes for two values, and no proposal is logged. */
+function checkVotesWithoutProposals(trust: 'log' | 'harness'): CheckResult {
+  const header: TraceHeader = {
+    format: 'paxos-trace',
+    version: '1.0',
+    profile: 'synod',
+    nodes: [
+      { id: 'a1', roles: ['acceptor'] },
+      { id: 'p1', roles: ['leader'] },
+    ],
+    quorums: { kind: 'majority' },
+    ballots: { kind: 'integer' },
+    order: 'per-node',
+    complete: ['prepare', 'promise', 'accept', 'accepted'],
+    durable: 'before-send',
+    source: { implementation: 'test' },
+  };
+  return checkNodeTraces(
+    [
+      traceOf('a1.ndjson', header, [
+        { at: 'a1', i: 0, kind: 'accepted', ballot: 2, value: 'x' },
+        { at: 'a1', i: 1, kind: 'accepted', ballot: 3, value: 'y' },
+      ]),
+      traceOf('p1.ndjson', header, [{ at: 'p1', i: 0, kind: 'prepare', ballot: 1 }]),
+    ],
+    trust,
+  );
+}
+
+const verboseText = (result: CheckResult): string =>
+  describeCheck(result, { verbose: true }).join('\n');
+
+describe('the condition that a violation requires', () => {
+  it('explains its variables in text and HTML, but not in JSON', () => {
+    const result = checkVotesWithoutProposals('harness');
+    expect(verboseText(result)).toContain(
+      "Requires: accept(b, v) was sent (b is this event's ballot, v is this event's value)",
+    );
+    expect(JSON.stringify(traceSection(result, 't1'))).toContain('was sent (b is this event');
+    expect(JSON.stringify(checkJson(result))).toContain('"accept(b, v) was sent"');
+  });
+
+  it('has no unexplained variable in the example of any single-decree rule', () => {
+    const conditions = ruleEntries()
+      .filter(({ lines: [header] }) => header.profile === 'synod')
+      .flatMap(({ id, lines: [header, ...events] }) => {
+        const result = check(traceOf(id, header, events));
+        return result.findings.flatMap(
+          (finding) => summarizeViolation(result, finding, true).facts,
+        );
+      })
+      .flatMap(([label, text]) => (label === 'Requires' ? text : []));
+    expect(conditions.length).toBeGreaterThan(15);
+    for (const condition of conditions)
+      for (const variable of condition.match(/(?<!')\b[b-z]\b/g) ?? [])
+        expect(condition).toMatch(new RegExp(`(\\(|, )${variable} is th`));
+  });
+});
+
+describe('an event that is valid in no interleaving', () => {
+  it('is said to lack only logged events, if unlogged events could make it valid', () => {
+    expect(verboseText(checkVotesWithoutProposals('log'))).toContain(
+      '  Order:    the logged events alone do not justify this event, in any order\n' +
+        '  Unproven: events that were not logged could make this event valid',
+    );
+  });
+
+  it('is called invalid if no events are missing', () => {
+    const text = verboseText(checkVotesWithoutProposals('harness'));
+    expect(text).toContain('Order:    no interleaving of these traces makes this event valid');
+    expect(text).not.toContain('Unproven');
+  });
+});
