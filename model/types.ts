@@ -79,6 +79,8 @@ export interface Names {
   readonly ballot: (ballot: Ballot) => string;
   readonly value: (value: Value) => string;
   readonly acceptor: (acceptor: AcceptorIndex) => string;
+  /** Replaces `value` where the ballot is known, if the name of a value depends on its ballot. */
+  readonly proposal?: (proposal: Vote) => string;
 }
 
 const VALUE_LETTERS = 'xyzwuv';
@@ -93,9 +95,12 @@ export const PLAIN_NAMES: Names = {
   acceptor: (acceptor) => `a${acceptor + 1}`,
 };
 
+export const showValueOf = (vote: Vote, names: Names): string =>
+  names.proposal?.(vote) ?? names.value(vote.value);
+
 /** Formats a vote as `x in ballot 2`. */
 export const showVote = (vote: Vote | null, names: Names = PLAIN_NAMES): string =>
-  vote === null ? 'no vote' : `${names.value(vote.value)} in ballot ${names.ballot(vote.ballot)}`;
+  vote === null ? 'no vote' : `${showValueOf(vote, names)} in ballot ${names.ballot(vote.ballot)}`;
 
 const rankWithinBallot = (reply: Reply): number =>
   reply.kind === 'accepted'

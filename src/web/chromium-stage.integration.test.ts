@@ -7,15 +7,22 @@ import { writeLink } from './run/link.js';
 
 /**
  * The tested window sizes: projectors, laptops (one at 150% zoom), phones and an embedded iframe.
+ * With a `view`, every lesson is switched to that view.
  */
-const VIEWPORTS: readonly (readonly [width: number, height: number, flag: string])[] = [
+const VIEWPORTS: readonly (readonly [
+  width: number,
+  height: number,
+  flag: string,
+  view?: string,
+])[] = [
   [1280, 720, ''],
-  [1366, 650, ''],
-  [1920, 1080, ''],
-  [853, 480, ''],
+  [1366, 650, '', 'Timeline'],
+  [1920, 1080, '', 'Cluster'],
+  [853, 480, '', 'Timeline'],
   [800, 450, ''],
-  [390, 664, ''],
-  [360, 640, ''],
+  [390, 800, ''],
+  [390, 664, '', 'Table'],
+  [360, 640, '', 'Timeline'],
   [1280, 720, '&present'],
   [1920, 1080, '&present'],
   [800, 450, '&present'],
@@ -45,9 +52,9 @@ interface LayoutReport {
  * and tries each answer option. At every step, the page's main elements must be fully visible and
  * must not have moved.
  */
-const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> =>
+const checkAllLessonLayouts = (page: Page, flag: string, view?: string): Promise<LayoutReport> =>
   page.evaluate(
-    async ([runs, hashSuffix]) => {
+    async ([runs, hashSuffix, viewName]) => {
       const problems: string[] = [];
       let checkedStates = 0;
       const nextTick = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));
@@ -57,6 +64,14 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
       };
       const boundingBox = (selector: string): DOMRect | undefined =>
         document.querySelector(selector)?.getBoundingClientRect();
+      // A wide screen shows the table beside the cluster or the timeline, and a phone only one of them.
+      const isShown = (part: string): boolean => {
+        const view = document
+          .querySelector('.views [aria-pressed=true]')!
+          .textContent.toLowerCase();
+        const companion = { table: 'cluster', timeline: 'table' }[view];
+        return part === view || (part === companion && innerWidth >= 768);
+      };
       const checkLayout = (runLabel: string): string => {
         checkedStates++;
         const counterText = document.querySelector('.count')!.textContent;
@@ -81,8 +96,15 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
         checkInside('the large button', boundingBox('.controls .main'), viewportBox);
         checkInside('the headline', boundingBox('.ask h1'), viewportBox);
         checkInside('the question', boundingBox('.words'), viewportBox);
-        checkInside('the step', boundingBox('.step.now'), boundingBox('.timeline')!);
-        checkInside('the table', boundingBox('.ballots'), boundingBox('.scene')!, 4);
+        if (isShown('timeline'))
+          checkInside('the step', boundingBox('.step.now'), boundingBox('.timeline')!);
+        if (isShown('table'))
+          checkInside('the table', boundingBox('.ballots'), boundingBox('.scene')!, 4);
+        if (isShown('cluster')) checkInside('the cluster', boundingBox('.cluster'), viewportBox);
+        // In a lower window, the cluster picture may scroll.
+        if (isShown('cluster') && innerHeight >= 720 && hashSuffix === '')
+          for (const item of document.querySelectorAll('.node, .message'))
+            checkInside(item.textContent, item.getBoundingClientRect(), boundingBox('.cluster')!);
         checkInside('the verdict', boundingBox('.verdict'), boundingBox('.scene')!, 4);
         for (const selector of ['.words', '.now-line']) {
           const { scrollHeight, clientHeight } = document.querySelector(selector)!;
@@ -99,7 +121,8 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
         return counterText;
       };
       const elementPositions = (): string =>
-        ['.timeline', '.ballots', '.ballots tbody tr:last-child', '.controls .main']
+        ['.figure', '.controls .main']
+          .concat(isShown('table') ? ['.ballots', '.ballots tbody tr:last-child'] : [])
           .map((selector) => `${selector} ${Math.round(boundingBox(selector)!.top)}`)
           .join(', ');
       // A transparent page has the same layout, and Chromium saves the time of painting it.
@@ -112,6 +135,9 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
           attempt++
         )
           await nextTick();
+        await nextTick();
+        for (const button of document.querySelectorAll<HTMLElement>('.views button'))
+          if (button.textContent === viewName) button.click();
         await nextTick();
         const initialPositions = elementPositions();
         if (checkLayout(name) !== `0/${steps}`) problems.push(`${name} does not open at its start`);
@@ -163,7 +189,7 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
       const report: LayoutReport = { problems, checkedStates };
       return report;
     },
-    [LESSON_RUNS, flag] as const,
+    [LESSON_RUNS, flag, view] as const,
   );
 
 describe.skipIf(PAGE_PATH === undefined)('page layout in Chromium (npm run test:page)', () => {
@@ -175,10 +201,10 @@ describe.skipIf(PAGE_PATH === undefined)('page layout in Chromium (npm run test:
   afterAll(async () => browser.close());
 
   it.each(VIEWPORTS)(
-    'every step of every lesson fits in the window, before and after the answer (%i x %i %s)',
-    async (width, height, flag) => {
+    'every step of every lesson fits in the window, before and after the answer (%i x %i %s %s)',
+    async (width, height, flag, view) => {
       const { page } = await openPage(browser, `lesson=1${flag}`, { viewport: { width, height } });
-      const { problems, checkedStates } = await checkAllLessonLayouts(page, flag);
+      const { problems, checkedStates } = await checkAllLessonLayouts(page, flag, view);
       expect(problems).toEqual([]);
       expect(checkedStates).toBe(
         LESSON_RUNS.reduce((sum, { steps, answers }) => sum + 2 * steps + 2 + answers, 0),

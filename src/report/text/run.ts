@@ -6,7 +6,7 @@ import { modelProfileOf } from '../../../model/profiles.js';
 import type { Transition, Synod, Cluster } from '../../../model/synod.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import type { Names, Reply } from '../../../model/types.js';
-import { PLAIN_NAMES, showVote } from '../../../model/types.js';
+import { PLAIN_NAMES, showValueOf, showVote } from '../../../model/types.js';
 import { wordingOf } from './profiles.js';
 
 /**
@@ -45,13 +45,13 @@ export function describeStep({ action, replies }: Transition, names: Names = PLA
     case 'accept':
       return (
         `the leader of ballot ${ballot(action.ballot)} sends ` +
-        `accept(${ballot(action.ballot)}, ${value(action.value)})`
+        `accept(${ballot(action.ballot)}, ${showValueOf(action, names)})`
       );
     case 'promise':
       return `prepare(${ballot(action.ballot)}) -> ${acceptor(action.acceptor)}: ${repliesText || 'no answer'}`;
     case 'vote':
       return (
-        `accept(${ballot(action.ballot)}, ${value(action.value)}) -> ` +
+        `accept(${ballot(action.ballot)}, ${showValueOf(action, names)}) -> ` +
         `${acceptor(action.acceptor)}: ${repliesText || 'no answer'}`
       );
     case 'crash':
@@ -131,7 +131,7 @@ function describeOutcomes(
     );
   return [
     ...newlyChosenVotes.map(
-      (vote) => `${names.value(vote.value)} is chosen in ballot ${names.ballot(vote.ballot)}`,
+      (vote) => `${showValueOf(vote, names)} is chosen in ballot ${names.ballot(vote.ballot)}`,
     ),
     ...wrongDecisions.map(
       (value) => `${wordingOf(protocol).describeDecision(value, names)}, which is not chosen`,

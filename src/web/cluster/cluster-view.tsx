@@ -38,15 +38,18 @@ export function ClusterView({ scene }: { readonly scene: Scene }) {
       <div class="scroll" role="region" aria-label="Nodes and messages" tabIndex={0}>
         <div class="cluster-picture" ref={picture}>
           <svg class="routes" aria-hidden="true">
+            <marker id="arrowhead" orient="auto" overflow="visible">
+              <path d="M-2-2L2 0-2 2z" />
+            </marker>
             {paths.map(({ key, path, status }) => (
               <path key={key} d={path} class={status === 'delivered' ? 'delivered' : ''} />
             ))}
           </svg>
-          {scene.groups.map(({ title, nodes, hasMessagesBelow }) => (
+          {scene.groups.map(({ title, nodes, hasMessagesBelow, fillsRow }) => (
             <section
               key={title}
               class={hasMessagesBelow ? 'node-group messages-below' : 'node-group'}
-              style={{ '--nodes': nodes.length }}
+              style={{ '--nodes': nodes.length, flexBasis: fillsRow ? '100%' : undefined }}
             >
               <h2>{title}</h2>
               {nodes.map((node) => (
@@ -123,7 +126,7 @@ const NodeCard = ({
     {facts.map(({ label, text, isChanged }) => (
       <span key={label} class={isChanged ? 'fact changed' : 'fact'}>
         {' '}
-        <span class="dim">{label}:</span> {text}
+        <span class="dim">{label}:</span> {text.replaceAll('ballot ', 'ballot\u00a0')}
       </span>
     ))}
     {fault !== undefined && <span class="fault"> ✗ {fault}</span>}

@@ -38,8 +38,12 @@ function pathsOf(picture: HTMLElement, messages: readonly SceneMessage[]): Messa
     const key = messageKeyOf(message);
     const stops = [message.from, key, ...(message.status === 'lost' ? [] : [message.to])];
     const points = stops.flatMap((stop) => items.get(stop) ?? []);
-    const path = `M${points.map(({ x, y }) => `${x} ${y}`).join('L')}`;
-    return points.length < 2 ? [] : { key, status: message.status, path };
+    const [start, chip, ...rest] = points;
+    if (start === undefined || chip === undefined) return [];
+    // The arrowhead sits on this point, because the boxes hide both ends of the route.
+    const arrowhead = { x: (start.x + 2 * chip.x) / 3, y: (start.y + 2 * chip.y) / 3 };
+    const path = `M${[start, arrowhead, chip, ...rest].map(({ x, y }) => `${x} ${y}`).join('L')}`;
+    return { key, status: message.status, path };
   });
 }
 
@@ -64,8 +68,14 @@ function moveMessages(
       frameAt(key),
       ...(message.status === 'delivered' ? [{ ...frameAt(message.to), opacity: 0.2 }] : []),
     ];
+    // A reply leaves only after the request has arrived.
+    const isReply = messages.some(
+      ({ to, status }) => status === 'delivered' && to === message.from && to !== message.to,
+    );
+    const delay = isReply ? MOVE_MILLISECONDS : 0;
+    if (isReply) frames[0]!.opacity = 0;
     if (frames.length > 1)
-      chip.element.animate(frames, { duration: MOVE_MILLISECONDS, easing: 'ease-in-out' });
+      chip.element.animate(frames, { duration: MOVE_MILLISECONDS, delay, fill: 'backwards' });
   }
 }
 

@@ -34,6 +34,8 @@ export interface SceneGroup {
   readonly nodes: readonly SceneNode[];
   /** Set if the senders are drawn below this group. Incoming messages are above it otherwise. */
   readonly hasMessagesBelow?: boolean;
+  /** Set if no other group may stand beside this one. */
+  readonly fillsRow?: boolean;
 }
 
 export interface SceneMessage {
@@ -53,3 +55,13 @@ export interface Scene {
 /** Identifies a message across steps. A scene has at most one message with each key. */
 export const messageKeyOf = ({ from, to, text }: SceneMessage): string =>
   JSON.stringify([from, to, text]);
+
+/** Marks the facts that differ from those of the previous step. */
+export const markChanges = (
+  previous: readonly SceneFact[],
+  facts: readonly SceneFact[],
+): SceneFact[] =>
+  facts.map((fact) => ({
+    ...fact,
+    isChanged: !previous.some(({ label, text }) => label === fact.label && text === fact.text),
+  }));

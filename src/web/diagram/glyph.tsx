@@ -3,9 +3,8 @@
  * and a letter, and a step has a shape and text.
  */
 import type { JSX } from 'preact';
-import { REGISTER_NAMES } from '../../../model/register.js';
 import type { Ballot, Names, Value } from '../../../model/types.js';
-import { LOG_NAMES } from '../run/config.js';
+import { LOG_NAMES, REGISTER_NAMES } from '../run/config.js';
 import type { PlaybackRow } from '../playback/playback.js';
 import { MAX_LABEL_LENGTH } from '../run/value-labels.js';
 
@@ -25,14 +24,16 @@ export const ValueChip = ({
   value,
   ballot,
   names,
+  label = names.value(value),
 }: {
+  readonly label?: string;
   readonly value: Value;
   readonly ballot: Ballot;
   readonly names: Names;
 }) => (
   <span class={`value v${valueStyleIndex(value, ballot, names)}`}>
     <span aria-hidden="true">{VALUE_SYMBOLS[valueStyleIndex(value, ballot, names)]} </span>
-    {names.value(value)}
+    {label}
   </span>
 );
 

@@ -49,8 +49,9 @@ border-left: .35rem solid var(--line); background: var(--soft); border-radius: .
 .verdict { font-size: 1.3rem; font-weight: 700; margin: 0; }
 .verdict.none { color: var(--dim); font-weight: 400; }
 .verdict.good { color: var(--good); }
-.verdict.bad, .rule { color: var(--bad); }
-.rule, .note { margin: 0; }
+.verdict.bad, .cause { color: var(--bad); }
+.cause { border-left: .35rem solid; background: var(--bad-soft); padding: .1rem .5rem; }
+.cause, .rule, .note { margin: 0; }
 .beside:has(.next-panel) .note { display: none; }
 .signs-line { list-style: none; margin: auto 0 0; padding: .5rem 0 0; border-top: 1px solid var(--line); \
 display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: .35rem 1rem; }
@@ -61,7 +62,9 @@ display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: .35rem 1re
 .ballots .outlooks { text-align: left; padding: .15rem 0 .15rem .6rem; vertical-align: middle; }
 .outlook { display: flex; align-items: center; gap: .35em; white-space: nowrap; line-height: 1.45; }
 .outlook .value { flex: none; margin: .06rem 0; line-height: 1.3; max-width: 42%; }
-.slots .outlook .value { max-width: none; }
+.slots .outlook .value, .register .outlook .value { max-width: none; }
+.ballots.register .of-values { width: 14rem; }
+.register .outlook .value { font-size: .9em; }
 .slots .cell .value { font-size: .85em; padding: 0 .1em; }
 .because { overflow: hidden; text-overflow: ellipsis; }
 .outlook.chosen .value { background: currentColor; -webkit-text-fill-color: var(--on); }
@@ -128,13 +131,14 @@ padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline
   .invariant { font-size: .75rem; line-height: 1.2; }
   .ballots thead th { line-height: 1.15; }
   thead .at { min-height: 1.15em; }
-  .log .words { max-height: 5.4em; font-size: .875rem; }
+  .log .words { max-height: none; font-size: .875rem; }
   .go-on { gap: .3rem; }
   .go-on button { font-size: .75rem; padding: 0 .4rem; }
   .ask .runs > * { min-height: 1.7rem; padding: 0 .35rem; font-size: .8125rem; }
   .ask select { max-width: 15rem; }
   .words { font-size: .9375rem; line-height: 1.35; min-height: 4.05em; }
   .verdict { font-size: 1rem; min-height: 1.9rem; }
+  .cause { font-size: .8125rem; line-height: 1.25; }
   .answers { flex-wrap: nowrap; gap: .3rem; }
   .answers button { font-size: .875rem; min-height: 1.9rem; padding: 0 .5rem; }
   .ballots .of-values { width: 5.4rem; font-size: .75rem; padding-left: .3rem; }
@@ -144,13 +148,14 @@ padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline
   .outlook .value { padding: 0 .25em; max-width: 100%; }
   .outlook.second .value { outline: 3px solid var(--bad); }
   .register .outlooks { white-space: normal; }
+  .ballots.register .of-values { width: 6rem; }
   .register .outlook, .long-names .outlook { max-width: none; }
   .ballots.long-names .of-values { width: 6.6rem; }
   .long-names .outlooks { white-space: normal; }
   .cell { height: 2.3rem; }
   .now-line { font-size: .8125rem; max-height: 3.75em; }
   .controls { height: 3.1rem; }
-  .controls .main { height: 100%; min-width: 6.5rem; max-width: 8rem; font-size: 1rem; white-space: normal; line-height: 1.15; }
+  .controls .main { height: 100%; min-width: 6.5rem; max-width: 8.5rem; padding: 0 .4rem; font-size: 1rem; white-space: normal; line-height: 1.15; }
 }
 /* Landscape phones and zoomed laptops. */
 @media (max-width: 47.99rem) and (min-aspect-ratio: 5/4) {

@@ -7,6 +7,7 @@ import type { Lesson } from './lesson.js';
 export const BASIC_LESSONS: readonly Lesson[] = [
   {
     title: 'When is a value chosen?',
+    view: 'cluster',
     invariant: 'Agreement',
     introduction:
       'The leader (proposer) p1 wants the acceptors a1, a2 and a3 to choose x. Each attempt ' +
@@ -16,7 +17,7 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       'is x chosen?',
     answer:
       'x is chosen at the second vote, when a majority of the acceptors has voted for x in ' +
-      'the same ballot. No node knows this yet. A learner finds out later by counting the ' +
+      'the same ballot. A learner (here p1) finds that out only afterwards, by counting the ' +
       'accepted messages.',
     source: {
       section: '2.2',
@@ -54,6 +55,7 @@ export const BASIC_LESSONS: readonly Lesson[] = [
   },
   {
     title: 'Must quorums overlap?',
+    view: 'table',
     invariant: 'QuorumsIntersect',
     introduction:
       'A quorum is a set of acceptors whose replies let a leader proceed. In this cluster, ' +
@@ -93,6 +95,7 @@ export const BASIC_LESSONS: readonly Lesson[] = [
   },
   {
     title: 'Can a leader switch values?',
+    view: 'timeline',
     invariant: 'OneValuePerBallot',
     introduction: 'p1 proposes x in ballot 1, but does not save that proposal to disk.',
     question:
@@ -131,6 +134,7 @@ export const BASIC_LESSONS: readonly Lesson[] = [
   },
   {
     title: 'Can leaders block each other?',
+    view: 'timeline',
     invariant: 'FreshBallotDecides',
     introduction:
       'p1 and p2 both try to lead. Every node follows the protocol, and no message is lost.',
@@ -155,7 +159,7 @@ export const BASIC_LESSONS: readonly Lesson[] = [
           'prepare1 prepare1~a1 prepare1~a2 prepare1~a3 prepare2 accept1x prepare2~a1 ' +
           'accept1x~a1 prepare2~a2 accept1x~a2 prepare2~a3 accept1x~a3 prepare3 ' +
           'prepare3~a1 prepare3~a2 prepare3~a3 accept2y accept2y~a1 accept2y~a2 ' +
-          'accept2y~a3 prepare4 accept3x accept3x~a1 accept3x~a2',
+          'accept2y~a3 prepare4 accept3x prepare4~a1 accept3x~a1',
         questionStep: 12,
         answerOptions: [
           { label: 'Retry at once' },

@@ -83,6 +83,16 @@ type TaughtInvariant =
   | 'ReadIsChosen'
   | 'SafeAt';
 
+/** The cluster alone, the ballot table beside the cluster, or the table beside the timeline. */
+export type ViewName = 'cluster' | 'table' | 'timeline';
+
+/** A client's request, which the leader of the ballot serves. */
+export interface ClientRequest {
+  readonly client: string;
+  readonly kind: 'update' | 'read' | 'pay';
+  readonly ballot: number;
+}
+
 export interface Lesson {
   /** The headline, which must fit on one line of a phone. */
   readonly title: string;
@@ -95,6 +105,9 @@ export interface Lesson {
   readonly answer: string;
   /** The section of "Paxos Made Simple" (Lamport 2001) that states the rule, with a paraphrase. */
   readonly source: { readonly section: string; readonly text: string };
+  /** The view in which the lesson opens, if it introduces or needs one. */
+  readonly view?: ViewName;
+  readonly requests?: readonly ClientRequest[];
   readonly runs: readonly [LessonRun, ...LessonRun[]];
 }
 

@@ -115,9 +115,13 @@ export const LOG_LESSONS: readonly Lesson[] = [
   },
   {
     title: 'Can a retry run twice?',
+    requests: [
+      { client: 'c1', kind: 'pay', ballot: 1 },
+      { client: 'c1', kind: 'pay', ballot: 2 },
+    ],
     invariant: 'SafeAt',
     introduction:
-      'A client asks p1 to pay $10 (x2, in slot 2). It gets no reply and retries at p2, ' +
+      'Client c1 asks p1 to pay $10 (x2, in slot 2). It gets no reply and retries at p2, ' +
       'which uses slot 1 (x1).',
     question:
       'x1 is chosen. Now a1 reports its vote for x2, which is the same payment. What should p1 ' +

@@ -7,13 +7,18 @@ import type { Lesson } from './lesson.js';
 export const REGISTER_LESSONS: readonly Lesson[] = [
   {
     title: 'Must a read also write?',
+    requests: [
+      { client: 'c1', kind: 'update', ballot: 1 },
+      { client: 'c2', kind: 'read', ballot: 2 },
+      { client: 'c3', kind: 'update', ballot: 3 },
+    ],
     invariant: 'ReadIsChosen',
     introduction:
-      'A register holds a value that changes. p1 updates the initial value v0 to v1, ' +
-      'written f(v0). Only a1 votes for v1.',
+      'A register holds a value that changes. For client c1, p1 updates the initial value v0 ' +
+      'to v1. Only a1 votes for v1.',
     question:
-      'p2 is serving a read. a1 reports v1, and a2 reports no vote. What should p2 return ' +
-      'to its client?',
+      'Client c2 asks p2 for the value. a1 reports v1, and a2 reports no vote. What should p2 ' +
+      'return?',
     answer:
       'p2 must get v1 chosen before returning it. This faulty p2 returns v1 at once. p3 ' +
       'never sees v1 and computes v3 from v0, so an update that a client has read is lost. ' +
@@ -55,6 +60,10 @@ export const REGISTER_LESSONS: readonly Lesson[] = [
   },
   {
     title: 'Can a promise be deleted?',
+    requests: [
+      { client: 'c1', kind: 'update', ballot: 1 },
+      { client: 'c2', kind: 'update', ballot: 2 },
+    ],
     invariant: 'NoLostUpdate',
     introduction:
       'p1 updates the register from v0 to v1, and only a3 votes for v1. p2 does not see ' +

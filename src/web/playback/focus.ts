@@ -8,10 +8,10 @@ import { ballotsBetween, isPassedOver } from '../../../model/properties/register
 import { cannotVoteAt, highestVoteBelow, maxBal } from '../../../model/history.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { slotOf } from '../../../model/slots.js';
-import { REGISTER_NAMES } from '../../../model/register.js';
 import { proposalContext, messageHistoryOf } from '../../../model/synod.js';
 import type { Names, PromiseMessage, Vote } from '../../../model/types.js';
-import { sameVote, showVote } from '../../../model/types.js';
+import { sameVote, showValueOf, showVote } from '../../../model/types.js';
+import { REGISTER_NAMES } from '../run/config.js';
 import type { Playback } from './playback.js';
 import { cellKey } from './ballot-table.js';
 
@@ -168,7 +168,7 @@ function explainAccept(
   const promiserNames = [
     ...new Set(receivedPromises.map(({ acceptor }) => names.acceptor(acceptor))),
   ].join(', ');
-  const value = names.value(vote.value);
+  const value = showValueOf(vote, names);
   const highestVote =
     receivedPromises.find(({ promise }) => promise.vote?.ballot === highestBallot)?.promise.vote ??
     null;

@@ -54,6 +54,10 @@ export interface PlaybackRow {
   readonly isCause: boolean;
   /** Describes the cause. It is absent if the step's violations say what went wrong. */
   readonly fault?: Fault | undefined;
+  /** Describes damage that the step does to a client although no Paxos rule is violated. */
+  readonly harm?: string;
+  /** The message that an acceptor sends to the leader of a ballot. */
+  readonly reply?: { readonly ballot: Ballot; readonly text: string } | undefined;
 }
 
 export const NO_MESSAGES_TEXT = 'No messages sent yet';

@@ -6,10 +6,11 @@ import type { AcceptorSet } from '../../../model/quorum.js';
 import type { Synod, Transition } from '../../../model/synod.js';
 import { proposalContext } from '../../../model/synod.js';
 import type { Names, Reply } from '../../../model/types.js';
+import { showValueOf } from '../../../model/types.js';
 import { describeRunSteps } from '../../report/text/run.js';
 import type { RunAction } from '../run/run-action.js';
 import { formatRunAction } from '../run/run-action.js';
-import { leaderName, leaderOf, namesOfConfig } from '../run/config.js';
+import { leaderName, leaderOf, namesOfConfig, shortValueName } from '../run/config.js';
 import type { ClusterConfig } from '../run/config.js';
 import { describeLostState, describeRestart } from '../run/restart-text.js';
 import type { Execution, Run, ExecutedStep } from '../run/run.js';
@@ -84,6 +85,7 @@ function buildPlaybackRow(
     ballot: 'ballot' in modelAction ? modelAction.ballot : null,
     value: 'value' in modelAction ? modelAction.value : null,
     shape: glyphShapeOf(runAction, transition),
+    reply: replyOf(transition?.replies ?? [], names),
   };
   if (transition === null) {
     const resultText = 'is lost, but can be resent';
@@ -147,7 +149,7 @@ function describeStateLoss(
 function describeResult(transition: Transition, names: Names): string {
   const { action } = transition;
   if (action.kind === 'prepare') return 'starts the ballot';
-  if (action.kind === 'accept') return `proposes ${names.value(action.value)}`;
+  if (action.kind === 'accept') return `proposes ${showValueOf(action, names)}`;
   if (action.kind === 'learn') return 'learns the chosen value';
   // In a replicated log, one promise reports several votes, so only the text of the first vote
   // keeps the "promises" prefix.
@@ -167,20 +169,40 @@ function describeResult(transition: Transition, names: Names): string {
 }
 
 /** Describes an acceptor's reply briefly enough for a row of the step list. */
-function describeReply(reply: Reply, { ballot, value }: Names): string {
+function describeReply(reply: Reply, names: Names): string {
+  const { ballot } = names;
   switch (reply.kind) {
     case 'promise':
       return (
         'promises; ' +
         (reply.vote === null
           ? 'no vote'
-          : `voted ${value(reply.vote.value)} in ${ballot(reply.vote.ballot)}`)
+          : `voted ${shortValueName(reply.vote, names)} in ${ballot(reply.vote.ballot)}`)
       );
     case 'accepted':
-      return `votes for ${value(reply.value)} in ${ballot(reply.ballot)}`;
+      return `votes for ${shortValueName(reply, names)} in ${ballot(reply.ballot)}`;
     case 'nack':
       return 'rejects the request';
   }
+}
+
+/** In a replicated log, one promise consists of a reply for each reported vote. */
+function replyOf(replies: readonly Reply[], names: Names): PlaybackRow['reply'] {
+  const [first] = replies;
+  if (first === undefined) return undefined;
+  const { kind, ballot } = first;
+  const values = replies
+    .flatMap((reply) =>
+      reply.kind === 'promise' ? (reply.vote ?? []) : reply.kind === 'nack' ? [] : reply,
+    )
+    .map((vote) => shortValueName(vote, names))
+    .join(', ');
+  const texts = {
+    promise: `promise(${names.ballot(ballot)}, ${values === '' ? 'no vote' : `voted ${values}`})`,
+    accepted: `accepted(${names.ballot(ballot)}, ${values})`,
+    nack: `reject(${names.ballot(ballot)})`,
+  };
+  return { ballot, text: texts[kind] };
 }
 
 const SHAPE_BY_ACTION: Readonly<Record<Exclude<RunAction['kind'], 'lose'>, GlyphShape>> = {

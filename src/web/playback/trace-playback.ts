@@ -181,6 +181,8 @@ function buildPlaybackRow(
   const { ballot, value } = event as { readonly ballot?: BallotToken; readonly value?: unknown };
   const shape = SHAPE_BY_EVENT[event.kind] ?? 'other';
   const carriesValue = shape === 'accept' || shape === 'vote';
+  const rank = ballot === undefined ? null : compiledTrace.rankOf(ballot);
+  const isReply = shape === 'promise' || shape === 'vote' || shape === 'refusal';
   return {
     actionText: describeWithAliases(event, trace, labelValue),
     resultText: formatLineReference(trace, line),
@@ -190,7 +192,11 @@ function buildPlaybackRow(
         ? [toPrintable(describeEvent(event))]
         : [],
     shape,
-    ballot: ballot === undefined ? null : compiledTrace.rankOf(ballot),
+    ballot: rank,
+    reply:
+      isReply && rank !== null
+        ? { ballot: rank, text: `${event.kind}(${compiledTrace.names.ballot(rank)})` }
+        : undefined,
     value: carriesValue && value !== undefined ? compiledTrace.valueOf(value) : null,
   };
 }

@@ -10,10 +10,10 @@ import { MUTANTS, mutantNamed } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 import { flexible, majorities } from '../../../model/quorum.js';
 import type { Quorums } from '../../../model/quorum.js';
-import { REGISTER_NAMES, register } from '../../../model/register.js';
+import { register } from '../../../model/register.js';
 import type { Synod } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
-import type { Names } from '../../../model/types.js';
+import type { Names, Value, Vote } from '../../../model/types.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
 import type { TraceOrigin } from './origin.js';
 import { namesFromOrigin, protocolFromOrigin } from './origin.js';
@@ -245,11 +245,26 @@ export const leaderOf = ({ leaders, origin }: ClusterConfig, ballot: number): nu
 export const leaderName = ({ origin }: ClusterConfig, leader: number): string =>
   origin?.leaders[leader] ?? `p${leader + 1}`;
 
+/**
+ * Display names for a register. The model identifies a value by the value from which it is computed,
+ * so two ballots' values can be equal in the model although they differ for a client.
+ */
+export const REGISTER_NAMES: Names = {
+  ...PLAIN_NAMES,
+  value: (origin) => `from v${origin}`,
+  proposal: ({ ballot, value }) => `v${ballot} from v${value}`,
+};
+
+/** Names a vote's value where there is no room to say what a register's value is computed from. */
+export const shortValueName = ({ ballot, value }: Vote, names: Names): string =>
+  names === REGISTER_NAMES ? `v${ballot}` : names.value(value);
+
+export const isNoop = (value: Value): boolean => value % VALUES_PER_SLOT !== 0;
+
 /** Display names for a replicated log: `x2` is the command for slot 2, and `noop2` is its no-op. */
 export const LOG_NAMES: Names = {
   ...PLAIN_NAMES,
-  value: (value) =>
-    `${value % VALUES_PER_SLOT === 0 ? 'x' : 'noop'}${Math.floor(value / VALUES_PER_SLOT) + 1}`,
+  value: (value) => `${isNoop(value) ? 'noop' : 'x'}${Math.floor(value / VALUES_PER_SLOT) + 1}`,
 };
 
 export const namesOfConfig = ({ origin, isRegister, slots }: ClusterConfig): Names =>

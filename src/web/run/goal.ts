@@ -10,8 +10,8 @@ import type { Possibility, Property } from '../../../model/properties/properties
 import type { Action, Synod } from '../../../model/synod.js';
 import { isEnabled } from '../../../model/synod.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
-import { REGISTER_NAMES } from '../../../model/register.js';
 import type { Names } from '../../../model/types.js';
+import { REGISTER_NAMES } from './config.js';
 import { formatRunAction } from './run-action.js';
 
 export type SearchGoal =

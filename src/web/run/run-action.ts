@@ -4,7 +4,7 @@
  */
 import type { Action } from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
-import { PLAIN_NAMES } from '../../../model/types.js';
+import { PLAIN_NAMES, showValueOf } from '../../../model/types.js';
 
 /** An action that delivers a prepare or an accept to an acceptor. */
 export type Delivery = Extract<Action, { kind: 'promise' | 'vote' }>;
@@ -19,10 +19,10 @@ export type RunAction = Action | MessageLoss;
 
 const { ballot: ballotName, value: valueName, acceptor: acceptorName } = PLAIN_NAMES;
 
-const formatRequest = (action: Delivery, { ballot, value }: Names): string =>
+const formatRequest = (action: Delivery, names: Names): string =>
   action.kind === 'promise'
-    ? `prepare(${ballot(action.ballot)})`
-    : `accept(${ballot(action.ballot)}, ${value(action.value)})`;
+    ? `prepare(${names.ballot(action.ballot)})`
+    : `accept(${names.ballot(action.ballot)}, ${showValueOf(action, names)})`;
 
 /** Formats a step for display, as in `prepare(2) → a1`. */
 export function formatRunAction(runAction: RunAction, names: Names = PLAIN_NAMES): string {
@@ -30,7 +30,7 @@ export function formatRunAction(runAction: RunAction, names: Names = PLAIN_NAMES
     case 'prepare':
       return `prepare(${names.ballot(runAction.ballot)})`;
     case 'accept':
-      return `accept(${names.ballot(runAction.ballot)}, ${names.value(runAction.value)})`;
+      return `accept(${names.ballot(runAction.ballot)}, ${showValueOf(runAction, names)})`;
     case 'promise':
     case 'vote':
       return `${formatRequest(runAction, names)} → ${names.acceptor(runAction.acceptor)}`;

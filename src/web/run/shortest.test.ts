@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { explore } from '../../engine/reference-explorer.js';
-import { REGISTER_NAMES } from '../../../model/register.js';
+import { REGISTER_NAMES } from './config.js';
 import { isEnabled } from '../../../model/synod.js';
 import { parseRunAction } from './run-action.js';
 import { DEFAULT_CONFIG, protocolOf } from './config.js';

@@ -101,7 +101,7 @@ function describeChallenge(run: Run, cursor: number): string {
       `values chosen? The shortest run has ${shortestLength} steps.`
     );
   return (
-    'Pick each step yourself. Messages can be delayed, duplicated or lost. ' +
+    'Click a leader to send a message, and a message to deliver, drop or duplicate it. ' +
     (isRegister
       ? 'Can you lose an update? If not, add a bug in the Lab.'
       : 'Can you get two values chosen? If not, add a bug.')

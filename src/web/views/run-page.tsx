@@ -1,10 +1,15 @@
 /**
  * The main screen for a run of the model. From top to bottom it shows the lesson or challenge text,
- * the timeline beside the ballot table, and the step controls. trace.tsx is the equivalent for a
+ * the views of the run, and the step controls. trace.tsx is the equivalent for a
  * loaded trace.
  */
 import { useMemo } from 'preact/hooks';
 import type { RefObject } from 'preact';
+import { withParticipants } from '../cluster/participants.js';
+import { withActions } from '../cluster/paxos-actions.js';
+import { paxosSceneAt } from '../cluster/paxos-scene.js';
+import type { Scene } from '../cluster/scene.js';
+import { withDoublePayment } from '../playback/replicas.js';
 import type { RunAction } from '../run/run-action.js';
 import type { StepControls } from './controls.js';
 import { Controls } from './controls.js';
@@ -53,7 +58,18 @@ export function RunPage({
   const { cursor, lesson, answerCell, furthestStep } = state;
   const run = currentRun(state);
   const execution = executeRun(run);
-  const fullPlayback = playbackOfRun(run);
+  const { lessonRun } = flow;
+  const lessonData = lesson === null ? undefined : LESSONS[lesson - 1];
+  // The Lab can turn a lesson's cluster into another kind, which serves no such requests.
+  const isLessonKind =
+    lessonData?.runs[0].config.isRegister === run.config.isRegister &&
+    lessonData?.runs[0].config.slots === run.config.slots;
+  const requests = (isLessonKind ? lessonData?.requests : undefined) ?? [];
+  const hasPayments = requests.some(({ kind }) => kind === 'pay');
+  const fullPlayback = useMemo(
+    () => (hasPayments ? withDoublePayment(playbackOfRun(run)) : playbackOfRun(run)),
+    [run, hasPayments],
+  );
   const playback = useMemo(
     () => (flow.hidesSpoilers ? withoutSpoilers(fullPlayback, furthestStep) : fullPlayback),
     [fullPlayback, flow.hidesSpoilers, furthestStep],
@@ -66,10 +82,10 @@ export function RunPage({
       ),
     [execution, cursor],
   );
-  const { lessonRun } = flow;
+  const isQuestionOpen = flow.hidesSpoilers && furthestStep <= lessonRun!.questionStep;
   const visibleTable =
-    flow.hidesSpoilers && lessonRun?.concealsAnswerCell && furthestStep <= lessonRun.questionStep
-      ? concealCell(table, lessonRun.answerCell)
+    isQuestionOpen && lessonRun!.concealsAnswerCell
+      ? concealCell(table, lessonRun!.answerCell)
       : table;
   const stepDetails = stepDetailsAt(playback, cursor);
   const focus = withAnswerHighlight(
@@ -84,6 +100,16 @@ export function RunPage({
   const canPickStep = lesson === null || isFreePlay || flow.lessonRun === null;
   const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
   const takeStep = (action: RunAction): void => dispatch({ kind: 'take', action });
+  const buildScene = (): Scene => {
+    const concealedAcceptor = visibleTable === table ? undefined : lessonRun!.answerCell.acceptor;
+    const lastConcealedStep = isQuestionOpen ? lessonRun!.questionStep : -1;
+    const scene = withParticipants(
+      paxosSceneAt(playback, cursor, { concealedAcceptor }),
+      { playback: fullPlayback, config: run.config, requests, lastConcealedStep },
+      cursor,
+    );
+    return canPickStep ? withActions(scene, choiceGroups, takeStep) : scene;
+  };
   digitKeyHandler.current = (key) => {
     const choice = canPickStep
       ? stateChangingChoices(choiceGroups).find((candidate) => candidate.key === key)
@@ -104,6 +130,9 @@ export function RunPage({
         playback={playback}
         cursor={cursor}
         goToStep={goToStep}
+        buildScene={buildScene}
+        firstView={lessonData?.view}
+        lessonNumber={lesson}
         table={visibleTable}
         focus={focus}
         showsViolatedRule={!flow.hidesSpoilers}
@@ -112,7 +141,7 @@ export function RunPage({
             <AnswerButtons lessonNumber={lesson!} run={flow.lessonRun!} dispatch={dispatch} />
           ) : null
         }
-        answeredLesson={lesson === null || answerCell === null ? undefined : LESSONS[lesson - 1]}
+        answeredLesson={answerCell === null ? undefined : lessonData}
       >
         {canPickStep && (
           <NextStepPanel

@@ -1,9 +1,10 @@
 /** Renders the ballot table, highlighting the cells that the current step concerns. */
-import { REGISTER_NAMES } from '../../../model/register.js';
 import type { Names } from '../../../model/types.js';
+import { showValueOf } from '../../../model/types.js';
 import type { TableFocus } from '../playback/focus.js';
 import type { Playback } from '../playback/playback.js';
 import { aliasedValueText } from '../playback/playback.js';
+import { REGISTER_NAMES, shortValueName } from '../run/config.js';
 import { ValueChip } from '../diagram/glyph.js';
 import type { BallotRow, BallotTable, BallotCell, ValueOutlook } from '../playback/ballot-table.js';
 import { cellKey, hasDisagreement as tableHasDisagreement } from '../playback/ballot-table.js';
@@ -54,7 +55,7 @@ export function BallotTableView({ table, focus, playback }: TableProps) {
               <th scope="col" key={acceptor}>
                 {names.acceptor(acceptor)}
                 <span class="at">
-                  {highestBallot === 0 ? '' : `only ≥${names.ballot(highestBallot)}`}
+                  {highestBallot === 0 ? '' : `at ballot ${names.ballot(highestBallot)}`}
                 </span>
               </th>
             ))}
@@ -191,7 +192,12 @@ function OutlookView({
     outlookText !== TOO_LATE_TEXT;
   return (
     <span class={`outlook ${kind}`}>
-      <ValueChip value={value} ballot={row.ballot} names={names} />{' '}
+      <ValueChip
+        value={value}
+        ballot={row.ballot}
+        names={names}
+        label={showValueOf({ ballot: row.ballot, value }, names)}
+      />{' '}
       <span class="because" {...(isTooLong && { title: outlookText })}>
         {isTooLong ? 'no' : outlookText}
       </span>
@@ -246,7 +252,13 @@ function CellView({ cell, ballot, mark, names, hasSeveralProposals }: CellProps)
     >
       {cell.kind === 'voted'
         ? cell.values.map((value) => (
-            <ValueChip key={value} value={value} ballot={ballot} names={names} />
+            <ValueChip
+              key={value}
+              value={value}
+              ballot={ballot}
+              names={names}
+              label={shortValueName({ ballot, value }, names)}
+            />
           ))
         : cell.kind === 'concealed'
           ? '?'

@@ -9,6 +9,7 @@ import { describeVerdict } from '../../report/check/check-report.js';
 import { traceOfFinding } from '../../report/check/event-lookup.js';
 import { findObservedFailure } from '../../report/check/safety-failure.js';
 import { findCause } from '../../report/check/summary.js';
+import { paxosSceneAt } from '../cluster/paxos-scene.js';
 import type { StepControls } from './controls.js';
 import { Controls } from './controls.js';
 import { Drawer } from './drawer.js';
@@ -160,7 +161,9 @@ function VerdictSummary({ trace: { result } }: { readonly trace: LoadedTrace }) 
       <strong>
         {statement.replace(/^[a-z](?=[a-z]* )/, (firstLetter) => firstLetter.toUpperCase())}.
       </strong>
-      {cause !== undefined && ` Expected: ${cause.expected}. Actual: ${cause.got}. ${impactText}`}
+      {cause !== undefined && (
+        <span class="wide">{` Expected: ${cause.expected}. Actual: ${cause.got}. ${impactText}`}</span>
+      )}
     </>
   );
 }
@@ -191,6 +194,8 @@ function TraceSteps({
         playback={playback}
         cursor={cursor}
         goToStep={goToStep}
+        buildScene={() => paxosSceneAt(playback, cursor, { isTrace: true })}
+        firstView="timeline"
         table={buildBallotTable(playback.protocol, states)}
         focus={focus}
         showsViolatedRule

@@ -1,4 +1,4 @@
-/** The verdict for the current step: what is chosen, and which rule is violated. */
+/** The verdict for the current step: what is chosen, which node went wrong, and which rule is violated. */
 import { modelProfileOf } from '../../../model/profiles.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import { RULES } from '../../../model/rules/rules.js';
@@ -17,16 +17,6 @@ interface VerdictProps {
   readonly answeredLesson?: Lesson | undefined;
 }
 
-const SINGLE_DECREE_NOTE =
-  'Each cell shows an acceptor\'s vote in one ballot. "open" means that it can still ' +
-  'vote there, and "never" means that it has moved on to a higher ballot.';
-const LOG_NOTE =
-  "Each cell shows an acceptor's latest vote in one slot. x2 is the command for slot 2, " +
-  'and noop2 is a no-op for slot 2.';
-const REGISTER_NOTE =
-  'v0 is the initial value. Ballot 1 writes v1, ballot 2 writes v2, and so on. f(v0) ' +
-  'means a value computed from v0.';
-
 /**
  * Looks up a model property or trace rule by name. The lookup deliberately fails for harmless
  * deviations, whose names end in "(a deviation)", so that the page mentions them only in the step
@@ -34,10 +24,27 @@ const REGISTER_NOTE =
  */
 const findRule = (name: string) => propertyNamed(name) ?? RULES.find(({ id }) => id === name);
 
-/**
- * Renders the verdict for the current step as a sentence, followed by any violated rule and a note
- * that explains the step.
- */
+/** Returns the style and the text of the verdict. Only a run without any fault gets a tick. */
+function verdictOf(table: BallotTable, playback: Playback, cursor: number): [string, string] {
+  const { chosen, lostUpdateBallot } = table;
+  const { rows, names, initialViolations } = playback;
+  const isRegister = modelProfileOf(playback.protocol).allowsUpdates;
+  const values = chosen.map((value) => names.value(value));
+  const harm = rows.slice(0, cursor).find((row) => row.harm !== undefined)?.harm;
+  if (harm !== undefined) return ['bad', `✗ ${harm}.`];
+  if (lostUpdateBallot !== undefined) return ['bad', `✗ The update v${lostUpdateBallot} is lost.`];
+  if (!isRegister && hasDisagreement(table))
+    return ['bad', `✗ Two values are chosen: ${values.join(' and ')}.`];
+  if (chosen.length === 0) return ['none', 'Nothing is chosen yet.'];
+  const text = isRegister
+    ? `v${chosen.at(-1)} is chosen.`
+    : `${values.join(', ')} ${chosen.length > 1 ? 'are' : 'is'} chosen.`;
+  const hasFault =
+    initialViolations.length > 0 || rows.some((row) => row.isCause || row.violations.length > 0);
+  return hasFault ? ['plain', text] : ['good', `✓ ${text}`];
+}
+
+/** Renders the verdict, then any cause and violated rule, and a note that explains the step. */
 export function VerdictBox({
   table,
   playback,
@@ -46,59 +53,36 @@ export function VerdictBox({
   showsViolatedRule,
   answeredLesson,
 }: VerdictProps) {
-  const { chosen, lostUpdateBallot } = table;
-  const { value } = playback.names;
+  const [style, verdict] = verdictOf(table, playback, cursor);
+  const causeStep = playback.rows.slice(0, cursor).findIndex(({ isCause }) => isCause) + 1;
+  const cause = playback.rows[causeStep - 1];
   const violation = showsViolatedRule
     ? violationsUpTo(playback, cursor).find(({ name }) => findRule(name) !== undefined)
     : undefined;
-  const rule = violation && findRule(violation.name);
-  const isRegister = modelProfileOf(playback.protocol).allowsUpdates;
   return (
     <div class="verdict-box">
-      {lostUpdateBallot !== undefined ? (
-        <p class="verdict bad" role="status">
-          ✗ The update of ballot {lostUpdateBallot} is lost.
-        </p>
-      ) : isRegister && chosen.length > 0 ? (
-        <p class="verdict good" role="status">
-          ✓ v{chosen.at(-1)} is chosen.
-        </p>
-      ) : hasDisagreement(table) ? (
-        <p class="verdict bad" role="status">
-          ✗ Two values are chosen: {chosen.map(value).join(' and ')}.
-        </p>
-      ) : chosen.length > 0 ? (
-        <p class="verdict good" role="status">
-          ✓ {chosen.map(value).join(', ')} {chosen.length > 1 ? 'are' : 'is'} chosen.
-        </p>
-      ) : (
-        <p class="verdict none" role="status">
-          Nothing is chosen yet.
+      <p class={`verdict ${style}`} role="status">
+        {verdict}
+      </p>
+      {cause !== undefined && (
+        <p class="cause">
+          <strong>Cause, step {causeStep}:</strong> {cause.fault?.text ?? cause.actionText}.
         </p>
       )}
-      {rule !== undefined && (
+      {violation !== undefined && (
         <p class="rule">
-          ✗{' '}
-          {violation!.step > 0
-            ? `Step ${violation!.step} violates`
+          {violation.step > 0
+            ? `${cause !== undefined && violation.step > causeStep ? 'Effect: step' : 'Step'} ${violation.step} violates`
             : playback.startText === NO_MESSAGES_TEXT
               ? 'This cluster violates'
               : 'The trace already violates'}{' '}
-          <strong>{violation!.name}</strong>
-          {violation!.name === answeredLesson?.invariant ? '.' : `: ${rule.sentence}`}
+          <strong>{violation.name}</strong>
+          {violation.name === answeredLesson?.invariant
+            ? '.'
+            : `: ${findRule(violation.name)!.sentence}`}
         </p>
       )}
-      <p class="note">
-        {note !== ''
-          ? note
-          : cursor > 0
-            ? ''
-            : isRegister
-              ? REGISTER_NOTE
-              : table.isLog
-                ? LOG_NOTE
-                : SINGLE_DECREE_NOTE}
-      </p>
+      <p class="note">{note}</p>
     </div>
   );
 }

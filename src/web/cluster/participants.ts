@@ -1,0 +1,152 @@
+/** Adds the nodes that the model leaves implicit to a scene: clients, replicas and the learner. */
+import { chosenVotes } from '../../../model/learner.js';
+import { messageHistoryOf } from '../../../model/synod.js';
+import type { ClientRequest } from '../lessons/lesson.js';
+import type { Playback } from '../playback/playback.js';
+import {
+  chosenLogAt,
+  doublePaymentStepOf,
+  executedOf,
+  OPENING_BALANCE,
+  PAYMENT,
+  paymentsIn,
+} from '../playback/replicas.js';
+import type { ClusterConfig } from '../run/config.js';
+import { componentOf, enabledMutants, leaderName, leaderOf } from '../run/config.js';
+import type { Scene, SceneFact, SceneGroup, SceneMessage, SceneNode } from './scene.js';
+import { markChanges } from './scene.js';
+
+export interface Participants {
+  /** The whole run, including the causes that a lesson still hides. */
+  readonly playback: Playback;
+  readonly config: ClusterConfig;
+  readonly requests: readonly ClientRequest[];
+  /** Wrong decisions up to this step would give away a lesson's answer. */
+  readonly lastConcealedStep: number;
+}
+
+const REQUEST_TEXTS = { update: 'update', read: 'read', pay: `pay $${PAYMENT}` } as const;
+
+function nodeWith(id: string, cursor: number, factsAt: (step: number) => SceneFact[]): SceneNode {
+  return { id, facts: markChanges(factsAt(Math.max(0, cursor - 1)), factsAt(cursor)) };
+}
+
+/** Returns the leader's answer to a request, once it has one. */
+function answerAt(
+  { playback, lastConcealedStep }: Participants,
+  { kind, ballot }: ClientRequest,
+  cursor: number,
+): string | undefined {
+  const history = messageHistoryOf(playback.protocol, playback.clusterAt(cursor));
+  const chosen = chosenVotes(history).find((vote) => vote.ballot === ballot);
+  if (kind === 'pay') return chosen && 'paid';
+  if (kind === 'update') return chosen && `wrote v${ballot} from v${chosen.value}`;
+  if (chosen !== undefined) return `got v${chosen.value}`;
+  // A faulty leader answers a read as soon as it has a quorum of promises.
+  const step = playback.rows.findIndex((row) => row.isCause && row.ballot === ballot) + 1;
+  if (step === 0 || step > cursor || cursor <= lastConcealedStep) return undefined;
+  const reports = history.histories
+    .flatMap(({ promises }) => promises)
+    .map((promise) => (promise.ballot === ballot ? (promise.vote?.ballot ?? 0) : 0));
+  return `got v${Math.max(...reports)}`;
+}
+
+const isSentAt = ({ playback }: Participants, { ballot }: ClientRequest, cursor: number): boolean =>
+  playback.clusterAt(cursor).prepares.includes(ballot);
+
+function clientFacts(participants: Participants, client: string, cursor: number): SceneFact[] {
+  const requests = participants.requests.filter((request) => request.client === client);
+  return requests.map((request, attempt) => ({
+    label: attempt === 0 ? REQUEST_TEXTS[request.kind] : 'retry',
+    text: isSentAt(participants, request, cursor)
+      ? (answerAt(participants, request, cursor) ?? 'no answer')
+      : 'not sent',
+  }));
+}
+
+function clientMessages(participants: Participants, cursor: number): SceneMessage[] {
+  const { requests, config } = participants;
+  const previous = Math.max(0, cursor - 1);
+  return requests.flatMap((request): SceneMessage[] => {
+    const { client, kind, ballot } = request;
+    const leader = leaderName(config, leaderOf(config, ballot));
+    const answer = answerAt(participants, request, cursor);
+    if (isSentAt(participants, request, cursor) && !isSentAt(participants, request, previous))
+      return [{ from: client, to: leader, text: REQUEST_TEXTS[kind], status: 'delivered' }];
+    if (answer === undefined || answerAt(participants, request, previous) !== undefined) return [];
+    const text = kind === 'read' ? answer.replace('got', 'the value is') : 'done';
+    return [{ from: leader, to: client, text, status: 'delivered' }];
+  });
+}
+
+/** If two values are chosen in a slot, r1 learns the first and r2 the second. */
+function replicas({ playback, requests }: Participants, cursor: number): SceneNode[] {
+  const { names } = playback;
+  const isBank = requests.some(({ kind }) => kind === 'pay');
+  const factsOf = (replica: number, step: number): SceneFact[] => {
+    const log = chosenLogAt(playback, step).map((values) => values.at(-replica));
+    const executed = executedOf(log);
+    if (!isBank)
+      return [
+        {
+          label: 'log',
+          text: log.map((value) => (value === undefined ? '_' : names.value(value))).join(', '),
+        },
+        {
+          label: 'executed',
+          text: executed.map((value) => names.value(value)).join(', ') || 'nothing',
+        },
+      ];
+    const hasTable = replica === 1;
+    const payments = paymentsIn(executed).slice(0, hasTable ? 1 : undefined);
+    const table = payments.length === 0 ? 'empty' : `${requests[0]!.client} paid`;
+    return [
+      {
+        label: 'executed',
+        text: payments.map((value) => names.value(value)).join(', ') || 'nothing',
+      },
+      { label: 'balance', text: `$${OPENING_BALANCE - PAYMENT * payments.length}` },
+      { label: 'duplicate table', text: hasTable ? table : 'has none' },
+    ];
+  };
+  const [first, second] = [0, 1].map((replica) =>
+    nodeWith(`r${replica + 1}`, cursor, (step) => factsOf(replica, step)),
+  );
+  const faultStep = isBank ? doublePaymentStepOf(playback) : Infinity;
+  return [
+    { ...first!, fault: faultStep > cursor ? undefined : `paid again in step ${faultStep}` },
+    second!,
+  ];
+}
+
+function learner({ playback, lastConcealedStep }: Participants, cursor: number): SceneNode {
+  const { protocol, names, rows } = playback;
+  const node = nodeWith('learner', cursor, (step) => {
+    const decisions = protocol.learner(messageHistoryOf(protocol, playback.clusterAt(step)));
+    const text = decisions.map((value) => names.value(value)).join(', ') || 'nothing';
+    return [{ label: 'decided', text: step === lastConcealedStep ? '?' : text }];
+  });
+  const step = rows.findIndex(({ fault }) => fault?.laneIndex === null) + 1;
+  const isFaulty = step > 0 && step <= cursor && cursor > lastConcealedStep;
+  return { ...node, fault: isFaulty ? `wrong in step ${step}` : undefined };
+}
+
+export function withParticipants(scene: Scene, participants: Participants, cursor: number): Scene {
+  const { config, requests } = participants;
+  const clients = [...new Set(requests.map(({ client }) => client))].map((client) =>
+    nodeWith(client, cursor, (step) => clientFacts(participants, client, step)),
+  );
+  const hasFaultyLearner =
+    !config.isRegister &&
+    enabledMutants(config).some((mutant) => componentOf(mutant) === 'learners');
+  const groups: SceneGroup[] = [
+    { title: 'Clients', nodes: clients, hasMessagesBelow: true, fillsRow: clients.length > 1 },
+    ...scene.groups,
+    { title: 'Learners', nodes: hasFaultyLearner ? [learner(participants, cursor)] : [] },
+    { title: 'Replicas', nodes: config.slots === undefined ? [] : replicas(participants, cursor) },
+  ];
+  return {
+    groups: groups.filter(({ nodes }) => nodes.length > 0),
+    messages: [...scene.messages, ...clientMessages(participants, cursor)],
+  };
+}

@@ -1,0 +1,71 @@
+/**
+ * Lists the messages between leaders and acceptors at one step. A request is in flight until a step
+ * delivers or drops it. The model has no step for receiving a reply, so a reply arrives at once.
+ */
+import type { Names } from '../../../model/types.js';
+import { shortValueName } from '../run/config.js';
+import type { Playback, PlaybackRow } from '../playback/playback.js';
+import type { SceneMessage } from './scene.js';
+
+/** A trace does not record losses, so a request older than this many steps counts as lost. */
+const MAX_FLIGHT_STEPS = 200;
+const MAX_REQUESTS_PER_ACCEPTOR = 8;
+
+export interface Request extends SceneMessage {
+  readonly acceptor: number;
+  readonly ballot: number;
+  /** Null for a prepare. */
+  readonly value: number | null;
+}
+
+const isRequest = ({ shape, ballot }: PlaybackRow): boolean =>
+  (shape === 'prepare' || shape === 'accept') && ballot !== null;
+
+const requestText = (ballot: number, value: number | null, names: Names): string =>
+  value === null
+    ? `prepare(${names.ballot(ballot)})`
+    : `accept(${names.ballot(ballot)}, ${shortValueName({ ballot, value }, names)})`;
+
+function requestsTo(playback: Playback, cursor: number, lane: number, acceptor: number): Request[] {
+  const { rows, lanes, names } = playback;
+  const requestOf = (row: PlaybackRow, status: Request['status']): Request => ({
+    from: lanes[row.laneIndex]!.id,
+    to: lanes[lane]!.id,
+    text: requestText(row.ballot!, row.value, names),
+    status,
+    acceptor,
+    ballot: row.ballot!,
+    value: row.value,
+  });
+  const requests = new Map<string, Request>();
+  for (let step = Math.max(0, cursor - MAX_FLIGHT_STEPS); step < cursor; step++) {
+    const row = rows[step]!;
+    const sendingRow = isRequest(row)
+      ? row
+      : row.causeStepIndexes.map((cause) => rows[cause]!).find(isRequest);
+    if (sendingRow === undefined || (sendingRow !== row && row.laneIndex !== lane)) continue;
+    const arrival = row.shape === 'loss' ? 'lost' : 'delivered';
+    const request = requestOf(sendingRow, sendingRow === row ? 'in flight' : arrival);
+    const key = `${request.ballot} ${request.value}`;
+    if (sendingRow === row || step === cursor - 1) requests.set(key, request);
+    else requests.delete(key);
+  }
+  const all = [...requests.values()];
+  const firstShown = all.length - MAX_REQUESTS_PER_ACCEPTOR;
+  return all.filter(({ status }, index) => index >= firstShown || status !== 'in flight');
+}
+
+export const requestsAt = (playback: Playback, cursor: number): Request[] =>
+  [...playback.lanes.keys()]
+    .filter((lane) => playback.lanes[lane]!.role === 'acceptor')
+    .flatMap((lane, acceptor) => requestsTo(playback, cursor, lane, acceptor));
+
+/** Returns the reply that the current step sends to a leader, if any. */
+export function repliesAt({ rows, lanes }: Playback, cursor: number): SceneMessage[] {
+  const row = rows[cursor - 1];
+  const reply = row?.reply;
+  const request = reply && rows.find((other) => isRequest(other) && other.ballot === reply.ballot);
+  if (request === undefined) return [];
+  const [from, to] = [lanes[row!.laneIndex]!.id, lanes[request.laneIndex]!.id];
+  return [{ from, to, text: reply!.text, status: 'delivered' }];
+}
