@@ -5,12 +5,14 @@
 import { arrowPath } from '../../report/html/arrow.js';
 import { followersOf } from '../playback/playback.js';
 import type { PlaybackRow } from '../playback/playback.js';
+import type { Corner } from './route.js';
+import { bendsAround, xOnLine } from './route.js';
 
 export const ROW_HEIGHT = 40;
 /**
  * The distance, in diagram units, between the centre of an event's symbol and the end of an arrow.
  */
-const GLYPH_CLEARANCE = 12;
+const GLYPH_CLEARANCE = 13;
 
 export interface DiagramLayout {
   readonly laneWidth: number;
@@ -43,7 +45,7 @@ export function visibleArrows(
   rows: readonly PlaybackRow[],
   firstRow: number,
   lastRow: number,
-  { x, y }: DiagramLayout,
+  layout: DiagramLayout,
 ): Arrow[] {
   const endpoints = new Map<string, readonly [number, number]>();
   const followersByRow = cachedFollowers(rows);
@@ -58,13 +60,58 @@ export function visibleArrows(
   }
   return [...endpoints.values()]
     .filter(([from, to]) => rows[from]!.laneIndex !== rows[to]!.laneIndex)
-    .map(([from, to]) => {
-      const [start, end] = [
-        { x: x(rows[from]!.laneIndex), y: y(from + 1) },
-        { x: x(rows[to]!.laneIndex), y: y(to + 1) },
-      ];
-      return { fromStepIndex: from, toStepIndex: to, path: arrowPath(start, end, GLYPH_CLEARANCE) };
-    });
+    .map(([from, to]) => ({
+      fromStepIndex: from,
+      toStepIndex: to,
+      path: routeArrow(rows, from, to, [firstRow - ROUTED_ROWS, lastRow + ROUTED_ROWS], layout),
+    }));
+}
+
+/** The free space above and below the centre of a symbol, and below the centre of a promise. */
+const [SYMBOL_MARGIN, PROMISE_MARGIN] = [17, 21];
+/** The least and the greatest free space to the left and right of the centre of a symbol. */
+const [MIN_SIDE_MARGIN, MAX_SIDE_MARGIN] = [16, 28];
+
+/** Arrows ignore the symbols beyond this many rows out of view, so that long traces stay fast. */
+const ROUTED_ROWS = 100;
+
+/** Returns the path of an arrow, which is straight unless a symbol or a bar is in its way. */
+function routeArrow(
+  rows: readonly PlaybackRow[],
+  from: number,
+  to: number,
+  [first, last]: readonly [number, number],
+  { x, y, laneWidth }: DiagramLayout,
+): string {
+  const centreOf = (index: number) => ({ x: x(rows[index]!.laneIndex), y: y(index + 1) });
+  const [start, end] = [centreOf(from), centreOf(to)];
+  // Arrows from different steps keep different distances, so that they do not merge at a bend.
+  const margin =
+    Math.max(MIN_SIDE_MARGIN, Math.min(MAX_SIDE_MARGIN, laneWidth * 0.35)) + (from % 3) * 3;
+  let side = Math.sign(end.x - start.x);
+  const corners: Corner[] =
+    rows[from]!.shape === 'promise'
+      ? [{ x: start.x + side * MIN_SIDE_MARGIN, y: start.y + BAR_OFFSET - 2, side }]
+      : [];
+  for (let index = Math.max(from + 1, first); index < Math.min(to, last); index++) {
+    const symbol = centreOf(index);
+    // Squeezing between two consecutive symbols of one lane would look like touching both.
+    if (rows[index]!.laneIndex !== rows[index - 1]!.laneIndex)
+      side = Math.sign(xOnLine(start, end, symbol.y) - symbol.x || end.x - start.x);
+    const below = rows[index]!.shape === 'promise' ? PROMISE_MARGIN : SYMBOL_MARGIN;
+    for (const offset of [-SYMBOL_MARGIN, below])
+      corners.push({ x: symbol.x + side * margin, y: symbol.y + offset, side });
+  }
+  const bends = bendsAround(start, end, corners);
+  if (bends.length === 0) return arrowPath(start, end, GLYPH_CLEARANCE);
+  // The first leg supplies the starting point, and the last leg the end and the arrowhead.
+  const firstLeg = arrowPath(start, bends[0]!, GLYPH_CLEARANCE);
+  const lastLeg = arrowPath(bends.at(-1)!, end, GLYPH_CLEARANCE);
+  return (
+    firstLeg.slice(0, firstLeg.indexOf('L')) +
+    bends.map((bend) => `L${bend.x.toFixed(1)} ${bend.y}`).join('') +
+    lastLeg.slice(lastLeg.indexOf('L'))
+  );
 }
 
 export interface PromiseBar {
