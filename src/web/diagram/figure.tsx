@@ -7,14 +7,17 @@ import { PALETTE } from '../../report/html/palette.js';
 import { truncateText } from '../../report/text/lines.js';
 import { ROW_HEIGHT, visibleArrows, createDiagramLayout, visiblePromiseBars } from './geometry.js';
 import { Glyph } from './glyph.js';
+import { CauseBand } from './cause-band.js';
+import { markOf } from './marks.js';
 import { runOutcomeAt } from '../playback/text-export.js';
 import type { Playback } from '../playback/playback.js';
 import { DIAGRAM_COLOURS } from './style-figure.js';
 
-const LANE_WIDTH = 44;
+const LANE_WIDTH = 64;
 /** The width of the column that holds the step text. */
-const TEXT_WIDTH = 330;
+const TEXT_WIDTH = 380;
 const MARGIN = 16;
+const MARK_PREFIXES = { cause: '✗ cause: ', effect: 'effect: ', wrong: '✗ ' };
 
 /**
  * The style properties that are copied into attributes, because many SVG viewers support neither
@@ -87,6 +90,18 @@ function Figure({ playback, cursor }: { readonly playback: Playback; readonly cu
       <title>A run of Paxos. {outcome.text}</title>
       <rect class="paper" x={-MARGIN} y={-MARGIN} width={width} height={height} />
       <g transform={`translate(${TEXT_WIDTH} 0)`}>
+        {shownRows.map(
+          (row, index) =>
+            row.isCause && (
+              <CauseBand
+                row={row}
+                y={layout.y(index + 1)}
+                left={-TEXT_WIDTH - MARGIN / 2}
+                right={lanes.length * LANE_WIDTH}
+                layout={layout}
+              />
+            ),
+        )}
         {lanes.map(({ id, role }, index) => [
           <text x={layout.x(index)} y={ROW_HEIGHT / 2}>
             {truncateText(id, 6)}
@@ -109,22 +124,25 @@ function Figure({ playback, cursor }: { readonly playback: Playback; readonly cu
           <Glyph row={row} x={layout.x(row.laneIndex)} y={layout.y(rowIndex + 1)} names={names} />
         ))}
       </g>
-      {shownRows.map(({ actionText, resultText, outcomes, violations }, rowIndex) => [
-        <text class="label" x={0} y={layout.y(rowIndex + 1) - 2}>
-          {rowIndex + 1}. {truncateText(actionText, 40)}
-        </text>,
-        <text
-          class={violations.length > 0 ? 'label small wrong' : 'label small'}
-          x={22}
-          y={layout.y(rowIndex + 1) + 13}
-        >
-          {violations.length > 0 ? '✗ ' : ''}
-          {truncateText(
-            outcomes.length > 0 ? `${resultText}: ${outcomes.join(', ')}` : resultText,
-            50,
-          )}
-        </text>,
-      ])}
+      {shownRows.map(({ actionText, resultText, outcomes, fault }, rowIndex) => {
+        const mark = markOf(rows, rowIndex);
+        const detail =
+          fault?.text ??
+          (outcomes.length > 0 ? `${resultText}: ${outcomes.join(', ')}` : resultText);
+        return [
+          <text class="label" x={0} y={layout.y(rowIndex + 1) - 2}>
+            {rowIndex + 1}. {truncateText(actionText, 40)}
+          </text>,
+          <text
+            class={`label small ${mark === null ? '' : `is-${mark}`}`}
+            x={22}
+            y={layout.y(rowIndex + 1) + 13}
+          >
+            {mark && MARK_PREFIXES[mark]}
+            {truncateText(detail, 54)}
+          </text>,
+        ];
+      })}
       <text
         class={outcome.isUnsafe ? 'label outcome wrong' : 'label outcome'}
         x={0}

@@ -11,7 +11,7 @@ export const DIAGRAM_STYLE = `.diagram .now { fill: var(--now); }
 .diagram .fence { fill: none; stroke: var(--ink); stroke-width: 3; }
 .diagram .fence.future { stroke: var(--dim); stroke-width: 1.4; stroke-dasharray: 2 3; }
 .diagram .fence.wrong { stroke: var(--bad); stroke-width: 4; }
-.diagram .arrow { fill: none; stroke: var(--dim); stroke-width: 1.4; }
+.diagram .arrow { fill: none; stroke: var(--dim); stroke-width: 1.4; stroke-linejoin: round; }
 .diagram .arrow.future { stroke-dasharray: 2 4; }
 .diagram .arrow.here { stroke: var(--link); stroke-width: 2.6; }
 .diagram text { font: 700 13px system-ui, sans-serif; text-anchor: middle; fill: var(--ink); }
@@ -35,5 +35,9 @@ export const DIAGRAM_STYLE = `.diagram .now { fill: var(--now); }
 .diagram .label { font-weight: 600; text-anchor: start; }
 .diagram .small { font-weight: 400; font-size: 12px; fill: var(--dim); }
 .diagram .outcome { font-size: 16px; }
-.diagram .label.wrong { fill: var(--bad); }
+.diagram .label.wrong, .diagram .is-wrong, .diagram .is-cause, .diagram .cause-band text { fill: var(--bad); }
+.diagram .is-effect { fill: var(--odd); }
+.diagram .cause-band rect { fill: var(--bad-soft); }
+.diagram .cause-band .faulty { fill: var(--paper); stroke: var(--bad); stroke-width: 2.5; }
+.diagram .cause-band text { font-size: 20px; }
 .aside { position: absolute; visibility: hidden; }`;

@@ -33,13 +33,27 @@ min-height: 0; border: 0; border-radius: 0; background: none; text-align: left; 
 .step:not(.now) button:hover:not(:disabled) { background: var(--soft); }
 .step.now button { background: var(--now); box-shadow: inset .3rem 0 0 var(--link); }
 .step .number { flex: none; width: 1.7em; text-align: right; color: var(--dim); font-variant-numeric: tabular-nums; }
-.step .what { flex: 1; min-width: 0; display: -webkit-box; -webkit-box-orient: vertical; \
--webkit-line-clamp: 2; overflow: hidden; line-height: 1.3; }
-.step .head { font-weight: 600; display: block; overflow: hidden; text-overflow: ellipsis; }
+.step .what { flex: 1; min-width: 0; overflow: hidden; line-height: 1.3; }
+.step .head, .step .detail { display: block; overflow: hidden; text-overflow: ellipsis; }
+.step .head { font-weight: 600; }
 .step .detail { color: var(--dim); }
 .step.future .head { color: var(--dim); font-weight: 400; }
 .step .flag { flex: none; font-weight: 700; color: var(--good); }
-.step.wrong .flag { color: var(--bad); }
+.is-wrong .flag { color: var(--bad); }
+.is-effect .flag, .is-cause .flag { font-size: .75rem; line-height: 1.15; text-align: center; \
+width: min-content; white-space: normal; padding: .1rem .2rem; border-radius: .3rem; }
+.is-effect .flag { font-weight: 400; color: var(--odd); border: 1px dashed; }
+.is-cause .flag { color: var(--paper); background: var(--bad); }
+.step.is-cause button { background: var(--bad-soft); }
+.step.is-cause .what { font-size: .8125rem; line-height: 1.1; }
+.is-effect .what { font-size: .875rem; }
+.step.is-cause .detail { color: var(--bad); white-space: normal; display: -webkit-box; \
+-webkit-box-orient: vertical; -webkit-line-clamp: 2; }
+@media (max-width: 47.99rem) {
+  .lane-name { font-size: .8125rem; }
+  .step.is-cause .what { font-size: .75rem; }
+  .step.is-effect .flag, .step.is-cause .flag { font-size: .6875rem; padding: .1rem; margin-right: .15rem; }
+}
 .timeline .diagram { position: absolute; right: 0; display: block; overflow: visible; }
 ${DIAGRAM_STYLE}
 
@@ -96,7 +110,8 @@ minmax(13.5rem, 1fr)); gap: 0 1rem; align-content: start; }
 .choice.can-lose > button:first-child { border-radius: .4rem 0 0 .4rem; }
 .again button { min-height: 0; padding: 0 .35rem; border-color: var(--line); margin: .1rem .3rem .1rem 0; font-size: .875rem; }
 .why { display: block; font-size: .875rem; color: var(--dim); }
-.unsent { font-size: .875rem; color: var(--dim); }
+.why code { display: block; }
+.formulas { grid-column: 1 / -1; font-size: .875rem; }
 
 .invariants { list-style: none; margin: 0; padding: 0; display: grid; \
 grid-template-columns: repeat(auto-fill, minmax(17rem, 1fr)); gap: .25rem .6rem; align-content: start; }

@@ -5,6 +5,8 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Glyph } from './glyph.js';
 import { ROW_HEIGHT, visibleArrows, createDiagramLayout, visiblePromiseBars } from './geometry.js';
+import { CauseBand } from './cause-band.js';
+import { markOf } from './marks.js';
 import type { Playback } from '../playback/playback.js';
 import { scrollOffsetForRow, visibleRowRange } from './visible-rows.js';
 
@@ -16,14 +18,11 @@ interface Scale {
   readonly rowHeightRem: number;
   readonly laneWidth: number;
 }
-const WIDE_SCALE: Scale = { rowHeightRem: 2.75, laneWidth: 39 };
-const NARROW_SCALE: Scale = { rowHeightRem: 3, laneWidth: 21 };
-/**
- * The preferred total width of all node lanes, in diagram units. The more lanes there are, the
- * narrower each lane becomes.
- */
-const LANES_TOTAL_WIDTH = 260;
-const LANE_WIDTH_REDUCTION = 19;
+/** The height of a row, and the width that the text of a typical step needs. */
+const WIDE_SIZES = { rowHeightRem: 2.75, textWidthRem: 20 };
+const NARROW_SIZES = { rowHeightRem: 3, textWidthRem: 14 };
+/** The limits of a lane's width, in diagram units. */
+const [MIN_LANE_WIDTH, MAX_LANE_WIDTH] = [21, 110];
 /** The height of the header that holds the lane names. */
 const LANE_HEADER_HEIGHT_REM = 2;
 /**
@@ -45,32 +44,32 @@ const pixelsPerRem = (): number =>
 const toRem = (diagramUnits: number, { rowHeightRem }: Scale): string =>
   `${(diagramUnits / ROW_HEIGHT) * rowHeightRem}rem`;
 const isNarrowScreen = (): boolean => matchMedia('(max-width: 47.99rem)').matches;
-/**
- * Returns the diagram scale for a number of node lanes. With many nodes, the lanes are narrowed to
- * leave room for the step descriptions.
- */
-function scaleFor(laneCount: number, isNarrow: boolean): Scale {
-  const { rowHeightRem, laneWidth } = isNarrow ? NARROW_SCALE : WIDE_SCALE;
-  return {
-    rowHeightRem,
-    laneWidth: Math.min(
-      laneWidth,
-      Math.max(
-        NARROW_SCALE.laneWidth,
-        Math.round(LANES_TOTAL_WIDTH / laneCount) - LANE_WIDTH_REDUCTION,
-      ),
-    ),
-  };
+/** Returns the scale at which the lanes fill the width that the text of the steps leaves. */
+function scaleFor(laneCount: number, widthRem: number, isNarrow: boolean): Scale {
+  const { rowHeightRem, textWidthRem } = isNarrow ? NARROW_SIZES : WIDE_SIZES;
+  const laneWidth = Math.floor(((widthRem - textWidthRem) * ROW_HEIGHT) / rowHeightRem / laneCount);
+  return { rowHeightRem, laneWidth: Math.max(MIN_LANE_WIDTH, Math.min(MAX_LANE_WIDTH, laneWidth)) };
 }
 
 export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
   const container = useRef<HTMLDivElement>(null);
-  const [viewport, setViewport] = useState({ top: 0, height: 600, isNarrow: isNarrowScreen() });
-  const scale = scaleFor(playback.lanes.length, viewport.isNarrow);
+  const [viewport, setViewport] = useState({
+    top: 0,
+    height: 600,
+    widthRem: 0,
+    isNarrow: isNarrowScreen(),
+  });
+  const scale = scaleFor(playback.lanes.length, viewport.widthRem, viewport.isNarrow);
   const rowCount = playback.rows.length + 1;
   const measureViewport = (): void => {
-    const { scrollTop, clientHeight } = container.current!;
-    const measuredViewport = { top: scrollTop, height: clientHeight, isNarrow: isNarrowScreen() };
+    // Unlike `clientWidth`, `offsetWidth` does not change when a scroll bar appears.
+    const { scrollTop, clientHeight, offsetWidth } = container.current!;
+    const measuredViewport = {
+      top: scrollTop,
+      height: clientHeight,
+      widthRem: offsetWidth / pixelsPerRem(),
+      isNarrow: isNarrowScreen(),
+    };
     setViewport((previousViewport) =>
       JSON.stringify(previousViewport) === JSON.stringify(measuredViewport)
         ? previousViewport
@@ -98,6 +97,7 @@ export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
       scale.rowHeightRem * pixelsPerRem(),
       scrollTop,
       clientHeight - LANE_HEADER_HEIGHT_REM * pixelsPerRem(),
+      rowCount,
     );
     measureViewport();
   }, [cursor, playback, scale.rowHeightRem, viewport.height]);
@@ -122,7 +122,7 @@ export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
         <span class="lanes-label">step</span>
         {playback.lanes.map(({ id, role }) => (
           <span
-            class={`lane-name ${role}${id.length > 4 ? ' long' : ''}`}
+            class={`lane-name ${role}${id.length > Math.max(4, laneWidth / 9) ? ' long' : ''}`}
             style={{ width: toRem(laneWidth, scale) }}
             title={id}
           >
@@ -156,6 +156,8 @@ export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
   );
 }
 
+const FLAG_TEXTS = { cause: '✗ cause', effect: 'effect', wrong: '✗', good: '✓' };
+
 function StepRow({
   playback,
   rowIndex,
@@ -170,10 +172,11 @@ function StepRow({
 }) {
   const row = rowIndex === 0 ? null : playback.rows[rowIndex - 1]!;
   const timeClass = rowIndex === cursor ? 'now' : rowIndex < cursor ? 'past' : 'future';
-  const hasViolation = row !== null && row.violations.length > 0;
+  const mark = row && markOf(playback.rows, rowIndex - 1);
+  const detail = row === null ? playback.startText : (row.fault?.text ?? row.resultText);
   return (
     <li
-      class={`step ${timeClass}${hasViolation ? ' wrong' : ''}`}
+      class={`step ${timeClass}${mark === null ? '' : ` is-${mark}`}`}
       style={{ top: `${rowIndex * scale.rowHeightRem}rem`, height: `${scale.rowHeightRem}rem` }}
       aria-setsize={rowCount}
       aria-posinset={rowIndex + 1}
@@ -187,12 +190,15 @@ function StepRow({
         <span class="number">{rowIndex}</span>
         <span class="what">
           <span class="head">{row === null ? 'start' : row.actionText}</span>
-          <span class="detail">{row === null ? playback.startText : row.resultText}</span>
+          <span class="detail" title={detail}>
+            {detail}
+          </span>
         </span>
-        {row !== null && (row.outcomes.length > 0 || hasViolation) && (
+        {row !== null && (row.outcomes.length > 0 || mark !== null) && (
           <span class="flag">
-            {hasViolation ? '✗' : '✓'}
+            {FLAG_TEXTS[mark ?? 'good']}
             <span class="hidden">
+              {' '}
               {[...row.outcomes, ...row.violations.map((name) => `violates ${name}`)].join(', ')}
             </span>
           </span>
@@ -216,6 +222,8 @@ function SpaceTimeDiagram({ playback, cursor, firstRow, endRow, scale }: SpaceTi
   const layout = createDiagramLayout(laneWidth);
   const [width, height] = [lanes.length * laneWidth, (endRow - firstRow) * ROW_HEIGHT];
   const arrows = visibleArrows(rows, firstRow, endRow - 1, layout);
+  const firstStep = Math.max(0, firstRow - 1);
+  const shownRows = rows.slice(firstStep, Math.max(0, endRow - 1));
   return (
     <svg
       class="diagram"
@@ -229,6 +237,18 @@ function SpaceTimeDiagram({ playback, cursor, firstRow, endRow, scale }: SpaceTi
     >
       {cursor >= firstRow && cursor < endRow && (
         <rect class="now" x={0} y={cursor * ROW_HEIGHT} width={width} height={ROW_HEIGHT} />
+      )}
+      {shownRows.map(
+        (row, index) =>
+          row.isCause && (
+            <CauseBand
+              row={row}
+              y={layout.y(firstStep + index + 1)}
+              left={0}
+              right={width}
+              layout={layout}
+            />
+          ),
       )}
       {lanes.map(({ role }, index) => (
         <line
@@ -258,8 +278,8 @@ function SpaceTimeDiagram({ playback, cursor, firstRow, endRow, scale }: SpaceTi
           d={path}
         />
       ))}
-      {rows.slice(Math.max(0, firstRow - 1), Math.max(0, endRow - 1)).map((row, index) => {
-        const rowIndex = Math.max(0, firstRow - 1) + index;
+      {shownRows.map((row, index) => {
+        const rowIndex = firstStep + index;
         return (
           <g key={rowIndex} class={rowIndex < cursor ? 'past' : 'future'}>
             <Glyph row={row} x={layout.x(row.laneIndex)} y={layout.y(rowIndex + 1)} names={names} />

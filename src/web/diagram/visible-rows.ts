@@ -35,9 +35,10 @@ export function scrollOffsetForRow(
   rowHeight: number,
   scrollTop: number,
   viewportHeight: number,
+  rowCount = Infinity,
 ): number {
   if (viewportHeight < 2 * rowHeight) return row * rowHeight;
-  const [top, bottom] = [(row - 1) * rowHeight, (row + 2) * rowHeight];
+  const [top, bottom] = [(row - 1) * rowHeight, Math.min(rowCount, row + 2) * rowHeight];
   if (top < scrollTop) return Math.max(0, top);
   return bottom > scrollTop + viewportHeight
     ? Math.min(row, Math.ceil((bottom - viewportHeight) / rowHeight)) * rowHeight
