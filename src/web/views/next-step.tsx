@@ -1,12 +1,14 @@
 /**
- * The "Next step" panel. It shows enabled actions as buttons, and blocked actions with the guard
- * conditions that are false.
+ * The "Next step" panel. It shows enabled actions as buttons, and says why the other actions are
+ * blocked: in words, and on request with the guard conditions that are false.
  */
 import type { RefObject } from 'preact';
 import { useState } from 'preact/hooks';
+import type { FailedConjunct } from '../../../model/guard.js';
 import type { RunAction } from '../run/run-action.js';
 import type { ActionChoice, ActorChoices } from '../run/choices.js';
 import { needsUnsentMessage, stateChangingChoices, formatFalseConjunct } from '../run/choices.js';
+import { reasonOf } from '../run/reasons.js';
 
 interface NextStepPanelProps {
   readonly choiceGroups: readonly ActorChoices[];
@@ -19,6 +21,7 @@ const matchesFilter = (filter: string, actor: string, { label }: ActionChoice): 
 
 export function NextStepPanel({ choiceGroups, takeStep, filterInputRef }: NextStepPanelProps) {
   const [filter, setFilter] = useState('');
+  const [showsFormulas, setShowsFormulas] = useState(false);
   const filteredGroups = choiceGroups.map(({ actor, choices }) => ({
     actor,
     choices: choices.filter((choice) => matchesFilter(filter, actor, choice)),
@@ -45,11 +48,20 @@ export function NextStepPanel({ choiceGroups, takeStep, filterInputRef }: NextSt
           ))}
           {enabledChoices.length === 0 && <li>No available step changes the state.</li>}
         </ul>
+        <label class="formulas">
+          <input
+            type="checkbox"
+            checked={showsFormulas}
+            onChange={() => setShowsFormulas(!showsFormulas)}
+          />{' '}
+          Show the formula behind each reason
+        </label>
         {filteredGroups.map(({ actor, choices }) => (
           <UnavailableChoices
             key={actor}
             actor={actor}
             choices={choices.filter(({ kind }) => kind !== 'new')}
+            showsFormulas={showsFormulas}
             takeStep={takeStep}
           />
         ))}
@@ -77,19 +89,23 @@ function EnabledChoice({
       </button>
       {delivery !== null && (
         <button type="button" class="small" onClick={() => takeStep({ kind: 'lose', delivery })}>
-          lose<span class="hidden"> {label}</span>
+          drop<span class="hidden"> {label}</span>
         </button>
       )}
     </li>
   );
 }
 
-/** Lists a node's actions that Would be rejected, would change nothing, or are blocked. */
+/** Lists a node's actions that would be rejected, would change nothing, or are blocked. */
 function UnavailableChoices({
   actor,
   choices,
+  showsFormulas,
   takeStep,
-}: ActorChoices & { readonly takeStep: (runAction: RunAction) => void }) {
+}: ActorChoices & {
+  readonly showsFormulas: boolean;
+  readonly takeStep: (runAction: RunAction) => void;
+}) {
   const choicesOfKind = (kind: ActionChoice['kind']): readonly ActionChoice[] =>
     choices.filter((choice) => choice.kind === kind);
   const blockedChoices = choicesOfKind('blocked').filter(
@@ -99,6 +115,15 @@ function UnavailableChoices({
     needsUnsentMessage(falseConjuncts),
   );
   if (choices.length === 0) return null;
+  const explain = (verdict: string, falseConjuncts: readonly FailedConjunct[]) => (
+    <span class="why">
+      {verdict}
+      {falseConjuncts.length > 0 && ` because ${falseConjuncts.map(reasonOf).join(', and ')}`}.
+      {showsFormulas && <code>{falseConjuncts.map(formatFalseConjunct).join('; ')}</code>}
+    </span>
+  );
+  // All of one node's unsent actions have the same reason, so they share a line.
+  const unsentConjunct = unsentChoices[0]?.falseConjuncts[0];
   return (
     <div class="actor">
       <h3>{actor}</h3>
@@ -108,14 +133,7 @@ function UnavailableChoices({
             <button type="button" onClick={() => takeStep(action)}>
               {label}
             </button>
-            <span class="why">
-              Would be rejected
-              {falseConjuncts.length > 0 && (
-                <>
-                  : <code>{falseConjuncts.map(formatFalseConjunct).join('; ')}</code>
-                </>
-              )}
-            </span>
+            {explain('Would be rejected', falseConjuncts)}
           </li>
         ))}
         {blockedChoices.map(({ label, falseConjuncts }) => (
@@ -123,9 +141,7 @@ function UnavailableChoices({
             <button type="button" disabled>
               {label}
             </button>
-            <span class="why">
-              <code>{falseConjuncts.map(formatFalseConjunct).join('; ')}</code>
-            </span>
+            {explain('Not possible', falseConjuncts)}
           </li>
         ))}
         {choicesOfKind('again').length > 0 && (
@@ -139,28 +155,13 @@ function UnavailableChoices({
           </li>
         )}
       </ul>
-      <UnsentChoices choices={unsentChoices} />
+      {unsentConjunct && (
+        <p class="why">
+          Not possible because {reasonOf(unsentConjunct)}:{' '}
+          {unsentChoices.map(({ label }) => label).join(', ')}
+          {showsFormulas && <code>{unsentConjunct.formula}</code>}
+        </p>
+      )}
     </div>
-  );
-}
-
-/**
- * Renders one line that lists all actions which are blocked because the message they need has not
- * been sent.
- */
-function UnsentChoices({ choices }: { readonly choices: readonly ActionChoice[] }) {
-  if (choices.length === 0) return null;
-  const conjuncts = [
-    ...new Set(
-      choices.flatMap(({ falseConjuncts }) =>
-        falseConjuncts.slice(0, 1).map(({ formula }) => formula),
-      ),
-    ),
-  ];
-  return (
-    <p class="unsent">
-      Not possible until <code>{conjuncts.join('; ')}</code> holds:{' '}
-      {choices.map(({ label }) => label).join(', ')}
-    </p>
   );
 }
