@@ -30,8 +30,17 @@ describe('the playback of a node model', () => {
 
   it('links a delivery to its sending, and marks the last step', () => {
     expect(playbackOfModelRun(runsOf(pingReport())[0]!).rows).toMatchObject([
-      { sentence: 'c takes step ping; sends ping to s1, s2', laneIndex: 0, violations: [] },
-      { sentence: 's1 receives ping from c', causeStepIndexes: [0], violations: ['Silent'] },
+      { sentence: 'c takes step ping; sends ping(1) to s1, s2', laneIndex: 0, violations: [] },
+      { sentence: 's1 receives ping(1) from c', causeStepIndexes: [0], violations: ['Silent'] },
+    ]);
+  });
+
+  it("names each message's sender, and numbers its copies", () => {
+    const run = runsOf(pingReport({ network: {}, kinds: ['step', 'step'] }))[0]!;
+    const { messages } = playbackOfModelRun(run).sceneAt(2);
+    expect(messages.flatMap(({ to, text }) => (to === 's1' ? text : []))).toEqual([
+      'c: ping(1)',
+      'c: ping(1) #2',
     ]);
   });
 

@@ -60,10 +60,12 @@ function keptByNetwork(messages: readonly SentMessage[], { inboxes }: ModelState
   return messages.filter(({ key }) => keys.includes(key) && keys.splice(keys.indexOf(key), 1));
 }
 
-/** Returns a message's type, or the whole message if it has no type. */
+/** Returns a message's type and numbers, as in `prepare(3)`, or the whole of an untyped message. */
 function shortText(message: unknown): string {
   const typeName = typeNameOf(message);
-  return /^[({]/.test(typeName) ? displayOf(message) : typeName;
+  if (/^[({]/.test(typeName)) return displayOf(message);
+  const numbers = Object.values(isObject(message) ? message : {}).filter(Number.isFinite);
+  return numbers.length === 0 ? typeName : `${typeName}(${numbers.join(', ')})`;
 }
 
 /** Returns what happens in a step, and then one clause for each message that the node sends. */
@@ -126,12 +128,16 @@ function sceneOf({ actions, states }: ModelRun, cursor: number, network?: Networ
   const action = actions[cursor - 1];
   const isLoss = action?.kind === 'lose';
   const oldLocals = localStatesOf(states[Math.max(0, cursor - 1)]!);
-  const shown = ({ from, to, message }: SentMessage, status: SceneMessage['status']) => ({
-    from,
-    to,
-    text: shortText(message),
-    status,
-  });
+  const copyCounts = new Map<string, number>();
+  const shown = ({ from, to, message }: SentMessage, status: SceneMessage['status']) => {
+    // The picture of a model has no routes to show the sender.
+    const text = `${from}: ${shortText(message)}`;
+    // The picture tells messages apart by their text.
+    const key = keyOf(from, to, text);
+    const copy = (copyCounts.get(key) ?? 0) + 1;
+    copyCounts.set(key, copy);
+    return { from, to, text: copy === 1 ? text : `${text} #${copy}`, status };
+  };
   return {
     groups: Object.entries(states[cursor]!.nodes).map(([title, locals]) => ({
       title,
@@ -160,7 +166,10 @@ export function playbackOfModelRun(run: ModelRun): ModelPlayback {
     const { handled } = network[index]!;
     const isLast = index === run.actions.length - 1;
     return {
-      actionText: clauses[0]!,
+      actionText:
+        action.kind === 'receive'
+          ? `${action.from} → ${action.node}: ${shortText(action.message)}`
+          : clauses[0]!,
       resultText: clauses.slice(1).join('; '),
       sentence: clauses.join('; '),
       outcomes: isLast && run.kind === 'Witness' ? [`${run.property} is satisfied`] : [],
