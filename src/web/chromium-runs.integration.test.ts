@@ -72,11 +72,16 @@ const readPage = (page: Page): Promise<PageSnapshot> =>
     };
   });
 
+/** Switches to the view with the steps and the table, and leaves the keyboard focus where it is. */
+const showTimeline = (page: Page): Promise<void> =>
+  page.getByRole('button', { name: 'Timeline' }).dispatchEvent('click');
+
 /**
  * Asserts that the page shows the model's state after `cursor` steps. For a long run the page
  * renders only the visible steps, so only those steps are compared.
  */
 const expectPageShows = async (page: Page, run: Run, cursor: number): Promise<void> => {
+  await showTimeline(page);
   const snapshot = await readPage(page);
   const modelSnapshot = expectedSnapshot(run, cursor);
   expect(snapshot).toEqual({
@@ -108,23 +113,34 @@ function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
         property.kind !== 'possibility' && firstViolation !== null && firstViolation <= cursor,
     )
     .sort((a, b) => a.firstStep! - b.firstStep!);
+  const hasFault =
+    propertyVerdicts(execution).some(
+      ({ property, firstStep }) => property.kind !== 'possibility' && firstStep !== null,
+    ) || playback.rows.some(({ isCause }) => isCause);
+  const tick = hasFault ? '' : '✓ ';
+  const namesIn = (values: readonly number[], registerName: (origin: number) => string): string =>
+    run.config.isRegister ? values.map(registerName).join('') : valueLetters(values);
   return {
-    ballotTableCells: table.rows.flatMap(({ cells }) =>
-      cells.map(({ kind, values }) => (kind === 'voted' ? valueLetters(values) : kind)),
+    ballotTableCells: table.rows.flatMap(({ ballot, cells }) =>
+      cells.map(({ kind, values }) =>
+        kind === 'voted' ? namesIn(values, () => `v${ballot}`) : kind,
+      ),
     ),
     promisedBallots: cluster.acceptors.map(({ history }) =>
-      maxBal(history) > 0 ? `only ≥${PLAIN_NAMES.ballot(maxBal(history))}` : '',
+      maxBal(history) > 0 ? `at ballot ${PLAIN_NAMES.ballot(maxBal(history))}` : '',
     ),
-    chosenValuesByBallot: table.rows.map(({ chosen }) => valueLetters(chosen)),
+    chosenValuesByBallot: table.rows.map(({ ballot, chosen }) =>
+      namesIn(chosen, (origin) => `v${ballot} from v${origin}`),
+    ),
     verdict:
       chosen.length === 0
         ? 'Nothing is chosen yet.'
         : run.config.isRegister
           ? lostUpdateBallot === undefined
-            ? `✓ v${chosen.at(-1)} is chosen.`
-            : `✗ The update of ballot ${lostUpdateBallot} is lost.`
+            ? `${tick}v${chosen.at(-1)} is chosen.`
+            : `✗ The update v${lostUpdateBallot} is lost.`
           : chosen.length === 1
-            ? `✓ ${valueLetters(chosen)} is chosen.`
+            ? `${tick}${valueLetters(chosen)} is chosen.`
             : `✗ Two values are chosen: ${chosen.map(PLAIN_NAMES.value).join(' and ')}.`,
     violatedInvariant: violations[0]?.property.name ?? null,
     enabledChoices: stateChangingChoices(
@@ -173,6 +189,7 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
       await loadFresh(
         runNumber === 1 ? `lesson=${lesson}` : writeLink(runOfLesson(lessonRun), 0, lesson),
       );
+      await showTimeline(page);
       const pressForward = (): Promise<void> => page.keyboard.press('PageDown');
       for (let step = 1; step <= steps; step++) {
         await pressForward();
@@ -183,7 +200,7 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
         ]);
         // Until the lesson's answer is revealed, the page must show neither future steps nor the
         // violated invariant.
-        expect(await page.locator('.step.future, .rule, .invariant').count()).toBe(0);
+        expect(await page.locator('.step.future, .rule, .cause, .invariant').count()).toBe(0);
         if (step === lessonRun.questionStep)
           expect(
             await page
@@ -379,6 +396,7 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
   it('exports the run as a self-contained SVG figure, and prints every step', async () => {
     const run = runOfLesson(LESSONS[8]!.runs[0]);
     await loadFresh(writeLink(run, run.actions.length));
+    await showTimeline(page);
     await page.getByRole('button', { name: 'Lab' }).click();
     const [file] = await Promise.all([
       page.waitForEvent('download'),
@@ -399,8 +417,8 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
         ).length,
       };
     }, svg);
-    // The figure has 18 shapes: one symbol for each of the 17 steps, and the background rectangle.
-    expect(figure).toEqual({ root: 'svg', shapes: 18, outside: 0, variables: 0 });
+    // The figure has a symbol for each of the 17 steps, the background, and two marks of the cause.
+    expect(figure).toEqual({ root: 'svg', shapes: 20, outside: 0, variables: 0 });
     expect(svg).toContain('✗ ');
     expect(svg).toContain('Two values are chosen: y in ballot 2, x in ballot 3.');
     await page.setViewportSize({ width: 800, height: 500 });

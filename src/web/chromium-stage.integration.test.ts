@@ -201,7 +201,7 @@ describe.skipIf(PAGE_PATH === undefined)('page layout in Chromium (npm run test:
   afterAll(async () => browser.close());
 
   it.each(VIEWPORTS)(
-    'every step of every lesson fits in the window, before and after the answer (%i x %i %s %s)',
+    'every step of every lesson fits in the window, before and after the answer (%i x %i %s)',
     async (width, height, flag, view) => {
       const { page } = await openPage(browser, `lesson=1${flag}`, { viewport: { width, height } });
       const { problems, checkedStates } = await checkAllLessonLayouts(page, flag, view);

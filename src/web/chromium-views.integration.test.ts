@@ -47,6 +47,15 @@ const VIEWS: readonly ViewCase[] = [
   ),
   { name: 'own-run', hash: MUTANT_RUN_HASH, openView: async () => undefined },
   {
+    name: 'message-menu',
+    hash: MUTANT_RUN_HASH,
+    openView: (page) =>
+      page
+        .getByRole('button', { name: /in flight$/ })
+        .first()
+        .click(),
+  },
+  {
     name: 'own-run-large',
     hash: 'cluster=5,4,8,4&run=prepare8,prepare8~a1',
     openView: async () => undefined,

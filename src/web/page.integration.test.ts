@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { KNOWN_LENGTHS } from '../../model/mutants/known-lengths.js';
 import { cannotVoteAt, didNotVoteAt } from '../../model/history.js';
 import { MUTANTS, mutantNamed } from '../../model/mutants/mutants.js';
-import { REGISTER_NAMES } from '../../model/register.js';
 import { blockers, isEnabled, take } from '../../model/synod.js';
 import { PLAIN_NAMES } from '../../model/types.js';
 import { parseRunAction } from './run/run-action.js';
@@ -13,6 +12,7 @@ import {
   protocolOf,
   withMutant,
   normalizeConfig,
+  REGISTER_NAMES,
 } from './run/config.js';
 import { tableFocusOf } from './playback/focus.js';
 import { visibleArrows, createDiagramLayout, visiblePromiseBars } from './diagram/geometry.js';
@@ -223,7 +223,7 @@ describe('registers', () => {
           )
           .join(' '),
       ),
-    ).toEqual(['never f(v0)! f(v0)', 'f(v0) f(v0) open']);
+    ).toEqual(['never from v0! from v0', 'from v0 from v0 open']);
     expect([chosen, lostBallot, tableAt(run, 12).lostUpdateBallot]).toEqual([[1, 2], 1, undefined]);
     expect(runOutcomeAt(playbackOfRun(run), 13)).toEqual({
       isUnsafe: true,
@@ -231,7 +231,7 @@ describe('registers', () => {
     });
     expect(runOutcomeAt(playbackOfRun(run), 12)).toEqual({
       isUnsafe: false,
-      text: 'Chosen: f(v0) in ballot 2.',
+      text: 'Chosen: v2 from v0 in ballot 2.',
     });
   });
 
@@ -268,7 +268,7 @@ describe('registers', () => {
         REGISTER_NAMES,
       ).note;
     expect(noteAt(run, 9)).toBe(
-      'The leader has promises from a1, a2. They report no vote, so the new value is computed from v0. Proposing f(v0) is safe in ballot 2.',
+      'The leader has promises from a1, a2. They report no vote, so the new value is computed from v0. Proposing v2 from v0 is safe in ballot 2.',
     );
     const noQuorumRun: Run = {
       config: normalizeConfig({ ...run.config, ballots: 2, mutants: ['P8'] }),
@@ -277,7 +277,7 @@ describe('registers', () => {
         .map((text) => parseRunAction(text)!),
     };
     expect(noteAt(noQuorumRun, 7)).toContain(
-      'Proposing f(v0) is unsafe: another value was or can still be chosen in ballot 1.',
+      'Proposing v2 from v0 is unsafe: another value was or can still be chosen in ballot 1.',
     );
   });
 

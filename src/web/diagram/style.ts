@@ -68,6 +68,7 @@ ${CLUSTER_STYLE}
   html, body, #page, .stage, .scene, .figure { display: block; height: auto; overflow: visible; }
   button, header, .controls, .next-panel, .signs-line, .drawer, .notice { display: none; }
   .steps button { display: flex; }
+  .cluster > .scroll { flex: none; }
   .figure .timeline { height: auto; overflow: visible; border: 0; }
 }
 `;

@@ -4,6 +4,8 @@ import { chosenVotes, distinct } from '../../../model/learner.js';
 import { lostUpdate, observedBallots } from '../../../model/properties/register.js';
 import { slotOf } from '../../../model/slots.js';
 import { messageHistoryOf } from '../../../model/synod.js';
+import type { Vote } from '../../../model/types.js';
+import { showValueOf } from '../../../model/types.js';
 import type { Playback } from './playback.js';
 import { aliasedValueText } from './playback.js';
 
@@ -33,12 +35,12 @@ export function runOutcomeAt(playback: Playback, cursor: number): RunOutcome {
     !modelProfileOf(protocol).allowsUpdates &&
     distinct(votes.map(({ value }) => value)).length >
       distinct(votes.map(({ value }) => slotOf(protocol, value))).length;
-  const describeValue = (value: number): string => {
-    const fullText = aliasedValueText(playback, value);
-    return names.value(value) + (fullText === null ? '' : ` (${fullText})`);
+  const describeValue = (vote: Vote): string => {
+    const fullText = aliasedValueText(playback, vote.value);
+    return showValueOf(vote, names) + (fullText === null ? '' : ` (${fullText})`);
   };
   const chosenList = votes
-    .map(({ value, ballot }) => `${describeValue(value)} in ballot ${names.ballot(ballot)}`)
+    .map((vote) => `${describeValue(vote)} in ballot ${names.ballot(vote.ballot)}`)
     .join(', ');
   return {
     isUnsafe,

@@ -131,7 +131,7 @@ export function RunPage({
         cursor={cursor}
         goToStep={goToStep}
         buildScene={buildScene}
-        firstView={lessonData?.view}
+        firstView={run.config.origin === undefined ? lessonData?.view : 'timeline'}
         lessonNumber={lesson}
         table={visibleTable}
         focus={focus}
