@@ -7,26 +7,26 @@ import { writeLink } from './run/link.js';
 
 /**
  * The tested window sizes: projectors, laptops (one at 150% zoom), phones and an embedded iframe.
- * With a `view`, every lesson is switched to that view.
+ * Unless `view` is null, every lesson is switched to that view.
  */
 const VIEWPORTS: readonly (readonly [
   width: number,
   height: number,
   flag: string,
-  view?: string,
+  view: string | null,
 ])[] = [
-  [1280, 720, ''],
+  [1280, 720, '', null],
   [1366, 650, '', 'Timeline'],
   [1920, 1080, '', 'Cluster'],
   [853, 480, '', 'Timeline'],
-  [800, 450, ''],
-  [390, 800, ''],
+  [800, 450, '', null],
+  [390, 800, '', null],
   [390, 664, '', 'Table'],
   [360, 640, '', 'Timeline'],
-  [1280, 720, '&present'],
-  [1920, 1080, '&present'],
-  [800, 450, '&present'],
-  [390, 664, '&present'],
+  [1280, 720, '&present', null],
+  [1920, 1080, '&present', null],
+  [800, 450, '&present', null],
+  [390, 664, '&present', null],
 ];
 
 const LESSON_RUNS = LESSONS.flatMap(({ runs }, lesson) =>
@@ -52,7 +52,11 @@ interface LayoutReport {
  * and tries each answer option. At every step, the page's main elements must be fully visible and
  * must not have moved.
  */
-const checkAllLessonLayouts = (page: Page, flag: string, view?: string): Promise<LayoutReport> =>
+const checkAllLessonLayouts = (
+  page: Page,
+  flag: string,
+  view: string | null,
+): Promise<LayoutReport> =>
   page.evaluate(
     async ([runs, hashSuffix, viewName]) => {
       const problems: string[] = [];
