@@ -84,7 +84,7 @@ async function takeScreenshot(executablePath, page) {
     viewport: { width: 1280, height: 720 },
     deviceScaleFactor: 1,
   });
-  await tab.goto(`${pathToFileURL(page).href}#lesson=9&at=17&present`);
+  await tab.goto(`${pathToFileURL(page).href}#lesson=9&at=17`);
   await tab.getByRole('button', { name: 'Show answer' }).first().click();
   await tab.mouse.move(0, 0);
   await tab.screenshot({ path: SCREENSHOT_PATH });

@@ -127,7 +127,7 @@ function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
       ),
     ),
     promisedBallots: cluster.acceptors.map(({ history }) =>
-      maxBal(history) > 0 ? `at ballot ${PLAIN_NAMES.ballot(maxBal(history))}` : '',
+      maxBal(history) > 0 ? `joined ${PLAIN_NAMES.ballot(maxBal(history))}` : '',
     ),
     chosenValuesByBallot: table.rows.map(({ ballot, chosen }) =>
       namesIn(chosen, (origin) => `v${ballot} from v${origin}`),

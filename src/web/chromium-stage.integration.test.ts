@@ -115,7 +115,7 @@ const checkAllLessonLayouts = (
           if (scrollHeight > clientHeight + 3) reportProblem(`${selector} is cut`);
         }
         for (const element of document.querySelectorAll<HTMLElement>(
-          '.ask h1, .step.now .what, .because, .cell .value',
+          '.ask h1, .step.now .what, .because, .cell .value, thead .at',
         ))
           if (element.offsetWidth > 0 && element.scrollWidth > element.clientWidth + 1)
             reportProblem(`${element.textContent} is cut`);

@@ -89,8 +89,14 @@ function factsOf(
   const { lanes, names } = playback;
   const { role } = lanes[lane]!;
   const asLeader = leaderFacts(playback, cursor, lane);
-  if (role !== 'acceptor')
-    return role === 'leader' && asLeader.length === 0 ? IDLE_LEADER : asLeader;
+  if (role === 'leader') return asLeader.length === 0 ? IDLE_LEADER : asLeader;
+  if (role !== 'acceptor') {
+    const latest = playback.rows
+      .slice(0, cursor)
+      .filter(({ laneIndex }) => laneIndex === lane)
+      .at(-1);
+    return [{ label: 'last event', text: latest?.actionText ?? 'none' }];
+  }
   const acceptor = lanes.slice(0, lane).filter((other) => other.role === role).length;
   const facts = acceptorFacts(playback.clusterAt(cursor).acceptors[acceptor]!, names, isTrace);
   if (acceptor === concealedAcceptor) facts[0] = { label: 'promise', text: '?' };

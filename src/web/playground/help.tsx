@@ -58,7 +58,7 @@ export const HelpView = () => (
     <p>
       Each cell of the ballot table shows an acceptor's vote in one ballot. <em>Open</em> means that
       the acceptor can still vote in that ballot. <em>Never</em> means that it has moved on to a
-      higher ballot without voting. <em>At ballot 3</em> means that the acceptor must reject ballots
+      higher ballot without voting. <em>Joined 3</em> means that the acceptor must reject ballots
       below 3.
     </p>
     <p>A lost message can be resent, and a delivered message can arrive again.</p>

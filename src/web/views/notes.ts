@@ -9,7 +9,7 @@ const TIMELINE_NOTE =
   'In the timeline, time runs downwards. Each node has a vertical line, and each arrow is a message.';
 const SINGLE_DECREE_NOTE =
   'The table shows each acceptor\'s vote in each ballot. "open" means that it can still ' +
-  'vote there, and "never" means that it is already at a higher ballot.';
+  'vote there, and "never" means that it has joined a higher ballot, by a promise or a vote.';
 const LOG_NOTE =
   "The table shows each acceptor's latest vote in each slot. x2 is the command for slot 2, " +
   'and noop2 is a no-op for slot 2.';

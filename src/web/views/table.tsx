@@ -55,7 +55,7 @@ export function BallotTableView({ table, focus, playback }: TableProps) {
               <th scope="col" key={acceptor}>
                 {names.acceptor(acceptor)}
                 <span class="at">
-                  {highestBallot === 0 ? '' : `at ballot ${names.ballot(highestBallot)}`}
+                  {highestBallot === 0 ? '' : `joined ${names.ballot(highestBallot)}`}
                 </span>
               </th>
             ))}
