@@ -18,7 +18,7 @@ export interface PairedMachine<Pair> {
 export function findSeparatingWord<Pair>(
   machine: PairedMachine<Pair>,
   start: Pair,
-  maxLength: number = Infinity,
+  maxLength = Infinity,
 ): Word | null {
   const queue = [{ pair: start, word: [] as Word }];
   const visitedKeys = new Set([machine.keyOf(start)]);
