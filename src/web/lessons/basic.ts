@@ -143,8 +143,8 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       'should p1 do?',
     answer:
       'p1 should wait. Leaders that retry at once can block each other forever (a ' +
-      'livelock): step 21 repeats step 5 with higher ballots. Real systems elect one leader ' +
-      'or wait a random time.',
+      'livelock): step 21 repeats step 5 with higher ballots. x is chosen only because ' +
+      'prepare(4) is late. Real systems elect one leader or wait a random time.',
     source: {
       section: '2.4',
       text:
@@ -159,7 +159,7 @@ export const BASIC_LESSONS: readonly Lesson[] = [
           'prepare1 prepare1~a1 prepare1~a2 prepare1~a3 prepare2 accept1x prepare2~a1 ' +
           'accept1x~a1 prepare2~a2 accept1x~a2 prepare2~a3 accept1x~a3 prepare3 ' +
           'prepare3~a1 prepare3~a2 prepare3~a3 accept2y accept2y~a1 accept2y~a2 ' +
-          'accept2y~a3 prepare4 accept3x prepare4~a1 accept3x~a1',
+          'accept2y~a3 prepare4 accept3x accept3x~a1 accept3x~a2',
         questionStep: 12,
         answerOptions: [
           { label: 'Retry at once' },
