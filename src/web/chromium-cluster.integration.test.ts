@@ -45,6 +45,9 @@ describe.skipIf(PAGE_PATH === undefined)('the cluster in Chromium (npm run test:
     await act(/from p1 to a2, in flight/, 'Drop');
     await act(/from p1 to a3, in flight/, 'Duplicate: deliver twice');
     await act(/^a3 promise/, 'Restart');
+    await button(page, /^p2 ballot/).click();
+    await page.keyboard.press('Escape');
+    await page.locator('.action-menu').waitFor({ state: 'detached' });
     await button(page, /from p1 to a1, in flight/).focus();
     await page.keyboard.press('Enter');
     await button(page, 'Deliver').waitFor();

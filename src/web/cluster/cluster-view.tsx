@@ -29,8 +29,9 @@ export function ClusterView({ scene }: { readonly scene: Scene }) {
     })),
   ].find(({ key }) => key === selectedKey);
   const closeMenu = (): void => {
-    // The menu's buttons are about to disappear, and the keyboard focus must stay in the picture.
-    picture.current!.parentElement!.focus();
+    // The menu's buttons are about to disappear, and so may a message. The focus moves to its node.
+    const station = picture.current!.querySelector('[aria-expanded=true]')!.closest('.station')!;
+    (station.querySelector<HTMLElement>('button.node') ?? picture.current!.parentElement!).focus();
     select(null);
   };
   return (
@@ -161,8 +162,19 @@ function ActionMenu({
 }) {
   const menu = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => menu.current!.querySelector('button')!.focus(), []);
+  // The page's shortcuts would change the step behind the open menu.
+  const onKeyDown = (event: KeyboardEvent): void => {
+    event.stopPropagation();
+    if (event.key === 'Escape') close();
+  };
   return (
-    <div class="action-menu" role="group" aria-label={`Actions for ${title}`} ref={menu}>
+    <div
+      class="action-menu"
+      role="group"
+      aria-label={`Actions for ${title}`}
+      ref={menu}
+      onKeyDown={onKeyDown}
+    >
       <strong>{title}</strong>
       {actions.map(({ label, perform }) => (
         <button

@@ -21,7 +21,7 @@ export interface Participants {
   readonly playback: Playback;
   readonly config: ClusterConfig;
   readonly requests: readonly ClientRequest[];
-  /** Wrong decisions up to this step would give away a lesson's answer. */
+  /** Wrong decisions up to this step would give away a lesson's answer. -1 after the answer. */
   readonly lastConcealedStep: number;
 }
 
@@ -79,12 +79,15 @@ function clientMessages(participants: Participants, cursor: number): SceneMessag
   });
 }
 
-/** If two values are chosen in a slot, r1 learns the first and r2 the second. */
+/** If two values are chosen in a slot, r1 learns the first, and r2 only the second. */
 function replicas({ playback, requests }: Participants, cursor: number): SceneNode[] {
   const { names } = playback;
   const isBank = requests.some(({ kind }) => kind === 'pay');
+  const finalLog = chosenLogAt(playback, playback.rows.length);
   const factsOf = (replica: number, step: number): SceneFact[] => {
-    const log = chosenLogAt(playback, step).map((values) => values.at(-replica));
+    const log = chosenLogAt(playback, step).map((values, slot) =>
+      values.find((value) => value === finalLog[slot]!.at(-replica)),
+    );
     const executed = executedOf(log);
     if (!isBank)
       return [
@@ -127,7 +130,7 @@ function learner({ playback, lastConcealedStep }: Participants, cursor: number):
     return [{ label: 'decided', text: step === lastConcealedStep ? '?' : text }];
   });
   const step = rows.findIndex(({ fault }) => fault?.laneIndex === null) + 1;
-  const isFaulty = step > 0 && step <= cursor && cursor > lastConcealedStep;
+  const isFaulty = step > 0 && step <= cursor && lastConcealedStep < 0;
   return { ...node, fault: isFaulty ? `wrong in step ${step}` : undefined };
 }
 

@@ -69,11 +69,13 @@ describe('the scene of a lesson', () => {
     expect(messagesOf(lessonScene(13, 6))).toContain('c2>p2 read delivered');
     expect(messagesOf(lessonScene(13, 8))).toContain('p2>c2 the value is v1 delivered');
     expect(factsOf(lessonScene(13, 8, 8), 'c2')).toEqual({ read: 'no answer' });
+    expect(messagesOf(lessonScene(13, 9, 8))).toContain('p2>c2 the value is v1 delivered');
     expect(factsOf(lessonScene(13, 14), 'c3')).toEqual({ update: 'wrote v3 from v0' });
   });
 
   it('executes a log up to its first gap, and lets replicas differ if two values are chosen', () => {
     expect(factsOf(lessonScene(15, 13), 'r1')).toEqual({ log: 'x1, _, x3', executed: 'x1' });
+    expect(factsOf(lessonScene(16, 8), 'r2').executed).toBe('nothing');
     expect(['r1', 'r2'].map((id) => factsOf(lessonScene(16, 13), id).executed)).toEqual([
       'x1',
       'noop1',

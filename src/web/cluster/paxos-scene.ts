@@ -34,11 +34,11 @@ function acceptorFacts({ state, history }: Acceptor, names: Names, isTrace: bool
     .map((cast) => `${shortValueName(cast, names)} in ballot ${names.ballot(cast.ballot)}`);
   return [
     {
-      label: 'promise',
+      label: isTrace ? 'has promised' : 'promise',
       text: promised === NO_BALLOT ? 'none' : `ballot ${names.ballot(promised)}`,
     },
     {
-      label: stored.votes === undefined ? 'vote' : 'votes',
+      label: isTrace ? 'has voted' : stored.votes === undefined ? 'vote' : 'votes',
       text: listOrNone(voteTexts).replace(/ in ballot (\d+)(?=, \S+ in ballot \1)/g, ''),
     },
   ];
@@ -138,6 +138,7 @@ export function paxosSceneAt(playback: Playback, cursor: number, options: SceneO
       .filter((lane) => lanes[lane]!.role === role)
       .map((lane) => nodeOf(playback, cursor, lane, options)),
     hasMessagesBelow: role === 'leader',
+    fillsRow: role === 'acceptor',
   }));
   return {
     groups: groups.filter(({ nodes }) => nodes.length > 0),

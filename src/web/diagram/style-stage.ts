@@ -51,6 +51,7 @@ border-left: .35rem solid var(--line); background: var(--soft); border-radius: .
 .verdict.good { color: var(--good); }
 .verdict.bad, .cause { color: var(--bad); }
 .cause { border-left: .35rem solid; background: var(--bad-soft); padding: .1rem .5rem; }
+.cause button { min-height: 0; padding: 0; border: 0; background: none; font-weight: 700; text-decoration: underline; }
 .cause, .rule, .note { margin: 0; }
 .beside:has(.next-panel) .note { display: none; }
 .signs-line { list-style: none; margin: auto 0 0; padding: .5rem 0 0; border-top: 1px solid var(--line); \

@@ -70,13 +70,13 @@ const LESSON_CAUSES: Readonly<Record<string, readonly string[]>> = {
   '3.1': ['5: p1 proposes a second value in the same ballot'],
   '5.1': ['10: p2 ignores the highest reported vote'],
   '6.1': [
-    '9: a1 votes in ballot 1 after joining ballot 2',
-    '10: a2 votes in ballot 1 after joining ballot 2',
+    '9: a1 votes in ballot 1 after promising ballot 2',
+    '10: a2 votes in ballot 1 after promising ballot 2',
   ],
   '6.2': ['7: a1 restarts without its promise'],
   '7.1': ['7: a1 restarts without its vote'],
   '8.1': ['15: p1 ignores the highest reported vote'],
-  '9.1': ['11: a2 votes in ballot 1 after joining ballot 2'],
+  '9.1': ['11: a2 votes in ballot 1 after voting in ballot 2'],
   '10.1': ['17: the learner decides x too early'],
   '12.1': [
     '5: a1 rejects ballot 1 without having joined a higher one',
@@ -265,7 +265,7 @@ describe('lessons', () => {
   });
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'the duel is the cycle that `paxcheck live` finds, and begins its next round (A=3 L=2)',
+    'the duel is the cycle that `paxcheck live` finds, followed by one leader deciding (A=3 L=2)',
     () => {
       const lessonRun = lessonRunAt(4, 1);
       const { actions, config } = runOfLesson(lessonRun);
@@ -292,15 +292,19 @@ describe('lessons', () => {
       expect(replayLasso(duel, graph, lasso, 2).actions).toHaveLength(
         lessonRun.cycle![1] + lasso.cycle.length,
       );
-      expect(actions).toEqual(replayLasso(duel, graph, lasso, 2).actions.slice(0, actions.length));
+      expect(actions.slice(lessonRun.cycle![1]).map(serializeRunAction)).toEqual([
+        'accept3x',
+        'accept3x~a1',
+        'accept3x~a2',
+      ]);
     },
   );
 
-  it("the duel chooses nothing, and removing a lesson's mutant removes its violations", () => {
+  it("the duel chooses nothing for 23 steps, and removing a lesson's mutant removes its violations", () => {
     const duel = executeRun(runOfLesson(lessonRunAt(4, 1)));
     const chosenAt = (cursor: number) =>
       buildBallotTable(duel.protocol, [clusterAt(duel, cursor)]).chosen;
-    expect(chosenAt(duel.steps.length)).toEqual([]);
+    expect([chosenAt(23), chosenAt(24)]).toEqual([[], [0]]);
     for (const { runs } of LESSONS) {
       for (const lessonRun of runs) {
         const run = runOfLesson(lessonRun);

@@ -3,7 +3,7 @@
  * violated invariant is often only a later consequence of such a step.
  */
 import type { History } from '../../../model/history.js';
-import { maxBal } from '../../../model/history.js';
+import { highestPromise, maxBal } from '../../../model/history.js';
 import { slotOf } from '../../../model/slots.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import { actionsOf, blockers, localStep, messageHistoryOf } from '../../../model/synod.js';
@@ -93,7 +93,7 @@ function findWrongReply(
       contradicts: 'promise',
       text:
         `${reply.kind === 'promise' ? 'promises' : 'votes in'} ${ballot} ` +
-        `after joining ballot ${names.ballot(promised)}`,
+        `after ${highestPromise(history) === promised ? 'promising' : 'voting in'} ballot ${names.ballot(promised)}`,
     };
   if (reply.kind === 'accepted')
     return action.kind === 'vote' && !sameVote(action, reply)

@@ -118,7 +118,13 @@ function buildPlaybackRow(
     ...commonFields,
     actionText: formatRunAction(runAction, names),
     resultText,
-    sentence: `${description!.text.replaceAll(' -> ', ' → ').replace(/^the /, 'The ')}${stateLossText === '' ? '' : `, ${stateLossText}`}`,
+    sentence: `${description!.text
+      .replaceAll(' -> ', ' → ')
+      .replace(/^the /, 'The ')
+      .replace(
+        / and restarts$/,
+        '',
+      )}${stateLossText === '' ? '' : `${runAction.kind === 'crash' ? ' and' : ','} ${stateLossText}`}`,
     outcomes: description!.outcomes,
   };
 }
@@ -195,10 +201,14 @@ function replyOf(replies: readonly Reply[], names: Names): PlaybackRow['reply'] 
     .flatMap((reply) =>
       reply.kind === 'promise' ? (reply.vote ?? []) : reply.kind === 'nack' ? [] : reply,
     )
-    .map((vote) => shortValueName(vote, names))
+    .map(
+      (vote) =>
+        shortValueName(vote, names) +
+        (kind === 'promise' ? ` in ${names.ballot(vote.ballot)}` : ''),
+    )
     .join(', ');
   const texts = {
-    promise: `promise(${names.ballot(ballot)}, ${values === '' ? 'no vote' : `voted ${values}`})`,
+    promise: `promise(${names.ballot(ballot)}, ${values || 'no vote'})`,
     accepted: `accepted(${names.ballot(ballot)}, ${values})`,
     nack: `reject(${names.ballot(ballot)})`,
   };

@@ -83,7 +83,10 @@ export function playbackOfTrace(
     laneIndex: laneByNode.get(tracedEvent.event.at) ?? lanes.length - 1,
     causeStepIndexes: causes[eventIndex]!,
     violations: violationsByLine.get(tracedEvent.line) ?? [],
-    isCause: tracedEvent.line === causeLine,
+    // A client only observes a fault.
+    isCause:
+      tracedEvent.line === causeLine &&
+      lanes[laneByNode.get(tracedEvent.event.at) ?? -1]?.role !== 'client',
   }));
   const protocol = synod(
     compiledTrace.acceptors.length,

@@ -69,7 +69,7 @@ describe('run links', () => {
     const parsedLink = readLink(editLink(SAMPLE_LINK, 'prepare1~a2,', ''))!;
     expect(parsedLink.run.actions.map(serializeRunAction)).toEqual(['prepare1', 'prepare1~a1']);
     expect(parsedLink.problem).toContain(
-      'step 3 cannot be taken (a phase 1 quorum promised b: 1 of 3 acceptors promised ballot 1; needed: 2)',
+      'step 3 cannot be taken (the leader still needs promises from a quorum)',
     );
     expect(parsedLink.problem).toContain('The first 2 steps are shown.');
   });

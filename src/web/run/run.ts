@@ -2,13 +2,13 @@
  * Defines a run as a cluster configuration and a list of steps, and executes runs on the Paxos
  * model. The teaching page derives all its views of a run from that execution.
  */
-import type { FailedConjunct } from '../../../model/guard.js';
 import type { Cluster, Synod, Transition } from '../../../model/synod.js';
 import { actionsOf, blockers, initialCluster, take } from '../../../model/synod.js';
 import type { RunAction } from './run-action.js';
 import { isSameRunAction } from './run-action.js';
 import type { ClusterConfig } from './config.js';
 import { protocolOf } from './config.js';
+import { reasonOf } from './reasons.js';
 
 export interface Run {
   readonly config: ClusterConfig;
@@ -76,16 +76,13 @@ function executeStep(protocol: Synod, clusterBefore: Cluster, runAction: RunActi
   return { action: runAction, before: clusterBefore, after: transition.next, transition };
 }
 
-const formatFalseConjuncts = (falseConjuncts: readonly FailedConjunct[]): string =>
-  falseConjuncts.map(({ formula, numbers }) => `${formula}: ${numbers}`).join('; ');
-
 /** Returns the reason why a step cannot be taken in a state, or null if it can. */
 function findInvalidReason(protocol: Synod, cluster: Cluster, runAction: RunAction): string | null {
   const action = runAction.kind === 'lose' ? runAction.delivery : runAction;
   if (!isWithinBounds(protocol, action))
     return 'there is no such ballot, value or acceptor in this cluster';
   const falseConjuncts = blockers(protocol, cluster, action);
-  return falseConjuncts.length === 0 ? null : formatFalseConjuncts(falseConjuncts);
+  return falseConjuncts.length === 0 ? null : reasonOf(falseConjuncts[0]!);
 }
 
 const actionsCache = new WeakMap<Synod, readonly RunAction[]>();

@@ -67,7 +67,7 @@ export function Controls({
         </span>{' '}
         {nextAction?.hint ?? sentence}
         {outcomes?.map((outcome) => (
-          <strong key={outcome}> {outcome}.</strong>
+          <strong key={outcome}> {outcome.replace(/^a /, 'A ')}.</strong>
         ))}
       </p>
       <input

@@ -25,13 +25,14 @@ export function introductionOf(view: ViewName, { protocol }: Playback): string {
 
 /** Defines the term that the step shows. */
 export function explainStep({ rows, lanes, names }: Playback, cursor: number): string {
-  const { shape, ballot, laneIndex, reply } = rows[cursor - 1]!;
+  const { shape, ballot, laneIndex, reply, isCause, violations } = rows[cursor - 1]!;
+  if (isCause || violations.length > 0) return '';
   const node = lanes[laneIndex]!.id;
   const number = ballot === null ? '' : names.ballot(ballot);
   if (shape === 'prepare') return `${node} asks every acceptor for a promise in ballot ${number}.`;
   if (shape === 'accept') return `${node} proposes a value: it asks every acceptor for a vote.`;
   if (reply === undefined) return '';
   if (shape === 'promise')
-    return `A promise: ${node} joins ballot ${number} and will reject lower ballots. It also reports its last vote.`;
+    return `A promise: ${node} joins ballot ${number} and will reject lower ballots. It also reports its highest vote.`;
   return shape === 'vote' ? `A vote: ${node} accepts the value and stores it with its ballot.` : '';
 }

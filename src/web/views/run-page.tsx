@@ -102,7 +102,7 @@ export function RunPage({
   const takeStep = (action: RunAction): void => dispatch({ kind: 'take', action });
   const buildScene = (): Scene => {
     const concealedAcceptor = visibleTable === table ? undefined : lessonRun!.answerCell.acceptor;
-    const lastConcealedStep = isQuestionOpen ? lessonRun!.questionStep : -1;
+    const lastConcealedStep = flow.hidesSpoilers ? lessonRun!.questionStep : -1;
     const scene = withParticipants(
       paxosSceneAt(playback, cursor, { concealedAcceptor }),
       { playback: fullPlayback, config: run.config, requests, lastConcealedStep },

@@ -76,6 +76,7 @@ export function RunView({
             table={table}
             playback={playback}
             cursor={cursor}
+            goToStep={goToStep}
             note={cursor === 0 ? introductionOf(view, playback) : stepNote()}
             showsViolatedRule={showsViolatedRule}
             answeredLesson={answeredLesson}

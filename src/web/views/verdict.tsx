@@ -12,6 +12,7 @@ interface VerdictProps {
   readonly table: BallotTable;
   readonly playback: Playback;
   readonly cursor: number;
+  readonly goToStep: (step: number) => void;
   readonly note: string;
   readonly showsViolatedRule: boolean;
   readonly answeredLesson?: Lesson | undefined;
@@ -49,6 +50,7 @@ export function VerdictBox({
   table,
   playback,
   cursor,
+  goToStep,
   note,
   showsViolatedRule,
   answeredLesson,
@@ -66,7 +68,10 @@ export function VerdictBox({
       </p>
       {cause !== undefined && (
         <p class="cause">
-          <strong>Cause, step {causeStep}:</strong> {cause.fault?.text ?? cause.actionText}.
+          <button type="button" onClick={() => goToStep(causeStep)}>
+            Cause, step {causeStep}:
+          </button>{' '}
+          {cause.fault?.text ?? cause.actionText}.
         </p>
       )}
       {violation !== undefined && (
