@@ -5,7 +5,6 @@ import type { TimingOrigin } from '../bench/machine.js';
 import type { Comparison, RecordedComparisons } from '../tla/comparison.js';
 import { formatOutcome, formatTlcCell, markdownTable } from './cells.js';
 import type { RecordedLiveness } from './liveness-cases.js';
-import { describeLiveness } from './liveness-cases.js';
 import { formatFailedClauses, summarizeProof } from './proof-tables.js';
 import type { RecordedProof } from './proofs.js';
 import type { RecordedSearch } from './searches.js';
@@ -58,7 +57,7 @@ const describeGraphs = (graphs: RecordedComparisons['graphs']): string[] =>
     const outcome = isSame ? 'have identical states and edges' : 'DIFFER';
     return names.length === 0
       ? []
-      : [`The two tools' state graphs ${outcome} for ${names.join(', ')}.`, ''];
+      : [`The state graphs of paxcheck and TLC ${outcome} for ${names.join(', ')}.`, ''];
   });
 
 function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
@@ -70,14 +69,14 @@ function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
     '',
     `We ran ${tlc} with one worker on [our own TLA+ specification](../../spec/tla/README.md), and compared ` +
       'state counts, depths and counterexample lengths. ' +
-      `Of ${rows.length} comparisons, ${countWhere(true)} agree and ${countWhere(false)} differ. ` +
-      `TLC has no result for the other ${countWhere(null)}. ` +
-      'The reference model was compared with majority quorums only. ' +
+      `Of ${rows.length} comparisons with TLC, ${countWhere(true)} agree, ${countWhere(false)} differ, ` +
+      `and ${countWhere(null)} have no TLC result. ` +
+      'For the bug-free model, the comparisons cover only majority quorums. ' +
       describeTimingOrigins(rows),
     '',
-    'The table shows the largest search of each model that TLC finished; [spec/tla/results.json](../../spec/tla/results.json) has every comparison. ' +
-      'Synod is single-decree Paxos, and Voting is its abstraction; their bounds are (acceptors, ballots, values). ' +
-      'Log is Multi-Paxos, with (acceptors, ballots, slots, values). Register has (acceptors, ballots).',
+    'The table shows the largest search that TLC finished for each model; [spec/tla/results.json](../../spec/tla/results.json) has every comparison. ' +
+      'The models Synod (single-decree Paxos) and Voting (its abstraction) have the bounds (acceptors, ballots, values). ' +
+      'The bounds are (acceptors, ballots, slots, values) for the model Log (Multi-Paxos), and (acceptors, ballots) for Register.',
     '',
     ...markdownTable(
       ['model', 'states / depth', "TLC's result and time"],
@@ -130,20 +129,28 @@ function proofSection(proofs: readonly RecordedProof[]): string[] {
       ]),
     ),
     '',
-    `Of the ${mutantProofs.length} single-decree mutants, ${idsWith('fails').length} fail at least one obligation. ` +
-      `The following mutants and variants are proved safe: ${idsWith('proved').join(', ')}. ` +
+    `Of the ${mutantProofs.length} single-decree mutants, ${idsWith('fails').length} fail at least one proof obligation. ` +
+      `Z3 proves these mutants and variants safe: ${idsWith('proved').join(', ')}. ` +
       '[results.json](../../spec/results.json) lists the failed obligations of every single-decree and register mutant.',
     '',
   ];
 }
 
-const livenessSection = (lives: readonly RecordedLiveness[]): string[] => [
-  '## Liveness',
-  '',
-  'With two leaders, [`paxcheck live`](../guides/liveness.md) gives this result for the reference model: ' +
-    `${describeLiveness(lives.find(({ mutant, retry }) => mutant === undefined && retry === undefined)!)}. ` +
-    '[spec/results.json](../../spec/results.json) also records the models that get stuck.',
-];
+function livenessSection(lives: readonly RecordedLiveness[]): string[] {
+  const { acceptors, stuckAfter, endless } = lives.find(
+    ({ mutant, retry }) => mutant === undefined && retry === undefined,
+  )!;
+  return [
+    '## Liveness',
+    '',
+    `With 2 leaders and ${acceptors} acceptors, [\`paxcheck live\`](../guides/liveness.md) finds that ` +
+      `the bug-free Paxos model ${stuckAfter === null ? 'is live' : 'GETS STUCK'}. ` +
+      (endless === null
+        ? ''
+        : `Competing leaders can still livelock, in a ${endless[1]}-step cycle that starts after ${endless[0]} steps. `) +
+      '[spec/results.json](../../spec/results.json) also records the models that fail the liveness check.',
+  ];
+}
 
 /** Renders the whole page as Markdown. */
 export const renderResultsPage = ({ searches, tlc, proofs, lives }: RecordedResults): string =>

@@ -17,15 +17,15 @@ export const shortestRunsSection = (): string[] => [
   '## Shortest counterexamples',
   '',
   '[spec/results.json](../../spec/results.json) has a line for each search of a [known bug](bugs.md) or safe variant. ' +
-    'Its field `breaks` gives the length of the shortest counterexample to each violated property. ' +
+    'In `results.json`, the field `breaks` gives the length of the shortest counterexample to each violated property. ' +
     'A prepare, promise, accept, vote, crash or internal step counts as one step; learning a value does not count.',
   '',
   ...markdownTable(['model', 'meaning of `bounds` in that file'], boundsLegendRows()),
   '',
   'The recorded single-decree searches use three acceptors and the fewest ballots that expose the bug. ' +
     '`paxcheck mutants --run` uses the smallest cluster that exposes each bug, which often has one acceptor. ' +
-    'To confirm that those clusters are minimal, we checked that agreement holds with fewer acceptors (and up to four ballots), ' +
-    'and with fewer ballots (and up to three acceptors).',
+    'To confirm that a cluster is minimal, we checked that agreement holds with fewer acceptors (up to four ballots) ' +
+    'or fewer ballots (up to three acceptors).',
   '',
 ];
 
@@ -48,7 +48,7 @@ export function safeVariantsSection(searches: readonly RecordedSearch[]): string
     '',
     ...searchedBounds.map((bounds) => `- ${bounds}: ${idsAt(bounds)}`),
     '',
-    'H4 has too many states for a complete search at (3,3,2); no run of up to 28 steps violates a property there.',
+    'With 3 acceptors, 3 ballots and 2 values, variant H4 was searched only to depth 28, with no violation.',
     '',
   ];
 }
