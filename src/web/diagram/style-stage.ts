@@ -102,6 +102,7 @@ padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline
   .present .answered .words { font-size: 1rem; line-height: 1.35; }
   .present .invariant { font-size: .875rem; }
   .present .cell { height: 3.2rem; }
+  .present thead .at { margin: 0 -.3rem; font-size: .6875rem; }
   .present .outlook { line-height: 1.36; }
   .ballots.register .cell { height: calc(3.1rem + 11px); }
 }
