@@ -5,7 +5,6 @@ import type { TimingOrigin } from '../bench/machine.js';
 import type { Comparison, RecordedComparisons } from '../tla/comparison.js';
 import { formatOutcome, formatTlcCell, markdownTable } from './cells.js';
 import type { RecordedLiveness } from './liveness-cases.js';
-import { describeLiveness } from './liveness-cases.js';
 import { formatFailedClauses, summarizeProof } from './proof-tables.js';
 import type { RecordedProof } from './proofs.js';
 import type { RecordedSearch } from './searches.js';
@@ -36,6 +35,31 @@ function describeTimingOrigins(records: readonly { readonly taken?: TimingOrigin
 
 const isMutantRow = ({ name }: Comparison): boolean => /^(?:Log |Register )?[A-Z]\d+ /.test(name);
 
+const stateCount = ({ ours }: Comparison): number => (ours?.kind === 'holds' ? ours.distinct : 0);
+
+/** Returns each model's largest comparison that agrees, and every comparison that differs. */
+function rowsToShow(rows: readonly Comparison[]): Comparison[] {
+  const largestByModel = new Map<string, Comparison>();
+  for (const row of rows) {
+    if (isMutantRow(row) || row.agrees !== true) continue;
+    const model = row.name.split(' ')[0]!;
+    const largest = largestByModel.get(model);
+    if (largest === undefined || stateCount(row) > stateCount(largest))
+      largestByModel.set(model, row);
+  }
+  return [...largestByModel.values(), ...rows.filter(({ agrees }) => agrees === false)];
+}
+
+/** Returns a paragraph on the state graphs that are identical, and one on any that differ. */
+const describeGraphs = (graphs: RecordedComparisons['graphs']): string[] =>
+  [true, false].flatMap((isSame) => {
+    const names = graphs.filter(({ same }) => same === isSame).map(({ name }) => name);
+    const outcome = isSame ? 'have identical states and edges' : 'DIFFER';
+    return names.length === 0
+      ? []
+      : [`The state graphs of paxcheck and TLC ${outcome} for ${names.join(', ')}.`, ''];
+  });
+
 function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
   const countWhere = (agrees: boolean | null): number =>
     rows.filter((row) => row.agrees === agrees).length;
@@ -45,31 +69,25 @@ function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
     '',
     `We ran ${tlc} with one worker on [our own TLA+ specification](../../spec/tla/README.md), and compared ` +
       'state counts, depths and counterexample lengths. ' +
-      `Of ${rows.length} comparisons, ${countWhere(true)} agree and ${countWhere(false)} differ. ` +
-      `TLC has no result for the other ${countWhere(null)}. ` +
-      'The reference model was compared with majority quorums only. ' +
+      `Of ${rows.length} comparisons with TLC, ${countWhere(true)} agree, ${countWhere(false)} differ, ` +
+      `and ${countWhere(null)} have no TLC result. ` +
+      'For the bug-free model, the comparisons cover only majority quorums. ' +
       describeTimingOrigins(rows),
     '',
-    'Synod is single-decree Paxos, and Voting is its abstraction; their bounds are (acceptors, ballots, values). ' +
-      'Log is Multi-Paxos, with (acceptors, ballots, slots, values). Register has (acceptors, ballots). ' +
-      'A dash means that TLC was skipped or timed out.',
+    'The table shows the largest search that TLC finished for each model; [spec/tla/results.json](../../spec/tla/results.json) has every comparison. ' +
+      'The models Synod (single-decree Paxos) and Voting (its abstraction) have the bounds (acceptors, ballots, values). ' +
+      'The bounds are (acceptors, ballots, slots, values) for the model Log (Multi-Paxos), and (acceptors, ballots) for Register.',
     '',
     ...markdownTable(
-      ['model', 'states / depth', 'TLC'],
-      rows
-        .filter((row) => !isMutantRow(row))
-        .map((row) => [
-          row.name.replace(' up to renaming', ', symmetry'),
-          formatOutcome(row.ours),
-          row.agrees === null ? '-' : formatTlcCell(row),
-        ]),
+      ['model', 'states / depth', "TLC's result and time"],
+      rowsToShow(rows).map((row) => [
+        row.name.replace(' up to renaming', ', symmetry reduction'),
+        formatOutcome(row.ours),
+        formatTlcCell(row),
+      ]),
     ),
     '',
-    ...graphs.map(
-      ({ name, same }) =>
-        `- The state graphs of ${name} ${same ? 'have identical states and edges' : 'DIFFER'}.`,
-    ),
-    '',
+    ...describeGraphs(graphs),
     'TLC also confirms the single-decree, Multi-Paxos and register mutants, with these exceptions:',
     '',
     ...uncomparedMutants.map((row) => `- Mutant ${row.name}: ${formatTlcCell(row)}.`),
@@ -80,14 +98,10 @@ function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
 const reductionSection = (searches: readonly RecordedSearch[]): string[] => [
   '## State-space reduction',
   '',
-  'These are the state counts of single-decree Paxos with symmetry reduction and `--reduce`. ' +
-    'The "symmetry" rows above give the counts without `--reduce`.',
+  'With symmetry reduction and `--reduce`, single-decree Paxos has these state counts at the bounds (acceptors, ballots, values):',
   '',
-  ...markdownTable(
-    ['bounds (acceptors, ballots, values)', 'states'],
-    searches.flatMap(({ id, bounds, renamed }) =>
-      id === undefined ? [[formatBounds(bounds), count(renamed!)]] : [],
-    ),
+  ...searches.flatMap(({ id, bounds, renamed }) =>
+    id === undefined ? [`- ${formatBounds(bounds)}: ${count(renamed!)}`] : [],
   ),
   '',
 ];
@@ -115,47 +129,41 @@ function proofSection(proofs: readonly RecordedProof[]): string[] {
       ]),
     ),
     '',
-    `Of the ${mutantProofs.length} single-decree mutants, ${idsWith('fails').length} fail at least one obligation. ` +
-      `These mutants are proved safe: ${idsWith('proved').join(', ')}. ` +
+    `Of the ${mutantProofs.length} single-decree mutants, ${idsWith('fails').length} fail at least one proof obligation. ` +
+      `Z3 proves these mutants and variants safe: ${idsWith('proved').join(', ')}. ` +
       '[results.json](../../spec/results.json) lists the failed obligations of every single-decree and register mutant.',
     '',
   ];
 }
 
-const RETRY_DESCRIPTIONS = {
-  higher: 'reference model',
-  never: '`--retry never`',
-  own: '`--retry own`',
-} as const;
-
-const livenessSection = (lives: readonly RecordedLiveness[]): string[] => [
-  '## Liveness',
-  '',
-  '[`paxcheck live`](../guides/liveness.md) gives these results with two leaders.',
-  '',
-  ...markdownTable(
-    ['model', 'result'],
-    lives.map((result) => [
-      result.mutant ?? RETRY_DESCRIPTIONS[result.retry ?? 'higher'],
-      describeLiveness(result),
-    ]),
-  ),
-];
+function livenessSection(lives: readonly RecordedLiveness[]): string[] {
+  const { acceptors, stuckAfter, endless } = lives.find(
+    ({ mutant, retry }) => mutant === undefined && retry === undefined,
+  )!;
+  return [
+    '## Liveness',
+    '',
+    `With 2 leaders and ${acceptors} acceptors, [\`paxcheck live\`](../guides/liveness.md) finds that ` +
+      `the bug-free Paxos model ${stuckAfter === null ? 'is live' : 'GETS STUCK'}. ` +
+      (endless === null
+        ? ''
+        : `Competing leaders can still livelock, in a ${endless[1]}-step cycle that starts after ${endless[0]} steps. `) +
+      '[spec/results.json](../../spec/results.json) also records the models that fail the liveness check.',
+  ];
+}
 
 /** Renders the whole page as Markdown. */
 export const renderResultsPage = ({ searches, tlc, proofs, lives }: RecordedResults): string =>
   `${[
     '# Measurements',
     '',
-    '`npm run results` generates this page from [spec/results.json](../../spec/results.json), ' +
-      '[spec/tla/results.json](../../spec/tla/results.json) and `src/tools/results/benchmarks.txt`. ' +
-      'To record missing results, run `npm run results -- --record` and `npm run tla -- --record`.',
-    '',
     readFileSync(BENCHMARKS_FILE, 'utf8'),
     ...tlcSection(tlc),
     ...reductionSection(searches),
-    ...shortestRunsSection(searches),
+    ...shortestRunsSection(),
     ...safeVariantsSection(searches),
     ...proofSection(proofs),
     ...livenessSection(lives),
+    '',
+    '`npm run results` [generates this page](../internals/scripts.md#generated-files).',
   ].join('\n')}\n`;

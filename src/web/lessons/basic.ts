@@ -7,6 +7,7 @@ import type { Lesson } from './lesson.js';
 export const BASIC_LESSONS: readonly Lesson[] = [
   {
     title: 'When is a value chosen?',
+    view: 'cluster',
     invariant: 'Agreement',
     introduction:
       'The leader (proposer) p1 wants the acceptors a1, a2 and a3 to choose x. Each attempt ' +
@@ -16,7 +17,7 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       'is x chosen?',
     answer:
       'x is chosen at the second vote, when a majority of the acceptors has voted for x in ' +
-      'the same ballot. No node knows this yet. A learner finds out later by counting the ' +
+      'the same ballot. A learner (here p1) finds that out only afterwards, by counting the ' +
       'accepted messages.',
     source: {
       section: '2.2',
@@ -54,6 +55,7 @@ export const BASIC_LESSONS: readonly Lesson[] = [
   },
   {
     title: 'Must quorums overlap?',
+    view: 'table',
     invariant: 'QuorumsIntersect',
     introduction:
       'A quorum is a set of acceptors whose replies let a leader proceed. In this cluster, ' +
@@ -93,6 +95,7 @@ export const BASIC_LESSONS: readonly Lesson[] = [
   },
   {
     title: 'Can a leader switch values?',
+    view: 'timeline',
     invariant: 'OneValuePerBallot',
     introduction: 'p1 proposes x in ballot 1, but does not save that proposal to disk.',
     question:
@@ -131,6 +134,7 @@ export const BASIC_LESSONS: readonly Lesson[] = [
   },
   {
     title: 'Can leaders block each other?',
+    view: 'timeline',
     invariant: 'FreshBallotDecides',
     introduction:
       'p1 and p2 both try to lead. Every node follows the protocol, and no message is lost.',
@@ -139,8 +143,8 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       'should p1 do?',
     answer:
       'p1 should wait. Leaders that retry at once can block each other forever (a ' +
-      'livelock): step 21 repeats step 5 with higher ballots. Real systems elect one leader ' +
-      'or wait a random time.',
+      'livelock): step 21 repeats step 5 with higher ballots. x is chosen only because ' +
+      'prepare(4) is late. Real systems elect one leader or wait a random time.',
     source: {
       section: '2.4',
       text:
