@@ -166,3 +166,10 @@ export class RowQueue {
     this.unread.push(this.tail);
   }
 }
+
+/** Adds the pair to the set, and returns true if it is new. */
+export function addPair(pairs: PairMap, first: number, second: number): boolean {
+  const isNew = pairs.get(first, second) === ABSENT;
+  if (isNew) pairs.add(first, second, 1);
+  return isNew;
+}

@@ -18,7 +18,7 @@ export interface Request extends SceneMessage {
   readonly value: number | null;
 }
 
-const isRequest = ({ shape, ballot }: PlaybackRow): boolean =>
+export const sendsRequest = ({ shape, ballot }: PlaybackRow): boolean =>
   (shape === 'prepare' || shape === 'accept') && ballot !== null;
 
 const requestText = (ballot: number, value: number | null, names: Names): string =>
@@ -40,9 +40,9 @@ function requestsTo(playback: Playback, cursor: number, lane: number, acceptor: 
   const requests = new Map<string, Request>();
   for (let step = Math.max(0, cursor - MAX_FLIGHT_STEPS); step < cursor; step++) {
     const row = rows[step]!;
-    const sendingRow = isRequest(row)
+    const sendingRow = sendsRequest(row)
       ? row
-      : row.causeStepIndexes.map((cause) => rows[cause]!).find(isRequest);
+      : row.causeStepIndexes.map((cause) => rows[cause]!).find(sendsRequest);
     if (sendingRow === undefined || (sendingRow !== row && row.laneIndex !== lane)) continue;
     const arrival = row.shape === 'loss' ? 'lost' : 'delivered';
     const request = requestOf(sendingRow, sendingRow === row ? 'in flight' : arrival);
@@ -64,7 +64,8 @@ export const requestsAt = (playback: Playback, cursor: number): Request[] =>
 export function repliesAt({ rows, lanes }: Playback, cursor: number): SceneMessage[] {
   const row = rows[cursor - 1];
   const reply = row?.reply;
-  const request = reply && rows.find((other) => isRequest(other) && other.ballot === reply.ballot);
+  const request =
+    reply && rows.find((other) => sendsRequest(other) && other.ballot === reply.ballot);
   if (request === undefined) return [];
   const [from, to] = [lanes[row!.laneIndex]!.id, lanes[request.laneIndex]!.id];
   return [{ from, to, text: reply!.text, status: 'delivered' }];

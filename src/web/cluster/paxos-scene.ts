@@ -6,7 +6,7 @@ import type { Names, Vote } from '../../../model/types.js';
 import { NO_BALLOT } from '../../../model/types.js';
 import type { Lane, Playback } from '../playback/playback.js';
 import { shortValueName } from '../run/config.js';
-import { repliesAt, requestsAt } from './paxos-messages.js';
+import { repliesAt, requestsAt, sendsRequest } from './paxos-messages.js';
 import type { Scene, SceneFact, SceneGroup, SceneNode } from './scene.js';
 import { markChanges } from './scene.js';
 
@@ -48,9 +48,7 @@ function acceptorFacts({ state, history }: Acceptor, names: Names, isTrace: bool
 function leaderFacts(playback: Playback, cursor: number, lane: number): SceneFact[] {
   const { rows, names } = playback;
   let step = cursor - 1;
-  const startsBallot = ({ shape, laneIndex, ballot }: Playback['rows'][number]): boolean =>
-    laneIndex === lane && ballot !== null && (shape === 'prepare' || shape === 'accept');
-  while (step >= 0 && !startsBallot(rows[step]!)) step--;
+  while (step >= 0 && !(rows[step]!.laneIndex === lane && sendsRequest(rows[step]!))) step--;
   if (step < 0) return [];
   const ballot = rows[step]!.ballot!;
   const { acceptors, accepts } = playback.clusterAt(cursor);

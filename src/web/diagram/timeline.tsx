@@ -43,7 +43,7 @@ const pixelsPerRem = (): number =>
   Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
 const toRem = (diagramUnits: number, { rowHeightRem }: Scale): string =>
   `${(diagramUnits / ROW_HEIGHT) * rowHeightRem}rem`;
-const isNarrowScreen = (): boolean => matchMedia('(max-width: 47.99rem)').matches;
+export const isNarrowScreen = (): boolean => matchMedia('(max-width: 47.99rem)').matches;
 /** Returns the scale at which the lanes fill the width that the text of the steps leaves. */
 function scaleFor(laneCount: number, widthRem: number, isNarrow: boolean): Scale {
   const { rowHeightRem, textWidthRem } = isNarrow ? NARROW_SIZES : WIDE_SIZES;

@@ -1,5 +1,6 @@
 /** The buttons that switch between the views of a run. */
 import { useState } from 'preact/hooks';
+import { isNarrowScreen } from '../diagram/timeline.js';
 import type { ViewName } from '../lessons/lesson.js';
 
 const LABELS: Readonly<Record<ViewName, string>> = {
@@ -17,7 +18,7 @@ export function useView(
   subject: unknown,
 ): readonly [ViewName, (view: ViewName) => void] {
   const [choice, setChoice] = useState<{ subject: unknown; view: ViewName } | null>(null);
-  const [isPhone] = useState(() => matchMedia('(max-width: 47.99rem)').matches);
+  const [isPhone] = useState(isNarrowScreen);
   const hasChosen = choice !== null && choice.subject === subject;
   return [
     hasChosen ? choice.view : (firstView ?? (isPhone ? 'cluster' : 'table')),

@@ -3,7 +3,7 @@
  * reachable state. For a step that reads the inbox, each inbox is an input of its own.
  */
 import { causeOf, idOf, RECEIVE, tagOf } from '../causes.js';
-import { ABSENT, PairMap } from '../tables.js';
+import { ABSENT, addPair, PairMap } from '../tables.js';
 import type { Views } from '../views.js';
 import { CAUSE, LOCAL, MOVE_END, MOVES, SENDS, TARGET } from '../views.js';
 import type { NodeMachine } from './node-machine.js';
@@ -37,13 +37,6 @@ function hashOfResult(views: Views, view: number, cause: number): number {
     for (let send = move + SENDS; send < moves[move + MOVE_END]!; send++) mix(moves[send]!);
   }
   return hash >>> 1;
-}
-
-/** Adds the pair to the set, and returns true if it is new. */
-function addPair(pairs: PairMap, first: number, second: number): boolean {
-  const isNew = pairs.get(first, second) === ABSENT;
-  if (isNew) pairs.add(first, second, 1);
-  return isNew;
 }
 
 function idOfPair(ids: PairMap, first: number, second: number): number {

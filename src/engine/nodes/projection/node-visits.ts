@@ -2,7 +2,7 @@
  * Follows one node through all recorded runs. Its *history* is the set of outcomes that it has chosen
  * where a handler offered several. An implementation can follow only the runs with its own choices.
  */
-import { ABSENT, PairMap } from '../tables.js';
+import { ABSENT, addPair, PairMap } from '../tables.js';
 import type { Views } from '../views.js';
 import { CAUSE, IS_CRASH, LOCAL, MOVE_END, MOVES, NODE, SENDS, TARGET } from '../views.js';
 import type { NodeMachine } from './node-machine.js';
@@ -96,8 +96,6 @@ export function* visitsOf(
     const history = historyByState[state]!;
     const canCrash = crashesByState[state]! < cluster.maxCrashes;
     const key = 2 * history + Number(canCrash);
-    if (visited.get(view, key) !== ABSENT) continue;
-    visited.add(view, key, state);
-    yield { state, view, history, canCrash };
+    if (addPair(visited, view, key)) yield { state, view, history, canCrash };
   }
 }
