@@ -125,9 +125,11 @@ describe('vectors from a node model', () => {
         },
         receive(phase, message) {
           if (message !== phase) return [];
-          return phase === 'ping'
-            ? { state: 'pong', send: { to: 'a', message: 'pong' } }
-            : { state: 'done', send: { to: 'sink', message: 'done' } };
+          // There are more rounds than a case can add after a transition.
+          const next = `${phase}!`;
+          return next.endsWith('!!!!!!!')
+            ? { state: 'done', send: { to: 'sink', message: 'done' } }
+            : { state: next, send: { to: 'a', message: next } };
         },
       };
       const sinks = { names: ['sink'], initial: null };
