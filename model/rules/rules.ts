@@ -141,7 +141,7 @@ const ALL_WITH_DRAFTS = [
   rule(
     'consensus',
     'read-is-fresh',
-    'A read must include every slot that was acknowledged to a client before the read began.',
+    'A read must reflect every write that was acknowledged to a client before the read began.',
   ),
   rule('safety', 'quorums-intersect', 'Every phase 1 quorum must intersect every phase 2 quorum.'),
   rule(
