@@ -57,8 +57,17 @@ const describeGraphs = (graphs: RecordedComparisons['graphs']): string[] =>
     const outcome = isSame ? 'have identical states and edges' : 'DIFFER';
     return names.length === 0
       ? []
-      : [`The state graphs of paxcheck and TLC ${outcome} for ${names.join(', ')}.`, ''];
+      : [`On ${names.length} small models, the state graphs of paxcheck and TLC ${outcome}.`, ''];
   });
+
+/** Returns a list item that says why TLC does not confirm a mutant. */
+function describeUncomparedMutant(row: Comparison): string {
+  const [, id, acceptors, ballots, values] = /^(\w+) \((\d+),(\d+),(\d+)\)$/.exec(row.name) ?? [];
+  if (id === undefined) return `- Mutant ${row.name}: ${formatTlcCell(row)}.`;
+  return row.tlc === undefined
+    ? `- We did not run TLC on mutant \`${id}\`, whose bug can prevent decisions but violates no invariant.`
+    : `- On mutant \`${id}\` with ${acceptors!} acceptors, ${ballots!} ballots and ${values!} values, ${formatTlcCell(row)}.`;
+}
 
 function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
   const countWhere = (agrees: boolean | null): number =>
@@ -71,12 +80,12 @@ function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
       'state counts, depths and counterexample lengths. ' +
       `Of ${rows.length} comparisons with TLC, ${countWhere(true)} agree, ${countWhere(false)} differ, ` +
       `and ${countWhere(null)} have no TLC result. ` +
-      'For the bug-free model, the comparisons cover only majority quorums. ' +
+      'For bug-free Paxos, we compared paxcheck with TLC using majority quorums only. ' +
       describeTimingOrigins(rows),
     '',
     'The table shows the largest search that TLC finished for each model; [spec/tla/results.json](../../spec/tla/results.json) has every comparison. ' +
-      'The models Synod (single-decree Paxos) and Voting (its abstraction) have the bounds (acceptors, ballots, values). ' +
-      'The bounds are (acceptors, ballots, slots, values) for the model Log (Multi-Paxos), and (acceptors, ballots) for Register.',
+      'The model `Synod` is single-decree Paxos, `Voting` is its abstraction, and `Log` is Multi-Paxos. ' +
+      'The numbers after a model name count its acceptors, ballots, slots (only in `Log`) and values (except in `Register`).',
     '',
     ...markdownTable(
       ['model', 'states / depth', "TLC's result and time"],
@@ -90,7 +99,7 @@ function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
     ...describeGraphs(graphs),
     'TLC also confirms the single-decree, Multi-Paxos and register mutants, with these exceptions:',
     '',
-    ...uncomparedMutants.map((row) => `- Mutant ${row.name}: ${formatTlcCell(row)}.`),
+    ...uncomparedMutants.map(describeUncomparedMutant),
     '',
   ];
 }
@@ -113,6 +122,7 @@ function proofSection(proofs: readonly RecordedProof[]): string[] {
   );
   const idsWith = (verdict: RecordedProof['verdict']): string[] =>
     mutantProofs.flatMap((proof) => (proof.verdict === verdict ? [proof.id!] : []));
+  const provedIds = idsWith('proved');
   return [
     '## Proofs',
     '',
@@ -129,9 +139,9 @@ function proofSection(proofs: readonly RecordedProof[]): string[] {
       ]),
     ),
     '',
-    `Of the ${mutantProofs.length} single-decree mutants, ${idsWith('fails').length} fail at least one proof obligation. ` +
-      `Z3 proves these mutants and variants safe: ${idsWith('proved').join(', ')}. ` +
-      '[results.json](../../spec/results.json) lists the failed obligations of every single-decree and register mutant.',
+    `Of the ${mutantProofs.length} single-decree mutants and variants, ${idsWith('fails').length} fail at least one proof obligation. ` +
+      'The file [results.json](../../spec/results.json) lists the proof obligations that each single-decree or register mutant fails. ' +
+      `Z3 proves that ${provedIds.length} [modified versions of Paxos](bugs.md) are still safe: \`${provedIds.join('`, `')}\`.`,
     '',
   ];
 }
@@ -147,8 +157,8 @@ function livenessSection(lives: readonly RecordedLiveness[]): string[] {
       `the bug-free Paxos model ${stuckAfter === null ? 'is live' : 'GETS STUCK'}. ` +
       (endless === null
         ? ''
-        : `Competing leaders can still livelock, in a ${endless[1]}-step cycle that starts after ${endless[0]} steps. `) +
-      '[spec/results.json](../../spec/results.json) also records the models that fail the liveness check.',
+        : `Even in bug-free Paxos, two leaders can preempt each other forever: \`live\` finds a ${endless[1]}-step cycle, reached after ${endless[0]} steps. `) +
+      'The file [spec/results.json](../../spec/results.json) records the models that fail the liveness check.',
   ];
 }
 

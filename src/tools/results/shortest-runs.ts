@@ -22,10 +22,9 @@ export const shortestRunsSection = (): string[] => [
   '',
   ...markdownTable(['model', 'meaning of `bounds` in that file'], boundsLegendRows()),
   '',
-  'The recorded single-decree searches use three acceptors and the fewest ballots that expose the bug. ' +
+  'In `results.json`, each single-decree mutant is checked with three acceptors and the fewest ballots that expose its bug. ' +
     '`paxcheck mutants --run` uses the smallest cluster that exposes each bug, which often has one acceptor. ' +
-    'To confirm that a cluster is minimal, we checked that agreement holds with fewer acceptors (up to four ballots) ' +
-    'or fewer ballots (up to three acceptors).',
+    'To find the smallest cluster in which a bug violates agreement, we searched up to three acceptors and four ballots.',
   '',
 ];
 
