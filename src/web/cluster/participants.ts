@@ -31,24 +31,36 @@ function nodeWith(id: string, cursor: number, factsAt: (step: number) => SceneFa
   return { id, facts: markChanges(factsAt(Math.max(0, cursor - 1)), factsAt(cursor)) };
 }
 
+interface Answer {
+  /** What the client's box shows. */
+  readonly fact: string;
+  readonly message: string;
+}
+
+const done = (fact: string): Answer => ({ fact, message: 'done' });
+const readOf = (value: number): Answer => ({
+  fact: `got v${value}`,
+  message: `the value is v${value}`,
+});
+
 /** Returns the leader's answer to a request, once it has one. */
 function answerAt(
   { playback, lastConcealedStep }: Participants,
   { kind, ballot }: ClientRequest,
   cursor: number,
-): string | undefined {
+): Answer | undefined {
   const history = messageHistoryOf(playback.protocol, playback.clusterAt(cursor));
   const chosen = chosenVotes(history).find((vote) => vote.ballot === ballot);
-  if (kind === 'pay') return chosen && 'paid';
-  if (kind === 'update') return chosen && `wrote v${ballot} from v${chosen.value}`;
-  if (chosen !== undefined) return `got v${chosen.value}`;
+  if (kind === 'pay') return chosen && done('paid');
+  if (kind === 'update') return chosen && done(`wrote v${ballot} from v${chosen.value}`);
+  if (chosen !== undefined) return readOf(chosen.value);
   // A faulty leader answers a read as soon as it has a quorum of promises.
   const step = playback.rows.findIndex((row) => row.isCause && row.ballot === ballot) + 1;
   if (step === 0 || step > cursor || cursor <= lastConcealedStep) return undefined;
   const reports = history.histories
     .flatMap(({ promises }) => promises)
     .map((promise) => (promise.ballot === ballot ? (promise.vote?.ballot ?? 0) : 0));
-  return `got v${Math.max(...reports)}`;
+  return readOf(Math.max(...reports));
 }
 
 const isSentAt = ({ playback }: Participants, { ballot }: ClientRequest, cursor: number): boolean =>
@@ -59,7 +71,7 @@ function clientFacts(participants: Participants, client: string, cursor: number)
   return requests.map((request, attempt) => ({
     label: attempt === 0 ? REQUEST_TEXTS[request.kind] : 'retry',
     text: isSentAt(participants, request, cursor)
-      ? (answerAt(participants, request, cursor) ?? 'no answer')
+      ? (answerAt(participants, request, cursor)?.fact ?? 'no answer')
       : 'not sent',
   }));
 }
@@ -74,8 +86,7 @@ function clientMessages(participants: Participants, cursor: number): SceneMessag
     if (isSentAt(participants, request, cursor) && !isSentAt(participants, request, previous))
       return [{ from: client, to: leader, text: REQUEST_TEXTS[kind], status: 'delivered' }];
     if (answer === undefined || answerAt(participants, request, previous) !== undefined) return [];
-    const text = kind === 'read' ? answer.replace('got', 'the value is') : 'done';
-    return [{ from: leader, to: client, text, status: 'delivered' }];
+    return [{ from: leader, to: client, text: answer.message, status: 'delivered' }];
   });
 }
 

@@ -54,6 +54,15 @@ describe('the scene of a lesson', () => {
     });
   });
 
+  it('does not count a vote as a sent promise in a trace', () => {
+    // In lesson 9, a2 promises ballot 1 and then votes in ballot 2 without a prepare.
+    const playback = playbackOfRun(runOfLesson(LESSONS[8]!.runs[0]));
+    expect(factsOf(paxosSceneAt(playback, 10, { isTrace: true }), 'a2')).toEqual({
+      'has promised': 'ballot 1',
+      'has voted': 'y in ballot 2',
+    });
+  });
+
   it('marks only the faulty node, from the step in which it goes wrong', () => {
     const faultsAt = (lesson: number, step: number) =>
       lessonScene(lesson, step)

@@ -1,6 +1,6 @@
 /** Builds the scene for one step of a Paxos run or trace. */
 import type { History } from '../../../model/history.js';
-import { highestVote, maxBal } from '../../../model/history.js';
+import { highestPromise, highestVote, maxBal } from '../../../model/history.js';
 import type { Acceptor } from '../../../model/synod.js';
 import type { Names, Vote } from '../../../model/types.js';
 import { NO_BALLOT } from '../../../model/types.js';
@@ -28,7 +28,8 @@ const listOrNone = (items: readonly string[]): string => items.join(', ') || 'no
 /** A mutant's state can have any shape. A missing field is inferred from the sent messages. */
 function acceptorFacts({ state, history }: Acceptor, names: Names, isTrace: boolean): SceneFact[] {
   const stored = (isTrace ? {} : (state ?? {})) as StoredState;
-  const { promised = maxBal(history), vote = highestVote(history), votes = [vote] } = stored;
+  const sentPromise = isTrace ? highestPromise(history) : maxBal(history);
+  const { promised = sentPromise, vote = highestVote(history), votes = [vote] } = stored;
   const voteTexts = votes
     .filter((cast) => cast !== null)
     .map((cast) => `${shortValueName(cast, names)} in ballot ${names.ballot(cast.ballot)}`);

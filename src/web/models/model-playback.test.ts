@@ -44,6 +44,15 @@ describe('the playback of a node model', () => {
     ]);
   });
 
+  it.each([
+    [{ vote: { ballot: 2, value: 'x' } }, 'c: ping(2)'],
+    [{ ballot: 3, vote: { ballot: 2 } }, 'c: ping(3)'],
+    [{ vote: null }, 'c: ping'],
+  ])('labels a message with the fields %j by its outermost numbers', (fields, label) => {
+    const run = runsOf(pingReport({ fields }))[0]!;
+    expect(playbackOfModelRun(run).sceneAt(1).messages[0]!.text).toBe(label);
+  });
+
   it('shows only the changed fields', () => {
     const run = runsOf(pingReport())[0]!;
     expect([0, 1, 2].map((cursor) => changesAt(run, cursor))).toEqual([

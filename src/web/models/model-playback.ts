@@ -60,11 +60,18 @@ function keptByNetwork(messages: readonly SentMessage[], { inboxes }: ModelState
   return messages.filter(({ key }) => keys.includes(key) && keys.splice(keys.indexOf(key), 1));
 }
 
+/** Returns the numbers in a value, or those in its nested objects if it has none of its own. */
+function numbersIn(value: unknown): unknown[] {
+  const fields = Object.values(isObject(value) ? value : {});
+  const numbers = fields.filter(Number.isFinite);
+  return numbers.length > 0 ? numbers : fields.flatMap(numbersIn);
+}
+
 /** Returns a message's type and numbers, as in `prepare(3)`, or the whole of an untyped message. */
 function shortText(message: unknown): string {
   const typeName = typeNameOf(message);
   if (/^[({]/.test(typeName)) return displayOf(message);
-  const numbers = Object.values(isObject(message) ? message : {}).filter(Number.isFinite);
+  const numbers = numbersIn(message);
   return numbers.length === 0 ? typeName : `${typeName}(${numbers.join(', ')})`;
 }
 

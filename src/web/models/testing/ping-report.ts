@@ -9,6 +9,8 @@ interface PingOptions {
   readonly kinds?: readonly string[];
   readonly server?: string;
   readonly type?: string;
+  /** The message's fields besides its type. */
+  readonly fields?: object;
 }
 
 export function pingReport({
@@ -16,11 +18,12 @@ export function pingReport({
   kinds = ['step', 'receive'],
   server = 's1',
   type = 'ping',
+  fields = { n: 1 },
 }: PingOptions = {}) {
   const clients = {
     names: ['c'],
     initial: null,
-    steps: { ping: () => ({ send: { to: [server, 's2'], message: { type, n: 1 } } }) },
+    steps: { ping: () => ({ send: { to: [server, 's2'], message: { type, ...fields } } }) },
   };
   const initial = { seen: { count: 0 }, role: 'server' };
   const servers = {
