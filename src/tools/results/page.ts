@@ -54,7 +54,7 @@ function rowsToShow(rows: readonly Comparison[]): Comparison[] {
 const describeGraphs = (graphs: RecordedComparisons['graphs']): string[] =>
   [true, false].flatMap((isSame) => {
     const names = graphs.filter(({ same }) => same === isSame).map(({ name }) => name);
-    const outcome = isSame ? 'have identical states and edges' : 'DIFFER';
+    const outcome = isSame ? 'have identical states and edges' : `DIFFER: ${names.join(', ')}`;
     return names.length === 0
       ? []
       : [`On ${names.length} small models, the state graphs of paxcheck and TLC ${outcome}.`, ''];
@@ -85,7 +85,8 @@ function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
     '',
     'The table shows the largest search that TLC finished for each model; [spec/tla/results.json](../../spec/tla/results.json) has every comparison. ' +
       'The model `Synod` is single-decree Paxos, `Voting` is its abstraction, and `Log` is Multi-Paxos. ' +
-      'The numbers after a model name count its acceptors, ballots, slots (only in `Log`) and values (except in `Register`).',
+      '`Synod (3,3,3)` means 3 acceptors, 3 ballots and 3 values. ' +
+      'The bounds of `Log` are acceptors, ballots, slots and values; those of `Register` are acceptors and ballots.',
     '',
     ...markdownTable(
       ['model', 'states / depth', "TLC's result and time"],
@@ -139,7 +140,7 @@ function proofSection(proofs: readonly RecordedProof[]): string[] {
       ]),
     ),
     '',
-    `Of the ${mutantProofs.length} single-decree mutants and variants, ${idsWith('fails').length} fail at least one proof obligation. ` +
+    `Of ${mutantProofs.length} modified versions of single-decree Paxos, ${idsWith('fails').length} fail at least one proof obligation. ` +
       'The file [results.json](../../spec/results.json) lists the proof obligations that each single-decree or register mutant fails. ' +
       `Z3 proves that ${provedIds.length} [modified versions of Paxos](bugs.md) are still safe: \`${provedIds.join('`, `')}\`.`,
     '',
@@ -154,11 +155,10 @@ function livenessSection(lives: readonly RecordedLiveness[]): string[] {
     '## Liveness',
     '',
     `With 2 leaders and ${acceptors} acceptors, [\`paxcheck live\`](../guides/liveness.md) finds that ` +
-      `the bug-free Paxos model ${stuckAfter === null ? 'is live' : 'GETS STUCK'}. ` +
+      `the bug-free Paxos model ${stuckAfter === null ? 'is live' : 'GETS STUCK'}.` +
       (endless === null
         ? ''
-        : `Even in bug-free Paxos, two leaders can preempt each other forever: \`live\` finds a ${endless[1]}-step cycle, reached after ${endless[0]} steps. `) +
-      'The file [spec/results.json](../../spec/results.json) records the models that fail the liveness check.',
+        : ` Even in bug-free Paxos, two leaders can preempt each other forever: \`live\` finds a ${endless[1]}-step cycle, reached after ${endless[0]} steps.`),
   ];
 }
 
