@@ -33,7 +33,9 @@ border-left: .35rem solid var(--line); background: var(--soft); border-radius: .
 .invariant { grid-column: 1 / -1; margin: 0; }
 .question { font-weight: 600; }
 
-.scene { flex: 1 1 0; min-height: 0; display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 1.06fr); gap: .9rem; }
+/* Size containment spares the browser from measuring the whole scene again in every step. */
+.scene { flex: 1 1 0; min-height: 0; contain: size; display: grid; \
+grid-template-columns: minmax(0, 1fr) minmax(0, 1.06fr); gap: .9rem; }
 .figure { min-height: 0; display: flex; }
 .timeline { flex: 1 1 0; min-width: 0; }
 /* The margin lets the list scroll to a whole top row. */

@@ -65,7 +65,7 @@ font-weight: normal; border-bottom: 1px solid var(--line); }
 ${LAYOUT_STYLE}
 ${CLUSTER_STYLE}
 @media print {
-  html, body, #page, .stage, .scene, .figure { display: block; height: auto; overflow: visible; }
+  html, body, #page, .stage, .scene, .figure { display: block; height: auto; overflow: visible; contain: none; }
   button, header, .controls, .next-panel, .signs-line, .drawer, .notice { display: none; }
   .steps button { display: flex; }
   .cluster > .scroll { flex: none; }
