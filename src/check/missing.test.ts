@@ -75,6 +75,19 @@ describe('a value that no client proposed [validity]', () => {
       expect(result).toMatchObject({ verdict: 'unsafe', first: { rule: 'validity', line: 3 } });
   });
 
+  it('only deviates if it can no longer be chosen, and the finding does not claim otherwise', () => {
+    const events = [
+      clientProposal('x'),
+      { at: 'p1', kind: 'accept', ballot: 1, value: 'y', slot: 1 },
+      ...ACCEPTORS.map((at) => ({ at, kind: 'promise', ballot: 2, votes: [] })),
+    ];
+    const [result] = checkInBothProfiles(['propose', 'accepted'], events);
+    expect(result).toMatchObject({
+      verdict: 'deviates',
+      first: { rule: 'validity', got: 'accept: "y", which no client requested' },
+    });
+  });
+
   it("is not a violation if it is the no-op, or if the client's proposal comes one line late", () => {
     for (const result of checkInBothProfiles(
       ['propose', 'accepted'],

@@ -45,7 +45,7 @@ export function checkUnrequestedValues(checker: CheckerContext<CompiledTrace>): 
       symbols.names,
     ),
     expected: 'a value that a client requested',
-    got: `${event.kind}: ${symbols.names.value(firstProposal.value)}, which can still be chosen`,
+    got: `${event.kind}: ${symbols.names.value(firstProposal.value)}, which no client requested`,
   };
   findings.push(finding);
   checker.onFinding?.(finding, [clientRequest(checker)]);
