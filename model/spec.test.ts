@@ -198,7 +198,7 @@ describe('docs/reference/bugs.md and the model', () => {
   const isSingleDecreeBug = (id: string): boolean => MUTANTS.some((mutant) => mutant.id === id);
 
   it('name the same single-decree bugs as applying to registers', () => {
-    const [, listedIds] = /also apply: (.*)\./.exec(sectionsOf(bugsText, '##').get('Registers')!)!;
+    const [, listedIds] = /bug ids: (.*)\./.exec(sectionsOf(bugsText, '##').get('Registers')!)!;
     expect(namesIn(listedIds!)).toEqual(
       REGISTER_MUTANTS.filter(
         ({ id, breaks }) => isSingleDecreeBug(id) && breaks === 'agreement',
