@@ -21,13 +21,16 @@ export interface RecordedResults {
 /** The hand-written sections: figures that no tool records, each with its method. */
 const BENCHMARKS_FILE = new URL('benchmarks.txt', import.meta.url);
 
-/** Describes the machines and dates of the recorded timings. */
-function describeTimingOrigins(records: readonly { readonly taken?: TimingOrigin }[]): string {
+/** Describes the machines and dates of the recorded timings of one tool. */
+function describeTimingOrigins(
+  tool: string,
+  records: readonly { readonly taken?: TimingOrigin }[],
+): string {
   const origins = records.flatMap(({ taken }) => taken ?? []);
   const dates = origins.map(({ date }) => date).sort();
   const [firstDate, lastDate] = [dates[0], dates.at(-1)];
   return (
-    'Each time is the CPU time of one run ' +
+    `Each ${tool} timing is the CPU time of one run ` +
     `(${[...new Set(origins.map(({ machine }) => machine))].join('; ')}; ` +
     `${firstDate === lastDate ? firstDate : `${firstDate} to ${lastDate}`}).`
   );
@@ -81,12 +84,12 @@ function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
       `Of ${rows.length} comparisons with TLC, ${countWhere(true)} agree, ${countWhere(false)} differ, ` +
       `and ${countWhere(null)} have no TLC result. ` +
       'For bug-free Paxos, we compared paxcheck with TLC using majority quorums only. ' +
-      describeTimingOrigins(rows),
+      describeTimingOrigins('TLC', rows),
     '',
     'The table shows the largest search that TLC finished for each model; [spec/tla/results.json](../../spec/tla/results.json) has every comparison. ' +
-      'The model `Synod` is single-decree Paxos, `Voting` is its abstraction, and `Log` is Multi-Paxos. ' +
+      'The TLA+ model `Synod` is single-decree Paxos, and `Voting` is its abstraction. ' +
       '`Synod (3,3,3)` means 3 acceptors, 3 ballots and 3 values. ' +
-      'The bounds of `Log` are acceptors, ballots, slots and values; those of `Register` are acceptors and ballots.',
+      '`Log (3,2,2,2)` is Multi-Paxos with 3 acceptors, 2 ballots, 2 slots and 2 values; `Register (3,3)` has 3 acceptors and 3 ballots.',
     '',
     ...markdownTable(
       ['model', 'states / depth', "TLC's result and time"],
@@ -128,7 +131,7 @@ function proofSection(proofs: readonly RecordedProof[]): string[] {
     '## Proofs',
     '',
     `\`paxcheck prove\` checked these [proof obligations](../internals/proofs.md) with ` +
-      `${[...new Set(proofs.map(({ solver }) => solver))].join(', ')}. ${describeTimingOrigins(proofs)}`,
+      `${[...new Set(proofs.map(({ solver }) => solver))].join(', ')}. ${describeTimingOrigins('`paxcheck prove`', proofs)}`,
     '',
     ...markdownTable(
       ['protocol', '`--quorums`', 'obligations', 'result or failed clauses'],
@@ -140,8 +143,8 @@ function proofSection(proofs: readonly RecordedProof[]): string[] {
       ]),
     ),
     '',
-    `Of ${mutantProofs.length} modified versions of single-decree Paxos, ${idsWith('fails').length} fail at least one proof obligation. ` +
-      'The file [results.json](../../spec/results.json) lists the proof obligations that each single-decree or register mutant fails. ' +
+    `We ran \`prove\` on ${mutantProofs.length} buggy or harmless modifications of single-decree Paxos, and the safety proof failed for ${idsWith('fails').length}. ` +
+      'For each known bug in the Paxos and register models, [results.json](../../spec/results.json) lists the proof obligations that fail. ' +
       `Z3 proves that ${provedIds.length} [modified versions of Paxos](bugs.md) are still safe: \`${provedIds.join('`, `')}\`.`,
     '',
   ];

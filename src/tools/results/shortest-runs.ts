@@ -47,7 +47,7 @@ export function safeVariantsSection(searches: readonly RecordedSearch[]): string
     '',
     ...searchedBounds.map((bounds) => `- ${bounds}: ${idsAt(bounds)}`),
     '',
-    'With 3 acceptors, 3 ballots and 2 values, variant H4 was searched only to depth 28, with no violation.',
+    'For acceptors that promise lower ballots (`--mutant H4`), the search with 3 acceptors, 3 ballots and 2 values stopped at depth 28 without a violation.',
     '',
   ];
 }
