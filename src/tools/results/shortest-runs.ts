@@ -47,7 +47,7 @@ export function safeVariantsSection(searches: readonly RecordedSearch[]): string
     '',
     ...searchedBounds.map((bounds) => `- ${bounds}: ${idsAt(bounds)}`),
     '',
-    'For acceptors that promise lower ballots (`--mutant H4`), the search with 3 acceptors, 3 ballots and 2 values stopped at depth 28 without a violation.',
+    'Variant H4 lets an acceptor promise a ballot below an earlier promise. With 3 acceptors, 3 ballots and 2 values, we searched H4 only to depth 28, and found no violation.',
     '',
   ];
 }
