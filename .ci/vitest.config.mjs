@@ -28,6 +28,8 @@ const isSampled = (file) =>
 /** The suites by Vitest mode. `size` is the value of PAXCHECK_SLOW; `test` is the default mode. */
 const SUITES = {
   test: { includes: isUnitTest },
+  // The unit tests that the slow suite omits. CI runs both suites on the newest Node.
+  unsampled: { includes: (file) => isUnitTest(file) && !isSampled(file) },
   integration: { includes: isIntegrationTest, size: '1' },
   slow: { includes: (file) => isSlowTest(file) || isSampled(file), size: '1' },
   exhaustive: { includes: () => true, size: 'all' },
