@@ -11,7 +11,9 @@ import config from './eslint.config.mjs';
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const paths = process.argv.length > 2 ? process.argv.slice(2) : ['.'];
 
-const needsTypes = (rule) => rule in tseslint.configs.disableTypeChecked.rules;
+// Read the configuration once, because its getter captures a stack trace on each access.
+const rulesWithTypes = tseslint.configs.disableTypeChecked.rules;
+const needsTypes = (rule) => rule in rulesWithTypes;
 
 /** Translates the blocks that set such rules. Oxlint fails if it does not know one of the rules. */
 const oxlintOverrides = config.flatMap(({ files, rules = {} }) => {
