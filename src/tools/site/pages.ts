@@ -38,7 +38,7 @@ const pathToRoot = (pagePath: string): string => '../'.repeat(pagePath.split('/'
 const anchorOf = (text: string): string =>
   text
     .toLowerCase()
-    .replace(/<[^>]*>|&[a-z]+;|[^\p{L}\p{N}\s_-]/gu, '')
+    .replace(/<[^>]*>|&#?\w+;|[^\p{L}\p{N}\s_-]/gu, '')
     .trim()
     .replaceAll(/\s/g, '-');
 
