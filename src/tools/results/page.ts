@@ -63,15 +63,6 @@ const describeGraphs = (graphs: RecordedComparisons['graphs']): string[] =>
       : [`On ${names.length} small models, the state graphs of paxcheck and TLC ${outcome}.`, ''];
   });
 
-/** Returns a list item that says why TLC does not confirm a mutant. */
-function describeUncomparedMutant(row: Comparison): string {
-  const [, id, acceptors, ballots, values] = /^(\w+) \((\d+),(\d+),(\d+)\)$/.exec(row.name) ?? [];
-  if (id === undefined) return `- Mutant ${row.name}: ${formatTlcCell(row)}.`;
-  return row.tlc === undefined
-    ? `- We did not run TLC on mutant \`${id}\`, whose bug can prevent decisions but violates no invariant.`
-    : `- On mutant \`${id}\` with ${acceptors!} acceptors, ${ballots!} ballots and ${values!} values, ${formatTlcCell(row)}.`;
-}
-
 function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
   const countWhere = (agrees: boolean | null): number =>
     rows.filter((row) => row.agrees === agrees).length;
@@ -103,7 +94,7 @@ function tlcSection({ tlc, rows, graphs }: RecordedComparisons): string[] {
     ...describeGraphs(graphs),
     'TLC also confirms the single-decree, Multi-Paxos and register mutants, with these exceptions:',
     '',
-    ...uncomparedMutants.map(describeUncomparedMutant),
+    ...uncomparedMutants.map((row) => `- Mutant ${row.name}: ${formatTlcCell(row)}.`),
     '',
   ];
 }
