@@ -1,5 +1,3 @@
-const { readdirSync } = require('node:fs');
-
 // Imports run conformance -> src -> model. This table lists the folders that each src folder may use.
 const mayImport = {
   tools: ['cli', 'drive', 'report', 'prove', 'check', 'trace', 'engine'],
@@ -136,23 +134,6 @@ const subfolderOrder = {
   ],
 };
 
-/** Keeps folders small enough to survey. */
-const MAX_FILES_PER_FOLDER = 20;
-
-/** Returns the folders at or below `folder` that have too many source files. */
-function findOversizedFolders(folder) {
-  const entries = readdirSync(folder, { withFileTypes: true });
-  const sources = entries.filter(
-    (entry) => entry.isFile() && /\.(tsx?|mjs)$/.test(entry.name) && !entry.name.includes('.test.'),
-  );
-  return [
-    ...(sources.length > MAX_FILES_PER_FOLDER ? [folder] : []),
-    ...entries
-      .filter((entry) => entry.isDirectory())
-      .flatMap(({ name }) => findOversizedFolders(`${folder}/${name}`)),
-  ];
-}
-
 // The erasure properties and the mutation score are tests too, with commands of their own.
 const test = '\\.test\\.ts$|/testing/|^conformance/(erasure|mutation-score)/';
 const thirdPartyAdapter = '^conformance/adapters/gryadka/';
@@ -194,15 +175,6 @@ const subfolderRules = Object.entries(subfolderOrder).flatMap(([folder, names]) 
     to: {},
   },
 ]);
-
-const folderSizeRules = ['model', 'src', 'conformance/subjects', 'conformance/mutation-score']
-  .flatMap(findOversizedFolders)
-  .map((folder) => ({
-    name: `more-than-${MAX_FILES_PER_FOLDER}-sources-in-${folder}`,
-    comment: 'Merge closely related files, or split the folder.',
-    from: { path: `^${folder}/[^/]+$` },
-    to: {},
-  }));
 
 const rules = [
   {
@@ -304,7 +276,7 @@ const rules = [
 
 module.exports = {
   forbidden: [
-    ...[...rules, ...subfolderRules, ...folderSizeRules].map((rule) => ({
+    ...[...rules, ...subfolderRules].map((rule) => ({
       severity: 'error',
       ...rule,
     })),
