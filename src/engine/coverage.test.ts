@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeProtocol } from '../../model/nodes/node-protocol.js';
 import type { NodeNetwork } from '../../model/nodes/types.js';
-import { runToCompletion } from './bfs/search.js';
+import { runToCompletion } from './search-limits.js';
 import type { Coverage } from './coverage/coverage.js';
 import { canonicalText } from './general/plain-data.js';
 import { walkProtocol } from './general/random/random-walk.js';

@@ -17,7 +17,7 @@ import type { Cluster, Synod, Transition } from '../../model/synod.js';
 import { initialCluster } from '../../model/synod.js';
 import { memoizeByKey } from '../base/memoize.js';
 import type { StrategyOutcome } from './bfs/search.js';
-import { runToCompletion } from './bfs/search.js';
+import { runToCompletion } from './search-limits.js';
 import { countStates } from './count/count.js';
 import type { Run } from './counterexample/run.js';
 import { replayActions } from './counterexample/run.js';

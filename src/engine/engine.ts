@@ -26,14 +26,13 @@ import type {
   ActionCounts,
   StrategyOutcome,
   PartialSweep,
-  StopReason,
-  Progress,
   SearchGoal,
-  SearchLimits,
   SearchOptions,
   SearchResult,
 } from './bfs/search.js';
-import { Search, sumArrays, isOutOfMemory, runToCompletion } from './bfs/search.js';
+import type { StopReason, Progress, SearchLimits } from './search-limits.js';
+import { Search, sumArrays, isOutOfMemory } from './bfs/search.js';
+import { runToCompletion } from './search-limits.js';
 import { planSweepLayout } from './sweep/sweep-layout.js';
 import type { SweepLayout } from './sweep/sweep-layout.js';
 import { Sweep } from './sweep/sweep.js';

@@ -4,7 +4,7 @@
  */
 import type { Protocol } from '../../model/protocol.js';
 import { hasProvenSymmetry } from '../../model/properties/proven-symmetry.js';
-import { runToCompletion } from './bfs/search.js';
+import { runToCompletion } from './search-limits.js';
 import type { Frontier } from './general/frontier.js';
 import type { GeneralSearchOptions, SearchOutcome } from './general/search.js';
 import { GeneralSearch } from './general/search.js';

@@ -4,7 +4,7 @@
  */
 import { propertiesOf } from '../../model/properties/invariants.js';
 import type { Action, Cluster, Synod } from '../../model/synod.js';
-import { runToCompletion } from './bfs/search.js';
+import { runToCompletion } from './search-limits.js';
 import { createStateCheck } from './invariants/invariants.js';
 import { successorsOf } from './space/successors.js';
 import type { Graph, GraphEdge, GraphLimits, GraphState } from './general/explicit-graph.js';

@@ -1,7 +1,7 @@
 /** Scores the vectors of a node model on mechanical mutants of the model's own handlers. */
 import assert from 'node:assert/strict';
 import { randomSequence } from '../../../src/base/random.js';
-import { runToCompletion } from '../../../src/engine/bfs/search.js';
+import { runToCompletion } from '../../../src/engine/search-limits.js';
 import { nodeProtocol } from '../../../src/model.js';
 import { generateModelVectors } from '../../../src/vectors/model/model-vectors.js';
 import type { VectorFile } from '../../vectors/typescript/runner.js';

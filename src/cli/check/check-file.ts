@@ -2,15 +2,11 @@
  * Checks the traces of one file. The outcomes are plain data, so that a worker thread can send them
  * to the main thread.
  */
+import type { InputFailure } from '../../inputs/sources.js';
+import { toInputFailure } from '../../inputs/sources.js';
 import type { Limits } from '../../check/evidence/limits.js';
 import { limitOf } from '../../check/evidence/limits.js';
 import type { CheckReporter } from '../../report/formats/check-reporter.js';
-import type {
-  ErrorDetails,
-  TraceError,
-  TraceErrorCode,
-  TraceLocation,
-} from '../../trace/parse/errors.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import type { TraceFingerprint } from '../../trace/files/hashes.js';
 import { addHash, TraceHasher } from '../../trace/files/hashes.js';
@@ -58,16 +54,6 @@ export interface CheckedTrace extends TallyEntry {
    * holds the unformatted CheckResult instead.
    */
   readonly reportFragment: unknown;
-}
-
-/** An input error or internal error, as plain data that can be sent between threads. */
-export interface InputFailure {
-  readonly kind: 'misread';
-  readonly code: TraceErrorCode;
-  readonly location: TraceLocation;
-  readonly finding: ErrorDetails;
-  /** True if the error concerns one complete trace, so that the rest of the file is still read. */
-  readonly isConfinedToTrace?: true;
 }
 
 /**
@@ -438,16 +424,3 @@ export async function outcomeOfCheck(
     return { ...toInputFailure(toTraceError(error, trace)), isConfinedToTrace: true };
   }
 }
-
-export const toInputFailure = ({
-  code,
-  location,
-  expected,
-  got,
-  hint,
-}: TraceError): InputFailure => ({
-  kind: 'misread',
-  code,
-  location,
-  finding: { expected, got, hint },
-});

@@ -13,8 +13,8 @@ import { joinRotated } from '../../trace/files/joined.js';
 import type { RotatedFile } from '../../trace/files/rotation.js';
 import { groupRotatedLogs } from '../../trace/files/rotation.js';
 import { TraceError, traceError } from '../../trace/parse/errors.js';
-import type { InputFailure } from './check-file.js';
-import { toInputFailure } from './check-file.js';
+import type { InputFailure } from '../../inputs/sources.js';
+import { toInputFailure } from '../../inputs/sources.js';
 import type { InputFileFormat } from './detect-format.js';
 import {
   bestMapAmong,
@@ -23,7 +23,7 @@ import {
   isTextWithoutTraceEvents,
   timestampOf,
 } from './detect-format.js';
-import type { CheckSource } from './sources.js';
+import type { CheckSource } from '../../inputs/sources.js';
 import { isFile } from '../terminal/paths.js';
 
 /**

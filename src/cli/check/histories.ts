@@ -1,4 +1,5 @@
 /** Checks Jepsen-style client histories. Each register in a file is checked separately. */
+import type { HistoryFile } from '../../inputs/sources.js';
 import { createHash } from 'node:crypto';
 import { checkTrace } from '../../check/pipeline.js';
 import { readHistoryFile } from '../../map/history/history-file.js';
@@ -8,14 +9,9 @@ import type { Trace } from '../../trace/trace.js';
 import { toInputError } from '../terminal/failure.js';
 import { VERSION } from '../terminal/version.js';
 import type { FileOutcome, CheckTask } from './check-file.js';
-import { outcomeOfCheck, toInputFailure, checkOptionsOf } from './check-file.js';
+import { outcomeOfCheck, checkOptionsOf } from './check-file.js';
+import { toInputFailure } from '../../inputs/sources.js';
 import { isInShard } from './shard.js';
-
-/** A history file that has not been opened yet. */
-export interface HistoryFile {
-  readonly kind: 'history';
-  readonly file: string;
-}
 
 export async function* checkHistory(
   { file }: HistoryFile,

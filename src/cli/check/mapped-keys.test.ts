@@ -6,7 +6,7 @@ import { readMap } from '../../map/map-file.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { sourcesByMap } from './discovery.js';
 import { CheckRun } from './run.js';
-import type { CheckSource } from './sources.js';
+import type { CheckSource } from '../../inputs/sources.js';
 
 const MAP = readMap(
   `format: paxcheck-map

@@ -23,7 +23,7 @@ import { didYouMean } from '../../trace/parse/spelling.js';
 import { toPrintable, showArgument, showText } from '../../trace/parse/show.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { timestampOf } from './detect-format.js';
-import type { CheckSource } from './sources.js';
+import type { CheckSource } from '../../inputs/sources.js';
 import { isFile } from '../terminal/paths.js';
 
 const MAX_MAP_BYTES = 2 ** 20;

@@ -26,7 +26,7 @@ import type {
 } from './check-file.js';
 import { checkFile, outcomeOfCheck, checkOptionsOf, trustOf } from './check-file.js';
 import { reporterFor } from './formats.js';
-import type { CheckSource } from './sources.js';
+import type { CheckSource } from '../../inputs/sources.js';
 import { planThreads, findShareableFile } from './sources.js';
 import { checkInThreads, checkSharedFile } from './threads.js';
 import { reportFailure, toInputError } from '../terminal/failure.js';

@@ -1,23 +1,11 @@
-/** Defines the sources that a check reads, and decides how many threads to use for them. */
+/** Decides how many threads to use for the sources of a check. */
+import type { CheckSource } from '../../inputs/sources.js';
 import { statSync } from 'node:fs';
-import type { InputSummary } from '../../report/formats/inputs.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import { openTrace } from '../../trace/files/files.js';
 import { TraceHasher } from '../../trace/files/hashes.js';
-import type { InputFailure } from './check-file.js';
-import type { HistoryFile } from './histories.js';
 import { maxUsableThreads } from '../terminal/options.js';
-
-/**
- * Files that were read or skipped, to be listed in the report's input summary. This kind of source
- * contains no events to check.
- */
-export interface InputEntries extends Partial<InputSummary> {
-  readonly kind: 'inputs';
-}
-
-export type CheckSource = TraceSourceFile | InputFailure | HistoryFile | InputEntries;
 
 /**
  * The number of short files that justifies one more thread. Starting a thread takes about as long

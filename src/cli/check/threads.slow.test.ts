@@ -8,7 +8,7 @@ import { jsonReporter } from '../../report/formats/check-json.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import type { FileOutcome, CheckTask } from './check-file.js';
 import { checkFile } from './check-file.js';
-import type { CheckSource } from './sources.js';
+import type { CheckSource } from '../../inputs/sources.js';
 import { traceSources } from './discovery.js';
 import { planThreads, findShareableFile } from './sources.js';
 import { checkInThreads, checkSharedFile } from './threads.js';

@@ -4,7 +4,7 @@
  */
 import { Worker } from 'node:worker_threads';
 import type { FileOutcome, ThreadShare, CheckTask } from './check-file.js';
-import type { CheckSource } from './sources.js';
+import type { CheckSource } from '../../inputs/sources.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 
 /** A request for a worker thread to check one file. */

@@ -1,7 +1,7 @@
 /** Gives a search of `explore` its limits, its progress output and Ctrl-C handling. */
 import { setImmediate } from 'node:timers/promises';
 import { count } from '../../base/base.js';
-import type { Progress, SearchLimits } from '../../engine/bfs/search.js';
+import type { Progress, SearchLimits } from '../../engine/search-limits.js';
 import { defaultMemoryBytes } from '../../engine/general/heap-node.js';
 import type { WalkOptions } from '../../engine/general/random/walk-loop.js';
 import type { ProgressLine } from '../terminal/progress.js';

@@ -8,7 +8,7 @@ import type { BallotToken } from '../../trace/wire/wire.js';
 import type { BallotKind, TokenNaming } from '../module/tokens.js';
 import { BALLOT_OWNERS, defaultNaming } from '../module/tokens.js';
 import { encodeCounter, compareBallotTokens, counterOf } from '../module/token-text.js';
-import type { ValueKind } from './acceptor.js';
+import type { ValueKind } from '../adapter/profiles.js';
 
 export interface NamingOptions {
   readonly kind: BallotKind;

@@ -5,7 +5,8 @@
  */
 import type { DriveCaps } from '../../trace/wire/wire.js';
 import type { TokenNaming, TokenCodec } from '../module/tokens.js';
-import type { AcceptorAnswer, AcceptorSubject, ValueKind } from './acceptor.js';
+import type { AcceptorAnswer, AcceptorSubject } from './acceptor.js';
+import type { ValueKind } from '../adapter/profiles.js';
 import type { Input } from './alphabet.js';
 import type { ObservationEdge, ObservationNode } from './observations.js';
 

@@ -170,3 +170,6 @@ export function singleRoleProfileOf(hello: Pick<HelloAnswer, 'profiles'>): Drive
     'Test whole nodes with "paxcheck drive --role cluster".',
   );
 }
+
+/** The values that an implementation accepts: alphabetic words, any string or any JSON. */
+export type ValueKind = NonNullable<HelloAnswer['values']>['kind'];

@@ -19,7 +19,7 @@ import { writeTrace } from '../../trace/write.js';
 import { DriverError } from '../adapter/error.js';
 import type { DriveProfile } from '../adapter/profiles.js';
 import { driveProfileOf } from '../adapter/profiles.js';
-import { fastQuorumRule } from '../scenario/fast.js';
+import { fastQuorumRule } from '../adapter/fast-quorums.js';
 import { readIdFor } from './request-ids.js';
 
 /**

@@ -1,6 +1,6 @@
 /** Runs the leader and learner suites on adapters and modules. */
 import type { DriverOptions } from '../adapter/driver.js';
-import { SUITE_DEFAULTS } from '../suite/findings.js';
+import { SEARCH_DEFAULTS } from '../defaults.js';
 import type { NodeModule } from '../module/module.js';
 import type { DriveTarget } from '../module/setup.js';
 import { createCommandTarget, createModuleTarget, withTarget } from '../module/setup.js';
@@ -38,7 +38,7 @@ function driveRole(
   target: DriveTarget,
   options: RoleDriveOptions,
 ): Promise<RoleReport> {
-  const { seed, maxStates } = { ...SUITE_DEFAULTS, ...options };
+  const { seed, maxStates } = { ...SEARCH_DEFAULTS, ...options };
   return withTarget(target, async () => {
     const subject = await openRoleSubject(target.connection, target.disks, role, seed);
     return runRoleSuite(subject, { ...options, seed, maxStates });

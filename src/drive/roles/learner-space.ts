@@ -6,7 +6,7 @@ import { isFastIn } from '../../../model/quorum.js';
 import type { Vote } from '../../../model/types.js';
 import { plural } from '../../base/base.js';
 import { memoizeByKey } from '../../base/memoize.js';
-import type { ValueKind } from '../acceptor/acceptor.js';
+import type { ValueKind } from '../adapter/profiles.js';
 import type { BallotNumbering } from '../scenario/ballots.js';
 import { acceptorId } from '../scenario/trace.js';
 import type { RoleStateSpace, PreparedMove } from './explore.js';

@@ -2,7 +2,7 @@
  * Defines the client requests for testing leaders of a CASPaxos-style register. Also detects
  * leaders that behave like a register although their adapter does not declare one.
  */
-import { LOOKS_LIKE_REGISTER } from '../../report/check/safety-failure.js';
+import { DECLARE_REGISTER_ADVICE, explainUndeclaredRegister } from '../undeclared-register.js';
 import type { ClientRequest } from '../adapter/client-request.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
 import { ScenarioRunner } from '../scenario/runner.js';
@@ -101,12 +101,6 @@ async function probeValueChange(subject: RoleSubject): Promise<'knowing' | 'unkn
   return hasAnnouncedChosen ? 'knowing' : 'unknowing';
 }
 
-/** Advice on how to declare the register profile. */
-const DECLARE_REGISTER_ADVICE =
-  'If the implementation is a register, add "profiles": ["register"] to the ' +
-  'answer to hello (in a module: export const profiles = ["register"]). ' +
-  'Otherwise, changing a chosen value violates agreement.';
-
 /**
  * Handles an unsafe report for a leader that may be a register, although its adapter does not
  * declare one. If the leader changes a value that it has announced as chosen, reruns the suite
@@ -134,31 +128,4 @@ export async function retestIfUndeclaredRegister(
     await runSuite(PLAIN_PROPOSALS),
     (registerReport) => registerReport.symptom === undefined,
   );
-}
-
-/**
- * Rewords the report on an implementation that was retested under the register rules although it
- * did not declare itself a register. Its suite has already counted that as a gap.
- */
-export function explainUndeclaredRegister<
-  R extends Pick<RoleReport, 'verdict' | 'summary' | 'next'>,
->(
-  registerReport: R,
-  hasNoViolation: (registerReport: R) => boolean,
-): R & { readonly changes: true } {
-  // The implementation is unsafe both as single-decree Paxos and as a register, so report the
-  // register violation.
-  if (registerReport.verdict === 'unsafe')
-    return {
-      ...registerReport,
-      changes: true,
-      summary: `a chosen value changes, and even under the register rules ${registerReport.summary}`,
-      next: [DECLARE_REGISTER_ADVICE, ...registerReport.next],
-    };
-  return {
-    ...registerReport,
-    changes: true,
-    summary: `${LOOKS_LIKE_REGISTER}${hasNoViolation(registerReport) ? '; no register rule is violated' : ''}`,
-    next: [DECLARE_REGISTER_ADVICE],
-  };
 }

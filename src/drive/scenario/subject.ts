@@ -10,7 +10,7 @@ import type {
   HelloAnswer,
 } from '../../trace/wire/wire.js';
 import { memoizeByKey } from '../../base/memoize.js';
-import type { ValueKind } from '../acceptor/acceptor.js';
+import type { ValueKind } from '../adapter/profiles.js';
 import type { CommandBody, Connection } from '../adapter/connection.js';
 import { DriverError } from '../adapter/error.js';
 import type { DriveProfile } from '../adapter/profiles.js';
@@ -18,7 +18,7 @@ import { singleRoleProfileOf } from '../adapter/profiles.js';
 import type { ClientRequest } from '../adapter/client-request.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { BallotNumbering, COLOCATED_LEADER_IDS, LEADER_IDS } from './ballots.js';
-import { fastQuorumRule } from './fast.js';
+import { fastQuorumRule } from '../adapter/fast-quorums.js';
 
 export type RoleName = 'leader' | 'learner';
 

@@ -8,7 +8,7 @@ import type { Trace } from '../../trace/trace.js';
 import type { DriveAnnouncement, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
 import type { BallotNumbering } from './ballots.js';
-import { fastQuorumRule, extraFastVotes } from './fast.js';
+import { fastQuorumRule, extraFastVotes } from '../adapter/fast-quorums.js';
 import type { AcceptorReply, NodeAction, OwnReply, Scenario } from './scenario.js';
 import type { RoleName } from './subject.js';
 import type { ValueTable } from './values.js';

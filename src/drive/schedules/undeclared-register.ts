@@ -10,7 +10,7 @@ import { ClusterHarness } from '../cluster/harness.js';
 import type { ClusterOptions } from '../cluster/options.js';
 import { CLUSTER_DEFAULTS, clientValueAt } from '../cluster/options.js';
 import { runLivenessPhase } from '../cluster/liveness-phase.js';
-import { explainUndeclaredRegister } from '../roles/register.js';
+import { explainUndeclaredRegister } from '../undeclared-register.js';
 import type { ClusterReport } from './report.js';
 
 /**

@@ -7,6 +7,7 @@
  * linear in the number of transitions, and memory in the number of states. search.slow.test.ts compares
  * counts, depth and counterexample lengths with the reference implementation.
  */
+import type { StopReason, SearchLimits } from '../search-limits.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Action } from '../../../model/synod.js';
 import type { PartitionGroup, PartitionStatus } from './rounds.js';
@@ -28,42 +29,7 @@ export interface SearchFinding {
   readonly key: Uint32Array;
 }
 
-/** The reason why a search ended before it had explored every state. */
-export type StopReason = 'states' | 'memory' | 'time' | 'interrupt' | 'levels';
 const LIMITS: readonly StopReason[] = ['states', 'memory', 'time', 'interrupt', 'levels'];
-
-export interface SearchLimits {
-  readonly maxStates?: number;
-  /** The memory limit for states, summed over all partitions. */
-  readonly maxBytes?: number;
-  /**
-   * A callback that the search polls in every round. Returns the reason to stop, or null to
-   * continue.
-   */
-  readonly interrupted?: () => StopReason | null;
-  /** A callback that receives the search's progress after every round. */
-  readonly progress?: (progress: Progress) => void;
-}
-
-export interface Progress {
-  readonly states: number;
-  readonly bytes: number;
-  /**
-   * The length, in actions, up to which every run has been explored. Only breadth-first search
-   * reports it.
-   */
-  readonly length?: number;
-  /**
-   * The number of unexpanded states in the current and the next level. Only breadth-first search
-   * reports it.
-   */
-  readonly queue?: number;
-  /**
-   * The estimated fraction of the work that is done, from 0 to 1. Only the sweep and counting
-   * strategies report it.
-   */
-  readonly done?: number;
-}
 
 export interface SearchGoal {
   readonly properties: readonly Property[];
@@ -319,14 +285,6 @@ export class Search {
 
 const sum = <T>(items: readonly T[], valueOf: (item: T) => number): number =>
   items.reduce((total, item) => total + valueOf(item), 0);
-
-/** Runs a generator to completion and returns its result. */
-export function runToCompletion<T>(generator: Generator<unknown, T>): T {
-  for (;;) {
-    const iteration = generator.next();
-    if (iteration.done === true) return iteration.value;
-  }
-}
 
 /** Returns the element-wise sum of arrays of equal length. */
 export const sumArrays = ([firstArray, ...otherArrays]: readonly Float64Array[]): Float64Array =>

@@ -11,7 +11,7 @@ import type { Synod } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
 import type { Exploration, ExploreOptions } from '../engine.js';
 import { buildExploration, explore, planExploration } from '../engine.js';
-import { runToCompletion } from '../bfs/search.js';
+import { runToCompletion } from '../search-limits.js';
 import { planSweepLayout } from '../sweep/sweep-layout.js';
 import { Sweep } from '../sweep/sweep.js';
 import { countStates } from './count.js';

@@ -1,6 +1,6 @@
 /** The explicit state graph that ../state-graph.ts and graph.ts build, for export. */
 import { count, LimitError } from '../../base/base.js';
-import type { SearchLimits, StopReason } from '../bfs/search.js';
+import type { SearchLimits, StopReason } from '../search-limits.js';
 import type { Heap } from './memory.js';
 
 export interface GraphState<S> {

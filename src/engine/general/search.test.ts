@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Protocol, ProtocolProperty } from '../../../model/protocol.js';
 import { withProvenSymmetry } from '../../../model/properties/proven-symmetry.js';
-import { runToCompletion } from '../bfs/search.js';
+import { runToCompletion } from '../search-limits.js';
 import { exploreProtocol } from '../protocol.js';
 import type { ProtocolSearchResult } from '../protocol.js';
 import { exploreNaively } from '../reference-explorer.js';

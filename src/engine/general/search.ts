@@ -4,7 +4,7 @@
  * search.test.ts compares it with reference-explorer.ts on random protocols.
  */
 import type { Protocol } from '../../../model/protocol.js';
-import type { SearchLimits, StopReason } from '../bfs/search.js';
+import type { SearchLimits, StopReason } from '../search-limits.js';
 import { sumCoverage } from '../coverage/coverage.js';
 import type { Frontier, OrderFindings, SharedValue } from './frontier.js';
 import { compareKeyOrders } from './key-order-sample.js';

@@ -1,7 +1,7 @@
 /** The options and results of the general model checker. */
 import type { ProtocolProperty, ProtocolStep } from '../../../model/protocol.js';
 import type { Verdict } from '../../../model/rules/rules.js';
-import type { SearchLimits, StopReason } from '../bfs/search.js';
+import type { SearchLimits, StopReason } from '../search-limits.js';
 import type { Coverage } from '../coverage/coverage.js';
 
 export interface ProtocolOptions extends SearchLimits {

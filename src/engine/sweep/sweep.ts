@@ -18,13 +18,8 @@ import { BlockTransitions } from '../space/block-transitions.js';
 import type { LevelTally, PassContext } from './pass-tables.js';
 import { BitsetPass } from './pass.js';
 import { MAX_DEGREE } from '../bfs/partition.js';
-import type {
-  StrategyOutcome,
-  SearchFinding,
-  PartialSweep,
-  Progress,
-  SearchGoal,
-} from '../bfs/search.js';
+import type { StrategyOutcome, SearchFinding, PartialSweep, SearchGoal } from '../bfs/search.js';
+import type { Progress } from '../search-limits.js';
 import { sumArrays } from '../bfs/search.js';
 import type { StateBitset } from './state-bitset.js';
 import { messageCountsByRow } from './state-bitset.js';

@@ -1,7 +1,7 @@
 /** Simulates the threads of a general search in one thread, in a seeded order. */
 import type { Protocol } from '../../../model/protocol.js';
 import { randomBelow, randomSequence } from '../../base/random.js';
-import { runToCompletion } from '../bfs/search.js';
+import { runToCompletion } from '../search-limits.js';
 import { SearchShare } from '../general/shares/search-share.js';
 import type { SearchHelpers, ShareReport } from '../general/shares/tasks.js';
 import type { ProtocolOptions } from '../protocol.js';

@@ -4,7 +4,8 @@
  * they can explore models with custom functions, which cannot be sent to a worker.
  */
 import type { Synod } from '../../../model/synod.js';
-import { Search, runToCompletion } from '../bfs/search.js';
+import { Search } from '../bfs/search.js';
+import { runToCompletion } from '../search-limits.js';
 import type { StrategyOutcome } from '../bfs/search.js';
 import { combinePartialCounts, countShare, countStates } from '../count/count.js';
 import { exploreCustomCluster } from '../custom-cluster.js';

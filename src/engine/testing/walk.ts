@@ -1,5 +1,5 @@
 import type { Synod } from '../../../model/synod.js';
-import { runToCompletion } from '../bfs/search.js';
+import { runToCompletion } from '../search-limits.js';
 import type { SynodWalkOptions, WalkResult } from '../walk/random-walk.js';
 import { walkSynod } from '../walk/random-walk.js';
 

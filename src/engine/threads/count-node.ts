@@ -7,7 +7,7 @@ import { combinePartialCounts, countStates, countShare } from '../count/count.js
 import type { ClaimWork } from '../count/ballot-counter.js';
 import type { CountStrategy, ExplorationPlan } from '../engine.js';
 import { nullIfOutOfMemory } from '../engine.js';
-import type { Progress } from '../bfs/search.js';
+import type { Progress } from '../search-limits.js';
 import type { CountTask } from './tasks-node.js';
 import type { WorkerPool } from './workers-node.js';
 

@@ -1,7 +1,7 @@
 /** Runs shares of the general model checker's search (../general/search.ts) on worker threads. */
 import { parentPort } from 'node:worker_threads';
 import type { Protocol } from '../../../model/protocol.js';
-import { runToCompletion } from '../bfs/search.js';
+import { runToCompletion } from '../search-limits.js';
 import { nodeHeap } from '../general/heap-node.js';
 import { ModelError } from '../general/model-error.js';
 import { SearchShare } from '../general/shares/search-share.js';

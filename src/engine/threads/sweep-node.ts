@@ -5,8 +5,8 @@
 import { PeerThreadError } from './errors.js';
 import type { ExplorationPlan, SweepStrategy } from '../engine.js';
 import { nullIfOutOfMemory, planSweep, sweepOnOneThread, runUntilInterrupted } from '../engine.js';
-import type { SearchLimits } from '../bfs/search.js';
-import { runToCompletion } from '../bfs/search.js';
+import type { SearchLimits } from '../search-limits.js';
+import { runToCompletion } from '../search-limits.js';
 import type { SharedSweepMemory } from './shared-sweep.js';
 import { abortSweep, allocateSweepMemory, hasThreadWorked, joinSweep } from './shared-sweep.js';
 import type { SweepLayout } from '../sweep/sweep-layout.js';

@@ -1,6 +1,6 @@
 /** The options and tuning constants of a multi-threaded exploration. */
 import type { ExploreOptions } from '../engine.js';
-import type { SearchLimits } from '../bfs/search.js';
+import type { SearchLimits } from '../search-limits.js';
 
 export interface ThreadOptions extends SearchLimits, Pick<ExploreOptions, 'sweep'> {
   readonly threads: number;

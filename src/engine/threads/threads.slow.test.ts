@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { combinePartialCounts, countShare } from '../count/count.js';
 import { buildExploration, explore, planExploration } from '../engine.js';
-import { runToCompletion } from '../bfs/search.js';
+import { runToCompletion } from '../search-limits.js';
 import type { Exploration } from '../engine.js';
 import { exploreOptionsOf, buildProtocol } from '../model-config.js';
 import type { ModelConfig } from '../model-config.js';

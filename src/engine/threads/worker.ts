@@ -18,7 +18,7 @@ import { createPartitionSearch } from './search-node.js';
 import { sweepOnWorker } from './sweep-node.js';
 import { exploreOptionsOf, buildProtocol } from '../model-config.js';
 import type { ModelConfig } from '../model-config.js';
-import { runToCompletion } from '../bfs/search.js';
+import { runToCompletion } from '../search-limits.js';
 import { abortSearch } from './shared-search.js';
 import { abortSweep } from './shared-sweep.js';
 

@@ -1,6 +1,7 @@
 /** The lines of an `explore` report that say what was checked, and what was not. */
 import { count, plural } from '../../base/base.js';
-import type { ActionCounts, StopReason } from '../../engine/bfs/search.js';
+import type { ActionCounts } from '../../engine/bfs/search.js';
+import type { StopReason } from '../../engine/search-limits.js';
 import type { AppliedReductions } from '../../engine/space/reduce.js';
 import { IRREDUCIBLE_PROPERTIES } from '../../engine/space/reduce.js';
 import type {

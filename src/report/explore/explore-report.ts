@@ -5,7 +5,7 @@
 import { CONSENSUS, safetyPropertyNames } from '../../../model/properties/invariants.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
-import type { StopReason } from '../../engine/bfs/search.js';
+import type { StopReason } from '../../engine/search-limits.js';
 import type { Coverage, CoverageRow } from '../../engine/coverage/coverage.js';
 import type { Exploration } from '../../engine/engine.js';
 import type { ProtocolSearchResult } from '../../engine/general/types.js';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeGroup, NodeNetwork } from '../../../model/nodes/types.js';
 import type { Protocol } from '../../../model/protocol.js';
-import { runToCompletion } from '../../engine/bfs/search.js';
+import { runToCompletion } from '../../engine/search-limits.js';
 import type { VectorFile } from '../table/format.js';
 import { serializeVectorFile } from '../table/serialize.js';
 import type { ModelVectorOptions } from './model-vectors.js';

@@ -15,7 +15,7 @@ import { reportSkippedFiles } from '../../terminal/input-files.js';
 import { UsageError } from '../../terminal/usage-error.js';
 import { discoverSources } from '../discovery.js';
 import { LineRelocator, repeatedHeaderError } from '../rotated.js';
-import type { CheckSource } from '../sources.js';
+import type { CheckSource } from '../../../inputs/sources.js';
 import type { InputOptions } from './input-options.js';
 import type { RunTraces } from './run.js';
 import { Run } from './run.js';

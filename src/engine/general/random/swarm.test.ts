@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../../model/nodes/node-protocol.js';
 import type { NodeGroup } from '../../../../model/nodes/types.js';
 import type { Protocol } from '../../../../model/protocol.js';
-import { runToCompletion } from '../../bfs/search.js';
+import { runToCompletion } from '../../search-limits.js';
 import { walkProtocol } from './random-walk.js';
 
 const verdictsOf = <S, A>(protocol: Protocol<S, A>, seed: number) =>

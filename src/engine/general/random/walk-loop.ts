@@ -5,7 +5,7 @@
  */
 import type { RandomNumbers } from '../../../base/random.js';
 import { randomNumbers } from '../../../base/random.js';
-import type { StopReason } from '../../bfs/search.js';
+import type { StopReason } from '../../search-limits.js';
 import { Pacer } from '../pacer.js';
 
 /** Holds the current state of a walk, and checks the properties on every state and step. */

@@ -12,7 +12,8 @@ import {
   createAcceptorMasks,
 } from '../../../engine/invariants/invariants.js';
 import { successorsOf } from '../../../engine/space/successors.js';
-import { Search, runToCompletion } from '../../../engine/bfs/search.js';
+import { Search } from '../../../engine/bfs/search.js';
+import { runToCompletion } from '../../../engine/search-limits.js';
 import { planSweepLayout } from '../../../engine/sweep/sweep-layout.js';
 import type { TabulatedState, StateSpace } from '../../../engine/space/space.js';
 import { buildStateSpace } from '../../../engine/space/space.js';
