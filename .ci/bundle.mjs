@@ -15,7 +15,7 @@ const FIXED_ENTRY_POINTS = [
   'src/cli/main.ts',
   'src/cli/check/worker.ts',
   'src/cli/explore/threads/worker.ts',
-  'src/drive/schedules/worker.ts',
+  'src/drive/cluster/search/worker.ts',
   'src/engine/threads/worker.ts',
   ...['compiler', 'loader', 'register'].map((name) => `src/cli/loader/${name}.mjs`),
 ];

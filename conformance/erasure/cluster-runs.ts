@@ -5,10 +5,10 @@ import { openHosts } from '../../src/drive/cluster/hosts.js';
 import { CLUSTER_DEFAULTS } from '../../src/drive/cluster/options.js';
 import { nodeIds } from '../../src/drive/cluster/schedule.js';
 import { clusterTraceHeader } from '../../src/drive/cluster/trace-recorder.js';
-import type { NodeModule } from '../../src/drive/module/node.js';
-import { LocalClusterConnection } from '../../src/drive/module/node.js';
-import { createDisksFor } from '../../src/drive/module/setup.js';
-import { simulateRun } from '../../src/drive/simulation/simulator.js';
+import type { NodeModule } from '../../src/drive/adapter/module/node.js';
+import { LocalClusterConnection } from '../../src/drive/adapter/module/node.js';
+import { createDisksFor } from '../../src/drive/adapter/module/setup.js';
+import { simulateRun } from '../../src/drive/cluster/simulation/simulator.js';
 import type { Run, RunEvent, RunHeader } from './run.js';
 
 const CLUSTER_SIZES = [3, 3, 5];

@@ -1,5 +1,5 @@
 /** The sources of runs, for every profile. */
-import type { NodeModule } from '../../src/drive/module/node.js';
+import type { NodeModule } from '../../src/drive/adapter/module/node.js';
 import { fastNode } from '../subjects/fast/node.js';
 import type { Bug } from '../subjects/kv-store/messages.js';
 import { runStore, storeTrace } from '../subjects/kv-store/simulation.js';

@@ -11,18 +11,18 @@ import {
   parseInputs,
 } from '../../src/drive/drive.js';
 import type { NamedInputs } from '../../src/drive/drive.js';
-import type { NodeModule } from '../../src/drive/module/module.js';
+import type { NodeModule } from '../../src/drive/adapter/module/module.js';
 import { isSafetyRule } from '../../src/drive/acceptor/review.js';
 import type { Finding } from '../../src/check/rules/finding.js';
 import { isSafetyFinding } from '../../src/check/rules/finding.js';
-import { RoleFindings } from '../../src/drive/roles/explore.js';
-import { checkLastStep, toCaseTrace } from '../../src/drive/scenario/check-scenario.js';
-import type { Scenario } from '../../src/drive/scenario/scenario.js';
-import { inputsKeyOf } from '../../src/drive/scenario/scenario.js';
-import type { RoleName } from '../../src/drive/scenario/subject.js';
-import type { ScenarioConfig } from '../../src/drive/scenario/trace.js';
-import { nodeActionsOf } from '../../src/drive/scenario/own-replies.js';
-import { scenarioToTrace } from '../../src/drive/scenario/trace.js';
+import { RoleFindings } from '../../src/drive/leader-learner/explore.js';
+import { checkLastStep, toCaseTrace } from '../../src/drive/leader-learner/scenario/check-scenario.js';
+import type { Scenario } from '../../src/drive/leader-learner/scenario/scenario.js';
+import { inputsKeyOf } from '../../src/drive/leader-learner/scenario/scenario.js';
+import type { RoleName } from '../../src/drive/leader-learner/scenario/subject.js';
+import type { ScenarioConfig } from '../../src/drive/leader-learner/scenario/trace.js';
+import { nodeActionsOf } from '../../src/drive/leader-learner/scenario/own-replies.js';
+import { scenarioToTrace } from '../../src/drive/leader-learner/scenario/trace.js';
 import type { Trace } from '../../src/trace/trace.js';
 import { declaringRunStart } from '../../src/trace/wire/versions.js';
 import type { TraceEvent, TraceHeader } from '../../src/trace/wire/wire.js';

@@ -1,7 +1,7 @@
 /** Stores a model acceptor's state as JSON in the folder that `drive` assigns to it. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StateStore } from '../../src/drive/module/model-acceptor.js';
+import type { StateStore } from '../../src/drive/adapter/module/model-acceptor.js';
 
 const stateFileIn = (dir: string): string => join(dir, 'acceptor.json');
 

@@ -3,7 +3,7 @@
  * answers all of them when the write completes.
  */
 import type { DriveReply, DriveVote } from '../../src/trace/wire/wire.js';
-import type { AcceptorModule } from '../../src/drive/module/module.js';
+import type { AcceptorModule } from '../../src/drive/adapter/module/module.js';
 
 interface State {
   readonly promised: number;

@@ -3,7 +3,7 @@
  * persist, how long they wait and which replies they trust.
  */
 import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
-import type { Announced, LocalLeader, NodeModule } from '../../src/drive/module/module.js';
+import type { Announced, LocalLeader, NodeModule } from '../../src/drive/adapter/module/module.js';
 import type { NamedNodeModule } from './remembering.js';
 
 interface Vote {

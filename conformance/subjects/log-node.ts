@@ -3,9 +3,9 @@
  * log with no-ops.
  */
 import type { InitCommand } from '../../src/trace/wire/wire.js';
-import type { StateStore } from '../../src/drive/module/model-acceptor.js';
-import { createMemoryStore } from '../../src/drive/module/model-acceptor.js';
-import type { Effects, NodeModule } from '../../src/drive/module/node.js';
+import type { StateStore } from '../../src/drive/adapter/module/model-acceptor.js';
+import { createMemoryStore } from '../../src/drive/adapter/module/model-acceptor.js';
+import type { Effects, NodeModule } from '../../src/drive/adapter/module/node.js';
 import { BaseNode } from './nodes/base.js';
 
 interface SlotVote {

@@ -17,11 +17,11 @@ import { EMPTY_HISTORY, addReply } from '../../model/history.js';
 import { proposable, referenceLeader, reportedVotes } from '../../model/leader.js';
 import { referenceLearner } from '../../model/learner.js';
 import { majorities } from '../../model/quorum.js';
-import type { Announced, LocalLeader, NodeModule } from '../../src/drive/module/module.js';
-import type { StateStore } from '../../src/drive/module/model-acceptor.js';
-import { createMemoryStore } from '../../src/drive/module/model-acceptor.js';
-import { BallotNumbering, LEADER_IDS } from '../../src/drive/scenario/ballots.js';
-import { ValueTable } from '../../src/drive/scenario/values.js';
+import type { Announced, LocalLeader, NodeModule } from '../../src/drive/adapter/module/module.js';
+import type { StateStore } from '../../src/drive/adapter/module/model-acceptor.js';
+import { createMemoryStore } from '../../src/drive/adapter/module/model-acceptor.js';
+import { BallotNumbering, LEADER_IDS } from '../../src/drive/leader-learner/scenario/ballots.js';
+import { ValueTable } from '../../src/drive/leader-learner/scenario/values.js';
 
 export interface ModelLeaderOptions {
   readonly name?: string;

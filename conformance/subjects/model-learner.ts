@@ -9,9 +9,9 @@ import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
 import { EMPTY_HISTORY, addReply } from '../../model/history.js';
 import { referenceLearner } from '../../model/learner.js';
 import { majorities } from '../../model/quorum.js';
-import type { Announced, LocalLearner, NodeModule } from '../../src/drive/module/module.js';
-import { BallotNumbering } from '../../src/drive/scenario/ballots.js';
-import { ValueTable } from '../../src/drive/scenario/values.js';
+import type { Announced, LocalLearner, NodeModule } from '../../src/drive/adapter/module/module.js';
+import { BallotNumbering } from '../../src/drive/leader-learner/scenario/ballots.js';
+import { ValueTable } from '../../src/drive/leader-learner/scenario/values.js';
 
 export const modelLearner = (
   learner: Learner = referenceLearner,

@@ -16,10 +16,10 @@ import { proposable, referenceLeader } from '../../model/leader.js';
 import { referenceLearner } from '../../model/learner.js';
 import { mutantNamed } from '../../model/mutants/mutants.js';
 import { majorities } from '../../model/quorum.js';
-import { createMemoryStore } from '../../src/drive/module/model-acceptor.js';
-import type { StateStore } from '../../src/drive/module/model-acceptor.js';
-import { ValueTable } from '../../src/drive/scenario/values.js';
-import type { Effects, NodeModule } from '../../src/drive/module/node.js';
+import { createMemoryStore } from '../../src/drive/adapter/module/model-acceptor.js';
+import type { StateStore } from '../../src/drive/adapter/module/model-acceptor.js';
+import { ValueTable } from '../../src/drive/leader-learner/scenario/values.js';
+import type { Effects, NodeModule } from '../../src/drive/adapter/module/node.js';
 import { BaseNode } from './nodes/base.js';
 
 type Message =

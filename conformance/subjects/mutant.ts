@@ -7,13 +7,13 @@
 import { parseArgs } from 'node:util';
 import { mutantNamed } from '../../model/mutants/mutants.js';
 import { fileStore } from './file-store.js';
-import type { AcceptorModule } from '../../src/drive/module/module.js';
-import { modelAcceptor } from '../../src/drive/module/model-acceptor.js';
+import type { AcceptorModule } from '../../src/drive/adapter/module/module.js';
+import { modelAcceptor } from '../../src/drive/adapter/module/model-acceptor.js';
 import type {
   ModelAcceptorOptions,
   InternalStepTiming,
-} from '../../src/drive/module/model-acceptor.js';
-import { isEntryScript, serve } from '../../src/drive/module/serve.js';
+} from '../../src/drive/adapter/module/model-acceptor.js';
+import { isEntryScript, serve } from '../../src/drive/adapter/module/serve.js';
 
 /**
  * Sets, for specific mutants, when the acceptor performs deferred work such as a disk write. Mutant

@@ -3,7 +3,7 @@
  * None may be reported as unsafe.
  */
 import type { InitCommand, NodeEvent, NodeTimer, SentMessage } from '../../src/trace/wire/wire.js';
-import type { Effects, LocalNode, NodeModule } from '../../src/drive/module/node.js';
+import type { Effects, LocalNode, NodeModule } from '../../src/drive/adapter/module/node.js';
 import { logModule } from './log-node.js';
 import { modelNode } from './model-node.js';
 import { nodeModule } from './node.js';

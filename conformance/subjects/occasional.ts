@@ -6,9 +6,9 @@ import type { AcceptorMachine, AcceptorState } from '../../model/acceptor.js';
 import type { Vote } from '../../model/types.js';
 import type { DriveReply, DriveRequest } from '../../src/trace/wire/wire.js';
 import { referenceAcceptor } from '../../model/acceptor.js';
-import type { AcceptorModule } from '../../src/drive/module/module.js';
-import type { ModelAcceptorOptions } from '../../src/drive/module/model-acceptor.js';
-import { modelAcceptor } from '../../src/drive/module/model-acceptor.js';
+import type { AcceptorModule } from '../../src/drive/adapter/module/module.js';
+import type { ModelAcceptorOptions } from '../../src/drive/adapter/module/model-acceptor.js';
+import { modelAcceptor } from '../../src/drive/adapter/module/model-acceptor.js';
 
 type Machine<S> = AcceptorMachine<S>;
 

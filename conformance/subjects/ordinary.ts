@@ -4,7 +4,7 @@
  */
 import type { DriveRequest } from '../../src/trace/wire/wire.js';
 import type { AcceptorModule } from '../../src/drive/drive.js';
-import { counterOf } from '../../src/drive/module/token-text.js';
+import { counterOf } from '../../src/drive/adapter/module/token-text.js';
 
 type Token = DriveRequest['ballot'];
 

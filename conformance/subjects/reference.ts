@@ -4,8 +4,8 @@
  */
 import { referenceAcceptor } from '../../model/acceptor.js';
 import { fileStore } from './file-store.js';
-import { modelAcceptor } from '../../src/drive/module/model-acceptor.js';
-import { isEntryScript, serve } from '../../src/drive/module/serve.js';
+import { modelAcceptor } from '../../src/drive/adapter/module/model-acceptor.js';
+import { isEntryScript, serve } from '../../src/drive/adapter/module/serve.js';
 
 const reference = modelAcceptor(referenceAcceptor, {
   name: 'the reference acceptor',

@@ -1,5 +1,5 @@
 /** Safe acceptors that refuse requests, for a while or for ever. They test the progress checks. */
-import type { AcceptorModule, Released } from '../../src/drive/module/module.js';
+import type { AcceptorModule, Released } from '../../src/drive/adapter/module/module.js';
 import type { DriveRequest } from '../../src/trace/wire/wire.js';
 
 /** What the acceptor has been through since it last started. */

@@ -3,7 +3,7 @@
  * their behaviour.
  */
 import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
-import type { Announced, LocalLeader, NodeModule } from '../../src/drive/module/module.js';
+import type { Announced, LocalLeader, NodeModule } from '../../src/drive/adapter/module/module.js';
 
 /**
  * A value that the leader could propose: a reported vote, or the client's request, which is given

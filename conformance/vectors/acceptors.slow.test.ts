@@ -1,7 +1,7 @@
 /** Measures the shipped acceptor vectors against every faulty and correct acceptor in the project. */
 import { describe, expect, test } from 'vitest';
 import { LOG_MUTANTS } from '../../model/mutants/log-mutants.js';
-import type { AcceptorModule } from '../../src/drive/module/module.js';
+import type { AcceptorModule } from '../../src/drive/adapter/module/module.js';
 import { acceptorEntries } from '../mutation-score/mutation-score.js';
 import { groupCommit } from '../subjects/group-commit.js';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeModule } from '../../src/drive/module/module.js';
+import type { NodeModule } from '../../src/drive/adapter/module/module.js';
 import { UNSAFE_LEADER_VARIANTS } from '../subjects/leader-habits.js';
 import { LOG_SUBJECTS } from '../subjects/logs/logs.js';
 import { modelLeader } from '../subjects/model-leader.js';

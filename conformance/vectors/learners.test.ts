@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { majorities } from '../../model/quorum.js';
-import type { NodeModule } from '../../src/drive/module/module.js';
+import type { NodeModule } from '../../src/drive/adapter/module/module.js';
 import { canBeCast, deliveries } from '../../src/vectors/cases/learner-deliveries.js';
 import { UNSAFE_LEARNER_VARIANTS } from '../subjects/learner-habits.js';
 import { LOG_SUBJECTS } from '../subjects/logs/logs.js';

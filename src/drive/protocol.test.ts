@@ -3,7 +3,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
 import type { DriveCommand } from '../trace/wire/wire.js';
 import type { DriverErrorCode } from './adapter/error.js';
-import { LocalConnection, ModuleResponder } from './module/module.js';
+import { LocalConnection, ModuleResponder } from './adapter/module/module.js';
 import { mutantModule } from '../../conformance/subjects/mutant.js';
 import { isAnswer, isCommand, findAnswerProblem } from './adapter/validate.js';
 

@@ -1,8 +1,8 @@
 /** The correct and faulty implementations whose behaviour the routes must judge alike. */
 import { DESIGN_VARIANTS } from '../../../model/mutants/design-variants.js';
 import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
-import type { NodeModule as RoleModule } from '../../../src/drive/module/module.js';
-import type { NodeModule } from '../../../src/drive/module/node.js';
+import type { NodeModule as RoleModule } from '../../../src/drive/adapter/module/module.js';
+import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { acceptorEntries } from '../../mutation-score/mutation-score.js';
 import type { NodeDesign } from '../../subjects/colocated/node.js';
 import {

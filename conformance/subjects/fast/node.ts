@@ -4,9 +4,9 @@
  * collision it proposes a value itself.
  */
 import type { InitCommand } from '../../../src/trace/wire/wire.js';
-import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
-import { createMemoryStore } from '../../../src/drive/module/model-acceptor.js';
-import type { Effects, NodeModule } from '../../../src/drive/module/node.js';
+import type { StateStore } from '../../../src/drive/adapter/module/model-acceptor.js';
+import { createMemoryStore } from '../../../src/drive/adapter/module/model-acceptor.js';
+import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
 import type { NodeVote, CommonMessage, SingleDecreeDisk } from '../nodes/single-decree.js';
 import { SingleDecreeNode } from '../nodes/single-decree.js';
 

@@ -1,5 +1,5 @@
 /** Correct and faulty Fast Paxos leaders and learners, written independently of the model. */
-import type { Announced, NodeModule } from '../../../src/drive/module/module.js';
+import type { Announced, NodeModule } from '../../../src/drive/adapter/module/module.js';
 import type { DriveVote } from '../../../src/trace/wire/wire.js';
 
 export const majority = (acceptorCount: number): number => Math.floor(acceptorCount / 2) + 1;

@@ -2,8 +2,8 @@
 import type { LogMutant } from '../../../model/mutants/log-mutants.js';
 import { slotOf } from '../../../model/slots.js';
 import type { Reply, Vote } from '../../../model/types.js';
-import { createMemoryStore } from '../../../src/drive/module/model-acceptor.js';
-import type { AcceptorModule, Released } from '../../../src/drive/module/module.js';
+import { createMemoryStore } from '../../../src/drive/adapter/module/model-acceptor.js';
+import type { AcceptorModule, Released } from '../../../src/drive/adapter/module/module.js';
 import type { DriveReply, DriveVote } from '../../../src/trace/wire/wire.js';
 
 const SLOT_COUNT = 20;

@@ -8,8 +8,8 @@ import type {
   NodeTimer,
   SentMessage,
 } from '../../../src/trace/wire/wire.js';
-import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
-import type { Effects, LocalNode } from '../../../src/drive/module/node.js';
+import type { StateStore } from '../../../src/drive/adapter/module/model-acceptor.js';
+import type { Effects, LocalNode } from '../../../src/drive/adapter/module/node.js';
 
 export abstract class BaseNode<Message, Disk extends object> implements LocalNode {
   private effects: { out: SentMessage[]; events: NodeEvent[]; timers: NodeTimer[] } = {

@@ -3,7 +3,7 @@
  * replicated registers.
  */
 import type { InitCommand } from '../../../src/trace/wire/wire.js';
-import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
+import type { StateStore } from '../../../src/drive/adapter/module/model-acceptor.js';
 import { BaseNode } from './base.js';
 
 export interface NodeVote {

@@ -4,9 +4,9 @@ import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import type { ClusterOptions } from '../../../src/drive/cluster/options.js';
 import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
 import { nodeIds } from '../../../src/drive/cluster/schedule.js';
-import type { Effects, NodeModule } from '../../../src/drive/module/node.js';
-import { LocalClusterConnection } from '../../../src/drive/module/node.js';
-import { createDisksFor } from '../../../src/drive/module/setup.js';
+import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
+import { LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
+import { createDisksFor } from '../../../src/drive/adapter/module/setup.js';
 import { nodeModule } from '../node.js';
 
 export const createThreeNodeHarness = async (

@@ -2,7 +2,7 @@
  * The list of correct and faulty register implementations. Acceptors are defined here, leaders in
  * leader.ts and complete nodes in node.ts.
  */
-import type { AcceptorModule } from '../../../src/drive/module/module.js';
+import type { AcceptorModule } from '../../../src/drive/adapter/module/module.js';
 import { mutantModule } from '../mutant.js';
 import { ACCEPTOR_VARIANTS } from '../legitimate.js';
 import type { RegisterLeaderBug } from './leader.js';

@@ -2,7 +2,7 @@
 import { AdapterProcess } from '../../../src/drive/adapter/driver.js';
 import type { CommandBody } from '../../../src/drive/adapter/connection.js';
 import { createTemporaryDisks } from '../../../src/drive/adapter/temp-folder.js';
-import type { AcceptorModule, Released } from '../../../src/drive/module/module.js';
+import type { AcceptorModule, Released } from '../../../src/drive/adapter/module/module.js';
 
 /** Starts the adapter, calls `use`, and stops the adapter. Only one acceptor exists at a time. */
 export async function withAdapterProcess<T>(

@@ -4,7 +4,7 @@ import type {
   LocalLeader,
   LocalLearner,
   NodeModule,
-} from '../../../src/drive/module/module.js';
+} from '../../../src/drive/adapter/module/module.js';
 import type { DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
 import type { Ability } from '../../../src/vectors/table/format.js';
 import type { Adapter, Message, Summary, VectorFile } from '../typescript/runner.js';

@@ -5,9 +5,9 @@
  * that compare ballots as text, store them in too few bits or treat an empty value as no value.
  */
 import type { BallotToken } from '../../trace/wire/wire.js';
-import type { BallotKind, TokenNaming } from '../module/tokens.js';
-import { BALLOT_OWNERS, defaultNaming } from '../module/tokens.js';
-import { encodeCounter, compareBallotTokens, counterOf } from '../module/token-text.js';
+import type { BallotKind, TokenNaming } from '../adapter/module/tokens.js';
+import { BALLOT_OWNERS, defaultNaming } from '../adapter/module/tokens.js';
+import { encodeCounter, compareBallotTokens, counterOf } from '../adapter/module/token-text.js';
 import type { ValueKind } from '../adapter/profiles.js';
 
 export interface NamingOptions {

@@ -3,9 +3,9 @@ import type { Reply, Request, Value } from '../../../model/types.js';
 import { compareReplies } from '../../../model/types.js';
 import type { DriveCaps, DriveDecision, DriveReply } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
-import { SlotTokenCodec } from '../module/slot-tokens.js';
-import type { BallotMention, ReportedState, TokenCodec } from '../module/tokens.js';
-import { normalizeRefusal } from '../module/tokens.js';
+import { SlotTokenCodec } from '../adapter/module/slot-tokens.js';
+import type { BallotMention, ReportedState, TokenCodec } from '../adapter/module/tokens.js';
+import { normalizeRefusal } from '../adapter/module/tokens.js';
 import type { Input } from './alphabet.js';
 
 /** An acceptor's response to one input. */

@@ -26,7 +26,7 @@ import type { Input } from './alphabet.js';
 import type { AcceptorAnswer } from './acceptor.js';
 import type { AcceptorHistory, CheckingBounds } from './slot-projection.js';
 import { projectOntoSlots } from './slot-projection.js';
-import type { BallotMention } from '../module/tokens.js';
+import type { BallotMention } from '../adapter/module/tokens.js';
 
 /** Everything that the tester has sent to an acceptor and received from it so far. */
 export interface AcceptorContext extends AcceptorHistory {

@@ -4,7 +4,7 @@
  * message, for acceptors that refuse the first copy.
  */
 import type { DriveCaps } from '../../trace/wire/wire.js';
-import type { TokenNaming, TokenCodec } from '../module/tokens.js';
+import type { TokenNaming, TokenCodec } from '../adapter/module/tokens.js';
 import type { AcceptorAnswer, AcceptorSubject } from './acceptor.js';
 import type { ValueKind } from '../adapter/profiles.js';
 import type { Input } from './alphabet.js';

@@ -5,8 +5,8 @@
  * leader would.
  */
 import type { BallotToken } from '../../trace/wire/wire.js';
-import { BALLOT_OWNERS } from '../module/tokens.js';
-import { encodeCounter, counterOf } from '../module/token-text.js';
+import { BALLOT_OWNERS } from '../adapter/module/tokens.js';
+import { encodeCounter, counterOf } from '../adapter/module/token-text.js';
 import type { AcceptorSubject } from './acceptor.js';
 import type { Alphabet, Input, InputWord } from './alphabet.js';
 

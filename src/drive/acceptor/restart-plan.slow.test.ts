@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import { referenceAcceptor } from '../../../model/acceptor.js';
-import { runAcceptorSuite } from '../suite/suite.js';
-import { LocalConnection } from '../module/module.js';
-import { modelAcceptor } from '../module/model-acceptor.js';
+import { runAcceptorSuite } from './suite/suite.js';
+import { LocalConnection } from '../adapter/module/module.js';
+import { modelAcceptor } from '../adapter/module/model-acceptor.js';
 import type { AcceptorSubject } from './acceptor.js';
 import { openAcceptorSubject } from './acceptor.js';
 import { createNameOnlyDisks } from '../adapter/temp-folder.js';

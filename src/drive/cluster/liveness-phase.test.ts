@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeEvent, NodeTimer } from '../../trace/wire/wire.js';
-import type { Effects, LocalNode, NodeModule } from '../module/node.js';
+import type { Effects, LocalNode, NodeModule } from '../adapter/module/node.js';
 import type { StuckNode } from './liveness-phase.js';
 import type { NodeAction } from './schedule.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeEvent } from '../../trace/wire/wire.js';
-import type { NodeModule } from '../module/node.js';
+import type { NodeModule } from '../adapter/module/node.js';
 import { driveCluster } from '../../library/drive.js';
 import { requestIdFor } from './request-ids.js';
 

@@ -3,9 +3,9 @@ import type { RaftBug } from '../../../conformance/subjects/nodes/raft.js';
 import { raftModule } from '../../../conformance/subjects/nodes/raft.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';
 import { singleRoleProfileOf } from '../adapter/profiles.js';
-import type { Effects, NodeModule } from '../module/node.js';
-import type { DriveClusterOptions } from '../schedules/drive.js';
-import { driveClusterModule } from '../schedules/drive.js';
+import type { Effects, NodeModule } from '../adapter/module/node.js';
+import type { DriveClusterOptions } from './search/drive.js';
+import { driveClusterModule } from './search/drive.js';
 import type { NodeAction } from './schedule.js';
 
 const search = (module: NodeModule, options: DriveClusterOptions = {}) =>

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { RandomChoices } from '../simulation/random-choices.js';
+import { RandomChoices } from '../../base/random-choices.js';
 import { Clients } from './clients.js';
 import { Keys } from './keys.js';
 import type { Network } from './network/types.js';

@@ -1,5 +1,5 @@
 /** The seeded order of a run's faults, and the time that each may take. */
-import { RandomChoices } from '../simulation/random-choices.js';
+import { RandomChoices } from '../../base/random-choices.js';
 import type { MaelstromFaultKind } from './types.js';
 
 /** The time that a fault and the recovery from it take if an election takes about 3 seconds. */

@@ -3,7 +3,7 @@
  * writes again, so it suits any election timeout, and fast nodes get more faults.
  */
 import { increment } from '../../base/counts.js';
-import type { RandomChoices } from '../simulation/random-choices.js';
+import type { RandomChoices } from '../../base/random-choices.js';
 import type { LinkRule, Links } from './links.js';
 import { cutAround } from './links.js';
 import type { Network } from './network/types.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { RandomChoices } from '../simulation/random-choices.js';
+import { RandomChoices } from '../../base/random-choices.js';
 import { Keys } from './keys.js';
 
 it('retires a key only after a read that began once the last fault had healed', () => {

@@ -2,7 +2,7 @@
  * Chooses the keys of one round. A few hot keys provoke conflicts and stale reads. Many cold keys
  * are seldom overwritten, so a lost write stays visible until somebody reads the key.
  */
-import type { RandomChoices } from '../simulation/random-choices.js';
+import type { RandomChoices } from '../../base/random-choices.js';
 
 const HOT_KEY_COUNT = 2;
 const COLD_KEY_COUNT = 16;

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RandomChoices } from '../simulation/random-choices.js';
+import { RandomChoices } from '../../base/random-choices.js';
 import { Clients } from './clients.js';
 import type { FaultPlan } from './fault-plan.js';
 import { Keys } from './keys.js';

@@ -1,0 +1,283 @@
+/**
+ * Tests a Multi-Paxos acceptor on longer replicated logs than state-machine learning can handle
+ * (two slots and two ballots). The tests add prepares that start at a given slot, out-of-order
+ * decisions, log truncation and snapshots. log-schedules.ts generates the schedules and
+ * log-schedule-runner.ts runs them. This module minimizes a failing schedule and model-checks
+ * whether it can lead to disagreement.
+ */
+import { distinct, referenceLearner } from '../../../../model/learner.js';
+import { namesIn } from '../../../../model/slots.js';
+import type { Synod } from '../../../../model/synod.js';
+import { initialCluster } from '../../../../model/synod.js';
+import type { Value } from '../../../../model/types.js';
+import { PLAIN_NAMES } from '../../../../model/types.js';
+import { randomNumbers } from '../../../base/random.js';
+import type { Run } from '../../../engine/counterexample/run.js';
+import { explore } from '../../../engine/engine.js';
+import { describeRun } from '../../../report/text/run.js';
+import { traceOfRun } from '../../../trace/from-run.js';
+import type { AcceptorSubject } from '../acceptor.js';
+import type { ViolationCase } from '../case.js';
+import { findSafetyViolation } from '../impact.js';
+import {
+  formatDecisions,
+  formatAcceptorInput,
+  formatAcceptorReplies,
+  formatAcceptorStep,
+} from '../format.js';
+import { DriverError } from '../../adapter/error.js';
+import { defaultNaming } from '../../adapter/module/tokens.js';
+import type { AcceptorReport, Consequence } from '../report/acceptor-report.js';
+import type { SuiteOptions } from './findings.js';
+import type { LogMove } from './log-schedules.js';
+import {
+  LOG_TEST_BALLOTS,
+  LOG_TEST_SIZES,
+  VALUES_PER_SLOT,
+  generateSchedule,
+  scriptedSchedules,
+} from './log-schedules.js';
+import type { LogViolation } from './log-schedule-runner.js';
+import { SINGLE_SLOT_PROTOCOL, runLogSchedule } from './log-schedule-runner.js';
+
+/**
+ * The maximum number of failing schedules that are minimized and model-checked, both in total and
+ * per kind of violation.
+ */
+const MAX_ANALYZED_VIOLATIONS = { total: 40, perKind: 2 };
+
+/**
+ * Once a rule violation is found, this many times the usual number of schedules are run, in search
+ * of a violation that can lead to disagreement.
+ */
+const SCHEDULE_FACTOR_AFTER_VIOLATION = 4;
+
+export interface LongLogFailure {
+  readonly slots: number;
+  readonly symptom: ViolationCase;
+  readonly consequence: Consequence | undefined;
+}
+
+export interface LongLogResults {
+  readonly testedBounds: NonNullable<AcceptorReport['bounds']['logs']>;
+  readonly notChecked: readonly string[];
+  readonly failure: LongLogFailure | undefined;
+}
+
+/**
+ * Runs scripted and random schedules on increasingly long replicated logs. An adapter failure ends
+ * the test and restarts the adapter; it is not a violation, because an implementation may limit its
+ * log length.
+ */
+export async function runLongLogs(
+  subject: AcceptorSubject,
+  { seed, progress }: SuiteOptions,
+): Promise<LongLogResults> {
+  const testedBounds = { count: 0, slots: 0, ballots: LOG_TEST_BALLOTS };
+  const analyzedKinds: string[] = [];
+  let failure: LongLogFailure | undefined;
+  for (const { slots, logs } of subject.maxBallot < LOG_TEST_BALLOTS ? [] : LOG_TEST_SIZES) {
+    progress?.(`testing replicated logs of ${slots} slots`);
+    subject.setSlotCount(slots);
+    subject.setNaming(defaultNaming(subject.tokens.kind, LOG_TEST_BALLOTS, VALUES_PER_SLOT));
+    const scripts = scriptedSchedules(slots, subject.caps);
+    try {
+      for (
+        let logIndex = 0;
+        logIndex < logs * (failure?.slots === slots ? SCHEDULE_FACTOR_AFTER_VIOLATION : 1) &&
+        analyzedKinds.length < MAX_ANALYZED_VIOLATIONS.total &&
+        failure?.consequence === undefined;
+        logIndex++
+      ) {
+        const moves =
+          scripts[logIndex] ??
+          generateSchedule(slots, subject.caps, randomNumbers(seed, testedBounds.count));
+        const violation = await runLogSchedule(subject, moves);
+        [testedBounds.count, testedBounds.slots] = [testedBounds.count + 1, slots];
+        if (
+          violation === undefined ||
+          analyzedKinds.filter((kind) => kind === violationKind(violation)).length >=
+            MAX_ANALYZED_VIOLATIONS.perKind
+        )
+          continue;
+        analyzedKinds.push(violationKind(violation));
+        const analysis = await analyzeViolation(subject, moves, violation);
+        if (failure === undefined || analysis.consequence !== undefined)
+          failure = { ...analysis, slots };
+      }
+    } catch (error) {
+      if (!(error instanceof DriverError)) throw error;
+      await subject.restartAfterFailure();
+      return {
+        testedBounds,
+        failure,
+        notChecked: [
+          ...describeMissingCapabilities(subject),
+          `replicated logs of ${slots} slots: ${error.message.split('\n')[0]!}`,
+        ],
+      };
+    }
+  }
+  return { testedBounds, failure, notChecked: describeMissingCapabilities(subject) };
+}
+
+/**
+ * Returns a key for grouping similar violations. Violations with the same ballots and values get
+ * the same key, even if they occur in different slots.
+ */
+const violationKind = ({ ruleViolation }: LogViolation): string =>
+  ruleViolation.numbers.replace(/ in slot \d+/g, '');
+
+const CAPABILITY_DESCRIPTIONS = {
+  decided: 'decision notifications',
+  gaps: 'out-of-order decisions',
+  from: 'prepares that start at a later slot',
+  trim: 'trimming',
+  install: 'snapshots from other nodes',
+} as const;
+
+const describeMissingCapabilities = ({ caps }: AcceptorSubject): string[] =>
+  Object.entries(CAPABILITY_DESCRIPTIONS).flatMap(([name, description]) =>
+    caps[name as keyof typeof CAPABILITY_DESCRIPTIONS] === true
+      ? []
+      : [`${description} (to test this, declare caps.${name})`],
+  );
+
+async function analyzeViolation(
+  subject: AcceptorSubject,
+  moves: readonly LogMove[],
+  originalViolation: LogViolation,
+): Promise<Omit<LongLogFailure, 'slots'>> {
+  const minimizedViolation = await minimizeSchedule(subject, moves, originalViolation);
+  // Try the minimized schedule first: a shorter history usually leaves more ways to violate
+  // agreement.
+  for (const violation of [minimizedViolation, originalViolation]) {
+    const consequence = findSafetyImpact(subject, violation);
+    if (consequence !== undefined)
+      return { symptom: toViolationCase(subject, violation), consequence };
+  }
+  return { symptom: toViolationCase(subject, minimizedViolation), consequence: undefined };
+}
+
+/**
+ * Minimizes a failing schedule by removing ever smaller chunks, as long as the same kind of
+ * violation remains.
+ */
+async function minimizeSchedule(
+  subject: AcceptorSubject,
+  originalMoves: readonly LogMove[],
+  originalViolation: LogViolation,
+): Promise<LogViolation> {
+  let [moves, violation] = [originalMoves, originalViolation];
+  for (let chunkSize = moves.length >> 1; chunkSize > 0; chunkSize >>= 1) {
+    for (let end = moves.length; end > 0; end -= chunkSize) {
+      const reducedMoves = [...moves.slice(0, Math.max(0, end - chunkSize)), ...moves.slice(end)];
+      const reducedViolation = await runLogSchedule(subject, reducedMoves);
+      if (
+        reducedViolation !== undefined &&
+        violationKind(reducedViolation) === violationKind(originalViolation)
+      )
+        [moves, violation] = [reducedMoves, reducedViolation];
+    }
+  }
+  return violation;
+}
+
+function findSafetyImpact(
+  { tokens }: AcceptorSubject,
+  { slot, transitions, reportedDecision, ruleViolation: { rule } }: LogViolation,
+): Consequence | undefined {
+  const start = initialCluster(SINGLE_SLOT_PROTOCOL);
+  const protocol: Synod =
+    reportedDecision === undefined
+      ? SINGLE_SLOT_PROTOCOL
+      : {
+          ...SINGLE_SLOT_PROTOCOL,
+          learner: (messages) => distinct([...referenceLearner(messages), reportedDecision]),
+        };
+  const clusterDescription = `in slot ${slot + 1}; a1 repeats the answers above; the other 2 acceptors are correct`;
+  const exploration = explore(protocol, {
+    start: transitions.at(-1)?.next ?? start,
+    properties: [],
+    symmetry: 'none',
+    sweep: false,
+  });
+  const safetyViolation = findSafetyViolation({
+    protocol,
+    clusterDescription,
+    clientValueCount: VALUES_PER_SLOT,
+    exploration,
+  });
+  if (safetyViolation === null) return undefined;
+  const names = namesIn(tokens, tokens.names, slot);
+  const run = { start, transitions: [...transitions, ...safetyViolation.run.transitions] };
+  return {
+    property: safetyViolation.name,
+    because:
+      (reportedDecision === undefined
+        ? ''
+        : `after step ${transitions.length}, a1 reports ` +
+          `${names.value(reportedDecision)} as decided, so `) + safetyViolation.because(names),
+    cluster: clusterDescription,
+    actions: run.transitions.length,
+    run: describeRun(SINGLE_SLOT_PROTOCOL, run, names),
+    trace: toTrace(run, transitions.length, reportedDecision),
+    breaks:
+      reportedDecision === undefined ? [{ rule, acceptor: 'a1', action: transitions.length }] : [],
+  };
+}
+
+/**
+ * Converts the run to a trace. If the acceptor reported a wrong decision, a learner's `decided`
+ * event is inserted after the first `observedActions` actions.
+ */
+function toTrace(
+  run: Run,
+  observedActions: number,
+  reportedDecision: Value | undefined,
+): Consequence['trace'] {
+  const [header, ...events] = traceOfRun(SINGLE_SLOT_PROTOCOL, run, { id: 'Agreement' });
+  if (reportedDecision === undefined) return [header, ...events];
+  const insertionIndex =
+    traceOfRun(SINGLE_SLOT_PROTOCOL, {
+      ...run,
+      transitions: run.transitions.slice(0, observedActions),
+    }).length - 1;
+  events.splice(insertionIndex, 0, {
+    at: `l${(reportedDecision % VALUES_PER_SLOT) + 1}`,
+    kind: 'decided',
+    value: PLAIN_NAMES.value(reportedDecision),
+  });
+  return [{ ...header, events: events.length }, ...events];
+}
+
+function toViolationCase(
+  { tokens: { names } }: AcceptorSubject,
+  { ruleViolation, slot, steps, reportedDecision }: LogViolation,
+): ViolationCase {
+  const { answer: lastAnswer } = steps.at(-1)!;
+  return {
+    ...ruleViolation,
+    inputs: steps.map(({ input }) => formatAcceptorInput(input, names)),
+    steps: steps.map(({ input, answer }) => formatAcceptorStep(input, answer, names)),
+    expected:
+      reportedDecision !== undefined
+        ? `no decision in slot ${slot + 1} other than the chosen value`
+        : ruleViolation.rule === 'promise-reports-highest-vote'
+          ? `the highest vote in slot ${slot + 1}, a floor above that slot, or a refusal`
+          : 'a refusal',
+    got:
+      reportedDecision === undefined
+        ? formatAcceptorReplies(lastAnswer.reportedDecisions?.replies ?? lastAnswer.replies, names)
+        : formatDecisions(lastAnswer, names),
+  };
+}
+
+export const summarizeLongLogFailure = ({ slots, consequence }: LongLogFailure): string =>
+  consequence === undefined
+    ? `the acceptor violates a rule in a replicated log of ${slots} slots; no ` +
+      'tested run chooses two values as a result, but other runs might'
+    : 'a cluster with this acceptor can ' +
+      (consequence.property === 'Validity'
+        ? 'decide a value that nobody proposed'
+        : 'choose or decide two values in a slot');

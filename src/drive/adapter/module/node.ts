@@ -1,0 +1,198 @@
+/** Serves the driver protocol for an in-process module that exports `createNode`. */
+import type {
+  DriveCaps,
+  DriveCommand,
+  HelloAnswer,
+  InitCommand,
+  NodeAnswer,
+  NodeEvent,
+  NodeTimer,
+  SentMessage,
+} from '../../../trace/wire/wire.js';
+import type { NodeRequest, TranscriptRecorder } from '../connection.js';
+import { cloneJson, copyJson } from '../json.js';
+import { copyUsualEffects } from './effects.js';
+import type { ClientOperation } from './in-process.js';
+import { InProcessConnection, buildAnswer, operationOf, Responder } from './in-process.js';
+
+/**
+ * The messages that a node sends, the events that it reports and the timers that it sets; undefined
+ * if there are none. `skip` means that the implementation does not support this input now.
+ */
+export type Effects =
+  | {
+      readonly out?: readonly SentMessage[];
+      readonly events?: readonly NodeEvent[];
+      readonly timers?: readonly NodeTimer[];
+    }
+  | { readonly skip: { readonly reason: string } }
+  | undefined;
+
+export interface LocalNode {
+  /**
+   * Handles a client request. `operation` applies to registers, and with `capabilities.requests` or
+   * `capabilities.reads`.
+   */
+  propose(value: unknown, operation?: ClientOperation): Effects | Promise<Effects>;
+  deliver(message: unknown, from: string): Effects | Promise<Effects>;
+  /** Fires a timer that the node has set. */
+  fire?(timer: string): Effects | Promise<Effects>;
+  /** Returns the messages, events and timers that the node produces at start-up. */
+  start?(): Effects | Promise<Effects>;
+  /** Returns all state that affects the node's behaviour. Needs `capabilities.state`. */
+  state?(): unknown;
+}
+
+/** The argument of `createNode`. */
+export interface LocalNodeInit extends InitCommand {
+  /**
+   * A faster disk than `dir`: an object of this node that survives its crashes and is empty in each
+   * run. Store copies in it, such as JSON text, or unsaved changes survive a crash too.
+   * paxcheck always sets it.
+   */
+  readonly memory?: Record<string, unknown>;
+}
+
+/** The exports of a module that its answer to `hello` repeats. */
+const HELLO_FIELDS = [
+  'ballots',
+  'values',
+  'profiles',
+  'stamp',
+  'complete',
+  'noop',
+  'quorums',
+  'fastQuorums',
+  'links',
+] as const;
+
+/**
+ * The exports of a module that is driven as a cluster. If it declares `crash`, `createNode` must
+ * recover the state that it wrote to `init.memory` or `init.dir`.
+ */
+export interface NodeModule extends Partial<
+  Pick<HelloAnswer, 'implementation' | (typeof HELLO_FIELDS)[number]>
+> {
+  readonly createNode: (init: LocalNodeInit) => LocalNode | Promise<LocalNode>;
+  readonly capabilities?: DriveCaps;
+  /**
+   * With the setting `'names'`, `init.dir` is only an identifier and no data folder is created. By
+   * default, a real folder is created if `capabilities.crash` is set.
+   */
+  readonly disks?: 'names' | 'folders';
+}
+
+/** Answers the commands for all nodes of a module. */
+export class NodeResponder extends Responder<NodeModule> {
+  /** Every node that has been started; undefined while it is down. */
+  readonly nodes = new Map<string, LocalNode | undefined>();
+  private readonly memories = new Map<string, { dir: string; memory: Record<string, unknown> }>();
+
+  protected override async answerBody(command: DriveCommand): Promise<object> {
+    switch (command.command) {
+      case 'hello':
+        return this.hello();
+      case 'init': {
+        const node = await this.module.createNode({ ...command, memory: this.memoryFor(command) });
+        this.nodes.set(command.node, node);
+        return { ok: true, ...(await node.start?.()) };
+      }
+      case 'crash':
+        this.nodes.set(command.node!, undefined);
+        return { ok: true };
+      case 'stop':
+        return { ok: true };
+      case 'propose':
+      case 'deliver':
+      case 'fire':
+      case 'state':
+        return this.callNode(command, this.nodes.get(command.node!));
+      default:
+        return { unsupported: true };
+    }
+  }
+
+  /** A restart names the node's folder again, whereas a new run names a new one. */
+  private memoryFor({ node, dir }: InitCommand): Record<string, unknown> {
+    if (this.memories.get(node)?.dir !== dir) this.memories.set(node, { dir, memory: {} });
+    return this.memories.get(node)!.memory;
+  }
+
+  private async callNode(command: NodeRequest, node: LocalNode | undefined): Promise<object> {
+    if (node === undefined) throw new Error(`${command.command} was sent before init`);
+    switch (command.command) {
+      case 'propose':
+        return toAnswerBody(await node.propose(command.value, operationOf(command)));
+      case 'deliver':
+        return toAnswerBody(await node.deliver(command.message, command.from!));
+      case 'fire':
+        return node.fire === undefined
+          ? { unsupported: true }
+          : toAnswerBody(await node.fire(command.timer));
+      case 'state':
+        return node.state === undefined ? { unsupported: true } : { state: node.state() };
+    }
+  }
+
+  private hello(): object {
+    const { capabilities, implementation = { name: this.name } } = this.module;
+    const declaredFields = Object.fromEntries(
+      Object.entries(this.module).filter(([name]) => HELLO_FIELDS.some((field) => field === name)),
+    );
+    return {
+      version: 1,
+      implementation,
+      roles: ['node'],
+      caps: { ...capabilities, cluster: true, restart: false },
+      ...declaredFields,
+    };
+  }
+}
+
+const toAnswerBody = (effects: Effects): object =>
+  effects === undefined ? { out: [] } : 'skip' in effects ? effects : { out: [], ...effects };
+
+/** A connection to an in-process module that hosts all nodes of a cluster. It has no timeouts. */
+export class LocalClusterConnection extends InProcessConnection<NodeResponder> {
+  constructor(module: NodeModule, name: string, record?: TranscriptRecorder) {
+    super(new NodeResponder(module, name), record, 'node');
+  }
+
+  /** Passes an input to a running node without building a command. */
+  callNode(name: string, request: NodeRequest): NodeAnswer | Promise<NodeAnswer> | undefined {
+    const node = this.responder.nodes.get(name);
+    if (node === undefined || this.record !== undefined) return undefined;
+    try {
+      let effects: Effects | Promise<Effects>;
+      if (request.command === 'deliver')
+        effects = node.deliver(cloneJson(request.message), request.from!);
+      else if (request.command === 'fire' && node.fire !== undefined)
+        effects = node.fire(request.timer);
+      else if (request.command === 'propose')
+        effects = node.propose(
+          copyJson(request.value),
+          copyJson(operationOf(request)) as ClientOperation,
+        );
+      else return undefined;
+      const answer = copyUsualEffects(this.id + 1, effects, this.responder.nodes);
+      if (answer === undefined) return this.answerBySchema(name, request, () => effects);
+      this.id++;
+      return answer;
+    } catch (error) {
+      return this.answerBySchema(name, request, () => {
+        throw error;
+      });
+    }
+  }
+
+  /** Finishes a call that returned a promise or unusual effects, or that threw. */
+  private answerBySchema(
+    node: string,
+    request: NodeRequest,
+    outcome: () => Effects | Promise<Effects>,
+  ): Promise<NodeAnswer> {
+    return this.exchange({ id: ++this.id, ...request, node }, ({ id }) =>
+      buildAnswer(id, async () => toAnswerBody(await outcome())),
+    ) as unknown as Promise<NodeAnswer>;
+  }
+}

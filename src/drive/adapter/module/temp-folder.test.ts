@@ -1,0 +1,126 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  rmdirSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, test, vi } from 'vitest';
+import { TempFolderError } from '../../../base/temp-error.js';
+import { DriverError } from '../error.js';
+import { withDisks } from './setup.js';
+import { createNameOnlyDisks, createTemporaryDisks } from '../temp-folder.js';
+
+describe('temporary disks', () => {
+  test.each<[string, (disk: string, outsideFolder: string) => void]>([
+    ['nothing', () => undefined],
+    ['a file', (disk) => writeFileSync(join(disk, 'state'), '1')],
+    ['folders', (disk) => mkdirSync(join(disk, 'a', 'b'), { recursive: true })],
+    ['a link to a folder', (disk, outsideFolder) => symlinkSync(outsideFolder, join(disk, 'link'))],
+    ['nothing, and is gone', (disk) => rmdirSync(disk)],
+    [
+      'nothing, and is a file',
+      (disk) => {
+        rmdirSync(disk);
+        writeFileSync(disk, '');
+      },
+    ],
+    [
+      'nothing, and is a link to a folder',
+      (disk, outsideFolder) => {
+        rmdirSync(disk);
+        symlinkSync(outsideFolder, disk);
+      },
+    ],
+  ])(
+    'removes a disk that holds %s when the next one is created, and nothing outside it',
+    (_, fillDisk) => {
+      const outsideFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
+      writeFileSync(join(outsideFolder, 'mine'), '');
+      const disks = createTemporaryDisks();
+      try {
+        const firstDisk = disks.next();
+        fillDisk(firstDisk, outsideFolder);
+        const secondDisk = disks.next();
+        expect(readdirSync(disks.root)).toEqual([secondDisk.slice(disks.root.length + 1)]);
+        expect(readdirSync(secondDisk)).toEqual([]);
+        expect(readdirSync(outsideFolder)).toEqual(['mine']);
+      } finally {
+        disks.remove();
+        rmSync(outsideFolder, { recursive: true });
+      }
+      expect(existsSync(disks.root)).toBe(false);
+    },
+  );
+
+  test('removes the folders of nodes, whether or not they were used', () => {
+    const disks = createTemporaryDisks();
+    try {
+      for (const isUsed of [false, true, false, true]) {
+        const disk = disks.next(['n1', 'n2']);
+        expect(readdirSync(disks.root, { recursive: true })).toHaveLength(3);
+        if (isUsed) writeFileSync(join(disk, 'n2', 'state'), '1');
+      }
+    } finally {
+      disks.remove();
+    }
+  });
+
+  test.each([
+    ['missing/below', /missing\/below: the folder does not exist/],
+    ['file', /file: the path is not a folder/],
+  ])('reports the problem and a hint if TMPDIR is %s', (name, message) => {
+    const parentFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
+    writeFileSync(join(parentFolder, 'file'), '');
+    vi.stubEnv('TMPDIR', join(parentFolder, name));
+    try {
+      expect(() => createTemporaryDisks()).toThrow(
+        expect.objectContaining({
+          name: 'TempFolderError',
+          message: expect.stringMatching(message),
+          hint: expect.stringContaining('TMPDIR'),
+          isFull: false,
+        }),
+      );
+    } finally {
+      vi.unstubAllEnvs();
+      rmSync(parentFolder, { recursive: true });
+    }
+  });
+
+  test('reports a full file system instead of the adapter failure that it caused', async () => {
+    const removeSpy = vi.fn();
+    const disks = (checkFreeSpace: () => void) => ({
+      ...createNameOnlyDisks(),
+      checkFreeSpace,
+      remove: removeSpy,
+    });
+    const failingWork = (): Promise<never> =>
+      Promise.reject(new DriverError('ADAPTER_EXITED', 'it ended'));
+    const diskFullError = new TempFolderError('/tmp', 'ENOSPC');
+    await expect(
+      withDisks(
+        disks(() => {
+          throw diskFullError;
+        }),
+        failingWork,
+      ),
+    ).rejects.toBe(diskFullError);
+    await expect(
+      withDisks(
+        disks(() => undefined),
+        failingWork,
+      ),
+    ).rejects.toMatchObject({ code: 'ADAPTER_EXITED' });
+    expect(removeSpy).toHaveBeenCalledTimes(2);
+    expect(diskFullError).toMatchObject({
+      isFull: true,
+      message: 'Temporary files cannot be written in /tmp: the disk is full',
+    });
+  });
+});

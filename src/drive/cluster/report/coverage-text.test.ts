@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest';
+import { nodeModule } from '../../../../conformance/subjects/node.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { driveClusterModule } from '../search/drive.js';
+import { describeClusterReport } from './report-text.js';
+
+const SMALL_BUDGET = { nodes: 3, schedules: 3, runs: 3, actions: 40 };
+
+test('a pass says what was reached, and what the adapter does not report', async () => {
+  const report = await driveClusterModule(nodeModule('right'), 'a node', SMALL_BUDGET);
+  const text = describeClusterReport(report).join('\n');
+  expect(report.verdict).toBe('conforms');
+  expect(text).toMatch(/^Reached: +\d+ runs \(\d+ with 3 nodes\)/m);
+  expect(text).toContain('not reported by the adapter: operations answered, snapshots and trims');
+});
+
+test('a log that decides only no-ops does not pass', async () => {
+  const module: NodeModule = {
+    profiles: ['multi'],
+    noop: 'noop',
+    complete: ['decided'],
+    createNode: () => {
+      let slot = 0;
+      return {
+        propose: () => ({ events: [{ kind: 'decided', slot: ++slot, value: 'noop' }] }),
+        deliver: () => undefined,
+      };
+    },
+  };
+  expect(
+    await driveClusterModule(module, 'a node', { ...SMALL_BUDGET, quietSteps: 0 }),
+  ).toMatchObject({ verdict: 'inconclusive', tooLittleEvidence: true });
+});

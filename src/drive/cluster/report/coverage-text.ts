@@ -1,0 +1,52 @@
+/** Formats what the runs of a cluster search reached. */
+import { count, plural } from '../../../base/base.js';
+import type { ClusterCoverage } from '../coverage.js';
+
+interface CoveredReport {
+  readonly reached: ClusterCoverage;
+  readonly rules: readonly { readonly exercised: number }[];
+}
+
+/** The counts that depend on the adapter's events, with their labels. */
+const EVENT_COUNTS = [
+  ['ballots', 'ballots started'],
+  ['elections', 'elections won'],
+  ['decisions', 'decisions'],
+  ['operations', 'operations answered'],
+  ['snapshots', 'snapshots and trims'],
+] as const;
+
+/** Turns a JSON key such as `earlyTimers` into words. */
+const wordsOf = (key: string): string =>
+  key.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`).replace('one way', 'one-way');
+
+const listCounts = (counts: readonly (readonly [string, number])[]): string =>
+  counts.map(([label, total]) => `${label} ${count(total)}`).join(', ');
+
+export function coverageLines({ reached, rules }: CoveredReport): string[] {
+  const sizes = Object.entries(reached.runsByClusterSize).map(
+    ([size, runs]) => `${count(runs)} with ${plural(Number(size), 'node')}`,
+  );
+  const faults = Object.entries(reached.faults).map(
+    ([kind, total]) => [wordsOf(kind), total] as const,
+  );
+  const reported = EVENT_COUNTS.flatMap(([field, label]) => {
+    const total = reached[field];
+    return total === null ? [] : [[label, total] as const];
+  });
+  const unreported = EVENT_COUNTS.filter(([field]) => reached[field] === null);
+  const exercisedCount = rules.filter(({ exercised }) => exercised > 0).length;
+  return [
+    `${plural(reached.runs, 'run')}${sizes.length === 0 ? '' : ` (${sizes.join(', ')})`}, ` +
+      `${plural(reached.steps, 'step')}, ${count(Math.round(reached.virtualMs / 1000))} s of virtual time`,
+    `faults: ${faults.length === 0 ? 'none' : listCounts(faults)}`,
+    listCounts([['requests', reached.requests], ...reported, ['restarts', reached.restarts]]),
+    ...(reached.reads === undefined ? [] : [`reads: ${listCounts(Object.entries(reached.reads))}`]),
+    ...(unreported.length === 0
+      ? []
+      : [`not reported by the adapter: ${unreported.map(([, label]) => label).join(', ')}`]),
+    `${exercisedCount} of ${plural(rules.length, 'rule')} exercised; ` +
+      `evidence from ${plural(reached.evidenceRuns, 'run')} (${count(reached.simulatedEvidenceRuns)} simulated); ` +
+      plural(reached.livenessChecks, 'liveness check'),
+  ];
+}

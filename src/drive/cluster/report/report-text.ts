@@ -1,0 +1,104 @@
+/**
+ * Formats a cluster report as text: the verdict, the failing schedule with its events, and the
+ * checker's explanation.
+ */
+import { count, plural } from '../../../base/base.js';
+import type { DriveTextOptions } from '../../../report/text/drive-layout.js';
+import { layOutDriveReport } from '../../../report/text/drive-layout.js';
+import { coverageLines } from './coverage-text.js';
+import { CONFIRMATION_FACTOR } from '../liveness-phase.js';
+import type { ClusterReport } from './report.js';
+import {
+  describeFinding,
+  describeNondeterminism,
+  describeScheduleFailure,
+  reproduceCommands,
+} from './failure-text.js';
+
+export function describeClusterReport(
+  report: ClusterReport,
+  options: DriveTextOptions = {},
+): string[] {
+  const { findings } = report;
+  const shownCount = options.verbose === true ? findings.length : 1;
+  return layOutDriveReport(
+    report,
+    {
+      failure: [
+        ...findings
+          .slice(0, shownCount)
+          .flatMap((finding) => describeFinding(finding, options.verbose === true)),
+        ...describeNondeterminism(report),
+      ],
+      commands: reproduceCommands(report, options),
+      otherViolations: findings
+        .slice(shownCount)
+        .map((finding) => `${describeScheduleFailure(finding)} (--verbose shows the schedule)`),
+      bounds: boundsLines(report),
+      reached: report.verdict === 'unsafe' && options.verbose !== true ? [] : coverageLines(report),
+      statistics: statisticsLines(report),
+    },
+    options,
+  );
+}
+
+function boundsLines({ bounds, cutShort, replay }: ClusterReport): string[] {
+  const { systematic, random, restarts, replayed, crashes } = bounds;
+  if (replayed !== null && replay !== undefined)
+    return [
+      `one schedule of ${plural(replayed, 'action')} on ${plural(bounds.nodes, 'node')}: ` +
+        `${count(replay.matched)} matched` +
+        (replay.changed > 0 ? ` (${count(replay.changed)} with a changed message)` : '') +
+        `, ${count(replay.skipped)} skipped`,
+    ];
+  const crashText =
+    restarts === 'none' ? 'no crashes' : `${crashes} ${crashes === 1 ? 'crash' : 'crashes'}`;
+  return [
+    `${plural(bounds.nodes, 'node')}, ${plural(bounds.values, 'value')}; per systematic run up to ` +
+      `${plural(bounds.actions, 'action')}, ${plural(bounds.proposals, 'client request')}, ${crashText}`,
+    systematic !== null && systematic.schedules > 0 && describeSystematicBounds(systematic),
+    random !== null &&
+      random.runs > 0 &&
+      `${plural(random.runs, 'simulated run')} (seed ${bounds.seed})`,
+    cutShort === true &&
+      'the time limit ended the search early; raise --max-seconds to run the rest',
+    bounds.kills !== undefined &&
+      `${count(bounds.kills)} process kills in total; raise --max-kills to run the remaining crash schedules`,
+  ].filter((line) => line !== false);
+}
+
+function describeSystematicBounds({
+  schedules,
+  departures: delayBound,
+  complete,
+  exhausted,
+}: NonNullable<ClusterReport['bounds']['systematic']>): string {
+  const coverage =
+    complete === null
+      ? 'only some of those without delays'
+      : `all with delay bound ${complete}` +
+        (exhausted || complete === delayBound ? '' : `, some with delay bound ${complete + 1}`);
+  return `${plural(schedules, 'systematic schedule')}: ${coverage}`;
+}
+
+function statisticsLines({ bounds }: ClusterReport): string[] {
+  const { systematic, quiet, restarts, halfWay, halves, oneMore } = bounds;
+  return [
+    `In total, ${plural(bounds.runs, 'run')} took ${plural(bounds.steps, 'step')}, including shrinking.`,
+    restarts === 'crash' && 'Crashes used the crash command.',
+    restarts === 'kill' && 'Crashes killed the process with SIGKILL.',
+    systematic !== null &&
+      (systematic.pruned === null
+        ? 'No systematic run was pruned, because the adapter does not declare caps.state.'
+        : `${count(systematic.pruned)} systematic runs were pruned at a known state.`),
+    halfWay !== undefined &&
+      `${plural(halfWay, 'scripted schedule')} restarted the node that two leaders' majorities share.`,
+    halves !== undefined &&
+      `With ${plural(halves, 'node')} split into halves, neither half decided alone.`,
+    oneMore !== undefined &&
+      `The suite was repeated with ${plural(bounds.nodes + 1, 'node')} to test recovery from ` +
+        `fast-ballot collisions (${plural(oneMore, 'run')}).`,
+    `The liveness check ran ${plural(quiet.phases, 'time')}, and allowed a busy cluster ` +
+      `at least ${plural(CONFIRMATION_FACTOR * quiet.steps, 'step')}.`,
+  ].filter((line) => line !== false);
+}

@@ -1,0 +1,593 @@
+/**
+ * The result of the cluster suite as stable JSON: format `paxcheck-drive`, version 1, role
+ * `cluster` (spec/driver-protocol.md).
+ */
+import type { Severity, Verdict } from '../../../../model/rules/rules.js';
+import { SERVICE_RULES } from '../../../../model/rules/service-rules.js';
+import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
+import type { UnknownImpact } from '../../../check/diagnosis/impact-search.js';
+import { referLimitHintsToCheck } from '../../../check/evidence/limits.js';
+import type { Finding } from '../../../check/rules/finding.js';
+import { isSafetyFinding } from '../../../check/rules/finding.js';
+import type { TraceEvent } from '../../../trace/wire/wire.js';
+import { LINEARIZABILITY_RULE, RULES, ruleNamed, VERDICTS } from '../../../../model/rules/rules.js';
+import { canonicalJson } from '../../../trace/wire/values.js';
+import { describeCheck } from '../../../report/check/check-report.js';
+import { LOOKS_LIKE_REGISTER } from '../../../report/check/safety-failure.js';
+import type { CommonReport, RuleResult } from '../../common-report.js';
+import { composeCommonReport, ruleResultOf } from '../../common-report.js';
+import type { SuiteEvidence } from '../../verdict.js';
+import { decideVerdict, impactsBehind, verdictRowFor } from '../../verdict.js';
+import { driveProfileOf } from '../../adapter/profiles.js';
+import type { ClusterCoverage } from '../coverage.js';
+import { coverageOfRun, missingEvidence } from '../coverage.js';
+import {
+  adviseDecisionEvents,
+  adviseDeclarations,
+  adviseProtocolEvents,
+  listEventGaps,
+  listUncheckedReads,
+  listUncheckedValues,
+} from '../event-advice.js';
+import type { ClusterHarness, ClusterRun } from '../harness.js';
+import type { NodeAction, Schedule } from '../schedule.js';
+import type { Shrinking } from '../shrink/shrink.js';
+import type { SearchCoverage, ReportedFailure } from '../search/failures.js';
+import { findingFor } from '../search/failures.js';
+import { KILL_SHARES } from '../options.js';
+
+/** A failing schedule with the checker's explanation. */
+export interface ClusterFinding {
+  /** The id of the violated rule, such as `agreement`, or `stuck` for a liveness failure. */
+  readonly rule: string;
+  readonly severity: Severity | 'liveness';
+  readonly verdict: Verdict;
+  readonly sentence: string;
+  /**
+   * The 1-based position of the violating event in the trace. The separate field `at` names the
+   * node that logged it.
+   */
+  readonly line?: number;
+  readonly at?: string;
+  readonly expected: string;
+  readonly got: string;
+  readonly because: readonly number[];
+  readonly actions: readonly NodeAction[];
+  /** The events in order, each with the 0-based index of the action that caused it. */
+  readonly events: readonly { readonly action: number; readonly event: TraceEvent }[];
+  /**
+   * The trace checker's text report on the run's events, which explains the rule violation and
+   * whether it can break safety.
+   */
+  readonly check: readonly string[];
+  /** How a second run of the same schedule differed, if it did. */
+  readonly differs?: string;
+  /** The number of the simulated run that failed, as `--run` takes it. */
+  readonly simulatedRun?: number;
+  readonly shrinking?: Shrinking;
+  /** The events as a paxos-trace file. */
+  readonly trace: string;
+}
+
+/** How closely a replay followed the actions of its schedule. */
+export interface ReplayFit {
+  readonly matched: number;
+  /** The matched actions whose message differs from the saved one. */
+  readonly changed: number;
+  readonly skipped: number;
+  /** Why the schedule does not fit the nodes. The replay then cannot pass. */
+  readonly mismatch?: string;
+}
+
+export interface ClusterReport extends CommonReport<'cluster'> {
+  /** How two runs of one schedule differed, if the nodes were seen to be nondeterministic. */
+  readonly nondeterminism?: string;
+  /**
+   * Set if the nodes changed a decided value without declaring the register profile, and were
+   * therefore retested under the register rules.
+   */
+  readonly changes?: true;
+  readonly findings: readonly ClusterFinding[];
+  readonly rules: readonly RuleResult[];
+  readonly bounds: {
+    readonly nodes: number;
+    readonly values: number;
+    readonly actions: number;
+    readonly proposals: number;
+    readonly crashes: number;
+    readonly restarts: 'crash' | 'kill' | 'none';
+    /**
+     * The number of processes killed. Present only if the limit on kills (`--kills`) caused
+     * schedules with crashes to be skipped.
+     */
+    readonly kills?: number;
+    readonly seed: number;
+    readonly systematic: {
+      readonly schedules: number;
+      readonly departures: number;
+      readonly complete: number | null;
+      readonly exhausted: boolean;
+      readonly pruned: number | null;
+    } | null;
+    readonly random: { readonly runs: number } | null;
+    /** The number of scripted runs that restart a node between two leaders. */
+    readonly halfWay?: number;
+    readonly replayed: number | null;
+    /** The size of the additional cluster that was split into equal halves. */
+    readonly halves?: number;
+    /** For Fast Paxos: the number of runs of the full suite with one more node. */
+    readonly oneMore?: number;
+    readonly quiet: { readonly steps: number; readonly phases: number };
+    readonly runs: number;
+    readonly steps: number;
+  };
+  readonly reached: ClusterCoverage;
+  readonly replay?: ReplayFit;
+  /** Present if the job performed only a share of the simulated runs. All shards must agree. */
+  readonly shard?: {
+    /** The shard as `i/n`. */
+    readonly name: string;
+    readonly options: Readonly<Record<string, number>>;
+    /** The version of paxcheck, and a hash of the adapter's files. Only the CLI sets them. */
+    readonly checker?: string;
+    readonly subject?: string;
+  };
+  /** Set if the time limit ended the search early. */
+  readonly cutShort?: true;
+  /** Set if the verdict is `inconclusive` only because the search reached too little. */
+  readonly tooLittleEvidence?: true;
+  readonly assumptions: readonly string[];
+  readonly notChecked: readonly string[];
+  readonly next: readonly string[];
+}
+
+interface ClusterSuiteResults {
+  readonly harness: ClusterHarness;
+  readonly coverage: SearchCoverage;
+  readonly failures: readonly ReportedFailure[];
+  readonly nondeterminism?: string | null;
+  /** A simulated run that failed in a worker thread, but passed when the main thread repeated it. */
+  readonly unrepeatedRunNumber?: number | null;
+  readonly replayed?: {
+    readonly schedule: Schedule;
+    readonly run: ClusterRun;
+    readonly fit: ReplayFit;
+    readonly decidesWithoutFaults: boolean;
+  };
+}
+
+export function composeClusterReport(results: ClusterSuiteResults): ClusterReport {
+  const { harness, failures, replayed, nondeterminism = null } = results;
+  const findings = failures
+    .map((a) => buildFinding(a))
+    .sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
+  const reached = replayed === undefined ? harness.reached : coverageOfRun(replayed.run.cluster);
+  const isCutShort = wasCutShort(results);
+  const shortfall = replayed === undefined ? missingEvidence(reached, isCutShort) : null;
+  const eventGaps = listEventGaps(reached);
+  // Elections alone exercise whole-log rules, but without decisions every cluster looks stuck.
+  const omitsDecisions =
+    replayed === undefined && reached.wholeLog !== undefined && reached.decisions === null;
+  const evidence: SuiteEvidence = {
+    impacts: findings.flatMap(({ verdict }) => impactsBehind(verdict)),
+    gaps: [...listGaps(results), ...eventGaps.map(({ reason }) => reason)],
+    // A safety violation shows that the nodes were really tested, even if no node decided a value.
+    tested:
+      (harness.hasDecided && !omitsDecisions) ||
+      (replayed !== undefined && (replayed.decidesWithoutFaults || findings.length > 0)) ||
+      findings.some(({ severity }) => severity === 'consensus' || severity === 'safety'),
+    hasTooFewRuns: shortfall !== null,
+  };
+  const onlyLacksRuns = verdictRowFor(evidence).name === 'too-few-runs';
+  const common = composeCommonReport(
+    'cluster',
+    harness.hosts.hello.implementation,
+    evidence,
+    (verdict) =>
+      (onlyLacksRuns ? shortfall! : summarize(results, verdict, evidence, findings)) +
+      (nondeterminism === null ? '' : '; the nodes are not deterministic'),
+  );
+  const { verdict } = common;
+  return {
+    ...common,
+    ...(nondeterminism !== null && { nondeterminism }),
+    findings,
+    rules: summarizeRules(harness, failures),
+    bounds: describeBounds(results),
+    reached,
+    ...(replayed !== undefined && { replay: replayed.fit }),
+    ...(isCutShort && { cutShort: true }),
+    ...(onlyLacksRuns && { tooLittleEvidence: true }),
+    assumptions: [
+      ...describeLinkGuarantees(harness).map(
+        (guarantee) => `The adapter declares that ${guarantee}, so only such schedules were run.`,
+      ),
+      ...(harness.hosts.hello.caps?.matchedReplies === true
+        ? [
+            'Any message may arrive late, even after a restart. caps.matchedReplies applies ' +
+              'only to --role leader, because paxcheck cannot tell replies from requests here.',
+          ]
+        : []),
+      ...[...harness.skipReasons]
+        .sort()
+        .map((reason) => `The adapter skipped some inputs: ${reason}`),
+    ],
+    notChecked: listUnchecked(results, reached),
+    next: [
+      ...(verdict === 'conforms' && hasIncompletePhase2Log(harness)
+        ? [adviseProtocolEvents(harness.hosts.hello)]
+        : []),
+      ...(verdict === 'inconclusive' ? eventGaps.map(({ remedy }) => remedy) : []),
+      ...suggestNextSteps(common, findings, results),
+      ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
+      ...(onlyLacksRuns && !isCutShort
+        ? [
+            'Raise --random-runs or --actions. If requests still do not complete, check that the ' +
+              'adapter passes them to the node, sets its timers and reports its decisions.',
+          ]
+        : []),
+    ],
+  };
+}
+
+function describeReplayMismatch({ replayed }: ClusterSuiteResults): string | undefined {
+  const mismatch = replayed?.fit.mismatch;
+  return mismatch === undefined
+    ? undefined
+    : `the schedule cannot be replayed on these nodes: ${mismatch}`;
+}
+
+function listGaps(results: ClusterSuiteResults): string[] {
+  const { harness, unrepeatedRunNumber = null } = results;
+  return [
+    describeReplayMismatch(results),
+    unrepeatedRunNumber !== null &&
+      `simulated run ${unrepeatedRunNumber} failed in a worker thread but passed when ` +
+        'repeated, so the nodes are not deterministic',
+    harness.lostLineCount > 0 &&
+      `the nodes report that ${harness.lostLineCount} of their events were lost`,
+    harness.hosts.isUndeclaredRegister === true && LOOKS_LIKE_REGISTER,
+  ].filter((gap) => typeof gap === 'string');
+}
+
+const wasCutShort = ({ coverage, harness, replayed }: ClusterSuiteResults): boolean =>
+  replayed === undefined && (coverage.wasCutShort === true || harness.options.isLate());
+
+/** Describes the transport guarantees that the adapter declares and the verdict assumes. */
+const describeLinkGuarantees = ({
+  hosts: {
+    hello: { links },
+  },
+}: ClusterHarness): string[] => [
+  ...(links?.fifo === true ? ['links deliver messages in order'] : []),
+  ...(links?.once === true ? ['no message arrives twice'] : []),
+];
+
+function buildFinding({
+  failureKind,
+  run,
+  result,
+  rerunDifference,
+  simulatedRun,
+  shrinking,
+}: ReportedFailure): ClusterFinding {
+  const { recorder, performedActions } = run.cluster;
+  const events = recorder.events.map((event, index) => ({
+    action: recorder.stepOf({ line: index + 1 } as Finding),
+    event,
+  }));
+  const commonFields = {
+    actions: failureKind === 'stuck' ? run.actions : performedActions,
+    events,
+    trace: recorder.serialize(),
+    ...(rerunDifference !== null && { differs: rerunDifference }),
+    ...(simulatedRun !== undefined && { simulatedRun }),
+    ...(shrinking !== undefined && { shrinking }),
+  };
+  if (failureKind === 'stuck') {
+    const { node, steps, reason } = run.stuckNode!;
+    return {
+      ...commonFields,
+      rule: 'stuck',
+      severity: 'liveness',
+      verdict: decideVerdict({ impacts: ['harmless'], gaps: [], tested: true }),
+      at: node,
+      because: [],
+      check: [],
+      sentence:
+        'When all nodes are up and the network is reliable, a client that retries ' +
+        'gets a new request completed.',
+      expected: 'a decision',
+      got: `no request completed in ${steps} steps: ${reason}`,
+    };
+  }
+  const triggeringFinding = findingFor(run, failureKind);
+  const primaryFinding =
+    result.findings.find(
+      (finding) =>
+        finding.rule === triggeringFinding?.rule && finding.line === triggeringFinding.line,
+    ) ??
+    result.first ??
+    result.findings[0]!;
+  const { rule, severity, line, at, expected, got, because } = primaryFinding;
+  return {
+    ...commonFields,
+    rule,
+    severity,
+    verdict: result.verdict,
+    sentence: ruleNamed(rule).sentence,
+    line,
+    ...(at !== undefined && { at }),
+    expected,
+    got,
+    because,
+    check: describeCheck(result).map(referLimitHintsToCheck),
+  };
+}
+
+/** Names the rule violation that preceded the consensus violation, as a suffix for the summary. */
+function describeCause({ rule }: ClusterFinding, failures: readonly ReportedFailure[]): string {
+  const firstViolation = failures.find(({ failureKind }) => failureKind === 'consensus')?.run
+    .cluster.recorder.firstViolation;
+  return firstViolation === undefined || firstViolation.rule === rule
+    ? ''
+    : ` after ${firstViolation.at ?? 'a node'} violates ${firstViolation.rule}`;
+}
+
+function summarize(
+  results: ClusterSuiteResults,
+  verdict: Verdict,
+  { tested, gaps }: SuiteEvidence,
+  findings: readonly ClusterFinding[],
+): string {
+  const { harness, replayed, failures } = results;
+  const nodes = failures[0]?.run.cluster.nodes.length ?? harness.options.nodes;
+  const { failureWording } = driveProfileOf(harness.hosts.hello);
+  const replayMismatch = describeReplayMismatch(results);
+  if (replayMismatch !== undefined) return replayMismatch;
+  const [primaryFinding] = findings;
+  switch (verdict) {
+    case 'unsafe':
+      return primaryFinding!.severity === 'consensus'
+        ? `a ${nodes}-node cluster violates ` +
+            primaryFinding!.rule +
+            describeCause(primaryFinding!, failures)
+        : `a node in a ${nodes}-node cluster violates ` +
+            `${primaryFinding!.rule}, so the cluster can ` +
+            failureWording.possible;
+    case 'deviates':
+      return primaryFinding!.severity === 'liveness'
+        ? 'the cluster completes no request after all faults are healed'
+        : `a node violates ${primaryFinding!.rule}; no tested run ` +
+            `${failureWording.actual} as a result, but other runs might`;
+    case 'inconclusive':
+      if (!tested) return 'nothing was tested: no node reported a decision';
+      return primaryFinding?.verdict !== 'inconclusive'
+        ? gaps[0]!
+        : `a node violates ${primaryFinding.rule}, and the safety impact is unknown: ` +
+            (unknownImpacts(failures)[0]?.reason ??
+              gaps[0] ??
+              'too many different runs violate a rule');
+    case 'conforms':
+      return replayed === undefined
+        ? 'no violations in the tested schedules' +
+            (describeLinkGuarantees(harness).length > 0
+              ? `, assuming that ${describeLinkGuarantees(harness).join(' and ')}`
+              : '')
+        : 'no violations in the replayed schedule';
+  }
+}
+
+/** Returns the outcomes of the searches that could not determine a violation's safety impact. */
+const unknownImpacts = (failures: readonly ReportedFailure[]): UnknownImpact[] =>
+  failures.flatMap(({ result: { consequence, whole } }) => {
+    const impact = consequence?.consequence ?? whole?.cost;
+    return impact?.kind === 'unknown' ? [impact] : [];
+  });
+
+/** Suggests the options that help when a limit was reached. */
+function suggestRaisingLimits(results: ClusterSuiteResults): string[] {
+  const { harness, failures } = results;
+  const { options, lostLineCount } = harness;
+  if (wasCutShort(results)) return ['Raise --max-seconds.'];
+  if (lostLineCount > 0)
+    return ['Make the nodes report every event, because a lost event can hide a violation.'];
+  const impacts = unknownImpacts(failures);
+  if (impacts.length === 0) return [];
+  return [
+    ...(impacts.some(({ limit }) => limit === 'impact-states') ? ['Raise --max-states.'] : []),
+    ...(impacts.some(({ isOutOfTime }) => isOutOfTime === true)
+      ? ['Raise --shrink-seconds, which also extends the search for the safety impact.']
+      : []),
+    'Fix the violation and test again, or shrink the search for its safety impact with ' +
+      (options.nodes > MIN_FAULT_TOLERANT_NODES ? `--nodes ${MIN_FAULT_TOLERANT_NODES}, or ` : '') +
+      `--actions below ${options.actions} and --proposals below ${options.proposals}.`,
+  ];
+}
+
+/** The smallest cluster in which a majority is less than all nodes. */
+const MIN_FAULT_TOLERANT_NODES = 3;
+
+function summarizeRules(
+  harness: ClusterHarness,
+  failures: readonly ReportedFailure[],
+): ClusterReport['rules'] {
+  const violatedRules = new Set(
+    failures.flatMap(({ failureKind, run, result }) => [
+      findingFor(run, failureKind)?.rule,
+      ...result.findings.filter(isSafetyFinding).map(({ rule }) => rule),
+    ]),
+  );
+  const rules = [
+    ...WHOLE_LOG_RULES,
+    ...MEMBERSHIP_RULES,
+    ...RULES,
+    LINEARIZABILITY_RULE,
+    ...SERVICE_RULES,
+  ];
+  return rules.flatMap((rule) => {
+    const exercisedCount = harness.exercisedCounts.get(rule.id);
+    if (exercisedCount === undefined) return [];
+    const isBroken = violatedRules.has(rule.id);
+    return [ruleResultOf(rule, Math.max(exercisedCount, Number(isBroken)), isBroken)];
+  });
+}
+
+function describeBounds({
+  harness,
+  coverage: { systematicResult, handoverRuns, randomRuns },
+  replayed,
+  failures,
+}: ClusterSuiteResults): ClusterReport['bounds'] {
+  const { options, hosts, livenessPhaseCount, runCount, stepCount } = harness;
+  const { nodes, values, actions, proposals, crashes, seed, quietSteps } = options;
+  return {
+    nodes: failures[0]?.run.cluster.nodes.length ?? nodes,
+    values,
+    actions,
+    proposals,
+    crashes,
+    seed,
+    restarts: !hosts.canCrash ? 'none' : hosts.caps.crash === true ? 'crash' : 'kill',
+    ...(replayed === undefined &&
+      !harness.mayKill(KILL_SHARES.systematic) && { kills: harness.crashCount }),
+    systematic: systematicResult && {
+      schedules: systematicResult.scheduleCount,
+      departures: options.departures,
+      complete: systematicResult.completedDelayBound,
+      exhausted: systematicResult.isExhausted,
+      pruned: systematicResult.prunedRunCount,
+    },
+    random: randomRuns === null ? null : { runs: randomRuns },
+    ...(handoverRuns !== null && handoverRuns > 0 && { halfWay: handoverRuns }),
+    replayed: replayed === undefined ? null : replayed.schedule.actions.length,
+    quiet: { steps: quietSteps, phases: livenessPhaseCount },
+    runs: runCount,
+    steps: stepCount,
+  };
+}
+
+/** Event kinds that must be reported completely for all rules to be checked. */
+const ESSENTIAL_EVENT_KINDS = ['promise', 'accept', 'accepted', 'decided'];
+
+function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): string[] {
+  const { harness, replayed, coverage } = results;
+  const { testedValues = [], failure } = coverage.values ?? {};
+  const { hello, canCrash } = harness.hosts;
+  const incompleteKinds = ESSENTIAL_EVENT_KINDS.filter(
+    (kind) => hello.complete?.includes(kind) !== true,
+  );
+  return [
+    'schedules beyond these bounds, and other cluster sizes',
+    ...(canCrash
+      ? ['crashes during a write (nodes crash only between commands)']
+      : ['restarts (the adapter declares neither caps.crash nor caps.restart)']),
+    ...(incompleteKinds.length > 0
+      ? [
+          `rules that need every ${incompleteKinds.join(', ')} event (the answer ` +
+            'to hello does not list these kinds under "complete")',
+        ]
+      : []),
+    ...(replayed === undefined
+      ? [
+          `values other than ${['letters', ...testedValues.map((value) => JSON.stringify(value))].join(', ')}`,
+        ]
+      : []),
+    ...(failure === undefined
+      ? []
+      : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
+    ...listUncheckedValues(hello),
+    ...listUncheckedReads(hello, reached),
+    reached.livenessChecks === 0 && replayed === undefined
+      ? 'liveness'
+      : 'liveness during faults or on a slow network',
+    ...(wasCutShort(results) ? ['the schedules that remained when --max-seconds expired'] : []),
+  ];
+}
+
+/**
+ * Maps each quorum rule to the kind of event that may be missing from a node's trace. A node may
+ * obtain its own promise or vote by a local call and count it toward the quorum without reporting
+ * it.
+ */
+const SELF_COUNTED_KINDS: Readonly<Record<string, 'promise' | 'accepted'>> = {
+  'accept-has-quorum': 'promise',
+  'decision-has-quorum': 'accepted',
+  'leader-has-quorum': 'promise',
+};
+
+function hintAtUnreportedOwnEvent({ rule, at, line, events }: ClusterFinding): string | null {
+  const [kind, event] = [SELF_COUNTED_KINDS[rule], events[(line ?? 0) - 1]?.event];
+  if (kind === undefined || event === undefined) return null;
+  const ballot = 'ballot' in event ? canonicalJson(event.ballot) : null;
+  const isReported = events.some(
+    ({ event: candidate }) =>
+      candidate.kind === kind &&
+      candidate.at === at &&
+      (ballot === null || canonicalJson(candidate.ballot) === ballot),
+  );
+  return isReported
+    ? null
+    : `${at} reported no ${kind} event of its own. If the node counts itself toward ` +
+        'the quorum without sending a message, report that event too.';
+}
+
+function suggestNextSteps(
+  { verdict, tested }: CommonReport<'cluster'>,
+  findings: readonly ClusterFinding[],
+  results: ClusterSuiteResults,
+): string[] {
+  if (describeReplayMismatch(results) !== undefined)
+    return [
+      'Check that the schedule belongs to this implementation. If its messages or timers were ' +
+        'renamed, rename them in the file too, or save a new schedule with --save.',
+    ];
+  if (typeof results.unrepeatedRunNumber === 'number' && verdict === 'inconclusive')
+    return [
+      'Test again with --threads 1.',
+      'Keep no state outside the nodes, and use neither the clock nor unseeded random numbers.',
+    ];
+  if (!tested) return [adviseDecisionEvents(results.harness.hosts.hello)];
+  if (findings.some(({ differs }) => differs !== undefined))
+    return [
+      'Make the adapter deterministic (clocks, random numbers, ' +
+        'threads), so that schedules can be replayed.',
+    ];
+  const ownEventHints = findings.flatMap((finding) => hintAtUnreportedOwnEvent(finding) ?? []);
+  const staleStateHints = findings.some(
+    ({ rule, actions }) => rule === 'stuck' && actions.length === 1,
+  )
+    ? [
+        'Reset all in-memory state on init. One adapter process serves many ' +
+          'runs, and no state may carry over between them.',
+      ]
+    : [];
+  if (findings.length > 0)
+    return [
+      ...ownEventHints,
+      ...adviseDeclarations(results.harness.hosts.hello, findings[0]!.rule),
+      ...staleStateHints,
+      'To inspect the events, write them with --save-trace ' +
+        'FILE and run "paxcheck check FILE".',
+    ];
+  if (verdict !== 'conforms') return [];
+  if (results.replayed !== undefined)
+    return [
+      'Also search without --replay, because a changed node can have the same bug on another schedule.',
+    ];
+  return [
+    ...(driveProfileOf(results.harness.hosts.hello).isSingleDecree
+      ? []
+      : [
+          'If the node batches entries or takes snapshots, also test it with a batch size of 1 or 2 ' +
+            'and a snapshot every few entries. Short runs then reach the bugs in that code.',
+        ]),
+    'To test more schedules, raise --random-runs, --max-schedules or --delay-bound, or change --seed.',
+  ];
+}
+
+/** Returns true if the nodes may omit proposals or votes, so that a bug may show only in decisions. */
+function hasIncompletePhase2Log({ hosts }: ClusterHarness): boolean {
+  const { complete = [] } = hosts.hello;
+  return !complete.includes('accept') || !complete.includes('accepted');
+}

@@ -1,0 +1,73 @@
+/** Detects nondeterministic nodes by running a schedule again and comparing their answers. */
+import { truncateText } from '../../../report/text/lines.js';
+import { canonicalJson } from '../../../trace/wire/values.js';
+import { isSameJson } from '../../adapter/json.js';
+import type { ClusterHarness, ClusterRun } from '../harness.js';
+
+const MAX_ANSWER_CHARS = 160;
+/** The number of equal characters shown before the first difference between two long answers. */
+const CONTEXT_CHARS = 60;
+
+function describeAnswers(index: number, firstAnswer: unknown, secondAnswer: unknown): string {
+  const [first, second] = [canonicalJson(firstAnswer), canonicalJson(secondAnswer)];
+  let equalChars = 0;
+  while (equalChars < first.length && first[equalChars] === second[equalChars]) equalChars++;
+  const start = equalChars < MAX_ANSWER_CHARS - CONTEXT_CHARS ? 0 : equalChars - CONTEXT_CHARS;
+  const excerpt = (json: string): string =>
+    (start > 0 ? '...' : '') + truncateText(json.slice(start), MAX_ANSWER_CHARS);
+  return `answer ${index + 1} was ${excerpt(first)} in the first run and ${excerpt(second)} in the second`;
+}
+
+/**
+ * Repeats up to `maxActions` actions of a run on a new cluster, without adding to the coverage.
+ * Describes the first difference, or returns null if there is none. Throws DriverError.
+ */
+export async function findRerunDifference(
+  harness: ClusterHarness,
+  { cluster }: ClusterRun,
+  maxActions = Infinity,
+): Promise<string | null> {
+  const secondCluster = await harness.createCluster(cluster.nodes.length);
+  // An action is impossible only after a different answer, which is the better explanation.
+  for (const action of cluster.performedActions.slice(0, maxActions))
+    if (action.do === 'quiet' || !(await secondCluster.apply(action))) break;
+  const [first, second] = [cluster.answers, secondCluster.answers];
+  const index = second.findIndex((answer, position) => !isSameJson(answer, first[position]));
+  return index < 0 ? null : describeAnswers(index, first[index] ?? null, second[index]);
+}
+
+/** One step in this many is spent on repeating runs. */
+const STEPS_PER_REPEATED_STEP = 40;
+/** Limits the repetitions of the first run, which even the shortest search pays for. */
+const MAX_FIRST_RUN_ACTIONS = 200;
+
+/** Repeats a sample of the runs of one search. */
+export class DeterminismCheck {
+  /** The first difference between two runs of one schedule. */
+  difference: string | null = null;
+  private firstRun: ClusterRun | undefined;
+  private stepsUntilRerun = 0;
+
+  constructor(private readonly harness: ClusterHarness) {}
+
+  /** Repeats a share of the runs that it receives, and every run for which `isSample` is true. */
+  async sample(run: ClusterRun, isSample: boolean): Promise<void> {
+    const maxActions = this.firstRun === undefined ? MAX_FIRST_RUN_ACTIONS : Infinity;
+    const { length } = run.cluster.performedActions;
+    this.firstRun ??= run;
+    this.stepsUntilRerun -= length;
+    if (this.stepsUntilRerun > 0 && !isSample) return;
+    this.stepsUntilRerun = Math.min(length, maxActions) * STEPS_PER_REPEATED_STEP;
+    await this.repeat(run, maxActions);
+  }
+
+  /** Repeats the first run after all others, which shows a coarse clock and accumulated state. */
+  async finish(): Promise<void> {
+    if (this.firstRun !== undefined) await this.repeat(this.firstRun, MAX_FIRST_RUN_ACTIONS);
+  }
+
+  private async repeat(run: ClusterRun, maxActions: number): Promise<void> {
+    if (!this.harness.options.isLate())
+      this.difference ??= await findRerunDifference(this.harness, run, maxActions);
+  }
+}

@@ -1,0 +1,372 @@
+/**
+ * Drives complete nodes of an implementation as a cluster. See spec/driver-protocol.md, "Whole
+ * clusters".
+ */
+import type { Shard } from '../../../base/shard.js';
+import type { Connection } from '../../adapter/connection.js';
+import { AdapterProcess } from '../../adapter/driver.js';
+import type { DriverOptions } from '../../adapter/driver.js';
+import { createDisksFor, withDisks, createRecorder } from '../../adapter/module/setup.js';
+import type { Disks } from '../../adapter/temp-folder.js';
+import { createTemporaryDisks } from '../../adapter/temp-folder.js';
+import { DriverError } from '../../adapter/error.js';
+import type { HelloAnswer } from '../../../trace/wire/wire.js';
+import { driveProfileOf } from '../../adapter/profiles.js';
+import type { NodeHosts } from '../hosts.js';
+import { openHosts } from '../hosts.js';
+import { quorumsFor, validateQuorums } from '../trace-recorder.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { LocalClusterConnection } from '../../adapter/module/node.js';
+import { ClusterHarness } from '../harness.js';
+import type { ClusterOptions, SimulationBounds } from '../options.js';
+import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
+import { retestClusterIfRegister } from './undeclared-register.js';
+import type { ClusterReport } from '../report/report.js';
+import type { Schedule } from '../schedule.js';
+import { MAX_NODES, nodeIds } from '../schedule.js';
+import type { ModuleFile, WorkerSubject } from '../threads/task.js';
+import type { NodeFailure } from '../shrink/node-failure.js';
+import { isShrinkable, shrinkNodeFailure } from '../shrink/node-failure.js';
+import { asShardReport } from '../report/shard-report.js';
+import type { WorkSplit } from './simulated-runs.js';
+import { replaySchedule } from './replay.js';
+import { runClusterSuite } from './search.js';
+
+export interface DriveClusterOptions
+  extends Partial<ClusterOptions>, Pick<DriverOptions, 'timeout' | 'startTimeout' | 'maxBytes'> {
+  /**
+   * Receives every command and answer as a line of NDJSON, tagged with the node whose process it
+   * belongs to. The same implementation and options give the same transcript.
+   */
+  readonly transcript?: (line: string) => void;
+  /** Receives short descriptions of the current activity. */
+  readonly progress?: (text: string) => void;
+  /**
+   * The time in seconds after which no new run starts. Unless `runs` or `schedules` is given, the
+   * default is 55 for a module and 110 for a command.
+   */
+  readonly maxSeconds?: number | undefined;
+  /** A schedule to replay instead of running the suite. */
+  readonly replay?: Schedule;
+  /** The number of the only simulated run to perform, as the report of a failure names it. */
+  readonly run?: number | undefined;
+  /** This job's share of the simulated runs. Only the first shard searches systematically. */
+  readonly shard?: Shard | undefined;
+  /**
+   * The number of threads for simulated runs. By default a module file uses all cores if there is
+   * enough work. A command uses one, because its copies could share a port or a database.
+   */
+  readonly threads?: number | undefined;
+}
+
+/** The default time limits. They leave time to finish the last run within one and two minutes. */
+const MODULE_SECONDS = 55;
+const COMMAND_SECONDS = 110;
+
+/**
+ * Runs the cluster suite on an adapter command. The command is started without a shell, either once
+ * for all nodes or once per node. Throws DriverError. Always removes its processes and temporary
+ * files.
+ */
+export async function driveClusterCommand(
+  command: readonly string[],
+  options: DriveClusterOptions = {},
+): Promise<ClusterReport> {
+  const disks = createTemporaryDisks();
+  const { timeout, startTimeout, maxBytes } = options;
+  const adapterLimits = {
+    ...(timeout !== undefined && { timeout }),
+    ...(startTimeout !== undefined && { startTimeout }),
+    ...(maxBytes !== undefined && { maxBytes }),
+  };
+  return replayOrSearch(
+    (node) =>
+      new AdapterProcess(command, {
+        ...adapterLimits,
+        answering: 'node',
+        record: createRecorder(options, disks, node),
+      }),
+    disks,
+    { ...options, threads: options.threads ?? 1 },
+    COMMAND_SECONDS,
+    { command, limits: adapterLimits },
+  );
+}
+
+/**
+ * Runs the cluster suite on a module in this process. Worker threads are used only if `file` says
+ * where they can load the module. Throws DriverError.
+ */
+export async function driveClusterModule(
+  module: NodeModule,
+  name: string,
+  options: DriveClusterOptions = {},
+  file?: ModuleFile,
+): Promise<ClusterReport> {
+  const disks = createDisksFor(module);
+  return replayOrSearch(
+    () => new LocalClusterConnection(module, name, createRecorder(options, disks)),
+    disks,
+    options,
+    MODULE_SECONDS,
+    file && { file, name },
+  );
+}
+
+type ConnectToNode = (node: string) => Connection;
+
+/**
+ * Replays the schedule in `options.replay`, or runs the cluster suite if there is none. Then
+ * removes the nodes' data folders.
+ */
+async function replayOrSearch(
+  connect: ConnectToNode,
+  disks: Disks,
+  options: DriveClusterOptions,
+  defaultSeconds: number,
+  subject: WorkerSubject | undefined,
+): Promise<ClusterReport> {
+  const hasExplicitBudget = options.runs !== undefined || options.schedules !== undefined;
+  const { replay, maxSeconds = hasExplicitBudget ? Infinity : defaultSeconds } = options;
+  const startMs = performance.now();
+  const searchOptions = {
+    isLate: (timeShare = 1) => performance.now() - startMs > 1000 * maxSeconds * timeShare,
+    ...options,
+    // A transcript must contain every run, in order.
+    subject: options.transcript === undefined ? subject : undefined,
+  };
+  const report = await withDisks(disks, () =>
+    replay === undefined
+      ? searchClusterSizes(connect, disks, searchOptions).catch(async (error: unknown) => {
+          throw isShrinkable(error)
+            ? await shrinkOnNewNodes(error, connect, disks, searchOptions)
+            : error;
+        })
+      : withNodes(connect, replay.nodes, (hosts) => replaySchedule(hosts, disks, replay, options)),
+  );
+  return options.shard === undefined ? report : asShardReport(report, options.shard, options);
+}
+
+/** Shrinks a node's failure. If the adapter no longer starts, returns the failure as it is. */
+async function shrinkOnNewNodes(
+  failure: NodeFailure,
+  connect: ConnectToNode,
+  disks: Disks,
+  options: DriveClusterOptions,
+): Promise<NodeFailure> {
+  const { nodes } = failure.schedule;
+  const connections = new Map(nodeIds(nodes).map((node) => [node, connect(node)]));
+  const connectionOf: ConnectToNode = (node) => connections.get(node)!;
+  try {
+    return await withNodes(connectionOf, nodes, (hosts) => {
+      const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options, nodes });
+      const restartAdapter = async (node: string): Promise<void> => {
+        const connection = connectionOf(hosts.caps.cluster === true ? harness.nodes[0]! : node);
+        await connection.restartAfterFailure?.();
+        connection.startSpareProcess?.();
+      };
+      return shrinkNodeFailure(failure, harness, restartAdapter, options.progress);
+    });
+  } catch (error) {
+    if (!(error instanceof DriverError)) throw error;
+    return failure;
+  }
+}
+
+/** Starts hosts for `nodeCount` nodes, runs `action` on them and closes them. */
+async function withNodes<R>(
+  connect: ConnectToNode,
+  nodeCount: number,
+  action: (hosts: NodeHosts) => Promise<R>,
+): Promise<R> {
+  const nodes = nodeIds(nodeCount);
+  const hosts = await openHosts(nodes, connect);
+  try {
+    validateQuorums(hosts.hello, nodes);
+    return await action(hosts);
+  } finally {
+    await hosts.close();
+  }
+}
+
+/**
+ * Runs the cluster suite with the requested number of nodes. If an extra node can expose more bugs,
+ * also runs tests with one more node.
+ */
+async function searchClusterSizes(
+  connect: ConnectToNode,
+  disks: Disks,
+  options: DriveClusterOptions & Pick<ClusterOptions, 'isLate'> & WorkSplit,
+): Promise<ClusterReport> {
+  const nodes = options.nodes ?? CLUSTER_DEFAULTS.nodes;
+  const runSuite = (
+    hosts: NodeHosts,
+    overrides?: Partial<ClusterOptions>,
+    sizes?: Pick<SimulationBounds, 'sizes' | 'evenSize'>,
+  ): Promise<ClusterReport> => {
+    const suiteOptions = { ...options, ...overrides };
+    return runClusterSuite(hosts, disks, suiteOptions, options.progress, {
+      ...simulationBoundsFor(suiteOptions),
+      ...sizes,
+    });
+  };
+  const runHalvesOnly = (hosts: NodeHosts, nodeCount: number): Promise<ClusterReport> =>
+    runSuite(hosts, { ...HALVES_ONLY_OPTIONS, nodes: nodeCount });
+
+  // Partitioning a cluster into equal halves takes only two short runs and finds quorum bugs that
+  // no other schedule finds. A cluster of odd size needs one more node for this test.
+  const evenSplitReport = needsExtraNodeToSplit(nodes)
+    ? await catchAdapterFailure(() =>
+        withNodes(connect, nodes + 1, async (hosts) =>
+          usesMajorityQuorums(hosts.hello) ? runHalvesOnly(hosts, nodes + 1) : null,
+        ),
+      )
+    : null;
+  // Report a bug found with one extra node only if the cluster of the requested size shows no bug.
+  if (
+    isUnsafe(evenSplitReport) &&
+    !isUnsafe(await withNodes(connect, nodes, (hosts) => runHalvesOnly(hosts, nodes)))
+  )
+    return evenSplitReport;
+
+  // Declared quorums fix the cluster size, and `evenSplitReport` is null for them.
+  const largeClusterProblem =
+    options.nodes === undefined && options.runs !== 0 && evenSplitReport !== null
+      ? await catchAdapterFailure(() =>
+          withNodes(connect, LARGE_CLUSTER_NODES, (hosts) =>
+            tryLargeCluster(hosts, disks, options),
+          ),
+        )
+      : undefined;
+  const sizes = largeClusterProblem === null ? [nodes, nodes, nodes, LARGE_CLUSTER_NODES] : [nodes];
+  const hasEvenSize = largeClusterProblem === null && !(evenSplitReport instanceof DriverError);
+  const { report, hello } = await withNodes(connect, Math.max(...sizes), async (hosts) => {
+    const runAllSizes = (suiteHosts: NodeHosts): Promise<ClusterReport> =>
+      runSuite(suiteHosts, {}, { sizes, ...(hasEvenSize && { evenSize: nodes + 1 }) });
+    const suiteReport = await retestClusterIfRegister(
+      await runAllSizes(hosts),
+      hosts,
+      disks,
+      options,
+      runAllSizes,
+    );
+    return {
+      report:
+        largeClusterProblem instanceof DriverError
+          ? withUncheckedSize(suiteReport, `${LARGE_CLUSTER_NODES} nodes`, largeClusterProblem)
+          : suiteReport,
+      hello: hosts.hello,
+    };
+  });
+  // A single run is too little evidence to conform, but its failure may need the extra node.
+  // A shard with too little evidence may still pass together with the other shards.
+  const hasPassed =
+    report.verdict === 'conforms' ||
+    (options.run !== undefined && report.findings.length === 0) ||
+    (options.shard !== undefined && report.tooLittleEvidence === true);
+  if (!hasPassed || evenSplitReport === null || !usesMajorityQuorums(hello) || options.isLate())
+    return report;
+  if (!driveProfileOf(hello).hasFastBallots)
+    return mergeExtraNodeReport(report, false, evenSplitReport);
+
+  // In a three-node cluster every fast quorum contains all nodes, so collision recovery is trivial.
+  // Run the full suite again with one more node.
+  const extraNodeReport = await catchAdapterFailure(() =>
+    withNodes(connect, nodes + 1, (hosts) => runSuite(hosts, { nodes: nodes + 1 })),
+  );
+  return mergeExtraNodeReport(report, true, extraNodeReport);
+}
+
+/** Some bugs need a quorum of three, such as counting one acknowledgement twice. */
+const LARGE_CLUSTER_NODES = 5;
+
+/**
+ * Runs a large cluster without faults. Throws DriverError if the adapter supports only the default
+ * size, which must not fail the suite.
+ */
+async function tryLargeCluster(
+  hosts: NodeHosts,
+  disks: Disks,
+  options: Partial<ClusterOptions>,
+): Promise<null> {
+  const harness = new ClusterHarness(hosts, disks, {
+    ...CLUSTER_DEFAULTS,
+    ...options,
+    nodes: LARGE_CLUSTER_NODES,
+  });
+  await harness.finishRun(await harness.createCluster(), harness.nodes.at(-1)!);
+  return null;
+}
+
+const withUncheckedSize = (
+  report: ClusterReport,
+  size: string,
+  { message }: DriverError,
+): ClusterReport => ({
+  ...report,
+  notChecked: [...report.notChecked, `${size} (${message.split('\n')[0]!})`],
+});
+
+const HALVES_ONLY_OPTIONS = { schedules: 0, runs: 0, run: undefined };
+
+/**
+ * Returns true if the cluster has an odd size and needs one more node to be partitioned into equal
+ * halves. Returns false for a single node and for a cluster of the maximum size.
+ */
+const needsExtraNodeToSplit = (nodes: number): boolean =>
+  nodes % 2 === 1 && nodes > 1 && nodes < MAX_NODES;
+
+/**
+ * Returns true if the adapter declares no explicit quorums, which would be valid for only one
+ * cluster size.
+ */
+const usesMajorityQuorums = (hello: HelloAnswer): boolean =>
+  quorumsFor(hello).kind === 'majority' && hello.fastQuorums === undefined;
+
+const isUnsafe = (report: ClusterReport | DriverError | null): report is ClusterReport =>
+  report !== null && !(report instanceof DriverError) && report.verdict === 'unsafe';
+
+/**
+ * Runs `action` and returns its result, or the DriverError if the adapter fails with this cluster
+ * size. A failure in `hello` is rethrown, because it does not depend on the cluster size.
+ */
+async function catchAdapterFailure<R>(action: () => Promise<R>): Promise<R | DriverError> {
+  try {
+    return await action();
+  } catch (error) {
+    if (!(error instanceof DriverError) || error.command?.includes('"command":"hello"') === true)
+      throw error;
+    return error;
+  }
+}
+
+/**
+ * Combines the report for the requested cluster size with the report for a cluster with one more
+ * node. If the larger cluster has findings or gaps, its report is used instead. `ranFullSuite` is
+ * false if the larger cluster was only tested with a partition into halves.
+ */
+function mergeExtraNodeReport(
+  report: ClusterReport,
+  ranFullSuite: boolean,
+  extraNodeReport: ClusterReport | DriverError,
+): ClusterReport {
+  const nodes = report.bounds.nodes + 1;
+  if (extraNodeReport instanceof DriverError)
+    return withUncheckedSize(
+      report,
+      `${nodes} nodes${ranFullSuite ? '' : ' split into halves'}`,
+      extraNodeReport,
+    );
+  const { findings, verdict, tested, tooLittleEvidence = false } = extraNodeReport;
+  const hasGap = ranFullSuite && verdict === 'inconclusive' && tested && !tooLittleEvidence;
+  return findings.length > 0 || hasGap
+    ? extraNodeReport
+    : {
+        ...report,
+        bounds: {
+          ...report.bounds,
+          halves: nodes,
+          ...(ranFullSuite && { oneMore: extraNodeReport.bounds.runs }),
+        },
+      };
+}

@@ -1,0 +1,42 @@
+/**
+ * Scripted schedules in which an edge-case value is chosen and must then be adopted by another
+ * leader. Edge-case values are those that programs mistake for "no value" or truncate on disk. All
+ * other schedules use letters as values.
+ */
+import { canonicalJson } from '../../../trace/wire/values.js';
+import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { clientValueAt } from '../options.js';
+import { ALL_WAVES } from '../simulation/waves.js';
+import { FIRST_PAIR, SECOND_PAIR, runHandover, supportsHandovers } from './handovers.js';
+
+const EDGE_STRINGS = ['', '0', 'a b,\nü'];
+const EDGE_VALUES_BY_KIND = {
+  word: [],
+  string: EDGE_STRINGS,
+  json: [...EDGE_STRINGS, 0, false, null, []],
+} as const;
+
+/** Returns the edge-case values that the nodes support, except their no-op. */
+export function edgeValuesFor(harness: ClusterHarness): readonly unknown[] {
+  const { values, noop } = harness.hosts.hello;
+  if (!supportsHandovers(harness) || harness.options.schedules === 0) return [];
+  return EDGE_VALUES_BY_KIND[values?.kind ?? 'string'].filter(
+    (value) => noop === undefined || canonicalJson(value) !== canonicalJson(noop),
+  );
+}
+
+/**
+ * Yields two runs in which a second leader must adopt the value. In the second run, the vote is
+ * recovered from disk.
+ */
+export async function* valueAdoptionRuns(
+  harness: ClusterHarness,
+  value: unknown,
+): AsyncGenerator<ClusterRun> {
+  const mayRestart = harness.hosts.canCrash && harness.options.crashes > 0;
+  for (const endsWithRestart of mayRestart ? [false, true] : [false])
+    yield runHandover(harness, [
+      { electors: FIRST_PAIR, value, waves: ALL_WAVES, endsWithRestart },
+      { electors: SECOND_PAIR, value: clientValueAt(1), waves: ALL_WAVES, endsWithRestart: false },
+    ]);
+}

@@ -1,0 +1,93 @@
+import { describe, expect, it } from 'vitest';
+import type { FastNodeBug } from '../../../../conformance/subjects/fast/node.js';
+import { fastNode } from '../../../../conformance/subjects/fast/node.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import type { DriveClusterOptions } from './drive.js';
+import { driveClusterModule } from './drive.js';
+import { describeClusterReport } from '../report/report-text.js';
+
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
+const smallBounds: DriveClusterOptions = { schedules: 40, runs: 20 };
+
+describe('Fast Paxos clusters', () => {
+  it('a correct node conforms, and the full suite also runs with one more node', async () => {
+    const report = await driveClusterModule(fastNode('right'), 'right', smallBounds);
+    expect(report).toMatchObject({
+      verdict: 'conforms',
+      tested: true,
+      findings: [],
+      bounds: { nodes: 3, oneMore: expect.any(Number) },
+    });
+    expect(report.bounds.oneMore).toBeGreaterThan(60);
+    expect(report.rules.filter(({ result }) => result === 'kept').map(({ id }) => id)).toEqual(
+      expect.arrayContaining([
+        'vote-has-proposal',
+        'accept-takes-highest-vote',
+        'decision-has-quorum',
+        'agreement',
+        'quorums-intersect',
+      ]),
+    );
+    expect(describeClusterReport(report, { verbose: true }).join('\n')).toContain(
+      'repeated with 4 nodes',
+    );
+  }, 120_000);
+
+  it.each<[string, DriveClusterOptions]>([
+    ['a whole search', {}],
+    [
+      'a shard with too few runs',
+      { shard: { number: 1, shardCount: 2 }, isLate: (timeShare = 1) => timeShare < 0.9 },
+    ],
+  ])('%s is inconclusive if only the larger cluster loses events', async (_, options) => {
+    const module = fastNode('right');
+    const createNode: NodeModule['createNode'] = async (init) => {
+      const node = await module.createNode(init);
+      if (init.nodes.length === 4) node.start = () => ({ events: [{ kind: 'lost', count: 1 }] });
+      return node;
+    };
+    const bounds = { schedules: 3, runs: 3, ...options };
+    const report = await driveClusterModule({ ...module, createNode }, 'lossy', bounds);
+    expect(report).toMatchObject({ verdict: 'inconclusive', findings: [], bounds: { nodes: 4 } });
+    expect(report.summary).toContain('events were lost');
+  });
+
+  it.each<[FastNodeBug, string, DriveClusterOptions]>([
+    ['F1', 'decision-has-quorum', {}],
+    ['F2', 'accept-takes-highest-vote', { nodes: 4 }],
+    ['F3', 'one-vote-per-ballot', {}],
+  ])(
+    '%s is unsafe and violates %s',
+    async (bug, rule, options) => {
+      expect(
+        await driveClusterModule(fastNode(bug), bug, { shrinkRuns: 50, ...options }),
+      ).toMatchObject({ verdict: 'unsafe', findings: [{ rule, verdict: 'unsafe' }] });
+    },
+    120_000,
+  );
+
+  it.runIf(RUN_SLOW_TESTS)(
+    'uses the fast quorums that the nodes declare',
+    async () => {
+      const driveWithFastQuorum = (phase2: number) =>
+        driveClusterModule(
+          { ...fastNode('right'), fastQuorums: { kind: 'flexible', phase1: 3, phase2 } },
+          'named',
+          { ...smallBounds, nodes: 4 },
+        );
+      expect(await driveWithFastQuorum(4)).toMatchObject({
+        verdict: 'conforms',
+        bounds: { nodes: 4 },
+      });
+      expect(await driveWithFastQuorum(2)).toMatchObject({
+        verdict: 'unsafe',
+        findings: [{ rule: 'quorums-intersect' }],
+      });
+      await expect(driveWithFastQuorum(5)).rejects.toMatchObject({
+        code: 'ADAPTER_INVALID_ANSWER',
+        hint: expect.stringContaining('--nodes'),
+      });
+    },
+    120_000,
+  );
+});

@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest';
+import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { nodeModule } from '../../../../conformance/subjects/node.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { restartRuns } from './handovers.js';
+
+/**
+ * Runs the handovers until consensus is violated. Returns the number of runs and
+ * which violations occurred.
+ */
+async function runHandovers(
+  module: NodeModule,
+  schedules: number,
+): Promise<{ runs: number; violatesConsensus: boolean; violatesRule: boolean }> {
+  const harness = await createThreeNodeHarness(module, { schedules });
+  let [runs, violatesRule] = [0, false];
+  for await (const {
+    cluster: { recorder },
+  } of restartRuns(harness)) {
+    runs++;
+    violatesRule ||= recorder.firstViolation !== undefined;
+    if (recorder.consensusViolation !== undefined)
+      return { runs, violatesConsensus: true, violatesRule };
+  }
+  return { runs, violatesConsensus: false, violatesRule };
+}
+
+test('a correct node satisfies all rules in all twelve handovers', async () => {
+  expect(await runHandovers(nodeModule('right'), 60)).toEqual({
+    runs: 12,
+    violatesConsensus: false,
+    violatesRule: false,
+  });
+});
+
+test('catches a node that silently loses its promise in a restart within a few runs [promise-kept]', async () => {
+  const module = nodeModule('forgets-promise');
+  const moduleWithoutRestartReport: NodeModule = {
+    ...module,
+    createNode: async (init) => Object.assign(await module.createNode(init), { start: undefined }),
+  };
+  expect(await runHandovers(moduleWithoutRestartReport, 12)).toMatchObject({
+    violatesRule: true,
+  });
+});
+
+test('restarts no node if crashes are disabled', async () => {
+  const harness = await createThreeNodeHarness(nodeModule('right'), { schedules: 12, crashes: 0 });
+  expect(await restartRuns(harness).next()).toMatchObject({ done: true });
+});
+
+test('sends client requests even to nodes that set a timer at start-up', async () => {
+  const module = nodeModule('forgets-promise');
+  const tick = () => ({ timers: [{ id: 'tick' }] });
+  expect(
+    await runHandovers(
+      {
+        ...module,
+        createNode: async (init) =>
+          Object.assign(await module.createNode(init), { start: tick, fire: tick }),
+      },
+      12,
+    ),
+  ).toMatchObject({ violatesRule: true });
+});

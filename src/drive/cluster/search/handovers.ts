@@ -1,0 +1,107 @@
+/**
+ * Scripted handovers: two leaderships whose majorities have one node in common, so that safety
+ * depends on what that node remembers. Simulated runs find the same bugs, but need more restarts
+ * than they can afford if each restart kills a process.
+ */
+import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { clientValueAt } from '../options.js';
+import { quorumsFor } from '../trace-recorder.js';
+import { Elections } from '../simulation/elections.js';
+import { RandomChoices } from '../../../base/random-choices.js';
+import { ALL_WAVES, WaveNetwork } from '../simulation/waves.js';
+
+interface ScriptedLeadership {
+  /** The candidate and the other node that elects it. */
+  readonly electors: readonly string[];
+  /** The value that a client sends to the leader. */
+  readonly value: unknown;
+  /** How far the leader's proposal spreads. It stops early if the leader decides. */
+  readonly waves: number;
+  /** True if the common node restarts afterwards. */
+  readonly endsWithRestart: boolean;
+}
+
+const COMMON_NODE = 'n2';
+export const FIRST_PAIR = ['n1', COMMON_NODE];
+export const SECOND_PAIR = ['n3', COMMON_NODE];
+
+/** Ends a run whose nodes never fall silent. */
+const MAX_STEPS = 300;
+
+const NO_FAULTS = {
+  reverseRate: 0,
+  holdRate: 0,
+  lateRate: 0,
+  duplicateRate: 0,
+  promptCopyRate: 0,
+  lateVoteRate: 0,
+};
+
+/** Handovers need three nodes with majority quorums, and two plain proposals. */
+export const supportsHandovers = ({
+  nodes,
+  options,
+  hosts: { operationTypes, hello },
+}: ClusterHarness): boolean =>
+  nodes.length === 3 &&
+  quorumsFor(hello).kind === 'majority' &&
+  options.proposals >= 2 &&
+  operationTypes.size === 0;
+
+/** Yields the handovers in which the common node restarts after each leadership. */
+export async function* restartRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
+  const { options, hosts } = harness;
+  if (!supportsHandovers(harness) || !hosts.canCrash || options.crashes < 2) return;
+  const scripts = [SECOND_PAIR, [...SECOND_PAIR].reverse()].flatMap((electors) =>
+    [0, 1, ALL_WAVES].flatMap((firstWaves) =>
+      [0, ALL_WAVES].map((waves) => [
+        { electors: FIRST_PAIR, value: clientValueAt(0), waves: firstWaves, endsWithRestart: true },
+        { electors, value: clientValueAt(1 % options.values), waves, endsWithRestart: true },
+      ]),
+    ),
+  );
+  for (const script of scripts.slice(0, options.schedules))
+    if (!options.isLate()) yield runHandover(harness, script);
+}
+
+/** Runs the leaderships in turn, and then lets each leader's held messages reach its electors. */
+export async function runHandover(
+  harness: ClusterHarness,
+  script: readonly ScriptedLeadership[],
+): Promise<ClusterRun> {
+  const cluster = await harness.createCluster();
+  const random = new RandomChoices(harness.options.seed, 0);
+  const isOver = (): boolean =>
+    cluster.recorder.consensusViolation !== undefined || network.stepCount >= MAX_STEPS;
+  let unsentValues: unknown[] = [];
+  let hasCompleted = false;
+  const network: WaveNetwork = new WaveNetwork(cluster, NO_FAULTS, random, isOver, (step) => {
+    elections.observe(step);
+    hasCompleted ||= network.hasCompleted(step);
+  });
+  const sendRequestTo = async (node: string): Promise<void> => {
+    for (const value of unsentValues.splice(0))
+      await network.perform({ do: 'propose', node, value });
+  };
+  const elections = new Elections(network, { sendRequestTo }, NO_FAULTS, random);
+  const spread = (group: readonly string[], waves: number): Promise<void> => {
+    hasCompleted = false;
+    return network.spread(group, waves, () => hasCompleted);
+  };
+
+  for (const { electors, value, waves, endsWithRestart } of script) {
+    unsentValues = [value];
+    const leader = await elections.elect(electors);
+    await sendRequestTo(leader);
+    await spread(electors, waves);
+    if (endsWithRestart) await network.reboot(COMMON_NODE);
+    network.endLeadership(leader);
+  }
+  for (const { electors } of script) {
+    network.resumeLeadership(electors[0]!);
+    await spread(electors, ALL_WAVES);
+  }
+  cluster.listener = undefined;
+  if (!isOver()) await cluster.deliverOldest(harness.options.actions);
+  return harness.finishRun(cluster, null);
+}

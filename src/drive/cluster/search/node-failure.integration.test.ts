@@ -1,0 +1,87 @@
+import { expect, test } from 'vitest';
+import type { NodeModule } from '../../adapter/module/node.js';
+import type { NodeFailure } from '../shrink/node-failure.js';
+import { driveClusterCommand, driveClusterModule } from './drive.js';
+
+const OPTIONS = { nodes: 2, schedules: 0, runs: 5, shrinkSeconds: Infinity };
+
+const failureOf = (report: Promise<unknown>): Promise<NodeFailure> =>
+  report.catch((error: unknown) => error) as Promise<NodeFailure>;
+
+/** Each request is sent to all nodes. A node fails on its third message. */
+const MODULE: NodeModule = {
+  createNode: ({ nodes }) => {
+    let received = 0;
+    return {
+      propose: (value) => ({ out: nodes.map((to) => ({ to, message: value })) }),
+      deliver: (message) => {
+        if (++received === 3) throw new Error(`no room for ${JSON.stringify(message)}`);
+        return undefined;
+      },
+    };
+  },
+};
+
+/** The same node as a process, which an uncaught exception ends. */
+const script = (cluster: boolean): string => `
+  const received = {};
+  require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
+    const { id, command, node, value } = JSON.parse(line);
+    if (command === 'init') received[node] = 0;
+    if (command === 'deliver' && ++received[node] === 3) throw new Error('no room');
+    const answers = {
+      hello: { version: 1, implementation: { name: 'x' }, roles: ['node'], caps: { cluster: ${cluster} } },
+      propose: { out: ['n1', 'n2'].map((to) => ({ to, message: value })) },
+      deliver: { out: [] },
+    };
+    console.log(JSON.stringify({ id, ...(answers[command] ?? { ok: true }) }));
+  });`;
+
+/** Three messages must be sent, and delivered. */
+const FEWEST_ACTIONS = 6;
+
+test("shrinks the schedule of a module's exception, and replays it", async () => {
+  const { code, schedule, shrinking } = await failureOf(driveClusterModule(MODULE, 'x', OPTIONS));
+  expect(code).toBe('ADAPTER_ERROR');
+  expect(schedule.actions).toHaveLength(FEWEST_ACTIONS);
+  expect(shrinking?.originalActions).toBeGreaterThan(FEWEST_ACTIONS);
+  await expect(driveClusterModule(MODULE, 'x', { replay: schedule })).rejects.toMatchObject({
+    code,
+    schedule,
+  });
+});
+
+test('names the limit that ended shrinking', async () => {
+  const { shrinking } = await failureOf(
+    driveClusterModule(MODULE, 'x', { ...OPTIONS, shrinkRuns: 0 }),
+  );
+  expect(shrinking).toMatchObject({ runs: 0, stoppedBy: 'shrink-runs' });
+});
+
+test('does not swap the failure for another one', async () => {
+  const reasons = ['first reason'];
+  const propose = (): never => {
+    throw new Error(reasons.pop() ?? 'other reason');
+  };
+  const module: NodeModule = { createNode: () => ({ propose, deliver: () => undefined }) };
+  const { message, shrinking } = await failureOf(driveClusterModule(module, 'x', OPTIONS));
+  expect(message).toContain('first reason');
+  expect(shrinking).toBeUndefined();
+});
+
+test.each([false, true])(
+  'restarts a process that exits (caps.cluster %s)',
+  async (cluster) => {
+    const { code, stderr, schedule, shrinking } = await failureOf(
+      driveClusterCommand([process.execPath, '-e', script(cluster)], {
+        ...OPTIONS,
+        timeout: 20_000,
+      }),
+    );
+    expect(code).toBe('ADAPTER_EXITED');
+    expect(stderr).toContain('Error: no room');
+    expect(schedule.actions).toHaveLength(FEWEST_ACTIONS);
+    expect(shrinking?.stoppedBy).toBeUndefined();
+  },
+  60_000,
+);

@@ -1,0 +1,134 @@
+import { describe, expect, test } from 'vitest';
+import type { RegisterBug } from '../../../../conformance/subjects/registers/node.js';
+import { registerModule } from '../../../../conformance/subjects/registers/node.js';
+import type { ClusterModule, ClusterReport, DriveClusterOptions } from '../../drive.js';
+import { driveClusterModule } from '../../drive.js';
+import type { Trace } from '../../../index.js';
+import { checkAll, readTraces } from '../../../index.js';
+import type { DriveAnswer } from '../../../trace/wire/wire.js';
+import { openHosts } from '../hosts.js';
+import { createNameOnlyDisks } from '../../adapter/temp-folder.js';
+import { LocalClusterConnection } from '../../adapter/module/node.js';
+import { runClusterSuite } from './search.js';
+import type { CommandBody } from '../../adapter/connection.js';
+
+const SMALL_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 6, actions: 150, shrinkRuns: 40 };
+/** The search ends at the first failure, so a buggy node uses only a part of these runs. */
+const BUG_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 300, shrinkRuns: 40, seed: 3 };
+const driveNodes = (module: ClusterModule, options = SMALL_BOUNDS): Promise<ClusterReport> =>
+  driveClusterModule(module, 'register', options);
+
+/** Returns a register module that does not declare its profile. */
+function undeclaredRegister(bug: RegisterBug): ClusterModule {
+  const { profiles: _, ...module } = registerModule(bug);
+  return module;
+}
+
+describe('register clusters', () => {
+  test('a correct register conforms under writes, reads and compare-and-set [linearizable]', async () => {
+    const operationTypes = new Set<string>();
+    const report = await driveNodes(registerModule(), {
+      ...SMALL_BOUNDS,
+      transcript: (line) => void operationTypes.add(/"does":"([\w-]+)"/.exec(line)?.[1] ?? ''),
+    });
+    expect(report).toMatchObject({ verdict: 'conforms', tested: true, findings: [] });
+    expect(report.rules.find(({ id }) => id === 'linearizable')).toMatchObject({ result: 'kept' });
+    expect([...operationTypes].sort()).toEqual(['', 'compare-and-set', 'read', 'write']);
+  });
+
+  const BUGS: readonly [RegisterBug, string][] = [
+    ['prunes-promise', 'promise-kept'],
+    ['stale-ballot', 'promise-reports-highest-vote'],
+    ['reads-dirty', 'linearizable'],
+    ['any-value', 'linearizable'],
+    ['applies-twice', 'linearizable'],
+  ];
+  test.each(BUGS)('%s is unsafe and violates %s', async (bug, rule) => {
+    const report = await driveNodes(registerModule(bug), BUG_BOUNDS);
+    expect(report.verdict).toBe('unsafe');
+    expect(report.rules.filter(({ result }) => result === 'broken').map(({ id }) => id)).toContain(
+      rule,
+    );
+    const savedTraces: Trace[] = [];
+    for await (const trace of readTraces(report.findings[0]!.trace, 'saved'))
+      savedTraces.push(trace);
+    expect(savedTraces[0]!.header).toMatchObject({ profile: 'register', since: 0 });
+    expect(savedTraces[0]!.header).not.toHaveProperty('x-register');
+    expect(await checkAll(savedTraces)).toMatchObject([{ verdict: 'unsafe' }]);
+  });
+
+  test.each<[string, readonly (string | undefined)[]]>([
+    ['writes', ['write']],
+    ['reads and writes', ['write', 'read']],
+    ['a value to propose', [undefined]],
+  ])('uses only the supported operations on nodes that support %s', async (_, supportedTypes) => {
+    class RestrictedNodes extends LocalClusterConnection {
+      override callNode(): undefined {
+        return undefined;
+      }
+
+      override call(command: CommandBody): Promise<DriveAnswer> {
+        return command.command === 'propose' && !supportedTypes.includes(command.does)
+          ? Promise.resolve({ id: ++this.id, unsupported: true })
+          : super.call(command);
+      }
+    }
+    const hosts = await openHosts(
+      ['n1', 'n2', 'n3'],
+      () => new RestrictedNodes(registerModule(), 'register'),
+    );
+    expect(await runClusterSuite(hosts, createNameOnlyDisks(), SMALL_BOUNDS)).toMatchObject({
+      verdict: 'conforms',
+      tested: true,
+    });
+  });
+});
+
+describe('registers that do not declare their profile', () => {
+  test('a correct undeclared register is inconclusive, with advice to declare the profile', async () => {
+    const report = await driveNodes(undeclaredRegister('right'));
+    expect(report).toMatchObject({
+      verdict: 'inconclusive',
+      tested: true,
+      changes: true,
+      findings: [],
+      summary: expect.stringContaining(
+        'this looks like a register: its value changed after a decision',
+      ),
+    });
+    expect(report.next.join()).toContain('"profiles": ["register"]');
+  });
+
+  test('a shard with too few runs does not tell merge that more runs would pass', async () => {
+    const options: DriveClusterOptions = {
+      ...SMALL_BOUNDS,
+      shard: { number: 1, shardCount: 2 },
+      isLate: (timeShare = 1) => timeShare < 0.9,
+    };
+    expect(await driveNodes(registerModule(), options)).toHaveProperty('tooLittleEvidence', true);
+    const report = await driveNodes(undeclaredRegister('right'), options);
+    expect(report).toMatchObject({ verdict: 'inconclusive', changes: true });
+    expect(report).not.toHaveProperty('tooLittleEvidence');
+  });
+
+  test('an undeclared register that loses updates is still unsafe', async () => {
+    const report = await driveNodes(undeclaredRegister('prunes-promise'), BUG_BOUNDS);
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      changes: true,
+      next: [expect.stringContaining('"profiles": ["register"]'), expect.anything()],
+    });
+    expect(report.rules.find(({ id }) => id === 'promise-kept')?.result).toBe('broken');
+  });
+
+  test('a node that decides alone is not mistaken for a register', async () => {
+    const report = await driveNodes({
+      createNode: () => ({
+        propose: (value) => ({ events: [{ kind: 'decided', value }] }),
+        deliver: () => undefined,
+      }),
+    });
+    expect(report).toMatchObject({ verdict: 'unsafe' });
+    expect(report.changes).toBeUndefined();
+  });
+});

@@ -1,0 +1,156 @@
+/**
+ * Replays a saved schedule as a regression test. A fixed node sends other messages, so the replay
+ * follows the schedule as closely as the nodes allow, and checks that it still fits them.
+ */
+import { count, plural } from '../../../base/base.js';
+import type { SentMessage } from '../../../trace/wire/wire.js';
+import { DriverError } from '../../adapter/error.js';
+import { isSameJson } from '../../adapter/json.js';
+import { driveProfileOf } from '../../adapter/profiles.js';
+import type { Disks } from '../../adapter/temp-folder.js';
+import type { ClusterRun } from '../harness.js';
+import { ClusterHarness } from '../harness.js';
+import type { NodeHosts } from '../hosts.js';
+import type { ClusterOptions } from '../options.js';
+import { CLUSTER_DEFAULTS } from '../options.js';
+import { wantsReads } from '../request-ids.js';
+import type { NodeAction, Schedule } from '../schedule.js';
+import type { Step } from '../shrink/adapted-run.js';
+import { AdaptedRun } from '../shrink/adapted-run.js';
+import { findFormatMismatch } from '../shrink/message-format.js';
+import { NodeFailure } from '../shrink/node-failure.js';
+import type { ReportedFailure } from './failures.js';
+import { classifyFailure } from './failures.js';
+import type { ClusterReport, ReplayFit } from '../report/report.js';
+import { composeClusterReport } from '../report/report.js';
+import { analyzeRun } from './triage.js';
+
+/** A fix can prevent everything after the bug, but not the messages that lead up to it. */
+const MIN_MATCHED_SHARE = 0.25;
+
+/** Replays one schedule without shrinking it. Throws NodeFailure. */
+export async function replaySchedule(
+  hosts: NodeHosts,
+  disks: Disks,
+  schedule: Schedule,
+  options: Partial<ClusterOptions> = {},
+): Promise<ClusterReport> {
+  const harness = new ClusterHarness(hosts, disks, {
+    ...CLUSTER_DEFAULTS,
+    ...options,
+    nodes: schedule.nodes,
+    seed: schedule.seed,
+  });
+  harness.usesPrecheck = false;
+  const requestMismatch = findRequestMismatch(schedule, hosts);
+  const adaptedRun = new AdaptedRun(
+    requestMismatch === undefined ? schedule.actions.map((action, id) => ({ id, action })) : [],
+    'saved',
+  );
+  const run = await perform(harness, (cluster) => adaptedRun.actionsFor(cluster));
+  const counterparts = counterpartsOf(schedule, adaptedRun.performedSteps);
+  const counts = countMatches(schedule, counterparts);
+  const hasDiverged = counts.changed + counts.skipped > 0;
+  const failureKind = classifyFailure(run);
+  const failures: ReportedFailure[] =
+    failureKind === null
+      ? []
+      : [
+          {
+            failureKind,
+            run,
+            result: analyzeRun(harness, failureKind, run),
+            rerunDifference: null,
+          },
+        ];
+  // A fixed node may decide nothing in the schedule, and send few kinds of message. A run without
+  // faults shows whether the nodes report decisions, and what their messages look like.
+  const probe = new ClusterHarness(hosts, disks, harness.options);
+  const isUnsafe = failures[0]?.result.verdict === 'unsafe';
+  const runs = [run];
+  if (!isUnsafe && schedule.actions.length > 0 && (hasDiverged || !harness.hasDecided))
+    runs.push(
+      await perform(probe, [
+        { do: 'quiet', node: probe.nodes[0]!, steps: CLUSTER_DEFAULTS.quietSteps },
+      ]),
+    );
+  const mismatch =
+    hasDiverged && !isUnsafe
+      ? (requestMismatch ?? findMismatch(schedule, counterparts, runs))
+      : undefined;
+  return composeClusterReport({
+    harness,
+    coverage: { systematicResult: null, handoverRuns: null, randomRuns: null },
+    failures,
+    replayed: {
+      schedule,
+      run,
+      fit: { ...counts, ...(mismatch !== undefined && { mismatch }) },
+      decidesWithoutFaults: probe.hasDecided,
+    },
+  });
+}
+
+/** Nodes would misread an operation that they do not support, so such a schedule is not started. */
+function findRequestMismatch({ actions }: Schedule, { hello }: NodeHosts): string | undefined {
+  const { hasMutableValue } = driveProfileOf(hello);
+  if (hasMutableValue) return undefined;
+  const operation = actions
+    .map((action) => (action.do === 'propose' ? action.does : undefined))
+    .find((does) => does !== undefined && (does !== 'read' || !wantsReads(hello)));
+  return (
+    operation && `it has a ${operation} request, which the adapter does not declare support for`
+  );
+}
+
+async function perform(
+  harness: ClusterHarness,
+  actions: Parameters<ClusterHarness['run']>[0],
+): Promise<ClusterRun> {
+  try {
+    return await harness.run(actions, 'none', true);
+  } catch (error) {
+    throw error instanceof DriverError ? new NodeFailure(error, harness.latestSchedule) : error;
+  }
+}
+
+/** For each saved action, the action that was performed in its place, if any. */
+type Counterparts = readonly (NodeAction | undefined)[];
+
+function counterpartsOf({ actions }: Schedule, performedSteps: readonly Step[]): Counterparts {
+  const performed = new Map(performedSteps.map(({ id, action }) => [id, action]));
+  // A liveness check that passes at once takes no step.
+  return actions.map((action, id) => (action.do === 'quiet' ? action : performed.get(id)));
+}
+
+function countMatches({ actions }: Schedule, counterparts: Counterparts): ReplayFit {
+  const matched = counterparts.filter((action) => action !== undefined).length;
+  const unchanged = actions.filter((action, index) =>
+    isSameJson(action, counterparts[index] ?? null),
+  ).length;
+  return { matched, changed: matched - unchanged, skipped: actions.length - matched };
+}
+
+const messagesSentIn = ({ cluster }: ClusterRun): unknown[] =>
+  cluster.answers.flatMap(({ out = [] }: { out?: readonly SentMessage[] }) =>
+    out.map(({ message }) => message),
+  );
+
+/** Says why a pass would not show that the bug is fixed, or returns undefined if it would. */
+function findMismatch(
+  { actions }: Schedule,
+  counterparts: Counterparts,
+  runs: readonly ClusterRun[],
+): string | undefined {
+  const savedMessages = actions.flatMap((action) => ('message' in action ? [action.message] : []));
+  const formatMismatch = findFormatMismatch(savedMessages, runs.flatMap(messagesSentIn));
+  if (formatMismatch !== undefined) return formatMismatch;
+  // Any node takes requests, so each kind of action that depends on the node is counted apart.
+  for (const kind of ['deliver', 'fire', 'crash']) {
+    const outcomes = counterparts.filter((_, index) => actions[index]!.do === kind);
+    const matchedCount = outcomes.filter((action) => action !== undefined).length;
+    if (matchedCount < MIN_MATCHED_SHARE * outcomes.length)
+      return `${count(matchedCount)} of its ${plural(outcomes.length, `"${kind}" action`)} could be performed`;
+  }
+  return undefined;
+}

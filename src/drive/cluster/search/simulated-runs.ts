@@ -1,0 +1,140 @@
+/**
+ * Performs a shard's simulated runs, in order. Workers return only the counters of a run. The main
+ * thread repeats every failing run itself, so the report does not depend on the number of threads.
+ * parallel.integration.test.ts compares the reports.
+ */
+import { availableParallelism } from 'node:os';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Shard } from '../../../base/shard.js';
+import type { ClusterHarness, ClusterRun } from '../harness.js';
+import type { ClusterOptions, SimulationBounds } from '../options.js';
+import { CLUSTER_DEFAULTS } from '../options.js';
+import { addStatistics } from '../threads/statistics.js';
+import type { WorkerSubject, WorkerTask } from '../threads/task.js';
+import { runCountOf, runNumberAt } from '../threads/task.js';
+import { WorkerPool } from '../threads/worker-pool.js';
+import { classifyFailure } from './failures.js';
+
+/** How the simulated runs are divided among jobs and threads. */
+export interface WorkSplit {
+  readonly shard?: Shard | undefined;
+  /** The number of the only run to perform. */
+  readonly run?: number | undefined;
+  /** The default is all cores, once the remaining runs are expected to repay the workers' start. */
+  readonly threads?: number | undefined;
+  /** Without a subject, the main thread performs all runs. */
+  readonly subject?: WorkerSubject | undefined;
+}
+
+const WORKER_URL = new URL('./worker.js', import.meta.url);
+const ONLY_SHARD: Shard = { number: 1, shardCount: 1 };
+
+/**
+ * One run in this many is handed to the caller even if it passes, for the test of determinism. The
+ * number is prime, so that the samples include every kind of run.
+ */
+const SAMPLE_INTERVAL = 41;
+/** The time spent on the main thread before its speed is used for an estimate. */
+const MEASURING_MS = 500;
+/** A worker must load and optimize the code anew, so each needs this much work to be worthwhile. */
+const MIN_MS_PER_WORKER = 2000;
+
+export class SimulatedRuns {
+  /** The number of runs that this shard should perform. */
+  readonly plannedCount: number;
+  performedCount = 0;
+  /** A run that failed in a worker, but passed when the main thread repeated it. */
+  unrepeatedRunNumber: number | null = null;
+  private readonly shard: Shard;
+  private pool: WorkerPool | null = null;
+  private isClosed = false;
+  private startMs: number | undefined;
+
+  constructor(
+    private readonly harness: ClusterHarness,
+    private readonly bounds: SimulationBounds,
+    private readonly split: WorkSplit,
+  ) {
+    this.shard = split.shard ?? ONLY_SHARD;
+    this.plannedCount = split.run === undefined ? runCountOf(this.shard, bounds.runs) : 1;
+  }
+
+  /**
+   * Performs the next run. Returns it only if it fails or is a sample, whichever thread ran it
+   * first. `simulate` performs a run on the main thread.
+   */
+  async next(
+    simulate: (runNumber: number) => Promise<ClusterRun>,
+  ): Promise<{ readonly run: ClusterRun; readonly runNumber: number } | null> {
+    const { harness } = this;
+    // Nodes in this process never wait, so Ctrl-C would otherwise not be handled.
+    await nextTurn();
+    // After stuck runs the harness omits the liveness phase, which workers would still perform.
+    if (harness.stuckRunCount > 0) await this.close();
+    if (!this.isClosed) this.pool ??= this.startPoolIfUseful();
+    const position = this.performedCount++;
+    if (this.sharesWork) this.pool?.claimRuns();
+    const result = await this.pool?.resultAt(position, harness.options.isLate);
+    const isUsable = result?.operationTypes === [...harness.hosts.operationTypes].join();
+    const isSample = position % SAMPLE_INTERVAL === 0;
+    if (isUsable && !result.hasFailed && !isSample) {
+      addStatistics(harness, result.statistics);
+      return null;
+    }
+    const runNumber = this.split.run ?? runNumberAt(this.shard, position);
+    const run = await simulate(runNumber);
+    const hasFailed = classifyFailure(run) !== null;
+    const isUnrepeated = isUsable && result.hasFailed && !hasFailed;
+    if (isUnrepeated) {
+      this.unrepeatedRunNumber = runNumber;
+      await this.close();
+    }
+    return hasFailed || isSample ? { run, runNumber } : null;
+  }
+
+  /** Ends the workers. Any later runs are performed on the main thread. */
+  async close(): Promise<void> {
+    this.isClosed = true;
+    await this.pool?.close();
+    this.pool = null;
+  }
+
+  /** Workers that start by default join a main thread whose code is already optimized. */
+  private get sharesWork(): boolean {
+    return this.split.threads === undefined;
+  }
+
+  private startPoolIfUseful(): WorkerPool | null {
+    const { subject, threads = this.usefulThreadCount() } = this.split;
+    const threadCount = Math.min(threads, this.plannedCount - this.performedCount);
+    if (subject === undefined || threadCount < 2) return null;
+    const { hosts, options } = this.harness;
+    const task = {
+      subject,
+      hello: hosts.hello,
+      operationTypes: [...hosts.operationTypes],
+      options: numericOptions(options),
+      bounds: this.bounds,
+      shard: this.shard,
+    };
+    const workerCount = this.sharesWork ? threadCount - 1 : threadCount;
+    return new WorkerPool(WORKER_URL, task, workerCount, this.performedCount);
+  }
+
+  private usefulThreadCount(): number {
+    const { plannedCount, performedCount } = this;
+    this.startMs ??= performance.now();
+    const elapsedMs = performance.now() - this.startMs;
+    if (elapsedMs < MEASURING_MS) return 1;
+    const remainingMs = (elapsedMs / performedCount) * (plannedCount - performedCount);
+    return Math.min(availableParallelism(), Math.floor(remainingMs / MIN_MS_PER_WORKER));
+  }
+}
+
+/** Leaves out callbacks, which cannot be sent to a worker. */
+const numericOptions = (options: ClusterOptions): WorkerTask['options'] =>
+  Object.fromEntries(
+    Object.entries(options).filter(
+      ([name, value]) => name in CLUSTER_DEFAULTS && typeof value === 'number',
+    ),
+  ) as WorkerTask['options'];

@@ -1,0 +1,32 @@
+/**
+ * Partitions the cluster into two halves. Nodes that treat half of the cluster as a quorum then
+ * decide two values. With an odd size one half is smaller, so three nodes reveal only a node that
+ * decides alone.
+ */
+import type { ClusterHarness, ClusterRun } from '../harness.js';
+
+/**
+ * Yields two runs in which the cluster is partitioned and one node of each half receives a
+ * different client value. The two runs send the requests in opposite orders.
+ */
+export async function* splitClusterRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
+  const { nodes, options } = harness;
+  if (nodes.length < 2) return;
+  const middleIndex = Math.floor(nodes.length / 2);
+  const groups = [nodes.slice(0, middleIndex), nodes.slice(middleIndex)];
+  for (const requestOrder of [groups, [...groups].reverse()]) {
+    const cluster = await harness.createCluster();
+    await cluster.apply({ do: 'partition', groups });
+    for (const [node] of requestOrder) {
+      await cluster.apply({ do: 'propose', node: node!, ...harness.nextRequest(cluster) });
+      for (
+        let remainingSteps = options.actions;
+        remainingSteps > 0 && cluster.recorder.consensusViolation === undefined;
+        remainingSteps--
+      ) {
+        if (!(await cluster.deliverOldest(1))) break;
+      }
+    }
+    yield harness.finishRun(cluster, null);
+  }
+}

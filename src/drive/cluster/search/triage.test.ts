@@ -1,0 +1,195 @@
+import { describe, expect, test } from 'vitest';
+import { createTemporaryDisks } from '../../adapter/temp-folder.js';
+import { ClusterHarness } from '../harness.js';
+import { openHosts } from '../hosts.js';
+import type { ClusterOptions } from '../options.js';
+import { CLUSTER_DEFAULTS } from '../options.js';
+import type { NodeAction, Schedule } from '../schedule.js';
+import { nodeIds, readSchedule } from '../schedule.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { LocalClusterConnection } from '../../adapter/module/node.js';
+import { withDisks } from '../../adapter/module/setup.js';
+import { driveClusterModule } from './drive.js';
+import { describeClusterReport } from '../report/report-text.js';
+import type { ClusterReport } from '../report/report.js';
+import { composeClusterReport } from '../report/report.js';
+import { FailureTriage } from './triage.js';
+
+interface Habits {
+  readonly links?: NodeModule['links'];
+  /** Called for each request. Its result is sent with the request. */
+  readonly stamp?: () => unknown;
+  readonly isFaulty?: (value: unknown) => boolean;
+}
+
+/**
+ * n1 gives each request the next slot and tells n2, which decides it. Removing a request therefore
+ * changes all later messages. The bug: n2 decides the previous value instead of the value "last".
+ */
+const sequencer = ({
+  links,
+  stamp = () => 0,
+  isFaulty = (value) => value === 'last',
+}: Habits = {}): NodeModule => ({
+  profiles: ['multi'],
+  complete: ['decided'],
+  ...(links && { links }),
+  createNode: ({ node }) => {
+    let slot = 0;
+    let previousValue: unknown;
+    return {
+      propose: (value) =>
+        node === 'n1'
+          ? {
+              out: [{ to: 'n2', message: { slot: ++slot, value, stamp: stamp() } }],
+              events: [{ kind: 'decided', slot, value }],
+            }
+          : undefined,
+      deliver: (message) => {
+        const sent = message as { slot: number; value: unknown };
+        const value = isFaulty(sent.value) ? (previousValue ?? sent.value) : sent.value;
+        previousValue = value;
+        return { events: [{ kind: 'decided', slot: sent.slot, value }] };
+      },
+    };
+  },
+});
+
+const REQUEST_COUNT = 100;
+const RUN_NUMBER = 12;
+
+/** Examines a run of many requests, each delivered in turn, that ends with the value "last". */
+function examineLongRun(
+  module: NodeModule,
+  options: Partial<ClusterOptions> = {},
+): Promise<ClusterReport> {
+  const disks = createTemporaryDisks();
+  return withDisks(disks, async () => {
+    const hosts = await openHosts(nodeIds(3), () => new LocalClusterConnection(module, 'nodes'));
+    const harness = new ClusterHarness(hosts, disks, {
+      ...CLUSTER_DEFAULTS,
+      shrinkSeconds: Infinity,
+      ...options,
+    });
+    const cluster = await harness.createCluster();
+    for (let index = 1; index <= REQUEST_COUNT; index++) {
+      const value = index === REQUEST_COUNT ? 'last' : `v${index}`;
+      await cluster.apply({ do: 'propose', node: 'n1', value });
+      await cluster.deliverOldest(1);
+    }
+    const triage = new FailureTriage(harness, () => undefined);
+    await triage.examine(await harness.finishRun(cluster, null), RUN_NUMBER);
+    return composeClusterReport({
+      harness,
+      coverage: { systematicResult: null, handoverRuns: null, randomRuns: 1 },
+      failures: triage.reportedFailures,
+      nondeterminism: triage.nondeterminism,
+    });
+  });
+}
+
+function replay(module: NodeModule, actions: readonly NodeAction[]): Promise<ClusterReport> {
+  const schedule = { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions };
+  return driveClusterModule(module, 'nodes', {
+    replay: readSchedule(JSON.stringify(schedule)) as Schedule,
+  });
+}
+
+const textOf = (report: ClusterReport, verbose = false): string =>
+  describeClusterReport(report, { verbose }).join('\n');
+
+describe('shrinking', () => {
+  test.each([{}, { fifo: true }])(
+    'removes requests that change all later messages, and records an exact schedule (links %j)',
+    async (links) => {
+      const report = await examineLongRun(sequencer({ links }));
+      const { actions, shrinking } = report.findings[0]!;
+      // The bug needs one earlier value, so two requests and their deliveries are the minimum.
+      expect(actions).toMatchObject([
+        { do: 'propose' },
+        { do: 'deliver', message: { slot: 1 } },
+        { do: 'propose', value: 'last' },
+        { do: 'deliver', message: { slot: 2, value: 'last' } },
+      ]);
+      expect(shrinking).toEqual({ originalActions: 200, runs: expect.any(Number) });
+      expect(report).not.toHaveProperty('nondeterminism');
+      expect(await replay(sequencer({ links }), actions)).toMatchObject({ verdict: 'unsafe' });
+    },
+  );
+
+  test.each([
+    ['shrink-runs', { shrinkRuns: 0 }],
+    ['shrink-seconds', { shrinkSeconds: 0 }],
+    ['max-seconds', { isLate: () => true }],
+  ])('stays unsafe and names --%s when that limit ends shrinking', async (limit, options) => {
+    const report = await examineLongRun(sequencer(), options);
+    expect(report).toMatchObject({
+      verdict: 'unsafe',
+      findings: [{ shrinking: { stoppedBy: limit } }],
+    });
+    expect(textOf(report)).toContain(`raise --${limit} for a shorter schedule`);
+    expect(await replay(sequencer(), report.findings[0]!.actions)).toMatchObject({
+      verdict: 'unsafe',
+    });
+  });
+
+  test('stays unsafe when a node fails in a shorter schedule', async () => {
+    let requestCount = 0;
+    const stamp = (): number => {
+      if (++requestCount > 2 * REQUEST_COUNT) throw new Error('out of order');
+      return 0;
+    };
+    expect(await examineLongRun(sequencer({ stamp }))).toMatchObject({
+      verdict: 'unsafe',
+      findings: [{ rule: 'agreement', shrinking: { stoppedBy: 'error' } }],
+    });
+  });
+
+  test('prints the seed, the run and its command, and a long schedule only with --verbose', async () => {
+    const report = await examineLongRun(sequencer(), { shrinkRuns: 0 });
+    expect(textOf(report)).toContain('seed 1, simulated run 12');
+    expect(textOf(report)).toMatch(/Reproduce: paxcheck drive --role cluster --run 12 /);
+    expect(textOf(report)).toContain('200. deliver n1 -> n2');
+    expect(textOf(report)).not.toContain('99. propose "v50"');
+    expect(textOf(report, true)).toContain('99. propose "v50"');
+  });
+});
+
+describe('nondeterministic nodes', () => {
+  test.each([
+    ['Math.random', () => Math.random()],
+    ['a clock', () => String(process.hrtime.bigint())],
+    [
+      'state kept across runs',
+      (
+        (count) => () =>
+          count++
+      )(0),
+    ],
+  ])('reports %s although no rule is violated', async (_, stamp) => {
+    const report = await driveClusterModule(sequencer({ stamp }), 'nodes', {
+      schedules: 5,
+      runs: 1,
+      actions: 30,
+      quietSteps: 0,
+    });
+    expect(report.findings).toEqual([]);
+    expect(report.summary).toContain('the nodes are not deterministic');
+    expect(textOf(report)).toMatch(/not deterministic: answer \d+ was .*"stamp"/);
+  });
+
+  test('shrinks a failure although its messages differ in every run', async () => {
+    const report = await examineLongRun(sequencer({ stamp: () => Math.random() }));
+    expect(report).toMatchObject({ verdict: 'unsafe', nondeterminism: expect.any(String) });
+    expect(report.findings[0]!.actions).toHaveLength(4);
+  });
+
+  test('keeps a violation that never recurs', async () => {
+    let lastCount = 0;
+    const isFaulty = (value: unknown): boolean => value === 'last' && ++lastCount === 1;
+    expect(await examineLongRun(sequencer({ isFaulty }))).toMatchObject({
+      verdict: 'unsafe',
+      findings: [{ rule: 'agreement', differs: expect.any(String) }],
+    });
+  });
+});

@@ -1,0 +1,63 @@
+/** The entry point of a thread that performs simulated runs for simulated-runs.ts. */
+import assert from 'node:assert/strict';
+import { parentPort, workerData } from 'node:worker_threads';
+import { ClusterHarness } from '../harness.js';
+import { openHosts } from '../hosts.js';
+import { nodeIds } from '../schedule.js';
+import { withDisks } from '../../adapter/module/setup.js';
+import { prepareSubject } from '../threads/connect.js';
+import { resetHarness, statisticsOf } from '../threads/statistics.js';
+import type { WorkerResult, WorkerTask } from '../threads/task.js';
+import {
+  NEXT_POSITION,
+  POSITION_LIMIT,
+  STOPPED,
+  runCountOf,
+  runNumberAt,
+} from '../threads/task.js';
+import { simulateRun } from '../simulation/simulator.js';
+import { classifyFailure } from './failures.js';
+
+const { subject, hello, operationTypes, options, bounds, shard, control } =
+  workerData as WorkerTask;
+
+/** Waits until this worker may start another run. Returns null if the worker must stop. */
+function takePosition(): number | null {
+  const position = Atomics.add(control, NEXT_POSITION, 1);
+  for (;;) {
+    const limit = Atomics.load(control, POSITION_LIMIT);
+    if (limit === STOPPED) return null;
+    if (position < Math.min(limit, runCountOf(shard, bounds.runs))) return position;
+    Atomics.wait(control, POSITION_LIMIT, limit);
+  }
+}
+
+async function performRun(harness: ClusterHarness, position: number): Promise<WorkerResult> {
+  const { hosts } = harness;
+  resetHarness(harness);
+  const typesBefore = [...hosts.operationTypes];
+  const run = await simulateRun(harness, bounds, runNumberAt(shard, position));
+  return {
+    position,
+    hasFailed: classifyFailure(run) !== null,
+    statistics: statisticsOf(harness),
+    operationTypes: typesBefore.length === hosts.operationTypes.size ? typesBefore.join() : null,
+  };
+}
+
+const { connect, disks } = await prepareSubject(subject);
+await withDisks(disks, async () => {
+  const hosts = await openHosts(nodeIds(Math.max(...bounds.sizes)), connect);
+  try {
+    assert.deepEqual(hosts.hello, hello);
+    for (const type of hosts.operationTypes)
+      if (!operationTypes.includes(type)) hosts.operationTypes.delete(type);
+    const harness = new ClusterHarness(hosts, disks, { ...options, isLate: () => false });
+    for (let position = takePosition(); position !== null; position = takePosition())
+      parentPort!.postMessage(await performRun(harness, position));
+  } finally {
+    await hosts.close();
+  }
+});
+// A timer of the module could keep this thread alive. In a worker, `exit` ends only the thread.
+process.exit();

@@ -1,0 +1,172 @@
+/**
+ * Runs a schedule from which actions were removed. One request fewer changes the slots and ballots
+ * in all later messages, so a message is identified here by the step that sent it, not by its
+ * content. The run records the exact actions, which replay like any other schedule.
+ *
+ * A saved schedule runs in the same way on nodes whose code has changed.
+ */
+import { isSameJson } from '../../adapter/json.js';
+import type { DrivenCluster } from '../cluster.js';
+import type { Envelope, NodeAction } from '../schedule.js';
+import { isExtensionOf, kindOf } from './message-format.js';
+import { nearestMessage } from './similarity.js';
+
+/** An action whose identity stays the same in all shorter schedules. */
+export interface Step {
+  readonly id: number;
+  readonly action: NodeAction;
+  /** For an action on a message: the id of the step that sent or duplicated the message. */
+  readonly origin?: number;
+}
+
+/** The origin of the messages that nodes send when the cluster starts. */
+const START = -1;
+
+/**
+ * Which message a step uses. `content`: the oldest equal one, as in a replay, or else the nearest.
+ * `origin`: one that the step's origin sent. `substitute`: the same, or else a similar message that
+ * no other step uses. `saved`: the oldest that is equal apart from added or removed fields, or else
+ * a similar one of the same kind that no later step names.
+ */
+export type Matching = 'content' | 'origin' | 'substitute' | 'saved';
+
+/** Below this similarity, two messages are probably of different kinds. */
+const MIN_SUBSTITUTE_SIMILARITY = 0.6;
+
+interface SentMessage extends Envelope {
+  readonly origin: number;
+}
+
+const linkOf = ({ from, to }: Envelope): string => `${from}>${to}`;
+
+/** How many steps ahead a saved schedule can reserve a message. It keeps long replays fast. */
+const MAX_RESERVING_STEPS = 200;
+
+const isCounterpart = (a: Envelope, b: Envelope): boolean =>
+  linkOf(a) === linkOf(b) &&
+  (isExtensionOf(a.message, b.message) || isExtensionOf(b.message, a.message));
+
+function findSavedMessage(
+  wanted: Envelope,
+  messages: readonly SentMessage[],
+  laterSteps: readonly Step[],
+): SentMessage | undefined {
+  const counterpart =
+    messages.find(({ message }) => isSameJson(message, wanted.message)) ??
+    messages.find((message) => isCounterpart(message, wanted));
+  if (counterpart !== undefined) return counterpart;
+  const kind = kindOf(wanted.message);
+  const candidates = messages.filter(({ message }) => kindOf(message) === kind);
+  for (const { action } of laterSteps) {
+    const index =
+      'message' in action ? candidates.findIndex((message) => isCounterpart(message, action)) : -1;
+    if (index >= 0) candidates.splice(index, 1);
+  }
+  return nearestMessage(wanted, candidates, kind === undefined ? MIN_SUBSTITUTE_SIMILARITY : 0);
+}
+
+export class AdaptedRun {
+  /** The steps that were possible, with their exact messages. */
+  readonly performedSteps: Step[] = [];
+  /** The messages in flight on each link, oldest first. */
+  private readonly links = new Map<string, SentMessage[]>();
+  /** For each link, the origins of the messages that the planned steps use. */
+  private readonly usedOrigins = new Map<string, Set<number>>();
+  private currentId = START;
+  private nextUnusedId: number;
+
+  constructor(
+    private readonly plannedSteps: readonly Step[],
+    private readonly matching: Matching,
+  ) {
+    this.nextUnusedId = plannedSteps.reduce((id, step) => Math.max(id, step.id + 1), 0);
+    for (const { action, origin } of plannedSteps)
+      if ('message' in action && origin !== undefined) {
+        const origins = this.usedOrigins.get(linkOf(action)) ?? new Set();
+        this.usedOrigins.set(linkOf(action), origins.add(origin));
+      }
+  }
+
+  /** Yields the actions for a new cluster. The caller performs each before it asks for the next. */
+  *actionsFor(cluster: DrivenCluster): Generator<NodeAction> {
+    const onSend = ({ from, to, message }: Envelope): void => {
+      const sentMessage = { from, to, message, origin: this.currentId };
+      this.messagesOn(sentMessage).push(sentMessage);
+    };
+    cluster.inFlightMessages.forEach(onSend);
+    cluster.listener = { onSend, onTimer: () => undefined };
+    for (const [index, step] of this.plannedSteps.entries()) {
+      const { id, action } = step;
+      if (!('message' in action)) {
+        yield* this.attempt(cluster, step);
+        continue;
+      }
+      const messages = this.messagesOn(action);
+      const match =
+        this.matching === 'saved'
+          ? findSavedMessage(
+              action,
+              messages,
+              this.plannedSteps.slice(index + 1, index + MAX_RESERVING_STEPS),
+            )
+          : this.findMatch(action, step.origin, messages);
+      if (match === undefined) continue;
+      // A message on a FIFO link arrives only if the messages before it are lost.
+      if (cluster.links.fifo === true && action.do === 'deliver')
+        for (const earlierMessage of messages.slice(0, messages.indexOf(match)))
+          yield* this.attemptOn(cluster, this.nextUnusedId++, 'drop', earlierMessage);
+      yield* this.attemptOn(cluster, id, action.do, match);
+    }
+  }
+
+  private messagesOn(envelope: Envelope): SentMessage[] {
+    const link = linkOf(envelope);
+    if (!this.links.has(link)) this.links.set(link, []);
+    return this.links.get(link)!;
+  }
+
+  private findMatch(
+    wanted: Envelope,
+    origin: number | undefined,
+    messages: readonly SentMessage[],
+  ): SentMessage | undefined {
+    if (this.matching === 'content') {
+      return (
+        messages.find(({ message }) => isSameJson(message, wanted.message)) ??
+        nearestMessage(wanted, messages, 0)
+      );
+    }
+    const fromOrigin = messages.filter((message) => message.origin === origin);
+    if (fromOrigin.length > 0 || this.matching === 'origin')
+      return nearestMessage(wanted, fromOrigin, 0);
+    const usedOrigins = this.usedOrigins.get(linkOf(wanted));
+    const unusedMessages = messages.filter((message) => usedOrigins?.has(message.origin) !== true);
+    return nearestMessage(wanted, unusedMessages.reverse(), MIN_SUBSTITUTE_SIMILARITY);
+  }
+
+  private *attemptOn(
+    cluster: DrivenCluster,
+    id: number,
+    kind: 'deliver' | 'drop' | 'duplicate',
+    sentMessage: SentMessage,
+  ): Generator<NodeAction> {
+    const { from, to, message, origin } = sentMessage;
+    const messages = this.messagesOn(sentMessage);
+    const index = messages.indexOf(sentMessage);
+    if (!(yield* this.attempt(cluster, { id, origin, action: { do: kind, from, to, message } })))
+      return;
+    if (kind !== 'duplicate') messages.splice(index, 1);
+    else if (cluster.links.fifo === true) messages.splice(index + 1, 0, messages.pop()!);
+  }
+
+  private *attempt(cluster: DrivenCluster, step: Step): Generator<NodeAction, boolean> {
+    const actionCountBefore = cluster.performedActions.length;
+    this.currentId = step.id;
+    // The step is recorded first, because the generator is not resumed if the step ends the run.
+    this.performedSteps.push(step);
+    yield step.action;
+    const wasPossible = cluster.performedActions.length > actionCountBefore;
+    if (!wasPossible) this.performedSteps.pop();
+    return wasPossible;
+  }
+}

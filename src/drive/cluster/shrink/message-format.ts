@@ -1,0 +1,98 @@
+/**
+ * Compares the messages of a saved schedule with those of nodes whose code has changed since. A fix
+ * changes values, and may add or remove fields. Another implementation has other kinds and fields.
+ */
+import { isObject } from '../../../base/objects.js';
+import { isSameJson } from '../../adapter/json.js';
+
+const KIND_FIELDS = [/^(m|msg|message)?_?type$/i, /^kind$/i, /^(tag|method|t|k)$/i];
+
+/** Returns the kind that a message names, as in `{"type":"prepare"}` or `{"Prepare":{...}}`. */
+export function kindOf(message: unknown): string | undefined {
+  if (!isObject(message)) return undefined;
+  const names = Object.keys(message);
+  for (const pattern of KIND_FIELDS) {
+    const kind = message[names.find((name) => pattern.test(name)) ?? ''];
+    if (typeof kind === 'string') return kind;
+  }
+  const wrapper = names.length === 1 ? names[0]! : '';
+  return isFieldName(wrapper) && isObject(message[wrapper]) ? wrapper : undefined;
+}
+
+/** A key with a digit is probably data, such as a slot or a node. */
+const isFieldName = (key: string): boolean => !/\d/.test(key);
+
+/** Returns true if `message` equals `part`, apart from additional fields at any depth. */
+export function isExtensionOf(message: unknown, part: unknown): boolean {
+  if (Array.isArray(message) && Array.isArray(part))
+    return (
+      message.length === part.length &&
+      part.every((item, index) => isExtensionOf(message[index], item))
+    );
+  if (!isObject(message) || !isObject(part)) return message === part;
+  return (
+    Object.keys(part).every((key) => isExtensionOf(message[key], part[key])) &&
+    Object.keys(message).every((key) => key in part || isFieldName(key))
+  );
+}
+
+/** Returns the field names that occur at each path, such as `append.entries`. */
+function fieldsByPath(messages: readonly unknown[]): Map<string, Set<string>> {
+  const fields = new Map<string, Set<string>>();
+  const visit = (value: unknown, parentPath: readonly string[]): void => {
+    if (Array.isArray(value)) for (const item of value) visit(item, parentPath);
+    if (!isObject(value)) return;
+    const path = [...parentPath, kindOf(value) ?? []].flat();
+    for (const [key, child] of Object.entries(value)) {
+      const name = isFieldName(key) ? key : '*';
+      fields.set(path.join('.'), (fields.get(path.join('.')) ?? new Set<string>()).add(name));
+      visit(child, [...path, name]);
+    }
+  };
+  // Without a kind, different fields may only mean different kinds of message.
+  for (const message of messages) if (kindOf(message) !== undefined) visit(message, []);
+  return fields;
+}
+
+/** Returns what a message says apart from its kind. */
+function contentOf(message: unknown): unknown {
+  const kind = kindOf(message);
+  if (kind === undefined || !isObject(message)) return message;
+  if (Object.keys(message).length === 1) return message[kind] ?? {};
+  return Object.fromEntries(Object.entries(message).filter(([, value]) => value !== kind));
+}
+
+/**
+ * Says why the saved messages cannot come from the implementation that sent the others, or returns
+ * undefined if they can. Either list may lack the implementation's rare kinds of message.
+ */
+export function findFormatMismatch(
+  saved: readonly unknown[],
+  sent: readonly unknown[],
+): string | undefined {
+  const sentKinds = new Set(sent.map(kindOf));
+  const savedKinds = [...new Set(saved.map(kindOf))];
+  const unknownKinds = savedKinds.filter((kind) => kind !== undefined && !sentKinds.has(kind));
+  if (unknownKinds.length > savedKinds.length / 2)
+    return `the nodes send no ${JSON.stringify(unknownKinds[0])} message`;
+  // One renamed kind is enough to skip the deliveries that show the bug.
+  const newMessages = sent.filter((message) => !savedKinds.includes(kindOf(message)));
+  for (const kind of unknownKinds) {
+    const content = contentOf(saved.find((message) => kindOf(message) === kind));
+    const newKind = kindOf(newMessages.find((message) => isSameJson(contentOf(message), content)));
+    if (newKind !== undefined)
+      return `the nodes send ${JSON.stringify(newKind)} in place of the message ${JSON.stringify(kind)}`;
+  }
+  const sentFields = fieldsByPath(sent);
+  for (const [path, savedNames] of fieldsByPath(saved)) {
+    const sentNames = sentFields.get(path) ?? savedNames;
+    const lostName = [...savedNames].find((name) => !sentNames.has(name));
+    const newName = [...sentNames].find((name) => !savedNames.has(name));
+    if (lostName !== undefined && newName !== undefined)
+      return (
+        `${JSON.stringify(path)} has the field ${JSON.stringify(lostName)} in the schedule, ` +
+        `but the nodes send ${JSON.stringify(newName)}`
+      );
+  }
+  return undefined;
+}

@@ -1,0 +1,109 @@
+/** The clients of a simulated run, which send a steady stream of requests. */
+import type { ClientRequest } from '../../adapter/client-request.js';
+import type { ClusterHarness } from '../harness.js';
+import { clientValueAt } from '../options.js';
+import { wantsReads } from '../request-ids.js';
+import type { NodeStep, Stepper } from './stepper.js';
+import type { RandomChoices } from '../../../base/random-choices.js';
+import type { RunSettings } from './swarm.js';
+
+/** The probability that a request repeats a recent value, as a client does when it retries. */
+const RETRY_RATE = 0.1;
+
+const ANSWER_KINDS: ReadonlySet<string> = new Set(['returned', 'unknown', 'failed']);
+
+const UPDATE_CHOICES = ['write', 'write', 'compare-and-set'] as const;
+
+export class Clients {
+  /** The steps in which the unanswered register operations began, oldest first. */
+  private readonly openOperationsByNode = new Map<string, number[]>();
+  private readCount = 0;
+
+  constructor(
+    private readonly harness: ClusterHarness,
+    private readonly environment: Stepper,
+    private readonly settings: Pick<
+      RunSettings,
+      'leaderAffinity' | 'readShare' | 'clientsPerNode' | 'patienceSteps'
+    >,
+    private readonly random: RandomChoices,
+    private readonly limits: { readonly proposals: number; readonly values: number },
+  ) {}
+
+  observe({ node, input, firstEventIndex }: NodeStep): void {
+    const openOperations = this.openOperationsByNode.get(node);
+    if (openOperations === undefined) return;
+    if (input === 'restart') openOperations.length = 0;
+    const { events } = this.environment.cluster.recorder;
+    for (let index = firstEventIndex; index < events.length; index++)
+      if (ANSWER_KINDS.has(events[index]!.kind)) openOperations.shift();
+  }
+
+  /** Sends one request. Returns false if the chosen node cannot take one now. */
+  sendRequest(): Promise<boolean> {
+    const { environment, random, settings } = this;
+    const leaders = environment.leaders.filter((node) => this.canTakeRequest(node));
+    const prefersLeader = leaders.length > 0 && random.chance(settings.leaderAffinity);
+    return this.sendRequestTo(random.pick(prefersLeader ? leaders : environment.cluster.nodes));
+  }
+
+  /** Sends one request. Returns false if no node can take one. */
+  async sendRequestAnywhere(): Promise<boolean> {
+    const nodes = this.environment.cluster.nodes.filter((node) => this.canTakeRequest(node));
+    return nodes.length > 0 && this.sendRequestTo(this.random.pick(nodes));
+  }
+
+  async sendRequestTo(node: string): Promise<boolean> {
+    const { environment } = this;
+    if (!this.canTakeRequest(node)) return false;
+    const request = this.nextRequest();
+    if (request.does !== undefined)
+      this.openOperationsByNode.set(node, [
+        ...(this.openOperationsByNode.get(node) ?? []),
+        environment.stepCount,
+      ]);
+    await environment.perform({ do: 'propose', node, ...request });
+    if (wantsReads(this.harness.hosts.hello)) await this.sendReads();
+    return true;
+  }
+
+  /**
+   * Reads of a replicated log come on top of the requests, which other bugs need. Any node may get
+   * one, because a stale answer comes from a node that is no longer the leader, or only just.
+   */
+  private async sendReads(): Promise<void> {
+    const { environment, random, settings } = this;
+    for (const node of environment.cluster.nodes) {
+      if (!environment.isRunning(node) || !random.chance(settings.readShare)) continue;
+      const name = String(++this.readCount);
+      await environment.perform({ do: 'propose', node, does: 'read', value: name });
+    }
+  }
+
+  /**
+   * A register's clients wait for their answers, up to a timeout. Operations that overlap constrain
+   * each other little, so a backlog would hide anomalies and slow the linearizability check.
+   */
+  private canTakeRequest(node: string): boolean {
+    const { environment, settings } = this;
+    if (!environment.isRunning(node) || environment.cluster.proposalCount >= this.limits.proposals)
+      return false;
+    const startStep = this.openOperationsByNode.get(node)?.at(-settings.clientsPerNode);
+    return startStep === undefined || environment.stepCount - startStep > settings.patienceSteps;
+  }
+
+  private nextRequest(): ClientRequest {
+    const { harness, random } = this;
+    const { cluster } = this.environment;
+    const { proposalCount } = cluster;
+    if (harness.hosts.operationTypes.size > 0)
+      return harness.registerRequest(
+        random.chance(this.settings.readShare) ? 'read' : random.pick(UPDATE_CHOICES),
+        cluster,
+      );
+    const index = random.chance(RETRY_RATE)
+      ? Math.max(0, proposalCount - 1 - random.below(4))
+      : proposalCount;
+    return { value: clientValueAt(index % this.limits.values) };
+  }
+}

@@ -1,0 +1,53 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import { logModule } from '../../../../conformance/subjects/log-node.js';
+import { raftModule } from '../../../../conformance/subjects/nodes/raft.js';
+import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { registerModule } from '../../../../conformance/subjects/registers/node.js';
+import { Precheck } from '../../../check/precheck/precheck.js';
+import { simulationBoundsFor } from '../options.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { classifyFailure } from '../search/failures.js';
+import { simulateRun } from './simulator.js';
+
+const RUNS = 6;
+
+afterEach(() => vi.restoreAllMocks());
+
+async function ruleCountsOf(module: NodeModule, usesPrecheck: boolean) {
+  const harness = await createThreeNodeHarness(module);
+  harness.usesPrecheck = usesPrecheck;
+  const bounds = simulationBoundsFor({ actions: 400 }, [3]);
+  for (let runNumber = 0; runNumber < RUNS; runNumber++)
+    await simulateRun(harness, bounds, runNumber);
+  return harness.exercisedCounts;
+}
+
+test.each([
+  ['Multi-Paxos', () => logModule()],
+  ['Raft', () => raftModule('right')],
+  ['register', () => registerModule()],
+])('simulated %s runs have the same rule counts without the precheck', async (_, createModule) => {
+  const summary = vi.spyOn(Precheck.prototype, 'summary');
+  const counts = await ruleCountsOf(createModule(), true);
+  expect(summary).toHaveBeenCalledTimes(RUNS);
+  expect(counts.get('agreement')).toBeGreaterThan(0);
+  expect(counts).toEqual(await ruleCountsOf(createModule(), false));
+});
+
+test('a sampled run exposes a faulty precheck, which later runs then do without', async () => {
+  vi.spyOn(Precheck.prototype, 'accepts').mockReturnValue(true);
+  const inventingNodes: NodeModule = {
+    profiles: ['multi'],
+    createNode: () => ({
+      propose: () => ({ events: [{ kind: 'decided', slot: 0, value: 'never proposed' }] }),
+      deliver: () => undefined,
+    }),
+    disks: 'names',
+  };
+  const harness = await createThreeNodeHarness(inventingNodes, { seed: 199, quietSteps: 0 });
+  const bounds = simulationBoundsFor({ actions: 20 }, [3]);
+  const failures = [];
+  for (const runNumber of [0, 1, 2])
+    failures.push(classifyFailure(await simulateRun(harness, bounds, runNumber)));
+  expect(failures).toEqual([null, 'consensus', 'consensus']);
+});

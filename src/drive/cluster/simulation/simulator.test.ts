@@ -1,0 +1,196 @@
+import { describe, expect, it, vi } from 'vitest';
+import { createNameOnlyDisks } from '../../adapter/temp-folder.js';
+import { DrivenCluster } from '../cluster.js';
+import type { ClusterRun } from '../harness.js';
+import { ClusterHarness } from '../harness.js';
+import { openHosts } from '../hosts.js';
+import type { ClusterOptions } from '../options.js';
+import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
+import { nodeIds } from '../schedule.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { LocalClusterConnection } from '../../adapter/module/node.js';
+import { FIRST_LEADERSHIP_RUN, runNumberOf } from './run-numbers.js';
+import { simulateRun } from './simulator.js';
+
+/** Nodes that broadcast a rising number on each request and timer. They never decide. */
+const chatteringNodes = (declarations: Partial<NodeModule> = {}): NodeModule => {
+  let counter = 0;
+  return {
+    profiles: ['multi'],
+    capabilities: { crash: true },
+    disks: 'names',
+    ...declarations,
+    createNode: ({ node, nodes }) => {
+      const broadcast = () => ({
+        out: nodes.filter((to) => to !== node).map((to) => ({ to, message: ++counter })),
+        timers: [{ id: 'tick', after: 50 }],
+      });
+      return { start: broadcast, propose: broadcast, fire: broadcast, deliver: () => undefined };
+    },
+  };
+};
+
+async function createHarness(
+  module: NodeModule,
+  options: Partial<ClusterOptions> = {},
+): Promise<ClusterHarness> {
+  const hosts = await openHosts(nodeIds(5), () => new LocalClusterConnection(module, 'nodes'));
+  return new ClusterHarness(hosts, createNameOnlyDisks(), {
+    ...CLUSTER_DEFAULTS,
+    quietSteps: 0,
+    ...options,
+  });
+}
+
+async function simulateRunsFrom(
+  firstRun: number,
+  harness: ClusterHarness,
+  options: Partial<ClusterOptions> = {},
+): Promise<ClusterRun[]> {
+  const bounds = simulationBoundsFor({ actions: 200, ...options }, [3, 5]);
+  const runs: ClusterRun[] = [];
+  for (let runNumber = 0; runNumber < 30; runNumber++)
+    runs.push(await simulateRun(harness, bounds, firstRun + runNumber));
+  return runs;
+}
+
+/** Returns how each delivered number compares with the earlier ones on its link. */
+function deliveryOrders(runs: readonly ClusterRun[]): string[] {
+  const orders = new Set<string>();
+  for (const { actions } of runs) {
+    const numbersByLink = new Map<string, number[]>();
+    for (const action of actions) {
+      if (action.do !== 'deliver') continue;
+      const [link, number] = [`${action.from} ${action.to}`, action.message as number];
+      const earlier = numbersByLink.get(link) ?? [];
+      if (earlier.includes(number)) orders.add('repeated');
+      if (number < Math.max(...earlier)) orders.add('overtaken');
+      numbersByLink.set(link, [...earlier, number]);
+    }
+  }
+  return [...orders].sort();
+}
+
+const countActions = ({ actions }: ClusterRun, kind: string): number =>
+  actions.filter((action) => action.do === kind).length;
+
+it('gives a search each run once, and each of five shards some timed runs', () => {
+  const numbers = Array.from({ length: 100 }, (_, index) => runNumberOf(index));
+  expect([...numbers].sort((a, b) => a - b)).toEqual([
+    ...Array.from({ length: 20 }, (_, index) => index),
+    ...Array.from({ length: 80 }, (_, index) => FIRST_LEADERSHIP_RUN + index),
+  ]);
+  const shards = numbers.flatMap((number, index) => (number < 20 ? [index % 5] : []));
+  expect(new Set(shards).size).toBe(5);
+});
+
+describe.each([
+  ['timed runs', 0, ['drops', 'partitions', 'oneWayPartitions', 'pauses']],
+  ['runs of short leaderships', FIRST_LEADERSHIP_RUN, []],
+])('the simulator of %s', (_, firstRun, ownFaults) => {
+  const simulateRuns = simulateRunsFrom.bind(null, firstRun);
+  const bounds = simulationBoundsFor({ actions: 200 }, [3, 5]);
+  const actionsOf = async (seed: number, runNumber: number) =>
+    (
+      await simulateRun(
+        await createHarness(chatteringNodes(), { seed }),
+        bounds,
+        firstRun + runNumber,
+      )
+    ).actions;
+
+  it('derives a run from the seed and the run number', async () => {
+    const actions = await actionsOf(1, 7);
+    expect(await actionsOf(1, 7)).toEqual(actions);
+    expect(await actionsOf(2, 7)).not.toEqual(actions);
+    expect(await actionsOf(1, 8)).not.toEqual(actions);
+  });
+
+  it.each([{}, { fifo: true }])('records schedules that replay (links %j)', async (links) => {
+    for (let runNumber = 0; runNumber < 8; runNumber++) {
+      const run = await simulateRun(
+        await createHarness(chatteringNodes({ links })),
+        bounds,
+        firstRun + runNumber,
+      );
+      const harness = await createHarness(chatteringNodes({ links }));
+      const replay = await harness.run(run.actions, 'none', false, run.cluster.nodes.length);
+      expect(replay.impossibleActionIndex).toBeNull();
+      expect(replay.cluster.answers).toEqual(run.cluster.answers);
+    }
+  });
+
+  it.each([
+    [{}, ['overtaken', 'repeated']],
+    [{ fifo: true }, ['repeated']],
+    [{ once: true }, ['overtaken']],
+    [{ fifo: true, once: true }, []],
+  ])('with links %j delivers messages that are %j', async (links, expected) => {
+    const runs = await simulateRuns(await createHarness(chatteringNodes({ links })));
+    expect(deliveryOrders(runs)).toEqual(expected);
+  });
+
+  it('tries no delivery that a FIFO link would refuse', async () => {
+    const apply = vi.spyOn(DrivenCluster.prototype, 'applyToMessage');
+    await simulateRuns(await createHarness(chatteringNodes({ links: { fifo: true } })));
+    const outcomes = new Set(apply.mock.results.map(({ value }): unknown => value));
+    apply.mockRestore();
+    expect([...outcomes]).toEqual([true]);
+  });
+
+  it('uses every kind of fault and both cluster sizes', async () => {
+    const harness = await createHarness(chatteringNodes());
+    const runs = await simulateRuns(harness);
+    expect(new Set(runs.map(({ cluster }) => cluster.nodes.length))).toEqual(new Set([3, 5]));
+    for (const kind of ['duplicate', 'crash', 'restart'])
+      expect(
+        runs.some((run) => countActions(run, kind) > 0),
+        kind,
+      ).toBe(true);
+    for (const fault of [...ownFaults, 'delays', 'earlyTimers'])
+      expect(harness.reached.faults[fault], fault).toBeGreaterThan(0);
+  });
+
+  it('keeps to explicit bounds', async () => {
+    const harness = await createHarness(chatteringNodes());
+    const runs = await simulateRuns(harness, { actions: 150, proposals: 2, crashes: 1 });
+    expect(Math.max(...runs.map(({ actions }) => actions.length))).toBe(150);
+    expect(Math.max(...runs.map((run) => countActions(run, 'propose')))).toBe(2);
+    expect(Math.max(...runs.map((run) => countActions(run, 'crash')))).toBe(1);
+  });
+
+  it('crashes no node that cannot recover', async () => {
+    const runs = await simulateRuns(await createHarness(chatteringNodes({ capabilities: {} })));
+    expect(runs.filter((run) => countActions(run, 'crash') > 0)).toEqual([]);
+  });
+
+  it('ends a run whose events keep doubling, without an adapter error', async () => {
+    let count = 2000;
+    const harness = await createHarness({
+      profiles: ['multi'],
+      createNode: () => ({
+        propose: () => ({
+          events: Array.from({ length: (count *= 2) }, () => ({
+            kind: 'decided',
+            slot: 1,
+            value: 'x',
+          })),
+        }),
+        deliver: () => undefined,
+      }),
+    });
+    const { cluster } = await simulateRun(harness, bounds, firstRun);
+    expect(cluster.proposalCount).toBe(4);
+  });
+
+  it('stops at the step that violates agreement', async () => {
+    const harness = await createHarness({
+      createNode: () => ({
+        propose: (value) => ({ events: [{ kind: 'decided', value }] }),
+        deliver: () => undefined,
+      }),
+    });
+    const { actions, cluster } = await simulateRun(harness, bounds, firstRun);
+    expect(cluster.recorder.stepOf(cluster.recorder.consensusViolation!)).toBe(actions.length - 1);
+  });
+});

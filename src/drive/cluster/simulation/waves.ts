@@ -1,0 +1,163 @@
+/**
+ * The network of a run of short leaderships. It has no clock. A *wave* delivers the messages that
+ * the previous wave caused, within one group of nodes. Every other message is held, and may arrive
+ * later in the same leadership, or as a *late* message in another.
+ */
+import type { DrivenCluster, InFlightMessage } from '../cluster.js';
+import type { RandomChoices } from '../../../base/random-choices.js';
+import type { NodeStep } from './stepper.js';
+import { Stepper } from './stepper.js';
+import type { LeadershipSettings } from './leadership-settings.js';
+
+/** Enough waves for an election, or for a follower to catch up. */
+export const ALL_WAVES = 12;
+
+/** The most late messages that arrive together. The latest ones are the likeliest to matter. */
+const MAX_LATE_MESSAGES = 8;
+
+const isWithin = (group: readonly string[], { from, to }: InFlightMessage): boolean =>
+  group.includes(from) && group.includes(to);
+
+export class WaveNetwork extends Stepper {
+  /** If true, a wave holds the messages that a node sends to itself, as a slow disk would. */
+  holdsOwnMessages = false;
+  private nextWave: InFlightMessage[];
+  private heldMessages: InFlightMessage[] = [];
+  private readonly lateMessagesByNode: ReadonlyMap<string, InFlightMessage[]>;
+  /** The late messages that went to a leader in its own leadership, which are mostly replies. */
+  private readonly lateRepliesByNode: ReadonlyMap<string, InFlightMessage[]>;
+  private readonly droppedMessages = new Set<InFlightMessage>();
+
+  constructor(
+    cluster: DrivenCluster,
+    private readonly settings: Pick<
+      LeadershipSettings,
+      'reverseRate' | 'holdRate' | 'lateRate' | 'duplicateRate' | 'promptCopyRate'
+    >,
+    private readonly random: RandomChoices,
+    isOver: () => boolean,
+    observe: (step: NodeStep) => void,
+  ) {
+    super(cluster, isOver, observe);
+    this.nextWave = [...cluster.inFlightMessages];
+    this.lateMessagesByNode = new Map(cluster.nodes.map((node) => [node, []]));
+    this.lateRepliesByNode = new Map(cluster.nodes.map((node) => [node, []]));
+  }
+
+  /** Fires a node's longest timer, which is usually its election timeout, or its shortest. */
+  timeOut(node: string, which: 'longest' | 'shortest'): Promise<boolean> {
+    const sign = which === 'longest' ? 1 : -1;
+    return this.fireTimers(node, (timers) =>
+      timers.reduce((best, timer) => (sign * (timer.afterMs - best.afterMs) > 0 ? timer : best)),
+    );
+  }
+
+  async reboot(node: string): Promise<void> {
+    await this.perform({ do: 'crash', node });
+    await this.perform({ do: 'restart', node });
+  }
+
+  async spread(group: readonly string[], waves: number, shouldStop?: () => boolean): Promise<void> {
+    for (let wave = 0; wave < waves; wave++)
+      if (!(await this.deliverWave(group, shouldStop))) return;
+  }
+
+  /** Delivers one wave, until `shouldStop` holds. Returns false if the wave was empty. */
+  async deliverWave(group: readonly string[], shouldStop?: () => boolean): Promise<boolean> {
+    const { random, settings, stepCount } = this;
+    const wave = this.nextWave;
+    this.nextWave = [];
+    if (random.chance(settings.reverseRate)) wave.reverse();
+    for (const message of wave) {
+      const isBlocked =
+        !isWithin(group, message) || (this.holdsOwnMessages && message.from === message.to);
+      if (isBlocked || shouldStop?.() === true || random.chance(settings.holdRate)) {
+        this.heldMessages.push(message);
+        continue;
+      }
+      if (random.chance(settings.lateRate)) await this.deliverLateMessages(message.to);
+      const outcome = this.arrive(message, random.chance(settings.duplicateRate));
+      if (outcome !== undefined) await outcome;
+    }
+    return this.stepCount > stepCount;
+  }
+
+  /** Holds the messages that no wave has delivered yet. */
+  holdAll(): void {
+    for (const message of this.nextWave) this.heldMessages.push(message);
+    this.nextWave = [];
+  }
+
+  /** Puts the held messages of a group at the front of the next wave. */
+  release(group: readonly string[]): void {
+    const released = this.heldMessages.filter((message) => isWithin(group, message));
+    this.heldMessages = this.heldMessages.filter((message) => !isWithin(group, message));
+    this.nextWave = [...released, ...this.nextWave];
+  }
+
+  /** Turns every undelivered message into a late message. */
+  endLeadership(leader: string): void {
+    this.holdAll();
+    for (const message of this.heldMessages) {
+      const lists = message.to === leader ? this.lateRepliesByNode : this.lateMessagesByNode;
+      lists.get(message.to)!.push(message);
+    }
+    this.heldMessages = [];
+  }
+
+  /** Puts the latest late messages from and to a former leader into the next wave. */
+  resumeLeadership(leader: string): void {
+    this.nextWave.push(...this.lateRepliesByNode.get(leader)!.splice(-MAX_LATE_MESSAGES));
+    for (const messages of this.lateMessagesByNode.values())
+      for (const message of messages.splice(-MAX_LATE_MESSAGES))
+        (message.from === leader ? this.nextWave : messages).push(message);
+  }
+
+  /** Delivers a few consecutive late messages to a node. */
+  deliverLateMessages(node: string): Promise<void> {
+    const { random } = this;
+    const messages = this.lateMessagesByNode.get(node)!;
+    const start = messages.length - 1 - random.below(MAX_LATE_MESSAGES);
+    return this.deliverLate(messages.splice(Math.max(0, start), random.pick([1, 2, Infinity])));
+  }
+
+  /** Delivers the latest replies that a node missed in its earlier leaderships. */
+  deliverLateReplies(node: string): Promise<void> {
+    return this.deliverLate(this.lateRepliesByNode.get(node)!.splice(-MAX_LATE_MESSAGES));
+  }
+
+  protected send(message: InFlightMessage): void {
+    this.nextWave.push(message);
+  }
+
+  private async deliverLate(messages: readonly InFlightMessage[]): Promise<void> {
+    this.faultCounts.delays += messages.length;
+    for (const message of messages) await this.arrive(message, false);
+  }
+
+  /** Dropping and duplicating call no node, so they never return a promise. */
+  private arrive(message: InFlightMessage, isDuplicated: boolean): Promise<void> | undefined {
+    const { cluster } = this;
+    if (cluster.links.fifo === true) {
+      if (this.droppedMessages.has(message)) return undefined;
+      this.dropMessagesBefore(message);
+    }
+    if (isDuplicated && cluster.links.once !== true && !this.isOver()) {
+      void cluster.applyToMessage('duplicate', message);
+      if (!this.random.chance(this.settings.promptCopyRate))
+        this.heldMessages.push(this.nextWave.pop()!);
+    }
+    return this.deliver(message);
+  }
+
+  /** No message overtakes another on a FIFO link, so the held messages of the link are lost. */
+  private dropMessagesBefore(message: InFlightMessage): void {
+    const { cluster } = this;
+    while (!this.isOver()) {
+      const oldest = cluster.oldestOnLink(message.from, message.to)!;
+      if (oldest === message) return;
+      this.droppedMessages.add(oldest);
+      void cluster.applyToMessage('drop', oldest);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+/** The data that the main thread and the simulation workers exchange. */
+import type { ClientDeed, HelloAnswer } from '../../../trace/wire/wire.js';
+import type { Shard } from '../../../base/shard.js';
+import type { DriverOptions } from '../../adapter/driver.js';
+import type { ClusterOptions, SimulationBounds } from '../options.js';
+import { runNumberOf } from '../simulation/run-numbers.js';
+import type { RunStatistics } from './statistics.js';
+
+export interface ModuleFile {
+  readonly path: string;
+  /** The URL of a module that each thread must import first, such as a TypeScript loader. */
+  readonly loader?: string | undefined;
+}
+
+/** Tells a worker how to start nodes of its own. */
+export type WorkerSubject =
+  | { readonly file: ModuleFile; readonly name: string }
+  | {
+      readonly command: readonly string[];
+      readonly limits: Pick<DriverOptions, 'timeout' | 'startTimeout' | 'maxBytes'>;
+    };
+
+export interface WorkerTask {
+  readonly subject: WorkerSubject;
+  /** The main thread's view of the adapter. A worker that gets another answer must stop. */
+  readonly hello: HelloAnswer;
+  readonly operationTypes: readonly ClientDeed[];
+  readonly options: Omit<ClusterOptions, 'isLate'>;
+  readonly bounds: SimulationBounds;
+  readonly shard: Shard;
+  /** Shared memory with the cells `NEXT_POSITION` and `POSITION_LIMIT`. */
+  readonly control: Int32Array;
+}
+
+/** The cell with the first position, among the shard's runs, that no worker has taken. */
+export const NEXT_POSITION = 0;
+/** The cell with the position at which workers wait for the main thread, or `STOPPED`. */
+export const POSITION_LIMIT = 1;
+export const STOPPED = -1;
+
+export interface WorkerResult {
+  readonly position: number;
+  readonly hasFailed: boolean;
+  readonly statistics: RunStatistics;
+  /** The register operations that the worker used; null if one proved unsupported in this run. */
+  readonly operationTypes: string | null;
+}
+
+/** Shards take the runs in turn, so each shard gets some of the first runs, which kill processes. */
+export const runNumberAt = ({ number, shardCount }: Shard, position: number): number =>
+  runNumberOf(position * shardCount + number - 1);
+
+export const runCountOf = ({ number, shardCount }: Shard, runs: number): number =>
+  Math.floor((runs + shardCount - number) / shardCount);

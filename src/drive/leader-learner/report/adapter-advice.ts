@@ -1,0 +1,75 @@
+/** Recognizes the violations that a correct leader shows if its adapter misdescribes it. */
+import { isMatchedReply } from '../scenario/matched-replies.js';
+import { inputsOf } from '../scenario/scenario.js';
+import type { RoleSubject } from '../scenario/subject.js';
+import { promisesFor, senderIds } from '../scenario/trace.js';
+import type { RoleFindings, RoleViolation } from '../explore.js';
+
+/** Returns advice for each feature of the reported scenarios that suggests such an adapter. */
+export function suggestAdapterChanges(
+  { caps, profile }: RoleSubject,
+  { shortestViolations, unsafeViolation }: RoleFindings,
+): string[] {
+  const violations = [
+    ...shortestViolations.values(),
+    ...(unsafeViolation ? [unsafeViolation] : []),
+  ];
+  const mayBeColocated =
+    caps.colocated !== true && !profile.hasFastBallots && !profile.hasMutableValue;
+  return [
+    mayBeColocated &&
+      violations.some(lacksOnePromise) &&
+      'The leader proposed with one promise too few. If it is also an acceptor and counts its ' +
+        'own promise, declare caps.colocated in the answer to hello.',
+    caps.matchedReplies !== true &&
+      violations.some(followsUnmatchedReply) &&
+      'The violation follows a duplicate or late reply. If blocking RPC rules those out, declare ' +
+        'caps.matchedReplies in the answer to hello.',
+    violations.some(followsNackOfOwnBallot) &&
+      'The violation follows a nack whose "promised" is its own ballot. If the adapter turns ' +
+        'nacks into promises or votes for that ballot, it must drop such a nack instead.',
+  ].filter((advice) => advice !== false);
+}
+
+/** Returns true if the counterexample has a promise whose `floor` excludes the violation's slot. */
+export function restsOnTrimmedSlot({ unsafeViolation }: RoleFindings): boolean {
+  if (unsafeViolation?.finding.rule !== 'accept-has-quorum') return false;
+  const { slot = 1 } = unsafeViolation.finding;
+  return inputsOf(unsafeViolation.scenario).some(
+    (input) =>
+      input.kind === 'deliver' &&
+      input.message.kind === 'promise' &&
+      (input.message.floor ?? 1) > slot,
+  );
+}
+
+function lacksOnePromise({ config, scenario, finding }: RoleViolation): boolean {
+  const lastStep = scenario.at(-1);
+  if (finding.rule !== 'accept-has-quorum' || lastStep?.kind !== 'input') return false;
+  const proposal = lastStep.outcome.out.find((message) => message.kind === 'accept')!;
+  const ballot = config.ballots.rankOf(proposal.ballot);
+  const promises = promisesFor(lastStep.receivedReplies, ballot, proposal.slot ?? 1);
+  return senderIds(promises).length === Math.floor(config.acceptors / 2);
+}
+
+function followsUnmatchedReply({ config, scenario }: RoleViolation): boolean {
+  return scenario.some(
+    (step, index) =>
+      step.kind === 'input' &&
+      step.input.kind === 'deliver' &&
+      step.input.message.kind !== 'prepare' &&
+      step.input.message.kind !== 'accept' &&
+      !isMatchedReply(config, scenario.slice(0, index), step.receivedReplies.at(-1)!),
+  );
+}
+
+function followsNackOfOwnBallot({ config, scenario }: RoleViolation): boolean {
+  const lastStep = scenario.at(-1);
+  return (
+    lastStep?.kind === 'input' &&
+    lastStep.receivedReplies.some(
+      ({ replies: [reply], priorPromisedBallot }) =>
+        reply?.kind === 'nack' && config.ballots.ownerOf(priorPromisedBallot) === config.node,
+    )
+  );
+}

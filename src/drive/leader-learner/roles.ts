@@ -1,0 +1,109 @@
+/**
+ * The leader and learner test suites. They simulate a correct cluster, and check each answer against
+ * the trace checker's rules.
+ *
+ * In this folder, explore.ts searches a state space breadth-first. The state spaces are in
+ * learner-space.ts (the simpler one) and leader/space.ts. leader/suite.ts also plays the cases of
+ * the test vectors' generator. suite-run.ts collects the results, and compose-report.ts turns them
+ * into a report.
+ */
+import { DriverError } from '../adapter/error.js';
+import { driveProfileNamed } from '../adapter/profiles.js';
+import type { RoleSubject } from './scenario/subject.js';
+import { ValueTable } from './scenario/values.js';
+import { composeRoleReport } from './report/compose-report.js';
+import { takeMove } from './explore.js';
+import type { LeaderSetting } from './leader/state.js';
+import { LeaderSuite, maxFaultsOf } from './leader/suite.js';
+import type { LearnerSetting } from './learner-space.js';
+import {
+  fastSettings,
+  learnerStateSpace,
+  learnerSettings,
+  initialLearnerState,
+  slotSettings,
+} from './learner-space.js';
+import { findSupportedRequests, retestIfUndeclaredRegister } from './register.js';
+import type { RoleReport } from './report/report.js';
+import type { RoleOptions } from './suite-run.js';
+import { SuiteRun } from './suite-run.js';
+
+/** Runs the suite. Throws DriverError if the adapter fails. Does not close the connection. */
+export async function runRoleSuite(
+  subject: RoleSubject,
+  options: RoleOptions,
+): Promise<RoleReport> {
+  const runWithRequests = (requests?: LeaderSetting['requests']): Promise<RoleReport> =>
+    runAllSituations(subject, options, requests);
+  return retestIfUndeclaredRegister(
+    await runWithRequests(
+      subject.role === 'leader' ? await findSupportedRequests(subject) : undefined,
+    ),
+    subject,
+    runWithRequests,
+  );
+}
+
+async function runAllSituations(
+  subject: RoleSubject,
+  options: RoleOptions,
+  requests: LeaderSetting['requests'],
+): Promise<RoleReport> {
+  const suiteRun = new SuiteRun(subject, options);
+  // Only a leader differs in a register, so its learner is tested as a single-decree one.
+  const profileId = requests === undefined ? subject.profile.scenarioTraceProfile : 'register';
+  const values = new ValueTable(driveProfileNamed(profileId));
+  try {
+    await (subject.role === 'leader'
+      ? new LeaderSuite(suiteRun, values, requests).test()
+      : testLearner(suiteRun, values));
+  } catch (error) {
+    if (!(error instanceof DriverError) || suiteRun.situationResults.length > 0) throw error;
+    const message = `${error.message} (in the first test scenario)`;
+    throw new DriverError(error.code, message, error, error.hint);
+  }
+  const { findings, situationResults, runners } = suiteRun;
+  findings.searchDeferredImpacts();
+  await suiteRun.confirmCases();
+  return composeRoleReport({
+    subject,
+    profile: values.profile,
+    findings,
+    situationResults,
+    runners,
+    skippedTestNotes: suiteRun.skippedTestNotes,
+    highestSlot: suiteRun.highestSlot,
+    seed: options.seed,
+    maxStates: options.maxStates,
+    maxFaults: maxFaultsOf(options.length),
+  });
+}
+
+async function testLearner(run: SuiteRun, values: ValueTable): Promise<void> {
+  const { restartMode, ballots, valueKind } = run.subject;
+  const settings = learnerSettings(restartMode, ballots, values, valueKind);
+  let pendingSlotSettings = slotSettings;
+  for (const setting of values.isFast ? fastSettings(settings) : settings) {
+    await searchLearnerSetting(run, values, setting);
+    // The tests with several slots run as soon as the learner has named a slot.
+    if (!run.findings.hasNamedSlots) continue;
+    for (const slotSetting of pendingSlotSettings)
+      await searchLearnerSetting(run, values, slotSetting);
+    pendingSlotSettings = [];
+  }
+}
+
+async function searchLearnerSetting(
+  run: SuiteRun,
+  values: ValueTable,
+  setting: LearnerSetting,
+): Promise<void> {
+  if (run.isNondeterministic) return;
+  const space = learnerStateSpace(setting, run.subject.ballots, values);
+  let state = initialLearnerState(setting);
+  for (const move of setting.script ?? []) {
+    ({ state } = (await takeMove(space, run.runnerFor(space.config), state, move))!);
+    run.findings.checkLastStep(space, state);
+  }
+  await run.search(setting.name, space, state, run.options.length ?? setting.length);
+}
