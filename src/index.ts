@@ -21,15 +21,15 @@ export type {
   /** @deprecated Use `MinimizedTrace`. */
   MinimizedTrace as Shrunk,
 } from './check/shrink.js';
-export type { Exploration, PropertyResult } from './engine/engine.js';
+export type { Exploration, PropertyResult } from './engine/paxos/engine.js';
 export { ModelError } from './engine/general/model-error.js';
 export type {
   ProtocolExploration,
   ProtocolOptions,
   ProtocolRun,
   ProtocolSearchResult,
-} from './engine/protocol.js';
-export type { Run } from './engine/counterexample/run.js';
+} from './engine/general/protocol.js';
+export type { Run } from './engine/paxos/counterexample/run.js';
 export { ArgumentError } from './library/arguments.js';
 export {
   check,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { exploreProtocol } from '../../src/engine/protocol.js';
+import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import { deletableRegister } from './deletion.js';
 import { DELETION_MUTANTS } from './mutants.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { exploreProtocol } from '../../src/engine/protocol.js';
+import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import type { Leases } from './lease.js';
 import { leaseProtocol } from './lease.js';
 import { LEASE_MUTANTS } from './mutants.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { exploreProtocol } from '../../src/engine/protocol.js';
+import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import { REPLICA_MUTANTS } from './mutants.js';
 import type { Replicas } from './replica.js';
 import { replicas, withInterchangeableNodes } from './replica.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { exploreProtocol } from '../../src/engine/protocol.js';
+import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import { SERVICE_MUTANTS } from './service-mutants.js';
 import { SERVICE_INVARIANTS } from './service-properties.js';
 import type { Service } from './service-state.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { explore } from '../../src/engine/engine.js';
+import { explore } from '../../src/engine/paxos/engine.js';
 import { promisesForBallot } from '../leader.js';
 import type { StateInvariant } from '../properties/properties.js';
 import { lostUpdate, observedBallots } from '../properties/register.js';

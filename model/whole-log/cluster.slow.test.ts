@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { exploreProtocol } from '../../src/engine/protocol.js';
+import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import type { WholeBounds, WholeState } from './cluster.js';
 import { wholeCluster } from './cluster.js';
 import { WHOLE_LOG_MUTANTS } from './mutants.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { exploreProtocol } from '../../src/engine/protocol.js';
+import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import { wholeCluster } from './cluster.js';
 
 // Before the leader exists, the acceptor has promised or not. Afterwards the leader has n entries,

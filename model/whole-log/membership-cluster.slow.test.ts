@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { exploreProtocol } from '../../src/engine/protocol.js';
+import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import { MEMBERSHIP_RULES } from '../rules/whole-log-rules.js';
 import type { MembershipBounds, MembershipState } from './membership-cluster.js';
 import { leaderIn, membershipCluster } from './membership-cluster.js';

@@ -11,7 +11,7 @@ import type { Synod, Transition } from '../../model/synod.js';
 import { initialCluster, messageHistoryOf, successors } from '../../model/synod.js';
 import type { RandomNumbers } from '../base/random.js';
 import { randomBelow, randomSequence } from '../base/random.js';
-import { explore } from '../engine/engine.js';
+import { explore } from '../engine/paxos/engine.js';
 import type { RunLike } from '../trace/from-run.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { Trace } from '../trace/trace.js';

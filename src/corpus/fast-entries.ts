@@ -13,7 +13,7 @@ import {
 import { range } from '../../model/util/lists.js';
 import type { Cluster, Transition } from '../../model/synod.js';
 import { blockers } from '../../model/synod.js';
-import { explore } from '../engine/engine.js';
+import { explore } from '../engine/paxos/engine.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';

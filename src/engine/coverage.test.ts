@@ -2,10 +2,10 @@ import { expect, it } from 'vitest';
 import { nodeProtocol } from '../../model/nodes/node-protocol.js';
 import type { NodeNetwork } from '../../model/nodes/types.js';
 import { runToCompletion } from './search-limits.js';
-import type { Coverage } from './coverage/coverage.js';
+import type { Coverage } from './general/coverage/coverage.js';
 import { canonicalText } from './general/plain-data.js';
 import { walkProtocol } from './general/random/random-walk.js';
-import { exploreProtocol } from './protocol.js';
+import { exploreProtocol } from './general/protocol.js';
 
 const send = (type: string) => ({ to: 's', message: { type } });
 

@@ -2,8 +2,8 @@
 import type { Protocol } from '../../model/protocol.js';
 import { omitUndefined } from '../base/objects.js';
 import { defaultMemoryBytes, nodeHeap } from '../engine/general/heap-node.js';
-import type { ProtocolOptions, ProtocolSearchResult } from '../engine/protocol.js';
-import { exploreProtocol as search } from '../engine/protocol.js';
+import type { ProtocolOptions, ProtocolSearchResult } from '../engine/general/protocol.js';
+import { exploreProtocol as search } from '../engine/general/protocol.js';
 import {
   booleanValidator,
   functionValidator,

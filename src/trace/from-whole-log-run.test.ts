@@ -5,8 +5,8 @@ import type { WholeAction, WholeState } from '../../model/whole-log/cluster.js';
 import { wholeCluster } from '../../model/whole-log/cluster.js';
 import type { Stamp } from '../../model/whole-log/whole-log.js';
 import { randomBelow, randomSequence } from '../base/random.js';
-import { exploreProtocol } from '../engine/protocol.js';
-import type { ProtocolRun } from '../engine/protocol.js';
+import { exploreProtocol } from '../engine/general/protocol.js';
+import type { ProtocolRun } from '../engine/general/protocol.js';
 import { check, readTraces } from '../index.js';
 import { traceOfWholeLogRun } from './from-whole-log-run.js';
 

@@ -11,8 +11,8 @@ import type {
 import type { Stamp } from '../../model/whole-log/whole-log.js';
 import { randomBelow, randomSequence } from '../base/random.js';
 import { traceIn } from '../corpus/testing/stored-node.js';
-import type { ProtocolRun } from '../engine/protocol.js';
-import { exploreProtocol } from '../engine/protocol.js';
+import type { ProtocolRun } from '../engine/general/protocol.js';
+import { exploreProtocol } from '../engine/general/protocol.js';
 import { check } from '../index.js';
 import { traceOfWholeServiceRun } from './from-whole-log-service-run.js';
 

@@ -3,7 +3,7 @@ import epaxos from '../../../docs/examples/epaxos.js';
 import paxosCommit from '../../../docs/examples/paxos-commit.js';
 import viewstampedReplication from '../../../docs/examples/viewstamped-replication.js';
 import type { Protocol } from '../../../model/protocol.js';
-import { exploreProtocol } from '../../../src/engine/protocol.js';
+import { exploreProtocol } from '../../../src/engine/general/protocol.js';
 
 function explore<S, A>(protocol: Protocol<S, A>) {
   const { verdict, distinct, properties } = exploreProtocol(protocol);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { exploreProtocol } from '../../../src/engine/protocol.js';
+import { exploreProtocol } from '../../../src/engine/general/protocol.js';
 import type { WholeBounds } from '../cluster.js';
 import { WHOLE_SERVICE_MUTANTS } from './mutants.js';
 import type { FeatureName } from './service.js';

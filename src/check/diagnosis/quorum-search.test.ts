@@ -9,7 +9,7 @@ import { flexible, grid, majorities, setsOfSize } from '../../../model/quorum.js
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import type { Vote } from '../../../model/types.js';
-import { explore } from '../../engine/engine.js';
+import { explore } from '../../engine/paxos/engine.js';
 import type { ContinuationOptions } from '../../../model/rules/correct-protocol.js';
 import { createCorrectProtocol } from '../../../model/rules/correct-protocol.js';
 import { searchQuorums } from './quorum-search.js';

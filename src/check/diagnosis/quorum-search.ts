@@ -20,7 +20,7 @@ import { disjointQuorums, membersOf, quorumsIn, setOf } from '../../../model/quo
 import type { Acceptor, Action, Cluster, Synod } from '../../../model/synod.js';
 import { isEnabled, localStep, messageHistoryOf, take } from '../../../model/synod.js';
 import type { Ballot, Value, Vote } from '../../../model/types.js';
-import type { Run } from '../../engine/counterexample/run.js';
+import type { Run } from '../../engine/paxos/counterexample/run.js';
 import {
   classesOf,
   quorumRolesOf,

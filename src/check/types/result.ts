@@ -4,7 +4,7 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import { RULES, isSafetySeverity } from '../../../model/rules/rules.js';
 import type { WholeAction, WholeLogRules, WholeState } from '../../../model/whole-log/cluster.js';
 import type { Names } from '../../../model/types.js';
-import type { ProtocolRun } from '../../engine/protocol.js';
+import type { ProtocolRun } from '../../engine/general/protocol.js';
 import type { Trace } from '../../trace/trace.js';
 import type { LimitName, Limits } from '../evidence/limits.js';
 import { DEFAULT_LIMITS, limitOf } from '../evidence/limits.js';

@@ -5,7 +5,7 @@
 import { Command } from '@commander-js/extra-typings';
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
-import { explore } from '../../engine/engine.js';
+import { explore } from '../../engine/paxos/engine.js';
 import type { TopicExplanation, SupportingRule } from '../../report/explore/explain-report.js';
 import {
   describeTopicExplanation,

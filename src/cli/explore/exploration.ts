@@ -9,11 +9,11 @@ import {
 } from '../../../model/properties/invariants.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import type { Property } from '../../../model/properties/properties.js';
-import type { ModelConfig, ProtocolFamily } from '../../engine/model-config.js';
-import { mutantsOf } from '../../engine/model-config.js';
-import type { Symmetry } from '../../engine/space/symmetry.js';
+import type { ModelConfig, ProtocolFamily } from '../../engine/paxos/model-config.js';
+import { mutantsOf } from '../../engine/paxos/model-config.js';
+import type { Symmetry } from '../../engine/paxos/space/symmetry.js';
 import { exploreConfig } from '../../engine/threads/threads-node.js';
-import type { Run } from '../../engine/counterexample/run.js';
+import type { Run } from '../../engine/paxos/counterexample/run.js';
 import type { SearchReport } from '../../report/explore/explore-report.js';
 import { quorumsFor, maxUsableThreads } from '../terminal/options.js';
 import { UsageError } from '../terminal/usage-error.js';

@@ -17,9 +17,9 @@ import { MEMBERSHIP_MUTANTS } from '../../../model/whole-log/membership-mutants.
 import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
 import { WHOLE_SERVICE_MUTANTS } from '../../../model/whole-log/service/mutants.js';
 import { wholeService } from '../../../model/whole-log/service/service.js';
-import { explore } from '../../engine/engine.js';
-import { buildProtocol, mutantsOf } from '../../engine/model-config.js';
-import { exploreProtocol } from '../../engine/protocol.js';
+import { explore } from '../../engine/paxos/engine.js';
+import { buildProtocol, mutantsOf } from '../../engine/paxos/model-config.js';
+import { exploreProtocol } from '../../engine/general/protocol.js';
 import { selectViolation } from '../../report/explore/explore-report.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { requireMutant } from './exploration.js';

@@ -2,12 +2,12 @@
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { Verdict } from '../../../model/rules/rules.js';
-import type { Run } from '../../engine/counterexample/run.js';
-import type { ModelConfig } from '../../engine/model-config.js';
-import { buildProtocol } from '../../engine/model-config.js';
-import { buildStateSpace } from '../../engine/space/space.js';
-import { searchStateGraph } from '../../engine/state-graph.js';
-import { walkSynod } from '../../engine/walk/random-walk.js';
+import type { Run } from '../../engine/paxos/counterexample/run.js';
+import type { ModelConfig } from '../../engine/paxos/model-config.js';
+import { buildProtocol } from '../../engine/paxos/model-config.js';
+import { buildStateSpace } from '../../engine/paxos/space/space.js';
+import { searchStateGraph } from '../../engine/paxos/state-graph.js';
+import { walkSynod } from '../../engine/paxos/walk/random-walk.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
 import { synodModel } from '../../report/explore/synod-model.js';
 import { synodWalkReport } from '../../report/explore/synod-walk.js';

@@ -8,7 +8,7 @@ import { MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
 import { BOUNDS_OF_RECONFIGURATION } from '../../../model/mutants/reconfiguration-mutants.js';
 import type { ModelProfileId } from '../../../model/profiles.js';
 import type { Verdict } from '../../../model/rules/rules.js';
-import type { ProtocolFamily } from '../../engine/model-config.js';
+import type { ProtocolFamily } from '../../engine/paxos/model-config.js';
 
 export type ProtocolName = 'synod' | ProtocolFamily;
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { Command, Option } from '@commander-js/extra-typings';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { modelProfileOf } from '../../../model/profiles.js';
-import { mutantsOf } from '../../engine/model-config.js';
+import { mutantsOf } from '../../engine/paxos/model-config.js';
 import { obligationsOf, smtOf, sortNamesFor } from '../../prove/obligations.js';
 import type { QuorumRule } from '../../prove/system/invariant.js';
 import type { Proof } from '../../prove/prove.js';

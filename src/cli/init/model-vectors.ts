@@ -4,7 +4,7 @@ import { count, LimitError, plural } from '../../base/base.js';
 import { quoteArgument } from '../../base/shell.js';
 import { nodeHeap } from '../../engine/general/heap-node.js';
 import { ModelError } from '../../engine/general/model-error.js';
-import type { ProtocolSearchResult } from '../../engine/protocol.js';
+import type { ProtocolSearchResult } from '../../engine/general/protocol.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { ModelVectors, NodeVectors } from '../../vectors/model/model-vectors.js';
 import { generateModelVectors } from '../../vectors/model/model-vectors.js';

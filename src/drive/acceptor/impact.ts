@@ -8,8 +8,8 @@ import { chosenWasRequested } from '../../../model/properties/client-validity.js
 import type { Property } from '../../../model/properties/properties.js';
 import type { Synod } from '../../../model/synod.js';
 import type { Names, Value } from '../../../model/types.js';
-import type { Exploration } from '../../engine/engine.js';
-import type { Run } from '../../engine/counterexample/run.js';
+import type { Exploration } from '../../engine/paxos/engine.js';
+import type { Run } from '../../engine/paxos/counterexample/run.js';
 import { referenceAcceptor } from '../../../model/acceptor.js';
 import { fastAcceptor, fastPaxos } from '../../../model/fast.js';
 import { bitLeader, bitRegister } from '../../../model/bit-register.js';
@@ -26,7 +26,7 @@ import { isReported, proposesRequestedValue } from '../../../model/rules/request
 import { modelProfileOf } from '../../../model/profiles.js';
 import { synod } from '../../../model/synod.js';
 import { LimitError } from '../../base/base.js';
-import { describeViolation, explore } from '../../engine/engine.js';
+import { describeViolation, explore } from '../../engine/paxos/engine.js';
 import type { DriveProfile } from '../adapter/profiles.js';
 import type { Alphabet, InputWord } from './alphabet.js';
 import type { AcceptorAnswer } from './acceptor.js';

@@ -1,5 +1,5 @@
 /** The interface between the breadth-first search (search.ts) and a representation of states. */
-import type { Coverage } from '../coverage/coverage.js';
+import type { Coverage } from './coverage/coverage.js';
 import type { InboxOrder } from './types.js';
 
 /** Keeps candidates in numbered places, so that the search can look up many at once. */

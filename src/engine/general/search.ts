@@ -5,7 +5,7 @@
  */
 import type { Protocol } from '../../../model/protocol.js';
 import type { SearchLimits, StopReason } from '../search-limits.js';
-import { sumCoverage } from '../coverage/coverage.js';
+import { sumCoverage } from './coverage/coverage.js';
 import type { Frontier, OrderFindings, SharedValue } from './frontier.js';
 import { compareKeyOrders } from './key-order-sample.js';
 import { runUntil } from './pacer.js';

@@ -1,8 +1,8 @@
 /** The frontier for any `Protocol`: it queues the states themselves and calls `next` on each. */
 import type { Protocol, ProtocolStep } from '../../../model/protocol.js';
-import type { Coverage } from '../coverage/coverage.js';
-import type { StepCounter } from '../coverage/step-counter.js';
-import { stepCounterFor } from '../coverage/step-counter.js';
+import type { Coverage } from './coverage/coverage.js';
+import type { StepCounter } from './coverage/step-counter.js';
+import { stepCounterFor } from './coverage/step-counter.js';
 import type { Fingerprinter } from './fingerprint.js';
 import type { Frontier } from './frontier.js';
 import { ModelError } from './model-error.js';

@@ -2,7 +2,7 @@
 import type { ProtocolProperty, ProtocolStep } from '../../../model/protocol.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { SearchLimits, StopReason } from '../search-limits.js';
-import type { Coverage } from '../coverage/coverage.js';
+import type { Coverage } from './coverage/coverage.js';
 
 export interface ProtocolOptions extends SearchLimits {
   /** Whether to continue after the first violation. Default: false. */

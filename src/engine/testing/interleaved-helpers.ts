@@ -4,8 +4,8 @@ import { randomBelow, randomSequence } from '../../base/random.js';
 import { runToCompletion } from '../search-limits.js';
 import { SearchShare } from '../general/shares/search-share.js';
 import type { SearchHelpers, ShareReport } from '../general/shares/tasks.js';
-import type { ProtocolOptions } from '../protocol.js';
-import { frontierFor } from '../protocol.js';
+import type { ProtocolOptions } from '../general/protocol.js';
+import { frontierFor } from '../general/protocol.js';
 
 /** Each task runs before or after that of the main thread, and some pause within a state. */
 export function interleavedHelpers<S, A>(

@@ -4,8 +4,8 @@ import { propertiesOf, safetyPropertyNames } from '../../../model/properties/inv
 import type { Property } from '../../../model/properties/properties.js';
 import type { Synod } from '../../../model/synod.js';
 import { initialCluster, successors } from '../../../model/synod.js';
-import type { Run } from '../counterexample/run.js';
-import type { Exploration, ExploreOptions, PropertyResult } from '../engine.js';
+import type { Run } from '../paxos/counterexample/run.js';
+import type { Exploration, ExploreOptions, PropertyResult } from '../paxos/engine.js';
 import type { NaiveResult } from './naive-search.js';
 
 /** An exploration to run. Any `properties` must include the safety ones, which are always checked. */

@@ -25,10 +25,10 @@ import {
 import { endianness } from 'node:os';
 import { join } from 'node:path';
 import { CheckpointError } from './errors.js';
-import { copyWithTag } from '../space/layout.js';
-import type { Partition } from '../bfs/partition.js';
-import type { ModelConfig } from '../model-config.js';
-import type { SearchFinding, Search } from '../bfs/search.js';
+import { copyWithTag } from '../paxos/space/layout.js';
+import type { Partition } from '../paxos/bfs/partition.js';
+import type { ModelConfig } from '../paxos/model-config.js';
+import type { SearchFinding, Search } from '../paxos/bfs/search.js';
 
 const FORMAT = 'paxcheck-checkpoint';
 const VERSION = 1;

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { bundled } from '../../../.ci/bundled.mjs';
-import type { ModelConfig } from '../model-config.js';
+import type { ModelConfig } from '../paxos/model-config.js';
 import { exploreConfig } from './threads-node.js';
 
 let dir: string;

@@ -11,20 +11,20 @@ import {
   writeManifest,
   writePartition,
 } from './checkpoint-node.js';
-import { SinglePartitionGroup } from '../bfs/rounds.js';
-import type { ExplorationPlan } from '../engine.js';
-import type { LevelFilter } from '../bfs/level-queue.js';
-import { LevelQueue, filterStatesInLevel } from '../bfs/level-queue.js';
-import type { Partition } from '../bfs/partition.js';
-import type { ModelConfig } from '../model-config.js';
-import type { StrategyOutcome, SearchResult } from '../bfs/search.js';
-import { Search } from '../bfs/search.js';
+import { SinglePartitionGroup } from '../paxos/bfs/rounds.js';
+import type { ExplorationPlan } from '../paxos/engine.js';
+import type { LevelFilter } from '../paxos/bfs/level-queue.js';
+import { LevelQueue, filterStatesInLevel } from '../paxos/bfs/level-queue.js';
+import type { Partition } from '../paxos/bfs/partition.js';
+import type { ModelConfig } from '../paxos/model-config.js';
+import type { StrategyOutcome, SearchResult } from '../paxos/bfs/search.js';
+import { Search } from '../paxos/bfs/search.js';
 import type { SharedSearchMemory } from './shared-search.js';
 import { SharedPartitionGroup, abortSearch, allocateSearchMemory } from './shared-search.js';
 import type { SaveResult, WorkerMessage, PartitionReport, SearchTask } from './tasks-node.js';
 import type { WorkerPool } from './workers-node.js';
 import { runInTimeSlices } from './workers-node.js';
-import { StateTable } from '../bfs/visited.js';
+import { StateTable } from '../paxos/bfs/visited.js';
 import type { ThreadOptions } from './thread-options.js';
 import { MAIN_WAIT_MS } from './thread-options.js';
 

@@ -1,7 +1,7 @@
 /** An in-memory checkpoint, with which a single-threaded search continues on several threads. */
-import type { Partition } from '../bfs/partition.js';
-import type { ResumePoint, Search, StepTally } from '../bfs/search.js';
-import { copyWithTag } from '../space/layout.js';
+import type { Partition } from '../paxos/bfs/partition.js';
+import type { ResumePoint, Search, StepTally } from '../paxos/bfs/search.js';
+import { copyWithTag } from '../paxos/space/layout.js';
 
 export interface SearchSnapshot extends ResumePoint, StepTally {
   /**

@@ -6,7 +6,7 @@
  * at the current layer.
  */
 import { memoizeByKey } from '../../base/memoize.js';
-import { setBits, setBitsAtomically } from '../sweep/bits.js';
+import { setBits, setBitsAtomically } from '../paxos/sweep/bits.js';
 import {
   createStripeScheduler,
   allocateStripeMemory,
@@ -15,10 +15,10 @@ import {
   canStripe,
   findBottlenecks,
   countStripes,
-} from '../sweep/stripes.js';
-import type { StateBitset } from '../sweep/state-bitset.js';
-import type { SweepLayout } from '../sweep/sweep-layout.js';
-import type { SweepTotals, SweepScheduler } from '../sweep/sweep.js';
+} from '../paxos/sweep/stripes.js';
+import type { StateBitset } from '../paxos/sweep/state-bitset.js';
+import type { SweepLayout } from '../paxos/sweep/sweep-layout.js';
+import type { SweepTotals, SweepScheduler } from '../paxos/sweep/sweep.js';
 import { PeerThreadError } from './errors.js';
 
 /** The memory that all threads share while they enumerate states in bitsets. */

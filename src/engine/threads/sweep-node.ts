@@ -3,15 +3,15 @@
  * justify their start-up cost.
  */
 import { PeerThreadError } from './errors.js';
-import type { ExplorationPlan, SweepStrategy } from '../engine.js';
-import { nullIfOutOfMemory, planSweep, sweepOnOneThread, runUntilInterrupted } from '../engine.js';
+import type { ExplorationPlan, SweepStrategy } from '../paxos/engine.js';
+import { nullIfOutOfMemory, planSweep, sweepOnOneThread, runUntilInterrupted } from '../paxos/engine.js';
 import type { SearchLimits } from '../search-limits.js';
 import { runToCompletion } from '../search-limits.js';
 import type { SharedSweepMemory } from './shared-sweep.js';
 import { abortSweep, allocateSweepMemory, hasThreadWorked, joinSweep } from './shared-sweep.js';
-import type { SweepLayout } from '../sweep/sweep-layout.js';
-import type { ThreadSweepResult } from '../sweep/sweep.js';
-import { Sweep } from '../sweep/sweep.js';
+import type { SweepLayout } from '../paxos/sweep/sweep-layout.js';
+import type { ThreadSweepResult } from '../paxos/sweep/sweep.js';
+import { Sweep } from '../paxos/sweep/sweep.js';
 import type { SweepTask } from './tasks-node.js';
 import type { WorkerPool } from './workers-node.js';
 import type { ThreadOptions } from './thread-options.js';

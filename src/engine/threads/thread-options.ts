@@ -1,5 +1,5 @@
 /** The options and tuning constants of a multi-threaded exploration. */
-import type { ExploreOptions } from '../engine.js';
+import type { ExploreOptions } from '../paxos/engine.js';
 import type { SearchLimits } from '../search-limits.js';
 
 export interface ThreadOptions extends SearchLimits, Pick<ExploreOptions, 'sweep'> {

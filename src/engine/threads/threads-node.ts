@@ -3,21 +3,21 @@
  * is divided among threads by state hash, and can write checkpoints. The sweep strategy is divided
  * by bitset, and the counting strategy by work item.
  */
-import { countStates } from '../count/count.js';
+import { countStates } from '../paxos/count/count.js';
 import { createThreadedCount } from './count-node.js';
 import type { SearchSnapshot } from './search-snapshot.js';
 import { snapshotSearch } from './search-snapshot.js';
-import type { Exploration, ExplorationPlan, SweepStrategy } from '../engine.js';
+import type { Exploration, ExplorationPlan, SweepStrategy } from '../paxos/engine.js';
 import {
   runStrategies,
   buildExploration,
   canSweep,
   nullIfOutOfMemory,
   planExploration,
-} from '../engine.js';
-import type { ModelConfig } from '../model-config.js';
-import { exploreOptionsOf, buildProtocol } from '../model-config.js';
-import type { StrategyOutcome } from '../bfs/search.js';
+} from '../paxos/engine.js';
+import type { ModelConfig } from '../paxos/model-config.js';
+import { exploreOptionsOf, buildProtocol } from '../paxos/model-config.js';
+import type { StrategyOutcome } from '../paxos/bfs/search.js';
 import { WorkerPool, runInTimeSlices } from './workers-node.js';
 import { isExpectedToBeSlow } from './thread-heuristics.js';
 import type { ThreadOptions } from './thread-options.js';

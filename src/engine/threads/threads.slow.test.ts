@@ -1,12 +1,12 @@
 import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
-import { combinePartialCounts, countShare } from '../count/count.js';
-import { buildExploration, explore, planExploration } from '../engine.js';
+import { combinePartialCounts, countShare } from '../paxos/count/count.js';
+import { buildExploration, explore, planExploration } from '../paxos/engine.js';
 import { runToCompletion } from '../search-limits.js';
-import type { Exploration } from '../engine.js';
-import { exploreOptionsOf, buildProtocol } from '../model-config.js';
-import type { ModelConfig } from '../model-config.js';
+import type { Exploration } from '../paxos/engine.js';
+import { exploreOptionsOf, buildProtocol } from '../paxos/model-config.js';
+import type { ModelConfig } from '../paxos/model-config.js';
 import { SharedPartitionGroup, allocateSearchMemory } from './shared-search.js';
 import { exploreConfig } from './threads-node.js';
 

@@ -3,8 +3,8 @@
  * then runs the tasks that it receives.
  */
 import { parentPort, workerData } from 'node:worker_threads';
-import { planExploration } from '../engine.js';
-import type { ExplorationPlan } from '../engine.js';
+import { planExploration } from '../paxos/engine.js';
+import type { ExplorationPlan } from '../paxos/engine.js';
 import type {
   CountReport,
   WorkerReady,
@@ -16,8 +16,8 @@ import type {
 import { countOnWorker } from './count-node.js';
 import { createPartitionSearch } from './search-node.js';
 import { sweepOnWorker } from './sweep-node.js';
-import { exploreOptionsOf, buildProtocol } from '../model-config.js';
-import type { ModelConfig } from '../model-config.js';
+import { exploreOptionsOf, buildProtocol } from '../paxos/model-config.js';
+import type { ModelConfig } from '../paxos/model-config.js';
 import { runToCompletion } from '../search-limits.js';
 import { abortSearch } from './shared-search.js';
 import { abortSweep } from './shared-sweep.js';

@@ -1,6 +1,6 @@
 /** Reports how often each action or handler had an effect, and warns of those that never did. */
 import { count } from '../../base/base.js';
-import type { Coverage, CoverageRow } from '../../engine/coverage/coverage.js';
+import type { Coverage, CoverageRow } from '../../engine/general/coverage/coverage.js';
 import type { ExploreReport } from './explore-report.js';
 import { fieldLines, listLines } from './layout.js';
 

@@ -1,9 +1,9 @@
 /** The lines of an `explore` report that say what was checked, and what was not. */
 import { count, plural } from '../../base/base.js';
-import type { ActionCounts } from '../../engine/bfs/search.js';
+import type { ActionCounts } from '../../engine/paxos/bfs/search.js';
 import type { StopReason } from '../../engine/search-limits.js';
-import type { AppliedReductions } from '../../engine/space/reduce.js';
-import { IRREDUCIBLE_PROPERTIES } from '../../engine/space/reduce.js';
+import type { AppliedReductions } from '../../engine/paxos/space/reduce.js';
+import { IRREDUCIBLE_PROPERTIES } from '../../engine/paxos/space/reduce.js';
 import type {
   ExploreReport,
   PropertyOutcome,

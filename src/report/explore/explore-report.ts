@@ -6,10 +6,10 @@ import { CONSENSUS, safetyPropertyNames } from '../../../model/properties/invari
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import type { StopReason } from '../../engine/search-limits.js';
-import type { Coverage, CoverageRow } from '../../engine/coverage/coverage.js';
-import type { Exploration } from '../../engine/engine.js';
+import type { Coverage, CoverageRow } from '../../engine/general/coverage/coverage.js';
+import type { Exploration } from '../../engine/paxos/engine.js';
 import type { ProtocolSearchResult } from '../../engine/general/types.js';
-import type { WalkPropertyResult, WalkResult } from '../../engine/walk/random-walk.js';
+import type { WalkPropertyResult, WalkResult } from '../../engine/paxos/walk/random-walk.js';
 import type { WalkCounts } from '../../engine/general/random/walk-loop.js';
 
 /** A run in the representation of either model checker. */

@@ -3,8 +3,8 @@ import type { Duel, DuelAction } from '../../../model/liveness/dueling-leaders.j
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { formatAcceptors, membersOf } from '../../../model/quorum.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
-import type { DuelEdge } from '../../engine/liveness/duel-graph.js';
-import type { LivenessResult } from '../../engine/liveness/liveness.js';
+import type { DuelEdge } from '../../engine/paxos/liveness/duel-graph.js';
+import type { LivenessResult } from '../../engine/paxos/liveness/liveness.js';
 import { count, plural } from '../../base/base.js';
 import { fieldLines, headlineLines, modelName, mutantLines } from './layout.js';
 

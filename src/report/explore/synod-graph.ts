@@ -11,7 +11,7 @@ import { messageHistoryOf } from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
 import { NO_BALLOT, PLAIN_NAMES } from '../../../model/types.js';
 import type { GraphState } from '../../engine/general/explicit-graph.js';
-import type { StateGraph } from '../../engine/state-graph.js';
+import type { StateGraph } from '../../engine/paxos/state-graph.js';
 import { wordingOf } from '../text/profiles.js';
 import type { DescribedGraph, DrawnState } from './graph-export.js';
 import { formatActionLabel, formatBounds, synodIdentityJson } from './synod-model.js';

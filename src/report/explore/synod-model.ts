@@ -6,7 +6,7 @@ import type { Action, Synod } from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
 import { plural } from '../../base/base.js';
-import type { Run } from '../../engine/counterexample/run.js';
+import type { Run } from '../../engine/paxos/counterexample/run.js';
 import { traceOfExploredRun } from '../../trace/from-explored.js';
 import { wordingOf } from '../text/profiles.js';
 import { describeRun } from '../text/run.js';

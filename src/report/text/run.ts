@@ -1,5 +1,5 @@
 /** Describes a run of the model, with one line per action, for an 80-column terminal. */
-import type { Run } from '../../engine/counterexample/run.js';
+import type { Run } from '../../engine/paxos/counterexample/run.js';
 import { chosenValues, chosenVotes } from '../../../model/learner.js';
 import { namesOf } from '../../../model/names.js';
 import { modelProfileOf } from '../../../model/profiles.js';

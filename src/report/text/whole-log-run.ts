@@ -10,7 +10,7 @@ import {
 } from '../../../model/whole-log/whole-log.js';
 import type { Names } from '../../../model/types.js';
 import { count } from '../../base/base.js';
-import type { ProtocolRun } from '../../engine/protocol.js';
+import type { ProtocolRun } from '../../engine/general/protocol.js';
 import type { StepDescription } from './run.js';
 
 interface WholeLogRun {

@@ -5,8 +5,8 @@
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import type { Duel } from '../../../model/liveness/dueling-leaders.js';
 import { RETRY_POLICIES } from '../../../model/liveness/dueling-leaders.js';
-import { checkLiveness } from '../../engine/liveness/liveness.js';
-import { buildProtocol } from '../../engine/model-config.js';
+import { checkLiveness } from '../../engine/paxos/liveness/liveness.js';
+import { buildProtocol } from '../../engine/paxos/model-config.js';
 import { plural } from '../../base/base.js';
 
 /** A mutant and a retry policy, named as in the options of `paxcheck live`. */

@@ -27,11 +27,11 @@ import { wholeCluster } from '../../../model/whole-log/cluster.js';
 import { WHOLE_SERVICE_MUTANTS } from '../../../model/whole-log/service/mutants.js';
 import type { FeatureName } from '../../../model/whole-log/service/service.js';
 import { wholeService } from '../../../model/whole-log/service/service.js';
-import type { Exploration } from '../../engine/engine.js';
-import { explore } from '../../engine/engine.js';
-import type { ProtocolFamily } from '../../engine/model-config.js';
-import { buildProtocol } from '../../engine/model-config.js';
-import { exploreProtocol } from '../../engine/protocol.js';
+import type { Exploration } from '../../engine/paxos/engine.js';
+import { explore } from '../../engine/paxos/engine.js';
+import type { ProtocolFamily } from '../../engine/paxos/model-config.js';
+import { buildProtocol } from '../../engine/paxos/model-config.js';
+import { exploreProtocol } from '../../engine/general/protocol.js';
 
 /** The bounds of a search. Each family's `boundsLegend` says what the numbers mean. */
 export type SearchBounds = readonly number[];

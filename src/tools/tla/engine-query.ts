@@ -3,9 +3,9 @@ import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { Voting } from '../../../model/refinement/voting.js';
 import { votingProtocol } from '../../../model/refinement/voting.js';
 import { majorities } from '../../../model/quorum.js';
-import { explore } from '../../engine/engine.js';
-import { buildProtocol } from '../../engine/model-config.js';
-import { exploreProtocol } from '../../engine/protocol.js';
+import { explore } from '../../engine/paxos/engine.js';
+import { buildProtocol } from '../../engine/paxos/model-config.js';
+import { exploreProtocol } from '../../engine/general/protocol.js';
 import type { TlcOutcome } from './tlc.js';
 import type { TlcQuery } from './query.js';
 

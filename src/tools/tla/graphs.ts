@@ -2,8 +2,8 @@
 import type { Cluster } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
 import type { Vote } from '../../../model/types.js';
-import { buildStateGraph } from '../../engine/state-graph.js';
-import { buildStateSpace } from '../../engine/space/space.js';
+import { buildStateGraph } from '../../engine/paxos/state-graph.js';
+import { buildStateSpace } from '../../engine/paxos/space/space.js';
 import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import type { TlcBounds } from './query.js';
 import type { TlcSetup } from './tlc.js';

@@ -2,8 +2,8 @@
  * Finds the inputs that show which local state a node is in. A *rival* is another local state, into
  * which a faulty node may have gone instead. Where a handler has several outcomes, the first is taken.
  */
-import type { NodeMachine } from '../../engine/nodes/projection/node-machine.js';
-import type { Position, Positions } from '../../engine/nodes/projection/positions.js';
+import type { NodeMachine } from '../../engine/general/nodes/projection/node-machine.js';
+import type { Position, Positions } from '../../engine/general/nodes/projection/positions.js';
 import type { PairedMachine, Word } from '../cases/separating-words.js';
 import { findSeparatingWord } from '../cases/separating-words.js';
 

@@ -5,9 +5,9 @@
 import { displayOf } from '../../../model/nodes/text.js';
 import { hashOfText } from '../../engine/general/fingerprint.js';
 import { canonicalText } from '../../engine/general/plain-data.js';
-import type { NodeInput, NodeMachine } from '../../engine/nodes/projection/node-machine.js';
-import { SILENCE } from '../../engine/nodes/projection/node-machine.js';
-import type { Exchange } from '../../engine/nodes/projection/positions.js';
+import type { NodeInput, NodeMachine } from '../../engine/general/nodes/projection/node-machine.js';
+import { SILENCE } from '../../engine/general/nodes/projection/node-machine.js';
+import type { Exchange } from '../../engine/general/nodes/projection/positions.js';
 import type { InputEntry, OutputEntry } from '../table/format.js';
 
 export const MODEL_RULE = 'model-allows';

@@ -9,7 +9,7 @@ import { CanChoose } from '../../../model/properties/possibility.js';
 import type { Possibility, Property } from '../../../model/properties/properties.js';
 import type { Action, Synod } from '../../../model/synod.js';
 import { isEnabled } from '../../../model/synod.js';
-import type { Symmetry } from '../../engine/space/symmetry.js';
+import type { Symmetry } from '../../engine/paxos/space/symmetry.js';
 import type { Names } from '../../../model/types.js';
 import { REGISTER_NAMES } from './config.js';
 import { formatRunAction } from './run-action.js';

@@ -5,10 +5,10 @@
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { LimitError } from '../../base/base.js';
-import { buildCounterexample } from '../../engine/counterexample/run.js';
-import { Search } from '../../engine/bfs/search.js';
-import { buildStateSpace } from '../../engine/space/space.js';
-import { reorderForReading } from '../../engine/counterexample/reorder.js';
+import { buildCounterexample } from '../../engine/paxos/counterexample/run.js';
+import { Search } from '../../engine/paxos/bfs/search.js';
+import { buildStateSpace } from '../../engine/paxos/space/space.js';
+import { reorderForReading } from '../../engine/paxos/counterexample/reorder.js';
 import { serializeRunAction } from './run-action.js';
 import type { SearchGoal } from './goal.js';
 import { goalProperties, symmetryForGoal } from './goal.js';

@@ -39,7 +39,7 @@ import {
   quorumRolesOf,
   representativeQuorums,
 } from '../../diagnosis/acceptor-classes.js';
-import type { ProtocolRun } from '../../../engine/protocol.js';
+import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import type { Candidacy, LeaderRights } from './reconstruction/configurations.js';
 
 export type WholeLogRun = ProtocolRun<WholeState, WholeAction>;

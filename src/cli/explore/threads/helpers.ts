@@ -1,7 +1,7 @@
 /** Starts and stops the worker threads of `explore --module`. */
 import type { SearchHelpers } from '../../../engine/general/shares/tasks.js';
 import { NeedsOneThread } from '../../../engine/general/shares/tasks.js';
-import type { ProtocolOptions } from '../../../engine/protocol.js';
+import type { ProtocolOptions } from '../../../engine/general/protocol.js';
 import { WorkerHelpers } from '../../../engine/threads/general-node.js';
 import { maxUsableThreads } from '../../terminal/options.js';
 import type { ExploreOptions } from '../explore-options.js';

@@ -1,6 +1,6 @@
 /** Assembles the acceptor report from the suite's findings. */
 import { CLEAR, SET } from '../../../../model/bit-register.js';
-import { describeViolation } from '../../../engine/engine.js';
+import { describeViolation } from '../../../engine/paxos/engine.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { fastAnyValue } from '../../../../model/synod.js';
 import { describeRun } from '../../../report/text/run.js';

@@ -3,7 +3,7 @@ import type { Protocol } from '../../../../model/protocol.js';
 import type { Verdict } from '../../../../model/rules/rules.js';
 import type { RandomNumbers } from '../../../base/random.js';
 import { randomBelow } from '../../../base/random.js';
-import type { Coverage } from '../../coverage/coverage.js';
+import type { Coverage } from '../coverage/coverage.js';
 import { Swarm } from './swarm.js';
 import type { Stepper, WalkCounts, WalkOptions } from './walk-loop.js';
 import { runWalks } from './walk-loop.js';

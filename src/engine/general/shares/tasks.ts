@@ -1,5 +1,5 @@
 /** The messages between the search (../search.ts) and the share of each thread. */
-import type { Coverage } from '../../coverage/coverage.js';
+import type { Coverage } from '../coverage/coverage.js';
 import type { OrderFindings, SharedValue } from '../frontier.js';
 import type { StepPaths } from './search-tree.js';
 

@@ -1,5 +1,5 @@
 import type { Protocol } from '../../../../model/protocol.js';
-import type { ProtocolRun } from '../../../engine/protocol.js';
+import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import type { ModelDescription } from '../explore-report.js';
 
 /** A model of the general model checker, with its description for the reports. */

@@ -15,7 +15,7 @@ import {
 } from '../../../../model/whole-log/membership-cluster.js';
 import type { MembershipMutant } from '../../../../model/whole-log/membership-mutants.js';
 import { plural } from '../../../base/base.js';
-import type { ProtocolRun } from '../../../engine/protocol.js';
+import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import { formatNumberedSteps } from '../../text/run.js';
 import { formatEntryCount } from '../../text/whole-log-run.js';
 import { fieldLines, modelName, mutantLines } from '../layout.js';

@@ -7,8 +7,8 @@ import type {
 import { membershipCluster } from '../../../../model/whole-log/membership-cluster.js';
 import { MEMBERSHIP_MUTANTS } from '../../../../model/whole-log/membership-mutants.js';
 import { randomBelow, randomSequence } from '../../../base/random.js';
-import type { ProtocolRun } from '../../../engine/protocol.js';
-import { exploreProtocol } from '../../../engine/protocol.js';
+import type { ProtocolRun } from '../../../engine/general/protocol.js';
+import { exploreProtocol } from '../../../engine/general/protocol.js';
 import { check, readTraces } from '../../../index.js';
 import { traceOfMembershipRun } from './membership-trace.js';
 

@@ -15,7 +15,7 @@ import {
   leaderIn,
   stampFor,
 } from '../../../../model/whole-log/membership-cluster.js';
-import type { ProtocolRun } from '../../../engine/protocol.js';
+import type { ProtocolRun } from '../../../engine/general/protocol.js';
 
 type Line = Readonly<Record<string, unknown>>;
 

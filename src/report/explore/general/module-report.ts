@@ -2,8 +2,8 @@
 import type { Cluster, ClusterNode } from '../../../../model/nodes/cluster.js';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../model/protocol.js';
-import type { CoverageRow } from '../../../engine/coverage/coverage.js';
-import type { ProtocolRun } from '../../../engine/protocol.js';
+import type { CoverageRow } from '../../../engine/general/coverage/coverage.js';
+import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import { indent } from '../../text/lines.js';
 import type { GeneralModel } from './general-model.js';
 import { fieldLines } from '../layout.js';

@@ -4,7 +4,7 @@ import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import { describeNodeAction, displayNodeAction } from '../../../../model/nodes/text.js';
 import type { NodeAction } from '../../../../model/nodes/types.js';
 import type { Protocol } from '../../../../model/protocol.js';
-import type { ProtocolRun } from '../../../engine/protocol.js';
+import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import { wrapLine } from '../../text/terminal.js';
 import type { StatePart } from './property-reads.js';
 import {

@@ -1,6 +1,6 @@
 /** Finds the parts of a run's final state that a property reads. */
 import type { ProtocolProperty } from '../../../../model/protocol.js';
-import type { ProtocolRun } from '../../../engine/protocol.js';
+import type { ProtocolRun } from '../../../engine/general/protocol.js';
 
 export interface StatePart {
   readonly path: readonly (string | number)[];

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { SERVICE_MUTANTS } from '../../../../model/replica/service-mutants.js';
 import { service } from '../../../../model/replica/service.js';
 import { randomBelow, randomSequence } from '../../../base/random.js';
-import { exploreProtocol } from '../../../engine/protocol.js';
+import { exploreProtocol } from '../../../engine/general/protocol.js';
 import type { CheckResult } from '../../../index.js';
 import { checkAll, readTraces } from '../../../index.js';
 import { serviceTrace } from './service-trace.js';

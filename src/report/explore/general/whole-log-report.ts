@@ -10,7 +10,7 @@ import { ballotOfLeader } from '../../../../model/whole-log/cluster.js';
 import type { Names } from '../../../../model/types.js';
 import { PLAIN_NAMES } from '../../../../model/types.js';
 import { plural } from '../../../base/base.js';
-import type { ProtocolRun } from '../../../engine/protocol.js';
+import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import { traceOfWholeLogRun } from '../../../trace/from-whole-log-run.js';
 import { formatNumberedSteps } from '../../text/run.js';
 import { formatEntryCount, describeWholeLogSteps } from '../../text/whole-log-run.js';

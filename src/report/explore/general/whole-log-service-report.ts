@@ -12,7 +12,7 @@ import type {
   WholeServiceAction,
   WholeServiceState,
 } from '../../../../model/whole-log/service/state.js';
-import type { ProtocolRun } from '../../../engine/protocol.js';
+import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import { clusterRunOf, traceOfWholeServiceRun } from '../../../trace/from-whole-log-service-run.js';
 import type { StepDescription } from '../../text/run.js';
 import { formatNumberedSteps } from '../../text/run.js';

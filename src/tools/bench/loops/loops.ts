@@ -10,15 +10,15 @@ import {
   isInCombinedCheck,
   loadAcceptorMasks,
   createAcceptorMasks,
-} from '../../../engine/invariants/invariants.js';
-import { successorsOf } from '../../../engine/space/successors.js';
-import { Search } from '../../../engine/bfs/search.js';
+} from '../../../engine/paxos/invariants/invariants.js';
+import { successorsOf } from '../../../engine/paxos/space/successors.js';
+import { Search } from '../../../engine/paxos/bfs/search.js';
 import { runToCompletion } from '../../../engine/search-limits.js';
-import { planSweepLayout } from '../../../engine/sweep/sweep-layout.js';
-import type { TabulatedState, StateSpace } from '../../../engine/space/space.js';
-import { buildStateSpace } from '../../../engine/space/space.js';
-import { Sweep } from '../../../engine/sweep/sweep.js';
-import { StateTable } from '../../../engine/bfs/visited.js';
+import { planSweepLayout } from '../../../engine/paxos/sweep/sweep-layout.js';
+import type { TabulatedState, StateSpace } from '../../../engine/paxos/space/space.js';
+import { buildStateSpace } from '../../../engine/paxos/space/space.js';
+import { Sweep } from '../../../engine/paxos/sweep/sweep.js';
+import { StateTable } from '../../../engine/paxos/bfs/visited.js';
 import { randomSequence } from '../../../base/random.js';
 import { canonicalEntriesOf, successorSample } from './sample.js';
 

@@ -1,8 +1,8 @@
 /** Samples realistic states for the microbenchmarks from complete random runs. */
-import { blockOf, rowOffsetInBlock } from '../../../engine/space/blocks.js';
-import { successorsOf } from '../../../engine/space/successors.js';
-import type { TabulatedState, StateSpace } from '../../../engine/space/space.js';
-import { canonicalKeyOf, stateFromKey } from '../../../engine/space/space.js';
+import { blockOf, rowOffsetInBlock } from '../../../engine/paxos/space/blocks.js';
+import { successorsOf } from '../../../engine/paxos/space/successors.js';
+import type { TabulatedState, StateSpace } from '../../../engine/paxos/space/space.js';
+import { canonicalKeyOf, stateFromKey } from '../../../engine/paxos/space/space.js';
 import { randomBelow, randomSequence } from '../../../base/random.js';
 
 /** Returns `count` successors of canonical states. The successors are not canonicalized. */

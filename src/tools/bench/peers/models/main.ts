@@ -3,7 +3,7 @@
  * and prints the result as JSON. Its only argument is a `ModelRequest` as JSON.
  */
 import type { Protocol } from '../../../../../model/protocol.js';
-import type { exploreProtocol } from '../../../../engine/protocol.js';
+import type { exploreProtocol } from '../../../../engine/general/protocol.js';
 import { commitProtocol } from './commit.js';
 import { paxosProtocol } from './paxos.js';
 import type { ModelForm, ModelSize } from './workloads.js';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import epaxos from '../../../../../docs/examples/epaxos.js';
 import paxosCommit from '../../../../../docs/examples/paxos-commit.js';
 import type { Protocol } from '../../../../../model/protocol.js';
-import { exploreProtocol } from '../../../../engine/protocol.js';
+import { exploreProtocol } from '../../../../engine/general/protocol.js';
 import { commitNodes, paxosNodes } from '../node-models.js';
 import { commitProtocol } from './commit.js';
 import { paxosProtocol } from './paxos.js';

@@ -1,0 +1,81 @@
+/** Numbers the results of handlers. A step that reads its inbox has many calls but few results. */
+import type { Cluster } from '../../../../model/nodes/cluster.js';
+import type { Effect } from '../../../../model/nodes/local-steps.js';
+import { isFifo } from '../../../../model/nodes/network.js';
+import type { NodeEnvelope } from '../../../../model/nodes/types.js';
+import { ABSENT, PairMap } from './tables.js';
+import type { ValueIds } from './values.js';
+
+export interface NumberedEffect {
+  readonly local: number;
+  readonly sent: Effect['sent'];
+  readonly sends: readonly { readonly receiver: number; readonly envelope: number }[];
+}
+
+/** A result is spelled as a sequence of numbers, whose two lowest bits say what each one is. */
+const LOCAL_TAG = 0;
+const ENVELOPE_TAG = 1;
+const RECEIVER_TAG = 2;
+const NO_EFFECTS = 0;
+
+export class EffectLists {
+  /** Sparse, because each beginning of a result's sequence has an id too. */
+  readonly lists: (readonly NumberedEffect[] | undefined)[] = [[]];
+  private readonly extended = new PairMap();
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly locals: readonly ValueIds<unknown>[],
+    private readonly envelopes: ValueIds<NodeEnvelope<unknown>>,
+  ) {}
+
+  /** `current` is the id of the local state that the handler was given, if that is known. */
+  idOf(node: number, effects: readonly Effect[], current: number = ABSENT): number {
+    const { indexByName, nodes } = this.cluster;
+    const locals = this.locals[node]!;
+    const from = nodes[node]!.name;
+    const currentState = current === ABSENT ? undefined : locals.values[current];
+    const numbered: NumberedEffect[] = [];
+    let id = NO_EFFECTS;
+    for (const { local: state, sent } of effects) {
+      const local = state === currentState ? current : locals.idOf(state);
+      id = this.extend(id, local, LOCAL_TAG);
+      const sends: NumberedEffect['sends'][number][] = [];
+      for (const { to, message } of sent) {
+        const envelope = this.envelopes.idOf({ from, message });
+        id = this.extend(id, envelope, ENVELOPE_TAG);
+        for (const name of to) {
+          const receiver = indexByName.get(name)!;
+          id = this.extend(id, receiver, RECEIVER_TAG);
+          sends.push({ receiver, envelope });
+        }
+      }
+      numbered.push({ local, sent, sends });
+    }
+    this.lists[id] ??= numbered;
+    return id;
+  }
+
+  /** Ignores the order of keys, of outcomes, and of messages unless they share a FIFO channel. */
+  areAlike(node: number, id: number, otherId: number): boolean {
+    if (id === otherId) return true;
+    const { envelopes } = this;
+    const keepsOrder = isFifo(this.cluster.network);
+    const textOf = ({ local, sends }: NumberedEffect): string => {
+      const pairs = sends
+        .map(({ receiver, envelope }) => [receiver, envelopes.firstEqualIdOf(envelope)] as const)
+        .sort((a, b) => a[0] - b[0] || (keepsOrder ? 0 : a[1] - b[1]));
+      return `${this.locals[node]!.firstEqualIdOf(local)} ${pairs.join(' ')}`;
+    };
+    const texts = new Set(this.lists[id]!.map(textOf));
+    const otherTexts = new Set(this.lists[otherId]!.map(textOf));
+    return texts.size === otherTexts.size && [...texts].every((text) => otherTexts.has(text));
+  }
+
+  private extend(prefix: number, value: number, tag: number): number {
+    const symbol = 4 * value + tag;
+    const known = this.extended.get(prefix, symbol);
+    if (known !== ABSENT) return known;
+    return this.extended.add(prefix, symbol, this.lists.push(undefined) - 1);
+  }
+}

@@ -1,0 +1,158 @@
+/**
+ * Verifies that the handlers treat symmetric nodes alike: the images of a view's moves must be the
+ * moves of the view's image. If that holds for all renamings of the views of a state, then every
+ * renaming of the state has the renamed steps. Each view is checked once, in however many states.
+ */
+import type { Cluster } from '../../../../../model/nodes/cluster.js';
+import { renameEnvelope } from '../../../../../model/nodes/exchanges.js';
+import { crashSteps, localSteps } from '../../../../../model/nodes/local-steps.js';
+import { isFifo } from '../../../../../model/nodes/network.js';
+import { displayNodeAction, displayOf, literalOf } from '../../../../../model/nodes/text.js';
+import { hashOfPair, hashOfText } from '../../fingerprint.js';
+import type { Hash } from '../../fingerprint.js';
+import type { ModelError } from '../../model-error.js';
+import { assertOrbitFits, keyOf, notInterchangeable } from '../../symmetry.js';
+import { PairMap } from '../tables.js';
+import {
+  HASH_HIGH,
+  HASH_LOW,
+  INBOX,
+  LOCAL,
+  MOVE_END,
+  MOVES,
+  OWNER,
+  SENDS,
+  TARGET,
+} from '../views.js';
+import type { CRASHES, Views } from '../views.js';
+import type { Images } from './images.js';
+import { ViewColumns } from './view-columns.js';
+
+type MoveList = typeof MOVES | typeof CRASHES;
+
+const VERIFIED = 1;
+
+export class MoveCheck {
+  /** One column for each `MoveList`. */
+  private readonly marks = new ViewColumns(2);
+  private readonly moveImages = new PairMap();
+  private readonly isFifo: boolean;
+
+  /** Only a step invariant can read actions, and so needs the images of moves. */
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly views: Views,
+    private readonly images: Images,
+    private readonly hasStepInvariant: boolean,
+  ) {
+    this.isFifo = isFifo(cluster.network);
+  }
+
+  get bytes(): number {
+    return this.marks.bytes + this.moveImages.bytes;
+  }
+
+  /** Throws unless all renamings of the view have the renamed moves. */
+  verify(view: number, list: MoveList): void {
+    if (this.marks.get(view, list === MOVES ? 0 : 1) !== VERIFIED) this.verifyOrbit(view, list);
+  }
+
+  /** The move's view must have been verified. */
+  imageOf(move: number, exchange: number): number {
+    return this.moveImages.get(move, exchange);
+  }
+
+  private verifyOrbit(start: number, list: MoveList): void {
+    const column = list === MOVES ? 0 : 1;
+    const orbit = new Set([start]);
+    // `orbit` grows during the iteration.
+    for (const view of orbit) {
+      for (let exchange = 0; exchange < this.images.pairs.length; exchange++) {
+        const image = this.images.ofView(view, exchange);
+        const isImageVerified = this.marks.get(image, column) === VERIFIED;
+        const wasMatched = isImageVerified && this.images.ofView(image, exchange) === view;
+        // A step invariant needs the images of moves in both directions.
+        if (!wasMatched || this.hasStepInvariant) this.matchMoves(view, image, list, exchange);
+        if (!isImageVerified) assertOrbitFits(orbit.add(image).size);
+      }
+      this.marks.set(view, column, VERIFIED);
+    }
+  }
+
+  /** Pairs each move of the view with a different move of its image. */
+  private matchMoves(view: number, image: number, list: MoveList, exchange: number): void {
+    const imageMoves = this.views.movesOf(image, list);
+    const unmatchedKeys = imageMoves.map((move): number | undefined => this.keyOfMove(move));
+    for (const [position, move] of this.views.movesOf(view, list).entries()) {
+      const match = unmatchedKeys.indexOf(this.keyOfMove(move, exchange));
+      if (match === -1) throw this.refusal(view, list, position, exchange);
+      unmatchedKeys[match] = undefined;
+      if (this.hasStepInvariant) this.moveImages.add(move, exchange, imageMoves[match]!);
+    }
+    const extra = unmatchedKeys.findIndex((key) => key !== undefined);
+    if (extra !== -1) throw this.refusal(image, list, extra, exchange);
+  }
+
+  /** Hashes what a move does, after renaming it if an exchange is given. */
+  private keyOfMove(move: number, exchange?: number): number {
+    const { views, images } = this;
+    const moves = views.moves.items;
+    let target = moves[move + TARGET]!;
+    if (exchange !== undefined) target = images.ofView(target, exchange);
+    let low = views.table.items[target + HASH_LOW]!;
+    let high = views.table.items[target + HASH_HIGH]!;
+    // A sum, because only the order of the messages within one FIFO channel has an effect.
+    for (let send = move + SENDS; send < moves[move + MOVE_END]!; send += 2) {
+      let receiver = moves[send]!;
+      let envelope = moves[send + 1]!;
+      let placeInChannel = 0;
+      for (let earlier = move + SENDS; this.isFifo && earlier < send; earlier += 2)
+        if (moves[earlier] === receiver) placeInChannel++;
+      if (exchange !== undefined) {
+        receiver = images.ofNode(receiver, exchange);
+        envelope = images.ofEnvelope(envelope, exchange);
+      }
+      const envelopeHash = views.inboxes.envelopes.hashes[envelope]!;
+      const term = hashOfPair({ low: receiver, high: placeInChannel }, envelopeHash);
+      low = (low + term.low) | 0;
+      high = (high + term.high) | 0;
+    }
+    const cause = this.hasStepInvariant ? this.hashOfCause(move, exchange) : undefined;
+    return keyOf(low ^ (cause?.low ?? 0), high ^ (cause?.high ?? 0));
+  }
+
+  /** Tells apart moves with the same effect, such as losing a message and ignoring it. */
+  private hashOfCause(move: number, exchange?: number): Hash {
+    const action = this.views.actions.get(move)!;
+    if (action.kind === 'step' || action.kind === 'crash') return hashOfText(action.kind);
+    const { from, message } =
+      exchange === undefined ? action : renameEnvelope(this.images.pairs[exchange]!, action);
+    return hashOfText(literalOf([action.kind, from, message]));
+  }
+
+  private refusal(view: number, list: MoveList, position: number, exchange: number): ModelError {
+    const { node, local, inbox, text } = this.describe(view);
+    const steps =
+      list === MOVES
+        ? localSteps(this.cluster, node, local, inbox)
+        : crashSteps(node, local, inbox);
+    const step = steps[position]!;
+    const imageText = this.describe(this.images.ofView(view, exchange)).text;
+    return notInterchangeable(
+      this.images.pairs[exchange]!,
+      `When ${text}, this step leads to state ${displayOf(step.local)}: ` +
+        `${displayNodeAction(step.action)}. The same step with the two names exchanged ` +
+        `is missing when ${imageText}.`,
+    );
+  }
+
+  private describe(view: number) {
+    const { table, locals, inboxes } = this.views;
+    const owner = table.items[view + OWNER]!;
+    const node = this.cluster.nodes[owner]!;
+    const local = locals[owner]!.values[table.items[view + LOCAL]!];
+    const inbox = inboxes.valueOf(table.items[view + INBOX]!);
+    const text = `${node.name} has state ${displayOf(local)} and inbox ${displayOf(inbox)}`;
+    return { node, local, inbox, text };
+  }
+}

@@ -1,0 +1,139 @@
+/** Numbers the local states and messages of a node model, and detects code that modifies them. */
+import { hashOfText } from '../fingerprint.js';
+import type { Hash } from '../fingerprint.js';
+import { ModelError } from '../model-error.js';
+import {
+  canonicalText,
+  hiddenPartOf,
+  isPlainObject,
+  orderedText,
+  quoteState,
+  quoteText,
+} from '../plain-data.js';
+import type { Argument, Part } from './orders/recorded-call.js';
+
+interface Variants<T> {
+  readonly firstId: number;
+  /** The text that all variants share. */
+  readonly text: string;
+  readonly values: T[];
+  keyCount?: number;
+}
+
+export function refuseMutation(culprit: string, beforeText: string, after: unknown): never {
+  throw new ModelError(
+    'STATE_MODIFIED',
+    `${culprit} modified its input: ${quoteText(beforeText)} became ${quoteState(after)}.`,
+    'Build a new value instead, as in { ...state, field: value } or [...inbox].sort().',
+  );
+}
+
+/** Returns undefined for a circular value or a bigint, which `orderedText` then refuses. */
+function jsonOf(value: unknown): string | undefined {
+  try {
+    return JSON.stringify(value);
+  } catch {
+    return undefined;
+  }
+}
+
+/** True if the value's JSON omits and converts nothing, and so identifies the value. */
+function isJson(value: unknown): boolean {
+  if (typeof value === 'number') return Number.isFinite(value);
+  if (typeof value !== 'object') return typeof value === 'string' || typeof value === 'boolean';
+  if (value === null) return true;
+  if (Array.isArray(value)) {
+    for (let index = 0; index < value.length; index++) if (!isJson(value[index])) return false;
+  } else {
+    if (!isPlainObject(value)) return false;
+    for (const key in value) if (!isJson(value[key])) return false;
+  }
+  return hiddenPartOf(value) === undefined;
+}
+
+function keyCountOf(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  const items = Object.values(value);
+  const ownCount = Array.isArray(value) ? 0 : items.length;
+  return items.reduce((sum: number, item) => sum + keyCountOf(item), ownCount);
+}
+
+/** Tells apart the same values as `orderedText`, several times faster. */
+function identityOf(value: unknown): string {
+  const json = jsonOf(value);
+  return json !== undefined && isJson(value) ? json : `~${orderedText(value)}`;
+}
+
+/**
+ * Gives identical plain data the same id. *Variants* are values that differ only in the order of
+ * their keys or in undefined fields. They have different ids, so that a handler gets the very value
+ * that a run produces, but the same hash, so that the search merges them.
+ */
+export class ValueIds<T> {
+  readonly values: T[] = [];
+  /** Unlike the ids, the hashes depend only on the values, so all threads agree on them. */
+  readonly hashes: Hash[] = [];
+  /** The variants of a value share one entry. */
+  private readonly variants: Variants<T>[] = [];
+  private readonly texts: string[] = [];
+  private readonly idByText = new Map<string, number>();
+  private readonly variantsByText = new Map<string, Variants<T>>();
+
+  /** With `keepsKeyOrder`, no two values are variants of each other. */
+  constructor(private readonly keepsKeyOrder: boolean) {}
+
+  get hasVariants(): boolean {
+    return this.variantsByText.size < this.values.length;
+  }
+
+  idOf(value: T): number {
+    const text = identityOf(value);
+    return this.idByText.get(text) ?? this.add(value, text);
+  }
+
+  /** Returns the same id for all variants of a value. */
+  firstEqualIdOf(id: number): number {
+    return this.variants[id]!.firstId;
+  }
+
+  areEqual(id: number, otherId: number): boolean {
+    return this.variants[id] === this.variants[otherId];
+  }
+
+  partOf(id: number): Part {
+    const value = this.values[id];
+    const variants = this.variants[id]!;
+    return {
+      value,
+      variants: variants.values,
+      keyCount: (variants.keyCount ??= keyCountOf(value)),
+    };
+  }
+
+  argumentOf(id: number): Argument {
+    return { parts: [this.partOf(id)], assemble: ([value]) => value };
+  }
+
+  assertIntact(id: number, culprit: string): void {
+    const value = this.values[id];
+    if (identityOf(value) !== this.texts[id])
+      refuseMutation(culprit, this.variants[id]!.text, value);
+  }
+
+  private add(value: T, text: string): number {
+    const id = this.values.push(value) - 1;
+    const sharedText = this.keepsKeyOrder ? orderedText(value) : canonicalText(value);
+    const variants = this.variantsByText.get(sharedText) ?? {
+      firstId: id,
+      text: sharedText,
+      values: [],
+    };
+    variants.values.push(value);
+    this.variants.push(variants);
+    this.hashes.push(this.hashes[variants.firstId] ?? hashOfText(sharedText));
+    this.texts.push(text);
+    this.idByText.set(text, id);
+    this.variantsByText.set(sharedText, variants);
+    return id;
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * Builds the state graph of dueling leaders, and checks that a decision stays reachable from every
+ * state.
+ */
+import type {
+  DuelReply,
+  LeaderAttempt,
+  Duel,
+  DuelAction,
+  DuelState,
+  DuelEnvironment,
+} from '../../../../model/liveness/dueling-leaders.js';
+import {
+  duelSteps,
+  initialDuel,
+  dropDeadAttempts,
+} from '../../../../model/liveness/dueling-leaders.js';
+import { LimitError } from '../../../base/base.js';
+
+export interface DuelEdge {
+  readonly from: number;
+  readonly to: number;
+  readonly action: DuelAction;
+}
+
+/**
+ * States are numbered in breadth-first order. `edges[parentEdge[n]]` is the last step of a shortest
+ * run to state n.
+ */
+export interface DuelGraph {
+  readonly states: readonly DuelState[];
+  readonly edges: readonly DuelEdge[];
+  readonly parentEdge: readonly number[];
+}
+
+const MAX_STATES = 2_000_000;
+
+/**
+ * Builds the state graph of competing leaders. If `mergesStates` is set, two states count as one if
+ * they differ only in the order of the acceptors or in leader attempts that can no longer succeed.
+ * Throws LimitError if there are too many states.
+ */
+export function buildDuelGraph(
+  duel: Duel,
+  environment: DuelEnvironment,
+  mergesStates: boolean,
+): DuelGraph {
+  const simplify = (state: DuelState): DuelState =>
+    mergesStates ? dropDeadAttempts(duel, state) : state;
+  const states = [initialDuel(duel)];
+  const ids = new Map([[duelStateKey(states[0]!, mergesStates), 0]]);
+  const edges: DuelEdge[] = [];
+  const parentEdge = [-1];
+  for (let from = 0; from < states.length; from++) {
+    for (const { action, next } of duelSteps(duel, states[from]!, environment)) {
+      const state = simplify(next);
+      const key = duelStateKey(state, mergesStates);
+      const existingId = ids.get(key);
+      if (existingId === undefined) {
+        if (states.length === MAX_STATES)
+          throw new LimitError(
+            'DUEL_TOO_LARGE',
+            `The liveness model exceeds the limit of ${MAX_STATES} states.`,
+            'Use fewer acceptors or leaders.',
+          );
+        ids.set(key, states.push(state) - 1);
+        parentEdge.push(edges.length);
+      }
+      if (existingId !== from) edges.push({ from, to: existingId ?? states.length - 1, action });
+    }
+  }
+  return { states, edges, parentEdge };
+}
+
+/** Returns the steps of a shortest run to this state. */
+export function shortestPathTo({ edges, parentEdge }: DuelGraph, state: number): DuelEdge[] {
+  const path: DuelEdge[] = [];
+  for (
+    let edge = edges[parentEdge[state]!];
+    edge !== undefined;
+    edge = edges[parentEdge[edge.from]!]
+  )
+    path.unshift(edge);
+  return path;
+}
+
+const replyKey = (reply: DuelReply): string =>
+  reply === null
+    ? ''
+    : typeof reply === 'string'
+      ? reply
+      : `${reply.ballot}:${voteKey(reply.vote)}`;
+const voteKey = (vote: { readonly ballot: number; readonly value: number } | null): string =>
+  vote === null ? '-' : `${vote.ballot}.${vote.value}`;
+
+/**
+ * Returns a key that identifies the state, up to the order of acceptors if `mergesStates` is set.
+ * All decided states share one key.
+ */
+export function duelStateKey(
+  { acceptors, attempts, decided }: DuelState,
+  mergesStates: boolean,
+): string {
+  if (decided) return 'decided';
+  const columns = acceptors.map(
+    ({ promised, vote }, index) =>
+      `${promised} ${voteKey(vote)} ` +
+      attempts.map(({ answers }: LeaderAttempt) => replyKey(answers[index]!)).join(' '),
+  );
+  return (
+    `${(mergesStates ? columns.sort() : columns).join('; ')}; ` +
+    attempts.map(({ ballot, value }) => `${ballot}.${value}`).join(' ')
+  );
+}
+
+/**
+ * Returns the first state from which no run reaches a decision, or undefined if there is no such
+ * state.
+ */
+export function findUndecidableState({ states, edges }: DuelGraph): number | undefined {
+  const predecessors: number[][] = states.map(() => []);
+  for (const { from, to } of edges) predecessors[to]!.push(from);
+  const canDecide = new Uint8Array(states.length);
+  const worklist = states.flatMap(({ decided }, state) => (decided ? [state] : []));
+  for (const state of worklist) canDecide[state] = 1;
+  for (let state = worklist.pop(); state !== undefined; state = worklist.pop()) {
+    for (const predecessor of predecessors[state]!) {
+      if (canDecide[predecessor] === 1) continue;
+      canDecide[predecessor] = 1;
+      worklist.push(predecessor);
+    }
+  }
+  const undecidableState = canDecide.indexOf(0);
+  return undecidableState < 0 ? undefined : undecidableState;
+}
