@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ruleEntries } from '../src/corpus/rule-entries.js';
-import { storedTraces } from '../src/corpus/testing/stored-node.js';
+import { storedTraces } from '../src/corpus/testing/stored.nodejs.js';
 import { hasFormulas } from '../src/prove/system/variants.js';
 import { synodOverrides } from '../src/tools/tla/mutants.js';
 import { draft } from './draft.js';

@@ -7,7 +7,7 @@ import type { Mutant } from '../../model/mutants/mutant.js';
 import { MUTANTS } from '../../model/mutants/mutants.js';
 import { initialCluster, messageHistoryOf, synod } from '../../model/synod.js';
 import { coveringRuns } from '../corpus/coverage-entries.js';
-import { bytesOf, storedTraces, traceIn } from '../corpus/testing/stored-node.js';
+import { bytesOf, storedTraces, traceIn } from '../corpus/testing/stored.nodejs.js';
 import { eventOf } from '../corpus/notation.js';
 import { ruleEntries } from '../corpus/rule-entries.js';
 import { describeCheck } from '../report/check/check-report.js';

@@ -5,7 +5,7 @@
  *
  * The rule examples are handwritten (rule-entries.ts). The mutant counterexamples
  * (mutant-entries.ts) and the correct runs (coverage-entries.ts) come from the model.
- * testing/stored-node.ts reads the committed files.
+ * testing/stored.nodejs.ts reads the committed files.
  */
 import type { Verdict } from '../../model/rules/rules.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';

@@ -1,7 +1,7 @@
 /** The public API of the general model checker. */
 import type { Protocol } from '../../model/protocol.js';
 import { omitUndefined } from '../base/objects.js';
-import { defaultMemoryBytes, nodeHeap } from '../engine/general/heap-node.js';
+import { defaultMemoryBytes, nodeHeap } from '../engine/general/heap.nodejs.js';
 import type { ProtocolOptions, ProtocolSearchResult } from '../engine/general/protocol.js';
 import { exploreProtocol as search } from '../engine/general/protocol.js';
 import {

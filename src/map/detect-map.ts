@@ -9,7 +9,7 @@ import { requiredLiterals } from './syntax/literals.js';
 import type { LogMap } from './map-file.js';
 import type { LogRecord } from './records.js';
 import { readRecords } from './records.js';
-import { runWithTimeout } from './syntax/timeout-node.js';
+import { runWithTimeout } from './syntax/timeout.nodejs.js';
 
 /** A decompressed log file: its bytes, or a function that reads them from the start. */
 export type LogContent = Uint8Array | (() => AsyncIterable<Uint8Array>);

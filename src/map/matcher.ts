@@ -4,7 +4,7 @@ import { showJson } from '../trace/parse/show.js';
 import type { LineRule, LogMap } from './map-file.js';
 import type { LogRecord } from './records.js';
 import type { Captures, ListCaptures } from './syntax/templates.js';
-import { runWithTimeout } from './syntax/timeout-node.js';
+import { runWithTimeout } from './syntax/timeout.nodejs.js';
 
 export interface RuleMatch {
   /** The rule's position in the map's `lines`. */

@@ -20,7 +20,7 @@ import type { Solver } from './formula/solver.js';
 import { atomsOf, clusterOf } from './system/structure.js';
 import { guardOf, signatureOf } from './system/system.js';
 import { registerSystemNamed, quorumRuleFor, systemNamed } from './system/variants.js';
-import { z3Solver } from './formula/z3-node.js';
+import { z3Solver } from './formula/z3.nodejs.js';
 
 const PROVES_EVERYTHING = process.env.PAXCHECK_SLOW === 'all';
 let solver: Solver;

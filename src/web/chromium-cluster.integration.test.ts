@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { PAGE_PATH, connectBrowser, openPage, openTrace } from './testing/chromium-node.js';
+import { PAGE_PATH, connectBrowser, openPage, openTrace } from './testing/chromium.nodejs.js';
 
 const button = (page: Page, name: string | RegExp) =>
   page.getByRole('button', { name, exact: true });

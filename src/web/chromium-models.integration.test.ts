@@ -4,14 +4,14 @@ import type { AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { pingReport } from './models/testing/ping-report.js';
-import type { OpenedPage } from './testing/chromium-node.js';
+import type { OpenedPage } from './testing/chromium.nodejs.js';
 import {
   PAGE_PATH,
   connectBrowser,
   externalRequests,
   openPage,
   openTrace,
-} from './testing/chromium-node.js';
+} from './testing/chromium.nodejs.js';
 
 const AXE_SOURCE = readFileSync(
   createRequire(import.meta.url).resolve('axe-core/axe.min.js'),

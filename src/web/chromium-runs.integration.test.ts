@@ -11,14 +11,14 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { maxBal } from '../../model/history.js';
 import { PLAIN_NAMES } from '../../model/types.js';
-import type { OpenedPage } from './testing/chromium-node.js';
+import type { OpenedPage } from './testing/chromium.nodejs.js';
 import {
   PAGE_PATH,
   pageUrl,
   externalRequests,
   openPage,
   connectBrowser,
-} from './testing/chromium-node.js';
+} from './testing/chromium.nodejs.js';
 import { stateChecksum } from './run/link.js';
 import { runOfLesson } from './lessons/lesson.js';
 import { LESSON_OUTCOMES } from './lessons/testing/outcomes.js';

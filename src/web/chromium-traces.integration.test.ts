@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { OpenedPage } from './testing/chromium-node.js';
+import type { OpenedPage } from './testing/chromium.nodejs.js';
 import {
   PAGE_PATH,
   externalRequests,
   openPage,
   openTrace,
   connectBrowser,
-} from './testing/chromium-node.js';
+} from './testing/chromium.nodejs.js';
 
 const readTrace = (file: string): string =>
   readFileSync(new URL(`../../traces/${file}`, import.meta.url), 'utf8');

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import type { AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { OpenedPage } from './testing/chromium-node.js';
+import type { OpenedPage } from './testing/chromium.nodejs.js';
 import {
   PAGE_PATH,
   pageUrl,
@@ -12,7 +12,7 @@ import {
   openTrace,
   connectBrowser,
   saveScreenshot,
-} from './testing/chromium-node.js';
+} from './testing/chromium.nodejs.js';
 import { runOfLesson } from './lessons/lesson.js';
 import { LESSONS } from './lessons/lessons.js';
 import { writeLink } from './run/link.js';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { initialCluster, synod } from '../../../model/synod.js';
-import { storedCorpus, traceIn } from '../../corpus/testing/stored-node.js';
+import { storedCorpus, traceIn } from '../../corpus/testing/stored.nodejs.js';
 import { describeCheck } from '../../report/check/check-report.js';
 import { traceFromChoices } from '../../corpus/testing/trace-from-choices.js';
 import { traceOfRun } from '../../trace/from-run.js';

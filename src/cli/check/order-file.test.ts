@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { check } from '../../check/testing/harness.js';
 import { logHeader } from '../../corpus/testing/multi-paxos-simulator.js';
-import { tracesIn } from '../../corpus/testing/stored-node.js';
+import { tracesIn } from '../../corpus/testing/stored.nodejs.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { OrderFile } from './order-file.js';

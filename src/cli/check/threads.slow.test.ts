@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { bytesOf, storedTraces } from '../../corpus/testing/stored-node.js';
+import { bytesOf, storedTraces } from '../../corpus/testing/stored.nodejs.js';
 import { jsonReporter } from '../../report/formats/check-json.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import type { FileOutcome, CheckTask } from './check-file.js';

@@ -12,7 +12,7 @@ import type { Property } from '../../../model/properties/properties.js';
 import type { ModelConfig, ProtocolFamily } from '../../engine/paxos/model-config.js';
 import { mutantsOf } from '../../engine/paxos/model-config.js';
 import type { Symmetry } from '../../engine/paxos/space/symmetry.js';
-import { exploreConfig } from '../../engine/threads/threads-node.js';
+import { exploreConfig } from '../../engine/threads/threads.nodejs.js';
 import type { Run } from '../../engine/paxos/counterexample/run.js';
 import type { SearchReport } from '../../report/explore/explore-report.js';
 import { quorumsFor, maxUsableThreads } from '../terminal/options.js';

@@ -2,7 +2,7 @@
 import type { Protocol } from '../../../model/protocol.js';
 import { graphTooLarge, MAX_GRAPH_STATES } from '../../engine/general/explicit-graph.js';
 import { buildProtocolGraph } from '../../engine/general/graph.js';
-import { nodeHeap } from '../../engine/general/heap-node.js';
+import { nodeHeap } from '../../engine/general/heap.nodejs.js';
 import type { FailureListener } from '../../engine/general/model-error.js';
 import { walkProtocol } from '../../engine/general/random/random-walk.js';
 import type { IdentityOptions } from '../../engine/general/state-identity.js';

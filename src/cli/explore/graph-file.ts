@@ -5,7 +5,7 @@ import { LimitError } from '../../base/base.js';
 import { exitCodeOf } from '../../base/exit-code.js';
 import type { GraphLimits } from '../../engine/general/explicit-graph.js';
 import { graphUnfinished, MAX_GRAPH_STATES } from '../../engine/general/explicit-graph.js';
-import { nodeHeap } from '../../engine/general/heap-node.js';
+import { nodeHeap } from '../../engine/general/heap.nodejs.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
 import type { DescribedGraph } from '../../report/explore/graph-export.js';
 import { graphDot, graphNdjson } from '../../report/explore/graph-export.js';

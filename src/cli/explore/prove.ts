@@ -21,7 +21,7 @@ import {
   systemNamed,
 } from '../../prove/system/variants.js';
 import type { System } from '../../prove/system/system.js';
-import { SolverMissing, z3Solver } from '../../prove/formula/z3-node.js';
+import { SolverMissing, z3Solver } from '../../prove/formula/z3.nodejs.js';
 import { describeProof, proofJson } from '../../report/explore/prove-report.js';
 import type { Outcome } from '../../base/exit-code.js';
 import { exitCodeOf } from '../../base/exit-code.js';

@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { count } from '../../base/base.js';
 import type { Progress, SearchLimits } from '../../engine/search-limits.js';
-import { defaultMemoryBytes } from '../../engine/general/heap-node.js';
+import { defaultMemoryBytes } from '../../engine/general/heap.nodejs.js';
 import type { WalkOptions } from '../../engine/general/random/walk-loop.js';
 import type { ProgressLine } from '../terminal/progress.js';
 import { createProgressLine } from '../terminal/progress.js';

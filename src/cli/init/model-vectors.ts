@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { count, LimitError, plural } from '../../base/base.js';
 import { quoteArgument } from '../../base/shell.js';
-import { nodeHeap } from '../../engine/general/heap-node.js';
+import { nodeHeap } from '../../engine/general/heap.nodejs.js';
 import { ModelError } from '../../engine/general/model-error.js';
 import type { ProtocolSearchResult } from '../../engine/general/protocol.js';
 import { toPrintable } from '../../trace/parse/show.js';

@@ -6,7 +6,7 @@ import { parseLine } from '../../trace/parse/parse.js';
 import type { TraceContext } from '../../trace/wire/validate.js';
 import { validateEvent, validateHeader } from '../../trace/wire/validate.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import { bytesOf, storedTraces } from './stored-node.js';
+import { bytesOf, storedTraces } from './stored.nodejs.js';
 
 export const storedLines = (): {
   readonly context: TraceContext;

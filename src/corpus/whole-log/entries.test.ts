@@ -4,7 +4,7 @@ import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
 import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../model/rules/whole-log-rules.js';
 import { check } from '../../check/testing/harness.js';
 import { writeTrace } from '../../trace/write.js';
-import { traceIn } from '../testing/stored-node.js';
+import { traceIn } from '../testing/stored.nodejs.js';
 import { wholeLogEntries } from './entries.js';
 
 const RULE_IDS = [...WHOLE_LOG_RULES, ...MEMBERSHIP_RULES, ...SERVICE_RULES].map(({ id }) => id);

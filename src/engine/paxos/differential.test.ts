@@ -23,7 +23,7 @@ import { searchNaively } from '../testing/naive-search.js';
 import { STRATEGY_NAMES, exploreWithEachStrategy } from '../testing/strategies.js';
 import type { Bounds, Variant } from '../testing/variants.js';
 import { buildVariant, quorumsOf, variantsWithin } from '../testing/variants.js';
-import { exploreConfig } from '../threads/threads-node.js';
+import { exploreConfig } from '../threads/threads.nodejs.js';
 
 const IS_SLOW = process.env.PAXCHECK_SLOW !== undefined;
 const RUNS = IS_SLOW

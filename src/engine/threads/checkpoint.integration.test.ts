@@ -13,7 +13,7 @@ import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { bundled } from '../../../.ci/bundled.mjs';
 import type { ModelConfig } from '../paxos/model-config.js';
-import { exploreConfig } from './threads-node.js';
+import { exploreConfig } from './threads.nodejs.js';
 
 let dir: string;
 beforeEach(() => {

@@ -8,7 +8,7 @@ import type { Exploration } from '../paxos/engine.js';
 import { exploreOptionsOf, buildProtocol } from '../paxos/model-config.js';
 import type { ModelConfig } from '../paxos/model-config.js';
 import { SharedPartitionGroup, allocateSearchMemory } from './shared-search.js';
-import { exploreConfig } from './threads-node.js';
+import { exploreConfig } from './threads.nodejs.js';
 
 /**
  * Removes the memory use and thread count from an exploration result. No other field may depend on

@@ -12,10 +12,10 @@ import type {
   SweepReport,
   SweepTask,
   WorkerTask,
-} from './tasks-node.js';
-import { countOnWorker } from './count-node.js';
-import { createPartitionSearch } from './search-node.js';
-import { sweepOnWorker } from './sweep-node.js';
+} from './tasks.nodejs.js';
+import { countOnWorker } from './count.nodejs.js';
+import { createPartitionSearch } from './search.nodejs.js';
+import { sweepOnWorker } from './sweep.nodejs.js';
 import { exploreOptionsOf, buildProtocol } from '../paxos/model-config.js';
 import type { ModelConfig } from '../paxos/model-config.js';
 import { runToCompletion } from '../search-limits.js';

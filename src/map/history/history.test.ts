@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
 import { check } from '../../check/testing/harness.js';
 import { isUntested } from '../../check/verdict.js';
-import { traceIn } from '../../corpus/testing/stored-node.js';
+import { traceIn } from '../../corpus/testing/stored.nodejs.js';
 import type { Trace } from '../../trace/trace.js';
 import { writeTrace } from '../../trace/write.js';
 import { EdnReader, parseEdnValue } from './edn.js';

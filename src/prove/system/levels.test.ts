@@ -20,7 +20,7 @@ import {
   interpretationOf,
 } from './structure.js';
 import { systemNamed } from './variants.js';
-import { z3Solver } from '../formula/z3-node.js';
+import { z3Solver } from '../formula/z3.nodejs.js';
 
 const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 

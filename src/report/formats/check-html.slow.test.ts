@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../check/pipeline.js';
 import { check, checkNodeTraces } from '../../check/testing/harness.js';
 import { checkMultiPaxos } from '../../check/testing/harness.js';
-import { storedCorpus } from '../../corpus/testing/stored-node.js';
+import { storedCorpus } from '../../corpus/testing/stored.nodejs.js';
 import { ruleEntries } from '../../corpus/rule-entries.js';
 import { traceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';

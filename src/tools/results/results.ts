@@ -4,7 +4,7 @@
  * page.ts renders the page.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { z3Solver } from '../../prove/formula/z3-node.js';
+import { z3Solver } from '../../prove/formula/z3.nodejs.js';
 import { cachingSolver } from '../../prove/prove.js';
 import { print } from '../bench/script.js';
 import type { RecordedComparisons } from '../tla/comparison.js';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../../../.ci/bundled.mjs';
-import { bytesOf, storedTraces } from '../../../corpus/testing/stored-node.js';
+import { bytesOf, storedTraces } from '../../../corpus/testing/stored.nodejs.js';
 import { exitCodeForTally } from '../tally.js';
 import { VerdictMerger } from './merger.js';
 import type { LineCounts } from './verdict-lines.js';

@@ -2,7 +2,7 @@
 import type { SearchHelpers } from '../../../engine/general/shares/tasks.js';
 import { NeedsOneThread } from '../../../engine/general/shares/tasks.js';
 import type { ProtocolOptions } from '../../../engine/general/protocol.js';
-import { WorkerHelpers } from '../../../engine/threads/general-node.js';
+import { WorkerHelpers } from '../../../engine/threads/general.nodejs.js';
 import { maxUsableThreads } from '../../terminal/options.js';
 import type { ExploreOptions } from '../explore-options.js';
 

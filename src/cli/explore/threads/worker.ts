@@ -1,6 +1,6 @@
 /** The entry point of a worker thread of `explore --module`. It loads its own copy of the model. */
 import { workerData } from 'node:worker_threads';
-import { serveSearch } from '../../../engine/threads/general-node.js';
+import { serveSearch } from '../../../engine/threads/general.nodejs.js';
 import { selectProperties } from '../general.js';
 import { withModelErrors } from '../user-model-errors.js';
 import { loadProtocol, parseParams } from '../user-model.js';

@@ -16,7 +16,7 @@ import type { Exploration, ExploreOptions } from '../engine.js';
 import { buildExploration, explore, planExploration } from '../engine.js';
 import type { SearchLimits } from '../../search-limits.js';
 import { runToCompletion } from '../../search-limits.js';
-import { exploreConfig } from '../../threads/threads-node.js';
+import { exploreConfig } from '../../threads/threads.nodejs.js';
 import { allocateSweepMemory, joinSweep } from '../../threads/shared-sweep.js';
 import { planSweepLayout } from './sweep-layout.js';
 import type { ThreadSweepResult } from './sweep.js';

@@ -4,7 +4,7 @@ import { isSafetySeverity } from '../../../../../model/rules/rules.js';
 import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/testing/multi-paxos-simulator.js';
 import type { LogBug } from '../../../../corpus/testing/multi-paxos-simulator.js';
 import { randomNumbers } from '../../../../base/random.js';
-import { traceIn } from '../../../../corpus/testing/stored-node.js';
+import { traceIn } from '../../../../corpus/testing/stored.nodejs.js';
 import { describeCheck } from '../../../../report/check/check-report.js';
 import type { PartEvent } from '../../../../trace/node-cursor.js';
 import type { TracedEvent } from '../../../../trace/trace.js';

@@ -8,8 +8,8 @@ import type { ClaimWork } from '../paxos/count/ballot-counter.js';
 import type { CountStrategy, ExplorationPlan } from '../paxos/engine.js';
 import { nullIfOutOfMemory } from '../paxos/engine.js';
 import type { Progress } from '../search-limits.js';
-import type { CountTask } from './tasks-node.js';
-import type { WorkerPool } from './workers-node.js';
+import type { CountTask } from './tasks.nodejs.js';
+import type { WorkerPool } from './workers.nodejs.js';
 
 /**
  * The value that cancels counting when stored in the shared work counter. The counter normally

@@ -2,16 +2,16 @@
 import { parentPort } from 'node:worker_threads';
 import type { Protocol } from '../../../model/protocol.js';
 import { runToCompletion } from '../search-limits.js';
-import { nodeHeap } from '../general/heap-node.js';
+import { nodeHeap } from '../general/heap.nodejs.js';
 import { ModelError } from '../general/model-error.js';
 import { SearchShare } from '../general/shares/search-share.js';
 import type { SearchHelpers, ShareReport, ShareTask } from '../general/shares/tasks.js';
 import { NeedsOneThread } from '../general/shares/tasks.js';
 import type { ProtocolOptions } from '../general/protocol.js';
 import { frontierFor } from '../general/protocol.js';
-import type { WorkerReady } from './tasks-node.js';
+import type { WorkerReady } from './tasks.nodejs.js';
 import { MAIN_WAIT_MS } from './thread-options.js';
-import { WorkerPool } from './workers-node.js';
+import { WorkerPool } from './workers.nodejs.js';
 
 interface Request {
   readonly task: ShareTask;

@@ -4,7 +4,7 @@
  * by bitset, and the counting strategy by work item.
  */
 import { countStates } from '../paxos/count/count.js';
-import { createThreadedCount } from './count-node.js';
+import { createThreadedCount } from './count.nodejs.js';
 import type { SearchSnapshot } from './search-snapshot.js';
 import { snapshotSearch } from './search-snapshot.js';
 import type { Exploration, ExplorationPlan, SweepStrategy } from '../paxos/engine.js';
@@ -18,12 +18,12 @@ import {
 import type { ModelConfig } from '../paxos/model-config.js';
 import { exploreOptionsOf, buildProtocol } from '../paxos/model-config.js';
 import type { StrategyOutcome } from '../paxos/bfs/search.js';
-import { WorkerPool, runInTimeSlices } from './workers-node.js';
+import { WorkerPool, runInTimeSlices } from './workers.nodejs.js';
 import { isExpectedToBeSlow } from './thread-heuristics.js';
 import type { ThreadOptions } from './thread-options.js';
 import { DEFAULT_SOLO_STATES } from './thread-options.js';
-import { SearchCoordinator } from './search-node.js';
-import { sweepWithWorkers } from './sweep-node.js';
+import { SearchCoordinator } from './search.nodejs.js';
+import { sweepWithWorkers } from './sweep.nodejs.js';
 
 /**
  * Explores the configured model. Throws LimitError if the bounds are too large, and CheckpointError

@@ -2,7 +2,7 @@
 import type { SearchSnapshot } from './search-snapshot.js';
 import { restoreFromSnapshot } from './search-snapshot.js';
 import { CheckpointError } from './errors.js';
-import type { Checkpoint } from './checkpoint-node.js';
+import type { Checkpoint } from './checkpoint.nodejs.js';
 import {
   checkpointFindings,
   prepareCheckpointFolder,
@@ -10,7 +10,7 @@ import {
   restorePartition,
   writeManifest,
   writePartition,
-} from './checkpoint-node.js';
+} from './checkpoint.nodejs.js';
 import { SinglePartitionGroup } from '../paxos/bfs/rounds.js';
 import type { ExplorationPlan } from '../paxos/engine.js';
 import type { LevelFilter } from '../paxos/bfs/level-queue.js';
@@ -21,9 +21,9 @@ import type { StrategyOutcome, SearchResult } from '../paxos/bfs/search.js';
 import { Search } from '../paxos/bfs/search.js';
 import type { SharedSearchMemory } from './shared-search.js';
 import { SharedPartitionGroup, abortSearch, allocateSearchMemory } from './shared-search.js';
-import type { SaveResult, WorkerMessage, PartitionReport, SearchTask } from './tasks-node.js';
-import type { WorkerPool } from './workers-node.js';
-import { runInTimeSlices } from './workers-node.js';
+import type { SaveResult, WorkerMessage, PartitionReport, SearchTask } from './tasks.nodejs.js';
+import type { WorkerPool } from './workers.nodejs.js';
+import { runInTimeSlices } from './workers.nodejs.js';
 import { StateTable } from '../paxos/bfs/visited.js';
 import type { ThreadOptions } from './thread-options.js';
 import { MAIN_WAIT_MS } from './thread-options.js';

@@ -1,5 +1,5 @@
 /** The messages between the main thread and its workers. */
-import type { Checkpoint, SavedPartition } from './checkpoint-node.js';
+import type { Checkpoint, SavedPartition } from './checkpoint.nodejs.js';
 import type { PartialCount } from '../paxos/count/count.js';
 import type { SearchSnapshot } from './search-snapshot.js';
 import type { LevelQueueSnapshot } from '../paxos/bfs/level-queue.js';

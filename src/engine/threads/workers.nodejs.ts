@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { PeerThreadError } from './errors.js';
-import type { WorkerMessage, WorkerTask } from './tasks-node.js';
+import type { WorkerMessage, WorkerTask } from './tasks.nodejs.js';
 import { createPayoffEstimator } from './thread-heuristics.js';
 
 /** How long the main thread works before it handles signals and messages. */

@@ -12,8 +12,8 @@ import { abortSweep, allocateSweepMemory, hasThreadWorked, joinSweep } from './s
 import type { SweepLayout } from '../paxos/sweep/sweep-layout.js';
 import type { ThreadSweepResult } from '../paxos/sweep/sweep.js';
 import { Sweep } from '../paxos/sweep/sweep.js';
-import type { SweepTask } from './tasks-node.js';
-import type { WorkerPool } from './workers-node.js';
+import type { SweepTask } from './tasks.nodejs.js';
+import type { WorkerPool } from './workers.nodejs.js';
 import type { ThreadOptions } from './thread-options.js';
 import { DEFAULT_SOLO_STATES, MAIN_WAIT_MS, WORKER_WAIT_MS } from './thread-options.js';
 
